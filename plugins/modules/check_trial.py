@@ -89,7 +89,7 @@ def main() -> None:
     sys.path.insert(0, archive)
     trial = importlib.import_module("cloudvip_check_trial.trial")
     try:
-        report = getattr(trial.Trial(request["user"], request["checks"], request["services"]), stage)()
+        report = getattr(trial.CheckTrial(request["user"], request["checks"], request["services"]), stage)()
     except trial.ERRORS as error:
         module.fail_json(msg=f"The health checks could not be tried: {error}")
         return

@@ -7,13 +7,13 @@ from types import SimpleNamespace
 from cloudvip.base.generation import Generation
 from cloudvip.base.state import State
 from cloudvip.cli import targets
-from cloudvip.engines.exchange import Exchange, Health
-from cloudvip.engines.reply import Reply, VerdictChannel, decode_reply
+from cloudvip.engines.exchange import HealthExchange, HealthMessage
+from cloudvip.engines.reply import VerdictChannel, VerdictReply, decode_reply
 from cloudvip.report import inquiry, responder
 
 from tests.unit.roles.vip_agent.fakes import FakeClock
 
-WELL = Health("r1", {}, "", "", generation=Generation(2, "two", "r1"))
+WELL = HealthMessage("r1", {}, "", "", generation=Generation(2, "two", "r1"))
 
 
 class Peer(VerdictChannel):
@@ -23,7 +23,7 @@ class Peer(VerdictChannel):
         self.findings, self.health, self.seconds, self.replies, self.examinations = [], WELL, 3, True, 0
         self.mover = SimpleNamespace(state=State(str(directory)), clock=cluster.clock, peer=self)
         self.responder = responder.Responder(self.mover, cluster.config, self)
-        self._tokens, self._message, self._running = set(), json.dumps(Reply()), None
+        self._tokens, self._message, self._running = set(), json.dumps(VerdictReply()), None
 
     def requests(self):
         tokens, self._tokens = self._tokens, set()
@@ -73,7 +73,7 @@ class Cluster(VerdictChannel):
         inquiry.note_responders(self.mover, self.told())
 
     def exchange(self, mover, config):
-        exchange = Exchange(mover, config)
+        exchange = HealthExchange(mover, config)
         exchange.ask, exchange.verdict_channel = self.told, lambda: self
         return exchange
 
@@ -89,4 +89,4 @@ class Cluster(VerdictChannel):
         return SimpleNamespace(source="n1", target=target or ("n2" if self.steers else ""))
 
     def targets(self, is_hurried=False):
-        return targets.Targets(self, self.mover, self.config, is_hurried)
+        return targets.MoveTargets(self, self.mover, self.config, is_hurried)

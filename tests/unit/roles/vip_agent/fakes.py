@@ -15,7 +15,7 @@ from cloudvip.base.errors import CloudError, ErrorKind
 from cloudvip.base.log import Log
 from cloudvip.base.model import Presence, Vip
 from cloudvip.base.process import ProcessError
-from cloudvip.clouds.driver import Assigned, Driver, Location
+from cloudvip.clouds.driver import AssignResult, Driver, Location
 
 from lab.topology import ocid
 
@@ -114,7 +114,7 @@ class FakeDriver(Driver):
         self,
         vips: Sequence[Vip],
         deadline: Deadline,
-        done: Callable[[Assigned], None],
+        done: Callable[[AssignResult], None],
         may_send: Callable[[], str],
     ) -> None:
         del deadline
@@ -127,7 +127,7 @@ class FakeDriver(Driver):
             if not refusal:
                 self.sent.append(item.address)
             error = CloudError(ErrorKind.FATAL, refusal) if refusal else None
-            done(Assigned(item, 0.0, 1, "REQ", error, self.note))
+            done(AssignResult(item, 0.0, 1, "REQ", error, self.note))
 
     def locate(self, vips: Sequence[Vip], deadline: Deadline) -> dict[str, Location]:
         del deadline

@@ -13,7 +13,7 @@ from cloudvip.base.clock import Clock
 from cloudvip.base.model import Claim
 from cloudvip.base.state import State
 from cloudvip.core.mover import Mover
-from cloudvip.engines.exchange import Exchange, Health, decode
+from cloudvip.engines.exchange import HealthExchange, HealthMessage, decode
 from cloudvip.report import give_way, health
 
 from tests.unit.roles.vip_agent.fakes import FakeLog
@@ -64,7 +64,7 @@ class NodeClock(Clock):
     uptime = monotonic
 
 
-class Node(Exchange):
+class Node(HealthExchange):
     """defects: the active ones. is_unknown: the probes time out. loss: the share of its messages that are lost."""
 
     def __init__(self, cluster, name, config_file):
@@ -80,7 +80,7 @@ class Node(Exchange):
 
     def restart(self):
         self.inbox = {}
-        self._watcher = health.Watcher(self.mover, self.mover.config(), self._cluster, self)
+        self._watcher = health.HealthLoop(self.mover, self.mover.config(), self._cluster, self)
 
     def step(self):
         before, self._seen = self._seen, self.examine()
@@ -88,7 +88,7 @@ class Node(Exchange):
 
     def examine(self):
         unserved = {group: ["10.0.0.4"] for group in GROUPS if self.defects and not self.is_unknown}
-        return Health("r1", unserved, "a defect" if unserved else "", "", unknown=self.is_unknown)
+        return HealthMessage("r1", unserved, "a defect" if unserved else "", "", unknown=self.is_unknown)
 
     def tell(self, health, last_choice, _seconds):
         cluster, received, self.last_choice = self._cluster, decode(health.encode()), last_choice

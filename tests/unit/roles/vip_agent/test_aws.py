@@ -17,8 +17,8 @@ from cloudvip.base.findings import Level
 from cloudvip.base.netdev import Netdev
 from cloudvip.base.state import State
 from cloudvip.clouds.aws.client import signed
-from cloudvip.clouds.aws.credentials import Credential
-from cloudvip.clouds.aws.driver import Aws
+from cloudvip.clouds.aws.credentials import AwsCredential
+from cloudvip.clouds.aws.driver import AwsDriver
 from cloudvip.clouds.aws.fencing import AwsFenceDriver
 from cloudvip.core.audit import audit
 from cloudvip.core.fencing import Fencing
@@ -90,7 +90,7 @@ class Node:
     def examined(self):
         """What doctor finds wrong in the cloud."""
         config = self.mover.config()
-        view = doctor.Node(self.mover, config, Deadline(self.clock, 60))
+        view = doctor.ExaminedNode(self.mover, config, Deadline(self.clock, 60))
         return [finding for finding in self.mover.cloud(config).examine(view) if finding.level is not Level.OK]
 
     def audits(self, count):
@@ -106,7 +106,7 @@ def node(account, tmp_path):
 
 @pytest.mark.parametrize("body", [b"", b"Action=ReplaceRoute&DestinationCidrBlock=0.0.0.0%2F0"])
 def test_the_signature_is_that_of_botocore(body):
-    ours = signed("ec2.example.com", "eu-central-1", body, Credential("ID", "se/cr+et", "to/ken=", 0), 1_800_000_000)
+    ours = signed("ec2.example.com", "eu-central-1", body, AwsCredential("ID", "se/cr+et", "to/ken=", 0), 1_800_000_000)
     request = AWSRequest(
         "POST", "https://ec2.example.com/", {k: v for k, v in ours.items() if k != "content-length"}, body
     )
@@ -139,7 +139,7 @@ def test_the_journal_has_the_request_id_of_a_failed_call(node, account, count, f
 
 
 def test_a_claim_works_with_a_wrong_clock_and_without_the_metadata_service(node, account):
-    Aws(node.mover.config(), node.mover.state, node.clock).renew([], 5)
+    AwsDriver(node.mover.config(), node.mover.state, node.clock).renew([], 5)
     account.fault(effect="clock", shift_s=3600)
     account.fault(effect="drop", service="imds")
 
@@ -159,7 +159,7 @@ def test_five_minutes_of_throttled_audits_let_nothing_go(node, account):
 
 
 def test_the_policy_does_not_let_a_node_touch_another_instance(node):
-    driver = Aws(node.mover.config(), node.mover.state, node.clock)
+    driver = AwsDriver(node.mover.config(), node.mover.state, node.clock)
     for action, parameters in (
         ("AssignPrivateIpAddresses", {"NetworkInterfaceId": CLIENT, "PrivateIpAddress.1": "10.10.1.77"}),
         ("StopInstances", {"InstanceId.1": INSTANCES[0]}),
@@ -180,7 +180,7 @@ def test_the_status_does_not_remember_a_permission_that_doctor_has_found_missing
         assert refused(doctor.cached_node(mover, config)) == []
     account.fault(effect="status", status=403, path="Assign")
 
-    found = refused(doctor.Node(mover, config, Deadline(node.clock, 60)))
+    found = refused(doctor.ExaminedNode(mover, config, Deadline(node.clock, 60)))
 
     assert len(found) == 1
     assert refused(doctor.cached_node(mover, config)) == found

@@ -142,7 +142,7 @@ def test_a_route_that_exists_again_is_claimed(pair, account):
 def test_doctor_names_a_deleted_table_and_finds_nothing_against_a_takeover(pair):
     pair.delete("table")
 
-    findings = doctor.examine(doctor.Node(pair.n2, pair.n2.config(), Deadline(pair.clock, 60))).findings
+    findings = doctor.examine(doctor.ExaminedNode(pair.n2, pair.n2.config(), Deadline(pair.clock, 60))).findings
 
     (found,) = (finding for finding in findings if PRIVATE_TABLE in finding.text + finding.subject)
     assert (found.level, found.kind) == (Level.WARNING, "missing")

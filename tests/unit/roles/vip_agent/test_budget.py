@@ -5,7 +5,7 @@ import shutil
 
 import pytest
 from cloudvip.base.state import State
-from cloudvip.core.budget import Budget, VoluntaryMove
+from cloudvip.core.budget import MoveBudget, VoluntaryMove
 from cloudvip.core.mover import Mover
 
 from tests.unit.roles.vip_agent.fakes import FakeClock, FakeLog
@@ -17,7 +17,7 @@ def boot(directory):
     shutil.rmtree(directory / "run", ignore_errors=True)
     mover = Mover(state=State(str(directory / "run")), log=FakeLog(), clock=FakeClock())
     mover.durable = State(str(directory / "disk"), durable=True)
-    return Budget(mover), mover.clock
+    return MoveBudget(mover), mover.clock
 
 
 def spend(budget, clock, count):

@@ -17,7 +17,7 @@ from cloudvip.base.state import State
 from cloudvip.core.checks import LOCKED_OUT, failing_later, load, parse
 from cloudvip_check_trial import subject
 from cloudvip_check_trial.script_rights import problem
-from cloudvip_check_trial.trial import Trial
+from cloudvip_check_trial.trial import CheckTrial
 
 from tests.unit.roles.vip_agent.checking import exists, http, script, tcp
 
@@ -67,9 +67,9 @@ def test_a_trial_does_not_run_such_a_script_and_a_check_in_force_goes_on(program
     program.chmod(0o777)
     check = script("ready", str(program))
 
-    assert list(Trial("root", [check], [], State(str(tmp_path))).before()["unsafe"]) == ["ready"]
+    assert list(CheckTrial("root", [check], [], State(str(tmp_path))).before()["unsafe"]) == ["ready"]
     assert not program.with_name("ran").exists()
-    assert Trial("keepalived_script", [check], [], State(str(tmp_path))).before()["unsafe"] == {}
+    assert CheckTrial("keepalived_script", [check], [], State(str(tmp_path))).before()["unsafe"] == {}
     assert failing_later([parse(Reader(check, "check"))]) == {}
 
 
@@ -120,7 +120,7 @@ def test_a_standby_shows_whether_its_checks_pass_without_a_new_service(tmp_path:
         return b"active"
 
     checks = [exists("ready", running if needs_service else tmp_path), script("sick", "/bin/false")]
-    trial = Trial("root", checks, [{"unit": "web", "group": "main"}], State(str(tmp_path)), systemctl)
+    trial = CheckTrial("root", checks, [{"unit": "web", "group": "main"}], State(str(tmp_path)), systemctl)
 
     report = trial.without_services()
 

@@ -20,7 +20,7 @@ from cloudvip.base.model import Outcome
 from cloudvip.base.state import State
 from cloudvip.cli import background, commands
 from cloudvip.core import checks
-from cloudvip.engines.external.elector import _Asker
+from cloudvip.engines.external.elector import _ElectorPoller
 from cloudvip.engines.services import ServiceRunner
 from cloudvip.report.notify import Hook, Notifier
 
@@ -126,7 +126,7 @@ def test_a_health_check_fails_with_the_report(monkeypatch):
 
 @pytest.mark.parametrize("place", ["assign", "_update"])
 def test_a_claim_fails_with_the_report_and_leaves_no_address(bench, monkeypatch, place):
-    monkeypatch.setattr("cloudvip.clouds.oci.driver.Oci." + place, bug)
+    monkeypatch.setattr("cloudvip.clouds.oci.driver.OciDriver." + place, bug)
 
     result = bench.mover.claim("main", 50)
 
@@ -136,7 +136,7 @@ def test_a_claim_fails_with_the_report_and_leaves_no_address(bench, monkeypatch,
 
 
 @pytest.mark.parametrize(
-    "place", [*(f"clouds.oci.driver.Oci.{name}" for name in ("locate", "find", "get")), "core.audit._decide"]
+    "place", [*(f"clouds.oci.driver.OciDriver.{name}" for name in ("locate", "find", "get")), "core.audit._decide"]
 )
 def test_an_audit_causes_no_failover(bench, monkeypatch, journal, place):
     bench.mover.claim("main", 50)
@@ -149,7 +149,7 @@ def test_an_audit_causes_no_failover(bench, monkeypatch, journal, place):
     assert len(REPORT.findall(journal.read_text())) == 1
 
 
-@pytest.mark.parametrize("place", ["client.Client.find", "token.Federation.fetch", "examine.ocid"])
+@pytest.mark.parametrize("place", ["client.OciClient.find", "token.Federation.fetch", "examine.ocid"])
 def test_doctor_has_the_report_as_a_finding(node, monkeypatch, place):
     monkeypatch.setattr("cloudvip.clouds.oci." + place, bug)
 
@@ -161,7 +161,7 @@ def test_doctor_has_the_report_as_a_finding(node, monkeypatch, place):
 
 def test_the_elector_counts_as_silent(monkeypatch, journal):
     monkeypatch.setattr("cloudvip.engines.external.elector.ask", bug)
-    asker, answers = _Asker(), []
+    asker, answers = _ElectorPoller(), []
 
     until(lambda: answers.append(asker.poll(None)) or answers[-1])
 

@@ -10,10 +10,10 @@ from cloudvip import cli
 from cloudvip.base import process
 from cloudvip.base.findings import DEFECT, Level
 from cloudvip.core.damping import CHECK, GroupDamping
-from cloudvip.engines.exchange import Health, decode
-from cloudvip.engines.keepalived.engine import Keepalived
+from cloudvip.engines.exchange import HealthMessage, decode
+from cloudvip.engines.keepalived.engine import KeepalivedEngine
 from cloudvip.engines.keepalived.worker import VrrpWorker
-from cloudvip.engines.pacemaker.engine import Pacemaker
+from cloudvip.engines.pacemaker.engine import PacemakerEngine
 from cloudvip.engines.services import ServiceRunner
 from cloudvip.report import health
 from cloudvip.report.doctor import doctor
@@ -26,7 +26,7 @@ from tests.unit.roles.vip_agent.test_following import configure, systemd
 __all__ = ["systemd"]
 
 HOUR = 3600
-WELL = Health("r", {}, "", "")
+WELL = HealthMessage("r", {}, "", "")
 
 
 def reported(bench):
@@ -82,7 +82,7 @@ class WithKeepalived(Node):
         self.worker.step()
 
     def script(self, *options):
-        Keepalived().apply_damping(self.bench.mover, self.bench.mover.config())
+        KeepalivedEngine().apply_damping(self.bench.mover, self.bench.mover.config())
         argv = ["cloudvip", "check", *options, "--file", str(self.bench.checks_file), "web"]
         return cli.main(argv, io.StringIO(), io.StringIO())
 
@@ -178,7 +178,7 @@ def health_round(bench, monkeypatch, **peers):
     monkeypatch.setattr(health, "health_of", lambda *_: WELL)
     monkeypatch.setattr(health, "Responder", Mock())
     exchange = Mock(**{"heard.return_value": peers})
-    health.Watcher(bench.mover, bench.mover.config(), Mock(), exchange).step(has_changed=True)
+    health.HealthLoop(bench.mover, bench.mover.config(), Mock(), exchange).step(has_changed=True)
     told, last = exchange.tell.call_args.args[:2]
     return decode(told.encode()), set(last)
 
@@ -252,7 +252,7 @@ class Cib:
 
     def run(self, seconds, step=10):
         for _ in range(seconds // step):
-            Pacemaker().apply_damping(self.bench.mover, self.bench.mover.config())
+            PacemakerEngine().apply_damping(self.bench.mover, self.bench.mover.config())
             self.bench.clock.sleep(step)
 
     def fail(self, times):

@@ -7,7 +7,7 @@ import json
 import pytest
 from cloudvip.report.doctor import declared, doctor
 from cloudvip.report.metrics import metrics
-from cloudvip.report.verdict import Verdict
+from cloudvip.report.verdict import NodeVerdict
 
 WELL = "ActiveState=active\nUnitFileState=enabled\nJob=\n"
 
@@ -35,7 +35,7 @@ def file(bench, tmp_path, monkeypatch):
 
 
 def remedies(bench):
-    return [finding.remedy for finding in Verdict(doctor(bench.mover)).defects]
+    return [finding.remedy for finding in NodeVerdict(doctor(bench.mover)).defects]
 
 
 def test_a_file_that_is_edited_or_missing_and_a_setting_that_is_not_in_force(bench, file):

@@ -11,7 +11,7 @@ import pytest
 from cloudvip.base import process
 from cloudvip.base.findings import DEFECT
 from cloudvip.base.process import ProcessError
-from cloudvip.engines.engine import LASTING, STANDBY, Agent, EngineStatus
+from cloudvip.engines.engine import LASTING, STANDBY, AgentResource, EngineStatus
 from cloudvip.engines.keepalived import engine as keepalived
 from cloudvip.engines.keepalived.adverts import Adverts
 from cloudvip.engines.pacemaker import engine as pacemaker
@@ -163,7 +163,7 @@ def test_pacemaker_names_its_agents_and_the_nodes_that_it_does_not_hear(
     (tmp_path / "_PACEMAKER_MARK").touch()
     monkeypatch.setitem(globals(), "WELL", SERVICES.replace('id="1" online="true"', 'id="1" online="false"'))
 
-    assert look(bench).agents == (Agent("disk", "ocf:heartbeat:Filesystem", "n1", "Started"),)
+    assert look(bench).agents == (AgentResource("disk", "ocf:heartbeat:Filesystem", "n1", "Started"),)
     assert look(bench).unheard == ("n1",)
 
 

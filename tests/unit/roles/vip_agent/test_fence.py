@@ -21,7 +21,7 @@ from cloudvip.base.process import ProcessError
 from cloudvip.base.transport import Endpoint, Response
 from cloudvip.clouds import CLOUDS
 from cloudvip.clouds.oci.fencing import OciFenceDriver
-from cloudvip.clouds.oci.signing import Request, signed_call
+from cloudvip.clouds.oci.signing import OciRequest, signed_call
 from cloudvip.core.fencing import Fencing, configured, connect
 from cloudvip.core.mover import Mover
 from cloudvip.engines.pacemaker import fence
@@ -272,7 +272,7 @@ def test_of_two_nodes_that_switch_off_each_other_one_stays(
     other.clock = agent.clock
     waiting = [method]
 
-    def interrupted(endpoint: Endpoint, request: Request, *rest: Any) -> Response:
+    def interrupted(endpoint: Endpoint, request: OciRequest, *rest: Any) -> Response:
         if waiting == [request.method] and path in request.target:
             waiting.clear()
             assert other.run("off", nodename="vr1", plug=ocid("instance", "vr1"))[0] == 0

@@ -15,10 +15,10 @@ from cloudvip.base.state import State
 from cloudvip.clouds.devices import DeviceFenceDriver
 from cloudvip.core.fencing import Fencing
 from cloudvip.core.mover import Mover
-from cloudvip.engines.engine import Agent, EngineStatus
+from cloudvip.engines.engine import AgentResource, EngineStatus
 from cloudvip.engines.pacemaker import fence
 from cloudvip.report.doctor import devices
-from cloudvip.report.doctor.node import Node
+from cloudvip.report.doctor.node import ExaminedNode
 
 from tests.unit.roles.vip_agent.fakes import FakeClock, FakeLog
 
@@ -153,8 +153,8 @@ def test_a_broken_device_does_not_fail_the_monitor_but_a_missing_agent_does(rack
     [(True, (), Level.FAILURE), (False, (), Level.WARNING), (True, ("n2",), Level.WARNING)],
 )
 def test_a_broken_device_counts_against_a_takeover_that_would_wait_for_it(rack, has_disk, unheard, level):
-    node = Node(rack.mover, rack.mover.config(), Deadline(rack.clock, 60))
-    agents = (Agent("disk", "ocf:heartbeat:Filesystem", "n2", "Started"),) if has_disk else ()
+    node = ExaminedNode(rack.mover, rack.mover.config(), Deadline(rack.clock, 60))
+    agents = (AgentResource("disk", "ocf:heartbeat:Filesystem", "n2", "Started"),) if has_disk else ()
     node.engine_status = EngineStatus("pacemaker", unheard=unheard, agents=agents)
     assert [finding.level for finding in devices.examine(node, str(rack.file))] == [Level.OK]
 

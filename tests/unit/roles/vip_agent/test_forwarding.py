@@ -77,7 +77,7 @@ def passes_soon(host: Host) -> bool:
     return through
 
 
-def lost(host: Host) -> dict[Packet, forwarding.Filter]:
+def lost(host: Host) -> dict[Packet, forwarding.BaseChain]:
     with ns.enter(f"{host.name}-node"):
         return packet_filter.lost([Packet(*BOTH)])
 

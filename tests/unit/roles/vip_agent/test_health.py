@@ -12,7 +12,7 @@ from cloudvip.base.state import State
 from cloudvip.core.budget import VoluntaryMove
 from cloudvip.core.events import BOX
 from cloudvip.core.mover import Mover
-from cloudvip.engines.exchange import Exchange, Health, decode
+from cloudvip.engines.exchange import HealthExchange, HealthMessage, decode
 from cloudvip.engines.pacemaker import exchange
 from cloudvip.engines.steering import MoveError
 from cloudvip.report import give_way, health
@@ -25,14 +25,14 @@ from hypothesis import strategies as st
 
 from tests.unit.roles.vip_agent.fakes import POD1, FakeClock, FakeLog
 
-WELL = Health("r1", {}, "", "")
+WELL = HealthMessage("r1", {}, "", "")
 
 
 def lacking(*vips):
     return WELL._replace(unserved={"main": list(vips)}, why="it drops them")
 
 
-class Holder(Exchange):
+class Holder(HealthExchange):
     def __init__(self, directory, monkeypatch):
         self._file = directory / "config.json"
         self.mover = Mover(str(self._file), State(str(directory)), log=FakeLog(), clock=FakeClock())
@@ -54,7 +54,7 @@ class Holder(Exchange):
         self.restart()
 
     def restart(self):
-        self._watcher = health.Watcher(self.mover, self.mover.config(), self.engine, self)
+        self._watcher = health.HealthLoop(self.mover, self.mover.config(), self.engine, self)
 
     def findings(self):
         return list(staying.examine(Mock(mover=self.mover, config=self.mover.config())))
@@ -223,7 +223,7 @@ def test_interfaces_that_cannot_be_read_in_time_are_unknown(bench):
 def test_with_pacemaker_a_peer_counts_while_it_renews_its_attribute_whatever_its_clock_says(
     holder, monkeypatch, offset
 ):
-    clock, attributes = holder.mover.clock, exchange.Attributes(holder.mover, holder.mover.config())
+    clock, attributes = holder.mover.clock, exchange.AttributeHealthExchange(holder.mover, holder.mover.config())
     query = Mock()
     monkeypatch.setattr("cloudvip.base.process.run", query)
     for _ in range(2):
@@ -268,4 +268,4 @@ def test_a_damaged_message_is_a_health_or_nothing(at, length, instead):
     message = said.encode()
 
     assert decode(message) == said
-    assert isinstance(decode(message[:at] + instead + message[at + length :]), Health | None)
+    assert isinstance(decode(message[:at] + instead + message[at + length :]), HealthMessage | None)

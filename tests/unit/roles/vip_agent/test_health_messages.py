@@ -11,15 +11,17 @@ import socket, threading
 from types import SimpleNamespace
 from cloudvip.base.clock import Clock
 from cloudvip.base.generation import Generation
-from cloudvip.engines.exchange import Health
+from cloudvip.engines.exchange import HealthMessage
 from cloudvip.engines.keepalived import exchange
 
 exchange._PATIENCE = 3600
 site = {"addresses": {"n1": "127.0.0.11", "n2": "127.0.0.12"}}
 mover = SimpleNamespace(clock=Clock(), state=None)
-stale, current = (exchange.Messages(mover, SimpleNamespace(node=n, site=site, vrrp={})) for n in site["addresses"])
-old = Health("", {}, "", "", generation=Generation(1, "old"))
-new = Health("", {}, "", "", generation=Generation(2, "new"), groups={"main": [f"10.0.0.{n}" for n in range(200)]})
+configs = [SimpleNamespace(node=node, site=site, vrrp={}) for node in site["addresses"]]
+stale, current = (exchange.VrrpHealthExchange(mover, config) for config in configs)
+old = HealthMessage("", {}, "", "", generation=Generation(1, "old"))
+many = {"main": [f"10.0.0.{n}" for n in range(200)]}
+new = HealthMessage("", {}, "", "", generation=Generation(2, "new"), groups=many)
 """
 
 

@@ -19,14 +19,24 @@ from ansible_collections.cloudvip.ha.plugins.module_utils._host import tables_by
 from cloudvip.base import process
 from cloudvip.base.clock import Deadline
 from cloudvip.base.findings import Finding, Level
-from cloudvip.base.interfaces import PRIORITY, Current, Interfaces, Link, Route, Rule, VipInterface, parse, plan
+from cloudvip.base.interfaces import (
+    PRIORITY,
+    InterfaceConfigurator,
+    KernelLink,
+    KernelRoute,
+    KernelState,
+    PolicyRule,
+    VipInterface,
+    parse,
+    plan,
+)
 from cloudvip.base.netdev import NetdevError
 from cloudvip.cli import main
 from cloudvip.clouds.oci.examine import ocid
-from cloudvip.core.maintenance import Period
+from cloudvip.core.maintenance import MaintenancePeriod
 from cloudvip.report import health
 from cloudvip.report.doctor import doctor
-from cloudvip.report.doctor.node import Node
+from cloudvip.report.doctor.node import ExaminedNode
 
 from tests.unit.roles.vip_agent.conftest import Bench
 from tests.unit.roles.vip_agent.fakes import FakeClock
@@ -34,13 +44,15 @@ from tests.unit.roles.vip_agent.fakes import FakeClock
 MAC = "02:00:17:00:00:07"
 POD2 = VipInterface(MAC, "10.0.2.5", 28, "10.0.2.1", 7000, ("10.0.2.9",), 9000)
 POD3 = VipInterface("02:00:17:00:00:08", "10.0.3.5", 28, "10.0.3.1", 7001, (), 9000)
-LINK = Link("ens7", MAC, 9000, True, frozenset({("10.0.2.5", 28), ("10.0.2.9", 32)}))
-ROUTES = frozenset({Route(7000, "10.0.2.0/28", "", "ens7", "10.0.2.5"), Route(7000, "default", "10.0.2.1", "ens7", "")})
-RULES = frozenset({Rule("10.0.2.5", 7000, PRIORITY), Rule("10.0.2.9", 7000, PRIORITY)})
-CONFIGURED = Current((LINK,), ROUTES, RULES)
+LINK = KernelLink("ens7", MAC, 9000, True, frozenset({("10.0.2.5", 28), ("10.0.2.9", 32)}))
+ROUTES = frozenset(
+    {KernelRoute(7000, "10.0.2.0/28", "", "ens7", "10.0.2.5"), KernelRoute(7000, "default", "10.0.2.1", "ens7", "")}
+)
+RULES = frozenset({PolicyRule("10.0.2.5", 7000, PRIORITY), PolicyRule("10.0.2.9", 7000, PRIORITY)})
+CONFIGURED = KernelState((LINK,), ROUTES, RULES)
 # After the mover has taken its VIP off.
 RELEASED = CONFIGURED._replace(links=(LINK._replace(addresses=frozenset({("10.0.2.5", 28)})),))
-BARE = Current((Link("ens7", MAC, 1500, False, frozenset()),), frozenset(), frozenset())
+BARE = KernelState((KernelLink("ens7", MAC, 1500, False, frozenset()),), frozenset(), frozenset())
 
 ALL = [
     "link set dev ens7 mtu 9000",
@@ -56,7 +68,7 @@ ALL = [
 class FakeKernel:
     """Does what iproute2 would do to one namespace in memory. stuck: lines that fail."""
 
-    def __init__(self, current: Current) -> None:
+    def __init__(self, current: KernelState) -> None:
         self.links = {link.name: link for link in current.links}
         self.routes = set(current.routes)
         self.rules = set(current.rules)
@@ -120,7 +132,7 @@ class FakeKernel:
         elif m := re.fullmatch(
             r"route (\w+) (\S+)(?: via (\S+))? dev (\S+)(?: src (\S+))? table (\d+)( protocol kernel)?", line
         ):
-            route = Route(int(m[6]), m[2], m[3] or "", m[4], m[5] or "")
+            route = KernelRoute(int(m[6]), m[2], m[3] or "", m[4], m[5] or "")
             self.routes = {r for r in self.routes if (r.table, r.destination) != (route.table, route.destination)}
             self.routes |= {route} if m[1] == "replace" else set()
         else:
@@ -128,7 +140,7 @@ class FakeKernel:
                 r"rule (\w+) from (\S+) lookup (\w+)( suppress.*)? priority (\d+)( protocol kernel)?", line
             )
             assert m, line
-            rule = Rule(m[2], 254 if m[3] == "main" else int(m[3]), int(m[5]))
+            rule = PolicyRule(m[2], 254 if m[3] == "main" else int(m[3]), int(m[5]))
             self.rules = self.rules | {rule} if m[1] == "add" else self.rules - {rule}
         return False
 
@@ -141,10 +153,10 @@ class FakeKernel:
         (CONFIGURED._replace(links=(LINK._replace(addresses=frozenset({("10.0.2.9", 32)})),)), ALL[2:3]),
         (CONFIGURED._replace(routes=frozenset(r for r in ROUTES if r.gateway)), ALL[3:4]),
         (CONFIGURED._replace(routes=frozenset(r for r in ROUTES if not r.gateway)), ALL[4:5]),
-        (CONFIGURED._replace(rules=frozenset({Rule("10.0.2.5", 7000, PRIORITY)})), ALL[6:]),
+        (CONFIGURED._replace(rules=frozenset({PolicyRule("10.0.2.5", 7000, PRIORITY)})), ALL[6:]),
     ],
 )
-def test_only_what_is_missing_is_done(current: Current, expected: list[str]) -> None:
+def test_only_what_is_missing_is_done(current: KernelState, expected: list[str]) -> None:
     assert plan([POD2], current) == expected
 
 
@@ -173,8 +185,8 @@ def test_an_interface_that_is_configured_no_more_stays_until_its_vip_is_released
 
 
 def test_one_that_is_still_in_use_keeps_no_other_from_being_cleared() -> None:
-    other = Link("ens8", POD3.mac, 9000, True, frozenset({("10.0.3.5", 28)}))
-    rule = Rule("10.0.3.5", 7001, PRIORITY)
+    other = KernelLink("ens8", POD3.mac, 9000, True, frozenset({("10.0.3.5", 28)}))
+    rule = PolicyRule("10.0.3.5", 7001, PRIORITY)
     current = CONFIGURED._replace(links=(LINK, other), rules=RULES | {rule})
 
     assert plan([], current) == ["rule delete from 10.0.3.5 lookup 7001 priority 7000"]
@@ -223,10 +235,10 @@ def test_an_interface_that_comes_late_is_waited_for_and_the_others_do_not_wait()
             super().sleep(seconds)
             assert len(kernel.batches) == 1
             if len(self.sleeps) == 3:
-                kernel.links["ens8"] = Link("ens8", POD3.mac, 1500, False, frozenset())
+                kernel.links["ens8"] = KernelLink("ens8", POD3.mac, 1500, False, frozenset())
 
     clock = Clock()
-    done = Interfaces(clock, kernel).apply([POD3, POD2], 30)
+    done = InterfaceConfigurator(clock, kernel).apply([POD3, POD2], 30)
 
     assert done[: len(ALL)] == ALL
     assert "address replace 10.0.3.5/28 dev ens8" in done
@@ -239,7 +251,7 @@ def test_an_interface_that_does_not_come_is_an_error_after_the_time_and_the_othe
     with pytest.raises(
         NetdevError, match=r"^no interface has the MAC address 02:00:17:00:00:08 \(10\.0\.3\.5\); is it"
     ):
-        Interfaces(clock, kernel).apply([POD3, POD2], 30)
+        InterfaceConfigurator(clock, kernel).apply([POD3, POD2], 30)
 
     assert kernel.batches == [ALL]
     assert 29.5 <= clock.monotonic() <= 31
@@ -250,7 +262,7 @@ def test_what_fails_is_named_with_the_words_of_ip_and_the_rest_is_done() -> None
     kernel.stuck = {ALL[0]}
 
     with pytest.raises(NetdevError, match=r"^not done: ip link set dev ens7 mtu 9000 \(ip failed .*not permitted\)$"):
-        Interfaces(clock, kernel).apply([POD2], 30)
+        InterfaceConfigurator(clock, kernel).apply([POD2], 30)
 
     assert kernel.rules == RULES
     assert len(kernel.batches) == 2
@@ -303,7 +315,7 @@ def test_the_command_says_what_is_not_as_it_should_be_and_changes_nothing(comman
 
 
 def test_in_maintenance_the_timer_applies_only_once_after_a_boot(command, kernel, bench):
-    bench.mover.maintenance.enter(Period("", 0))
+    bench.mover.maintenance.enter(MaintenancePeriod("", 0))
     assert command("interfaces", "apply", "--periodic")[1]
     configure(bench, POD2._replace(table=7001))
 
@@ -348,15 +360,15 @@ def test_doctor_is_content_with_a_configured_interface_and_silent_without_one(be
     assert own(bench) == []
 
     configure(bench, POD2)
-    Interfaces(FakeClock(), kernel).apply([POD2], 0)
+    InterfaceConfigurator(FakeClock(), kernel).apply([POD2], 0)
 
     assert [(f.level, f.text) for f in own(bench)] == [(Level.OK, "have their addresses, rules and tables (7000)")]
 
 
 @pytest.mark.parametrize("before", [[POD2._replace(vips=("10.0.2.9", "10.0.2.10"))], [POD2, POD3]])
 def test_the_leftovers_of_a_removed_vip_or_interface_prevent_no_takeover(bench, kernel, before):
-    kernel.links["ens8"] = Link("ens8", POD3.mac, 1500, False, frozenset())
-    Interfaces(FakeClock(), kernel).apply(before, 0)
+    kernel.links["ens8"] = KernelLink("ens8", POD3.mac, 1500, False, frozenset())
+    InterfaceConfigurator(FakeClock(), kernel).apply(before, 0)
     configure(bench, POD2)
 
     assert {finding.level for finding in own(bench)} == {Level.WARNING, Level.OK}
@@ -364,9 +376,9 @@ def test_the_leftovers_of_a_removed_vip_or_interface_prevent_no_takeover(bench, 
 
 def test_a_foreign_route_or_rule_that_may_divert_the_replies_of_a_vip_is_a_failure(bench, kernel):
     configure(bench, POD2)
-    Interfaces(FakeClock(), kernel).apply([POD2], 0)
-    kernel.routes.add(Route(7000, "10.9.0.0/16", "", "ens3", ""))
-    kernel.rules |= {Rule("10.0.2.9", 7001, 5), Rule("all", 7001, 6)}
+    InterfaceConfigurator(FakeClock(), kernel).apply([POD2], 0)
+    kernel.routes.add(KernelRoute(7000, "10.9.0.0/16", "", "ens3", ""))
+    kernel.rules |= {PolicyRule("10.0.2.9", 7001, 5), PolicyRule("all", 7001, 6)}
 
     assert [finding.level for finding in own(bench)] == [Level.FAILURE] * 3
 
@@ -381,11 +393,11 @@ def test_the_health_service_configures_a_new_interface_before_it_checks_the_node
         configure(bench, POD2)
         os.utime(bench.config_file, (1, 1))
 
-    for name in ("signal", "Changes", "deciding"):
+    for name in ("signal", "NetlinkWatcher", "deciding"):
         monkeypatch.setattr(health, name, Mock())
-    monkeypatch.setattr(health, "Watcher", lambda *_: Mock(step=step))
+    monkeypatch.setattr(health, "HealthLoop", lambda *_: Mock(step=step))
     if in_maintenance:
-        bench.mover.maintenance.enter(Period("", 0))
+        bench.mover.maintenance.enter(MaintenancePeriod("", 0))
 
     with pytest.raises(InterruptedError):
         health.watch(bench.mover)
@@ -431,7 +443,7 @@ def test_doctor_warns_where_ocid_configures_vnics(
         (folder / name).write_text(text)
     monkeypatch.setattr("cloudvip.clouds.oci.examine._OCID_FILES", f"{folder}/*")
     monkeypatch.setattr(process, "run", lambda *_, **__: b"")
-    node = Node(bench.mover, bench.mover.config(), Deadline(FakeClock(), 60))
+    node = ExaminedNode(bench.mover, bench.mover.config(), Deadline(FakeClock(), 60))
 
     assert [finding.level for finding in ocid(node)] == [Level.WARNING] * warned
 
@@ -442,7 +454,7 @@ def test_doctor_is_silent_where_ocid_does_not_run(bench: Bench, monkeypatch: pyt
 
     monkeypatch.setattr(process, "run", run)
 
-    assert list(ocid(Node(bench.mover, bench.mover.config(), Deadline(FakeClock(), 60)))) == []
+    assert list(ocid(ExaminedNode(bench.mover, bench.mover.config(), Deadline(FakeClock(), 60)))) == []
 
 
 # In namespaces of its own, so that it takes no privileges where the kernel allows that to anybody.
@@ -459,7 +471,7 @@ exec "$@"
 PROGRAM = """
 import json, subprocess, sys
 from cloudvip.base.clock import Clock
-from cloudvip.base.interfaces import Interfaces, VipInterface
+from cloudvip.base.interfaces import InterfaceConfigurator, VipInterface
 
 def rules():
     return subprocess.check_output(["ip", "-json", "-4", "rule", "show"]).decode()
@@ -471,7 +483,7 @@ def addresses():
     found = json.loads(subprocess.check_output(["ip", "-json", "-4", "address", "show", "dev", "ens7"]))
     return sorted(a["local"] + "/" + str(a["prefixlen"]) for a in found[0]["addr_info"])
 
-pod, interfaces = VipInterface(*json.loads(sys.argv[1])), Interfaces(Clock())
+pod, interfaces = VipInterface(*json.loads(sys.argv[1])), InterfaceConfigurator(Clock())
 applied = [interfaces.apply([pod], 0) for _ in range(2)]
 routes = [route(source) for source in ("10.0.2.5", "10.0.2.9")]
 configured = addresses()
@@ -531,7 +543,7 @@ exec "$@"
 WAYS = """
 import json, subprocess, sys
 from cloudvip.base.clock import Clock
-from cloudvip.base.interfaces import Interfaces, VipInterface
+from cloudvip.base.interfaces import InterfaceConfigurator, VipInterface
 
 def ways():
     found = []
@@ -545,7 +557,7 @@ def addresses():
     links = json.loads(subprocess.check_output(["ip", "-json", "-4", "address"]))
     return [(link["ifname"], link["mtu"], link["addr_info"]) for link in links]
 
-vnics, interfaces = [VipInterface(*entry) for entry in json.loads(sys.argv[1])], Interfaces(Clock())
+vnics, interfaces = [VipInterface(*entry) for entry in json.loads(sys.argv[1])], InterfaceConfigurator(Clock())
 before = [ways(), addresses()]
 applied = [interfaces.apply(vnics, 0) for _ in range(2)]
 after = [ways(), addresses()]
@@ -598,7 +610,7 @@ def test_an_interface_that_comes_up_late_is_waited_for_and_not_touched() -> None
             super().sleep(seconds)
             kernel.links["ens7"] = kernel.links["ens7"]._replace(up=True)
 
-    done = Interfaces(Clock(), kernel).apply([shared], 30)
+    done = InterfaceConfigurator(Clock(), kernel).apply([shared], 30)
 
     assert [line for line in done if line.startswith("route")] == [
         "route replace 10.0.2.0/28 dev ens7 table 7000 protocol kernel",

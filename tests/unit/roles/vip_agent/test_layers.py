@@ -93,9 +93,9 @@ from cloudvip.clouds.driver import Cloud
 
 
 def _driver(config, state, clock):
-    from cloudvip.clouds.l2.driver import L2
+    from cloudvip.clouds.l2.driver import L2Driver
 
-    return L2(config, state, clock)
+    return L2Driver(config, state, clock)
 
 
 CLOUD = Cloud(_driver)

@@ -14,13 +14,13 @@ from cloudvip.base.findings import failure
 from cloudvip.base.model import Outcome
 from cloudvip.base.state import DURABLE_DIRECTORY, State
 from cloudvip.cli.maintenance import enter, leave, transition
-from cloudvip.core.maintenance import LEAVE, Maintenance, Period
+from cloudvip.core.maintenance import LEAVE, Maintenance, MaintenancePeriod
 from cloudvip.core.mover import MOVING
-from cloudvip.engines.engine import NO_SPARE, Votes
-from cloudvip.engines.external.engine import External
+from cloudvip.engines.engine import NO_SPARE, QuorumStatus
+from cloudvip.engines.external.engine import ExternalEngine
 from cloudvip.engines.pacemaker import withdrawal as pacemaker
-from cloudvip.engines.steering import MoveError, Progress
-from cloudvip.engines.withdrawal import Remaining, Withdrawal
+from cloudvip.engines.steering import MoveError, MoveProgress
+from cloudvip.engines.withdrawal import PendingHandover, Withdrawal
 from cloudvip.report.metrics import metrics
 from cloudvip.report.status import status, status_and_verdict
 from cloudvip.report.status_text import table
@@ -28,7 +28,7 @@ from cloudvip.report.status_text import table
 from tests.unit.interpreter import ROOT
 from tests.unit.roles.vip_agent.fakes import OTHER_VNIC, POD1, TRANSIT
 
-PERIOD = Period('disk "2" \\ ü', 1700000000)
+PERIOD = MaintenancePeriod('disk "2" \\ ü', 1700000000)
 
 
 class Scripted(Withdrawal):
@@ -47,7 +47,7 @@ class Scripted(Withdrawal):
         self.out = True
 
     def remaining(self):
-        return Remaining()
+        return PendingHandover()
 
     def is_restored(self):
         return True
@@ -64,9 +64,9 @@ class Person:
         self.engine.steering.return_value = self.steering = Mock(source="vr1", target="")
         self.fit, self.doctor = Mock(return_value=["vr2"]), Mock(return_value=[])
         monkeypatch.setattr(transition, "deciding", lambda _: self.engine)
-        monkeypatch.setattr(enter, "Targets", lambda *_: SimpleNamespace(fit=self.fit))
+        monkeypatch.setattr(enter, "MoveTargets", lambda *_: SimpleNamespace(fit=self.fit))
         monkeypatch.setattr(leave, "doctor", self.doctor)
-        monkeypatch.setattr(leave, "Interfaces", Mock())
+        monkeypatch.setattr(leave, "InterfaceConfigurator", Mock())
         monkeypatch.setattr("cloudvip.cli.background.run", self._in_this_process)
         monkeypatch.setattr("os.geteuid", lambda: 0)
 
@@ -125,11 +125,11 @@ def test_a_node_backs_off_if_the_other_one_enters_at_the_same_time(person, bench
 
 def test_a_holder_enters_only_if_its_move_succeeds(person, bench):
     bench.mover.claim("main", 50)
-    person.steering.progress.return_value = Progress("vr1", "503")
+    person.steering.progress.return_value = MoveProgress("vr1", "503")
     assert (person.runs("on"), person.state) == (1, (None, False))
 
     person.steering.begin.side_effect = lambda: (bench.mover.release("main"), bench.lose(TRANSIT, POD1))
-    person.steering.progress.return_value = Progress("vr2")
+    person.steering.progress.return_value = MoveProgress("vr2")
     assert (person.runs("on"), person.state) == (0, ("", True))
 
 
@@ -150,7 +150,7 @@ def test_a_node_that_was_taken_out_by_hand_returns_too(person):
 
 
 def test_an_external_election_is_refused_by_name(person):
-    person.engine = External()
+    person.engine = ExternalEngine()
 
     assert (person.runs("on"), "'external'" in person.saw) == (4, True)
 
@@ -210,12 +210,12 @@ def test_the_reports_show_the_reason_the_time_and_an_engine_that_disagrees(bench
 @pytest.mark.parametrize(
     ("nodes", "resting", "votes", "policy", "is_refused"),
     [
-        ("ab", "", Votes("spare"), "stop", False),
-        ("ab", "", Votes(NO_SPARE, "", False), "stop", True),
-        ("abc", "b", Votes("spare"), "stop", True),
-        ("abc", "b", Votes("spare"), "ignore", False),
-        ("abcd", "b", Votes("spare"), "stop", True),
-        ("abcd", "b", Votes("spare", "", True), "stop", False),
+        ("ab", "", QuorumStatus("spare"), "stop", False),
+        ("ab", "", QuorumStatus(NO_SPARE, "", False), "stop", True),
+        ("abc", "b", QuorumStatus("spare"), "stop", True),
+        ("abc", "b", QuorumStatus("spare"), "ignore", False),
+        ("abcd", "b", QuorumStatus("spare"), "stop", True),
+        ("abcd", "b", QuorumStatus("spare", "", True), "stop", False),
     ],
 )
 def test_the_quorum_must_survive_a_reboot_of_all_nodes_in_maintenance(

@@ -9,7 +9,7 @@ import re
 from pathlib import Path
 
 import pytest
-from cloudvip.engines.engine import NO_MEMBER, NO_QUORUM, STANDBY, EngineStatus, Obstacle, Votes
+from cloudvip.engines.engine import NO_MEMBER, NO_QUORUM, STANDBY, EngineStatus, Obstacle, QuorumStatus
 from cloudvip.report import metrics as module
 from cloudvip.report.metrics import Family, Sample, metrics, render
 
@@ -138,7 +138,7 @@ def test_what_the_engine_says(
 def test_whether_the_quorum_device_answers(
     bench: Bench, monkeypatch: pytest.MonkeyPatch, answers: bool | None, expected: list[int]
 ) -> None:
-    monkeypatch.setattr(module, "quorum", lambda _: Votes(device=answers))
+    monkeypatch.setattr(module, "quorum", lambda _: QuorumStatus(device=answers))
 
     assert values(metrics(bench.mover), "cloudvip_quorum_device") == expected
 

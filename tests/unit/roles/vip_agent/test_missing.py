@@ -6,7 +6,7 @@ import json
 import pytest
 from cloudvip.base.model import Outcome
 from cloudvip.core.adopt import adopt
-from cloudvip.engines.steering import Progress
+from cloudvip.engines.steering import MoveProgress
 from cloudvip.report.history import sentence
 from cloudvip.report.metrics import metrics
 
@@ -129,7 +129,7 @@ def test_a_planned_move_ends_when_the_rest_has_arrived(holder, deleted):
     for vip in deleted:
         holder.cloud.delete(vip)
 
-    assert moved(holder, lambda _: Progress("vr2")).failure == ""
+    assert moved(holder, lambda _: MoveProgress("vr2")).failure == ""
     assert holder.mover.lingering.of("main")
 
 

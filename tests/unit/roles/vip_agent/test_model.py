@@ -6,7 +6,17 @@ from __future__ import annotations
 import itertools
 
 import pytest
-from cloudvip.base.model import Decision, Link, Observation, Operation, Outcome, Presence, Vip, decide, may_take_back
+from cloudvip.base.model import (
+    Decision,
+    LinkState,
+    Observation,
+    Operation,
+    Outcome,
+    Presence,
+    Vip,
+    decide,
+    may_take_back,
+)
 
 A = Vip("a", "10.0.0.4", 28, "ens5", "02:00:17:00:00:05")
 B = Vip("b", "10.0.0.36", 28, "ens6", "02:00:17:00:00:06")
@@ -21,7 +31,7 @@ def seen(
     claimed: bool = True,
     cloud: Presence = UNKNOWN,
     local: Presence = HERE,
-    link: Link = Link.UP,
+    link: LinkState = LinkState.UP,
 ) -> Observation:
     return Observation(vip, wanted, claimed, cloud, local, link)
 
@@ -37,12 +47,12 @@ NO, OK, BAD = Outcome.NOT_RUNNING, Outcome.SUCCESS, Outcome.FAILED
         pytest.param(seen(A), seen(B), False, (), OK, OK, id="all there"),
         pytest.param(seen(A), seen(B, local=ELSEWHERE), False, (B,), OK, BAD, id="one missing"),
         pytest.param(seen(A, local=ELSEWHERE), seen(B, local=ELSEWHERE), False, BOTH, OK, NO, id="all missing"),
-        pytest.param(seen(A), seen(B, link=Link.NO_CARRIER), False, (), BAD, BAD, id="no carrier"),
+        pytest.param(seen(A), seen(B, link=LinkState.NO_CARRIER), False, (), BAD, BAD, id="no carrier"),
         pytest.param(
-            seen(A), seen(B, local=ELSEWHERE, link=Link.NO_CARRIER), False, (), BAD, BAD, id="missing, no carrier"
+            seen(A), seen(B, local=ELSEWHERE, link=LinkState.NO_CARRIER), False, (), BAD, BAD, id="missing, no carrier"
         ),
         pytest.param(
-            seen(A, link=Link.NO_CARRIER),
+            seen(A, link=LinkState.NO_CARRIER),
             seen(B, local=ELSEWHERE),
             False,
             (),
@@ -50,13 +60,13 @@ NO, OK, BAD = Outcome.NOT_RUNNING, Outcome.SUCCESS, Outcome.FAILED
             BAD,
             id="missing, no carrier on another",
         ),
-        pytest.param(seen(A), seen(B, link=Link.UNKNOWN), False, (), OK, OK, id="carrier unknown"),
+        pytest.param(seen(A), seen(B, link=LinkState.UNKNOWN), False, (), OK, OK, id="carrier unknown"),
         pytest.param(
-            seen(A), seen(B, local=ELSEWHERE, link=Link.MISSING), False, (), BAD, BAD, id="one interface missing"
+            seen(A), seen(B, local=ELSEWHERE, link=LinkState.MISSING), False, (), BAD, BAD, id="one interface missing"
         ),
         pytest.param(
-            seen(A, local=ELSEWHERE, link=Link.MISSING),
-            seen(B, local=ELSEWHERE, link=Link.MISSING),
+            seen(A, local=ELSEWHERE, link=LinkState.MISSING),
+            seen(B, local=ELSEWHERE, link=LinkState.MISSING),
             False,
             (),
             NO,
@@ -134,9 +144,9 @@ def test_monitor(
     ("observation", "reason"),
     [
         (seen(B, local=ELSEWHERE), "address missing: 10.0.0.36 on ens6"),
-        (seen(B, link=Link.NO_CARRIER), "10.0.0.36: interface ens6 has no carrier; is it up?"),
+        (seen(B, link=LinkState.NO_CARRIER), "10.0.0.36: interface ens6 has no carrier; is it up?"),
         (
-            seen(B, local=ELSEWHERE, link=Link.MISSING),
+            seen(B, local=ELSEWHERE, link=LinkState.MISSING),
             "10.0.0.36: no interface has the MAC address 02:00:17:00:00:06 (ens6); is it attached?",
         ),
     ],
@@ -212,7 +222,7 @@ def test_an_address_is_taken_back_at_once_then_after_ten_minutes_and_three_times
 
 @pytest.mark.parametrize(("cloud", "repair"), list(itertools.product(Presence, (True, False))))
 def test_audit_says_what_the_interfaces_say_first(cloud: Presence, repair: bool) -> None:
-    observations = [seen(A, cloud=cloud, link=Link.NO_CARRIER)]
+    observations = [seen(A, cloud=cloud, link=LinkState.NO_CARRIER)]
 
     assert decide(Operation.AUDIT, observations, repair=repair) == decide(
         Operation.MONITOR, observations, repair=repair
@@ -227,9 +237,10 @@ def test_claim_assigns_always_and_adds_what_is_not_there(cloud: Presence, local:
 
 
 @pytest.mark.parametrize(
-    ("link", "refused"), [(Link.UP, False), (Link.UNKNOWN, False), (Link.NO_CARRIER, True), (Link.MISSING, True)]
+    ("link", "refused"),
+    [(LinkState.UP, False), (LinkState.UNKNOWN, False), (LinkState.NO_CARRIER, True), (LinkState.MISSING, True)],
 )
-def test_claim_is_refused_as_a_whole_if_one_interface_cannot_carry_it(link: Link, refused: bool) -> None:
+def test_claim_is_refused_as_a_whole_if_one_interface_cannot_carry_it(link: LinkState, refused: bool) -> None:
     decision = decide(Operation.CLAIM, [seen(A, link=link), seen(B)])
 
     assert (decision.outcome is Outcome.FAILED) == refused
@@ -251,7 +262,7 @@ def test_claim_takes_off_what_is_no_longer_wanted() -> None:
         pytest.param(seen(B, claimed=False), Decision(Outcome.SUCCESS, assign=(B,)), id="added, already there"),
         pytest.param(seen(B, wanted=False), Decision(Outcome.SUCCESS, remove=(B,)), id="dropped"),
         pytest.param(
-            seen(B, claimed=False, local=ELSEWHERE, link=Link.NO_CARRIER),
+            seen(B, claimed=False, local=ELSEWHERE, link=LinkState.NO_CARRIER),
             Decision(Outcome.SUCCESS, refused=((B, "10.0.0.36: interface ens6 has no carrier; is it up?"),)),
             id="added, no carrier",
         ),

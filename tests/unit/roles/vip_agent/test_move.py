@@ -13,7 +13,7 @@ from cloudvip.base.netdev import Netdev
 from cloudvip.cli import background
 from cloudvip.core.mover import Mover
 from cloudvip.engines.move import delivered_to, move
-from cloudvip.engines.steering import MoveError, Progress, Steering
+from cloudvip.engines.steering import MoveError, MoveProgress, Steering
 from cloudvip.report.doctor import doctor
 
 from tests.unit.roles.vip_agent.fakes import OTHER_VNIC, POD1, TRANSIT
@@ -58,7 +58,7 @@ def moved(bench, script):
 def test_it_ends_only_when_the_cloud_delivers_every_vip_to_the_target(holder):
     def script(seconds):
         holder.lose(TRANSIT, *[POD1] * (seconds > 8))
-        return Progress("vr2")
+        return MoveProgress("vr2")
 
     ended = moved(holder, script)
 
@@ -69,15 +69,15 @@ def test_the_group_lingers_for_as_long_as_a_claim_takes_to_fail_and_then_comes_b
     def script(seconds):
         assert holder.mover.lingering.of("main")
         if seconds < 100:
-            return Progress(busy=True)
+            return MoveProgress(busy=True)
         holder.mover.claim("main", 50)
-        return Progress("vr1", "503")
+        return MoveProgress("vr1", "503")
 
     assert moved(holder, script).result == "the move of main has failed, and vr1 serves it: 503"
 
 
 def test_a_move_that_gets_nowhere_is_given_up(holder):
-    ended = moved(holder, lambda _: Progress())
+    ended = moved(holder, lambda _: MoveProgress())
 
     assert "no node is known to serve it: it has not arrived within 62 s" in ended.result
 

@@ -7,7 +7,7 @@ import json
 from collections.abc import Sequence
 
 import pytest
-from cloudvip.base.model import Link, Presence, Vip
+from cloudvip.base.model import LinkState, Presence, Vip
 from cloudvip.base.netdev import Interface, Netdev, NetdevError, find, observe, parse
 
 from tests.unit.roles.vip_agent.fakes import POD1, POD1_V6, TRANSIT, FakeIp
@@ -86,17 +86,17 @@ def test_the_interface_is_found_by_mac(interfaces: list[Interface], expected: st
 
 
 def test_sight_tells_unknown_from_absent() -> None:
-    assert observe(None, VIP) == (Presence.UNKNOWN, Link.UNKNOWN)
-    assert observe([], VIP) == (Presence.ELSEWHERE, Link.MISSING)
-    assert observe(parse(OUTPUT), VIP) == (Presence.HERE, Link.UP)
-    assert observe([interface("ens5", carrier=False)], VIP) == (Presence.ELSEWHERE, Link.NO_CARRIER)
+    assert observe(None, VIP) == (Presence.UNKNOWN, LinkState.UNKNOWN)
+    assert observe([], VIP) == (Presence.ELSEWHERE, LinkState.MISSING)
+    assert observe(parse(OUTPUT), VIP) == (Presence.HERE, LinkState.UP)
+    assert observe([interface("ens5", carrier=False)], VIP) == (Presence.ELSEWHERE, LinkState.NO_CARRIER)
 
 
 def test_sight_compares_whole_addresses() -> None:
     near = Interface("ens5", VIP.mac, True, False, {"10.0.0.40": (32,), "110.0.0.4": (32,), "2001:db8::40": (128,)})
 
-    assert observe([near], VIP) == (Presence.ELSEWHERE, Link.UP)
-    assert observe([near], VIP6) == (Presence.ELSEWHERE, Link.UP)
+    assert observe([near], VIP) == (Presence.ELSEWHERE, LinkState.UP)
+    assert observe([near], VIP6) == (Presence.ELSEWHERE, LinkState.UP)
 
 
 def test_change_puts_on_and_takes_off_both_families_in_one_process() -> None:

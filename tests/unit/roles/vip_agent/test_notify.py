@@ -16,7 +16,7 @@ import pytest
 from cloudvip.base.errors import CloudError, ErrorKind
 from cloudvip.base.process import ProcessError
 from cloudvip.base.state import State
-from cloudvip.report.notify import Hook, Notifier, Sender, notify
+from cloudvip.report.notify import Hook, HookSender, Notifier, notify
 
 from tests.unit.roles.vip_agent.fakes import FakeClock, FakeLog
 from tests.unit.roles.vip_agent.tapped import TappedCloud
@@ -116,7 +116,7 @@ def test_a_command_gets_the_event_in_its_environment_and_its_input(tmp_path: Pat
     script = tmp_path / "hook"
     script.write_text('#!/bin/sh\necho "$1 $CLOUDVIP_GROUP $CLOUDVIP_REASON" >"$2"; cat >>"$2"\n')
     script.chmod(0o755)
-    sender = Sender({}, State(str(tmp_path)), FakeClock())
+    sender = HookSender({}, State(str(tmp_path)), FakeClock())
 
     sender.send(Hook("command", f"{script} now {tmp_path}/out", ()), event(1))
     line, data = (tmp_path / "out").read_text().splitlines()
@@ -150,7 +150,7 @@ def server() -> Iterator[tuple[str, list[tuple[str, Any]]]]:
 
 def test_a_web_hook_gets_a_text_and_the_event(server: tuple[str, list[tuple[str, Any]]], tmp_path: Path) -> None:
     url, got = server
-    sender = Sender({}, State(str(tmp_path)), FakeClock())
+    sender = HookSender({}, State(str(tmp_path)), FakeClock())
     hook = Hook("url", url + "/a/b/?c=d", ())
 
     with pytest.raises(CloudError, match="503"):
@@ -162,7 +162,7 @@ def test_a_web_hook_gets_a_text_and_the_event(server: tuple[str, list[tuple[str,
 
 def test_a_topic_gets_a_signed_message(cloud: TappedCloud, tmp_path: Path) -> None:
     settings = {"oci": {**cloud.settings(), "notification_endpoint": cloud.url}}
-    sender = Sender(settings, State(str(tmp_path / "run")), cloud.clock)
+    sender = HookSender(settings, State(str(tmp_path / "run")), cloud.clock)
 
     with pytest.raises(CloudError):
         # This cloud has no topics, and says so.
@@ -181,7 +181,7 @@ def test_a_web_hook_may_have_its_key_right_after_the_host(
     hook = Hook("url", url + "?key=secret", ())
 
     with pytest.raises(CloudError, match="503"):
-        Sender({}, State(str(tmp_path)), FakeClock()).send(hook, event(1))
+        HookSender({}, State(str(tmp_path)), FakeClock()).send(hook, event(1))
 
     assert got[0][0] == "/?key=secret"
     assert "secret" not in hook.label

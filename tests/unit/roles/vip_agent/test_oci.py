@@ -17,8 +17,8 @@ from cloudvip.base.config import ConfigError
 from cloudvip.base.errors import ErrorKind
 from cloudvip.base.model import Presence, Vip
 from cloudvip.base.state import State
-from cloudvip.clouds.driver import Assigned, Location
-from cloudvip.clouds.oci.driver import Oci
+from cloudvip.clouds.driver import AssignResult, Location
+from cloudvip.clouds.oci.driver import OciDriver
 from cloudvip.core.config_file import parse
 
 from tests.unit.roles.vip_agent.fakes import OTHER_VNIC, POD1, POD1_V6, TOKEN_LIFETIME, TRANSIT, VNICS, FakeClock, vip
@@ -38,7 +38,7 @@ NOT_FOUND = {"code": "NotAuthorizedOrNotFound", "message": "no such thing"}
 CONFLICT = {"code": "Conflict", "message": "busy"}
 
 
-class Client(Oci):
+class Client(OciDriver):
     """With the claims of one node at hand."""
 
     def __init__(self, settings: dict[str, Any], directory: Path, clock: Clock) -> None:
@@ -48,9 +48,9 @@ class Client(Oci):
         super().__init__(config, self.state, clock)
         self.refusals: list[str] = []
 
-    def claim(self, *vips: Vip, seconds: float = 50) -> list[Assigned]:
+    def claim(self, *vips: Vip, seconds: float = 50) -> list[AssignResult]:
         """What becomes of a claim. `refusals` are the answers to "may this still be sent?", then it may."""
-        results: list[Assigned] = []
+        results: list[AssignResult] = []
         self.assign(
             vips, Deadline(self.clock, seconds), results.append, lambda: self.refusals.pop(0) if self.refusals else ""
         )
@@ -96,7 +96,7 @@ def test_a_configuration_that_lacks_something_of_oci_is_refused(
     config = parse({"version": 1, "cloud": "oci", "oci": data["oci"], "groups": groups}, "config.json")
 
     with pytest.raises(ConfigError, match=message):
-        Oci(config, State(str(tmp_path)), clock)
+        OciDriver(config, State(str(tmp_path)), clock)
 
 
 def test_an_ipv6_address_is_moved_as_an_ipv6_object(client: Client, cloud: TappedCloud) -> None:

@@ -14,7 +14,7 @@ from cloudvip.base import process
 from cloudvip.base.errors import CloudError, ErrorKind
 from cloudvip.base.state import State
 from cloudvip.base.transport import Endpoint
-from cloudvip.clouds.oci.signing import Request, SigningClock, http_date, run_openssl, sign, signed_headers
+from cloudvip.clouds.oci.signing import OciRequest, SigningClock, http_date, run_openssl, sign, signed_headers
 from cryptography.hazmat.primitives.asymmetric.padding import PKCS1v15
 from cryptography.hazmat.primitives.asymmetric.rsa import generate_private_key
 from cryptography.hazmat.primitives.hashes import SHA256
@@ -42,7 +42,7 @@ def needs_tls() -> bool:
 
 
 def test_federation_leaves_the_host_out() -> None:
-    headers = signed_headers(Request("POST", "/v1/x509", "auth.example.com", b"{}"), "k", PEM, NOW, sign_host=False)
+    headers = signed_headers(OciRequest("POST", "/v1/x509", "auth.example.com", b"{}"), "k", PEM, NOW, sign_host=False)
 
     assert 'headers="date (request-target) content-length content-type x-content-sha256"' in headers["authorization"]
 

@@ -8,8 +8,8 @@ from pathlib import Path
 import pytest
 from cloudvip.base.errors import CloudError, ErrorKind
 from cloudvip.base.state import State
-from cloudvip.clouds.oci.driver import Oci
-from cloudvip.clouds.oci.token import Federation, Session, lifetime
+from cloudvip.clouds.oci.driver import OciDriver
+from cloudvip.clouds.oci.token import Federation, TokenCache, lifetime
 from cloudvip.core.config_file import parse
 
 from tests.unit.roles.vip_agent.fakes import TOKEN_LIFETIME, FakeClock
@@ -30,19 +30,19 @@ def state(tmp_path: Path) -> State:
 @pytest.fixture
 def federation(cloud: TappedCloud, state: State, clock: FakeClock) -> Federation:
     config = parse({"version": 1, "cloud": "oci", "oci": cloud.settings(), "groups": {}}, "test")
-    return Federation(Oci(config, state, clock).settings, state, clock)
+    return Federation(OciDriver(config, state, clock).settings, state, clock)
 
 
 @pytest.fixture
-def session(federation: Federation, state: State, clock: FakeClock) -> Session:
-    return Session(federation, state, clock)
+def session(federation: Federation, state: State, clock: FakeClock) -> TokenCache:
+    return TokenCache(federation, state, clock)
 
 
 def test_a_token_is_fetched_once_and_shared_by_way_of_the_cache(
     federation: Federation, cloud: TappedCloud, state: State, clock: FakeClock
 ) -> None:
-    first = Session(federation, state, clock).credential()
-    second = Session(federation, state, clock).credential()
+    first = TokenCache(federation, state, clock).credential()
+    second = TokenCache(federation, state, clock).credential()
 
     assert first == second
     assert len(cloud.of("POST", "/v1/x509")) == 1
@@ -50,7 +50,7 @@ def test_a_token_is_fetched_once_and_shared_by_way_of_the_cache(
 
 
 def test_a_token_is_used_until_half_a_minute_before_its_end(
-    session: Session, cloud: TappedCloud, clock: FakeClock
+    session: TokenCache, cloud: TappedCloud, clock: FakeClock
 ) -> None:
     session.credential()
     clock.sleep(TOKEN_LIFETIME - 31)
@@ -62,14 +62,14 @@ def test_a_token_is_used_until_half_a_minute_before_its_end(
     assert len(cloud.of("POST", "/v1/x509")) == 2
 
 
-def test_a_refresh_is_due_when_the_clock_was_set_back(session: Session, clock: FakeClock) -> None:
+def test_a_refresh_is_due_when_the_clock_was_set_back(session: TokenCache, clock: FakeClock) -> None:
     session.credential()
     clock.sleep(-3600)
 
     assert session.due()
 
 
-def test_the_old_token_stays_if_there_is_no_new_one(session: Session, cloud: TappedCloud) -> None:
+def test_the_old_token_stays_if_there_is_no_new_one(session: TokenCache, cloud: TappedCloud) -> None:
     old = session.credential()
     cloud.metadata_down = True
 
@@ -80,7 +80,7 @@ def test_the_old_token_stays_if_there_is_no_new_one(session: Session, cloud: Tap
     assert session.cached() == old
 
 
-def test_a_refresh_replaces_token_and_key_together(session: Session, cloud: TappedCloud) -> None:
+def test_a_refresh_replaces_token_and_key_together(session: TokenCache, cloud: TappedCloud) -> None:
     old = session.credential()
 
     fresh = session.refresh(lambda _: True)
@@ -91,7 +91,7 @@ def test_a_refresh_replaces_token_and_key_together(session: Session, cloud: Tapp
     assert len(cloud.of("POST", "/v1/x509")) == 2
 
 
-def test_a_refused_token_is_replaced_once_per_process(session: Session, cloud: TappedCloud) -> None:
+def test_a_refused_token_is_replaced_once_per_process(session: TokenCache, cloud: TappedCloud) -> None:
     first = session.credential()
     session.replace(first)
     session.replace(first)
@@ -103,7 +103,7 @@ def test_a_refused_token_is_replaced_once_per_process(session: Session, cloud: T
 
 
 @pytest.mark.parametrize("content", ["", "{}", '{"token": "t", "key": "k", "issued": "x", "expires": 1}', "[]"])
-def test_a_broken_cache_is_no_cache(session: Session, tmp_path: Path, content: str) -> None:
+def test_a_broken_cache_is_no_cache(session: TokenCache, tmp_path: Path, content: str) -> None:
     (tmp_path / "run").mkdir()
     (tmp_path / "run" / "token.json").write_text(content)
 
@@ -111,7 +111,7 @@ def test_a_broken_cache_is_no_cache(session: Session, tmp_path: Path, content: s
     assert session.credential().token
 
 
-def test_a_cache_that_cannot_be_written_does_not_stop_a_claim(session: Session, tmp_path: Path) -> None:
+def test_a_cache_that_cannot_be_written_does_not_stop_a_claim(session: TokenCache, tmp_path: Path) -> None:
     (tmp_path / "run").write_text("a file where the directory should be")
 
     assert session.credential().token
@@ -128,7 +128,7 @@ def test_a_cache_that_cannot_be_written_does_not_stop_a_claim(session: Session, 
     ],
 )
 def test_what_the_federation_may_answer(
-    session: Session, cloud: TappedCloud, status: int, body: object, kind: ErrorKind
+    session: TokenCache, cloud: TappedCloud, status: int, body: object, kind: ErrorKind
 ) -> None:
     cloud.faults.append(Fault("POST", "/v1/x509", status, body, count=2))
 
@@ -139,7 +139,7 @@ def test_what_the_federation_may_answer(
 
 
 def test_a_federation_that_knows_only_the_old_fingerprint_is_asked_with_that(
-    session: Session, cloud: TappedCloud
+    session: TokenCache, cloud: TappedCloud
 ) -> None:
     cloud.faults.append(Fault("POST", "/v1/x509", 401, {"code": "NotAuthenticated", "message": "no"}))
 

@@ -7,7 +7,7 @@ from unittest.mock import Mock
 import pytest
 from cloudvip.base.generation import Generation, generation_of
 from cloudvip.base.model import Outcome
-from cloudvip.engines.exchange import Exchange, Health, decode
+from cloudvip.engines.exchange import HealthExchange, HealthMessage, decode
 from cloudvip.report import health
 from cloudvip.report.doctor import doctor
 from cloudvip.report.metrics import metrics
@@ -19,11 +19,11 @@ SPLIT = {"main": [STAYING], "apart": [LEAVING]}
 
 
 def peer(number=2, digest="new", groups=SPLIT, held=()):
-    sent = Health("", {}, "", "", generation=Generation(number, digest, "vips"), groups=groups, held=held)
+    sent = HealthMessage("", {}, "", "", generation=Generation(number, digest, "vips"), groups=groups, held=held)
     return decode(sent.encode())
 
 
-class Node(Exchange):
+class Node(HealthExchange):
     """A node of generation 1, whose group `main` has both VIPs."""
 
     def __init__(self, bench):
@@ -36,7 +36,7 @@ class Node(Exchange):
         self.restart()
 
     def restart(self):
-        self._watcher = health.Watcher(self.mover, self.mover.config(), Mock(), self)
+        self._watcher = health.HealthLoop(self.mover, self.mover.config(), Mock(), self)
 
     def ask(self):
         return self.others

@@ -10,7 +10,7 @@ from cloudvip.core.address import LostAddress, lost_address
 from cloudvip.engines.engine import EngineStatus, Obstacle
 from cloudvip.engines.keepalived.address import AddressGuard
 from cloudvip.report.doctor import doctor
-from cloudvip.report.verdict import Verdict
+from cloudvip.report.verdict import NodeVerdict
 
 from tests.unit.roles.vip_agent.fakes import MACS, POD1, TRANSIT, FakeIp
 from tests.unit.roles.vip_agent.test_fence_devices import rack
@@ -79,7 +79,7 @@ def test_the_doctor_names_both_addresses_and_no_command_that_would_keep_the_new_
     monkeypatch.setattr("cloudvip.report.doctor.engine_status", lambda *_: stopped)
     readdress(bench.ip, NEW)
 
-    (reason,) = Verdict(doctor(bench.mover)).reasons()
+    (reason,) = NodeVerdict(doctor(bench.mover)).reasons()
 
     assert (reason["kind"], reason["temporary"]) == ("address", False)
     assert f"from {OLD} to {NEW}" in reason["text"]

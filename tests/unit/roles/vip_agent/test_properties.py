@@ -14,7 +14,7 @@ import pytest
 from cloudvip.base import interfaces, netdev, packet_filter, transport
 from cloudvip.base.config import ConfigError, Reader, read
 from cloudvip.base.errors import CloudError
-from cloudvip.base.model import Link, Observation, Operation, Outcome, Presence, Vip, decide
+from cloudvip.base.model import LinkState, Observation, Operation, Outcome, Presence, Vip, decide
 from cloudvip.base.process import ProcessError
 from cloudvip.base.state import State
 from cloudvip.base.systemd import Unit
@@ -62,7 +62,7 @@ def directory():
 # decide
 
 VIPS = [Vip.read({**POD1, "address": f"10.0.0.{number}"}) for number in range(4)]
-STATES = st.tuples(st.booleans(), st.booleans(), *map(st.sampled_from, (Presence, Presence, Link)))
+STATES = st.tuples(st.booleans(), st.booleans(), *map(st.sampled_from, (Presence, Presence, LinkState)))
 GROUPS = st.lists(STATES, max_size=len(VIPS)).map(
     lambda states: [Observation(VIPS[i], *s) for i, s in enumerate(states)]
 )

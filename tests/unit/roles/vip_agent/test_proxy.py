@@ -12,7 +12,7 @@ from cloudvip.base import proxy
 from cloudvip.base.errors import CloudError
 from cloudvip.base.process import ProcessError
 from cloudvip.base.state import State
-from cloudvip.report.notify import Hook, Sender
+from cloudvip.report.notify import Hook, HookSender
 
 from tests.unit.roles.vip_agent.fakes import FakeClock
 from tests.unit.roles.vip_agent.test_notify import event
@@ -67,7 +67,7 @@ def server(served, monkeypatch):
 
 
 def send(tmp_path, kind, target):
-    Sender({}, State(str(tmp_path)), FakeClock()).send(Hook(kind, target, ()), event(1))
+    HookSender({}, State(str(tmp_path)), FakeClock()).send(Hook(kind, target, ()), event(1))
 
 
 def test_https_goes_through_a_tunnel_and_only_the_proxy_gets_the_login(server, environment, tmp_path, monkeypatch):

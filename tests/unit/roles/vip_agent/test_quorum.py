@@ -7,7 +7,7 @@ from types import SimpleNamespace
 
 import pytest
 from cloudvip.base.config import Reader
-from cloudvip.engines.engine import Votes
+from cloudvip.engines.engine import QuorumStatus
 from cloudvip.engines.pacemaker.quorum import quorum, read
 
 SHOWN = """Quorum information
@@ -57,7 +57,7 @@ def test_what_the_next_loss_means(
 
 
 def test_without_votes_nothing_is_said() -> None:
-    assert read("Cannot initialize QUORUM service\n", "qd1") == Votes()
+    assert read("Cannot initialize QUORUM service\n", "qd1") == QuorumStatus()
 
 
 @pytest.mark.parametrize(("engine", "counts"), [("pacemaker", True), ("keepalived", False), ("external", False)])

@@ -18,7 +18,7 @@ from cloudvip.core.audit import audit
 from cloudvip.core.events import BOX
 from cloudvip.core.fencing import Fencing
 from cloudvip.engines.pacemaker import fence
-from cloudvip.report.doctor import Node as View
+from cloudvip.report.doctor import ExaminedNode as View
 
 from lab.aws.account import History
 from lab.aws.addresses import CHANGES

@@ -20,8 +20,8 @@ from cloudvip.base.state import State
 from cloudvip.core.mover import Mover
 from cloudvip.core.router.watch import repair
 from cloudvip.report.doctor import SERVING
-from cloudvip.report.doctor.node import Node
-from cloudvip.report.verdict import Verdict
+from cloudvip.report.doctor.node import ExaminedNode
+from cloudvip.report.verdict import NodeVerdict
 
 directory, action, slow = sys.argv[1:]
 for name in ("_run_with_spawn", "_run_with_subprocess"):
@@ -32,8 +32,8 @@ mover = Mover(directory + "/config.json", State(directory + "/run"))
 mover.clock.sleep = lambda _: None
 if action == "repair":
     repair(mover)
-node = Node(mover, mover.config(), Deadline(mover.clock, math.inf))
-verdict = Verdict([finding for step in SERVING for finding in step(node)])
+node = ExaminedNode(mover, mover.config(), Deadline(mover.clock, math.inf))
+verdict = NodeVerdict([finding for step in SERVING for finding in step(node)])
 warnings = [[each.text, each.remedy] for each in verdict.findings if each.level.value == "warning"]
 print(json.dumps({"fit": verdict.would_take_over, "unserved": sorted(node.unserved), "warnings": warnings}))
 """

@@ -15,7 +15,7 @@ from cloudvip.base.config import Reader
 from cloudvip.core.services import states
 from cloudvip.engines.pacemaker import unit
 from cloudvip.engines.services import ServiceRunner
-from cloudvip_check_trial.trial import Trial
+from cloudvip_check_trial.trial import CheckTrial
 
 from tests.unit.roles.vip_agent.checking import exists
 from tests.unit.roles.vip_agent.conftest import Bench
@@ -175,7 +175,7 @@ def test_the_engine_tries_a_new_check_and_does_not_act_on_it(
     monitors = []
     clock = SimpleNamespace(monotonic=lambda: 100.0, sleep=lambda _: monitors.append(web.agent("monitor")))
     monkeypatch.setattr("cloudvip_check_trial.trial.time", clock)
-    trial = Trial("root", [], [{"unit": "web", "group": "main", "check": web.check}], web.bench.state, web)
+    trial = CheckTrial("root", [], [{"unit": "web", "group": "main", "check": web.check}], web.bench.state, web)
 
     tried = trial.by_engine()["tried"]
 

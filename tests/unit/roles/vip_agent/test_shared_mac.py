@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from cloudvip.base.interfaces import Current, Link, VipInterface, parse, plan
+from cloudvip.base.interfaces import KernelLink, KernelState, VipInterface, parse, plan
 from cloudvip.base.model import Vip
 from cloudvip.base.netdev import Interface, find
 from cloudvip.core import config_file
@@ -195,12 +195,12 @@ def test_keepalived_is_not_told_to_track_the_parent_of_a_vlan(
 
 def test_the_answers_of_a_vip_in_a_vlan_are_not_routed_through_its_parent() -> None:
     parent, vlan = (
-        Link("eth0", MAC, 1500, True, frozenset()),
-        Link("vlan3", MAC, 1500, True, frozenset({("10.0.3.1", 24)})),
+        KernelLink("eth0", MAC, 1500, True, frozenset()),
+        KernelLink("vlan3", MAC, 1500, True, frozenset({("10.0.3.1", 24)})),
     )
     wanted = VipInterface(MAC, "10.0.3.1", 24, "10.0.3.254", 7000, (IN_VLAN,), None)
 
-    lines = plan([wanted], Current((parent, vlan), frozenset(), frozenset()))
+    lines = plan([wanted], KernelState((parent, vlan), frozenset(), frozenset()))
 
     assert "route replace default via 10.0.3.254 dev vlan3 table 7000 protocol kernel" in lines
     assert not [line for line in lines if line.startswith("route") and "eth0" in line]

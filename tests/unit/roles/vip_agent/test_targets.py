@@ -7,7 +7,7 @@ import pytest
 from cloudvip.base.findings import failure
 from cloudvip.base.generation import Generation
 from cloudvip.base.model import Claim, Vip
-from cloudvip.engines.reply import Reason, Reply, decode_reply
+from cloudvip.engines.reply import VerdictReason, VerdictReply, decode_reply
 from cloudvip.engines.steering import MoveError
 from cloudvip.report.inquiry import fit_first
 from cloudvip.report.verdict import UNSERVED
@@ -154,11 +154,11 @@ def test_a_reply_fits_into_one_packet(pair):
 
 @given(st.integers(0, 80), st.integers(0, 9), st.binary(max_size=9))
 def test_a_damaged_message_is_a_reply_or_nothing(at, length, instead):
-    reply = Reply(("a",), (Reason("why", "how", True, "kind", ("main",)),), ("b",))
+    reply = VerdictReply(("a",), (VerdictReason("why", "how", True, "kind", ("main",)),), ("b",))
     message = json.dumps(reply).encode()
 
     assert decode_reply(message) == reply
-    assert isinstance(decode_reply(message[:at] + instead + message[at + length :]), Reply | None)
+    assert isinstance(decode_reply(message[:at] + instead + message[at + length :]), VerdictReply | None)
 
 
 def test_no_move_is_planned_while_the_holder_serves_a_vip_with_its_former_group(pair):

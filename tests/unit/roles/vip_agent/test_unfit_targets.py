@@ -11,7 +11,7 @@ from ansible_collections.cloudvip.ha.plugins.plugin_utils._operations.removal im
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._reports import answers
 from cloudvip.base.findings import failure
 from cloudvip.engines.steering import MoveError
-from cloudvip.report.verdict import ENGINE, NOT_FORWARDING, Verdict
+from cloudvip.report.verdict import ENGINE, NOT_FORWARDING, NodeVerdict
 
 from tests.unfit_targets import OPERATIONS, UNFIT
 from tests.unit.plugins.plugin_utils._reports.test_verdict import node
@@ -35,7 +35,7 @@ FINDINGS = {
 def answer(state, engine, holds=False):
     if FINDINGS[state] is None:
         return {"msg": "No route to host", "unreachable": True}
-    verdict = Verdict(FINDINGS[state])
+    verdict = NodeVerdict(FINDINGS[state])
     said = node(holds, engine=engine, would_take_over=verdict.would_take_over, reasons=verdict.reasons())
     groups = {"main": {**said["groups"]["a"], "lingering": None}}
     return {"rc": 0, "stdout": json.dumps({**said, "groups": groups, "maintenance": None})}

@@ -12,7 +12,7 @@ EXCHANGE = """
 import socket, sys, time
 from types import SimpleNamespace
 from cloudvip.engines.keepalived.verdicts import VerdictMessages
-from cloudvip.engines.reply import Reason, Reply
+from cloudvip.engines.reply import VerdictReason, VerdictReply
 
 site = {"addresses": {"n1": "127.0.0.11", "n2": "127.0.0.12"}}
 holder, target = (VerdictMessages(SimpleNamespace(node=node, site=site)) for node in site["addresses"])
@@ -20,7 +20,7 @@ keepalived = socket.socket(socket.AF_INET, socket.SOCK_RAW, 112) if sys.argv[1] 
 end, replies = time.monotonic() + 10, {}
 while not replies and time.monotonic() < end:
     replies = holder.ask("0123456789abcdef", ["n2"])
-    target.publish(Reply(tuple(target.requests()), (Reason("why"),)))
+    target.publish(VerdictReply(tuple(target.requests()), (VerdictReason("why"),)))
 holder.close()
 print(*replies["n2"].answered, *replies["n2"].reasons, open("/proc/net/raw").read().count(":0070 "))
 """

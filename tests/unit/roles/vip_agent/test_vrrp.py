@@ -14,9 +14,9 @@ from cloudvip.base.model import Outcome
 from cloudvip.core.mover import Result
 from cloudvip.engines.keepalived.adverts import Adverts
 from cloudvip.engines.keepalived.config import name_interfaces
-from cloudvip.engines.keepalived.consumer import Consumer, Event, latest_events
+from cloudvip.engines.keepalived.consumer import Consumer, VrrpEvent, latest_events
 from cloudvip.engines.keepalived.worker import VrrpWorker, handover
-from cloudvip.engines.schedule import Task
+from cloudvip.engines.schedule import GroupTask
 
 from tests.unit.roles.vip_agent.conftest import Bench
 from tests.unit.roles.vip_agent.fakes import OTHER_VNIC, POD1, TRANSIT, VNICS, vip
@@ -32,8 +32,8 @@ MASTER, BACKUP, CONTESTED = (
 def test_of_events_that_come_together_only_the_last_one_counts() -> None:
     lines = (MASTER + BACKUP + b'INSTANCE "pods" MASTER 160\n' + MASTER + CONTESTED).split(b"\n")
 
-    assert latest_events(lines) == [Event("main", "MASTER", True), Event("pods", "MASTER", False)]
-    assert latest_events((CONTESTED + MASTER + BACKUP).split(b"\n")) == [Event("main", "BACKUP", False)]
+    assert latest_events(lines) == [VrrpEvent("main", "MASTER", True), VrrpEvent("pods", "MASTER", False)]
+    assert latest_events((CONTESTED + MASTER + BACKUP).split(b"\n")) == [VrrpEvent("main", "BACKUP", False)]
 
 
 def test_lines_that_are_not_about_an_instance_s_state_are_passed_over() -> None:
@@ -127,12 +127,12 @@ class Rig:
     def settle(self) -> None:
         """Hold the group until nothing but the regular looks is due, and the next of those in some time."""
         self.hear(MASTER)
-        until(lambda: self.held() and self.next() is Task.CHECK)
+        until(lambda: self.held() and self.next() is GroupTask.CHECK)
         self.bench.clock.sleep(20)
-        until(lambda: self.next() is Task.MONITOR)
+        until(lambda: self.next() is GroupTask.MONITOR)
         self.bench.clock.sleep(2)
 
-    def next(self) -> Task | None:
+    def next(self) -> GroupTask | None:
         due = self.consumer.worker("main").schedule.next()
         return due and due[1] if due and due[0] > self.bench.clock.monotonic() else None
 

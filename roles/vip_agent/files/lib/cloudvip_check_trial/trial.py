@@ -34,7 +34,7 @@ def _in_force(service: Mapping[str, Any]) -> Any:
     return _content(service_check.IN_FORCE.format(service["unit"] + ".service"))
 
 
-class Trial:
+class CheckTrial:
     """Tries the inventory's health checks and services on this node. The methods raise the exceptions in ERRORS.
 
     user: the account that runs the cluster's health checks.

@@ -173,8 +173,8 @@ def test_the_check_of_a_service_comes_into_force_only_after_it_has_passed(tried,
 def test_the_code_of_a_trial_runs_without_the_rest_of_the_program(tmp_path: Path) -> None:
     (tmp_path / "trial.zip").write_bytes(archive())
     code = (
-        "import sys; sys.path.insert(0, 'trial.zip'); from cloudvip_check_trial.trial import Trial, State;"
-        f"print(Trial('root', [{script('no', '/bin/false')}], [], State('run')).before()['failing'])"
+        "import sys; sys.path.insert(0, 'trial.zip'); from cloudvip_check_trial.trial import CheckTrial, State;"
+        f"print(CheckTrial('root', [{script('no', '/bin/false')}], [], State('run')).before()['failing'])"
     )
 
     done = subprocess.run([sys.executable, "-IS", "-c", code], cwd=tmp_path, capture_output=True, text=True, check=True)

@@ -88,7 +88,7 @@ def vip_interfaces(top: Reader) -> Tuple[VipInterface, ...]:
     return tuple(found)
 
 
-class Link(NamedTuple):
+class KernelLink(NamedTuple):
     """A network interface as the kernel reports it.
 
     addresses: pairs of address and prefix length.
@@ -105,7 +105,7 @@ class Link(NamedTuple):
     member: bool = False
 
 
-class Route(NamedTuple):
+class KernelRoute(NamedTuple):
     """An IP route. `gateway` and `source` are empty if the route has none."""
 
     table: int
@@ -115,7 +115,7 @@ class Route(NamedTuple):
     source: str
 
 
-class Rule(NamedTuple):
+class PolicyRule(NamedTuple):
     """A policy routing rule from a source address or network to one of our tables, or to the main table.
 
     needs_port: the rule matches only packets that have a source port.
@@ -127,15 +127,15 @@ class Rule(NamedTuple):
     needs_port: bool = False
 
 
-class Current(NamedTuple):
+class KernelState(NamedTuple):
     """The kernel's current state: all interfaces, our routes and rules, and the main table's static routes."""
 
-    links: Tuple[Link, ...]
-    routes: FrozenSet[Route]
-    rules: FrozenSet[Rule]
-    main: Tuple[Route, ...] = ()
+    links: Tuple[KernelLink, ...]
+    routes: FrozenSet[KernelRoute]
+    rules: FrozenSet[PolicyRule]
+    main: Tuple[KernelRoute, ...] = ()
 
-    def link(self, interface: VipInterface) -> Optional[Link]:
+    def link(self, interface: VipInterface) -> Optional[KernelLink]:
         """Return the link with the interface's MAC address. If a VLAN shares it, prefer the link with the IP address.
 
         For an interface that another program configures, the IP address alone also matches, because bonds and bridges
@@ -148,18 +148,21 @@ class Current(NamedTuple):
         return min(alike, key=lambda link: (own not in link.addresses, link.member), default=None)
 
 
-def _routes(interface: VipInterface, name: str, main: Sequence[Route]) -> List[Route]:
+def _routes(interface: VipInterface, name: str, main: Sequence[KernelRoute]) -> List[KernelRoute]:
     subnet = ipaddress.ip_network((interface.address, interface.prefix), strict=False)
     # The route's source marks the primary address as added by us, so that plan() can remove it later.
     source = interface.address if interface.mtu else ""
     routes = [
-        Route(interface.table, str(subnet), "", name, source),
-        Route(interface.table, "default", interface.gateway, name, ""),
+        KernelRoute(interface.table, str(subnet), "", name, source),
+        KernelRoute(interface.table, "default", interface.gateway, name, ""),
     ]
     network, gateway = interface.ipv6
     has_ipv6 = bool(gateway) and any(":" in vip for vip in interface.vips)
     if has_ipv6:
-        routes += [Route(interface.table, network, "", name, ""), Route(interface.table, _ALL_IPV6, gateway, name, "")]
+        routes += [
+            KernelRoute(interface.table, network, "", name, ""),
+            KernelRoute(interface.table, _ALL_IPV6, gateway, name, ""),
+        ]
     by_destination = {route.destination: route for route in routes}
     for route in main if interface.copies_routes else ():
         if route.interface == name and (has_ipv6 or ":" not in route.destination):
@@ -167,13 +170,13 @@ def _routes(interface: VipInterface, name: str, main: Sequence[Route]) -> List[R
     return list(by_destination.values())
 
 
-def _rules(interface: VipInterface, inside: bool) -> List[Rule]:
+def _rules(interface: VipInterface, inside: bool) -> List[PolicyRule]:
     sources = (interface.address, *interface.vips) if interface.mtu else interface.vips
-    rules = [Rule(source, interface.table, PRIORITY) for source in sources]
-    return rules + [Rule(source, _MAIN, _INSIDE, ":" in source) for source in sources if inside]
+    rules = [PolicyRule(source, interface.table, PRIORITY) for source in sources]
+    return rules + [PolicyRule(source, _MAIN, _INSIDE, ":" in source) for source in sources if inside]
 
 
-def _inside_routes(interface: VipInterface, main: Sequence[Route], outside: Collection[str]) -> List[Route]:
+def _inside_routes(interface: VipInterface, main: Sequence[KernelRoute], outside: Collection[str]) -> List[KernelRoute]:
     """Return copies, for the interface's table, of the main table's IPv6 routes to containers and VPNs.
 
     They serve packets without a port, which the IPv6 rule with priority _INSIDE does not match. That rule requires a
@@ -189,12 +192,12 @@ def _inside_routes(interface: VipInterface, main: Sequence[Route], outside: Coll
     ]
 
 
-def _route_words(route: Route) -> str:
+def _route_words(route: KernelRoute) -> str:
     options = (("via", route.gateway), ("dev", route.interface), ("src", route.source), ("table", str(route.table)))
     return " ".join([route.destination, *(f"{word} {value}" for word, value in options if value)])
 
 
-def _rule_words(rule: Rule) -> str:
+def _rule_words(rule: PolicyRule) -> str:
     if rule.table == _MAIN:
         suppressed = f"suppress_prefixlength {_WIDEST} suppress_ifgroup {_GROUP}"
         ports = " sport 1-65534" if rule.needs_port else ""
@@ -202,7 +205,7 @@ def _rule_words(rule: Rule) -> str:
     return f"from {rule.source} lookup {rule.table} priority {rule.priority}"
 
 
-def plan(desired: Sequence[VipInterface], current: Current) -> List[str]:
+def plan(desired: Sequence[VipInterface], current: KernelState) -> List[str]:
     """Return the `ip -batch` commands, in order, that bring the kernel to the desired state.
 
     Missing interfaces are skipped. An interface that another program configures gets only rules and, once it is up,
@@ -212,8 +215,8 @@ def plan(desired: Sequence[VipInterface], current: Current) -> List[str]:
     address are deleted, but not while it still carries a VIP that has not been released.
     """
     lines: List[str] = []
-    routes: List[Route] = []
-    rules: List[Rule] = []
+    routes: List[KernelRoute] = []
+    rules: List[PolicyRule] = []
     # A configuration from an earlier version omits the interfaces that other programs configure.
     has_all = any(interface.mtu is None for interface in desired)
     known = {current.link(interface) for interface in desired if has_all}
@@ -260,7 +263,7 @@ def plan(desired: Sequence[VipInterface], current: Current) -> List[str]:
     return lines + [f"route delete {_route_words(r)}" for r in stale]
 
 
-def absent(desired: Sequence[VipInterface], current: Current) -> List[str]:
+def absent(desired: Sequence[VipInterface], current: KernelState) -> List[str]:
     """Return a message for each interface that is missing, or that another program should have brought up.
 
     An interface without VIPs that another program configures is not required.
@@ -280,12 +283,12 @@ def absent(desired: Sequence[VipInterface], current: Current) -> List[str]:
     return problems
 
 
-def differences(desired: Sequence[VipInterface], current: Current) -> List[str]:
+def differences(desired: Sequence[VipInterface], current: KernelState) -> List[str]:
     """Return a message for each difference between the desired and the current state."""
     return absent(desired, current) + [f"not done: ip {line}" for line in plan(desired, current)]
 
 
-def without_leftovers(desired: Sequence[VipInterface], current: Current) -> Current:
+def without_leftovers(desired: Sequence[VipInterface], current: KernelState) -> KernelState:
     """Return the kernel's state without the rules and routes of removed VIPs and interfaces, which no reply uses."""
     wanted = [rule for interface in desired for rule in _rules(interface, inside=False)]
     sources, tables = {rule.source for rule in wanted}, {(rule.table, ":" in rule.source) for rule in wanted}
@@ -296,12 +299,12 @@ def without_leftovers(desired: Sequence[VipInterface], current: Current) -> Curr
     )
 
 
-def parse(links: str, routes: str, rules: str, ipv6_routes: str = "[]", ipv6_rules: str = "[]") -> Current:
+def parse(links: str, routes: str, rules: str, ipv6_routes: str = "[]", ipv6_rules: str = "[]") -> KernelState:
     """Parse the JSON output of `ip address`, `ip route show table all` and `ip rule`. Raises NetdevError."""
     try:
-        return Current(
+        return KernelState(
             tuple(
-                Link(
+                KernelLink(
                     str(link["ifname"]),
                     str(link.get("address", "")).lower(),
                     int(link["mtu"]),
@@ -313,7 +316,7 @@ def parse(links: str, routes: str, rules: str, ipv6_routes: str = "[]", ipv6_rul
                 for link in json.loads(links)
             ),
             frozenset(
-                Route(
+                KernelRoute(
                     int(route["table"]),
                     _ALL_IPV6 if ipv6 and route["dst"] == "default" else str(route["dst"]),
                     str(route.get("gateway", "")),
@@ -325,7 +328,7 @@ def parse(links: str, routes: str, rules: str, ipv6_routes: str = "[]", ipv6_rul
                 if _is_ours(route)
             ),
             frozenset(
-                Rule(
+                PolicyRule(
                     str(rule["src"]) + (f"/{rule['srclen']}" if "srclen" in rule else ""),
                     int(rule["table"]) if _is_ours(rule) else _MAIN,
                     int(rule["priority"]),
@@ -336,7 +339,7 @@ def parse(links: str, routes: str, rules: str, ipv6_routes: str = "[]", ipv6_rul
                 if _is_ours(rule) or (rule["priority"] == _INSIDE and rule.get("suppress_ifgroup") == _GROUP)
             ),
             tuple(
-                Route(_MAIN, str(route["dst"]), str(route.get("gateway", "")), str(route["dev"]), "")
+                KernelRoute(_MAIN, str(route["dst"]), str(route.get("gateway", "")), str(route["dev"]), "")
                 for text in (routes, ipv6_routes)
                 for route in json.loads(text)
                 if _is_static(route)
@@ -362,14 +365,14 @@ def _is_ours(entry: Dict[str, Any]) -> bool:
     return table.isdigit() and int(table) in _TABLES
 
 
-class Interfaces(Ip):
+class InterfaceConfigurator(Ip):
     """Reads and configures the VIPs' interfaces, routing tables and policy rules."""
 
     def __init__(self, clock: Clock, run: Run = run_ip) -> None:
         super().__init__(run)
         self._clock = clock
 
-    def read(self) -> Current:
+    def read(self) -> KernelState:
         """Return the kernel's current interfaces, routes and rules. Raises NetdevError."""
         # Without -4, which would omit interfaces that have no IPv4 address yet.
         found = [self.ask("-json", "address", "show")]

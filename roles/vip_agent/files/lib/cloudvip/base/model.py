@@ -23,7 +23,7 @@ class Presence(enum.Enum):
     UNKNOWN = "unknown"
 
 
-class Link(enum.Enum):
+class LinkState(enum.Enum):
     """The state of the interface that a VIP belongs to."""
 
     UP = "up"
@@ -164,7 +164,7 @@ class Observation(NamedTuple):
     claimed: bool
     cloud: Presence
     local: Presence
-    link: Link
+    link: LinkState
     doubtful: bool = False
     gone: bool = False
     free: bool = False
@@ -194,9 +194,9 @@ def _names(observations: Iterable[Observation]) -> str:
 def _link_fault(observation: Observation) -> str:
     """Return why the VIP's interface cannot carry it, or an empty string. An unknown link state is not a fault."""
     vip = observation.vip
-    if observation.link is Link.MISSING:
+    if observation.link is LinkState.MISSING:
         return f"{vip.address}: {vip.missing}; is it attached?"
-    if observation.link is Link.NO_CARRIER:
+    if observation.link is LinkState.NO_CARRIER:
         return f"{vip.address}: interface {vip.interface} has no carrier; is it up?"
     return ""
 

@@ -6,7 +6,7 @@ import math
 from typing import Any, Callable, Dict, Iterable, List, NamedTuple, Optional, Sequence, Tuple
 
 from cloudvip.base import process
-from cloudvip.base.model import Link, Presence, Vip
+from cloudvip.base.model import LinkState, Presence, Vip
 
 # Runs a program, given its argv and stdin, and returns its stdout. Raises process.ProcessError.
 Run = Callable[[Sequence[str], bytes], bytes]
@@ -120,15 +120,15 @@ def _is_in_subnet(interface: Interface, vip: Vip) -> bool:
         return False
 
 
-def observe(interfaces: Optional[Sequence[Interface]], vip: Vip) -> Tuple[Presence, Link]:
+def observe(interfaces: Optional[Sequence[Interface]], vip: Vip) -> Tuple[Presence, LinkState]:
     """Return whether the VIP is on its interface, and the link state. `interfaces` is None if reading them failed."""
     if interfaces is None:
-        return Presence.UNKNOWN, Link.UNKNOWN
+        return Presence.UNKNOWN, LinkState.UNKNOWN
     interface = find(interfaces, vip)
     if interface is None:
-        return Presence.ELSEWHERE, Link.MISSING
+        return Presence.ELSEWHERE, LinkState.MISSING
     local = Presence.HERE if vip.address in interface.addresses else Presence.ELSEWHERE
-    return local, Link.UP if interface.carrier else Link.NO_CARRIER
+    return local, LinkState.UP if interface.carrier else LinkState.NO_CARRIER
 
 
 def run_ip(argv: Sequence[str], data: bytes) -> bytes:

@@ -14,7 +14,7 @@ _GROUPS = MappingProxyType({socket.NETLINK_ROUTE: 0x1 | 0x10 | 0x40 | 0x80 | 0x8
 ADDRESSES: Mapping[int, int] = {socket.NETLINK_ROUTE: 0x10}
 
 
-class Changes:
+class NetlinkWatcher:
     """A netlink subscription that collects events from its creation, or from the last wait()."""
 
     def __init__(self, subscribed: Mapping[int, int] = _GROUPS) -> None:

@@ -69,7 +69,7 @@ class Packet(NamedTuple):
         return None
 
 
-class Rule(NamedTuple):
+class FirewallRule(NamedTuple):
     """A firewall rule, evaluated for one packet.
 
     matches: None if the packet's known fields do not decide it.
@@ -83,14 +83,14 @@ class Rule(NamedTuple):
     only: Tuple[Tuple[str, IPv4Network], ...] = ()
 
 
-class Filter(NamedTuple):
+class BaseChain(NamedTuple):
     """A base chain on the packet's netfilter hook, with all chains of its table that it may jump to."""
 
     program: str
     table: str
     chain: str
     policy: str
-    chains: Dict[str, List[Rule]]
+    chains: Dict[str, List[FirewallRule]]
 
     def __str__(self) -> str:
         return f"{self.program}, table {self.table}, chain {self.chain}"
@@ -124,7 +124,7 @@ class Filter(NamedTuple):
         return ends | {_RETURN}
 
 
-def lost(packets: Iterable[Packet]) -> Dict[Packet, Filter]:
+def lost(packets: Iterable[Packet]) -> Dict[Packet, BaseChain]:
     """Map each packet that the firewall drops to the chain that drops it. Raises process.ProcessError."""
     return Ruleset().lost(packets)
 
@@ -143,26 +143,26 @@ class Ruleset:
     def __init__(self) -> None:
         # iptables-nft and iptables-legacy can be in use together, and each lists only its own rules.
         self._iptables = {name: _ask(f"{name}-save") for name in ("iptables", "iptables-legacy")}
-        self._parsed: Dict[Packet, List[Filter]] = {}
+        self._parsed: Dict[Packet, List[BaseChain]] = {}
         with _parsing():
             self._nft = _ruleset()
 
-    def lost(self, packets: Iterable[Packet]) -> Dict[Packet, Filter]:
+    def lost(self, packets: Iterable[Packet]) -> Dict[Packet, BaseChain]:
         """Map each packet that the firewall drops to the first chain that drops it."""
         with _parsing():
             return {packet: chain for packet in packets for chain in reversed(self._of(packet)) if chain.drops()}
 
-    def blocks(self, packet: Packet, field: str) -> List[Tuple[IPv4Network, Filter]]:
+    def blocks(self, packet: Packet, field: str) -> List[Tuple[IPv4Network, BaseChain]]:
         """Return the networks that are blocked as the packet's "source" or "destination", each with its chain."""
         with _parsing():
             return [(network, each) for each in self._of(packet) for network in each.blocks(each.chain, field)]
 
-    def _of(self, packet: Packet) -> List[Filter]:
+    def _of(self, packet: Packet) -> List[BaseChain]:
         if packet not in self._parsed:
             self._parsed[packet] = list(self._filters(packet))
         return self._parsed[packet]
 
-    def _filters(self, packet: Packet) -> Iterator[Filter]:
+    def _filters(self, packet: Packet) -> Iterator[BaseChain]:
         seen = set()
         for program, text in self._iptables.items():
             for chain in _iptables(program, text, packet):
@@ -223,9 +223,9 @@ def _only(matches: Sequence[Optional[bool]], field: str, value: Any) -> Tuple[Tu
     return tuple(found)
 
 
-def _iptables(program: str, text: str, packet: Packet) -> Iterator[Filter]:
+def _iptables(program: str, text: str, packet: Packet) -> Iterator[BaseChain]:
     for table in re.split(r"^\*", text, flags=re.MULTILINE)[1:]:
-        chains: Dict[str, List[Rule]] = {}
+        chains: Dict[str, List[FirewallRule]] = {}
         policy = ""
         for line in table.splitlines():
             if line.startswith(":"):
@@ -236,17 +236,17 @@ def _iptables(program: str, text: str, packet: Packet) -> Iterator[Filter]:
                 _flag, name, *words = shlex.split(line)
                 chains[name].append(_iptables_rule(words, packet))
         if policy:
-            yield Filter(program, table.split()[0], packet.hook.upper(), _VERDICTS[policy], chains)
+            yield BaseChain(program, table.split()[0], packet.hook.upper(), _VERDICTS[policy], chains)
 
 
-def _iptables_rule(words: Sequence[str], packet: Packet) -> Rule:
+def _iptables_rule(words: Sequence[str], packet: Packet) -> FirewallRule:
     matches: List[Optional[bool]] = []
     place, named = 0, ("", "")
     while place < len(words):
         word, value = words[place], "".join(words[place + 1 : place + 2])
         expected = words[place - 1] != "!" if place else True
         if word in ("-j", "-g"):
-            return Rule(_all(matches), _VERDICTS.get(value, value), word == "-g", _only(matches, *named))
+            return FirewallRule(_all(matches), _VERDICTS.get(value, value), word == "-g", _only(matches, *named))
         if word in _ADDRESSES and expected:
             named = _ADDRESSES[word], value
         if word in ("-i", "-o"):
@@ -260,11 +260,11 @@ def _iptables_rule(words: Sequence[str], packet: Packet) -> Rule:
             matches.append(None)
         # Not every option has a value.
         place += 1 if word == "!" or (word != "--comment" and value.startswith(("-", "!"))) else 2
-    return Rule(_all(matches), "")
+    return FirewallRule(_all(matches), "")
 
 
-def _nftables(ruleset: Sequence[Any], packet: Packet) -> Iterator[Filter]:
-    tables: Dict[str, Dict[str, List[Rule]]] = {}
+def _nftables(ruleset: Sequence[Any], packet: Packet) -> Iterator[BaseChain]:
+    tables: Dict[str, Dict[str, List[FirewallRule]]] = {}
     made = [entry["chain"] for entry in ruleset if "chain" in entry]
     for chain in made:
         tables.setdefault(f"{chain['family']} {chain['table']}", {})[chain["name"]] = []
@@ -277,11 +277,11 @@ def _nftables(ruleset: Sequence[Any], packet: Packet) -> Iterator[Filter]:
     for chain in made:
         table = f"{chain['family']} {chain['table']}"
         if chain.get("hook") == packet.hook and chain["family"] in ("ip", "inet"):
-            yield Filter("nft", table, chain["name"], chain.get("policy", _ACCEPT), tables[table])
+            yield BaseChain("nft", table, chain["name"], chain.get("policy", _ACCEPT), tables[table])
 
 
-def _nftables_rules(expressions: Sequence[Any], packet: Packet, sets: Dict[str, Any]) -> Iterator[Rule]:
-    """Convert an nftables rule to Rules, one for each entry of a verdict map. `sets` are the table's named sets."""
+def _nftables_rules(expressions: Sequence[Any], packet: Packet, sets: Dict[str, Any]) -> Iterator[FirewallRule]:
+    """Convert an nftables rule to FirewallRules, one per verdict map entry. `sets` are the table's named sets."""
     matches: List[Optional[bool]] = []
     named: Tuple[str, Any] = ("", "")
     for expression in expressions:
@@ -296,11 +296,11 @@ def _nftables_rules(expressions: Sequence[Any], packet: Packet, sets: Dict[str, 
         elif kind == "vmap":
             data = value["data"]
             for key, verdict in data["set"] if isinstance(data, dict) else ():
-                yield Rule(_all([*matches, _among(_known(value["key"], packet), key)]), *_verdict(verdict))
+                yield FirewallRule(_all([*matches, _among(_known(value["key"], packet), key)]), *_verdict(verdict))
             if not isinstance(data, dict):
-                yield Rule(None, _ACCEPT)
+                yield FirewallRule(None, _ACCEPT)
         elif _verdict(expression)[0]:
-            yield Rule(_all(matches), *_verdict(expression), _only(matches, *named))
+            yield FirewallRule(_all(matches), *_verdict(expression), _only(matches, *named))
         elif kind not in ("counter", "log"):
             matches.append(None)
 

@@ -100,7 +100,7 @@ def parse(data: bytes, ended: bool) -> Optional[Response]:
     return None if body is None else Response(status, headers, body)
 
 
-class Client(NamedTuple):
+class TlsOptions(NamedTuple):
     """TLS client options: the client certificate and its key, and the name to expect in the server's certificate."""
 
     certfile: Optional[str] = None
@@ -115,7 +115,11 @@ class Endpoint:
     """
 
     def __init__(
-        self, url: str, ca_bundle: Optional[str] = None, state: Optional[State] = None, client: Optional[Client] = None
+        self,
+        url: str,
+        ca_bundle: Optional[str] = None,
+        state: Optional[State] = None,
+        client: Optional[TlsOptions] = None,
     ) -> None:
         match = _URL.match(url)
         scheme, netloc, host, port, path = match.groups() if match else ("", "", "", None, "")
@@ -125,7 +129,7 @@ class Endpoint:
         self._host = host.strip("[]")
         self._port = int(port or (443 if self._tls else 80))
         self._ca_bundle = ca_bundle
-        self._client = client or Client()
+        self._client = client or TlsOptions()
         self._state = state
         self._memory = "endpoint-" + self._host
         self._context: Optional[ssl.SSLContext] = None
@@ -270,7 +274,7 @@ def _trusting(ca_bundle: Optional[str]) -> ssl.SSLContext:
     return context
 
 
-def _showing(context: ssl.SSLContext, client: Client) -> ssl.SSLContext:
+def _showing(context: ssl.SSLContext, client: TlsOptions) -> ssl.SSLContext:
     """Load the client certificate, if any, into the TLS context, and return the context. Raises CloudError."""
     if client.certfile:
         try:

@@ -19,7 +19,7 @@ from cloudvip.engines.steering import MoveError
 GOES_ON = 3
 
 
-class Person:
+class Foreground:
     """The pipe from the background process to the foreground command, which may have exited already."""
 
     def __init__(self, descriptor: int) -> None:
@@ -38,7 +38,7 @@ class Person:
             os.write(self._descriptor, json.dumps(message).encode("ascii") + b"\n")
 
 
-def run(work: Callable[[Person], int], seconds: Optional[float], output: TextIO, errors: TextIO) -> Optional[int]:
+def run(work: Callable[[Foreground], int], seconds: Optional[float], output: TextIO, errors: TextIO) -> Optional[int]:
     """Run `work` in a forked process, relay its output, and return its exit status.
 
     Return GOES_ON after `seconds` or Ctrl-C, while the work continues, and None if the process was killed.
@@ -50,7 +50,7 @@ def run(work: Callable[[Person], int], seconds: Optional[float], output: TextIO,
     if not os.fork():
         try:
             os.close(reader)
-            _work(work, Person(writer))
+            _work(work, Foreground(writer))
         finally:
             os._exit(0)
     os.close(writer)
@@ -75,7 +75,7 @@ def run(work: Callable[[Person], int], seconds: Optional[float], output: TextIO,
     return GOES_ON
 
 
-def _work(work: Callable[[Person], int], person: Person) -> None:
+def _work(work: Callable[[Foreground], int], person: Foreground) -> None:
     os.setsid()
     # Turn SIGTERM into SystemExit, so that `work` can clean up.
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))

@@ -28,7 +28,7 @@ class Command(NamedTuple):
     """
 
     name: str
-    run: Callable[[handlers.Call], int]
+    run: Callable[[handlers.Invocation], int]
     help: str
     arguments: Sequence[_Argument] = ()
     subcommands: Sequence[Tuple[str, str, Sequence[_Argument]]] = ()
@@ -61,19 +61,19 @@ def _flag(name: str, text: str) -> _Argument:
     return _argument(name, action="store_true", help=text)
 
 
-def _run_move(call: handlers.Call) -> int:
+def _run_move(call: handlers.Invocation) -> int:
     from cloudvip.cli import move
 
     return move.run(call)
 
 
-def _run_maintenance(call: handlers.Call) -> int:
+def _run_maintenance(call: handlers.Invocation) -> int:
     from cloudvip.cli import maintenance
 
     return maintenance.run(call)
 
 
-def _run_health(call: handlers.Call) -> int:
+def _run_health(call: handlers.Invocation) -> int:
     from cloudvip.report.health import compare_once, watch
     from cloudvip.report.responder import write_verdict
 
@@ -86,7 +86,7 @@ def _run_health(call: handlers.Call) -> int:
     return 0
 
 
-def _run_router(call: handlers.Call) -> int:
+def _run_router(call: handlers.Invocation) -> int:
     from cloudvip.cli import router
 
     return router.run(call)
@@ -320,7 +320,7 @@ def run(arguments: Sequence[str], output: TextIO, errors: TextIO, make_mover: Op
         errors.write("cloudvip: this needs root\n")
         return 1
     try:
-        return command.run(handlers.Call((make_mover or Mover)(), options, output, errors))
+        return command.run(handlers.Invocation((make_mover or Mover)(), options, output, errors))
     except ConfigError as error:
         errors.write(f"cloudvip: {error}\n{NO_CONFIG}")
     except (CloudError, NetdevError, ProcessError, OSError) as error:

@@ -34,7 +34,7 @@ _AFTER_RELEASE = (
 )
 
 
-class Call(NamedTuple):
+class Invocation(NamedTuple):
     """The context of one command invocation, which every handler receives."""
 
     mover: Mover
@@ -43,7 +43,7 @@ class Call(NamedTuple):
     errors: TextIO
 
 
-def run_claim(call: Call) -> int:
+def run_claim(call: Invocation) -> int:
     """Claim a group by hand, bypassing the engine. Refuse if another node would keep answering for it."""
     group = _begin_manual_move(call)
     holder = call.mover.taken_by(group)
@@ -55,7 +55,7 @@ def run_claim(call: Call) -> int:
     return _finish(call.mover.claim(group, _CLAIM_SECONDS), call.errors)
 
 
-def run_release(call: Call) -> int:
+def run_release(call: Invocation) -> int:
     """Release a group by hand, bypassing the engine."""
     group = _begin_manual_move(call)
     if call.mover.lingering.of(group):
@@ -65,7 +65,7 @@ def run_release(call: Call) -> int:
     return _finish(call.mover.release(group), call.errors)
 
 
-def _begin_manual_move(call: Call) -> str:
+def _begin_manual_move(call: Invocation) -> str:
     """Validate and return the group name, and set the reason that the history records. Raises ConfigError."""
     group: str = call.options.group
     # A claimed group can be released without a configuration, but a mistyped name must fail.
@@ -75,7 +75,7 @@ def _begin_manual_move(call: Call) -> str:
     return group
 
 
-def _warn(call: Call, consequence: str) -> None:
+def _warn(call: Invocation, consequence: str) -> None:
     from cloudvip.engines.registry import manual_move_warning
 
     call.errors.write(manual_move_warning(call.options.group, consequence))
@@ -88,7 +88,7 @@ def _finish(result: Result, errors: TextIO) -> int:
     return 1
 
 
-def run_apply(call: Call) -> int:
+def run_apply(call: Invocation) -> int:
     """Apply a changed configuration to the groups that this node holds, or that linger here."""
     mover, options, output = call.mover, call.options, call.output
     config = mover.config()
@@ -107,7 +107,7 @@ def run_apply(call: Call) -> int:
     return max(codes)
 
 
-def run_status(call: Call) -> int:
+def run_status(call: Invocation) -> int:
     """Print where each VIP is, and whether this node would take over."""
     from cloudvip.report.status import status_and_verdict
     from cloudvip.report.status_text import table
@@ -119,7 +119,7 @@ def run_status(call: Call) -> int:
     return 0 if options.json else verdict.exit_status
 
 
-def run_audit(call: Call) -> int:
+def run_audit(call: Invocation) -> int:
     """Compare this node's claims with the interfaces and the cloud. Return 1 on a mismatch, 3 if unknown."""
     mover, options, output = call.mover, call.options, call.output
     if options.group:
@@ -139,7 +139,7 @@ def run_audit(call: Call) -> int:
     return 1 if 1 in codes else max(codes, default=0)
 
 
-def run_reset_damping(call: Call) -> int:
+def run_reset_damping(call: Invocation) -> int:
     """Reset this node's flap damping: its failure counts, and its counts of restarts of fenced nodes."""
     from cloudvip.core.damping import forget_failures
     from cloudvip.core.power_on import restarted_nodes
@@ -152,7 +152,7 @@ def run_reset_damping(call: Call) -> int:
     return 0
 
 
-def run_history(call: Call) -> int:
+def run_history(call: Invocation) -> int:
     """Add queued events to the history, and print the history unless --keep is given."""
     from cloudvip.report.history import HistoryWriter, history, table
 
@@ -165,15 +165,15 @@ def run_history(call: Call) -> int:
     return 0
 
 
-def run_doctor(call: Call) -> int:
+def run_doctor(call: Invocation) -> int:
     """Run the diagnostic checks, and print their findings and the verdict."""
     from cloudvip.base.findings import Level
     from cloudvip.report.doctor import doctor
-    from cloudvip.report.verdict import Verdict
+    from cloudvip.report.verdict import NodeVerdict
 
     mover, options, output = call.mover, call.options, call.output
     findings = doctor(mover, options.wait)
-    verdict = Verdict(findings)
+    verdict = NodeVerdict(findings)
     if options.json:
         output.write(json.dumps([dict(f._asdict(), level=f.level.value) for f in findings], indent=2) + "\n")
     elif not options.verbose and all(finding.level is Level.OK for finding in findings):
@@ -190,13 +190,13 @@ def run_doctor(call: Call) -> int:
     return verdict.exit_status
 
 
-def run_interfaces(call: Call) -> int:
+def run_interfaces(call: Invocation) -> int:
     """Report how the interfaces and their source routing differ from the configuration, or repair them."""
-    from cloudvip.base.interfaces import Interfaces, differences, vip_interfaces
+    from cloudvip.base.interfaces import InterfaceConfigurator, differences, vip_interfaces
 
     mover, options, output = call.mover, call.options, call.output
     desired = vip_interfaces(mover.config().file)
-    interfaces = Interfaces(mover.clock)
+    interfaces = InterfaceConfigurator(mover.clock)
     if options.action == "apply":
         if options.periodic and mover.maintenance.in_force() and mover.state.read(_APPLIED) is not None:
             return 0
@@ -217,7 +217,7 @@ def run_interfaces(call: Call) -> int:
     return 1 if wrong else 0
 
 
-def run_token(call: Call) -> int:
+def run_token(call: Invocation) -> int:
     """Show the age and the remaining life of the cloud's token, after renewing it for `token refresh`."""
     mover, options, output = call.mover, call.options, call.output
     config = mover.config()
@@ -237,7 +237,7 @@ def run_token(call: Call) -> int:
     return 0 if left and left > 0 else 1
 
 
-def run_adopt(call: Call) -> int:
+def run_adopt(call: Invocation) -> int:
     """Record a claim for each group that this node already serves without one, and settle the groups' services."""
     from cloudvip.core.adopt import adopt, settle_services
 
@@ -248,7 +248,7 @@ def run_adopt(call: Call) -> int:
     return 0
 
 
-def run_metrics(call: Call) -> int:
+def run_metrics(call: Invocation) -> int:
     """Print the Prometheus metrics, or write them into node_exporter's textfile directory."""
     from cloudvip.report.metrics import metrics, write
 
@@ -259,7 +259,7 @@ def run_metrics(call: Call) -> int:
     return 0
 
 
-def run_notify(call: Call) -> int:
+def run_notify(call: Invocation) -> int:
     """Send the queued notifications to the hooks listed on stdin, or with --test, a test message."""
     if call.options.test:
         from cloudvip.report.doctor.hooks import send_test
@@ -270,7 +270,7 @@ def run_notify(call: Call) -> int:
     return notify(sys.stdin)
 
 
-def run_trial(call: Call) -> int:
+def run_trial(call: Invocation) -> int:
     """Test a staged agent and configuration before they take effect, and print the failures as JSON."""
     from cloudvip.report.trial import trial
 
@@ -279,7 +279,7 @@ def run_trial(call: Call) -> int:
     return 1 if failures else 0
 
 
-def run_vrrp(call: Call) -> int:
+def run_vrrp(call: Invocation) -> int:
     """Run the service that follows keepalived's VRRP states, or only write the interface names for keepalived."""
     from cloudvip.engines.keepalived.config import name_interfaces
     from cloudvip.engines.keepalived.consumer import Consumer
@@ -291,7 +291,7 @@ def run_vrrp(call: Call) -> int:
     return 0
 
 
-def run_handover(call: Call) -> int:
+def run_handover(call: Invocation) -> int:
     """Keep the groups on this node for the given seconds while keepalived stops, for a change of the engine."""
     from cloudvip.engines.keepalived.worker import handover
 
@@ -299,7 +299,7 @@ def run_handover(call: Call) -> int:
     return 0
 
 
-def run_elector(call: Call) -> int:
+def run_elector(call: Invocation) -> int:
     """Run the service that claims and releases groups as an external election decides."""
     from cloudvip.engines.external.elector import ElectorService
 

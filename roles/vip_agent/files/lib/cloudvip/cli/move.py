@@ -9,20 +9,20 @@ from cloudvip.base.process import ProcessError
 from cloudvip.base.state import BusyError
 from cloudvip.base.systemd import is_shutting_down
 from cloudvip.cli import background
-from cloudvip.cli.handlers import Call
-from cloudvip.cli.targets import Targets
+from cloudvip.cli.handlers import Invocation
+from cloudvip.cli.targets import MoveTargets
 from cloudvip.core.mover import MOVING, Mover
-from cloudvip.engines.move import Move, delivered_to, move, wait_for_packets
+from cloudvip.engines.move import PlannedMove, delivered_to, move, wait_for_packets
 from cloudvip.engines.peers import peers
 from cloudvip.engines.registry import deciding
 from cloudvip.engines.steering import MoveError, Steering
 from cloudvip.report.doctor import doctor
-from cloudvip.report.verdict import Verdict
+from cloudvip.report.verdict import NodeVerdict
 
 _REFUSED = 4
 
 
-def run(call: Call) -> int:
+def run(call: Invocation) -> int:
     """Move the selected groups, and return the exit status. Raises ConfigError."""
     mover, options = call.mover, call.options
     if options.at_shutdown and not is_shutting_down():
@@ -59,7 +59,7 @@ def _groups(mover: Mover, config: Config, group: str, target: str) -> List[str]:
     return held if not target or (held and target != config.node) else sorted(config.groups)
 
 
-def _plan(call: Call, config: Config, groups: Sequence[str]) -> Dict[str, Steering]:
+def _plan(call: Invocation, config: Config, groups: Sequence[str]) -> Dict[str, Steering]:
     """Return a Steering for each group that is not on the target yet. Raises MoveError and ProcessError."""
     mover, target = call.mover, call.options.to
     nodes = sorted({config.node, *peers(config).values()})
@@ -68,7 +68,7 @@ def _plan(call: Call, config: Config, groups: Sequence[str]) -> Dict[str, Steeri
     if not groups:
         call.output.write("this node holds no group\n")
         return {}
-    steerings, targets = {}, Targets(deciding(config), mover, config, call.options.at_shutdown)
+    steerings, targets = {}, MoveTargets(deciding(config), mover, config, call.options.at_shutdown)
     for group in groups:
         steering = _steering(call, config, group, targets)
         if steering.source == target:
@@ -78,7 +78,7 @@ def _plan(call: Call, config: Config, groups: Sequence[str]) -> Dict[str, Steeri
     return steerings
 
 
-def _steering(call: Call, config: Config, group: str, targets: Targets) -> Steering:
+def _steering(call: Invocation, config: Config, group: str, targets: MoveTargets) -> Steering:
     engine, options = deciding(config), call.options
     if not options.force:
         try:
@@ -94,16 +94,16 @@ def _examine(mover: Mover, config: Config, steerings: Dict[str, Steering]) -> No
     """Raise MoveError if the target's claim is known to fail. Starts threads, so call it only after the fork."""
     for group in steerings:
         delivered_to(mover, config, group)
-    # Targets has checked only the other nodes, so check this node if it is a target.
+    # MoveTargets has checked only the other nodes, so check this node if it is a target.
     arriving = [group for group, steering in steerings.items() if steering.target == config.node]
     if arriving:
-        reasons = [reason for reason in Verdict(doctor(mover)).objections() if any(map(reason.concerns, arriving))]
+        reasons = [reason for reason in NodeVerdict(doctor(mover)).objections() if any(map(reason.concerns, arriving))]
         if reasons:
             raise MoveError("this node would not take over: " + "; ".join(map(str, reasons)))
 
 
-def _move(call: Call, config: Config, steerings: Dict[str, Steering]) -> int:
-    def work(person: background.Person) -> int:
+def _move(call: Invocation, config: Config, steerings: Dict[str, Steering]) -> int:
+    def work(person: background.Foreground) -> int:
         try:
             _examine(call.mover, config, steerings)
         except MoveError as error:
@@ -111,7 +111,7 @@ def _move(call: Call, config: Config, steerings: Dict[str, Steering]) -> int:
             return _REFUSED
         failures = []
 
-        def ended(each: Move) -> None:
+        def ended(each: PlannedMove) -> None:
             failures.append(each.failure)
             text = each.result or f"a move has failed: {each.failure}"
             (call.mover.log.warning if each.failure else call.mover.log.info)("move: " + text)
@@ -130,12 +130,12 @@ def _move(call: Call, config: Config, steerings: Dict[str, Steering]) -> int:
     return 1 if status is None else status
 
 
-def _stand_aside(call: Call, config: Config, groups: Sequence[str]) -> int:
+def _stand_aside(call: Invocation, config: Config, groups: Sequence[str]) -> int:
     """Keep this node from getting the group in its next move. Return once that is in effect in the background."""
     if not call.options.group:
         raise MoveError("--stand-aside needs a group")
 
-    def work(person: background.Person) -> int:
+    def work(person: background.Foreground) -> int:
         deciding(config).stand_aside(call.mover, config, groups[0], lambda: person.dismiss(0))
         return 0
 

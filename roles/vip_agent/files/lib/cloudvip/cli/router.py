@@ -3,7 +3,7 @@
 
 from typing import Callable, Dict, List
 
-from cloudvip.cli.handlers import Call
+from cloudvip.cli.handlers import Invocation
 from cloudvip.core.mover import Mover
 from cloudvip.core.router import kernel
 from cloudvip.core.router.settings import routing_of
@@ -17,7 +17,7 @@ _CHANGES: Dict[str, Callable[[Mover], List[str]]] = {
 }
 
 
-def run(call: Call) -> int:
+def run(call: Invocation) -> int:
     """Run a subcommand of `cloudvip router`, and return the exit status."""
     mover, command = call.mover, call.options.subcommand
     if command == "watch":

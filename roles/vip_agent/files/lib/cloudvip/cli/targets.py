@@ -8,10 +8,10 @@ from cloudvip.base.clock import Deadline
 from cloudvip.base.config import Config
 from cloudvip.core.mover import Mover
 from cloudvip.engines.engine import Engine
-from cloudvip.engines.exchange import Health
+from cloudvip.engines.exchange import HealthMessage
 from cloudvip.engines.move import steering_to
 from cloudvip.engines.peers import peers
-from cloudvip.engines.reply import Reason
+from cloudvip.engines.reply import VerdictReason
 from cloudvip.engines.steering import MoveError, Steering
 from cloudvip.report.connections import connections
 from cloudvip.report.health import health_of
@@ -22,7 +22,7 @@ _PATIENCE = 20.0
 _PAUSE = 0.5
 
 
-class Targets:
+class MoveTargets:
     """Evaluates the candidate targets of one command, and caches each node's verdict for all groups.
 
     The methods raise ProcessError and OSError.
@@ -33,8 +33,8 @@ class Targets:
         self._deadline = Deadline(mover.clock, _PATIENCE)
         self._seconds = HURRIED if is_hurried else PATIENT
         self._asked: Set[str] = set()
-        self._health: Dict[str, Health] = {}
-        self._verdicts: Dict[str, Sequence[Reason]] = {}
+        self._health: Dict[str, HealthMessage] = {}
+        self._verdicts: Dict[str, Sequence[VerdictReason]] = {}
 
     def steering(self, group: str, wanted: str) -> Steering:
         """Return the Steering that moves a group to `wanted`, or to any able node if it is empty. Raises MoveError."""
@@ -80,7 +80,7 @@ class Targets:
             self._mover.clock.sleep(_PAUSE)
             self._asked.clear()
 
-    def objections(self, group: str, source: str, nodes: Sequence[str]) -> Dict[str, List[Reason]]:
+    def objections(self, group: str, source: str, nodes: Sequence[str]) -> Dict[str, List[VerdictReason]]:
         """Return, by node, the reasons why it cannot take the group from `source`; an empty list if it can."""
         if not self._asked.issuperset(nodes):
             self._ask(nodes)
@@ -107,5 +107,5 @@ class Targets:
         self._asked = set(nodes)
 
 
-def _refusal(found: Dict[str, List[Reason]]) -> str:
+def _refusal(found: Dict[str, List[VerdictReason]]) -> str:
     return ". ".join(f"{node} would not take over: {'; '.join(map(str, reasons))}" for node, reasons in found.items())

@@ -15,7 +15,7 @@ from cloudvip.base.errors import CloudError, ErrorKind
 from cloudvip.base.state import State
 from cloudvip.clouds.fencing import ANSWER_SECONDS, FenceDriver
 from cloudvip.clouds.flags import is_off_by_default, switched_off
-from cloudvip.clouds.power import Goal, Power
+from cloudvip.clouds.power import Power, PowerGoal
 from cloudvip.clouds.slots import TimedTieBreaker
 
 FILE = "/etc/cloudvip/fence-devices.json"
@@ -28,7 +28,7 @@ _IS_OFF = 2
 _AT_ONCE = 8.0
 
 
-class Device(NamedTuple):
+class FenceDevice(NamedTuple):
     """The fence device of one node. `secrets` are the option values to mask in messages."""
 
     agent: str
@@ -45,15 +45,15 @@ def _call(agent: str, options: Mapping[str, str], deadline: Deadline) -> Tuple[i
         raise CloudError(ErrorKind.RETRYABLE, str(error)) from error
 
 
-class Devices(Power):
+class DevicePower(Power):
     """Power control through the nodes' fence devices. The instance ID is the node's name. Raises ConfigError."""
 
     def __init__(self, clock: Clock, file: str = FILE) -> None:
-        super().__init__(clock, Goal(OFF, (OFF,), ()), Goal(ON, (ON,), ()), ON)
+        super().__init__(clock, PowerGoal(OFF, (OFF,), ()), PowerGoal(ON, (ON,), ()), ON)
         self._metadata: Dict[str, str] = {}
         top = Reader(read(file), file)
         self.devices = {
-            node: Device(
+            node: FenceDevice(
                 os.path.join(DIRECTORY, reader.text("agent", bool, "the name of a fence agent")),
                 reader.object("options").values(),
                 reader.texts("secrets", bool, "a list of texts"),
@@ -114,7 +114,7 @@ class DeviceFenceDriver(FenceDriver):
     def __init__(self, config: Config, state: State, clock: Clock, file: str = FILE) -> None:
         self._node = config.node
         self._state = state
-        self._devices = Devices(clock, file)
+        self._devices = DevicePower(clock, file)
         super().__init__(self._devices, "", {node: node for node in self._devices.devices})
 
     def tie_breaker(self) -> Optional[TimedTieBreaker]:

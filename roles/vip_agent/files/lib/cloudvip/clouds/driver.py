@@ -30,7 +30,7 @@ if TYPE_CHECKING:
     from cloudvip.clouds.fencing import FenceDriver
 
 
-class Assigned(NamedTuple):
+class AssignResult(NamedTuple):
     """The result of assigning one VIP to this node.
 
     seconds: how long the assignment took.
@@ -127,7 +127,7 @@ class Driver(abc.ABC):
 
     @abc.abstractmethod
     def assign(
-        self, vips: Sequence[Vip], deadline: Deadline, done: Callable[[Assigned], None], may_send: Callable[[], str]
+        self, vips: Sequence[Vip], deadline: Deadline, done: Callable[[AssignResult], None], may_send: Callable[[], str]
     ) -> None:
         """Make the cloud deliver each VIP to this node, retrying transient errors.
 

@@ -7,7 +7,7 @@ from typing import Dict, Iterator, Optional
 from cloudvip.base.clock import Deadline
 from cloudvip.base.errors import CloudError, ErrorKind
 from cloudvip.base.findings import PLAYBOOK, Finding, failure, ok, warning
-from cloudvip.clouds.power import Instances, Power
+from cloudvip.clouds.power import InstancePower, Power
 
 # Timeout for a status query to the cloud or a fence device.
 ANSWER_SECONDS = 30.0
@@ -66,7 +66,7 @@ class FenceDriver(abc.ABC):
                 raise CloudError(error.kind, f"{name}: {error}") from error
 
 
-def examine_fencing(instances: Instances, nodes: Dict[str, str], deadline: Deadline) -> Iterator[Finding]:
+def examine_fencing(instances: InstancePower, nodes: Dict[str, str], deadline: Deadline) -> Iterator[Finding]:
     """Read each instance's state, test the permissions to stop and start it without doing so, and yield findings."""
     for name, instance_id in nodes.items():
         subject = "fencing of " + name
@@ -88,7 +88,7 @@ def examine_fencing(instances: Instances, nodes: Dict[str, str], deadline: Deadl
             yield _start(instances, subject, instance_id, deadline) or ok(subject, f"allowed; {instance_id} is {state}")
 
 
-def _start(instances: Instances, subject: str, instance_id: str, deadline: Deadline) -> Optional[Finding]:
+def _start(instances: InstancePower, subject: str, instance_id: str, deadline: Deadline) -> Optional[Finding]:
     """Return a warning if this node may not restart the instance after fencing it, or else None."""
     try:
         instances.ask_to_start(instance_id, deadline)

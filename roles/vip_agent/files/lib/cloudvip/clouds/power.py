@@ -15,7 +15,7 @@ _LONGEST_PAUSE = 5.0
 _BOOT_PAUSE = 2.0
 
 
-class Goal(NamedTuple):
+class PowerGoal(NamedTuple):
     """A power action, and the meaning of the instance's states for it.
 
     done: states that prove that the action has finished.
@@ -45,7 +45,7 @@ class Power(abc.ABC):
     # A hint for the operator if an accepted start fails, in clouds where that has a common cause.
     start_advice = ""
 
-    def __init__(self, clock: Clock, off: Goal, on: Goal, booting: str) -> None:
+    def __init__(self, clock: Clock, off: PowerGoal, on: PowerGoal, booting: str) -> None:
         self.clock = clock
         self.off = off
         self.on = on
@@ -84,7 +84,7 @@ class Power(abc.ABC):
     def reach(
         self,
         instance_id: str,
-        goal: Goal,
+        goal: PowerGoal,
         deadline: Deadline,
         tell: Callable[[str], object] = str,
         may_act: Callable[[], str] = str,
@@ -160,7 +160,7 @@ class Power(abc.ABC):
         return problem
 
 
-class Instances(Power):
+class InstancePower(Power):
     """Power control of a cloud's instances, where permissions can be tested without stopping or starting anything."""
 
     @abc.abstractmethod

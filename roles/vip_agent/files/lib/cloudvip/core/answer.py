@@ -11,7 +11,7 @@ from cloudvip.clouds.driver import Location
 from cloudvip.core.mover import Mover
 
 
-class Answer(NamedTuple):
+class ClaimLocations(NamedTuple):
     """The cloud's location of each claimed VIP, by address. config: None if the cloud could not be queried at all."""
 
     config: Optional[Config]
@@ -73,17 +73,17 @@ class Answer(NamedTuple):
         return is_whole and any(place.doubtful for place in places.values()) and not places.keys() <= self.free(claim)
 
 
-def ask(mover: Mover, claim: Claim, deadline: Deadline) -> Answer:
+def ask(mover: Mover, claim: Claim, deadline: Deadline) -> ClaimLocations:
     """Query the cloud for the location of each claimed VIP. If the query fails, all locations are UNKNOWN."""
     try:
         config = mover.config()
-        return Answer(config, mover.cloud(config).locate(claim.vips, deadline))
+        return ClaimLocations(config, mover.cloud(config).locate(claim.vips, deadline))
     except (ConfigError, OSError) as error:
         reason = str(error)
     except Exception as error:
         reason = crash.report(error)
     unknown = Location(Presence.UNKNOWN, f"the cloud cannot be queried: {reason}")
-    return Answer(None, {vip.address: unknown for vip in claim.vips})
+    return ClaimLocations(None, {vip.address: unknown for vip in claim.vips})
 
 
 def _parts(missing: str) -> Set[str]:

@@ -23,8 +23,8 @@ from cloudvip.base.netdev import NetdevError
 from cloudvip.base.state import BusyError
 from cloudvip.clouds.driver import Location
 from cloudvip.core import events
-from cloudvip.core.answer import Answer, ask
-from cloudvip.core.mover import APPLY_LATER, AUDITED, HAS_FENCED, LET_GO, Mover, Result, Unmoved, observations
+from cloudvip.core.answer import ClaimLocations, ask
+from cloudvip.core.mover import APPLY_LATER, AUDITED, HAS_FENCED, LET_GO, ClaimFailures, Mover, Result, observations
 
 # Seconds: the minimum interval between audits, the maximum random delay before an audit, and an audit's timeout.
 _FRESH = 30.0
@@ -76,7 +76,7 @@ def audit(
         result, claim = Result(Outcome.SUCCESS), mover.state.claim(name)
         try:
             if claim and claim.complete:
-                result = _Repair(mover, claim, seconds, split, may_be_split).run(
+                result = _RepairingAudit(mover, claim, seconds, split, may_be_split).run(
                     lambda: guard.stalled() or lock.released()
                 )
             return mover.unless_released(name, lock, result)
@@ -87,7 +87,7 @@ def audit(
             return mover.unless_released(name, lock, Result(Outcome.SUCCESS, crash.report(error)))
 
 
-def _decide(mover: Mover, claim: Claim, answer: Answer, not_again: Optional[Set[str]]) -> Decision:
+def _decide(mover: Mover, claim: Claim, answer: ClaimLocations, not_again: Optional[Set[str]]) -> Decision:
     """Decide what the audit does. not_again: the addresses not to take back now; None for a read-only audit."""
     free, foreign = answer.free(claim), answer.foreign()
     seen = [
@@ -105,7 +105,7 @@ def _decide(mover: Mover, claim: Claim, answer: Answer, not_again: Optional[Set[
     return decide(Operation.AUDIT, seen, repair=repair, not_again=leave, exclusive=answer.exclusive)
 
 
-class _Repair:
+class _RepairingAudit:
     """One audit that may repair: query the cloud, and act on the response. The caller holds the group's lock."""
 
     def __init__(self, mover: Mover, claim: Claim, seconds: float, split: _Split, may_be_split: bool) -> None:
@@ -135,7 +135,7 @@ class _Repair:
         events.note_loss(mover.state, mover.clock, events.TAKEN, name, self._taken(answer))
         if decision.remove:
             return self._let_go(answer, decision.reason)
-        unmoved = Unmoved({}, {})
+        unmoved = ClaimFailures({}, {})
         if config and decision.assign:
             unmoved = mover.move(decision._replace(add=()), [], config, self._deadline, may_send, self._fields)
             if answer.existing().keys() <= (answer.free(claim) | answer.foreign()) & unmoved.failed.keys():
@@ -161,7 +161,7 @@ class _Repair:
         fenced = (self._mover.state.read(HAS_FENCED) or {}).get("at", 0.0)
         return {} if 0 <= self._now - fenced < HOLD_DOWN else self._split()
 
-    def _not_again(self, answer: Answer) -> Set[str]:
+    def _not_again(self, answer: ClaimLocations) -> Set[str]:
         """Return the addresses not to take back now: they are in back-off, at the retry limit, or in another group."""
         found = {address for address, (n, last) in self._counts.items() if not may_take_back(n, last, self._now)}
         # No retry limit applies after a stale read, where a claim is harmless, or to the part of a VIP that a peer has
@@ -175,7 +175,7 @@ class _Repair:
         # A VIP that is moving to another group belongs to that group, whose holder may apply the change first.
         return found | answer.of_other_groups(self._name)
 
-    def _describe_given_up(self, answer: Answer, not_again: Set[str]) -> str:
+    def _describe_given_up(self, answer: ClaimLocations, not_again: Set[str]) -> str:
         """Return a message that names the VIPs that are elsewhere and have reached the retry limit; empty if none."""
         addresses = [
             address
@@ -184,7 +184,7 @@ class _Repair:
         ]
         return f"gave up taking back {', '.join(addresses)} after {RECLAIMS} attempts" if addresses else ""
 
-    def _taken(self, answer: Answer) -> Dict[str, str]:
+    def _taken(self, answer: ClaimLocations) -> Dict[str, str]:
         """Return, by address, a message that names the new owner of each VIP that was moved away from this node."""
         config = answer.config
         if config is None or not config.exclusive:
@@ -198,7 +198,7 @@ class _Repair:
             if not place.unseen or (self._before and not answer.is_with_peer(place))
         }
 
-    def _let_go(self, answer: Answer, reason: str) -> Result:
+    def _let_go(self, answer: ClaimLocations, reason: str) -> Result:
         mover, name = self._mover, self._name
         self._fields["vips"] = mover.remove_addresses(name)
         split = self._unreachable() if any(map(answer.is_with_peer, answer.existing().values())) else {}
@@ -206,7 +206,7 @@ class _Repair:
         events.note(mover.state, mover.clock, events.LET_GO, name, len(self._claim.vips), reason)
         return mover.finish(Operation.AUDIT, name, Result(Outcome.NOT_RUNNING, reason), self._began, self._fields)
 
-    def _after(self, answer: Answer, asked: Sequence[Vip], unmoved: Unmoved) -> Dict[str, Location]:
+    def _after(self, answer: ClaimLocations, asked: Sequence[Vip], unmoved: ClaimFailures) -> Dict[str, Location]:
         """Count the attempts to take VIPs back, and return the location of every VIP after these attempts."""
         places, free = dict(answer.places), answer.free(self._claim)
         for address in (vip.address for vip in asked):

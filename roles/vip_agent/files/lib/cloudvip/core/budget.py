@@ -52,7 +52,7 @@ def parse_moves(data: Any) -> Tuple[VoluntaryMove, ...]:
     )
 
 
-class Budget:
+class MoveBudget:
     """This node's copy of the recent voluntary moves. Safe for concurrent processes. Writing methods raise OSError."""
 
     def __init__(self, mover: Mover) -> None:

@@ -14,7 +14,7 @@ from cloudvip.clouds.devices import DeviceFenceDriver
 from cloudvip.clouds.fencing import ANSWER_SECONDS, FenceDriver, TieBreaker
 from cloudvip.core.address import lost_address
 from cloudvip.core.mover import HAS_FENCED, LET_GO, Mover
-from cloudvip.core.power_on import PowerOn
+from cloudvip.core.power_on import RestartLimit
 
 # Timeout of one power action, in seconds. It is below Pacemaker's timeout, so that the agent can report the cause.
 _POWER_SECONDS = 150.0
@@ -107,7 +107,7 @@ class Fencing:
         if self._config is None:
             # A cluster that cloudvip does not manage expects `reboot` to restart the node, as other fence agents do.
             return True
-        power_on = PowerOn(self.mover, name)
+        power_on = RestartLimit(self.mover, name)
         refusal = "it is in maintenance" if in_maintenance else power_on.refusal()
         if refusal:
             self.mover.log.warning(f"fencing {name}: it is off and stays off, start it yourself: {refusal}")

@@ -8,14 +8,14 @@ from typing import List, NamedTuple, Optional, Sequence, Tuple
 
 from cloudvip.base.clock import Clock
 from cloudvip.base.config import Config
-from cloudvip.base.model import LINGER, Claim, Link, Presence, Vip
+from cloudvip.base.model import LINGER, Claim, LinkState, Presence, Vip
 from cloudvip.base.netdev import Interface, Netdev, find, observe, sysctl
 from cloudvip.base.state import State
 
 _FILE = "lingering-"
 
 
-class Linger(NamedTuple):
+class LingeringVips(NamedTuple):
     """The VIPs of a released group that stay on the loopback interface, and their remaining time in seconds."""
 
     vips: Tuple[Vip, ...]
@@ -30,14 +30,14 @@ class Lingering:
         self._clock = clock
         self._netdev = netdev
 
-    def of(self, group: str, since: Optional[float] = None) -> Optional[Linger]:
+    def of(self, group: str, since: Optional[float] = None) -> Optional[LingeringVips]:
         """Return a group's lingering VIPs and remaining time, or None. since: a monotonic time to use as "now"."""
         data = self._state.read(_FILE + group)
         if data is None:
             return None
         try:
             left = float(data["until"]) - (self._clock.monotonic() if since is None else since)
-            return Linger(tuple(map(Vip.read, data["vips"])), min(left, LINGER)) if left > 0 else None
+            return LingeringVips(tuple(map(Vip.read, data["vips"])), min(left, LINGER)) if left > 0 else None
         except (KeyError, TypeError, ValueError, AttributeError, OverflowError):
             return None
 
@@ -50,7 +50,7 @@ class Lingering:
         names = (name[len(_FILE) :] for name in self._state.names() if name.startswith(_FILE))
         return [name for name in names if self.of(name)]
 
-    def note(self, group: str, linger: Optional[Linger]) -> None:
+    def note(self, group: str, linger: Optional[LingeringVips]) -> None:
         """Store which VIPs are to linger when the group is taken off its interfaces. None deletes the record."""
         if linger is None:
             self._state.remove(_FILE + group)
@@ -83,13 +83,13 @@ def permitted(config: Config, group: str, vips: Sequence[Vip]) -> Tuple[Vip, ...
     return tuple(vip for vip in vips if vip.address in addresses)
 
 
-def of_claim(config: Config, claim: Claim, interfaces: Sequence[Interface]) -> Optional[Linger]:
+def of_claim(config: Config, claim: Claim, interfaces: Sequence[Interface]) -> Optional[LingeringVips]:
     """Return the VIPs that may linger when this node releases a claim; None if any of them is not being served."""
     vips = permitted(config, claim.group, claim.vips)
-    if any(observe(interfaces, vip) != (Presence.HERE, Link.UP) for vip in vips):
+    if any(observe(interfaces, vip) != (Presence.HERE, LinkState.UP) for vip in vips):
         return None
     vips = tuple(vip for vip in vips if not would_answer_arp(config, vip, interfaces))
-    return Linger(vips, LINGER) if vips else None
+    return LingeringVips(vips, LINGER) if vips else None
 
 
 def would_answer_arp(config: Config, vip: Vip, interfaces: Sequence[Interface]) -> bool:

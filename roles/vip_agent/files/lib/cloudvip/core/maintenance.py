@@ -13,7 +13,7 @@ LEAVE = "cloudvip maintenance off"
 _FILE, _PROOF = "maintenance", "maintenance-proof"
 
 
-class Period(NamedTuple):
+class MaintenancePeriod(NamedTuple):
     """One period of maintenance. reason: the user's text, which may be empty. since: its start, as Unix time."""
 
     reason: str
@@ -30,7 +30,7 @@ class Maintenance:
     def __init__(self, runtime: State, durable: State) -> None:
         self._runtime, self._stored = runtime, durable
 
-    def read(self) -> Optional[Period]:
+    def read(self) -> Optional[MaintenancePeriod]:
         """Return the current period of maintenance, or None. A corrupt state file still counts as maintenance."""
         try:
             modified = int(os.stat(self._stored.path(_FILE)).st_mtime)
@@ -38,15 +38,15 @@ class Maintenance:
             return None
         stored = self._stored.read(_FILE) or {}
         since = stored.get("since")
-        return Period(str(stored.get("reason", "")), since if isinstance(since, int) else modified)
+        return MaintenancePeriod(str(stored.get("reason", "")), since if isinstance(since, int) else modified)
 
-    def in_force(self) -> Optional[Period]:
+    def in_force(self) -> Optional[MaintenancePeriod]:
         """Return the current period of maintenance, or None, also while `cloudvip maintenance off` tests the node."""
         period = self.read()
         proof = period and self._runtime.read(_PROOF)
         return None if proof and proof == _process(proof.get("pid")) else period
 
-    def enter(self, period: Period) -> None:
+    def enter(self, period: MaintenancePeriod) -> None:
         """Record on disk that this node is in maintenance."""
         self._stored.write(_FILE, period._asdict())
 

@@ -24,7 +24,7 @@ from cloudvip.base.model import (
 from cloudvip.base.netdev import Interface, Netdev, NetdevError, find, observe
 from cloudvip.base.state import DURABLE_DIRECTORY, FAILURES, TROUBLE, BusyError, Lock, State
 from cloudvip.clouds import connect
-from cloudvip.clouds.driver import Assigned, Driver
+from cloudvip.clouds.driver import AssignResult, Driver
 from cloudvip.core import linger
 from cloudvip.core.address import is_abandoned, is_taken_over, isolation_reason, lost_address
 from cloudvip.core.config_file import load
@@ -58,7 +58,7 @@ class Result(NamedTuple):
     reason: str = ""
 
 
-class Unmoved(NamedTuple):
+class ClaimFailures(NamedTuple):
     """The reasons why VIPs were not claimed, by address.
 
     failed: errors that another node might not have. missing: cloud objects that do not exist, so no node can get them.
@@ -152,10 +152,10 @@ class Mover:
             count = len(claim.vips) if claim else 0
             note(self.state, self.clock, MOVED, name, count, self.reason, self.clock.monotonic() - began)
         if result.outcome is Outcome.SUCCESS and claim:
-            self._note_moved(name, claim.vips, Unmoved({}, claim.pending))
+            self._note_moved(name, claim.vips, ClaimFailures({}, claim.pending))
         return result
 
-    def _note_moved(self, name: str, vips: Sequence[Vip], unmoved: Unmoved) -> None:
+    def _note_moved(self, name: str, vips: Sequence[Vip], unmoved: ClaimFailures) -> None:
         """Record in the history which of the requested VIPs are missing in the cloud, and which are served again."""
         note_loss(self.state, self.clock, MISSING, name, unmoved.missing)
         left = {*unmoved.failed, *unmoved.missing}
@@ -493,16 +493,16 @@ class Mover:
         deadline: Deadline,
         may_send: Callable[[], str],
         fields: Dict[str, Any],
-    ) -> Unmoved:
+    ) -> ClaimFailures:
         """Assign the decided VIPs in the cloud and add them to the interfaces, in parallel. Return the failures.
 
         fields: receives timings, retries and request IDs for the log line.
         """
         began = self.clock.monotonic()
-        results: Dict[str, Assigned] = {}
+        results: Dict[str, AssignResult] = {}
         broken: List[str] = []
 
-        def done(result: Assigned) -> None:
+        def done(result: AssignResult) -> None:
             results[result.vip.address] = result
 
         def assign() -> None:
@@ -537,7 +537,7 @@ class Mover:
                 problems[result.vip.address] = _explain(result)
             elif not broken:
                 del problems[result.vip.address]
-        return Unmoved(
+        return ClaimFailures(
             problems, {r.vip.address: r.missing for r in moved if r.missing and r.vip.address not in problems}
         )
 
@@ -637,7 +637,7 @@ def _pending(reasons: Dict[str, str]) -> str:
     return "; ".join("pending: " + reason for reason in reasons.values())
 
 
-def _explain(result: Assigned) -> str:
+def _explain(result: AssignResult) -> str:
     # `attempts` is 0 for a call that was still running at the deadline.
     effort = f" after {result.attempts} attempts in {result.seconds:.1f} s" if result.attempts else ""
     return f"{result.vip.address} not claimed{effort}: {result.error}"

@@ -11,7 +11,7 @@ from cloudvip.core.mover import Mover
 _RESTARTS = "restarts-"
 
 
-class PowerOn(Damping):
+class RestartLimit(Damping):
     """Rate limit for restarting one peer after this node has fenced it."""
 
     def __init__(self, mover: Mover, node: str) -> None:
@@ -31,6 +31,6 @@ class PowerOn(Damping):
         self._state.remove(self._name)
 
 
-def restarted_nodes(mover: Mover) -> List[PowerOn]:
+def restarted_nodes(mover: Mover) -> List[RestartLimit]:
     """Return the restart counter of each peer that this node has ever fenced and restarted."""
-    return [PowerOn(mover, name[len(_RESTARTS) :]) for name in mover.durable.names() if name.startswith(_RESTARTS)]
+    return [RestartLimit(mover, name[len(_RESTARTS) :]) for name in mover.durable.names() if name.startswith(_RESTARTS)]

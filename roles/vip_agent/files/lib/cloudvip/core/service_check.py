@@ -21,7 +21,7 @@ CANDIDATE, RESULT, HEALTH = "candidate-", "candidate-result-", "health-"
 CHECK_PAUSE = 0.5
 
 
-class Health(enum.Enum):
+class HealthState(enum.Enum):
     """A service's health. STARTING: its check has not passed since the start, and the start period is not over."""
 
     HEALTHY = "well"
@@ -49,7 +49,7 @@ class ServiceHealth:
         with contextlib.suppress(OSError):
             self._state.remove(HEALTH + self._unit)
 
-    def check(self, seconds: float = math.inf) -> Health:
+    def check(self, seconds: float = math.inf) -> HealthState:
         """Run the health check once, for up to `seconds`. Exceptions from `started` propagate.
 
         A service counts as healthy if it has no check, or if the check cannot be loaded.
@@ -57,7 +57,7 @@ class ServiceHealth:
         path = IN_FORCE.format(self._unit)
         candidate = self._state.read(CANDIDATE + self._unit)
         if not candidate and not os.path.exists(path):
-            return Health.HEALTHY
+            return HealthState.HEALTHY
         # Lazy import, so that the monitor of a service without a check stays fast.
         from cloudvip.base.config import ConfigError, Reader, read
         from cloudvip.base.log import Log
@@ -73,14 +73,14 @@ class ServiceHealth:
             if candidate:
                 self._state.write(RESULT + self._unit, {"check": candidate, "reason": reasons.get("candidate", "")})
             if "own" not in checks:
-                return Health.HEALTHY
+                return HealthState.HEALTHY
             self.reason = f"the check of {self._unit} fails: {reasons['own']}" if "own" in reasons else ""
             return self._judge(checks["own"].fall, readers["own"].number("start_period", 1, 3600))
         except (ConfigError, OSError) as error:
             Log().warning(f"the check of {self._unit} is not known to pass: {error}")
-            return Health.HEALTHY
+            return HealthState.HEALTHY
 
-    def _judge(self, fall: int, start_period: int) -> Health:
+    def _judge(self, fall: int, start_period: int) -> HealthState:
         now, started = self._clock.monotonic(), self._started()
         before = self._state.read(HEALTH + self._unit)
         # A restart by systemd begins a new start period only if the check had passed, so a crash loop still times out.
@@ -95,8 +95,8 @@ class ServiceHealth:
         if seen != before:
             self._state.write(HEALTH + self._unit, seen)
         if seen["passed"]:
-            return Health.FAILED if seen["failures"] >= fall else Health.HEALTHY
-        return Health.FAILED if now >= seen["since"] + start_period else Health.STARTING
+            return HealthState.FAILED if seen["failures"] >= fall else HealthState.HEALTHY
+        return HealthState.FAILED if now >= seen["since"] + start_period else HealthState.STARTING
 
 
 def last_failure(state: State, unit: str) -> str:

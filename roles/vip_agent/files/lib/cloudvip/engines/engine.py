@@ -11,7 +11,7 @@ from cloudvip.base.process import ProcessError
 from cloudvip.clouds.driver import NodeView
 from cloudvip.core.maintenance import LEAVE
 from cloudvip.core.mover import Mover
-from cloudvip.engines.exchange import Exchange
+from cloudvip.engines.exchange import HealthExchange
 from cloudvip.engines.steering import MoveError, Steering
 from cloudvip.engines.withdrawal import Withdrawal
 
@@ -37,7 +37,7 @@ class Obstacle(NamedTuple):
     groups: Tuple[str, ...] = ()
 
 
-class Agent(NamedTuple):
+class AgentResource(NamedTuple):
     """A service that Pacemaker runs through its own resource agent. node: where it runs; empty if it is stopped."""
 
     name: str
@@ -61,11 +61,11 @@ class EngineStatus(NamedTuple):
     master_of: Tuple[str, ...] = ()
     unheard: Tuple[str, ...] = ()
     hearing_remedy: str = ""
-    agents: Tuple[Agent, ...] = ()
+    agents: Tuple[AgentResource, ...] = ()
     findings: Tuple[Finding, ...] = ()
 
 
-class Votes(NamedTuple):
+class QuorumStatus(NamedTuple):
     """The cluster's quorum status.
 
     text: whether one more node can be lost; empty if unknown. remedy: empty if all is well.
@@ -128,10 +128,10 @@ class Engine(abc.ABC):
             "exclude this node there (Patroni: switch over, and set the tag nofailover)"
         )
 
-    def votes(self, config: Config) -> Votes:
-        """Return the cluster's quorum status; an empty Votes for an engine without quorum."""
+    def votes(self, config: Config) -> QuorumStatus:
+        """Return the cluster's quorum status; an empty QuorumStatus for an engine without quorum."""
         del config
-        return Votes()
+        return QuorumStatus()
 
     def examine(self, node: NodeView) -> Iterator[Finding]:
         """Yield the engine-specific findings of `cloudvip doctor`. It is called after the VIPs have been located."""
@@ -150,9 +150,9 @@ class Engine(abc.ABC):
         """
         del mover, config
 
-    def exchange(self, mover: Mover, config: Config) -> Exchange:
+    def exchange(self, mover: Mover, config: Config) -> HealthExchange:
         """Return the transport for the nodes' health messages. The default sends and receives nothing."""
-        return Exchange(mover, config)
+        return HealthExchange(mover, config)
 
 
 def stopped_units(*units: str) -> Dict[str, Obstacle]:

@@ -11,7 +11,7 @@ from cloudvip.core.mover import Mover
 from cloudvip.engines.reply import VerdictChannel
 
 
-class Health(NamedTuple):
+class HealthMessage(NamedTuple):
     """One node's health message to its peers. Earlier versions do not send the fields after `ineligible`.
 
     revision: a fingerprint that is equal on nodes with the same VIPs, routing and program version.
@@ -55,13 +55,13 @@ class Health(NamedTuple):
         return json.dumps(fields, sort_keys=True).encode("ascii")
 
 
-def decode(message: bytes) -> Optional[Health]:
-    """Parse a peer's health message, as written by Health.encode(); None if it is malformed."""
+def decode(message: bytes) -> Optional[HealthMessage]:
+    """Parse a peer's health message, as written by HealthMessage.encode(); None if it is malformed."""
     try:
         said = json.loads(message.decode("ascii"))
         # Earlier versions send no generation. Their `revision` is the fingerprint of their groups, so use that.
         generation = said.get("generation") or Generation(vips=said["revision"])._asdict()
-        return Health(
+        return HealthMessage(
             str(said["revision"]),
             _by_group(said["unserved"]),
             str(said["why"]),
@@ -83,13 +83,13 @@ def _by_group(addresses: Any) -> Dict[str, List[str]]:
     return {group: list(map(str, vips)) for group, vips in addresses.items()}
 
 
-class Exchange:
+class HealthExchange:
     """Transport for the nodes' health messages. This base class is a no-op. Methods raise ProcessError and OSError."""
 
     def __init__(self, mover: Mover, config: Config) -> None:
         self._mover, self._config = mover, config
 
-    def tell(self, health: Health, last_choice: Collection[str], seconds: float) -> None:
+    def tell(self, health: HealthMessage, last_choice: Collection[str], seconds: float) -> None:
         """Publish this node's health to its peers, and return after `seconds`.
 
         last_choice: the groups that the engine should give to this node only if no other node is available.
@@ -97,11 +97,11 @@ class Exchange:
         del health, last_choice
         self._mover.clock.sleep(seconds)
 
-    def ask(self) -> Dict[str, Health]:
+    def ask(self) -> Dict[str, HealthMessage]:
         """Query the peers, and return the health of each one that reports it, by node name."""
         return {}
 
-    def heard(self) -> Dict[str, Health]:
+    def heard(self) -> Dict[str, HealthMessage]:
         """Return the peers' health without waiting, possibly some seconds old. For callers that loop over tell()."""
         return self.ask()
 

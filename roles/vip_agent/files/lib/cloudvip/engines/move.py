@@ -48,7 +48,7 @@ def _is_served_by(mover: Mover, config: Config, group: str, node: str) -> bool:
         return False
 
 
-class Move:
+class PlannedMove:
     """Tracks the planned move of one group. result: a message on how the move ended; empty while it is running."""
 
     def __init__(self, mover: Mover, config: Config, group: str, steering: Steering) -> None:
@@ -94,19 +94,23 @@ class Move:
 
 
 def move(
-    mover: Mover, config: Config, steerings: Dict[str, Steering], ended: Callable[[Move], None], is_last: bool = False
+    mover: Mover,
+    config: Config,
+    steerings: Dict[str, Steering],
+    ended: Callable[[PlannedMove], None],
+    is_last: bool = False,
 ) -> None:
     """Move several groups in parallel, and wait for the moves to end. Raises ProcessError and OSError.
 
     ended: called with each move when it ends.
     is_last: this node is shutting down, so it does not wait for a group to come back after a failed move.
     """
-    moves: List[Move] = []
+    moves: List[PlannedMove] = []
     with contextlib.ExitStack() as stack:
         for group, steering in steerings.items():
             stack.callback(steering.end)
             steering.begin()
-            moves.append(Move(mover, config, group, steering))
+            moves.append(PlannedMove(mover, config, group, steering))
         while moves:
             mover.clock.sleep(_PAUSE)
             for each in list(moves):

@@ -6,14 +6,16 @@ from typing import Dict, List
 from cloudvip.base.config import Config
 from cloudvip.base.process import ProcessError
 from cloudvip.core.mover import Mover
-from cloudvip.engines.engine import Engine, EngineStatus, Votes
-from cloudvip.engines.external.engine import External
-from cloudvip.engines.keepalived.engine import Keepalived
-from cloudvip.engines.pacemaker.engine import Pacemaker
+from cloudvip.engines.engine import Engine, EngineStatus, QuorumStatus
+from cloudvip.engines.external.engine import ExternalEngine
+from cloudvip.engines.keepalived.engine import KeepalivedEngine
+from cloudvip.engines.pacemaker.engine import PacemakerEngine
 from cloudvip.engines.steering import MoveError
 
 # While a node changes its engine, two engines are set up. The later one in this list is then the active one.
-ENGINES: Dict[str, Engine] = {engine.name: engine for engine in (Pacemaker(), Keepalived(), External())}
+ENGINES: Dict[str, Engine] = {
+    engine.name: engine for engine in (PacemakerEngine(), KeepalivedEngine(), ExternalEngine())
+}
 
 
 def _set_up(config: Config) -> List[Engine]:
@@ -39,9 +41,11 @@ def engine_status(mover: Mover, config: Config) -> EngineStatus:
         return EngineStatus(found[-1].name, (), str(error))
 
 
-def quorum(config: Config) -> Votes:
-    """Return the cluster's quorum status; an empty Votes if the engine has no quorum."""
-    return next((votes for votes in (engine.votes(config) for engine in ENGINES.values()) if votes.text), Votes())
+def quorum(config: Config) -> QuorumStatus:
+    """Return the cluster's quorum status; an empty QuorumStatus if the engine has no quorum."""
+    return next(
+        (votes for votes in (engine.votes(config) for engine in ENGINES.values()) if votes.text), QuorumStatus()
+    )
 
 
 def manual_move_warning(group: str, consequence: str) -> str:

@@ -9,7 +9,7 @@ from typing import Any, Collection, Dict, NamedTuple, Optional, Set, Tuple
 TOKEN = re.compile("[0-9a-f]{16}")
 
 
-class Reason(NamedTuple):
+class VerdictReason(NamedTuple):
     """A reason why a node would not take over. groups: the affected VIP groups; empty for all."""
 
     text: str
@@ -26,14 +26,14 @@ class Reason(NamedTuple):
         return f"{self.text} ({'; '.join(self.remedy.splitlines())})" if self.remedy else self.text
 
 
-class Reply(NamedTuple):
+class VerdictReply(NamedTuple):
     """A node's reply to requests for its verdict.
 
     answered: the tokens of the requests that `reasons` answers. pending: the tokens of the requests still in progress.
     """
 
     answered: Tuple[str, ...] = ()
-    reasons: Tuple[Reason, ...] = ()
+    reasons: Tuple[VerdictReason, ...] = ()
     pending: Tuple[str, ...] = ()
 
 
@@ -43,7 +43,7 @@ class VerdictChannel:
     No method waits for a peer. The methods raise ProcessError and OSError.
     """
 
-    def ask(self, token: str, nodes: Collection[str]) -> Dict[str, Reply]:
+    def ask(self, token: str, nodes: Collection[str]) -> Dict[str, VerdictReply]:
         """Request the verdict of `nodes`, and return the replies that have arrived so far. The caller polls."""
         del token, nodes
         return {}
@@ -52,21 +52,21 @@ class VerdictChannel:
         """Return the tokens of the peers' open requests for this node's verdict."""
         return set()
 
-    def publish(self, reply: Reply) -> None:
+    def publish(self, reply: VerdictReply) -> None:
         """Make this node's reply available to the peers that have requested its verdict."""
 
     def close(self) -> None:
         """Stop sending requests and replies, and free the channel's resources."""
 
 
-def parse_reply(data: Any) -> Optional[Reply]:
-    """Build a Reply from decoded JSON; None if the data is malformed. Fields of later versions are ignored."""
+def parse_reply(data: Any) -> Optional[VerdictReply]:
+    """Build a VerdictReply from decoded JSON; None if the data is malformed. Fields of later versions are ignored."""
     try:
         answered, reasons, pending, *_newer_fields = data
-        return Reply(
+        return VerdictReply(
             tuple(map(str, answered)),
             tuple(
-                Reason(str(text), str(remedy), bool(temporary), str(kind), tuple(map(str, groups)))
+                VerdictReason(str(text), str(remedy), bool(temporary), str(kind), tuple(map(str, groups)))
                 for text, remedy, temporary, kind, groups, *_newer_fields in reasons
             ),
             tuple(map(str, pending)),
@@ -75,8 +75,8 @@ def parse_reply(data: Any) -> Optional[Reply]:
         return None
 
 
-def decode_reply(message: bytes) -> Optional[Reply]:
-    """Parse a peer's JSON message into a Reply; None if it is malformed."""
+def decode_reply(message: bytes) -> Optional[VerdictReply]:
+    """Parse a peer's JSON message into a VerdictReply; None if it is malformed."""
     try:
         return parse_reply(json.loads(message.decode("ascii")))
     except (ValueError, RecursionError):

@@ -18,7 +18,7 @@ _PAUSE, _LONG_PAUSE, _LONG = 1.0, 5.0, 15.0
 _LONGEST_RETRY = 5.0
 
 
-class Task(enum.Enum):
+class GroupTask(enum.Enum):
     """The tasks of a group, most urgent first. RELEASE is scheduled only to retry or to defer a release."""
 
     RELEASE = "release"
@@ -37,7 +37,7 @@ class Schedule:
     def __init__(self) -> None:
         self.master = False
         self.generation = 0
-        self._planned: Dict[Task, float] = {}
+        self._planned: Dict[GroupTask, float] = {}
         self._failures = 0
         self._taken_back = -HOLD_DOWN
         self._settling: Optional[float] = None
@@ -49,9 +49,9 @@ class Schedule:
         self.master = True
         self._failures = 0
         self._taken_back = -HOLD_DOWN
-        self._planned = {Task.MONITOR: now + MONITOR_EVERY, Task.AUDIT: now + AUDIT_EVERY}
+        self._planned = {GroupTask.MONITOR: now + MONITOR_EVERY, GroupTask.AUDIT: now + AUDIT_EVERY}
         self._settling = now
-        self._planned[Task.CHECK if claimed else Task.CLAIM] = now
+        self._planned[GroupTask.CHECK if claimed else GroupTask.CLAIM] = now
 
     def demote(self, now: float, spare: float = 0.0) -> bool:
         """Cancel all tasks, because this node is no longer master. Return whether the caller must release now.
@@ -60,7 +60,7 @@ class Schedule:
         """
         self.generation += 1
         self.master = False
-        self._planned = {Task.RELEASE: now + spare} if 0 < spare < math.inf else {}
+        self._planned = {GroupTask.RELEASE: now + spare} if 0 < spare < math.inf else {}
         return spare <= 0
 
     def contest(self, now: float) -> None:
@@ -72,40 +72,42 @@ class Schedule:
         self._contested = self._settling = now
         self._taken_back = -HOLD_DOWN
         at = max(now, self._checked + _PAUSE)
-        if Task.CLAIM in self._planned:
-            self._planned[Task.CLAIM] = min(self._planned[Task.CLAIM], at)
+        if GroupTask.CLAIM in self._planned:
+            self._planned[GroupTask.CLAIM] = min(self._planned[GroupTask.CLAIM], at)
         elif now - self._episode < _LONG:
-            self._planned[Task.CHECK] = at
+            self._planned[GroupTask.CHECK] = at
         else:
             # Debounce: each further advert defers the check, by up to _LONG_PAUSE since the previous check.
-            self._planned[Task.CHECK] = max(at, min(self._checked + _LONG_PAUSE, now + _PAUSE))
+            self._planned[GroupTask.CHECK] = max(at, min(self._checked + _LONG_PAUSE, now + _PAUSE))
 
-    def next(self) -> Optional[Tuple[float, Task]]:
+    def next(self) -> Optional[Tuple[float, GroupTask]]:
         """Return the due time and the task that comes next; None if nothing is scheduled."""
         if not self._planned:
             return None
-        return min(((at, task) for task, at in self._planned.items()), key=lambda p: (p[0], list(Task).index(p[1])))
+        return min(
+            ((at, task) for task, at in self._planned.items()), key=lambda p: (p[0], list(GroupTask).index(p[1]))
+        )
 
-    def begin(self, task: Task) -> None:
+    def begin(self, task: GroupTask) -> None:
         """Remove a task from the schedule, because it is being run."""
         self._planned.pop(task, None)
 
     def released(self, now: float, success: bool) -> None:
         """Record the result of a release, and schedule a retry if it has failed."""
         if not success:
-            self._planned[Task.RELEASE] = now + _PAUSE
+            self._planned[GroupTask.RELEASE] = now + _PAUSE
 
     def claimed(self, now: float, success: bool) -> None:
         """Record the result of a claim. Schedule the follow-up checks, or after a failure a retry with back-off."""
         if success:
             self._failures = 0
-            self._planned[Task.MONITOR] = now + MONITOR_EVERY
-            self._planned[Task.AUDIT] = now + AUDIT_EVERY
+            self._planned[GroupTask.MONITOR] = now + MONITOR_EVERY
+            self._planned[GroupTask.AUDIT] = now + AUDIT_EVERY
             self._settling = now
             self._look_again(now)
         else:
             self._failures += 1
-            self._planned[Task.CLAIM] = now + min(_LONGEST_RETRY, 2.0 ** (self._failures - 1))
+            self._planned[GroupTask.CLAIM] = now + min(_LONGEST_RETRY, 2.0 ** (self._failures - 1))
 
     def checked(self, now: float, elsewhere: bool) -> None:
         """Record a cloud check, and schedule a claim if any VIP is known to be `elsewhere`."""
@@ -116,22 +118,22 @@ class Schedule:
 
     def monitored(self, now: float, held: bool) -> None:
         """Schedule the next monitor, and a claim if the group is no longer `held`, as after a manual release."""
-        self._planned[Task.MONITOR] = now + MONITOR_EVERY
+        self._planned[GroupTask.MONITOR] = now + MONITOR_EVERY
         if not held:
-            self._planned.setdefault(Task.CLAIM, now)
+            self._planned.setdefault(GroupTask.CLAIM, now)
 
     def audited(self, now: float, held: bool) -> None:
         """Schedule the next audit, and a claim unless `held`: the claim exists, and no peer seems to have the group."""
-        self._planned[Task.AUDIT] = now + AUDIT_EVERY
+        self._planned[GroupTask.AUDIT] = now + AUDIT_EVERY
         if not held:
             self._take_back(now)
 
     def _take_back(self, now: float) -> None:
         self._checked = now
-        if Task.CLAIM in self._planned:
+        if GroupTask.CLAIM in self._planned:
             return
         at = max(now, self._taken_back + HOLD_DOWN)
-        self._planned[Task.CLAIM] = self._taken_back = at
+        self._planned[GroupTask.CLAIM] = self._taken_back = at
 
     def _look_again(self, now: float) -> None:
         self._checked = now
@@ -139,6 +141,6 @@ class Schedule:
             return
         later = [self._settling + offset for offset in _SETTLE if self._settling + offset > now]
         if later:
-            self._planned[Task.CHECK] = max(later[0], now + _PAUSE)
+            self._planned[GroupTask.CHECK] = max(later[0], now + _PAUSE)
         else:
             self._settling = None

@@ -13,7 +13,7 @@ from cloudvip.base.process import ProcessError
 from cloudvip.base.systemd import RUNNING, Systemctl, Unit, systemctl
 from cloudvip.core.damping import SERVICE, GroupDamping
 from cloudvip.core.mover import Mover
-from cloudvip.core.service_check import CHECK_PAUSE, Health, ServiceHealth
+from cloudvip.core.service_check import CHECK_PAUSE, HealthState, ServiceHealth
 from cloudvip.core.services import Service, configured
 
 # Seconds: the timeout of a systemctl call, and the polling interval while a unit is starting or stopping.
@@ -137,7 +137,7 @@ class ServiceRunner:
         watch = self._watch(name)
         try:
             health = watch.check()
-            while health is Health.STARTING and service.essential:
+            while health is HealthState.STARTING and service.essential:
                 if self._wanted is False or Unit(name, _ANSWER, self._run).active_state() not in RUNNING:
                     return None
                 self._mover.clock.sleep(CHECK_PAUSE)
@@ -145,7 +145,7 @@ class ServiceRunner:
         except ProcessError as error:
             self._mover.log.warning(f"service {name}: {error}")
             return None
-        if health is not Health.FAILED:
+        if health is not HealthState.FAILED:
             return True
         self._mover.log.decision("service", self._group, "failed", unit=name, problem=watch.reason)
         if not restart:

@@ -9,7 +9,7 @@ class MoveError(Exception):
     """A planned move is refused. The message gives the reason and the remedy."""
 
 
-class Progress(NamedTuple):
+class MoveProgress(NamedTuple):
     """The progress of a planned move, as the engine reports it.
 
     holder: the node on which the group has finished starting; empty while there is none. failure: why the group cannot
@@ -34,7 +34,7 @@ class Steering(abc.ABC):
         """Instruct the engine to move the group."""
 
     @abc.abstractmethod
-    def progress(self) -> Progress:
+    def progress(self) -> MoveProgress:
         """Return the current progress of the move, within about a second."""
 
     @abc.abstractmethod

@@ -11,7 +11,7 @@ from cloudvip.base.systemd import RUNNING, systemctl
 UNIT_SECONDS = 180.0
 
 
-class Remaining(NamedTuple):
+class PendingHandover(NamedTuple):
     """Why a node's hand-over for maintenance is not complete.
 
     text: the reason; empty if it is complete. busy: a resource is starting or stopping, under its own timeout.
@@ -59,7 +59,7 @@ class Withdrawal(abc.ABC):
         """Stop the engine from giving this node any group, also after a reboot."""
 
     @abc.abstractmethod
-    def remaining(self) -> Remaining:
+    def remaining(self) -> PendingHandover:
         """Return what still runs on this node after withdraw(), or does not run on another node yet."""
 
     def is_restored(self) -> bool:

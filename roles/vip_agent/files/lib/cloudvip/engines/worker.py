@@ -12,7 +12,7 @@ from cloudvip.base.process import leave
 from cloudvip.core.audit import audit, is_in_doubt
 from cloudvip.core.events import record_failure
 from cloudvip.core.mover import Mover
-from cloudvip.engines.schedule import Schedule, Task
+from cloudvip.engines.schedule import GroupTask, Schedule
 from cloudvip.engines.services import ServiceRunner
 
 _CLAIM_SECONDS = 30.0
@@ -20,11 +20,11 @@ _AUDIT_SECONDS = 20.0
 _CHECK_SECONDS = 5.0
 # The method of Schedule that gets the result of each task.
 _ENDED = {
-    Task.RELEASE: Schedule.released,
-    Task.CLAIM: Schedule.claimed,
-    Task.CHECK: Schedule.checked,
-    Task.MONITOR: Schedule.monitored,
-    Task.AUDIT: Schedule.audited,
+    GroupTask.RELEASE: Schedule.released,
+    GroupTask.CLAIM: Schedule.claimed,
+    GroupTask.CHECK: Schedule.checked,
+    GroupTask.MONITOR: Schedule.monitored,
+    GroupTask.AUDIT: Schedule.audited,
 }
 
 
@@ -110,16 +110,16 @@ class GroupWorker:
         with self._changed:
             held = self._held()
             # While the release on a demoted node is deferred, its services keep running too.
-            if self.schedule.master or task is Task.RELEASE or not held:
+            if self.schedule.master or task is GroupTask.RELEASE or not held:
                 self.services.want(self.schedule.master and held)
             if self.schedule.generation == generation:
                 _ENDED[task](self.schedule, self._now(), answer)
 
-    def _do(self, task: Task, generation: int) -> bool:
+    def _do(self, task: GroupTask, generation: int) -> bool:
         mover, name = self._mover, self._name
-        if task is Task.RELEASE:
+        if task is GroupTask.RELEASE:
             return mover.release(name).outcome is Outcome.SUCCESS
-        if task is Task.CLAIM:
+        if task is GroupTask.CLAIM:
             if self._now() < self._let_go + HOLD_DOWN and mover.taken_by(name):
                 # Another node still answers for the VIPs. This is not logged, because it is retried every few seconds.
                 return False
@@ -140,14 +140,14 @@ class GroupWorker:
                 return self._presences() == {Presence.HERE}
             self._step_down_for_claim()
             return False
-        if task is Task.CHECK:
+        if task is GroupTask.CHECK:
             if not mover.exclusive():
                 # Announce the VIPs again: the neighbours' caches may point to a second master that has just stepped
                 # down.
                 mover.announce(name)
                 return not self._held()
             return not self._held() or Presence.ELSEWHERE in self._presences()
-        if task is Task.MONITOR:
+        if task is GroupTask.MONITOR:
             if mover.monitor(name, repair=True).outcome is not Outcome.SUCCESS and self._held():
                 self._step_down()
             elif self.services.failed():

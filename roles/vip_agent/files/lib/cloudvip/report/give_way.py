@@ -15,10 +15,10 @@ from cloudvip.base.config import Config
 from cloudvip.base.process import ProcessError
 from cloudvip.base.state import BusyError
 from cloudvip.core import events
-from cloudvip.core.budget import LONG_HEALTH, Budget, VoluntaryMove
+from cloudvip.core.budget import LONG_HEALTH, MoveBudget, VoluntaryMove
 from cloudvip.core.mover import GIVING_WAY, MOVING, Mover
 from cloudvip.engines.engine import Engine
-from cloudvip.engines.exchange import Health
+from cloudvip.engines.exchange import HealthMessage
 from cloudvip.engines.move import delivered_to, move, steering_to
 from cloudvip.engines.steering import MoveError, Steering
 from cloudvip.report.doctor import staying
@@ -33,7 +33,7 @@ _CONFIRMATION = 30.0
 _PROVEN = "proven"
 
 
-def better(own: Health, others: Dict[str, Health], group: str) -> List[str]:
+def better(own: HealthMessage, others: Dict[str, HealthMessage], group: str) -> List[str]:
     """Return the peers that are known to serve strictly more of the group's VIPs than this node, the best one first."""
     able = {
         name: health
@@ -52,7 +52,7 @@ class GiveWay:
 
     def __init__(self, mover: Mover, config: Config, engine: Engine) -> None:
         self._mover, self._config, self._engine = mover, config, engine
-        self._budget = Budget(mover)
+        self._budget = MoveBudget(mover)
         self._digest = hashlib.sha256(json.dumps(config.file.values(), sort_keys=True).encode("ascii")).hexdigest()
         self._proven = mover.durable.read(_PROVEN) or {}
         # By group: since when this holder has been healthy, since when a peer has been healthier, and the recorded move
@@ -66,7 +66,7 @@ class GiveWay:
         """Return whether a move is under consideration, in which case step() needs fresh health data in every round."""
         return bool(self._outdone or self._recorded)
 
-    def step(self, own: Health, others: Dict[str, Health]) -> None:
+    def step(self, own: HealthMessage, others: Dict[str, HealthMessage]) -> None:
         """Compare this node's health with that of its peers, and move the groups that are due. Raises OSError."""
         held, now = set(self._mover.state.claimed_groups()), self._mover.clock.monotonic()
         self._update_budget(others, set(filter(own.serves, held)), now)
@@ -81,7 +81,7 @@ class GiveWay:
             if group not in held or own.serves(group):
                 staying.forget(self._mover, group)
 
-    def _update_budget(self, others: Dict[str, Health], healthy: Set[str], now: float) -> None:
+    def _update_budget(self, others: Dict[str, HealthMessage], healthy: Set[str], now: float) -> None:
         self._budget.merge(each for health in others.values() for each in health.moves)
         self._healthy = {group: self._healthy.get(group, now) for group in healthy}
         for group, since in self._healthy.items():
@@ -95,7 +95,7 @@ class GiveWay:
             with contextlib.suppress(OSError):
                 self._mover.durable.write(_PROVEN, self._proven)
 
-    def _consider(self, group: str, own: Health, healthier: Dict[str, Health], now: float) -> None:
+    def _consider(self, group: str, own: HealthMessage, healthier: Dict[str, HealthMessage], now: float) -> None:
         if group in self._recorded:
             recorded, deadline = self._recorded[group]
             confirmed = [name for name, peer in healthier.items() if recorded.key in (m.key for m in peer.moves)]
@@ -142,7 +142,7 @@ class GiveWay:
             recorded = self._budget.spend(group, self._config.node)
             self._recorded[group] = recorded, self._mover.clock.monotonic() + _CONFIRMATION
 
-    def _move(self, group: str, own: Health, healthier: Dict[str, Health]) -> None:
+    def _move(self, group: str, own: HealthMessage, healthier: Dict[str, HealthMessage]) -> None:
         mover = self._mover
         with self._attempt(group), mover.state.lock(MOVING + group):
             nodes = fit_first(self._engine, mover, self._config, group, own, healthier)

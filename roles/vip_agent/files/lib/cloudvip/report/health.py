@@ -15,26 +15,26 @@ from typing import NoReturn, Optional, Set
 from cloudvip.base.clock import Deadline
 from cloudvip.base.config import Config
 from cloudvip.base.generation import generation_of
-from cloudvip.base.interfaces import Interfaces, vip_interfaces
+from cloudvip.base.interfaces import InterfaceConfigurator, vip_interfaces
 from cloudvip.base.netdev import NetdevError
-from cloudvip.base.netlink import Changes
-from cloudvip.core.budget import Budget
+from cloudvip.base.netlink import NetlinkWatcher
+from cloudvip.core.budget import MoveBudget
 from cloudvip.core.damping import damped_groups, flapping_groups, note_stable_standbys
 from cloudvip.core.mover import Mover
 from cloudvip.core.router.settings import routing_of
 from cloudvip.core.run_lease import is_in_run
 from cloudvip.engines.engine import Engine
-from cloudvip.engines.exchange import Exchange, Health
+from cloudvip.engines.exchange import HealthExchange, HealthMessage
 from cloudvip.engines.registry import deciding
 from cloudvip.engines.steering import MoveError
 from cloudvip.report.connections import connections
 from cloudvip.report.doctor import SERVING
-from cloudvip.report.doctor.node import Node
+from cloudvip.report.doctor.node import ExaminedNode
 from cloudvip.report.give_way import GiveWay
 from cloudvip.report.inquiry import note_responders
-from cloudvip.report.outdated import Comparison, addresses_of
+from cloudvip.report.outdated import GenerationCheck, addresses_of
 from cloudvip.report.responder import Responder
-from cloudvip.report.verdict import UNKNOWN, Verdict
+from cloudvip.report.verdict import UNKNOWN, NodeVerdict
 
 # Seconds between two rounds of the service, and between two health examinations if no netlink event arrives.
 _ROUND, _LONGEST = 2.0, 30.0
@@ -56,19 +56,19 @@ def revision_of(config: Config) -> str:
     return hashlib.sha256(repr(work).encode("utf-8")).hexdigest()[:12]
 
 
-def health_of(mover: Mover, config: Config) -> Health:
+def health_of(mover: Mover, config: Config) -> HealthMessage:
     """Return which VIPs this node could not serve, and why. Connection sync is not checked. Raises ConfigError."""
-    node = Node(mover, config, Deadline(mover.clock, math.inf))
+    node = ExaminedNode(mover, config, Deadline(mover.clock, math.inf))
     findings = [finding for step in SERVING for finding in step(node)]
     if not node.interfaces:
         # The interfaces could not be read, so the findings wrongly report them as missing.
-        return Health(revision_of(config), {}, "", "", unknown=True, generation=generation_of(config))
-    reasons = [reason["text"] for reason in Verdict(findings).reasons() if reason["kind"] != UNKNOWN]
+        return HealthMessage(revision_of(config), {}, "", "", unknown=True, generation=generation_of(config))
+    reasons = [reason["text"] for reason in NodeVerdict(findings).reasons() if reason["kind"] != UNKNOWN]
     unserved = {
         name: sorted({vip.interface: vip.address for vip in group.vips if vip.address in node.unserved}.values())
         for name, group in config.groups.items()
     }
-    return Health(
+    return HealthMessage(
         revision_of(config),
         {name: addresses for name, addresses in unserved.items() if addresses},
         reasons[0][:300] if reasons else "",
@@ -78,16 +78,16 @@ def health_of(mover: Mover, config: Config) -> Health:
     )
 
 
-class Watcher:
+class HealthLoop:
     """The state of the health service's loop. A new instance is made when the configuration or the engine changes."""
 
-    def __init__(self, mover: Mover, config: Config, engine: Engine, exchange: Exchange) -> None:
+    def __init__(self, mover: Mover, config: Config, engine: Engine, exchange: HealthExchange) -> None:
         self._mover, self._config, self._engine, self._exchange = mover, config, engine, exchange
-        self._health = Health("", {}, "", "")
+        self._health = HealthMessage("", {}, "", "")
         # The groups that this node is known to be unable to serve. A probe that times out never removes a group.
         self._unserved: Set[str] = set()
         self._due = 0.0
-        self._comparison = Comparison(mover, config)
+        self._comparison = GenerationCheck(mover, config)
         self._give_way = GiveWay(mover, config, engine)
         self._peers_trouble: object = None
         self._responder = Responder(mover, config, exchange.verdict_channel())
@@ -124,7 +124,7 @@ class Watcher:
             unfit.update(config.groups)
         last_choice = unfit.difference(mover.state.claimed_groups())
         own = own._replace(
-            connections=shared["problem"], moves=Budget(mover).moves(), flapping=flapping_groups(mover, config)
+            connections=shared["problem"], moves=MoveBudget(mover).moves(), flapping=flapping_groups(mover, config)
         )
         own = own._replace(groups=addresses_of(config), held=mover.state.claimed_groups())
         self._exchange.tell(own, last_choice, _SHORT_ROUND if self._responder.is_busy else _ROUND)
@@ -156,7 +156,7 @@ def compare_once(mover: Mover) -> None:
         return
     config = mover.config()
     with contextlib.closing(deciding(config).exchange(mover, config)) as exchange:
-        if Comparison(mover, config).listen(exchange.ask()):
+        if GenerationCheck(mover, config).listen(exchange.ask()):
             exchange.tell(health_of(mover, config), config.groups, 0.0)
 
 
@@ -164,7 +164,7 @@ def watch(mover: Mover) -> NoReturn:
     """Run the health service forever. Raises ConfigError and OSError, after which systemd restarts it."""
     # Turn SIGTERM into SystemExit, so that a move in progress can undo its temporary changes to the engine.
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(0))
-    changes = Changes()
+    changes = NetlinkWatcher()
     while True:
         written, config = os.stat(mover.config_file).st_mtime_ns, mover.config()
         engine = _engine(config)
@@ -172,7 +172,7 @@ def watch(mover: Mover) -> NoReturn:
             mover.clock.sleep(_ROUND)
             continue
         exchange = engine.exchange(mover, config)
-        with contextlib.closing(exchange), contextlib.closing(Watcher(mover, config, engine, exchange)) as watcher:
+        with contextlib.closing(exchange), contextlib.closing(HealthLoop(mover, config, engine, exchange)) as watcher:
             while os.stat(mover.config_file).st_mtime_ns == written and _engine(config) is engine:
                 watcher.step(changes.wait(0))
         _configure_interfaces(mover)
@@ -186,7 +186,7 @@ def _configure_interfaces(mover: Mover) -> None:
     if mover.maintenance.in_force():
         return
     try:
-        for line in Interfaces(mover.clock).apply(vip_interfaces(mover.config().file), 0.0):
+        for line in InterfaceConfigurator(mover.clock).apply(vip_interfaces(mover.config().file), 0.0):
             mover.log.info(f"health: ip {line}")
     except NetdevError as error:
         mover.log.warning(f"health: the interfaces are not as the new configuration says: {error}")

@@ -31,7 +31,7 @@ from cloudvip.core.mover import Mover
 from cloudvip.core.services import states
 from cloudvip.engines.keepalived.worker import last_state
 from cloudvip.engines.pacemaker import alerts
-from cloudvip.engines.pacemaker.alerts import Members
+from cloudvip.engines.pacemaker.alerts import PacemakerMembers
 
 NOTIFY_FILE = "/etc/cloudvip/notify.json"
 # Notifications wait here for a service without privileges, which owns the directory.
@@ -84,7 +84,7 @@ class HistoryWriter:
         alerted = alerts.waiting(self._alerts)
         if not noted and not alerted:
             return 0
-        members = Members(self._ask)
+        members = PacemakerMembers(self._ask)
         try:
             config: Optional[Config] = self._mover.config()
         except ConfigError:
@@ -111,7 +111,7 @@ class HistoryWriter:
         alerts.remove(self._alerts, alerted)
         return len(new)
 
-    def _explained(self, event: Dict[str, Any], members: Members, config: Optional[Config]) -> Dict[str, Any]:
+    def _explained(self, event: Dict[str, Any], members: PacemakerMembers, config: Optional[Config]) -> Dict[str, Any]:
         """Return the event, with a reason derived from the engine's state if the mover has recorded none."""
         if event.get("reason"):
             return event
@@ -163,7 +163,7 @@ def enqueue(event: Dict[str, Any], beside: State, spool: str, owner: pwd.struct_
     os.replace(beside.path(name), os.path.join(spool, event["id"] + ".json"))
 
 
-def _should_notify(event: Dict[str, Any], node: str, members: Members) -> bool:
+def _should_notify(event: Dict[str, Any], node: str, members: PacemakerMembers) -> bool:
     """Return whether this node sends the event to the hooks.
 
     An event about a peer is seen by all other members, so only the first of them sends it.

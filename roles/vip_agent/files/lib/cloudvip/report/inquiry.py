@@ -12,8 +12,8 @@ from typing import Dict, Iterator, List, Mapping, Optional, Sequence, Set
 from cloudvip.base.config import Config
 from cloudvip.core.mover import Mover
 from cloudvip.engines.engine import Engine
-from cloudvip.engines.exchange import Health
-from cloudvip.engines.reply import Reason
+from cloudvip.engines.exchange import HealthMessage
+from cloudvip.engines.reply import VerdictReason
 from cloudvip.report.responder import EXAMINATION
 from cloudvip.report.verdict import NOT_FORWARDING, UNSERVED
 
@@ -23,11 +23,11 @@ _PAUSE, _SILENCE = 0.2, 8.0
 # Seconds to wait for a peer's self-examination: normally, and when the holder is unhealthy or shutting down.
 PATIENT, HURRIED = EXAMINATION + 5.0, 20.0
 _DOCTOR = "see cloudvip doctor there"
-SILENT = Reason("it does not answer", "start it; if it is up, run cloudvip doctor there")
-_SLOW = Reason("it has not finished examining itself", _DOCTOR)
+SILENT = VerdictReason("it does not answer", "start it; if it is up, run cloudvip doctor there")
+_SLOW = VerdictReason("it has not finished examining itself", _DOCTOR)
 
 
-def note_responders(mover: Mover, told: Mapping[str, Health]) -> Set[str]:
+def note_responders(mover: Mover, told: Mapping[str, HealthMessage]) -> Set[str]:
     """Store and return the peers known to answer verdict requests, as every version with a generation number does.
 
     If any other peer does not reply, it may still be up: older versions run the health service only on routers.
@@ -41,8 +41,13 @@ def note_responders(mover: Mover, told: Mapping[str, Health]) -> Set[str]:
 
 
 def inquire(
-    engine: Engine, mover: Mover, config: Config, nodes: Sequence[str], told: Mapping[str, Health], seconds: float
-) -> Dict[str, Sequence[Reason]]:
+    engine: Engine,
+    mover: Mover,
+    config: Config,
+    nodes: Sequence[str],
+    told: Mapping[str, HealthMessage],
+    seconds: float,
+) -> Dict[str, Sequence[VerdictReason]]:
     """Request a fresh takeover verdict from each of `nodes`, and return each node's reasons against a takeover.
 
     told: the health that the peers have published. A peer that has not replied and may run an older version is left out
@@ -51,7 +56,7 @@ def inquire(
     known = note_responders(mover, told)
     asked = [node for node in nodes if node in known or node not in told]
     token, began = os.urandom(8).hex(), mover.clock.monotonic()
-    verdicts: Dict[str, Sequence[Reason]] = dict.fromkeys(known.intersection(nodes), (SILENT,))
+    verdicts: Dict[str, Sequence[VerdictReason]] = dict.fromkeys(known.intersection(nodes), (SILENT,))
     limits = dict.fromkeys(asked, _SILENCE)
     with contextlib.closing(engine.exchange(mover, config).verdict_channel()) as channel:
         while any(mover.clock.monotonic() < began + limit for limit in limits.values()):
@@ -68,8 +73,12 @@ def inquire(
 
 
 def objections(
-    config: Config, group: str, source: Optional[Health], target: Optional[Health], verdict: Optional[Sequence[Reason]]
-) -> List[Reason]:
+    config: Config,
+    group: str,
+    source: Optional[HealthMessage],
+    target: Optional[HealthMessage],
+    verdict: Optional[Sequence[VerdictReason]],
+) -> List[VerdictReason]:
     """Return the reasons not to move a group from `source` to `target`. verdict: the target's own, if it sent one."""
     if verdict is None:
         verdict = list(_of_older_version(source, target)) if target else []
@@ -77,22 +86,22 @@ def objections(
     is_shared = source and target and set() < target.lacks(group) <= source.lacks(group)
     found = [r for r in verdict if r.concerns(group) and not (is_shared and r.kind in (UNSERVED, NOT_FORWARDING))]
     if target and target.connections and group in config.routed:
-        found.append(Reason(f"it would lose the connections: {target.connections}", _DOCTOR, temporary=True))
+        found.append(VerdictReason(f"it would lose the connections: {target.connections}", _DOCTOR, temporary=True))
     return found
 
 
-def _of_older_version(source: Optional[Health], target: Health) -> Iterator[Reason]:
+def _of_older_version(source: Optional[HealthMessage], target: HealthMessage) -> Iterator[VerdictReason]:
     """Derive a verdict from the health of an older agent, which sends no verdicts and cannot detect a missed change."""
     if source and target.generation.lacks(source.generation):
-        yield Reason("out of date: it has missed a change that the holder has got", "run site.yml")
+        yield VerdictReason("out of date: it has missed a change that the holder has got", "run site.yml")
     if target.unserved:
-        yield Reason(target.why, _DOCTOR, True, UNSERVED, tuple(target.unserved))
+        yield VerdictReason(target.why, _DOCTOR, True, UNSERVED, tuple(target.unserved))
     if target.ineligible:
-        yield Reason("the engine would not elect it", _DOCTOR, True, groups=tuple(target.ineligible))
+        yield VerdictReason("the engine would not elect it", _DOCTOR, True, groups=tuple(target.ineligible))
 
 
 def fit_first(
-    engine: Engine, mover: Mover, config: Config, group: str, own: Health, targets: Mapping[str, Health]
+    engine: Engine, mover: Mover, config: Config, group: str, own: HealthMessage, targets: Mapping[str, HealthMessage]
 ) -> List[str]:
     """Sort the targets for giving way, those without objections first. The others remain as a fallback."""
     verdicts = inquire(engine, mover, config, list(targets), targets, HURRIED) if len(targets) > 1 else {}

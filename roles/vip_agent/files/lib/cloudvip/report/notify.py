@@ -86,7 +86,7 @@ def _split(url: str) -> Tuple[str, str, str]:
     return server.lower(), host, rest if rest.startswith("/") else "/" + rest
 
 
-class Sender:
+class HookSender:
     """Delivers an event to a hook, by running a command, posting to a URL or publishing to a cloud topic."""
 
     def __init__(self, settings: Mapping[str, Any], state: State, clock: Clock) -> None:
@@ -135,7 +135,7 @@ class Sender:
         raise CloudError(ErrorKind.FATAL, "no cloud with topics is configured; run the playbook")
 
 
-class _Queue:
+class _HookRetry:
     """The retry state of one hook: its consecutive failures, and the time of the next attempt."""
 
     def __init__(self, hook: Hook) -> None:
@@ -161,7 +161,7 @@ class Notifier:
         results: State,
     ) -> None:
         crash.hide(*(secret for hook in hooks for secret in hook.secrets()))
-        self._queues = [_Queue(hook) for hook in hooks]
+        self._queues = [_HookRetry(hook) for hook in hooks]
         self._spool = spool
         self._clock = clock
         self._log = log
@@ -226,7 +226,7 @@ class Notifier:
     def _waits(hook: Hook, event: Mapping[str, Any]) -> bool:
         return event.get("event") in hook.on and hook.key not in event.get("told", [])
 
-    def _deliver(self, queue: _Queue, name: str, event: Dict[str, Any]) -> bool:
+    def _deliver(self, queue: _HookRetry, name: str, event: Dict[str, Any]) -> bool:
         """Send the event unless the hook has it or is in back-off. Return whether the hook is done with the event."""
         if not self._waits(queue.hook, event):
             return True
@@ -272,5 +272,5 @@ def notify(source: TextIO, spool: str = SPOOL, log: Optional[Log] = None) -> int
         if not name.endswith(".json") and not name.startswith("."):
             (shutil.rmtree if os.path.isdir(path) and not os.path.islink(path) else os.unlink)(path)
     state = State(RUN_DIRECTORY)
-    Notifier(hooks, State(spool), clock, log, Sender(settings, state, clock).send, state).run()
+    Notifier(hooks, State(spool), clock, log, HookSender(settings, state, clock).send, state).run()
     return 0

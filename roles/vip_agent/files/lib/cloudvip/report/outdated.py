@@ -11,7 +11,7 @@ from cloudvip.base.config import Config
 from cloudvip.base.generation import generation_of
 from cloudvip.core.mover import Mover
 from cloudvip.core.withheld import Addresses
-from cloudvip.engines.exchange import Health
+from cloudvip.engines.exchange import HealthMessage
 from cloudvip.report.doctor.generation import HEARD, missed_change, newest_heard
 
 _APPLY_SECONDS = 30.0
@@ -25,14 +25,14 @@ def addresses_of(config: Config) -> Addresses:
     return found
 
 
-class Comparison:
+class GenerationCheck:
     """Compares this node's configuration generation with the peers' generations, to detect a missed change."""
 
     def __init__(self, mover: Mover, config: Config) -> None:
         self._mover, self._config = mover, config
         self._generation, self._addresses = generation_of(config), addresses_of(config)
 
-    def step(self, others: Mapping[str, Health]) -> bool:
+    def step(self, others: Mapping[str, HealthMessage]) -> bool:
         """Call listen(), adjust this node's claims to the withheld VIPs, and return whether this node is out of date.
 
         Raises OSError.
@@ -42,7 +42,7 @@ class Comparison:
             self._correct_claim(name)
         return is_out_of_date
 
-    def listen(self, others: Mapping[str, Health]) -> bool:
+    def listen(self, others: Mapping[str, HealthMessage]) -> bool:
         """Store the peers' newest generation and the VIPs to withhold, and return whether this node is out of date.
 
         Changes no claim. Raises OSError.
@@ -58,7 +58,7 @@ class Comparison:
             self._mover.withheld.renew(gone)
         return bool(missed_change(self._mover, self._config))
 
-    def _remember(self, others: Mapping[str, Health]) -> None:
+    def _remember(self, others: Mapping[str, HealthMessage]) -> None:
         mover, own, heard = self._mover, self._generation, newest_heard(self._mover)
         # A newer generation replaces the stored one even if this node lacks nothing: the change may have been reverted.
         news = {
@@ -90,7 +90,7 @@ class Comparison:
         kept = staying | (self._claimed(name) - served)
         return [address for address in self._addresses[name] if address not in kept]
 
-    def _still_gone(self, others: Mapping[str, Health]) -> Addresses:
+    def _still_gone(self, others: Mapping[str, HealthMessage]) -> Addresses:
         """Return the withheld addresses that a peer still serves in another group.
 
         They stay withheld after a run has updated this node's configuration, until the run has updated the engine too.

@@ -12,9 +12,9 @@ from cloudvip.base.clock import Deadline
 from cloudvip.base.config import Config
 from cloudvip.core.checks import PROGRAM
 from cloudvip.core.mover import Mover
-from cloudvip.engines.reply import Reason, Reply, VerdictChannel, parse_reply
+from cloudvip.engines.reply import VerdictChannel, VerdictReason, VerdictReply, parse_reply
 from cloudvip.report.doctor import doctor
-from cloudvip.report.verdict import UNKNOWN, Verdict
+from cloudvip.report.verdict import UNKNOWN, NodeVerdict
 
 _FILE = "verdict"
 # Time limit of the examination, in seconds. It makes dozens of calls to a cloud that may be slow.
@@ -29,12 +29,12 @@ _REMEDY = "see cloudvip doctor there"
 def write_verdict(mover: Mover, tokens: Sequence[str]) -> None:
     """Run doctor, and store its verdict as the reply to the requests `tokens`. Raises OSError."""
     # Keep one reason for each kind and set of groups: that shortens the reply, and the peer decides by those fields.
-    distinct: Dict[Tuple[str, Tuple[str, ...]], Reason] = {}
-    for reason in sorted(Verdict(doctor(mover)).objections(), key=lambda each: each.temporary):
+    distinct: Dict[Tuple[str, Tuple[str, ...]], VerdictReason] = {}
+    for reason in sorted(NodeVerdict(doctor(mover)).objections(), key=lambda each: each.temporary):
         distinct.setdefault((reason.kind, reason.groups), reason)
     longest = _ROOM // (2 * len(distinct) or 1)
     reasons = (each._replace(text=each.text[:longest], remedy=each.remedy[:longest]) for each in distinct.values())
-    mover.state.write(_FILE, {"reply": Reply(tuple(tokens), tuple(reasons))})
+    mover.state.write(_FILE, {"reply": VerdictReply(tuple(tokens), tuple(reasons))})
 
 
 class Responder:
@@ -42,7 +42,7 @@ class Responder:
 
     def __init__(self, mover: Mover, config: Config, channel: VerdictChannel) -> None:
         self._mover, self._config, self._channel = mover, config, channel
-        self._reply = Reply()
+        self._reply = VerdictReply()
         self._requests: Set[str] = set()
         self._waiting: Set[str] = set()
         self._examined: Tuple[str, ...] = ()
@@ -64,7 +64,7 @@ class Responder:
         if self._examined:
             self._collect()
         elif self._expiry.remaining() <= 0:
-            self._reply = Reply()
+            self._reply = VerdictReply()
         if self._waiting and not self._examined:
             self._start()
 
@@ -87,17 +87,17 @@ class Responder:
         try:
             process.run([*unit, PROGRAM, "health", "--verdict", *self._examined])
         except process.ProcessError as error:
-            self._finish(Reason(f"it cannot examine itself: {error}"[:_ROOM], _REMEDY, kind=UNKNOWN))
+            self._finish(VerdictReason(f"it cannot examine itself: {error}"[:_ROOM], _REMEDY, kind=UNKNOWN))
 
     def _collect(self) -> None:
         stored = parse_reply((self._mover.state.read(_FILE) or {}).get("reply"))
         if stored and stored.answered == self._examined:
             self._finish(*stored.reasons)
         elif self._limit.remaining() <= 0:
-            self._finish(Reason(f"its examination takes longer than {EXAMINATION} s", _REMEDY, kind=UNKNOWN))
+            self._finish(VerdictReason(f"its examination takes longer than {EXAMINATION} s", _REMEDY, kind=UNKNOWN))
 
-    def _finish(self, *reasons: Reason) -> None:
+    def _finish(self, *reasons: VerdictReason) -> None:
         # A peer may not have fetched the previous reply yet, and the newer verdict answers its request too.
         still_asked = self._requests.intersection(self._reply.answered)
-        self._reply = Reply((*sorted(still_asked), *self._examined), reasons)
+        self._reply = VerdictReply((*sorted(still_asked), *self._examined), reasons)
         self._examined, self._expiry = (), Deadline(self._mover.clock, _VALID)

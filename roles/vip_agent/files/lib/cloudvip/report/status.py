@@ -15,7 +15,7 @@ from cloudvip.core.services import states
 from cloudvip.engines.registry import quorum
 from cloudvip.report.connections import connections, in_words
 from cloudvip.report.doctor import cached_node, examine
-from cloudvip.report.verdict import CHECK, ENGINE, UNKNOWN, Verdict
+from cloudvip.report.verdict import CHECK, ENGINE, UNKNOWN, NodeVerdict
 
 # Timeout, in seconds, for asking the cloud who has the VIPs. After it, their location is reported as "unknown".
 _SECONDS = 5.0
@@ -28,8 +28,8 @@ def status(mover: Mover) -> Dict[str, Any]:
     return status_and_verdict(mover)[0]
 
 
-def status_and_verdict(mover: Mover) -> Tuple[Dict[str, Any], Verdict]:
-    """Return the data of status() together with the Verdict that it is based on. Raises ConfigError."""
+def status_and_verdict(mover: Mover) -> Tuple[Dict[str, Any], NodeVerdict]:
+    """Return the data of status() together with the NodeVerdict that it is based on. Raises ConfigError."""
     config = mover.config()
     where, held = places(mover, config)
     node = cached_node(mover, config, held)

@@ -4,9 +4,9 @@
 from typing import Any, Dict, List, Tuple
 
 from cloudvip.base.clock import duration
-from cloudvip.base.model import Link, Presence
+from cloudvip.base.model import LinkState, Presence
 from cloudvip.core.maintenance import LEAVE
-from cloudvip.report.verdict import Verdict
+from cloudvip.report.verdict import NodeVerdict
 
 
 def disagreements(group: Dict[str, Any]) -> Tuple[List[str], List[str]]:
@@ -20,7 +20,7 @@ def disagreements(group: Dict[str, Any]) -> Tuple[List[str], List[str]]:
             wrong.append(f"{address} is claimed, but not on {interface}")
         elif not vip["claimed"] and vip["local"] == Presence.HERE.value:
             wrong.append(f"{address} is on {interface}, but not claimed")
-        if vip["claimed"] and vip["link"] == Link.NO_CARRIER.value:
+        if vip["claimed"] and vip["link"] == LinkState.NO_CARRIER.value:
             wrong.append(f"{address} is claimed, but {interface} has no carrier")
         if vip["cloud"] == Presence.UNKNOWN.value:
             unknown.append(f"{address}: {vip['detail']}")
@@ -47,7 +47,7 @@ def _note(vip: Dict[str, Any]) -> str:
     return "" if vip["wanted"] else "no longer configured"
 
 
-def table(data: Dict[str, Any], verdict: Verdict) -> str:
+def table(data: Dict[str, Any], verdict: NodeVerdict) -> str:
     """Format the result of status() as the text that `cloudvip status` prints."""
     rows = [("GROUP", "VIP", "ADDRESS", "INTERFACE", "WANTED", "CLAIMED", "CLOUD", "LOCAL", "LINK", "NOTE")]
     lines: List[str] = []

@@ -28,7 +28,7 @@ from cloudvip.core.router import gate, rules
 from cloudvip.core.router.settings import routing_of
 from cloudvip.core.router.watch import PROGRAM
 from cloudvip.engines.registry import ENGINES
-from cloudvip.report.doctor.node import Node
+from cloudvip.report.doctor.node import ExaminedNode
 from cloudvip.report.doctor.router import unanswered
 
 _SECONDS = 60.0
@@ -49,7 +49,7 @@ def trial(directory: str) -> List[Finding]:
 def configuration(mover: Mover, in_force: str = CONFIG_FILE) -> List[Finding]:
     """Return the failures that would make a claim fail, or a holder release, under the mover's configuration."""
     try:
-        node = Node(mover, mover.config(), Deadline(mover.clock, _SECONDS))
+        node = ExaminedNode(mover, mover.config(), Deadline(mover.clock, _SECONDS))
         node.interfaces = mover.netdev.read()
         findings = [*_checks(mover.checks_file), *_interfaces(node), *node.driver.examine(node), *_objects(node)]
         findings += [*_engines(node, in_force), *_nftables(node)]
@@ -98,14 +98,14 @@ def _checks(file: str) -> Iterator[Finding]:
         yield failure("health checks", f"only root can run {sys.executable}: {error}", _PYTHON)
 
 
-def _interfaces(node: Node) -> Iterator[Finding]:
+def _interfaces(node: ExaminedNode) -> Iterator[Finding]:
     for vip in node.vips:
         if find(node.interfaces, vip) is None:
             text = f"this node has no interface {vip.interface} with the address {vip.primary or vip.mac}"
             yield failure(vip.address, text, "attach it, or correct the inventory")
 
 
-def _nftables(node: Node) -> Iterator[Finding]:
+def _nftables(node: ExaminedNode) -> Iterator[Finding]:
     """Dry-run the router's nftables table, and check that the kernel supports the XFRM policies of router/gate.py."""
     routing, subject = routing_of(node.config), "SNAT and isolation"
     chains = rules.chains_of(routing, node.interfaces, routing.isolated, is_waiting=True)
@@ -126,7 +126,7 @@ def _nftables(node: Node) -> Iterator[Finding]:
         yield failure(subject, ": ".join(line.strip() for line in str(error).splitlines()[:2])[:300], remedy)
 
 
-def _engines(node: Node, in_force: str) -> Iterator[Finding]:
+def _engines(node: ExaminedNode, in_force: str) -> Iterator[Finding]:
     try:
         before = load(in_force)
     except ConfigError:
@@ -136,7 +136,7 @@ def _engines(node: Node, in_force: str) -> Iterator[Finding]:
         yield from engine.examine_change(node, before)
 
 
-def _objects(node: Node) -> Iterator[Finding]:
+def _objects(node: ExaminedNode) -> Iterator[Finding]:
     """Yield a failure for each VIP whose cloud object is missing or does not match the configuration."""
     for address, holder in node.held.items():
         if holder.detail and holder.presence is not Presence.UNKNOWN:

@@ -4,7 +4,7 @@
 from typing import Any, Dict, List, NamedTuple, Optional
 
 from cloudvip.base.findings import DEFECT, MISSING, Finding, Level
-from cloudvip.engines.reply import Reason
+from cloudvip.engines.reply import VerdictReason
 
 # The subject of findings about the engine. A run ignores them until it has installed and started the engine.
 ENGINE = "cluster"
@@ -15,7 +15,7 @@ NO_ENGINE, UNKNOWN, CHECK, NOT_FORWARDING = "no engine", "unknown", "check", "no
 UNSERVED = "unserved"
 
 
-class Verdict(NamedTuple):
+class NodeVerdict(NamedTuple):
     """This node's readiness for a takeover, derived from the findings of doctor.examine()."""
 
     findings: List[Finding]
@@ -61,9 +61,9 @@ class Verdict(NamedTuple):
             return "whether this node would take over is unknown"
         return "a claim would work on this node, but no engine is set up yet to start a takeover"
 
-    def objections(self) -> List[Reason]:
-        """Return the failures as Reasons, whose texts need no separate subject."""
-        return [Reason(_text(f), f.remedy, f.temporary, f.kind, f.groups) for f in self.failures]
+    def objections(self) -> List[VerdictReason]:
+        """Return the failures as VerdictReasons, whose texts need no separate subject."""
+        return [VerdictReason(_text(f), f.remedy, f.temporary, f.kind, f.groups) for f in self.failures]
 
     def reasons(self) -> List[Dict[str, Any]]:
         """Return objections() as JSON-ready data."""

@@ -4,9 +4,9 @@
 from cloudvip.base.process import ProcessError
 from cloudvip.base.state import BusyError
 from cloudvip.cli import background
-from cloudvip.cli.handlers import Call
-from cloudvip.cli.maintenance.enter import Entering
-from cloudvip.cli.maintenance.leave import Leaving
+from cloudvip.cli.handlers import Invocation
+from cloudvip.cli.maintenance.enter import EnterMaintenance
+from cloudvip.cli.maintenance.leave import LeaveMaintenance
 from cloudvip.cli.maintenance.transition import REFUSED, UNCHANGED
 from cloudvip.engines.steering import MoveError
 
@@ -14,12 +14,12 @@ from cloudvip.engines.steering import MoveError
 _LOCK = "cloudvip.maintenance"
 
 
-def run(call: Call) -> int:
+def run(call: Invocation) -> int:
     """Enter or leave maintenance, and return the exit status. Raises ConfigError and OSError."""
     config = call.mover.config()
-    transition = Entering if call.options.subcommand == "on" else Leaving
+    transition = EnterMaintenance if call.options.subcommand == "on" else LeaveMaintenance
 
-    def work(person: background.Person) -> int:
+    def work(person: background.Foreground) -> int:
         try:
             with call.mover.state.lock(_LOCK):
                 return transition(call.mover, config, call.options, person).run()

@@ -7,12 +7,12 @@ from typing import Dict, List
 from cloudvip.base.clock import Deadline
 from cloudvip.base.process import ProcessError
 from cloudvip.base.state import BusyError
-from cloudvip.cli.maintenance.transition import UNCHANGED, Transition
-from cloudvip.cli.targets import Targets
+from cloudvip.cli.maintenance.transition import UNCHANGED, MaintenanceTransition
+from cloudvip.cli.targets import MoveTargets
 from cloudvip.core.events import MAINTENANCE_ON
-from cloudvip.core.maintenance import LEAVE, Period
+from cloudvip.core.maintenance import LEAVE, MaintenancePeriod
 from cloudvip.core.mover import MOVING
-from cloudvip.engines.move import Move, delivered_to, move, steering_to, wait_for_packets
+from cloudvip.engines.move import PlannedMove, delivered_to, move, steering_to, wait_for_packets
 from cloudvip.engines.peers import peers
 from cloudvip.engines.steering import MoveError, Steering
 
@@ -20,7 +20,7 @@ from cloudvip.engines.steering import MoveError, Steering
 _PAUSE, _STALLED = 0.5, 60.0
 
 
-class Entering(Transition):
+class EnterMaintenance(MaintenanceTransition):
     """Puts this node into maintenance.
 
     The maintenance state is stored before the first move. If the process dies, the node is in maintenance and takes no
@@ -29,7 +29,7 @@ class Entering(Transition):
 
     def run(self) -> int:
         mover, before, reason = self._mover, self._before, self._options.reason
-        period = before or Period("", int(mover.clock.now()))
+        period = before or MaintenancePeriod("", int(mover.clock.now()))
         period = period if reason is None else period._replace(reason=reason)
         is_out = self._withdrawal.is_withdrawn() and not self._held()
         if is_out and period == before:
@@ -75,7 +75,7 @@ class Entering(Transition):
 
     def _successors(self) -> Dict[str, List[str]]:
         """Return, by group, the other nodes that could serve it. Raises MoveError if this node cannot be spared."""
-        targets = Targets(self._engine, self._mover, self._config)
+        targets = MoveTargets(self._engine, self._mover, self._config)
         found = {group: self._fit(targets, group) for group in self._config.groups}
         problem = self._withdrawal.quorum_problem()
         if problem:
@@ -85,7 +85,7 @@ class Entering(Transition):
             delivered_to(self._mover, self._config, group)
         return found
 
-    def _fit(self, targets: Targets, group: str) -> List[str]:
+    def _fit(self, targets: MoveTargets, group: str) -> List[str]:
         try:
             fit = targets.fit(group, self._config.node, sorted(peers(self._config).values()))
             return sorted(self._withdrawal.electable(group, fit), key=lambda node: node != self._options.prefer)
@@ -99,7 +99,7 @@ class Entering(Transition):
         steerings: Dict[str, Steering] = {}
         failures = []
 
-        def ended(each: Move) -> None:
+        def ended(each: PlannedMove) -> None:
             (mover.log.warning if each.failure else mover.log.info)("move: " + each.result)
             if each.failure:
                 failures.append(each.result)

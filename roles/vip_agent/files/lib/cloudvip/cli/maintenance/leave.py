@@ -6,23 +6,23 @@ from typing import List
 
 from cloudvip.base.clock import Deadline
 from cloudvip.base.findings import Finding
-from cloudvip.base.interfaces import Interfaces, vip_interfaces
+from cloudvip.base.interfaces import InterfaceConfigurator, vip_interfaces
 from cloudvip.base.netdev import NetdevError
 from cloudvip.base.process import ProcessError
-from cloudvip.cli.maintenance.transition import UNCHANGED, Transition
+from cloudvip.cli.maintenance.transition import UNCHANGED, MaintenanceTransition
 from cloudvip.core.events import MAINTENANCE_OFF
-from cloudvip.core.maintenance import LEAVE, Period
+from cloudvip.core.maintenance import LEAVE, MaintenancePeriod
 from cloudvip.core.router.watch import repair
 from cloudvip.engines.steering import MoveError
 from cloudvip.report.doctor import doctor
-from cloudvip.report.verdict import ENGINE, Verdict
+from cloudvip.report.verdict import ENGINE, NodeVerdict
 
 # Seconds: how long to wait for temporary failures, such as Pacemaker's record of a failed start, and the poll interval.
 _PATIENCE, _PAUSE = 75.0, 1.0
 _BY_HAND = "taken out of service by hand"
 
 
-class Leaving(Transition):
+class LeaveMaintenance(MaintenanceTransition):
     """Returns this node to service. The maintenance state is deleted last, so after a crash it is still in force."""
 
     def run(self) -> int:
@@ -32,7 +32,7 @@ class Leaving(Transition):
             return self._done(f"is in service. {UNCHANGED}")
         if self._options.check:
             return self._done("would return to service, if a takeover proves to work")
-        period = self._before or Period(_BY_HAND, int(mover.clock.now()))
+        period = self._before or MaintenancePeriod(_BY_HAND, int(mover.clock.now()))
         if is_out:
             mover.maintenance.enter(period)
         with mover.maintenance.suspended():
@@ -48,26 +48,26 @@ class Leaving(Transition):
             self._person.tell("\n".join([*_lines(verdict.defects), verdict.sentence()]), False)
         return 0
 
-    def _resume(self, must_prove: bool) -> Verdict:
+    def _resume(self, must_prove: bool) -> NodeVerdict:
         """Start the engine, and return the node's verdict. With `must_prove`, raises MoveError if doctor fails."""
         if self._before:
             self._repair()
         if must_prove:
             self._prove(with_engine=False)
         self._withdrawal.resume()
-        return self._prove(with_engine=True) if must_prove else Verdict([])
+        return self._prove(with_engine=True) if must_prove else NodeVerdict([])
 
     def _repair(self) -> None:
         """Run the interface and router repairs that maintenance has paused. Doctor later reports what they miss."""
         with contextlib.suppress(NetdevError):
-            Interfaces(self._mover.clock).apply(vip_interfaces(self._config.file), 0.0)
+            InterfaceConfigurator(self._mover.clock).apply(vip_interfaces(self._config.file), 0.0)
         if self._config.site.get("routing"):
             repair(self._mover)
 
-    def _prove(self, with_engine: bool) -> Verdict:
+    def _prove(self, with_engine: bool) -> NodeVerdict:
         deadline = Deadline(self._mover.clock, _PATIENCE)
         while True:
-            verdict = Verdict(doctor(self._mover))
+            verdict = NodeVerdict(doctor(self._mover))
             failures = [finding for finding in verdict.failures if with_engine or finding.subject != ENGINE]
             if not failures:
                 return verdict
@@ -75,7 +75,7 @@ class Leaving(Transition):
                 raise MoveError("\n".join(["a takeover would not work:", *_lines(failures)]))
             self._mover.clock.sleep(_PAUSE)
 
-    def _stay(self, cause: str, period: Period) -> int:
+    def _stay(self, cause: str, period: MaintenancePeriod) -> int:
         held = self._mover.state.claimed_groups()
         if held and not self._withdrawal.is_withdrawn():
             # The previous holder has failed meanwhile. Stay in service: a faulty holder is better than none.

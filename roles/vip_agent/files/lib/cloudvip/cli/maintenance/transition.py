@@ -5,7 +5,7 @@ import abc
 import argparse
 
 from cloudvip.base.config import Config
-from cloudvip.cli.background import Person
+from cloudvip.cli.background import Foreground
 from cloudvip.core.events import note_node
 from cloudvip.core.mover import Mover
 from cloudvip.engines.registry import deciding
@@ -15,10 +15,10 @@ REFUSED = 4
 UNCHANGED = "Nothing was changed."
 
 
-class Transition(abc.ABC):
+class MaintenanceTransition(abc.ABC):
     """One run of `maintenance on` or `off`. Raises MoveError if the node's engine does not support maintenance."""
 
-    def __init__(self, mover: Mover, config: Config, options: argparse.Namespace, person: Person) -> None:
+    def __init__(self, mover: Mover, config: Config, options: argparse.Namespace, person: Foreground) -> None:
         self._mover, self._config, self._options, self._person = mover, config, options, person
         self._engine = deciding(config)
         self._withdrawal = self._engine.withdrawal(mover, config)

@@ -14,9 +14,9 @@ if TYPE_CHECKING:
 
 
 def _driver(config: Config, state: State, clock: Clock) -> Driver:
-    from cloudvip.clouds.aws.driver import Aws
+    from cloudvip.clouds.aws.driver import AwsDriver
 
-    return Aws(config, state, clock)
+    return AwsDriver(config, state, clock)
 
 
 def _fence_driver(config: Optional[Config], state: State, clock: Clock, log: "Log") -> "FenceDriver":

@@ -13,7 +13,7 @@ from cloudvip.base.config import Config
 from cloudvip.base.errors import THROTTLED, CloudError, ErrorKind, MissingFieldError, with_request_id
 from cloudvip.base.state import State
 from cloudvip.base.transport import Endpoint, Response
-from cloudvip.clouds.aws.credentials import Credential, Credentials
+from cloudvip.clouds.aws.credentials import AwsCredential, CredentialCache
 
 if TYPE_CHECKING:
     from xml.etree.ElementTree import Element
@@ -35,7 +35,7 @@ _KINDS = {
 }
 
 
-def signed(host: str, region: str, body: bytes, credential: Credential, now: float) -> Dict[str, str]:
+def signed(host: str, region: str, body: bytes, credential: AwsCredential, now: float) -> Dict[str, str]:
     """Return the headers of an EC2 request, including its Signature Version 4 authorization."""
     stamp = time.strftime("%Y%m%dT%H%M%SZ", time.gmtime(now))
     # Signature Version 4 requires the headers sorted by name.
@@ -91,7 +91,7 @@ def _checked(response: Response, action: str) -> Response:
     raise CloudError(kind, text, remedy=THROTTLED if is_throttled else "")
 
 
-class Client:
+class Ec2Client:
     """The EC2 API client of this instance. Raises ConfigError if an AWS setting is missing.
 
     skew: seconds that the API's clock is ahead of this node's, measured after an authentication error.
@@ -104,7 +104,7 @@ class Client:
         self.metadata_url = settings.text("metadata_url", lambda url: url.startswith("http://"), "an http:// URL")
         # The instance IDs of the nodes to fence, by node name; empty without fencing.
         self.instances: Dict[str, str] = settings.values().get("instances") or {}
-        self.credentials = Credentials(self.metadata_url, state, clock)
+        self.credentials = CredentialCache(self.metadata_url, state, clock)
         url = settings.text("endpoint", lambda url: url.startswith("https://"), "an https:// URL")
         self.endpoint = Endpoint(url, settings.optional_text("ca_bundle"), state)
         self.skew = 0.0
@@ -140,7 +140,7 @@ class Client:
         self,
         action: str,
         body: bytes,
-        credential: Credential,
+        credential: AwsCredential,
         deadline: Deadline,
         may_send: Optional[Callable[[], str]],
     ) -> Response:

@@ -23,7 +23,7 @@ _FILE, _FETCHED = "token", "token-fetched"
 _FRESH, _SHORTEST_LIFE = 100.0, 300.0
 
 
-class Metadata:
+class Ec2Metadata:
     """A client of the instance metadata service (IMDSv2) at `url`, for example http://169.254.169.254/latest."""
 
     def __init__(self, url: str) -> None:
@@ -54,7 +54,7 @@ class Metadata:
         return answer.body.decode("utf-8", "replace").strip()
 
 
-class Credential(NamedTuple):
+class AwsCredential(NamedTuple):
     """Temporary AWS credentials for signing requests. `expires` is in seconds since the epoch."""
 
     key_id: str
@@ -63,7 +63,7 @@ class Credential(NamedTuple):
     expires: float
 
 
-class Credentials:
+class CredentialCache:
     """A thread-safe cache of the credentials of this instance's IAM role."""
 
     def __init__(self, url: str, state: State, clock: Clock) -> None:
@@ -72,10 +72,10 @@ class Credentials:
         self._clock = clock
         self._lock = threading.Lock()
 
-    def cached(self) -> Optional[Credential]:
+    def cached(self) -> Optional[AwsCredential]:
         """Return the cached credentials, even if expired, or None. AWS accepts expired ones during its outages."""
         try:
-            return Credential(**self._state.read(_FILE) or {})
+            return AwsCredential(**self._state.read(_FILE) or {})
         except TypeError:
             return None
 
@@ -89,7 +89,7 @@ class Credentials:
         age = self.age()
         return age is None or not 0 <= age < _FRESH
 
-    def other_than(self, refused: Optional[Credential]) -> Credential:
+    def other_than(self, refused: Optional[AwsCredential]) -> AwsCredential:
         """Return the cached credentials, or fetch new ones if they are absent or `refused`. Raises CloudError."""
         with self._lock:
             kept = self.cached()
@@ -97,9 +97,9 @@ class Credentials:
         crash.hide(credential.secret, credential.token)
         return credential
 
-    def fetch(self) -> Credential:
+    def fetch(self) -> AwsCredential:
         """Fetch credentials from the metadata service, and cache them. Raises CloudError."""
-        service = Metadata(self._url)
+        service = Ec2Metadata(self._url)
         try:
             said = json.loads(service.get(_ROLES + service.get(_ROLES).split()[0]))
         except (ValueError, LookupError):
@@ -112,7 +112,7 @@ class Credentials:
         except (ValueError, TypeError):
             # The expiry time is only for reports, so a takeover must not fail without it.
             expires = self._clock.now() + _SHORTEST_LIFE
-        found = Credential(key_id, secret, token, expires)
+        found = AwsCredential(key_id, secret, token, expires)
         with contextlib.suppress(OSError):
             self._state.write(_FILE, found._asdict())
             self._state.write(_FETCHED, {"at": float(self._clock.now())})

@@ -11,9 +11,9 @@ from cloudvip.base.errors import CloudError, ErrorKind
 from cloudvip.base.model import Presence, Vip
 from cloudvip.base.retry import at_once, delay
 from cloudvip.base.state import State
-from cloudvip.clouds.aws.client import Client, request_id
+from cloudvip.clouds.aws.client import Ec2Client, request_id
 from cloudvip.clouds.aws.parts import ASSIGN, OWNERS, Part, interface_of, missing, parameters, parts_of, says_missing
-from cloudvip.clouds.driver import Assigned, Driver, Location, NodeView, nowhere, unknown
+from cloudvip.clouds.driver import AssignResult, Driver, Location, NodeView, nowhere, unknown
 
 if TYPE_CHECKING:
     from cloudvip.base.findings import Finding
@@ -29,7 +29,7 @@ _CREDENTIAL_ATTEMPTS = 2
 _LATE = "EC2 did not answer in time"
 
 
-class _Moved(NamedTuple):
+class _PartResult(NamedTuple):
     """The result of the EC2 call that moves a Part: a secondary address, a route or an Elastic IP."""
 
     seconds: float = 0.0
@@ -40,7 +40,7 @@ class _Moved(NamedTuple):
     retried: str = ""
 
 
-class Aws(Client, Driver):
+class AwsDriver(Ec2Client, Driver):
     """The AWS driver. Raises ConfigError if an AWS setting is missing."""
 
     def __init__(self, config: Config, state: State, clock: Clock) -> None:
@@ -48,14 +48,14 @@ class Aws(Client, Driver):
         self._state = state
 
     def assign(
-        self, vips: Sequence[Vip], deadline: Deadline, done: Callable[[Assigned], None], may_send: Callable[[], str]
+        self, vips: Sequence[Vip], deadline: Deadline, done: Callable[[AssignResult], None], may_send: Callable[[], str]
     ) -> None:
         """Move the VIPs here: one call for each interface's secondary addresses, each route and each Elastic IP."""
         calls: Dict[Tuple[str, Optional[Part]], List[Part]] = {}
         for vip in vips:
             for part in parts_of(vip):
                 calls.setdefault((interface_of(vip), None if part.action == ASSIGN else part), []).append(part)
-        moved: Dict[Part, _Moved] = {}
+        moved: Dict[Part, _PartResult] = {}
         began = self.clock.monotonic()
 
         def move(numbered: Tuple[int, Tuple[str, Optional[Part]]]) -> None:
@@ -71,7 +71,7 @@ class Aws(Client, Driver):
                 moved[part] = self._move([part], key[0], deadline, may_send, lambda: 1) if alone else result
 
         crashed = at_once(move, list(enumerate(calls)), deadline)
-        unfinished = _Moved(error=CloudError(ErrorKind.RETRYABLE, crashed or _LATE))
+        unfinished = _PartResult(error=CloudError(ErrorKind.RETRYABLE, crashed or _LATE))
         for vip in vips:
             results = [moved.get(part, unfinished) for part in parts_of(vip)]
             last = max(results, key=lambda result: (result.error is not None, result.seconds))
@@ -79,7 +79,11 @@ class Aws(Client, Driver):
             with contextlib.suppress(OSError):
                 self._state.write(_UNSEEN + vip.address, {"at": self.clock.now()})
             retried = next((result.retried for result in results if result.retried), "")
-            done(Assigned(vip, last.seconds, last.attempts, last.request_id, last.error, missing=gone, retried=retried))
+            done(
+                AssignResult(
+                    vip, last.seconds, last.attempts, last.request_id, last.error, missing=gone, retried=retried
+                )
+            )
 
     def _move(
         self,
@@ -88,7 +92,7 @@ class Aws(Client, Driver):
         deadline: Deadline,
         may_send: Callable[[], str],
         left: Callable[[], int],
-    ) -> _Moved:
+    ) -> _PartResult:
         began = self.clock.monotonic()
         failures: Dict[ErrorKind, int] = collections.defaultdict(int)
         retried = ""
@@ -96,16 +100,18 @@ class Aws(Client, Driver):
             attempts = sum(failures.values()) + 1
             try:
                 response = self.call(parts[0].action, parameters(parts, interface), deadline, may_send)
-                return _Moved(self.clock.monotonic() - began, attempts, request_id(response), None, retried=retried)
+                return _PartResult(
+                    self.clock.monotonic() - began, attempts, request_id(response), None, retried=retried
+                )
             except CloudError as error:
                 retried = str(error)
                 failures[error.kind] += 1
                 if len(parts) == 1 and not may_send() and self._is_missing(parts[0], error, deadline):
-                    return _Moved(self.clock.monotonic() - began, attempts, "", None, is_missing=True)
+                    return _PartResult(self.clock.monotonic() - began, attempts, "", None, is_missing=True)
                 wait = delay(error, failures[error.kind], left(), self.clock.uniform)
                 is_hopeless = attempts >= _CREDENTIAL_ATTEMPTS and not self.credentials.cached()
                 if wait is None or wait >= deadline.remaining() or is_hopeless:
-                    return _Moved(self.clock.monotonic() - began, attempts, "", error)
+                    return _PartResult(self.clock.monotonic() - began, attempts, "", error)
             self.clock.sleep(wait)
 
     def _is_missing(self, part: Part, error: CloudError, deadline: Deadline) -> bool:

@@ -6,8 +6,8 @@ from typing import Callable, Dict, Iterator, Tuple
 from cloudvip.base.clock import Deadline, duration
 from cloudvip.base.errors import CloudError, ErrorKind, MissingFieldError
 from cloudvip.base.findings import PLAYBOOK, Finding, failure, ok, warning
-from cloudvip.clouds.aws.client import Client, items_in, text_in
-from cloudvip.clouds.aws.credentials import Metadata
+from cloudvip.clouds.aws.client import Ec2Client, items_in, text_in
+from cloudvip.clouds.aws.credentials import Ec2Metadata
 from cloudvip.clouds.aws.fencing import Ec2Instances, refused
 from cloudvip.clouds.aws.parts import ASSIGN, Part, filters, interface_of, missing, parameters, parts_of, says_missing
 from cloudvip.clouds.driver import Location, NodeView
@@ -22,7 +22,7 @@ _NOWHERE = "198.51.100.1"
 _PERMITTED = ("InvalidParameterValue", "PrivateIpAddressLimitExceeded")
 
 
-def examine(client: Client, node: NodeView, holders: Callable[[], Dict[str, Location]]) -> Iterator[Finding]:
+def examine(client: Ec2Client, node: NodeView, holders: Callable[[], Dict[str, Location]]) -> Iterator[Finding]:
     """Yield doctor's findings for AWS, in troubleshooting order."""
     yield from _metadata(client)
     if not client.credentials.cached():
@@ -49,10 +49,10 @@ def examine(client: Client, node: NodeView, holders: Callable[[], Dict[str, Loca
         )
 
 
-def _metadata(client: Client) -> Iterator[Finding]:
+def _metadata(client: Ec2Client) -> Iterator[Finding]:
     subject = "metadata service"
     try:
-        instance = Metadata(client.metadata_url).get("instance-id")
+        instance = Ec2Metadata(client.metadata_url).get("instance-id")
         client.credentials.fetch()
     except CloudError as error:
         # Only a warning if credentials are cached, because takeovers then keep working for some hours.
@@ -72,7 +72,7 @@ def _metadata(client: Client) -> Iterator[Finding]:
         yield ok(subject, "answers for this instance, and has credentials")
 
 
-def _permissions(client: Client, node: NodeView, deadline: Deadline) -> Iterator[Finding]:
+def _permissions(client: Ec2Client, node: NodeView, deadline: Deadline) -> Iterator[Finding]:
     """Try one harmless call for each object that the IAM policy must cover, and yield findings. Raises CloudError."""
     tried: Dict[Tuple[str, str, str], Part] = {
         (interface_of(vip), part.action, part.place): part
@@ -100,7 +100,7 @@ def _permissions(client: Client, node: NodeView, deadline: Deadline) -> Iterator
         yield ok(f"{action} in {place}", "allowed")
 
 
-def _interfaces(client: Client, node: NodeView, deadline: Deadline) -> Iterator[Finding]:
+def _interfaces(client: Ec2Client, node: NodeView, deadline: Deadline) -> Iterator[Finding]:
     """Check that each network interface is attached here, and has no source/destination check if routes lead to it.
 
     Raises CloudError.

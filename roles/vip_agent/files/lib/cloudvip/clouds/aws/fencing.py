@@ -8,16 +8,16 @@ from cloudvip.base.config import Config
 from cloudvip.base.errors import CloudError, ErrorKind
 from cloudvip.base.findings import PLAYBOOK, Finding, failure
 from cloudvip.base.state import State
-from cloudvip.clouds.aws.client import Client, date_of, parsed, text_in
+from cloudvip.clouds.aws.client import Ec2Client, date_of, parsed, text_in
 from cloudvip.clouds.fencing import FenceDriver
-from cloudvip.clouds.power import Goal, Instances
+from cloudvip.clouds.power import InstancePower, PowerGoal
 from cloudvip.clouds.slots import TimedTieBreaker
 
 _STOP = "StopInstances"
 # With Force alone, EC2 would still wait for the operating system to shut down.
 _AT_ONCE = {"Force": "true", "SkipOsShutdown": "true"}
-_OFF = Goal(_STOP, ("stopped", "terminated"), ("stopping", "shutting-down"), gentle=("stopping",))
-_ON = Goal("StartInstances", ("running",), ("pending", "stopping"), ("shutting-down", "terminated"))
+_OFF = PowerGoal(_STOP, ("stopped", "terminated"), ("stopping", "shutting-down"), gentle=("stopping",))
+_ON = PowerGoal("StartInstances", ("running",), ("pending", "stopping"), ("shutting-down", "terminated"))
 
 
 def refused(subject: str, error: CloudError) -> Finding:
@@ -26,7 +26,7 @@ def refused(subject: str, error: CloudError) -> Finding:
     return failure(subject, str(error), remedy, temporary=True)
 
 
-class Ec2Instances(Instances):
+class Ec2Instances(InstancePower):
     """Power control of EC2 instances.
 
     A stale read may report `stopped` for an instance that runs again. So a `stopped` counts as proof only after a
@@ -35,7 +35,7 @@ class Ec2Instances(Instances):
 
     start_advice = "if a volume is encrypted with a KMS key of your own, the nodes need kms:CreateGrant for that key"
 
-    def __init__(self, client: Client) -> None:
+    def __init__(self, client: Ec2Client) -> None:
         super().__init__(client.clock, _OFF, _ON, "pending")
         self._client = client
         self._unproved: Optional[str] = None
@@ -45,7 +45,7 @@ class Ec2Instances(Instances):
     def reach(
         self,
         instance_id: str,
-        goal: Goal,
+        goal: PowerGoal,
         deadline: Deadline,
         tell: Callable[[str], object] = str,
         may_act: Callable[[], str] = str,
@@ -108,7 +108,7 @@ class AwsFenceDriver(FenceDriver):
     """Fences the cluster's nodes through the EC2 API."""
 
     def __init__(self, config: Config, state: State, clock: Clock) -> None:
-        client = Client(config, state, clock)
+        client = Ec2Client(config, state, clock)
         super().__init__(Ec2Instances(client), client.instance_id, client.instances)
         self._node = config.node
         self._state = state

@@ -7,7 +7,7 @@ from cloudvip.base.clock import Deadline
 from cloudvip.base.config import Reader
 from cloudvip.base.errors import CloudError, MissingFieldError
 from cloudvip.base.model import Vip
-from cloudvip.clouds.aws.client import Client, items_in, text_in
+from cloudvip.clouds.aws.client import Ec2Client, items_in, text_in
 
 if TYPE_CHECKING:
     from xml.etree.ElementTree import Element
@@ -111,7 +111,7 @@ def filters(*wanted: Tuple[str, Iterable[str]]) -> Dict[str, str]:
 Owners = Iterator[Tuple[Part, Optional[str]]]
 
 
-def _addresses(client: Client, parts: Sequence[Part], deadline: Deadline) -> Owners:
+def _addresses(client: Ec2Client, parts: Sequence[Part], deadline: Deadline) -> Owners:
     action = "DescribeNetworkInterfaces"
     asked = filters(("subnet-id", (p.place for p in parts)), ("addresses.private-ip-address", (p.value for p in parts)))
     found, primary = {}, set()
@@ -124,7 +124,7 @@ def _addresses(client: Client, parts: Sequence[Part], deadline: Deadline) -> Own
     return ((part, found.get((part.place, part.value))) for part in parts if (part.place, part.value) not in primary)
 
 
-def _routes(client: Client, parts: Sequence[Part], deadline: Deadline) -> Owners:
+def _routes(client: Ec2Client, parts: Sequence[Part], deadline: Deadline) -> Owners:
     action = "DescribeRouteTables"
     asked = filters(("route-table-id", (part.place for part in parts)))
     for table in items_in(client.read(action, asked, deadline), action, "routeTableSet"):
@@ -151,7 +151,7 @@ def _target(route: "Element", action: str) -> Optional[str]:
     return target
 
 
-def _elastic_ips(client: Client, parts: Sequence[Part], deadline: Deadline) -> Owners:
+def _elastic_ips(client: Ec2Client, parts: Sequence[Part], deadline: Deadline) -> Owners:
     action = "DescribeAddresses"
     asked = filters(("allocation-id", (part.place for part in parts)))
     for item in items_in(client.read(action, asked, deadline), action, "addressesSet"):
@@ -162,7 +162,7 @@ def _elastic_ips(client: Client, parts: Sequence[Part], deadline: Deadline) -> O
 
 
 # The function that looks up the owners of each kind of part, keyed by Part.action. Each raises CloudError.
-OWNERS: Dict[str, Callable[[Client, Sequence[Part], Deadline], Owners]] = {
+OWNERS: Dict[str, Callable[[Ec2Client, Sequence[Part], Deadline], Owners]] = {
     ASSIGN: _addresses,
     REPLACE: _routes,
     ASSOCIATE: _elastic_ips,

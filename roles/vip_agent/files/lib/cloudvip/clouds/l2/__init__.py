@@ -8,9 +8,9 @@ from cloudvip.clouds.driver import Cloud, Driver
 
 
 def _driver(config: Config, state: State, clock: Clock) -> Driver:
-    from cloudvip.clouds.l2.driver import L2
+    from cloudvip.clouds.l2.driver import L2Driver
 
-    return L2(config, state, clock)
+    return L2Driver(config, state, clock)
 
 
 CLOUD = Cloud(_driver)

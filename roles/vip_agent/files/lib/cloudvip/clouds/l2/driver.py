@@ -27,8 +27,8 @@ from cloudvip.base.model import Presence, Vip
 from cloudvip.base.netdev import LOOPBACK, Interface, Netdev, NetdevError, find
 from cloudvip.base.process import detach
 from cloudvip.base.state import State
-from cloudvip.clouds.driver import Assigned, Driver, Location, NodeView
-from cloudvip.clouds.l2.neighbours import Heard, Question, announce, ask
+from cloudvip.clouds.driver import AssignResult, Driver, Location, NodeView
+from cloudvip.clouds.l2.neighbours import AddressProbe, ProbeReplies, announce, ask
 
 if TYPE_CHECKING:
     from cloudvip.base.findings import Finding
@@ -42,7 +42,7 @@ _STALL = 1.0
 _ANSWER, _ANNOUNCEMENT = 0.5, 2.5
 
 
-class _Seen(NamedTuple):
+class _ProbeResult(NamedTuple):
     """The result of probing the network for one VIP.
 
     here: this node's interfaces have the VIP.
@@ -57,7 +57,7 @@ class _Seen(NamedTuple):
     devices: List[str]
 
 
-class L2(Driver):
+class L2Driver(Driver):
     """The driver for a plain network, and the base class for clouds where nodes move addresses without an API."""
 
     def __init__(self, config: Config, state: State, clock: Clock) -> None:
@@ -72,12 +72,12 @@ class L2(Driver):
         self._netdev = Netdev()
 
     def assign(
-        self, vips: Sequence[Vip], deadline: Deadline, done: Callable[[Assigned], None], may_send: Callable[[], str]
+        self, vips: Sequence[Vip], deadline: Deadline, done: Callable[[AssignResult], None], may_send: Callable[[], str]
     ) -> None:
         """Report success for every VIP, because a plain network has no API to call."""
         del deadline, may_send
         for vip in vips:
-            done(Assigned(vip, 0.0, 1, "", None))
+            done(AssignResult(vip, 0.0, 1, "", None))
 
     def locate(self, vips: Sequence[Vip], deadline: Deadline) -> Dict[str, Location]:
         """Probe the network, and return each VIP's location by address.
@@ -102,7 +102,7 @@ class L2(Driver):
         del seconds
         return self._located(vips, self._holder)
 
-    def _located(self, vips: Sequence[Vip], judge: Callable[[Vip, _Seen], Location]) -> Dict[str, Location]:
+    def _located(self, vips: Sequence[Vip], judge: Callable[[Vip, _ProbeResult], Location]) -> Dict[str, Location]:
         try:
             seen = self._probe(vips, _ANSWER)
             if any(seen[vip.address].here and self._outranked(vip, seen[vip.address]) for vip in vips):
@@ -111,10 +111,12 @@ class L2(Driver):
             return {vip.address: Location(Presence.UNKNOWN, f"the neighbours cannot be asked: {error}") for vip in vips}
         return {vip.address: judge(vip, seen[vip.address]) for vip in vips}
 
-    def _probe(self, vips: Sequence[Vip], seconds: float) -> Dict[str, _Seen]:
+    def _probe(self, vips: Sequence[Vip], seconds: float) -> Dict[str, _ProbeResult]:
         interfaces = self._netdev.read()
         links = {vip.address: find(interfaces, vip) for vip in vips}
-        questions = [Question(link.name, link.mac, address, self.own(link)) for address, link in links.items() if link]
+        questions = [
+            AddressProbe(link.name, link.mac, address, self.own(link)) for address, link in links.items() if link
+        ]
         heard = ask(questions, seconds)
         # Ignore replies from this node itself, which one interface may receive from another.
         own = {interface.mac for interface in interfaces}
@@ -122,10 +124,10 @@ class L2(Driver):
         known_as = self._recognise([(vip, links[vip.address]) for vip in vips if vip.address in unknown])
         seen = {}
         for address in links:
-            found = heard.get(address, Heard(set(), set()))
+            found = heard.get(address, ProbeReplies(set(), set()))
             answering, announcing = ({known_as.get(mac, mac) for mac in macs} for macs in found)
             nodes = {self._nodes[mac]: mac for mac in answering - own if mac in self._nodes}
-            seen[address] = _Seen(
+            seen[address] = _ProbeResult(
                 any(address in interface.addresses for interface in interfaces if interface.name != LOOPBACK),
                 nodes,
                 {self._nodes[mac] for mac in announcing - own if mac in self._nodes},
@@ -136,7 +138,7 @@ class L2(Driver):
     def _recognise(self, places: Sequence[Tuple[Vip, Optional[Interface]]]) -> Dict[str, str]:
         """Map the MAC addresses that the other nodes now use on these links to their configured MAC addresses."""
         asked = {
-            Question(link.name, link.mac, address, self.own(link)): configured
+            AddressProbe(link.name, link.mac, address, self.own(link)): configured
             for vip, link in places
             if link
             for address, configured in self._neighbours.get(vip.primary, {}).items()
@@ -149,11 +151,11 @@ class L2(Driver):
         own = [address for address in link.addresses if ":" not in address and address not in self._vips]
         return min(own, key=lambda address: link.addresses[address], default="0.0.0.0")
 
-    def _outranked(self, vip: Vip, seen: _Seen) -> bool:
+    def _outranked(self, vip: Vip, seen: _ProbeResult) -> bool:
         """Return whether another answering node wins a conflict over the VIP, because its name sorts first."""
         return bool(seen.nodes) and min(seen.nodes) < (self._node or self._nodes.get(vip.mac, vip.mac))
 
-    def _judge(self, vip: Vip, seen: _Seen) -> Location:
+    def _judge(self, vip: Vip, seen: _ProbeResult) -> Location:
         if not seen.nodes:
             rival = f"{', '.join(seen.devices)} answers for it, and is no node of this cluster" if seen.devices else ""
             return Location(Presence.HERE, owner=vip.mac, rival=rival)
@@ -165,7 +167,7 @@ class L2(Driver):
             rival = f"{others} answers for it too, and does not announce it: does its cluster run?"
         return Location(Presence.HERE, owner=vip.mac, rival=rival, contested=True)
 
-    def _holder(self, vip: Vip, seen: _Seen) -> Location:
+    def _holder(self, vip: Vip, seen: _ProbeResult) -> Location:
         judged = self._judge(vip, seen)
         if seen.here or seen.nodes:
             return judged

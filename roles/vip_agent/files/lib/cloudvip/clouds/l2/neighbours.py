@@ -27,7 +27,7 @@ _AGAIN = 0.2
 _BURST, _BREATH = 32, 0.005
 
 
-class Question(NamedTuple):
+class AddressProbe(NamedTuple):
     """An ARP request or neighbour solicitation for `address`.
 
     mac: the MAC address of the sending interface.
@@ -40,7 +40,7 @@ class Question(NamedTuple):
     sender: str = "0.0.0.0"
 
 
-class Heard(NamedTuple):
+class ProbeReplies(NamedTuple):
     """The MAC addresses of all devices that answer for an address, and of those that announce it unsolicited."""
 
     answering: Set[str]
@@ -99,12 +99,12 @@ def _advertise(interface: str, mac: bytes, address: str, router: bool) -> None:
         channel.sendto(head + bytes((_TARGET_MAC, 1)) + mac, (_ALL_NODES, 0, 0, socket.if_nametoindex(interface)))
 
 
-def ask(questions: Sequence[Question], seconds: float) -> Dict[str, Heard]:
+def ask(questions: Sequence[AddressProbe], seconds: float) -> Dict[str, ProbeReplies]:
     """Send the requests, listen for `seconds`, and return the MAC addresses that answer for each address.
 
     Interfaces that cannot send are skipped. Raises PermissionError.
     """
-    heard = {question.address: Heard(set(), set()) for question in questions}
+    heard = {question.address: ProbeReplies(set(), set()) for question in questions}
     with contextlib.ExitStack() as stack:
         channels: Dict[Tuple[str, bool], socket.socket] = {}
         for interface, ipv6 in {(question.interface, ":" in question.address) for question in questions}:
@@ -134,7 +134,7 @@ def answered(interface: str, mac: str, senders: Collection[str], neighbour: str,
         began = time.monotonic()
         for until in (_AGAIN, seconds):
             for sender in left:
-                _send(link, Question(interface, mac, neighbour, sender))
+                _send(link, AddressProbe(interface, mac, neighbour, sender))
             while left and select.select([link], (), (), max(0.0, began + until - time.monotonic()))[0]:
                 data = link.recv(2048)
                 # Count only replies: the neighbour's own requests arrive even if all of this node's frames are dropped.
@@ -149,7 +149,7 @@ def _arp_only(interface: str) -> socket.socket:
     return link
 
 
-def _send(channel: socket.socket, question: Question) -> None:
+def _send(channel: socket.socket, question: AddressProbe) -> None:
     mac = _packed(question.mac)
     if ":" not in question.address:
         sender, target = socket.inet_aton(question.sender), socket.inet_aton(question.address)
@@ -161,7 +161,7 @@ def _send(channel: socket.socket, question: Question) -> None:
     channel.sendto(packet, (group, 0, 0, socket.if_nametoindex(question.interface)))
 
 
-def _listen(channels: List[socket.socket], end: float, heard: Dict[str, Heard]) -> None:
+def _listen(channels: List[socket.socket], end: float, heard: Dict[str, ProbeReplies]) -> None:
     """Add the replies and announcements that arrive to `heard`, until the monotonic time `end`."""
     while True:
         left = end - time.monotonic()

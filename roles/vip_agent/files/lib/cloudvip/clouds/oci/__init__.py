@@ -14,9 +14,9 @@ if TYPE_CHECKING:
 
 
 def _driver(config: Config, state: State, clock: Clock) -> Driver:
-    from cloudvip.clouds.oci.driver import Oci
+    from cloudvip.clouds.oci.driver import OciDriver
 
-    return Oci(config, state, clock)
+    return OciDriver(config, state, clock)
 
 
 def _fence_driver(config: Optional[Config], state: State, clock: Clock, log: "Log") -> "FenceDriver":
@@ -26,9 +26,9 @@ def _fence_driver(config: Optional[Config], state: State, clock: Clock, log: "Lo
 
 
 def _publisher(settings: Mapping[str, Any], state: State, clock: Clock) -> Publish:
-    from cloudvip.clouds.oci.topic import Publisher
+    from cloudvip.clouds.oci.topic import TopicPublisher
 
-    return Publisher(settings, state, clock).publish
+    return TopicPublisher(settings, state, clock).publish
 
 
 CLOUD = Cloud(

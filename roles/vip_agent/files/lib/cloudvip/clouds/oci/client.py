@@ -13,8 +13,8 @@ from cloudvip.base.model import Vip
 from cloudvip.base.state import State
 from cloudvip.base.transport import Endpoint, Response, check
 from cloudvip.clouds.oci.settings import read_settings
-from cloudvip.clouds.oci.signing import Request, signed_call
-from cloudvip.clouds.oci.token import Credential, Federation, Session
+from cloudvip.clouds.oci.signing import OciRequest, signed_call
+from cloudvip.clouds.oci.token import Federation, OciCredential, TokenCache
 
 _BASE = "/20160918/"
 _PAGE_SIZE = "100"
@@ -22,7 +22,7 @@ _PAGE_SIZE = "100"
 _TIMEOUT = 8.0
 
 
-class Ids(NamedTuple):
+class VipOcids(NamedTuple):
     """The OCIDs that belong to a VIP.
 
     private_ip_id: the OCID of its private IP object, or of its `ipv6` object.
@@ -34,14 +34,14 @@ class Ids(NamedTuple):
     subnet_id: str
 
 
-class Kind(NamedTuple):
+class IpKind(NamedTuple):
     """The type of an address object, private IP or IPv6: its URL path, and its name in API operations."""
 
     path: str
     name: str
 
 
-_IPV4, _IPV6 = Kind("privateIps", "PrivateIp"), Kind("ipv6", "Ipv6")
+_IPV4, _IPV6 = IpKind("privateIps", "PrivateIp"), IpKind("ipv6", "Ipv6")
 
 
 class PrivateIp(NamedTuple):
@@ -84,11 +84,11 @@ def vnic_of(data: Any, call: str) -> Optional[str]:
     return None
 
 
-def ids(vip: Vip) -> Ids:
-    return Ids(*(str(vip.cloud.get(key, "")) for key in Ids._fields))
+def ids(vip: Vip) -> VipOcids:
+    return VipOcids(*(str(vip.cloud.get(key, "")) for key in VipOcids._fields))
 
 
-def kind_of(vip: Vip) -> Kind:
+def kind_of(vip: Vip) -> IpKind:
     """Return the type of the VIP's OCI object: private IP or IPv6."""
     return _IPV6 if vip.ipv6 else _IPV4
 
@@ -116,7 +116,7 @@ def explained(error: CloudError, operation: str) -> CloudError:
     return CloudError(error.kind, text)
 
 
-class Client:
+class OciClient:
     """Signs and sends OCI API calls as this instance. Raises ConfigError if an OCI setting is missing."""
 
     def __init__(self, config: Config, state: State, clock: Clock) -> None:
@@ -124,7 +124,7 @@ class Client:
         # The instance OCIDs of the nodes to fence, by node name; empty without fencing.
         self.instances: Dict[str, str] = config.settings.values().get("instances") or {}
         federation = Federation(self.settings, state, clock)
-        self.session = Session(federation, state, clock)
+        self.session = TokenCache(federation, state, clock)
         self._signing_clock = federation.signing_clock
         self._endpoint = Endpoint(self.settings.endpoint, self.settings.ca_bundle, state)
         self.clock = clock
@@ -138,7 +138,7 @@ class Client:
         """Cache the endpoint's addresses, so that a takeover needs no DNS."""
         self._endpoint.remember()
 
-    def accepts(self, credential: Credential, vnic_id: str, deadline: Deadline) -> bool:
+    def accepts(self, credential: OciCredential, vnic_id: str, deadline: Deadline) -> bool:
         """Return whether the API accepts a credential. Only a 401 counts as a rejection; an outage does not."""
         request = self._request("GET", f"{_IPV4.path}?vnicId={quote(vnic_id)}&limit=1")
         try:
@@ -148,7 +148,7 @@ class Client:
         return True
 
     def get(
-        self, kind: Kind, object_id: str, deadline: Deadline, may_send: Optional[Callable[[], str]] = None
+        self, kind: IpKind, object_id: str, deadline: Deadline, may_send: Optional[Callable[[], str]] = None
     ) -> PrivateIp:
         """Read one private IP or IPv6 object by its OCID. Raises CloudError."""
         operation = "Get" + kind.name
@@ -157,7 +157,7 @@ class Client:
 
     def find(
         self,
-        kind: Kind,
+        kind: IpKind,
         query: Dict[str, str],
         deadline: Deadline,
         may_send: Optional[Callable[[], str]] = None,
@@ -234,15 +234,15 @@ class Client:
         self.session.replace(credential)
         return self._call(operation, request, self.session.credential(), deadline, may_send)
 
-    def _request(self, method: str, path: str, body: Any = None, if_match: str = "") -> Request:
+    def _request(self, method: str, path: str, body: Any = None, if_match: str = "") -> OciRequest:
         data = b"" if body is None else json.dumps(body).encode("ascii")
-        return Request(method, _BASE + path, self._endpoint.netloc, data, if_match)
+        return OciRequest(method, _BASE + path, self._endpoint.netloc, data, if_match)
 
     def _call(
         self,
         operation: str,
-        request: Request,
-        credential: Credential,
+        request: OciRequest,
+        credential: OciCredential,
         deadline: Deadline,
         may_send: Optional[Callable[[], str]] = None,
     ) -> Response:

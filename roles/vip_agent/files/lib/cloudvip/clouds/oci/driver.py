@@ -23,10 +23,10 @@ from cloudvip.base.clock import Deadline
 from cloudvip.base.errors import CloudError, ErrorKind, MissingFieldError
 from cloudvip.base.model import Presence, Vip
 from cloudvip.base.retry import at_once, delay
-from cloudvip.clouds.driver import Assigned, Driver, Location, NodeView, nowhere
+from cloudvip.clouds.driver import AssignResult, Driver, Location, NodeView, nowhere
 from cloudvip.clouds.oci.client import (
-    Client,
-    Kind,
+    IpKind,
+    OciClient,
     PrivateIp,
     canonical,
     explained,
@@ -36,7 +36,7 @@ from cloudvip.clouds.oci.client import (
     quote,
     vnic_of,
 )
-from cloudvip.clouds.oci.token import Credential
+from cloudvip.clouds.oci.token import OciCredential
 
 if TYPE_CHECKING:
     from cloudvip.base.findings import Finding
@@ -46,7 +46,7 @@ _TOKEN_ATTEMPTS = 2
 _LATE = "the API did not answer in time"
 
 
-class Oci(Client, Driver):
+class OciDriver(OciClient, Driver):
     """The Oracle Cloud driver. Raises ConfigError if an OCI setting is missing."""
 
     def renew(self, vips: Sequence[Vip], seconds: float, only_if_due: bool = False) -> bool:
@@ -82,13 +82,13 @@ class Oci(Client, Driver):
         return examine(self, node)
 
     def assign(
-        self, vips: Sequence[Vip], deadline: Deadline, done: Callable[[Assigned], None], may_send: Callable[[], str]
+        self, vips: Sequence[Vip], deadline: Deadline, done: Callable[[AssignResult], None], may_send: Callable[[], str]
     ) -> None:
         """Move the VIPs to this node, with one UpdatePrivateIp call for each, in parallel."""
-        results: Dict[str, Assigned] = {}
+        results: Dict[str, AssignResult] = {}
         lock = threading.Lock()
 
-        def report(result: Assigned) -> None:
+        def report(result: AssignResult) -> None:
             with lock:
                 # Drop a late result: at the deadline, this VIP was already reported as failed.
                 if result.vip.address in results:
@@ -102,18 +102,18 @@ class Oci(Client, Driver):
         crashed = at_once(lambda vip: report(self._assign(vip, deadline, may_send, left)), vips, deadline)
         late = CloudError(ErrorKind.RETRYABLE, crashed or "UpdatePrivateIp: no answer in time")
         for vip in vips:
-            report(Assigned(vip, 0.0, 0, "", late))
+            report(AssignResult(vip, 0.0, 0, "", late))
 
     def locate(self, vips: Sequence[Vip], deadline: Deadline) -> Dict[str, Location]:
         """Return each VIP's location by address, with one list call for each VNIC and IP version, in parallel.
 
         Only a VIP that is missing from its VNIC's list costs an extra call.
         """
-        present: Dict[Tuple[str, Kind], FrozenSet[str]] = {}
-        problems: Dict[Tuple[str, Kind], str] = {}
+        present: Dict[Tuple[str, IpKind], FrozenSet[str]] = {}
+        problems: Dict[Tuple[str, IpKind], str] = {}
         ours = {ids(vip).private_ip_id for vip in vips}
 
-        def look(key: Tuple[str, Kind]) -> None:
+        def look(key: Tuple[str, IpKind]) -> None:
             vnic_id, kind = key
             try:
                 # Skip incomplete entries; confirm() below reads those VIPs individually.
@@ -161,7 +161,9 @@ class Oci(Client, Driver):
             return Location(Presence.ELSEWHERE, "no VNIC has it", free=True)
         return Location(Presence.HERE if found.vnic_id == ids(vip).vnic_id else Presence.ELSEWHERE, "", found.vnic_id)
 
-    def _assign(self, vip: Vip, deadline: Deadline, may_send: Callable[[], str], left: Callable[[], int]) -> Assigned:
+    def _assign(
+        self, vip: Vip, deadline: Deadline, may_send: Callable[[], str], left: Callable[[], int]
+    ) -> AssignResult:
         began = self.clock.monotonic()
         attempts = tokenless = 0
         # Count the attempts for each error kind, so that throttling does not use up the retries for permission errors.
@@ -174,7 +176,9 @@ class Oci(Client, Driver):
             try:
                 credential = self.session.credential()
                 request_id = self._update(vip, object_id, credential, deadline, may_send)
-                return Assigned(vip, self.clock.monotonic() - began, attempts, request_id, None, note, retried=retried)
+                return AssignResult(
+                    vip, self.clock.monotonic() - began, attempts, request_id, None, note, retried=retried
+                )
             except CloudError as error:
                 failure, retried = error, str(error)
             failures[failure.kind] += 1
@@ -193,7 +197,7 @@ class Oci(Client, Driver):
                     found = self._find_again(vip, failure, deadline, may_send)
                     if found is None or missing(vip, found):
                         took = self.clock.monotonic() - began
-                        return Assigned(vip, took, attempts, "", None, missing=missing(vip, found))
+                        return AssignResult(vip, took, attempts, "", None, missing=missing(vip, found))
                     if found.id != object_id:
                         object_id, note = found.id, f"the object of {vip.address} is {found.id} now; run the playbook"
                         continue
@@ -206,11 +210,11 @@ class Oci(Client, Driver):
                     failures[failure.kind] += 1
                     wait = delay(failure, failures[failure.kind], left(), self.clock.uniform)
             if wait is None or wait >= deadline.remaining():
-                return Assigned(vip, self.clock.monotonic() - began, attempts, "", failure, note)
+                return AssignResult(vip, self.clock.monotonic() - began, attempts, "", failure, note)
             self.clock.sleep(wait)
 
     def _update(
-        self, vip: Vip, object_id: str, credential: Credential, deadline: Deadline, may_send: Callable[[], str]
+        self, vip: Vip, object_id: str, credential: OciCredential, deadline: Deadline, may_send: Callable[[], str]
     ) -> str:
         """Assign the address object to this node's VNIC, and return the request ID."""
         kind, vnic_id = kind_of(vip), ids(vip).vnic_id

@@ -15,9 +15,9 @@ from cloudvip.base.model import Presence, Vip
 from cloudvip.base.netdev import find, sysctl
 from cloudvip.base.transport import Response
 from cloudvip.clouds.driver import Location, NodeView
-from cloudvip.clouds.oci.client import Client, Kind, ids, kind_of, quote, vnic_of
+from cloudvip.clouds.oci.client import IpKind, OciClient, ids, kind_of, quote, vnic_of
 from cloudvip.clouds.oci.lookup import holders, refresh_token, within
-from cloudvip.clouds.oci.metadata import Metadata
+from cloudvip.clouds.oci.metadata import OciMetadata
 from cloudvip.clouds.oci.permissions import MOVE, NEEDED, first_vnic_refused, refused, scope
 
 # Timeouts in seconds: for all API calls together, for the metadata service, and for a new token.
@@ -36,13 +36,13 @@ def _proxy() -> str:
     return name and f" {name} is set on this node, but cloudvip uses no proxy for the cloud: it needs a direct route."
 
 
-def _unanswered(client: Client, operation: str, text: str, temporary: bool, remedy: str) -> Finding:
+def _unanswered(client: OciClient, operation: str, text: str, temporary: bool, remedy: str) -> Finding:
     remedy = remedy or f"does {client.settings.endpoint} answer this node at all?{_proxy()}"
     return failure(operation, text, remedy, temporary)
 
 
 def _failed(
-    client: Client,
+    client: OciClient,
     operation: str,
     address: str,
     error: CloudError,
@@ -60,7 +60,7 @@ def _unknown(subject: str, call: str, field: str) -> Finding:
     return warning(subject, f"cannot be checked: {error}", error.remedy)
 
 
-def examine(client: Client, node: NodeView) -> Iterator[Finding]:
+def examine(client: OciClient, node: NodeView) -> Iterator[Finding]:
     """Yield doctor's findings for Oracle Cloud, in troubleshooting order."""
     yield from _metadata(client, node)
     yield from ocid(node)
@@ -70,7 +70,7 @@ def examine(client: Client, node: NodeView) -> Iterator[Finding]:
         return
     deadline = Deadline(client.clock, node.at_most(_SECONDS))
     node.held = holders(client, node.vips, node.at_most(_SECONDS))
-    places: Dict[Tuple[Kind, str], Vip] = {}
+    places: Dict[Tuple[IpKind, str], Vip] = {}
     # Try the calls on one VIP of each subnet, preferably one whose object matches the configuration.
     for vip in sorted(node.vips, key=lambda vip: bool(node.held[vip.address].detail)):
         places.setdefault((kind_of(vip), ids(vip).subnet_id), vip)
@@ -95,12 +95,12 @@ def examine(client: Client, node: NodeView) -> Iterator[Finding]:
             yield _forwarding(client, vip, deadline)
 
 
-def _completed(client: Client, node: NodeView, findings: Sequence[Finding]) -> Iterator[Finding]:
+def _completed(client: OciClient, node: NodeView, findings: Sequence[Finding]) -> Iterator[Finding]:
     """Yield the findings without duplicate permission failures, and with the instance's compartment in the remedies."""
     compartment_id = "<compartment>"
     if any(compartment_id in finding.remedy for finding in findings):
         with contextlib.suppress(CloudError):
-            service = Metadata(client.settings.metadata_url)
+            service = OciMetadata(client.settings.metadata_url)
             compartment_id = within(node.at_most(_METADATA_SECONDS), lambda: service.get("instance/compartmentId"))
     said = set()
     for finding in findings:
@@ -111,11 +111,11 @@ def _completed(client: Client, node: NodeView, findings: Sequence[Finding]) -> I
         said.add(refusal)
 
 
-def _metadata(client: Client, node: NodeView) -> Iterator[Finding]:
+def _metadata(client: OciClient, node: NodeView) -> Iterator[Finding]:
     """Check that the metadata service responds, and reports the configured instance and VNICs."""
     url, subject = client.settings.metadata_url, "metadata service"
     try:
-        service = Metadata(url)
+        service = OciMetadata(url)
         limit = node.at_most(_METADATA_SECONDS)
         instance, listed = within(limit, lambda: (service.get("instance/id"), service.json("vnics/")))
         if not isinstance(listed, list) or not all(isinstance(vnic, dict) for vnic in listed):
@@ -179,7 +179,7 @@ def ocid(node: NodeView) -> Iterator[Finding]:
         )
 
 
-def _token(client: Client, node: NodeView) -> Iterator[Finding]:
+def _token(client: OciClient, node: NodeView) -> Iterator[Finding]:
     """Check that the token can be renewed. If no valid token is left, mark all VIPs in `node.held` as UNKNOWN."""
     # Always renew: a token that was issued before the instance joined its dynamic group is denied until it expires.
     problem, remedy, temporary = "", "", False
@@ -203,7 +203,7 @@ def _token(client: Client, node: NodeView) -> Iterator[Finding]:
         node.held = {vip.address: unasked for vip in node.vips}
 
 
-def _allowed(client: Client, vip: Vip, holder: Location, deadline: Deadline) -> Iterator[Finding]:
+def _allowed(client: OciClient, vip: Vip, holder: Location, deadline: Deadline) -> Iterator[Finding]:
     """Test the permission for each API call of a takeover on one VIP. The updates are no-ops."""
     kind, address = kind_of(vip), vip.address
     listing, reading, writing = f"List{kind.name}s", "Get" + kind.name, "Update" + kind.name
@@ -259,7 +259,7 @@ def _allowed(client: Client, vip: Vip, holder: Location, deadline: Deadline) -> 
     yield _failed(client, writing, address, write, part, compartment_id)
 
 
-def _first_claims(client: Client, node: NodeView, deadline: Deadline) -> Iterator[Finding]:
+def _first_claims(client: OciClient, node: NodeView, deadline: Deadline) -> Iterator[Finding]:
     """Test the permission to assign one unassigned VIP of each subnet, with a wrong ETag so that nothing moves."""
     unassigned = (vip for vip in node.vips if node.held[vip.address] == Location(Presence.ELSEWHERE))
     for vip in {(kind_of(vip), ids(vip).subnet_id): vip for vip in unassigned}.values():
@@ -272,7 +272,7 @@ def _first_claims(client: Client, node: NodeView, deadline: Deadline) -> Iterato
                 yield first_vnic_refused(operation, f"{vip.address}: {error}")
 
 
-def _reboot(client: Client, deadline: Deadline) -> Iterator[Finding]:
+def _reboot(client: OciClient, deadline: Deadline) -> Iterator[Finding]:
     """Warn if Oracle has scheduled a maintenance reboot of this instance. Without INSTANCE_READ, yield nothing."""
     try:
         answer = client.send("GetInstance", "GET", "instances/" + quote(client.settings.instance_id), deadline, None)
@@ -292,7 +292,7 @@ def _clock(skew: float) -> Finding:
     return warning("clock", text, "synchronise it: chronyc tracking, timedatectl")
 
 
-def _forwarding(client: Client, vip: Vip, deadline: Deadline) -> Finding:
+def _forwarding(client: OciClient, vip: Vip, deadline: Deadline) -> Finding:
     """Check that the source/destination check of the VIP's VNIC is off, so that a router can forward through it."""
     vnic_id, subject = ids(vip).vnic_id, f"source/destination check of {vip.interface}"
     try:

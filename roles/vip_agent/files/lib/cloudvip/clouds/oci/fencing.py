@@ -10,8 +10,8 @@ from cloudvip.base.errors import CloudError, MissingFieldError, required
 from cloudvip.base.log import Log
 from cloudvip.base.state import State
 from cloudvip.clouds.fencing import ANSWER_SECONDS, FenceDriver
-from cloudvip.clouds.oci.driver import Oci
-from cloudvip.clouds.oci.metadata import Metadata
+from cloudvip.clouds.oci.driver import OciDriver
+from cloudvip.clouds.oci.metadata import OciMetadata
 from cloudvip.clouds.oci.power import OciInstances, names
 from cloudvip.clouds.oci.turn import OciTieBreaker
 
@@ -32,7 +32,7 @@ class OciFenceDriver(FenceDriver):
         self._state = state
         self._log = log
         self._metadata_url = metadata_url
-        self._client = Oci(config or self._found(), state, clock)
+        self._client = OciDriver(config or self._found(), state, clock)
         own = self._client.settings.instance_id
         # Without a list of nodes, as in a cluster that cloudvip did not build, monitor() queries only this instance.
         super().__init__(OciInstances(self._client), own, self._client.instances or {"this instance": own})
@@ -68,7 +68,7 @@ class OciFenceDriver(FenceDriver):
 
     def _ask(self) -> Reader:
         """Derive the OCI settings from the instance metadata, cache them and return them."""
-        service = Metadata(self._metadata_url)
+        service = OciMetadata(self._metadata_url)
         instance, call = service.json("instance/"), "metadata instance/"
         region = required(instance, call, "regionInfo.regionIdentifier")
         domain = required(instance, call, "regionInfo.realmDomainComponent")

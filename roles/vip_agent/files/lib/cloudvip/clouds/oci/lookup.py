@@ -9,22 +9,22 @@ from cloudvip.base.errors import CloudError, ErrorKind
 from cloudvip.base.model import Presence, Vip
 from cloudvip.base.retry import at_once
 from cloudvip.clouds.driver import Location, nowhere, unknown
-from cloudvip.clouds.oci.client import Client, Kind, PrivateIp, ids, kind_of, missing
+from cloudvip.clouds.oci.client import IpKind, OciClient, PrivateIp, ids, kind_of, missing
 
 _T = TypeVar("_T")
 
 _ACCEPT_SECONDS = 20.0
 
 
-def holders(client: Client, vips: Sequence[Vip], seconds: float) -> Dict[str, Location]:
+def holders(client: OciClient, vips: Sequence[Vip], seconds: float) -> Dict[str, Location]:
     """Return each VIP's location and owner by address, listing all subnets in parallel."""
     deadline = Deadline(client.clock, seconds)
-    places: Dict[Tuple[Kind, str], List[Vip]] = {}
+    places: Dict[Tuple[IpKind, str], List[Vip]] = {}
     for vip in vips:
         places.setdefault((kind_of(vip), ids(vip).subnet_id), []).append(vip)
     found: Dict[str, Location] = {}
 
-    def look(place: Tuple[Kind, str]) -> None:
+    def look(place: Tuple[IpKind, str]) -> None:
         (kind, subnet_id), mine = place, places[place]
         try:
             skipped: List[CloudError] = []
@@ -43,7 +43,7 @@ def holders(client: Client, vips: Sequence[Vip], seconds: float) -> Dict[str, Lo
     return {vip.address: found.get(vip.address, late) for vip in vips}
 
 
-def _object(client: Client, vip: Vip, deadline: Deadline) -> List[PrivateIp]:
+def _object(client: OciClient, vip: Vip, deadline: Deadline) -> List[PrivateIp]:
     """Return a list with the VIP's object, or an empty list if it does not exist. Raises CloudError."""
     try:
         return [client.get(kind_of(vip), ids(vip).private_ip_id, deadline)]
@@ -69,7 +69,7 @@ def _holder(vip: Vip, items: Sequence[PrivateIp]) -> Location:
     return Location(Presence.HERE if found.vnic_id == known.vnic_id else Presence.ELSEWHERE, detail, found.vnic_id)
 
 
-def refresh_token(client: Client, vips: Sequence[Vip], seconds: float) -> None:
+def refresh_token(client: OciClient, vips: Sequence[Vip], seconds: float) -> None:
     """Fetch a new token, and replace the cached one only if the API accepts it. Raises CloudError."""
     deadline = Deadline(client.clock, min(seconds, _ACCEPT_SECONDS))
 

@@ -10,7 +10,7 @@ from cloudvip.base.transport import Endpoint, check
 _TIMEOUT = 5.0
 
 
-class Identity(NamedTuple):
+class InstanceIdentity(NamedTuple):
     """The certificates and the private key that authenticate the instance, in PEM. The key is never written to disk."""
 
     certificate: str
@@ -18,7 +18,7 @@ class Identity(NamedTuple):
     intermediate: str
 
 
-class Metadata:
+class OciMetadata:
     """A client of the instance metadata service at `url`, for example http://169.254.169.254/opc/v2."""
 
     def __init__(self, url: str) -> None:
@@ -46,8 +46,8 @@ class Metadata:
         except ValueError:
             raise MissingFieldError("metadata " + path, "JSON") from None
 
-    def identity(self) -> Identity:
+    def identity(self) -> InstanceIdentity:
         """Return the instance's certificate, its private key and the intermediate certificate. Raises CloudError."""
-        return Identity(
+        return InstanceIdentity(
             self.get("identity/cert.pem"), self.get("identity/key.pem"), self.get("identity/intermediate.pem")
         )

@@ -6,14 +6,14 @@ from typing import Any, Callable, Dict, Optional
 from cloudvip.base.clock import Deadline
 from cloudvip.base.errors import CloudError, ErrorKind, MissingFieldError, required
 from cloudvip.base.findings import Finding
-from cloudvip.clouds.oci.client import Client, explained, quote
+from cloudvip.clouds.oci.client import OciClient, explained, quote
 from cloudvip.clouds.oci.permissions import refused
-from cloudvip.clouds.power import Goal, Instances
+from cloudvip.clouds.power import InstancePower, PowerGoal
 
 # The API reports STOPPING as soon as it accepts the action, while the instance still runs. After a SOFTSTOP or a
 # SOFTRESET, the instance may stay in that state for up to 15 minutes.
-OFF = Goal("STOP", ("STOPPED", "TERMINATED"), ("STOPPING", "TERMINATING"), gentle=("STOPPING",))
-ON = Goal("START", ("RUNNING",), ("STARTING", "PROVISIONING", "STOPPING"), ("TERMINATING", "TERMINATED"))
+OFF = PowerGoal("STOP", ("STOPPED", "TERMINATED"), ("STOPPING", "TERMINATING"), gentle=("STOPPING",))
+ON = PowerGoal("START", ("RUNNING",), ("STARTING", "PROVISIONING", "STOPPING"), ("TERMINATING", "TERMINATED"))
 _STATES = (*OFF.done, *OFF.under_way, *ON.done, *ON.under_way, "MOVING", "CREATING_IMAGE")
 _TAG_DOUBT = (
     "if cloudvip_fencing_tag is set, the instance needs that tag. If it has the tag, remove cloudvip_fencing_tag and "
@@ -22,10 +22,10 @@ _TAG_DOUBT = (
 )
 
 
-class OciInstances(Instances):
+class OciInstances(InstancePower):
     """Reads, stops and starts OCI instances. An instance's state is its lifecycleState."""
 
-    def __init__(self, client: Client) -> None:
+    def __init__(self, client: OciClient) -> None:
         super().__init__(client.clock, OFF, ON, "STARTING")
         self._client = client
 
@@ -82,7 +82,7 @@ class OciInstances(Instances):
         return str(required(answer, operation, "lifecycleState"))
 
 
-def names(client: Client, compartment_id: str, deadline: Deadline) -> Dict[str, str]:
+def names(client: OciClient, compartment_id: str, deadline: Deadline) -> Dict[str, str]:
     """Return the OCIDs of up to 1000 instances of a compartment, by display name. Raises CloudError."""
     path = f"instances?compartmentId={quote(compartment_id)}&limit=1000"
     try:

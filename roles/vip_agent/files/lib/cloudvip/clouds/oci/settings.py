@@ -9,7 +9,7 @@ from cloudvip.base.config import Config, Reader
 _OCID = re.compile(r"ocid1\.[a-z0-9]+\.\S+\Z")
 
 
-class Settings(NamedTuple):
+class OciSettings(NamedTuple):
     """The URLs of OCI's services, and the identity of this instance."""
 
     tenancy_id: str
@@ -32,14 +32,14 @@ def _is_http(value: str) -> bool:
     return value.startswith("http://")
 
 
-def read_settings(config: Config) -> Settings:
+def read_settings(config: Config) -> OciSettings:
     """Validate the OCI settings and the VIPs' OCIDs, and return the settings. Raises ConfigError."""
     for vip in (vip for group in config.groups.values() for vip in group.vips):
         reader = Reader(dict(vip.cloud), f"VIP {vip.name}")
         reader.text("vnic_id", _is_ocid, "the OCID of a VNIC")
         reader.text("private_ip_id", _is_ocid, "the OCID of a private IP")
         reader.text("subnet_id", _is_ocid, "the OCID of a subnet")
-    return Settings(
+    return OciSettings(
         config.settings.text("tenancy_id", _is_ocid, "the OCID of the tenancy"),
         config.settings.text("instance_id", _is_ocid, "the OCID of this instance"),
         config.settings.text("endpoint", _is_https, "an https:// URL"),

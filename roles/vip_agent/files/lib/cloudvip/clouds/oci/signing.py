@@ -21,7 +21,7 @@ _TOLERANCE = 60.0
 _STATE_FILE = "clock"
 
 
-class Request(NamedTuple):
+class OciRequest(NamedTuple):
     """An HTTP request to sign.
 
     target: the path and the query, exactly as sent.
@@ -188,7 +188,7 @@ def http_date(now: float) -> str:
     return time.strftime(_DATE, time.gmtime(now))
 
 
-def signed_headers(request: Request, key_id: str, key: str, now: float, sign_host: bool = True) -> Dict[str, str]:
+def signed_headers(request: OciRequest, key_id: str, key: str, now: float, sign_host: bool = True) -> Dict[str, str]:
     """Return all headers of a request, including its signature. Raises CloudError.
 
     now: seconds since the epoch. The API rejects a clock skew of more than 5 minutes.
@@ -214,7 +214,7 @@ def signed_headers(request: Request, key_id: str, key: str, now: float, sign_hos
 
 def signed_call(
     endpoint: Endpoint,
-    request: Request,
+    request: OciRequest,
     key_id: str,
     key: str,
     clock: SigningClock,

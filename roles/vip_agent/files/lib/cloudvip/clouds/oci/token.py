@@ -13,11 +13,11 @@ from cloudvip.base.clock import Clock
 from cloudvip.base.errors import CloudError, ErrorKind, required
 from cloudvip.base.state import State
 from cloudvip.base.transport import Endpoint, Response, check
-from cloudvip.clouds.oci.settings import Settings
-from cloudvip.clouds.oci.signing import Request, SigningClock, run_openssl, signed_call
+from cloudvip.clouds.oci.settings import OciSettings
+from cloudvip.clouds.oci.signing import OciRequest, SigningClock, run_openssl, signed_call
 
 if TYPE_CHECKING:
-    from cloudvip.clouds.oci.metadata import Identity
+    from cloudvip.clouds.oci.metadata import InstanceIdentity
 
 _TIMEOUT = 10.0
 # A token is replaced when it has fewer seconds left than this.
@@ -25,7 +25,7 @@ _MARGIN = 30.0
 _FILE = "token"
 
 
-class Credential(NamedTuple):
+class OciCredential(NamedTuple):
     """A token and its session key, which only work together.
 
     key: the private key, in PEM.
@@ -76,18 +76,18 @@ def lifetime(token: str) -> float:
 class Federation:
     """A client of the federation endpoint, which exchanges the instance's certificate for a token."""
 
-    def __init__(self, settings: Settings, state: State, clock: Clock) -> None:
+    def __init__(self, settings: OciSettings, state: State, clock: Clock) -> None:
         self._settings = settings
         self._endpoint = Endpoint(settings.federation_endpoint, settings.ca_bundle, state)
         self._clock = clock
         self.signing_clock = SigningClock(clock, state)
 
-    def fetch(self) -> Credential:
+    def fetch(self) -> OciCredential:
         """Generate a session key, and fetch a token for it. Raises CloudError."""
         # Imported lazily: a takeover with a cached token never needs it.
-        from cloudvip.clouds.oci.metadata import Metadata
+        from cloudvip.clouds.oci.metadata import OciMetadata
 
-        identity = Metadata(self._settings.metadata_url).identity()
+        identity = OciMetadata(self._settings.metadata_url).identity()
         key = run_openssl(["genpkey", "-algorithm", "RSA", "-pkeyopt", "rsa_keygen_bits:2048"]).decode("ascii")
         public = run_openssl(["pkey", "-pubout"], key.encode("ascii")).decode("ascii")
         body = {
@@ -102,11 +102,11 @@ class Federation:
             response = self._ask(identity, body, "fed-x509", "sha1")
         token = required(check(response, "federation").json(), "federation", "token")
         # Compute the expiry by the local clock, which may be minutes off, because the cache is checked by that clock.
-        return Credential(token, key, now, now + lifetime(token))
+        return OciCredential(token, key, now, now + lifetime(token))
 
-    def _ask(self, identity: "Identity", body: Dict[str, Any], scheme: str, algorithm: str) -> Response:
+    def _ask(self, identity: "InstanceIdentity", body: Dict[str, Any], scheme: str, algorithm: str) -> Response:
         endpoint = self._endpoint
-        request = Request("POST", endpoint.path, endpoint.netloc, json.dumps(body).encode("ascii"))
+        request = OciRequest("POST", endpoint.path, endpoint.netloc, json.dumps(body).encode("ascii"))
         key_id = f"{self._settings.tenancy_id}/{scheme}/{fingerprint(identity.certificate, algorithm)}"
         try:
             return signed_call(endpoint, request, key_id, identity.key, self.signing_clock, _TIMEOUT, sign_host=False)
@@ -118,7 +118,7 @@ class Federation:
         self._endpoint.remember()
 
 
-class Session:
+class TokenCache:
     """Provides the credential that all threads share: the cached one while it is valid, or else a new one."""
 
     def __init__(self, federation: Federation, state: State, clock: Clock) -> None:
@@ -126,21 +126,21 @@ class Session:
         self._state = state
         self._clock = clock
         self._lock = threading.Lock()
-        self._current: Optional[Credential] = None
+        self._current: Optional[OciCredential] = None
         self._replaced = False
         self._failures: List[CloudError] = []
 
-    def cached(self) -> Optional[Credential]:
+    def cached(self) -> Optional[OciCredential]:
         """Return the cached credential, even if it has expired, or None if there is none."""
         data = self._state.read(_FILE)
         if data is None:
             return None
         try:
-            return Credential(str(data["token"]), str(data["key"]), float(data["issued"]), float(data["expires"]))
+            return OciCredential(str(data["token"]), str(data["key"]), float(data["issued"]), float(data["expires"]))
         except (KeyError, TypeError, ValueError):
             return None
 
-    def credential(self) -> Credential:
+    def credential(self) -> OciCredential:
         """Return a valid credential, and fetch a new one if the cached one is about to expire. Raises CloudError."""
         failures = len(self._failures)
         with self._lock:
@@ -157,7 +157,7 @@ class Session:
             self._current = known
             return known
 
-    def replace(self, refused: Credential) -> None:
+    def replace(self, refused: OciCredential) -> None:
         """Fetch a new credential, because the API has rejected `refused`. Raises CloudError.
 
         This happens only once in a session. Threads that were rejected together share the new credential, and if the
@@ -172,7 +172,7 @@ class Session:
             self._current = self._fetch(failures)
             self._replaced = True
 
-    def refresh(self, accepted: Callable[[Credential], bool]) -> Credential:
+    def refresh(self, accepted: Callable[[OciCredential], bool]) -> OciCredential:
         """Fetch a new credential in advance, and cache it if `accepted` returns true for it.
 
         Raises CloudError otherwise, and the old credential stays in the cache.
@@ -195,10 +195,10 @@ class Session:
         # An issue time in the future means that the clock was set back, so the real expiry is unknown.
         return credential is None or now < credential.issued or now > (credential.issued + credential.expires) / 2
 
-    def _lasts(self, credential: Optional[Credential], seconds: float) -> bool:
+    def _lasts(self, credential: Optional[OciCredential], seconds: float) -> bool:
         return credential is not None and credential.expires - seconds > self._clock.now()
 
-    def _fetch(self, failures: int) -> Credential:
+    def _fetch(self, failures: int) -> OciCredential:
         """Fetch and cache a new credential. `failures` counts the failed fetches before the caller took the lock."""
         if len(self._failures) > failures:
             # Another thread's fetch has just failed. Reuse its error instead of calling the service once for each VIP.
@@ -213,5 +213,5 @@ class Session:
             self._store(credential)
         return credential
 
-    def _store(self, credential: Credential) -> None:
+    def _store(self, credential: OciCredential) -> None:
         self._state.write(_FILE, dict(credential._asdict()))

@@ -8,14 +8,14 @@ from cloudvip.base.clock import Clock
 from cloudvip.base.state import State
 from cloudvip.base.transport import Endpoint, check
 from cloudvip.clouds.oci.client import quote
-from cloudvip.clouds.oci.settings import Settings
-from cloudvip.clouds.oci.signing import Request, signed_call
-from cloudvip.clouds.oci.token import Federation, Session
+from cloudvip.clouds.oci.settings import OciSettings
+from cloudvip.clouds.oci.signing import OciRequest, signed_call
+from cloudvip.clouds.oci.token import Federation, TokenCache
 
 _TIMEOUT = 10.0
 
 
-class Publisher:
+class TopicPublisher:
     """Publishes messages to topics of OCI Notifications.
 
     settings: the `oci` section of config.json, plus `notification_endpoint`.
@@ -23,9 +23,9 @@ class Publisher:
     """
 
     def __init__(self, settings: Mapping[str, Any], state: State, clock: Clock) -> None:
-        federation = Federation(Settings(*(settings[key] for key in Settings._fields)), state, clock)
+        federation = Federation(OciSettings(*(settings[key] for key in OciSettings._fields)), state, clock)
         self._signing_clock = federation.signing_clock
-        self._session = Session(federation, state, clock)
+        self._session = TokenCache(federation, state, clock)
         self._endpoint = Endpoint(settings["notification_endpoint"], settings["ca_bundle"])
 
     def publish(self, topic: str, title: str, body: str) -> None:
@@ -33,6 +33,6 @@ class Publisher:
         data = json.dumps({"title": title, "body": body}).encode("ascii")
         target = f"{self._endpoint.path}/20181201/topics/{quote(topic)}/messages"
         credential = self._session.credential()
-        request = Request("POST", target, self._endpoint.netloc, data)
+        request = OciRequest("POST", target, self._endpoint.netloc, data)
         answer = signed_call(self._endpoint, request, credential.key_id, credential.key, self._signing_clock, _TIMEOUT)
         check(answer, "PublishMessage")

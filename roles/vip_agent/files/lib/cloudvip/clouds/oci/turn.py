@@ -16,7 +16,7 @@ from cloudvip.base.errors import CloudError, ErrorKind, MissingFieldError, requi
 from cloudvip.base.findings import Finding, failure, warning
 from cloudvip.base.model import Vip
 from cloudvip.clouds.fencing import TieBreaker
-from cloudvip.clouds.oci.client import Client, ids, kind_of, quote
+from cloudvip.clouds.oci.client import OciClient, ids, kind_of, quote
 
 TAG = "cloudvip-fencing"
 # Oracle's limit for the free-form tags of a resource.
@@ -28,7 +28,7 @@ _USE = 8.0
 _RESPECT = 20.0
 
 
-class _Tagged(NamedTuple):
+class _TaggedVip(NamedTuple):
     """A VIP with the free-form tags and the ETag of its OCI object."""
 
     vip: Vip
@@ -42,7 +42,7 @@ class OciTieBreaker(TieBreaker):
     warn: called with the reason if there is no such VIP.
     """
 
-    def __init__(self, client: Client, vips: Iterable[Vip], warn: Callable[[str], None]) -> None:
+    def __init__(self, client: OciClient, vips: Iterable[Vip], warn: Callable[[str], None]) -> None:
         self._client = client
         self._vips = sorted(vips, key=lambda vip: ids(vip).private_ip_id)
         self._warn = warn
@@ -64,7 +64,7 @@ class OciTieBreaker(TieBreaker):
         """Return why no VIP can take the tag, or an empty string if one can. Changes nothing. Raises CloudError."""
         return self._use_first(lambda _: None, deadline)
 
-    def _use_first(self, use: Callable[[_Tagged], None], deadline: Deadline) -> str:
+    def _use_first(self, use: Callable[[_TaggedVip], None], deadline: Deadline) -> str:
         """Call `use` with the first VIP that can take the tag and return "", or else return why no VIP can."""
         reasons = []
         for vip in self._vips:
@@ -80,7 +80,7 @@ class OciTieBreaker(TieBreaker):
                 reasons.append(f"{vip.address}: {error}")
         return f"no VIP can take the tag {TAG}, so in a split both nodes may switch each other off: {reasons[0]}"
 
-    def _take(self, found: _Tagged, deadline: Deadline) -> None:
+    def _take(self, found: _TaggedVip, deadline: Deadline) -> None:
         clock = self._client.clock
         value = found.tags.get(TAG, "")
         if value != self._seen[0]:
@@ -105,14 +105,14 @@ class OciTieBreaker(TieBreaker):
             if found.tags.pop(TAG, "").startswith(self._node + " "):
                 self._write(found, deadline)
 
-    def _read(self, vip: Vip, deadline: Deadline) -> _Tagged:
+    def _read(self, vip: Vip, deadline: Deadline) -> _TaggedVip:
         operation = "Get" + kind_of(vip).name
         answer = self._client.send(operation, "GET", _path(vip), deadline)
         # Require the current tags: an update replaces them all, and would delete the ownership tag and the peer's turn.
         tags = required(answer.json(), operation, "freeformTags", dict)
-        return _Tagged(vip, dict(tags), required(answer.headers, operation, "etag"))
+        return _TaggedVip(vip, dict(tags), required(answer.headers, operation, "etag"))
 
-    def _write(self, found: _Tagged, deadline: Deadline) -> None:
+    def _write(self, found: _TaggedVip, deadline: Deadline) -> None:
         operation, body = "Update" + kind_of(found.vip).name, {"freeformTags": found.tags}
         self._client.call(operation, "PUT", _path(found.vip), deadline, body, found.etag)
 
@@ -121,7 +121,7 @@ def _path(vip: Vip) -> str:
     return f"{kind_of(vip).path}/{quote(ids(vip).private_ip_id)}"
 
 
-def examine(client: Client, vips: Sequence[Vip], deadline: Deadline) -> Iterator[Finding]:
+def examine(client: OciClient, vips: Sequence[Vip], deadline: Deadline) -> Iterator[Finding]:
     """Yield a finding for `cloudvip doctor` if a two-node cluster could not use the tie-breaker's tag."""
     if len(client.instances) != 2 or not vips:
         return

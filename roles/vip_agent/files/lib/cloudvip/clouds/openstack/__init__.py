@@ -14,9 +14,9 @@ if TYPE_CHECKING:
 
 
 def _driver(config: Config, state: State, clock: Clock) -> Driver:
-    from cloudvip.clouds.openstack.driver import OpenStack
+    from cloudvip.clouds.openstack.driver import OpenStackDriver
 
-    return OpenStack(config, state, clock)
+    return OpenStackDriver(config, state, clock)
 
 
 def _fence_driver(config: Optional[Config], state: State, clock: Clock, log: "Log") -> "FenceDriver":

@@ -8,7 +8,7 @@ from cloudvip.base.clock import Clock, Deadline
 from cloudvip.base.config import Config, ConfigError
 from cloudvip.base.state import State
 from cloudvip.clouds.driver import NodeView
-from cloudvip.clouds.l2.driver import L2
+from cloudvip.clouds.l2.driver import L2Driver
 
 if TYPE_CHECKING:
     from cloudvip.base.findings import Finding
@@ -17,7 +17,7 @@ if TYPE_CHECKING:
 _EXAMINE_SECONDS = 30.0
 
 
-class OpenStack(L2):
+class OpenStackDriver(L2Driver):
     """The driver of a plain network, extended by status and checks for fencing through Nova."""
 
     def __init__(self, config: Config, state: State, clock: Clock) -> None:

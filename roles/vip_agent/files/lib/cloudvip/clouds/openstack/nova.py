@@ -15,7 +15,7 @@ from cloudvip.base.errors import CloudError, ErrorKind, MissingFieldError, requi
 from cloudvip.base.findings import Finding, failure
 from cloudvip.base.state import State
 from cloudvip.base.transport import Endpoint, Response, check
-from cloudvip.clouds.power import Goal, Instances
+from cloudvip.clouds.power import InstancePower, PowerGoal
 
 # Only root may read this file, because it contains the application credential's secret.
 FILE = "/etc/cloudvip/fencing.json"
@@ -25,8 +25,8 @@ _TIMEOUT = 5.0
 _UNSTOPPABLE = {"PAUSED": "unpause", "SUSPENDED": "resume", "RESCUE": "unrescue", "VERIFY_RESIZE": "resize confirm"}
 # These statuses prove that a server is off. A deleted server usually returns 404 instead, which proves nothing.
 _GONE = ("DELETED", "SHELVED", "SHELVED_OFFLOADED")
-_OFF = Goal("os-stop", ("SHUTOFF", *_GONE), ("powering-off",), tuple(_UNSTOPPABLE))
-_ON = Goal("os-start", ("ACTIVE",), ("powering-on", "powering-off"), _GONE)
+_OFF = PowerGoal("os-stop", ("SHUTOFF", *_GONE), ("powering-off",), tuple(_UNSTOPPABLE))
+_ON = PowerGoal("os-start", ("ACTIVE",), ("powering-on", "powering-off"), _GONE)
 # The other statuses of Nova's API reference, except UNKNOWN.
 _OTHERS = ("ACTIVE", "BUILD", "ERROR", "HARD_REBOOT", "MIGRATING", "PASSWORD", "REBOOT", "REBUILD", "RESIZE")
 _STATUSES = (*_OFF.done, *_UNSTOPPABLE, *_OTHERS, "REVERT_RESIZE", "SOFT_DELETED")
@@ -37,7 +37,7 @@ _RULES = (
 )
 
 
-class Nova(Instances):
+class Nova(InstancePower):
     """Power control of Nova servers. A server's state is its current task, such as powering-off, or else its status.
 
     asked, answered: the time of the last call, by this node's uptime and by the API's clock.

@@ -11,7 +11,7 @@ _CONFIGURATION = "/etc/cloudvip/conntrackd/{}.conf"
 _SECONDS = 30.0
 
 
-class Counts(NamedTuple):
+class ConnectionCounts(NamedTuple):
     """conntrackd's statistics.
 
     own: this node's connections. cached: the peer's connections. changes: the cache entries ever created or updated.
@@ -33,13 +33,13 @@ class Conntrackd:
             "ascii", "replace"
         )
 
-    def counts(self) -> Counts:
+    def counts(self) -> ConnectionCounts:
         """Return the daemon's connection counts, parsed from `conntrackd -s`."""
         found = re.findall(r"(?:current active connections|connections (?:created|updated)):\s+(\d+)", self._run("-s"))
         if len(found) != 6:
             raise process.ProcessError("the statistics of conntrackd cannot be parsed")
         own, _own_created, _own_updated, cached, created, updated = map(int, found)
-        return Counts(own, cached, created + updated)
+        return ConnectionCounts(own, cached, created + updated)
 
     def commit(self) -> None:
         """Commit the peer's cached connections to the kernel's connection tracking table."""

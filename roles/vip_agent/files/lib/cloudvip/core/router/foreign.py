@@ -10,7 +10,7 @@ from cloudvip.core.router import routes
 MAIN = "main"
 
 
-class Entry(NamedTuple):
+class ForeignEntry(NamedTuple):
     """A route or routing rule that cloudvip has not created, and the network that it matches.
 
     kind: "route" or "rule". words: the arguments for `ip KIND delete`. table, via, interface, metric: only for a route.
@@ -25,7 +25,7 @@ class Entry(NamedTuple):
     metric: int = 0
 
 
-def read(ip: Ip) -> List[Entry]:
+def read(ip: Ip) -> List[ForeignEntry]:
     """Return the foreign routes and rules, except default routes and routes in unused tables. Raises NetdevError."""
     rules = routes.ask(ip, "rule", "show")
     tables = {str(rule.get("table")) for rule in rules} - {"local"}
@@ -35,7 +35,7 @@ def read(ip: Ip) -> List[Entry]:
         raise NetdevError(f"the output of ip is not understood: {error!r}") from error
 
 
-def _rules(rules: List[Dict[str, Any]]) -> Iterator[Entry]:
+def _rules(rules: List[Dict[str, Any]]) -> Iterator[ForeignEntry]:
     for rule in rules:
         named = {
             word: IPv4Network((rule[key], rule.get(key + "len", 32)), strict=False)
@@ -43,10 +43,10 @@ def _rules(rules: List[Dict[str, Any]]) -> Iterator[Entry]:
             if rule.get(key, "all") not in ("all", "0")
         }
         words = " ".join(f"{word} {network}" for word, network in named.items())
-        yield from (Entry("rule", f"{words} priority {rule['priority']}", network) for network in named.values())
+        yield from (ForeignEntry("rule", f"{words} priority {rule['priority']}", network) for network in named.values())
 
 
-def _routes(listed: List[Dict[str, Any]], tables: Set[str]) -> Iterator[Entry]:
+def _routes(listed: List[Dict[str, Any]], tables: Set[str]) -> Iterator[ForeignEntry]:
     for route in listed:
         table = str(route.get("table", MAIN))
         if route["dst"] == "default" or table not in tables or routes.is_ours(route):
@@ -55,4 +55,4 @@ def _routes(listed: List[Dict[str, Any]], tables: Set[str]) -> Iterator[Entry]:
         options = {"via": via, "dev": interface, "metric": route.get("metric"), "table": route.get("table")}
         words = [route.get("type", ""), route["dst"], *(f"{key} {value}" for key, value in options.items() if value)]
         network = IPv4Network(route["dst"])
-        yield Entry("route", " ".join(words).strip(), network, table, via, interface, route.get("metric", 0))
+        yield ForeignEntry("route", " ".join(words).strip(), network, table, via, interface, route.get("metric", 0))

@@ -30,7 +30,7 @@ _LISTED = re.compile(
 )
 
 
-class Policy(NamedTuple):
+class XfrmPolicy(NamedTuple):
     """One XFRM policy for unmarked packets. An empty protocol or port matches all."""
 
     action: str
@@ -44,15 +44,15 @@ class Policy(NamedTuple):
         return f"src {_ANY} dst {self.destination}{match} dir {self.direction} {_UNMARKED}"
 
 
-def policies(translated: Collection[str]) -> Set[Policy]:
+def policies(translated: Collection[str]) -> Set[XfrmPolicy]:
     """Return the XFRM policies that block unmarked packets, given the SNAT addresses in `translated`.
 
     Without our nftables table, replies to translated connections would reach this node itself, which would reset them.
     """
-    found = {Policy("block", "fwd")}
+    found = {XfrmPolicy("block", "fwd")}
     for address in translated:
-        found |= {Policy("block", "in", address + "/32", protocol) for protocol in (_TCP, _UDP)}
-        found.add(Policy("allow", "in", address + "/32", _TCP, _SSH))
+        found |= {XfrmPolicy("block", "in", address + "/32", protocol) for protocol in (_TCP, _UDP)}
+        found.add(XfrmPolicy("allow", "in", address + "/32", _TCP, _SSH))
     return found
 
 
@@ -61,7 +61,7 @@ def listing(ip: Ip) -> str:
     return ip.ask("-oneline", "-4", "xfrm", "policy", "list")
 
 
-def read(ip: Ip) -> Set[Policy]:
+def read(ip: Ip) -> Set[XfrmPolicy]:
     """Return cloudvip's XFRM policies that are in the kernel. Raises NetdevError."""
     try:
         listed = listing(ip)
@@ -71,12 +71,12 @@ def read(ip: Ip) -> Set[Policy]:
             return set()
         raise
     return {
-        Policy(action or "allow", direction, destination, {"tcp": _TCP, "udp": _UDP}.get(protocol, protocol), port)
+        XfrmPolicy(action or "allow", direction, destination, {"tcp": _TCP, "udp": _UDP}.get(protocol, protocol), port)
         for destination, protocol, port, direction, action in _LISTED.findall(listed)
     }
 
 
-def put(ip: Ip, wanted: Set[Policy]) -> List[str]:
+def put(ip: Ip, wanted: Set[XfrmPolicy]) -> List[str]:
     """Set the wanted XFRM policies, delete our others, and return the commands. Raises NetdevError and OSError."""
     present = read(ip)
     # The sort order adds an `allow` policy before the `block` policy that it overrides, and deletes it afterwards.
@@ -93,7 +93,7 @@ def put(ip: Ip, wanted: Set[Policy]) -> List[str]:
     return ["ip " + line for line in lines]
 
 
-def _delete(policy: Policy) -> None:
+def _delete(policy: XfrmPolicy) -> None:
     """Delete one policy by netlink: `ip xfrm policy delete` omits a mark of 0, and `deleteall` may match others."""
     network = IPv4Network(policy.destination)
     ports = struct.pack("!HH4x", int(policy.port or 0), 0xFFFF if policy.port else 0)

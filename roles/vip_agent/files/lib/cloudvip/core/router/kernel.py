@@ -126,7 +126,7 @@ def _put_table(mover: Mover, routing: Routing, interfaces: Sequence[Interface]) 
     ip, isolated = mover.netdev, _isolated(mover, routing, interfaces)
     is_waiting = routing.sync is not None and not is_settled(mover, claimed_name(mover, routing.sync.group))
     chains = rules.chains_of(routing, interfaces, isolated, is_waiting)
-    wanted: Set[gate.Policy] = set()
+    wanted: Set[gate.XfrmPolicy] = set()
     if (isolated or routing.translated) and not legacy.is_service_running(mover.state):
         chains.update(rules.gate_chains(routing.snat_addresses))
         wanted = gate.policies(routing.snat_addresses)

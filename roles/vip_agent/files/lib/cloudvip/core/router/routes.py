@@ -13,7 +13,7 @@ from cloudvip.core.router.settings import Routing
 _PROTOCOL, METRIC = "kernel", 7000
 
 
-class Route(NamedTuple):
+class StaticRoute(NamedTuple):
     """A route of the main table. via: empty if the destination is on the link."""
 
     destination: str
@@ -24,10 +24,10 @@ class Route(NamedTuple):
         return f"{self.destination}{self.via and ' via ' + self.via} dev {self.interface}"
 
 
-def wanted(routing: Routing, interfaces: Sequence[Interface]) -> Set[Route]:
+def wanted(routing: Routing, interfaces: Sequence[Interface]) -> Set[StaticRoute]:
     """Return the configured routes, except those whose interface does not exist."""
     return {
-        Route(network.destination, network.via, interface.name)
+        StaticRoute(network.destination, network.via, interface.name)
         for subnet in routing.subnets
         for interface in filter(None, [find(interfaces, subnet.vip)])
         for network in subnet.networks
@@ -48,17 +48,17 @@ def is_ours(route: Dict[str, Any]) -> bool:
     return marks == (_PROTOCOL, METRIC, None) and {"dst", "gateway", "dev"} <= set(route) and route["dst"] != "default"
 
 
-def read(ip: Ip) -> Set[Route]:
+def read(ip: Ip) -> Set[StaticRoute]:
     """Return cloudvip's routes that are in the kernel. Raises NetdevError."""
     # Let ip filter by protocol, because a BGP router may have a million routes. ip then omits that field.
     return {
-        Route(route["dst"] + ("/32" if "/" not in route["dst"] else ""), route["gateway"], route["dev"])
+        StaticRoute(route["dst"] + ("/32" if "/" not in route["dst"] else ""), route["gateway"], route["dev"])
         for route in ask(ip, "route", "show", "protocol", _PROTOCOL)
         if is_ours(dict(route, protocol=_PROTOCOL))
     }
 
 
-def commands(verb: str, routes: Iterable[Route]) -> List[str]:
+def commands(verb: str, routes: Iterable[StaticRoute]) -> List[str]:
     """Return the `ip -batch` lines that apply `verb`, such as append or delete, to the routes."""
     return [f"route {verb} {route} protocol {_PROTOCOL} metric {METRIC}" for route in sorted(routes)]
 

@@ -9,7 +9,7 @@ from cloudvip.base.model import Vip
 from cloudvip.base.netdev import Interface, name_of
 from cloudvip.base.packet_filter import OWN_TABLE
 from cloudvip.core.router.gate import MARK
-from cloudvip.core.router.settings import Alias, Cluster, Routing, Sync
+from cloudvip.core.router.settings import Alias, ClusterTraffic, Routing, SyncSettings
 
 TABLE = OWN_TABLE
 # Declaring the table first lets the deletion succeed if it does not exist. nft applies one input atomically.
@@ -130,7 +130,7 @@ def _rename(chains: Chains, alias: Alias, interface: str) -> None:
         chains[chain] += [f"{match} ip {field} {old} {error} {quote}", f"{match} ip {field} {old} ip {field} set {new}"]
 
 
-def _protect(chains: Chains, sync: Sync, interfaces: Sequence[Interface]) -> None:
+def _protect(chains: Chains, sync: SyncSettings, interfaces: Sequence[Interface]) -> None:
     """Let only the peers reach conntrackd, which has no authentication. A customer could spoof a node's address."""
     ports, peers = f"udp dport {sync.port}-{sync.last_port}", _set(address for _peer, address in sync.peers)
     # The `ct state` match also enables connection tracking, which is off until some rule needs it.
@@ -143,7 +143,9 @@ def _protect(chains: Chains, sync: Sync, interfaces: Sequence[Interface]) -> Non
     chains["forward"].append(f"ip daddr {peers} {ports} counter drop")
 
 
-def _protect_cluster(chains: Chains, routing: Routing, cluster: Cluster, interfaces: Sequence[Interface]) -> None:
+def _protect_cluster(
+    chains: Chains, routing: Routing, cluster: ClusterTraffic, interfaces: Sequence[Interface]
+) -> None:
     """Block the engine's ports for customers and the internet. Firewalls trust a node's address on any interface."""
     nodes = _set(cluster.addresses)
     customers = [_name(interfaces, each.vip) for each in routing.subnets if each.vip.interface != cluster.interface]

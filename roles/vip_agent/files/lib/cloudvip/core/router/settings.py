@@ -9,7 +9,7 @@ from cloudvip.base.model import Vip
 from cloudvip.base.netdev import LOOPBACK, Interface, find, name_of
 
 
-class Network(NamedTuple):
+class RoutedNetwork(NamedTuple):
     """A network that is reached through a VIP's subnet. via: the next hop in that subnet."""
 
     name: str
@@ -17,16 +17,16 @@ class Network(NamedTuple):
     via: str
 
 
-class Subnet(NamedTuple):
+class RoutedSubnet(NamedTuple):
     """The routing settings of one VIP's subnet: SNAT, isolation, and the networks behind it."""
 
     vip: Vip
     snat: bool
     isolated: bool
-    networks: Tuple[Network, ...]
+    networks: Tuple[RoutedNetwork, ...]
 
 
-class Sync(NamedTuple):
+class SyncSettings(NamedTuple):
     """The settings for synchronizing tracked connections with the other nodes.
 
     group: the VIP group whose holder routes the connections. address: this node's. peers: each peer's name and address.
@@ -48,7 +48,7 @@ class Alias(NamedTuple):
     inside: Tuple[str, ...]
 
 
-class Cluster(NamedTuple):
+class ClusterTraffic(NamedTuple):
     """The engine's traffic between the nodes. traffic: pairs of a protocol and its ports, if it has ports."""
 
     interface: str
@@ -59,12 +59,12 @@ class Cluster(NamedTuple):
 class Routing(NamedTuple):
     """The router's whole configuration. vips: the VIPs of all groups. own: this node's address in the cluster."""
 
-    subnets: Tuple[Subnet, ...] = ()
-    sync: Optional[Sync] = None
+    subnets: Tuple[RoutedSubnet, ...] = ()
+    sync: Optional[SyncSettings] = None
     vips: Tuple[Vip, ...] = ()
     aliases: Tuple[Alias, ...] = ()
     own: Optional[str] = None
-    cluster: Optional[Cluster] = None
+    cluster: Optional[ClusterTraffic] = None
 
     @property
     def translated(self) -> List[Vip]:
@@ -125,21 +125,21 @@ def _address(reader: Reader, key: str) -> str:
     return reader.text(key, _is(ipaddress.IPv4Address), "an IPv4 address")
 
 
-def _network(reader: Reader) -> Network:
+def _network(reader: Reader) -> RoutedNetwork:
     destination = reader.text("destination", _is(ipaddress.IPv4Network), "an IPv4 network")
-    return Network(reader.text("name", bool, "a name"), destination, _address(reader, "via"))
+    return RoutedNetwork(reader.text("name", bool, "a name"), destination, _address(reader, "via"))
 
 
-def _sync(reader: Reader) -> Sync:
+def _sync(reader: Reader) -> SyncSettings:
     peers = tuple(
         (peer.text("name", is_group_name, "a name"), _address(peer, "address")) for peer in reader.objects("peers")
     )
     ports = reader.number("port", 1, 65535), reader.number("last_port", 1, 65535)
-    return Sync(reader.text("group", is_group_name, "a group"), _address(reader, "address"), peers, *ports)
+    return SyncSettings(reader.text("group", is_group_name, "a group"), _address(reader, "address"), peers, *ports)
 
 
-def _cluster(reader: Reader) -> Cluster:
-    return Cluster(
+def _cluster(reader: Reader) -> ClusterTraffic:
+    return ClusterTraffic(
         reader.text("interface", bool, "the name of an interface"),
         reader.texts("addresses", _is(ipaddress.IPv4Address), "IPv4 addresses"),
         tuple(
@@ -160,7 +160,7 @@ def routing_of(config: Config) -> Routing:
         return vips[reader.text("vip", vips.__contains__, "the address of a VIP")]
 
     subnets = tuple(
-        Subnet(
+        RoutedSubnet(
             vip_of(reader),
             reader.values().get("snat") is True,
             reader.values().get("isolated") is True,

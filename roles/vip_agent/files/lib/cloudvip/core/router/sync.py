@@ -19,9 +19,9 @@ from cloudvip.base.netdev import NetdevError, sysctl
 from cloudvip.base.process import ProcessError, TimedOutError
 from cloudvip.core.mover import Mover
 from cloudvip.core.router import kernel
-from cloudvip.core.router.conntrackd import Conntrackd, Counts
+from cloudvip.core.router.conntrackd import ConnectionCounts, Conntrackd
 from cloudvip.core.router.purge import purge
-from cloudvip.core.router.settings import Sync, routing_of
+from cloudvip.core.router.settings import SyncSettings, routing_of
 from cloudvip.core.router.watch import repair
 
 # State file with the synchronization status, which `cloudvip status`, `doctor` and the metrics read.
@@ -41,7 +41,7 @@ _REFRESH = 3600
 _IN_MOVED_TO, _IN_DELETE = 0x80, 0x200
 
 
-class Heard(NamedTuple):
+class Heartbeat(NamedTuple):
     """A holder's last heartbeat and its arrival time. settled: the holder has committed and resent all connections."""
 
     at: float
@@ -58,13 +58,13 @@ class Synchronizer:
     """Synchronizes tracked connections on one node, as holder or standby. send: sends a datagram to an address."""
 
     def __init__(
-        self, mover: Mover, sync: Sync, send: Callable[[bytes, str], None], daemon: Callable[[str], Conntrackd]
+        self, mover: Mover, sync: SyncSettings, send: Callable[[bytes, str], None], daemon: Callable[[str], Conntrackd]
     ) -> None:
         self._mover = mover
         self._sync = sync
         self._send = send
         self._daemons = {name: daemon(name) for name, _address in sync.peers}
-        self._heard: Dict[str, Heard] = {}
+        self._heard: Dict[str, Heartbeat] = {}
         # By peer: the error of its conntrackd instance in this round. A timeout counts as unknown, not as a problem.
         self._problems: Dict[str, str] = {}
         self._unknown: Dict[str, str] = {}
@@ -87,7 +87,9 @@ class Synchronizer:
             said, name = json.loads(message.decode("ascii")), {at: name for name, at in self._sync.peers}[address]
             if name not in self._heard:
                 self._next_round = 0.0
-            self._heard[name] = Heard(self._mover.clock.monotonic(), int(said["connections"]), said["settled"] is True)
+            self._heard[name] = Heartbeat(
+                self._mover.clock.monotonic(), int(said["connections"]), said["settled"] is True
+            )
 
     def step(self) -> float:
         """Run the takeover steps and the periodic round if they are due, and return the seconds until the next call."""
@@ -200,7 +202,7 @@ class Synchronizer:
         if self._mover.clock.monotonic() - self._sent_at >= min(_REFRESH, timeout / 10):
             self._send_all()
 
-    def _forget_others(self, counts: Dict[str, Counts], holders: Dict[str, Heard]) -> None:
+    def _forget_others(self, counts: Dict[str, ConnectionCounts], holders: Dict[str, Heartbeat]) -> None:
         """Flush the stale connections cached from former holders. conntrackd keeps them even if that peer reboots."""
         for name in counts:
             if counts[name].cached and name not in holders:
@@ -236,7 +238,7 @@ class Synchronizer:
         if count:
             mover.log.info(f"router: deleted {count} connections that this node no longer routes")
 
-    def _counts(self) -> Dict[str, Counts]:
+    def _counts(self) -> Dict[str, ConnectionCounts]:
         counts = {}
         for name, daemon in self._daemons.items():
             try:
@@ -258,7 +260,7 @@ class Synchronizer:
             self._mover.log.warning(f"router: the connections of {name}: {error}")
 
 
-def serve(mover: Mover, sync: Sync) -> NoReturn:
+def serve(mover: Mover, sync: SyncSettings) -> NoReturn:
     """Run the connection synchronization service forever. On OSError or ConfigError, systemd restarts it."""
     channel = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
     channel.bind((sync.address, sync.port))

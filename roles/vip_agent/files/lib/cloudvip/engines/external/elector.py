@@ -16,7 +16,7 @@ from cloudvip.base.config import Config, ConfigError
 from cloudvip.core.mover import Mover
 from cloudvip.engines.engine import CHOSEN, NOT_CHOSEN, SILENT
 from cloudvip.engines.external.engine import ELECTOR
-from cloudvip.engines.external.question import Answer, ask
+from cloudvip.engines.external.question import ElectorAnswer, ask
 from cloudvip.engines.worker import GroupWorker
 
 # Seconds: the polling interval, and how long one step waits for the elector's response.
@@ -30,17 +30,17 @@ _STARTING = 15.0
 _CLOUD_EVERY, _CLOUD_ANSWER = 10.0, 3.0
 
 
-class _Asker:
+class _ElectorPoller:
     """Sends one request at a time to the elector in a thread, so that a slow elector does not block the service."""
 
     def __init__(self) -> None:
         self._thread: Optional[threading.Thread] = None
-        self._answer = Answer(SILENT)
+        self._answer = ElectorAnswer(SILENT)
 
-    def poll(self, config: Config) -> Optional[Answer]:
+    def poll(self, config: Config) -> Optional[ElectorAnswer]:
         """Start a request unless one is running, and return the answer; None if it has not arrived within _WAIT."""
         if self._thread is None:
-            self._answer = Answer(SILENT)
+            self._answer = ElectorAnswer(SILENT)
             self._thread = crash.start_thread(lambda: self._ask(config))
         self._thread.join(_WAIT)
         if self._thread.is_alive():
@@ -57,7 +57,7 @@ class ElectorService:
 
     def __init__(self, mover: Mover, make_worker: Callable[[Mover, str], GroupWorker] = GroupWorker) -> None:
         self._mover = mover
-        self._asker = _Asker()
+        self._asker = _ElectorPoller()
         self._make_worker = make_worker
         self._workers: Dict[str, GroupWorker] = {}
         self._result = self._refusal = ""
@@ -85,7 +85,7 @@ class ElectorService:
         before = self._result
         answer = self._asker.poll(config)
         if answer:
-            self._record(config.elector, Answer(SILENT) if self._is_starting(answer) else answer)
+            self._record(config.elector, ElectorAnswer(SILENT) if self._is_starting(answer) else answer)
         if self._result:
             mover.reason = f"the elector says: {self._result}"
             for name in {*config.groups, *mover.state.claimed_groups()}:
@@ -94,7 +94,7 @@ class ElectorService:
             self._release_taken_groups(config)
         return True
 
-    def _is_starting(self, answer: Answer) -> bool:
+    def _is_starting(self, answer: ElectorAnswer) -> bool:
         """Return whether to ignore a "not this node", because the elector may just have restarted during a pause."""
         if not (answer.result == NOT_CHOSEN and self._paused and self._result != CHOSEN):
             self._started = None
@@ -104,7 +104,7 @@ class ElectorService:
             self._started = now
         return now < self._started + _STARTING
 
-    def _record(self, url: str, answer: Answer) -> None:
+    def _record(self, url: str, answer: ElectorAnswer) -> None:
         paused = self._paused if answer.result == SILENT else answer.paused
         # Keep the last TLS error: a server that rejects a client certificate sometimes just closes the connection.
         refusal = (answer.refusal or self._refusal) if answer.result == SILENT else ""

@@ -18,7 +18,7 @@ _TLS = "correct cloudvip_elector_tls, or the files that it names"
 _MANAGED = "cloudvip: an external election decides where group {0} is, and undoes this within seconds.\n"
 
 
-class External(Engine):
+class ExternalEngine(Engine):
     """The engine for an external elector, which our service polls or which runs `cloudvip claim` itself."""
 
     name = "external"

@@ -7,14 +7,14 @@ from typing import NamedTuple
 
 from cloudvip.base.config import Config
 from cloudvip.base.errors import CloudError, ErrorKind
-from cloudvip.base.transport import Client, Endpoint
+from cloudvip.base.transport import Endpoint, TlsOptions
 from cloudvip.engines.engine import CHOSEN, NOT_CHOSEN, SILENT
 
 # Timeout of a request to the elector, in seconds. Patroni first queries PostgreSQL, for up to 5 s under load.
 _ANSWER = 8.0
 
 
-class Answer(NamedTuple):
+class ElectorAnswer(NamedTuple):
     """The elector's answer. result: CHOSEN, NOT_CHOSEN or SILENT (no response).
 
     paused: this node is chosen, and automatic failover is paused. refusal: the error, if TLS with the elector failed.
@@ -25,22 +25,22 @@ class Answer(NamedTuple):
     refusal: str = ""
 
 
-def ask(config: Config) -> Answer:
+def ask(config: Config) -> ElectorAnswer:
     """Query the elector; status 200 means CHOSEN. Certificates are read on each call, so renewals apply at once."""
     url, tls = config.elector or "", config.file.values().get("elector_tls") or {}
-    endpoint = Endpoint(url, tls.get("cafile"), client=Client(*map(tls.get, Client._fields)))
+    endpoint = Endpoint(url, tls.get("cafile"), client=TlsOptions(*map(tls.get, TlsOptions._fields)))
     target = url.split(endpoint.netloc, 1)[1] or "/"
     try:
         response = endpoint.call("GET", target, {"host": endpoint.netloc}, b"", _ANSWER)
     except CloudError as error:
-        return Answer(SILENT, refusal=str(error) if _is_refusal(error) else "")
+        return ElectorAnswer(SILENT, refusal=str(error) if _is_refusal(error) else "")
     if response.status != 200:
-        return Answer(NOT_CHOSEN)
+        return ElectorAnswer(NOT_CHOSEN)
     body = None
     # Only Patroni is known to respond with JSON, so a body in another format is not an error.
     with contextlib.suppress(CloudError):
         body = response.json()
-    return Answer(CHOSEN, isinstance(body, dict) and body.get("pause") is True)
+    return ElectorAnswer(CHOSEN, isinstance(body, dict) and body.get("pause") is True)
 
 
 def _is_refusal(error: CloudError) -> bool:

@@ -9,7 +9,7 @@ from typing import Dict, NoReturn
 
 from cloudvip.base.config import ConfigError
 from cloudvip.base.netdev import NetdevError
-from cloudvip.base.netlink import ADDRESSES, Changes
+from cloudvip.base.netlink import ADDRESSES, NetlinkWatcher
 from cloudvip.core.address import is_abandoned, lost_address
 from cloudvip.core.mover import Mover
 from cloudvip.engines.keepalived.worker import FAULT, NEUTRAL
@@ -34,7 +34,7 @@ class AddressGuard:
 
     def run(self) -> NoReturn:
         """Run step() on every address change, so that it acts before keepalived's master-down timer expires."""
-        changes = Changes(ADDRESSES)
+        changes = NetlinkWatcher(ADDRESSES)
         while True:
             try:
                 self.step()

@@ -43,7 +43,7 @@ _STALL_LIMIT = 0.45
 _ABSENT_PAUSE = 0.1
 
 
-class Event(NamedTuple):
+class VrrpEvent(NamedTuple):
     """A VRRP instance's latest state from the FIFO. contested: a second master with a lower priority was seen."""
 
     instance: str
@@ -51,19 +51,19 @@ class Event(NamedTuple):
     contested: bool
 
 
-def latest_events(lines: List[bytes]) -> List[Event]:
+def latest_events(lines: List[bytes]) -> List[VrrpEvent]:
     """Parse lines from keepalived's FIFO, and return the latest event of each VRRP instance."""
-    events: Dict[str, Event] = {}
+    events: Dict[str, VrrpEvent] = {}
     for line in lines:
         found = _LINE.match(line)
         if not found:
             continue
         instance, vrrp_state = found.group(1).decode("utf-8", "replace"), found.group(2).decode("ascii")
         if vrrp_state == _CONTESTED:
-            before = events.get(instance, Event(instance, "", False))
+            before = events.get(instance, VrrpEvent(instance, "", False))
             events[instance] = before._replace(contested=True)
         elif vrrp_state == _MASTER or vrrp_state in _NOT_MASTER:
-            events[instance] = Event(instance, vrrp_state, False)
+            events[instance] = VrrpEvent(instance, vrrp_state, False)
     return list(events.values())
 
 
@@ -177,7 +177,7 @@ class Consumer:
         *lines, self._rest = (self._rest + data).split(b"\n")
         return lines, present
 
-    def _handle(self, event: Event) -> None:
+    def _handle(self, event: VrrpEvent) -> None:
         if event.vrrp_state:
             self._mover.log.decision("vrrp", event.instance, event.vrrp_state.lower())
         if event.vrrp_state == _MASTER:

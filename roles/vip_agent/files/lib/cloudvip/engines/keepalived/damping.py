@@ -5,7 +5,7 @@ import contextlib
 import os
 
 from cloudvip.base.config import CHECKS_MUTED
-from cloudvip.base.model import Claim, Link
+from cloudvip.base.model import Claim, LinkState
 from cloudvip.base.netdev import observe
 from cloudvip.core.damping import CHECK, CLAIM, GroupDamping
 from cloudvip.core.mover import Mover
@@ -16,7 +16,7 @@ def count_fault(mover: Mover, claim: Claim) -> None:
     """Count a master's FAULT as a failed health check for flap damping, unless an interface is down."""
     if os.path.exists(mover.checks_file):
         interfaces = mover.interfaces()
-        if all(observe(interfaces, vip)[1] is Link.UP for vip in claim.vips):
+        if all(observe(interfaces, vip)[1] is LinkState.UP for vip in claim.vips):
             GroupDamping(mover, claim.group, CHECK).record()
 
 

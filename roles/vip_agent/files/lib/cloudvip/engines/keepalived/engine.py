@@ -17,11 +17,11 @@ from cloudvip.engines.engine import (
     is_active,
     stopped_units,
 )
-from cloudvip.engines.exchange import Exchange
+from cloudvip.engines.exchange import HealthExchange
 from cloudvip.engines.keepalived.adverts import Adverts, has_socket, listen
 from cloudvip.engines.keepalived.config import KEEPALIVED
 from cloudvip.engines.keepalived.damping import mute_checks
-from cloudvip.engines.keepalived.exchange import Messages
+from cloudvip.engines.keepalived.exchange import VrrpHealthExchange
 from cloudvip.engines.keepalived.steering import VrrpSteering, stand_aside
 from cloudvip.engines.keepalived.withdrawal import VrrpWithdrawal
 from cloudvip.engines.keepalived.worker import has_instance, has_stepped_down, last_state
@@ -40,7 +40,7 @@ _MANAGED = """cloudvip: keepalived decides where group {0} is, and the master ta
 """
 
 
-class Keepalived(Engine):
+class KeepalivedEngine(Engine):
     """The engine that consists of keepalived and the consumer, cloudvip-vrrp.service, which moves the VIPs."""
 
     name = "keepalived"
@@ -78,8 +78,8 @@ class Keepalived(Engine):
     def withdrawal(self, mover: Mover, config: Config) -> Withdrawal:
         return VrrpWithdrawal(mover, config)
 
-    def exchange(self, mover: Mover, config: Config) -> Exchange:
-        return Messages(mover, config)
+    def exchange(self, mover: Mover, config: Config) -> HealthExchange:
+        return VrrpHealthExchange(mover, config)
 
 
 def _instances(mover: Mover, config: Config) -> EngineStatus:
@@ -115,7 +115,7 @@ def _instances(mover: Mover, config: Config) -> EngineStatus:
         else:
             found.append(Obstacle(f"keepalived has no instance for group {group}", PLAYBOOK, SETUP))
     return EngineStatus(
-        Keepalived.name,
+        KeepalivedEngine.name,
         tuple(dict.fromkeys(found)),
         master_of=tuple(group for group in config.vrrp if last_state(state, group) == "MASTER"),
         hearing_remedy=firewall_remedy(config, _VRRP_TRAFFIC),

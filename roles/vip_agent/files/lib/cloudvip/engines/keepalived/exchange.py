@@ -14,7 +14,7 @@ from typing import Collection, Dict, Iterable, Iterator, Optional, Set, Tuple
 from cloudvip.base.clock import Deadline
 from cloudvip.base.config import Config
 from cloudvip.core.mover import Mover
-from cloudvip.engines.exchange import Exchange, Health, decode
+from cloudvip.engines.exchange import HealthExchange, HealthMessage, decode
 from cloudvip.engines.keepalived.adverts import connect, has_socket
 from cloudvip.engines.keepalived.verdicts import VerdictMessages
 from cloudvip.engines.keepalived.worker import NEUTRAL, last_state
@@ -40,16 +40,16 @@ def _send(channels: Iterable[socket.socket], message: bytes) -> None:
             channel.send(message, socket.MSG_DONTWAIT)
 
 
-class Messages(Exchange):
+class VrrpHealthExchange(HealthExchange):
     """Exchanges the nodes' health in VRRP packets that keepalived ignores."""
 
     def __init__(self, mover: Mover, config: Config) -> None:
         super().__init__(mover, config)
         self._channels: Dict[socket.socket, str] = {}
         self._last_choice: Optional[Set[str]] = None
-        self._heard: Dict[str, Tuple[float, Health]] = {}
+        self._heard: Dict[str, Tuple[float, HealthMessage]] = {}
 
-    def tell(self, health: Health, last_choice: Collection[str], seconds: float) -> None:
+    def tell(self, health: HealthMessage, last_choice: Collection[str], seconds: float) -> None:
         """Set the last-choice weights. If keepalived runs, send this node's health and reply for `seconds`."""
         state = self._mover.state
         if self._last_choice != set(last_choice):
@@ -72,7 +72,7 @@ class Messages(Exchange):
                 _send([channel], answer)
             self._store(channel, message)
 
-    def ask(self) -> Dict[str, Health]:
+    def ask(self) -> Dict[str, HealthMessage]:
         """Request the health of all peers at once, and wait up to _PATIENCE seconds for the replies."""
         self._open()
         self._heard.clear()
@@ -87,7 +87,7 @@ class Messages(Exchange):
                 break
         return self.heard()
 
-    def heard(self) -> Dict[str, Health]:
+    def heard(self) -> Dict[str, HealthMessage]:
         """Return the latest health message of each peer, except for messages older than _SILENCE seconds."""
         now = self._mover.clock.monotonic()
         return {name: health for name, (at, health) in self._heard.items() if now - at < _SILENCE}
@@ -95,7 +95,7 @@ class Messages(Exchange):
     def verdict_channel(self) -> VerdictChannel:
         return VerdictMessages(self._config)
 
-    def _store(self, channel: socket.socket, message: bytes) -> Optional[Health]:
+    def _store(self, channel: socket.socket, message: bytes) -> Optional[HealthMessage]:
         health = decode(message[len(_ANSWER) :]) if message.startswith(_ANSWER) else None
         if health:
             self._heard[self._channels[channel]] = self._mover.clock.monotonic(), health

@@ -9,7 +9,7 @@ from cloudvip.core.mover import Mover
 from cloudvip.engines.keepalived.adverts import listen
 from cloudvip.engines.keepalived.worker import FAULT, NEUTRAL, WEIGHT, last_state
 from cloudvip.engines.peers import peers
-from cloudvip.engines.steering import MoveError, Progress, Steering
+from cloudvip.engines.steering import MoveError, MoveProgress, Steering
 
 # Seconds to wait for a new master. A resigning master notifies the backups, so one takes over within an advert
 # interval.
@@ -49,7 +49,7 @@ class VrrpSteering(Steering):
         self._began = self._mover.clock.monotonic()
         self._mover.state.write(WEIGHT + self._group, FAULT)
 
-    def progress(self) -> Progress:
+    def progress(self) -> MoveProgress:
         """Return the move's progress from the VRRP adverts, which show the new master but not its claim's result."""
         state, group = self._mover.state, self._group
         master, claim = self._master(), state.claim(group)
@@ -62,14 +62,14 @@ class VrrpSteering(Steering):
             elif self._mover.clock.monotonic() > self._began + _ELECTION and not master:
                 self._elected = self.source
             else:
-                return Progress()
+                return MoveProgress()
         if self._elected == self.source:
             failure = "no other node has become master: does keepalived run there, and do its checks pass?"
         elif last_state(state, group) == "MASTER":
             failure = f"{self._elected} has become master and given up; see journalctl -t cloudvip there"
         else:
-            return Progress(master)
-        return Progress(self.source if claim and claim.complete else master, failure)
+            return MoveProgress(master)
+        return MoveProgress(self.source if claim and claim.complete else master, failure)
 
     def end(self) -> None:
         """Reset the weight, so that the group's VRRP instance leaves FAULT."""

@@ -9,7 +9,7 @@ from typing import Collection, Dict, Iterator, Optional, Set, Tuple
 from cloudvip.base.config import Config
 from cloudvip.engines.keepalived.adverts import connect, has_socket, wire
 from cloudvip.engines.peers import peers
-from cloudvip.engines.reply import TOKEN, Reply, VerdictChannel, decode_reply
+from cloudvip.engines.reply import TOKEN, VerdictChannel, VerdictReply, decode_reply
 
 _REQUEST, _REPLY = b"\x30\x00cloudvip>", b"\x30\x00cloudvip<"
 # Maximum number of packets that one call reads from a socket. The adverts of all groups arrive there too.
@@ -29,7 +29,7 @@ class VerdictMessages(VerdictChannel):
         self._wire: Optional[socket.socket] = None
         self._requesters: Set[str] = set()
 
-    def ask(self, token: str, nodes: Collection[str]) -> Dict[str, Reply]:
+    def ask(self, token: str, nodes: Collection[str]) -> Dict[str, VerdictReply]:
         """Send the request on every call, because a packet may be lost, and return the replies that have arrived."""
         self._open()
         self._send(nodes, _REQUEST + token.encode("ascii"))
@@ -48,7 +48,7 @@ class VerdictMessages(VerdictChannel):
         self._requesters = {node for node, _token in found}
         return {token for _node, token in found if TOKEN.fullmatch(token)}
 
-    def publish(self, reply: Reply) -> None:
+    def publish(self, reply: VerdictReply) -> None:
         """Send the reply to the nodes whose requests the last call of requests() has read."""
         if self._requesters:
             self._open()

@@ -11,7 +11,7 @@ from cloudvip.engines.engine import unit_property
 from cloudvip.engines.keepalived.adverts import listen
 from cloudvip.engines.keepalived.config import election_seconds
 from cloudvip.engines.steering import MoveError
-from cloudvip.engines.withdrawal import UNIT_SECONDS, Remaining, Withdrawal
+from cloudvip.engines.withdrawal import UNIT_SECONDS, PendingHandover, Withdrawal
 
 _UNIT = "keepalived.service"
 
@@ -45,12 +45,12 @@ class VrrpWithdrawal(Withdrawal):
     def withdraw(self) -> None:
         systemctl(["disable", "--now", _UNIT], UNIT_SECONDS)
 
-    def remaining(self) -> Remaining:
+    def remaining(self) -> PendingHandover:
         """Return the first group or service that is still active on this node."""
         for group in self._config.groups:
             if self._mover.state.has_claim(group):
-                return Remaining(f"group {group} is still on this node")
+                return PendingHandover(f"group {group} is still on this node")
             for unit, state in states(self._config.file, group).items():
                 if state in (*RUNNING, "deactivating"):
-                    return Remaining(f"service {unit} still runs on this node", state == "deactivating")
-        return Remaining()
+                    return PendingHandover(f"service {unit} still runs on this node", state == "deactivating")
+        return PendingHandover()

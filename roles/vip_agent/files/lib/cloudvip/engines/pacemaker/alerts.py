@@ -91,7 +91,7 @@ def has_left_cleanly(node: str, ask: Ask) -> bool:
     return True
 
 
-class Members:
+class PacemakerMembers:
     """The names of the present and the lost nodes, from `crm_node --list`. Both are empty if Pacemaker is stopped."""
 
     def __init__(self, ask: Callable[[Sequence[str]], bytes]) -> None:

@@ -8,7 +8,7 @@ from cloudvip.base import process
 from cloudvip.base.findings import Finding, warning
 from cloudvip.base.process import ProcessError
 from cloudvip.core.maintenance import LEAVE
-from cloudvip.engines.engine import MAINTENANCE, NO_MEMBER, NO_QUORUM, SETUP, STANDBY, Agent, Obstacle
+from cloudvip.engines.engine import MAINTENANCE, NO_MEMBER, NO_QUORUM, SETUP, STANDBY, AgentResource, Obstacle
 
 _AGENT, _UNIT_AGENT = "ocf:cloudvip:vips", "ocf:cloudvip:unit"
 SERVICE = "cloudvip.service."
@@ -110,13 +110,15 @@ def vip_resources(seen: ElementTree.Element) -> List[ElementTree.Element]:
     return [resource for resource in seen.iter("resource") if _agent_of(resource) == _AGENT]
 
 
-def agents(seen: ElementTree.Element) -> Iterator[Agent]:
+def agents(seen: ElementTree.Element) -> Iterator[AgentResource]:
     """Yield the services that use their own resource agent instead of ocf:cloudvip:unit."""
     for resource in seen.iter("resource"):
         name = resource.get("id", "")
         if name.startswith(SERVICE) and _agent_of(resource) != _UNIT_AGENT:
             state = "FAILED" if resource.get("failed") == "true" else resource.get("role", "")
-            yield Agent(name[len(SERVICE) :], _agent_of(resource), _attributes(resource, "node").get("name", ""), state)
+            yield AgentResource(
+                name[len(SERVICE) :], _agent_of(resource), _attributes(resource, "node").get("name", ""), state
+            )
 
 
 def service_failures(seen: ElementTree.Element, group: str, node: str) -> List[str]:

@@ -9,9 +9,9 @@ from cloudvip.base.config import Config
 from cloudvip.base.findings import PLAYBOOK, defect
 from cloudvip.base.process import ProcessError
 from cloudvip.core.mover import Mover
-from cloudvip.engines.engine import Engine, EngineStatus, Obstacle, Votes, disabled_by_hand, stopped_units
-from cloudvip.engines.exchange import Exchange
-from cloudvip.engines.pacemaker.exchange import Attributes
+from cloudvip.engines.engine import Engine, EngineStatus, Obstacle, QuorumStatus, disabled_by_hand, stopped_units
+from cloudvip.engines.exchange import HealthExchange
+from cloudvip.engines.pacemaker.exchange import AttributeHealthExchange
 from cloudvip.engines.pacemaker.quorum import quorum
 from cloudvip.engines.peers import firewall_remedy
 from cloudvip.engines.regrouping import stand_ins, unfinished
@@ -28,7 +28,7 @@ _MANAGED = """cloudvip: the cluster manages group {0} as resource {1} and does n
 """
 
 
-class Pacemaker(Engine):
+class PacemakerEngine(Engine):
     """The Pacemaker engine. It imports crm_mon lazily, so that `cloudvip claim` does not load an XML parser."""
 
     name = "pacemaker"
@@ -107,7 +107,7 @@ class Pacemaker(Engine):
 
         return PacemakerWithdrawal(mover, config)
 
-    def votes(self, config: Config) -> Votes:
+    def votes(self, config: Config) -> QuorumStatus:
         return quorum(config)
 
     def apply_damping(self, mover: Mover, config: Config) -> None:
@@ -116,5 +116,5 @@ class Pacemaker(Engine):
 
         damp_services(mover, config)
 
-    def exchange(self, mover: Mover, config: Config) -> Exchange:
-        return Attributes(mover, config)
+    def exchange(self, mover: Mover, config: Config) -> HealthExchange:
+        return AttributeHealthExchange(mover, config)

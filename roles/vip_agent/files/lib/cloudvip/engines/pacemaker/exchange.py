@@ -8,7 +8,7 @@ from typing import Collection, Dict, Optional, Set, Tuple
 from cloudvip.base import process
 from cloudvip.base.config import Config
 from cloudvip.core.mover import Mover
-from cloudvip.engines.exchange import Exchange, Health, decode
+from cloudvip.engines.exchange import HealthExchange, HealthMessage, decode
 from cloudvip.engines.pacemaker.attrd import attribute
 from cloudvip.engines.pacemaker.verdicts import VerdictAttributes
 from cloudvip.engines.reply import VerdictChannel
@@ -25,18 +25,18 @@ _IDLE = 4.0
 _TOLD = re.compile(r'host="([^"]+)" value="(\d+)-((?:[0-9a-f]{2})+)"')
 
 
-class Attributes(Exchange):
+class AttributeHealthExchange(HealthExchange):
     """Exchanges the nodes' health through Pacemaker's node attributes."""
 
     def __init__(self, mover: Mover, config: Config) -> None:
         super().__init__(mover, config)
-        self._told: Optional[Tuple[Health, Set[str]]] = None
+        self._told: Optional[Tuple[HealthMessage, Set[str]]] = None
         self._due = self._query_due = 0.0
-        self._heard: Dict[str, Health] = {}
+        self._heard: Dict[str, HealthMessage] = {}
         # By node: the timestamp of its latest health message, and when that expires on this node's monotonic clock.
         self._stamps: Dict[str, Tuple[int, float]] = {}
 
-    def tell(self, health: Health, last_choice: Collection[str], seconds: float) -> None:
+    def tell(self, health: HealthMessage, last_choice: Collection[str], seconds: float) -> None:
         """Update this node's attributes if they have changed or are due for renewal, and then sleep for `seconds`."""
         clock = self._mover.clock
         if self._told != (health, set(last_choice)) or clock.monotonic() >= self._due:
@@ -48,7 +48,7 @@ class Attributes(Exchange):
                 self._told, self._due = (health, set(last_choice)), clock.monotonic() + _AGAIN
         clock.sleep(seconds)
 
-    def ask(self) -> Dict[str, Health]:
+    def ask(self) -> Dict[str, HealthMessage]:
         """Return the peers' health from their node attributes, without stale entries."""
         found = {}
         # The command fails if no node has the attribute.
@@ -59,7 +59,7 @@ class Attributes(Exchange):
                     found[node] = health
         return found
 
-    def heard(self) -> Dict[str, Health]:
+    def heard(self) -> Dict[str, HealthMessage]:
         """Return the peers' health, cached for _IDLE seconds unless some node cannot serve a group."""
         now = self._mover.clock.monotonic()
         known = [*self._heard.values(), *(self._told[:1] if self._told else ())]

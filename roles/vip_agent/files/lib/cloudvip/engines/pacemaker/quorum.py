@@ -5,29 +5,29 @@ import re
 
 from cloudvip.base.config import Config
 from cloudvip.base.process import ProcessError, run
-from cloudvip.engines.engine import NO_SPARE, Votes
+from cloudvip.engines.engine import NO_SPARE, QuorumStatus
 
 _SECONDS = 5.0
 
 
-def quorum(config: Config) -> Votes:
+def quorum(config: Config) -> QuorumStatus:
     """Return the quorum status from corosync-quorumtool; empty if that fails or the engine is not Pacemaker."""
     site = config.file.object("site").values() if "site" in config.file.names() else {}
     # With another engine, a running corosync belongs to other software, as on a Proxmox host.
     if site.get("engine", "pacemaker") != "pacemaker":
-        return Votes()
+        return QuorumStatus()
     try:
         shown = run(["corosync-quorumtool", "-s"], timeout=_SECONDS).decode("utf-8", "replace")
     except ProcessError:
-        return Votes()
+        return QuorumStatus()
     return read(shown, site.get("quorum_device") or "")
 
 
-def read(shown: str, device: str) -> Votes:
+def read(shown: str, device: str) -> QuorumStatus:
     """Parse the output of `corosync-quorumtool -s`. device: the name of the quorum device, which may be empty."""
     votes = re.search(r"^Total votes:\s+(\d+)$.*^Quorum:\s+(\d+)", shown, re.MULTILINE | re.DOTALL)
     if not votes:
-        return Votes()
+        return QuorumStatus()
     # In two-node mode, one node keeps the quorum alone. That mode can outlast the configuration of a quorum device,
     # because corosync learns of the device later than this program.
     pair = votes.group(1) == "2" and re.search(r"^Flags:.*\b2Node\b", shown, re.MULTILINE)
@@ -37,5 +37,5 @@ def read(shown: str, device: str) -> Votes:
     answers = bool(re.search(r"^.*\bA,V,\w+ .*\(local\)$", shown, re.MULTILINE)) if device and not pair else None
     if answers is False:
         remedy = f"systemctl status corosync-qdevice; on {device}: systemctl status corosync-qnetd; is TCP 5403 open?"
-        return Votes(f"the quorum device {device} does not answer this node; {text}", remedy, answers)
-    return Votes(text, "" if spare else "bring the lost nodes back", answers)
+        return QuorumStatus(f"the quorum device {device} does not answer this node; {text}", remedy, answers)
+    return QuorumStatus(text, "" if spare else "bring the lost nodes back", answers)

@@ -14,7 +14,7 @@ _SECONDS = 15.0
 _STARTED = re.compile(r"^[\s*]*(\S+)\s+\(.+?\):\s+Started (\S+)", re.MULTILINE)
 
 
-class Loss(NamedTuple):
+class FailoverProblem(NamedTuple):
     """A problem that a simulated failover has found. is_vital: it affects VIPs, an essential service or disk data."""
 
     text: str
@@ -49,7 +49,7 @@ class Scheduler:
         )
         return {each.get("group") or "": each.get("revision") for each in parameters}
 
-    def losses(self, successor: str, is_fencing: bool) -> Iterator[Loss]:
+    def losses(self, successor: str, is_fencing: bool) -> Iterator[FailoverProblem]:
         """Simulate the failure of each other active node, and yield what would keep `successor` from taking over."""
         disks = {crm_mon.SERVICE + agent.name for agent in crm_mon.agents(self._seen)}
         for holder in sorted(set(self._running) - {successor}):
@@ -69,13 +69,13 @@ class Scheduler:
         command = ["crm_simulate", "--xml-pipe", "--simulate", "--node-fail", failed]
         return process.run(command, ElementTree.tostring(cib), _SECONDS).decode("utf-8", "replace")
 
-    def _stranded(self, simulation: str, holder: str, successor: str) -> Iterator[Loss]:
+    def _stranded(self, simulation: str, holder: str, successor: str) -> Iterator[FailoverProblem]:
         revised = re.split("Revised cluster status:", simulation, flags=re.IGNORECASE)[-1]
         stranded = set(self._running[holder]) - {name for name, node in _STARTED.findall(revised) if node == successor}
         if stranded:
             essential = {member.get("id") for member in self._seen.findall("resources/group/resource")}
             text = f"if {holder} failed, Pacemaker would not start {', '.join(sorted(stranded))} on this node"
-            yield Loss(text, self._remedy(stranded, holder), bool(stranded & {*self._vips, *essential}))
+            yield FailoverProblem(text, self._remedy(stranded, holder), bool(stranded & {*self._vips, *essential}))
 
     def _remedy(self, stranded: Set[str], holder: str) -> str:
         """Return commands that delete the users' constraints on the stranded resources, or a diagnostic command."""
@@ -90,14 +90,16 @@ class Scheduler:
             return "; ".join(commands) + "  # unless it is meant"
         return f"{PLAYBOOK}; if that does not help: crm_simulate --live-check --run --show-scores --node-fail {holder}"
 
-    def _unfenced(self, simulation: str, holder: str, has_disk: bool) -> Iterator[Loss]:
+    def _unfenced(self, simulation: str, holder: str, has_disk: bool) -> Iterator[FailoverProblem]:
         # The scheduler assumes that fencing succeeds, so ask the fencer whether a device can fence the holder.
         devices = crm_mon.parse(process.run(["stonith_admin", "--list", holder, "--output-as=xml"], timeout=_SECONDS))
         if devices.find(".//item") is None or self._cib.find(".//primitive[@class='stonith']") is None:
             change = f"crm_resource --resource {crm_mon.DEVICE}"
             enable = f"{change} --meta --delete-parameter target-role; {change} --clear"
             text = f"this node has no device that fences {holder}: {crm_mon.DEVICE} is deleted, disabled or banned"
-            yield Loss(text, PLAYBOOK if self.lacks([crm_mon.DEVICE]) else enable, has_disk)
+            yield FailoverProblem(text, PLAYBOOK if self.lacks([crm_mon.DEVICE]) else enable, has_disk)
         elif not re.search(rf"Fence \(\w+\) {re.escape(holder)}\s", simulation):
             harm = ", so a disk could run on two nodes" if has_disk else ""
-            yield Loss(f"Pacemaker would not fence {holder}{harm}: is stonith-enabled false?", PLAYBOOK, has_disk)
+            yield FailoverProblem(
+                f"Pacemaker would not fence {holder}{harm}: is stonith-enabled false?", PLAYBOOK, has_disk
+            )

@@ -7,7 +7,7 @@ from xml.etree import ElementTree
 
 from cloudvip.base.process import ProcessError
 from cloudvip.engines.pacemaker import constraints, crm_mon
-from cloudvip.engines.steering import MoveError, Progress, Steering
+from cloudvip.engines.steering import MoveError, MoveProgress, Steering
 
 # Seconds after which the move's constraint expires, in case this node dies before deleting it.
 _LIFETIME = 600
@@ -54,12 +54,12 @@ class PacemakerSteering(Steering):
         """Pin the group to the target. Unlike `crm_resource --move`, this leaves the users' own constraints alone."""
         constraints.put(self._constraint, self._resource, self.target, "INFINITY", time.time() + _LIFETIME)
 
-    def progress(self) -> Progress:
+    def progress(self) -> MoveProgress:
         """Return the move's progress from crm_mon: where the resources run, and new failures on the target."""
         try:
             seen = crm_mon.ask()
         except ProcessError:
-            return Progress()
+            return MoveProgress()
         places = {_node_of(seen, name) for name in self._moving}
         failures = [
             f"{failure.get('op_key', '').rpartition('_start_')[0] or failure.get('op_key')} has failed on "
@@ -68,7 +68,7 @@ class PacemakerSteering(Steering):
             if key not in self._failed_before and key[0] == self.target and key[1].rsplit("_", 2)[0] in self._moving
         ]
         busy = any(resource.get("pending") for resource in seen.iter("resource"))
-        return Progress(places.pop() if len(places) == 1 else "", _listed(failures), busy)
+        return MoveProgress(places.pop() if len(places) == 1 else "", _listed(failures), busy)
 
     def end(self) -> None:
         """Delete the move's constraint. Resource stickiness then keeps the group where it is."""

@@ -12,7 +12,7 @@ from typing import Mapping, Sequence, TextIO, Tuple
 from cloudvip import VERSION
 from cloudvip.base import crash, process
 from cloudvip.base.systemd import RUNNING, Systemctl, Unit, known_as, systemctl
-from cloudvip.core.service_check import CHECK_PAUSE, Health, ServiceHealth
+from cloudvip.core.service_check import CHECK_PAUSE, HealthState, ServiceHealth
 
 OCF_SUCCESS = 0
 OCF_ERR_GENERIC = 1
@@ -103,7 +103,7 @@ def _act(action: str, unit: Unit, resource: str, once: bool) -> Tuple[int, str]:
         if not once:
             # Permit the unit here too: Pacemaker never calls `start` for a service that it found already running.
             unit.permit(resource)
-            if watch.check(max(_PAUSE, unit.left() - _MARGIN)) is Health.FAILED:
+            if watch.check(max(_PAUSE, unit.left() - _MARGIN)) is HealthState.FAILED:
                 return OCF_ERR_GENERIC, watch.reason
         return OCF_SUCCESS, ""
     if state == "inactive" or (state == "failed" and once):
@@ -115,8 +115,8 @@ def _wait_for_check(unit: Unit, watch: ServiceHealth) -> str:
     """Wait until a started service passes its health check, as later ones may need it. Return the failure, or ""."""
     while True:
         health = watch.check(max(_PAUSE, unit.left() - _MARGIN))
-        if health is Health.HEALTHY:
+        if health is HealthState.HEALTHY:
             return ""
-        if health is Health.FAILED or unit.left() < 2 * _MARGIN or unit.state() not in RUNNING:
+        if health is HealthState.FAILED or unit.left() < 2 * _MARGIN or unit.state() not in RUNNING:
             return watch.reason
         time.sleep(CHECK_PAUSE)

@@ -8,7 +8,7 @@ from typing import Collection, Dict, Set
 
 from cloudvip.base.process import ProcessError
 from cloudvip.engines.pacemaker.attrd import attribute
-from cloudvip.engines.reply import TOKEN, Reply, VerdictChannel, decode_reply
+from cloudvip.engines.reply import TOKEN, VerdictChannel, VerdictReply, decode_reply
 
 _REQUEST, _REPLY = "cloudvip-request", "cloudvip-verdict"
 _VALUE = re.compile(r'host="([^"]+)" value="((?:[0-9a-f]{2})+)"')
@@ -26,10 +26,10 @@ class VerdictAttributes(VerdictChannel):
 
     def __init__(self, node: str) -> None:
         self._node = node
-        self._published = Reply()
+        self._published = VerdictReply()
         self._has_asked = False
 
-    def ask(self, token: str, nodes: Collection[str]) -> Dict[str, Reply]:
+    def ask(self, token: str, nodes: Collection[str]) -> Dict[str, VerdictReply]:
         """Set the request on every call, because another local command may overwrite it, and return the replies."""
         self._has_asked = True
         attribute(_REQUEST, "--private", "--update=" + " ".join([token, *nodes]).encode("utf-8").hex())
@@ -41,7 +41,7 @@ class VerdictAttributes(VerdictChannel):
         asked = (value.decode("utf-8", "replace").split(" ") for value in _read(_REQUEST).values())
         return {token for token, *nodes in asked if self._node in nodes and TOKEN.fullmatch(token)}
 
-    def publish(self, reply: Reply) -> None:
+    def publish(self, reply: VerdictReply) -> None:
         """Store the reply in this node's attribute, if it has changed."""
         if reply != self._published:
             with contextlib.suppress(ProcessError):

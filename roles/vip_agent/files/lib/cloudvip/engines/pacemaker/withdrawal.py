@@ -12,7 +12,7 @@ from cloudvip.engines.engine import NO_MEMBER, NO_QUORUM, STANDBY, is_active
 from cloudvip.engines.pacemaker import crm_mon
 from cloudvip.engines.pacemaker.quorum import quorum
 from cloudvip.engines.steering import MoveError
-from cloudvip.engines.withdrawal import UNIT_SECONDS, Remaining, Withdrawal
+from cloudvip.engines.withdrawal import UNIT_SECONDS, PendingHandover, Withdrawal
 
 _UNIT = "pacemaker.service"
 # Seconds: the timeout of one command, the timeout for the node to join its cluster, and the polling interval.
@@ -82,19 +82,19 @@ class PacemakerWithdrawal(Withdrawal):
         elif not self.is_withdrawn():
             self._set("standby", True)
 
-    def remaining(self) -> Remaining:
+    def remaining(self) -> PendingHandover:
         """Return the first resource that has not finished moving off this node. The user's own resources count too."""
         if not self.is_running():
-            return Remaining()
+            return PendingHandover()
         seen = crm_mon.ask()
         busy = [resource.get("id") for resource in seen.iter("resource") if resource.get("pending")]
         if busy:
-            return Remaining(f"{busy[0]} is starting or stopping", True)
+            return PendingHandover(f"{busy[0]} is starting or stopping", True)
         for resource in seen.iter("resource"):
             if resource.find(f"node[@name='{self._node}']") is not None:
-                return Remaining(f"{resource.get('id')} still runs on this node")
+                return PendingHandover(f"{resource.get('id')} still runs on this node")
         idle = [each.get("id") for each in crm_mon.vip_resources(seen) if each.get("role") != "Started"]
-        return Remaining(f"no other node runs {idle[0]}" if idle else "")
+        return PendingHandover(f"no other node runs {idle[0]}" if idle else "")
 
     def is_restored(self) -> bool:
         """Return whether the units run and the maintenance attribute, which outlives a replaced machine, is gone."""

@@ -37,8 +37,8 @@ from cloudvip.report.doctor import (
     staying,
 )
 from cloudvip.report.doctor.maintenance import with_maintenance
-from cloudvip.report.doctor.node import Node
-from cloudvip.report.verdict import CHECK, ENGINE, NO_ENGINE, UNKNOWN, WOULD_NOT, Verdict
+from cloudvip.report.doctor.node import ExaminedNode
+from cloudvip.report.verdict import CHECK, ENGINE, NO_ENGINE, UNKNOWN, WOULD_NOT, NodeVerdict
 
 # Timeout, in seconds, for the health checks, and for asking the cloud who has the VIPs.
 _SECONDS = 20.0
@@ -84,13 +84,13 @@ def _may_recover(findings: List[Finding]) -> bool:
 
 def _examine(mover: Mover, deadline: Deadline) -> List[Finding]:
     try:
-        node = Node(mover, mover.config(), deadline)
+        node = ExaminedNode(mover, mover.config(), deadline)
     except ConfigError as error:
         return [failure("configuration", str(error), PLAYBOOK)]
     return examine(node).findings
 
 
-def examine(node: Node) -> Verdict:
+def examine(node: ExaminedNode) -> NodeVerdict:
     """Run every check in _STEPS and return the verdict. An exception in a step becomes a failure finding."""
     findings: List[Finding] = []
     for step in _STEPS:
@@ -100,25 +100,25 @@ def examine(node: Node) -> Verdict:
             findings.append(failure("configuration", str(error), PLAYBOOK))
         except Exception as error:
             findings.append(failure("program", crash.report(error), crash.REMEDY))
-    return Verdict(with_maintenance(node, findings))
+    return NodeVerdict(with_maintenance(node, findings))
 
 
-def cached_node(mover: Mover, config: Config, held: Optional[Dict[str, Location]] = None) -> Node:
-    """Return a Node for which examine() uses cached cloud checks, as status and metrics do.
+def cached_node(mover: Mover, config: Config, held: Optional[Dict[str, Location]] = None) -> ExaminedNode:
+    """Return an ExaminedNode for which examine() uses cached cloud checks, as status and metrics do.
 
     held: the Location of each VIP by address, if the caller has just fetched them.
     """
-    node = Node(mover, config, Deadline(mover.clock, _CACHED_SECONDS))
+    node = ExaminedNode(mover, config, Deadline(mover.clock, _CACHED_SECONDS))
     node.uses_cache, node.held = True, held or {}
     return node
 
 
-def _configuration(node: Node) -> Iterator[Finding]:
+def _configuration(node: ExaminedNode) -> Iterator[Finding]:
     groups, vips = len(node.config.groups), len(node.vips)
     yield ok("configuration", f"{groups} group{'s' if groups != 1 else ''}, {vips} VIP{'s' if vips != 1 else ''}")
 
 
-def _engine(node: Node) -> Iterator[Finding]:
+def _engine(node: ExaminedNode) -> Iterator[Finding]:
     """Check that the engine would let this node take over."""
     found = node.engine_status = engine_status(node.mover, node.config)
     if own_address.changed(node):
@@ -140,24 +140,24 @@ def _engine(node: Node) -> Iterator[Finding]:
     yield from found.findings
 
 
-def _quorum(node: Node) -> Iterator[Finding]:
+def _quorum(node: ExaminedNode) -> Iterator[Finding]:
     """Warn if the cluster would lose its quorum with one more node."""
     votes = quorum(node.config)
     if votes.text:
         yield warning("quorum", votes.text, votes.remedy) if votes.remedy else ok("quorum", votes.text)
 
 
-def _election(node: Node) -> Iterator[Finding]:
+def _election(node: ExaminedNode) -> Iterator[Finding]:
     for engine in ENGINES.values():
         yield from engine.examine(node)
 
 
-def _fencing(node: Node) -> Iterator[Finding]:
+def _fencing(node: ExaminedNode) -> Iterator[Finding]:
     if node.config.fence_agents:
         yield from devices.examine(node)
 
 
-def _checks(node: Node) -> Iterator[Finding]:
+def _checks(node: ExaminedNode) -> Iterator[Finding]:
     try:
         configured = checks.load(node.mover.checks_file)
     except ConfigError as error:
@@ -174,7 +174,7 @@ def _checks(node: Node) -> Iterator[Finding]:
         yield ok("health checks", "all pass")
 
 
-def _services(node: Node) -> Iterator[Finding]:
+def _services(node: ExaminedNode) -> Iterator[Finding]:
     """Check that each group's systemd units run if this node is the holder, and could be started if it is a standby."""
     for name in node.config.groups:
         claim = node.mover.state.claim(name)
@@ -190,46 +190,46 @@ def _services(node: Node) -> Iterator[Finding]:
                 yield failure(subject, f"cannot run here: {state}", "install it, as on the other nodes")
 
 
-def _cloud(node: Node) -> Iterator[Finding]:
+def _cloud(node: ExaminedNode) -> Iterator[Finding]:
     """Check that the cloud or network would let this node claim the VIPs, and report who has them now."""
     if not node.uses_cache:
         asked = _ask_cloud(node)
-        if Verdict(asked).failures:
+        if NodeVerdict(asked).failures:
             cloud_cache.forget(node)
         yield from asked
         return
     now = _with_unknown_holders(node, list(_holders(node))) if node.held else []
     # A fresh failure invalidates the cache. Skip the other cloud checks then, so as not to wait for a second timeout.
-    if Verdict(now).failures:
+    if NodeVerdict(now).failures:
         cloud_cache.forget(node)
     else:
         yield from _cached(node)
     yield from now
 
 
-def _cached(node: Node) -> List[Finding]:
+def _cached(node: ExaminedNode) -> List[Finding]:
     # Do not cache the warnings about who holds a VIP, because holders change.
     return cloud_cache.cached(
         node, lambda _: [f for f in _ask_cloud(node) if f.level is Level.FAILURE or not f.subject.startswith(_HOLDER)]
     )
 
 
-def _ask_cloud(node: Node) -> List[Finding]:
+def _ask_cloud(node: ExaminedNode) -> List[Finding]:
     node.held = {}
     return _with_unknown_holders(node, [*node.driver.examine(node), *_fencing(node), *_holders(node)])
 
 
-def _with_unknown_holders(node: Node, findings: List[Finding]) -> List[Finding]:
+def _with_unknown_holders(node: ExaminedNode, findings: List[Finding]) -> List[Finding]:
     """Return the findings, plus a failure if they contain none although the location of a VIP is unknown."""
     unknown = [place for place in node.held.values() if place.presence is Presence.UNKNOWN]
-    if not unknown or Verdict(findings).failures:
+    if not unknown or NodeVerdict(findings).failures:
         return findings
     subject = "cloud" if node.config.exclusive else "network"
     remedy = f"cloudvip doctor says more; if a permission or an object is missing, {PLAYBOOK}"
     return [failure(subject, unknown[0].detail, unknown[0].remedy or remedy, temporary=True), *findings]
 
 
-def _holders(node: Node) -> Iterator[Finding]:
+def _holders(node: ExaminedNode) -> Iterator[Finding]:
     held = node.held = node.held or node.driver.holders(node.vips, node.at_most(_SECONDS))
     for name, group in node.config.groups.items():
         claim = node.mover.state.claim(name)
@@ -261,7 +261,7 @@ def _holders(node: Node) -> Iterator[Finding]:
                 yield warning(subject, text, f"what does the cluster say? by hand: cloudvip claim {name}")
 
 
-def _lingering(node: Node) -> Iterator[Finding]:
+def _lingering(node: ExaminedNode) -> Iterator[Finding]:
     """Report the groups that linger here after a planned move, and the ARP settings that prevent lingering."""
     for name in node.mover.lingering.groups():
         yield ok("group " + name, "lingers after a planned move")
@@ -275,7 +275,7 @@ def _lingering(node: Node) -> Iterator[Finding]:
         yield warning(name, text, remedy)
 
 
-def _stale(node: Node) -> Iterator[Finding]:
+def _stale(node: ExaminedNode) -> Iterator[Finding]:
     config, interfaces = node.config, node.interfaces
     names = sorted({*config.groups, *node.mover.state.claimed_groups()})
     claims = [claim for claim in map(node.mover.state.claim, names) if claim]
@@ -308,8 +308,8 @@ def _stale(node: Node) -> Iterator[Finding]:
 
 # The steps that detect VIPs which the node could claim but not serve. They query only the local kernel.
 SERVING = (links.examine, router.examine, forwarding.examine)
-# The order matters: a step may use results that an earlier one has stored in the Node.
-_STEPS: Tuple[Callable[[Node], Iterator[Finding]], ...] = (
+# The order matters: a step may use results that an earlier one has stored in the ExaminedNode.
+_STEPS: Tuple[Callable[[ExaminedNode], Iterator[Finding]], ...] = (
     _configuration,
     generation.examine,
     *SERVING,

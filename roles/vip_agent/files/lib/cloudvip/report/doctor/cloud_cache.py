@@ -12,14 +12,14 @@ import sys
 from typing import Callable, Iterable, List
 
 from cloudvip.base.findings import Finding, Level
-from cloudvip.report.doctor.node import Node
+from cloudvip.report.doctor.node import ExaminedNode
 
 _FILE = "proof"
 # Seconds for which a passed and a failed result are cached. Failures expire sooner, so that a repair shows quickly.
 _PASSED, _FAILED = 600.0, 20.0
 
 
-def cached(node: Node, ask: Callable[[Node], Iterable[Finding]]) -> List[Finding]:
+def cached(node: ExaminedNode, ask: Callable[[ExaminedNode], Iterable[Finding]]) -> List[Finding]:
     """Return the warnings and failures of `ask`, from the cache unless it has expired or its fingerprint differs."""
     state, clock = node.mover.state, node.mover.clock
     known = state.read(_FILE) or {}
@@ -40,13 +40,13 @@ def cached(node: Node, ask: Callable[[Node], Iterable[Finding]]) -> List[Finding
     return findings
 
 
-def forget(node: Node) -> None:
+def forget(node: ExaminedNode) -> None:
     """Empty the cache."""
     with contextlib.suppress(OSError):
         node.mover.state.remove(_FILE)
 
 
-def _fingerprint(node: Node) -> str:
+def _fingerprint(node: ExaminedNode) -> str:
     # A new interpreter, configuration (which includes the agent's version) or cloud token invalidates the cache.
     basis = (sys.executable, node.config.file.values(), node.mover.state.read("token"))
     return hashlib.sha256(json.dumps(basis, sort_keys=True).encode("ascii")).hexdigest()

@@ -15,7 +15,7 @@ from cloudvip.base.process import ProcessError
 from cloudvip.base.systemd import RUNNING, systemctl
 from cloudvip.engines.engine import STANDBY
 from cloudvip.engines.registry import ENGINES
-from cloudvip.report.doctor.node import Node
+from cloudvip.report.doctor.node import ExaminedNode
 
 RECORD = "/var/lib/cloudvip-record/record.json"
 _SUBJECT = "installation"
@@ -23,7 +23,7 @@ _SETTING = re.compile(r"^([\w./-]+) = (.*)$", re.MULTILINE)
 _SECONDS = 5.0
 
 
-def examine(node: Node) -> Iterator[Finding]:
+def examine(node: ExaminedNode) -> Iterator[Finding]:
     """Report the roles' files, units, users and kernel settings that were deleted, edited, stopped or disabled."""
     if not node.config.site:
         return
@@ -34,7 +34,7 @@ def examine(node: Node) -> Iterator[Finding]:
     yield from found or [ok(_SUBJECT, "has all files, units and users that the roles declare")]
 
 
-def _differences(node: Node, record: Dict[str, Any]) -> Iterator[Finding]:
+def _differences(node: ExaminedNode, record: Dict[str, Any]) -> Iterator[Finding]:
     kinds = {obstacle.kind for obstacle in node.engine_status.obstacles}
     is_standby = STANDBY in kinds or node.mover.maintenance.in_force()
     units: List[str] = []

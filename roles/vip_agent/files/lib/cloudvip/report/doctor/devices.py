@@ -6,18 +6,18 @@ from typing import Iterator
 from cloudvip.base.clock import Deadline
 from cloudvip.base.errors import CloudError
 from cloudvip.base.findings import Finding, Level, ok, warning
-from cloudvip.clouds.devices import FILE, ON, Devices
+from cloudvip.clouds.devices import FILE, ON, DevicePower
 from cloudvip.clouds.fencing import ANSWER_SECONDS
-from cloudvip.report.doctor.node import Node
+from cloudvip.report.doctor.node import ExaminedNode
 from cloudvip.report.verdict import ENGINE, WOULD_NOT
 
 _REMEDY = "repair the device, or correct cloudvip_fence_device; fence_cloudvip -o status -n {} tries it"
 
 
-def examine(node: Node, file: str = FILE) -> Iterator[Finding]:
+def examine(node: ExaminedNode, file: str = FILE) -> Iterator[Finding]:
     """Query each peer's fence device, without powering anything on or off. Raises ConfigError."""
     clock, engine = node.mover.clock, node.engine_status
-    devices = Devices(clock, file)
+    devices = DevicePower(clock, file)
     for name in (name for name in node.config.fence_agents if name != node.config.node):
         subject, is_member = "fencing of " + name, name not in engine.unheard
         try:

@@ -6,10 +6,10 @@ from typing import Dict, Iterator, List, Sequence
 from cloudvip.base import process
 from cloudvip.base.findings import PLAYBOOK, Finding, Level, failure, ok, warning
 from cloudvip.base.netdev import LOOPBACK, NetdevError, dotted, name_of, sysctl
-from cloudvip.base.packet_filter import Filter, NotUnderstoodError, Packet, Ruleset
+from cloudvip.base.packet_filter import BaseChain, NotUnderstoodError, Packet, Ruleset
 from cloudvip.core.router.settings import Routing, routing_of
 from cloudvip.report.doctor import paths
-from cloudvip.report.doctor.node import Node
+from cloudvip.report.doctor.node import ExaminedNode
 from cloudvip.report.doctor.router import unanswered
 from cloudvip.report.verdict import NOT_FORWARDING
 
@@ -20,7 +20,7 @@ _KEEP = "# and for the next boot, where these rules come from"
 _Partners = Dict[str, List[str]]
 
 
-def examine(node: Node) -> Iterator[Finding]:
+def examine(node: ExaminedNode) -> Iterator[Finding]:
     """Report the settings, routes and firewall rules that keep this router from forwarding."""
     routing = routing_of(node.config)
     partners = _partners(node, routing)
@@ -38,7 +38,7 @@ def examine(node: Node) -> Iterator[Finding]:
     yield from found or [ok(_SUBJECT, f"no rule drops the traffic between {', '.join(partners)}")]
 
 
-def _partners(node: Node, routing: Routing) -> _Partners:
+def _partners(node: ExaminedNode, routing: Routing) -> _Partners:
     names = {name_of(node.interfaces, vip) for vip in node.vips if not vip.ipv6}
     names &= {interface.name for interface in node.interfaces}
     isolated = {name_of(node.interfaces, vip) for vip in routing.isolated}
@@ -46,12 +46,12 @@ def _partners(node: Node, routing: Routing) -> _Partners:
     return {name: sorted(names - (isolated if name in isolated else {name})) for name in routed}
 
 
-def _cut_off(node: Node, names: Sequence[str], text: str, advice: str) -> Finding:
+def _cut_off(node: ExaminedNode, names: Sequence[str], text: str, advice: str) -> Finding:
     vips = [vip for name in names for vip in node.on(name, node.routed)]
     return node.cannot_serve(vips, failure(_SUBJECT, text, advice)._replace(kind=NOT_FORWARDING))
 
 
-def _settings(node: Node, partners: _Partners) -> Iterator[Finding]:
+def _settings(node: ExaminedNode, partners: _Partners) -> Iterator[Finding]:
     off = [name for name in partners if sysctl(f"conf/{name}/forwarding") == "0"]
     if sysctl("ip_forward") != "1":
         text = "is switched off, although the playbook has switched it on"
@@ -61,13 +61,13 @@ def _settings(node: Node, partners: _Partners) -> Iterator[Finding]:
         yield _cut_off(node, off, f"is switched off on {', '.join(off)}", "sysctl -w " + settings)
 
 
-def _routing(node: Node, routing: Routing, partners: _Partners) -> Iterator[Finding]:
+def _routing(node: ExaminedNode, routing: Routing, partners: _Partners) -> Iterator[Finding]:
     for name, finding in paths.examine(node, routing, partners):
         is_defect = finding.level is Level.FAILURE
         yield _cut_off(node, [name], finding.text, finding.remedy)._replace(temporary=True) if is_defect else finding
 
 
-def _firewall(node: Node, routing: Routing, partners: _Partners) -> Iterator[Finding]:
+def _firewall(node: ExaminedNode, routing: Routing, partners: _Partners) -> Iterator[Finding]:
     """Report a failure if the firewall drops all forwarded traffic of an interface.
 
     A partial block may be intended, and gives only a warning.
@@ -88,7 +88,7 @@ def _firewall(node: Node, routing: Routing, partners: _Partners) -> Iterator[Fin
     yield from _quarantines(ruleset, paths.places(node, routing), partners)
 
 
-def _quarantines(ruleset: Ruleset, places: Sequence[paths.Place], partners: _Partners) -> Iterator[Finding]:
+def _quarantines(ruleset: Ruleset, places: Sequence[paths.ServedNetwork], partners: _Partners) -> Iterator[Finding]:
     """Warn of the firewall's rules that drop everything from or to a routed network, or a part of one."""
     for name, others in partners.items():
         blocks = [block for other in others for block in ruleset.blocks(Packet(name, other), "source")]
@@ -98,7 +98,7 @@ def _quarantines(ruleset: Ruleset, places: Sequence[paths.Place], partners: _Par
                 yield paths.decision(place, f"a rule for {network} in {chain},", "delete that rule")
 
 
-def _packets(node: Node, routing: Routing, name: str, others: Sequence[str]) -> List[Packet]:
+def _packets(node: ExaminedNode, routing: Routing, name: str, others: Sequence[str]) -> List[Packet]:
     """Return test packets for interface `name`. If the firewall drops them all, the interface is cut off."""
     if others:
         return [packet for other in others for packet in (Packet(name, other), Packet(other, name))]
@@ -108,7 +108,7 @@ def _packets(node: Node, routing: Routing, name: str, others: Sequence[str]) -> 
     return [Packet(name, other) for other in ([name] if is_gateway else every)]
 
 
-def remedy(chain: Filter, interfaces: Sequence[str]) -> str:
+def remedy(chain: BaseChain, interfaces: Sequence[str]) -> str:
     """Return the command or advice that makes a firewall chain accept all traffic between these interfaces."""
     if "ufw-before-forward" in chain.chains:
         return f"{PLAYBOOK}; with firewall_provider = none: ufw route allow in on ONE out on OTHER"

@@ -7,7 +7,7 @@ from cloudvip.base.config import Config
 from cloudvip.base.findings import Finding, Level
 from cloudvip.base.generation import Generation, decode_generation, generation_of
 from cloudvip.core.mover import Mover
-from cloudvip.report.doctor.node import Node
+from cloudvip.report.doctor.node import ExaminedNode
 
 OUT_OF_DATE = "out of date"
 # Name of the persistent state file with the newest configuration generation seen on a peer. The playbook reads it too.
@@ -15,18 +15,18 @@ OUT_OF_DATE = "out of date"
 HEARD = "generation"
 
 
-class Heard(NamedTuple):
+class PeerGeneration(NamedTuple):
     """A configuration generation, and the peer on which it was seen."""
 
     generation: Generation
     node: str
 
 
-def newest_heard(mover: Mover) -> Optional[Heard]:
+def newest_heard(mover: Mover) -> Optional[PeerGeneration]:
     """Return the stored newest generation of a peer, or None if the file is missing or damaged."""
     stored = mover.state.read(HEARD) or mover.durable.read(HEARD) or {}
     try:
-        return Heard(decode_generation(stored), str(stored["node"]))
+        return PeerGeneration(decode_generation(stored), str(stored["node"]))
     except (KeyError, TypeError, ValueError, OverflowError):
         return None
 
@@ -42,7 +42,7 @@ def missed_change(mover: Mover, config: Config) -> str:
     return f"this node has missed a change that {heard.node} has got ({numbers})"
 
 
-def examine(node: Node) -> Iterator[Finding]:
+def examine(node: ExaminedNode) -> Iterator[Finding]:
     """Report a missed configuration change. The failure is not temporary: only a playbook run clears it."""
     missed = missed_change(node.mover, node.config)
     if missed:

@@ -17,7 +17,7 @@ from cloudvip.clouds import CLOUDS
 from cloudvip.core.events import TEST
 from cloudvip.core.mover import Mover
 from cloudvip.report import history, notify
-from cloudvip.report.doctor.node import Node
+from cloudvip.report.doctor.node import ExaminedNode
 from cloudvip.report.notify import Hook
 
 _SUBJECT = "notifications"
@@ -67,7 +67,7 @@ def _advice(hook: Hook, config: Config) -> str:
     return advice and "; " + advice
 
 
-def examine(node: Node) -> Iterator[Finding]:
+def examine(node: ExaminedNode) -> Iterator[Finding]:
     """Warn of hooks whose program is missing or whose last message has failed, and of overdue events."""
     try:
         hooks = _hooks()

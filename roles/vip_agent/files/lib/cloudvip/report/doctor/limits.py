@@ -11,12 +11,12 @@ from cloudvip.core.audit import given_up
 from cloudvip.core.damping import CAUSES, CHECK, SERVICE, GroupDamping
 from cloudvip.core.power_on import restarted_nodes
 from cloudvip.core.services import states
-from cloudvip.report.doctor.node import Node
+from cloudvip.report.doctor.node import ExaminedNode
 
 _RESET = "then, on each node: cloudvip reset-damping"
 
 
-def examine(node: Node) -> Iterator[Finding]:
+def examine(node: ExaminedNode) -> Iterator[Finding]:
     """Report exhausted retry limits and active flap damping. Must run after the health check and cloud steps."""
     for name, group in node.config.groups.items():
         subject, reason = "group " + name, given_up(node.mover, name)
@@ -33,7 +33,7 @@ def examine(node: Node) -> Iterator[Finding]:
             yield warning("fencing of " + peer.node, peer.refusal(), f"start it if it is off, and repair it; {_RESET}")
 
 
-def _suppresses_failover(node: Node, group: str, cause: str) -> bool:
+def _suppresses_failover(node: ExaminedNode, group: str, cause: str) -> bool:
     """Return whether flap damping keeps the group on this node although its service or health check is failing."""
     state = node.mover.state
     if not state.has_claim(group) or state.read(TROUBLE + group) is not None:

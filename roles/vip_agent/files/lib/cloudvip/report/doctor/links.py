@@ -10,11 +10,11 @@ from cloudvip.base.netdev import NetdevError, find, sysctl
 from cloudvip.base.process import TimedOutError
 from cloudvip.engines.engine import is_active
 from cloudvip.report.doctor import own_address
-from cloudvip.report.doctor.node import Node
+from cloudvip.report.doctor.node import ExaminedNode
 from cloudvip.report.doctor.router import unanswered
 
 
-def examine(node: Node) -> Iterator[Finding]:
+def examine(node: ExaminedNode) -> Iterator[Finding]:
     """Store the node's interfaces in `node.interfaces`, and report the problems of those that carry VIPs."""
     try:
         node.interfaces = node.mover.netdev.read()
@@ -35,7 +35,7 @@ def examine(node: Node) -> Iterator[Finding]:
             yield ok(name, f"has {vip.primary or vip.mac}, a carrier and no strict reverse-path check")
 
 
-def _interface(node: Node, vip: Vip) -> Iterator[Finding]:
+def _interface(node: ExaminedNode, vip: Vip) -> Iterator[Finding]:
     """Report the problems of a VIP's interface."""
     interface = find(node.interfaces, vip)
     name = interface.name if interface else vip.interface
@@ -57,13 +57,13 @@ def _interface(node: Node, vip: Vip) -> Iterator[Finding]:
         yield warning(name, text, f"sysctl -w {key}=2, and the same in /etc/sysctl.d")
 
 
-def _own_address(node: Node, vip: Vip) -> str:
+def _own_address(node: ExaminedNode, vip: Vip) -> str:
     """Return the node's own address on a VIP's interface, or "" if the configuration has none."""
     vnics = node.config.site.get("members", {}).get(node.config.node, {}).get("vnics", ())
     return vip.primary or next((vnic["private_ip"] for vnic in vnics if vnic["mac"].lower() == vip.mac), "")
 
 
-def _configure(node: Node, name: str, own: str) -> str:
+def _configure(node: ExaminedNode, name: str, own: str) -> str:
     """Return the command that restores an interface's address, for the network manager that this node uses."""
     if any(each.mtu and each.address == own for each in vip_interfaces(node.config.file)):
         return "cloudvip interfaces apply"

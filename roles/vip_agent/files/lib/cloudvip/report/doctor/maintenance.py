@@ -6,13 +6,13 @@ from typing import List
 from cloudvip.base.findings import Finding, Level, defect
 from cloudvip.core.maintenance import LEAVE
 from cloudvip.engines.engine import MAINTENANCE, NO_MEMBER, STANDBY
-from cloudvip.report.doctor.node import Node
+from cloudvip.report.doctor.node import ExaminedNode
 from cloudvip.report.verdict import ENGINE, WOULD_NOT
 
 SUBJECT = "maintenance"
 
 
-def with_maintenance(node: Node, findings: List[Finding]) -> List[Finding]:
+def with_maintenance(node: ExaminedNode, findings: List[Finding]) -> List[Finding]:
     """Return the findings, with a maintenance failure in place of the engine's standby if the node is in maintenance.
 
     Adds a defect if the node still holds a group or is still in service in the engine.

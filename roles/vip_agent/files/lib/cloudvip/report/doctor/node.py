@@ -14,7 +14,7 @@ from cloudvip.engines.engine import EngineStatus
 from cloudvip.report.verdict import UNSERVED
 
 
-class Node(NodeView):
+class ExaminedNode(NodeView):
     """This node's mover and configuration, and the results that doctor's steps have collected so far.
 
     engine_status: the state that the engine reports. failing: the reason for each failing health check, by name.

@@ -5,16 +5,16 @@ from typing import Iterator, Optional
 
 from cloudvip.base.findings import Finding, Level
 from cloudvip.core.address import ADDRESS, LostAddress, lost_address
-from cloudvip.report.doctor.node import Node
+from cloudvip.report.doctor.node import ExaminedNode
 
 
-def changed(node: Node) -> Optional[LostAddress]:
+def changed(node: ExaminedNode) -> Optional[LostAddress]:
     """Return the node's old and new address if its own address was replaced. links.py reports one that is only gone."""
     lost = lost_address(node.config, node.interfaces)
     return lost if lost and lost.new else None
 
 
-def examine(node: Node) -> Iterator[Finding]:
+def examine(node: ExaminedNode) -> Iterator[Finding]:
     """Report a changed node address as a failure. The remedy is to restore it or to update the inventory."""
     lost = changed(node)
     if lost:

@@ -11,16 +11,16 @@ from typing import Dict, Iterator, List, NamedTuple, Sequence, Set, Tuple
 from cloudvip.base.findings import Finding, failure, warning
 from cloudvip.base.netdev import name_of
 from cloudvip.core.router import foreign, gate, routes
-from cloudvip.core.router.foreign import Entry
+from cloudvip.core.router.foreign import ForeignEntry
 from cloudvip.core.router.settings import Routing
-from cloudvip.report.doctor.node import Node
+from cloudvip.report.doctor.node import ExaminedNode
 
 SUBJECT = "forwarding"
 # How many foreign routes and rules are examined for one network. A blocklist may have thousands.
 _MOST_ENTRIES = 8
 
 
-class Place(NamedTuple):
+class ServedNetwork(NamedTuple):
     """A VIP's subnet, or a network that is routed through that subnet.
 
     via: the next hop; empty for the subnet itself. hosts: the first and last host address, as samples for route
@@ -50,13 +50,13 @@ class _Path(NamedTuple):
         return f"{self.host} from {self.peer} iif {self.other}", f"{self.peer} from {self.host} iif {self.interface}"
 
 
-def decision(place: Place, cause: str, undo: str) -> Finding:
+def decision(place: ServedNetwork, cause: str, undo: str) -> Finding:
     """Return the warning that a foreign route or rule blocks or diverts the traffic of a network."""
     text = f"{cause} blocks or diverts traffic of {place}; a failover ends it, unless all nodes have the same"
     return warning(SUBJECT, text, f"set it on all nodes; or, if it is not meant: {undo}")
 
 
-def places(node: Node, routing: Routing) -> List[Place]:
+def places(node: ExaminedNode, routing: Routing) -> List[ServedNetwork]:
     """Return the subnets of the VIPs, followed by the networks that are routed through them."""
     subnets = {
         IPv4Network((vip.address, vip.prefix), strict=False): vip
@@ -77,13 +77,13 @@ def places(node: Node, routing: Routing) -> List[Place]:
     ]
     own = _own_addresses(node)
     return [
-        Place(name, network, name_of(node.interfaces, vip), via, _hosts(network, own))
+        ServedNetwork(name, network, name_of(node.interfaces, vip), via, _hosts(network, own))
         for name, network, vip, via in found
         if _hosts(network, own)
     ]
 
 
-def examine(node: Node, routing: Routing, partners: Dict[str, List[str]]) -> Iterator[Tuple[str, Finding]]:
+def examine(node: ExaminedNode, routing: Routing, partners: Dict[str, List[str]]) -> Iterator[Tuple[str, Finding]]:
     """Yield (interface, finding) for each network that is misrouted. Raises NetdevError and ProcessError.
 
     partners: for each interface, those to which it may forward.
@@ -92,7 +92,7 @@ def examine(node: Node, routing: Routing, partners: Dict[str, List[str]]) -> Ite
     first = {place.interface: place for place in reversed(every)}
     suspects = [(place, _suspects(place, entries)) for place in every if place.interface in partners]
 
-    def paths(place: Place, network: IPv4Network) -> List[_Path]:
+    def paths(place: ServedNetwork, network: IPv4Network) -> List[_Path]:
         """Return sample paths from the part of `place` that is within `network` to the other interfaces' subnets."""
         part = network if network.prefixlen > place.network.prefixlen else place.network
         peers = [(peer, other) for other in partners[place.interface] if other in first for peer in first[other].hosts]
@@ -123,7 +123,7 @@ def examine(node: Node, routing: Routing, partners: Dict[str, List[str]]) -> Ite
                 yield place.interface, warning(SUBJECT, text, advice)
 
 
-def _suspects(place: Place, entries: Sequence[Entry]) -> List[Entry]:
+def _suspects(place: ServedNetwork, entries: Sequence[ForeignEntry]) -> List[ForeignEntry]:
     """Return the foreign routes and rules that might divert a network's traffic from its configured path."""
     low, high = int(place.network.network_address), int(place.network.broadcast_address)
     found = []
@@ -138,7 +138,7 @@ def _suspects(place: Place, entries: Sequence[Entry]) -> List[Entry]:
     return sorted(found, key=lambda entry: entry.network.prefixlen)[:_MOST_ENTRIES]
 
 
-def _is_cause(place: Place, entry: Entry, paths: Sequence[_Path], broken: Set[_Path]) -> bool:
+def _is_cause(place: ServedNetwork, entry: ForeignEntry, paths: Sequence[_Path], broken: Set[_Path]) -> bool:
     # Route lookups return only the interface, so they miss a diversion to another next hop on the same interface.
     return (entry.table == foreign.MAIN and bool(place.via)) or (bool(paths) and broken.issuperset(paths))
 
@@ -158,7 +158,7 @@ def _is_in(host: str, networks: Sequence[IPv4Network]) -> bool:
     return any(address in network for network in networks)
 
 
-def _own_addresses(node: Node) -> Set[str]:
+def _own_addresses(node: ExaminedNode) -> Set[str]:
     return {vip.address for vip in node.vips}.union(*(interface.addresses for interface in node.interfaces))
 
 
@@ -167,7 +167,7 @@ def _hosts(network: IPv4Network, own: Set[str]) -> List[str]:
     return [str(host) for host in ends if str(host) not in own]
 
 
-def _attached(node: Node, subnet: IPv4Network) -> List[str]:
+def _attached(node: ExaminedNode, subnet: IPv4Network) -> List[str]:
     """Return the names of the interfaces that have an address in this subnet, with its prefix length."""
     return [
         interface.name

@@ -11,10 +11,10 @@ from cloudvip.base.findings import PLAYBOOK, Finding, defect
 from cloudvip.base.packet_filter import Packet, lost
 from cloudvip.base.process import ProcessError
 from cloudvip.engines.peers import peers
-from cloudvip.report.doctor.node import Node
+from cloudvip.report.doctor.node import ExaminedNode
 
 
-def examine(node: Node) -> Iterator[Finding]:
+def examine(node: ExaminedNode) -> Iterator[Finding]:
     """Report a defect for each kind of peer traffic that the firewall is certain to drop."""
     own = node.config.site.get("addresses", {}).get(node.config.node)
     packets = {

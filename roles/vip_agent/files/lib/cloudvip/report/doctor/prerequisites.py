@@ -9,7 +9,7 @@ from typing import Iterator, List
 from cloudvip.base.clock import Deadline
 from cloudvip.base.findings import Finding, failure
 from cloudvip.base.netdev import find
-from cloudvip.report.doctor.node import Node
+from cloudvip.report.doctor.node import ExaminedNode
 
 _IPV6 = "/proc/sys/net/ipv6/conf/{}/disable_ipv6"
 # Seconds to wait for a group's lock. A monitor operation holds it for much less.
@@ -19,7 +19,7 @@ _ENGINE_DIRECTORIES = ("/tmp", "/var/lib", "/var/lib/pacemaker", "/var/log", "/r
 _LEAST_BYTES = 1 << 20
 
 
-def examine(node: Node) -> Iterator[Finding]:
+def examine(node: ExaminedNode) -> Iterator[Finding]:
     """Report local problems that would make a claim fail before it calls the cloud. Changes nothing."""
     yield from _directory(node)
     for group in node.config.groups:
@@ -27,7 +27,7 @@ def examine(node: Node) -> Iterator[Finding]:
     yield from _ipv6(node)
 
 
-def _directory(node: Node) -> Iterator[Finding]:
+def _directory(node: ExaminedNode) -> Iterator[Finding]:
     directory = os.path.dirname(node.mover.state.path("any"))
     # A claim creates a missing directory, so test its parent in that case.
     place = directory if os.path.lexists(directory) else os.path.dirname(directory)
@@ -52,7 +52,7 @@ def full_file_systems() -> List[str]:
     return full
 
 
-def _lock(node: Node, group: str) -> Iterator[Finding]:
+def _lock(node: ExaminedNode, group: str) -> Iterator[Finding]:
     state, clock = node.mover.state, node.mover.clock
     deadline = Deadline(clock, _LOCK_SECONDS)
     try:
@@ -67,7 +67,7 @@ def _lock(node: Node, group: str) -> Iterator[Finding]:
         yield failure("lock of " + group, f"cannot be opened: {error.strerror}", f"remove {error.filename}")
 
 
-def _ipv6(node: Node) -> Iterator[Finding]:
+def _ipv6(node: ExaminedNode) -> Iterator[Finding]:
     interfaces = (find(node.interfaces, vip) for vip in node.vips if vip.ipv6)
     for name in sorted({interface.name for interface in interfaces if interface}):
         try:

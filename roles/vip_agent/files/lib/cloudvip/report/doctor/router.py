@@ -9,7 +9,7 @@ from cloudvip.base.process import ProcessError
 from cloudvip.core.router import gate, kernel, routes, rules
 from cloudvip.core.router.settings import Routing, routing_of
 from cloudvip.report.connections import connections, in_words, table_usage
-from cloudvip.report.doctor.node import Node
+from cloudvip.report.doctor.node import ExaminedNode
 from cloudvip.report.verdict import UNKNOWN
 
 _REPAIR = "cloudvip router apply; systemctl status cloudvip-router"
@@ -23,7 +23,7 @@ def unanswered(subject: str, reason: object) -> Finding:
     return failure(subject, f"unknown: {reason}", remedy, temporary=True)._replace(kind=UNKNOWN)
 
 
-def examine(node: Node) -> Iterator[Finding]:
+def examine(node: ExaminedNode) -> Iterator[Finding]:
     """Report how the router's nftables table and routes differ from the configuration."""
     routing = routing_of(node.config)
     # Without the interfaces, which could not be read, the expected rules and routes are unknown.
@@ -37,7 +37,7 @@ def examine(node: Node) -> Iterator[Finding]:
         yield from found
 
 
-def _lasts(node: Node, is_wrong: Callable[[], object]) -> bool:
+def _lasts(node: ExaminedNode, is_wrong: Callable[[], object]) -> bool:
     """Return whether `is_wrong()` holds both now and a second later, to ignore a change that is in progress."""
     if not is_wrong():
         return False
@@ -46,7 +46,7 @@ def _lasts(node: Node, is_wrong: Callable[[], object]) -> bool:
     return bool(is_wrong())
 
 
-def examine_connections(node: Node) -> Iterator[Finding]:
+def examine_connections(node: ExaminedNode) -> Iterator[Finding]:
     """Check connection sync and the usage of the conntrack table. Problems are defects, which prevent no takeover."""
     found = connections(node.mover, node.config)
     if found and found["unknown"]:
@@ -62,11 +62,11 @@ def examine_connections(node: Node) -> Iterator[Finding]:
         yield defect("table of connections", text, "raise net.netfilter.nf_conntrack_max, also in /etc/sysctl.d")
 
 
-def _missing(node: Node, routing: Routing) -> Set[routes.Route]:
+def _missing(node: ExaminedNode, routing: Routing) -> Set[routes.StaticRoute]:
     return routes.wanted(routing, node.interfaces) - routes.read(node.mover.netdev)
 
 
-def _table(node: Node, routing: Routing) -> Iterator[Finding]:
+def _table(node: ExaminedNode, routing: Routing) -> Iterator[Finding]:
     if _lasts(node, lambda: not kernel.has_table(node.mover, routing, node.interfaces)):
         text = f"the table {rules.TABLE} of nftables is not as the configuration says"
         yield node.cannot_serve(node.routed, failure(_TABLE, text, _REPAIR, temporary=True))
@@ -80,7 +80,7 @@ def _table(node: Node, routing: Routing) -> Iterator[Finding]:
         yield from _gate(node, routing)
 
 
-def _gate(node: Node, routing: Routing) -> Iterator[Finding]:
+def _gate(node: ExaminedNode, routing: Routing) -> Iterator[Finding]:
     """Check the XFRM policies that make the router stop forwarding if its nftables table is flushed."""
     text = "would be bypassed after a flush of the rules: "
     if _lasts(node, lambda: gate.policies(routing.snat_addresses) - gate.read(node.mover.netdev)):
@@ -91,7 +91,7 @@ def _gate(node: Node, routing: Routing) -> Iterator[Finding]:
             yield warning(_TABLE, f"{text}{key} is set", f"sysctl -w {key}=0, and the same in /etc/sysctl.d")
 
 
-def _routes(node: Node, routing: Routing) -> Iterator[Finding]:
+def _routes(node: ExaminedNode, routing: Routing) -> Iterator[Finding]:
     names = {network.destination: network.name for subnet in routing.subnets for network in subnet.networks}
     is_missing = _lasts(node, lambda: _missing(node, routing))
     wanted, present = routes.wanted(routing, node.interfaces), routes.read(node.mover.netdev)

@@ -5,9 +5,9 @@ import json
 from typing import Iterator
 
 from cloudvip.base.findings import PLAYBOOK, Finding, failure, ok, warning
-from cloudvip.base.interfaces import PRIORITY, Interfaces, differences, vip_interfaces, without_leftovers
+from cloudvip.base.interfaces import PRIORITY, InterfaceConfigurator, differences, vip_interfaces, without_leftovers
 from cloudvip.base.netdev import Ip, NetdevError, find
-from cloudvip.report.doctor.node import Node
+from cloudvip.report.doctor.node import ExaminedNode
 from cloudvip.report.doctor.router import unanswered
 
 # Sample clients for route lookups. Documentation addresses are in no local subnet, so they are routed like external
@@ -16,13 +16,13 @@ _OUTSIDE = {False: ("198.51.100.1", "203.0.113.1"), True: ("2001:db8:ffff:ffff::
 _APPLY = "cloudvip interfaces apply"
 
 
-def examine(node: Node) -> Iterator[Finding]:
+def examine(node: ExaminedNode) -> Iterator[Finding]:
     """Report drift in the addresses, rules and tables that the agent configures; without any, check the reply paths."""
     desired = vip_interfaces(node.config.file)
     configured = [interface for interface in desired if interface.mtu or interface.vips]
     subject = "own interfaces" if any(interface.mtu for interface in configured) else "answers of the VIPs"
     try:
-        current = Interfaces(node.mover.clock).read() if configured else None
+        current = InterfaceConfigurator(node.mover.clock).read() if configured else None
         wrong = differences(desired, current) if current else []
         harmful = set(wrong).intersection(differences(desired, without_leftovers(desired, current)) if current else ())
     except NetdevError as error:
@@ -43,7 +43,7 @@ def examine(node: Node) -> Iterator[Finding]:
         yield ok(subject, f"{have} ({tables})")
 
 
-def _misrouted(node: Node) -> Iterator[Finding]:
+def _misrouted(node: ExaminedNode) -> Iterator[Finding]:
     """Report the VIPs whose replies to other networks would leave through the wrong interface.
 
     Only VIPs that are on this node can be checked: the kernel refuses a route lookup from an address that it lacks.

@@ -4,9 +4,9 @@
 from typing import Iterator, Tuple
 
 from cloudvip.base.findings import PLAYBOOK, Finding, defect
-from cloudvip.core.budget import TOO_OFTEN, Budget
+from cloudvip.core.budget import TOO_OFTEN, MoveBudget
 from cloudvip.core.mover import Mover
-from cloudvip.report.doctor.node import Node
+from cloudvip.report.doctor.node import ExaminedNode
 
 # Why a group stays: the limit of automatic moves is reached, giving way is off, or a playbook run is unfinished here.
 LIMIT, OFF, RUN = "limit", "off", "run"
@@ -36,11 +36,11 @@ def explanation(mover: Mover, group: str, why: str) -> Tuple[str, str]:
             "this node has not served the group in full since a run changed its configuration",
             f"{PLAYBOOK}, {by_hand}",
         )
-    text = "cloudvip_give_way is false" if why == OFF else Budget(mover).refusal(group) or TOO_OFTEN
+    text = "cloudvip_give_way is false" if why == OFF else MoveBudget(mover).refusal(group) or TOO_OFTEN
     return text, f"repair this node, {by_hand}"
 
 
-def examine(node: Node) -> Iterator[Finding]:
+def examine(node: ExaminedNode) -> Iterator[Finding]:
     """Report a defect for each group that stays on this node although another node is healthier."""
     # Skip a node that is healthy again: the health service may take some seconds to delete the stored cause.
     for group in node.config.groups if node.unserved else ():
