@@ -11,7 +11,7 @@ from collections.abc import Iterator
 from typing import Any
 
 import pytest
-from cloudvip.base.retry import _LONGEST as BACKOFF_SECONDS
+from cloudvip.base.retry import _MAX_DELAY as BACKOFF_SECONDS
 from cloudvip.clouds.oci.client import _TIMEOUT as CALL_SECONDS
 
 from tests.lab.conftest import Lab, wait_until

@@ -52,8 +52,8 @@ class Peer(VerdictChannel):
 class Cluster(VerdictChannel):
     """n1 holds the groups `main` and `db`. The class is also its engine."""
 
-    def __init__(self, directory, monkeypatch, names=("n2", "n3"), steers=True):
-        self.clock, self.steers, self.own = FakeClock(), steers, WELL
+    def __init__(self, directory, monkeypatch, names=("n2", "n3"), chooses_target=True):
+        self.clock, self.chooses_target, self.own = FakeClock(), chooses_target, WELL
         addresses = {name: f"10.0.0.{name[1:]}" for name in ("n1", *names)}
         self.config = SimpleNamespace(node="n1", groups=["main", "db"], routed=["main"], site={"addresses": addresses})
         self.config.former_groups = {}
@@ -70,14 +70,14 @@ class Cluster(VerdictChannel):
         return {name: peer.health for name, peer in self.peers.items() if peer.health}
 
     def run_health_service(self):
-        inquiry.note_responders(self.mover, self.told())
+        inquiry.store_responders(self.mover, self.told())
 
     def exchange(self, mover, config):
         exchange = HealthExchange(mover, config)
-        exchange.ask, exchange.verdict_channel = self.told, lambda: self
+        exchange.query, exchange.verdict_channel = self.told, lambda: self
         return exchange
 
-    def ask(self, token, nodes):
+    def request(self, token, nodes):
         replies = {}
         for name in nodes:
             self._asked = self.peers[name]
@@ -86,7 +86,7 @@ class Cluster(VerdictChannel):
         return replies
 
     def steering(self, _mover, _config, _group, target):
-        return SimpleNamespace(source="n1", target=target or ("n2" if self.steers else ""))
+        return SimpleNamespace(source="n1", target=target or ("n2" if self.chooses_target else ""))
 
     def targets(self, is_hurried=False):
         return targets.MoveTargets(self, self.mover, self.config, is_hurried)

@@ -90,7 +90,7 @@ class Node(HealthExchange):
         unserved = {group: ["10.0.0.4"] for group in GROUPS if self.defects and not self.is_unknown}
         return HealthMessage("r1", unserved, "a defect" if unserved else "", "", unknown=self.is_unknown)
 
-    def tell(self, health, last_choice, _seconds):
+    def publish(self, health, last_choice, _seconds):
         cluster, received, self.last_choice = self._cluster, decode(health.encode()), last_choice
         for peer in cluster.nodes:
             if peer is not self and cluster.random.random() >= self.loss:
@@ -100,7 +100,7 @@ class Node(HealthExchange):
             self._recorded = news
             cluster.wake()
 
-    def ask(self):
+    def query(self):
         return {name: said for name, (at, said) in self.inbox.items() if self._cluster.rounds - at <= REMEMBERED}
 
 
@@ -111,7 +111,7 @@ class Cluster:
         self.random = random.Random(seed)
         self.time = self.rounds = self._busy_until = 0
         self._events, self._order = [], itertools.count()
-        self.steers, self.kernel_reports_changes = (self.random.random() < 0.5 for _ in range(2))
+        self.chooses_target, self.kernel_reports_changes = (self.random.random() < 0.5 for _ in range(2))
         # Seconds after a claim at which the holder gets a defect, or None; and the share of moves that fail.
         self.follows_after, self.failing_moves = None, 0
         monkeypatch.setattr(health, "health_of", lambda _mover, config: self._named(config.node).examine())

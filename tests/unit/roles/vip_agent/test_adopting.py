@@ -13,7 +13,7 @@ from cloudvip.base.clock import Deadline
 from cloudvip.base.errors import CloudError
 from cloudvip.base.model import Outcome, Vip
 from cloudvip.clouds.driver import Location
-from cloudvip.core.adopt import adopt, settle_services
+from cloudvip.core.adopt import adopt, adopt_services
 from cloudvip.core.mover import Mover
 from cloudvip.engines.keepalived.worker import VrrpWorker
 from cloudvip.engines.pacemaker import ocf
@@ -166,12 +166,12 @@ def test_the_service_of_a_new_group_goes_on_only_where_the_group_is(bench, holds
     stopped, permit = [], tmp_path / "web.service"
     permit.write_text("until adoption")
     monkeypatch.setattr("cloudvip.base.systemd.PERMITS", str(tmp_path))
-    monkeypatch.setattr("cloudvip.base.systemd.Unit.do", lambda unit, verb: stopped.append((verb, unit.name)))
+    monkeypatch.setattr("cloudvip.base.systemd.Unit.run_verb", lambda unit, verb: stopped.append((verb, unit.name)))
     bench.amend(services={"main": [{"unit": "web"}]})
     if holds:
         bench.mover.claim("main", 20)
 
     for _ in range(2):
-        list(settle_services(bench.mover, "main"))
+        list(adopt_services(bench.mover, "main"))
 
     assert (stopped, permit.exists()) == ([] if holds else [("stop", "web.service")], holds)

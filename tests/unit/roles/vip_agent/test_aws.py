@@ -24,7 +24,7 @@ from cloudvip.core.audit import audit
 from cloudvip.core.fencing import Fencing
 from cloudvip.core.mover import Mover
 from cloudvip.report import doctor
-from cloudvip.report.status import places
+from cloudvip.report.status import vip_locations
 
 from lab.topology import REGION
 from tests.unit.aws import CLIENT, INSTANCES, N1, N2, PRIVATE_TABLE, SHAPE
@@ -251,5 +251,5 @@ def test_a_new_route_does_not_restart_the_time_since_which_a_vip_is_held(node, a
     getattr(node.mover, operation)("main", 30)
 
     assert "ReplaceRoute" in account.calls()
-    vips = places(node.mover, node.mover.config())[0]["groups"]["main"]["vips"]
+    vips = vip_locations(node.mover, node.mover.config())[0]["groups"]["main"]["vips"]
     assert [vip["claimed_seconds_ago"] for vip in vips] == [100] * 3

@@ -66,7 +66,7 @@ class Pair:
 
     def events(self):
         """Those of n2, except for its moves."""
-        box = self.n2.state.within("events")
+        box = self.n2.state.subdirectory("events")
         return sorted({box.read(name)["event"] for name in box.names()} - {"moved"})
 
     def _node(self, number, interface):

@@ -24,7 +24,7 @@ def spend(budget, clock, count):
     """Move as soon as allowed, and return the waits."""
     waits = []
     for _ in range(count):
-        waits.append(budget.wait("main"))
+        waits.append(budget.backoff_left("main"))
         clock.sleep(waits[-1])
         budget.spend("main", "n1")
     return waits
@@ -55,12 +55,12 @@ def test_a_reboot_neither_shortens_the_wait_nor_starts_it_again(tmp_path, uptime
     spend(budget, clock, 3)
     clock.sleep(1800)
     budget.merge([])
-    before = budget.wait("main")
+    before = budget.backoff_left("main")
 
     budget, clock = boot(tmp_path)
     clock.sleep(uptime)
 
-    assert budget.wait("main") == before - uptime
+    assert budget.backoff_left("main") == before - uptime
 
 
 def test_a_node_that_was_switched_off_for_long_does_not_bring_old_moves_back(tmp_path):
@@ -71,7 +71,7 @@ def test_a_node_that_was_switched_off_for_long_does_not_bring_old_moves_back(tmp
 
     budget.merge(remembered)
 
-    assert budget.wait("main") == 0
+    assert budget.backoff_left("main") == 0
 
 
 def test_the_moves_of_all_nodes_count(tmp_path):

@@ -14,7 +14,7 @@ from pathlib import Path
 import pytest
 from cloudvip.base.config import Reader
 from cloudvip.base.state import State
-from cloudvip.core.checks import LOCKED_OUT, failing_later, load, parse
+from cloudvip.core.checks import LOCKED_OUT, load, parse, run_checks_as_user
 from cloudvip_check_trial import subject
 from cloudvip_check_trial.script_rights import problem
 from cloudvip_check_trial.trial import CheckTrial
@@ -70,7 +70,7 @@ def test_a_trial_does_not_run_such_a_script_and_a_check_in_force_goes_on(program
     assert list(CheckTrial("root", [check], [], State(str(tmp_path))).before()["unsafe"]) == ["ready"]
     assert not program.with_name("ran").exists()
     assert CheckTrial("keepalived_script", [check], [], State(str(tmp_path))).before()["unsafe"] == {}
-    assert failing_later([parse(Reader(check, "check"))]) == {}
+    assert run_checks_as_user([parse(Reader(check, "check"))]) == {}
 
 
 @needs_root
@@ -80,7 +80,7 @@ def test_the_program_of_the_first_release_starts_although_it_cannot_try_checks(p
     file = tmp_path / "checks.json"
     file.write_text(json.dumps({"user": "nobody", "checks": [script("up", "/bin/true"), script("down", "/bin/false")]}))
 
-    assert list(failing_later(load(str(file)))) == ["down"]
+    assert list(run_checks_as_user(load(str(file)))) == ["down"]
 
 
 @needs_root
@@ -91,11 +91,11 @@ def test_the_user_of_the_checks_really_starts_the_program(
     program.write_text("""#!/bin/sh\ngrep -q /bin/true "$4" && echo '{"failing": {"ready": "'$(id -un)'"}}'\n""")
     file = tmp_path / "checks.json"
     file.write_text(json.dumps({"user": "nobody", "checks": [script("ready", "/bin/true")]}))
-    assert failing_later(load(str(file))) == {"ready": "nobody"}
+    assert run_checks_as_user(load(str(file))) == {"ready": "nobody"}
 
     program.chmod(0o700)
 
-    assert failing_later(load(str(file))) == {
+    assert run_checks_as_user(load(str(file))) == {
         "ready": f"{LOCKED_OUT} for the user nobody: {program}: Permission denied"
     }
 

@@ -19,7 +19,7 @@ import pytest
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.problems import Problems
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._model.checks import parse_checks
 from cloudvip.base.config import ConfigError
-from cloudvip.core.checks import Check, failing, failing_later, load
+from cloudvip.core.checks import Check, load, run_checks, run_checks_as_user
 
 from tests.unit.roles.vip_agent.checking import http, process, script, tcp, write
 
@@ -72,7 +72,7 @@ def closed() -> int:
 def run(directory: Path, *checks: dict[str, Any], seconds: float = 30.0) -> dict[str, str]:
     file = directory / "checks.json"
     write(file, *checks)
-    return failing(load(str(file)), seconds)
+    return run_checks(load(str(file)), seconds)
 
 
 def answering(answer: bytes, heard: list[bytes] | None = None) -> Answer:
@@ -347,7 +347,7 @@ def test_all_checks_run_at_the_same_time() -> None:
         together.wait(seconds)
         return "seen"
 
-    assert failing([Check(name, 20, 2, wait) for name in "abc"]) == dict.fromkeys("abc", "seen")
+    assert run_checks([Check(name, 20, 2, wait) for name in "abc"]) == dict.fromkeys("abc", "seen")
 
 
 def test_a_check_may_take_its_own_time_and_no_more_than_the_caller_has() -> None:
@@ -357,9 +357,9 @@ def test_a_check_may_take_its_own_time_and_no_more_than_the_caller_has() -> None
         given.append(seconds)
         return ""
 
-    failing([Check("a", 5, 2, note)])
-    failing([Check("a", 5, 2, note)], 3.0)
-    failing([Check("a", 5, 2, note)], 16.0)
+    run_checks([Check("a", 5, 2, note)])
+    run_checks([Check("a", 5, 2, note)], 3.0)
+    run_checks([Check("a", 5, 2, note)], 16.0)
 
     assert given == [5, 3.0, 5]
 
@@ -372,13 +372,13 @@ def test_root_runs_a_check_with_the_rights_that_it_has_later(tmp_path: Path) -> 
     file = tmp_path / "checks.json"
     checks = [script("reads", f"/usr/bin/cat {secret}"), script("is", "/usr/bin/test root = root")]
     file.write_text(json.dumps({"checks": checks}))
-    assert failing_later(load(str(file))) == {}
+    assert run_checks_as_user(load(str(file))) == {}
 
     file.write_text(json.dumps({"user": "nobody", "checks": checks}))
 
-    reasons = failing_later(load(str(file)))
+    reasons = run_checks_as_user(load(str(file)))
     assert list(reasons) == ["reads"]
     assert "Permission denied" in reasons["reads"]
     # Before keepalived is installed, its user is not there.
     file.write_text(json.dumps({"user": "not_made_yet", "checks": checks}))
-    assert list(failing_later(load(str(file)))) == ["reads"]
+    assert list(run_checks_as_user(load(str(file)))) == ["reads"]

@@ -118,10 +118,10 @@ def test_a_detached_process_reports_to_the_journal(journal):
 
 
 def test_a_health_check_fails_with_the_report(monkeypatch):
-    assert REPORT.search(checks.failing([checks.Check("web", 5, 1, bug)])["web"])
+    assert REPORT.search(checks.run_checks([checks.Check("web", 5, 1, bug)])["web"])
 
-    monkeypatch.setattr(checks, "_failing_in_program", bug)
-    assert REPORT.search(checks.failing_later([checks.Check("web", 5, 1, str, "nobody")])["web"])
+    monkeypatch.setattr(checks, "_run_checks_in_program", bug)
+    assert REPORT.search(checks.run_checks_as_user([checks.Check("web", 5, 1, str, "nobody")])["web"])
 
 
 @pytest.mark.parametrize("place", ["assign", "_update"])
@@ -160,7 +160,7 @@ def test_doctor_has_the_report_as_a_finding(node, monkeypatch, place):
 
 
 def test_the_elector_counts_as_silent(monkeypatch, journal):
-    monkeypatch.setattr("cloudvip.engines.external.elector.ask", bug)
+    monkeypatch.setattr("cloudvip.engines.external.elector.query_elector", bug)
     asker, answers = _ElectorPoller(), []
 
     until(lambda: answers.append(asker.poll(None)) or answers[-1])
@@ -172,7 +172,7 @@ def test_the_elector_counts_as_silent(monkeypatch, journal):
 def test_services_still_follow_their_group(bench, monkeypatch, journal):
     runner, stopped = ServiceRunner(bench.mover, "main"), threading.Event()
     monkeypatch.setattr(runner, "_services", lambda: ["web"])
-    monkeypatch.setattr(runner, "settle", lambda wanted: bug() if wanted else stopped.set() or True)
+    monkeypatch.setattr(runner, "converge", lambda wanted: bug() if wanted else stopped.set() or True)
     runner.want(True)
     until(lambda: "unexpected LookupError: a bug" in journal.read_text())
 
@@ -218,7 +218,7 @@ def test_no_part_of_a_real_token_or_key_is_shown(bench):
     ],
 )
 def test_secrets_are_masked(message):
-    crash.hide("registered'\\\"hunter2")
+    crash.register_secrets("registered'\\\"hunter2")
 
     assert "hunter2" not in crash.describe(ValueError(message))
 

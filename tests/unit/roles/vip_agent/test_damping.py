@@ -41,7 +41,7 @@ class Node:
         bench.share()
         bench.mover.checks_file = str(bench.checks_file)
         write(bench.checks_file, {"name": "web", "type": "process", "process": "web", "timeout": 1, "fall": 1})
-        for name in ("core.checks.failing", "core.checks.failing_later", "cli.check.failing_later"):
+        for name in ("core.checks.run_checks", "core.checks.run_checks_as_user", "cli.check.run_checks_as_user"):
             monkeypatch.setattr("cloudvip." + name, lambda *_: self.reasons)
         for module in ("cli.check", "engines.keepalived.damping"):
             monkeypatch.setattr(f"cloudvip.{module}.CHECKS_MUTED", str(tmp_path / "muted"))
@@ -165,7 +165,7 @@ def test_with_keepalived_a_broken_service_backs_off_and_is_restarted_in_place(be
     runner, moves = ServiceRunner(bench.mover, "main", systemd), []
 
     for minute in range(150):
-        runner.settle(True)
+        runner.converge(True)
         moves += [minute] if runner.failed() else []
         bench.clock.sleep(60)
 
@@ -177,9 +177,9 @@ def health_round(bench, monkeypatch, **peers):
     """Run the health service once. Return the health that its peers get, and the groups of which it is last choice."""
     monkeypatch.setattr(health, "health_of", lambda *_: WELL)
     monkeypatch.setattr(health, "Responder", Mock())
-    exchange = Mock(**{"heard.return_value": peers})
+    exchange = Mock(**{"cached.return_value": peers})
     health.HealthLoop(bench.mover, bench.mover.config(), Mock(), exchange).step(has_changed=True)
-    told, last = exchange.tell.call_args.args[:2]
+    told, last = exchange.publish.call_args.args[:2]
     return decode(told.encode()), set(last)
 
 

@@ -105,7 +105,7 @@ def test_a_service_that_does_not_run_beside_its_vips_or_cannot_run_here(
     node: Node, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     said = {"web": "inactive"}
-    monkeypatch.setattr("cloudvip.report.doctor.states", lambda _config, _group: said)
+    monkeypatch.setattr("cloudvip.report.doctor.service_states", lambda _config, _group: said)
     assert trouble(node) == []
 
     said["web"] = "not-found"

@@ -101,7 +101,7 @@ def test_a_keepalived_that_stays_deaf_is_reloaded_at_the_documented_rate(rig, mo
 
 
 def test_a_hook_is_retried_for_the_documented_time(bench):
-    times, spool = [], bench.state.within("spool")
+    times, spool = [], bench.state.subdirectory("spool")
     spool.write("1", {"event": "moved", "id": "1"})
 
     def send(*_):

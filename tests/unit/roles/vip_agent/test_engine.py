@@ -11,11 +11,11 @@ import pytest
 from cloudvip.base import process
 from cloudvip.base.findings import DEFECT
 from cloudvip.base.process import ProcessError
-from cloudvip.engines.engine import LASTING, STANDBY, AgentResource, EngineStatus
+from cloudvip.engines.engine import PERMANENT_KINDS, STANDBY, AgentResource, EngineStatus
 from cloudvip.engines.keepalived import engine as keepalived
 from cloudvip.engines.keepalived.adverts import Adverts
 from cloudvip.engines.pacemaker import engine as pacemaker
-from cloudvip.engines.pacemaker.crm_mon import read
+from cloudvip.engines.pacemaker.crm_mon import find_obstacles
 from cloudvip.engines.pacemaker.scheduler import Scheduler
 from cloudvip.engines.registry import engine_status
 
@@ -51,7 +51,7 @@ CIB = """<cib><primitive id="cloudvip-main" provider="cloudvip" type="vips"><ins
 
 
 def obstacles(text: str, node: str = "n2") -> list[str]:
-    return [obstacle.text for obstacle in read(ElementTree.fromstring(text), node)]
+    return [obstacle.text for obstacle in find_obstacles(ElementTree.fromstring(text), node)]
 
 
 @pytest.mark.parametrize(
@@ -164,7 +164,7 @@ def test_pacemaker_names_its_agents_and_the_nodes_that_it_does_not_hear(
     monkeypatch.setitem(globals(), "WELL", SERVICES.replace('id="1" online="true"', 'id="1" online="false"'))
 
     assert look(bench).agents == (AgentResource("disk", "ocf:heartbeat:Filesystem", "n1", "Started"),)
-    assert look(bench).unheard == ("n1",)
+    assert look(bench).unreachable == ("n1",)
 
 
 def texts(bench: Bench) -> list[str]:
@@ -208,13 +208,13 @@ def test_a_firewall_that_drops_the_adverts_is_named_as_the_one_cause(
     bench.state.write("vrrp-main", {"word": "FAULT"})
     bench.state.write("weight-main", -254)
     (tmp_path / "ufw.conf").write_text("# comment\nENABLED=yes\n")
-    adverts.heard.clear()
+    adverts.accepted.clear()
 
     (obstacle,) = look(bench).obstacles
 
     assert obstacle.text == "it does not hear n1: the firewall of this node drops the VRRP adverts"
     assert obstacle.remedy.endswith("ufw allow from 10.0.0.1")
-    assert obstacle.kind in LASTING
+    assert obstacle.kind in PERMANENT_KINDS
 
 
 @pytest.mark.usefixtures("adverts")
@@ -228,7 +228,7 @@ def test_a_backup_without_a_socket_would_not_take_over_although_the_node_hears_t
 
 
 def test_adverts_that_do_not_arrive_matter_only_to_a_backup(bench: Bench, adverts: Adverts) -> None:
-    adverts.heard.clear()
+    adverts.accepted.clear()
     adverts.arrived.clear()
 
     bench.state.write("vrrp-main", {"word": "BACKUP"})
@@ -278,7 +278,7 @@ def test_a_holder_that_would_not_be_fenced_prevents_the_takeover_of_a_disk(
     }
     monkeypatch.setattr(process, "run", lambda argv, *_, **__: answers[argv[0]].encode())
 
-    losses = Scheduler(seen).losses("n2", is_fencing=True)
+    losses = Scheduler(seen).failover_problems("n2", is_fencing=True)
 
     assert [(text in loss.text, loss.is_vital) for text, loss in zip(said, losses, strict=True)] == [
         (True, has_disk)

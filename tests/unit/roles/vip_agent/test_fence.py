@@ -22,7 +22,7 @@ from cloudvip.base.transport import Endpoint, Response
 from cloudvip.clouds import CLOUDS
 from cloudvip.clouds.oci.fencing import OciFenceDriver
 from cloudvip.clouds.oci.signing import OciRequest, signed_call
-from cloudvip.core.fencing import Fencing, configured, connect
+from cloudvip.core.fencing import Fencing, connect, optional_config
 from cloudvip.core.mover import Mover
 from cloudvip.engines.pacemaker import fence
 from cloudvip.engines.pacemaker.crm_mon import MAINTENANCE_ATTRIBUTE, fencing_findings
@@ -98,7 +98,7 @@ class Agent:
 
     def connect(self) -> Fencing:
         mover = self.node.mover
-        mover.clock, config = self.clock, configured(mover)
+        mover.clock, config = self.clock, optional_config(mover)
         return Fencing(
             mover,
             config,

@@ -104,7 +104,7 @@ class Rack:
 def rack(tmp_path, monkeypatch):
     monkeypatch.setattr("cloudvip.clouds.devices.DIRECTORY", str(tmp_path / "usr/sbin"))
     monkeypatch.setattr("cloudvip.core.fencing._POWER_SECONDS", 60.0)
-    monkeypatch.setattr(fence, "_in_maintenance", lambda _name="": False)
+    monkeypatch.setattr(fence, "_in_pacemaker_maintenance", lambda _name="": False)
     monkeypatch.setenv("CLOUDVIP_ROOT", str(tmp_path))
     return Rack(tmp_path)
 
@@ -155,7 +155,7 @@ def test_a_broken_device_does_not_fail_the_monitor_but_a_missing_agent_does(rack
 def test_a_broken_device_counts_against_a_takeover_that_would_wait_for_it(rack, has_disk, unheard, level):
     node = ExaminedNode(rack.mover, rack.mover.config(), Deadline(rack.clock, 60))
     agents = (AgentResource("disk", "ocf:heartbeat:Filesystem", "n2", "Started"),) if has_disk else ()
-    node.engine_status = EngineStatus("pacemaker", unheard=unheard, agents=agents)
+    node.engine_status = EngineStatus("pacemaker", unreachable=unheard, agents=agents)
     assert [finding.level for finding in devices.examine(node, str(rack.file))] == [Level.OK]
 
     (rack.sbin / "n2").unlink()

@@ -177,7 +177,7 @@ def left(split: Split, directory: Path, monkeypatch: pytest.MonkeyPatch) -> set[
 
 @pytest.fixture
 def directory(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
-    monkeypatch.setattr("cloudvip.engines.pacemaker.fence._in_maintenance", lambda *_: False)
+    monkeypatch.setattr("cloudvip.engines.pacemaker.fence._in_pacemaker_maintenance", lambda *_: False)
     credential = {"auth_url": "http://keystone/v3", "endpoint": "http://nova/v2.1", "id": "id", "secret": "secret"}
     (tmp_path / "fencing.json").write_text(json.dumps(credential))
     return tmp_path

@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 from cloudvip.base.config import Reader
 from cloudvip.base.process import ProcessError
-from cloudvip.core.services import states
+from cloudvip.core.services import service_states
 from cloudvip.engines.keepalived.worker import VrrpWorker
 from cloudvip.engines.services import ServiceRunner
 
@@ -52,9 +52,9 @@ def test_they_start_in_their_order_and_stop_in_the_reverse(bench: Bench, systemd
     configure(bench, "db", "web")
     follower = ServiceRunner(bench.mover, "main", systemd)
 
-    follower.settle(True)
-    follower.settle(True)
-    follower.settle(False)
+    follower.converge(True)
+    follower.converge(True)
+    follower.converge(False)
 
     assert systemd.done == ["start db", "start web", "stop web", "stop db"]
 
@@ -63,7 +63,7 @@ def test_what_runs_already_goes_on(bench: Bench, systemd: Systemd) -> None:
     configure(bench, "web")
     systemd.states["web"] = "active"
 
-    ServiceRunner(bench.mover, "main", systemd).settle(True)
+    ServiceRunner(bench.mover, "main", systemd).converge(True)
 
     assert systemd.done == []
 
@@ -71,10 +71,10 @@ def test_what_runs_already_goes_on(bench: Bench, systemd: Systemd) -> None:
 def test_a_service_that_is_no_longer_listed_stops(bench: Bench, systemd: Systemd) -> None:
     configure(bench, "db", "web")
     follower = ServiceRunner(bench.mover, "main", systemd)
-    follower.settle(True)
+    follower.converge(True)
     configure(bench, "web")
 
-    follower.settle(True)
+    follower.converge(True)
 
     assert systemd.done[2:] == ["stop db"]
 
@@ -84,21 +84,21 @@ def test_a_broken_service_gives_another_node_its_turn_once_in_ten_minutes(bench:
     systemd.broken.add("db")
     follower = ServiceRunner(bench.mover, "main", systemd)
 
-    follower.settle(True)
-    follower.settle(True)
+    follower.converge(True)
+    follower.converge(True)
     # systemd decides how often it is started again.
     assert systemd.done == ["start db"]
     assert follower.failed() == "db"
     # Nobody has taken over, or the group is back.
-    follower.settle(True)
+    follower.converge(True)
     assert systemd.done == ["start db", "start db"]
     assert follower.failed() == ""
     # The program was upgraded.
     follower = ServiceRunner(bench.mover, "main", systemd)
-    follower.settle(True)
+    follower.converge(True)
     assert follower.failed() == ""
     bench.clock.sleep(601)
-    follower.settle(True)
+    follower.converge(True)
 
     assert follower.failed() == "db"
 
@@ -106,12 +106,12 @@ def test_a_broken_service_gives_another_node_its_turn_once_in_ten_minutes(bench:
 def test_a_service_that_failed_where_the_group_stays_is_started_again(bench: Bench, systemd: Systemd) -> None:
     configure(bench, "web")
     follower = ServiceRunner(bench.mover, "main", systemd)
-    follower.settle(True)
+    follower.converge(True)
     for _ in range(2):
         systemd.states["web"] = "failed"
-        follower.settle(True)
+        follower.converge(True)
         follower.failed()
-        follower.settle(True)
+        follower.converge(True)
 
     assert systemd.states["web"] == "active"
 
@@ -125,7 +125,7 @@ def test_a_systemd_that_does_not_answer_moves_nothing(bench: Bench) -> None:
 
     follower = ServiceRunner(bench.mover, "main", busy)
 
-    assert not follower.settle(True)
+    assert not follower.converge(True)
     assert follower.failed() == ""
 
 
@@ -134,7 +134,7 @@ def test_a_service_that_is_not_essential_moves_nothing(bench: Bench, systemd: Sy
     systemd.broken.add("reports")
     follower = ServiceRunner(bench.mover, "main", systemd)
 
-    follower.settle(True)
+    follower.converge(True)
 
     assert follower.failed() == ""
     assert systemd.states["web"] == "active"
@@ -158,7 +158,7 @@ def test_the_states_of_a_group_say_what_cannot_run() -> None:
     shown = {"web": "LoadState=loaded\nActiveState=active\n", "old": "LoadState=not-found\nActiveState=inactive\n"}
     file = Reader({"services": {"main": [{"unit": unit, "essential": True} for unit in shown]}}, "config.json")
 
-    found = states(file, "main", lambda arguments, _: shown[arguments[-1].removesuffix(".service")].encode())
+    found = service_states(file, "main", lambda arguments, _: shown[arguments[-1].removesuffix(".service")].encode())
 
     assert found == {"web": "active", "old": "not-found"}
-    assert states(file, "other") == {}
+    assert service_states(file, "other") == {}

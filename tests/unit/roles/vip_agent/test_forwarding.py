@@ -79,7 +79,7 @@ def passes_soon(host: Host) -> bool:
 
 def lost(host: Host) -> dict[Packet, forwarding.BaseChain]:
     with ns.enter(f"{host.name}-node"):
-        return packet_filter.lost([Packet(*BOTH)])
+        return packet_filter.dropped_packets([Packet(*BOTH)])
 
 
 def mended(host: Host) -> bool:
@@ -169,4 +169,4 @@ def test_the_ports_that_are_closed_to_a_node_are_told_from_the_rules(tmp_path, p
     with Host(tmp_path, provider).make() as host:
         host.filter()
         with ns.enter(f"{host.name}-node"):
-            assert set(packet_filter.lost(peer | stranger)) == stranger
+            assert set(packet_filter.dropped_packets(peer | stranger)) == stranger

@@ -10,7 +10,7 @@ from cloudvip.base.netdev import Netdev
 from cloudvip.base.process import TimedOutError
 from cloudvip.base.state import State
 from cloudvip.core.budget import VoluntaryMove
-from cloudvip.core.events import BOX
+from cloudvip.core.events import QUEUE
 from cloudvip.core.mover import Mover
 from cloudvip.engines.exchange import HealthExchange, HealthMessage, decode
 from cloudvip.engines.pacemaker import exchange
@@ -59,11 +59,11 @@ class Holder(HealthExchange):
     def findings(self):
         return list(staying.examine(Mock(mover=self.mover, config=self.mover.config())))
 
-    def tell(self, health, last_choice, seconds):
+    def publish(self, health, last_choice, seconds):
         self.told, self.last_choice = health, last_choice
         self.mover.clock.sleep(seconds)
 
-    def ask(self):
+    def query(self):
         moves = self.told.moves if self.peers_confirm else ()
         return {name: other._replace(moves=moves) for name, other in self.others.items()}
 
@@ -191,7 +191,7 @@ def test_a_group_that_has_to_stay_is_reported_once_and_until_the_holder_is_well(
     assert holder.run(60, n2=WELL) == moves
 
     (finding,) = holder.findings()
-    box = holder.mover.state.within(BOX)
+    box = holder.mover.state.subdirectory(QUEUE)
     (event,) = map(box.read, box.names())
     for said in (f"{finding.text}; {finding.remedy}", sentence({**event, "node": "n1"})):
         assert all(words in said for words in ("main stays on", cause, "cloudvip move main"))
@@ -203,7 +203,7 @@ def test_a_group_that_has_to_stay_is_reported_once_and_until_the_holder_is_well(
 
 def test_the_verdict_and_the_metrics_show_a_group_that_has_to_stay(bench):
     bench.mover.claim("main", 50)
-    staying.note(bench.mover, "main", staying.LIMIT)
+    staying.store_cause(bench.mover, "main", staying.LIMIT)
     assert status(bench.mover)["defects"] == []
 
     bench.ip.no_carrier.add("ens5")
@@ -229,11 +229,11 @@ def test_with_pacemaker_a_peer_counts_while_it_renews_its_attribute_whatever_its
     for _ in range(2):
         query.return_value = f'host="n2" value="{clock.now() + offset:.0f}-{WELL.encode().hex()}"'.encode()
         clock.sleep(10)
-        heard = attributes.heard()
+        heard = attributes.cached()
     assert heard == {"n2": WELL}
 
     clock.sleep(61)
-    assert attributes.heard() == {}
+    assert attributes.cached() == {}
 
 
 def test_the_message_of_an_earlier_version_is_understood():

@@ -14,7 +14,7 @@ from cloudvip.base.generation import Generation
 from cloudvip.engines.exchange import HealthMessage
 from cloudvip.engines.keepalived import exchange
 
-exchange._PATIENCE = 3600
+exchange._REPLY_TIMEOUT = 3600
 site = {"addresses": {"n1": "127.0.0.11", "n2": "127.0.0.12"}}
 mover = SimpleNamespace(clock=Clock(), state=None)
 configs = [SimpleNamespace(node=node, site=site, vrrp={}) for node in site["addresses"]]
@@ -36,20 +36,20 @@ def test_a_long_list_of_vips_goes_only_to_a_node_that_asks_or_has_missed_a_chang
 keepalived = socket.socket(socket.AF_INET, socket.SOCK_RAW, 112)
 
 def until_heard(own, with_groups):
-    while "n2" not in stale.heard() or bool(stale.heard()["n2"].groups) != with_groups:
-        current.tell(new, (), 0.05)
-        stale.tell(own, (), 0.05)
-    print(len((stale.heard()["n2"].groups or {}).get("main", ())))
+    while "n2" not in stale.cached() or bool(stale.cached()["n2"].groups) != with_groups:
+        current.publish(new, (), 0.05)
+        stale.publish(own, (), 0.05)
+    print(len((stale.cached()["n2"].groups or {}).get("main", ())))
 
 until_heard(new, False)
 until_heard(old, True)
 until_heard(new, False)
-threading.Thread(target=current.tell, args=(new, (), 3600), daemon=True).start()
-print(len(stale.ask()["n2"].groups["main"]))
+threading.Thread(target=current.publish, args=(new, (), 3600), daemon=True).start()
+print(len(stale.query()["n2"].groups["main"]))
 """
 
     assert printed(script) == ["0", "200", "0", "200"]
 
 
 def test_a_node_does_not_wait_for_a_peer_whose_keepalived_is_stopped():
-    assert printed("print(stale.ask())") == ["{}"]
+    assert printed("print(stale.query())") == ["{}"]

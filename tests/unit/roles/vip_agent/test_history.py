@@ -51,7 +51,7 @@ class Kept:
         return self.members.encode()
 
     def events(self) -> list[dict[str, Any]]:
-        self.worker.keep()
+        self.worker.store_new()
         return stored(self.state)
 
     def alert(self, kind: str, description: str, node: str = "vr3", rc: str = "0") -> None:

@@ -14,7 +14,7 @@ from cloudvip.base.findings import failure
 from cloudvip.base.model import Outcome
 from cloudvip.base.state import DURABLE_DIRECTORY, State
 from cloudvip.cli.maintenance import enter, leave, transition
-from cloudvip.core.maintenance import LEAVE, Maintenance, MaintenancePeriod
+from cloudvip.core.maintenance import LEAVE_COMMAND, Maintenance, MaintenancePeriod
 from cloudvip.core.mover import MOVING
 from cloudvip.engines.engine import NO_SPARE, QuorumStatus
 from cloudvip.engines.external.engine import ExternalEngine
@@ -59,12 +59,12 @@ class Scripted(Withdrawal):
 class Person:
     def __init__(self, bench, monkeypatch):
         bench.amend(node="vr1", nodes={OTHER_VNIC: "vr2"})
-        self.bench, self.withdrawal, self.engine = bench, Scripted(), Mock(steers=False)
+        self.bench, self.withdrawal, self.engine = bench, Scripted(), Mock(chooses_target=False)
         self.engine.withdrawal.return_value = self.withdrawal
         self.engine.steering.return_value = self.steering = Mock(source="vr1", target="")
-        self.fit, self.doctor = Mock(return_value=["vr2"]), Mock(return_value=[])
-        monkeypatch.setattr(transition, "deciding", lambda _: self.engine)
-        monkeypatch.setattr(enter, "MoveTargets", lambda *_: SimpleNamespace(fit=self.fit))
+        self.eligible, self.doctor = Mock(return_value=["vr2"]), Mock(return_value=[])
+        monkeypatch.setattr(transition, "active_engine", lambda _: self.engine)
+        monkeypatch.setattr(enter, "MoveTargets", lambda *_: SimpleNamespace(eligible=self.eligible))
         monkeypatch.setattr(leave, "doctor", self.doctor)
         monkeypatch.setattr(leave, "InterfaceConfigurator", Mock())
         monkeypatch.setattr("cloudvip.cli.background.run", self._in_this_process)
@@ -72,7 +72,7 @@ class Person:
 
     @staticmethod
     def _in_this_process(work, _seconds, output, _errors):
-        return work(SimpleNamespace(tell=lambda text, _: output.write(text + "\n")))
+        return work(SimpleNamespace(print_line=lambda text, _: output.write(text + "\n")))
 
     def runs(self, *words):
         output = io.StringIO()
@@ -105,7 +105,7 @@ def test_both_commands_are_idempotent_and_a_new_reason_keeps_the_time(person, be
 
 
 def test_the_last_node_that_could_serve_is_refused(person):
-    person.fit.side_effect = MoveError("vr2 does not answer")
+    person.eligible.side_effect = MoveError("vr2 does not answer")
 
     assert (person.runs("on"), person.state) == (4, (None, False))
     assert "no other node could serve group main: vr2 does not answer" in person.saw
@@ -118,7 +118,7 @@ def test_a_node_backs_off_if_the_other_one_enters_at_the_same_time(person, bench
             raise MoveError("vr2 is in maintenance")
         return ["vr2"]
 
-    person.fit.side_effect, person.withdrawal.out = fit, had_standby
+    person.eligible.side_effect, person.withdrawal.out = fit, had_standby
 
     assert (person.runs("on"), person.state) == (1, (None, had_standby))
 
@@ -164,7 +164,7 @@ def test_a_reason_is_one_line_of_text(person, reason):
 def test_a_node_in_maintenance_claims_only_what_it_is_still_handing_over(bench):
     bench.mover.maintenance.enter(PERIOD)
 
-    assert LEAVE in bench.mover.claim("main", 50).reason
+    assert LEAVE_COMMAND in bench.mover.claim("main", 50).reason
     assert not bench.has(TRANSIT["address"])
     with bench.state.lock(MOVING + "main"):
         assert bench.mover.claim("main", 50).outcome is Outcome.SUCCESS
@@ -201,8 +201,8 @@ def test_the_reports_show_the_reason_the_time_and_an_engine_that_disagrees(bench
     shown = status(bench.mover)
 
     assert (shown["maintenance"], shown["would_take_over"]) == (PERIOD._asdict(), False)
-    assert (shown["reasons"][0]["kind"], shown["reasons"][0]["remedy"]) == ("maintenance", LEAVE)
-    assert f"\n  -> {LEAVE}" in table(*status_and_verdict(bench.mover))
+    assert (shown["reasons"][0]["kind"], shown["reasons"][0]["remedy"]) == ("maintenance", LEAVE_COMMAND)
+    assert f"\n  -> {LEAVE_COMMAND}" in table(*status_and_verdict(bench.mover))
     assert "pacemaker has this node in service" in shown["defects"][0]["text"]
     assert 'reason="disk \\"2\\" \\\\ ü"} 1700000000\n' in metrics(bench.mover)
 
@@ -225,7 +225,7 @@ def test_the_quorum_must_survive_a_reboot_of_all_nodes_in_maintenance(
     marked = f'<node name="{resting}"><attribute name="cloudvip-maintenance"/></node>'
     options = f'<summary><cluster_options no-quorum-policy="{policy}"/></summary>'
     seen = f"<r>{options}<nodes>{listed}</nodes><node_attributes>{marked}</node_attributes></r>"
-    monkeypatch.setattr(pacemaker.crm_mon, "ask", lambda: ElementTree.fromstring(seen))
+    monkeypatch.setattr(pacemaker.crm_mon, "query", lambda: ElementTree.fromstring(seen))
     monkeypatch.setattr(pacemaker, "quorum", lambda _: votes)
 
     withdrawal = pacemaker.PacemakerWithdrawal(None, SimpleNamespace(node="a", site={}))

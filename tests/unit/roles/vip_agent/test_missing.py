@@ -130,7 +130,7 @@ def test_a_planned_move_ends_when_the_rest_has_arrived(holder, deleted):
         holder.cloud.delete(vip)
 
     assert moved(holder, lambda _: MoveProgress("vr2")).failure == ""
-    assert holder.mover.lingering.of("main")
+    assert holder.mover.lingering.get("main")
 
 
 def test_a_served_group_is_adopted_without_its_deleted_vip(bench):

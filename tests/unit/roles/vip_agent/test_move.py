@@ -67,7 +67,7 @@ def test_it_ends_only_when_the_cloud_delivers_every_vip_to_the_target(holder):
 
 def test_the_group_lingers_for_as_long_as_a_claim_takes_to_fail_and_then_comes_back(holder):
     def script(seconds):
-        assert holder.mover.lingering.of("main")
+        assert holder.mover.lingering.get("main")
         if seconds < 100:
             return MoveProgress(busy=True)
         holder.mover.claim("main", 50)
@@ -98,7 +98,7 @@ def test_a_failed_claim_and_the_stop_after_it_give_the_linger_back_with_the_time
     holder.mover.release("main", planned=True)
 
     assert set(holder.ip.addresses["lo"]) == {TRANSIT["address"], POD1["address"]}
-    assert holder.mover.lingering.of("main").seconds == pytest.approx(20)
+    assert holder.mover.lingering.get("main").seconds == pytest.approx(20)
     assert all("valid_lft 2" in line for line in holder.ip.batches[-1])
 
 
@@ -119,8 +119,8 @@ def in_background(work, seconds=None):
 
 def test_the_command_says_what_its_background_process_says():
     def work(person):
-        person.tell("one has moved", False)
-        person.tell("one has not", True)
+        person.print_line("one has moved", False)
+        person.print_line("one has not", True)
         return 1
 
     assert in_background(work) == (1, "one has moved\n", "cloudvip: one has not\n")
@@ -162,7 +162,7 @@ def test_the_command_starts_no_thread_before_it_forks(holder, monkeypatch):
     monkeypatch.setattr("os.geteuid", lambda: 0)
     monkeypatch.setattr("threading.Thread.start", lambda _: pytest.fail("a thread"))
     monkeypatch.setattr(
-        "cloudvip.cli.move.deciding", lambda _: SimpleNamespace(steering=lambda *_: Scripted(holder, None))
+        "cloudvip.cli.move.active_engine", lambda _: SimpleNamespace(steering=lambda *_: Scripted(holder, None))
     )
     monkeypatch.setattr(background, "run", lambda *_: forks.append(1) or 0)
 

@@ -12,9 +12,9 @@ from cloudvip.base.netdev import Interface, Netdev, NetdevError, find, observe, 
 
 from tests.unit.roles.vip_agent.fakes import POD1, POD1_V6, TRANSIT, FakeIp
 
-VIP = Vip.read(POD1)
-VIP6 = Vip.read(POD1_V6)
-OTHER = Vip.read(TRANSIT)
+VIP = Vip.from_json(POD1)
+VIP6 = Vip.from_json(POD1_V6)
+OTHER = Vip.from_json(TRANSIT)
 
 # From `ip -json address show` of iproute2 6.1.
 OUTPUT = json.dumps(

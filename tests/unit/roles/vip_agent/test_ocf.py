@@ -336,7 +336,7 @@ def test_checks_leave_an_operation_the_time_that_it_needs(
         clock.sleep(7.0)
         return {}
 
-    monkeypatch.setattr("cloudvip.core.checks.failing", slow)
+    monkeypatch.setattr("cloudvip.core.checks.run_checks", slow)
     write(bench.checks_file, exists("web", tmp_path))
     mover = FakeMover(Result(Outcome.SUCCESS))
     mover.checks_file, mover.clock, mover.state, mover.stall_limit = str(bench.checks_file), clock, bench.state, 1.0
@@ -356,7 +356,7 @@ def test_a_node_that_stood_still_while_its_checks_ran_claims_nothing(
         bench.clock.frozen = 31.0
         return {}
 
-    monkeypatch.setattr("cloudvip.core.checks.failing", freeze)
+    monkeypatch.setattr("cloudvip.core.checks.run_checks", freeze)
     write(bench.checks_file, exists("web", tmp_path))
 
     assert run("start", bench.mover) == (1, "ocf-exit-reason:this node stalled for 31 s\n")

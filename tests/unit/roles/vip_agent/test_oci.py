@@ -24,7 +24,7 @@ from cloudvip.core.config_file import parse
 from tests.unit.roles.vip_agent.fakes import OTHER_VNIC, POD1, POD1_V6, TOKEN_LIFETIME, TRANSIT, VNICS, FakeClock, vip
 from tests.unit.roles.vip_agent.tapped import Fault, TappedCloud
 
-VIP, VIP6 = Vip.read(POD1), Vip.read(POD1_V6)
+VIP, VIP6 = Vip.from_json(POD1), Vip.from_json(POD1_V6)
 VIP_ID, VIP6_ID, SUBNET_ID, VNIC_ID = (
     POD1["private_ip_id"],
     POD1_V6["private_ip_id"],
@@ -164,7 +164,7 @@ def test_the_vnics_are_asked_at_the_same_time(client: Client, monkeypatch: pytes
 
     monkeypatch.setattr(socket, "create_connection", meet)
 
-    located = client.places(Vip.read(TRANSIT), VIP, VIP6)
+    located = client.places(Vip.from_json(TRANSIT), VIP, VIP6)
 
     assert {place.presence for place in located.values()} == {Presence.ELSEWHERE}
 
@@ -360,7 +360,7 @@ def test_without_any_permission_the_policy_for_the_move_is_named(client: Client,
 def test_a_vip_without_a_known_subnet_is_not_looked_up(client: Client, cloud: TappedCloud) -> None:
     replace_object(cloud)
 
-    (result,) = client.claim(Vip.read({**POD1, "subnet_id": ""}))
+    (result,) = client.claim(Vip.from_json({**POD1, "subnet_id": ""}))
 
     assert result.error
     assert "PRIVATE_IP_UPDATE" in str(result.error)
@@ -479,7 +479,7 @@ def test_a_takeover_needs_no_dns(client: Client, cloud: TappedCloud, tmp_path: P
     settings = {**cloud.settings(), "endpoint": cloud.url.replace("127.0.0.1", "localhost")}
     warm = Client(settings, tmp_path, client.clock)
     warm.session.credential()
-    warm.remember_address()
+    warm.cache_addresses()
     cloud.metadata_down = True
     resolve = socket.getaddrinfo
 
@@ -504,7 +504,7 @@ def test_the_claim_of_many_addresses_keeps_them_apart(client: Client, cloud: Tap
         cloud.create(vips[-1], OTHER_VNIC)
     cloud.faults.append(Fault("PUT", "lab.7", 400, {"code": "InvalidParameter", "message": "no"}))
 
-    results = client.claim(*map(Vip.read, vips))
+    results = client.claim(*map(Vip.from_json, vips))
 
     assert {r.vip.address for r in results if r.error} == {"10.0.0.7"}
     assert [cloud.vnic_of(v) for v in vips].count(VNIC_ID) == 39

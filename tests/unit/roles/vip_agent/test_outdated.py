@@ -38,10 +38,10 @@ class Node(HealthExchange):
     def restart(self):
         self._watcher = health.HealthLoop(self.mover, self.mover.config(), Mock(), self)
 
-    def ask(self):
+    def query(self):
         return self.others
 
-    def tell(self, own, last_choice, seconds):
+    def publish(self, own, last_choice, seconds):
         self.told, self.last_choice = own, set(last_choice)
         self.bench.clock.frozen += seconds
 
@@ -115,8 +115,8 @@ def test_a_peer_without_generations_is_out_of_date_only_with_other_vips(stale):
     stale.hear(vr2=released("other"))
 
     assert stale.failures == []
-    assert released("other").generation.lacks(own)
-    assert not released(own.vips).generation.lacks(own)
+    assert released("other").generation.has_missed(own)
+    assert not released(own.vips).generation.has_missed(own)
 
 
 @pytest.mark.parametrize("groups", [SPLIT, {"main": [STAYING]}], ids=["in another group", "removed"])
@@ -178,7 +178,7 @@ def test_the_service_applies_no_new_configuration_before_the_engine_does(stale):
 
 
 def test_it_asks_before_its_engine_starts(stale, monkeypatch):
-    monkeypatch.setattr(health, "deciding", lambda _: Mock(exchange=lambda *_: stale))
+    monkeypatch.setattr(health, "active_engine", lambda _: Mock(exchange=lambda *_: stale))
     stale.others = {"vr2": peer(groups={})}
 
     health.compare_once(stale.mover)

@@ -61,7 +61,7 @@ def directory():
 
 # decide
 
-VIPS = [Vip.read({**POD1, "address": f"10.0.0.{number}"}) for number in range(4)]
+VIPS = [Vip.from_json({**POD1, "address": f"10.0.0.{number}"}) for number in range(4)]
 STATES = st.tuples(st.booleans(), st.booleans(), *map(st.sampled_from, (Presence, Presence, LinkState)))
 GROUPS = st.lists(STATES, max_size=len(VIPS)).map(
     lambda states: [Observation(VIPS[i], *s) for i, s in enumerate(states)]
@@ -169,7 +169,7 @@ def test_any_body_is_json_or_an_error_of_the_cloud(status, body, retry_after):
     with contextlib.suppress(CloudError):
         response.json()
     with contextlib.suppress(CloudError):
-        transport.check(response, "call")
+        transport.raise_for_status(response, "call")
 
 
 @quick
@@ -187,7 +187,7 @@ RULE = {"src": "10.0.0.4", "table": "7001", "priority": 7000}
 
 
 def test_any_output_of_ip_is_understood_or_refused():
-    vip = Vip.read({**POD1, "interface": "renamed", "by_mac": False})
+    vip = Vip.from_json({**POD1, "interface": "renamed", "by_mac": False})
     for links in mutations([LINK]):
         with contextlib.suppress(netdev.NetdevError):
             netdev.observe(netdev.parse(json.dumps(links)), vip)
@@ -232,7 +232,7 @@ def test_any_configuration_of_keepalived_has_an_election_time(directory, text):
 def test_any_packet_is_read_or_ignored(packet):
     neighbours.parse_arp(packet)
     neighbours.parse_advertisement(packet)
-    adverts.note_advert(packet, {})
+    adverts.record_advert(packet, {})
 
 
 @quick
@@ -241,7 +241,7 @@ def test_any_output_of_systemctl_is_understood_or_refused(shown):
     file = Reader({"services": {"main": [{"unit": "no-such-unit"}]}}, "config")
     unit = Unit("web", 1, lambda *_: shown)
 
-    assert list(services.states(file, "main", lambda *_: shown)) == ["no-such-unit"]
+    assert list(services.service_states(file, "main", lambda *_: shown)) == ["no-such-unit"]
     unit.active_state()
     with contextlib.suppress(ProcessError):
         unit.started()
@@ -263,7 +263,7 @@ def test_any_fail_count_of_crm_mon_is_understood(count):
     seen = ElementTree.fromstring(WELL)
     seen.find(".//resource_history").set("fail-count", count)
 
-    list(crm_mon.read(seen, "n2"))
+    list(crm_mon.find_obstacles(seen, "n2"))
 
 
 @quick
@@ -277,7 +277,7 @@ def test_any_rules_of_iptables_are_understood_or_refused(lines):
         patch("cloudvip.base.packet_filter._ruleset", list),
         contextlib.suppress(ProcessError),
     ):
-        packet_filter.lost(["a", "b"])
+        packet_filter.dropped_packets(["a", "b"])
 
 
 def test_any_rules_of_nftables_are_understood_or_refused():
@@ -290,7 +290,7 @@ def test_any_rules_of_nftables_are_understood_or_refused():
     with patch("cloudvip.base.process.run", lambda _: b""), patch("cloudvip.base.packet_filter._ruleset") as shown:
         for shown.return_value in mutations(ruleset):
             with contextlib.suppress(ProcessError):
-                packet_filter.lost(["a", "b"])
+                packet_filter.dropped_packets(["a", "b"])
 
 
 # Files
@@ -314,7 +314,7 @@ def test_any_configuration_is_understood_or_refused():
         with contextlib.suppress(ConfigError):
             config = config_file.parse(data, "config.json")
             interfaces.vip_interfaces(config.file)
-            services.configured(config.file, "main")
+            services.configured_services(config.file, "main")
 
 
 @pytest.mark.parametrize(

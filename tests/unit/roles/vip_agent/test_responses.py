@@ -15,7 +15,7 @@ from cloudvip.base.findings import Level
 from cloudvip.base.model import Outcome
 from cloudvip.clouds.aws.fencing import AwsFenceDriver
 from cloudvip.core.audit import audit
-from cloudvip.core.events import BOX
+from cloudvip.core.events import QUEUE
 from cloudvip.core.fencing import Fencing
 from cloudvip.engines.pacemaker import fence
 from cloudvip.report.doctor import ExaminedNode as View
@@ -63,7 +63,7 @@ def audited(mover, placement, held):
     lost = {address for address, owner in held.items() if placement().get(address) != owner}
 
     def state():
-        events = [name.split("-")[1] for name in mover.state.within(BOX).names()]
+        events = [name.split("-")[1] for name in mover.state.subdirectory(QUEUE).names()]
         counts = {kind: events.count(kind) for kind in ("taken", "missing", "let_go")}
         pending = getattr(mover.state.claim("main"), "pending", None)
         return {"local": local(mover), "cloud": placement(), "pending": pending, **counts}
@@ -92,7 +92,7 @@ def fenced(connect, action, plug, others=dict):
 @pytest.fixture(autouse=True)
 def short_fencing(monkeypatch):
     monkeypatch.setattr("cloudvip.core.fencing._POWER_SECONDS", 8)
-    monkeypatch.setattr("cloudvip.engines.pacemaker.fence._in_maintenance", lambda *_: False)
+    monkeypatch.setattr("cloudvip.engines.pacemaker.fence._in_pacemaker_maintenance", lambda *_: False)
 
 
 def described(agent):

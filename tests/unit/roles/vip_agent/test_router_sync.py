@@ -72,7 +72,9 @@ class Node:
         """Let time pass, in which these nodes say that they are the holder, with so many connections."""
         for _ in range(round(seconds * 2)):
             for name, count in holders.items():
-                self.service.hear(json.dumps({"connections": abs(count), "settled": count >= 0}).encode(), PEERS[name])
+                self.service.receive_heartbeat(
+                    json.dumps({"connections": abs(count), "settled": count >= 0}).encode(), PEERS[name]
+                )
             self.service.step()
             self.mover.clock.sleep(0.5)
 
@@ -229,8 +231,8 @@ def test_a_former_holder_purges_once_when_it_has_stopped_lingering_and_only_if_a
     "message", [b"", b"[]", b"{}", b"\xff", b'{"connections": 1e999, "settled": true}', b"[" * 500]
 )
 def test_nonsense_and_strangers_are_no_holders(node, message):
-    node.service.hear(message, PEERS["a"])
-    node.service.hear(b'{"connections": 1, "settled": true}', "10.9.9.9")
+    node.service.receive_heartbeat(message, PEERS["a"])
+    node.service.receive_heartbeat(b'{"connections": 1, "settled": true}', "10.9.9.9")
     node.run(1)
 
     assert node.status["problem"] == "this node hears no holder"

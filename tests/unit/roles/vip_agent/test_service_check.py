@@ -12,7 +12,7 @@ from types import SimpleNamespace
 
 import pytest
 from cloudvip.base.config import Reader
-from cloudvip.core.services import states
+from cloudvip.core.services import service_states
 from cloudvip.engines.pacemaker import unit
 from cloudvip.engines.services import ServiceRunner
 from cloudvip_check_trial.trial import CheckTrial
@@ -66,7 +66,7 @@ class Web:
 def web(bench: Bench, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Web:
     web = Web(bench, tmp_path)
     monkeypatch.setattr("cloudvip.base.systemd.PERMITS", str(tmp_path / "units"))
-    monkeypatch.setattr("cloudvip.core.service_check.IN_FORCE", str(tmp_path / "check-{}.json"))
+    monkeypatch.setattr("cloudvip.core.service_check.ACTIVE_CHECK_FILE", str(tmp_path / "check-{}.json"))
     monkeypatch.setattr("cloudvip.core.service_check.State", lambda: bench.state)
     monkeypatch.setattr("cloudvip.core.services.State", lambda: bench.state)
     monkeypatch.setattr("cloudvip.core.service_check.Clock", lambda: bench.clock)
@@ -86,7 +86,7 @@ def test_a_monitor_fails_when_the_check_has_failed_twice_in_a_row(web: Web) -> N
 
     assert (code, "the check of web.service fails: /usr/bin/test" in reason) == (1, True)
     file = Reader({"services": {"main": [{"unit": "web"}]}}, "config.json")
-    shown = states(file, "main", lambda *_: b"LoadState=loaded\nActiveState=active")
+    shown = service_states(file, "main", lambda *_: b"LoadState=loaded\nActiveState=active")
     assert shown["web"].startswith("active, but the check of web.service fails")
     # A probe only says whether it runs.
     assert web.agent("monitor", "0") == (0, "")
@@ -128,16 +128,16 @@ def test_a_check_that_cannot_be_read_moves_nothing(web: Web) -> None:
 
 def test_another_node_gets_its_turn_and_where_the_group_stays_the_service_restarts(web: Web) -> None:
     follower = web.follower()
-    follower.settle(True)
+    follower.converge(True)
     web.page.unlink()
-    follower.settle(True)
+    follower.converge(True)
     assert follower.failed() == ""
-    follower.settle(True)
-    follower.settle(True)
+    follower.converge(True)
+    follower.converge(True)
     assert (follower.failed(), web.done) == ("web", [])
 
     web.needs = 2
-    follower.settle(True)
+    follower.converge(True)
 
     assert (follower.failed(), web.done) == ("", ["stop", "start"])
 
@@ -148,18 +148,18 @@ def test_a_follower_gives_it_its_start_period(web: Web, needs: float, failed: st
     web.state, web.needs = "inactive", needs
     follower = web.follower()
 
-    follower.settle(True)
+    follower.converge(True)
 
     assert (follower.failed(), web.done) == (failed, ["start"])
 
 
 def test_a_service_that_is_not_essential_only_restarts(web: Web) -> None:
     follower = web.follower(essential=False)
-    follower.settle(True)
+    follower.converge(True)
     web.page.unlink()
 
     for _ in range(4):
-        follower.settle(True)
+        follower.converge(True)
 
     assert (follower.failed(), web.done) == ("", ["stop", "start"])
 

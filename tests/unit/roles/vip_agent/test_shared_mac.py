@@ -107,13 +107,13 @@ def test_a_standby_whose_mac_address_has_changed_takes_over_and_announces_the_ne
 def test_the_own_address_finds_the_interface_and_else_its_name(interfaces: list[Interface], expected: str) -> None:
     (vip,) = config_file.parse(settings("none", {**DMZ, "primary": "10.0.3.1"}), "config").groups["main"].vips
 
-    found = find(interfaces, Vip.read(vip.flat()))
+    found = find(interfaces, Vip.from_json(vip.to_json()))
 
     assert (found and found.name) == expected
 
 
 def test_neither_an_upgrade_nor_another_mac_address_calls_for_a_new_claim() -> None:
-    old = Vip.read(DMZ)
+    old = Vip.from_json(DMZ)
     new = old._replace(primary="10.0.3.1", mac="02:00:00:00:00:99")
 
     assert new.is_same(old)
@@ -174,7 +174,7 @@ def test_in_a_plain_network_the_subnet_or_the_name_has_to_fit(interfaces: list[I
 def test_in_a_cloud_the_mac_address_is_enough(cloud: str) -> None:
     (vip,) = config_file.parse(settings(cloud, DMZ), "config").groups["main"].vips
 
-    claimed = Vip.read(vip.flat())
+    claimed = Vip.from_json(vip.to_json())
 
     assert find([interface("renamed")], vip) == find([interface("renamed")], claimed) == interface("renamed")
 

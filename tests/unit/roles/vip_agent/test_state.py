@@ -18,7 +18,9 @@ from tests.unit.roles.vip_agent.fakes import POD1, POD1_V6
 
 
 def test_a_claim_survives(tmp_path: Path) -> None:
-    claim = Claim("main", "r1", True, (Vip.read(POD1), Vip.read(POD1_V6)), {"10.0.0.9": "why"}, {"10.0.0.4": 12.5})
+    claim = Claim(
+        "main", "r1", True, (Vip.from_json(POD1), Vip.from_json(POD1_V6)), {"10.0.0.9": "why"}, {"10.0.0.4": 12.5}
+    )
     State(str(tmp_path)).write_claim(claim)
 
     assert State(str(tmp_path)).claim("main") == claim
@@ -52,7 +54,7 @@ def test_threads_that_write_at_once_leave_the_content_of_one(tmp_path: Path) -> 
 
 def test_a_claim_of_a_version_that_knew_no_subnets_is_still_one(tmp_path: Path) -> None:
     state = State(str(tmp_path))
-    state.write_claim(Claim("main", "r1", True, (Vip.read(POD1),), {}, {}))
+    state.write_claim(Claim("main", "r1", True, (Vip.from_json(POD1),), {}, {}))
     data = state.read("claimed-main")
     assert data is not None
     del data["vips"][0]["subnet_id"]
@@ -61,9 +63,9 @@ def test_a_claim_of_a_version_that_knew_no_subnets_is_still_one(tmp_path: Path) 
     claim = state.claim("main")
 
     assert claim is not None
-    assert claim.vips[0].is_same(Vip.read(POD1))
-    assert Vip.read(POD1).is_same(claim.vips[0])
-    assert not Vip.read({**POD1, "private_ip_id": "ocid1.privateip.x.new"}).is_same(claim.vips[0])
+    assert claim.vips[0].is_same(Vip.from_json(POD1))
+    assert Vip.from_json(POD1).is_same(claim.vips[0])
+    assert not Vip.from_json({**POD1, "private_ip_id": "ocid1.privateip.x.new"}).is_same(claim.vips[0])
 
 
 def test_one_process_at_a_time_changes_a_group(tmp_path: Path) -> None:

@@ -182,7 +182,7 @@ def test_checks_that_fail(node: Node, tmp_path: Path) -> None:
 
 def test_services(node: Node, monkeypatch: pytest.MonkeyPatch) -> None:
     said = {"nginx": "inactive", "old": "not-found"}
-    monkeypatch.setattr("cloudvip.report.status.states", lambda _config, _group: said)
+    monkeypatch.setattr("cloudvip.report.status.service_states", lambda _config, _group: said)
     assert "service nginx" not in node.run("status")[1]
     assert "service old of main: not-found" in node.run("status")[1]
 

@@ -9,7 +9,7 @@ from cloudvip.base.generation import Generation
 from cloudvip.base.model import Claim, Vip
 from cloudvip.engines.reply import VerdictReason, VerdictReply, decode_reply
 from cloudvip.engines.steering import MoveError
-from cloudvip.report.inquiry import fit_first
+from cloudvip.report.inquiry import ready_first
 from cloudvip.report.verdict import UNSERVED
 from hypothesis import given
 from hypothesis import strategies as st
@@ -126,7 +126,7 @@ def test_a_node_of_an_older_version_is_judged_by_its_health(pair, values, cause)
 
 
 def test_an_election_is_not_left_to_an_unfit_node_and_one_that_may_be_dead(three):
-    three.steers, three.peers["n2"].findings = False, [BROKEN]
+    three.chooses_target, three.peers["n2"].findings = False, [BROKEN]
     three.peers["n3"].die()
 
     with pytest.raises(MoveError, match=r"n3 .*does not answer"):
@@ -139,14 +139,14 @@ def test_an_election_is_not_left_to_an_unfit_node_and_one_that_may_be_dead(three
 def test_a_holder_that_gives_way_prefers_a_fit_node_and_accepts_an_unfit_one(three):
     three.peers["n2"].findings = [BROKEN]
 
-    assert fit_first(three, three.mover, three.config, "main", LACKING, three.told()) == ["n3", "n2"]
+    assert ready_first(three, three.mover, three.config, "main", LACKING, three.told()) == ["n3", "n2"]
 
 
 def test_a_reply_fits_into_one_packet(pair):
     peer = pair.peers["n2"]
     peer.findings = [failure("x" * 999, "y", "z" * 999)._replace(kind=str(n % 4)) for n in range(40)]
 
-    pair.ask("0" * 16, ["n2"])
+    pair.request("0" * 16, ["n2"])
     pair.clock.sleep(peer.seconds)
 
     assert len(json.dumps(peer.answer("0" * 16))) < 1200
@@ -165,7 +165,7 @@ def test_no_move_is_planned_while_the_holder_serves_a_vip_with_its_former_group(
     pair.config.former_groups = {"main": [POD1["address"]]}
     assert pair.targets().steering("main", "").target == "n2"
 
-    pair.mover.state.write_claim(Claim("main", "r1", True, (Vip.read(POD1),), {}, {}))
+    pair.mover.state.write_claim(Claim("main", "r1", True, (Vip.from_json(POD1),), {}, {}))
 
     with pytest.raises(MoveError, match=r"run site\.yml"):
         pair.targets().steering("main", "")

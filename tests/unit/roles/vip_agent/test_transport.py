@@ -15,7 +15,7 @@ from pathlib import Path
 import pytest
 from cloudvip.base.errors import CloudError, ErrorKind
 from cloudvip.base.state import State
-from cloudvip.base.transport import Endpoint, Response, check, parse
+from cloudvip.base.transport import Endpoint, Response, parse, raise_for_status
 
 from tests.unit.roles.vip_agent.tapped import TappedCloud
 
@@ -103,7 +103,7 @@ def test_a_failing_dns_keeps_what_is_remembered(tmp_path: Path, monkeypatch: pyt
     state.write("endpoint-iaas.example.com", {"addresses": ["192.0.2.1"]})
     monkeypatch.setattr(socket, "getaddrinfo", no_dns)
 
-    Endpoint("https://iaas.example.com", None, state).remember()
+    Endpoint("https://iaas.example.com", None, state).cache_addresses()
 
     assert state.read("endpoint-iaas.example.com") == {"addresses": ["192.0.2.1"]}
 
@@ -332,7 +332,7 @@ def test_an_error_answer_says_what_the_server_said() -> None:
     response = Response(429, {"retry-after": "3", "opc-request-id": "R"}, body)
 
     with pytest.raises(CloudError, match=r"GetX: 429 TooManyRequests slow down \(request-id R\)") as error:
-        check(response, "GetX")
+        raise_for_status(response, "GetX")
 
     assert error.value.retry_after == 3.0
 
@@ -340,4 +340,4 @@ def test_an_error_answer_says_what_the_server_said() -> None:
 @pytest.mark.parametrize("body", [b"", b"<html>", b"[1]", b"\xff"])
 def test_an_error_answer_without_sense_is_still_one(body: bytes) -> None:
     with pytest.raises(CloudError, match="502"):
-        check(Response(502, {}, body), "GetX")
+        raise_for_status(Response(502, {}, body), "GetX")

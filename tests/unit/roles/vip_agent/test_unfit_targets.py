@@ -48,7 +48,7 @@ class Operations:
         self.answers = {"n1": answer("well", engine, holds=True)}
         self.answers.update((name, answer(state, engine)) for name, state in states.items())
         self.variables = {name: {"cloudvip_cluster": "web", "answer": said} for name, said in self.answers.items()}
-        self.cluster = Cluster(directory, monkeypatch, list(states), steers=engine == "pacemaker")
+        self.cluster = Cluster(directory, monkeypatch, list(states), chooses_target=engine == "pacemaker")
         self.cluster.run_health_service()
         for name, state in states.items():
             self.cluster.peers[name].findings = FINDINGS[state]

@@ -19,7 +19,7 @@ holder, target = (VerdictMessages(SimpleNamespace(node=node, site=site)) for nod
 keepalived = socket.socket(socket.AF_INET, socket.SOCK_RAW, 112) if sys.argv[1] == "running" else None
 end, replies = time.monotonic() + 10, {}
 while not replies and time.monotonic() < end:
-    replies = holder.ask("0123456789abcdef", ["n2"])
+    replies = holder.request("0123456789abcdef", ["n2"])
     target.publish(VerdictReply(tuple(target.requests()), (VerdictReason("why"),)))
 holder.close()
 print(*replies["n2"].answered, *replies["n2"].reasons, open("/proc/net/raw").read().count(":0070 "))

@@ -16,7 +16,7 @@ _LINKS = 40
 
 def problem(command: str) -> str:
     """Return how a non-root user could modify the program or script that `command` runs, or an empty string."""
-    found = (_weakness(step) for program in _programs(command) for step in _steps(program))
+    found = (_weakness(step) for program in _programs(command) for step in _path_components(program))
     return next(filter(None, found), "")
 
 
@@ -32,7 +32,7 @@ def _programs(command: str) -> Iterator[str]:
             return
 
 
-def _steps(path: str) -> Iterator[str]:
+def _path_components(path: str) -> Iterator[str]:
     """Yield each directory, symbolic link and file that the kernel traverses to open `path`."""
     here, rest, links = "/", path.split("/"), 0
     while rest and links < _LINKS:

@@ -7,7 +7,7 @@ import socket
 import struct
 from typing import Iterator, List, Set
 
-from cloudvip.core.checks import Check, is_called, target
+from cloudvip.core.checks import Check, process_has_name, target
 
 _LISTEN = "0A"
 
@@ -29,7 +29,7 @@ def units(check: Check) -> List[str]:
         pids = [pid for pid in _pids() if sockets and sockets & _open_files(pid)]
     else:
         name = check.definition.get("process")
-        pids = [pid for pid in _pids() if name and is_called(pid, name)]
+        pids = [pid for pid in _pids() if name and process_has_name(pid, name)]
     return sorted({_unit(pid) for pid in pids})
 
 

@@ -18,7 +18,7 @@ from cloudvip_check_trial import script_rights, subject
 # A unit has this drop-in once the cluster manages it.
 _DROP_IN = "/etc/systemd/system/{}.service.d/50-cloudvip.conf"
 # Timeouts in seconds: for a systemctl query, for a service to stop or start, and for the engine's next check of it.
-_ANSWER, _CHANGE, _LOOK = 10.0, 3600.0, 45.0
+_QUERY_SECONDS, _TRANSITION_SECONDS, _MONITOR_SECONDS = 10.0, 3600.0, 45.0
 
 ERRORS = (ConfigError, ProcessError, OSError)
 
@@ -30,8 +30,8 @@ def _content(path: str) -> Any:
         return {}
 
 
-def _in_force(service: Mapping[str, Any]) -> Any:
-    return _content(service_check.IN_FORCE.format(service["unit"] + ".service"))
+def _active_check(service: Mapping[str, Any]) -> Any:
+    return _content(service_check.ACTIVE_CHECK_FILE.format(service["unit"] + ".service"))
 
 
 class CheckTrial:
@@ -62,7 +62,7 @@ class CheckTrial:
         of_root = {check.name: check.definition for check in self._checks if self._user == "root"}
         unsafe = _unsafe(of_root)
         unsafe_services = _unsafe({service["unit"]: service["check"] for service in self._checked})
-        new = [service for service in self._checked if _in_force(service) != service["check"]]
+        new = [service for service in self._checked if _active_check(service) != service["check"]]
         return {
             "serves": self._serves,
             "installed": os.path.lexists(checks.PROGRAM),
@@ -71,7 +71,7 @@ class CheckTrial:
             "unsafe_services": unsafe_services,
             **self._results([check for check in self._checks if check.name not in unsafe]),
             "pending": [service["unit"] for service in new],
-            "of_other_engine": [s["unit"] for s in new if _in_force(s).get("engine") != s["check"].get("engine")],
+            "of_other_engine": [s["unit"] for s in new if _active_check(s).get("engine") != s["check"].get("engine")],
             "tried": {
                 service["unit"]: self._try(service)
                 for service in new
@@ -80,7 +80,7 @@ class CheckTrial:
         }
 
     def _results(self, safe: Sequence[checks.Check]) -> Dict[str, Any]:
-        reasons = checks.failing_later(safe)
+        reasons = checks.run_checks_as_user(safe)
         return {
             "failing": reasons,
             "locked_out": next((reason for reason in reasons.values() if reason.startswith(checks.LOCKED_OUT)), ""),
@@ -95,20 +95,20 @@ class CheckTrial:
         stop = [s["unit"] for s in self._new_services() if not self._may_serve(s) and self._runs(s)]
         if not stop:
             return {"stopped": [], "broken": {}}
-        before = checks.failing_later(self._checks)
+        before = checks.run_checks_as_user(self._checks)
         for unit in reversed(stop):
-            Unit(unit, _CHANGE, self._run).do("stop")
+            Unit(unit, _TRANSITION_SECONDS, self._run).run_verb("stop")
         # Count a check as broken only if it fails twice, so that a chance failure does not abort the playbook.
         broken = [check for check in self._checks if check.name not in before]
         for _attempt in range(2):
-            reasons = checks.failing_later(broken)
+            reasons = checks.run_checks_as_user(broken)
             broken = [check for check in broken if check.name in reasons]
         return {"stopped": stop, "broken": reasons}
 
     def by_engine(self) -> Dict[str, Any]:
         """Have the engine try the service checks of this node's groups. Report why each fails, or "" if it passes."""
         here = [service for service in self._checked if service["group"] in self._serves]
-        return {"tried": {s["unit"]: "" if _in_force(s) == s["check"] else self._offer(s) for s in here}}
+        return {"tried": {s["unit"]: "" if _active_check(s) == s["check"] else self._try_by_engine(s) for s in here}}
 
     def _new_services(self) -> List[Mapping[str, Any]]:
         return [service for service in self._services if not os.path.exists(_DROP_IN.format(service["unit"]))]
@@ -121,7 +121,7 @@ class CheckTrial:
         return any(process.run(["ip", "-oneline", "address", "show", "to", address]) for address in addresses)
 
     def _unit(self, service: Mapping[str, Any]) -> Unit:
-        return Unit(service["unit"], _ANSWER, self._run)
+        return Unit(service["unit"], _QUERY_SECONDS, self._run)
 
     def _runs(self, service: Mapping[str, Any]) -> bool:
         return self._unit(service).active_state() in RUNNING
@@ -131,12 +131,12 @@ class CheckTrial:
         check = checks.parse(Reader(service["check"], "check"))
         end = self._unit(service).started() + service["check"]["start_period"]
         while True:
-            reason = checks.failing([check]).get(check.name, "")
+            reason = checks.run_checks([check]).get(check.name, "")
             if not reason or time.monotonic() >= end:
                 return reason
             time.sleep(CHECK_PAUSE)
 
-    def _offer(self, service: Mapping[str, Any]) -> str:
+    def _try_by_engine(self, service: Mapping[str, Any]) -> str:
         name, check = service["unit"] + ".service", service["check"]
         self._state.remove(service_check.RESULT + name)
         self._state.write(service_check.CANDIDATE + name, check)
@@ -152,8 +152,8 @@ class CheckTrial:
         Failures count only after the service's start period. A service that does not start is also a failure.
         """
         check = service["check"]
-        patience = check["start_period"] + _LOOK
-        end, latest, reason = time.monotonic() + patience, time.monotonic() + _CHANGE, ""
+        patience = check["start_period"] + _MONITOR_SECONDS
+        end, latest, reason = time.monotonic() + patience, time.monotonic() + _TRANSITION_SECONDS, ""
         while time.monotonic() < end:
             result = self._state.read(file)
             if result and result["check"] == check:

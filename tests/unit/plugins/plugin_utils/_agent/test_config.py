@@ -120,7 +120,7 @@ def interfaces(*vnics: dict[str, Any], vips: Any = VIPS, kind: str = "interfaces
 def test_the_configuration_is_one_that_the_node_accepts() -> None:
     config = parse(agent_config(MODEL, "vr2", VNICS, PRIVATE_IPS, OCI), "config.json")
 
-    assert [v.flat() for v in config.group("main").vips] == [
+    assert [v.to_json() for v in config.group("main").vips] == [
         {
             "name": name,
             "address": address,

@@ -103,5 +103,5 @@ CASES = {
 def test_the_nodes_and_the_controller_agree_who_is_out_of_date(a, b, outdated):
     own = {"a": generation_of(parse(a, "a")), "b": generation_of(parse(b, "b"))}
 
-    assert [node for node in own if any(map(own[node].lacks, own.values()))] == outdated
+    assert [node for node in own if any(map(own[node].has_missed, own.values()))] == outdated
     assert list(outdated_nodes({"a": a, "b": b})) == outdated

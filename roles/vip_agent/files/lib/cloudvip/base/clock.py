@@ -61,15 +61,15 @@ class StallGuard:
         self._last = clock.uptime()
         self._longest = 0.0
         self._lock = threading.Lock()
-        self._over = threading.Event()
+        self._stopped = threading.Event()
 
     def __enter__(self) -> "StallGuard":
         self._last = self._clock.uptime()
-        crash.start_thread(self._beat)
+        crash.start_thread(self._poll)
         return self
 
     def __exit__(self, *_: Any) -> None:
-        self._over.set()
+        self._stopped.set()
 
     def stalled(self) -> str:
         """Return a message if this node has stalled for longer than the limit, or else an empty string."""
@@ -79,8 +79,8 @@ class StallGuard:
             self._last = now
             return f"this node stalled for {self._longest:.0f} s" if self._longest > self._limit else ""
 
-    def _beat(self) -> None:
-        while not self._over.wait(0.25):
+    def _poll(self) -> None:
+        while not self._stopped.wait(0.25):
             self.stalled()
 
 

@@ -17,10 +17,10 @@ _GROUP_NAME = re.compile(r"[A-Za-z0-9][A-Za-z0-9_.-]*\Z")
 _MAC = re.compile(r"[0-9a-f]{2}(:[0-9a-f]{2}){5}\Z")
 
 # Takes an old and a new group. Returns whether the engine already knows that VIPs have moved from the old to the new.
-IsTold = Callable[[Group, Group], bool]
+EngineKnows = Callable[[Group, Group], bool]
 
 
-def always_told(_old: Group, _new: Group) -> bool:
+def engine_always_knows(_old: Group, _new: Group) -> bool:
     """Assume that the engine knows the current groups: the default for callers that have only the configuration."""
     return True
 
@@ -160,7 +160,7 @@ class Config(NamedTuple):
         """The cluster-wide settings that the playbook has recorded on this node, such as the engine and the members."""
         return dict(self.file.values().get("site") or {})
 
-    def holder(self, owner: Optional[str]) -> str:
+    def node_name(self, owner: Optional[str]) -> str:
         """Return the name of the node that has the interface `owner`; `owner` itself if unknown, "nobody" if None."""
         return self.nodes.get(owner, owner) if owner else "nobody"
 
@@ -171,7 +171,7 @@ class Config(NamedTuple):
             raise ConfigError(f"group {name!r} is not configured on this node; expected one of: {expected}")
         return self.groups[name]
 
-    def startable(self, name: str, is_told: IsTold = always_told) -> Group:
+    def group_to_start(self, name: str, is_told: EngineKnows = engine_always_knows) -> Group:
         """Return the group to claim when the engine starts `name`. Raises ConfigError.
 
         A playbook run updates the nodes before the engine. So the engine may still use a group's former name, or not

@@ -16,10 +16,10 @@ if TYPE_CHECKING:
 
 REMEDY = "this is a bug in cloudvip: see docs/diagnosis.md#report-a-bug"
 _HIDDEN = "..."
-_MOST_CHARACTERS = 500
-_MOST_FRAMES = 4
+_MAX_CHARACTERS = 500
+_MAX_FRAMES = 4
 # Seconds before the same exception is logged again. A service may hit it twice a second.
-_REPEAT = 60.0
+_REPEAT_SECONDS = 60.0
 # Group 1 of each pattern stays, and the rest of the match is masked.
 _PATTERNS = (
     r"(?s)(-----BEGIN [A-Z ]*KEY-----).*?(?:-----END [A-Z ]*KEY-----|\Z)",
@@ -36,7 +36,7 @@ _secrets: Set[str] = set()
 _logged: Dict[str, float] = {}
 
 
-def hide(*secrets: str) -> None:
+def register_secrets(*secrets: str) -> None:
     """Register secrets that no pattern would recognise, such as passwords. Call it where they are read."""
     for secret in filter(None, secrets):
         # Exceptions often quote a value with its special characters escaped.
@@ -50,7 +50,7 @@ def describe(error: BaseException) -> str:
         message = message.replace(secret, _HIDDEN)
     for pattern in _PATTERNS:
         message = re.sub(pattern, r"\1" + _HIDDEN, message)
-    message = " ".join(message.split())[:_MOST_CHARACTERS]
+    message = " ".join(message.split())[:_MAX_CHARACTERS]
     return f"unexpected {type(error).__name__}{message and ': ' + message} (at {', from '.join(_frames(error))})"
 
 
@@ -64,13 +64,13 @@ def _frames(error: BaseException) -> List[str]:
         if own or entry.tb_next is None:
             frames.append(f"{own.group(1) if own else code.co_filename}:{entry.tb_lineno} in {code.co_name}")
         entry = entry.tb_next
-    return frames[::-1][:_MOST_FRAMES]
+    return frames[::-1][:_MAX_FRAMES]
 
 
 def report(error: BaseException) -> str:
     """Log an exception to the journal, with a rate limit for repeats, and return its one-line description."""
     text, now = describe(error), time.monotonic()
-    if now - _logged.get(text, -_REPEAT) >= _REPEAT:
+    if now - _logged.get(text, -_REPEAT_SECONDS) >= _REPEAT_SECONDS:
         _logged.clear()
         _logged[text] = now
         syslog.openlog("cloudvip", syslog.LOG_PID, syslog.LOG_DAEMON)

@@ -19,7 +19,7 @@ class Generation(NamedTuple):
     digest: str = ""
     vips: str = ""
 
-    def lacks(self, other: "Generation") -> bool:
+    def has_missed(self, other: "Generation") -> bool:
         """Return whether a node with this generation has missed a change that a node with `other` has.
 
         A change that was reverted does not count. If two parts of a cluster were changed separately, each lacks the

@@ -21,12 +21,12 @@ from cloudvip.base.netdev import Ip, NetdevError, Run, run_ip
 _TABLES = range(7000, 8000)
 # Priority of the source routing rules: after the kernel's local table (0), before the main table (32766).
 PRIORITY = 7000
-# Replies from a VIP to a local container or a VPN peer need the main table, so a rule with priority _INSIDE tries that
-# table first. The rule suppresses routes into the cloud: routes through interfaces in _GROUP, and prefixes no longer
-# than _WIDEST, which act as default routes (a full-tunnel VPN installs 0.0.0.0/1 or 2000::/3).
-_INSIDE = PRIORITY - 1
+# Replies from a VIP to a local container or a VPN peer need the main table, so a rule with priority _MAIN_FIRST tries
+# that table first. The rule suppresses routes into the cloud: routes through interfaces in _GROUP, and prefixes no
+# longer than _SUPPRESSED_PREFIX, which act as default routes (a full-tunnel VPN installs 0.0.0.0/1 or 2000::/3).
+_MAIN_FIRST = PRIORITY - 1
 _GROUP = "7000"
-_WIDEST = 3
+_SUPPRESSED_PREFIX = 3
 _MAIN = 254
 # Distinguishes the IPv6 default route from the IPv4 one; `ip` prints "default" for both.
 _ALL_IPV6 = "::/0"
@@ -173,14 +173,16 @@ def _routes(interface: VipInterface, name: str, main: Sequence[KernelRoute]) -> 
 def _rules(interface: VipInterface, inside: bool) -> List[PolicyRule]:
     sources = (interface.address, *interface.vips) if interface.mtu else interface.vips
     rules = [PolicyRule(source, interface.table, PRIORITY) for source in sources]
-    return rules + [PolicyRule(source, _MAIN, _INSIDE, ":" in source) for source in sources if inside]
+    return rules + [PolicyRule(source, _MAIN, _MAIN_FIRST, ":" in source) for source in sources if inside]
 
 
-def _inside_routes(interface: VipInterface, main: Sequence[KernelRoute], outside: Collection[str]) -> List[KernelRoute]:
+def _local_ipv6_routes(
+    interface: VipInterface, main: Sequence[KernelRoute], outside: Collection[str]
+) -> List[KernelRoute]:
     """Return copies, for the interface's table, of the main table's IPv6 routes to containers and VPNs.
 
-    They serve packets without a port, which the IPv6 rule with priority _INSIDE does not match. That rule requires a
-    port to hide from firewalld's reverse-path check, which sees no ports. The check ignores a rule's suppress options
+    They serve packets without a port, which the IPv6 rule with priority _MAIN_FIRST does not match. That rule requires
+    a port to hide from firewalld's reverse-path check, which sees no ports. The check ignores a rule's suppress options
     (seen with Linux 7.3), and would expect all clients behind the main default route.
     """
     if not any(":" in vip for vip in interface.vips):
@@ -188,18 +190,20 @@ def _inside_routes(interface: VipInterface, main: Sequence[KernelRoute], outside
     shared = {interface.ipv6[0], *(route.destination for route in main if route.interface in outside)}
     inside = {r.destination: r for r in reversed(main) if ":" in r.destination and r.destination not in shared}
     return [
-        r._replace(table=interface.table) for to, r in inside.items() if ipaddress.ip_network(to).prefixlen > _WIDEST
+        r._replace(table=interface.table)
+        for to, r in inside.items()
+        if ipaddress.ip_network(to).prefixlen > _SUPPRESSED_PREFIX
     ]
 
 
-def _route_words(route: KernelRoute) -> str:
+def _route_spec(route: KernelRoute) -> str:
     options = (("via", route.gateway), ("dev", route.interface), ("src", route.source), ("table", str(route.table)))
     return " ".join([route.destination, *(f"{word} {value}" for word, value in options if value)])
 
 
-def _rule_words(rule: PolicyRule) -> str:
+def _rule_spec(rule: PolicyRule) -> str:
     if rule.table == _MAIN:
-        suppressed = f"suppress_prefixlength {_WIDEST} suppress_ifgroup {_GROUP}"
+        suppressed = f"suppress_prefixlength {_SUPPRESSED_PREFIX} suppress_ifgroup {_GROUP}"
         ports = " sport 1-65534" if rule.needs_port else ""
         return f"from {rule.source}{ports} lookup main {suppressed} priority {rule.priority}"
     return f"from {rule.source} lookup {rule.table} priority {rule.priority}"
@@ -238,17 +242,19 @@ def plan(desired: Sequence[VipInterface], current: KernelState) -> List[str]:
                 lines.append(f"address replace {interface.address}/{interface.prefix} dev {link.name}")
         if interface.vips or interface.mtu:
             routes += _routes(interface, link.name, current.main) if link.up or interface.mtu else []
-            routes += _inside_routes(interface, current.main, {each.name for each in known if each}) if has_all else []
+            routes += (
+                _local_ipv6_routes(interface, current.main, {each.name for each in known if each}) if has_all else []
+            )
             rules += _rules(interface, has_all)
     # Add routes before their rules, and delete rules first, so that no packet uses an incomplete table. "protocol
     # kernel" keeps systemd-networkd from deleting them as foreign.
-    lines += [f"route replace {_route_words(r)} protocol kernel" for r in routes if r not in current.routes]
-    lines += [f"rule add {_rule_words(r)} protocol kernel" for r in rules if r not in current.rules]
+    lines += [f"route replace {_route_spec(r)} protocol kernel" for r in routes if r not in current.routes]
+    lines += [f"rule add {_rule_spec(r)} protocol kernel" for r in rules if r not in current.rules]
     # VIPs are recognised by their host prefix, /32 or /128.
     held = {a for link in current.links for a, prefix in link.addresses if prefix == (128 if ":" in a else 32)}
     held -= {rule.source for rule in rules}
     in_use = {rule.table for rule in current.rules if rule.source in held}
-    lines += [f"rule delete {_rule_words(r)}" for r in sorted(current.rules.difference(rules)) if r.table not in in_use]
+    lines += [f"rule delete {_rule_spec(r)}" for r in sorted(current.rules.difference(rules)) if r.table not in in_use]
     # "route replace" has already overwritten any old route with the same table and destination.
     wanted = {(route.table, route.destination) for route in routes}
     stale = [r for r in sorted(current.routes) if (r.table, r.destination) not in wanted and r.table not in in_use]
@@ -260,7 +266,7 @@ def plan(desired: Sequence[VipInterface], current: KernelState) -> List[str]:
         for address, prefix in sorted(link.addresses)
         if address not in kept and any((r.interface, r.source) == (link.name, address) for r in stale)
     ]
-    return lines + [f"route delete {_route_words(r)}" for r in stale]
+    return lines + [f"route delete {_route_spec(r)}" for r in stale]
 
 
 def absent(desired: Sequence[VipInterface], current: KernelState) -> List[str]:
@@ -336,7 +342,7 @@ def parse(links: str, routes: str, rules: str, ipv6_routes: str = "[]", ipv6_rul
                 )
                 for text in (rules, ipv6_rules)
                 for rule in json.loads(text)
-                if _is_ours(rule) or (rule["priority"] == _INSIDE and rule.get("suppress_ifgroup") == _GROUP)
+                if _is_ours(rule) or (rule["priority"] == _MAIN_FIRST and rule.get("suppress_ifgroup") == _GROUP)
             ),
             tuple(
                 KernelRoute(_MAIN, str(route["dst"]), str(route.get("gateway", "")), str(route["dev"]), "")
@@ -375,11 +381,11 @@ class InterfaceConfigurator(Ip):
     def read(self) -> KernelState:
         """Return the kernel's current interfaces, routes and rules. Raises NetdevError."""
         # Without -4, which would omit interfaces that have no IPv4 address yet.
-        found = [self.ask("-json", "address", "show")]
+        found = [self.query("-json", "address", "show")]
         # IPv6 may be disabled in the kernel.
         for family in ("-4", "-6") if os.path.exists("/proc/net/if_inet6") else ("-4",):
-            found.append(self.ask("-json", family, "route", "show", "table", "all"))
-            found.append(self.ask("-json", family, "rule", "show"))
+            found.append(self.query("-json", family, "route", "show", "table", "all"))
+            found.append(self.query("-json", family, "rule", "show"))
         return parse(*found)
 
     def apply(self, desired: Sequence[VipInterface], seconds: float) -> List[str]:

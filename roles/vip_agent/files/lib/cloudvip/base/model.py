@@ -71,7 +71,7 @@ class Vip(NamedTuple):
     primary: str = ""
 
     @classmethod
-    def read(cls, data: Mapping[str, Any]) -> "Vip":
+    def from_json(cls, data: Mapping[str, Any]) -> "Vip":
         """Build a Vip from its flat JSON form; unknown keys go into `cloud`. Raises KeyError and TypeError."""
         cloud = {key: value for key, value in data.items() if key not in cls._fields}
         known = data["name"], data["address"], data["prefix"], data["interface"], data["mac"]
@@ -81,15 +81,15 @@ class Vip(NamedTuple):
         # Claims of earlier versions lack `by_mac`. It defaults to true for a VIP that has cloud IDs.
         return cls(*known, MappingProxyType(cloud), bool(data.get("by_mac", cloud)), primary)
 
-    def flat(self) -> Dict[str, Any]:
-        """Return the flat JSON form that read() parses."""
+    def to_json(self) -> Dict[str, Any]:
+        """Return the flat JSON form that from_json() parses."""
         flat = dict(zip(self._fields[:5], self), **self.cloud)
         if self.primary:
             flat["primary"] = self.primary
         return flat if self.by_mac == bool(self.cloud) else dict(flat, by_mac=self.by_mac)
 
     @property
-    def missing(self) -> str:
+    def missing_interface(self) -> str:
         """The error message to show when the VIP's interface is not found."""
         if self.by_mac:
             return f"no interface has the MAC address {self.mac} ({self.interface})"
@@ -132,7 +132,7 @@ class Claim(NamedTuple):
     pending: by address, why a VIP is not fully claimed yet. If its cloud object is missing, the VIP is still in `vips`
         and on its interface, so that services can bind to it. Other pending VIPs are in neither.
     since: by address, the wall-clock time of the VIP's latest claim.
-    arrived: by address, the time of the first claim, for a VIP that was claimed again while this node held it.
+    first_claimed: by address, the time of the first claim, for a VIP that was claimed again while this node held it.
     """
 
     group: str
@@ -141,11 +141,11 @@ class Claim(NamedTuple):
     vips: Tuple[Vip, ...]
     pending: Dict[str, str]
     since: Dict[str, float]
-    arrived: Mapping[str, float] = MappingProxyType({})
+    first_claimed: Mapping[str, float] = MappingProxyType({})
 
     def held_since(self) -> Dict[str, float]:
         """Return, by address, the time since which this node has held each VIP without interruption."""
-        return {address: self.arrived.get(address, at) for address, at in self.since.items()}
+        return {address: self.first_claimed.get(address, at) for address, at in self.since.items()}
 
 
 class Observation(NamedTuple):
@@ -153,9 +153,9 @@ class Observation(NamedTuple):
 
     wanted, claimed: the VIP is in the configuration; it is in this node's complete claim.
     cloud, local: where the cloud delivers it; whether its interface has it.
-    doubtful: the cloud's "elsewhere" may be stale, and does not prove a takeover.
+    maybe_stale: the cloud's "elsewhere" may be stale, and does not prove a takeover.
     gone: the cloud has no object left that a node could claim.
-    free: it is elsewhere, but no node has claimed it.
+    unclaimed: it is elsewhere, but no node has claimed it.
     foreign: a machine outside of the cluster has it.
     """
 
@@ -165,9 +165,9 @@ class Observation(NamedTuple):
     cloud: Presence
     local: Presence
     link: LinkState
-    doubtful: bool = False
+    maybe_stale: bool = False
     gone: bool = False
-    free: bool = False
+    unclaimed: bool = False
     foreign: bool = False
 
 
@@ -195,7 +195,7 @@ def _link_fault(observation: Observation) -> str:
     """Return why the VIP's interface cannot carry it, or an empty string. An unknown link state is not a fault."""
     vip = observation.vip
     if observation.link is LinkState.MISSING:
-        return f"{vip.address}: {vip.missing}; is it attached?"
+        return f"{vip.address}: {vip.missing_interface}; is it attached?"
     if observation.link is LinkState.NO_CARRIER:
         return f"{vip.address}: interface {vip.interface} has no carrier; is it up?"
     return ""
@@ -274,10 +274,10 @@ def _audit(
     lost = [s for s in existing if s.cloud is Presence.ELSEWHERE]
     if not lost:
         return local
-    doubt = ", or its answer is out of date" if any(s.doubtful for s in lost) else ""
+    doubt = ", or its answer is out of date" if any(s.maybe_stale for s in lost) else ""
     reason = f"{'the cloud delivers elsewhere' + doubt if exclusive else 'another node has'}: {_names(lost)}"
-    has_no_peer = all(s.free or s.foreign for s in existing)
-    is_unrivalled = has_no_peer or any(s.cloud is Presence.HERE or s.doubtful for s in existing)
+    has_no_peer = all(s.unclaimed or s.foreign for s in existing)
+    is_unrivalled = has_no_peer or any(s.cloud is Presence.HERE or s.maybe_stale for s in existing)
     if len(lost) == len(existing) and not is_unrivalled:
         # Another node has taken the group over (split brain, or this node was frozen), or an operator has moved it.
         # Taking it back would cause flapping, so this node releases it and the cluster decides. Pacemaker treats "not

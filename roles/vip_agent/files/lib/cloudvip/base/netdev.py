@@ -142,7 +142,7 @@ class Ip:
     def __init__(self, run: Run = run_ip) -> None:
         self._run = run
 
-    def ask(self, *arguments: str) -> str:
+    def query(self, *arguments: str) -> str:
         """Run `ip` with these arguments, and return its stdout. Raises NetdevError."""
         try:
             return self._run(["ip", *arguments], b"").decode("utf-8", "replace")
@@ -163,7 +163,7 @@ class Netdev(Ip):
 
     def read(self) -> List[Interface]:
         """Return all interfaces with their addresses. Raises NetdevError."""
-        return parse(self.ask("-json", "address", "show"))
+        return parse(self.query("-json", "address", "show"))
 
     def change(self, interfaces: Sequence[Interface], add: Sequence[Vip] = (), remove: Sequence[Vip] = ()) -> None:
         """Add VIPs to their interfaces, and remove others from any interface, in a single `ip` process.
@@ -175,7 +175,7 @@ class Netdev(Ip):
         for vip in add:
             interface = find(interfaces, vip)
             if interface is None:
-                raise NetdevError(vip.missing)
+                raise NetdevError(vip.missing_interface)
             # With a host prefix, the VIP adds no subnet route, is never chosen as a source address, and is never a
             # primary address whose removal also deletes the secondary ones. An IPv6 address must also be deprecated
             # (preferred_lft 0) not to be a source. nodad skips duplicate address detection, which would disable the
@@ -236,6 +236,6 @@ def sysctl(name: str) -> str:
         return ""
 
 
-def dotted(path: str) -> str:
+def swap_dots_and_slashes(path: str) -> str:
     """Convert a path below /proc/sys to a sysctl key, or back. Dots in interface names become slashes in keys."""
     return path.translate(str.maketrans("/.", "./"))

@@ -49,12 +49,12 @@ class Packet(NamedTuple):
         """The netfilter hook that filters this packet."""
         return "forward" if self.outgoing else "input"
 
-    def has(self, field: str, value: Any) -> Optional[bool]:
+    def matches(self, field: str, value: Any) -> Optional[bool]:
         """Return whether the packet's `field` matches `value`, in iptables or nft syntax. None means unknown."""
         if isinstance(value, dict):
             ((kind, inner),) = value.items()
             if kind == "set":
-                found = [self.has(field, each) for each in inner]
+                found = [self.matches(field, each) for each in inner]
                 return True if True in found else None if None in found else False
             value = "{addr}/{len}".format(**inner) if kind == "prefix" else ":".join(map(str, inner))
         text = str(value)
@@ -74,13 +74,13 @@ class FirewallRule(NamedTuple):
 
     matches: None if the packet's known fields do not decide it.
     verdict: accept, drop, return, the name of a chain or another target, or empty.
-    only: pairs of field and network, if one address test is the rule's only undecided condition.
+    networks: pairs of field and network, if one address test is the rule's only undecided condition.
     """
 
     matches: Optional[bool]
     verdict: str
     goto: bool = False
-    only: Tuple[Tuple[str, IPv4Network], ...] = ()
+    networks: Tuple[Tuple[str, IPv4Network], ...] = ()
 
 
 class BaseChain(NamedTuple):
@@ -97,26 +97,26 @@ class BaseChain(NamedTuple):
 
     def drops(self) -> bool:
         """Return whether this chain is certain to drop the packet."""
-        ends = self._ends(self.chain)
+        ends = self._verdicts(self.chain)
         return _ACCEPT not in ends and not (_RETURN in ends and self.policy == _ACCEPT)
 
     def blocks(self, chain: str, field: str) -> Iterator[IPv4Network]:
         """Yield the networks that `chain`, or a chain it jumps to, always drops as "source" or "destination"."""
         for rule in self.chains[chain]:
             leads_on = rule.verdict in self.chains
-            if rule.only and (rule.verdict == _DROP or (leads_on and self._ends(rule.verdict) == {_DROP})):
-                yield from (network for each, network in rule.only if each == field)
+            if rule.networks and (rule.verdict == _DROP or (leads_on and self._verdicts(rule.verdict) == {_DROP})):
+                yield from (network for each, network in rule.networks if each == field)
             elif rule.matches and leads_on:
                 yield from self.blocks(rule.verdict, field)
 
-    def _ends(self, chain: str) -> Set[str]:
+    def _verdicts(self, chain: str) -> Set[str]:
         """Return the verdicts that the packet can reach in `chain`: any of accept, drop and return."""
         ends: Set[str] = set()
         for rule in self.chains[chain]:
             # Skip non-terminating targets such as LOG, after which the packet continues to the next rule.
             if rule.matches is False or rule.verdict not in (_ACCEPT, _DROP, _RETURN, *self.chains):
                 continue
-            found = self._ends(rule.verdict) if rule.verdict in self.chains else {rule.verdict}
+            found = self._verdicts(rule.verdict) if rule.verdict in self.chains else {rule.verdict}
             goes_on = rule.verdict in self.chains and not rule.goto and _RETURN in found
             ends |= found - {_RETURN} if goes_on else found
             if rule.matches and not goes_on:
@@ -124,9 +124,9 @@ class BaseChain(NamedTuple):
         return ends | {_RETURN}
 
 
-def lost(packets: Iterable[Packet]) -> Dict[Packet, BaseChain]:
+def dropped_packets(packets: Iterable[Packet]) -> Dict[Packet, BaseChain]:
     """Map each packet that the firewall drops to the chain that drops it. Raises process.ProcessError."""
-    return Ruleset().lost(packets)
+    return Ruleset().dropped_packets(packets)
 
 
 @contextlib.contextmanager
@@ -142,22 +142,24 @@ class Ruleset:
 
     def __init__(self) -> None:
         # iptables-nft and iptables-legacy can be in use together, and each lists only its own rules.
-        self._iptables = {name: _ask(f"{name}-save") for name in ("iptables", "iptables-legacy")}
+        self._iptables = {name: _output_of(f"{name}-save") for name in ("iptables", "iptables-legacy")}
         self._parsed: Dict[Packet, List[BaseChain]] = {}
         with _parsing():
             self._nft = _ruleset()
 
-    def lost(self, packets: Iterable[Packet]) -> Dict[Packet, BaseChain]:
+    def dropped_packets(self, packets: Iterable[Packet]) -> Dict[Packet, BaseChain]:
         """Map each packet that the firewall drops to the first chain that drops it."""
         with _parsing():
-            return {packet: chain for packet in packets for chain in reversed(self._of(packet)) if chain.drops()}
+            return {
+                packet: chain for packet in packets for chain in reversed(self._chains_for(packet)) if chain.drops()
+            }
 
     def blocks(self, packet: Packet, field: str) -> List[Tuple[IPv4Network, BaseChain]]:
         """Return the networks that are blocked as the packet's "source" or "destination", each with its chain."""
         with _parsing():
-            return [(network, each) for each in self._of(packet) for network in each.blocks(each.chain, field)]
+            return [(network, each) for each in self._chains_for(packet) for network in each.blocks(each.chain, field)]
 
-    def _of(self, packet: Packet) -> List[BaseChain]:
+    def _chains_for(self, packet: Packet) -> List[BaseChain]:
         if packet not in self._parsed:
             self._parsed[packet] = list(self._filters(packet))
         return self._parsed[packet]
@@ -172,7 +174,7 @@ class Ruleset:
         yield from (chain for chain in _nftables(self._nft, packet) if (chain.table, chain.chain) not in seen)
 
 
-def _ask(*argv: str) -> str:
+def _output_of(*argv: str) -> str:
     """Run a program and return its stdout, or an empty string if it is not installed. Raises ProcessError."""
     try:
         return process.run(argv).decode("utf-8", "replace")
@@ -201,7 +203,7 @@ def _ruleset() -> List[Any]:
     return [entry for text in listed for entry in json.loads(text)["nftables"]]
 
 
-def _is(name: str, pattern: str) -> bool:
+def _name_matches(name: str, pattern: str) -> bool:
     """Return whether an interface name matches a rule's pattern. The wildcard is "+" in iptables and "*" in nft."""
     return name.startswith(pattern[:-1]) if pattern[-1:] in ("+", "*") else name == pattern
 
@@ -210,7 +212,9 @@ def _all(matches: Sequence[Optional[bool]]) -> Optional[bool]:
     return False if False in matches else None if None in matches else True
 
 
-def _only(matches: Sequence[Optional[bool]], field: str, value: Any) -> Tuple[Tuple[str, IPv4Network], ...]:
+def _deciding_networks(
+    matches: Sequence[Optional[bool]], field: str, value: Any
+) -> Tuple[Tuple[str, IPv4Network], ...]:
     """Return (field, network) for each network in `value`, if the rule's match depends on that address alone."""
     if not field or False in matches or matches.count(None) != 1:
         return ()
@@ -246,15 +250,17 @@ def _iptables_rule(words: Sequence[str], packet: Packet) -> FirewallRule:
         word, value = words[place], "".join(words[place + 1 : place + 2])
         expected = words[place - 1] != "!" if place else True
         if word in ("-j", "-g"):
-            return FirewallRule(_all(matches), _VERDICTS.get(value, value), word == "-g", _only(matches, *named))
+            return FirewallRule(
+                _all(matches), _VERDICTS.get(value, value), word == "-g", _deciding_networks(matches, *named)
+            )
         if word in _ADDRESSES and expected:
             named = _ADDRESSES[word], value
         if word in ("-i", "-o"):
-            matches.append(_is(packet.incoming if word == "-i" else packet.outgoing, value) is expected)
+            matches.append(_name_matches(packet.incoming if word == "-i" else packet.outgoing, value) is expected)
         elif word in ("--ctstate", "--state"):
             matches.append(("NEW" in value.split(",")) is expected)
         elif word in _OPTIONS:
-            found = packet.has(_OPTIONS[word], value)
+            found = packet.matches(_OPTIONS[word], value)
             matches.append(None if found is None else found is expected)
         elif word not in ("-m", "--comment", "!"):
             matches.append(None)
@@ -296,11 +302,13 @@ def _nftables_rules(expressions: Sequence[Any], packet: Packet, sets: Dict[str, 
         elif kind == "vmap":
             data = value["data"]
             for key, verdict in data["set"] if isinstance(data, dict) else ():
-                yield FirewallRule(_all([*matches, _among(_known(value["key"], packet), key)]), *_verdict(verdict))
+                yield FirewallRule(
+                    _all([*matches, _among(_packet_value(value["key"], packet), key)]), *_verdict(verdict)
+                )
             if not isinstance(data, dict):
                 yield FirewallRule(None, _ACCEPT)
         elif _verdict(expression)[0]:
-            yield FirewallRule(_all(matches), *_verdict(expression), _only(matches, *named))
+            yield FirewallRule(_all(matches), *_verdict(expression), _deciding_networks(matches, *named))
         elif kind not in ("counter", "log"):
             matches.append(None)
 
@@ -325,10 +333,10 @@ def _key(left: Any) -> str:
 
 def _matches(left: Any, right: Any, packet: Packet) -> Optional[bool]:
     key = _key(left)
-    return packet.has(_KEYS[key], right) if key in _KEYS else _among(_known(left, packet), right)
+    return packet.matches(_KEYS[key], right) if key in _KEYS else _among(_packet_value(left, packet), right)
 
 
-def _known(left: Any, packet: Packet) -> Optional[str]:
+def _packet_value(left: Any, packet: Packet) -> Optional[str]:
     """Return the packet's value for the left side of an nft match: None if unknown, "" if the packet has none."""
     if not isinstance(left, dict):
         return None
@@ -354,4 +362,4 @@ def _among(known: Optional[str], right: Any) -> Optional[bool]:
         return None
     if isinstance(right, (list, dict)):
         return any(_among(known, part) for part in (right.values() if isinstance(right, dict) else right))
-    return _is(known, str(right))
+    return _name_matches(known, str(right))

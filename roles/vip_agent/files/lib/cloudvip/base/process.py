@@ -56,7 +56,7 @@ def run(
     return output
 
 
-def attempt(argv: Sequence[str], data: bytes, timeout: float) -> Tuple[int, str]:
+def run_unchecked(argv: Sequence[str], data: bytes, timeout: float) -> Tuple[int, str]:
     """Run a program, and return its exit status and its stdout plus stderr. Raises ProcessError if it cannot finish."""
     try:
         status, output, errors = _run_with_subprocess(argv, data, timeout, (), True, {})

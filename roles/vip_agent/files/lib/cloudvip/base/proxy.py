@@ -12,7 +12,7 @@ from urllib.parse import unquote, urlsplit
 
 from cloudvip.base import crash
 from cloudvip.base.errors import CloudError, ErrorKind
-from cloudvip.base.transport import Endpoint, Response, check, time_left
+from cloudvip.base.transport import Endpoint, Response, raise_for_status, time_left
 
 # Login sessions get their environment from this file, but systemd services do not, so read it explicitly.
 ENVIRONMENT = "/etc/environment"
@@ -62,7 +62,7 @@ def post(server: str, target: str, headers: Dict[str, str], body: bytes, timeout
     except CloudError as error:
         hint = f"no proxy was used; if one is needed, set {urlsplit(server).scheme}_proxy in {ENVIRONMENT}"
         raise CloudError(error.kind, f"{error}; {hint}") from error
-    check(response, "POST")
+    raise_for_status(response, "POST")
 
 
 class _Proxy(Endpoint):
@@ -78,14 +78,14 @@ class _Proxy(Endpoint):
         encoded = base64.b64encode(unquote(login).encode("utf-8")).decode("ascii")
         self._login = {"proxy-authorization": "Basic " + encoded} if login else {}
         self._secrets = list(filter(None, (encoded, login, unquote(login.partition(":")[2]))))
-        crash.hide(*self._secrets)
+        crash.register_secrets(*self._secrets)
 
     def post(self, target: str, headers: Dict[str, str], body: bytes, timeout: float) -> None:
         """POST through the proxy: HTTPS in a CONNECT tunnel, HTTP with an absolute URL. Raises CloudError."""
         if self._server.scheme == "http":
             target, headers = self._server.geturl() + target, {**headers, **self._login}
         try:
-            check(self.call("POST", target, headers, body, timeout), "POST")
+            raise_for_status(self.call("POST", target, headers, body, timeout), "POST")
         except CloudError as error:
             text = str(error).replace(self.netloc + ": ", "")
             for secret in self._secrets:
@@ -93,8 +93,8 @@ class _Proxy(Endpoint):
             hint = "to send directly, add the hook's host to no_proxy"
             raise CloudError(error.kind, f"through the proxy {self.netloc}: {text}; {hint}") from None
 
-    def _reach(self, end: float) -> socket.socket:
-        connection = super()._reach(end)
+    def _establish(self, end: float) -> socket.socket:
+        connection = super()._establish(end)
         if self._server.scheme == "http":
             return connection
         try:
@@ -120,4 +120,4 @@ class _Proxy(Endpoint):
         status = re.match(rb"HTTP/1\.[01] ([0-9]{3})", head)
         if not status:
             raise ValueError("the answer to CONNECT is not HTTP")
-        check(Response(int(status.group(1)), {}, b""), "CONNECT")
+        raise_for_status(Response(int(status.group(1)), {}, b""), "CONNECT")

@@ -12,18 +12,18 @@ _T = TypeVar("_T")
 
 # Maximum number of parallel calls. More would trigger the API's rate limit rather than save time.
 _POOL = 32
-_FIRST = 0.2
-_LONGEST = 5.0
+_BASE_DELAY = 0.2
+_MAX_DELAY = 5.0
 # While the API throttles or fails, the retries of a claim together stay below this rate. The back-off shrinks to
-# _LONGEST_ALONE as calls succeed, because even one remaining call keeps the group from starting.
+# _MAX_DELAY_FEW_CALLS as calls succeed, because even one remaining call keeps the group from starting.
 _CALLS_PER_SECOND = 10.0
-_LONGEST_ALONE = 1.0
+_MAX_DELAY_FEW_CALLS = 1.0
 # A new policy or object takes seconds to propagate, so "not found" is believed only at the fourth attempt.
 _PERMISSION_ATTEMPTS = 4
 _CONFLICT_ATTEMPTS = 6
 
 
-def at_once(work: Callable[[_T], None], items: Sequence[_T], deadline: Deadline) -> str:
+def in_parallel(work: Callable[[_T], None], items: Sequence[_T], deadline: Deadline) -> str:
     """Call `work` for each item in parallel threads, and wait until all finish or the deadline passes.
 
     Return the description of the first unexpected exception, or an empty string. An exception does not stop the other
@@ -48,7 +48,7 @@ def at_once(work: Callable[[_T], None], items: Sequence[_T], deadline: Deadline)
     return crashes[0] if crashes else ""
 
 
-def delay(error: CloudError, attempt: int, calls: int, uniform: Callable[[float, float], float]) -> Optional[float]:
+def backoff(error: CloudError, attempt: int, calls: int, uniform: Callable[[float, float], float]) -> Optional[float]:
     """Return the back-off in seconds before the next attempt, or None if a retry is pointless.
 
     attempt: how many attempts have failed with this kind of error, from 1.
@@ -61,8 +61,8 @@ def delay(error: CloudError, attempt: int, calls: int, uniform: Callable[[float,
         return None
     if error.kind in (ErrorKind.AUTH, ErrorKind.FATAL):
         return None
-    longest = _LONGEST
+    longest = _MAX_DELAY
     if error.kind is ErrorKind.RETRYABLE:
-        longest = min(_LONGEST, max(_LONGEST_ALONE, calls / _CALLS_PER_SECOND))
-    ceiling = min(longest, _FIRST * 2.0 ** min(attempt, 16))
+        longest = min(_MAX_DELAY, max(_MAX_DELAY_FEW_CALLS, calls / _CALLS_PER_SECOND))
+    ceiling = min(longest, _BASE_DELAY * 2.0 ** min(attempt, 16))
     return max(error.retry_after or 0.0, uniform(ceiling / 2, ceiling))

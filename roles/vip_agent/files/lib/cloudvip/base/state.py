@@ -14,7 +14,7 @@ DURABLE_DIRECTORY = "/var/lib/cloudvip"
 # Prefix of a group's state file that counts the consecutive failures of each health check.
 FAILURES = "checks-"
 # Prefix of a group's state file that stores why the group failed, until it is released.
-TROUBLE = "trouble-"
+FAILURE_REASON = "trouble-"
 # Prefix of a group's state file that lists the VIPs that the history has recorded as taken or missing.
 LOSSES = "losses-"
 
@@ -86,14 +86,14 @@ class State:
             finally:
                 os.close(directory)
 
-    def put(self, box: str, name: str, data: Any) -> None:
+    def spool(self, box: str, name: str, data: Any) -> None:
         """Write a file atomically into the spool subdirectory `box`, which a service watches. Raises OSError."""
         self.write(name, data)
-        target = self.within(box).path(name)
+        target = self.subdirectory(box).path(name)
         os.makedirs(os.path.dirname(target), mode=0o700, exist_ok=True)
         os.replace(self.path(name), target)
 
-    def within(self, box: str) -> "State":
+    def subdirectory(self, box: str) -> "State":
         """Return a State for the subdirectory `box`."""
         return State(os.path.join(self._directory, box))
 
@@ -169,7 +169,7 @@ class State:
                 group,
                 str(data["revision"]),
                 bool(data["complete"]),
-                tuple(Vip.read(vip) for vip in data["vips"]),
+                tuple(Vip.from_json(vip) for vip in data["vips"]),
                 {str(address): str(reason) for address, reason in data["pending"].items()},
                 {str(address): float(at) for address, at in data["since"].items()},
                 {str(address): float(at) for address, at in data.get("arrived", {}).items()},
@@ -184,10 +184,10 @@ class State:
             {
                 "revision": claim.revision,
                 "complete": claim.complete,
-                "vips": [vip.flat() for vip in claim.vips],
+                "vips": [vip.to_json() for vip in claim.vips],
                 "pending": claim.pending,
                 "since": claim.since,
-                "arrived": dict(claim.arrived),
+                "arrived": dict(claim.first_claimed),
             },
         )
 
@@ -196,5 +196,5 @@ class State:
         self.remove("claimed-" + group)
         self.remove("audit-" + group)
         self.remove(FAILURES + group)
-        self.remove(TROUBLE + group)
+        self.remove(FAILURE_REASON + group)
         self.remove(LOSSES + group)

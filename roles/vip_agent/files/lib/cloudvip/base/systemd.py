@@ -19,7 +19,7 @@ _CHANGING = ("activating", "deactivating", "maintenance")
 Systemctl = Callable[[Sequence[str], float], bytes]
 
 
-def known_as(resource: str) -> str:
+def unit_of_resource(resource: str) -> str:
     """Return the name of the unit whose permit file names this cluster resource, or an empty string."""
     with contextlib.suppress(OSError):
         for name in os.listdir(PERMITS):
@@ -60,7 +60,7 @@ class Unit:
     def permit(self, resource: str = "") -> None:
         """Create the permit file that lets systemd start or restart the unit. Raises OSError.
 
-        resource: the cluster's name for the unit, which known_as() looks up.
+        resource: the cluster's name for the unit, which unit_of_resource() looks up.
         """
         os.makedirs(PERMITS, exist_ok=True)
         with open(os.path.join(PERMITS, self.name), "w", encoding="utf-8") as stream:
@@ -77,10 +77,10 @@ class Unit:
         with contextlib.suppress(OSError):
             os.unlink(os.path.join(PERMITS, self.name))
 
-    def do(self, verb: str) -> str:
+    def run_verb(self, verb: str) -> str:
         """Run `systemctl VERB` on the unit, and return the error message, or an empty string on success."""
         try:
-            self._run([verb, *self._mode(verb), self.name], self.left())
+            self._run([verb, *self._mode(verb), self.name], self.seconds_left())
         except process.ProcessError as error:
             return str(error)
         return ""
@@ -90,29 +90,35 @@ class Unit:
 
         systemd orders the unit's stop after the cluster's stop, but the cluster waits for the unit to stop.
         """
-        return ["--job-mode=ignore-dependencies"] if verb == "stop" and is_shutting_down(self._run, self.left()) else ()
+        return (
+            ["--job-mode=ignore-dependencies"]
+            if verb == "stop" and is_shutting_down(self._run, self.seconds_left())
+            else ()
+        )
 
     def active_state(self) -> str:
         """Return the unit's current ActiveState. Raises ProcessError."""
-        shown = self._run(["show", "--property=ActiveState", "--value", self.name], self.left())
+        shown = self._run(["show", "--property=ActiveState", "--value", self.name], self.seconds_left())
         return shown.decode("utf-8", "replace").strip()
 
     def started(self) -> float:
         """Return when the unit last became active, in seconds of the monotonic clock. Raises ProcessError."""
-        shown = self._run(["show", "--property=ActiveEnterTimestampMonotonic", "--value", self.name], self.left())
+        shown = self._run(
+            ["show", "--property=ActiveEnterTimestampMonotonic", "--value", self.name], self.seconds_left()
+        )
         text = shown.strip() or b"0"
         if not text.isdigit():
             raise process.ProcessError(f"systemctl does not say when {self.name} has started")
         return int(text) / 1e6
 
-    def state(self) -> str:
+    def settled_state(self) -> str:
         """Wait until the unit has settled or the time is up, and return its ActiveState. Raises ProcessError."""
         while True:
             state = self.active_state()
-            if state not in _CHANGING or self.left() <= _PAUSE:
+            if state not in _CHANGING or self.seconds_left() <= _PAUSE:
                 return state
             time.sleep(_PAUSE)
 
-    def left(self) -> float:
+    def seconds_left(self) -> float:
         """Return the seconds left of the unit's time budget, but at least one poll interval."""
         return max(_PAUSE, self._end - time.monotonic())

@@ -24,7 +24,7 @@ from cloudvip.base.state import State
 _CONNECT_TIMEOUT = 3.0
 _SHORTEST_CONNECT = 1.0
 # Maximum response size in bytes. It exceeds the largest page of a list, and keeps an endless response out of memory.
-_LONGEST_ANSWER = 4000000
+_MAX_RESPONSE_BYTES = 4000000
 # The request ID headers of OCI, OpenStack, Nova before microversion 2.46, and AWS.
 _REQUEST_IDS = ("opc-request-id", "x-openstack-request-id", "x-compute-request-id", "x-amzn-requestid")
 _URL = re.compile(r"(https?)://((\[[^]]*\]|[^/:]*)(?::([0-9]+))?)(.*)", re.DOTALL)
@@ -129,9 +129,9 @@ class Endpoint:
         self._host = host.strip("[]")
         self._port = int(port or (443 if self._tls else 80))
         self._ca_bundle = ca_bundle
-        self._client = client or TlsOptions()
+        self._tls_options = client or TlsOptions()
         self._state = state
-        self._memory = "endpoint-" + self._host
+        self._cache_file = "endpoint-" + self._host
         self._context: Optional[ssl.SSLContext] = None
         self._lock = threading.Lock()
 
@@ -159,7 +159,7 @@ class Endpoint:
             if any("\n" in line or "\r" in line for line in lines):
                 raise ValueError("a line break in a header")
             request = "\r\n".join([*lines, "\r\n"]).encode("ascii") + body
-            with contextlib.closing(self._reach(end)) as connection:
+            with contextlib.closing(self._establish(end)) as connection:
                 refusal = may_send() if may_send else ""
                 if refusal:
                     raise CloudError(ErrorKind.FATAL, refusal)
@@ -169,12 +169,12 @@ class Endpoint:
         except (OSError, ValueError) as error:
             raise CloudError(ErrorKind.RETRYABLE, f"{self.netloc}: {str(error) or type(error).__name__}") from error
 
-    def remember(self) -> None:
+    def cache_addresses(self) -> None:
         """Resolve the host name and cache its addresses. If DNS fails, the cached addresses stay."""
         with contextlib.suppress(OSError):
             self._resolve(time.monotonic() + _CONNECT_TIMEOUT)
 
-    def _reach(self, end: float) -> socket.socket:
+    def _establish(self, end: float) -> socket.socket:
         try:
             return self._connect(end)
         except (OSError, ValueError) as error:
@@ -186,7 +186,7 @@ class Endpoint:
             raise OSError((str(error) or type(error).__name__) + note) from error
 
     def _connect(self, end: float) -> socket.socket:
-        remembered = self._remembered()
+        remembered = self._cached_addresses()
         try:
             return self._open(remembered or self._resolve(end), end)
         except (OSError, ValueError):
@@ -204,7 +204,7 @@ class Endpoint:
             return raw
         try:
             raw.settimeout(min(_CONNECT_TIMEOUT, time_left(end)))
-            return self._tls_context().wrap_socket(raw, server_hostname=self._client.server_name or self._host)
+            return self._tls_context().wrap_socket(raw, server_hostname=self._tls_options.server_name or self._host)
         except (OSError, ValueError, CloudError):
             raw.close()
             raise
@@ -237,12 +237,12 @@ class Endpoint:
         addresses = list(dict.fromkeys(str(entry[4][0]) for entry in answer))
         # Caching is best effort.
         with contextlib.suppress(OSError):
-            if self._state and addresses != self._remembered():
-                self._state.write(self._memory, {"addresses": addresses})
+            if self._state and addresses != self._cached_addresses():
+                self._state.write(self._cache_file, {"addresses": addresses})
         return addresses
 
-    def _remembered(self) -> List[str]:
-        known = (self._state.read(self._memory) or {}) if self._state else {}
+    def _cached_addresses(self) -> List[str]:
+        known = (self._state.read(self._cache_file) or {}) if self._state else {}
         addresses = known.get("addresses")
         return [a for a in addresses if isinstance(a, str)] if isinstance(addresses, list) else []
 
@@ -256,12 +256,12 @@ class Endpoint:
                 if not self._ca_bundle and folder and os.path.exists(folder + "/ca-certificates.crt"):
                     context = ssl.create_default_context(capath=folder)
                 else:
-                    context = _trusting(self._ca_bundle)
-                self._context = _showing(context, self._client)
+                    context = _context_with_ca(self._ca_bundle)
+                self._context = _load_client_certificate(context, self._tls_options)
             return self._context
 
 
-def _trusting(ca_bundle: Optional[str]) -> ssl.SSLContext:
+def _context_with_ca(ca_bundle: Optional[str]) -> ssl.SSLContext:
     """Return a TLS context that trusts `ca_bundle`, or the system's CAs if that is None. Raises CloudError."""
     try:
         context = ssl.create_default_context(cafile=ca_bundle)
@@ -274,7 +274,7 @@ def _trusting(ca_bundle: Optional[str]) -> ssl.SSLContext:
     return context
 
 
-def _showing(context: ssl.SSLContext, client: TlsOptions) -> ssl.SSLContext:
+def _load_client_certificate(context: ssl.SSLContext, client: TlsOptions) -> ssl.SSLContext:
     """Load the client certificate, if any, into the TLS context, and return the context. Raises CloudError."""
     if client.certfile:
         try:
@@ -311,11 +311,11 @@ def _receive(connection: socket.socket, end: float) -> Response:
             return response
         if not more:
             raise OSError("the connection ended before the answer did")
-        if len(data) > _LONGEST_ANSWER:
+        if len(data) > _MAX_RESPONSE_BYTES:
             raise ValueError("the answer is too long")
 
 
-def check(response: Response, what: str) -> Response:
+def raise_for_status(response: Response, what: str) -> Response:
     """Return the response if its status is 2xx, or else raise CloudError. `what` names the call in the message."""
     if 200 <= response.status < 300:
         return response

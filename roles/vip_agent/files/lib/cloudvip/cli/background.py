@@ -16,7 +16,7 @@ from cloudvip.base.netdev import NetdevError
 from cloudvip.base.process import ProcessError
 from cloudvip.engines.steering import MoveError
 
-GOES_ON = 3
+STILL_RUNNING = 3
 
 
 class Foreground:
@@ -25,11 +25,11 @@ class Foreground:
     def __init__(self, descriptor: int) -> None:
         self._descriptor = descriptor
 
-    def tell(self, text: str, is_failure: bool) -> None:
+    def print_line(self, text: str, is_failure: bool) -> None:
         """Make the foreground command print a line: to stderr if `is_failure`, or else to stdout."""
         self._send([text, is_failure])
 
-    def dismiss(self, status: int) -> None:
+    def exit_with(self, status: int) -> None:
         """Make the foreground command exit with this status."""
         self._send(status)
 
@@ -41,7 +41,7 @@ class Foreground:
 def run(work: Callable[[Foreground], int], seconds: Optional[float], output: TextIO, errors: TextIO) -> Optional[int]:
     """Run `work` in a forked process, relay its output, and return its exit status.
 
-    Return GOES_ON after `seconds` or Ctrl-C, while the work continues, and None if the process was killed.
+    Return STILL_RUNNING after `seconds` or Ctrl-C, while the work continues, and None if the process was killed.
 
     The caller must not have started any thread. An exiting thread may be loading a library at the moment of the fork,
     and glibc would then abort the child when it loads one too.
@@ -72,7 +72,7 @@ def run(work: Callable[[Foreground], int], seconds: Optional[float], output: Tex
     finally:
         os.close(reader)
     errors.write("cloudvip: the work goes on in the background; cloudvip status shows its progress\n")
-    return GOES_ON
+    return STILL_RUNNING
 
 
 def _work(work: Callable[[Foreground], int], person: Foreground) -> None:
@@ -83,10 +83,10 @@ def _work(work: Callable[[Foreground], int], person: Foreground) -> None:
     for stream in range(3):
         os.dup2(null, stream)
     try:
-        person.dismiss(work(person))
+        person.exit_with(work(person))
     except (ConfigError, MoveError, NetdevError, ProcessError, OSError) as error:
-        person.tell(str(error), True)
-        person.dismiss(1)
+        person.print_line(str(error), True)
+        person.exit_with(1)
     except Exception as error:
-        person.tell(f"{crash.report(error)}; {crash.REMEDY}", True)
-        person.dismiss(1)
+        person.print_line(f"{crash.report(error)}; {crash.REMEDY}", True)
+        person.exit_with(1)

@@ -8,7 +8,7 @@ from typing import Sequence, TextIO
 
 from cloudvip.base.config import CHECKS_MUTED, ConfigError
 from cloudvip.cli.usage import CHECK, EXIT, NO_CONFIG, check_options
-from cloudvip.core.checks import failing_later, load
+from cloudvip.core.checks import load, run_checks_as_user
 
 
 def run(arguments: Sequence[str], output: TextIO, errors: TextIO) -> int:
@@ -31,7 +31,7 @@ def run(arguments: Sequence[str], output: TextIO, errors: TextIO) -> int:
         return 2
     if options.optional and os.path.exists(CHECKS_MUTED):
         return 0
-    reasons = failing_later([checks[name]] if name else list(checks.values()))
+    reasons = run_checks_as_user([checks[name]] if name else list(checks.values()))
     if options.json:
         from cloudvip.base.state import State
 

@@ -301,7 +301,7 @@ def _add_arguments(parser: argparse.ArgumentParser, arguments: Sequence[_Argumen
         parser.add_argument(name, **settings)
 
 
-def _for_any_text(stream: TextIO) -> TextIO:
+def _as_utf8(stream: TextIO) -> TextIO:
     """Reopen an ASCII stream as UTF-8. Python 3.6 uses ASCII in the C locale, but a maintenance reason is any text."""
     if stream.encoding != "ANSI_X3.4-1968":
         return stream
@@ -310,7 +310,7 @@ def _for_any_text(stream: TextIO) -> TextIO:
 
 def run(arguments: Sequence[str], output: TextIO, errors: TextIO, make_mover: Optional[Callable[[], Mover]]) -> int:
     """Run one command and return the exit status, see --help."""
-    parser, output, errors = _parser(), _for_any_text(output), _for_any_text(errors)
+    parser, output, errors = _parser(), _as_utf8(output), _as_utf8(errors)
     options = parser.parse_args(list(arguments))
     command = next((command for command in COMMANDS if command.name == options.command), None)
     if command is None or (command.subcommands and options.subcommand is None):

@@ -58,7 +58,7 @@ def run_claim(call: Invocation) -> int:
 def run_release(call: Invocation) -> int:
     """Release a group by hand, bypassing the engine."""
     group = _begin_manual_move(call)
-    if call.mover.lingering.of(group):
+    if call.mover.lingering.get(group):
         call.output.write(f"{group}: lingers no more\n")
     else:
         _warn(call, _AFTER_RELEASE)
@@ -69,7 +69,7 @@ def _begin_manual_move(call: Invocation) -> str:
     """Validate and return the group name, and set the reason that the history records. Raises ConfigError."""
     group: str = call.options.group
     # A claimed group can be released without a configuration, but a mistyped name must fail.
-    if not is_group_name(group) or not (call.mover.state.claim(group) or call.mover.lingering.was_noted(group)):
+    if not is_group_name(group) or not (call.mover.state.claim(group) or call.mover.lingering.has_record(group)):
         call.mover.config().group(group)
     call.mover.reason = f"a person ran cloudvip {call.options.command}"
     return group
@@ -96,7 +96,7 @@ def run_apply(call: Invocation) -> int:
         config.group(options.group)
     codes = [0]
     for name in [options.group] if options.group else mover.lingering.groups():
-        found = mover.lingering.of(name)
+        found = mover.lingering.get(name)
         if found and mover.lingering.end(name, permitted(config, name, found.vips)):
             output.write(f"{name}: lingers no more\n")
     for name in [options.group] if options.group else sorted(config.groups):
@@ -124,10 +124,10 @@ def run_audit(call: Invocation) -> int:
     mover, options, output = call.mover, call.options, call.output
     if options.group:
         mover.config().group(options.group)
-    from cloudvip.report.status import places
+    from cloudvip.report.status import vip_locations
     from cloudvip.report.status_text import disagreements
 
-    groups = places(mover, mover.config())[0]["groups"]
+    groups = vip_locations(mover, mover.config())[0]["groups"]
     codes = set()
     for name in [options.group] if options.group else groups:
         wrong, unknown = disagreements(groups[name])
@@ -141,12 +141,12 @@ def run_audit(call: Invocation) -> int:
 
 def run_reset_damping(call: Invocation) -> int:
     """Reset this node's flap damping: its failure counts, and its counts of restarts of fenced nodes."""
-    from cloudvip.core.damping import forget_failures
+    from cloudvip.core.damping import reset_failures
     from cloudvip.core.power_on import restarted_nodes
 
-    forget_failures(call.mover.state)
+    reset_failures(call.mover.state)
     for peer in restarted_nodes(call.mover):
-        peer.forget()
+        peer.reset()
     call.mover.log.info("damping: a person ran cloudvip reset-damping")
     call.output.write("this node has forgotten its failures; each other node counts for itself\n")
     return 0
@@ -158,7 +158,7 @@ def run_history(call: Invocation) -> int:
 
     mover, options, output = call.mover, call.options, call.output
     # Store the queued events first, so that the output does not lag behind the history service.
-    HistoryWriter(mover).keep()
+    HistoryWriter(mover).store_new()
     if not options.keep:
         events = history()
         output.write(json.dumps(events, indent=2) + "\n" if options.json else table(events))
@@ -186,7 +186,7 @@ def run_doctor(call: Invocation) -> int:
             if finding.remedy:
                 remedy = finding.remedy.replace("\n", f"\n{'':11}")
                 output.write(f"{'':8}-> {remedy}\n")
-        output.write(verdict.sentence() + "\n")
+        output.write(verdict.summary() + "\n")
     return verdict.exit_status
 
 
@@ -239,12 +239,12 @@ def run_token(call: Invocation) -> int:
 
 def run_adopt(call: Invocation) -> int:
     """Record a claim for each group that this node already serves without one, and settle the groups' services."""
-    from cloudvip.core.adopt import adopt, settle_services
+    from cloudvip.core.adopt import adopt, adopt_services
 
     adopted = [name for name in call.mover.config().groups if adopt(call.mover, name, _ADOPT_SECONDS)]
     call.output.write("".join(f"{name}: adopted\n" for name in adopted))
     for name in call.mover.config().groups:
-        call.output.writelines(line + "\n" for line in settle_services(call.mover, name))
+        call.output.writelines(line + "\n" for line in adopt_services(call.mover, name))
     return 0
 
 

@@ -14,7 +14,7 @@ from cloudvip.cli.targets import MoveTargets
 from cloudvip.core.mover import MOVING, Mover
 from cloudvip.engines.move import PlannedMove, delivered_to, move, wait_for_packets
 from cloudvip.engines.peers import peers
-from cloudvip.engines.registry import deciding
+from cloudvip.engines.registry import active_engine
 from cloudvip.engines.steering import MoveError, Steering
 from cloudvip.report.doctor import doctor
 from cloudvip.report.verdict import NodeVerdict
@@ -68,7 +68,7 @@ def _plan(call: Invocation, config: Config, groups: Sequence[str]) -> Dict[str, 
     if not groups:
         call.output.write("this node holds no group\n")
         return {}
-    steerings, targets = {}, MoveTargets(deciding(config), mover, config, call.options.at_shutdown)
+    steerings, targets = {}, MoveTargets(active_engine(config), mover, config, call.options.at_shutdown)
     for group in groups:
         steering = _steering(call, config, group, targets)
         if steering.source == target:
@@ -79,7 +79,7 @@ def _plan(call: Invocation, config: Config, groups: Sequence[str]) -> Dict[str, 
 
 
 def _steering(call: Invocation, config: Config, group: str, targets: MoveTargets) -> Steering:
-    engine, options = deciding(config), call.options
+    engine, options = active_engine(config), call.options
     if not options.force:
         try:
             return targets.steering(group, options.to)
@@ -107,7 +107,7 @@ def _move(call: Invocation, config: Config, steerings: Dict[str, Steering]) -> i
         try:
             _examine(call.mover, config, steerings)
         except MoveError as error:
-            person.tell(f"{error}. Nothing was moved.", True)
+            person.print_line(f"{error}. Nothing was moved.", True)
             return _REFUSED
         failures = []
 
@@ -115,7 +115,7 @@ def _move(call: Invocation, config: Config, steerings: Dict[str, Steering]) -> i
             failures.append(each.failure)
             text = each.result or f"a move has failed: {each.failure}"
             (call.mover.log.warning if each.failure else call.mover.log.info)("move: " + text)
-            person.tell(text, bool(each.failure))
+            person.print_line(text, bool(each.failure))
 
         move(call.mover, config, steerings, ended, call.options.at_shutdown)
         return int(any(failures))
@@ -136,7 +136,7 @@ def _stand_aside(call: Invocation, config: Config, groups: Sequence[str]) -> int
         raise MoveError("--stand-aside needs a group")
 
     def work(person: background.Foreground) -> int:
-        deciding(config).stand_aside(call.mover, config, groups[0], lambda: person.dismiss(0))
+        active_engine(config).stand_aside(call.mover, config, groups[0], lambda: person.exit_with(0))
         return 0
 
     status = background.run(work, None, call.output, call.errors)

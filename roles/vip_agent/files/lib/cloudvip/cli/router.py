@@ -12,7 +12,7 @@ from cloudvip.core.router.watch import watch
 
 _CHANGES: Dict[str, Callable[[Mover], List[str]]] = {
     "apply": kernel.apply,
-    "close": kernel.close,
+    "close": kernel.disable_forwarding,
     "remove": kernel.remove,
 }
 

@@ -15,10 +15,10 @@ from cloudvip.engines.reply import VerdictReason
 from cloudvip.engines.steering import MoveError, Steering
 from cloudvip.report.connections import connections
 from cloudvip.report.health import health_of
-from cloudvip.report.inquiry import HURRIED, PATIENT, SILENT, inquire, objections
+from cloudvip.report.inquiry import SHORT_VERDICT_TIMEOUT, SILENT, VERDICT_TIMEOUT, inquire, objections
 
 # Seconds to wait for a temporary objection to clear. A standby needs a few to sync the connections of a new holder.
-_PATIENCE = 20.0
+_WAIT_SECONDS = 20.0
 _PAUSE = 0.5
 
 
@@ -30,9 +30,9 @@ class MoveTargets:
 
     def __init__(self, engine: Engine, mover: Mover, config: Config, is_hurried: bool = False) -> None:
         self._engine, self._mover, self._config = engine, mover, config
-        self._deadline = Deadline(mover.clock, _PATIENCE)
-        self._seconds = HURRIED if is_hurried else PATIENT
-        self._asked: Set[str] = set()
+        self._deadline = Deadline(mover.clock, _WAIT_SECONDS)
+        self._seconds = SHORT_VERDICT_TIMEOUT if is_hurried else VERDICT_TIMEOUT
+        self._queried: Set[str] = set()
         self._health: Dict[str, HealthMessage] = {}
         self._verdicts: Dict[str, Sequence[VerdictReason]] = {}
 
@@ -44,7 +44,7 @@ class MoveTargets:
             steering = engine.steering(mover, config, group, wanted)
         except MoveError:
             # The engine sees only the symptom, such as a standby. Prefer the node's own report of cause and remedy.
-            found = self.objections(group, config.node, [wanted] if wanted else others) if engine.steers else {}
+            found = self.objections(group, config.node, [wanted] if wanted else others) if engine.chooses_target else {}
             if found and all(found.values()):
                 raise MoveError(_refusal(found)) from None
             raise
@@ -52,14 +52,14 @@ class MoveTargets:
         if steering.source == wanted or not nodes:
             return steering
         try:
-            fit = self.fit(group, steering.source, nodes)
+            fit = self.eligible(group, steering.source, nodes)
         except MoveError as error:
             raise MoveError(f"{error}. To insist: cloudvip move {group} --force") from None
-        if wanted or not engine.steers or steering.target in fit:
+        if wanted or not engine.chooses_target or steering.target in fit:
             return steering
         return steering_to(engine, mover, config, group, fit)
 
-    def fit(self, group: str, source: str, nodes: Sequence[str]) -> List[str]:
+    def eligible(self, group: str, source: str, nodes: Sequence[str]) -> List[str]:
         """Return the nodes that can take the group from `source`, waiting a while for temporary objections to clear.
 
         Raises MoveError if no node can, or if a run has not finished regrouping the VIPs.
@@ -78,12 +78,12 @@ class MoveTargets:
             if not may_heal or self._deadline.remaining() <= 0:
                 raise MoveError(_refusal(found) or "the cluster has no other node")
             self._mover.clock.sleep(_PAUSE)
-            self._asked.clear()
+            self._queried.clear()
 
     def objections(self, group: str, source: str, nodes: Sequence[str]) -> Dict[str, List[VerdictReason]]:
         """Return, by node, the reasons why it cannot take the group from `source`; an empty list if it can."""
-        if not self._asked.issuperset(nodes):
-            self._ask(nodes)
+        if not self._queried.issuperset(nodes):
+            self._query(nodes)
         health, verdicts = self._health, self._verdicts
         found = {
             node: objections(self._config, group, health.get(source), health.get(node), verdicts.get(node))
@@ -92,19 +92,19 @@ class MoveTargets:
         # A node that has not replied either runs an older version or is down. If it is down, an engine that cannot be
         # given a target would elect an unfit node instead, so treat the silence as an objection.
         is_electable = (found[node] and group not in health[node].ineligible for node in nodes if node in health)
-        if not self._engine.steers and any(is_electable):
+        if not self._engine.chooses_target and any(is_electable):
             found.update((node, [SILENT]) for node in nodes if node not in health and node not in verdicts)
         return found
 
-    def _ask(self, nodes: Sequence[str]) -> None:
+    def _query(self, nodes: Sequence[str]) -> None:
         mover, config = self._mover, self._config
         with contextlib.closing(self._engine.exchange(mover, config)) as exchange:
-            self._health = exchange.ask()
+            self._health = exchange.query()
         others = [node for node in nodes if node != config.node]
         self._verdicts = inquire(self._engine, mover, config, others, self._health, self._seconds)
         shared = connections(mover, config)
         self._health[config.node] = health_of(mover, config)._replace(connections=shared["problem"] if shared else "")
-        self._asked = set(nodes)
+        self._queried = set(nodes)
 
 
 def _refusal(found: Dict[str, List[VerdictReason]]) -> str:

@@ -14,7 +14,7 @@ from cloudvip.base.config import Config, Reader, read
 from cloudvip.base.errors import CloudError, ErrorKind
 from cloudvip.base.state import State
 from cloudvip.clouds.fencing import ANSWER_SECONDS, FenceDriver
-from cloudvip.clouds.flags import is_off_by_default, switched_off
+from cloudvip.clouds.flags import false_options, is_off_by_default
 from cloudvip.clouds.power import Power, PowerGoal
 from cloudvip.clouds.slots import TimedTieBreaker
 
@@ -23,9 +23,9 @@ DIRECTORY = "/usr/sbin"
 ON, OFF = "on", "off"
 # A fence agent's exit status for "the machine is off". An invalid option gives the same status.
 _IS_OFF = 2
-# TimedTieBreaker's `at_once` for fence devices, in seconds. A management controller responds slowly, but this is still
+# TimedTieBreaker's `prompt_seconds` for fence devices. A management controller responds slowly, but this is still
 # less than the other node's fencing delay.
-_AT_ONCE = 8.0
+_PROMPT_SECONDS = 8.0
 
 
 class FenceDevice(NamedTuple):
@@ -40,7 +40,7 @@ def _call(agent: str, options: Mapping[str, str], deadline: Deadline) -> Tuple[i
     """Run a fence agent with the options on stdin, and return its exit status and output. Raises CloudError."""
     lines = "".join(f"{name}={value}\n" for name, value in options.items())
     try:
-        return process.attempt([agent], lines.encode("utf-8"), max(1.0, deadline.remaining()))
+        return process.run_unchecked([agent], lines.encode("utf-8"), max(1.0, deadline.remaining()))
     except process.ProcessError as error:
         raise CloudError(ErrorKind.RETRYABLE, str(error)) from error
 
@@ -60,14 +60,14 @@ class DevicePower(Power):
             )
             for node, reader in ((node, top.object(node)) for node in top.names())
         }
-        crash.hide(*(secret for device in self.devices.values() for secret in device.secrets))
+        crash.register_secrets(*(secret for device in self.devices.values() for secret in device.secrets))
 
     def state(self, instance_id: str, deadline: Deadline) -> str:
         """Query the node's fence device, and return ON or OFF."""
         status, said = self._run(instance_id, "status", min(ANSWER_SECONDS, deadline.remaining()))
         if status != 0 and not (status == _IS_OFF and "status: off" in said.lower()):
             raise self._failure(instance_id, status, said)
-        self.asked, self.answered = self.clock.uptime(), self.clock.now()
+        self.queried_uptime, self.response_time = self.clock.uptime(), self.clock.now()
         return OFF if status else ON
 
     def act(
@@ -87,7 +87,7 @@ class DevicePower(Power):
             raise CloudError(ErrorKind.FATAL, f"there is no fence device for {node}")
         device, deadline = self.devices[node], Deadline(self.clock, seconds)
         options = dict(device.options, action=action)
-        for name in switched_off(device.options):
+        for name in false_options(device.options):
             if device.agent not in self._metadata:
                 self._metadata[device.agent] = _call(device.agent, {"action": "metadata"}, deadline)[1]
             if is_off_by_default(name, self._metadata[device.agent]):
@@ -106,7 +106,7 @@ class DevicePower(Power):
 class DeviceFenceDriver(FenceDriver):
     """Fences the cluster's nodes through their fence devices.
 
-    `own` is empty, because a server often cannot reach its own management controller.
+    `own_instance_id` is empty, because a server often cannot reach its own management controller.
     """
 
     start_seconds = 30.0
@@ -121,7 +121,7 @@ class DeviceFenceDriver(FenceDriver):
         """Return a tie-breaker for a two-node cluster. Larger clusters need none: only the side with quorum fences."""
         if len(self.nodes) != 2:
             return None
-        return TimedTieBreaker(self._devices, self._state, sorted(self.nodes).index(self._node), _AT_ONCE)
+        return TimedTieBreaker(self._devices, self._state, sorted(self.nodes).index(self._node), _PROMPT_SECONDS)
 
     def monitor(self, deadline: Deadline) -> None:
         """Check only that the fence agents are installed.

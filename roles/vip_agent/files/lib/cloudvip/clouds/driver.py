@@ -58,9 +58,9 @@ class Location(NamedTuple):
     refused: the location is unknown because a permission is missing.
     rival: describes another machine that also answers for the VIP; always empty in an exclusive cloud.
     contested: the rival is a node of this cluster.
-    lasting: the location is unknown because of a permanent error.
-    doubtful: ELSEWHERE may come from a stale read.
-    unseen: no read has confirmed this node's latest claim yet.
+    permanent: the location is unknown because of a permanent error.
+    maybe_stale: ELSEWHERE may come from a stale read.
+    unconfirmed: no read has confirmed this node's latest claim yet.
     partly: the VIP is elsewhere, but one of its parts, such as a route, points here.
     free: the VIP is not assigned to any interface.
     missing: describes the parts that no node could get; `presence` refers to the remaining parts.
@@ -74,9 +74,9 @@ class Location(NamedTuple):
     refused: bool = False
     rival: str = ""
     contested: bool = False
-    lasting: bool = False
-    doubtful: bool = False
-    unseen: bool = False
+    permanent: bool = False
+    maybe_stale: bool = False
+    unconfirmed: bool = False
     partly: bool = False
     free: bool = False
     missing: str = ""
@@ -84,13 +84,13 @@ class Location(NamedTuple):
     remedy: str = ""
 
 
-def unknown(error: CloudError) -> Location:
+def unknown_location(error: CloudError) -> Location:
     """Return the UNKNOWN location for a VIP whose lookup failed with `error`."""
     refused, lasting = error.kind is ErrorKind.PERMISSION, error.kind is ErrorKind.FATAL
-    return Location(Presence.UNKNOWN, str(error), refused=refused, lasting=lasting, remedy=error.remedy)
+    return Location(Presence.UNKNOWN, str(error), refused=refused, permanent=lasting, remedy=error.remedy)
 
 
-def nowhere(missing: str) -> Location:
+def gone_location(missing: str) -> Location:
     """Return the location for a VIP whose cloud objects are all missing, so that no node can claim it."""
     return Location(Presence.ELSEWHERE, missing, missing=missing, gone=True)
 
@@ -101,7 +101,7 @@ class NodeView:
     config_file: the configuration under test, which during a trial is not the active one.
     by_interface: one VIP of each interface, by interface name.
     primary: the node's own addresses, as the cloud reports them.
-    held: the location of each VIP, by address; empty until a check has looked it up.
+    locations: the location of each VIP, by address; empty until a check has looked it up.
     """
 
     def __init__(self, config: Config, config_file: str, state: State, deadline: Deadline) -> None:
@@ -115,7 +115,7 @@ class NodeView:
             self.by_interface.setdefault(vip.interface, vip)
         self.interfaces: List[Interface] = []
         self.primary: Set[str] = set()
-        self.held: Dict[str, Location] = {}
+        self.locations: Dict[str, Location] = {}
 
     def at_most(self, seconds: float) -> float:
         """Return `seconds`, capped to the time left until doctor's deadline."""
@@ -140,7 +140,7 @@ class Driver(abc.ABC):
     def locate(self, vips: Sequence[Vip], deadline: Deadline) -> Dict[str, Location]:
         """Return where the cloud delivers each VIP, by address; UNKNOWN if the cloud does not respond."""
 
-    def others(self, vips: Sequence[Vip], deadline: Deadline) -> Dict[str, str]:
+    def held_by_others(self, vips: Sequence[Vip], deadline: Deadline) -> Dict[str, str]:
         """Map the address of each VIP that another machine is known to have to the cloud's ID of that interface.
 
         VIPs whose cloud objects are gone are included, with an empty string.

@@ -17,22 +17,22 @@ class TieBreaker(abc.ABC):
     """Prevents a fence race: a node of a pair takes its turn before it switches off the other one."""
 
     @abc.abstractmethod
-    def take(self, deadline: Deadline) -> None:
+    def acquire(self, deadline: Deadline) -> None:
         """Acquire this node's turn to fence. Raises CloudError if the other node has the turn, or may have it."""
 
     @abc.abstractmethod
-    def over(self) -> str:
+    def expiry_reason(self) -> str:
         """Return a reason if this node's turn has expired, for example during a stall, or else an empty string."""
 
     @abc.abstractmethod
-    def end(self, deadline: Deadline) -> None:
+    def release(self, deadline: Deadline) -> None:
         """Give up the turn, after the other node has been switched off."""
 
 
 class FenceDriver(abc.ABC):
     """The base class of fencing backends: the instances that this node can switch off. The methods raise CloudError.
 
-    own: this node's instance ID; empty if its power state cannot be read from here.
+    own_instance_id: this node's instance ID; empty if its power state cannot be read from here.
     nodes: the instance ID of each cluster node, by name.
     """
 
@@ -42,7 +42,7 @@ class FenceDriver(abc.ABC):
 
     def __init__(self, power: Power, own: str, nodes: Dict[str, str]) -> None:
         self.power = power
-        self.own = own
+        self.own_instance_id = own
         self.nodes = nodes
 
     @abc.abstractmethod
@@ -71,13 +71,13 @@ def examine_fencing(instances: InstancePower, nodes: Dict[str, str], deadline: D
     for name, instance_id in nodes.items():
         subject = "fencing of " + name
         try:
-            state = instances.known(instances.state(instance_id, deadline))
+            state = instances.require_known(instances.state(instance_id, deadline))
             if state in instances.on.done:
-                instances.ask_to_stop(instance_id, deadline)
+                instances.check_may_stop(instance_id, deadline)
         except CloudError as error:
             text = f"its state is unknown: {error}"
             wait = failure(subject, text, error.remedy or "the cluster would try again", temporary=True)
-            yield instances.refused(subject, error) or wait
+            yield instances.denial_finding(subject, error) or wait
             continue
         advice = instances.advice(instance_id, state)
         if advice:
@@ -91,9 +91,9 @@ def examine_fencing(instances: InstancePower, nodes: Dict[str, str], deadline: D
 def _start(instances: InstancePower, subject: str, instance_id: str, deadline: Deadline) -> Optional[Finding]:
     """Return a warning if this node may not restart the instance after fencing it, or else None."""
     try:
-        instances.ask_to_start(instance_id, deadline)
+        instances.check_may_start(instance_id, deadline)
     except CloudError as error:
-        refusal = instances.refused(subject, error) if error.kind is ErrorKind.PERMISSION else None
+        refusal = instances.denial_finding(subject, error) if error.kind is ErrorKind.PERMISSION else None
         if refusal:
             return warning(subject, f"{instance_id} would stay off after a fencing: {error}", refusal.remedy)
     return None

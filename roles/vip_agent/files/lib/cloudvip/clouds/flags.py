@@ -13,7 +13,7 @@ _FALSE = ("0", "no", "off", "false")
 _HARMFUL = ("ssl_insecure", "missing_as_off")
 
 
-def switched_off(options: Mapping[str, str]) -> List[str]:
+def false_options(options: Mapping[str, str]) -> List[str]:
     """Return the names of the options with a false-like value. These may include non-flags, such as `plug: 0`."""
     return [name for name, value in options.items() if value.strip('" ').lower() in _FALSE]
 

@@ -20,8 +20,8 @@ class PowerGoal(NamedTuple):
 
     done: states that prove that the action has finished.
     under_way: states in which to wait.
-    lost: states from which the goal cannot be reached.
-    gentle: `under_way` states that may come from another client's graceful action, so ours is still sent once.
+    dead_ends: states from which the goal cannot be reached.
+    graceful: `under_way` states that may come from another client's graceful action, so ours is still sent once.
 
     In any other state, the action is sent repeatedly, because a rejected action may be accepted later.
     """
@@ -29,8 +29,8 @@ class PowerGoal(NamedTuple):
     action: str
     done: Tuple[str, ...]
     under_way: Tuple[str, ...]
-    lost: Tuple[str, ...] = ()
-    gentle: Tuple[str, ...] = ()
+    dead_ends: Tuple[str, ...] = ()
+    graceful: Tuple[str, ...] = ()
 
 
 class Power(abc.ABC):
@@ -38,8 +38,8 @@ class Power(abc.ABC):
 
     off, on: the goals of stopping and of starting an instance.
     booting: the state that shows that a start has begun, for callers that do not wait for the boot.
-    asked, answered: for TimedTieBreaker, this node's uptime at the last state query, and the response's wall-clock
-        time.
+    queried_uptime, response_time: for TimedTieBreaker, this node's uptime at the last state query, and the response's
+        wall-clock time.
     """
 
     # A hint for the operator if an accepted start fails, in clouds where that has a common cause.
@@ -50,7 +50,7 @@ class Power(abc.ABC):
         self.off = off
         self.on = on
         self.started = on._replace(done=(*on.done, booting))
-        self.asked = self.answered = 0.0
+        self.queried_uptime = self.response_time = 0.0
 
     @abc.abstractmethod
     def state(self, instance_id: str, deadline: Deadline) -> str:
@@ -67,7 +67,7 @@ class Power(abc.ABC):
         del state
         return ""
 
-    def known(self, state: str) -> str:
+    def require_known(self, state: str) -> str:
         """Return `state` unchanged, or raise CloudError if the agent does not know it, such as a newly added value."""
         if self.unrecognised(state):
             raise CloudError(ErrorKind.RETRYABLE, self._unknown_value(state))
@@ -81,7 +81,7 @@ class Power(abc.ABC):
         del instance_id, state
         return ""
 
-    def reach(
+    def drive_to(
         self,
         instance_id: str,
         goal: PowerGoal,
@@ -106,12 +106,12 @@ class Power(abc.ABC):
                 found = self.state(instance_id, deadline)
                 states.add(found)
                 is_done = found in goal.done
-                if not is_done and found not in goal.under_way + goal.lost:
+                if not is_done and found not in goal.under_way + goal.dead_ends:
                     refusal = may_act()
                     if refusal:
                         raise CloudError(ErrorKind.FATAL, refusal)
                     found, is_sent = self.act(instance_id, goal.action, deadline, may_send), True
-                elif found in goal.gentle and not is_sent:
+                elif found in goal.graceful and not is_sent:
                     is_sent = True
                     # Ignore a rejection, because the action in progress also leads to the goal.
                     with contextlib.suppress(CloudError):
@@ -122,7 +122,7 @@ class Power(abc.ABC):
                 if is_done:
                     return
                 advice = self.advice(instance_id, found) if goal is self.off else ""
-                kind = ErrorKind.FATAL if found in goal.lost else ErrorKind.RETRYABLE
+                kind = ErrorKind.FATAL if found in goal.dead_ends else ErrorKind.RETRYABLE
                 problem = CloudError(kind, f"it is {found}{advice and '; ' + advice}")
                 pause = _PAUSE
             except CloudError as error:
@@ -164,13 +164,13 @@ class InstancePower(Power):
     """Power control of a cloud's instances, where permissions can be tested without stopping or starting anything."""
 
     @abc.abstractmethod
-    def ask_to_stop(self, instance_id: str, deadline: Deadline) -> None:
+    def check_may_stop(self, instance_id: str, deadline: Deadline) -> None:
         """Raise CloudError if this node may not stop the running instance. Does not stop it."""
 
-    def ask_to_start(self, instance_id: str, deadline: Deadline) -> None:
+    def check_may_start(self, instance_id: str, deadline: Deadline) -> None:
         """Raise CloudError if this node may not start the instance. A no-op unless starting has its own permission."""
         del instance_id, deadline
 
     @abc.abstractmethod
-    def refused(self, subject: str, error: CloudError) -> Optional[Finding]:
+    def denial_finding(self, subject: str, error: CloudError) -> Optional[Finding]:
         """Return a finding with a remedy if `error` means that the call was denied, or None if it may be transient."""

@@ -11,13 +11,13 @@ from cloudvip.clouds.power import Power
 
 # Name of the state file that records an attempt to fence the other node, until that node is confirmed off.
 _TRIED = "fencing"
-_MEMORY = 600.0
+_ATTEMPT_TTL = 600.0
 # The cluster delays the fencing by one node of a pair by ten seconds. A node whose first state query succeeds within
-# _AT_ONCE seconds sends its stop immediately. Otherwise it waits _BOTH seconds, until the other node has begun too.
-_AT_ONCE, _BOTH = 4.0, 25.0
-# The time slots, in seconds of a clock that both nodes read. Each node owns the first _OWN seconds of its _HALF of a
-# period. It must send within _USE seconds, so that the stop takes effect before the other node's half begins.
-_HALF, _OWN, _USE = 20.0, 8.0, 4.0
+# _PROMPT_SECONDS sends its stop immediately. Otherwise it waits _PEER_START_SECONDS, until the other has begun too.
+_PROMPT_SECONDS, _PEER_START_SECONDS = 4.0, 25.0
+# Time slots, in seconds of a clock that both nodes read. Each node owns the first _SLOT_SECONDS of its _HALF_PERIOD.
+# It must send within _SEND_SECONDS, so that the stop takes effect before the other node's half begins.
+_HALF_PERIOD, _SLOT_SECONDS, _SEND_SECONDS = 20.0, 8.0, 4.0
 
 
 class TimedTieBreaker(TieBreaker):
@@ -27,32 +27,32 @@ class TimedTieBreaker(TieBreaker):
     at_once: if the first state query succeeds within this many seconds, fence without waiting for a slot.
     """
 
-    def __init__(self, power: Power, state: State, number: int, at_once: float = _AT_ONCE) -> None:
+    def __init__(self, power: Power, state: State, number: int, at_once: float = _PROMPT_SECONDS) -> None:
         self._power = power
         self._state = state
         self._clock = power.clock
         self._begin = self._clock.uptime()
         tried = (self._state.read(_TRIED) or {}).get("at", -math.inf)
-        self._is_first = not 0 <= self._begin - tried < _MEMORY
+        self._is_first = not 0 <= self._begin - tried < _ATTEMPT_TTL
         self._state.write(_TRIED, {"at": self._begin})
         self._number = number
-        self._at_once = at_once
+        self._prompt_seconds = at_once
         self._end = 0.0
 
-    def take(self, deadline: Deadline) -> None:
+    def acquire(self, deadline: Deadline) -> None:
         """Acquire the turn to fence if the last state query was prompt or in this node's slot, or raise CloudError."""
         del deadline
-        waited = self._power.asked - self._begin
-        if not (self._is_first and waited < self._at_once):
-            second = self._power.answered % (2 * _HALF) - self._number * _HALF
-            if (self._is_first and waited < _BOTH) or not 0 <= second < _OWN:
+        waited = self._power.queried_uptime - self._begin
+        if not (self._is_first and waited < self._prompt_seconds):
+            second = self._power.response_time % (2 * _HALF_PERIOD) - self._number * _HALF_PERIOD
+            if (self._is_first and waited < _PEER_START_SECONDS) or not 0 <= second < _SLOT_SECONDS:
                 raise CloudError(ErrorKind.RETRYABLE, "it is the turn of the other node")
-        self._end = self._power.asked + _USE
+        self._end = self._power.queried_uptime + _SEND_SECONDS
 
-    def over(self) -> str:
+    def expiry_reason(self) -> str:
         return "" if self._clock.uptime() < self._end else "this node was too slow to use its turn"
 
-    def end(self, deadline: Deadline) -> None:
+    def release(self, deadline: Deadline) -> None:
         """Delete the record of the fencing attempt, so that the next fencing counts as a first attempt."""
         del deadline
         self._state.remove(_TRIED)

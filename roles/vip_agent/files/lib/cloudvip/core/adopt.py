@@ -10,7 +10,7 @@ from cloudvip.base.process import ProcessError
 from cloudvip.base.state import BusyError
 from cloudvip.base.systemd import Unit, systemctl
 from cloudvip.core.mover import Mover, observations
-from cloudvip.core.services import configured
+from cloudvip.core.services import configured_services
 
 # Timeout for stopping a service, in seconds. It is long because the unit has its own stop timeout.
 _STOP = 3600.0
@@ -53,19 +53,19 @@ def adopt(mover: Mover, name: str, seconds: float) -> bool:
     return True
 
 
-def settle_services(mover: Mover, name: str) -> Iterator[str]:
+def adopt_services(mover: Mover, name: str) -> Iterator[str]:
     """Keep a new group's services running if this node holds the group, or else stop them and yield a line for each.
 
     Raises ConfigError, OSError and ProcessError.
     """
-    for service in reversed(configured(mover.config().file, name)):
+    for service in reversed(configured_services(mover.config().file, name)):
         unit = Unit(service.unit, _STOP, systemctl)
         if not unit.awaits_adoption():
             continue
         if mover.state.has_claim(name):
             unit.permit()
             continue
-        problem = unit.do("stop")
+        problem = unit.run_verb("stop")
         if problem:
             raise ProcessError(problem)
         unit.forbid()

@@ -42,7 +42,7 @@ class ClaimLocations(NamedTuple):
             if address in claim.pending and not _parts(claim.pending[address]) <= _parts(place.missing)
         }
 
-    def free(self, claim: Claim) -> Set[str]:
+    def unclaimed(self, claim: Claim) -> Set[str]:
         """Return the addresses of the VIPs that no other node has claimed: the unassigned and the recreated ones."""
         return {address for address, place in self.places.items() if place.free} | self.recreated(claim)
 
@@ -66,14 +66,18 @@ class ClaimLocations(NamedTuple):
             if place.presence is Presence.ELSEWHERE and not place.free and not self.is_with_peer(place)
         }
 
-    def is_doubtful_takeover(self, claim: Claim) -> bool:
+    def is_unconfirmed_takeover(self, claim: Claim) -> bool:
         """Return whether the cloud shows the whole group on another node, in reads that may be stale."""
         places = self.existing()
         is_whole = all(self.is_with_peer(place) and not place.partly for place in places.values())
-        return is_whole and any(place.doubtful for place in places.values()) and not places.keys() <= self.free(claim)
+        return (
+            is_whole
+            and any(place.maybe_stale for place in places.values())
+            and not places.keys() <= self.unclaimed(claim)
+        )
 
 
-def ask(mover: Mover, claim: Claim, deadline: Deadline) -> ClaimLocations:
+def locate_claimed(mover: Mover, claim: Claim, deadline: Deadline) -> ClaimLocations:
     """Query the cloud for the location of each claimed VIP. If the query fails, all locations are UNKNOWN."""
     try:
         config = mover.config()

@@ -23,13 +23,13 @@ from cloudvip.base.netdev import NetdevError
 from cloudvip.base.state import BusyError
 from cloudvip.clouds.driver import Location
 from cloudvip.core import events
-from cloudvip.core.answer import ClaimLocations, ask
-from cloudvip.core.mover import APPLY_LATER, AUDITED, HAS_FENCED, LET_GO, ClaimFailures, Mover, Result, observations
+from cloudvip.core.answer import ClaimLocations, locate_claimed
+from cloudvip.core.mover import APPLY_LATER, AUDITED, HAS_FENCED, YIELDED, ClaimFailures, Mover, Result, observations
 
 # Seconds: the minimum interval between audits, the maximum random delay before an audit, and an audit's timeout.
-_FRESH = 30.0
+_MIN_INTERVAL = 30.0
 _JITTER = 3.0
-_LONGEST = 10.0
+_TIMEOUT = 10.0
 # Seconds for which the VIPs are announced again after an audit has found a second holder. This lasts until the next
 # audit of either node.
 _CONTEST = 75.0
@@ -58,12 +58,12 @@ def audit(
         claim = mover.state.claim(name)
         if claim is None or not claim.complete:
             return local
-        answer = ask(mover, claim, Deadline(mover.clock, min(seconds, _LONGEST)))
+        answer = locate_claimed(mover, claim, Deadline(mover.clock, min(seconds, _TIMEOUT)))
         decision = _decide(mover, claim, answer, None)
         return Result(decision.outcome, decision.reason)
     last = mover.state.read(AUDITED + name)
     if last:
-        if 0 <= mover.clock.now() - last.get("at", 0.0) < _FRESH:
+        if 0 <= mover.clock.now() - last.get("at", 0.0) < _MIN_INTERVAL:
             return local
         # The jitter keeps clusters that were started together from calling the API at once. The first audit after a
         # claim is not delayed, because the cluster starts nothing else until that audit has ended.
@@ -89,13 +89,13 @@ def audit(
 
 def _decide(mover: Mover, claim: Claim, answer: ClaimLocations, not_again: Optional[Set[str]]) -> Decision:
     """Decide what the audit does. not_again: the addresses not to take back now; None for a read-only audit."""
-    free, foreign = answer.free(claim), answer.foreign()
+    free, foreign = answer.unclaimed(claim), answer.foreign()
     seen = [
         s._replace(
             cloud=place.presence,
-            doubtful=place.doubtful or place.partly,
+            maybe_stale=place.maybe_stale or place.partly,
             gone=place.gone,
-            free=s.vip.address in free,
+            unclaimed=s.vip.address in free,
             foreign=s.vip.address in foreign,
         )
         for s in observations(None, claim, mover.interfaces())
@@ -113,7 +113,7 @@ class _RepairingAudit:
         self._split, self._may_be_split = split, may_be_split
         self._began, self._now = mover.clock.monotonic(), mover.clock.now()
         # Keep the audit short: the cluster runs one operation of a group at a time, so a stop has to wait for it.
-        self._deadline = Deadline(mover.clock, min(seconds, _LONGEST))
+        self._deadline = Deadline(mover.clock, min(seconds, _TIMEOUT))
         self._before = mover.state.read(AUDITED + claim.group) or {}
         # By address: how often the VIP was taken back, and the time of the last attempt.
         self._counts: Dict[str, Any] = self._before.get("reclaims", {})
@@ -124,25 +124,27 @@ class _RepairingAudit:
     def run(self, may_send: Callable[[], str]) -> Result:
         """Audit the group, repair what can be repaired, and store the findings. Raises NetdevError and OSError."""
         mover, claim, name = self._mover, self._claim, self._name
-        answer = ask(mover, claim, self._deadline)
+        answer = locate_claimed(mover, claim, self._deadline)
         config = answer.config
         # A stale read looks the same as a takeover by another node. Claiming again is harmless after a stale read, but
         # in a split brain the two halves would take the group in turns. Waiting is safe in both cases.
-        is_waiting = answer.is_doubtful_takeover(claim) and (self._may_be_split or bool(self._unreachable()))
-        not_again = self._not_again(answer)
+        is_waiting = answer.is_unconfirmed_takeover(claim) and (self._may_be_split or bool(self._unreachable()))
+        not_again = self._not_to_reclaim(answer)
         decision = _decide(mover, claim, answer, set(answer.places) if is_waiting else not_again)
         self._given_up = self._describe_given_up(answer, not_again)
-        events.note_loss(mover.state, mover.clock, events.TAKEN, name, self._taken(answer))
+        events.record_loss(mover.state, mover.clock, events.TAKEN, name, self._taken(answer))
         if decision.remove:
-            return self._let_go(answer, decision.reason)
+            return self._give_up_group(answer, decision.reason)
         unmoved = ClaimFailures({}, {})
         if config and decision.assign:
-            unmoved = mover.move(decision._replace(add=()), [], config, self._deadline, may_send, self._fields)
-            if answer.existing().keys() <= (answer.free(claim) | answer.foreign()) & unmoved.failed.keys():
+            unmoved = mover.assign_and_add(
+                decision._replace(add=()), [], config, self._deadline, may_send, self._fields
+            )
+            if answer.existing().keys() <= (answer.unclaimed(claim) | answer.foreign()) & unmoved.failed.keys():
                 # No node serves any VIP of the group and this node cannot claim one, so let another node try.
-                return self._let_go(answer, "; ".join(unmoved.failed.values()))
-        places = self._after(answer, decision.assign, unmoved)
-        self._is_new = self._keep_pending(places)
+                return self._give_up_group(answer, "; ".join(unmoved.failed.values()))
+        places = self._count_reclaims(answer, decision.assign, unmoved)
+        self._is_new = self._record_pending(places)
         problems = [*answer.unknown(), *unmoved.failed.values(), *(place.missing for place in places.values())]
         # Retry pending changes only while the cloud delivers a VIP here, or two holders would take the group in turns.
         presences = {place.presence for place in places.values() if not place.gone}
@@ -161,7 +163,7 @@ class _RepairingAudit:
         fenced = (self._mover.state.read(HAS_FENCED) or {}).get("at", 0.0)
         return {} if 0 <= self._now - fenced < HOLD_DOWN else self._split()
 
-    def _not_again(self, answer: ClaimLocations) -> Set[str]:
+    def _not_to_reclaim(self, answer: ClaimLocations) -> Set[str]:
         """Return the addresses not to take back now: they are in back-off, at the retry limit, or in another group."""
         found = {address for address, (n, last) in self._counts.items() if not may_take_back(n, last, self._now)}
         # No retry limit applies after a stale read, where a claim is harmless, or to the part of a VIP that a peer has
@@ -169,9 +171,9 @@ class _RepairingAudit:
         found -= {
             address
             for address, place in answer.places.items()
-            if place.doubtful or (place.partly and answer.is_with_peer(place))
+            if place.maybe_stale or (place.partly and answer.is_with_peer(place))
         }
-        found -= answer.free(self._claim)
+        found -= answer.unclaimed(self._claim)
         # A VIP that is moving to another group belongs to that group, whose holder may apply the change first.
         return found | answer.of_other_groups(self._name)
 
@@ -191,24 +193,26 @@ class _RepairingAudit:
             return {}
         explained = answer.of_other_groups(self._name) | answer.recreated(self._claim)
         return {
-            address: f"the cloud delivers {address} to {config.holder(place.owner)}"
+            address: f"the cloud delivers {address} to {config.node_name(place.owner)}"
             for address, place in answer.existing().items()
             if place.presence is Presence.ELSEWHERE and address not in explained
             # A stale read shows the previous holder. In the first audit after a claim, it may show any owner.
-            if not place.unseen or (self._before and not answer.is_with_peer(place))
+            if not place.unconfirmed or (self._before and not answer.is_with_peer(place))
         }
 
-    def _let_go(self, answer: ClaimLocations, reason: str) -> Result:
+    def _give_up_group(self, answer: ClaimLocations, reason: str) -> Result:
         mover, name = self._mover, self._name
         self._fields["vips"] = mover.remove_addresses(name)
         split = self._unreachable() if any(map(answer.is_with_peer, answer.existing().values())) else {}
-        mover.state.write(LET_GO + name, {"at": self._before.get(_DOUBTED, self._now), "split": split})
-        events.note(mover.state, mover.clock, events.LET_GO, name, len(self._claim.vips), reason)
-        return mover.finish(Operation.AUDIT, name, Result(Outcome.NOT_RUNNING, reason), self._began, self._fields)
+        mover.state.write(YIELDED + name, {"at": self._before.get(_DOUBTED, self._now), "split": split})
+        events.record_event(mover.state, mover.clock, events.GAVE_UP, name, len(self._claim.vips), reason)
+        return mover.log_result(Operation.AUDIT, name, Result(Outcome.NOT_RUNNING, reason), self._began, self._fields)
 
-    def _after(self, answer: ClaimLocations, asked: Sequence[Vip], unmoved: ClaimFailures) -> Dict[str, Location]:
+    def _count_reclaims(
+        self, answer: ClaimLocations, asked: Sequence[Vip], unmoved: ClaimFailures
+    ) -> Dict[str, Location]:
         """Count the attempts to take VIPs back, and return the location of every VIP after these attempts."""
-        places, free = dict(answer.places), answer.free(self._claim)
+        places, free = dict(answer.places), answer.unclaimed(self._claim)
         for address in (vip.address for vip in asked):
             # The retry limit ends a fight with another owner, so it does not apply to unassigned addresses.
             if address not in free:
@@ -217,20 +221,20 @@ class _RepairingAudit:
                 places[address] = Location(Presence.HERE, missing=unmoved.missing.get(address, ""))
         return places
 
-    def _keep_pending(self, places: Dict[str, Location]) -> bool:
+    def _record_pending(self, places: Dict[str, Location]) -> bool:
         """Record the missing cloud objects in the claim and the history. Return whether the pending VIPs changed."""
         mover, claim = self._mover, self._claim
         # Right after a claim, a stale read may report an object as missing although the claim has found it.
         missing = {
-            a: place.missing for a, place in places.items() if place.missing and (self._before or not place.unseen)
+            a: place.missing for a, place in places.items() if place.missing and (self._before or not place.unconfirmed)
         }
         served = [a for a, place in places.items() if place.presence is Presence.HERE and not place.missing]
         pending = {a: reason for a, reason in {**claim.pending, **missing}.items() if a not in served}
         if pending != claim.pending:
             with contextlib.suppress(OSError):
                 mover.state.write_claim(claim._replace(pending=pending))
-        events.note_loss(mover.state, mover.clock, events.MISSING, self._name, missing)
-        events.note_served(mover.state, mover.clock, self._name, served)
+        events.record_loss(mover.state, mover.clock, events.MISSING, self._name, missing)
+        events.record_restored(mover.state, mover.clock, self._name, served)
         return pending != claim.pending
 
     def _finish(
@@ -245,7 +249,7 @@ class _RepairingAudit:
         is_new = is_new or self._given_up != before.get(_GIVEN_UP, "")
         if decision.assign or "problem" in self._fields or is_new or self._is_new:
             fields = dict(self._fields, vips=len(self._claim.vips), problem=problem)
-            mover.finish(Operation.AUDIT, name, result, self._began, fields)
+            mover.log_result(Operation.AUDIT, name, result, self._began, fields)
         seen = {"at": self._now, "cloud": cloud, "problem": problem, "reclaims": self._counts}
         if rivals:
             seen["rivals"] = rivals

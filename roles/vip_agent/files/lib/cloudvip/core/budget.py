@@ -15,7 +15,7 @@ from cloudvip.core.mover import Mover
 # At most LIMIT moves in _WINDOW seconds: an hour, plus a minute for the delay between spend() and the move.
 LIMIT, _WINDOW = 3, 3660
 # Back-off after the latest move, in seconds, indexed by the number of moves since the back-off was reset.
-_PAUSES = (0, 30, 60, _WINDOW, 7200, 14400)
+_BACKOFFS = (0, 30, 60, _WINDOW, 7200, 14400)
 # Seconds for which a holder has to be healthy to reset the back-off.
 LONG_HEALTH = 7200
 # Moves stored per group. They never expire by age, or a node that was switched off would bring them back as recent.
@@ -58,22 +58,22 @@ class MoveBudget:
     def __init__(self, mover: Mover) -> None:
         self._state, self._disk, self._clock = mover.state, mover.durable, mover.clock
 
-    def wait(self, group: str) -> float:
+    def backoff_left(self, group: str) -> float:
         """Return the seconds until the group may make its next voluntary move; 0 if it may move now."""
         moves = [move for move in self._load()[0] if move.group == group]
         ages = sorted(move.age for move in moves)
         if not ages:
             return 0
-        pause = _PAUSES[min(sum(not move.forgiven for move in moves), len(_PAUSES) - 1)]
+        pause = _BACKOFFS[min(sum(not move.forgiven for move in moves), len(_BACKOFFS) - 1)]
         return max(0, pause - ages[0], _WINDOW - ages[LIMIT - 1] if len(ages) >= LIMIT else 0)
 
     def is_exhausted(self, group: str) -> bool:
         """Return whether the group's remaining back-off is longer than the short pauses between its first moves."""
-        return self.wait(group) > _PAUSES[LIMIT - 1]
+        return self.backoff_left(group) > _BACKOFFS[LIMIT - 1]
 
     def refusal(self, group: str) -> str:
         """Return why the group may not make a voluntary move now; empty if it may."""
-        seconds = self.wait(group)
+        seconds = self.backoff_left(group)
         return f"{TOO_OFTEN}, and the next automatic move is allowed in {duration(seconds)}" if seconds else ""
 
     def spend(self, group: str, node: str) -> VoluntaryMove:
@@ -109,8 +109,8 @@ class MoveBudget:
             return [], False
         # The monotonic clock restarts at a boot. With or without a reboot, `elapsed` is a lower bound.
         elapsed = now - saved_at if now >= saved_at else now
-        is_due = (now < saved_at or elapsed >= _SAVE_INTERVAL) and any(move.age < _PAUSES[-1] for move in moves)
-        return [move._replace(age=min(move.age + elapsed, _PAUSES[-1])) for move in moves], is_due
+        is_due = (now < saved_at or elapsed >= _SAVE_INTERVAL) and any(move.age < _BACKOFFS[-1] for move in moves)
+        return [move._replace(age=min(move.age + elapsed, _BACKOFFS[-1])) for move in moves], is_due
 
     def _save(self, moves: List[VoluntaryMove]) -> None:
         stored = {"at": self._clock.monotonic(), "moves": moves}

@@ -34,7 +34,7 @@ _PROC = "/proc"
 # The kernel truncates a process's name in /proc/PID/comm to this many characters.
 _COMM = 15
 # Maximum number of characters of a script's output in a failure reason.
-_LONGEST = 300
+_MAX_OUTPUT = 300
 _URL = re.compile(r"http://((\[[^\]]+\]|[^/?#:@\[\]]+)(?::([0-9]*))?)([/?][^#]*)?(?:#.*)?\Z", re.IGNORECASE)
 _STATUS = re.compile(rb"HTTP/1\.[0-9] ([0-9]{3})\b")
 
@@ -127,7 +127,7 @@ def _http(reader: Reader) -> _Run:
     return run
 
 
-def is_called(pid: str, name: str) -> bool:
+def process_has_name(pid: str, name: str) -> bool:
     """Return whether the process `pid` runs the program `name`. A zombie has no command line, and never matches."""
     try:
         with open(f"{_PROC}/{pid}/cmdline", "rb") as stream:
@@ -145,7 +145,7 @@ def _process(reader: Reader) -> _Run:
 
     def run(seconds: float) -> str:
         del seconds
-        found = any(is_called(pid, name) for pid in os.listdir(_PROC) if pid.isdigit())
+        found = any(process_has_name(pid, name) for pid in os.listdir(_PROC) if pid.isdigit())
         return "" if found else f"no process is called {name}"
 
     return run
@@ -166,7 +166,7 @@ def _script(reader: Reader) -> _Run:
         try:
             process.run(argv, timeout=seconds, session=True)
         except process.ProcessError as error:
-            return " ".join(str(error).split())[:_LONGEST]
+            return " ".join(str(error).split())[:_MAX_OUTPUT]
         return ""
 
     return run
@@ -198,7 +198,7 @@ def load(path: str) -> List[Check]:
     return [parse(reader, user) for reader in top.objects("checks")]
 
 
-def failing(checks: Iterable[Check], seconds: float = math.inf) -> Dict[str, str]:
+def run_checks(checks: Iterable[Check], seconds: float = math.inf) -> Dict[str, str]:
     """Run the checks in parallel, and return the reason of each failed check by its name.
 
     seconds: an upper limit for each check's own timeout.
@@ -224,7 +224,7 @@ def failing(checks: Iterable[Check], seconds: float = math.inf) -> Dict[str, str
     return reasons
 
 
-def failing_later(checks: Sequence[Check], seconds: float = math.inf) -> Dict[str, str]:
+def run_checks_as_user(checks: Sequence[Check], seconds: float = math.inf) -> Dict[str, str]:
     """Run the checks as the engine will, as their unprivileged user, and return the failure reasons by name.
 
     Run as root, a check would see processes, files and sockets that are hidden from that user. fapolicyd also lets root
@@ -232,7 +232,7 @@ def failing_later(checks: Sequence[Check], seconds: float = math.inf) -> Dict[st
     """
     name = checks[0].user if checks else _ROOT
     if os.geteuid() != 0 or name == _ROOT:
-        return failing(checks, seconds)
+        return run_checks(checks, seconds)
     import pwd
 
     # Script checks need this module. Load it now, because only root can read the open archive.
@@ -253,7 +253,7 @@ def failing_later(checks: Sequence[Check], seconds: float = math.inf) -> Dict[st
             os.setuid(account.pw_uid)
             with os.fdopen(writer, "w") as stream:
                 try:
-                    found = _failing_in_program(checks, seconds, account.pw_name)
+                    found = _run_checks_in_program(checks, seconds, account.pw_name)
                 except Exception as error:
                     found = dict.fromkeys((check.name for check in checks), crash.report(error))
                 json.dump(found, stream)
@@ -269,12 +269,12 @@ def failing_later(checks: Sequence[Check], seconds: float = math.inf) -> Dict[st
     return reasons
 
 
-def _failing_in_program(checks: Sequence[Check], seconds: float, user: str) -> Dict[str, str]:
+def _run_checks_in_program(checks: Sequence[Check], seconds: float, user: str) -> Dict[str, str]:
     """Run the checks through the installed `cloudvip check`, or in this process if cloudvip is not installed yet."""
     import subprocess
 
     if not os.path.lexists(PROGRAM):
-        return failing(checks, seconds)
+        return run_checks(checks, seconds)
     limited = [dict(check.definition, timeout=math.ceil(min(check.timeout, max(1, seconds)))) for check in checks]
     argv, pipe = [PROGRAM, "check", "--json", "--file", "/dev/stdin"], subprocess.PIPE
     try:
@@ -290,7 +290,7 @@ def _failing_in_program(checks: Sequence[Check], seconds: float, user: str) -> D
     else:
         if b"unrecognized arguments" in errors:
             # The first release of cloudvip has no options for testing checks, so run the checks in this process.
-            return failing(checks, seconds)
+            return run_checks(checks, seconds)
         try:
             reasons: Dict[str, str] = json.loads(output.decode("utf-8"))["failing"]
         except ValueError:

@@ -32,7 +32,7 @@ def _vip(reader: Reader, by_mac: bool) -> Vip:
     reader.text("mac", is_mac, "a MAC address in lower case such as 02:00:17:aa:bb:cc")
     if "primary" in reader.names():
         reader.text("primary", bool, _ADDRESS)
-    return Vip.read(dict(reader.values(), address=address, by_mac=by_mac))
+    return Vip.from_json(dict(reader.values(), address=address, by_mac=by_mac))
 
 
 def parse(data: Any, where: str) -> Config:

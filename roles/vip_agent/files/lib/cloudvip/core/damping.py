@@ -12,9 +12,9 @@ from cloudvip.base.config import Config
 from cloudvip.base.state import State
 from cloudvip.core.mover import Mover
 
-# The first FREE occurrences within MEMORY seconds are not limited. Each further one waits PAUSE seconds after the last.
-FREE, MEMORY, PAUSE = 3, 86400.0, 3600.0
-# Seconds that a flapping holder waits instead of PAUSE, if a standby has had fewer than FREE failures itself.
+# The first UNDAMPED occurrences within WINDOW seconds are allowed. Each further one waits PAUSE seconds after the last.
+UNDAMPED, WINDOW, PAUSE = 3, 86400.0, 3600.0
+# Seconds that a flapping holder waits instead of PAUSE, if a standby has had fewer than UNDAMPED failures itself.
 SHORT_PAUSE = 300.0
 # The kinds of failure that make a node give a group up. Each kind has its own counter.
 CHECK, SERVICE, CLAIM = CAUSES = ("check", "service", "claim")
@@ -30,15 +30,15 @@ class Damping:
         self._mover, self._state, self._name = mover, state, name
 
     def times(self) -> List[float]:
-        """Return the reaction's timestamps within the last MEMORY seconds, except those far in the future."""
+        """Return the reaction's timestamps within the last WINDOW seconds, except those far in the future."""
         stored, now = (self._state.read(self._name) or {}).get("times"), self._mover.clock.now()
         times = stored if isinstance(stored, list) else []
-        return [at for at in times if isinstance(at, (int, float)) and -PAUSE < now - at < MEMORY]
+        return [at for at in times if isinstance(at, (int, float)) and -PAUSE < now - at < WINDOW]
 
     def until(self, pause: float = PAUSE) -> float:
         """Return the Unix time until which the reaction is suppressed; 0 if it is allowed now."""
         times = self.times()
-        end = times[-1] + pause if len(times) >= FREE else 0.0
+        end = times[-1] + pause if len(times) >= UNDAMPED else 0.0
         return end if end > self._mover.clock.now() else 0.0
 
     def record(self) -> None:
@@ -81,17 +81,17 @@ def damped_groups(mover: Mover, config: Config) -> List[str]:
 
 
 def flapping_groups(mover: Mover, config: Config) -> List[str]:
-    """Return the groups that have failed at least FREE times on this node, even if their damping pause is over."""
-    return [g for g in config.groups if any(len(GroupDamping(mover, g, cause).times()) >= FREE for cause in CAUSES)]
+    """Return the groups that have failed at least UNDAMPED times on this node, even if their damping pause is over."""
+    return [g for g in config.groups if any(len(GroupDamping(mover, g, cause).times()) >= UNDAMPED for cause in CAUSES)]
 
 
-def note_stable_standbys(mover: Mover, groups: Sequence[str]) -> None:
+def store_stable_standbys(mover: Mover, groups: Sequence[str]) -> None:
     """Store the groups that have a standby which can serve them and is not flapping. Raises OSError."""
     if (mover.state.read(_HAS_STANDBY) or {}).get("groups", []) != list(groups):
         mover.state.write(_HAS_STANDBY, {"groups": list(groups)})
 
 
-def forget_failures(state: State) -> None:
+def reset_failures(state: State) -> None:
     """Reset flap damping by deleting the failure counters of all groups. Raises OSError."""
     for name in state.names():
         if name.startswith(_COUNTER):

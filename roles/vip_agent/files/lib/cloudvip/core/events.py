@@ -9,12 +9,12 @@ import contextlib
 from typing import Any, Dict, Iterable, Mapping, Optional, Sequence
 
 from cloudvip.base.clock import Clock
-from cloudvip.base.state import LOSSES, TROUBLE, State
+from cloudvip.base.state import FAILURE_REASON, LOSSES, State
 
 # The subdirectory of /run/cloudvip in which events wait for the history service.
-BOX = "events"
+QUEUE = "events"
 
-MOVED, RELEASED, LET_GO = "moved", "released", "let_go"
+MOVED, RELEASED, GAVE_UP = "moved", "released", "let_go"
 # Event: the holder keeps a group that it cannot fully serve, although another node could.
 STAYED = "stayed"
 # Events of single VIPs in a held group: moved to another machine, missing in the cloud, and served again.
@@ -26,7 +26,7 @@ TEST = "test"
 MAINTENANCE_ON, MAINTENANCE_OFF = "maintenance_on", "maintenance_off"
 
 
-def note(
+def record_event(
     state: State,
     clock: Clock,
     kind: str,
@@ -52,33 +52,33 @@ def note(
     if addresses:
         event["addresses"] = ", ".join(addresses)
     with contextlib.suppress(OSError):
-        state.put(BOX, f"{now * 1000:.0f}-{kind}-{group}", event)
+        state.spool(QUEUE, f"{now * 1000:.0f}-{kind}-{group}", event)
 
 
-def note_node(state: State, clock: Clock, kind: str, reason: str) -> None:
+def record_node_event(state: State, clock: Clock, kind: str, reason: str) -> None:
     """Queue an event that concerns this node as a whole, not one group."""
     now = clock.now()
     with contextlib.suppress(OSError):
-        state.put(BOX, f"{now * 1000:.0f}-{kind}", {"event": kind, "at": round(now, 3), "reason": reason})
+        state.spool(QUEUE, f"{now * 1000:.0f}-{kind}", {"event": kind, "at": round(now, 3), "reason": reason})
 
 
-def note_loss(state: State, clock: Clock, kind: str, group: str, reasons: Mapping[str, str]) -> None:
+def record_loss(state: State, clock: Clock, kind: str, group: str, reasons: Mapping[str, str]) -> None:
     """Queue a TAKEN or MISSING event for the VIPs in `reasons`, except for those already reported as such."""
     known = state.read(LOSSES + group) or {}
     new = {address: reason for address, reason in reasons.items() if known.get(address) != kind}
     if new:
-        note(state, clock, kind, group, len(new), "; ".join(new.values()), addresses=list(new))
+        record_event(state, clock, kind, group, len(new), "; ".join(new.values()), addresses=list(new))
         with contextlib.suppress(OSError):
             state.write(LOSSES + group, {**known, **dict.fromkeys(new, kind)})
 
 
-def note_served(state: State, clock: Clock, group: str, addresses: Iterable[str]) -> None:
+def record_restored(state: State, clock: Clock, group: str, addresses: Iterable[str]) -> None:
     """Queue a RESTORED event for the given VIPs that were reported as taken or missing before."""
     known = state.read(LOSSES + group) or {}
     back = [address for address in addresses if address in known]
     if back:
         reason = "somebody had taken it" if all(known[address] == TAKEN for address in back) else "it exists again"
-        note(state, clock, RESTORED, group, len(back), reason, addresses=back)
+        record_event(state, clock, RESTORED, group, len(back), reason, addresses=back)
         with contextlib.suppress(OSError):
             state.write(LOSSES + group, {address: kind for address, kind in known.items() if address not in back})
 
@@ -86,4 +86,4 @@ def note_served(state: State, clock: Clock, group: str, addresses: Iterable[str]
 def record_failure(state: State, group: str, reason: str) -> None:
     """Store why a held group has failed, for the release event: the engine's stop request carries no reason."""
     with contextlib.suppress(OSError):
-        state.write(TROUBLE + group, {"reason": reason})
+        state.write(FAILURE_REASON + group, {"reason": reason})

@@ -13,7 +13,7 @@ from cloudvip.clouds import CLOUDS
 from cloudvip.clouds.devices import DeviceFenceDriver
 from cloudvip.clouds.fencing import ANSWER_SECONDS, FenceDriver, TieBreaker
 from cloudvip.core.address import lost_address
-from cloudvip.core.mover import HAS_FENCED, LET_GO, Mover
+from cloudvip.core.mover import HAS_FENCED, YIELDED, Mover
 from cloudvip.core.power_on import RestartLimit
 
 # Timeout of one power action, in seconds. It is below Pacemaker's timeout, so that the agent can report the cause.
@@ -23,7 +23,7 @@ _CLAIM_SECONDS = 10.0
 # Seconds for which a restarted instance is polled until it runs. A read from EC2 may be five minutes stale.
 _BOOT_SECONDS = 360.0
 # Seconds for which the VIPs are announced to the neighbours after a node that announced them too has been fenced.
-_ANNOUNCED = 5.0
+_ANNOUNCE_SECONDS = 5.0
 
 
 class Fencing:
@@ -42,15 +42,15 @@ class Fencing:
         """Return the IDs of the instances that can be fenced, by node name."""
         return self._driver.instances()
 
-    def examine(self) -> None:
+    def check_ready(self) -> None:
         """Check that fencing would work, by querying every node's power state. Raises CloudError if it would not."""
         self._driver.prepare()
-        self._driver.monitor(self.within(ANSWER_SECONDS))
+        self._driver.monitor(self._deadline(ANSWER_SECONDS))
 
     def is_off(self, instance_id: str) -> bool:
         """Return whether the instance is known to be off. Any state in which it may still run counts as on."""
         power = self._power
-        return power.known(power.state(instance_id, self.within(ANSWER_SECONDS))) in power.off.done
+        return power.require_known(power.state(instance_id, self._deadline(ANSWER_SECONDS))) in power.off.done
 
     def refuse_without_address(self) -> None:
         """Raise CloudError if this node must not fence, because it lost its peers by losing its own IP address.
@@ -66,7 +66,7 @@ class Fencing:
 
     def switch_on(self, instance_id: str) -> None:
         """Start an instance, and wait until it runs."""
-        self._power.reach(instance_id, self._power.on, self.within(_POWER_SECONDS))
+        self._power.drive_to(instance_id, self._power.on, self._deadline(_POWER_SECONDS))
 
     def switch_off(
         self, instance_id: str, name: str, start: bool, may_start: Callable[[], bool] = lambda: True
@@ -76,17 +76,17 @@ class Fencing:
         name: the node's name in the cluster. start: restart the instance afterwards; if that fails, it stays off.
         may_start: can veto the restart. It is called once the instance is off, so that it does not delay the fencing.
         """
-        power, log, deadline = self._power, self.mover.log, self.within(_POWER_SECONDS)
+        power, log, deadline = self._power, self.mover.log, self._deadline(_POWER_SECONDS)
         turn = self._driver.tie_breaker()
         log.info(f"fencing {name}: {instance_id} is to be switched off")
         try:
-            power.reach(
+            power.drive_to(
                 instance_id,
                 power.off,
                 deadline,
                 tell=lambda state: self._take_back(instance_id, state),
-                may_act=lambda: self._must_not_fence(turn, deadline),
-                may_send=turn.over if turn else None,
+                may_act=lambda: self._refusal(turn, deadline),
+                may_send=turn.expiry_reason if turn else None,
             )
         except CloudError as error:
             log.warning(f"fencing {name}: not known to be off: {error}")
@@ -96,7 +96,7 @@ class Fencing:
             self.mover.state.write(HAS_FENCED, {"at": self.mover.clock.now()})
         is_booting = start and may_start() and self._start(instance_id, name)
         if turn:
-            turn.end(self.within(_END_SECONDS))
+            turn.release(self._deadline(_END_SECONDS))
         if is_booting:
             # Watch the boot in the background: the cluster recovers the node's resources only after this process exits.
             with contextlib.suppress(OSError):
@@ -120,7 +120,7 @@ class Fencing:
         power = self._power
         states: List[str] = []
         try:
-            power.reach(instance_id, power.started, self.within(self._driver.start_seconds), tell=states.append)
+            power.drive_to(instance_id, power.started, self._deadline(self._driver.start_seconds), tell=states.append)
         except CloudError as error:
             self.mover.log.warning(f"fencing {name}: it is off and stays off, start it yourself: {error}")
             return False
@@ -128,7 +128,7 @@ class Fencing:
 
     def _watch_boot(self, instance_id: str, name: str) -> None:
         """Log a warning if the instance never reaches the running state: a cloud may accept a start and abort it."""
-        problem = self._power.failed_start(instance_id, self.within(_BOOT_SECONDS))
+        problem = self._power.failed_start(instance_id, self._deadline(_BOOT_SECONDS))
         if problem:
             self.mover.log.warning(f"fencing {name}: the node did not boot, start it yourself: {problem}")
 
@@ -144,9 +144,9 @@ class Fencing:
             return
         for name in config.groups:
             # End the hold-down of a group that an audit has given up in favour of the node being fenced.
-            mover.state.remove(LET_GO + name)
+            mover.state.remove(YIELDED + name)
             if not config.exclusive:
-                mover.announce(name, _ANNOUNCED)
+                mover.announce(name, _ANNOUNCE_SECONDS)
             elif self._has_taken(config, instance_id, name):
                 mover.claim(name, _CLAIM_SECONDS)
 
@@ -156,29 +156,29 @@ class Fencing:
         if claim is None or not claim.complete:
             return False
         theirs = {owner for owner, node in config.nodes.items() if self._driver.nodes.get(node) == instance_id}
-        places = self.mover.cloud(config).locate(claim.vips, self.within(_CLAIM_SECONDS))
+        places = self.mover.cloud(config).locate(claim.vips, self._deadline(_CLAIM_SECONDS))
         return any(place.owner in theirs for place in places.values())
 
-    def _must_not_fence(self, turn: Optional[TieBreaker], deadline: Deadline) -> str:
+    def _refusal(self, turn: Optional[TieBreaker], deadline: Deadline) -> str:
         """Return why this node must not fence: it is being powered off itself. Empty if it may fence.
 
         In a split brain, the node whose request the cloud accepts first survives. Raises CloudError if the other node
         has won the tie-breaker, or if the API gives no answer.
         """
         if turn:
-            turn.take(deadline)
-        if not self._driver.own:
+            turn.acquire(deadline)
+        if not self._driver.own_instance_id:
             return ""
-        state = self._power.state(self._driver.own, deadline)
+        state = self._power.state(self._driver.own_instance_id, deadline)
         is_leaving = state in self._power.off.done + self._power.off.under_way
         return f"this node is {state} itself, so it does not fence other nodes" if is_leaving else ""
 
-    def within(self, seconds: float) -> Deadline:
+    def _deadline(self, seconds: float) -> Deadline:
         """Return a deadline `seconds` from now."""
         return Deadline(self.mover.clock, seconds)
 
 
-def configured(mover: Mover) -> Optional[Config]:
+def optional_config(mover: Mover) -> Optional[Config]:
     """Return the node's configuration; None if the file does not exist."""
     try:
         return mover.config()
@@ -194,7 +194,7 @@ def connect() -> Fencing:
     Raises ConfigError and CloudError.
     """
     mover = Mover()
-    config = configured(mover)
+    config = optional_config(mover)
     if config and config.fence_agents:
         return Fencing(mover, config, DeviceFenceDriver(config, mover.state, mover.clock))
     make = CLOUDS[config.cloud].fence_driver if config else None

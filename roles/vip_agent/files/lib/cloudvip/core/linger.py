@@ -30,38 +30,38 @@ class Lingering:
         self._clock = clock
         self._netdev = netdev
 
-    def of(self, group: str, since: Optional[float] = None) -> Optional[LingeringVips]:
+    def get(self, group: str, since: Optional[float] = None) -> Optional[LingeringVips]:
         """Return a group's lingering VIPs and remaining time, or None. since: a monotonic time to use as "now"."""
         data = self._state.read(_FILE + group)
         if data is None:
             return None
         try:
             left = float(data["until"]) - (self._clock.monotonic() if since is None else since)
-            return LingeringVips(tuple(map(Vip.read, data["vips"])), min(left, LINGER)) if left > 0 else None
+            return LingeringVips(tuple(map(Vip.from_json, data["vips"])), min(left, LINGER)) if left > 0 else None
         except (KeyError, TypeError, ValueError, AttributeError, OverflowError):
             return None
 
-    def was_noted(self, group: str) -> bool:
+    def has_record(self, group: str) -> bool:
         """Return whether a group has a linger record, even an expired one. A claim or unplanned release deletes it."""
         return self._state.read(_FILE + group) is not None
 
     def groups(self) -> List[str]:
         """Return the names of the groups that linger now, including groups that are no longer configured."""
         names = (name[len(_FILE) :] for name in self._state.names() if name.startswith(_FILE))
-        return [name for name in names if self.of(name)]
+        return [name for name in names if self.get(name)]
 
-    def note(self, group: str, linger: Optional[LingeringVips]) -> None:
+    def store(self, group: str, linger: Optional[LingeringVips]) -> None:
         """Store which VIPs are to linger when the group is taken off its interfaces. None deletes the record."""
         if linger is None:
             self._state.remove(_FILE + group)
             return
-        vips = [vip.flat() for vip in linger.vips]
+        vips = [vip.to_json() for vip in linger.vips]
         self._state.write(_FILE + group, {"until": self._clock.monotonic() + linger.seconds, "vips": vips})
 
     def end(self, group: str, keep: Sequence[Vip] = ()) -> int:
         """Remove a group's lingering VIPs from the loopback interface, except `keep`. Return how many were removed."""
-        before = self.of(group)
-        self.note(group, before._replace(vips=tuple(keep)) if before and keep else None)
+        before = self.get(group)
+        self.store(group, before._replace(vips=tuple(keep)) if before and keep else None)
         gone = [vip for vip in before.vips if vip not in keep] if before else []
         if gone:
             self._netdev.end_linger(gone)
@@ -69,9 +69,9 @@ class Lingering:
 
     def prolong(self, group: str) -> None:
         """Reset a lingering group's lifetime to LINGER. The caller holds the group's lock. Raises NetdevError."""
-        before = self.of(group)
+        before = self.get(group)
         if before:
-            self.note(group, before._replace(seconds=LINGER))
+            self.store(group, before._replace(seconds=LINGER))
             self._netdev.linger(self._netdev.read(), before.vips, LINGER)
 
 
@@ -83,7 +83,7 @@ def permitted(config: Config, group: str, vips: Sequence[Vip]) -> Tuple[Vip, ...
     return tuple(vip for vip in vips if vip.address in addresses)
 
 
-def of_claim(config: Config, claim: Claim, interfaces: Sequence[Interface]) -> Optional[LingeringVips]:
+def lingering_vips(config: Config, claim: Claim, interfaces: Sequence[Interface]) -> Optional[LingeringVips]:
     """Return the VIPs that may linger when this node releases a claim; None if any of them is not being served."""
     vips = permitted(config, claim.group, claim.vips)
     if any(observe(interfaces, vip) != (Presence.HERE, LinkState.UP) for vip in vips):

@@ -8,9 +8,9 @@ from typing import Dict, Iterator, NamedTuple, Optional
 
 from cloudvip.base.state import State
 
-LEAVE = "cloudvip maintenance off"
+LEAVE_COMMAND = "cloudvip maintenance off"
 # keepalived's systemd unit and the Ansible roles also check for these two files.
-_FILE, _PROOF = "maintenance", "maintenance-proof"
+_FILE, _SUSPENDED = "maintenance", "maintenance-proof"
 
 
 class MaintenancePeriod(NamedTuple):
@@ -43,7 +43,7 @@ class Maintenance:
     def in_force(self) -> Optional[MaintenancePeriod]:
         """Return the current period of maintenance, or None, also while `cloudvip maintenance off` tests the node."""
         period = self.read()
-        proof = period and self._runtime.read(_PROOF)
+        proof = period and self._runtime.read(_SUSPENDED)
         return None if proof and proof == _process(proof.get("pid")) else period
 
     def enter(self, period: MaintenancePeriod) -> None:
@@ -56,11 +56,11 @@ class Maintenance:
     @contextlib.contextmanager
     def suspended(self) -> Iterator[None]:
         """Suspend maintenance inside the `with` block. If this process dies, maintenance is in force again."""
-        self._runtime.write(_PROOF, _process(os.getpid()))
+        self._runtime.write(_SUSPENDED, _process(os.getpid()))
         try:
             yield
         finally:
-            self._runtime.remove(_PROOF)
+            self._runtime.remove(_SUSPENDED)
 
 
 def _process(pid: object) -> Dict[str, object]:

@@ -7,7 +7,7 @@ from typing import Any, Callable, Dict, List, NamedTuple, Optional, Sequence, Tu
 
 from cloudvip.base import crash
 from cloudvip.base.clock import Clock, Deadline, StallGuard
-from cloudvip.base.config import CHECKS_FILE, CONFIG_FILE, Config, ConfigError, IsTold, always_told
+from cloudvip.base.config import CHECKS_FILE, CONFIG_FILE, Config, ConfigError, EngineKnows, engine_always_knows
 from cloudvip.base.log import Log
 from cloudvip.base.model import (
     HOLD_DOWN,
@@ -22,14 +22,14 @@ from cloudvip.base.model import (
     decide,
 )
 from cloudvip.base.netdev import Interface, Netdev, NetdevError, find, observe
-from cloudvip.base.state import DURABLE_DIRECTORY, FAILURES, TROUBLE, BusyError, Lock, State
+from cloudvip.base.state import DURABLE_DIRECTORY, FAILURE_REASON, FAILURES, BusyError, Lock, State
 from cloudvip.clouds import connect
 from cloudvip.clouds.driver import AssignResult, Driver
 from cloudvip.core import linger
 from cloudvip.core.address import is_abandoned, is_taken_over, isolation_reason, lost_address
 from cloudvip.core.config_file import load
-from cloudvip.core.events import MISSING, MOVED, RELEASED, note, note_loss, note_served, record_failure
-from cloudvip.core.maintenance import LEAVE, Maintenance
+from cloudvip.core.events import MISSING, MOVED, RELEASED, record_event, record_failure, record_loss, record_restored
+from cloudvip.core.maintenance import LEAVE_COMMAND, Maintenance
 from cloudvip.core.withheld import Withheld
 
 # State file with the time at which this node last fenced another node.
@@ -38,7 +38,7 @@ HAS_FENCED = "has-fenced"
 # the group up, and the marker of an unfinished apply().
 AUDITED = "audit-"
 CLAIMS = "claims-"
-LET_GO = "yielded-"
+YIELDED = "yielded-"
 APPLY_LATER = "due-"
 # Prefix of the state files that store the last announced MAC addresses.
 _MACS = "macs-"
@@ -47,8 +47,8 @@ MOVING = "move."
 # Prefix of the state file with the reason why this node hands over a group that it cannot serve.
 GIVING_WAY = "giving-way-"
 # Seconds: how long a claim keeps announcing the VIPs to the neighbours, and the timeout of a probe for other holders.
-_ANNOUNCED = 5.0
-_ANSWER = 10.0
+_ANNOUNCE_SECONDS = 5.0
+_PROBE_SECONDS = 10.0
 
 
 class Result(NamedTuple):
@@ -123,7 +123,7 @@ class Mover:
         seconds: float,
         split: Callable[[], Dict[str, int]] = dict,
         superseded: Callable[[], str] = _nothing,
-        is_told: IsTold = always_told,
+        is_told: EngineKnows = engine_always_knows,
     ) -> Result:
         """Assign the group's VIPs to this node in the cloud, and add them to the interfaces, within `seconds`.
 
@@ -131,18 +131,18 @@ class Mover:
         pending.
         split: returns the unreachable nodes and their join counts. While these are unchanged, a group that an audit has
         given up is not claimed again for HOLD_DOWN seconds.
-        superseded: returns a reason to cancel the claim, or an empty string. is_told: see Config.startable().
+        superseded: returns a reason to cancel the claim, or an empty string. is_told: see Config.group_to_start().
         """
         began = self.clock.monotonic()
         period = self.maintenance.in_force()
         # In maintenance, a node that is still handing the group over may claim it, in case the move fails.
         if period and not (self.state.has_claim(name) or self.state.is_locked(MOVING + name)):
-            refusal = f"this node is {period}, and takes no group before: {LEAVE}"
-            return self.finish(Operation.CLAIM, name, Result(Outcome.FAILED, refusal), began, {})
-        if self.state.read(LET_GO + name):
+            refusal = f"this node is {period}, and takes no group before: {LEAVE_COMMAND}"
+            return self.log_result(Operation.CLAIM, name, Result(Outcome.FAILED, refusal), began, {})
+        if self.state.read(YIELDED + name):
             reason = self._hold_down(name, split)
             if reason:
-                return self.finish(Operation.CLAIM, name, Result(Outcome.FAILED, reason), began, {})
+                return self.log_result(Operation.CLAIM, name, Result(Outcome.FAILED, reason), began, {})
         self.log.decision(Operation.CLAIM.value, name, "started")
         before = self.state.claim(name)
         left = seconds - (self.clock.monotonic() - began)
@@ -150,20 +150,20 @@ class Mover:
         claim = self.state.claim(name)
         if result.outcome is Outcome.SUCCESS and not (before and before.complete):
             count = len(claim.vips) if claim else 0
-            note(self.state, self.clock, MOVED, name, count, self.reason, self.clock.monotonic() - began)
+            record_event(self.state, self.clock, MOVED, name, count, self.reason, self.clock.monotonic() - began)
         if result.outcome is Outcome.SUCCESS and claim:
-            self._note_moved(name, claim.vips, ClaimFailures({}, claim.pending))
+            self._record_vip_events(name, claim.vips, ClaimFailures({}, claim.pending))
         return result
 
-    def _note_moved(self, name: str, vips: Sequence[Vip], unmoved: ClaimFailures) -> None:
+    def _record_vip_events(self, name: str, vips: Sequence[Vip], unmoved: ClaimFailures) -> None:
         """Record in the history which of the requested VIPs are missing in the cloud, and which are served again."""
-        note_loss(self.state, self.clock, MISSING, name, unmoved.missing)
+        record_loss(self.state, self.clock, MISSING, name, unmoved.missing)
         left = {*unmoved.failed, *unmoved.missing}
-        note_served(self.state, self.clock, name, [vip.address for vip in vips if vip.address not in left])
+        record_restored(self.state, self.clock, name, [vip.address for vip in vips if vip.address not in left])
 
     def _hold_down(self, name: str, split: Callable[[], Dict[str, int]]) -> str:
         """Return why this node must not reclaim a group that it gave up in an ongoing split brain; empty if it may."""
-        let_go = self.state.read(LET_GO + name) or {}
+        let_go = self.state.read(YIELDED + name) or {}
         left = let_go.get("at", 0.0) + HOLD_DOWN - self.clock.now()
         if not 0 < left <= HOLD_DOWN:
             return ""
@@ -196,8 +196,10 @@ class Mover:
         config = self._non_exclusive_config()
         if config is None or name not in config.groups:
             return ""
-        located = self.cloud(config).locate(config.groups[name].vips, Deadline(self.clock, _ANSWER))
-        return ", ".join(sorted({config.holder(p.owner) for p in located.values() if p.presence is Presence.ELSEWHERE}))
+        located = self.cloud(config).locate(config.groups[name].vips, Deadline(self.clock, _PROBE_SECONDS))
+        return ", ".join(
+            sorted({config.node_name(p.owner) for p in located.values() if p.presence is Presence.ELSEWHERE})
+        )
 
     def announce(self, name: str, seconds: float = 0.0) -> None:
         """Announce a claimed group's VIPs to the neighbours (gratuitous ARP), unless the cloud routes them itself.
@@ -227,7 +229,7 @@ class Mover:
         began = self.clock.monotonic()
         fields: Dict[str, Any] = {}
         claim = self.state.claim(name)
-        trouble = self.state.read(TROUBLE + name) or {}
+        trouble = self.state.read(FAILURE_REASON + name) or {}
         self._mark(name)
         self._decide_linger(name, claim, planned and not trouble and not self.state.read(FAILURES + name))
         try:
@@ -236,12 +238,12 @@ class Mover:
         except (NetdevError, OSError) as error:
             result = Result(Outcome.FAILED, str(error))
         self._mark(name)
-        lingering = self.lingering.of(name)
+        lingering = self.lingering.get(name)
         seconds = round(lingering.seconds) if lingering else 0
-        self.finish(Operation.RELEASE, name, result, began, dict(fields, linger_s=seconds or ""))
+        self.log_result(Operation.RELEASE, name, result, began, dict(fields, linger_s=seconds or ""))
         if claim and claim.complete and result.outcome is Outcome.SUCCESS:
             reason = self.reason or trouble.get("reason", "") or self._moved_by_command(name)
-            note(self.state, self.clock, RELEASED, name, len(claim.vips), reason, linger=seconds)
+            record_event(self.state, self.clock, RELEASED, name, len(claim.vips), reason, linger=seconds)
         return result
 
     def _decide_linger(self, name: str, claim: Optional[Claim], may: bool) -> None:
@@ -251,7 +253,7 @@ class Mover:
                 self.lingering.end(name)
             elif claim and claim.complete:
                 # Without a complete claim, as after a failed one, VIPs that already linger are left alone.
-                self.lingering.note(name, linger.of_claim(self.config(), claim, self.netdev.read()))
+                self.lingering.store(name, linger.lingering_vips(self.config(), claim, self.netdev.read()))
 
     def _moved_by_command(self, name: str) -> str:
         """Return the reason to record for a release during a planned move; empty if no move is running."""
@@ -290,7 +292,7 @@ class Mover:
             except (NetdevError, OSError) as error:
                 result = Result(Outcome.FAILED, f"{decision.reason}, which failed: {error}")
         if decision.add or (result.reason and result.outcome is not Outcome.SUCCESS):
-            self.finish(Operation.MONITOR, name, result, began, {})
+            self.log_result(Operation.MONITOR, name, result, began, {})
         if repair and result.outcome is Outcome.FAILED:
             record_failure(self.state, name, result.reason)
         return result
@@ -322,11 +324,11 @@ class Mover:
                 if result.outcome is Outcome.SUCCESS:
                     # A successful claim or apply is a new decision, so reset the audit's retry counts and hold-down.
                     self.state.remove(AUDITED + name)
-                    self.state.remove(LET_GO + name)
+                    self.state.remove(YIELDED + name)
         except (BusyError, ConfigError, NetdevError, OSError) as error:
             in_use = operation is Operation.APPLY and isinstance(error, BusyError)
             result = Result(Outcome.SUCCESS if in_use else Outcome.FAILED, str(error))
-        return self.finish(operation, name, result, began, fields)
+        return self.log_result(operation, name, result, began, fields)
 
     def _wait(self, name: str, deadline: Deadline, spare: float) -> Lock:
         while True:
@@ -354,7 +356,7 @@ class Mover:
 
         VIPs that are to linger move to the loopback interface. Raises NetdevError and OSError.
         """
-        vips = self._own(
+        vips = self._removable(
             name, decide(Operation.RELEASE, observations(self._group(name), self.state.claim(name), None)).remove
         )
         if not vips and self.state.has_claim(name):
@@ -367,7 +369,7 @@ class Mover:
             # Without a claim there is nothing to remove, so a node whose `ip` command is broken can still stop the
             # group.
             return 0
-        lingering = self.lingering.of(name)
+        lingering = self.lingering.get(name)
         staying = {vip.address for vip in lingering.vips} if lingering else set()
         if lingering:
             self.netdev.linger(interfaces, [vip for vip in vips if vip.address in staying], lingering.seconds)
@@ -375,7 +377,7 @@ class Mover:
         self.state.remove_claim(name)
         return sum(any(vip.address in i.addresses for i in interfaces) for vip in vips)
 
-    def _own(self, name: str, vips: Sequence[Vip]) -> Sequence[Vip]:
+    def _removable(self, name: str, vips: Sequence[Vip]) -> Sequence[Vip]:
         """Return the VIPs that group `name` may remove: all except those now configured in another group held here.
 
         The engine reloads both groups at the same time, and a VIP that moves between them must stay on its interface.
@@ -391,11 +393,11 @@ class Mover:
         return [vip for vip in vips if not vip.is_same(taken.get(vip.address))]
 
     def _claim(
-        self, is_told: IsTold, name: str, deadline: Deadline, may_send: Callable[[], str], fields: Dict[str, Any]
+        self, is_told: EngineKnows, name: str, deadline: Deadline, may_send: Callable[[], str], fields: Dict[str, Any]
     ) -> Result:
         began = self.clock.monotonic()
         config = self.config()
-        group = self.withheld.rest_of(config.startable(name, is_told))
+        group = self.withheld.exclude_from(config.group_to_start(name, is_told))
         fields["vips"] = len(group.vips)
         before = self.state.claim(name)
         held = before if before and before.complete else None
@@ -411,28 +413,28 @@ class Mover:
             # Keep an existing complete claim: a monitor may read it, and a release finds new VIPs in the configuration.
             self.state.write_claim(Claim(name, group.revision, False, _union(group, before), {}, {}))
         try:
-            unmoved = self.move(decision, interfaces, config, deadline, may_send, fields)
+            unmoved = self.assign_and_add(decision, interfaces, config, deadline, may_send, fields)
             problems = list(unmoved.failed.values())
             if not config.exclusive and may_send():
                 # A plain network has no API request that a cancellation could suppress, so fail the claim here.
                 problems.append(may_send())
             if not problems:
                 if decision.remove:
-                    self.netdev.change(self.netdev.read(), remove=self._own(name, decision.remove))
+                    self.netdev.change(self.netdev.read(), remove=self._removable(name, decision.remove))
                 since = dict.fromkeys([vip.address for vip in group.vips], self.clock.now())
                 arrived = held.held_since() if held else {}
                 self.state.write_claim(Claim(name, group.revision, True, group.vips, unmoved.missing, since, arrived))
                 fields["problem"] = _pending(unmoved.missing)
-                self.lingering.note(name, None)
+                self.lingering.store(name, None)
                 if not config.exclusive:
-                    self.announce(name, _ANNOUNCED)
+                    self.announce(name, _ANNOUNCE_SECONDS)
                 return Result(Outcome.SUCCESS)
         except (NetdevError, OSError) as error:
             problems = [str(error)]
         try:
             if held is None:
                 # Restore the remaining time of lingering VIPs, because the cloud may still deliver them here.
-                self.lingering.note(name, self.lingering.of(name, began))
+                self.lingering.store(name, self.lingering.get(name, began))
                 self.remove_addresses(name)
             else:
                 # Remove only the new VIPs. The VIPs of the earlier claim are in use.
@@ -450,7 +452,7 @@ class Mover:
             return Result(Outcome.NOT_RUNNING, f"group {name} is not claimed on this node: nothing to reload")
         try:
             config = self.config()
-            group = self.withheld.rest_of(config.group(name))
+            group = self.withheld.exclude_from(config.group(name))
             interfaces = self.netdev.read()
         except (ConfigError, NetdevError) as error:
             return Result(Outcome.SUCCESS, f"nothing is changed: {error}")
@@ -458,19 +460,19 @@ class Mover:
         # Retry the VIPs that were missing in the cloud. They stay on their interfaces even if the retry fails.
         again = tuple(vip for vip in claim.vips if vip.address in claim.pending and any(map(vip.is_same, group.vips)))
         asked = decision.assign + again
-        unmoved = self.move(decision._replace(assign=asked), interfaces, config, deadline, may_send, fields)
+        unmoved = self.assign_and_add(decision._replace(assign=asked), interfaces, config, deadline, may_send, fields)
         gone = [vip for vip in decision.assign if vip.address in unmoved.failed]
         left_out = {vip.address for vip in gone} | {vip.address for vip, _reason in decision.refused}
         pending = {**{vip.address: reason for vip, reason in decision.refused}, **unmoved.failed, **unmoved.missing}
         # Remove the failed and dropped VIPs before writing the new claim. Until then, the old claim and the
         # configuration together list every address that a release has to remove.
-        dropped = self._own(name, decision.remove)
+        dropped = self._removable(name, decision.remove)
         self.netdev.change(self.netdev.read(), remove=[*gone, *dropped])
         self._write_applied_claim(group, claim, [vip for vip in group.vips if vip.address not in left_out], pending)
-        self._note_moved(name, asked, unmoved)
+        self._record_vip_events(name, asked, unmoved)
         self.state.remove(APPLY_LATER + name)
         if not config.exclusive and decision.assign and not may_send():
-            self.announce(name, _ANNOUNCED)
+            self.announce(name, _ANNOUNCE_SECONDS)
         fields.update(vips=len(decision.assign), removed=len(dropped) or "")
         if pending != claim.pending:
             fields["problem"] = _pending(pending)
@@ -485,7 +487,7 @@ class Mover:
             Claim(group.name, group.revision, True, tuple(held), pending, since, before.held_since())
         )
 
-    def move(
+    def assign_and_add(
         self,
         decision: Decision,
         interfaces: Sequence[Interface],
@@ -575,7 +577,7 @@ class Mover:
         config = self._non_exclusive_config() if ask and decision.add else None
         if config is None:
             return decision
-        located = self.cloud(config).locate(decision.add, Deadline(self.clock, _ANSWER))
+        located = self.cloud(config).locate(decision.add, Deadline(self.clock, _PROBE_SECONDS))
         seen = tuple(s._replace(cloud=located[s.vip.address].presence) if s.vip in decision.add else s for s in seen)
         return decide(Operation.MONITOR, seen, interrupted=interrupted, repair=repair, exclusive=False)
 
@@ -596,7 +598,9 @@ class Mover:
     def _ms(self, began: float) -> int:
         return round((self.clock.monotonic() - began) * 1000)
 
-    def finish(self, operation: Operation, name: str, result: Result, began: float, fields: Dict[str, Any]) -> Result:
+    def log_result(
+        self, operation: Operation, name: str, result: Result, began: float, fields: Dict[str, Any]
+    ) -> Result:
         """Log an operation's result, update the claim statistics, and return the result."""
         fields = dict({"vips": "", "total_ms": self._ms(began), "problem": result.reason}, **fields)
         self.log.decision(operation.value, name, result.outcome.name.lower(), **fields)

@@ -26,7 +26,7 @@ class RestartLimit(Damping):
         count, left = len(self.times()), duration(until - self._mover.clock.now())
         return f"it was fenced and restarted {count} times within a day; for {left}, it stays off after a fencing"
 
-    def forget(self) -> None:
+    def reset(self) -> None:
         """Reset the count of restarts. Raises OSError."""
         self._state.remove(self._name)
 

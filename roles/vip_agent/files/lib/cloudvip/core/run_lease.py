@@ -7,7 +7,7 @@ from cloudvip.base.clock import Clock
 FILE = "/run/cloudvip-run.lock"
 
 
-def is_in_run(clock: Clock) -> bool:
+def is_playbook_running(clock: Clock) -> bool:
     """Return whether a playbook is running on this node: its lease exists and has not expired."""
     try:
         with open(FILE, "rb") as stream:

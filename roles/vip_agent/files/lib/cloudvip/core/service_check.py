@@ -14,7 +14,7 @@ from typing import Any, Callable, Dict, Optional
 from cloudvip.base.clock import Clock
 from cloudvip.base.state import State
 
-IN_FORCE = "/etc/cloudvip/check-{}.json"
+ACTIVE_CHECK_FILE = "/etc/cloudvip/check-{}.json"
 # Prefixes of a unit's state files: the candidate check, the candidate's result, and the active check's recent results.
 CANDIDATE, RESULT, HEALTH = "candidate-", "candidate-result-", "health-"
 # Seconds between two runs of a service's health check while the service is starting.
@@ -44,7 +44,7 @@ class ServiceHealth:
         self._clock = clock or Clock()
         self.reason = ""
 
-    def forget(self) -> None:
+    def reset(self) -> None:
         """Delete the recorded results when the cluster starts or stops the service, so a new start period begins."""
         with contextlib.suppress(OSError):
             self._state.remove(HEALTH + self._unit)
@@ -54,14 +54,14 @@ class ServiceHealth:
 
         A service counts as healthy if it has no check, or if the check cannot be loaded.
         """
-        path = IN_FORCE.format(self._unit)
+        path = ACTIVE_CHECK_FILE.format(self._unit)
         candidate = self._state.read(CANDIDATE + self._unit)
         if not candidate and not os.path.exists(path):
             return HealthState.HEALTHY
         # Lazy import, so that the monitor of a service without a check stays fast.
         from cloudvip.base.config import ConfigError, Reader, read
         from cloudvip.base.log import Log
-        from cloudvip.core.checks import failing, parse
+        from cloudvip.core.checks import parse, run_checks
 
         try:
             wanted = {"own": read(path)} if os.path.exists(path) else {}
@@ -69,7 +69,7 @@ class ServiceHealth:
                 wanted["candidate"] = candidate
             readers = {name: Reader(definition, path) for name, definition in wanted.items()}
             checks = {name: parse(reader)._replace(name=name) for name, reader in readers.items()}
-            reasons = failing(checks.values(), seconds)
+            reasons = run_checks(checks.values(), seconds)
             if candidate:
                 self._state.write(RESULT + self._unit, {"check": candidate, "reason": reasons.get("candidate", "")})
             if "own" not in checks:
@@ -101,5 +101,7 @@ class ServiceHealth:
 
 def last_failure(state: State, unit: str) -> str:
     """Return why a running service's health check failed in its last run; empty if it passed or does not exist."""
-    seen = state.read(f"{HEALTH}{unit}.service") if os.path.exists(IN_FORCE.format(unit + ".service")) else None
+    seen = (
+        state.read(f"{HEALTH}{unit}.service") if os.path.exists(ACTIVE_CHECK_FILE.format(unit + ".service")) else None
+    )
     return str((seen or {}).get("reason", ""))

@@ -10,7 +10,7 @@ from cloudvip.base.systemd import RUNNING, Systemctl, systemctl
 from cloudvip.core.service_check import last_failure
 
 # Timeout of a systemctl call, in seconds.
-_ANSWER = 10.0
+_TIMEOUT = 10.0
 
 
 class Service(NamedTuple):
@@ -20,7 +20,7 @@ class Service(NamedTuple):
     essential: bool
 
 
-def configured(file: Reader, group: str) -> List[Service]:
+def configured_services(file: Reader, group: str) -> List[Service]:
     """Return a group's configured services in start order. Raises ConfigError."""
     if "services" not in file.names():
         return []
@@ -33,12 +33,12 @@ def configured(file: Reader, group: str) -> List[Service]:
     ]
 
 
-def states(file: Reader, group: str, run: Systemctl = systemctl) -> Dict[str, str]:
+def service_states(file: Reader, group: str, run: Systemctl = systemctl) -> Dict[str, str]:
     """Return the state of each of a group's units: its ActiveState, or a load error, plus any failing health check."""
     found = {}
-    for service in configured(file, group):
+    for service in configured_services(file, group):
         try:
-            shown = run(["show", "--property=LoadState,ActiveState", service.unit + ".service"], _ANSWER)
+            shown = run(["show", "--property=LoadState,ActiveState", service.unit + ".service"], _TIMEOUT)
         except ProcessError as error:
             found[service.unit] = f"unknown: {error}"
             continue

@@ -36,7 +36,7 @@ class Withheld:
         else:
             self._state.remove(_FILE)
 
-    def rest_of(self, group: Group) -> Group:
+    def exclude_from(self, group: Group) -> Group:
         """Return the group without its withheld VIPs. Raises ConfigError if no VIP is left."""
         addresses = self.read().get(group.name, ())
         vips = tuple(vip for vip in group.vips if vip.address not in addresses)

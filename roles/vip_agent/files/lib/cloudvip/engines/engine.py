@@ -9,7 +9,7 @@ from cloudvip.base.config import Config
 from cloudvip.base.findings import Finding
 from cloudvip.base.process import ProcessError
 from cloudvip.clouds.driver import NodeView
-from cloudvip.core.maintenance import LEAVE
+from cloudvip.core.maintenance import LEAVE_COMMAND
 from cloudvip.core.mover import Mover
 from cloudvip.engines.exchange import HealthExchange
 from cloudvip.engines.steering import MoveError, Steering
@@ -18,7 +18,7 @@ from cloudvip.engines.withdrawal import Withdrawal
 # Values of Obstacle.kind. STANDBY and MAINTENANCE are states that an administrator has requested.
 STANDBY, MAINTENANCE, NO_QUORUM, NO_MEMBER, SETUP = "standby", "maintenance", "no quorum", "no member", "setup"
 # The kinds of obstacles that do not go away by themselves, so waiting does not help.
-LASTING = (STANDBY, MAINTENANCE, SETUP)
+PERMANENT_KINDS = (STANDBY, MAINTENANCE, SETUP)
 # The answers of an external elector. SILENT (no response) is also a value of Obstacle.kind.
 CHOSEN, NOT_CHOSEN, SILENT = "this node", "not this node", "silent"
 _SECONDS = 5.0
@@ -51,7 +51,7 @@ class EngineStatus(NamedTuple):
 
     name: the engine's; empty if none is set up. unknown: why the engine could not be queried.
     master_of: the groups for which this node is elected, with engines that can elect two masters.
-    unheard: the peers that this node cannot reach, which may be down. hearing_remedy: the advice if such a peer is up.
+    unreachable: the peers that this node cannot reach, which may be down. firewall_remedy: the advice if a peer is up.
     findings: other problems of the engine, which do not prevent a takeover.
     """
 
@@ -59,8 +59,8 @@ class EngineStatus(NamedTuple):
     obstacles: Tuple[Obstacle, ...] = ()
     unknown: str = ""
     master_of: Tuple[str, ...] = ()
-    unheard: Tuple[str, ...] = ()
-    hearing_remedy: str = ""
+    unreachable: Tuple[str, ...] = ()
+    firewall_remedy: str = ""
     agents: Tuple[AgentResource, ...] = ()
     findings: Tuple[Finding, ...] = ()
 
@@ -86,11 +86,11 @@ class Engine(abc.ABC):
     """Base class of the engines. Its methods return within seconds.
 
     name: the engine's name in the inventory. has_membership: the engine has standby and quorum.
-    steers: a planned move can choose the target node.
+    chooses_target: a planned move can choose the target node.
     """
 
     name = ""
-    has_membership = steers = False
+    has_membership = chooses_target = False
 
     @abc.abstractmethod
     def is_set_up(self, config: Config) -> bool:
@@ -167,7 +167,7 @@ def stopped_units(*units: str) -> Dict[str, Obstacle]:
 def disabled_by_hand(unit: str) -> Optional[Obstacle]:
     """Return a standby obstacle if the engine's unit is both stopped and disabled, else None. Raises ProcessError."""
     if unit_property("ActiveState", unit) == ["inactive"] and unit_property("UnitFileState", unit) == ["disabled"]:
-        return Obstacle(f"this node is in standby: {unit} is disabled", LEAVE, STANDBY)
+        return Obstacle(f"this node is in standby: {unit} is disabled", LEAVE_COMMAND, STANDBY)
     return None
 
 

@@ -45,7 +45,7 @@ class HealthMessage(NamedTuple):
         """Return whether the node could take a group over, and the group is not flapping there."""
         return self.serves(group) and group not in (*self.ineligible, *self.flapping)
 
-    def lacks(self, group: str) -> Set[str]:
+    def unserved_vips(self, group: str) -> Set[str]:
         """Return the group's VIPs that the node cannot serve, one for each affected interface."""
         return set(self.unserved.get(group, ()))
 
@@ -89,7 +89,7 @@ class HealthExchange:
     def __init__(self, mover: Mover, config: Config) -> None:
         self._mover, self._config = mover, config
 
-    def tell(self, health: HealthMessage, last_choice: Collection[str], seconds: float) -> None:
+    def publish(self, health: HealthMessage, last_choice: Collection[str], seconds: float) -> None:
         """Publish this node's health to its peers, and return after `seconds`.
 
         last_choice: the groups that the engine should give to this node only if no other node is available.
@@ -97,13 +97,13 @@ class HealthExchange:
         del health, last_choice
         self._mover.clock.sleep(seconds)
 
-    def ask(self) -> Dict[str, HealthMessage]:
+    def query(self) -> Dict[str, HealthMessage]:
         """Query the peers, and return the health of each one that reports it, by node name."""
         return {}
 
-    def heard(self) -> Dict[str, HealthMessage]:
-        """Return the peers' health without waiting, possibly some seconds old. For callers that loop over tell()."""
-        return self.ask()
+    def cached(self) -> Dict[str, HealthMessage]:
+        """Return the peers' health without waiting, possibly some seconds old. For callers that loop over publish()."""
+        return self.query()
 
     def verdict_channel(self) -> VerdictChannel:
         """Return the channel for requesting the peers' verdicts before a planned move. The caller closes it."""

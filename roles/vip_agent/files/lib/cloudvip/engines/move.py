@@ -14,27 +14,27 @@ from cloudvip.engines.engine import Engine
 from cloudvip.engines.steering import MoveError, Steering
 
 # Seconds: the polling interval, the timeout of a cloud query, and the timeout of a move while the engine is idle.
-_PAUSE, _ANSWER, _PATIENCE = 0.2, 10.0, 60.0
+_PAUSE, _CLOUD_TIMEOUT, _IDLE_TIMEOUT = 0.2, 10.0, 60.0
 # Seconds for which packets may still arrive here after the cloud reports the new holder.
 _SETTLE = 3.0
 
 
 def delivered_to(mover: Mover, config: Config, group: str) -> Set[str]:
     """Return the nodes to which the cloud delivers a group's VIPs. Raises MoveError if a location is unknown."""
-    places = mover.cloud(config).holders(config.groups[group].vips, _ANSWER).values()
+    places = mover.cloud(config).holders(config.groups[group].vips, _CLOUD_TIMEOUT).values()
     unknown = [place.detail for place in places if place.presence is Presence.UNKNOWN]
     if unknown:
         raise MoveError(
             f"the cloud does not say where group {group} is, so no node could claim it: {unknown[0].rstrip('.')}"
         )
     existing = (place for place in places if not place.gone)
-    return {config.node if place.presence is Presence.HERE else config.holder(place.owner) for place in existing}
+    return {config.node if place.presence is Presence.HERE else config.node_name(place.owner) for place in existing}
 
 
 def steering_to(engine: Engine, mover: Mover, config: Config, group: str, nodes: Sequence[str]) -> Steering:
     """Return the Steering towards the first of `nodes` that the engine accepts. Raises MoveError and ProcessError."""
     # An engine that cannot be given a target chooses one itself, and already ranks unhealthy nodes last.
-    *first, last = nodes if engine.steers else [""]
+    *first, last = nodes if engine.chooses_target else [""]
     for node in first:
         with contextlib.suppress(MoveError):
             return engine.steering(mover, config, group, node)
@@ -54,7 +54,7 @@ class PlannedMove:
     def __init__(self, mover: Mover, config: Config, group: str, steering: Steering) -> None:
         self._mover, self._config, self._group, self._steering = mover, config, group, steering
         self._began = mover.clock.monotonic()
-        self._patience = Deadline(mover.clock, _PATIENCE)
+        self._deadline = Deadline(mover.clock, _IDLE_TIMEOUT)
         self.result = self.failure = ""
 
     def step(self) -> None:
@@ -62,12 +62,12 @@ class PlannedMove:
         group, steering, clock = self._group, self._steering, self._mover.clock
         progress = steering.progress()
         if progress.busy:
-            self._patience = Deadline(clock, _PATIENCE)
-        overdue = self._patience.remaining() < 0
+            self._deadline = Deadline(clock, _IDLE_TIMEOUT)
+        overdue = self._deadline.remaining() < 0
         if not self.failure and (progress.failure or overdue):
             self.failure = progress.failure or f"it has not arrived within {clock.monotonic() - self._began:.0f} s"
             steering.end()
-            self._patience, overdue = Deadline(clock, _PATIENCE), False
+            self._deadline, overdue = Deadline(clock, _IDLE_TIMEOUT), False
         holder = progress.holder
         is_wanted = holder != steering.source and steering.target in ("", holder)
         if holder and (is_wanted or self.failure) and _is_served_by(self._mover, self._config, group, holder):
@@ -79,13 +79,13 @@ class PlannedMove:
         elif overdue:
             self.result = f"the move of {group} has failed, and no node is known to serve it: {self.failure}"
         else:
-            self._go_on_lingering()
+            self._extend_lingering()
 
-    def _go_on_lingering(self) -> None:
+    def _extend_lingering(self) -> None:
         """Extend the lingering of the VIPs during a slow move, because packets may still arrive at this node."""
         mover, group = self._mover, self._group
-        found = mover.lingering.of(group)
-        if found and found.seconds < LINGER - _ANSWER:
+        found = mover.lingering.get(group)
+        if found and found.seconds < LINGER - _CLOUD_TIMEOUT:
             with contextlib.suppress(BusyError, NetdevError, OSError), mover.state.lock(group) as lock:
                 if not mover.state.has_claim(group):
                     mover.lingering.prolong(group)
@@ -125,12 +125,12 @@ def wait_for_packets(mover: Mover, config: Config, groups: Sequence[str]) -> Non
 
     def comes_here(group: str) -> bool:
         try:
-            return bool(delivered_to(mover, config, group) & {config.node, config.holder(None)})
+            return bool(delivered_to(mover, config, group) & {config.node, config.node_name(None)})
         except MoveError:
             return True
 
     for group in groups:
-        while mover.lingering.of(group) and comes_here(group):
+        while mover.lingering.get(group) and comes_here(group):
             mover.clock.sleep(_PAUSE)
-    if any(map(mover.lingering.of, groups)):
+    if any(map(mover.lingering.get, groups)):
         mover.clock.sleep(_SETTLE)

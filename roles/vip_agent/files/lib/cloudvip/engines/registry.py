@@ -22,7 +22,7 @@ def _set_up(config: Config) -> List[Engine]:
     return [engine for engine in ENGINES.values() if engine.is_set_up(config)]
 
 
-def deciding(config: Config) -> Engine:
+def active_engine(config: Config) -> Engine:
     """Return the engine that is active on this node. Raises MoveError if none is set up."""
     found = _set_up(config)
     if not found:

@@ -43,7 +43,7 @@ class VerdictChannel:
     No method waits for a peer. The methods raise ProcessError and OSError.
     """
 
-    def ask(self, token: str, nodes: Collection[str]) -> Dict[str, VerdictReply]:
+    def request(self, token: str, nodes: Collection[str]) -> Dict[str, VerdictReply]:
         """Request the verdict of `nodes`, and return the replies that have arrived so far. The caller polls."""
         del token, nodes
         return {}

@@ -41,7 +41,7 @@ class Schedule:
         self._failures = 0
         self._taken_back = -HOLD_DOWN
         self._settling: Optional[float] = None
-        self._contested = self._episode = self._checked = -HOLD_DOWN
+        self._contested = self._contest_began = self._checked = -HOLD_DOWN
 
     def promote(self, now: float, claimed: bool = False) -> None:
         """Schedule a claim, because this node is master. claimed: it already has the group, so only check the cloud."""
@@ -68,13 +68,13 @@ class Schedule:
         if not self.master:
             return
         if now - self._contested > _SETTLE[-1]:
-            self._episode = now
+            self._contest_began = now
         self._contested = self._settling = now
         self._taken_back = -HOLD_DOWN
         at = max(now, self._checked + _PAUSE)
         if GroupTask.CLAIM in self._planned:
             self._planned[GroupTask.CLAIM] = min(self._planned[GroupTask.CLAIM], at)
-        elif now - self._episode < _LONG:
+        elif now - self._contest_began < _LONG:
             self._planned[GroupTask.CHECK] = at
         else:
             # Debounce: each further advert defers the check, by up to _LONG_PAUSE since the previous check.
@@ -104,7 +104,7 @@ class Schedule:
             self._planned[GroupTask.MONITOR] = now + MONITOR_EVERY
             self._planned[GroupTask.AUDIT] = now + AUDIT_EVERY
             self._settling = now
-            self._look_again(now)
+            self._schedule_next_check(now)
         else:
             self._failures += 1
             self._planned[GroupTask.CLAIM] = now + min(_LONGEST_RETRY, 2.0 ** (self._failures - 1))
@@ -114,7 +114,7 @@ class Schedule:
         if elsewhere:
             self._take_back(now)
         else:
-            self._look_again(now)
+            self._schedule_next_check(now)
 
     def monitored(self, now: float, held: bool) -> None:
         """Schedule the next monitor, and a claim if the group is no longer `held`, as after a manual release."""
@@ -135,7 +135,7 @@ class Schedule:
         at = max(now, self._taken_back + HOLD_DOWN)
         self._planned[GroupTask.CLAIM] = self._taken_back = at
 
-    def _look_again(self, now: float) -> None:
+    def _schedule_next_check(self, now: float) -> None:
         self._checked = now
         if self._settling is None:
             return

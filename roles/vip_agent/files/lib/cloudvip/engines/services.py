@@ -14,10 +14,10 @@ from cloudvip.base.systemd import RUNNING, Systemctl, Unit, systemctl
 from cloudvip.core.damping import SERVICE, GroupDamping
 from cloudvip.core.mover import Mover
 from cloudvip.core.service_check import CHECK_PAUSE, HealthState, ServiceHealth
-from cloudvip.core.services import Service, configured
+from cloudvip.core.services import Service, configured_services
 
 # Seconds: the timeout of a systemctl call, and the polling interval while a unit is starting or stopping.
-_ANSWER = 10.0
+_TIMEOUT = 10.0
 _PAUSE = 0.2
 # Seconds before a start or stop that did not complete is retried.
 _RETRY = 5.0
@@ -48,7 +48,7 @@ class ServiceRunner:
             if not wanted:
                 self._failed = ""
             if self._thread is None and self._services():
-                self._thread = crash.start_thread(self._go_on)
+                self._thread = crash.start_thread(self._loop)
             self._changed.notify()
 
     def failed(self) -> str:
@@ -72,18 +72,18 @@ class ServiceRunner:
 
     def _services(self) -> List[Service]:
         try:
-            return configured(self._mover.config().file, self._group)
+            return configured_services(self._mover.config().file, self._group)
         except ConfigError:
             return []
 
-    def _go_on(self) -> None:
+    def _loop(self) -> None:
         while True:
             with self._changed:
                 while self._wanted is None:
                     self._changed.wait()
                 wanted, self._wanted = self._wanted, None
             try:
-                is_settled = self.settle(wanted)
+                is_settled = self.converge(wanted)
             except Exception as error:
                 # Without this thread, the services would never follow the group again.
                 crash.report(error)
@@ -95,7 +95,7 @@ class ServiceRunner:
                     if self._wanted is None:
                         self._wanted = wanted
 
-    def settle(self, wanted: bool) -> bool:
+    def converge(self, wanted: bool) -> bool:
         """Start the services in order if `wanted`, or else stop them in reverse order.
 
         Return False if the attempt has to be repeated, as when systemd did not respond or the opposite was requested.
@@ -107,13 +107,13 @@ class ServiceRunner:
         names = [service.unit for service in services]
         gone = [name for name in self._started if name not in names]
         for name in reversed(gone if wanted else names + gone):
-            if not self._reach(name, False):
+            if not self._set_running(name, False):
                 return False
             self._started.pop(name, None)
         failed = ""
         for service in services if wanted else []:
             known = service.unit in self._started
-            reached = self._reach(service.unit, True)
+            reached = self._set_running(service.unit, True)
             if reached:
                 # Do not restart an essential service yet: it is first reported as failed, so that the group fails over.
                 reached = self._check(service, restart=not (known and service.essential))
@@ -134,11 +134,11 @@ class ServiceRunner:
         restart: restart the service once if the check fails.
         """
         name = service.unit
-        watch = self._watch(name)
+        watch = self._health_check(name)
         try:
             health = watch.check()
             while health is HealthState.STARTING and service.essential:
-                if self._wanted is False or Unit(name, _ANSWER, self._run).active_state() not in RUNNING:
+                if self._wanted is False or Unit(name, _TIMEOUT, self._run).active_state() not in RUNNING:
                     return None
                 self._mover.clock.sleep(CHECK_PAUSE)
                 health, restart = watch.check(), False
@@ -150,26 +150,26 @@ class ServiceRunner:
         self._mover.log.decision("service", self._group, "failed", unit=name, problem=watch.reason)
         if not restart:
             return False
-        if not self._reach(name, False):
+        if not self._set_running(name, False):
             return None
-        # A stop may leave the unit in the state `failed`, which must not keep _reach() from starting it.
+        # A stop may leave the unit in the state `failed`, which must not keep _set_running() from starting it.
         self._started.pop(name, None)
-        return self._reach(name, True) and self._check(service, restart=False)
+        return self._set_running(name, True) and self._check(service, restart=False)
 
-    def _watch(self, name: str) -> ServiceHealth:
+    def _health_check(self, name: str) -> ServiceHealth:
         def started() -> float:
-            return Unit(name, _ANSWER, self._run).started()
+            return Unit(name, _TIMEOUT, self._run).started()
 
         return ServiceHealth(name + ".service", started, self._mover.state, self._mover.clock)
 
-    def _reach(self, name: str, running: bool) -> Optional[bool]:
+    def _set_running(self, name: str, running: bool) -> Optional[bool]:
         """Start or stop a unit, and return whether it has reached that state; None if systemd cannot be queried.
 
         Returns False as soon as the opposite state is requested.
         """
         opposite = not running
         try:
-            unit = Unit(name, _ANSWER, self._run)
+            unit = Unit(name, _TIMEOUT, self._run)
             state = unit.active_state()
             if state == "failed" and running and name in self._started:
                 # The unit has failed since we started it, and systemd has used up the unit's own restart policy.
@@ -181,11 +181,11 @@ class ServiceRunner:
                 unit.forbid()
             if (state in RUNNING) is not running and (running or state != "failed"):
                 self._mover.log.decision("service", self._group, "start" if running else "stop", unit=name)
-                self._watch(name).forget()
-                unit.do("start" if running else "stop")
+                self._health_check(name).reset()
+                unit.run_verb("start" if running else "stop")
             while self._wanted is not opposite:
                 # Keep polling: the systemctl call may have timed out while systemd is still working on a slow service.
-                state = Unit(name, _ANSWER, self._run).active_state()
+                state = Unit(name, _TIMEOUT, self._run).active_state()
                 if state in RUNNING or state in ("inactive", "failed"):
                     return (state in RUNNING) is running
                 self._mover.clock.sleep(_PAUSE)

@@ -19,7 +19,7 @@ _CLAIM_SECONDS = 30.0
 _AUDIT_SECONDS = 20.0
 _CHECK_SECONDS = 5.0
 # The method of Schedule that gets the result of each task.
-_ENDED = {
+_RESULT_HANDLERS = {
     GroupTask.RELEASE: Schedule.released,
     GroupTask.CLAIM: Schedule.claimed,
     GroupTask.CHECK: Schedule.checked,
@@ -38,7 +38,7 @@ class GroupWorker:
         self._changed = threading.Condition()
         self.services = ServiceRunner(mover, name)
         # The time at which an audit gave the group up to another master, in a network where both nodes can answer.
-        self._let_go = -HOLD_DOWN
+        self._yielded_at = -HOLD_DOWN
         self._alone = False
 
     def start(self) -> None:
@@ -52,7 +52,7 @@ class GroupWorker:
         alone: the node was elected right after the engine's start, without having seen another master.
         """
         with self._changed:
-            self._let_go = -HOLD_DOWN
+            self._yielded_at = -HOLD_DOWN
             self._alone = alone
             self.schedule.promote(self._now(), claimed=resumed and self._held())
             self._changed.notify()
@@ -60,7 +60,7 @@ class GroupWorker:
     def contest(self) -> None:
         """Schedule a check of the group, because a second master has just stepped down."""
         with self._changed:
-            self._let_go = -HOLD_DOWN
+            self._yielded_at = -HOLD_DOWN
             self._alone = False
             self.schedule.contest(self._now())
             self._changed.notify()
@@ -74,7 +74,7 @@ class GroupWorker:
             at_once = self.schedule.demote(self._now(), spare)
             generation = self.schedule.generation
             self._changed.notify()
-        ends_linger = not planned and self._mover.lingering.of(self._name)
+        ends_linger = not planned and self._mover.lingering.get(self._name)
         if at_once and (self._mover.state.has_claim(self._name) or ends_linger):
             success = self._mover.release(self._name, planned).outcome is Outcome.SUCCESS
             with self._changed:
@@ -113,24 +113,24 @@ class GroupWorker:
             if self.schedule.master or task is GroupTask.RELEASE or not held:
                 self.services.want(self.schedule.master and held)
             if self.schedule.generation == generation:
-                _ENDED[task](self.schedule, self._now(), answer)
+                _RESULT_HANDLERS[task](self.schedule, self._now(), answer)
 
     def _do(self, task: GroupTask, generation: int) -> bool:
         mover, name = self._mover, self._name
         if task is GroupTask.RELEASE:
             return mover.release(name).outcome is Outcome.SUCCESS
         if task is GroupTask.CLAIM:
-            if self._now() < self._let_go + HOLD_DOWN and mover.taken_by(name):
+            if self._now() < self._yielded_at + HOLD_DOWN and mover.taken_by(name):
                 # Another node still answers for the VIPs. This is not logged, because it is retried every few seconds.
                 return False
-            self._let_go = -HOLD_DOWN
+            self._yielded_at = -HOLD_DOWN
             if self._alone and self._defer_to_holder():
                 return False
 
             def superseded() -> str:
                 return "" if self.schedule.generation == generation else "the election has changed meanwhile"
 
-            result = mover.claim(name, _CLAIM_SECONDS, superseded=superseded, is_told=self._is_told)
+            result = mover.claim(name, _CLAIM_SECONDS, superseded=superseded, is_told=self._engine_knows)
             success = result.outcome is Outcome.SUCCESS
             if success or superseded():
                 return success
@@ -156,7 +156,7 @@ class GroupWorker:
         else:
             audit(mover, name, _AUDIT_SECONDS, repair=True, may_be_split=True)
             if not self._held() and not mover.exclusive() and self.schedule.generation == generation:
-                self._let_go = self._now()
+                self._yielded_at = self._now()
                 # Schedule no claim here. The next monitor does, and the claim then waits until no other node answers.
                 return True
             if is_in_doubt(mover, name):
@@ -169,15 +169,15 @@ class GroupWorker:
         claim = self._mover.state.claim(self._name)
         try:
             config = self._mover.config()
-            rest_of = self._mover.withheld.rest_of
-            vips = claim.vips if claim and claim.complete else rest_of(config.startable(self._name)).vips
+            rest_of = self._mover.withheld.exclude_from
+            vips = claim.vips if claim and claim.complete else rest_of(config.group_to_start(self._name)).vips
             located = self._mover.cloud(config).locate(vips, Deadline(self._mover.clock, _CHECK_SECONDS))
         except (ConfigError, OSError):
             return set()
         # Count a VIP that is deleted in the cloud as HERE, because no other node could serve it either.
         return {Presence.HERE if place.gone else place.presence for place in located.values()}
 
-    def _is_told(self, _old: Group, _new: Group) -> bool:
+    def _engine_knows(self, _old: Group, _new: Group) -> bool:
         """Return whether the engine already elects a holder for `_new`, to which VIPs of `_old` have moved."""
         return True
 

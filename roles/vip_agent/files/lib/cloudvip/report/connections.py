@@ -11,7 +11,7 @@ from cloudvip.core.router.settings import routing_of
 from cloudvip.core.router.sync import REPORT, RUNNING, differs
 
 # Seconds after which the report of cloudvip-sync is stale. It is written every 2 s, except during a conntrack commit.
-_OLDEST = 30.0
+_MAX_AGE = 30.0
 # Seconds for which a standby's connections may lag behind the holder's, as they do after every move and every start.
 _CATCHING_UP = 15.0
 
@@ -22,7 +22,7 @@ def connections(mover: Mover, config: Config) -> Optional[Dict[str, Any]]:
     if sync is None:
         return None
     noted = mover.state.read(REPORT) or {}
-    is_fresh = 0 <= mover.clock.monotonic() - noted.get("at", -_OLDEST) < _OLDEST
+    is_fresh = 0 <= mover.clock.monotonic() - noted.get("at", -_MAX_AGE) < _MAX_AGE
     found = {key: noted.get(key) if is_fresh else None for key in ("holder", "known", "of_holder", "commit_seconds")}
     units = " ".join(["cloudvip-sync", *(f"cloudvip-conntrackd@{name}" for name, _address in sync.peers)])
     problem, remedy = "", f"systemctl restart {units}; journalctl -n 20 -u cloudvip-sync -u 'cloudvip-conntrackd@*'"
@@ -54,7 +54,7 @@ def _why_unknown(mover: Mover, noted: Dict[str, Any], is_fresh: bool) -> str:
         return f"conntrackd for {' and '.join(slow)} has not answered in time" if slow else ""
     with contextlib.suppress(OSError):
         if mover.state.is_locked(RUNNING):
-            return f"the service cloudvip-sync runs, but has not reported within {_OLDEST:g} s"
+            return f"the service cloudvip-sync runs, but has not reported within {_MAX_AGE:g} s"
     return ""
 
 
@@ -64,7 +64,7 @@ def table_usage() -> Optional[float]:
     return count / limit if limit else None
 
 
-def in_words(found: Dict[str, Any], node: str) -> str:
+def describe_counts(found: Dict[str, Any], node: str) -> str:
     """Describe the connection counts in a result of connections() in one phrase."""
     if found["known"] is None:
         return "no connections are known"

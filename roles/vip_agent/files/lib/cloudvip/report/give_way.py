@@ -22,10 +22,10 @@ from cloudvip.engines.exchange import HealthMessage
 from cloudvip.engines.move import delivered_to, move, steering_to
 from cloudvip.engines.steering import MoveError, Steering
 from cloudvip.report.doctor import staying
-from cloudvip.report.inquiry import fit_first
+from cloudvip.report.inquiry import ready_first
 
 # Seconds for which another node must stay healthier before a move. Outlasts a firewall or network manager reload.
-_PATIENCE = 10.0
+_GRACE_SECONDS = 10.0
 # Seconds within which a peer has to confirm a recorded move.
 _CONFIRMATION = 30.0
 # Name of the state file that stores, for each group, the digest of the last configuration with which this node either
@@ -33,18 +33,18 @@ _CONFIRMATION = 30.0
 _PROVEN = "proven"
 
 
-def better(own: HealthMessage, others: Dict[str, HealthMessage], group: str) -> List[str]:
+def healthier_peers(own: HealthMessage, others: Dict[str, HealthMessage], group: str) -> List[str]:
     """Return the peers that are known to serve strictly more of the group's VIPs than this node, the best one first."""
     able = {
         name: health
         for name, health in others.items()
         if health.revision == own.revision
-        and not health.generation.lacks(own.generation)
+        and not health.generation.has_missed(own.generation)
         and not health.unknown
         and group not in health.ineligible
-        and health.lacks(group) < own.lacks(group)
+        and health.unserved_vips(group) < own.unserved_vips(group)
     }
-    return sorted(able, key=lambda name: (len(able[name].lacks(group)), bool(able[name].connections), name))
+    return sorted(able, key=lambda name: (len(able[name].unserved_vips(group)), bool(able[name].connections), name))
 
 
 class GiveWay:
@@ -58,28 +58,28 @@ class GiveWay:
         # By group: since when this holder has been healthy, since when a peer has been healthier, and the recorded move
         # that awaits a peer's confirmation, with its deadline.
         self._healthy: Dict[str, float] = {}
-        self._outdone: Dict[str, float] = {}
+        self._healthier_since: Dict[str, float] = {}
         self._recorded: Dict[str, Tuple[VoluntaryMove, float]] = {}
 
     @property
     def is_pending(self) -> bool:
         """Return whether a move is under consideration, in which case step() needs fresh health data in every round."""
-        return bool(self._outdone or self._recorded)
+        return bool(self._healthier_since or self._recorded)
 
     def step(self, own: HealthMessage, others: Dict[str, HealthMessage]) -> None:
         """Compare this node's health with that of its peers, and move the groups that are due. Raises OSError."""
         held, now = set(self._mover.state.claimed_groups()), self._mover.clock.monotonic()
         self._update_budget(others, set(filter(own.serves, held)), now)
-        self._prove({name for name in self._config.groups if name not in held or own.serves(name)})
+        self._mark_served({name for name in self._config.groups if name not in held or own.serves(name)})
         is_in_run = own.in_run or any(health.in_run for health in others.values())
         for group in self._config.groups:
             if group in held and group in own.unserved and not is_in_run:
-                self._consider(group, own, {name: others[name] for name in better(own, others, group)}, now)
+                self._consider(group, own, {name: others[name] for name in healthier_peers(own, others, group)}, now)
                 continue
-            self._outdone.pop(group, None)
+            self._healthier_since.pop(group, None)
             self._recorded.pop(group, None)
             if group not in held or own.serves(group):
-                staying.forget(self._mover, group)
+                staying.clear_cause(self._mover, group)
 
     def _update_budget(self, others: Dict[str, HealthMessage], healthy: Set[str], now: float) -> None:
         self._budget.merge(each for health in others.values() for each in health.moves)
@@ -88,7 +88,7 @@ class GiveWay:
             if now - since >= LONG_HEALTH:
                 self._budget.reset(group)
 
-    def _prove(self, groups: Set[str]) -> None:
+    def _mark_served(self, groups: Set[str]) -> None:
         if any(self._proven.get(group) != self._digest for group in groups):
             self._proven.update(dict.fromkeys(groups, self._digest))
             # A full disk must not stop the service.
@@ -109,11 +109,13 @@ class GiveWay:
             return
         cause = self._cause_to_stay(group)
         if cause != staying.cause(self._mover, group):
-            staying.forget(self._mover, group)
+            staying.clear_cause(self._mover, group)
         if not healthier or staying.cause(self._mover, group):
-            self._outdone.pop(group, None)
-        elif now - self._outdone.setdefault(group, now) >= _PATIENCE and (cause or not self._budget.wait(group)):
-            del self._outdone[group]
+            self._healthier_since.pop(group, None)
+        elif now - self._healthier_since.setdefault(group, now) >= _GRACE_SECONDS and (
+            cause or not self._budget.backoff_left(group)
+        ):
+            del self._healthier_since[group]
             if cause:
                 self._stay(group, cause, own.why)
             else:
@@ -130,11 +132,13 @@ class GiveWay:
 
     def _stay(self, group: str, cause: str, why: str) -> None:
         mover = self._mover
-        staying.note(mover, group, cause)
+        staying.store_cause(mover, group, cause)
         text, remedy = staying.explanation(mover, group, cause)
         reason = f"{why}; {text}; {remedy}"
         mover.log.warning(f"health: {group} stays on this node: {reason}")
-        events.note(mover.state, mover.clock, events.STAYED, group, len(self._config.groups[group].vips), reason)
+        events.record_event(
+            mover.state, mover.clock, events.STAYED, group, len(self._config.groups[group].vips), reason
+        )
 
     def _record(self, group: str, nodes: Sequence[str]) -> None:
         with self._attempt(group), self._mover.state.lock(MOVING + group):
@@ -145,7 +149,7 @@ class GiveWay:
     def _move(self, group: str, own: HealthMessage, healthier: Dict[str, HealthMessage]) -> None:
         mover = self._mover
         with self._attempt(group), mover.state.lock(MOVING + group):
-            nodes = fit_first(self._engine, mover, self._config, group, own, healthier)
+            nodes = ready_first(self._engine, mover, self._config, group, own, healthier)
             steering = self._steering(group, nodes)
             mover.state.write(GIVING_WAY + group, {"reason": own.why})
             move(mover, self._config, {group: steering}, lambda ended: mover.log.warning("health: " + ended.result))

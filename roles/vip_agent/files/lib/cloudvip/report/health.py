@@ -19,25 +19,25 @@ from cloudvip.base.interfaces import InterfaceConfigurator, vip_interfaces
 from cloudvip.base.netdev import NetdevError
 from cloudvip.base.netlink import NetlinkWatcher
 from cloudvip.core.budget import MoveBudget
-from cloudvip.core.damping import damped_groups, flapping_groups, note_stable_standbys
+from cloudvip.core.damping import damped_groups, flapping_groups, store_stable_standbys
 from cloudvip.core.mover import Mover
 from cloudvip.core.router.settings import routing_of
-from cloudvip.core.run_lease import is_in_run
+from cloudvip.core.run_lease import is_playbook_running
 from cloudvip.engines.engine import Engine
 from cloudvip.engines.exchange import HealthExchange, HealthMessage
-from cloudvip.engines.registry import deciding
+from cloudvip.engines.registry import active_engine
 from cloudvip.engines.steering import MoveError
 from cloudvip.report.connections import connections
 from cloudvip.report.doctor import SERVING
 from cloudvip.report.doctor.node import ExaminedNode
 from cloudvip.report.give_way import GiveWay
-from cloudvip.report.inquiry import note_responders
+from cloudvip.report.inquiry import store_responders
 from cloudvip.report.outdated import GenerationCheck, addresses_of
 from cloudvip.report.responder import Responder
 from cloudvip.report.verdict import UNKNOWN, NodeVerdict
 
 # Seconds between two rounds of the service, and between two health examinations if no netlink event arrives.
-_ROUND, _LONGEST = 2.0, 30.0
+_ROUND, _EXAMINE_EVERY = 2.0, 30.0
 # Seconds between two rounds while a peer waits for this node's verdict.
 _SHORT_ROUND = 0.25
 
@@ -87,7 +87,7 @@ class HealthLoop:
         # The groups that this node is known to be unable to serve. A probe that times out never removes a group.
         self._unserved: Set[str] = set()
         self._due = 0.0
-        self._comparison = GenerationCheck(mover, config)
+        self._generation_check = GenerationCheck(mover, config)
         self._give_way = GiveWay(mover, config, engine)
         self._peers_trouble: object = None
         self._responder = Responder(mover, config, exchange.verdict_channel())
@@ -98,25 +98,25 @@ class HealthLoop:
         has_changed: a netlink event has arrived since the last round. Raises ConfigError and OSError.
         """
         mover, config = self._mover, self._config
-        others = self._exchange.heard()
-        note_stable_standbys(mover, [g for g in config.groups if any(h.is_stable(g) for h in others.values())])
+        others = self._exchange.cached()
+        store_stable_standbys(mover, [g for g in config.groups if any(h.is_stable(g) for h in others.values())])
         self._engine.apply_damping(mover, config)
-        note_responders(mover, others)
+        store_responders(mover, others)
         self._responder.step()
-        outdated = config.groups if self._comparison.step(others) else ()
+        outdated = config.groups if self._generation_check.step(others) else ()
         # This node may share a peer's defect, and not every change causes a netlink event. So re-examine this node
         # before the peer relies on its health, and before confirming the peer's move.
         trouble = {name: (h.unserved, [m.key for m in h.moves]) for name, h in others.items() if h.unserved}
         is_news, self._peers_trouble = trouble != self._peers_trouble, trouble
         if has_changed or is_news or self._give_way.is_pending or mover.clock.monotonic() >= self._due:
             self._examine()
-        own = self._health._replace(in_run=is_in_run(mover.clock))
+        own = self._health._replace(in_run=is_playbook_running(mover.clock))
         self._give_way.step(own, others)
         shared = connections(mover, config) or {"problem": "", "running": True}
         behind = [] if shared["running"] else config.routed
         # A holder is never marked as the last choice: the engine might move its group to a node of unknown health.
         unfit = {*self._unserved, *behind, *outdated, *damped_groups(mover, config)}
-        if not self._engine.steers:
+        if not self._engine.chooses_target:
             unfit |= self._responder.last_choice(lacks_connections=bool(shared["problem"]))
         if mover.maintenance.in_force():
             # Somebody may have taken this node out of the engine's standby although it is in maintenance. It would then
@@ -127,7 +127,7 @@ class HealthLoop:
             connections=shared["problem"], moves=MoveBudget(mover).moves(), flapping=flapping_groups(mover, config)
         )
         own = own._replace(groups=addresses_of(config), held=mover.state.claimed_groups())
-        self._exchange.tell(own, last_choice, _SHORT_ROUND if self._responder.is_busy else _ROUND)
+        self._exchange.publish(own, last_choice, _SHORT_ROUND if self._responder.is_busy else _ROUND)
         self._responder.publish()
 
     def close(self) -> None:
@@ -137,7 +137,7 @@ class HealthLoop:
     def _examine(self) -> None:
         before, self._health = self._health, health_of(self._mover, self._config)
         self._unserved = {*self._health.unserved, *(self._unserved if self._health.unknown else ())}
-        self._due = self._mover.clock.monotonic() + _LONGEST
+        self._due = self._mover.clock.monotonic() + _EXAMINE_EVERY
         if self._health.unserved and self._health != before:
             self._mover.log.warning(
                 f"health: cannot serve all of {', '.join(self._health.unserved)}: {self._health.why}"
@@ -155,9 +155,9 @@ def compare_once(mover: Mover) -> None:
     if mover.state.claimed_groups():
         return
     config = mover.config()
-    with contextlib.closing(deciding(config).exchange(mover, config)) as exchange:
-        if GenerationCheck(mover, config).listen(exchange.ask()):
-            exchange.tell(health_of(mover, config), config.groups, 0.0)
+    with contextlib.closing(active_engine(config).exchange(mover, config)) as exchange:
+        if GenerationCheck(mover, config).update(exchange.query()):
+            exchange.publish(health_of(mover, config), config.groups, 0.0)
 
 
 def watch(mover: Mover) -> NoReturn:
@@ -194,5 +194,5 @@ def _configure_interfaces(mover: Mover) -> None:
 
 def _engine(config: Config) -> Optional[Engine]:
     with contextlib.suppress(MoveError):
-        return deciding(config)
+        return active_engine(config)
     return None

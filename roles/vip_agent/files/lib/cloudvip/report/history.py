@@ -11,15 +11,15 @@ from cloudvip.base import process
 from cloudvip.base.config import Config, ConfigError, read
 from cloudvip.base.state import DURABLE_DIRECTORY, BusyError, State
 from cloudvip.core.events import (
-    BOX,
     FENCED,
+    GAVE_UP,
     LEFT,
-    LET_GO,
     LOST,
     MAINTENANCE_OFF,
     MAINTENANCE_ON,
     MISSING,
     MOVED,
+    QUEUE,
     RELEASED,
     RESTORED,
     RETURNED,
@@ -28,7 +28,7 @@ from cloudvip.core.events import (
     TEST,
 )
 from cloudvip.core.mover import Mover
-from cloudvip.core.services import states
+from cloudvip.core.services import service_states
 from cloudvip.engines.keepalived.worker import last_state
 from cloudvip.engines.pacemaker import alerts
 from cloudvip.engines.pacemaker.alerts import PacemakerMembers
@@ -39,13 +39,13 @@ SPOOL = "/var/lib/cloudvip-notify"
 USER = "cloudvip-notify"
 _FILE = "history"
 _KEPT = 1000
-_WORDS = {MOVED: "moved to", RELEASED: "released by", LET_GO: "let go by", STAYED: "stays on"}
-_OF_VIPS = {TAKEN: "taken by somebody from", MISSING: "cannot be served in full by", RESTORED: "is back on"}
-_OF_NODE = {MAINTENANCE_ON: "has entered maintenance", MAINTENANCE_OFF: "has left maintenance"}
-_OF_PEER = {LOST: "is lost", LEFT: "has left the cluster", FENCED: "was fenced", RETURNED: "is back"}
+_GROUP_PHRASES = {MOVED: "moved to", RELEASED: "released by", GAVE_UP: "let go by", STAYED: "stays on"}
+_VIP_PHRASES = {TAKEN: "taken by somebody from", MISSING: "cannot be served in full by", RESTORED: "is back on"}
+_NODE_PHRASES = {MAINTENANCE_ON: "has entered maintenance", MAINTENANCE_OFF: "has left maintenance"}
+_PEER_PHRASES = {LOST: "is lost", LEFT: "has left the cluster", FENCED: "was fenced", RETURNED: "is back"}
 
 
-def _ask(argv: Sequence[str]) -> bytes:
+def _run_command(argv: Sequence[str]) -> bytes:
     return process.run(argv, timeout=5.0)
 
 
@@ -60,7 +60,7 @@ class HistoryWriter:
         spool: str = SPOOL,
         user: str = USER,
         alerted: str = alerts.DIRECTORY,
-        ask: Callable[[Sequence[str]], bytes] = _ask,
+        ask: Callable[[Sequence[str]], bytes] = _run_command,
     ) -> None:
         self._mover = mover
         self._history = State(directory)
@@ -68,35 +68,37 @@ class HistoryWriter:
         self._spool = spool
         self._user = user
         self._alerts = alerted
-        self._ask = ask
+        self._run = ask
 
-    def keep(self) -> int:
+    def store_new(self) -> int:
         """Store the new events, and return their number. Raises OSError."""
         while True:
             # `cloudvip history` and the history service may run at the same time, so wait for the lock.
             with contextlib.suppress(BusyError), self._history.lock(_FILE):
-                return self._keep()
+                return self._store_new()
             self._mover.clock.sleep(0.1)
 
-    def _keep(self) -> int:
-        box = self._mover.state.within(BOX)
+    def _store_new(self) -> int:
+        box = self._mover.state.subdirectory(QUEUE)
         noted = {name: box.read(name) for name in box.names()}
-        alerted = alerts.waiting(self._alerts)
+        alerted = alerts.pending(self._alerts)
         if not noted and not alerted:
             return 0
-        members = PacemakerMembers(self._ask)
+        members = PacemakerMembers(self._run)
         try:
             config: Optional[Config] = self._mover.config()
         except ConfigError:
             config = None
         node = (config and config.node) or os.uname().nodename
-        known_events = [event for event in noted.values() if event and event.get("event") in (*_WORDS, *_OF_VIPS)]
+        known_events = [
+            event for event in noted.values() if event and event.get("event") in (*_GROUP_PHRASES, *_VIP_PHRASES)
+        ]
         events = [self._explained(event, members, config) for event in known_events]
-        events += [event for event in noted.values() if event and event.get("event") in _OF_NODE]
+        events += [event for event in noted.values() if event and event.get("event") in _NODE_PHRASES]
         before = stored(self._history)
-        events += alerts.events(alerted, before, self._ask)
+        events += alerts.events(alerted, before, self._run)
         for event in events:
-            about = event.get("group") or alerts.about(event)
+            about = event.get("group") or alerts.peer_of(event)
             event.update(node=node, id=f"{node}-{event['at'] * 1000:.0f}-{event['event']}-{about}")
         events.sort(key=_time)
         known = {event.get("id") for event in before}
@@ -120,7 +122,7 @@ class HistoryWriter:
             verb = "started it here" if event["event"] == MOVED else "stopped it here"
             reason = f"the cluster {verb}"
             if event["event"] == MOVED and members.lost:
-                left = [node for node in members.lost if alerts.has_left_cleanly(node, self._ask)]
+                left = [node for node in members.lost if alerts.has_left_cleanly(node, self._run)]
                 lost = [node for node in members.lost if node not in left]
                 reason += f", without {', '.join(left)}" if left else ""
                 reason += f", and has lost {', '.join(lost)}" if lost else ""
@@ -129,7 +131,9 @@ class HistoryWriter:
         else:
             reason = "no cluster runs on this node any more"
         if config and event["event"] == RELEASED:
-            services = states(config.file, str(event.get("group")), lambda words, _: self._ask(["systemctl", *words]))
+            services = service_states(
+                config.file, str(event.get("group")), lambda words, _: self._run(["systemctl", *words])
+            )
             reason += "".join(f"; {unit} has failed" for unit, state in services.items() if state == "failed")
         return dict(event, reason=reason)
 
@@ -168,8 +172,8 @@ def _should_notify(event: Dict[str, Any], node: str, members: PacemakerMembers) 
 
     An event about a peer is seen by all other members, so only the first of them sends it.
     """
-    witnesses = [name for name in members.present if name != alerts.about(event)]
-    return event["event"] not in _OF_PEER or node not in witnesses or node == witnesses[0]
+    witnesses = [name for name in members.present if name != alerts.peer_of(event)]
+    return event["event"] not in _PEER_PHRASES or node not in witnesses or node == witnesses[0]
 
 
 def _time(event: Dict[str, Any]) -> float:
@@ -186,14 +190,14 @@ def sentence(event: Dict[str, Any]) -> str:
     """Describe an event in one line of text."""
     if event["event"] == TEST:
         return f"Test from {event['node']}: this hook works; nothing has moved"
-    if event["event"] in _OF_PEER:
-        text = f"{alerts.about(event)} {_OF_PEER[event['event']]}"
-    elif event["event"] in _OF_NODE:
-        text = f"{event['node']} {_OF_NODE[event['event']]}"
-    elif event["event"] in _OF_VIPS:
-        text = f"{event['addresses']} of {event['group']} {_OF_VIPS[event['event']]} {event['node']}"
+    if event["event"] in _PEER_PHRASES:
+        text = f"{alerts.peer_of(event)} {_PEER_PHRASES[event['event']]}"
+    elif event["event"] in _NODE_PHRASES:
+        text = f"{event['node']} {_NODE_PHRASES[event['event']]}"
+    elif event["event"] in _VIP_PHRASES:
+        text = f"{event['addresses']} of {event['group']} {_VIP_PHRASES[event['event']]} {event['node']}"
     else:
-        text = f"{event['group']} {_WORDS[event['event']]} {event['node']}"
+        text = f"{event['group']} {_GROUP_PHRASES[event['event']]} {event['node']}"
     if event.get("reason"):
         text += f": {event['reason']}"
     if "outage_seconds" in event:

@@ -82,7 +82,7 @@ def collect(mover: Mover, config: Config) -> Iterator[Family]:
     node = cached_node(mover, config)
     verdict = examine(node)
     ready = bool(verdict.would_take_over)
-    engine, failing = node.engine_status, node.failing
+    engine, failing = node.engine_status, node.failing_checks
     labels = {"version": VERSION, "cloud": config.cloud, "engine": engine.name}
     yield Family("cloudvip_build_info", "gauge", "The version, the cloud and the engine.", [Sample(1, labels)])
     text = "Whether this node is known to be able to take VIPs over."
@@ -129,7 +129,7 @@ def _groups(mover: Mover, config: Config) -> Iterator[Family]:
     text = "Whether this node holds the VIP group."
     yield Family("cloudvip_group_held", "gauge", text, [Sample(int(n in held), {"group": n}) for n in names])
     text = "Whether this node has handed the VIP group over, and still answers packets for it."
-    lingering = [Sample(int(bool(mover.lingering.of(n))), {"group": n}) for n in names]
+    lingering = [Sample(int(bool(mover.lingering.get(n))), {"group": n}) for n in names]
     yield Family("cloudvip_group_lingering", "gauge", text, lingering)
     text = "Whether the VIP group stays on this node, although this node cannot serve it and another one could."
     stuck = [Sample(int(bool(staying.cause(mover, n))), {"group": n}) for n in names]

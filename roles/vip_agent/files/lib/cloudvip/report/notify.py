@@ -32,7 +32,7 @@ _SHORTEST_SECRET = 6
 _TIMEOUT = 10.0
 _COMMAND_TIMEOUT = 30.0
 # Shortest and longest retry back-off for a failing hook, and (_GIVE_UP) the time until an event is dropped, in seconds.
-_FIRST, _LONGEST = 2.0, 60.0
+_MIN_BACKOFF, _MAX_BACKOFF = 2.0, 60.0
 _GIVE_UP = 900.0
 # Seconds between two polls of the spool while a retry is pending.
 _PAUSE = 1.0
@@ -160,8 +160,8 @@ class Notifier:
         send: Callable[[Hook, Mapping[str, Any]], None],
         results: State,
     ) -> None:
-        crash.hide(*(secret for hook in hooks for secret in hook.secrets()))
-        self._queues = [_HookRetry(hook) for hook in hooks]
+        crash.register_secrets(*(secret for hook in hooks for secret in hook.secrets()))
+        self._retries = [_HookRetry(hook) for hook in hooks]
         self._spool = spool
         self._clock = clock
         self._log = log
@@ -182,14 +182,14 @@ class Notifier:
             if event and event.get("event") == TEST:
                 self._test(event)
                 self._spool.remove(name)
-        for queue in self._queues:
+        for queue in self._retries:
             for name, event in events.items():
                 if event and not self._deliver(queue, name, event):
                     # Hold back the later events too, so that the hook receives events in order.
                     break
         left = False
         for name, event in events.items():
-            if event and any(self._waits(queue.hook, event) for queue in self._queues):
+            if event and any(self._is_pending(queue.hook, event) for queue in self._retries):
                 left = True
             else:
                 self._spool.remove(name)
@@ -198,9 +198,9 @@ class Notifier:
 
     def _test(self, event: Mapping[str, Any]) -> None:
         """Send a test message once to each hook, ahead of the queued events, because a user is waiting for it."""
-        for queue in self._queues:
+        for queue in self._retries:
             error = self._attempt(queue.hook, event)
-            self._note(TESTED, queue.hook, event, error)
+            self._store_result(TESTED, queue.hook, event, error)
             if not error:
                 queue.due = 0.0
 
@@ -214,21 +214,21 @@ class Notifier:
         except Exception as failure:
             # An unexpected exception in one hook must not stop the deliveries to the others.
             error = crash.report(failure)
-        self._note(LAST, hook, event, error)
+        self._store_result(LAST, hook, event, error)
         return error
 
-    def _note(self, kind: str, hook: Hook, event: Mapping[str, Any], error: str) -> None:
+    def _store_result(self, kind: str, hook: Hook, event: Mapping[str, Any], error: str) -> None:
         # A failure to store the result must not cause a lost or duplicate message.
         with contextlib.suppress(OSError):
             self._results.write(kind + hook.key, {"id": event["id"], "error": error})
 
     @staticmethod
-    def _waits(hook: Hook, event: Mapping[str, Any]) -> bool:
+    def _is_pending(hook: Hook, event: Mapping[str, Any]) -> bool:
         return event.get("event") in hook.on and hook.key not in event.get("told", [])
 
     def _deliver(self, queue: _HookRetry, name: str, event: Dict[str, Any]) -> bool:
         """Send the event unless the hook has it or is in back-off. Return whether the hook is done with the event."""
-        if not self._waits(queue.hook, event):
+        if not self._is_pending(queue.hook, event):
             return True
         now = self._clock.monotonic()
         if now < queue.due:
@@ -237,7 +237,7 @@ class Notifier:
         error = self._attempt(queue.hook, event)
         if error:
             queue.failures += 1
-            queue.due = self._clock.monotonic() + min(_LONGEST, _FIRST * 2.0 ** (queue.failures - 1))
+            queue.due = self._clock.monotonic() + min(_MAX_BACKOFF, _MIN_BACKOFF * 2.0 ** (queue.failures - 1))
             given_up = queue.due - began > _GIVE_UP
             if queue.failures == 1 or given_up:
                 end = "given up" if given_up else "tried again for a quarter of an hour"

@@ -12,13 +12,13 @@ from cloudvip.base.generation import generation_of
 from cloudvip.core.mover import Mover
 from cloudvip.core.withheld import Addresses
 from cloudvip.engines.exchange import HealthMessage
-from cloudvip.report.doctor.generation import HEARD, missed_change, newest_heard
+from cloudvip.report.doctor.generation import PEER_GENERATION, missed_change, newest_peer_generation
 
 _APPLY_SECONDS = 30.0
 
 
 def addresses_of(config: Config) -> Addresses:
-    """Return the addresses by group. During a run, a VIP that changes groups is in both: see Config.startable()."""
+    """Return the addresses by group. In a run, a VIP that changes groups is in both: see Config.group_to_start()."""
     found = {name: [vip.address for vip in group.vips] for name, group in config.groups.items()}
     for name, left in config.former_groups.items():
         found[name] = [*found.get(name, ()), *left]
@@ -33,53 +33,59 @@ class GenerationCheck:
         self._generation, self._addresses = generation_of(config), addresses_of(config)
 
     def step(self, others: Mapping[str, HealthMessage]) -> bool:
-        """Call listen(), adjust this node's claims to the withheld VIPs, and return whether this node is out of date.
+        """Call update(), adjust this node's claims to the withheld VIPs, and return whether this node is out of date.
 
         Raises OSError.
         """
-        is_out_of_date = self.listen(others)
+        is_out_of_date = self.update(others)
         for name in self._mover.state.claimed_groups():
             self._correct_claim(name)
         return is_out_of_date
 
-    def listen(self, others: Mapping[str, HealthMessage]) -> bool:
+    def update(self, others: Mapping[str, HealthMessage]) -> bool:
         """Store the peers' newest generation and the VIPs to withhold, and return whether this node is out of date.
 
         Changes no claim. Raises OSError.
         """
-        self._remember(others)
+        self._store_newest(others)
         own = self._generation
-        newer = [each for each in others.values() if own.lacks(each.generation) and each.generation.number > own.number]
+        newer = [
+            each for each in others.values() if own.has_missed(each.generation) and each.generation.number > own.number
+        ]
         number = max((each.generation.number for each in newer), default=0)
         newest = [(e.groups, e.held) for e in newer if e.generation.number == number and e.groups is not None]
-        gone = {name: self._gone(name, newest) for name in self._addresses} if newest else self._still_gone(others)
+        gone = (
+            {name: self._removed_addresses(name, newest) for name in self._addresses}
+            if newest
+            else self._still_withheld(others)
+        )
         # A peer that is briefly silent may still be alive, so without its data let the list expire; do not clear it.
         if newest or any(gone.values()):
             self._mover.withheld.renew(gone)
         return bool(missed_change(self._mover, self._config))
 
-    def _remember(self, others: Mapping[str, HealthMessage]) -> None:
-        mover, own, heard = self._mover, self._generation, newest_heard(self._mover)
+    def _store_newest(self, others: Mapping[str, HealthMessage]) -> None:
+        mover, own, heard = self._mover, self._generation, newest_peer_generation(self._mover)
         # A newer generation replaces the stored one even if this node lacks nothing: the change may have been reverted.
         news = {
             name: each.generation
             for name, each in others.items()
-            if (each.generation.number > heard.generation.number if heard else own.lacks(each.generation))
+            if (each.generation.number > heard.generation.number if heard else own.has_missed(each.generation))
         }
         if news:
             name = max(news, key=lambda each: news[each].number)
             mover.log.info(f"health: {name} has generation {news[name].number}, and this node has {own.number}")
             stored = dict(news[name]._asdict(), node=name)
             try:
-                mover.durable.write(HEARD, stored)
-                mover.state.remove(HEARD)
+                mover.durable.write(PEER_GENERATION, stored)
+                mover.state.remove(PEER_GENERATION)
             except OSError:
-                mover.state.write(HEARD, stored)
-        elif heard and not own.lacks(heard.generation):
-            mover.state.remove(HEARD)
-            mover.durable.remove(HEARD)
+                mover.state.write(PEER_GENERATION, stored)
+        elif heard and not own.has_missed(heard.generation):
+            mover.state.remove(PEER_GENERATION)
+            mover.durable.remove(PEER_GENERATION)
 
-    def _gone(self, name: str, newest: Sequence[Tuple[Addresses, Sequence[str]]]) -> List[str]:
+    def _removed_addresses(self, name: str, newest: Sequence[Tuple[Addresses, Sequence[str]]]) -> List[str]:
         """Return the addresses to withhold because the peers' newer configuration has removed them from group `name`.
 
         An address that this node has claimed is not withheld until a peer serves it. newest: for each peer with the
@@ -90,7 +96,7 @@ class GenerationCheck:
         kept = staying | (self._claimed(name) - served)
         return [address for address in self._addresses[name] if address not in kept]
 
-    def _still_gone(self, others: Mapping[str, HealthMessage]) -> Addresses:
+    def _still_withheld(self, others: Mapping[str, HealthMessage]) -> Addresses:
         """Return the withheld addresses that a peer still serves in another group.
 
         They stay withheld after a run has updated this node's configuration, until the run has updated the engine too.

@@ -18,11 +18,11 @@ from cloudvip.report.verdict import UNKNOWN, NodeVerdict
 
 _FILE = "verdict"
 # Time limit of the examination, in seconds. It makes dozens of calls to a cloud that may be slow.
-EXAMINATION = 60
+EXAMINATION_TIMEOUT = 60
 # Seconds for which a verdict is kept after the last request for it: long enough for the engine's election that follows.
 _VALID = 30.0
 # Maximum total length of the texts and remedies in a reply, which has to fit into one packet.
-_ROOM = 900
+_MAX_TEXT = 900
 _REMEDY = "see cloudvip doctor there"
 
 
@@ -32,7 +32,7 @@ def write_verdict(mover: Mover, tokens: Sequence[str]) -> None:
     distinct: Dict[Tuple[str, Tuple[str, ...]], VerdictReason] = {}
     for reason in sorted(NodeVerdict(doctor(mover)).objections(), key=lambda each: each.temporary):
         distinct.setdefault((reason.kind, reason.groups), reason)
-    longest = _ROOM // (2 * len(distinct) or 1)
+    longest = _MAX_TEXT // (2 * len(distinct) or 1)
     reasons = (each._replace(text=each.text[:longest], remedy=each.remedy[:longest]) for each in distinct.values())
     mover.state.write(_FILE, {"reply": VerdictReply(tuple(tokens), tuple(reasons))})
 
@@ -82,19 +82,21 @@ class Responder:
 
     def _start(self) -> None:
         self._examined, self._waiting = tuple(sorted(self._waiting)), set()
-        self._limit = Deadline(self._mover.clock, EXAMINATION)
-        unit = ["systemd-run", "--quiet", "--collect", f"--property=RuntimeMaxSec={EXAMINATION}"]
+        self._limit = Deadline(self._mover.clock, EXAMINATION_TIMEOUT)
+        unit = ["systemd-run", "--quiet", "--collect", f"--property=RuntimeMaxSec={EXAMINATION_TIMEOUT}"]
         try:
             process.run([*unit, PROGRAM, "health", "--verdict", *self._examined])
         except process.ProcessError as error:
-            self._finish(VerdictReason(f"it cannot examine itself: {error}"[:_ROOM], _REMEDY, kind=UNKNOWN))
+            self._finish(VerdictReason(f"it cannot examine itself: {error}"[:_MAX_TEXT], _REMEDY, kind=UNKNOWN))
 
     def _collect(self) -> None:
         stored = parse_reply((self._mover.state.read(_FILE) or {}).get("reply"))
         if stored and stored.answered == self._examined:
             self._finish(*stored.reasons)
         elif self._limit.remaining() <= 0:
-            self._finish(VerdictReason(f"its examination takes longer than {EXAMINATION} s", _REMEDY, kind=UNKNOWN))
+            self._finish(
+                VerdictReason(f"its examination takes longer than {EXAMINATION_TIMEOUT} s", _REMEDY, kind=UNKNOWN)
+            )
 
     def _finish(self, *reasons: VerdictReason) -> None:
         # A peer may not have fetched the previous reply yet, and the newer verdict answers its request too.

@@ -11,16 +11,16 @@ from cloudvip.base.model import Claim, Group, Observation, Presence
 from cloudvip.base.netdev import NetdevError
 from cloudvip.clouds.driver import Location
 from cloudvip.core.mover import Mover, observations
-from cloudvip.core.services import states
+from cloudvip.core.services import service_states
 from cloudvip.engines.registry import quorum
-from cloudvip.report.connections import connections, in_words
+from cloudvip.report.connections import connections, describe_counts
 from cloudvip.report.doctor import cached_node, examine
 from cloudvip.report.verdict import CHECK, ENGINE, UNKNOWN, NodeVerdict
 
 # Timeout, in seconds, for asking the cloud who has the VIPs. After it, their location is reported as "unknown".
 _SECONDS = 5.0
 # Subject prefixes of the findings that are left out of `warnings`, because other keys of the status report them.
-_SAID = (ENGINE, "quorum", "holder of ", "service ")
+_REPORTED_ELSEWHERE = (ENGINE, "quorum", "holder of ", "service ")
 
 
 def status(mover: Mover) -> Dict[str, Any]:
@@ -31,11 +31,13 @@ def status(mover: Mover) -> Dict[str, Any]:
 def status_and_verdict(mover: Mover) -> Tuple[Dict[str, Any], NodeVerdict]:
     """Return the data of status() together with the NodeVerdict that it is based on. Raises ConfigError."""
     config = mover.config()
-    where, held = places(mover, config)
+    where, held = vip_locations(mover, config)
     node = cached_node(mover, config, held)
     verdict = examine(node)
     engine, votes = node.engine_status, quorum(config)
-    warnings = [f for f in verdict.findings if f.level is Level.WARNING and not f.subject.startswith(_SAID)]
+    warnings = [
+        f for f in verdict.findings if f.level is Level.WARNING and not f.subject.startswith(_REPORTED_ELSEWHERE)
+    ]
     shared, period = connections(mover, config), mover.maintenance.read()
     generation = generation_of(config)
     data = {
@@ -43,7 +45,7 @@ def status_and_verdict(mover: Mover) -> Tuple[Dict[str, Any], NodeVerdict]:
         "generation": {"number": generation.number, "digest": generation.digest},
         **mover.cloud(config).facts(),
         **({"fencing": config.fence_agents} if config.fence_agents else {}),
-        "failing_checks": node.failing,
+        "failing_checks": node.failing_checks,
         "engine": engine.name,
         "maintenance": period._asdict() if period else None,
         "would_take_over": verdict.would_take_over,
@@ -55,19 +57,19 @@ def status_and_verdict(mover: Mover) -> Tuple[Dict[str, Any], NodeVerdict]:
         "missing": [{"text": f"{f.subject}: {f.text}", "remedy": f.remedy} for f in verdict.missing],
         "engine_problem": engine.unknown,
         "master_of": list(engine.master_of),
-        "unheard": list(engine.unheard),
-        "hearing_remedy": engine.hearing_remedy,
+        "unheard": list(engine.unreachable),
+        "hearing_remedy": engine.firewall_remedy,
         "quorum": votes.text,
         "quorum_problem": votes.text if votes.remedy else "",
         "quorum_survives_loss": votes.survives_loss,
         "agents": {a.name: {"agent": a.agent, "node": a.node or None, "state": a.state} for a in engine.agents},
-        **({"connections": dict(shared, text=in_words(shared, config.node))} if shared else {}),
+        **({"connections": dict(shared, text=describe_counts(shared, config.node))} if shared else {}),
         **where,
     }
     return data, verdict
 
 
-def places(mover: Mover, config: Config) -> Tuple[Dict[str, Any], Dict[str, Location]]:
+def vip_locations(mover: Mover, config: Config) -> Tuple[Dict[str, Any], Dict[str, Location]]:
     """Return the groups and VIPs section of status(), and the cloud's Location of each VIP by address."""
     problem = ""
     try:
@@ -84,7 +86,7 @@ def places(mover: Mover, config: Config) -> Tuple[Dict[str, Any], Dict[str, Loca
             **_group(config.groups.get(name), claims[name]),
             "lingering": _lingering(mover, name),
             "audit": _audit(mover, name, now),
-            "services": states(config.file, name),
+            "services": service_states(config.file, name),
             "vips": [_vip(s, claims[name], held[s.vip.address], now, config) for s in group],
         }
         for name, group in seen.items()
@@ -102,7 +104,7 @@ def _group(group: Optional[Group], claim: Optional[Claim]) -> Dict[str, Any]:
 
 
 def _lingering(mover: Mover, name: str) -> Optional[Dict[str, Any]]:
-    found = mover.lingering.of(name)
+    found = mover.lingering.get(name)
     return {"addresses": [vip.address for vip in found.vips], "seconds_left": round(found.seconds)} if found else None
 
 
@@ -139,7 +141,7 @@ def _vip(seen: Observation, claim: Optional[Claim], holder: Location, now: float
         "link": seen.link.value,
         "cloud": holder.presence.value,
         "cloud_vnic_id": holder.owner,
-        "cloud_node": config.holder(holder.owner) if holder.owner else None,
+        "cloud_node": config.node_name(holder.owner) if holder.owner else None,
         "detail": holder.detail,
         "rival": holder.rival or None,
     }

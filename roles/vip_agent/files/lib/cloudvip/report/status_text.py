@@ -5,7 +5,7 @@ from typing import Any, Dict, List, Tuple
 
 from cloudvip.base.clock import duration
 from cloudvip.base.model import LinkState, Presence
-from cloudvip.core.maintenance import LEAVE
+from cloudvip.core.maintenance import LEAVE_COMMAND
 from cloudvip.report.verdict import NodeVerdict
 
 
@@ -95,8 +95,8 @@ def table(data: Dict[str, Any], verdict: NodeVerdict) -> str:
         lines.append(f"clock: {duration(abs(skew))} {side} the cloud's, which is corrected for; is time synchronised?")
     lines += [f"warning: {text}" for text in data["warnings"]]
     lines += [f"warning: {f.subject}: {f.text}\n  -> {f.remedy}" for f in verdict.missing + verdict.defects]
-    lines += [f"{verdict.sentence()}: {reason['text']}" for reason in verdict.reasons()] or [verdict.sentence()]
-    lines += [f"  -> {LEAVE}"] if any(LEAVE in reason["remedy"] for reason in verdict.reasons()) else []
+    lines += [f"{verdict.summary()}: {reason['text']}" for reason in verdict.reasons()] or [verdict.summary()]
+    lines += [f"  -> {LEAVE_COMMAND}"] if any(LEAVE_COMMAND in reason["remedy"] for reason in verdict.reasons()) else []
     widths = [max(len(row[i]) for row in rows) for i in range(len(rows[0]))]
     cells = ["  ".join(cell.ljust(width) for cell, width in zip(row, widths)).rstrip() for row in rows]
     return "\n".join(cells + lines)

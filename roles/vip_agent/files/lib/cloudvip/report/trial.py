@@ -29,7 +29,7 @@ from cloudvip.core.router.settings import routing_of
 from cloudvip.core.router.watch import PROGRAM
 from cloudvip.engines.registry import ENGINES
 from cloudvip.report.doctor.node import ExaminedNode
-from cloudvip.report.doctor.router import unanswered
+from cloudvip.report.doctor.router import probe_failure
 
 _SECONDS = 60.0
 _PYTHON = "set vip_agent_python to a Python that all users can run, such as the distribution's"
@@ -118,7 +118,7 @@ def _nftables(node: ExaminedNode) -> Iterator[Finding]:
             process.run(["nft", "--check", "--file", "-"], (rules.DELETE + rules.table(chains)).encode("utf-8"))
     except (NetdevError, process.ProcessError) as error:
         if isinstance(error.__cause__ or error, process.TimedOutError):
-            yield unanswered(subject, error)
+            yield probe_failure(subject, error)
             return
         modules = "the module xfrm_user" if isinstance(error, NetdevError) else "the netfilter modules"
         remedy = f"install {modules} of the running kernel {os.uname().release}, or boot one that is complete"
@@ -138,6 +138,6 @@ def _engines(node: ExaminedNode, in_force: str) -> Iterator[Finding]:
 
 def _objects(node: ExaminedNode) -> Iterator[Finding]:
     """Yield a failure for each VIP whose cloud object is missing or does not match the configuration."""
-    for address, holder in node.held.items():
+    for address, holder in node.locations.items():
         if holder.detail and holder.presence is not Presence.UNKNOWN:
             yield failure(address, holder.detail, "correct or remove vip_agent_private_ips")

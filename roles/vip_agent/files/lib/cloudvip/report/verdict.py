@@ -47,7 +47,7 @@ class NodeVerdict(NamedTuple):
         """Return the exit status of `cloudvip status` and `cloudvip doctor`."""
         return 1 if self.failures or self.missing or self.defects else 0
 
-    def sentence(self) -> str:
+    def summary(self) -> str:
         """Return the summary line with which `cloudvip status` and `cloudvip doctor` end."""
         if self.would_take_over and self.missing:
             return "this node would take over, but the cloud lacks something that the configuration names"

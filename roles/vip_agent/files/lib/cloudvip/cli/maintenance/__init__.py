@@ -24,9 +24,11 @@ def run(call: Invocation) -> int:
             with call.mover.state.lock(_LOCK):
                 return transition(call.mover, config, call.options, person).run()
         except BusyError:
-            person.tell(f"cloudvip maintenance or a move is still at work on this node: wait for it. {UNCHANGED}", True)
+            person.print_line(
+                f"cloudvip maintenance or a move is still at work on this node: wait for it. {UNCHANGED}", True
+            )
         except (MoveError, ProcessError) as error:
-            person.tell(f"{error}. {UNCHANGED}", True)
+            person.print_line(f"{error}. {UNCHANGED}", True)
         return REFUSED
 
     status = background.run(work, None, call.output, call.errors)

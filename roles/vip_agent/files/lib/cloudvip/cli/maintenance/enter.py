@@ -10,7 +10,7 @@ from cloudvip.base.state import BusyError
 from cloudvip.cli.maintenance.transition import UNCHANGED, MaintenanceTransition
 from cloudvip.cli.targets import MoveTargets
 from cloudvip.core.events import MAINTENANCE_ON
-from cloudvip.core.maintenance import LEAVE, MaintenancePeriod
+from cloudvip.core.maintenance import LEAVE_COMMAND, MaintenancePeriod
 from cloudvip.core.mover import MOVING
 from cloudvip.engines.move import PlannedMove, delivered_to, move, steering_to, wait_for_packets
 from cloudvip.engines.peers import peers
@@ -46,13 +46,13 @@ class EnterMaintenance(MaintenanceTransition):
                 self._hand_over()
             self._withdraw()
         except (BusyError, MoveError, ProcessError) as error:
-            return self._failed(f"{error}. {self._take_back(is_out)}")
+            return self._failed(f"{error}. {self._roll_back(is_out)}")
         self._record(MAINTENANCE_ON, period.reason)
         wait_for_packets(
             mover, self._config, [name for name in mover.lingering.groups() if name in self._config.groups]
         )
         return self._done(
-            f"is {period}.\nIt takes no group, even if the holder fails, until you run: {LEAVE}\n"
+            f"is {period}.\nIt takes no group, even if the holder fails, until you run: {LEAVE_COMMAND}\n"
             + self._withdrawal.advice
         )
 
@@ -76,7 +76,7 @@ class EnterMaintenance(MaintenanceTransition):
     def _successors(self) -> Dict[str, List[str]]:
         """Return, by group, the other nodes that could serve it. Raises MoveError if this node cannot be spared."""
         targets = MoveTargets(self._engine, self._mover, self._config)
-        found = {group: self._fit(targets, group) for group in self._config.groups}
+        found = {group: self._eligible(targets, group) for group in self._config.groups}
         problem = self._withdrawal.quorum_problem()
         if problem:
             raise MoveError(f"the cluster cannot spare this node: {problem}")
@@ -85,9 +85,9 @@ class EnterMaintenance(MaintenanceTransition):
             delivered_to(self._mover, self._config, group)
         return found
 
-    def _fit(self, targets: MoveTargets, group: str) -> List[str]:
+    def _eligible(self, targets: MoveTargets, group: str) -> List[str]:
         try:
-            fit = targets.fit(group, self._config.node, sorted(peers(self._config).values()))
+            fit = targets.eligible(group, self._config.node, sorted(peers(self._config).values()))
             return sorted(self._withdrawal.electable(group, fit), key=lambda node: node != self._options.prefer)
         except MoveError as error:
             raise MoveError(f"no other node could serve group {group}: {error}") from None
@@ -104,7 +104,7 @@ class EnterMaintenance(MaintenanceTransition):
             if each.failure:
                 failures.append(each.result)
             else:
-                self._person.tell(each.result, False)
+                self._foreground.print_line(each.result, False)
 
         with contextlib.ExitStack() as locks:
             for group in self._held():
@@ -134,7 +134,7 @@ class EnterMaintenance(MaintenanceTransition):
                 raise MoveError(f"the hand-over has made no progress for {_STALLED:.0f} s: {remaining.text}")
             clock.sleep(_PAUSE)
 
-    def _take_back(self, was_out: bool) -> str:
+    def _roll_back(self, was_out: bool) -> str:
         """Roll back a failed attempt to enter maintenance, and return a sentence that describes the resulting state."""
         if not self._before:
             with contextlib.suppress(MoveError, ProcessError):
@@ -144,4 +144,4 @@ class EnterMaintenance(MaintenanceTransition):
                         self._withdrawal.resume()
                     self._mover.maintenance.leave()
                 return "This node has not entered maintenance"
-        return f"The maintenance is incomplete: run this command again, or {LEAVE}"
+        return f"The maintenance is incomplete: run this command again, or {LEAVE_COMMAND}"

@@ -11,14 +11,14 @@ from cloudvip.base.netdev import NetdevError
 from cloudvip.base.process import ProcessError
 from cloudvip.cli.maintenance.transition import UNCHANGED, MaintenanceTransition
 from cloudvip.core.events import MAINTENANCE_OFF
-from cloudvip.core.maintenance import LEAVE, MaintenancePeriod
+from cloudvip.core.maintenance import LEAVE_COMMAND, MaintenancePeriod
 from cloudvip.core.router.watch import repair
 from cloudvip.engines.steering import MoveError
 from cloudvip.report.doctor import doctor
 from cloudvip.report.verdict import ENGINE, NodeVerdict
 
 # Seconds: how long to wait for temporary failures, such as Pacemaker's record of a failed start, and the poll interval.
-_PATIENCE, _PAUSE = 75.0, 1.0
+_WAIT_SECONDS, _PAUSE = 75.0, 1.0
 _BY_HAND = "taken out of service by hand"
 
 
@@ -39,13 +39,13 @@ class LeaveMaintenance(MaintenanceTransition):
             try:
                 verdict = self._resume(bool(is_out) and not self._options.force)
             except (MoveError, ProcessError) as error:
-                return self._stay(str(error), period) if is_out else self._failed(str(error))
+                return self._stay_in_maintenance(str(error), period) if is_out else self._failed(str(error))
             mover.maintenance.leave()
         if is_out:
             self._record(MAINTENANCE_OFF, period.reason)
         self._done("is back in service. No group has to move for that.")
         if verdict.findings:
-            self._person.tell("\n".join([*_lines(verdict.defects), verdict.sentence()]), False)
+            self._foreground.print_line("\n".join([*_lines(verdict.defects), verdict.summary()]), False)
         return 0
 
     def _resume(self, must_prove: bool) -> NodeVerdict:
@@ -65,7 +65,7 @@ class LeaveMaintenance(MaintenanceTransition):
             repair(self._mover)
 
     def _prove(self, with_engine: bool) -> NodeVerdict:
-        deadline = Deadline(self._mover.clock, _PATIENCE)
+        deadline = Deadline(self._mover.clock, _WAIT_SECONDS)
         while True:
             verdict = NodeVerdict(doctor(self._mover))
             failures = [finding for finding in verdict.failures if with_engine or finding.subject != ENGINE]
@@ -75,7 +75,7 @@ class LeaveMaintenance(MaintenanceTransition):
                 raise MoveError("\n".join(["a takeover would not work:", *_lines(failures)]))
             self._mover.clock.sleep(_PAUSE)
 
-    def _stay(self, cause: str, period: MaintenancePeriod) -> int:
+    def _stay_in_maintenance(self, cause: str, period: MaintenancePeriod) -> int:
         held = self._mover.state.claimed_groups()
         if held and not self._withdrawal.is_withdrawn():
             # The previous holder has failed meanwhile. Stay in service: a faulty holder is better than none.
@@ -89,7 +89,8 @@ class LeaveMaintenance(MaintenanceTransition):
         with contextlib.suppress(ProcessError):
             self._withdrawal.withdraw()
         return self._failed(
-            f"{cause}\nThis node stays {period}. Remove the cause, and run {LEAVE} again; --force skips the proof"
+            f"{cause}\nThis node stays {period}. "
+            f"Remove the cause, and run {LEAVE_COMMAND} again; --force skips the proof"
         )
 
 

@@ -6,9 +6,9 @@ import argparse
 
 from cloudvip.base.config import Config
 from cloudvip.cli.background import Foreground
-from cloudvip.core.events import note_node
+from cloudvip.core.events import record_node_event
 from cloudvip.core.mover import Mover
-from cloudvip.engines.registry import deciding
+from cloudvip.engines.registry import active_engine
 
 REFUSED = 4
 # The playbooks search the output for this sentence to decide `changed`.
@@ -19,8 +19,8 @@ class MaintenanceTransition(abc.ABC):
     """One run of `maintenance on` or `off`. Raises MoveError if the node's engine does not support maintenance."""
 
     def __init__(self, mover: Mover, config: Config, options: argparse.Namespace, person: Foreground) -> None:
-        self._mover, self._config, self._options, self._person = mover, config, options, person
-        self._engine = deciding(config)
+        self._mover, self._config, self._options, self._foreground = mover, config, options, person
+        self._engine = active_engine(config)
         self._withdrawal = self._engine.withdrawal(mover, config)
         self._before = mover.maintenance.read()
 
@@ -32,15 +32,15 @@ class MaintenanceTransition(abc.ABC):
         """
 
     def _done(self, text: str) -> int:
-        self._person.tell(f"{self._config.node} {text}", False)
+        self._foreground.print_line(f"{self._config.node} {text}", False)
         return 0
 
     def _failed(self, text: str) -> int:
         self._mover.log.warning(f"maintenance {self._options.subcommand}: {text}")
-        self._person.tell(text, True)
+        self._foreground.print_line(text, True)
         return 1
 
     def _record(self, event: str, reason: str) -> None:
         """Record the event in the journal and in the history, which triggers the notification hooks."""
         self._mover.log.decision("maintenance", "", self._options.subcommand, reason=reason)
-        note_node(self._mover.state, self._mover.clock, event, reason)
+        record_node_event(self._mover.state, self._mover.clock, event, reason)

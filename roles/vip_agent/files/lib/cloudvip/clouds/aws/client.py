@@ -119,7 +119,7 @@ class Ec2Client:
     ) -> Response:
         """Call an EC2 action, and retry once if the credentials or the timestamp are rejected. Raises CloudError."""
         body = _form({"Action": action, "Version": _VERSION, **parameters})
-        credential = self.credentials.other_than(None)
+        credential = self.credentials.get(None)
         response = self._send(action, body, credential, deadline, may_send)
         try:
             return _checked(response, action)
@@ -129,7 +129,7 @@ class Ec2Client:
         self.skew = date_of(response, self.clock) - self.clock.now()
         # If no new credentials can be fetched, retry with the old ones: clock skew may have been the only problem.
         with contextlib.suppress(CloudError):
-            credential = self.credentials.other_than(credential)
+            credential = self.credentials.get(credential)
         return _checked(self._send(action, body, credential, deadline, may_send), action)
 
     def read(self, action: str, parameters: Mapping[str, str], deadline: Deadline) -> "Element":

@@ -20,7 +20,7 @@ _ROLES = "iam/security-credentials/"
 _FILE, _FETCHED = "token", "token-fetched"
 # Seconds: the refresh interval, and the minimum lifetime. AWS guarantees new credentials only five minutes before the
 # old ones expire.
-_FRESH, _SHORTEST_LIFE = 100.0, 300.0
+_REFRESH_INTERVAL, _SHORTEST_LIFE = 100.0, 300.0
 
 
 class Ec2Metadata:
@@ -87,14 +87,14 @@ class CredentialCache:
     def is_due(self) -> bool:
         """Return whether the credentials should be fetched again."""
         age = self.age()
-        return age is None or not 0 <= age < _FRESH
+        return age is None or not 0 <= age < _REFRESH_INTERVAL
 
-    def other_than(self, refused: Optional[AwsCredential]) -> AwsCredential:
+    def get(self, refused: Optional[AwsCredential]) -> AwsCredential:
         """Return the cached credentials, or fetch new ones if they are absent or `refused`. Raises CloudError."""
         with self._lock:
             kept = self.cached()
             credential = kept if kept and kept != refused else self.fetch()
-        crash.hide(credential.secret, credential.token)
+        crash.register_secrets(credential.secret, credential.token)
         return credential
 
     def fetch(self) -> AwsCredential:

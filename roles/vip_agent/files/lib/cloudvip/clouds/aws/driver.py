@@ -9,11 +9,11 @@ from cloudvip.base.clock import Clock, Deadline
 from cloudvip.base.config import Config
 from cloudvip.base.errors import CloudError, ErrorKind
 from cloudvip.base.model import Presence, Vip
-from cloudvip.base.retry import at_once, delay
+from cloudvip.base.retry import backoff, in_parallel
 from cloudvip.base.state import State
 from cloudvip.clouds.aws.client import Ec2Client, request_id
-from cloudvip.clouds.aws.parts import ASSIGN, OWNERS, Part, interface_of, missing, parameters, parts_of, says_missing
-from cloudvip.clouds.driver import AssignResult, Driver, Location, NodeView, nowhere, unknown
+from cloudvip.clouds.aws.parts import ASSIGN, OWNERS, Part, interface_of, is_not_found, missing, parameters, parts_of
+from cloudvip.clouds.driver import AssignResult, Driver, Location, NodeView, gone_location, unknown_location
 
 if TYPE_CHECKING:
     from cloudvip.base.findings import Finding
@@ -23,10 +23,10 @@ _BURST, _PER_SECOND = 40, 5.0
 # Seconds for which a read may be stale after a change. AWS documents up to five minutes of eventual consistency.
 _STALE = 360.0
 # Prefix of an address's state file that stores when this node moved the address, until a read confirms the move.
-_UNSEEN = "unseen-"
+_UNCONFIRMED = "unseen-"
 # Attempts of a call while the node has no credentials. Fail early, because another node may have credentials.
 _CREDENTIAL_ATTEMPTS = 2
-_LATE = "EC2 did not answer in time"
+_TIMED_OUT = "EC2 did not answer in time"
 
 
 class _PartResult(NamedTuple):
@@ -70,14 +70,14 @@ class AwsDriver(Ec2Client, Driver):
                 alone = is_refused and len(calls[key]) > 1
                 moved[part] = self._move([part], key[0], deadline, may_send, lambda: 1) if alone else result
 
-        crashed = at_once(move, list(enumerate(calls)), deadline)
-        unfinished = _PartResult(error=CloudError(ErrorKind.RETRYABLE, crashed or _LATE))
+        crashed = in_parallel(move, list(enumerate(calls)), deadline)
+        unfinished = _PartResult(error=CloudError(ErrorKind.RETRYABLE, crashed or _TIMED_OUT))
         for vip in vips:
             results = [moved.get(part, unfinished) for part in parts_of(vip)]
             last = max(results, key=lambda result: (result.error is not None, result.seconds))
             gone = missing(part for part, result in zip(parts_of(vip), results) if result.is_missing)
             with contextlib.suppress(OSError):
-                self._state.write(_UNSEEN + vip.address, {"at": self.clock.now()})
+                self._state.write(_UNCONFIRMED + vip.address, {"at": self.clock.now()})
             retried = next((result.retried for result in results if result.retried), "")
             done(
                 AssignResult(
@@ -108,7 +108,7 @@ class AwsDriver(Ec2Client, Driver):
                 failures[error.kind] += 1
                 if len(parts) == 1 and not may_send() and self._is_missing(parts[0], error, deadline):
                     return _PartResult(self.clock.monotonic() - began, attempts, "", None, is_missing=True)
-                wait = delay(error, failures[error.kind], left(), self.clock.uniform)
+                wait = backoff(error, failures[error.kind], left(), self.clock.uniform)
                 is_hopeless = attempts >= _CREDENTIAL_ATTEMPTS and not self.credentials.cached()
                 if wait is None or wait >= deadline.remaining() or is_hopeless:
                     return _PartResult(self.clock.monotonic() - began, attempts, "", error)
@@ -116,7 +116,7 @@ class AwsDriver(Ec2Client, Driver):
 
     def _is_missing(self, part: Part, error: CloudError, deadline: Deadline) -> bool:
         """Return whether a move failed because no node could get the part. Look it up if the error is ambiguous."""
-        if says_missing(error):
+        if is_not_found(error):
             return True
         if error.kind not in (ErrorKind.FATAL, ErrorKind.PERMISSION):
             return False
@@ -131,7 +131,7 @@ class AwsDriver(Ec2Client, Driver):
         for part in (part for vip in vips for part in parts_of(vip)):
             parts.setdefault(part.action, []).append(part)
         owners: Dict[Part, Optional[str]] = {}
-        late = Location(Presence.UNKNOWN, _LATE)
+        late = Location(Presence.UNKNOWN, _TIMED_OUT)
         problems = dict.fromkeys(parts, late)
 
         def look(action: str) -> None:
@@ -139,33 +139,33 @@ class AwsDriver(Ec2Client, Driver):
                 owners.update(dict(OWNERS[action](self, parts[action], deadline)))
                 del problems[action]
             except CloudError as error:
-                problems[action] = unknown(error)
+                problems[action] = unknown_location(error)
 
-        unfinished = late._replace(detail=at_once(look, list(parts), deadline) or _LATE)
+        unfinished = late._replace(detail=in_parallel(look, list(parts), deadline) or _TIMED_OUT)
         failed = {action: unfinished if place is late else place for action, place in dict(problems).items()}
         claims = filter(None, map(self._state.claim, self._state.claimed_groups()))
         ages = {address: self.clock.now() - at for claim in claims for address, at in claim.since.items()}
         return {
             vip.address: next((failed[part.action] for part in parts_of(vip) if part.action in failed), None)
-            or self._with_doubts(vip, _location(vip, owners), ages.get(vip.address, _STALE))
+            or self._flag_stale(vip, _location(vip, owners), ages.get(vip.address, _STALE))
             for vip in vips
         }
 
-    def _with_doubts(self, vip: Vip, place: Location, age: float) -> Location:
+    def _flag_stale(self, vip: Vip, place: Location, age: float) -> Location:
         """Return the location, flagged if the read may predate this node's claim, which is `age` seconds old."""
         if place.presence is Presence.HERE:
             with contextlib.suppress(OSError):
-                self._state.remove(_UNSEEN + vip.address)
+                self._state.remove(_UNCONFIRMED + vip.address)
             return place
-        moved = (self._state.read(_UNSEEN + vip.address) or {}).get("at", 0.0)
-        return place._replace(doubtful=abs(age) < _STALE, unseen=abs(self.clock.now() - moved) < _STALE)
+        moved = (self._state.read(_UNCONFIRMED + vip.address) or {}).get("at", 0.0)
+        return place._replace(maybe_stale=abs(age) < _STALE, unconfirmed=abs(self.clock.now() - moved) < _STALE)
 
     def renew(self, vips: Sequence[Vip], seconds: float, only_if_due: bool = False) -> bool:
         """Refresh the cached credentials and endpoint addresses. Return whether the credentials changed."""
         del vips, seconds
         if only_if_due and not self.credentials.is_due():
             return False
-        self.endpoint.remember()
+        self.endpoint.cache_addresses()
         return self.credentials.cached() != self.credentials.fetch()
 
     def facts(self) -> Dict[str, Any]:
@@ -192,7 +192,7 @@ def _location(vip: Vip, owners: Dict[Part, Optional[str]]) -> Location:
     existing = [owners[part] for part in parts if part in owners]
     gone = missing(part for part in parts if part not in owners)
     if gone and not existing:
-        return nowhere(gone)
+        return gone_location(gone)
     away = [owner for owner in existing if owner != own]
     if not away:
         return Location(Presence.HERE, gone, own, missing=gone)

@@ -8,8 +8,8 @@ from cloudvip.base.errors import CloudError, ErrorKind, MissingFieldError
 from cloudvip.base.findings import PLAYBOOK, Finding, failure, ok, warning
 from cloudvip.clouds.aws.client import Ec2Client, items_in, text_in
 from cloudvip.clouds.aws.credentials import Ec2Metadata
-from cloudvip.clouds.aws.fencing import Ec2Instances, refused
-from cloudvip.clouds.aws.parts import ASSIGN, Part, filters, interface_of, missing, parameters, parts_of, says_missing
+from cloudvip.clouds.aws.fencing import Ec2Instances, denial_finding
+from cloudvip.clouds.aws.parts import ASSIGN, Part, filters, interface_of, is_not_found, missing, parameters, parts_of
 from cloudvip.clouds.driver import Location, NodeView
 from cloudvip.clouds.fencing import examine_fencing
 
@@ -28,9 +28,9 @@ def examine(client: Ec2Client, node: NodeView, holders: Callable[[], Dict[str, L
     if not client.credentials.cached():
         return
     deadline = Deadline(client.clock, node.at_most(_SECONDS))
-    node.held = holders()
-    for text in sorted({place.detail for place in node.held.values() if place.refused}):
-        yield refused("permissions", CloudError(ErrorKind.PERMISSION, text))
+    node.locations = holders()
+    for text in sorted({place.detail for place in node.locations.values() if place.refused}):
+        yield denial_finding("permissions", CloudError(ErrorKind.PERMISSION, text))
     try:
         yield from _permissions(client, node, deadline)
         yield from _interfaces(client, node, deadline)
@@ -40,7 +40,7 @@ def examine(client: Ec2Client, node: NodeView, holders: Callable[[], Dict[str, L
         way = f"the node has to reach {client.endpoint.netloc}, by a public address, a NAT gateway or a VPC endpoint"
         remedy = f"if EC2 is down or throttles, wait and move nothing; otherwise {way}"
         unreachable = failure("EC2", str(error), error.remedy or remedy, temporary=error.kind is not ErrorKind.FATAL)
-        yield refused("permissions", error) if error.kind is ErrorKind.PERMISSION else unreachable
+        yield denial_finding("permissions", error) if error.kind is ErrorKind.PERMISSION else unreachable
         return
     yield from examine_fencing(Ec2Instances(client), client.instances, deadline)
     if abs(client.skew) > 60:
@@ -63,7 +63,7 @@ def _metadata(client: Ec2Client) -> Iterator[Finding]:
             else failure(subject, str(error), remedy, True)
         )
         return
-    client.endpoint.remember()
+    client.endpoint.cache_addresses()
     if instance != client.instance_id:
         yield failure(
             subject, f"this is instance {instance}, the configuration is that of {client.instance_id}", PLAYBOOK
@@ -75,11 +75,11 @@ def _metadata(client: Ec2Client) -> Iterator[Finding]:
 def _permissions(client: Ec2Client, node: NodeView, deadline: Deadline) -> Iterator[Finding]:
     """Try one harmless call for each object that the IAM policy must cover, and yield findings. Raises CloudError."""
     tried: Dict[Tuple[str, str, str], Part] = {
-        (interface_of(vip), part.action, part.place): part
+        (interface_of(vip), part.action, part.parent_id): part
         for vip in node.vips
         for part in parts_of(vip)
         # Skip objects that do not exist; another check reports them.
-        if missing([part]) not in node.held[vip.address].missing
+        if missing([part]) not in node.locations[vip.address].missing
     }
     for (interface, action, place), part in tried.items():
         harmless = dict(parameters([part], interface), DryRun="true")
@@ -90,10 +90,10 @@ def _permissions(client: Ec2Client, node: NodeView, deadline: Deadline) -> Itera
                 deadline,
             )
         except CloudError as error:
-            if says_missing(error):
+            if is_not_found(error):
                 continue
             if error.kind is ErrorKind.PERMISSION:
-                yield refused(f"{action} in {place}", error)
+                yield denial_finding(f"{action} in {place}", error)
                 continue
             if action != ASSIGN or not any(code in str(error) for code in _PERMITTED):
                 raise

@@ -15,12 +15,12 @@ from cloudvip.clouds.slots import TimedTieBreaker
 
 _STOP = "StopInstances"
 # With Force alone, EC2 would still wait for the operating system to shut down.
-_AT_ONCE = {"Force": "true", "SkipOsShutdown": "true"}
-_OFF = PowerGoal(_STOP, ("stopped", "terminated"), ("stopping", "shutting-down"), gentle=("stopping",))
+_HARD_STOP = {"Force": "true", "SkipOsShutdown": "true"}
+_OFF = PowerGoal(_STOP, ("stopped", "terminated"), ("stopping", "shutting-down"), graceful=("stopping",))
 _ON = PowerGoal("StartInstances", ("running",), ("pending", "stopping"), ("shutting-down", "terminated"))
 
 
-def refused(subject: str, error: CloudError) -> Finding:
+def denial_finding(subject: str, error: CloudError) -> Finding:
     """Return the finding for a call that the IAM policy denies. It is temporary, because policies propagate slowly."""
     remedy = f"{PLAYBOOK}; if that does not help, a permissions boundary or a service control policy forbids it"
     return failure(subject, str(error), remedy, temporary=True)
@@ -38,11 +38,11 @@ class Ec2Instances(InstancePower):
     def __init__(self, client: Ec2Client) -> None:
         super().__init__(client.clock, _OFF, _ON, "pending")
         self._client = client
-        self._unproved: Optional[str] = None
+        self._unconfirmed_stop: Optional[str] = None
         # Maps each state to the response field and the call that it was last read from, for error messages.
         self._sources: Dict[str, str] = {}
 
-    def reach(
+    def drive_to(
         self,
         instance_id: str,
         goal: PowerGoal,
@@ -51,24 +51,24 @@ class Ec2Instances(InstancePower):
         may_act: Callable[[], str] = str,
         may_send: Optional[Callable[[], str]] = None,
     ) -> None:
-        """Bring the instance to the goal as Power.reach() does, but distrust `stopped` until a stop confirms it."""
-        self._unproved = instance_id if goal is self.off else None
-        super().reach(instance_id, goal, deadline, tell, may_act, may_send)
+        """Bring the instance to the goal as Power.drive_to() does, but distrust `stopped` until a stop confirms it."""
+        self._unconfirmed_stop = instance_id if goal is self.off else None
+        super().drive_to(instance_id, goal, deadline, tell, may_act, may_send)
 
     def state(self, instance_id: str, deadline: Deadline) -> str:
         """Return the instance's state from DescribeInstances, or "said to be stopped" if that may be stale."""
         path = "reservationSet/item/instancesSet/item/instanceState/name"
-        state = self._ask("DescribeInstances", {"InstanceId.1": instance_id}, path, deadline)
-        return "said to be stopped" if (instance_id, state) == (self._unproved, "stopped") else state
+        state = self._call_for_state("DescribeInstances", {"InstanceId.1": instance_id}, path, deadline)
+        return "said to be stopped" if (instance_id, state) == (self._unconfirmed_stop, "stopped") else state
 
     def act(
         self, instance_id: str, action: str, deadline: Deadline, may_send: Optional[Callable[[], str]] = None
     ) -> str:
         """Force-stop or start the instance, and return its new state."""
-        parameters = {"InstanceId.1": instance_id, **(_AT_ONCE if action == _STOP else {})}
-        state = self._ask(action, parameters, "instancesSet/item/currentState/name", deadline, may_send)
+        parameters = {"InstanceId.1": instance_id, **(_HARD_STOP if action == _STOP else {})}
+        state = self._call_for_state(action, parameters, "instancesSet/item/currentState/name", deadline, may_send)
         if state == "stopped":
-            self._unproved = None
+            self._unconfirmed_stop = None
         return state
 
     def unrecognised(self, state: str) -> str:
@@ -76,19 +76,19 @@ class Ec2Instances(InstancePower):
         is_known = state in (*_OFF.done, *_OFF.under_way, *_ON.done, *_ON.under_way)
         return "" if is_known else self._sources.get(state, "")
 
-    def ask_to_stop(self, instance_id: str, deadline: Deadline) -> None:
+    def check_may_stop(self, instance_id: str, deadline: Deadline) -> None:
         """Test the permission to stop the instance with a dry run."""
-        self._client.call(_STOP, {"InstanceId.1": instance_id, "DryRun": "true", **_AT_ONCE}, deadline)
+        self._client.call(_STOP, {"InstanceId.1": instance_id, "DryRun": "true", **_HARD_STOP}, deadline)
 
-    def ask_to_start(self, instance_id: str, deadline: Deadline) -> None:
+    def check_may_start(self, instance_id: str, deadline: Deadline) -> None:
         """Test the permission to start the instance with a dry run."""
         self._client.call(_ON.action, {"InstanceId.1": instance_id, "DryRun": "true"}, deadline)
 
-    def refused(self, subject: str, error: CloudError) -> Optional[Finding]:
+    def denial_finding(self, subject: str, error: CloudError) -> Optional[Finding]:
         """Return a finding if the IAM policy denied the call, or None for other errors, which may be transient."""
-        return refused(subject, error) if error.kind is ErrorKind.PERMISSION else None
+        return denial_finding(subject, error) if error.kind is ErrorKind.PERMISSION else None
 
-    def _ask(
+    def _call_for_state(
         self,
         action: str,
         parameters: Dict[str, str],
@@ -98,7 +98,7 @@ class Ec2Instances(InstancePower):
     ) -> str:
         asked = self.clock.uptime()
         response = self._client.call(action, parameters, deadline, may_send)
-        self.asked, self.answered = asked, date_of(response, self.clock)
+        self.queried_uptime, self.response_time = asked, date_of(response, self.clock)
         state = text_in(parsed(response, action), action, path)
         self._sources[state] = f"{path} in the response to {action}"
         return state

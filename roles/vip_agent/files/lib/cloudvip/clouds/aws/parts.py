@@ -43,21 +43,21 @@ class Part(NamedTuple):
     """One AWS object that directs traffic to a VIP: a secondary address, a route or an Elastic IP.
 
     action: the EC2 action that moves it.
-    place: the address's subnet, the route's table, or the Elastic IP's allocation ID.
+    parent_id: the address's subnet, the route's table, or the Elastic IP's allocation ID.
     value: the address, the route's destination, or this node's private address for the Elastic IP.
     """
 
     action: str
-    place: str
+    parent_id: str
     value: str
 
 
 def missing(parts: Iterable[Part]) -> str:
     """Return a message that explains why no node can get these parts."""
-    return "; ".join(_MISSING[part.action].format(part.place, part.value) for part in parts)
+    return "; ".join(_MISSING[part.action].format(part.parent_id, part.value) for part in parts)
 
 
-def says_missing(error: CloudError) -> bool:
+def is_not_found(error: CloudError) -> bool:
     """Return whether the EC2 error means that the route, route table or Elastic IP does not exist."""
     return any(words in str(error) for words in _NOT_FOUND)
 
@@ -113,7 +113,9 @@ Owners = Iterator[Tuple[Part, Optional[str]]]
 
 def _addresses(client: Ec2Client, parts: Sequence[Part], deadline: Deadline) -> Owners:
     action = "DescribeNetworkInterfaces"
-    asked = filters(("subnet-id", (p.place for p in parts)), ("addresses.private-ip-address", (p.value for p in parts)))
+    asked = filters(
+        ("subnet-id", (p.parent_id for p in parts)), ("addresses.private-ip-address", (p.value for p in parts))
+    )
     found, primary = {}, set()
     for item in items_in(client.read(action, asked, deadline), action, "networkInterfaceSet"):
         subnet = text_in(item, action, "subnetId")
@@ -121,18 +123,20 @@ def _addresses(client: Ec2Client, parts: Sequence[Part], deadline: Deadline) -> 
         for address in items_in(item, action, "privateIpAddressesSet", may_be_empty=False):
             found[subnet, text_in(address, action, "privateIpAddress")] = text_in(item, action, "networkInterfaceId")
     # An unassigned address is not missing, because a claim creates it. Only a primary address cannot be claimed.
-    return ((part, found.get((part.place, part.value))) for part in parts if (part.place, part.value) not in primary)
+    return (
+        (part, found.get((part.parent_id, part.value))) for part in parts if (part.parent_id, part.value) not in primary
+    )
 
 
 def _routes(client: Ec2Client, parts: Sequence[Part], deadline: Deadline) -> Owners:
     action = "DescribeRouteTables"
-    asked = filters(("route-table-id", (part.place for part in parts)))
+    asked = filters(("route-table-id", (part.parent_id for part in parts)))
     for table in items_in(client.read(action, asked, deadline), action, "routeTableSet"):
         table_id = text_in(table, action, "routeTableId")
         # An empty list means an incomplete response, because every table has the VPC's local route.
         routes = items_in(table, action, "routeSet", may_be_empty=False)
         by_destination = {_first(route, _DESTINATIONS): route for route in routes}
-        for part in (part for part in parts if part.place == table_id):
+        for part in (part for part in parts if part.parent_id == table_id):
             if part.value in by_destination:
                 yield part, _target(by_destination[part.value], action)
             elif None in by_destination:
@@ -153,12 +157,12 @@ def _target(route: "Element", action: str) -> Optional[str]:
 
 def _elastic_ips(client: Ec2Client, parts: Sequence[Part], deadline: Deadline) -> Owners:
     action = "DescribeAddresses"
-    asked = filters(("allocation-id", (part.place for part in parts)))
+    asked = filters(("allocation-id", (part.parent_id for part in parts)))
     for item in items_in(client.read(action, asked, deadline), action, "addressesSet"):
         allocation = text_in(item, action, "allocationId")
         is_associated = _first(item, ("networkInterfaceId", "associationId", "privateIpAddress", "instanceId"))
         owner = text_in(item, action, "networkInterfaceId") if is_associated else None
-        yield from ((part, owner) for part in parts if part.place == allocation)
+        yield from ((part, owner) for part in parts if part.parent_id == allocation)
 
 
 # The function that looks up the owners of each kind of part, keyed by Part.action. Each raises CloudError.

@@ -28,18 +28,18 @@ from cloudvip.base.netdev import LOOPBACK, Interface, Netdev, NetdevError, find
 from cloudvip.base.process import detach
 from cloudvip.base.state import State
 from cloudvip.clouds.driver import AssignResult, Driver, Location, NodeView
-from cloudvip.clouds.l2.neighbours import AddressProbe, ProbeReplies, announce, ask
+from cloudvip.clouds.l2.neighbours import AddressProbe, ProbeReplies, announce, find_owners
 
 if TYPE_CHECKING:
     from cloudvip.base.findings import Finding
 
 # When to repeat an announcement, in seconds after the first one, which a switch or a busy neighbour may miss.
-_AGAIN = (0.1, 1.0, *range(3, 77, 2))
+_REPEAT_OFFSETS = (0.1, 1.0, *range(3, 77, 2))
 _TICK = 0.1
 # Stop announcing after a stall of this many seconds, because another node may have taken over.
 _STALL = 1.0
 # Seconds to listen for ARP replies, and for another node's announcements, which repeat every two seconds.
-_ANSWER, _ANNOUNCEMENT = 0.5, 2.5
+_REPLY_SECONDS, _ANNOUNCEMENT_SECONDS = 0.5, 2.5
 
 
 class _ProbeResult(NamedTuple):
@@ -88,11 +88,11 @@ class L2Driver(Driver):
         del deadline
         return self._located(vips, self._judge)
 
-    def others(self, vips: Sequence[Vip], deadline: Deadline) -> Dict[str, str]:
+    def held_by_others(self, vips: Sequence[Vip], deadline: Deadline) -> Dict[str, str]:
         """Map each VIP that another node answers for to that node's MAC address, even if this node has the VIP too."""
         del deadline
         try:
-            seen = self._probe(vips, _ANSWER)
+            seen = self._probe(vips, _REPLY_SECONDS)
         except (NetdevError, PermissionError):
             return {}
         return {address: found.nodes[min(found.nodes)] for address, found in seen.items() if found.nodes}
@@ -104,9 +104,9 @@ class L2Driver(Driver):
 
     def _located(self, vips: Sequence[Vip], judge: Callable[[Vip, _ProbeResult], Location]) -> Dict[str, Location]:
         try:
-            seen = self._probe(vips, _ANSWER)
+            seen = self._probe(vips, _REPLY_SECONDS)
             if any(seen[vip.address].here and self._outranked(vip, seen[vip.address]) for vip in vips):
-                seen = self._probe(vips, _ANNOUNCEMENT)
+                seen = self._probe(vips, _ANNOUNCEMENT_SECONDS)
         except (NetdevError, PermissionError) as error:
             return {vip.address: Location(Presence.UNKNOWN, f"the neighbours cannot be asked: {error}") for vip in vips}
         return {vip.address: judge(vip, seen[vip.address]) for vip in vips}
@@ -115,13 +115,15 @@ class L2Driver(Driver):
         interfaces = self._netdev.read()
         links = {vip.address: find(interfaces, vip) for vip in vips}
         questions = [
-            AddressProbe(link.name, link.mac, address, self.own(link)) for address, link in links.items() if link
+            AddressProbe(link.name, link.mac, address, self.own_address(link))
+            for address, link in links.items()
+            if link
         ]
-        heard = ask(questions, seconds)
+        heard = find_owners(questions, seconds)
         # Ignore replies from this node itself, which one interface may receive from another.
         own = {interface.mac for interface in interfaces}
         unknown = {a for a, found in heard.items() if found.answering - own - set(self._nodes)}
-        known_as = self._recognise([(vip, links[vip.address]) for vip in vips if vip.address in unknown])
+        known_as = self._configured_macs([(vip, links[vip.address]) for vip in vips if vip.address in unknown])
         seen = {}
         for address in links:
             found = heard.get(address, ProbeReplies(set(), set()))
@@ -135,18 +137,18 @@ class L2Driver(Driver):
             )
         return seen
 
-    def _recognise(self, places: Sequence[Tuple[Vip, Optional[Interface]]]) -> Dict[str, str]:
+    def _configured_macs(self, places: Sequence[Tuple[Vip, Optional[Interface]]]) -> Dict[str, str]:
         """Map the MAC addresses that the other nodes now use on these links to their configured MAC addresses."""
         asked = {
-            AddressProbe(link.name, link.mac, address, self.own(link)): configured
+            AddressProbe(link.name, link.mac, address, self.own_address(link)): configured
             for vip, link in places
             if link
             for address, configured in self._neighbours.get(vip.primary, {}).items()
         }
-        heard = ask(list(asked), _ANSWER) if asked else {}
+        heard = find_owners(list(asked), _REPLY_SECONDS) if asked else {}
         return {mac: configured for question, configured in asked.items() for mac in heard[question.address].answering}
 
-    def own(self, link: Interface) -> str:
+    def own_address(self, link: Interface) -> str:
         """Return a non-VIP IPv4 address of the interface, preferring one with a subnet, or 0.0.0.0 if there is none."""
         own = [address for address in link.addresses if ":" not in address and address not in self._vips]
         return min(own, key=lambda address: link.addresses[address], default="0.0.0.0")
@@ -177,19 +179,19 @@ class L2Driver(Driver):
         """Yield doctor's findings on whether the network lets this node send from the VIPs that it holds."""
         from cloudvip.clouds.l2.examine import examine
 
-        node.held = self.holders(node.vips, _ANSWER)
-        yield from examine(node, self.own, self._clock.now())
+        node.locations = self.holders(node.vips, _REPLY_SECONDS)
+        yield from examine(node, self.own_address, self._clock.now())
 
     def announce(self, vips: Sequence[Vip], held: Callable[[], Collection[str]], seconds: float) -> None:
         """Announce the VIPs to the neighbours now, and repeat that in the background for `seconds`."""
-        vips = self._where_they_are(vips)
+        vips = self._with_current_interfaces(vips)
         self._announce_once(vips)
         if seconds:
             # If the fork fails, the first announcement has to suffice.
             with contextlib.suppress(OSError):
                 detach(lambda: self._repeat(vips, held, seconds))
 
-    def _where_they_are(self, vips: Sequence[Vip]) -> Sequence[Vip]:
+    def _with_current_interfaces(self, vips: Sequence[Vip]) -> Sequence[Vip]:
         """Return the VIPs with the current name and MAC address of their interface, omitting those without one."""
         try:
             interfaces = self._netdev.read()
@@ -215,12 +217,12 @@ class L2Driver(Driver):
     def _repeat(self, vips: Sequence[Vip], held: Callable[[], Collection[str]], seconds: float) -> None:
         """Repeat the announcements while this node holds the VIPs: for `seconds`, or longer if another node answers."""
         began = last = self._clock.uptime()
-        for offset in _AGAIN:
+        for offset in _REPEAT_OFFSETS:
             if offset > seconds:
-                if not any(seen.nodes for seen in self._probe(vips, _ANSWER).values()):
+                if not any(seen.nodes for seen in self._probe(vips, _REPLY_SECONDS).values()):
                     return
                 # Keep announcing: a node that is frozen, or whose cluster has died, still answers ARP.
-                seconds, last = _AGAIN[-1], last + _ANSWER
+                seconds, last = _REPEAT_OFFSETS[-1], last + _REPLY_SECONDS
             while last < began + offset:
                 self._clock.sleep(min(_TICK, began + offset - last))
                 now = self._clock.uptime()

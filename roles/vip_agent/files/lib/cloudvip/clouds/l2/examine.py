@@ -26,7 +26,7 @@ def examine(node: NodeView, own_address: Callable[[Interface], str], now: float)
     claims = filter(None, map(node.state.claim, node.config.lingering))
     fresh = {address for claim in claims for address, at in claim.since.items() if now < at + LINGER + _LATE}
     for vip in node.vips:
-        interface, holder = find(node.interfaces, vip), node.held[vip.address]
+        interface, holder = find(node.interfaces, vip), node.locations[vip.address]
         alone = holder.presence is Presence.HERE and not holder.rival
         if alone and vip.address not in fresh and not vip.ipv6 and interface and vip.address in interface.addresses:
             held.setdefault(interface.name, []).append(vip.address)
@@ -50,8 +50,8 @@ def _dropped(own: str, node: NodeView, interface: Interface, vips: List[str]) ->
 def _neighbours(node: NodeView, interface: Interface) -> List[str]:
     """Return the other nodes' addresses in the interface's ARP cache, which cluster traffic keeps filled."""
     try:
-        entries = json.loads(Ip().ask("-json", "-4", "neighbour", "show", "dev", interface.name) or "[]")
+        entries = json.loads(Ip().query("-json", "-4", "neighbour", "show", "dev", interface.name) or "[]")
         found = [entry["dst"] for entry in entries if entry.get("lladdr") in node.config.nodes]
     except (NetdevError, ValueError, KeyError, TypeError, AttributeError):
         return []
-    return [address for address in found if address not in node.held]
+    return [address for address in found if address not in node.locations]

@@ -10,7 +10,7 @@ from typing import Collection, Dict, List, NamedTuple, Sequence, Set, Tuple
 
 _ARP, _IPV4 = 0x0806, 0x0800
 _REQUEST, _REPLY = 1, 2
-_EVERYBODY, _NOBODY = b"\xff" * 6, bytes(6)
+_BROADCAST_MAC, _ZERO_MAC = b"\xff" * 6, bytes(6)
 # The minimum length of an Ethernet frame, without its checksum.
 _SHORTEST = 60
 _SOLICITATION, _ADVERTISEMENT = 135, 136
@@ -22,9 +22,9 @@ _FILTER = 1
 _ONLY_ADVERTISEMENTS = struct.pack("=8I", *(0xFFFFFFFF & ~(1 << _ADVERTISEMENT >> 32 * word) for word in range(8)))
 _SOLICITED = 0x40000000
 # Seconds after which to repeat a request, because a neighbour may miss one.
-_AGAIN = 0.2
-# Pause for _BREATH seconds after every _BURST addresses, because a socket buffers only about 250 packets.
-_BURST, _BREATH = 32, 0.005
+_RESEND_SECONDS = 0.2
+# Pause for _BURST_PAUSE seconds after every _BURST addresses, because a socket buffers only about 250 packets.
+_BURST, _BURST_PAUSE = 32, 0.005
 
 
 class AddressProbe(NamedTuple):
@@ -57,7 +57,7 @@ def _text(mac: bytes) -> str:
 
 def _arp(operation: int, mac: bytes, sender: bytes, target_mac: bytes, target: bytes) -> bytes:
     """Build a broadcast Ethernet frame with an ARP packet."""
-    head = _EVERYBODY + mac + struct.pack("!HHHBBH", _ARP, 1, _IPV4, 6, 4, operation)
+    head = _BROADCAST_MAC + mac + struct.pack("!HHHBBH", _ARP, 1, _IPV4, 6, 4, operation)
     return (head + mac + sender + target_mac + target).ljust(_SHORTEST, b"\0")
 
 
@@ -72,10 +72,10 @@ def announce(interface: str, mac: str, addresses: Sequence[str], router: bool) -
             for number, ip in enumerate(ipv4, 1):
                 # Send both a request and a reply, because some devices accept only one of them. Linux accepts a reply
                 # whose sender and target are equal.
-                link.send(_arp(_REQUEST, own, ip, _NOBODY, ip))
+                link.send(_arp(_REQUEST, own, ip, _ZERO_MAC, ip))
                 link.send(_arp(_REPLY, own, ip, own, ip))
                 if not number % _BURST:
-                    time.sleep(_BREATH)
+                    time.sleep(_BURST_PAUSE)
     for address in addresses:
         if ":" in address:
             _advertise(interface, own, address, router)
@@ -99,7 +99,7 @@ def _advertise(interface: str, mac: bytes, address: str, router: bool) -> None:
         channel.sendto(head + bytes((_TARGET_MAC, 1)) + mac, (_ALL_NODES, 0, 0, socket.if_nametoindex(interface)))
 
 
-def ask(questions: Sequence[AddressProbe], seconds: float) -> Dict[str, ProbeReplies]:
+def find_owners(questions: Sequence[AddressProbe], seconds: float) -> Dict[str, ProbeReplies]:
     """Send the requests, listen for `seconds`, and return the MAC addresses that answer for each address.
 
     Interfaces that cannot send are skipped. Raises PermissionError.
@@ -115,14 +115,14 @@ def ask(questions: Sequence[AddressProbe], seconds: float) -> Dict[str, ProbeRep
             except OSError:
                 continue
         listening = list(channels.values())
-        for pause in (_AGAIN, seconds - _AGAIN):
+        for pause in (_RESEND_SECONDS, seconds - _RESEND_SECONDS):
             for number, question in enumerate(questions, 1):
                 channel = channels.get((question.interface, ":" in question.address))
                 if channel:
                     with contextlib.suppress(OSError):
                         _send(channel, question)
                 if not number % _BURST:
-                    _listen(listening, time.monotonic() + _BREATH, heard)
+                    _listen(listening, time.monotonic() + _BURST_PAUSE, heard)
             _listen(listening, time.monotonic() + pause, heard)
     return heard
 
@@ -132,7 +132,7 @@ def answered(interface: str, mac: str, senders: Collection[str], neighbour: str,
     left = set(senders)
     with _arp_only(interface) as link:
         began = time.monotonic()
-        for until in (_AGAIN, seconds):
+        for until in (_RESEND_SECONDS, seconds):
             for sender in left:
                 _send(link, AddressProbe(interface, mac, neighbour, sender))
             while left and select.select([link], (), (), max(0.0, began + until - time.monotonic()))[0]:
@@ -153,7 +153,7 @@ def _send(channel: socket.socket, question: AddressProbe) -> None:
     mac = _packed(question.mac)
     if ":" not in question.address:
         sender, target = socket.inet_aton(question.sender), socket.inet_aton(question.address)
-        channel.send(_arp(_REQUEST, mac, sender, _NOBODY, target))
+        channel.send(_arp(_REQUEST, mac, sender, _ZERO_MAC, target))
         return
     target = socket.inet_pton(socket.AF_INET6, question.address)
     packet = struct.pack("!BBHI", _SOLICITATION, 0, 0, 0) + target + bytes((_SOURCE_MAC, 1)) + mac
@@ -174,7 +174,7 @@ def _listen(channels: List[socket.socket], end: float, heard: Dict[str, ProbeRep
                 # The interface has just gone down. The socket raises this error only once.
                 continue
             address, mac, unasked = (parse_advertisement if channel.family == socket.AF_INET6 else parse_arp)(data)
-            if address in heard and len(mac) == len(_NOBODY):
+            if address in heard and len(mac) == len(_ZERO_MAC):
                 heard[address].answering.add(_text(mac))
                 if unasked:
                     heard[address].announcing.add(_text(mac))

@@ -11,7 +11,7 @@ from cloudvip.base.config import Config
 from cloudvip.base.errors import CloudError, ErrorKind, MissingFieldError, required
 from cloudvip.base.model import Vip
 from cloudvip.base.state import State
-from cloudvip.base.transport import Endpoint, Response, check
+from cloudvip.base.transport import Endpoint, Response, raise_for_status
 from cloudvip.clouds.oci.settings import read_settings
 from cloudvip.clouds.oci.signing import OciRequest, signed_call
 from cloudvip.clouds.oci.token import Federation, OciCredential, TokenCache
@@ -106,7 +106,7 @@ def quote(text: str) -> str:
     return re.sub(r"[^A-Za-z0-9._~-]", lambda match: "".join(f"%{byte:02X}" for byte in match.group().encode()), text)
 
 
-def explained(error: CloudError, operation: str) -> CloudError:
+def with_policy_hint(error: CloudError, operation: str) -> CloudError:
     """Add the required policy statement to a permission error. Return other errors unchanged."""
     if error.kind is not ErrorKind.PERMISSION:
         return error
@@ -134,9 +134,9 @@ class OciClient:
         """Seconds that the API's clock is ahead of this node's; 0 for less than a minute."""
         return self._signing_clock.skew
 
-    def remember_address(self) -> None:
+    def cache_addresses(self) -> None:
         """Cache the endpoint's addresses, so that a takeover needs no DNS."""
-        self._endpoint.remember()
+        self._endpoint.cache_addresses()
 
     def accepts(self, credential: OciCredential, vnic_id: str, deadline: Deadline) -> bool:
         """Return whether the API accepts a credential. Only a 401 counts as a rejection; an outage does not."""
@@ -255,4 +255,4 @@ class OciClient:
             )
         except CloudError as error:
             raise CloudError(error.kind, f"{operation}: {error}") from error
-        return check(response, operation)
+        return raise_for_status(response, operation)

@@ -22,19 +22,19 @@ from typing import (
 from cloudvip.base.clock import Deadline
 from cloudvip.base.errors import CloudError, ErrorKind, MissingFieldError
 from cloudvip.base.model import Presence, Vip
-from cloudvip.base.retry import at_once, delay
-from cloudvip.clouds.driver import AssignResult, Driver, Location, NodeView, nowhere
+from cloudvip.base.retry import backoff, in_parallel
+from cloudvip.clouds.driver import AssignResult, Driver, Location, NodeView, gone_location
 from cloudvip.clouds.oci.client import (
     IpKind,
     OciClient,
     PrivateIp,
     canonical,
-    explained,
     ids,
     kind_of,
     missing,
     quote,
     vnic_of,
+    with_policy_hint,
 )
 from cloudvip.clouds.oci.token import OciCredential
 
@@ -43,7 +43,7 @@ if TYPE_CHECKING:
 
 # How many times a claim tries to fetch a token when it has none.
 _TOKEN_ATTEMPTS = 2
-_LATE = "the API did not answer in time"
+_TIMED_OUT = "the API did not answer in time"
 
 
 class OciDriver(OciClient, Driver):
@@ -99,7 +99,7 @@ class OciDriver(OciClient, Driver):
         def left() -> int:
             return len(vips) - len(results)
 
-        crashed = at_once(lambda vip: report(self._assign(vip, deadline, may_send, left)), vips, deadline)
+        crashed = in_parallel(lambda vip: report(self._assign(vip, deadline, may_send, left)), vips, deadline)
         late = CloudError(ErrorKind.RETRYABLE, crashed or "UpdatePrivateIp: no answer in time")
         for vip in vips:
             report(AssignResult(vip, 0.0, 0, "", late))
@@ -120,9 +120,9 @@ class OciDriver(OciClient, Driver):
                 found = self.find(kind, {"vnicId": vnic_id}, deadline, ours=ours, skipped=[])
                 present[key] = frozenset(item.address for item in found)
             except CloudError as error:
-                problems[key] = str(explained(error, f"List{kind.name}s"))
+                problems[key] = str(with_policy_hint(error, f"List{kind.name}s"))
 
-        crashed = at_once(look, sorted({(ids(vip).vnic_id, kind_of(vip)) for vip in vips}), deadline)
+        crashed = in_parallel(look, sorted({(ids(vip).vnic_id, kind_of(vip)) for vip in vips}), deadline)
         located = {}
         for vip in vips:
             key = (ids(vip).vnic_id, kind_of(vip))
@@ -130,7 +130,7 @@ class OciDriver(OciClient, Driver):
                 here = canonical(vip.address) in present[key]
                 located[vip.address] = Location(Presence.HERE if here else Presence.ELSEWHERE)
             else:
-                located[vip.address] = Location(Presence.UNKNOWN, problems.get(key, crashed or _LATE))
+                located[vip.address] = Location(Presence.UNKNOWN, problems.get(key, crashed or _TIMED_OUT))
         away = [vip for vip in vips if located[vip.address].presence is Presence.ELSEWHERE]
         confirmed: Dict[str, Location] = {}
 
@@ -140,7 +140,7 @@ class OciDriver(OciClient, Driver):
             except CloudError as error:
                 confirmed[vip.address] = Location(Presence.UNKNOWN, str(error))
 
-        unfinished = Location(Presence.UNKNOWN, at_once(confirm, away, deadline) or _LATE)
+        unfinished = Location(Presence.UNKNOWN, in_parallel(confirm, away, deadline) or _TIMED_OUT)
         located.update((vip.address, confirmed.get(vip.address, unfinished)) for vip in away)
         return located
 
@@ -156,7 +156,7 @@ class OciDriver(OciClient, Driver):
                 raise
             found = self._find_again(vip, error, deadline, str)
         if found is None or missing(vip, found):
-            return nowhere(missing(vip, found))
+            return gone_location(missing(vip, found))
         if found.vnic_id is None:
             return Location(Presence.ELSEWHERE, "no VNIC has it", free=True)
         return Location(Presence.HERE if found.vnic_id == ids(vip).vnic_id else Presence.ELSEWHERE, "", found.vnic_id)
@@ -182,7 +182,7 @@ class OciDriver(OciClient, Driver):
             except CloudError as error:
                 failure, retried = error, str(error)
             failures[failure.kind] += 1
-            wait = delay(failure, failures[failure.kind], left(), self.clock.uniform)
+            wait = backoff(failure, failures[failure.kind], left(), self.clock.uniform)
             tokenless += credential is None
             if tokenless >= _TOKEN_ATTEMPTS:
                 # Give up early: another node may have a token, and can only try after this node has failed.
@@ -208,7 +208,7 @@ class OciDriver(OciClient, Driver):
                 if error is not failure:
                     failure = error
                     failures[failure.kind] += 1
-                    wait = delay(failure, failures[failure.kind], left(), self.clock.uniform)
+                    wait = backoff(failure, failures[failure.kind], left(), self.clock.uniform)
             if wait is None or wait >= deadline.remaining():
                 return AssignResult(vip, self.clock.monotonic() - began, attempts, "", failure, note)
             self.clock.sleep(wait)
@@ -236,7 +236,7 @@ class OciDriver(OciClient, Driver):
                 return ""
             if error.kind is not ErrorKind.PERMISSION:
                 raise
-            raise explained(error, operation) from error
+            raise with_policy_hint(error, operation) from error
 
     def _find_again(
         self, vip: Vip, failure: CloudError, deadline: Deadline, may_send: Callable[[], str]

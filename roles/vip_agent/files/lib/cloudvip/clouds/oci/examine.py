@@ -16,7 +16,7 @@ from cloudvip.base.netdev import find, sysctl
 from cloudvip.base.transport import Response
 from cloudvip.clouds.driver import Location, NodeView
 from cloudvip.clouds.oci.client import IpKind, OciClient, ids, kind_of, quote, vnic_of
-from cloudvip.clouds.oci.lookup import holders, refresh_token, within
+from cloudvip.clouds.oci.lookup import holders, refresh_token, with_timeout
 from cloudvip.clouds.oci.metadata import OciMetadata
 from cloudvip.clouds.oci.permissions import MOVE, NEEDED, first_vnic_refused, refused, scope
 
@@ -30,14 +30,14 @@ _OCID_FILES = "/etc/oci-utils.conf.d/*"
 _SYSTEMD_SECONDS = 5.0
 
 
-def _proxy() -> str:
+def _proxy_hint() -> str:
     """Return a hint that cloud calls ignore the proxy, if the node has one configured, or else an empty string."""
     name = min(proxy.variables().keys() - {"no_proxy"}, default="")
     return name and f" {name} is set on this node, but cloudvip uses no proxy for the cloud: it needs a direct route."
 
 
 def _unanswered(client: OciClient, operation: str, text: str, temporary: bool, remedy: str) -> Finding:
-    remedy = remedy or f"does {client.settings.endpoint} answer this node at all?{_proxy()}"
+    remedy = remedy or f"does {client.settings.endpoint} answer this node at all?{_proxy_hint()}"
     return failure(operation, text, remedy, temporary)
 
 
@@ -65,19 +65,19 @@ def examine(client: OciClient, node: NodeView) -> Iterator[Finding]:
     yield from _metadata(client, node)
     yield from ocid(node)
     yield from _token(client, node)
-    if node.held:
-        # _token() has filled node.held because there is no valid token, so no API call can work.
+    if node.locations:
+        # _token() has filled node.locations because there is no valid token, so no API call can work.
         return
     deadline = Deadline(client.clock, node.at_most(_SECONDS))
-    node.held = holders(client, node.vips, node.at_most(_SECONDS))
+    node.locations = holders(client, node.vips, node.at_most(_SECONDS))
     places: Dict[Tuple[IpKind, str], Vip] = {}
     # Try the calls on one VIP of each subnet, preferably one whose object matches the configuration.
-    for vip in sorted(node.vips, key=lambda vip: bool(node.held[vip.address].detail)):
+    for vip in sorted(node.vips, key=lambda vip: bool(node.locations[vip.address].detail)):
         places.setdefault((kind_of(vip), ids(vip).subnet_id), vip)
-    tried = [found for vip in places.values() for found in _allowed(client, vip, node.held[vip.address], deadline)]
+    tried = [found for vip in places.values() for found in _allowed(client, vip, node.locations[vip.address], deadline)]
     if all(finding.level is Level.OK for finding in tried):
         tried += _first_claims(client, node, deadline)
-    yield from _completed(client, node, tried)
+    yield from _deduplicated(client, node, tried)
     if client.instances:
         # Imported lazily: few clusters have fencing.
         from cloudvip.clouds.fencing import examine_fencing
@@ -95,13 +95,15 @@ def examine(client: OciClient, node: NodeView) -> Iterator[Finding]:
             yield _forwarding(client, vip, deadline)
 
 
-def _completed(client: OciClient, node: NodeView, findings: Sequence[Finding]) -> Iterator[Finding]:
+def _deduplicated(client: OciClient, node: NodeView, findings: Sequence[Finding]) -> Iterator[Finding]:
     """Yield the findings without duplicate permission failures, and with the instance's compartment in the remedies."""
     compartment_id = "<compartment>"
     if any(compartment_id in finding.remedy for finding in findings):
         with contextlib.suppress(CloudError):
             service = OciMetadata(client.settings.metadata_url)
-            compartment_id = within(node.at_most(_METADATA_SECONDS), lambda: service.get("instance/compartmentId"))
+            compartment_id = with_timeout(
+                node.at_most(_METADATA_SECONDS), lambda: service.get("instance/compartmentId")
+            )
     said = set()
     for finding in findings:
         remedy = finding.remedy.replace(scope(""), scope(compartment_id))
@@ -117,7 +119,7 @@ def _metadata(client: OciClient, node: NodeView) -> Iterator[Finding]:
     try:
         service = OciMetadata(url)
         limit = node.at_most(_METADATA_SECONDS)
-        instance, listed = within(limit, lambda: (service.get("instance/id"), service.json("vnics/")))
+        instance, listed = with_timeout(limit, lambda: (service.get("instance/id"), service.json("vnics/")))
         if not isinstance(listed, list) or not all(isinstance(vnic, dict) for vnic in listed):
             raise MissingFieldError(_VNICS, "list of VNICs")
     except CloudError as error:
@@ -180,7 +182,7 @@ def ocid(node: NodeView) -> Iterator[Finding]:
 
 
 def _token(client: OciClient, node: NodeView) -> Iterator[Finding]:
-    """Check that the token can be renewed. If no valid token is left, mark all VIPs in `node.held` as UNKNOWN."""
+    """Check that the token can be renewed. If no valid token is left, mark all VIPs in `node.locations` as UNKNOWN."""
     # Always renew: a token that was issued before the instance joined its dynamic group is denied until it expires.
     problem, remedy, temporary = "", "", False
     try:
@@ -194,13 +196,13 @@ def _token(client: OciClient, node: NodeView) -> Iterator[Finding]:
         return
     remedy = remedy or (
         f"does {client.settings.federation_endpoint} answer this node at all? Is its clock right, and the metadata "
-        f"service in order?{_proxy()}"
+        f"service in order?{_proxy_hint()}"
     )
     state = f"the present one has {duration(left)} left" if left > 0 else "and there is no valid one"
     yield failure("token", f"cannot be renewed, {state}: {problem}", remedy, temporary)
     if left <= 0:
         unasked = Location(Presence.UNKNOWN, "without a token the cloud cannot be asked")
-        node.held = {vip.address: unasked for vip in node.vips}
+        node.locations = {vip.address: unasked for vip in node.vips}
 
 
 def _allowed(client: OciClient, vip: Vip, holder: Location, deadline: Deadline) -> Iterator[Finding]:
@@ -208,7 +210,7 @@ def _allowed(client: OciClient, vip: Vip, holder: Location, deadline: Deadline) 
     kind, address = kind_of(vip), vip.address
     listing, reading, writing = f"List{kind.name}s", "Get" + kind.name, "Update" + kind.name
     if holder.presence is Presence.UNKNOWN and not holder.refused:
-        yield _unanswered(client, listing, f"subnet of {address}: {holder.detail}", not holder.lasting, holder.remedy)
+        yield _unanswered(client, listing, f"subnet of {address}: {holder.detail}", not holder.permanent, holder.remedy)
         return
     target = f"{kind.path}/{ids(vip).private_ip_id}"
 
@@ -261,7 +263,7 @@ def _allowed(client: OciClient, vip: Vip, holder: Location, deadline: Deadline) 
 
 def _first_claims(client: OciClient, node: NodeView, deadline: Deadline) -> Iterator[Finding]:
     """Test the permission to assign one unassigned VIP of each subnet, with a wrong ETag so that nothing moves."""
-    unassigned = (vip for vip in node.vips if node.held[vip.address] == Location(Presence.ELSEWHERE))
+    unassigned = (vip for vip in node.vips if node.locations[vip.address] == Location(Presence.ELSEWHERE))
     for vip in {(kind_of(vip), ids(vip).subnet_id): vip for vip in unassigned}.values():
         kind, known = kind_of(vip), ids(vip)
         operation, path = "Update" + kind.name, f"{kind.path}/{quote(known.private_ip_id)}"

@@ -32,7 +32,7 @@ class OciFenceDriver(FenceDriver):
         self._state = state
         self._log = log
         self._metadata_url = metadata_url
-        self._client = OciDriver(config or self._found(), state, clock)
+        self._client = OciDriver(config or self._config_from_metadata(), state, clock)
         own = self._client.settings.instance_id
         # Without a list of nodes, as in a cluster that cloudvip did not build, monitor() queries only this instance.
         super().__init__(OciInstances(self._client), own, self._client.instances or {"this instance": own})
@@ -49,7 +49,7 @@ class OciFenceDriver(FenceDriver):
         """Return the OCIDs of the cluster's nodes by name, or without a node list, of the compartment's instances."""
         if self._client.instances:
             return self._client.instances
-        compartment_id = self._ask().text("compartment_id", bool, "an OCID")
+        compartment_id = self._fetch_settings().text("compartment_id", bool, "an OCID")
         return names(self._client, compartment_id, Deadline(self._client.clock, ANSWER_SECONDS))
 
     def prepare(self) -> None:
@@ -60,13 +60,13 @@ class OciFenceDriver(FenceDriver):
             # Only warn: the old token may still be valid, as the next calls will show.
             self._log.warning(f"fencing: the token cannot be renewed: {error}")
 
-    def _found(self) -> Config:
+    def _config_from_metadata(self) -> Config:
         """Build a Config from cached or fresh instance metadata, for an instance that has no configuration file."""
         known = self._state.read(_FILE)
-        place = Reader(known, _FILE) if known else self._ask()
+        place = Reader(known, _FILE) if known else self._fetch_settings()
         return Config("oci", True, Reader({"oci": place.values()}, _FILE), {}, {}, False)
 
-    def _ask(self) -> Reader:
+    def _fetch_settings(self) -> Reader:
         """Derive the OCI settings from the instance metadata, cache them and return them."""
         service = OciMetadata(self._metadata_url)
         instance, call = service.json("instance/"), "metadata instance/"

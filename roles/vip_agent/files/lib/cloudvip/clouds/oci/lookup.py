@@ -7,8 +7,8 @@ from cloudvip.base import crash
 from cloudvip.base.clock import Deadline
 from cloudvip.base.errors import CloudError, ErrorKind
 from cloudvip.base.model import Presence, Vip
-from cloudvip.base.retry import at_once
-from cloudvip.clouds.driver import Location, nowhere, unknown
+from cloudvip.base.retry import in_parallel
+from cloudvip.clouds.driver import Location, gone_location, unknown_location
 from cloudvip.clouds.oci.client import IpKind, OciClient, PrivateIp, ids, kind_of, missing
 
 _T = TypeVar("_T")
@@ -34,11 +34,13 @@ def holders(client: OciClient, vips: Sequence[Vip], seconds: float) -> Dict[str,
             items += [item for vip in mine if not _match(vip, items) for item in _object(client, vip, deadline)]
             for vip in mine:
                 # An unmatched VIP is UNKNOWN if an incomplete entry was skipped, because that entry may be the VIP's.
-                found[vip.address] = unknown(skipped[0]) if skipped and not _match(vip, items) else _holder(vip, items)
+                found[vip.address] = (
+                    unknown_location(skipped[0]) if skipped and not _match(vip, items) else _holder(vip, items)
+                )
         except CloudError as error:
-            found.update((vip.address, unknown(error)) for vip in mine)
+            found.update((vip.address, unknown_location(error)) for vip in mine)
 
-    crashed = at_once(look, list(places), deadline)
+    crashed = in_parallel(look, list(places), deadline)
     late = Location(Presence.UNKNOWN, crashed or f"no answer within {seconds:.0f} s", remedy=crashed and crash.REMEDY)
     return {vip.address: found.get(vip.address, late) for vip in vips}
 
@@ -64,7 +66,7 @@ def _holder(vip: Vip, items: Sequence[PrivateIp]) -> Location:
     known = ids(vip)
     found = next(iter(_match(vip, items)), None)
     if found is None or missing(vip, found):
-        return nowhere(missing(vip, found))
+        return gone_location(missing(vip, found))
     detail = "" if found.id == known.private_ip_id else f"its object is {found.id} now; run the playbook"
     return Location(Presence.HERE if found.vnic_id == known.vnic_id else Presence.ELSEWHERE, detail, found.vnic_id)
 
@@ -75,12 +77,12 @@ def refresh_token(client: OciClient, vips: Sequence[Vip], seconds: float) -> Non
 
     def refresh() -> None:
         client.session.refresh(lambda fresh: not vips or client.accepts(fresh, ids(vips[0]).vnic_id, deadline))
-        client.remember_address()
+        client.cache_addresses()
 
-    within(seconds, refresh)
+    with_timeout(seconds, refresh)
 
 
-def within(seconds: float, work: Callable[[], _T]) -> _T:
+def with_timeout(seconds: float, work: Callable[[], _T]) -> _T:
     """Run `work` in a thread, and return its result. After `seconds`, the thread is abandoned.
 
     Raises CloudError if `work` does, or on timeout.

@@ -5,7 +5,7 @@ import json
 from typing import Any, NamedTuple
 
 from cloudvip.base.errors import CloudError, ErrorKind, MissingFieldError
-from cloudvip.base.transport import Endpoint, check
+from cloudvip.base.transport import Endpoint, raise_for_status
 
 _TIMEOUT = 5.0
 
@@ -31,7 +31,7 @@ class OciMetadata:
         # Accept any type, because the service returns JSON, plain text and PEM.
         headers = {"host": endpoint.netloc, "authorization": "Bearer Oracle", "accept": "*/*"}
         try:
-            response = check(endpoint.call("GET", target, headers, b"", _TIMEOUT), target)
+            response = raise_for_status(endpoint.call("GET", target, headers, b"", _TIMEOUT), target)
         except CloudError as error:
             # Always RETRYABLE: a 401 or 404 from the metadata service says nothing about IAM permissions or VIPs.
             raise CloudError(ErrorKind.RETRYABLE, f"metadata service: {error}", remedy=error.remedy) from error

@@ -6,13 +6,13 @@ from typing import Any, Callable, Dict, Optional
 from cloudvip.base.clock import Deadline
 from cloudvip.base.errors import CloudError, ErrorKind, MissingFieldError, required
 from cloudvip.base.findings import Finding
-from cloudvip.clouds.oci.client import OciClient, explained, quote
+from cloudvip.clouds.oci.client import OciClient, quote, with_policy_hint
 from cloudvip.clouds.oci.permissions import refused
 from cloudvip.clouds.power import InstancePower, PowerGoal
 
 # The API reports STOPPING as soon as it accepts the action, while the instance still runs. After a SOFTSTOP or a
 # SOFTRESET, the instance may stay in that state for up to 15 minutes.
-OFF = PowerGoal("STOP", ("STOPPED", "TERMINATED"), ("STOPPING", "TERMINATING"), gentle=("STOPPING",))
+OFF = PowerGoal("STOP", ("STOPPED", "TERMINATED"), ("STOPPING", "TERMINATING"), graceful=("STOPPING",))
 ON = PowerGoal("START", ("RUNNING",), ("STARTING", "PROVISIONING", "STOPPING"), ("TERMINATING", "TERMINATED"))
 _STATES = (*OFF.done, *OFF.under_way, *ON.done, *ON.under_way, "MOVING", "CREATING_IMAGE")
 _TAG_DOUBT = (
@@ -30,14 +30,14 @@ class OciInstances(InstancePower):
         self._client = client
 
     def state(self, instance_id: str, deadline: Deadline) -> str:
-        return self._ask("GetInstance", "GET", instance_id, deadline)
+        return self._call_for_state("GetInstance", "GET", instance_id, deadline)
 
     def act(
         self, instance_id: str, action: str, deadline: Deadline, may_send: Optional[Callable[[], str]] = None
     ) -> str:
-        return self._ask("InstanceAction", "POST", instance_id, deadline, "?action=" + action, may_send)
+        return self._call_for_state("InstanceAction", "POST", instance_id, deadline, "?action=" + action, may_send)
 
-    def ask_to_stop(self, instance_id: str, deadline: Deadline) -> None:
+    def check_may_stop(self, instance_id: str, deadline: Deadline) -> None:
         """Test the permission to stop the instance, which is the same for all power actions.
 
         The test is a START with a wrong ETag. The API rejects it, and it would not affect a running instance anyway.
@@ -58,12 +58,12 @@ class OciInstances(InstancePower):
         del instance_id, state
         return ""
 
-    def refused(self, subject: str, error: CloudError) -> Optional[Finding]:
+    def denial_finding(self, subject: str, error: CloudError) -> Optional[Finding]:
         """Return a finding that names the missing permission if the call was denied, or else None."""
         operation = str(error).partition(":")[0]
         return refused(operation, f"{subject}: {error}") if error.kind is ErrorKind.PERMISSION else None
 
-    def _ask(
+    def _call_for_state(
         self,
         operation: str,
         method: str,
@@ -76,7 +76,7 @@ class OciInstances(InstancePower):
         try:
             answer: Any = self._client.send(operation, method, path, deadline, may_send).json()
         except CloudError as error:
-            raise explained(error, operation) from error
+            raise with_policy_hint(error, operation) from error
         if required(answer, operation, "id") != instance_id:
             raise CloudError(ErrorKind.RETRYABLE, f"{operation}: the answer is not the instance")
         return str(required(answer, operation, "lifecycleState"))
@@ -88,7 +88,7 @@ def names(client: OciClient, compartment_id: str, deadline: Deadline) -> Dict[st
     try:
         items = client.send("ListInstances", "GET", path, deadline).json()
     except CloudError as error:
-        raise explained(error, "ListInstances") from error
+        raise with_policy_hint(error, "ListInstances") from error
     if not isinstance(items, list):
         raise MissingFieldError("ListInstances", "list of instances")
     found = {required(item, "ListInstances", "id"): item.get("displayName") for item in items}

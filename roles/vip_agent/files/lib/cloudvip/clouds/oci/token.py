@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Any, Callable, Dict, List, NamedTuple, Optiona
 from cloudvip.base.clock import Clock
 from cloudvip.base.errors import CloudError, ErrorKind, required
 from cloudvip.base.state import State
-from cloudvip.base.transport import Endpoint, Response, check
+from cloudvip.base.transport import Endpoint, Response, raise_for_status
 from cloudvip.clouds.oci.settings import OciSettings
 from cloudvip.clouds.oci.signing import OciRequest, SigningClock, run_openssl, signed_call
 
@@ -96,15 +96,17 @@ class Federation:
             "intermediateCertificates": [_unarmour(identity.intermediate)],
         }
         now = self._clock.now()
-        response = self._ask(identity, dict(body, fingerprintAlgorithm="SHA256"), "fed-x509-sha256", "sha256")
+        response = self._request_token(identity, dict(body, fingerprintAlgorithm="SHA256"), "fed-x509-sha256", "sha256")
         if response.status in (400, 401):
             # Fall back from SHA-256, which Oracle's Go and Java SDKs use, to SHA-1, which its Python SDK uses.
-            response = self._ask(identity, body, "fed-x509", "sha1")
-        token = required(check(response, "federation").json(), "federation", "token")
+            response = self._request_token(identity, body, "fed-x509", "sha1")
+        token = required(raise_for_status(response, "federation").json(), "federation", "token")
         # Compute the expiry by the local clock, which may be minutes off, because the cache is checked by that clock.
         return OciCredential(token, key, now, now + lifetime(token))
 
-    def _ask(self, identity: "InstanceIdentity", body: Dict[str, Any], scheme: str, algorithm: str) -> Response:
+    def _request_token(
+        self, identity: "InstanceIdentity", body: Dict[str, Any], scheme: str, algorithm: str
+    ) -> Response:
         endpoint = self._endpoint
         request = OciRequest("POST", endpoint.path, endpoint.netloc, json.dumps(body).encode("ascii"))
         key_id = f"{self._settings.tenancy_id}/{scheme}/{fingerprint(identity.certificate, algorithm)}"
@@ -113,9 +115,9 @@ class Federation:
         except CloudError as error:
             raise CloudError(error.kind, f"federation: {error}") from error
 
-    def remember_address(self) -> None:
+    def cache_addresses(self) -> None:
         """Cache the endpoint's addresses, so that a takeover needs no DNS."""
-        self._endpoint.remember()
+        self._endpoint.cache_addresses()
 
 
 class TokenCache:
@@ -145,14 +147,14 @@ class TokenCache:
         failures = len(self._failures)
         with self._lock:
             known = self._current
-            if not self._lasts(known, _MARGIN):
+            if not self._is_valid_for(known, _MARGIN):
                 known = self.cached() or known
-            if known is None or not self._lasts(known, _MARGIN):
+            if known is None or not self._is_valid_for(known, _MARGIN):
                 try:
                     known = self._fetch(failures)
                 except CloudError:
                     # If the renewal fails, use the old token for its last seconds.
-                    if known is None or not self._lasts(known, 0.0):
+                    if known is None or not self._is_valid_for(known, 0.0):
                         raise
             self._current = known
             return known
@@ -185,7 +187,7 @@ class TokenCache:
         except OSError as error:
             remedy = f"is the file system full? df {os.path.dirname(self._state.path(_FILE))}"
             raise CloudError(ErrorKind.FATAL, f"the token cannot be stored: {error}", remedy=remedy) from error
-        self._federation.remember_address()
+        self._federation.cache_addresses()
         return fresh
 
     def due(self) -> bool:
@@ -195,7 +197,7 @@ class TokenCache:
         # An issue time in the future means that the clock was set back, so the real expiry is unknown.
         return credential is None or now < credential.issued or now > (credential.issued + credential.expires) / 2
 
-    def _lasts(self, credential: Optional[OciCredential], seconds: float) -> bool:
+    def _is_valid_for(self, credential: Optional[OciCredential], seconds: float) -> bool:
         return credential is not None and credential.expires - seconds > self._clock.now()
 
     def _fetch(self, failures: int) -> OciCredential:

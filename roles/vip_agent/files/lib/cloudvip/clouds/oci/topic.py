@@ -6,7 +6,7 @@ from typing import Any, Mapping
 
 from cloudvip.base.clock import Clock
 from cloudvip.base.state import State
-from cloudvip.base.transport import Endpoint, check
+from cloudvip.base.transport import Endpoint, raise_for_status
 from cloudvip.clouds.oci.client import quote
 from cloudvip.clouds.oci.settings import OciSettings
 from cloudvip.clouds.oci.signing import OciRequest, signed_call
@@ -35,4 +35,4 @@ class TopicPublisher:
         credential = self._session.credential()
         request = OciRequest("POST", target, self._endpoint.netloc, data)
         answer = signed_call(self._endpoint, request, credential.key_id, credential.key, self._signing_clock, _TIMEOUT)
-        check(answer, "PublishMessage")
+        raise_for_status(answer, "PublishMessage")

@@ -20,12 +20,12 @@ from cloudvip.clouds.oci.client import OciClient, ids, kind_of, quote
 
 TAG = "cloudvip-fencing"
 # Oracle's limit for the free-form tags of a resource.
-_MOST_TAGS = 10
-# Seconds: a node must use its turn within _USE, and the other node may take the turn over after _RESPECT. A request
-# sent at the last moment can take eight more seconds. Each node measures by its own clock, because the clocks may
-# differ.
-_USE = 8.0
-_RESPECT = 20.0
+_MAX_TAGS = 10
+# A node must use its turn within _TURN_SECONDS, and the other node may take the turn over after _TAKEOVER_SECONDS.
+# A request sent at the last moment can take eight more seconds. Each node measures by its own clock, because the clocks
+# may differ.
+_TURN_SECONDS = 8.0
+_TAKEOVER_SECONDS = 20.0
 
 
 class _TaggedVip(NamedTuple):
@@ -52,7 +52,7 @@ class OciTieBreaker(TieBreaker):
         self._seen = ("", 0.0)
         self._end = 0.0
 
-    def take(self, deadline: Deadline) -> None:
+    def acquire(self, deadline: Deadline) -> None:
         """Acquire the turn to fence by writing this node's name into the tag. Raises CloudError if that fails."""
         obstacle = self._use_first(lambda found: self._take(found, deadline), deadline)
         if obstacle and self._end != math.inf:
@@ -70,10 +70,10 @@ class OciTieBreaker(TieBreaker):
         for vip in self._vips:
             try:
                 found = self._read(vip, deadline)
-                if len(found.tags.keys() - {TAG}) < _MOST_TAGS:
+                if len(found.tags.keys() - {TAG}) < _MAX_TAGS:
                     use(found)
                     return ""
-                reasons.append(f"{vip.address} has {_MOST_TAGS} free-form tags, and can have no more")
+                reasons.append(f"{vip.address} has {_MAX_TAGS} free-form tags, and can have no more")
             except CloudError as error:
                 if error.kind is not ErrorKind.PERMISSION:
                     raise
@@ -86,19 +86,19 @@ class OciTieBreaker(TieBreaker):
         if value != self._seen[0]:
             self._seen = (value, clock.monotonic())
         owner = value.partition(" ")[0]
-        if owner not in ("", self._node) and clock.monotonic() - self._seen[1] < _RESPECT:
+        if owner not in ("", self._node) and clock.monotonic() - self._seen[1] < _TAKEOVER_SECONDS:
             raise CloudError(ErrorKind.RETRYABLE, f"it is the turn of {owner}")
-        end = clock.uptime() + _USE
+        end = clock.uptime() + _TURN_SECONDS
         # The random suffix lets the other node distinguish this turn from an earlier one.
         found.tags[TAG] = f"{self._node} {os.urandom(4).hex()}"
         self._taken = found.vip
         self._write(found, deadline)
         self._end = end
 
-    def over(self) -> str:
+    def expiry_reason(self) -> str:
         return "" if self._client.clock.uptime() < self._end else "this node was too slow to use its turn"
 
-    def end(self, deadline: Deadline) -> None:
+    def release(self, deadline: Deadline) -> None:
         """Remove this node's tag, so that the next fencing, by either node, need not wait for the turn to expire."""
         with contextlib.suppress(CloudError):
             found = self._read(self._taken or self._vips[0], deadline)

@@ -14,7 +14,7 @@ from cloudvip.base.config import Reader, read
 from cloudvip.base.errors import CloudError, ErrorKind, MissingFieldError, required, with_request_id
 from cloudvip.base.findings import Finding, failure
 from cloudvip.base.state import State
-from cloudvip.base.transport import Endpoint, Response, check
+from cloudvip.base.transport import Endpoint, Response, raise_for_status
 from cloudvip.clouds.power import InstancePower, PowerGoal
 
 # Only root may read this file, because it contains the application credential's secret.
@@ -31,7 +31,7 @@ _ON = PowerGoal("os-start", ("ACTIVE",), ("powering-on", "powering-off"), _GONE)
 _OTHERS = ("ACTIVE", "BUILD", "ERROR", "HARD_REBOOT", "MIGRATING", "PASSWORD", "REBOOT", "REBUILD", "RESIZE")
 _STATUSES = (*_OFF.done, *_UNSTOPPABLE, *_OTHERS, "REVERT_RESIZE", "SOFT_DELETED")
 _SHOW, _TASK = "GET /servers", "OS-EXT-STS:task_state"
-_RULES = (
+_ACCESS_RULES_HINT = (
     "Keystone accepts the credential, and Nova does not: its access rules do not permit this call, or Nova or Neutron "
     "has no service_type in [keystone_authtoken] and so refuses all access rules"
 )
@@ -40,7 +40,7 @@ _RULES = (
 class Nova(InstancePower):
     """Power control of Nova servers. A server's state is its current task, such as powering-off, or else its status.
 
-    asked, answered: the time of the last call, by this node's uptime and by the API's clock.
+    queried_uptime, response_time: the time of the last call, by this node's uptime and by the API's clock.
     """
 
     def __init__(self, state: State, clock: Clock, file: str = FILE) -> None:
@@ -51,7 +51,7 @@ class Nova(InstancePower):
         self._keystone = Endpoint(settings.text("auth_url", _is_url, "a URL"), ca_bundle, state)
         self._nova = Endpoint(settings.text("endpoint", _is_url, "a URL"), ca_bundle, state)
         self._credential = {key: settings.text(key, bool, "a text") for key in ("id", "secret")}
-        crash.hide(self._credential["secret"])
+        crash.register_secrets(self._credential["secret"])
         self._token = ""
         self._tasks: Set[str] = set()
 
@@ -82,7 +82,7 @@ class Nova(InstancePower):
         self._send("POST", instance_id, "/action", json.dumps({action: None}).encode("ascii"), deadline, may_send)
         return "accepted"
 
-    def ask_to_stop(self, instance_id: str, deadline: Deadline) -> None:
+    def check_may_stop(self, instance_id: str, deadline: Deadline) -> None:
         """Test the permission to stop the server by sending a start, which has no effect on a running server."""
         try:
             self.act(instance_id, "os-start", deadline)
@@ -93,11 +93,11 @@ class Nova(InstancePower):
                 text = f"{error}; only an administrator can stop it: openstack server unlock {instance_id}"
                 raise CloudError(ErrorKind.FATAL, text) from error
 
-    def refused(self, subject: str, error: CloudError) -> Optional[Finding]:
+    def denial_finding(self, subject: str, error: CloudError) -> Optional[Finding]:
         """Return a finding with a remedy if the call was denied, or None for a transient error or a conflict."""
         if error.kind in (ErrorKind.RETRYABLE, ErrorKind.CONFLICT):
             return None
-        if _RULES in str(error):
+        if _ACCESS_RULES_HINT in str(error):
             remedy = (
                 "compare the rules with docs/fencing.md. If they are right, have the operator set service_type, or use "
                 "a credential without rules and set cloudvip_openstack_access_rules: false"
@@ -134,9 +134,9 @@ class Nova(InstancePower):
             if response.status != 401 or is_new:
                 break
         if response.status == 401:
-            raise CloudError(ErrorKind.AUTH, with_request_id(f"{what}: 401 {_RULES}", response.request_id))
+            raise CloudError(ErrorKind.AUTH, with_request_id(f"{what}: 401 {_ACCESS_RULES_HINT}", response.request_id))
         _checked(response, what)
-        self.asked, self.answered = asked, _seconds(response, what)
+        self.queried_uptime, self.response_time = asked, _response_time(response, what)
         return response
 
     def _authenticate(self, deadline: Deadline) -> str:
@@ -173,7 +173,7 @@ def _is_url(value: str) -> bool:
     return value.startswith(("https://", "http://"))
 
 
-def _seconds(response: Response, what: str) -> float:
+def _response_time(response: Response, what: str) -> float:
     """Return the response's Date header, in seconds since the epoch. Raises CloudError."""
     try:
         return parsedate_to_datetime(response.headers["date"]).timestamp()
@@ -187,5 +187,5 @@ def _checked(response: Response, what: str) -> Response:
         (reason,) = response.json().values()
         text = json.dumps({"message": reason["message"]})
     except (CloudError, AttributeError, KeyError, TypeError, ValueError):
-        return check(response, what)
-    return check(response._replace(body=text.encode("ascii")), what)
+        return raise_for_status(response, what)
+    return raise_for_status(response._replace(body=text.encode("ascii")), what)

@@ -45,7 +45,7 @@ class Conntrackd:
         """Commit the peer's cached connections to the kernel's connection tracking table."""
         self._run("-c")
 
-    def forget(self) -> None:
+    def flush_cache(self) -> None:
         """Flush the cache of the peer's connections."""
         self._run("-f", "external")
 
@@ -54,6 +54,6 @@ class Conntrackd:
         self._run("-R")
         self._run("-B")
 
-    def ask_for_all(self) -> None:
+    def request_resync(self) -> None:
         """Request a full resynchronization of connections from the peer."""
         self._run("-n")

@@ -13,11 +13,11 @@ MAIN = "main"
 class ForeignEntry(NamedTuple):
     """A route or routing rule that cloudvip has not created, and the network that it matches.
 
-    kind: "route" or "rule". words: the arguments for `ip KIND delete`. table, via, interface, metric: only for a route.
+    kind: "route" or "rule". arguments: for `ip KIND delete`. table, via, interface, metric: only for a route.
     """
 
     kind: str
-    words: str
+    arguments: str
     network: IPv4Network
     table: str = ""
     via: str = ""
@@ -27,10 +27,10 @@ class ForeignEntry(NamedTuple):
 
 def read(ip: Ip) -> List[ForeignEntry]:
     """Return the foreign routes and rules, except default routes and routes in unused tables. Raises NetdevError."""
-    rules = routes.ask(ip, "rule", "show")
+    rules = routes.list_json(ip, "rule", "show")
     tables = {str(rule.get("table")) for rule in rules} - {"local"}
     try:
-        return [*_rules(rules), *_routes(routes.ask(ip, "route", "show", "table", "all"), tables)]
+        return [*_rules(rules), *_routes(routes.list_json(ip, "route", "show", "table", "all"), tables)]
     except (ValueError, KeyError) as error:
         raise NetdevError(f"the output of ip is not understood: {error!r}") from error
 

@@ -58,7 +58,7 @@ def policies(translated: Collection[str]) -> Set[XfrmPolicy]:
 
 def listing(ip: Ip) -> str:
     """Return all IPv4 XFRM policies, one per line. Raises NetdevError, also if the module xfrm_user is missing."""
-    return ip.ask("-oneline", "-4", "xfrm", "policy", "list")
+    return ip.query("-oneline", "-4", "xfrm", "policy", "list")
 
 
 def read(ip: Ip) -> Set[XfrmPolicy]:

@@ -7,7 +7,7 @@ from typing import Iterable, Iterator, List, Optional, Sequence, Set
 
 from cloudvip.base import process
 from cloudvip.base.model import Vip
-from cloudvip.base.netdev import Interface, NetdevError, dotted, sysctl
+from cloudvip.base.netdev import Interface, NetdevError, swap_dots_and_slashes, sysctl
 from cloudvip.base.state import BusyError
 from cloudvip.core.mover import Mover
 from cloudvip.core.router import gate, legacy, routes, rules
@@ -61,7 +61,7 @@ def _isolated(mover: Mover, routing: Routing, interfaces: Sequence[Interface]) -
     """Return the VIPs to isolate, including those removed from the configuration but still on an interface."""
     served = {address for interface in interfaces for address in interface.addresses}
     leaving = served - {vip.address for vip in routing.vips}
-    before = map(Vip.read, (mover.state.read(_LOADED) or {}).get("isolated", ()))
+    before = map(Vip.from_json, (mover.state.read(_LOADED) or {}).get("isolated", ()))
     return routing.isolated + [vip for vip in before if vip.address in leaving]
 
 
@@ -81,7 +81,7 @@ def apply(mover: Mover, only_table: bool = False) -> List[str]:
 
     only_table: leave the routes and sysctls alone. Raises ConfigError, OSError, NetdevError and ProcessError.
     """
-    with _alone(mover):
+    with _locked(mover):
         config, interfaces = mover.config(), mover.netdev.read()
         routing = routing_of(config)
         # Load the table first, so that a new customer is isolated before it has a route.
@@ -89,33 +89,33 @@ def apply(mover: Mover, only_table: bool = False) -> List[str]:
         if only_table:
             return done
         if config.router:
-            done += _switch(["ip_forward", *_forwarding(routing.names(interfaces))], "1")
+            done += _set_sysctls(["ip_forward", *_forwarding(routing.interface_names(interfaces))], "1")
         return done + _put_routes(mover, routing, interfaces)
 
 
 def remove(mover: Mover) -> List[str]:
     """Remove the router's routes, nftables table and XFRM policies, and return the changes. Raises as apply() does."""
-    with _alone(mover):
+    with _locked(mover):
         return _put_routes(mover, Routing(), []) + _put_table(mover, Routing(), [])
 
 
 def open_gate(mover: Mover) -> None:
     """Delete the XFRM policies that block unmarked packets, but keep the table. Raises NetdevError and OSError."""
-    with _alone(mover):
+    with _locked(mover):
         gate.put(mover.netdev, set())
 
 
-def close(mover: Mover) -> List[str]:
+def disable_forwarding(mover: Mover) -> List[str]:
     """Disable forwarding on the VIPs' interfaces before the table for SNAT or isolation is removed for good.
 
     Return the changes. Raises as apply() does.
     """
     routing, interfaces = routing_of(mover.config()), mover.netdev.read()
-    names = set(routing.names(interfaces)) if routing.is_gated else set()
+    names = set(routing.interface_names(interfaces)) if routing.is_gated else set()
     if routing.cluster and routing.other_networks(interfaces):
         # Keep forwarding on the cluster's interface, where the replies for containers and VPNs arrive.
         names.discard(routing.cluster.interface)
-    return _switch(_forwarding(sorted(names)), "0")
+    return _set_sysctls(_forwarding(sorted(names)), "0")
 
 
 def _put_table(mover: Mover, routing: Routing, interfaces: Sequence[Interface]) -> List[str]:
@@ -151,7 +151,7 @@ def _put_table(mover: Mover, routing: Routing, interfaces: Sequence[Interface]) 
                 gate.put(ip, wanted)
             raise
         done.append(f"nft {'replace' if table else 'delete'} table {rules.TABLE}")
-        loaded = {"table": table, "listed": None, "isolated": [vip.flat() for vip in isolated], "lasting": lasting}
+        loaded = {"table": table, "listed": None, "isolated": [vip.to_json() for vip in isolated], "lasting": lasting}
         with contextlib.suppress(process.ProcessError):
             listed = _listed()
             # A firewall that is being restarted may already have replaced the table with a saved one.
@@ -177,19 +177,19 @@ def _forwarding(interfaces: Iterable[str]) -> List[str]:
     return [f"conf/{name}/forwarding" for name in interfaces]
 
 
-def _switch(settings: Iterable[str], value: str) -> List[str]:
+def _set_sysctls(settings: Iterable[str], value: str) -> List[str]:
     """Set the given sysctls below net.ipv4 to `value`, skip those that do not exist, and return the changes."""
     done = []
     for setting in settings:
         if sysctl(setting) not in ("", value):
             with open("/proc/sys/net/ipv4/" + setting, "w", encoding="ascii") as stream:
                 stream.write(value)
-            done.append(f"sysctl -w net.ipv4.{dotted(setting)}={value}")
+            done.append(f"sysctl -w net.ipv4.{swap_dots_and_slashes(setting)}={value}")
     return done
 
 
 @contextlib.contextmanager
-def _alone(mover: Mover) -> Iterator[None]:
+def _locked(mover: Mover) -> Iterator[None]:
     while True:
         try:
             lock = mover.state.lock(_LOCK)

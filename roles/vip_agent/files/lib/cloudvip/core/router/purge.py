@@ -12,7 +12,7 @@ from ipaddress import IPv4Address, IPv4Network
 from typing import Callable, Collection, Dict, Iterable, Iterator, Sequence
 
 from cloudvip.base.netlink import NETLINK_NETFILTER
-from cloudvip.core.router.routes import ways_out
+from cloudvip.core.router.routes import outgoing_interfaces
 
 _HEADER = struct.Struct("=IHHII")
 _ATTRIBUTE = struct.Struct("=HH")
@@ -38,7 +38,7 @@ def purge_untranslated(kept: Sequence[IPv4Network], translated: Collection[str])
     Raises OSError and ProcessError.
     """
     entries = [entry for entry in _routed(kept) if not int.from_bytes(entry[_STATUS][4:], "big") & _HAS_SNAT]
-    ways = ways_out({str(_sender(entry, _REPLY)) for entry in entries})
+    ways = outgoing_interfaces({str(_sender(entry, _REPLY)) for entry in entries})
     return _delete(entry for entry in entries if ways.get((str(_sender(entry, _REPLY)), "")) in translated)
 
 

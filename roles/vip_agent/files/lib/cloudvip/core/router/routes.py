@@ -34,10 +34,10 @@ def wanted(routing: Routing, interfaces: Sequence[Interface]) -> Set[StaticRoute
     }
 
 
-def ask(ip: Ip, *arguments: str) -> List[Dict[str, Any]]:
+def list_json(ip: Ip, *arguments: str) -> List[Dict[str, Any]]:
     """Run `ip -json -4` with the arguments, and return the listed routes or rules. Raises NetdevError."""
     try:
-        return [dict(entry) for entry in json.loads(ip.ask("-json", "-4", *arguments))]
+        return [dict(entry) for entry in json.loads(ip.query("-json", "-4", *arguments))]
     except (ValueError, TypeError) as error:
         raise NetdevError(f"the output of ip is not understood: {error!r}") from error
 
@@ -53,7 +53,7 @@ def read(ip: Ip) -> Set[StaticRoute]:
     # Let ip filter by protocol, because a BGP router may have a million routes. ip then omits that field.
     return {
         StaticRoute(route["dst"] + ("/32" if "/" not in route["dst"] else ""), route["gateway"], route["dev"])
-        for route in ask(ip, "route", "show", "protocol", _PROTOCOL)
+        for route in list_json(ip, "route", "show", "protocol", _PROTOCOL)
         if is_ours(dict(route, protocol=_PROTOCOL))
     }
 
@@ -63,13 +63,15 @@ def commands(verb: str, routes: Iterable[StaticRoute]) -> List[str]:
     return [f"route {verb} {route} protocol {_PROTOCOL} metric {METRIC}" for route in sorted(routes)]
 
 
-def ways_out(questions: Iterable[str]) -> Dict[Tuple[str, str], str]:
+def outgoing_interfaces(questions: Iterable[str]) -> Dict[Tuple[str, str], str]:
     """Look up outgoing interfaces with `ip route get`. Each question holds the arguments of one lookup.
 
     Return the interface by destination and source. Unroutable packets are left out. Raises ProcessError.
     """
     lines = "".join(f"route get {question}\n" for question in questions)
-    status, said = process.attempt(["ip", "-force", "-batch", "-"], lines.encode("utf-8"), 10.0) if lines else (0, "")
+    status, said = (
+        process.run_unchecked(["ip", "-force", "-batch", "-"], lines.encode("utf-8"), 10.0) if lines else (0, "")
+    )
     # ip prints "Command failed" for each unroutable packet. Any other failure means that the result is unknown.
     if status < 0 or (status and "Command failed" not in said) or "Cannot allocate memory" in said:
         raise process.ProcessError(f"ip route get failed with status {status}: {said.strip()[-200:]}")

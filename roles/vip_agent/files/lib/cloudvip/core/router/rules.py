@@ -49,9 +49,9 @@ def chains_of(routing: Routing, interfaces: Sequence[Interface], isolated: Seque
     if routing.translated:
         _translate(chains, routing, interfaces, is_waiting)
     for alias in routing.aliases:
-        _rename(chains, alias, _name(interfaces, alias.vip))
+        _translate_alias(chains, alias, _name(interfaces, alias.vip))
     if routing.sync:
-        _protect(chains, routing.sync, interfaces)
+        _protect_conntrackd(chains, routing.sync, interfaces)
     if routing.cluster:
         _protect_cluster(chains, routing, routing.cluster, interfaces)
     return {name: rules for name, rules in chains.items() if rules}
@@ -90,10 +90,10 @@ def _translate(chains: Chains, routing: Routing, interfaces: Sequence[Interface]
     others = routing.other_networks(interfaces)
     if others:
         spared.append(f"ip saddr {_set(map(str, others))} return")
-    if routing.own:
+    if routing.own_address:
         # Never translate the node's own address. It is briefly not local while NetworkManager activates its interface;
         # one VRRP advert translated then would make conntrack translate all later ones, and leave two masters.
-        spared += [f"ip {field} {routing.own} return" for field in ("saddr", "daddr")]
+        spared += [f"ip {field} {routing.own_address} return" for field in ("saddr", "daddr")]
     # Random ports keep a new connection from taking the port of a connection that is not synchronized yet.
     ports = " fully-random" if routing.sync else ""
     chains["postrouting"] += spared
@@ -115,7 +115,7 @@ def _translate(chains: Chains, routing: Routing, interfaces: Sequence[Interface]
         chains["input"] += [f"ip daddr {addresses} {match} counter drop" for match in _UNKNOWN]
 
 
-def _rename(chains: Chains, alias: Alias, interface: str) -> None:
+def _translate_alias(chains: Chains, alias: Alias, interface: str) -> None:
     """Add stateless NAT between a VIP and its alias, so that the conntrack entries are the same on all nodes."""
     vip, leaving = alias.vip.address, f"oifname {interface} ip daddr != {_set(alias.inside)}"
     for chain, match, field, bit, old, new in (
@@ -130,7 +130,7 @@ def _rename(chains: Chains, alias: Alias, interface: str) -> None:
         chains[chain] += [f"{match} ip {field} {old} {error} {quote}", f"{match} ip {field} {old} ip {field} set {new}"]
 
 
-def _protect(chains: Chains, sync: SyncSettings, interfaces: Sequence[Interface]) -> None:
+def _protect_conntrackd(chains: Chains, sync: SyncSettings, interfaces: Sequence[Interface]) -> None:
     """Let only the peers reach conntrackd, which has no authentication. A customer could spoof a node's address."""
     ports, peers = f"udp dport {sync.port}-{sync.last_port}", _set(address for _peer, address in sync.peers)
     # The `ct state` match also enables connection tracking, which is off until some rule needs it.

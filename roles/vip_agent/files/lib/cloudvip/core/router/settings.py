@@ -57,13 +57,13 @@ class ClusterTraffic(NamedTuple):
 
 
 class Routing(NamedTuple):
-    """The router's whole configuration. vips: the VIPs of all groups. own: this node's address in the cluster."""
+    """The router's configuration. vips: the VIPs of all groups. own_address: this node's address in the cluster."""
 
     subnets: Tuple[RoutedSubnet, ...] = ()
     sync: Optional[SyncSettings] = None
     vips: Tuple[Vip, ...] = ()
     aliases: Tuple[Alias, ...] = ()
-    own: Optional[str] = None
+    own_address: Optional[str] = None
     cluster: Optional[ClusterTraffic] = None
 
     @property
@@ -87,7 +87,7 @@ class Routing(NamedTuple):
         aliases = [alias.address for alias in self.aliases if alias.vip in self.translated]
         return [vip.address for vip in self.translated] + aliases
 
-    def names(self, interfaces: Sequence[Interface]) -> List[str]:
+    def interface_names(self, interfaces: Sequence[Interface]) -> List[str]:
         """Return the names of the interfaces that have IPv4 VIPs. Routers forward only IPv4."""
         return sorted({name_of(interfaces, vip) for vip in self.vips if not vip.ipv6})
 

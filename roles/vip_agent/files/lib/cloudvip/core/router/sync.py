@@ -35,7 +35,7 @@ ROUND, SILENCE = 2.0, 5.0
 _COMMITS = (0.0, 1.0, 2.0, 3.0)
 # Seconds: how long a standby's connection count may differ from the holder's before it requests a full resync, and the
 # interval between such requests.
-_PATIENCE, _AGAIN = 6.0, 30.0
+_RESYNC_DELAY, _RESYNC_INTERVAL = 6.0, 30.0
 # Maximum interval at which the holder resends all connections, in seconds.
 _REFRESH = 3600
 _IN_MOVED_TO, _IN_DELETE = 0x80, 0x200
@@ -64,7 +64,7 @@ class Synchronizer:
         self._sync = sync
         self._send = send
         self._daemons = {name: daemon(name) for name, _address in sync.peers}
-        self._heard: Dict[str, Heartbeat] = {}
+        self._heartbeats: Dict[str, Heartbeat] = {}
         # By peer: the error of its conntrackd instance in this round. A timeout counts as unknown, not as a problem.
         self._problems: Dict[str, str] = {}
         self._unknown: Dict[str, str] = {}
@@ -74,20 +74,20 @@ class Synchronizer:
         self._commit_seconds: Optional[float] = (mover.state.read(REPORT) or {}).get("commit_seconds")
         now = mover.clock.monotonic()
         self._next_round = now
-        self._ask_at = now + _PATIENCE
+        self._resync_at = now + _RESYNC_DELAY
         self._purge_at: Optional[float] = now + 2 * LINGER
         self._sent_at = self._synchronized_at = now
         self._holder: Optional[str] = None
         # By peer from which a full resync was requested: its daemon's change counter in the last round.
-        self._asked: Dict[str, int] = {}
+        self._resyncs: Dict[str, int] = {}
 
-    def hear(self, message: bytes, address: str) -> None:
+    def receive_heartbeat(self, message: bytes, address: str) -> None:
         """Record a holder's heartbeat. Malformed messages and unknown senders are ignored."""
         with contextlib.suppress(ValueError, KeyError, TypeError, OverflowError, RecursionError):
             said, name = json.loads(message.decode("ascii")), {at: name for name, at in self._sync.peers}[address]
-            if name not in self._heard:
+            if name not in self._heartbeats:
                 self._next_round = 0.0
-            self._heard[name] = Heartbeat(
+            self._heartbeats[name] = Heartbeat(
                 self._mover.clock.monotonic(), int(said["connections"]), said["settled"] is True
             )
 
@@ -133,7 +133,7 @@ class Synchronizer:
             self._due = [due for due in self._due if due > now]
             self._commit(self._committed)
         if not self._due:
-            self._each(Conntrackd.forget)
+            self._each(Conntrackd.flush_cache)
             self._send_all()
             mover.state.write(kernel.SETTLED, {"claimed_at": at})
             self._committed, self._due, self._next_round = None, None, now
@@ -142,10 +142,10 @@ class Synchronizer:
     def _commit(self, committed: Dict[str, int]) -> None:
         """Commit each peer's cache that has changed. The most recent holder's cache goes last, so its entries win."""
         counts = self._counts()
-        for name in sorted(counts, key=lambda peer: self._heard[peer].at if peer in self._heard else 0.0):
+        for name in sorted(counts, key=lambda peer: self._heartbeats[peer].at if peer in self._heartbeats else 0.0):
             if counts[name].cached and committed.get(name) != counts[name].changes:
                 began, committed[name] = self._mover.clock.monotonic(), counts[name].changes
-                self._tell(name, Conntrackd.commit)
+                self._run_on(name, Conntrackd.commit)
                 took = round((self._mover.clock.monotonic() - began) * 1000)
                 self._mover.log.info(f"router: committed {counts[name].cached} connections of {name} in {took} ms")
 
@@ -154,11 +154,13 @@ class Synchronizer:
         self._problems.clear()
         self._unknown.clear()
         counts, now = self._counts(), mover.clock.monotonic()
-        holders = {name: heard for name, heard in self._heard.items() if now - heard.at < SILENCE}
+        holders = {name: heard for name, heard in self._heartbeats.items() if now - heard.at < SILENCE}
         report: Dict[str, Any] = {"holder": None, "known": None, "of_holder": None}
         settled = False
         # A change counter that has dropped means that the daemon was restarted and needs a new full resync.
-        self._asked = {n: c.changes for n, c in counts.items() if n in self._asked and c.changes >= self._asked[n]}
+        self._resyncs = {
+            n: c.changes for n, c in counts.items() if n in self._resyncs and c.changes >= self._resyncs[n]
+        }
         if kernel.claimed_at(mover, group) is not None:
             settled = kernel.is_settled(mover, group)
             for name, address in self._sync.peers:
@@ -170,7 +172,7 @@ class Synchronizer:
             own = max((each.own for each in counts.values()), default=None)
             report = {"holder": mover.config().node, "known": own, "of_holder": own}
             if settled:
-                self._forget_others(counts, holders)
+                self._flush_former_holders(counts, holders)
                 self._refresh()
         elif holders and not mover.state.has_claim(group):
             holder = max(holders, key=lambda name: holders[name].at)
@@ -178,7 +180,7 @@ class Synchronizer:
             report = {"holder": holder, "known": known, "of_holder": holders[holder].connections}
             settled = holders[holder].settled
             if settled:
-                self._forget_others(counts, holders)
+                self._flush_former_holders(counts, holders)
                 self._catch_up(holder, known, holders[holder].connections)
                 self._purge()
         is_new, self._holder = report["holder"] not in (None, self._holder), report["holder"] or self._holder
@@ -202,27 +204,27 @@ class Synchronizer:
         if self._mover.clock.monotonic() - self._sent_at >= min(_REFRESH, timeout / 10):
             self._send_all()
 
-    def _forget_others(self, counts: Dict[str, ConnectionCounts], holders: Dict[str, Heartbeat]) -> None:
+    def _flush_former_holders(self, counts: Dict[str, ConnectionCounts], holders: Dict[str, Heartbeat]) -> None:
         """Flush the stale connections cached from former holders. conntrackd keeps them even if that peer reboots."""
         for name in counts:
             if counts[name].cached and name not in holders:
-                self._tell(name, Conntrackd.forget)
+                self._run_on(name, Conntrackd.flush_cache)
 
     def _catch_up(self, holder: str, known: Optional[int], connections: int) -> None:
         """Request a full resync from the holder once, and again if the counts keep differing, as after a restart."""
         now = self._mover.clock.monotonic()
-        if known is not None and holder not in self._asked:
+        if known is not None and holder not in self._resyncs:
             # Request the first resync here: conntrackd's StartupResync needs 1.4.5, and Enterprise Linux 8 has 1.4.4.
-            self._asked[holder], self._ask_at = 0, now + _PATIENCE
-            self._tell(holder, Conntrackd.ask_for_all)
+            self._resyncs[holder], self._resync_at = 0, now + _RESYNC_DELAY
+            self._run_on(holder, Conntrackd.request_resync)
         elif known is None or not differs(known, connections):
-            self._ask_at = now + _PATIENCE
-        elif now >= self._ask_at:
-            self._ask_at = now + _AGAIN
+            self._resync_at = now + _RESYNC_DELAY
+        elif now >= self._resync_at:
+            self._resync_at = now + _RESYNC_INTERVAL
             self._mover.log.info(f"router: knows {known} of the {connections} connections of {holder}; asking for all")
             if known > connections:
-                self._tell(holder, Conntrackd.forget)
-            self._tell(holder, Conntrackd.ask_for_all)
+                self._run_on(holder, Conntrackd.flush_cache)
+            self._run_on(holder, Conntrackd.request_resync)
 
     def _purge(self) -> None:
         mover = self._mover
@@ -251,9 +253,9 @@ class Synchronizer:
 
     def _each(self, command: Callable[[Conntrackd], None]) -> None:
         for name in self._daemons:
-            self._tell(name, command)
+            self._run_on(name, command)
 
-    def _tell(self, name: str, command: Callable[[Conntrackd], None]) -> None:
+    def _run_on(self, name: str, command: Callable[[Conntrackd], None]) -> None:
         try:
             command(self._daemons[name])
         except ProcessError as error:
@@ -280,7 +282,7 @@ def serve(mover: Mover, sync: SyncSettings) -> NoReturn:
         with contextlib.suppress(OSError):
             while True:
                 message, (address, _port) = channel.recvfrom(512)
-                synchronizer.hear(message, address)
+                synchronizer.receive_heartbeat(message, address)
 
 
 def _changes_in(directory: str) -> int:

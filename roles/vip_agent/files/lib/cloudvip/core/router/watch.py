@@ -19,7 +19,7 @@ from cloudvip.core.router.settings import routing_of
 
 # Seconds: the minimum and maximum interval between repairs. Netlink events come in bursts, and never stop on a node
 # with a routing daemon.
-_PAUSE, _LONGEST = 0.5, 5.0
+_PAUSE, _MAX_PAUSE = 0.5, 5.0
 PROGRAM = "/usr/lib/cloudvip/cloudvip.zip"
 _ERRORS = (ConfigError, NetdevError, process.ProcessError, OSError)
 
@@ -62,20 +62,20 @@ def _keep_repairing(mover: Mover) -> NoReturn:
     told, dropped = "", 0
     while True:
         try:
-            dropped = _restart_untranslated(mover, dropped)
+            dropped = _purge_after_drops(mover, dropped)
         except _ERRORS as error:
             problem = problem or str(error)
         if problem and problem != told:
             mover.log.warning(f"router: {problem}")
         told = problem
         mover.clock.sleep(_PAUSE)
-        changes.wait(_LONGEST)
+        changes.wait(_MAX_PAUSE)
         # In maintenance, leave manual changes alone. Restore only the nftables table, because it isolates the
         # customers.
         problem = repair(mover, only_table=bool(mover.maintenance.in_force()))
 
 
-def _restart_untranslated(mover: Mover, before: int) -> int:
+def _purge_after_drops(mover: Mover, before: int) -> int:
     """Delete the conntrack entries without SNAT if the `untranslated` chain has dropped packets since the last call.
 
     Return the chain's drop counter, which the next call gets as `before`.

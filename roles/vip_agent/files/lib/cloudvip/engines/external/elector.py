@@ -16,7 +16,7 @@ from cloudvip.base.config import Config, ConfigError
 from cloudvip.core.mover import Mover
 from cloudvip.engines.engine import CHOSEN, NOT_CHOSEN, SILENT
 from cloudvip.engines.external.engine import ELECTOR
-from cloudvip.engines.external.question import ElectorAnswer, ask
+from cloudvip.engines.external.question import ElectorAnswer, query_elector
 from cloudvip.engines.worker import GroupWorker
 
 # Seconds: the polling interval, and how long one step waits for the elector's response.
@@ -27,7 +27,7 @@ _SILENCE_LIMIT = 30.0
 _STARTING = 15.0
 # Seconds: the interval and the timeout of the cloud query for VIPs that another node has taken. The API is
 # rate-limited, and there is no hurry, because the cloud delivers a VIP to one node only.
-_CLOUD_EVERY, _CLOUD_ANSWER = 10.0, 3.0
+_CLOUD_EVERY, _CLOUD_TIMEOUT = 10.0, 3.0
 
 
 class _ElectorPoller:
@@ -41,15 +41,15 @@ class _ElectorPoller:
         """Start a request unless one is running, and return the answer; None if it has not arrived within _WAIT."""
         if self._thread is None:
             self._answer = ElectorAnswer(SILENT)
-            self._thread = crash.start_thread(lambda: self._ask(config))
+            self._thread = crash.start_thread(lambda: self._query(config))
         self._thread.join(_WAIT)
         if self._thread.is_alive():
             return None
         self._thread = None
         return self._answer
 
-    def _ask(self, config: Config) -> None:
-        self._answer = ask(config)
+    def _query(self, config: Config) -> None:
+        self._answer = query_elector(config)
 
 
 class ElectorService:
@@ -57,14 +57,14 @@ class ElectorService:
 
     def __init__(self, mover: Mover, make_worker: Callable[[Mover, str], GroupWorker] = GroupWorker) -> None:
         self._mover = mover
-        self._asker = _ElectorPoller()
+        self._poller = _ElectorPoller()
         self._make_worker = make_worker
         self._workers: Dict[str, GroupWorker] = {}
-        self._result = self._refusal = ""
+        self._result = self._tls_error = ""
         before = mover.state.read(ELECTOR) or {}
         # True once the elector has responded since the boot. Until then, its silence does not start the release
         # timeout.
-        self._heard = bool(before.get("heard"))
+        self._has_responded = bool(before.get("heard"))
         self._paused = bool(before.get("paused"))
         # The time at which an elector that was paused and unreachable began to answer "not this node".
         self._started: Optional[float] = None
@@ -83,7 +83,7 @@ class ElectorService:
         if not config.elector:
             return False
         before = self._result
-        answer = self._asker.poll(config)
+        answer = self._poller.poll(config)
         if answer:
             self._record(config.elector, ElectorAnswer(SILENT) if self._is_starting(answer) else answer)
         if self._result:
@@ -107,17 +107,17 @@ class ElectorService:
     def _record(self, url: str, answer: ElectorAnswer) -> None:
         paused = self._paused if answer.result == SILENT else answer.paused
         # Keep the last TLS error: a server that rejects a client certificate sometimes just closes the connection.
-        refusal = (answer.refusal or self._refusal) if answer.result == SILENT else ""
-        if (answer.result, paused, refusal) == (self._result, self._paused, self._refusal):
+        refusal = (answer.tls_error or self._tls_error) if answer.result == SILENT else ""
+        if (answer.result, paused, refusal) == (self._result, self._paused, self._tls_error):
             return
-        if not (refusal and self._refusal):
+        if not (refusal and self._tls_error):
             # Log the URL without its query string, which may contain a secret.
             self._mover.log.decision(
                 "elector", url.partition("?")[0], answer.result, note=refusal or ("paused" if paused else "")
             )
-        self._result, self._paused, self._refusal = answer.result, paused, refusal
-        self._heard = self._heard or answer.result != SILENT
-        said = {"word": self._result, "heard": self._heard, "paused": paused}
+        self._result, self._paused, self._tls_error = answer.result, paused, refusal
+        self._has_responded = self._has_responded or answer.result != SILENT
+        said = {"word": self._result, "heard": self._has_responded, "paused": paused}
         self._mover.state.write(ELECTOR, dict(said, refusal=refusal) if refusal else said)
 
     def _follow(self, name: str, configured: bool, changed: bool) -> None:
@@ -125,7 +125,7 @@ class ElectorService:
         if self._result == SILENT:
             if changed:
                 # Keep the held VIPs for now, but stop taking VIPs back, because another node may be the leader.
-                worker.demote(_SILENCE_LIMIT if self._heard and not self._paused else math.inf)
+                worker.demote(_SILENCE_LIMIT if self._has_responded and not self._paused else math.inf)
         elif self._result == CHOSEN and configured:
             if not worker.schedule.master:
                 worker.promote(resumed=True)
@@ -142,14 +142,14 @@ class ElectorService:
             self._next_probe = mover.clock.monotonic() + _CLOUD_EVERY
         vips = [vip for claim in claims for vip in claim.vips]
         try:
-            owners = mover.cloud(config).others(vips, Deadline(mover.clock, _CLOUD_ANSWER))
+            owners = mover.cloud(config).held_by_others(vips, Deadline(mover.clock, _CLOUD_TIMEOUT))
         except (ConfigError, OSError):
             # An unknown location never causes a failover.
             return
         # In an exclusive cloud, release only if all VIPs are elsewhere. If only some are, this node serves the rest.
         enough = all if config.exclusive else any
         for claim in claims:
-            names = {config.holder(owners[vip.address]) for vip in claim.vips if owners.get(vip.address)}
+            names = {config.node_name(owners[vip.address]) for vip in claim.vips if owners.get(vip.address)}
             if names and enough(vip.address in owners for vip in claim.vips):
                 mover.reason = f"the elector is silent, and {', '.join(sorted(names))} has the VIPs"
                 mover.log.warning(f"elector {claim.group}: {mover.reason}")

@@ -53,7 +53,7 @@ class ExternalEngine(Engine):
         This is not a failure, because this node would take over as soon as it is elected.
         """
         refused = node.config.elector and _last_answer(node.state) == NOT_CHOSEN
-        if refused and node.held and all(_no_other_node_has(place) for place in node.held.values()):
+        if refused and node.locations and all(_no_other_node_has(place) for place in node.locations.values()):
             text = (
                 "no node leads, so nobody serves the VIPs: the elector has not chosen this node, and no other has them"
             )
@@ -67,17 +67,17 @@ class ExternalEngine(Engine):
         if is_same or not node.config.elector:
             return
         # Lazy import: `cloudvip claim` loads this module, and needs no TLS in a plain network.
-        from cloudvip.engines.external.question import ask
+        from cloudvip.engines.external.question import query_elector
 
-        old, new = ask(before).result if before.elector else SILENT, ask(node.config)
-        others = [place.owner for place in node.held.values() if not _no_other_node_has(place) and place.owner]
-        if new.refusal:
-            yield failure("elector", f"TLS fails: {new.refusal}", _TLS)
+        old, new = query_elector(before).result if before.elector else SILENT, query_elector(node.config)
+        others = [place.owner for place in node.locations.values() if not _no_other_node_has(place) and place.owner]
+        if new.tls_error:
+            yield failure("elector", f"TLS fails: {new.tls_error}", _TLS)
         elif (old != SILENT and new.result == SILENT) or (old == CHOSEN and new.result != CHOSEN):
             text = f"its answer is '{new.result}' at the new URL, but '{old}' at the current URL"
             yield failure("elector", text, "correct cloudvip_elector or cloudvip_elector_tls")
         elif others and (old, new.result) == (NOT_CHOSEN, CHOSEN):
-            text = f"the new URL answers 200 here, although {node.config.holder(others[0])} leads"
+            text = f"the new URL answers 200 here, although {node.config.node_name(others[0])} leads"
             yield failure("elector", text, "use a URL that answers 200 on the leader alone, such as /primary")
 
 

@@ -11,29 +11,29 @@ from cloudvip.base.transport import Endpoint, TlsOptions
 from cloudvip.engines.engine import CHOSEN, NOT_CHOSEN, SILENT
 
 # Timeout of a request to the elector, in seconds. Patroni first queries PostgreSQL, for up to 5 s under load.
-_ANSWER = 8.0
+_TIMEOUT = 8.0
 
 
 class ElectorAnswer(NamedTuple):
     """The elector's answer. result: CHOSEN, NOT_CHOSEN or SILENT (no response).
 
-    paused: this node is chosen, and automatic failover is paused. refusal: the error, if TLS with the elector failed.
+    paused: this node is chosen, and automatic failover is paused. tls_error: the error, if TLS with the elector failed.
     """
 
     result: str
     paused: bool = False
-    refusal: str = ""
+    tls_error: str = ""
 
 
-def ask(config: Config) -> ElectorAnswer:
+def query_elector(config: Config) -> ElectorAnswer:
     """Query the elector; status 200 means CHOSEN. Certificates are read on each call, so renewals apply at once."""
     url, tls = config.elector or "", config.file.values().get("elector_tls") or {}
     endpoint = Endpoint(url, tls.get("cafile"), client=TlsOptions(*map(tls.get, TlsOptions._fields)))
     target = url.split(endpoint.netloc, 1)[1] or "/"
     try:
-        response = endpoint.call("GET", target, {"host": endpoint.netloc}, b"", _ANSWER)
+        response = endpoint.call("GET", target, {"host": endpoint.netloc}, b"", _TIMEOUT)
     except CloudError as error:
-        return ElectorAnswer(SILENT, refusal=str(error) if _is_refusal(error) else "")
+        return ElectorAnswer(SILENT, tls_error=str(error) if _is_tls_error(error) else "")
     if response.status != 200:
         return ElectorAnswer(NOT_CHOSEN)
     body = None
@@ -43,6 +43,6 @@ def ask(config: Config) -> ElectorAnswer:
     return ElectorAnswer(CHOSEN, isinstance(body, dict) and body.get("pause") is True)
 
 
-def _is_refusal(error: CloudError) -> bool:
+def _is_tls_error(error: CloudError) -> bool:
     cause = error.__cause__
     return error.kind is ErrorKind.FATAL or any(isinstance(e, ssl.SSLError) for e in (cause, cause and cause.__cause__))

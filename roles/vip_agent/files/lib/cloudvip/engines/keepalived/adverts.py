@@ -20,23 +20,23 @@ _GRACE = 0.1
 
 
 class Adverts(NamedTuple):
-    """Senders' addresses by virtual router ID. arrived: adverts on the wire. heard: those that pass the firewall."""
+    """Senders' addresses by virtual router ID. arrived: adverts on the wire. accepted: those that pass the firewall."""
 
     arrived: Dict[int, str]
-    heard: Dict[int, str]
+    accepted: Dict[int, str]
 
 
 def listen(routers: Collection[int], seconds: float) -> Adverts:
     """Listen for up to `seconds`, until an advert of each virtual router has passed the firewall. Raises OSError."""
     found = Adverts({}, {})
-    with socket.socket(socket.AF_INET, socket.SOCK_RAW, VRRP) as inner, wire() as outer:
+    with socket.socket(socket.AF_INET, socket.SOCK_RAW, VRRP) as inner, packet_socket() as outer:
         for channels, limit in (([inner, outer], seconds), ([inner], _GRACE)):
             end = time.monotonic() + limit
-            while not set(routers) <= set(found.heard) and time.monotonic() < end:
+            while not set(routers) <= set(found.accepted) and time.monotonic() < end:
                 for channel in select.select(channels, (), (), max(0.0, end - time.monotonic()))[0]:
                     packet, origin = channel.recvfrom(128)
                     if channel is inner or origin[2] == socket.PACKET_HOST:
-                        note_advert(packet, found.heard if channel is inner else found.arrived)
+                        record_advert(packet, found.accepted if channel is inner else found.arrived)
     return found
 
 
@@ -62,7 +62,7 @@ def connect(own: str, peer: str) -> socket.socket:
     return channel
 
 
-def wire() -> socket.socket:
+def packet_socket() -> socket.socket:
     """Open a packet socket that receives the first 128 bytes of each VRRP packet. Raises OSError."""
     channel = socket.socket(socket.AF_PACKET, socket.SOCK_DGRAM, socket.htons(_IPV4))
     program = array.array("B", b"".join(struct.pack("HBBI", *step) for step in _ONLY_VRRP))
@@ -72,7 +72,7 @@ def wire() -> socket.socket:
     return channel
 
 
-def note_advert(packet: bytes, senders: Dict[int, str]) -> None:
+def record_advert(packet: bytes, senders: Dict[int, str]) -> None:
     """Add the sender of a unicast advert under its virtual router id. Other packets are ignored."""
     header = (packet[0] & 0x0F) * 4 if packet else 0
     # Our adverts are unicast. A multicast advert belongs to another cluster.

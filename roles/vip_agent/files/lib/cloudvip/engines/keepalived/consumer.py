@@ -36,7 +36,7 @@ _NOT_MASTER = ("BACKUP", _FAULT, "STOP", "DELETED")
 # milliseconds, and a peer needs half a second to take over.
 _GRACE = 0.3
 # Seconds after keepalived's start until its marker addresses can be trusted. A killed keepalived leaves stale ones.
-_FRESH = 3.0
+_STALE_MARKER_SECONDS = 3.0
 _WATCHDOG_EVERY = 1.0
 _REPAIR_EVERY = 5.0
 _STALL_LIMIT = 0.45
@@ -86,9 +86,9 @@ class Consumer:
         self._descriptor = -1
         self._rest = b""
         self._present = False
-        # _vanished: when the FIFO lost its last writer. _fresh: when the marker addresses can be trusted again.
+        # _vanished: when the FIFO lost its last writer. _markers_trusted_at: when stale markers are gone.
         self._vanished: Optional[float] = None
-        self._fresh: Optional[float] = None
+        self._markers_trusted_at: Optional[float] = None
         # The time at which keepalived started; far in the past if it was running before this process.
         self._began = -HOLD_DOWN
         self._next_repair = 0.0
@@ -144,7 +144,7 @@ class Consumer:
         if present:
             # Recheck the markers after a reload too: keepalived reports no event for an instance that was only renamed.
             if not self._present or self._vanished is not None:
-                self._fresh = now + _FRESH
+                self._markers_trusted_at = now + _STALE_MARKER_SECONDS
             if not self._present:
                 self._began = now
             self._present, self._vanished = True, None
@@ -157,8 +157,8 @@ class Consumer:
                     self._demote(name)
             else:
                 self._mover.clock.sleep(_ABSENT_PAUSE)
-        if self._fresh is not None and now >= self._fresh:
-            self._fresh = None
+        if self._markers_trusted_at is not None and now >= self._markers_trusted_at:
+            self._markers_trusted_at = None
             self._resume()
 
     def _read(self) -> Tuple[List[bytes], bool]:

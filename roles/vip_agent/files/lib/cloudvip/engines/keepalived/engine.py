@@ -26,7 +26,7 @@ from cloudvip.engines.keepalived.steering import VrrpSteering, stand_aside
 from cloudvip.engines.keepalived.withdrawal import VrrpWithdrawal
 from cloudvip.engines.keepalived.worker import has_instance, has_stepped_down, last_state
 from cloudvip.engines.peers import firewall_remedy, peers
-from cloudvip.engines.regrouping import stand_ins, unfinished
+from cloudvip.engines.regrouping import former_groups_of, regrouping_defects
 from cloudvip.engines.steering import Steering
 from cloudvip.engines.withdrawal import Withdrawal
 
@@ -91,7 +91,7 @@ def _instances(mover: Mover, config: Config) -> EngineStatus:
 
     state = mover.state
     running = [group for group in (*config.vrrp, *config.former_groups) if has_instance(state, group)]
-    former_names = stand_ins(config, dict.fromkeys(running, lambda _old, new: new.name in running))
+    former_names = former_groups_of(config, dict.fromkeys(running, lambda _old, new: new.name in running))
     routers = {group: router for group, router in config.vrrp.items() if group not in former_names}
     # config.json no longer has the virtual router id of a renamed group. The health messages use the id 0.
     renamed = sorted({name for names in former_names.values() for name in names}.difference(routers))
@@ -118,15 +118,15 @@ def _instances(mover: Mover, config: Config) -> EngineStatus:
         KeepalivedEngine.name,
         tuple(dict.fromkeys(found)),
         master_of=tuple(group for group in config.vrrp if last_state(state, group) == "MASTER"),
-        hearing_remedy=firewall_remedy(config, _VRRP_TRAFFIC),
-        findings=tuple(unfinished(former_names)),
+        firewall_remedy=firewall_remedy(config, _VRRP_TRAFFIC),
+        findings=tuple(regrouping_defects(former_names)),
     )
 
 
 def _instance(mover: Mover, config: Config, group: str, router: int, adverts: Adverts) -> List[Obstacle]:
     """Return the first obstacle, if any, that would keep keepalived from electing this node for a group."""
     vrrp_state, others, remedy = last_state(mover.state, group), peers(config), firewall_remedy(config, _VRRP_TRAFFIC)
-    heard, sender = router in adverts.heard, adverts.arrived.get(router)
+    heard, sender = router in adverts.accepted, adverts.arrived.get(router)
     if sender and not heard:
         text = f"it does not hear {others.get(sender, sender)}: the firewall of this node drops the VRRP adverts"
         return [Obstacle(text, remedy, SETUP)]

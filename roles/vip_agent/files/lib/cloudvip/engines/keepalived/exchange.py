@@ -21,12 +21,12 @@ from cloudvip.engines.keepalived.worker import NEUTRAL, last_state
 from cloudvip.engines.peers import peers
 from cloudvip.engines.reply import VerdictChannel
 
-_QUESTION, _ANSWER = b"\x30\x00cloudvip?", b"\x30\x00cloudvip!"
+_REQUEST, _REPLY = b"\x30\x00cloudvip?", b"\x30\x00cloudvip!"
 # Prefix of the track file whose number keepalived adds to an instance's priority, and the weight that makes this node
 # the last choice. The playbook assigns priorities from 40 to 240.
 _WEIGHT, _LAST_CHOICE = "unhealthy-", -201
 # Seconds to wait for the peers' replies. A peer may be busy with its own health probes.
-_PATIENCE = 2.0
+_REPLY_TIMEOUT = 2.0
 # Seconds after which a peer's last health message expires.
 _SILENCE = 7.0
 # Size limit of a periodic message, in bytes. A longer one may be fragmented, and overflow keepalived's receive buffer.
@@ -47,9 +47,9 @@ class VrrpHealthExchange(HealthExchange):
         super().__init__(mover, config)
         self._channels: Dict[socket.socket, str] = {}
         self._last_choice: Optional[Set[str]] = None
-        self._heard: Dict[str, Tuple[float, HealthMessage]] = {}
+        self._received: Dict[str, Tuple[float, HealthMessage]] = {}
 
-    def tell(self, health: HealthMessage, last_choice: Collection[str], seconds: float) -> None:
+    def publish(self, health: HealthMessage, last_choice: Collection[str], seconds: float) -> None:
         """Set the last-choice weights. If keepalived runs, send this node's health and reply for `seconds`."""
         state = self._mover.state
         if self._last_choice != set(last_choice):
@@ -62,43 +62,43 @@ class VrrpHealthExchange(HealthExchange):
             self.close()
         faults = [group for group in self._config.vrrp if last_state(state, group) == "FAULT"]
         health = health._replace(ineligible=[*health.ineligible, *faults])
-        answer = _ANSWER + health.encode()
+        answer = _REPLY + health.encode()
         # A long message may omit the groups' addresses, unless a peer has missed a configuration change and needs them.
-        is_needed = any(peer.generation.lacks(health.generation) for peer in self.heard().values())
+        is_needed = any(peer.generation.has_missed(health.generation) for peer in self.cached().values())
         is_whole = is_needed or len(answer) <= _ONE_PACKET
-        _send(self._channels, answer if is_whole else _ANSWER + health._replace(groups=None).encode())
+        _send(self._channels, answer if is_whole else _REPLY + health._replace(groups=None).encode())
         for channel, message in self._receive(seconds):
-            if message == _QUESTION:
+            if message == _REQUEST:
                 _send([channel], answer)
             self._store(channel, message)
 
-    def ask(self) -> Dict[str, HealthMessage]:
-        """Request the health of all peers at once, and wait up to _PATIENCE seconds for the replies."""
+    def query(self) -> Dict[str, HealthMessage]:
+        """Request the health of all peers at once, and wait up to _REPLY_TIMEOUT seconds for the replies."""
         self._open()
-        self._heard.clear()
-        _send(self._channels, _QUESTION)
+        self._received.clear()
+        _send(self._channels, _REQUEST)
         awaited = set(self._channels)
-        for channel, message in self._receive(_PATIENCE):
+        for channel, message in self._receive(_REPLY_TIMEOUT):
             health = self._store(channel, message) if channel in awaited else None
             # Keep waiting if this is a periodic message without the groups, unless the peer's version never sends them.
             if not message or (health and (health.groups is not None or not health.generation.number)):
                 awaited.discard(channel)
             if not awaited:
                 break
-        return self.heard()
+        return self.cached()
 
-    def heard(self) -> Dict[str, HealthMessage]:
+    def cached(self) -> Dict[str, HealthMessage]:
         """Return the latest health message of each peer, except for messages older than _SILENCE seconds."""
         now = self._mover.clock.monotonic()
-        return {name: health for name, (at, health) in self._heard.items() if now - at < _SILENCE}
+        return {name: health for name, (at, health) in self._received.items() if now - at < _SILENCE}
 
     def verdict_channel(self) -> VerdictChannel:
         return VerdictMessages(self._config)
 
     def _store(self, channel: socket.socket, message: bytes) -> Optional[HealthMessage]:
-        health = decode(message[len(_ANSWER) :]) if message.startswith(_ANSWER) else None
+        health = decode(message[len(_REPLY) :]) if message.startswith(_REPLY) else None
         if health:
-            self._heard[self._channels[channel]] = self._mover.clock.monotonic(), health
+            self._received[self._channels[channel]] = self._mover.clock.monotonic(), health
         return health
 
     def close(self) -> None:

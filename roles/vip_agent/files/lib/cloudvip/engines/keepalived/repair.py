@@ -15,7 +15,7 @@ from cloudvip.engines.keepalived.config import name_interfaces
 from cloudvip.engines.keepalived.worker import last_state
 
 # Timeout of the systemctl call, in seconds. It must stay below the consumer's watchdog timeout of 10 s.
-_ANSWER = 3.0
+_TIMEOUT = 3.0
 
 
 def repair(mover: Mover, run: Systemctl = systemctl) -> None:
@@ -27,6 +27,6 @@ def repair(mover: Mover, run: Systemctl = systemctl) -> None:
         if is_deaf or is_renamed:
             why = "its interface has another name" if is_renamed else "it has lost its socket"
             mover.log.warning(f"vrrp: reloading keepalived, because {why}")
-            run(["reload", "--no-block", "keepalived.service"], _ANSWER)
+            run(["reload", "--no-block", "keepalived.service"], _TIMEOUT)
     except (ConfigError, NetdevError, OSError, ProcessError) as error:
         mover.log.warning(f"vrrp: keepalived's interfaces cannot be checked: {error}")

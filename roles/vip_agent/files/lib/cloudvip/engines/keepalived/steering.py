@@ -77,13 +77,13 @@ class VrrpSteering(Steering):
 
     def _master(self) -> str:
         """Return the name of the peer that advertises as the group's master; empty if no advert arrives."""
-        return self._peers.get(listen([self._router], _LISTEN).heard.get(self._router, ""), "")
+        return self._peers.get(listen([self._router], _LISTEN).accepted.get(self._router, ""), "")
 
 
 def stand_aside(mover: Mover, config: Config, group: str, ready: Callable[[], None]) -> None:
     """Keep this backup in FAULT until the group's master changes. ready: called once in FAULT. Raises MoveError."""
     router = config.vrrp[group]
-    master = listen([router], _LISTEN).heard.get(router)
+    master = listen([router], _LISTEN).accepted.get(router)
     if master is None:
         raise MoveError(f"this node receives no VRRP adverts from a master of group {group}")
     deadline = Deadline(mover.clock, _ASIDE)
@@ -93,7 +93,7 @@ def stand_aside(mover: Mover, config: Config, group: str, ready: Callable[[], No
             mover.clock.sleep(0.05)
         ready()
         # Leave FAULT as soon as the old master stops advertising, because this node may be needed to take over.
-        while deadline.remaining() > 0 and listen([router], _LISTEN + 1.0).heard.get(router) == master:
+        while deadline.remaining() > 0 and listen([router], _LISTEN + 1.0).accepted.get(router) == master:
             mover.clock.sleep(0.1)
     finally:
         mover.state.write(WEIGHT + group, NEUTRAL)

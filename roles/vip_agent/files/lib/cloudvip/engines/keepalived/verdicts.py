@@ -7,7 +7,7 @@ import socket
 from typing import Collection, Dict, Iterator, Optional, Set, Tuple
 
 from cloudvip.base.config import Config
-from cloudvip.engines.keepalived.adverts import connect, has_socket, wire
+from cloudvip.engines.keepalived.adverts import connect, has_socket, packet_socket
 from cloudvip.engines.peers import peers
 from cloudvip.engines.reply import TOKEN, VerdictChannel, VerdictReply, decode_reply
 
@@ -26,10 +26,10 @@ class VerdictMessages(VerdictChannel):
     def __init__(self, config: Config) -> None:
         self._config, self._peers = config, peers(config)
         self._sockets: Dict[str, socket.socket] = {}
-        self._wire: Optional[socket.socket] = None
+        self._packet_socket: Optional[socket.socket] = None
         self._requesters: Set[str] = set()
 
-    def ask(self, token: str, nodes: Collection[str]) -> Dict[str, VerdictReply]:
+    def request(self, token: str, nodes: Collection[str]) -> Dict[str, VerdictReply]:
         """Send the request on every call, because a packet may be lost, and return the replies that have arrived."""
         self._open()
         self._send(nodes, _REQUEST + token.encode("ascii"))
@@ -39,9 +39,9 @@ class VerdictMessages(VerdictChannel):
     def requests(self) -> Set[str]:
         """Return the tokens of the requests that have arrived since the last call."""
         is_running = has_socket()
-        if is_running == bool(self._wire):
+        if is_running == bool(self._packet_socket):
             self.close()
-            self._wire = None if is_running else wire()
+            self._packet_socket = None if is_running else packet_socket()
         if is_running:
             self._open()
         found = {(node, payload.decode("ascii", "replace")) for node, payload in self._receive(_REQUEST)}
@@ -53,14 +53,14 @@ class VerdictMessages(VerdictChannel):
         if self._requesters:
             self._open()
             self._send(self._requesters, _REPLY + json.dumps(reply).encode("ascii"))
-            if self._wire:
+            if self._packet_socket:
                 self._close_sockets()
 
     def close(self) -> None:
         self._close_sockets()
-        if self._wire:
-            self._wire.close()
-            self._wire = None
+        if self._packet_socket:
+            self._packet_socket.close()
+            self._packet_socket = None
 
     def _close_sockets(self) -> None:
         while self._sockets:
@@ -80,7 +80,7 @@ class VerdictMessages(VerdictChannel):
 
     def _receive(self, prefix: bytes) -> Iterator[Tuple[str, bytes]]:
         """Yield the sender's name and the payload of each queued message that starts with `prefix`."""
-        for channel in [self._wire] if self._wire else self._sockets.values():
+        for channel in [self._packet_socket] if self._packet_socket else self._sockets.values():
             for _number in range(_BACKLOG):
                 try:
                     packet = channel.recv(65535, socket.MSG_DONTWAIT)

@@ -6,7 +6,7 @@ from typing import List, Sequence
 from cloudvip.base.config import Config
 from cloudvip.base.systemd import RUNNING, systemctl
 from cloudvip.core.mover import Mover
-from cloudvip.core.services import states
+from cloudvip.core.services import service_states
 from cloudvip.engines.engine import unit_property
 from cloudvip.engines.keepalived.adverts import listen
 from cloudvip.engines.keepalived.config import election_seconds
@@ -38,7 +38,7 @@ class VrrpWithdrawal(Withdrawal):
         A master cannot see its backups. It learns only from the move itself whether one exists.
         """
         router = self._config.vrrp[group]
-        if not (self._mover.state.has_claim(group) or router in listen([router], election_seconds()).heard):
+        if not (self._mover.state.has_claim(group) or router in listen([router], election_seconds()).accepted):
             raise MoveError("this node receives no VRRP adverts from a master")
         return list(nodes)
 
@@ -50,7 +50,7 @@ class VrrpWithdrawal(Withdrawal):
         for group in self._config.groups:
             if self._mover.state.has_claim(group):
                 return PendingHandover(f"group {group} is still on this node")
-            for unit, state in states(self._config.file, group).items():
+            for unit, state in service_states(self._config.file, group).items():
                 if state in (*RUNNING, "deactivating"):
                     return PendingHandover(f"service {unit} still runs on this node", state == "deactivating")
         return PendingHandover()

@@ -39,7 +39,7 @@ class VrrpWorker(GroupWorker):
         if claim:
             count_fault(self._mover, claim)
 
-    def _is_told(self, _old: Group, new: Group) -> bool:
+    def _engine_knows(self, _old: Group, new: Group) -> bool:
         return has_instance(self._mover.state, new.name)
 
     def _defer_to_holder(self) -> bool:
@@ -63,18 +63,18 @@ class VrrpWorker(GroupWorker):
                 "has it been removed from the cluster?"
             )
             silent = 0
-            while silent < _SILENT_PROBES and not self._hears_a_peer():
+            while silent < _SILENT_PROBES and not self._receives_adverts():
                 mover.clock.sleep(_PROBE_EVERY - _LISTEN)
                 silent = 0 if mover.taken_by(name) else silent + 1
         mover.state.write(WEIGHT + name, NEUTRAL)
         return True
 
-    def _hears_a_peer(self) -> bool:
+    def _receives_adverts(self) -> bool:
         """Return whether a peer's adverts for the group now reach this node, as after a firewall has been opened."""
         try:
             config = self._mover.config()
             routers = [config.vrrp[self._name]]
-            return adverts.listen(routers, _LISTEN).heard.get(routers[0]) in peers(config)
+            return adverts.listen(routers, _LISTEN).accepted.get(routers[0]) in peers(config)
         except (ConfigError, KeyError, OSError):
             return False
 

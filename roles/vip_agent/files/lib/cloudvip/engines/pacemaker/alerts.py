@@ -25,7 +25,7 @@ _REASONS = {
     RETURNED: "it is a member of the cluster again",
 }
 
-Ask = Callable[[Sequence[str]], bytes]
+RunCommand = Callable[[Sequence[str]], bytes]
 
 
 @contextlib.contextmanager
@@ -45,7 +45,7 @@ def _opened(directory: str) -> Iterator[Optional[int]]:
         os.close(descriptor)
 
 
-def waiting(directory: str) -> List[str]:
+def pending(directory: str) -> List[str]:
     """Return the file names of the alerts that are not in the history yet."""
     with _opened(directory) as descriptor:
         return [] if descriptor is None else sorted(filter(_TRIGGERING.match, os.listdir(descriptor)))
@@ -58,9 +58,9 @@ def remove(directory: str, names: Sequence[str]) -> None:
             os.unlink(name, dir_fd=descriptor)
 
 
-def events(names: Sequence[str], before: Sequence[Dict[str, Any]], ask: Ask) -> List[Dict[str, Any]]:
+def events(names: Sequence[str], before: Sequence[Dict[str, Any]], ask: RunCommand) -> List[Dict[str, Any]]:
     """Convert the alerts' file names into history events. before: the existing history, oldest event first."""
-    last = {about(event): event["event"] for event in before if about(event)}
+    last = {peer_of(event): event["event"] for event in before if peer_of(event)}
     found = [match.groups() for match in map(_ALERT.match, names) if match]
     alerts = sorted((float(at), node, _KINDS[word]) for at, node, word in found)
     fenced = {node for _at, node, kind in alerts if kind == FENCED}
@@ -77,12 +77,12 @@ def events(names: Sequence[str], before: Sequence[Dict[str, Any]], ask: Ask) -> 
     return new
 
 
-def about(event: Dict[str, Any]) -> str:
+def peer_of(event: Dict[str, Any]) -> str:
     """Return the name of the peer that an event is about; empty for an event of a VIP group."""
     return str(event.get("peer") or event.get("lost") or "")
 
 
-def has_left_cleanly(node: str, ask: Ask) -> bool:
+def has_left_cleanly(node: str, ask: RunCommand) -> bool:
     """Return whether the CIB shows that a node has shut down cleanly. The alert is the same as for a crashed node."""
     try:
         ask(["cibadmin", "--query", "--no-children", "--xpath", f"//node_state[@uname='{node}' and @expected='down']"])

@@ -7,7 +7,7 @@ from xml.etree import ElementTree
 from cloudvip.base import process
 from cloudvip.base.findings import Finding, warning
 from cloudvip.base.process import ProcessError
-from cloudvip.core.maintenance import LEAVE
+from cloudvip.core.maintenance import LEAVE_COMMAND
 from cloudvip.engines.engine import MAINTENANCE, NO_MEMBER, NO_QUORUM, SETUP, STANDBY, AgentResource, Obstacle
 
 _AGENT, _UNIT_AGENT = "ocf:cloudvip:vips", "ocf:cloudvip:unit"
@@ -20,7 +20,7 @@ MAINTENANCE_ATTRIBUTE = "cloudvip-maintenance"
 _SECONDS = 5.0
 
 
-def ask() -> ElementTree.Element:
+def query() -> ElementTree.Element:
     """Run crm_mon, and return the cluster's status as parsed XML. Raises ProcessError."""
     return parse(process.run(["crm_mon", "--one-shot", "--include=all", "--output-as=xml"], timeout=_SECONDS))
 
@@ -33,7 +33,7 @@ def parse(shown: bytes) -> ElementTree.Element:
         raise ProcessError(str(error)) from error
 
 
-def read(seen: ElementTree.Element, me: str) -> Iterator[Obstacle]:
+def find_obstacles(seen: ElementTree.Element, me: str) -> Iterator[Obstacle]:
     """Yield the obstacles to a takeover by the node `me` that crm_mon's output `seen` shows."""
     options = _attributes(seen, "summary/cluster_options")
     maintenance = options.get("maintenance-mode") == "true"
@@ -52,9 +52,9 @@ def read(seen: ElementTree.Element, me: str) -> Iterator[Obstacle]:
     if _attributes(seen, "summary/current_dc").get("with_quorum") == "false":
         yield Obstacle("the cluster has no quorum", "bring the other nodes back; see corosync-quorumtool", NO_QUORUM)
     if is_in_maintenance(seen, me):
-        yield Obstacle("this node is marked for maintenance", f"on {me}: {LEAVE}", MAINTENANCE)
+        yield Obstacle("this node is marked for maintenance", f"on {me}: {LEAVE_COMMAND}", MAINTENANCE)
     if node.get("standby") == "true":
-        yield Obstacle("this node is in standby", f"on {me}: {LEAVE}", STANDBY)
+        yield Obstacle("this node is in standby", f"on {me}: {LEAVE_COMMAND}", STANDBY)
     if node.get("maintenance") == "true":
         yield Obstacle(
             "this node is in maintenance", f"crm_attribute --node {me} --name maintenance --delete", MAINTENANCE
@@ -92,10 +92,10 @@ def _ban(resource: str, constraint: str) -> Obstacle:
     text = f"{resource} is banned from this node by the constraint {constraint}"
     if constraint.startswith("cli-"):
         return Obstacle(text, f"crm_resource --resource {resource} --clear", SETUP)
-    return Obstacle(text, deletion(constraint), SETUP)
+    return Obstacle(text, delete_command(constraint), SETUP)
 
 
-def deletion(constraint: str) -> str:
+def delete_command(constraint: str) -> str:
     """Return the shell command that deletes a constraint by its ID, or by its rule's ID, which crm_mon reports."""
     return f"cibadmin --delete --xpath \"//constraints/*[.//@id='{constraint}']\""
 

@@ -40,7 +40,7 @@ def damp_services(mover: Mover, config: Config) -> None:
 
 def _update(mover: Mover, node: str, group: str, seen: Dict[str, Any]) -> None:
     """Count new service failures from crm_mon, set or lift this node's ban, and update `seen`. Raises ProcessError."""
-    status, damping = crm_mon.ask(), GroupDamping(mover, group, SERVICE)
+    status, damping = crm_mon.query(), GroupDamping(mover, group, SERVICE)
     failures = crm_mon.service_failures(status, group, node)
     if set(failures) - set(seen.get("failures", ())):
         damping.record()

@@ -14,7 +14,7 @@ from cloudvip.engines.exchange import HealthExchange
 from cloudvip.engines.pacemaker.exchange import AttributeHealthExchange
 from cloudvip.engines.pacemaker.quorum import quorum
 from cloudvip.engines.peers import firewall_remedy
-from cloudvip.engines.regrouping import stand_ins, unfinished
+from cloudvip.engines.regrouping import former_groups_of, regrouping_defects
 from cloudvip.engines.steering import Steering
 from cloudvip.engines.withdrawal import Withdrawal
 
@@ -32,7 +32,7 @@ class PacemakerEngine(Engine):
     """The Pacemaker engine. It imports crm_mon lazily, so that `cloudvip claim` does not load an XML parser."""
 
     name = "pacemaker"
-    has_membership = steers = True
+    has_membership = chooses_target = True
 
     def is_set_up(self, config: Config) -> bool:
         """Return whether corosync.conf exists."""
@@ -42,7 +42,7 @@ class PacemakerEngine(Engine):
     def engine_status(self, mover: Mover, config: Config) -> EngineStatus:
         """Return this node's status. Simulate a failover only if crm_mon and the resource agent show no obstacle."""
         from cloudvip.engines.pacemaker import crm_mon
-        from cloudvip.engines.pacemaker.ocf import told_by_revision
+        from cloudvip.engines.pacemaker.ocf import knows_by_revision
         from cloudvip.engines.pacemaker.scheduler import Scheduler
 
         del mover
@@ -55,11 +55,11 @@ class PacemakerEngine(Engine):
                 )
             return EngineStatus(self.name, tuple(stopped.values()))
         me = process.run(["crm_node", "--name"], timeout=_SECONDS).decode("utf-8", "replace").strip()
-        seen = crm_mon.ask()
-        found = list(crm_mon.read(seen, me))
+        seen = crm_mon.query()
+        found = list(crm_mon.find_obstacles(seen, me))
         scheduler = Scheduler(seen)
-        known = {name: told_by_revision(revision) for name, revision in scheduler.revisions().items()}
-        former_names = stand_ins(config, known)
+        known = {name: knows_by_revision(revision) for name, revision in scheduler.revisions().items()}
+        former_names = former_groups_of(config, known)
         if config.groups.keys() - known.keys() - former_names.keys():
             found.append(Obstacle("Pacemaker does not have a resource for each VIP group", PLAYBOOK))
         try:
@@ -68,11 +68,11 @@ class PacemakerEngine(Engine):
             found.append(Obstacle(f"Pacemaker could not run the resource agent: {error}", PLAYBOOK))
         objects = config.file.values().get("engine_objects", ())
         is_fencing = crm_mon.DEVICE in objects
-        losses = [] if found else list(scheduler.losses(me, is_fencing))
+        losses = [] if found else list(scheduler.failover_problems(me, is_fencing))
         found += [Obstacle(loss.text, loss.remedy) for loss in losses if loss.is_vital]
         findings = [defect("failover", loss.text, loss.remedy) for loss in losses if not loss.is_vital]
-        findings += unfinished(former_names)
-        lacking = scheduler.lacks(objects)
+        findings += regrouping_defects(former_names)
+        lacking = scheduler.missing_ids(objects)
         if lacking:
             findings.append(defect("CIB", "lacks " + ", ".join(lacking), PLAYBOOK))
         if is_fencing:
@@ -81,8 +81,8 @@ class PacemakerEngine(Engine):
             self.name,
             tuple(found),
             findings=tuple(findings),
-            unheard=tuple(node.get("name", "") for node in seen.findall("nodes/node[@online='false']")),
-            hearing_remedy=firewall_remedy(config, "corosync (UDP 5405)"),
+            unreachable=tuple(node.get("name", "") for node in seen.findall("nodes/node[@online='false']")),
+            firewall_remedy=firewall_remedy(config, "corosync (UDP 5405)"),
             agents=tuple(crm_mon.agents(seen)),
         )
 

@@ -19,10 +19,10 @@ _HEALTH = "cloudvip-health"
 _UNHEALTHY = "cloudvip-unhealthy-"
 # Seconds: the interval at which the health attribute is renewed, and the age at which a peer's attribute is stale.
 # Pacemaker drops the attributes of a node that leaves, but keeps them if only the health service has stopped.
-_AGAIN, _OLDEST = 10.0, 60.0
+_RENEW_INTERVAL, _MAX_AGE = 10.0, 60.0
 # Seconds between two queries of the peers' health while all nodes are healthy. Each query starts a process.
 _IDLE = 4.0
-_TOLD = re.compile(r'host="([^"]+)" value="(\d+)-((?:[0-9a-f]{2})+)"')
+_HEALTH_VALUE = re.compile(r'host="([^"]+)" value="(\d+)-((?:[0-9a-f]{2})+)"')
 
 
 class AttributeHealthExchange(HealthExchange):
@@ -30,42 +30,42 @@ class AttributeHealthExchange(HealthExchange):
 
     def __init__(self, mover: Mover, config: Config) -> None:
         super().__init__(mover, config)
-        self._told: Optional[Tuple[HealthMessage, Set[str]]] = None
+        self._published: Optional[Tuple[HealthMessage, Set[str]]] = None
         self._due = self._query_due = 0.0
-        self._heard: Dict[str, HealthMessage] = {}
+        self._received: Dict[str, HealthMessage] = {}
         # By node: the timestamp of its latest health message, and when that expires on this node's monotonic clock.
         self._stamps: Dict[str, Tuple[int, float]] = {}
 
-    def tell(self, health: HealthMessage, last_choice: Collection[str], seconds: float) -> None:
+    def publish(self, health: HealthMessage, last_choice: Collection[str], seconds: float) -> None:
         """Update this node's attributes if they have changed or are due for renewal, and then sleep for `seconds`."""
         clock = self._mover.clock
-        if self._told != (health, set(last_choice)) or clock.monotonic() >= self._due:
+        if self._published != (health, set(last_choice)) or clock.monotonic() >= self._due:
             # attrd_updater fails while Pacemaker is stopped. The next round tries again.
             with contextlib.suppress(process.ProcessError):
-                for group in {*last_choice, *(self._told[1] if self._told else self._config.groups)}:
+                for group in {*last_choice, *(self._published[1] if self._published else self._config.groups)}:
                     attribute(_UNHEALTHY + group, "--update=1" if group in last_choice else "--delete")
                 attribute(_HEALTH, "--private", f"--update={clock.now():.0f}-{health.encode().hex()}")
-                self._told, self._due = (health, set(last_choice)), clock.monotonic() + _AGAIN
+                self._published, self._due = (health, set(last_choice)), clock.monotonic() + _RENEW_INTERVAL
         clock.sleep(seconds)
 
-    def ask(self) -> Dict[str, HealthMessage]:
+    def query(self) -> Dict[str, HealthMessage]:
         """Return the peers' health from their node attributes, without stale entries."""
         found = {}
         # The command fails if no node has the attribute.
         with contextlib.suppress(process.ProcessError):
-            for node, at, message in _TOLD.findall(attribute(_HEALTH, "--query", "--all")):
+            for node, at, message in _HEALTH_VALUE.findall(attribute(_HEALTH, "--query", "--all")):
                 health = decode(bytes.fromhex(message))
                 if health and node != self._config.node and self._is_fresh(node, int(at)):
                     found[node] = health
         return found
 
-    def heard(self) -> Dict[str, HealthMessage]:
+    def cached(self) -> Dict[str, HealthMessage]:
         """Return the peers' health, cached for _IDLE seconds unless some node cannot serve a group."""
         now = self._mover.clock.monotonic()
-        known = [*self._heard.values(), *(self._told[:1] if self._told else ())]
+        known = [*self._received.values(), *(self._published[:1] if self._published else ())]
         if now >= self._query_due or any(health.unserved for health in known):
-            self._heard, self._query_due = self.ask(), now + _IDLE
-        return self._heard
+            self._received, self._query_due = self.query(), now + _IDLE
+        return self._received
 
     def verdict_channel(self) -> VerdictChannel:
         return VerdictAttributes(self._config.node)
@@ -74,7 +74,7 @@ class AttributeHealthExchange(HealthExchange):
         """Return whether a peer still renews its health attribute. Clocks may differ, so compare them only at first."""
         clock = self._mover.clock
         if node not in self._stamps:
-            self._stamps[node] = stamp, clock.monotonic() + _OLDEST - abs(clock.now() - stamp)
+            self._stamps[node] = stamp, clock.monotonic() + _MAX_AGE - abs(clock.now() - stamp)
         elif self._stamps[node][0] != stamp:
-            self._stamps[node] = stamp, clock.monotonic() + _OLDEST
+            self._stamps[node] = stamp, clock.monotonic() + _MAX_AGE
         return clock.monotonic() < self._stamps[node][1]

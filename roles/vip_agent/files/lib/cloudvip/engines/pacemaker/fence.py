@@ -94,14 +94,17 @@ def _run(fencing: "Fencing", action: str, plug: str, name: str, output: TextIO, 
         fencing.switch_on(plug)
     elif action in _POWER:
         fencing.switch_off(
-            plug, name, action == "reboot", lambda: not by_cluster or fencing.allow_restart(name, _is_marked(name))
+            plug,
+            name,
+            action == "reboot",
+            lambda: not by_cluster or fencing.allow_restart(name, _in_cloudvip_maintenance(name)),
         )
     else:
-        fencing.examine()
+        fencing.check_ready()
     return DONE
 
 
-def _is_marked(name: str) -> bool:
+def _in_cloudvip_maintenance(name: str) -> bool:
     """Return whether `cloudvip maintenance on` has marked a node. crm_mon would omit an offline node's attributes."""
     from cloudvip.engines.pacemaker.crm_mon import MAINTENANCE_ATTRIBUTE
 
@@ -112,7 +115,7 @@ def _is_marked(name: str) -> bool:
     return True
 
 
-def _in_maintenance(name: str = "") -> bool:
+def _in_pacemaker_maintenance(name: str = "") -> bool:
     """Return whether a node, by default this one, is in Pacemaker's maintenance mode.
 
     Pacemaker itself would still fence such a node.
@@ -133,10 +136,10 @@ def _in_maintenance(name: str = "") -> bool:
 
 def _refuse_in_maintenance(name: str, by_cluster: bool) -> None:
     """Raise CloudError if the target is in maintenance, or if the cluster fences from a node in maintenance."""
-    if _in_maintenance(name):
+    if _in_pacemaker_maintenance(name):
         raise CloudError(ErrorKind.FATAL, "it is in maintenance, so it must not be fenced")
     # A node in maintenance would fence the holder and then serve nothing itself. Only manual fencing is allowed.
-    if by_cluster and _in_maintenance():
+    if by_cluster and _in_pacemaker_maintenance():
         raise CloudError(ErrorKind.FATAL, "this node is in maintenance, so it does not fence other nodes")
 
 

@@ -8,9 +8,9 @@ from typing import Callable, Dict, Iterable, Mapping, Optional, Sequence, TextIO
 from cloudvip import VERSION
 from cloudvip.base import crash, process
 from cloudvip.base.clock import StallGuard
-from cloudvip.base.config import ConfigError, IsTold, is_group_name
+from cloudvip.base.config import ConfigError, EngineKnows, is_group_name
 from cloudvip.base.model import Operation, Outcome
-from cloudvip.base.state import FAILURES, TROUBLE, State
+from cloudvip.base.state import FAILURE_REASON, FAILURES, State
 from cloudvip.core.events import record_failure
 from cloudvip.core.mover import Mover, Result
 
@@ -88,25 +88,27 @@ def _start(mover: Mover, group: str, environment: Mapping[str, str]) -> Result:
     seconds = _seconds(environment, 60)
     if os.path.exists(mover.checks_file):
         # Lazy import, so that a takeover on a node without health checks does not pay for it.
-        from cloudvip.core.checks import failing, load
+        from cloudvip.core.checks import load, run_checks
 
         began = mover.clock.monotonic()
         try:
             with StallGuard(mover.clock, mover.stall_limit) as guard:
-                problem = _words(failing(load(mover.checks_file), seconds / 2)) or guard.stalled()
+                problem = _describe_failures(run_checks(load(mover.checks_file), seconds / 2)) or guard.stalled()
         except ConfigError as error:
             problem = str(error)
         if problem:
             # Fail before claiming anything, so that Pacemaker tries the next node at once.
             mover.log.decision(Operation.CLAIM.value, group, Outcome.FAILED.name.lower(), problem=problem)
-            if mover.lingering.of(group):
+            if mover.lingering.get(group):
                 mover.release(group)
             return Result(Outcome.FAILED, problem)
         seconds -= mover.clock.monotonic() - began
-    return mover.claim(group, seconds, _split, is_told=told_by_revision(environment.get("OCF_RESKEY_revision")))
+    return mover.claim(
+        group, seconds, _unreachable_nodes, is_told=knows_by_revision(environment.get("OCF_RESKEY_revision"))
+    )
 
 
-def told_by_revision(revision: Optional[str]) -> IsTold:
+def knows_by_revision(revision: Optional[str]) -> EngineKnows:
     """Return a test of whether Pacemaker knows the new groups: its resource has the configured revision.
 
     One CIB transaction updates the revisions of all groups.
@@ -120,31 +122,33 @@ def _monitor(mover: Mover, group: str, environment: Mapping[str, str]) -> Result
     if environment.get("OCF_CHECK_LEVEL", "0") not in ("", "0"):
         from cloudvip.core.audit import audit
 
-        return audit(mover, group, _seconds(environment, 30), recurring, _split)
+        return audit(mover, group, _seconds(environment, 30), recurring, _unreachable_nodes)
     result = mover.monitor(group, recurring)
     if recurring and result.outcome is Outcome.SUCCESS and os.path.exists(mover.checks_file):
-        return _watch(mover, group, _seconds(environment, 20))
+        return _run_health_checks(mover, group, _seconds(environment, 20))
     return result
 
 
-def _watch(mover: Mover, group: str, seconds: float) -> Result:
+def _run_health_checks(mover: Mover, group: str, seconds: float) -> Result:
     """Run the holder's health checks, and fail the monitor if a check has failed `fall` times in a row."""
-    from cloudvip.core.checks import failing, load
+    from cloudvip.core.checks import load, run_checks
     from cloudvip.core.damping import CHECK, GroupDamping
 
     try:
         checks = load(mover.checks_file)
-        reasons = failing(checks, seconds)
+        reasons = run_checks(checks, seconds)
         counts = _count(mover.state, group, reasons)
     except (ConfigError, OSError) as error:
         # An unknown check result never causes a failover.
         mover.log.warning(f"monitor {group}: the checks are not known to pass: {error}")
         return Result(Outcome.SUCCESS)
     fallen = any(counts.get(check.name, 0) >= check.fall for check in checks)
-    problem = _words({f"{name}, failure {counts[name]} in a row": reason for name, reason in reasons.items()})
+    problem = _describe_failures(
+        {f"{name}, failure {counts[name]} in a row": reason for name, reason in reasons.items()}
+    )
     damping = GroupDamping(mover, group, CHECK)
     # The monitor may run again before Pacemaker stops the group. It must then fail again without counting twice.
-    is_new = fallen and mover.state.read(TROUBLE + group) is None
+    is_new = fallen and mover.state.read(FAILURE_REASON + group) is None
     if is_new and damping.keeps_group():
         if any(counts.get(check.name, 0) == check.fall for check in checks):
             mover.log.decision(Operation.MONITOR.value, group, "success", problem=f"{problem}; {damping.reason()}")
@@ -170,11 +174,11 @@ def _count(state: State, group: str, names: Iterable[str]) -> Dict[str, int]:
     return counts
 
 
-def _words(reasons: Mapping[str, str]) -> str:
+def _describe_failures(reasons: Mapping[str, str]) -> str:
     return "; ".join(f"check {name}: {reason}" for name, reason in reasons.items())
 
 
-def _split() -> Dict[str, int]:
+def _unreachable_nodes() -> Dict[str, int]:
     """Return the unreachable nodes and their corosync join counts, if this node sees no other node.
 
     Only in a pair can both sides of a split have quorum. The join count reveals whether a node has been back in the

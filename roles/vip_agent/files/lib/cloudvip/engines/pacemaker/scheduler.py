@@ -26,7 +26,7 @@ class Scheduler:
     """Simulates failovers on a copy of the live CIB. seen: the output of crm_mon. All methods raise ProcessError."""
 
     def __init__(self, seen: ElementTree.Element) -> None:
-        self._seen = seen
+        self._status = seen
         self._cib = crm_mon.parse(process.run(["cibadmin", "--query"], timeout=_SECONDS))
         self._vips = {resource.get("id", "") for resource in crm_mon.vip_resources(seen)}
         self._running: Dict[str, List[str]] = {}
@@ -36,7 +36,7 @@ class Scheduler:
                 for node in resource.findall("node"):
                     self._running.setdefault(node.get("name", ""), []).append(name)
 
-    def lacks(self, ids: Sequence[str]) -> List[str]:
+    def missing_ids(self, ids: Sequence[str]) -> List[str]:
         """Return the IDs among `ids` that are missing from the CIB's configuration."""
         present = {element.get("id") for element in self._cib.iterfind("configuration//*")}
         return [name for name in ids if name not in present]
@@ -49,9 +49,9 @@ class Scheduler:
         )
         return {each.get("group") or "": each.get("revision") for each in parameters}
 
-    def losses(self, successor: str, is_fencing: bool) -> Iterator[FailoverProblem]:
+    def failover_problems(self, successor: str, is_fencing: bool) -> Iterator[FailoverProblem]:
         """Simulate the failure of each other active node, and yield what would keep `successor` from taking over."""
-        disks = {crm_mon.SERVICE + agent.name for agent in crm_mon.agents(self._seen)}
+        disks = {crm_mon.SERVICE + agent.name for agent in crm_mon.agents(self._status)}
         for holder in sorted(set(self._running) - {successor}):
             simulation = self._simulate(holder, successor)
             if is_fencing:
@@ -61,7 +61,7 @@ class Scheduler:
     def _simulate(self, failed: str, successor: str) -> str:
         cib = copy.deepcopy(self._cib)
         # Ban the failed node's resources from all nodes but the successor. The banned nodes still count for the quorum.
-        others = {node.get("name", "") for node in self._seen.findall("nodes/node")} - {failed, successor}
+        others = {node.get("name", "") for node in self._status.findall("nodes/node")} - {failed, successor}
         for constraints in cib.iterfind("configuration/constraints"):
             for name, node in ((name, node) for name in self._running[failed] for node in others):
                 ban = {"id": f"cloudvip.simulated.{len(constraints)}", "rsc": name, "node": node, "score": "-INFINITY"}
@@ -73,16 +73,16 @@ class Scheduler:
         revised = re.split("Revised cluster status:", simulation, flags=re.IGNORECASE)[-1]
         stranded = set(self._running[holder]) - {name for name, node in _STARTED.findall(revised) if node == successor}
         if stranded:
-            essential = {member.get("id") for member in self._seen.findall("resources/group/resource")}
+            essential = {member.get("id") for member in self._status.findall("resources/group/resource")}
             text = f"if {holder} failed, Pacemaker would not start {', '.join(sorted(stranded))} on this node"
             yield FailoverProblem(text, self._remedy(stranded, holder), bool(stranded & {*self._vips, *essential}))
 
     def _remedy(self, stranded: Set[str], holder: str) -> str:
         """Return commands that delete the users' constraints on the stranded resources, or a diagnostic command."""
-        groups = (g for g in self._seen.findall("resources/group") if any(r.get("id") in stranded for r in g))
+        groups = (g for g in self._status.findall("resources/group") if any(r.get("id") in stranded for r in g))
         concerned = {*stranded, *(group.get("id") for group in groups)}
         commands = [
-            crm_mon.deletion(each.get("id", ""))
+            crm_mon.delete_command(each.get("id", ""))
             for each in self._cib.iterfind("configuration/constraints/*")
             if concerned.intersection(each.attrib.values()) and not each.get("id", "").startswith("cloudvip")
         ]
@@ -97,7 +97,7 @@ class Scheduler:
             change = f"crm_resource --resource {crm_mon.DEVICE}"
             enable = f"{change} --meta --delete-parameter target-role; {change} --clear"
             text = f"this node has no device that fences {holder}: {crm_mon.DEVICE} is deleted, disabled or banned"
-            yield FailoverProblem(text, PLAYBOOK if self.lacks([crm_mon.DEVICE]) else enable, has_disk)
+            yield FailoverProblem(text, PLAYBOOK if self.missing_ids([crm_mon.DEVICE]) else enable, has_disk)
         elif not re.search(rf"Fence \(\w+\) {re.escape(holder)}\s", simulation):
             harm = ", so a disk could run on two nodes" if has_disk else ""
             yield FailoverProblem(

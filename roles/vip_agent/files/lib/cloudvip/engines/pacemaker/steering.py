@@ -20,7 +20,7 @@ class PacemakerSteering(Steering):
     def __init__(self, group: str, target: str) -> None:
         self._resource = "cloudvip-" + group
         self._constraint = "cloudvip.move." + group
-        seen = crm_mon.ask()
+        seen = crm_mon.query()
         self.source = _node_of(seen, self._resource)
         if not self.source:
             raise MoveError(f"no node holds group {group} at present; cloudvip status says why")
@@ -37,7 +37,7 @@ class PacemakerSteering(Steering):
         others = [name for name in (n.get("name", "") for n in seen.findall("nodes/node")) if name != self.source]
         reasons: List[str] = []
         for node in [wanted] if wanted else sorted(others, key=lambda name: name not in preferred):
-            found = [f"{o.text.replace('this node', node)} ({o.remedy})" for o in crm_mon.read(seen, node)]
+            found = [f"{o.text.replace('this node', node)} ({o.remedy})" for o in crm_mon.find_obstacles(seen, node)]
             if seen.find(f"nodes/node[@name='{node}'][@shutdown='true']") is not None:
                 found.append(f"{node} is shutting down")
             found += [
@@ -57,7 +57,7 @@ class PacemakerSteering(Steering):
     def progress(self) -> MoveProgress:
         """Return the move's progress from crm_mon: where the resources run, and new failures on the target."""
         try:
-            seen = crm_mon.ask()
+            seen = crm_mon.query()
         except ProcessError:
             return MoveProgress()
         places = {_node_of(seen, name) for name in self._moving}

@@ -11,7 +11,7 @@ from typing import Mapping, Sequence, TextIO, Tuple
 
 from cloudvip import VERSION
 from cloudvip.base import crash, process
-from cloudvip.base.systemd import RUNNING, Systemctl, Unit, known_as, systemctl
+from cloudvip.base.systemd import RUNNING, Systemctl, Unit, systemctl, unit_of_resource
 from cloudvip.core.service_check import CHECK_PAUSE, HealthState, ServiceHealth
 
 OCF_SUCCESS = 0
@@ -58,7 +58,7 @@ def _run(argv: Sequence[str], environment: Mapping[str, str], output: TextIO, er
     name, resource = (environment.get(key, "") for key in ("OCF_RESKEY_unit", "OCF_RESOURCE_INSTANCE"))
     if action == "stop" and not name:
         # Pacemaker passes no parameters when it stops a deleted resource that it found running but never started.
-        name = known_as(resource)
+        name = unit_of_resource(resource)
         if not name:
             return OCF_SUCCESS
     if not _UNIT.match(name):
@@ -84,11 +84,11 @@ def _act(action: str, unit: Unit, resource: str, once: bool) -> Tuple[int, str]:
     watch = ServiceHealth(unit.name, unit.started)
     if action == "start":
         unit.permit(resource)
-        watch.forget()
+        watch.reset()
     elif action == "stop":
         unit.forbid()
-    problem = unit.do(action) if action in ("start", "stop") else ""
-    state = unit.state()
+    problem = unit.run_verb(action) if action in ("start", "stop") else ""
+    state = unit.settled_state()
     running = state in RUNNING
     trouble = f"{unit.name} is {state}; see journalctl -u {unit.name}"
     if action == "validate-all":
@@ -103,7 +103,7 @@ def _act(action: str, unit: Unit, resource: str, once: bool) -> Tuple[int, str]:
         if not once:
             # Permit the unit here too: Pacemaker never calls `start` for a service that it found already running.
             unit.permit(resource)
-            if watch.check(max(_PAUSE, unit.left() - _MARGIN)) is HealthState.FAILED:
+            if watch.check(max(_PAUSE, unit.seconds_left() - _MARGIN)) is HealthState.FAILED:
                 return OCF_ERR_GENERIC, watch.reason
         return OCF_SUCCESS, ""
     if state == "inactive" or (state == "failed" and once):
@@ -114,9 +114,9 @@ def _act(action: str, unit: Unit, resource: str, once: bool) -> Tuple[int, str]:
 def _wait_for_check(unit: Unit, watch: ServiceHealth) -> str:
     """Wait until a started service passes its health check, as later ones may need it. Return the failure, or ""."""
     while True:
-        health = watch.check(max(_PAUSE, unit.left() - _MARGIN))
+        health = watch.check(max(_PAUSE, unit.seconds_left() - _MARGIN))
         if health is HealthState.HEALTHY:
             return ""
-        if health is HealthState.FAILED or unit.left() < 2 * _MARGIN or unit.state() not in RUNNING:
+        if health is HealthState.FAILED or unit.seconds_left() < 2 * _MARGIN or unit.settled_state() not in RUNNING:
             return watch.reason
         time.sleep(CHECK_PAUSE)

@@ -27,11 +27,11 @@ class VerdictAttributes(VerdictChannel):
     def __init__(self, node: str) -> None:
         self._node = node
         self._published = VerdictReply()
-        self._has_asked = False
+        self._has_requested = False
 
-    def ask(self, token: str, nodes: Collection[str]) -> Dict[str, VerdictReply]:
+    def request(self, token: str, nodes: Collection[str]) -> Dict[str, VerdictReply]:
         """Set the request on every call, because another local command may overwrite it, and return the replies."""
-        self._has_asked = True
+        self._has_requested = True
         attribute(_REQUEST, "--private", "--update=" + " ".join([token, *nodes]).encode("utf-8").hex())
         replies = ((node, decode_reply(value)) for node, value in _read(_REPLY).items())
         return {node: reply for node, reply in replies if reply}
@@ -50,6 +50,6 @@ class VerdictAttributes(VerdictChannel):
 
     def close(self) -> None:
         """Delete this node's request attribute."""
-        if self._has_asked:
+        if self._has_requested:
             with contextlib.suppress(ProcessError):
                 attribute(_REQUEST, "--private", "--delete")

@@ -37,13 +37,18 @@ class PacemakerWithdrawal(Withdrawal):
 
     def is_withdrawn(self) -> bool:
         """Return whether Pacemaker is stopped, or has this node in standby."""
-        return not self.is_running() or any(o.kind == STANDBY for o in crm_mon.read(crm_mon.ask(), self._node))
+        return not self.is_running() or any(
+            o.kind == STANDBY for o in crm_mon.find_obstacles(crm_mon.query(), self._node)
+        )
 
     def electable(self, group: str, nodes: Sequence[str]) -> List[str]:
         """Return the nodes for which crm_mon shows no obstacle to a takeover. Raises MoveError if there is none."""
         del group
-        seen = crm_mon.ask()
-        found = {node: "; ".join(o.text.replace("this node", node) for o in crm_mon.read(seen, node)) for node in nodes}
+        seen = crm_mon.query()
+        found = {
+            node: "; ".join(o.text.replace("this node", node) for o in crm_mon.find_obstacles(seen, node))
+            for node in nodes
+        }
         if all(found.values()):
             raise MoveError("; ".join(found.values()))
         return [node for node in nodes if not found[node]]
@@ -53,7 +58,7 @@ class PacemakerWithdrawal(Withdrawal):
 
         Other nodes in maintenance count as switched off, because they may be rebooted at any time.
         """
-        seen, votes = crm_mon.ask(), quorum(self._config)
+        seen, votes = crm_mon.query(), quorum(self._config)
         if seen.find("summary/cluster_options[@no-quorum-policy='ignore']") is not None:
             return ""
         if votes.survives_loss is False:
@@ -72,7 +77,7 @@ class PacemakerWithdrawal(Withdrawal):
 
         The CIB serializes all changes, so if two nodes enter maintenance at once, at least one of them sees the other.
         """
-        if self.is_running() and crm_mon.is_in_maintenance(crm_mon.ask(), self._node) != is_entering:
+        if self.is_running() and crm_mon.is_in_maintenance(crm_mon.query(), self._node) != is_entering:
             self._set(crm_mon.MAINTENANCE_ATTRIBUTE, is_entering)
 
     def withdraw(self) -> None:
@@ -86,7 +91,7 @@ class PacemakerWithdrawal(Withdrawal):
         """Return the first resource that has not finished moving off this node. The user's own resources count too."""
         if not self.is_running():
             return PendingHandover()
-        seen = crm_mon.ask()
+        seen = crm_mon.query()
         busy = [resource.get("id") for resource in seen.iter("resource") if resource.get("pending")]
         if busy:
             return PendingHandover(f"{busy[0]} is starting or stopping", True)
@@ -98,7 +103,7 @@ class PacemakerWithdrawal(Withdrawal):
 
     def is_restored(self) -> bool:
         """Return whether the units run and the maintenance attribute, which outlives a replaced machine, is gone."""
-        return super().is_restored() and not crm_mon.is_in_maintenance(crm_mon.ask(), self._node)
+        return super().is_restored() and not crm_mon.is_in_maintenance(crm_mon.query(), self._node)
 
     def resume(self) -> None:
         """Start Pacemaker, wait until the node has joined the cluster, and then end its standby.
@@ -123,7 +128,7 @@ class PacemakerWithdrawal(Withdrawal):
     def _not_joined(self) -> str:
         member = f"//node_state[@uname='{self._node}'][@join='member']"
         try:
-            for obstacle in crm_mon.read(crm_mon.ask(), self._node):
+            for obstacle in crm_mon.find_obstacles(crm_mon.query(), self._node):
                 if obstacle.kind in (NO_MEMBER, NO_QUORUM):
                     return f"{obstacle.text} ({obstacle.remedy})"
             process.run(["cibadmin", "--query", "--xpath", member], timeout=_SECONDS)

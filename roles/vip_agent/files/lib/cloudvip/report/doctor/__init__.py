@@ -17,8 +17,8 @@ from cloudvip.clouds.driver import Location
 from cloudvip.core import checks
 from cloudvip.core.linger import permitted, would_answer_arp
 from cloudvip.core.mover import Mover
-from cloudvip.core.services import states
-from cloudvip.engines.engine import LASTING
+from cloudvip.core.services import service_states
+from cloudvip.engines.engine import PERMANENT_KINDS
 from cloudvip.engines.registry import ENGINES, engine_status, quorum
 from cloudvip.report.doctor import (
     cloud_cache,
@@ -109,7 +109,7 @@ def cached_node(mover: Mover, config: Config, held: Optional[Dict[str, Location]
     held: the Location of each VIP by address, if the caller has just fetched them.
     """
     node = ExaminedNode(mover, config, Deadline(mover.clock, _CACHED_SECONDS))
-    node.uses_cache, node.held = True, held or {}
+    node.uses_cache, node.locations = True, held or {}
     return node
 
 
@@ -134,7 +134,9 @@ def _engine(node: ExaminedNode) -> Iterator[Finding]:
         remedy = f"the disk is full{' at ' + ', '.join(full) if full else ''}: free some space; see df -h and df -i"
         yield Finding(Level.FAILURE, ENGINE, text, remedy if is_full else _STARTING, not is_full, kind=UNKNOWN)
     for text, remedy, kind, groups in found.obstacles:
-        yield Finding(Level.FAILURE, ENGINE, WOULD_NOT + text, remedy, kind not in LASTING, kind=kind, groups=groups)
+        yield Finding(
+            Level.FAILURE, ENGINE, WOULD_NOT + text, remedy, kind not in PERMANENT_KINDS, kind=kind, groups=groups
+        )
     if found.name and not found.unknown and not found.obstacles:
         yield ok(ENGINE, f"{found.name} would have this node take over")
     yield from found.findings
@@ -163,8 +165,8 @@ def _checks(node: ExaminedNode) -> Iterator[Finding]:
     except ConfigError as error:
         yield failure("health checks", str(error), PLAYBOOK)
         return
-    reasons = checks.failing_later(configured, node.at_most(_SECONDS))
-    node.failing = reasons
+    reasons = checks.run_checks_as_user(configured, node.at_most(_SECONDS))
+    node.failing_checks = reasons
     for name, reason in reasons.items():
         # Reported under ENGINE, which a run ignores at first: the engine is what bars this node, and the checked
         # service may start only after the engine.
@@ -178,7 +180,7 @@ def _services(node: ExaminedNode) -> Iterator[Finding]:
     """Check that each group's systemd units run if this node is the holder, and could be started if it is a standby."""
     for name in node.config.groups:
         claim = node.mover.state.claim(name)
-        for unit, state in states(node.config.file, name).items():
+        for unit, state in service_states(node.config.file, name).items():
             subject = f"service {unit}"
             if state in RUNNING or (state in ("inactive", "failed") and not claim):
                 yield ok(subject, state)
@@ -193,15 +195,15 @@ def _services(node: ExaminedNode) -> Iterator[Finding]:
 def _cloud(node: ExaminedNode) -> Iterator[Finding]:
     """Check that the cloud or network would let this node claim the VIPs, and report who has them now."""
     if not node.uses_cache:
-        asked = _ask_cloud(node)
+        asked = _check_cloud(node)
         if NodeVerdict(asked).failures:
-            cloud_cache.forget(node)
+            cloud_cache.clear(node)
         yield from asked
         return
-    now = _with_unknown_holders(node, list(_holders(node))) if node.held else []
+    now = _with_unknown_holders(node, list(_holders(node))) if node.locations else []
     # A fresh failure invalidates the cache. Skip the other cloud checks then, so as not to wait for a second timeout.
     if NodeVerdict(now).failures:
-        cloud_cache.forget(node)
+        cloud_cache.clear(node)
     else:
         yield from _cached(node)
     yield from now
@@ -210,18 +212,18 @@ def _cloud(node: ExaminedNode) -> Iterator[Finding]:
 def _cached(node: ExaminedNode) -> List[Finding]:
     # Do not cache the warnings about who holds a VIP, because holders change.
     return cloud_cache.cached(
-        node, lambda _: [f for f in _ask_cloud(node) if f.level is Level.FAILURE or not f.subject.startswith(_HOLDER)]
+        node, lambda _: [f for f in _check_cloud(node) if f.level is Level.FAILURE or not f.subject.startswith(_HOLDER)]
     )
 
 
-def _ask_cloud(node: ExaminedNode) -> List[Finding]:
-    node.held = {}
+def _check_cloud(node: ExaminedNode) -> List[Finding]:
+    node.locations = {}
     return _with_unknown_holders(node, [*node.driver.examine(node), *_fencing(node), *_holders(node)])
 
 
 def _with_unknown_holders(node: ExaminedNode, findings: List[Finding]) -> List[Finding]:
     """Return the findings, plus a failure if they contain none although the location of a VIP is unknown."""
-    unknown = [place for place in node.held.values() if place.presence is Presence.UNKNOWN]
+    unknown = [place for place in node.locations.values() if place.presence is Presence.UNKNOWN]
     if not unknown or NodeVerdict(findings).failures:
         return findings
     subject = "cloud" if node.config.exclusive else "network"
@@ -230,7 +232,7 @@ def _with_unknown_holders(node: ExaminedNode, findings: List[Finding]) -> List[F
 
 
 def _holders(node: ExaminedNode) -> Iterator[Finding]:
-    held = node.held = node.held or node.driver.holders(node.vips, node.at_most(_SECONDS))
+    held = node.locations = node.locations or node.driver.holders(node.vips, node.at_most(_SECONDS))
     for name, group in node.config.groups.items():
         claim = node.mover.state.claim(name)
         claimed = {vip.address for vip in claim.vips} if claim and claim.complete else set()
@@ -249,12 +251,12 @@ def _holders(node: ExaminedNode) -> Iterator[Finding]:
                 text = f"give that device another address; on a node: cloudvip release {name}"
                 yield finding(subject, holder.rival, text)
             elif mine is (holder.presence is Presence.HERE):
-                here = "this node" if mine else node.config.holder(holder.owner)
+                here = "this node" if mine else node.config.node_name(holder.owner)
                 yield ok(subject, here)
             elif mine:
-                text = f"{node.config.holder(holder.owner)}, although this node has claimed it"
+                text = f"{node.config.node_name(holder.owner)}, although this node has claimed it"
                 yield warning(subject, text, f"cloudvip audit {name}; what does the cluster say?")
-            elif node.mover.lingering.of(name):
+            elif node.mover.lingering.get(name):
                 yield ok(subject, "this node, where it lingers until another one has claimed it")
             else:
                 text = "this node, which has not claimed it and does not serve it"
@@ -285,7 +287,7 @@ def _stale(node: ExaminedNode) -> Iterator[Finding]:
             yield warning("group " + claim.group, text, f"{PLAYBOOK}; by hand: cloudvip release {claim.group}")
     covered = {vip.address for claim in claims for vip in claim.vips}
     lately = node.mover.clock.monotonic() - _KERNEL_LATE
-    lingering = (node.mover.lingering.of(name, lately) for name in config.groups)
+    lingering = (node.mover.lingering.get(name, lately) for name in config.groups)
     on_loopback = {vip.address for linger in lingering if linger for vip in linger.vips}
     configured = {vip.address: name for name, group in config.groups.items() for vip in group.vips}
     # The mover adds VIPs as /32. In a cloud nothing else does on these interfaces, so an unknown /32 is a leftover VIP.

@@ -40,7 +40,7 @@ def cached(node: ExaminedNode, ask: Callable[[ExaminedNode], Iterable[Finding]])
     return findings
 
 
-def forget(node: ExaminedNode) -> None:
+def clear(node: ExaminedNode) -> None:
     """Empty the cache."""
     with contextlib.suppress(OSError):
         node.mover.state.remove(_FILE)

@@ -10,7 +10,7 @@ from typing import Any, Dict, Iterator, List, Sequence
 
 from cloudvip.base.config import ConfigError, read
 from cloudvip.base.findings import PLAYBOOK, Finding, defect, ok
-from cloudvip.base.netdev import dotted
+from cloudvip.base.netdev import swap_dots_and_slashes
 from cloudvip.base.process import ProcessError
 from cloudvip.base.systemd import RUNNING, systemctl
 from cloudvip.engines.engine import STANDBY
@@ -62,13 +62,15 @@ def _file(path: str, digests: Sequence[str]) -> Iterator[Finding]:
     if digests and hashlib.sha256(content).hexdigest() not in digests:
         yield defect(path, "is not as the playbook has written it", PLAYBOOK)
     elif os.path.basename(os.path.dirname(path)) == "sysctl.d":
-        yield from _settings(content.decode("utf-8", "replace"))
+        yield from _sysctl_drift(content.decode("utf-8", "replace"))
 
 
-def _settings(text: str) -> Iterator[Finding]:
+def _sysctl_drift(text: str) -> Iterator[Finding]:
     for key, wanted in _SETTING.findall(text):
         # Ignore the settings of a missing interface, which links.py reports.
-        with contextlib.suppress(FileNotFoundError), open("/proc/sys/" + dotted(key), encoding="ascii") as stream:
+        with contextlib.suppress(FileNotFoundError), open(
+            "/proc/sys/" + swap_dots_and_slashes(key), encoding="ascii"
+        ) as stream:
             value = stream.read().strip()
             if value != wanted:
                 yield defect(

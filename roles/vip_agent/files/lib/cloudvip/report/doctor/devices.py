@@ -19,7 +19,7 @@ def examine(node: ExaminedNode, file: str = FILE) -> Iterator[Finding]:
     clock, engine = node.mover.clock, node.engine_status
     devices = DevicePower(clock, file)
     for name in (name for name in node.config.fence_agents if name != node.config.node):
-        subject, is_member = "fencing of " + name, name not in engine.unheard
+        subject, is_member = "fencing of " + name, name not in engine.unreachable
         try:
             state = devices.state(name, Deadline(clock, node.at_most(ANSWER_SECONDS)))
         except CloudError as error:

@@ -5,12 +5,12 @@ from typing import Dict, Iterator, List, Sequence
 
 from cloudvip.base import process
 from cloudvip.base.findings import PLAYBOOK, Finding, Level, failure, ok, warning
-from cloudvip.base.netdev import LOOPBACK, NetdevError, dotted, name_of, sysctl
+from cloudvip.base.netdev import LOOPBACK, NetdevError, name_of, swap_dots_and_slashes, sysctl
 from cloudvip.base.packet_filter import BaseChain, NotUnderstoodError, Packet, Ruleset
 from cloudvip.core.router.settings import Routing, routing_of
 from cloudvip.report.doctor import paths
 from cloudvip.report.doctor.node import ExaminedNode
-from cloudvip.report.doctor.router import unanswered
+from cloudvip.report.doctor.router import probe_failure
 from cloudvip.report.verdict import NOT_FORWARDING
 
 _SUBJECT = paths.SUBJECT
@@ -34,7 +34,7 @@ def examine(node: ExaminedNode) -> Iterator[Finding]:
         except NotUnderstoodError as error:
             found.append(warning(_SUBJECT, f"the firewall is not examined: {error}", "nft list ruleset; iptables-save"))
         except (NetdevError, process.ProcessError) as error:
-            found.append(unanswered(_SUBJECT, error))
+            found.append(probe_failure(_SUBJECT, error))
     yield from found or [ok(_SUBJECT, f"no rule drops the traffic between {', '.join(partners)}")]
 
 
@@ -42,12 +42,12 @@ def _partners(node: ExaminedNode, routing: Routing) -> _Partners:
     names = {name_of(node.interfaces, vip) for vip in node.vips if not vip.ipv6}
     names &= {interface.name for interface in node.interfaces}
     isolated = {name_of(node.interfaces, vip) for vip in routing.isolated}
-    routed = (name for name in sorted(names) if node.on(name, node.routed))
+    routed = (name for name in sorted(names) if node.vips_on(name, node.routed_vips))
     return {name: sorted(names - (isolated if name in isolated else {name})) for name in routed}
 
 
 def _cut_off(node: ExaminedNode, names: Sequence[str], text: str, advice: str) -> Finding:
-    vips = [vip for name in names for vip in node.on(name, node.routed)]
+    vips = [vip for name in names for vip in node.vips_on(name, node.routed_vips)]
     return node.cannot_serve(vips, failure(_SUBJECT, text, advice)._replace(kind=NOT_FORWARDING))
 
 
@@ -57,7 +57,7 @@ def _settings(node: ExaminedNode, partners: _Partners) -> Iterator[Finding]:
         text = "is switched off, although the playbook has switched it on"
         yield _cut_off(node, off, text, "sysctl -w net.ipv4.ip_forward=1; grep -rs ip_forward /etc  # who did it?")
     elif off:
-        settings = " ".join(f"net.ipv4.conf.{dotted(name)}.forwarding=1" for name in off)
+        settings = " ".join(f"net.ipv4.conf.{swap_dots_and_slashes(name)}.forwarding=1" for name in off)
         yield _cut_off(node, off, f"is switched off on {', '.join(off)}", "sysctl -w " + settings)
 
 
@@ -74,7 +74,7 @@ def _firewall(node: ExaminedNode, routing: Routing, partners: _Partners) -> Iter
     """
     ways = {name: _packets(node, routing, name, others) for name, others in partners.items()}
     ruleset = Ruleset()
-    dropped = ruleset.lost({packet for packets in ways.values() for packet in packets})
+    dropped = ruleset.dropped_packets({packet for packets in ways.values() for packet in packets})
     names = sorted({*partners, *(other for others in partners.values() for other in others)})
     cut_off = [name for name, packets in ways.items() if all(packet in dropped for packet in packets)]
     apart = [packet for packet in sorted(dropped) if packet[0] < packet[1] and Packet(packet[1], packet[0]) in dropped]
@@ -85,7 +85,7 @@ def _firewall(node: ExaminedNode, routing: Routing, partners: _Partners) -> Iter
     for packet in () if cut_off else apart:
         text = f"all traffic between {packet.incoming} and {packet.outgoing} is dropped by {dropped[packet]}"
         yield warning(_SUBJECT, text, remedy(dropped[packet], packet[:2]))
-    yield from _quarantines(ruleset, paths.places(node, routing), partners)
+    yield from _quarantines(ruleset, paths.served_networks(node, routing), partners)
 
 
 def _quarantines(ruleset: Ruleset, places: Sequence[paths.ServedNetwork], partners: _Partners) -> Iterator[Finding]:
@@ -95,7 +95,7 @@ def _quarantines(ruleset: Ruleset, places: Sequence[paths.ServedNetwork], partne
         blocks += [block for other in others for block in ruleset.blocks(Packet(other, name), "destination")]
         for place in (place for place in places if place.interface == name):
             for network, chain in [block for block in blocks if block[0].overlaps(place.network)][:1]:
-                yield paths.decision(place, f"a rule for {network} in {chain},", "delete that rule")
+                yield paths.override_warning(place, f"a rule for {network} in {chain},", "delete that rule")
 
 
 def _packets(node: ExaminedNode, routing: Routing, name: str, others: Sequence[str]) -> List[Packet]:
@@ -104,7 +104,7 @@ def _packets(node: ExaminedNode, routing: Routing, name: str, others: Sequence[s
         return [packet for other in others for packet in (Packet(name, other), Packet(other, name))]
     every = [interface.name for interface in node.interfaces if interface.name != LOOPBACK]
     # A NAT gateway with one interface sends its clients' packets back out of it.
-    is_gateway = bool(node.on(name, (alias.vip for alias in routing.aliases)))
+    is_gateway = bool(node.vips_on(name, (alias.vip for alias in routing.aliases)))
     return [Packet(name, other) for other in ([name] if is_gateway else every)]
 
 

@@ -12,7 +12,7 @@ from cloudvip.report.doctor.node import ExaminedNode
 OUT_OF_DATE = "out of date"
 # Name of the persistent state file with the newest configuration generation seen on a peer. The playbook reads it too.
 # If the disk is full, a runtime file of the same name is used instead.
-HEARD = "generation"
+PEER_GENERATION = "generation"
 
 
 class PeerGeneration(NamedTuple):
@@ -22,9 +22,9 @@ class PeerGeneration(NamedTuple):
     node: str
 
 
-def newest_heard(mover: Mover) -> Optional[PeerGeneration]:
+def newest_peer_generation(mover: Mover) -> Optional[PeerGeneration]:
     """Return the stored newest generation of a peer, or None if the file is missing or damaged."""
-    stored = mover.state.read(HEARD) or mover.durable.read(HEARD) or {}
+    stored = mover.state.read(PEER_GENERATION) or mover.durable.read(PEER_GENERATION) or {}
     try:
         return PeerGeneration(decode_generation(stored), str(stored["node"]))
     except (KeyError, TypeError, ValueError, OverflowError):
@@ -33,8 +33,8 @@ def newest_heard(mover: Mover) -> Optional[PeerGeneration]:
 
 def missed_change(mover: Mover, config: Config) -> str:
     """Describe the configuration change that this node missed, or return "" if none is known. Raises ConfigError."""
-    own, heard = generation_of(config), newest_heard(mover)
-    if heard is None or not own.lacks(heard.generation):
+    own, heard = generation_of(config), newest_peer_generation(mover)
+    if heard is None or not own.has_missed(heard.generation):
         return ""
     if own.number == heard.generation.number:
         return f"this node and {heard.node} were changed separately, each to its own generation {own.number}"

@@ -38,7 +38,7 @@ def _hooks() -> List[Hook]:
         raise ConfigError(f"{history.NOTIFY_FILE}: expected a list of hooks") from None
 
 
-def _noted(name: str) -> Dict[str, Any]:
+def _read_result(name: str) -> Dict[str, Any]:
     """Read a result file of the notifier, or return {}.
 
     The unprivileged notifier owns the directory, so root must neither follow a symlink nor block on a FIFO there.
@@ -76,7 +76,7 @@ def examine(node: ExaminedNode) -> Iterator[Finding]:
         return
     findings = []
     for hook in hooks:
-        subject, failure = f"hook {hook.label}", _noted(notify.LAST + hook.key).get("error")
+        subject, failure = f"hook {hook.label}", _read_result(notify.LAST + hook.key).get("error")
         if hook.kind == "command" and not os.access(shlex.split(hook.target)[0], os.X_OK):
             findings.append(warning(subject, "there is no such program", f"install it, then: {_TRY}"))
         elif failure:
@@ -115,7 +115,7 @@ def send_test(mover: Mover, output: TextIO) -> int:
     spool.remove(name)
     status = 0
     for hook in hooks:
-        result = _noted(notify.TESTED + hook.key)
+        result = _read_result(notify.TESTED + hook.key)
         failure = result.get("error") if result.get("id") == name else f"the notifier has not tried it; see {_SERVICE}"
         output.write(
             f"{hook.label}: FAILED: {failure}{_advice(hook, config)}\n" if failure else f"{hook.label}: sent\n"

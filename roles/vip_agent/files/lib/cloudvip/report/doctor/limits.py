@@ -5,12 +5,12 @@ from typing import Iterator
 
 from cloudvip.base.findings import Finding, defect, warning
 from cloudvip.base.model import Presence
-from cloudvip.base.state import TROUBLE
+from cloudvip.base.state import FAILURE_REASON
 from cloudvip.base.systemd import RUNNING
 from cloudvip.core.audit import given_up
 from cloudvip.core.damping import CAUSES, CHECK, SERVICE, GroupDamping
 from cloudvip.core.power_on import restarted_nodes
-from cloudvip.core.services import states
+from cloudvip.core.services import service_states
 from cloudvip.report.doctor.node import ExaminedNode
 
 _RESET = "then, on each node: cloudvip reset-damping"
@@ -20,7 +20,7 @@ def examine(node: ExaminedNode) -> Iterator[Finding]:
     """Report exhausted retry limits and active flap damping. Must run after the health check and cloud steps."""
     for name, group in node.config.groups.items():
         subject, reason = "group " + name, given_up(node.mover, name)
-        places = (node.held.get(vip.address) for vip in group.vips)
+        places = (node.locations.get(vip.address) for vip in group.vips)
         if reason and not all(place and place.presence is Presence.HERE for place in places):
             yield defect(subject, reason, f"stop whatever takes the VIPs, and then: cloudvip claim {name}")
         for cause in CAUSES:
@@ -36,8 +36,8 @@ def examine(node: ExaminedNode) -> Iterator[Finding]:
 def _suppresses_failover(node: ExaminedNode, group: str, cause: str) -> bool:
     """Return whether flap damping keeps the group on this node although its service or health check is failing."""
     state = node.mover.state
-    if not state.has_claim(group) or state.read(TROUBLE + group) is not None:
+    if not state.has_claim(group) or state.read(FAILURE_REASON + group) is not None:
         return False
     if cause == SERVICE:
-        return any(unit_state not in RUNNING for unit_state in states(node.config.file, group).values())
-    return cause == CHECK and bool(node.failing)
+        return any(unit_state not in RUNNING for unit_state in service_states(node.config.file, group).values())
+    return cause == CHECK and bool(node.failing_checks)

@@ -11,7 +11,7 @@ from cloudvip.base.process import TimedOutError
 from cloudvip.engines.engine import is_active
 from cloudvip.report.doctor import own_address
 from cloudvip.report.doctor.node import ExaminedNode
-from cloudvip.report.doctor.router import unanswered
+from cloudvip.report.doctor.router import probe_failure
 
 
 def examine(node: ExaminedNode) -> Iterator[Finding]:
@@ -20,7 +20,7 @@ def examine(node: ExaminedNode) -> Iterator[Finding]:
         node.interfaces = node.mover.netdev.read()
     except NetdevError as error:
         is_slow = isinstance(error.__cause__, TimedOutError)
-        yield unanswered("interfaces", error) if is_slow else failure("interfaces", str(error), "install iproute2")
+        yield probe_failure("interfaces", error) if is_slow else failure("interfaces", str(error), "install iproute2")
         return
     yield from own_address.examine(node)
     changed = own_address.changed(node)
@@ -39,15 +39,15 @@ def _interface(node: ExaminedNode, vip: Vip) -> Iterator[Finding]:
     """Report the problems of a VIP's interface."""
     interface = find(node.interfaces, vip)
     name = interface.name if interface else vip.interface
-    vips, own = node.on(name, node.vips), _own_address(node, vip)
+    vips, own = node.vips_on(name, node.vips), _own_address(node, vip)
     if interface is None:
-        yield node.cannot_serve(vips, failure(name, vip.missing, f"attach it, or {PLAYBOOK}"))
+        yield node.cannot_serve(vips, failure(name, vip.missing_interface, f"attach it, or {PLAYBOOK}"))
         return
     if not interface.carrier:
         yield node.cannot_serve(vips, failure(name, "no carrier", f"ip link set {name} up; is it attached?"))
     elif own and not any(own in each.addresses for each in node.interfaces):
         text = f"has lost the node's own address {own}, and its routes with it"
-        yield node.cannot_serve(vips, failure(name, text, _configure(node, name, own), temporary=True))
+        yield node.cannot_serve(vips, failure(name, text, _restore_command(node, name, own), temporary=True))
     if name != vip.interface:
         yield warning(name, f"was called {vip.interface} when it was configured", PLAYBOOK)
     # The kernel uses the higher of the global and the interface's rp_filter value; 1 is strict.
@@ -63,7 +63,7 @@ def _own_address(node: ExaminedNode, vip: Vip) -> str:
     return vip.primary or next((vnic["private_ip"] for vnic in vnics if vnic["mac"].lower() == vip.mac), "")
 
 
-def _configure(node: ExaminedNode, name: str, own: str) -> str:
+def _restore_command(node: ExaminedNode, name: str, own: str) -> str:
     """Return the command that restores an interface's address, for the network manager that this node uses."""
     if any(each.mtu and each.address == own for each in vip_interfaces(node.config.file)):
         return "cloudvip interfaces apply"

@@ -4,7 +4,7 @@
 from typing import List
 
 from cloudvip.base.findings import Finding, Level, defect
-from cloudvip.core.maintenance import LEAVE
+from cloudvip.core.maintenance import LEAVE_COMMAND
 from cloudvip.engines.engine import MAINTENANCE, NO_MEMBER, STANDBY
 from cloudvip.report.doctor.node import ExaminedNode
 from cloudvip.report.verdict import ENGINE, WOULD_NOT
@@ -20,15 +20,15 @@ def with_maintenance(node: ExaminedNode, findings: List[Finding]) -> List[Findin
     period = node.mover.maintenance.in_force()
     if not period:
         return findings
-    found = [Finding(Level.FAILURE, ENGINE, f"{WOULD_NOT}this node is {period}", LEAVE, kind=MAINTENANCE)]
+    found = [Finding(Level.FAILURE, ENGINE, f"{WOULD_NOT}this node is {period}", LEAVE_COMMAND, kind=MAINTENANCE)]
     engine, held = node.engine_status, node.mover.state.claimed_groups()
     is_withdrawn = any(obstacle.kind in (STANDBY, NO_MEMBER) for obstacle in engine.obstacles)
     if held or not (is_withdrawn or engine.unknown):
         text = f"this node still holds {', '.join(held)}" if held else f"{engine.name} has this node in service"
-        found.append(defect(SUBJECT, "is incomplete: " + text, f"cloudvip maintenance on; or {LEAVE}"))
+        found.append(defect(SUBJECT, "is incomplete: " + text, f"cloudvip maintenance on; or {LEAVE_COMMAND}"))
     for finding in findings:
         if finding.kind == NO_MEMBER:
-            found.append(finding._replace(remedy=LEAVE, temporary=False))
-        elif not (finding.kind in (STANDBY, MAINTENANCE) and LEAVE in finding.remedy):
+            found.append(finding._replace(remedy=LEAVE_COMMAND, temporary=False))
+        elif not (finding.kind in (STANDBY, MAINTENANCE) and LEAVE_COMMAND in finding.remedy):
             found.append(finding)
     return found

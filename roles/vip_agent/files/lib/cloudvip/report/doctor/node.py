@@ -17,7 +17,7 @@ from cloudvip.report.verdict import UNSERVED
 class ExaminedNode(NodeView):
     """This node's mover and configuration, and the results that doctor's steps have collected so far.
 
-    engine_status: the state that the engine reports. failing: the reason for each failing health check, by name.
+    engine_status: the state that the engine reports. failing_checks: the reason for each failing health check, by name.
     """
 
     def __init__(self, mover: Mover, config: Config, deadline: Deadline) -> None:
@@ -25,18 +25,18 @@ class ExaminedNode(NodeView):
         self.mover = mover
         self.driver = mover.cloud(config)
         self.engine_status = EngineStatus("")
-        self.failing: Dict[str, str] = {}
+        self.failing_checks: Dict[str, str] = {}
         # Whether the cloud checks may use cached results instead of calling the API.
         self.uses_cache = False
         # The addresses of the VIPs whose clients this node could not serve, although it could claim them.
         self.unserved: Set[str] = set()
 
     @property
-    def routed(self) -> List[Vip]:
+    def routed_vips(self) -> List[Vip]:
         """Return the IPv4 VIPs of the groups that route packets."""
         return [vip for name in self.config.routed for vip in self.config.groups[name].vips if not vip.ipv6]
 
-    def on(self, interface: str, vips: Iterable[Vip]) -> List[Vip]:
+    def vips_on(self, interface: str, vips: Iterable[Vip]) -> List[Vip]:
         """Filter `vips` down to the ones that belong to an interface."""
         return [vip for vip in vips if name_of(self.interfaces, vip) == interface]
 

@@ -17,7 +17,7 @@ from cloudvip.report.doctor.node import ExaminedNode
 
 SUBJECT = "forwarding"
 # How many foreign routes and rules are examined for one network. A blocklist may have thousands.
-_MOST_ENTRIES = 8
+_MAX_ENTRIES = 8
 
 
 class ServedNetwork(NamedTuple):
@@ -45,18 +45,18 @@ class _Path(NamedTuple):
     peer: str
     other: str
 
-    def questions(self) -> Tuple[str, str]:
+    def lookups(self) -> Tuple[str, str]:
         """Return the arguments of `ip route get` for both directions."""
         return f"{self.host} from {self.peer} iif {self.other}", f"{self.peer} from {self.host} iif {self.interface}"
 
 
-def decision(place: ServedNetwork, cause: str, undo: str) -> Finding:
+def override_warning(place: ServedNetwork, cause: str, undo: str) -> Finding:
     """Return the warning that a foreign route or rule blocks or diverts the traffic of a network."""
     text = f"{cause} blocks or diverts traffic of {place}; a failover ends it, unless all nodes have the same"
     return warning(SUBJECT, text, f"set it on all nodes; or, if it is not meant: {undo}")
 
 
-def places(node: ExaminedNode, routing: Routing) -> List[ServedNetwork]:
+def served_networks(node: ExaminedNode, routing: Routing) -> List[ServedNetwork]:
     """Return the subnets of the VIPs, followed by the networks that are routed through them."""
     subnets = {
         IPv4Network((vip.address, vip.prefix), strict=False): vip
@@ -88,7 +88,7 @@ def examine(node: ExaminedNode, routing: Routing, partners: Dict[str, List[str]]
 
     partners: for each interface, those to which it may forward.
     """
-    every, entries, own = places(node, routing), foreign.read(node.mover.netdev), _own_addresses(node)
+    every, entries, own = served_networks(node, routing), foreign.read(node.mover.netdev), _own_addresses(node)
     first = {place.interface: place for place in reversed(every)}
     suspects = [(place, _suspects(place, entries)) for place in every if place.interface in partners]
 
@@ -111,15 +111,15 @@ def examine(node: ExaminedNode, routing: Routing, partners: Dict[str, List[str]]
         whole = paths(place, place.network)
         unexplained = [path for path in whole if not any(_is_in(end, named) for end in (path.host, path.peer))]
         if causes:
-            cause = f"the {causes[0].kind} `{causes[0].words}`" + (", among others," if causes[1:] else "")
-            yield place.interface, decision(place, cause, f"ip {causes[0].kind} delete {causes[0].words}")
+            cause = f"the {causes[0].kind} `{causes[0].arguments}`" + (", among others," if causes[1:] else "")
+            yield place.interface, override_warning(place, cause, f"ip {causes[0].kind} delete {causes[0].arguments}")
         if unexplained and broken.issuperset(whole):
             text = f"the kernel does not route between {unexplained[0].other} and {place.network} on {place.interface}"
-            advice = "; ".join(["ip rule", *("ip route get " + question for question in unexplained[0].questions())])
+            advice = "; ".join(["ip rule", *("ip route get " + question for question in unexplained[0].lookups())])
             if place is first[place.interface]:
                 # Temporary, because one of our services may be about to restore the route.
                 yield place.interface, failure(SUBJECT, text, advice, temporary=True)
-            elif not any(vip.address in node.unserved for vip in node.on(place.interface, node.routed)):
+            elif not any(vip.address in node.unserved for vip in node.vips_on(place.interface, node.routed_vips)):
                 yield place.interface, warning(SUBJECT, text, advice)
 
 
@@ -135,7 +135,7 @@ def _suspects(place: ServedNetwork, entries: Sequence[ForeignEntry]) -> List[For
         loses = (entry.network.prefixlen, -entry.metric) < (place.network.prefixlen, -routes.METRIC)
         if not is_same_way and not (entry.table == foreign.MAIN and loses):
             found.append(entry)
-    return sorted(found, key=lambda entry: entry.network.prefixlen)[:_MOST_ENTRIES]
+    return sorted(found, key=lambda entry: entry.network.prefixlen)[:_MAX_ENTRIES]
 
 
 def _is_cause(place: ServedNetwork, entry: ForeignEntry, paths: Sequence[_Path], broken: Set[_Path]) -> bool:
@@ -145,7 +145,7 @@ def _is_cause(place: ServedNetwork, entry: ForeignEntry, paths: Sequence[_Path],
 
 def _broken(paths: Set[_Path], mark: str) -> Set[_Path]:
     """Return the paths that the kernel misroutes in at least one direction. Raises ProcessError."""
-    answers = routes.ways_out({question + mark for path in paths for question in path.questions()})
+    answers = routes.outgoing_interfaces({question + mark for path in paths for question in path.lookups()})
     return {
         path
         for path in paths

@@ -4,11 +4,11 @@
 from typing import Callable, Iterator, Set
 
 from cloudvip.base.findings import Finding, defect, failure, ok, warning
-from cloudvip.base.netdev import NetdevError, dotted, sysctl
+from cloudvip.base.netdev import NetdevError, swap_dots_and_slashes, sysctl
 from cloudvip.base.process import ProcessError
 from cloudvip.core.router import gate, kernel, routes, rules
 from cloudvip.core.router.settings import Routing, routing_of
-from cloudvip.report.connections import connections, in_words, table_usage
+from cloudvip.report.connections import connections, describe_counts, table_usage
 from cloudvip.report.doctor.node import ExaminedNode
 from cloudvip.report.verdict import UNKNOWN
 
@@ -17,7 +17,7 @@ _NEARLY_FULL = 0.9
 _TABLE = "SNAT and isolation"
 
 
-def unanswered(subject: str, reason: object) -> Finding:
+def probe_failure(subject: str, reason: object) -> Finding:
     """Return a failure of kind UNKNOWN for a probe that timed out or could not run, and so proves no defect."""
     remedy = "look again; if it lasts, try that command as root, and see whether the node is overloaded"
     return failure(subject, f"unknown: {reason}", remedy, temporary=True)._replace(kind=UNKNOWN)
@@ -33,11 +33,11 @@ def examine(node: ExaminedNode) -> Iterator[Finding]:
         try:
             found = list(step(node, routing))
         except (NetdevError, ProcessError) as error:
-            found = [unanswered(subject, error)]
+            found = [probe_failure(subject, error)]
         yield from found
 
 
-def _lasts(node: ExaminedNode, is_wrong: Callable[[], object]) -> bool:
+def _persists(node: ExaminedNode, is_wrong: Callable[[], object]) -> bool:
     """Return whether `is_wrong()` holds both now and a second later, to ignore a change that is in progress."""
     if not is_wrong():
         return False
@@ -50,12 +50,12 @@ def examine_connections(node: ExaminedNode) -> Iterator[Finding]:
     """Check connection sync and the usage of the conntrack table. Problems are defects, which prevent no takeover."""
     found = connections(node.mover, node.config)
     if found and found["unknown"]:
-        yield unanswered("connections", found["problem"])
+        yield probe_failure("connections", found["problem"])
     elif found and found["problem"] and not found["catching_up"]:
-        text = f"would not all survive a failover: {found['problem']}; {in_words(found, node.config.node)}"
+        text = f"would not all survive a failover: {found['problem']}; {describe_counts(found, node.config.node)}"
         yield defect("connections", text, found["remedy"])
     elif found:
-        yield ok("connections", in_words(found, node.config.node))
+        yield ok("connections", describe_counts(found, node.config.node))
     usage = table_usage()
     if usage and usage >= _NEARLY_FULL:
         text = f"is {usage:.0%} full, and the kernel drops new connections when it is full"
@@ -67,9 +67,9 @@ def _missing(node: ExaminedNode, routing: Routing) -> Set[routes.StaticRoute]:
 
 
 def _table(node: ExaminedNode, routing: Routing) -> Iterator[Finding]:
-    if _lasts(node, lambda: not kernel.has_table(node.mover, routing, node.interfaces)):
+    if _persists(node, lambda: not kernel.has_table(node.mover, routing, node.interfaces)):
         text = f"the table {rules.TABLE} of nftables is not as the configuration says"
-        yield node.cannot_serve(node.routed, failure(_TABLE, text, _REPAIR, temporary=True))
+        yield node.cannot_serve(node.routed_vips, failure(_TABLE, text, _REPAIR, temporary=True))
         return
     for vip in routing.translated:
         yield ok("SNAT", f"traffic routed into {vip.interface} gets the source address {vip.address}")
@@ -83,24 +83,28 @@ def _table(node: ExaminedNode, routing: Routing) -> Iterator[Finding]:
 def _gate(node: ExaminedNode, routing: Routing) -> Iterator[Finding]:
     """Check the XFRM policies that make the router stop forwarding if its nftables table is flushed."""
     text = "would be bypassed after a flush of the rules: "
-    if _lasts(node, lambda: gate.policies(routing.snat_addresses) - gate.read(node.mover.netdev)):
+    if _persists(node, lambda: gate.policies(routing.snat_addresses) - gate.read(node.mover.netdev)):
         yield warning(_TABLE, text + "the router's XFRM policies are missing", _REPAIR)
-    for setting in (f"conf/{name}/disable_policy" for name in ("all", *routing.names(node.interfaces))):
+    for setting in (f"conf/{name}/disable_policy" for name in ("all", *routing.interface_names(node.interfaces))):
         if sysctl(setting) == "1":
-            key = "net.ipv4." + dotted(setting)
+            key = "net.ipv4." + swap_dots_and_slashes(setting)
             yield warning(_TABLE, f"{text}{key} is set", f"sysctl -w {key}=0, and the same in /etc/sysctl.d")
 
 
 def _routes(node: ExaminedNode, routing: Routing) -> Iterator[Finding]:
     names = {network.destination: network.name for subnet in routing.subnets for network in subnet.networks}
-    is_missing = _lasts(node, lambda: _missing(node, routing))
+    is_missing = _persists(node, lambda: _missing(node, routing))
     wanted, present = routes.wanted(routing, node.interfaces), routes.read(node.mover.netdev)
     if is_missing and wanted - present:
         first, *more = sorted(wanted - present)
         text = f"{names[first.destination]} has no route {first}" + (
             f", and {len(more)} more routes are missing" if more else ""
         )
-        vips = (vip for name in {route.interface for route in wanted - present} for vip in node.on(name, node.routed))
+        vips = (
+            vip
+            for name in {route.interface for route in wanted - present}
+            for vip in node.vips_on(name, node.routed_vips)
+        )
         yield node.cannot_serve(vips, failure("routes", text, _REPAIR, temporary=True))
     elif names:
         yield ok("routes", f"to {len(names)} network{'s' if len(names) > 1 else ''}")

@@ -8,7 +8,7 @@ from cloudvip.base.findings import PLAYBOOK, Finding, failure, ok, warning
 from cloudvip.base.interfaces import PRIORITY, InterfaceConfigurator, differences, vip_interfaces, without_leftovers
 from cloudvip.base.netdev import Ip, NetdevError, find
 from cloudvip.report.doctor.node import ExaminedNode
-from cloudvip.report.doctor.router import unanswered
+from cloudvip.report.doctor.router import probe_failure
 
 # Sample clients for route lookups. Documentation addresses are in no local subnet, so they are routed like external
 # clients. There are two for each IP version, because a foreign route may divert one of them.
@@ -26,7 +26,7 @@ def examine(node: ExaminedNode) -> Iterator[Finding]:
         wrong = differences(desired, current) if current else []
         harmful = set(wrong).intersection(differences(desired, without_leftovers(desired, current)) if current else ())
     except NetdevError as error:
-        yield unanswered(subject, error)
+        yield probe_failure(subject, error)
         return
     for text in wrong:
         # Temporary, because a systemd timer also runs `cloudvip interfaces apply`.
@@ -67,7 +67,7 @@ def _misrouted(node: ExaminedNode) -> Iterator[Finding]:
 def _device(client: str, address: str) -> str:
     """Return the interface through which packets from `address` to `client` leave, or "" if there is no route."""
     try:
-        (way,) = json.loads(Ip().ask("-json", "route", "get", client, "from", address))
+        (way,) = json.loads(Ip().query("-json", "route", "get", client, "from", address))
         return str(way["dev"])
     except (NetdevError, ValueError, KeyError, TypeError):
         return ""

@@ -13,12 +13,12 @@ LIMIT, OFF, RUN = "limit", "off", "run"
 _FILE = "stays-"
 
 
-def note(mover: Mover, group: str, why: str) -> None:
+def store_cause(mover: Mover, group: str, why: str) -> None:
     """Store why the health service keeps a group on this node instead of giving way. Raises OSError."""
     mover.state.write(_FILE + group, {"cause": why})
 
 
-def forget(mover: Mover, group: str) -> None:
+def clear_cause(mover: Mover, group: str) -> None:
     """Delete the stored cause for which a group stays on this node. Raises OSError."""
     mover.state.remove(_FILE + group)
 
