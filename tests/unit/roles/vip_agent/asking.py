@@ -88,5 +88,5 @@ class Cluster(VerdictChannel):
     def steering(self, _mover, _config, _group, target):
         return SimpleNamespace(source="n1", target=target or ("n2" if self.chooses_target else ""))
 
-    def targets(self, is_hurried=False):
-        return targets.MoveTargets(self, self.mover, self.config, is_hurried)
+    def targets(self, at_shutdown=False):
+        return targets.MoveTargets(self, self.mover, self.config, at_shutdown)

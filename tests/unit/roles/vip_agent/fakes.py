@@ -106,7 +106,7 @@ class FakeDriver(Driver):
         self.sent: list[str] = []
         self.elsewhere: set[str] = set()
         self.meanwhile: Callable[[], object] | None = None
-        self.may_send: Callable[[], str] = str
+        self.abort_reason: Callable[[], str] = str
         self.note = note
         self.told: list[float] = []
 
@@ -115,15 +115,15 @@ class FakeDriver(Driver):
         vips: Sequence[Vip],
         deadline: Deadline,
         done: Callable[[AssignResult], None],
-        may_send: Callable[[], str],
+        abort_reason: Callable[[], str],
     ) -> None:
         del deadline
-        self.may_send = may_send
+        self.abort_reason = abort_reason
         if self.meanwhile:
             self.sent.clear()
             self.meanwhile()
         for item in vips:
-            refusal = may_send()
+            refusal = abort_reason()
             if not refusal:
                 self.sent.append(item.address)
             error = CloudError(ErrorKind.FATAL, refusal) if refusal else None

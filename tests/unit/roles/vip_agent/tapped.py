@@ -138,7 +138,7 @@ class TappedCloud:
         headers: dict[str, str],
         body: bytes,
         timeout: float,
-        may_send: Callable[[], str] | None = None,
+        abort_reason: Callable[[], str] | None = None,
     ) -> Response:
         """Stands in for Endpoint.call."""
         if endpoint.netloc == urlsplit(self.lab.metadata_url("vr1")).netloc:
@@ -147,14 +147,14 @@ class TappedCloud:
                 return Response(404, {}, b"")
         # Threads that an earlier test has left behind use the same cloud, but the authority in their own directory.
         if vars(endpoint)["_ca_bundle"] != str(self.ca_file):
-            return _SEND(endpoint, method, target, headers, body, timeout, may_send)
+            return _SEND(endpoint, method, target, headers, body, timeout, abort_reason)
         if self.down:
             raise CloudError(ErrorKind.RETRYABLE, f"{endpoint.netloc}: Connection refused")
         url, request = urlsplit(target), Request(method, target, headers, body)
         call = Call(method, url.path, parse_qs(url.query), json.loads(body or "null"), request)
 
         def record() -> str:
-            refusal = may_send() if may_send else ""
+            refusal = abort_reason() if abort_reason else ""
             if not refusal:
                 self.calls.append(call)
             return refusal

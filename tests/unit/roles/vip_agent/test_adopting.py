@@ -134,31 +134,31 @@ def test_an_engine_that_has_not_learnt_the_new_name_of_a_group_can_still_start_i
     assert bench.mover.monitor("main", False).outcome is Outcome.SUCCESS
 
 
-def start_with_pacemaker(bench, is_told):
-    revision = bench.mover.config().group("main").revision if is_told else "before"
+def start_with_pacemaker(bench, engine_knows):
+    revision = bench.mover.config().group("main").revision if engine_knows else "before"
     environment = {"OCF_RESKEY_group": "main", "OCF_RESKEY_revision": revision}
     ocf.main(["vips", "start"], environment, io.StringIO(), io.StringIO(), lambda: bench.mover)
 
 
-def start_with_keepalived(bench, is_told):
-    if is_told:
+def start_with_keepalived(bench, engine_knows):
+    if engine_knows:
         bench.state.write("vrrp-edge", {"word": "BACKUP"})
     worker = VrrpWorker(bench.mover, "main")
     worker.promote()
     worker.step()
 
 
-@pytest.mark.parametrize("is_told", [False, True])
+@pytest.mark.parametrize("engine_knows", [False, True])
 @pytest.mark.parametrize("start", [start_with_pacemaker, start_with_keepalived])
-def test_a_vip_fails_over_with_its_old_group_until_the_engine_knows_the_new_one(bench, start, is_told):
+def test_a_vip_fails_over_with_its_old_group_until_the_engine_knows_the_new_one(bench, start, engine_knows):
     bench.configure(TRANSIT, edge=[POD1])
     config = json.loads(bench.config_file.read_text())
     bench.config_file.write_text(json.dumps(with_former_groups(config, {"main": [POD1["address"]]})))
 
-    start(bench, is_told)
+    start(bench, engine_knows)
 
     assert bench.has(TRANSIT["address"])
-    assert bench.has(POD1["address"]) is not is_told
+    assert bench.has(POD1["address"]) is not engine_knows
 
 
 @pytest.mark.parametrize("holds", [True, False])

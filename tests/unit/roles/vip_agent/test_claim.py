@@ -217,7 +217,7 @@ def test_an_address_that_the_interface_does_not_take_is_left_where_it_is(bench: 
     bench.ip.stuck.add(POD1["address"])
     client = FakeDriver()
     mover = Mover(str(bench.config_file), bench.state, bench.mover.netdev, bench.log, bench.clock, lambda *_: client)
-    client.meanwhile = lambda: wait_for(lambda: bool(client.may_send()))
+    client.meanwhile = lambda: wait_for(lambda: bool(client.abort_reason()))
 
     result = mover.claim("main", 50)
 

@@ -118,7 +118,7 @@ class World(FakeClock):
         _headers: dict[str, str],
         _body: bytes,
         timeout: float,
-        may_send: Callable[[], str] | None = None,
+        abort_reason: Callable[[], str] | None = None,
     ) -> Response:
         """A call of Keystone or Nova, in the place of `Endpoint.call`."""
         began, (down, up) = self.time, self.split.down[threading.current_thread().name]
@@ -127,8 +127,8 @@ class World(FakeClock):
             self.sleep(min(timeout, up - self.time) if self.split.hang else 0)
             if not self.split.hang or self.time - began >= timeout:
                 raise CloudError(ErrorKind.RETRYABLE, "no answer")
-        if may_send and may_send():
-            raise CloudError(ErrorKind.FATAL, may_send())
+        if abort_reason and abort_reason():
+            raise CloudError(ErrorKind.FATAL, abort_reason())
         self.sleep(self.chance.uniform(0, 0.7))
         status, body = self._carry_out(method, target)
         date = formatdate(self.start + self.time, usegmt=True)

@@ -218,13 +218,13 @@ def test_what_a_person_released_is_claimed_again(holder: World) -> None:
 
 
 def test_while_the_engines_are_switched_a_release_waits_for_the_other_one(holder: World) -> None:
-    assert not holder.schedule.demote(holder.now, spare=30)
+    assert not holder.schedule.demote(holder.now, delay=30)
 
     assert holder.pass_time(60) == [(30.0, GroupTask.RELEASE)]
 
 
 def test_a_release_that_waits_is_void_when_it_is_master_again(holder: World) -> None:
-    holder.schedule.demote(holder.now, spare=30)
+    holder.schedule.demote(holder.now, delay=30)
     holder.pass_time(2)
     holder.schedule.promote(holder.now)
 

@@ -188,7 +188,7 @@ def test_audit(
 def test_audit_does_not_take_back_what_was_taken_back_too_often() -> None:
     observations = [seen(A, cloud=ELSEWHERE), seen(B, cloud=ELSEWHERE), seen(C, cloud=HERE)]
 
-    decision = decide(Operation.AUDIT, observations, repair=True, not_again=["10.0.0.4"])
+    decision = decide(Operation.AUDIT, observations, repair=True, no_reclaim=["10.0.0.4"])
 
     assert (decision.outcome, decision.assign) == (OK, (B,))
     assert "10.0.0.4 on ens5" in decision.reason

@@ -83,7 +83,7 @@ def test_a_slow_examination_is_awaited_while_the_unfit_node_stays_the_last_choic
     assert three.targets().steering("main", "").target == "n3"
     assert three.peers["n2"].responder.last_choice(False)
     with pytest.raises(MoveError, match=r"n3 .*has not finished"):
-        three.targets(is_hurried=True).steering("main", "")
+        three.targets(at_shutdown=True).steering("main", "")
 
 
 def test_a_defect_that_the_holder_has_too_is_no_objection(pair):

@@ -152,8 +152,8 @@ class CheckTrial:
         Failures count only after the service's start period. A service that does not start is also a failure.
         """
         check = service["check"]
-        patience = check["start_period"] + _MONITOR_SECONDS
-        end, latest, reason = time.monotonic() + patience, time.monotonic() + _TRANSITION_SECONDS, ""
+        timeout = check["start_period"] + _MONITOR_SECONDS
+        end, latest, reason = time.monotonic() + timeout, time.monotonic() + _TRANSITION_SECONDS, ""
         while time.monotonic() < end:
             result = self._state.read(file)
             if result and result["check"] == check:
@@ -163,7 +163,7 @@ class CheckTrial:
                     return reason
             elif not reason and any(self._unit(other).active_state() == "activating" for other in self._services):
                 # Extend the wait while a managed service is still starting: this one may have to wait for it.
-                end = min(time.monotonic() + patience, latest)
+                end = min(time.monotonic() + timeout, latest)
             time.sleep(CHECK_PAUSE)
         state = self._unit(service).active_state()
         return reason or ("the cluster does not watch the service" if state in RUNNING else f"the service is {state}")

@@ -171,7 +171,7 @@ class Config(NamedTuple):
             raise ConfigError(f"group {name!r} is not configured on this node; expected one of: {expected}")
         return self.groups[name]
 
-    def group_to_start(self, name: str, is_told: EngineKnows = engine_always_knows) -> Group:
+    def group_to_start(self, name: str, engine_knows: EngineKnows = engine_always_knows) -> Group:
         """Return the group to claim when the engine starts `name`. Raises ConfigError.
 
         A playbook run updates the nodes before the engine. So the engine may still use a group's former name, or not
@@ -179,7 +179,7 @@ class Config(NamedTuple):
         """
         left = self.former_groups.get(name) or ()
         old = self.groups.get(name)
-        awaited = [new for new in self.groups.values() if left and not (old and is_told(old, new))]
+        awaited = [new for new in self.groups.values() if left and not (old and engine_knows(old, new))]
         kept = tuple(vip for new in awaited for vip in new.vips if vip.address in left)
         return Group(name, "former", (old.vips if old else ()) + kept) if kept else self.group(name)
 

@@ -170,14 +170,14 @@ def _routes(interface: VipInterface, name: str, main: Sequence[KernelRoute]) -> 
     return list(by_destination.values())
 
 
-def _rules(interface: VipInterface, inside: bool) -> List[PolicyRule]:
+def _rules(interface: VipInterface, main_first: bool) -> List[PolicyRule]:
     sources = (interface.address, *interface.vips) if interface.mtu else interface.vips
     rules = [PolicyRule(source, interface.table, PRIORITY) for source in sources]
-    return rules + [PolicyRule(source, _MAIN, _MAIN_FIRST, ":" in source) for source in sources if inside]
+    return rules + [PolicyRule(source, _MAIN, _MAIN_FIRST, ":" in source) for source in sources if main_first]
 
 
 def _local_ipv6_routes(
-    interface: VipInterface, main: Sequence[KernelRoute], outside: Collection[str]
+    interface: VipInterface, main: Sequence[KernelRoute], cloud_links: Collection[str]
 ) -> List[KernelRoute]:
     """Return copies, for the interface's table, of the main table's IPv6 routes to containers and VPNs.
 
@@ -187,11 +187,11 @@ def _local_ipv6_routes(
     """
     if not any(":" in vip for vip in interface.vips):
         return []
-    shared = {interface.ipv6[0], *(route.destination for route in main if route.interface in outside)}
-    inside = {r.destination: r for r in reversed(main) if ":" in r.destination and r.destination not in shared}
+    shared = {interface.ipv6[0], *(route.destination for route in main if route.interface in cloud_links)}
+    local = {r.destination: r for r in reversed(main) if ":" in r.destination and r.destination not in shared}
     return [
         r._replace(table=interface.table)
-        for to, r in inside.items()
+        for to, r in local.items()
         if ipaddress.ip_network(to).prefixlen > _SUPPRESSED_PREFIX
     ]
 
@@ -296,7 +296,7 @@ def differences(desired: Sequence[VipInterface], current: KernelState) -> List[s
 
 def without_leftovers(desired: Sequence[VipInterface], current: KernelState) -> KernelState:
     """Return the kernel's state without the rules and routes of removed VIPs and interfaces, which no reply uses."""
-    wanted = [rule for interface in desired for rule in _rules(interface, inside=False)]
+    wanted = [rule for interface in desired for rule in _rules(interface, main_first=False)]
     sources, tables = {rule.source for rule in wanted}, {(rule.table, ":" in rule.source) for rule in wanted}
     return current._replace(
         # A rule for a whole network may match a VIP.

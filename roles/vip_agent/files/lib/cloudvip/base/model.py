@@ -217,11 +217,11 @@ def _claim(observations: Sequence[Observation]) -> Decision:
 
 def _apply(observations: Sequence[Observation]) -> Decision:
     new = [s for s in observations if s.wanted and not s.claimed]
-    able = [s for s in new if not _link_fault(s)]
+    servable = [s for s in new if not _link_fault(s)]
     return Decision(
         Outcome.SUCCESS,
-        assign=tuple(s.vip for s in able),
-        add=tuple(s.vip for s in able if s.local is not Presence.HERE),
+        assign=tuple(s.vip for s in servable),
+        add=tuple(s.vip for s in servable if s.local is not Presence.HERE),
         remove=tuple(s.vip for s in observations if not s.wanted),
         refused=tuple((s.vip, _link_fault(s)) for s in new if _link_fault(s)),
     )
@@ -264,7 +264,7 @@ def _monitor(observations: Sequence[Observation], interrupted: bool, repair: boo
 
 
 def _audit(
-    observations: Sequence[Observation], interrupted: bool, repair: bool, not_again: Container[str], exclusive: bool
+    observations: Sequence[Observation], interrupted: bool, repair: bool, no_reclaim: Container[str], exclusive: bool
 ) -> Decision:
     local = _monitor(observations, interrupted, repair, exclusive)
     if local.outcome is not Outcome.SUCCESS:
@@ -290,7 +290,7 @@ def _audit(
     # them back only if it is no takeover: the cloud still delivers a VIP here, or none to another node. In a
     # non-exclusive network, an address cannot be taken away from another node.
     held = repair and exclusive and is_unrivalled
-    assign = tuple(s.vip for s in lost if held and s.vip.address not in not_again)
+    assign = tuple(s.vip for s in lost if held and s.vip.address not in no_reclaim)
     return Decision(Outcome.SUCCESS, reason, assign=assign)
 
 
@@ -299,14 +299,14 @@ def decide(
     observations: Sequence[Observation],
     interrupted: bool = False,
     repair: bool = False,
-    not_again: Container[str] = (),
+    no_reclaim: Container[str] = (),
     exclusive: bool = True,
 ) -> Decision:
     """Return the actions and the outcome of `operation` for the VIPs of one group.
 
     interrupted: the group's last claim began but never finished.
     repair: a monitor or an audit may make changes, instead of only reporting.
-    not_again: addresses that an audit must not take back now.
+    no_reclaim: addresses that an audit must not take back now.
     exclusive: whether the cloud delivers an address to one node only.
     """
     if operation is Operation.CLAIM:
@@ -317,5 +317,5 @@ def decide(
     if operation is Operation.APPLY:
         return _apply(observations)
     if operation is Operation.AUDIT:
-        return _audit(observations, interrupted, repair, not_again, exclusive)
+        return _audit(observations, interrupted, repair, no_reclaim, exclusive)
     return _monitor(observations, interrupted, repair, exclusive)

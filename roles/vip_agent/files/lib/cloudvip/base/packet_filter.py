@@ -97,8 +97,8 @@ class BaseChain(NamedTuple):
 
     def drops(self) -> bool:
         """Return whether this chain is certain to drop the packet."""
-        ends = self._verdicts(self.chain)
-        return _ACCEPT not in ends and not (_RETURN in ends and self.policy == _ACCEPT)
+        verdicts = self._verdicts(self.chain)
+        return _ACCEPT not in verdicts and not (_RETURN in verdicts and self.policy == _ACCEPT)
 
     def blocks(self, chain: str, field: str) -> Iterator[IPv4Network]:
         """Yield the networks that `chain`, or a chain it jumps to, always drops as "source" or "destination"."""
@@ -111,17 +111,17 @@ class BaseChain(NamedTuple):
 
     def _verdicts(self, chain: str) -> Set[str]:
         """Return the verdicts that the packet can reach in `chain`: any of accept, drop and return."""
-        ends: Set[str] = set()
+        verdicts: Set[str] = set()
         for rule in self.chains[chain]:
             # Skip non-terminating targets such as LOG, after which the packet continues to the next rule.
             if rule.matches is False or rule.verdict not in (_ACCEPT, _DROP, _RETURN, *self.chains):
                 continue
             found = self._verdicts(rule.verdict) if rule.verdict in self.chains else {rule.verdict}
             goes_on = rule.verdict in self.chains and not rule.goto and _RETURN in found
-            ends |= found - {_RETURN} if goes_on else found
+            verdicts |= found - {_RETURN} if goes_on else found
             if rule.matches and not goes_on:
-                return ends
-        return ends | {_RETURN}
+                return verdicts
+        return verdicts | {_RETURN}
 
 
 def dropped_packets(packets: Iterable[Packet]) -> Dict[Packet, BaseChain]:
@@ -245,10 +245,10 @@ def _iptables(program: str, text: str, packet: Packet) -> Iterator[BaseChain]:
 
 def _iptables_rule(words: Sequence[str], packet: Packet) -> FirewallRule:
     matches: List[Optional[bool]] = []
-    place, named = 0, ("", "")
-    while place < len(words):
-        word, value = words[place], "".join(words[place + 1 : place + 2])
-        expected = words[place - 1] != "!" if place else True
+    index, named = 0, ("", "")
+    while index < len(words):
+        word, value = words[index], "".join(words[index + 1 : index + 2])
+        expected = words[index - 1] != "!" if index else True
         if word in ("-j", "-g"):
             return FirewallRule(
                 _all(matches), _VERDICTS.get(value, value), word == "-g", _deciding_networks(matches, *named)
@@ -265,7 +265,7 @@ def _iptables_rule(words: Sequence[str], packet: Packet) -> FirewallRule:
         elif word not in ("-m", "--comment", "!"):
             matches.append(None)
         # Not every option has a value.
-        place += 1 if word == "!" or (word != "--comment" and value.startswith(("-", "!"))) else 2
+        index += 1 if word == "!" or (word != "--comment" and value.startswith(("-", "!"))) else 2
     return FirewallRule(_all(matches), "")
 
 

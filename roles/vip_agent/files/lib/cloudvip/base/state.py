@@ -86,16 +86,16 @@ class State:
             finally:
                 os.close(directory)
 
-    def spool(self, box: str, name: str, data: Any) -> None:
-        """Write a file atomically into the spool subdirectory `box`, which a service watches. Raises OSError."""
+    def spool(self, folder: str, name: str, data: Any) -> None:
+        """Write a file atomically into the spool subdirectory `folder`, which a service watches. Raises OSError."""
         self.write(name, data)
-        target = self.subdirectory(box).path(name)
+        target = self.subdirectory(folder).path(name)
         os.makedirs(os.path.dirname(target), mode=0o700, exist_ok=True)
         os.replace(self.path(name), target)
 
-    def subdirectory(self, box: str) -> "State":
-        """Return a State for the subdirectory `box`."""
-        return State(os.path.join(self._directory, box))
+    def subdirectory(self, folder: str) -> "State":
+        """Return a State for the subdirectory `folder`."""
+        return State(os.path.join(self._directory, folder))
 
     def names(self) -> List[str]:
         """Return the sorted names of the state files, without the suffix."""

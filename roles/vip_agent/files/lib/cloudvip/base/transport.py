@@ -119,7 +119,7 @@ class Endpoint:
         url: str,
         ca_bundle: Optional[str] = None,
         state: Optional[State] = None,
-        client: Optional[TlsOptions] = None,
+        tls_options: Optional[TlsOptions] = None,
     ) -> None:
         match = _URL.match(url)
         scheme, netloc, host, port, path = match.groups() if match else ("", "", "", None, "")
@@ -129,7 +129,7 @@ class Endpoint:
         self._host = host.strip("[]")
         self._port = int(port or (443 if self._tls else 80))
         self._ca_bundle = ca_bundle
-        self._tls_options = client or TlsOptions()
+        self._tls_options = tls_options or TlsOptions()
         self._state = state
         self._cache_file = "endpoint-" + self._host
         self._context: Optional[ssl.SSLContext] = None
@@ -142,15 +142,15 @@ class Endpoint:
         headers: Dict[str, str],
         body: bytes,
         timeout: float,
-        may_send: Optional[Callable[[], str]] = None,
+        abort_reason: Optional[Callable[[], str]] = None,
     ) -> Response:
         """Send one request and return the response, whatever its status.
 
         timeout: seconds for the whole call, however slowly the server sends.
-        may_send: called after connecting, just before sending. A non-empty result cancels the request, and is the
+        abort_reason: called after connecting, just before sending. A non-empty result cancels the request, and is the
             reason.
-        Raises CloudError: RETRYABLE if there is no response, FATAL if `may_send` cancelled the request or the server's
-        certificate is not trusted.
+        Raises CloudError: RETRYABLE if there is no response, FATAL if `abort_reason` cancelled the request or the
+        server's certificate is not trusted.
         """
         end = time.monotonic() + timeout
         try:
@@ -160,7 +160,7 @@ class Endpoint:
                 raise ValueError("a line break in a header")
             request = "\r\n".join([*lines, "\r\n"]).encode("ascii") + body
             with contextlib.closing(self._establish(end)) as connection:
-                refusal = may_send() if may_send else ""
+                refusal = abort_reason() if abort_reason else ""
                 if refusal:
                     raise CloudError(ErrorKind.FATAL, refusal)
                 connection.settimeout(time_left(end))
@@ -186,15 +186,15 @@ class Endpoint:
             raise OSError((str(error) or type(error).__name__) + note) from error
 
     def _connect(self, end: float) -> socket.socket:
-        remembered = self._cached_addresses()
+        cached = self._cached_addresses()
         try:
-            return self._open(remembered or self._resolve(end), end)
+            return self._open(cached or self._resolve(end), end)
         except (OSError, ValueError):
             # Resolve the name again. This also covers a cached address that now belongs to another server.
             fresh: List[str] = []
             with contextlib.suppress(OSError):
-                fresh = [address for address in self._resolve(end) if address not in remembered]
-            if not remembered or not fresh:
+                fresh = [address for address in self._resolve(end) if address not in cached]
+            if not cached or not fresh:
                 raise
         return self._open(fresh, end)
 
@@ -223,14 +223,14 @@ class Endpoint:
     def _resolve(self, end: float) -> List[str]:
         found: List[Any] = []
 
-        def ask() -> None:
+        def look_up() -> None:
             try:
                 found.append(socket.getaddrinfo(self._host, self._port, type=socket.SOCK_STREAM))
             except (OSError, UnicodeError) as error:
                 found.append(error)
 
         # Resolve in a thread, because getaddrinfo() has no timeout.
-        crash.start_thread(ask, lambda text: found.append(OSError(text))).join(time_left(end))
+        crash.start_thread(look_up, lambda text: found.append(OSError(text))).join(time_left(end))
         answer = found[0] if found else OSError(f"{self._host}: no answer from DNS in time")
         if isinstance(answer, Exception):
             raise answer
@@ -274,14 +274,14 @@ def _context_with_ca(ca_bundle: Optional[str]) -> ssl.SSLContext:
     return context
 
 
-def _load_client_certificate(context: ssl.SSLContext, client: TlsOptions) -> ssl.SSLContext:
+def _load_client_certificate(context: ssl.SSLContext, tls_options: TlsOptions) -> ssl.SSLContext:
     """Load the client certificate, if any, into the TLS context, and return the context. Raises CloudError."""
-    if client.certfile:
+    if tls_options.certfile:
         try:
             # Without a password argument, OpenSSL would prompt on the terminal if the key is encrypted.
-            context.load_cert_chain(client.certfile, client.keyfile, password="")
+            context.load_cert_chain(tls_options.certfile, tls_options.keyfile, password="")
         except OSError as error:
-            files = " and ".join(filter(None, (client.certfile, client.keyfile)))
+            files = " and ".join(filter(None, (tls_options.certfile, tls_options.keyfile)))
             raise CloudError(ErrorKind.FATAL, f"the certificate and key in {files} cannot be read: {error}") from error
     return context
 

@@ -61,10 +61,10 @@ def run(work: Callable[[Foreground], int], seconds: Optional[float], output: Tex
             if not part:
                 return None
             *lines, rest = (rest + part).split(b"\n")
-            for said in map(json.loads, lines):
-                if isinstance(said, int):
-                    return said
-                text, is_failure = said
+            for message in map(json.loads, lines):
+                if isinstance(message, int):
+                    return message
+                text, is_failure = message
                 (errors if is_failure else output).write(("cloudvip: " if is_failure else "") + text + "\n")
                 output.flush()
     except KeyboardInterrupt:
@@ -75,7 +75,7 @@ def run(work: Callable[[Foreground], int], seconds: Optional[float], output: Tex
     return STILL_RUNNING
 
 
-def _work(work: Callable[[Foreground], int], person: Foreground) -> None:
+def _work(work: Callable[[Foreground], int], foreground: Foreground) -> None:
     os.setsid()
     # Turn SIGTERM into SystemExit, so that `work` can clean up.
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))
@@ -83,10 +83,10 @@ def _work(work: Callable[[Foreground], int], person: Foreground) -> None:
     for stream in range(3):
         os.dup2(null, stream)
     try:
-        person.exit_with(work(person))
+        foreground.exit_with(work(foreground))
     except (ConfigError, MoveError, NetdevError, ProcessError, OSError) as error:
-        person.print_line(str(error), True)
-        person.exit_with(1)
+        foreground.print_line(str(error), True)
+        foreground.exit_with(1)
     except Exception as error:
-        person.print_line(f"{crash.report(error)}; {crash.REMEDY}", True)
-        person.exit_with(1)
+        foreground.print_line(f"{crash.report(error)}; {crash.REMEDY}", True)
+        foreground.exit_with(1)

@@ -103,11 +103,11 @@ def _examine(mover: Mover, config: Config, steerings: Dict[str, Steering]) -> No
 
 
 def _move(call: Invocation, config: Config, steerings: Dict[str, Steering]) -> int:
-    def work(person: background.Foreground) -> int:
+    def work(foreground: background.Foreground) -> int:
         try:
             _examine(call.mover, config, steerings)
         except MoveError as error:
-            person.print_line(f"{error}. Nothing was moved.", True)
+            foreground.print_line(f"{error}. Nothing was moved.", True)
             return _REFUSED
         failures = []
 
@@ -115,7 +115,7 @@ def _move(call: Invocation, config: Config, steerings: Dict[str, Steering]) -> i
             failures.append(each.failure)
             text = each.result or f"a move has failed: {each.failure}"
             (call.mover.log.warning if each.failure else call.mover.log.info)("move: " + text)
-            person.print_line(text, bool(each.failure))
+            foreground.print_line(text, bool(each.failure))
 
         move(call.mover, config, steerings, ended, call.options.at_shutdown)
         return int(any(failures))
@@ -135,8 +135,8 @@ def _stand_aside(call: Invocation, config: Config, groups: Sequence[str]) -> int
     if not call.options.group:
         raise MoveError("--stand-aside needs a group")
 
-    def work(person: background.Foreground) -> int:
-        active_engine(config).stand_aside(call.mover, config, groups[0], lambda: person.exit_with(0))
+    def work(foreground: background.Foreground) -> int:
+        active_engine(config).stand_aside(call.mover, config, groups[0], lambda: foreground.exit_with(0))
         return 0
 
     status = background.run(work, None, call.output, call.errors)

@@ -28,10 +28,10 @@ class MoveTargets:
     The methods raise ProcessError and OSError.
     """
 
-    def __init__(self, engine: Engine, mover: Mover, config: Config, is_hurried: bool = False) -> None:
+    def __init__(self, engine: Engine, mover: Mover, config: Config, at_shutdown: bool = False) -> None:
         self._engine, self._mover, self._config = engine, mover, config
         self._deadline = Deadline(mover.clock, _WAIT_SECONDS)
-        self._seconds = SHORT_VERDICT_TIMEOUT if is_hurried else VERDICT_TIMEOUT
+        self._seconds = SHORT_VERDICT_TIMEOUT if at_shutdown else VERDICT_TIMEOUT
         self._queried: Set[str] = set()
         self._health: Dict[str, HealthMessage] = {}
         self._verdicts: Dict[str, Sequence[VerdictReason]] = {}
@@ -52,12 +52,12 @@ class MoveTargets:
         if steering.source == wanted or not nodes:
             return steering
         try:
-            fit = self.eligible(group, steering.source, nodes)
+            eligible = self.eligible(group, steering.source, nodes)
         except MoveError as error:
             raise MoveError(f"{error}. To insist: cloudvip move {group} --force") from None
-        if wanted or not engine.chooses_target or steering.target in fit:
+        if wanted or not engine.chooses_target or steering.target in eligible:
             return steering
-        return steering_to(engine, mover, config, group, fit)
+        return steering_to(engine, mover, config, group, eligible)
 
     def eligible(self, group: str, source: str, nodes: Sequence[str]) -> List[str]:
         """Return the nodes that can take the group from `source`, waiting a while for temporary objections to clear.
@@ -71,11 +71,11 @@ class MoveTargets:
                 raise MoveError(f"a run has not finished moving VIPs out of group {name}: run site.yml")
         while True:
             found = self.objections(group, source, nodes)
-            fit = [node for node in nodes if not found[node]]
-            if fit:
-                return sorted(fit, key=lambda node: node not in self._health)
-            may_heal = any(all(reason.temporary for reason in reasons) for reasons in found.values())
-            if not may_heal or self._deadline.remaining() <= 0:
+            eligible = [node for node in nodes if not found[node]]
+            if eligible:
+                return sorted(eligible, key=lambda node: node not in self._health)
+            is_temporary = any(all(reason.temporary for reason in reasons) for reasons in found.values())
+            if not is_temporary or self._deadline.remaining() <= 0:
                 raise MoveError(_refusal(found) or "the cluster has no other node")
             self._mover.clock.sleep(_PAUSE)
             self._queried.clear()
@@ -102,8 +102,8 @@ class MoveTargets:
             self._health = exchange.query()
         others = [node for node in nodes if node != config.node]
         self._verdicts = inquire(self._engine, mover, config, others, self._health, self._seconds)
-        shared = connections(mover, config)
-        self._health[config.node] = health_of(mover, config)._replace(connections=shared["problem"] if shared else "")
+        sync = connections(mover, config)
+        self._health[config.node] = health_of(mover, config)._replace(connections=sync["problem"] if sync else "")
         self._queried = set(nodes)
 
 

@@ -64,22 +64,22 @@ class DevicePower(Power):
 
     def state(self, instance_id: str, deadline: Deadline) -> str:
         """Query the node's fence device, and return ON or OFF."""
-        status, said = self._run(instance_id, "status", min(ANSWER_SECONDS, deadline.remaining()))
-        if status != 0 and not (status == _IS_OFF and "status: off" in said.lower()):
-            raise self._failure(instance_id, status, said)
+        status, output = self._run(instance_id, "status", min(ANSWER_SECONDS, deadline.remaining()))
+        if status != 0 and not (status == _IS_OFF and "status: off" in output.lower()):
+            raise self._failure(instance_id, status, output)
         self.queried_uptime, self.response_time = self.clock.uptime(), self.clock.now()
         return OFF if status else ON
 
     def act(
-        self, instance_id: str, action: str, deadline: Deadline, may_send: Optional[Callable[[], str]] = None
+        self, instance_id: str, action: str, deadline: Deadline, abort_reason: Optional[Callable[[], str]] = None
     ) -> str:
         """Switch the node on or off, and return the new state. The fence agent blocks until the switch is done."""
-        refusal = may_send() if may_send else ""
+        refusal = abort_reason() if abort_reason else ""
         if refusal:
             raise CloudError(ErrorKind.FATAL, refusal)
-        status, said = self._run(instance_id, action, deadline.remaining())
+        status, output = self._run(instance_id, action, deadline.remaining())
         if status != 0:
-            raise self._failure(instance_id, status, said)
+            raise self._failure(instance_id, status, output)
         return action
 
     def _run(self, node: str, action: str, seconds: float) -> Tuple[int, str]:
@@ -94,13 +94,13 @@ class DevicePower(Power):
                 del options[name]
         return _call(device.agent, options, deadline)
 
-    def _failure(self, node: str, status: int, said: str) -> CloudError:
+    def _failure(self, node: str, status: int, output: str) -> CloudError:
         """Return a CloudError with the output of a failed fence agent, with the secrets masked."""
         device = self.devices[node]
         for secret in device.secrets:
-            said = said.replace(secret, "...")
-        words = " ".join(said.split())[-500:] or f"it ended with status {status}"
-        return CloudError(ErrorKind.RETRYABLE, f"{os.path.basename(device.agent)}: {words}")
+            output = output.replace(secret, "...")
+        text = " ".join(output.split())[-500:] or f"it ended with status {status}"
+        return CloudError(ErrorKind.RETRYABLE, f"{os.path.basename(device.agent)}: {text}")
 
 
 class DeviceFenceDriver(FenceDriver):

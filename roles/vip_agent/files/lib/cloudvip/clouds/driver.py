@@ -86,8 +86,8 @@ class Location(NamedTuple):
 
 def unknown_location(error: CloudError) -> Location:
     """Return the UNKNOWN location for a VIP whose lookup failed with `error`."""
-    refused, lasting = error.kind is ErrorKind.PERMISSION, error.kind is ErrorKind.FATAL
-    return Location(Presence.UNKNOWN, str(error), refused=refused, permanent=lasting, remedy=error.remedy)
+    refused, permanent = error.kind is ErrorKind.PERMISSION, error.kind is ErrorKind.FATAL
+    return Location(Presence.UNKNOWN, str(error), refused=refused, permanent=permanent, remedy=error.remedy)
 
 
 def gone_location(missing: str) -> Location:
@@ -127,13 +127,17 @@ class Driver(abc.ABC):
 
     @abc.abstractmethod
     def assign(
-        self, vips: Sequence[Vip], deadline: Deadline, done: Callable[[AssignResult], None], may_send: Callable[[], str]
+        self,
+        vips: Sequence[Vip],
+        deadline: Deadline,
+        done: Callable[[AssignResult], None],
+        abort_reason: Callable[[], str],
     ) -> None:
         """Make the cloud deliver each VIP to this node, retrying transient errors.
 
         done: called with each VIP's result, from any thread. All results are in when this method returns, which is at
             the deadline at the latest.
-        may_send: called just before each request. A non-empty result aborts the assignment, and is the reason.
+        abort_reason: called just before each request. A non-empty result aborts the assignment, and is the reason.
         """
 
     @abc.abstractmethod

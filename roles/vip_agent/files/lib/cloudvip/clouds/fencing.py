@@ -40,9 +40,9 @@ class FenceDriver(abc.ABC):
     # resources only after the fence agent has exited.
     start_seconds = 10.0
 
-    def __init__(self, power: Power, own: str, nodes: Dict[str, str]) -> None:
+    def __init__(self, power: Power, own_instance_id: str, nodes: Dict[str, str]) -> None:
         self.power = power
-        self.own_instance_id = own
+        self.own_instance_id = own_instance_id
         self.nodes = nodes
 
     @abc.abstractmethod

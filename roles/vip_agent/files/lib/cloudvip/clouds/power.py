@@ -58,7 +58,7 @@ class Power(abc.ABC):
 
     @abc.abstractmethod
     def act(
-        self, instance_id: str, action: str, deadline: Deadline, may_send: Optional[Callable[[], str]] = None
+        self, instance_id: str, action: str, deadline: Deadline, abort_reason: Optional[Callable[[], str]] = None
     ) -> str:
         """Start a power action, and return the instance's state afterwards. Raises CloudError."""
 
@@ -86,15 +86,15 @@ class Power(abc.ABC):
         instance_id: str,
         goal: PowerGoal,
         deadline: Deadline,
-        tell: Callable[[str], object] = str,
-        may_act: Callable[[], str] = str,
-        may_send: Optional[Callable[[], str]] = None,
+        on_state: Callable[[str], object] = str,
+        veto_reason: Callable[[], str] = str,
+        abort_reason: Optional[Callable[[], str]] = None,
     ) -> None:
         """Poll the instance, and send the goal's action as needed, until its state proves that the goal is reached.
 
-        tell: called with the state after each poll.
-        may_act, may_send: called before each action, and again just before its request is sent. A non-empty result
-            aborts, and is the reason.
+        on_state: called with the state after each poll.
+        veto_reason, abort_reason: called before each action, and again just before its request is sent. A non-empty
+            result aborts, and is the reason.
         Raises CloudError if there is no proof by the deadline. A timeout, a denial or a 404 proves nothing: the
         instance may still be running.
         """
@@ -107,18 +107,18 @@ class Power(abc.ABC):
                 states.add(found)
                 is_done = found in goal.done
                 if not is_done and found not in goal.under_way + goal.dead_ends:
-                    refusal = may_act()
+                    refusal = veto_reason()
                     if refusal:
                         raise CloudError(ErrorKind.FATAL, refusal)
-                    found, is_sent = self.act(instance_id, goal.action, deadline, may_send), True
+                    found, is_sent = self.act(instance_id, goal.action, deadline, abort_reason), True
                 elif found in goal.graceful and not is_sent:
                     is_sent = True
                     # Ignore a rejection, because the action in progress also leads to the goal.
                     with contextlib.suppress(CloudError):
-                        if not may_act():
-                            self.act(instance_id, goal.action, deadline, may_send)
+                        if not veto_reason():
+                            self.act(instance_id, goal.action, deadline, abort_reason)
                 states.add(found)
-                tell(found)
+                on_state(found)
                 if is_done:
                     return
                 advice = self.advice(instance_id, found) if goal is self.off else ""

@@ -24,10 +24,10 @@ class TimedTieBreaker(TieBreaker):
     """Gives each node of a pair its own time slots for fencing, where no shared lock is available.
 
     number: this node's slot, 0 or 1.
-    at_once: if the first state query succeeds within this many seconds, fence without waiting for a slot.
+    prompt_seconds: if the first state query succeeds within this many seconds, fence without waiting for a slot.
     """
 
-    def __init__(self, power: Power, state: State, number: int, at_once: float = _PROMPT_SECONDS) -> None:
+    def __init__(self, power: Power, state: State, number: int, prompt_seconds: float = _PROMPT_SECONDS) -> None:
         self._power = power
         self._state = state
         self._clock = power.clock
@@ -36,7 +36,7 @@ class TimedTieBreaker(TieBreaker):
         self._is_first = not 0 <= self._begin - tried < _ATTEMPT_TTL
         self._state.write(_TRIED, {"at": self._begin})
         self._number = number
-        self._prompt_seconds = at_once
+        self._prompt_seconds = prompt_seconds
         self._end = 0.0
 
     def acquire(self, deadline: Deadline) -> None:

@@ -55,13 +55,13 @@ def lost_address(config: Config, interfaces: Sequence[Interface]) -> Optional[Lo
     old = (site.get("addresses") or {}).get(config.node)
     if not old or config.elector is not None or any(old in each.addresses for each in interfaces):
         return None
-    vnics = (site.get("members") or {}).get(config.node, {}).get("vnics", ())
-    own = next((vnic for vnic in vnics if vnic["private_ip"] == old), None)
+    nics = (site.get("members") or {}).get(config.node, {}).get("vnics", ())
+    own = next((nic for nic in nics if nic["private_ip"] == old), None)
     if own is None:
         return LostAddress(old, "", "")
     known = {vip.address for group in config.groups.values() for vip in group.vips}
-    for vnic in vnics:
-        known.update(each.partition("/")[0] for each in (vnic["private_ip"], *vnic.get("other_addresses", ())))
+    for nic in nics:
+        known.update(each.partition("/")[0] for each in (nic["private_ip"], *nic.get("other_addresses", ())))
     longest = max(_LONGEST_PREFIX, int(own["subnet_cidr"].partition("/")[2]))
     # A VLAN has the MAC address of its parent, so match by interface name first.
     named = [each for each in interfaces if each.name == own["interface"]]

@@ -69,9 +69,9 @@ class ClaimLocations(NamedTuple):
     def is_unconfirmed_takeover(self, claim: Claim) -> bool:
         """Return whether the cloud shows the whole group on another node, in reads that may be stale."""
         places = self.existing()
-        is_whole = all(self.is_with_peer(place) and not place.partly for place in places.values())
+        is_all_with_peers = all(self.is_with_peer(place) and not place.partly for place in places.values())
         return (
-            is_whole
+            is_all_with_peers
             and any(place.maybe_stale for place in places.values())
             and not places.keys() <= self.unclaimed(claim)
         )

@@ -58,8 +58,8 @@ def audit(
         claim = mover.state.claim(name)
         if claim is None or not claim.complete:
             return local
-        answer = locate_claimed(mover, claim, Deadline(mover.clock, min(seconds, _TIMEOUT)))
-        decision = _decide(mover, claim, answer, None)
+        locations = locate_claimed(mover, claim, Deadline(mover.clock, min(seconds, _TIMEOUT)))
+        decision = _decide(mover, claim, locations, None)
         return Result(decision.outcome, decision.reason)
     last = mover.state.read(AUDITED + name)
     if last:
@@ -87,9 +87,9 @@ def audit(
             return mover.unless_released(name, lock, Result(Outcome.SUCCESS, crash.report(error)))
 
 
-def _decide(mover: Mover, claim: Claim, answer: ClaimLocations, not_again: Optional[Set[str]]) -> Decision:
-    """Decide what the audit does. not_again: the addresses not to take back now; None for a read-only audit."""
-    free, foreign = answer.unclaimed(claim), answer.foreign()
+def _decide(mover: Mover, claim: Claim, locations: ClaimLocations, no_reclaim: Optional[Set[str]]) -> Decision:
+    """Decide what the audit does. no_reclaim: the addresses not to take back now; None for a read-only audit."""
+    free, foreign = locations.unclaimed(claim), locations.foreign()
     seen = [
         s._replace(
             cloud=place.presence,
@@ -99,10 +99,10 @@ def _decide(mover: Mover, claim: Claim, answer: ClaimLocations, not_again: Optio
             foreign=s.vip.address in foreign,
         )
         for s in observations(None, claim, mover.interfaces())
-        for place in [answer.places[s.vip.address]]
+        for place in [locations.places[s.vip.address]]
     ]
-    repair, leave = not_again is not None, not_again or ()
-    return decide(Operation.AUDIT, seen, repair=repair, not_again=leave, exclusive=answer.exclusive)
+    repair, leave = no_reclaim is not None, no_reclaim or ()
+    return decide(Operation.AUDIT, seen, repair=repair, no_reclaim=leave, exclusive=locations.exclusive)
 
 
 class _RepairingAudit:
@@ -121,99 +121,102 @@ class _RepairingAudit:
         self._is_new = False
         self._given_up = ""
 
-    def run(self, may_send: Callable[[], str]) -> Result:
+    def run(self, abort_reason: Callable[[], str]) -> Result:
         """Audit the group, repair what can be repaired, and store the findings. Raises NetdevError and OSError."""
         mover, claim, name = self._mover, self._claim, self._name
-        answer = locate_claimed(mover, claim, self._deadline)
-        config = answer.config
+        locations = locate_claimed(mover, claim, self._deadline)
+        config = locations.config
         # A stale read looks the same as a takeover by another node. Claiming again is harmless after a stale read, but
         # in a split brain the two halves would take the group in turns. Waiting is safe in both cases.
-        is_waiting = answer.is_unconfirmed_takeover(claim) and (self._may_be_split or bool(self._unreachable()))
-        not_again = self._not_to_reclaim(answer)
-        decision = _decide(mover, claim, answer, set(answer.places) if is_waiting else not_again)
-        self._given_up = self._describe_given_up(answer, not_again)
-        events.record_loss(mover.state, mover.clock, events.TAKEN, name, self._taken(answer))
+        is_waiting = locations.is_unconfirmed_takeover(claim) and (self._may_be_split or bool(self._unreachable()))
+        no_reclaim = self._not_to_reclaim(locations)
+        decision = _decide(mover, claim, locations, set(locations.places) if is_waiting else no_reclaim)
+        self._given_up = self._describe_given_up(locations, no_reclaim)
+        events.record_loss(mover.state, mover.clock, events.TAKEN, name, self._taken(locations))
         if decision.remove:
-            return self._give_up_group(answer, decision.reason)
+            return self._give_up_group(locations, decision.reason)
         unmoved = ClaimFailures({}, {})
         if config and decision.assign:
             unmoved = mover.assign_and_add(
-                decision._replace(add=()), [], config, self._deadline, may_send, self._fields
+                decision._replace(add=()), [], config, self._deadline, abort_reason, self._fields
             )
-            if answer.existing().keys() <= (answer.unclaimed(claim) | answer.foreign()) & unmoved.failed.keys():
+            if (
+                locations.existing().keys()
+                <= (locations.unclaimed(claim) | locations.foreign()) & unmoved.failed.keys()
+            ):
                 # No node serves any VIP of the group and this node cannot claim one, so let another node try.
-                return self._give_up_group(answer, "; ".join(unmoved.failed.values()))
-        places = self._count_reclaims(answer, decision.assign, unmoved)
+                return self._give_up_group(locations, "; ".join(unmoved.failed.values()))
+        places = self._count_reclaims(locations, decision.assign, unmoved)
         self._is_new = self._record_pending(places)
-        problems = [*answer.unknown(), *unmoved.failed.values(), *(place.missing for place in places.values())]
+        problems = [*locations.unknown(), *unmoved.failed.values(), *(place.missing for place in places.values())]
         # Retry pending changes only while the cloud delivers a VIP here, or two holders would take the group in turns.
         presences = {place.presence for place in places.values() if not place.gone}
         if config and (Presence.HERE in presences or not presences) and _has_pending_work(mover, claim, config):
             try:
-                mover.apply_changes(name, self._deadline, may_send, self._fields)
+                mover.apply_changes(name, self._deadline, abort_reason, self._fields)
             except NetdevError as error:
                 problems.append(str(error))
-        if not answer.exclusive and not may_send():
+        if not locations.exclusive and not abort_reason():
             # Announce the VIPs again, for the neighbours' caches and so that a second holder's audit detects this node.
             mover.announce(name, _CONTEST if any(place.contested for place in places.values()) else 0.0)
-        return self._finish(decision, places, problems, answer.rivals(), is_waiting)
+        return self._finish(decision, places, problems, locations.rivals(), is_waiting)
 
     def _unreachable(self) -> Dict[str, int]:
         """Return the unreachable nodes, which may hold the group too. Empty if this node has recently fenced a node."""
         fenced = (self._mover.state.read(HAS_FENCED) or {}).get("at", 0.0)
         return {} if 0 <= self._now - fenced < HOLD_DOWN else self._split()
 
-    def _not_to_reclaim(self, answer: ClaimLocations) -> Set[str]:
+    def _not_to_reclaim(self, locations: ClaimLocations) -> Set[str]:
         """Return the addresses not to take back now: they are in back-off, at the retry limit, or in another group."""
         found = {address for address, (n, last) in self._counts.items() if not may_take_back(n, last, self._now)}
         # No retry limit applies after a stale read, where a claim is harmless, or to the part of a VIP that a peer has
         # kept, which nothing else would bring back. A route that leads out of the cluster is deliberate.
         found -= {
             address
-            for address, place in answer.places.items()
-            if place.maybe_stale or (place.partly and answer.is_with_peer(place))
+            for address, place in locations.places.items()
+            if place.maybe_stale or (place.partly and locations.is_with_peer(place))
         }
-        found -= answer.unclaimed(self._claim)
+        found -= locations.unclaimed(self._claim)
         # A VIP that is moving to another group belongs to that group, whose holder may apply the change first.
-        return found | answer.of_other_groups(self._name)
+        return found | locations.of_other_groups(self._name)
 
-    def _describe_given_up(self, answer: ClaimLocations, not_again: Set[str]) -> str:
+    def _describe_given_up(self, locations: ClaimLocations, no_reclaim: Set[str]) -> str:
         """Return a message that names the VIPs that are elsewhere and have reached the retry limit; empty if none."""
         addresses = [
             address
             for address, (count, _last) in sorted(self._counts.items())
-            if count >= RECLAIMS and address in not_again and address in self._taken(answer)
+            if count >= RECLAIMS and address in no_reclaim and address in self._taken(locations)
         ]
         return f"gave up taking back {', '.join(addresses)} after {RECLAIMS} attempts" if addresses else ""
 
-    def _taken(self, answer: ClaimLocations) -> Dict[str, str]:
+    def _taken(self, locations: ClaimLocations) -> Dict[str, str]:
         """Return, by address, a message that names the new owner of each VIP that was moved away from this node."""
-        config = answer.config
+        config = locations.config
         if config is None or not config.exclusive:
             return {}
-        explained = answer.of_other_groups(self._name) | answer.recreated(self._claim)
+        explained = locations.of_other_groups(self._name) | locations.recreated(self._claim)
         return {
             address: f"the cloud delivers {address} to {config.node_name(place.owner)}"
-            for address, place in answer.existing().items()
+            for address, place in locations.existing().items()
             if place.presence is Presence.ELSEWHERE and address not in explained
             # A stale read shows the previous holder. In the first audit after a claim, it may show any owner.
-            if not place.unconfirmed or (self._before and not answer.is_with_peer(place))
+            if not place.unconfirmed or (self._before and not locations.is_with_peer(place))
         }
 
-    def _give_up_group(self, answer: ClaimLocations, reason: str) -> Result:
+    def _give_up_group(self, locations: ClaimLocations, reason: str) -> Result:
         mover, name = self._mover, self._name
         self._fields["vips"] = mover.remove_addresses(name)
-        split = self._unreachable() if any(map(answer.is_with_peer, answer.existing().values())) else {}
+        split = self._unreachable() if any(map(locations.is_with_peer, locations.existing().values())) else {}
         mover.state.write(YIELDED + name, {"at": self._before.get(_DOUBTED, self._now), "split": split})
         events.record_event(mover.state, mover.clock, events.GAVE_UP, name, len(self._claim.vips), reason)
         return mover.log_result(Operation.AUDIT, name, Result(Outcome.NOT_RUNNING, reason), self._began, self._fields)
 
     def _count_reclaims(
-        self, answer: ClaimLocations, asked: Sequence[Vip], unmoved: ClaimFailures
+        self, locations: ClaimLocations, reclaimed: Sequence[Vip], unmoved: ClaimFailures
     ) -> Dict[str, Location]:
         """Count the attempts to take VIPs back, and return the location of every VIP after these attempts."""
-        places, free = dict(answer.places), answer.unclaimed(self._claim)
-        for address in (vip.address for vip in asked):
+        places, free = dict(locations.places), locations.unclaimed(self._claim)
+        for address in (vip.address for vip in reclaimed):
             # The retry limit ends a fight with another owner, so it does not apply to unassigned addresses.
             if address not in free:
                 self._counts[address] = [self._counts.get(address, [0])[0] + 1, self._now]

@@ -261,11 +261,11 @@ def run_checks_as_user(checks: Sequence[Check], seconds: float = math.inf) -> Di
             os._exit(0)
     os.close(writer)
     with os.fdopen(reader) as stream:
-        said = stream.read()
+        output = stream.read()
     os.waitpid(child, 0)
-    if not said:
+    if not output:
         return {check.name: f"cannot be run as {account.pw_name}" for check in checks}
-    reasons: Dict[str, str] = json.loads(said)
+    reasons: Dict[str, str] = json.loads(output)
     return reasons
 
 

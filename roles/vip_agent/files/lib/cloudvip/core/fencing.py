@@ -77,16 +77,16 @@ class Fencing:
         may_start: can veto the restart. It is called once the instance is off, so that it does not delay the fencing.
         """
         power, log, deadline = self._power, self.mover.log, self._deadline(_POWER_SECONDS)
-        turn = self._driver.tie_breaker()
+        tie_breaker = self._driver.tie_breaker()
         log.info(f"fencing {name}: {instance_id} is to be switched off")
         try:
             power.drive_to(
                 instance_id,
                 power.off,
                 deadline,
-                tell=lambda state: self._take_back(instance_id, state),
-                may_act=lambda: self._refusal(turn, deadline),
-                may_send=turn.expiry_reason if turn else None,
+                on_state=lambda state: self._take_back(instance_id, state),
+                veto_reason=lambda: self._refusal(tie_breaker, deadline),
+                abort_reason=tie_breaker.expiry_reason if tie_breaker else None,
             )
         except CloudError as error:
             log.warning(f"fencing {name}: not known to be off: {error}")
@@ -95,8 +95,8 @@ class Fencing:
         with contextlib.suppress(OSError):
             self.mover.state.write(HAS_FENCED, {"at": self.mover.clock.now()})
         is_booting = start and may_start() and self._start(instance_id, name)
-        if turn:
-            turn.release(self._deadline(_END_SECONDS))
+        if tie_breaker:
+            tie_breaker.release(self._deadline(_END_SECONDS))
         if is_booting:
             # Watch the boot in the background: the cluster recovers the node's resources only after this process exits.
             with contextlib.suppress(OSError):
@@ -107,12 +107,12 @@ class Fencing:
         if self._config is None:
             # A cluster that cloudvip does not manage expects `reboot` to restart the node, as other fence agents do.
             return True
-        power_on = RestartLimit(self.mover, name)
-        refusal = "it is in maintenance" if in_maintenance else power_on.refusal()
+        limit = RestartLimit(self.mover, name)
+        refusal = "it is in maintenance" if in_maintenance else limit.refusal()
         if refusal:
             self.mover.log.warning(f"fencing {name}: it is off and stays off, start it yourself: {refusal}")
         else:
-            power_on.record()
+            limit.record()
         return not refusal
 
     def _start(self, instance_id: str, name: str) -> bool:
@@ -120,7 +120,9 @@ class Fencing:
         power = self._power
         states: List[str] = []
         try:
-            power.drive_to(instance_id, power.started, self._deadline(self._driver.start_seconds), tell=states.append)
+            power.drive_to(
+                instance_id, power.started, self._deadline(self._driver.start_seconds), on_state=states.append
+            )
         except CloudError as error:
             self.mover.log.warning(f"fencing {name}: it is off and stays off, start it yourself: {error}")
             return False
@@ -155,18 +157,18 @@ class Fencing:
         claim = self.mover.state.claim(group)
         if claim is None or not claim.complete:
             return False
-        theirs = {owner for owner, node in config.nodes.items() if self._driver.nodes.get(node) == instance_id}
+        its_interfaces = {owner for owner, node in config.nodes.items() if self._driver.nodes.get(node) == instance_id}
         places = self.mover.cloud(config).locate(claim.vips, self._deadline(_CLAIM_SECONDS))
-        return any(place.owner in theirs for place in places.values())
+        return any(place.owner in its_interfaces for place in places.values())
 
-    def _refusal(self, turn: Optional[TieBreaker], deadline: Deadline) -> str:
+    def _refusal(self, tie_breaker: Optional[TieBreaker], deadline: Deadline) -> str:
         """Return why this node must not fence: it is being powered off itself. Empty if it may fence.
 
         In a split brain, the node whose request the cloud accepts first survives. Raises CloudError if the other node
         has won the tie-breaker, or if the API gives no answer.
         """
-        if turn:
-            turn.acquire(deadline)
+        if tie_breaker:
+            tie_breaker.acquire(deadline)
         if not self._driver.own_instance_id:
             return ""
         state = self._power.state(self._driver.own_instance_id, deadline)

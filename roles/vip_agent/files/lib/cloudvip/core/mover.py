@@ -68,7 +68,7 @@ class ClaimFailures(NamedTuple):
     missing: Dict[str, str]
 
 
-# An operation that runs under the group's lock. Its arguments are the group's name, the deadline, `may_send` (see
+# An operation that runs under the group's lock. Its arguments are the group's name, the deadline, `abort_reason` (see
 # Driver.assign) and the fields of the log line.
 _Work = Callable[[str, Deadline, Callable[[], str], Dict[str, Any]], Result]
 
@@ -123,7 +123,7 @@ class Mover:
         seconds: float,
         split: Callable[[], Dict[str, int]] = dict,
         superseded: Callable[[], str] = _nothing,
-        is_told: EngineKnows = engine_always_knows,
+        engine_knows: EngineKnows = engine_always_knows,
     ) -> Result:
         """Assign the group's VIPs to this node in the cloud, and add them to the interfaces, within `seconds`.
 
@@ -131,7 +131,7 @@ class Mover:
         pending.
         split: returns the unreachable nodes and their join counts. While these are unchanged, a group that an audit has
         given up is not claimed again for HOLD_DOWN seconds.
-        superseded: returns a reason to cancel the claim, or an empty string. is_told: see Config.group_to_start().
+        superseded: returns a reason to cancel the claim, or an empty string. engine_knows: see Config.group_to_start().
         """
         began = self.clock.monotonic()
         period = self.maintenance.in_force()
@@ -146,7 +146,7 @@ class Mover:
         self.log.decision(Operation.CLAIM.value, name, "started")
         before = self.state.claim(name)
         left = seconds - (self.clock.monotonic() - began)
-        result = self._with_lock(Operation.CLAIM, name, left, partial(self._claim, is_told), superseded)
+        result = self._with_lock(Operation.CLAIM, name, left, partial(self._claim, engine_knows), superseded)
         claim = self.state.claim(name)
         if result.outcome is Outcome.SUCCESS and not (before and before.complete):
             count = len(claim.vips) if claim else 0
@@ -155,20 +155,20 @@ class Mover:
             self._record_vip_events(name, claim.vips, ClaimFailures({}, claim.pending))
         return result
 
-    def _record_vip_events(self, name: str, vips: Sequence[Vip], unmoved: ClaimFailures) -> None:
+    def _record_vip_events(self, name: str, vips: Sequence[Vip], failures: ClaimFailures) -> None:
         """Record in the history which of the requested VIPs are missing in the cloud, and which are served again."""
-        record_loss(self.state, self.clock, MISSING, name, unmoved.missing)
-        left = {*unmoved.failed, *unmoved.missing}
+        record_loss(self.state, self.clock, MISSING, name, failures.missing)
+        left = {*failures.failed, *failures.missing}
         record_restored(self.state, self.clock, name, [vip.address for vip in vips if vip.address not in left])
 
     def _hold_down(self, name: str, split: Callable[[], Dict[str, int]]) -> str:
         """Return why this node must not reclaim a group that it gave up in an ongoing split brain; empty if it may."""
-        let_go = self.state.read(YIELDED + name) or {}
-        left = let_go.get("at", 0.0) + HOLD_DOWN - self.clock.now()
+        yielded = self.state.read(YIELDED + name) or {}
+        left = yielded.get("at", 0.0) + HOLD_DOWN - self.clock.now()
         if not 0 < left <= HOLD_DOWN:
             return ""
         missing = split()
-        if not missing or missing != let_go.get("split"):
+        if not missing or missing != yielded.get("split"):
             return ""
         if not self.exclusive() and not self.taken_by(name):
             # No other node answers for the VIPs: the winner has died, or has given the group up too.
@@ -229,9 +229,9 @@ class Mover:
         began = self.clock.monotonic()
         fields: Dict[str, Any] = {}
         claim = self.state.claim(name)
-        trouble = self.state.read(FAILURE_REASON + name) or {}
+        failure = self.state.read(FAILURE_REASON + name) or {}
         self._mark(name)
-        self._decide_linger(name, claim, planned and not trouble and not self.state.read(FAILURES + name))
+        self._decide_linger(name, claim, planned and not failure and not self.state.read(FAILURES + name))
         try:
             fields["vips"] = self.remove_addresses(name)
             result = Result(Outcome.SUCCESS)
@@ -242,14 +242,14 @@ class Mover:
         seconds = round(lingering.seconds) if lingering else 0
         self.log_result(Operation.RELEASE, name, result, began, dict(fields, linger_s=seconds or ""))
         if claim and claim.complete and result.outcome is Outcome.SUCCESS:
-            reason = self.reason or trouble.get("reason", "") or self._moved_by_command(name)
+            reason = self.reason or failure.get("reason", "") or self._moved_by_command(name)
             record_event(self.state, self.clock, RELEASED, name, len(claim.vips), reason, linger=seconds)
         return result
 
-    def _decide_linger(self, name: str, claim: Optional[Claim], may: bool) -> None:
-        """Record which VIPs linger after this release, or end the lingering unless `may`. Errors are ignored."""
+    def _decide_linger(self, name: str, claim: Optional[Claim], may_linger: bool) -> None:
+        """Record which VIPs linger after this release, or end the lingering unless `may_linger`. Errors are ignored."""
         with contextlib.suppress(ConfigError, NetdevError, OSError):
-            if not may:
+            if not may_linger:
                 self.lingering.end(name)
             elif claim and claim.complete:
                 # Without a complete claim, as after a failed one, VIPs that already linger are left alone.
@@ -282,7 +282,7 @@ class Mover:
             try:
                 with self.state.lock(name) as lock:
                     # Decide again under the lock: its previous owner may have changed the claim or the interfaces.
-                    decision = self._decide_monitor(name, self.state.claim(name), self.interfaces(), repair, ask=True)
+                    decision = self._decide_monitor(name, self.state.claim(name), self.interfaces(), repair, probe=True)
                     self.netdev.change(self.interfaces() or [], decision.add)
                     result = self.unless_released(name, lock, Result(decision.outcome, decision.reason))
                     if decision.add:
@@ -330,12 +330,12 @@ class Mover:
             result = Result(Outcome.SUCCESS if in_use else Outcome.FAILED, str(error))
         return self.log_result(operation, name, result, began, fields)
 
-    def _wait(self, name: str, deadline: Deadline, spare: float) -> Lock:
+    def _wait(self, name: str, deadline: Deadline, reserve: float) -> Lock:
         while True:
             try:
                 return self.state.lock(name)
             except BusyError:
-                if deadline.remaining() < spare:
+                if deadline.remaining() < reserve:
                     raise
             self.clock.sleep(0.1)
 
@@ -393,11 +393,16 @@ class Mover:
         return [vip for vip in vips if not vip.is_same(taken.get(vip.address))]
 
     def _claim(
-        self, is_told: EngineKnows, name: str, deadline: Deadline, may_send: Callable[[], str], fields: Dict[str, Any]
+        self,
+        engine_knows: EngineKnows,
+        name: str,
+        deadline: Deadline,
+        abort_reason: Callable[[], str],
+        fields: Dict[str, Any],
     ) -> Result:
         began = self.clock.monotonic()
         config = self.config()
-        group = self.withheld.exclude_from(config.group_to_start(name, is_told))
+        group = self.withheld.exclude_from(config.group_to_start(name, engine_knows))
         fields["vips"] = len(group.vips)
         before = self.state.claim(name)
         held = before if before and before.complete else None
@@ -405,26 +410,26 @@ class Mover:
         decision = decide(Operation.CLAIM, observations(group, before, interfaces))
         if decision.outcome is not Outcome.SUCCESS:
             return Result(decision.outcome, decision.reason)
-        deaf = "" if held else isolation_reason(config, interfaces, self.state, self.clock)
-        if deaf and not is_abandoned(self.cloud(config), group.vips, self.clock):
-            return Result(Outcome.FAILED, f"{deaf}, so it cannot detect whether another node serves the group")
+        isolation = "" if held else isolation_reason(config, interfaces, self.state, self.clock)
+        if isolation and not is_abandoned(self.cloud(config), group.vips, self.clock):
+            return Result(Outcome.FAILED, f"{isolation}, so it cannot detect whether another node serves the group")
         if held is None:
             # Write an incomplete claim first, so that a release knows which addresses to remove if this process dies.
             # Keep an existing complete claim: a monitor may read it, and a release finds new VIPs in the configuration.
             self.state.write_claim(Claim(name, group.revision, False, _union(group, before), {}, {}))
         try:
-            unmoved = self.assign_and_add(decision, interfaces, config, deadline, may_send, fields)
-            problems = list(unmoved.failed.values())
-            if not config.exclusive and may_send():
+            failures = self.assign_and_add(decision, interfaces, config, deadline, abort_reason, fields)
+            problems = list(failures.failed.values())
+            if not config.exclusive and abort_reason():
                 # A plain network has no API request that a cancellation could suppress, so fail the claim here.
-                problems.append(may_send())
+                problems.append(abort_reason())
             if not problems:
                 if decision.remove:
                     self.netdev.change(self.netdev.read(), remove=self._removable(name, decision.remove))
                 since = dict.fromkeys([vip.address for vip in group.vips], self.clock.now())
                 arrived = held.held_since() if held else {}
-                self.state.write_claim(Claim(name, group.revision, True, group.vips, unmoved.missing, since, arrived))
-                fields["problem"] = _pending(unmoved.missing)
+                self.state.write_claim(Claim(name, group.revision, True, group.vips, failures.missing, since, arrived))
+                fields["problem"] = _pending(failures.missing)
                 self.lingering.store(name, None)
                 if not config.exclusive:
                     self.announce(name, _ANNOUNCE_SECONDS)
@@ -445,7 +450,7 @@ class Mover:
         return Result(Outcome.FAILED, "; ".join(problems))
 
     def apply_changes(
-        self, name: str, deadline: Deadline, may_send: Callable[[], str], fields: Dict[str, Any]
+        self, name: str, deadline: Deadline, abort_reason: Callable[[], str], fields: Dict[str, Any]
     ) -> Result:
         claim = self.state.claim(name)
         if claim is None or not claim.complete:
@@ -458,20 +463,22 @@ class Mover:
             return Result(Outcome.SUCCESS, f"nothing is changed: {error}")
         decision = decide(Operation.APPLY, observations(group, claim, interfaces))
         # Retry the VIPs that were missing in the cloud. They stay on their interfaces even if the retry fails.
-        again = tuple(vip for vip in claim.vips if vip.address in claim.pending and any(map(vip.is_same, group.vips)))
-        asked = decision.assign + again
-        unmoved = self.assign_and_add(decision._replace(assign=asked), interfaces, config, deadline, may_send, fields)
-        gone = [vip for vip in decision.assign if vip.address in unmoved.failed]
+        retried = tuple(vip for vip in claim.vips if vip.address in claim.pending and any(map(vip.is_same, group.vips)))
+        requested = decision.assign + retried
+        failures = self.assign_and_add(
+            decision._replace(assign=requested), interfaces, config, deadline, abort_reason, fields
+        )
+        gone = [vip for vip in decision.assign if vip.address in failures.failed]
         left_out = {vip.address for vip in gone} | {vip.address for vip, _reason in decision.refused}
-        pending = {**{vip.address: reason for vip, reason in decision.refused}, **unmoved.failed, **unmoved.missing}
+        pending = {**{vip.address: reason for vip, reason in decision.refused}, **failures.failed, **failures.missing}
         # Remove the failed and dropped VIPs before writing the new claim. Until then, the old claim and the
         # configuration together list every address that a release has to remove.
         dropped = self._removable(name, decision.remove)
         self.netdev.change(self.netdev.read(), remove=[*gone, *dropped])
         self._write_applied_claim(group, claim, [vip for vip in group.vips if vip.address not in left_out], pending)
-        self._record_vip_events(name, asked, unmoved)
+        self._record_vip_events(name, requested, failures)
         self.state.remove(APPLY_LATER + name)
-        if not config.exclusive and decision.assign and not may_send():
+        if not config.exclusive and decision.assign and not abort_reason():
             self.announce(name, _ANNOUNCE_SECONDS)
         fields.update(vips=len(decision.assign), removed=len(dropped) or "")
         if pending != claim.pending:
@@ -493,7 +500,7 @@ class Mover:
         interfaces: Sequence[Interface],
         config: Config,
         deadline: Deadline,
-        may_send: Callable[[], str],
+        abort_reason: Callable[[], str],
         fields: Dict[str, Any],
     ) -> ClaimFailures:
         """Assign the decided VIPs in the cloud and add them to the interfaces, in parallel. Return the failures.
@@ -510,7 +517,7 @@ class Mover:
         def assign() -> None:
             try:
                 client = self.cloud(config)
-                client.assign(decision.assign, deadline, done, lambda: may_send() or "".join(broken))
+                client.assign(decision.assign, deadline, done, lambda: abort_reason() or "".join(broken))
             except (ConfigError, OSError) as error:
                 broken.append(str(error))
             fields["cloud_ms"] = self._ms(began)
@@ -559,22 +566,29 @@ class Mover:
         """Announce the VIPs again if a bond or bridge has changed its MAC address, to update stale ARP caches."""
         vips = [vip for vip in claim.vips if vip.primary]
         macs = sorted({link.mac for link in (find(interfaces, vip) for vip in vips) if link})
-        told = (self.state.read(_MACS + claim.group) if vips else None) or {"macs": sorted({vip.mac for vip in vips})}
-        if macs != told.get("macs"):
+        announced = (self.state.read(_MACS + claim.group) if vips else None) or {
+            "macs": sorted({vip.mac for vip in vips})
+        }
+        if macs != announced.get("macs"):
             self.announce(claim.group)
             with contextlib.suppress(OSError):
                 self.state.write(_MACS + claim.group, {"macs": macs})
 
     def _decide_monitor(
-        self, name: str, claim: Optional[Claim], interfaces: Optional[List[Interface]], repair: bool, ask: bool = False
+        self,
+        name: str,
+        claim: Optional[Claim],
+        interfaces: Optional[List[Interface]],
+        repair: bool,
+        probe: bool = False,
     ) -> Decision:
-        """Decide what the monitor does. ask: before restoring a missing VIP, probe whether another node has it."""
+        """Decide what the monitor does. probe: before restoring a missing VIP, probe whether another node has it."""
         # Compare with a complete claim only: the configuration may contain changes that are not applied yet.
         group = None if claim and claim.complete else self._group(name)
         seen = observations(group, claim, interfaces)
         interrupted = claim is not None and not claim.complete
         decision = decide(Operation.MONITOR, seen, interrupted=interrupted, repair=repair)
-        config = self._non_exclusive_config() if ask and decision.add else None
+        config = self._non_exclusive_config() if probe and decision.add else None
         if config is None:
             return decision
         located = self.cloud(config).locate(decision.add, Deadline(self.clock, _PROBE_SECONDS))

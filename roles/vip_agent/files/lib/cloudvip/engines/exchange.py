@@ -58,22 +58,22 @@ class HealthMessage(NamedTuple):
 def decode(message: bytes) -> Optional[HealthMessage]:
     """Parse a peer's health message, as written by HealthMessage.encode(); None if it is malformed."""
     try:
-        said = json.loads(message.decode("ascii"))
+        fields = json.loads(message.decode("ascii"))
         # Earlier versions send no generation. Their `revision` is the fingerprint of their groups, so use that.
-        generation = said.get("generation") or Generation(vips=said["revision"])._asdict()
+        generation = fields.get("generation") or Generation(vips=fields["revision"])._asdict()
         return HealthMessage(
-            str(said["revision"]),
-            _by_group(said["unserved"]),
-            str(said["why"]),
-            str(said["connections"]),
-            tuple(said["ineligible"]),
-            unknown=bool(said.get("unknown")),
-            in_run=bool(said.get("in_run")),
-            moves=parse_moves(said.get("moves", ())),
+            str(fields["revision"]),
+            _by_group(fields["unserved"]),
+            str(fields["why"]),
+            str(fields["connections"]),
+            tuple(fields["ineligible"]),
+            unknown=bool(fields.get("unknown")),
+            in_run=bool(fields.get("in_run")),
+            moves=parse_moves(fields.get("moves", ())),
             generation=decode_generation(generation),
-            groups=None if said.get("groups") is None else _by_group(said["groups"]),
-            held=tuple(map(str, said.get("held", ()))),
-            flapping=tuple(map(str, said.get("flapping", ()))),
+            groups=None if fields.get("groups") is None else _by_group(fields["groups"]),
+            held=tuple(map(str, fields.get("held", ()))),
+            flapping=tuple(map(str, fields.get("flapping", ()))),
         )
     except (ValueError, KeyError, TypeError, AttributeError, OverflowError, RecursionError):
         return None

@@ -98,12 +98,12 @@ def move(
     config: Config,
     steerings: Dict[str, Steering],
     ended: Callable[[PlannedMove], None],
-    is_last: bool = False,
+    at_shutdown: bool = False,
 ) -> None:
     """Move several groups in parallel, and wait for the moves to end. Raises ProcessError and OSError.
 
     ended: called with each move when it ends.
-    is_last: this node is shutting down, so it does not wait for a group to come back after a failed move.
+    at_shutdown: this node is shutting down, so it does not wait for a group to come back after a failed move.
     """
     moves: List[PlannedMove] = []
     with contextlib.ExitStack() as stack:
@@ -115,7 +115,7 @@ def move(
             mover.clock.sleep(_PAUSE)
             for each in list(moves):
                 each.step()
-                if each.result or (is_last and each.failure):
+                if each.result or (at_shutdown and each.failure):
                     moves.remove(each)
                     ended(each)
 

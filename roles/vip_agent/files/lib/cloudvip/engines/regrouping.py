@@ -12,7 +12,7 @@ def former_groups_of(config: Config, known: Mapping[str, EngineKnows]) -> Dict[s
     """Map each group that the engine lacks to the former groups that would start its VIPs in a failover.
 
     A group is left out if one of its VIPs would not be started.
-    known: the engine's groups, each with the `is_told` that the engine passes to Mover.claim() for it.
+    known: the engine's groups, each with the `engine_knows` that the engine passes to Mover.claim() for it.
     """
     started_by: Dict[str, str] = {}
     for name in known.keys() & config.former_groups.keys():

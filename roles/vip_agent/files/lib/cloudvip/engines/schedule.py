@@ -53,15 +53,15 @@ class Schedule:
         self._settling = now
         self._planned[GroupTask.CHECK if claimed else GroupTask.CLAIM] = now
 
-    def demote(self, now: float, spare: float = 0.0) -> bool:
+    def demote(self, now: float, delay: float = 0.0) -> bool:
         """Cancel all tasks, because this node is no longer master. Return whether the caller must release now.
 
-        spare: the seconds by which to defer the release, which may be infinite.
+        delay: the seconds by which to defer the release, which may be infinite.
         """
         self.generation += 1
         self.master = False
-        self._planned = {GroupTask.RELEASE: now + spare} if 0 < spare < math.inf else {}
-        return spare <= 0
+        self._planned = {GroupTask.RELEASE: now + delay} if 0 < delay < math.inf else {}
+        return delay <= 0
 
     def contest(self, now: float) -> None:
         """Schedule a cloud check, because a second master has just stepped down and may have claimed the group."""

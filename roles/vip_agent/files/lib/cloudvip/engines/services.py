@@ -134,20 +134,20 @@ class ServiceRunner:
         restart: restart the service once if the check fails.
         """
         name = service.unit
-        watch = self._health_check(name)
+        checker = self._health_check(name)
         try:
-            health = watch.check()
+            health = checker.check()
             while health is HealthState.STARTING and service.essential:
                 if self._wanted is False or Unit(name, _TIMEOUT, self._run).active_state() not in RUNNING:
                     return None
                 self._mover.clock.sleep(CHECK_PAUSE)
-                health, restart = watch.check(), False
+                health, restart = checker.check(), False
         except ProcessError as error:
             self._mover.log.warning(f"service {name}: {error}")
             return None
         if health is not HealthState.FAILED:
             return True
-        self._mover.log.decision("service", self._group, "failed", unit=name, problem=watch.reason)
+        self._mover.log.decision("service", self._group, "failed", unit=name, problem=checker.reason)
         if not restart:
             return False
         if not self._set_running(name, False):

@@ -65,23 +65,23 @@ class GroupWorker:
             self.schedule.contest(self._now())
             self._changed.notify()
 
-    def demote(self, spare: float = 0.0, planned: bool = False) -> None:
-        """Release the group now or after `spare` seconds, because this node is no longer master.
+    def demote(self, delay: float = 0.0, planned: bool = False) -> None:
+        """Release the group now or after `delay` seconds, because this node is no longer master.
 
         planned: see Mover.release().
         """
         with self._changed:
-            at_once = self.schedule.demote(self._now(), spare)
+            release_now = self.schedule.demote(self._now(), delay)
             generation = self.schedule.generation
             self._changed.notify()
         ends_linger = not planned and self._mover.lingering.get(self._name)
-        if at_once and (self._mover.state.has_claim(self._name) or ends_linger):
+        if release_now and (self._mover.state.has_claim(self._name) or ends_linger):
             success = self._mover.release(self._name, planned).outcome is Outcome.SUCCESS
             with self._changed:
                 if self.schedule.generation == generation:
                     self.schedule.released(self._now(), success)
                     self._changed.notify()
-        if at_once:
+        if release_now:
             # Stop the services last: another master already has the VIPs, and a release must not wait.
             self.services.want(False)
 
@@ -130,7 +130,7 @@ class GroupWorker:
             def superseded() -> str:
                 return "" if self.schedule.generation == generation else "the election has changed meanwhile"
 
-            result = mover.claim(name, _CLAIM_SECONDS, superseded=superseded, is_told=self._engine_knows)
+            result = mover.claim(name, _CLAIM_SECONDS, superseded=superseded, engine_knows=self._engine_knows)
             success = result.outcome is Outcome.SUCCESS
             if success or superseded():
                 return success
@@ -169,8 +169,8 @@ class GroupWorker:
         claim = self._mover.state.claim(self._name)
         try:
             config = self._mover.config()
-            rest_of = self._mover.withheld.exclude_from
-            vips = claim.vips if claim and claim.complete else rest_of(config.group_to_start(self._name)).vips
+            exclude_from = self._mover.withheld.exclude_from
+            vips = claim.vips if claim and claim.complete else exclude_from(config.group_to_start(self._name)).vips
             located = self._mover.cloud(config).locate(vips, Deadline(self._mover.clock, _CHECK_SECONDS))
         except (ConfigError, OSError):
             return set()

@@ -21,36 +21,36 @@ def connections(mover: Mover, config: Config) -> Optional[Dict[str, Any]]:
     sync = routing_of(config).sync
     if sync is None:
         return None
-    noted = mover.state.read(REPORT) or {}
-    is_fresh = 0 <= mover.clock.monotonic() - noted.get("at", -_MAX_AGE) < _MAX_AGE
-    found = {key: noted.get(key) if is_fresh else None for key in ("holder", "known", "of_holder", "commit_seconds")}
+    report = mover.state.read(REPORT) or {}
+    is_fresh = 0 <= mover.clock.monotonic() - report.get("at", -_MAX_AGE) < _MAX_AGE
+    found = {key: report.get(key) if is_fresh else None for key in ("holder", "known", "of_holder", "commit_seconds")}
     units = " ".join(["cloudvip-sync", *(f"cloudvip-conntrackd@{name}" for name, _address in sync.peers)])
     problem, remedy = "", f"systemctl restart {units}; journalctl -n 20 -u cloudvip-sync -u 'cloudvip-conntrackd@*'"
-    unknown = _why_unknown(mover, noted, is_fresh)
+    unknown = _why_unknown(mover, report, is_fresh)
     if unknown:
         problem = unknown
     elif not is_fresh:
         problem = "the service cloudvip-sync does not run"
-    elif noted.get("problems"):
-        problem = f"conntrackd for {' and '.join(sorted(noted['problems']))} does not answer"
+    elif report.get("problems"):
+        problem = f"conntrackd for {' and '.join(sorted(report['problems']))} does not answer"
     elif found["holder"] is None:
         problem = "this node hears no holder"
-    elif not noted.get("settled") and found["holder"] != config.node:
+    elif not report.get("settled") and found["holder"] != config.node:
         problem = "the holder has not sent its connections"
     elif differs(found["known"] or 0, found["of_holder"] or 0):
         problem = "this node does not have the same connections as the holder"
-    running = bool(unknown) or (is_fresh and not noted.get("problems"))
+    running = bool(unknown) or (is_fresh and not report.get("problems"))
     if running and not unknown:
         remedy = f"cloudvip doctor on the holder; is UDP {sync.port}-{sync.last_port} open?"
-    catching_up = bool(problem) and running and not unknown and noted.get("behind_seconds", 0.0) < _CATCHING_UP
+    catching_up = bool(problem) and running and not unknown and report.get("behind_seconds", 0.0) < _CATCHING_UP
     found.update(problem=problem, remedy=problem and remedy, running=running, catching_up=catching_up)
     return dict(found, unknown=bool(unknown))
 
 
-def _why_unknown(mover: Mover, noted: Dict[str, Any], is_fresh: bool) -> str:
+def _why_unknown(mover: Mover, report: Dict[str, Any], is_fresh: bool) -> str:
     """Return why the state of connection sync is unknown (a slow daemon, a late report), or "" if it is known."""
     if is_fresh:
-        slow = () if noted.get("problems") else sorted(noted.get("unknown", ()))
+        slow = () if report.get("problems") else sorted(report.get("unknown", ()))
         return f"conntrackd for {' and '.join(slow)} has not answered in time" if slow else ""
     with contextlib.suppress(OSError):
         if mover.state.is_locked(RUNNING):

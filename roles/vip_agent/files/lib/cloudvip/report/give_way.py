@@ -35,7 +35,7 @@ _PROVEN = "proven"
 
 def healthier_peers(own: HealthMessage, others: Dict[str, HealthMessage], group: str) -> List[str]:
     """Return the peers that are known to serve strictly more of the group's VIPs than this node, the best one first."""
-    able = {
+    healthier = {
         name: health
         for name, health in others.items()
         if health.revision == own.revision
@@ -44,7 +44,9 @@ def healthier_peers(own: HealthMessage, others: Dict[str, HealthMessage], group:
         and group not in health.ineligible
         and health.unserved_vips(group) < own.unserved_vips(group)
     }
-    return sorted(able, key=lambda name: (len(able[name].unserved_vips(group)), bool(able[name].connections), name))
+    return sorted(
+        healthier, key=lambda name: (len(healthier[name].unserved_vips(group)), bool(healthier[name].connections), name)
+    )
 
 
 class GiveWay:

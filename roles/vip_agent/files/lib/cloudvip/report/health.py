@@ -107,24 +107,24 @@ class HealthLoop:
         # This node may share a peer's defect, and not every change causes a netlink event. So re-examine this node
         # before the peer relies on its health, and before confirming the peer's move.
         trouble = {name: (h.unserved, [m.key for m in h.moves]) for name, h in others.items() if h.unserved}
-        is_news, self._peers_trouble = trouble != self._peers_trouble, trouble
-        if has_changed or is_news or self._give_way.is_pending or mover.clock.monotonic() >= self._due:
+        has_new_trouble, self._peers_trouble = trouble != self._peers_trouble, trouble
+        if has_changed or has_new_trouble or self._give_way.is_pending or mover.clock.monotonic() >= self._due:
             self._examine()
         own = self._health._replace(in_run=is_playbook_running(mover.clock))
         self._give_way.step(own, others)
-        shared = connections(mover, config) or {"problem": "", "running": True}
-        behind = [] if shared["running"] else config.routed
+        sync = connections(mover, config) or {"problem": "", "running": True}
+        unsynced = [] if sync["running"] else config.routed
         # A holder is never marked as the last choice: the engine might move its group to a node of unknown health.
-        unfit = {*self._unserved, *behind, *outdated, *damped_groups(mover, config)}
+        avoided = {*self._unserved, *unsynced, *outdated, *damped_groups(mover, config)}
         if not self._engine.chooses_target:
-            unfit |= self._responder.last_choice(lacks_connections=bool(shared["problem"]))
+            avoided |= self._responder.last_choice(lacks_connections=bool(sync["problem"]))
         if mover.maintenance.in_force():
             # Somebody may have taken this node out of the engine's standby although it is in maintenance. It would then
             # refuse a claim, which delays a failover.
-            unfit.update(config.groups)
-        last_choice = unfit.difference(mover.state.claimed_groups())
+            avoided.update(config.groups)
+        last_choice = avoided.difference(mover.state.claimed_groups())
         own = own._replace(
-            connections=shared["problem"], moves=MoveBudget(mover).moves(), flapping=flapping_groups(mover, config)
+            connections=sync["problem"], moves=MoveBudget(mover).moves(), flapping=flapping_groups(mover, config)
         )
         own = own._replace(groups=addresses_of(config), held=mover.state.claimed_groups())
         self._exchange.publish(own, last_choice, _SHORT_ROUND if self._responder.is_busy else _ROUND)
@@ -172,9 +172,9 @@ def watch(mover: Mover) -> NoReturn:
             mover.clock.sleep(_ROUND)
             continue
         exchange = engine.exchange(mover, config)
-        with contextlib.closing(exchange), contextlib.closing(HealthLoop(mover, config, engine, exchange)) as watcher:
+        with contextlib.closing(exchange), contextlib.closing(HealthLoop(mover, config, engine, exchange)) as loop:
             while os.stat(mover.config_file).st_mtime_ns == written and _engine(config) is engine:
-                watcher.step(changes.wait(0))
+                loop.step(changes.wait(0))
         _configure_interfaces(mover)
 
 

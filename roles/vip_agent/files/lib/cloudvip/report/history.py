@@ -60,7 +60,7 @@ class HistoryWriter:
         spool: str = SPOOL,
         user: str = USER,
         alerted: str = alerts.DIRECTORY,
-        ask: Callable[[Sequence[str]], bytes] = _run_command,
+        run: Callable[[Sequence[str]], bytes] = _run_command,
     ) -> None:
         self._mover = mover
         self._history = State(directory)
@@ -68,7 +68,7 @@ class HistoryWriter:
         self._spool = spool
         self._user = user
         self._alerts = alerted
-        self._run = ask
+        self._run = run
 
     def store_new(self) -> int:
         """Store the new events, and return their number. Raises OSError."""
@@ -79,10 +79,10 @@ class HistoryWriter:
             self._mover.clock.sleep(0.1)
 
     def _store_new(self) -> int:
-        box = self._mover.state.subdirectory(QUEUE)
-        noted = {name: box.read(name) for name in box.names()}
+        queue = self._mover.state.subdirectory(QUEUE)
+        queued = {name: queue.read(name) for name in queue.names()}
         alerted = alerts.pending(self._alerts)
-        if not noted and not alerted:
+        if not queued and not alerted:
             return 0
         members = PacemakerMembers(self._run)
         try:
@@ -91,10 +91,10 @@ class HistoryWriter:
             config = None
         node = (config and config.node) or os.uname().nodename
         known_events = [
-            event for event in noted.values() if event and event.get("event") in (*_GROUP_PHRASES, *_VIP_PHRASES)
+            event for event in queued.values() if event and event.get("event") in (*_GROUP_PHRASES, *_VIP_PHRASES)
         ]
         events = [self._explained(event, members, config) for event in known_events]
-        events += [event for event in noted.values() if event and event.get("event") in _NODE_PHRASES]
+        events += [event for event in queued.values() if event and event.get("event") in _NODE_PHRASES]
         before = stored(self._history)
         events += alerts.events(alerted, before, self._run)
         for event in events:
@@ -108,8 +108,8 @@ class HistoryWriter:
         # recognise by the id, instead of missing an event.
         self._enqueue([event for event in new if _should_notify(event, node, members)], config)
         self._history.write(_FILE, {"events": sorted(before + new, key=_time)[-_KEPT:]})
-        for name in noted:
-            box.remove(name)
+        for name in queued:
+            queue.remove(name)
         alerts.remove(self._alerts, alerted)
         return len(new)
 
@@ -153,18 +153,18 @@ class HistoryWriter:
             enqueue(dict(event, cluster=config.cluster if config else ""), self._history, self._spool, owner)
 
 
-def enqueue(event: Dict[str, Any], beside: State, spool: str, owner: pwd.struct_passwd) -> None:
+def enqueue(event: Dict[str, Any], staging: State, spool: str, owner: pwd.struct_passwd) -> None:
     """Put an event into the notifier's spool directory. Raises OSError.
 
-    beside: a root-owned directory on the same file system, for the temporary file.
+    staging: a root-owned directory on the same file system, for the temporary file.
     """
     os.makedirs(spool, mode=0o700, exist_ok=True)
     os.chown(spool, owner.pw_uid, owner.pw_gid)
     # Write and chown the file first, then rename it, so that the notifier never sees a partial or unreadable file.
     name = "news-" + event["event"]
-    beside.write(name, event)
-    os.chown(beside.path(name), owner.pw_uid, owner.pw_gid)
-    os.replace(beside.path(name), os.path.join(spool, event["id"] + ".json"))
+    staging.write(name, event)
+    os.chown(staging.path(name), owner.pw_uid, owner.pw_gid)
+    os.replace(staging.path(name), os.path.join(spool, event["id"] + ".json"))
 
 
 def _should_notify(event: Dict[str, Any], node: str, members: PacemakerMembers) -> bool:

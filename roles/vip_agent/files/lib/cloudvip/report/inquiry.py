@@ -27,13 +27,15 @@ SILENT = VerdictReason("it does not answer", "start it; if it is up, run cloudvi
 _SLOW = VerdictReason("it has not finished examining itself", _DOCTOR)
 
 
-def store_responders(mover: Mover, told: Mapping[str, HealthMessage]) -> Set[str]:
+def store_responders(mover: Mover, peer_health: Mapping[str, HealthMessage]) -> Set[str]:
     """Store and return the peers known to answer verdict requests, as every version with a generation number does.
 
     If any other peer does not reply, it may still be up: older versions run the health service only on routers.
     """
     before = set(mover.durable.read(_RESPONDERS) or ())
-    known = before.difference(told).union(node for node, health in told.items() if health.generation.number)
+    known = before.difference(peer_health).union(
+        node for node, health in peer_health.items() if health.generation.number
+    )
     if known != before:
         with contextlib.suppress(OSError):
             mover.durable.write(_RESPONDERS, dict.fromkeys(sorted(known), True))
@@ -45,24 +47,24 @@ def inquire(
     mover: Mover,
     config: Config,
     nodes: Sequence[str],
-    told: Mapping[str, HealthMessage],
+    peer_health: Mapping[str, HealthMessage],
     seconds: float,
 ) -> Dict[str, Sequence[VerdictReason]]:
     """Request a fresh takeover verdict from each of `nodes`, and return each node's reasons against a takeover.
 
-    told: the health that the peers have published. A peer that has not replied and may run an older version is left out
-    of the result. Raises ProcessError and OSError.
+    peer_health: the health that the peers have published. A peer that has not replied and may run an older version is
+    left out of the result. Raises ProcessError and OSError.
     """
-    known = store_responders(mover, told)
-    asked = [node for node in nodes if node in known or node not in told]
+    known = store_responders(mover, peer_health)
+    queried = [node for node in nodes if node in known or node not in peer_health]
     token, began = os.urandom(8).hex(), mover.clock.monotonic()
     verdicts: Dict[str, Sequence[VerdictReason]] = dict.fromkeys(known.intersection(nodes), (SILENT,))
-    limits = dict.fromkeys(asked, _SILENCE)
+    limits = dict.fromkeys(queried, _SILENCE)
     with contextlib.closing(engine.exchange(mover, config).verdict_channel()) as channel:
         while any(mover.clock.monotonic() < began + limit for limit in limits.values()):
             # Keep sending the request to nodes that have replied: an unfit node stays marked as the engine's last
             # choice only while requests arrive.
-            for node, reply in channel.request(token, asked).items():
+            for node, reply in channel.request(token, queried).items():
                 if node in limits and token in reply.answered:
                     verdicts[node] = reply.reasons
                     del limits[node]

@@ -182,14 +182,14 @@ class Notifier:
             if event and event.get("event") == TEST:
                 self._test(event)
                 self._spool.remove(name)
-        for queue in self._retries:
+        for retry in self._retries:
             for name, event in events.items():
-                if event and not self._deliver(queue, name, event):
+                if event and not self._deliver(retry, name, event):
                     # Hold back the later events too, so that the hook receives events in order.
                     break
         left = False
         for name, event in events.items():
-            if event and any(self._is_pending(queue.hook, event) for queue in self._retries):
+            if event and any(self._is_pending(retry.hook, event) for retry in self._retries):
                 left = True
             else:
                 self._spool.remove(name)
@@ -198,11 +198,11 @@ class Notifier:
 
     def _test(self, event: Mapping[str, Any]) -> None:
         """Send a test message once to each hook, ahead of the queued events, because a user is waiting for it."""
-        for queue in self._retries:
-            error = self._attempt(queue.hook, event)
-            self._store_result(TESTED, queue.hook, event, error)
+        for retry in self._retries:
+            error = self._attempt(retry.hook, event)
+            self._store_result(TESTED, retry.hook, event, error)
             if not error:
-                queue.due = 0.0
+                retry.due = 0.0
 
     def _attempt(self, hook: Hook, event: Mapping[str, Any]) -> str:
         """Send one event to one hook and store the result. Return the error text, or "" on success."""
@@ -226,28 +226,28 @@ class Notifier:
     def _is_pending(hook: Hook, event: Mapping[str, Any]) -> bool:
         return event.get("event") in hook.on and hook.key not in event.get("told", [])
 
-    def _deliver(self, queue: _HookRetry, name: str, event: Dict[str, Any]) -> bool:
+    def _deliver(self, retry: _HookRetry, name: str, event: Dict[str, Any]) -> bool:
         """Send the event unless the hook has it or is in back-off. Return whether the hook is done with the event."""
-        if not self._is_pending(queue.hook, event):
+        if not self._is_pending(retry.hook, event):
             return True
         now = self._clock.monotonic()
-        if now < queue.due:
+        if now < retry.due:
             return False
         began = self._since.setdefault(name, now)
-        error = self._attempt(queue.hook, event)
+        error = self._attempt(retry.hook, event)
         if error:
-            queue.failures += 1
-            queue.due = self._clock.monotonic() + min(_MAX_BACKOFF, _MIN_BACKOFF * 2.0 ** (queue.failures - 1))
-            given_up = queue.due - began > _GIVE_UP
-            if queue.failures == 1 or given_up:
+            retry.failures += 1
+            retry.due = self._clock.monotonic() + min(_MAX_BACKOFF, _MIN_BACKOFF * 2.0 ** (retry.failures - 1))
+            given_up = retry.due - began > _GIVE_UP
+            if retry.failures == 1 or given_up:
                 end = "given up" if given_up else "tried again for a quarter of an hour"
-                self._log.warning(f"notify {queue.hook.label}: {event['id']}: {error}; {end}")
+                self._log.warning(f"notify {retry.hook.label}: {event['id']}: {error}; {end}")
             if not given_up:
                 return False
         else:
-            queue.failures = 0
+            retry.failures = 0
         # Save the progress after each hook, so that no hook gets a duplicate if the notifier is killed.
-        event.setdefault("told", []).append(queue.hook.key)
+        event.setdefault("told", []).append(retry.hook.key)
         self._spool.write(name, event)
         return True
 

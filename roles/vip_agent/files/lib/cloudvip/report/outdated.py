@@ -65,23 +65,23 @@ class GenerationCheck:
         return bool(missed_change(self._mover, self._config))
 
     def _store_newest(self, others: Mapping[str, HealthMessage]) -> None:
-        mover, own, heard = self._mover, self._generation, newest_peer_generation(self._mover)
+        mover, own, peer = self._mover, self._generation, newest_peer_generation(self._mover)
         # A newer generation replaces the stored one even if this node lacks nothing: the change may have been reverted.
-        news = {
+        newer = {
             name: each.generation
             for name, each in others.items()
-            if (each.generation.number > heard.generation.number if heard else own.has_missed(each.generation))
+            if (each.generation.number > peer.generation.number if peer else own.has_missed(each.generation))
         }
-        if news:
-            name = max(news, key=lambda each: news[each].number)
-            mover.log.info(f"health: {name} has generation {news[name].number}, and this node has {own.number}")
-            stored = dict(news[name]._asdict(), node=name)
+        if newer:
+            name = max(newer, key=lambda each: newer[each].number)
+            mover.log.info(f"health: {name} has generation {newer[name].number}, and this node has {own.number}")
+            stored = dict(newer[name]._asdict(), node=name)
             try:
                 mover.durable.write(PEER_GENERATION, stored)
                 mover.state.remove(PEER_GENERATION)
             except OSError:
                 mover.state.write(PEER_GENERATION, stored)
-        elif heard and not own.has_missed(heard.generation):
+        elif peer and not own.has_missed(peer.generation):
             mover.state.remove(PEER_GENERATION)
             mover.durable.remove(PEER_GENERATION)
 

@@ -100,6 +100,6 @@ class Responder:
 
     def _finish(self, *reasons: VerdictReason) -> None:
         # A peer may not have fetched the previous reply yet, and the newer verdict answers its request too.
-        still_asked = self._requests.intersection(self._reply.answered)
-        self._reply = VerdictReply((*sorted(still_asked), *self._examined), reasons)
+        still_open = self._requests.intersection(self._reply.answered)
+        self._reply = VerdictReply((*sorted(still_open), *self._examined), reasons)
         self._examined, self._expiry = (), Deadline(self._mover.clock, _VALID)

@@ -31,14 +31,14 @@ def status(mover: Mover) -> Dict[str, Any]:
 def status_and_verdict(mover: Mover) -> Tuple[Dict[str, Any], NodeVerdict]:
     """Return the data of status() together with the NodeVerdict that it is based on. Raises ConfigError."""
     config = mover.config()
-    where, held = vip_locations(mover, config)
-    node = cached_node(mover, config, held)
+    where, locations = vip_locations(mover, config)
+    node = cached_node(mover, config, locations)
     verdict = examine(node)
     engine, votes = node.engine_status, quorum(config)
     warnings = [
         f for f in verdict.findings if f.level is Level.WARNING and not f.subject.startswith(_REPORTED_ELSEWHERE)
     ]
-    shared, period = connections(mover, config), mover.maintenance.read()
+    sync, period = connections(mover, config), mover.maintenance.read()
     generation = generation_of(config)
     data = {
         "program_version": VERSION,
@@ -63,7 +63,7 @@ def status_and_verdict(mover: Mover) -> Tuple[Dict[str, Any], NodeVerdict]:
         "quorum_problem": votes.text if votes.remedy else "",
         "quorum_survives_loss": votes.survives_loss,
         "agents": {a.name: {"agent": a.agent, "node": a.node or None, "state": a.state} for a in engine.agents},
-        **({"connections": dict(shared, text=describe_counts(shared, config.node))} if shared else {}),
+        **({"connections": dict(sync, text=describe_counts(sync, config.node))} if sync else {}),
         **where,
     }
     return data, verdict
@@ -79,7 +79,7 @@ def vip_locations(mover: Mover, config: Config) -> Tuple[Dict[str, Any], Dict[st
     names = sorted({*config.groups, *mover.state.claimed_groups(), *mover.lingering.groups()})
     claims = {name: mover.state.claim(name) for name in names}
     seen = {name: observations(config.groups.get(name), claims[name], interfaces) for name in names}
-    held = mover.cloud(config).holders([s.vip for group in seen.values() for s in group], _SECONDS)
+    locations = mover.cloud(config).holders([s.vip for group in seen.values() for s in group], _SECONDS)
     now = mover.clock.now()
     groups = {
         name: {
@@ -87,11 +87,11 @@ def vip_locations(mover: Mover, config: Config) -> Tuple[Dict[str, Any], Dict[st
             "lingering": _lingering(mover, name),
             "audit": _audit(mover, name, now),
             "services": service_states(config.file, name),
-            "vips": [_vip(s, claims[name], held[s.vip.address], now, config) for s in group],
+            "vips": [_vip(s, claims[name], locations[s.vip.address], now, config) for s in group],
         }
         for name, group in seen.items()
     }
-    return {"interfaces_problem": problem, "groups": groups}, held
+    return {"interfaces_problem": problem, "groups": groups}, locations
 
 
 def _group(group: Optional[Group], claim: Optional[Claim]) -> Dict[str, Any]:

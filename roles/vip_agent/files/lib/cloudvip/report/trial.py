@@ -46,13 +46,13 @@ def trial(directory: str) -> List[Finding]:
     return broken or ([] if mover.maintenance.read() else configuration(mover))
 
 
-def configuration(mover: Mover, in_force: str = CONFIG_FILE) -> List[Finding]:
+def configuration(mover: Mover, active_file: str = CONFIG_FILE) -> List[Finding]:
     """Return the failures that would make a claim fail, or a holder release, under the mover's configuration."""
     try:
         node = ExaminedNode(mover, mover.config(), Deadline(mover.clock, _SECONDS))
         node.interfaces = mover.netdev.read()
         findings = [*_checks(mover.checks_file), *_interfaces(node), *node.driver.examine(node), *_objects(node)]
-        findings += [*_engines(node, in_force), *_nftables(node)]
+        findings += [*_engines(node, active_file), *_nftables(node)]
     except (ConfigError, NetdevError) as error:
         return [failure("configuration", str(error), "correct the inventory")]
     return [finding for finding in findings if finding.level is Level.FAILURE]
@@ -126,9 +126,9 @@ def _nftables(node: ExaminedNode) -> Iterator[Finding]:
         yield failure(subject, ": ".join(line.strip() for line in str(error).splitlines()[:2])[:300], remedy)
 
 
-def _engines(node: ExaminedNode, in_force: str) -> Iterator[Finding]:
+def _engines(node: ExaminedNode, active_file: str) -> Iterator[Finding]:
     try:
-        before = load(in_force)
+        before = load(active_file)
     except ConfigError:
         # The active configuration is missing or broken, so there is nothing to compare. The run is about to rewrite it.
         return

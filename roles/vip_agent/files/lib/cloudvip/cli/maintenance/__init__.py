@@ -19,16 +19,16 @@ def run(call: Invocation) -> int:
     config = call.mover.config()
     transition = EnterMaintenance if call.options.subcommand == "on" else LeaveMaintenance
 
-    def work(person: background.Foreground) -> int:
+    def work(foreground: background.Foreground) -> int:
         try:
             with call.mover.state.lock(_LOCK):
-                return transition(call.mover, config, call.options, person).run()
+                return transition(call.mover, config, call.options, foreground).run()
         except BusyError:
-            person.print_line(
+            foreground.print_line(
                 f"cloudvip maintenance or a move is still at work on this node: wait for it. {UNCHANGED}", True
             )
         except (MoveError, ProcessError) as error:
-            person.print_line(f"{error}. {UNCHANGED}", True)
+            foreground.print_line(f"{error}. {UNCHANGED}", True)
         return REFUSED
 
     status = background.run(work, None, call.output, call.errors)

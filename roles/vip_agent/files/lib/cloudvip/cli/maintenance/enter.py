@@ -31,10 +31,10 @@ class EnterMaintenance(MaintenanceTransition):
         mover, before, reason = self._mover, self._before, self._options.reason
         period = before or MaintenancePeriod("", int(mover.clock.now()))
         period = period if reason is None else period._replace(reason=reason)
-        is_out = self._withdrawal.is_withdrawn() and not self._held()
-        if is_out and period == before:
+        is_withdrawn = self._withdrawal.is_withdrawn() and not self._held()
+        if is_withdrawn and period == before:
             return self._done(f"is {period}. {UNCHANGED}")
-        needs_successors = self._needs_successors(is_out)
+        needs_successors = self._needs_successors(is_withdrawn)
         if needs_successors:
             self._successors()
         if self._options.check:
@@ -46,7 +46,7 @@ class EnterMaintenance(MaintenanceTransition):
                 self._hand_over()
             self._withdraw()
         except (BusyError, MoveError, ProcessError) as error:
-            return self._failed(f"{error}. {self._roll_back(is_out)}")
+            return self._failed(f"{error}. {self._roll_back(is_withdrawn)}")
         self._record(MAINTENANCE_ON, period.reason)
         wait_for_packets(
             mover, self._config, [name for name in mover.lingering.groups() if name in self._config.groups]
@@ -59,13 +59,13 @@ class EnterMaintenance(MaintenanceTransition):
     def _held(self) -> List[str]:
         return [name for name in self._mover.state.claimed_groups() if name in self._config.groups]
 
-    def _needs_successors(self, is_out: bool) -> bool:
+    def _needs_successors(self, is_withdrawn: bool) -> bool:
         """Return whether this maintenance takes a candidate holder or a quorum vote from the cluster.
 
         Raises MoveError if this node holds groups but its engine is not running.
         """
         if self._withdrawal.is_running():
-            return not (is_out and self._before)
+            return not (is_withdrawn and self._before)
         if self._held():
             raise MoveError(
                 f"this node holds {', '.join(self._held())}, and {self._engine.name} does not run, so nothing could "
@@ -87,8 +87,8 @@ class EnterMaintenance(MaintenanceTransition):
 
     def _eligible(self, targets: MoveTargets, group: str) -> List[str]:
         try:
-            fit = targets.eligible(group, self._config.node, sorted(peers(self._config).values()))
-            return sorted(self._withdrawal.electable(group, fit), key=lambda node: node != self._options.prefer)
+            eligible = targets.eligible(group, self._config.node, sorted(peers(self._config).values()))
+            return sorted(self._withdrawal.electable(group, eligible), key=lambda node: node != self._options.prefer)
         except MoveError as error:
             raise MoveError(f"no other node could serve group {group}: {error}") from None
 
@@ -134,13 +134,13 @@ class EnterMaintenance(MaintenanceTransition):
                 raise MoveError(f"the hand-over has made no progress for {_STALLED:.0f} s: {remaining.text}")
             clock.sleep(_PAUSE)
 
-    def _roll_back(self, was_out: bool) -> str:
+    def _roll_back(self, was_withdrawn: bool) -> str:
         """Roll back a failed attempt to enter maintenance, and return a sentence that describes the resulting state."""
         if not self._before:
             with contextlib.suppress(MoveError, ProcessError):
                 with self._mover.maintenance.suspended():
                     self._withdrawal.announce(False)
-                    if not was_out and self._withdrawal.is_withdrawn():
+                    if not was_withdrawn and self._withdrawal.is_withdrawn():
                         self._withdrawal.resume()
                     self._mover.maintenance.leave()
                 return "This node has not entered maintenance"

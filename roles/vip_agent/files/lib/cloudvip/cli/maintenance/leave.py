@@ -27,21 +27,21 @@ class LeaveMaintenance(MaintenanceTransition):
 
     def run(self) -> int:
         mover, withdrawal = self._mover, self._withdrawal
-        is_out = self._before or withdrawal.is_withdrawn()
-        if not is_out and withdrawal.is_restored():
+        is_withdrawn = self._before or withdrawal.is_withdrawn()
+        if not is_withdrawn and withdrawal.is_restored():
             return self._done(f"is in service. {UNCHANGED}")
         if self._options.check:
             return self._done("would return to service, if a takeover proves to work")
         period = self._before or MaintenancePeriod(_BY_HAND, int(mover.clock.now()))
-        if is_out:
+        if is_withdrawn:
             mover.maintenance.enter(period)
         with mover.maintenance.suspended():
             try:
-                verdict = self._resume(bool(is_out) and not self._options.force)
+                verdict = self._resume(bool(is_withdrawn) and not self._options.force)
             except (MoveError, ProcessError) as error:
-                return self._stay_in_maintenance(str(error), period) if is_out else self._failed(str(error))
+                return self._stay_in_maintenance(str(error), period) if is_withdrawn else self._failed(str(error))
             mover.maintenance.leave()
-        if is_out:
+        if is_withdrawn:
             self._record(MAINTENANCE_OFF, period.reason)
         self._done("is back in service. No group has to move for that.")
         if verdict.findings:

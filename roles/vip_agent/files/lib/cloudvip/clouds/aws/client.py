@@ -115,12 +115,12 @@ class Ec2Client:
         action: str,
         parameters: Mapping[str, str],
         deadline: Deadline,
-        may_send: Optional[Callable[[], str]] = None,
+        abort_reason: Optional[Callable[[], str]] = None,
     ) -> Response:
         """Call an EC2 action, and retry once if the credentials or the timestamp are rejected. Raises CloudError."""
         body = _form({"Action": action, "Version": _VERSION, **parameters})
         credential = self.credentials.get(None)
-        response = self._send(action, body, credential, deadline, may_send)
+        response = self._send(action, body, credential, deadline, abort_reason)
         try:
             return _checked(response, action)
         except CloudError as error:
@@ -130,7 +130,7 @@ class Ec2Client:
         # If no new credentials can be fetched, retry with the old ones: clock skew may have been the only problem.
         with contextlib.suppress(CloudError):
             credential = self.credentials.get(credential)
-        return _checked(self._send(action, body, credential, deadline, may_send), action)
+        return _checked(self._send(action, body, credential, deadline, abort_reason), action)
 
     def read(self, action: str, parameters: Mapping[str, str], deadline: Deadline) -> "Element":
         """Call an EC2 action, and return the parsed XML response. Raises CloudError."""
@@ -142,14 +142,14 @@ class Ec2Client:
         body: bytes,
         credential: AwsCredential,
         deadline: Deadline,
-        may_send: Optional[Callable[[], str]],
+        abort_reason: Optional[Callable[[], str]],
     ) -> Response:
         timeout = min(_TIMEOUT, deadline.remaining())
         if timeout <= 0:
             raise CloudError(ErrorKind.RETRYABLE, f"{action}: no time left")
         headers = signed(self.endpoint.netloc, self._region, body, credential, self.clock.now() + self.skew)
         try:
-            return self.endpoint.call("POST", "/", headers, body, timeout, may_send)
+            return self.endpoint.call("POST", "/", headers, body, timeout, abort_reason)
         except CloudError as error:
             raise CloudError(error.kind, f"{action}: {error}") from error
 

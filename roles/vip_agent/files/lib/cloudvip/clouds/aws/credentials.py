@@ -33,8 +33,8 @@ class Ec2Metadata:
     def get(self, path: str) -> str:
         """Return the value at a path below meta-data/. Raises CloudError."""
         if not self._token:
-            asked = {"x-aws-ec2-metadata-token-ttl-seconds": "60", "content-length": "0"}
-            self._token = self._call("PUT", "api/token", asked)
+            headers = {"x-aws-ec2-metadata-token-ttl-seconds": "60", "content-length": "0"}
+            self._token = self._call("PUT", "api/token", headers)
         return self._call("GET", "meta-data/" + path, {"x-aws-ec2-metadata-token": self._token})
 
     def _call(self, method: str, path: str, headers: Dict[str, str]) -> str:
@@ -92,8 +92,8 @@ class CredentialCache:
     def get(self, refused: Optional[AwsCredential]) -> AwsCredential:
         """Return the cached credentials, or fetch new ones if they are absent or `refused`. Raises CloudError."""
         with self._lock:
-            kept = self.cached()
-            credential = kept if kept and kept != refused else self.fetch()
+            cached = self.cached()
+            credential = cached if cached and cached != refused else self.fetch()
         crash.register_secrets(credential.secret, credential.token)
         return credential
 
@@ -101,14 +101,14 @@ class CredentialCache:
         """Fetch credentials from the metadata service, and cache them. Raises CloudError."""
         service = Ec2Metadata(self._url)
         try:
-            said = json.loads(service.get(_ROLES + service.get(_ROLES).split()[0]))
+            document = json.loads(service.get(_ROLES + service.get(_ROLES).split()[0]))
         except (ValueError, LookupError):
             # Omit the original exception, whose message may quote the secret.
             raise CloudError(ErrorKind.RETRYABLE, "metadata service: the answer has no credentials") from None
         fields = ("AccessKeyId", "SecretAccessKey", "Token")
-        key_id, secret, token = (required(said, "metadata " + _ROLES, field) for field in fields)
+        key_id, secret, token = (required(document, "metadata " + _ROLES, field) for field in fields)
         try:
-            expires: float = calendar.timegm(time.strptime(said.get("Expiration"), "%Y-%m-%dT%H:%M:%SZ"))
+            expires: float = calendar.timegm(time.strptime(document.get("Expiration"), "%Y-%m-%dT%H:%M:%SZ"))
         except (ValueError, TypeError):
             # The expiry time is only for reports, so a takeover must not fail without it.
             expires = self._clock.now() + _SHORTEST_LIFE

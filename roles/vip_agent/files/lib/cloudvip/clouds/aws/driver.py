@@ -48,7 +48,11 @@ class AwsDriver(Ec2Client, Driver):
         self._state = state
 
     def assign(
-        self, vips: Sequence[Vip], deadline: Deadline, done: Callable[[AssignResult], None], may_send: Callable[[], str]
+        self,
+        vips: Sequence[Vip],
+        deadline: Deadline,
+        done: Callable[[AssignResult], None],
+        abort_reason: Callable[[], str],
     ) -> None:
         """Move the VIPs here: one call for each interface's secondary addresses, each route and each Elastic IP."""
         calls: Dict[Tuple[str, Optional[Part]], List[Part]] = {}
@@ -63,12 +67,12 @@ class AwsDriver(Ec2Client, Driver):
             wait = began + (number - _BURST) / _PER_SECOND - self.clock.monotonic()
             if number > _BURST and wait > 0:
                 self.clock.sleep(wait)
-            result = self._move(calls[key], key[0], deadline, may_send, lambda: len(calls) - number)
+            result = self._move(calls[key], key[0], deadline, abort_reason, lambda: len(calls) - number)
             is_refused = result.error is not None and result.error.kind is ErrorKind.FATAL
             for part in calls[key]:
                 # One invalid address fails the whole call, so retry each address separately.
-                alone = is_refused and len(calls[key]) > 1
-                moved[part] = self._move([part], key[0], deadline, may_send, lambda: 1) if alone else result
+                retry_singly = is_refused and len(calls[key]) > 1
+                moved[part] = self._move([part], key[0], deadline, abort_reason, lambda: 1) if retry_singly else result
 
         crashed = in_parallel(move, list(enumerate(calls)), deadline)
         unfinished = _PartResult(error=CloudError(ErrorKind.RETRYABLE, crashed or _TIMED_OUT))
@@ -90,7 +94,7 @@ class AwsDriver(Ec2Client, Driver):
         parts: Sequence[Part],
         interface: str,
         deadline: Deadline,
-        may_send: Callable[[], str],
+        abort_reason: Callable[[], str],
         left: Callable[[], int],
     ) -> _PartResult:
         began = self.clock.monotonic()
@@ -99,14 +103,14 @@ class AwsDriver(Ec2Client, Driver):
         while True:
             attempts = sum(failures.values()) + 1
             try:
-                response = self.call(parts[0].action, parameters(parts, interface), deadline, may_send)
+                response = self.call(parts[0].action, parameters(parts, interface), deadline, abort_reason)
                 return _PartResult(
                     self.clock.monotonic() - began, attempts, request_id(response), None, retried=retried
                 )
             except CloudError as error:
                 retried = str(error)
                 failures[error.kind] += 1
-                if len(parts) == 1 and not may_send() and self._is_missing(parts[0], error, deadline):
+                if len(parts) == 1 and not abort_reason() and self._is_missing(parts[0], error, deadline):
                     return _PartResult(self.clock.monotonic() - began, attempts, "", None, is_missing=True)
                 wait = backoff(error, failures[error.kind], left(), self.clock.uniform)
                 is_hopeless = attempts >= _CREDENTIAL_ATTEMPTS and not self.credentials.cached()

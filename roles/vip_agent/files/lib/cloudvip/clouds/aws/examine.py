@@ -37,8 +37,10 @@ def examine(client: Ec2Client, node: NodeView, holders: Callable[[], Dict[str, L
     except MissingFieldError as error:
         yield warning("network interfaces", f"cannot be checked: {error}", error.remedy)
     except CloudError as error:
-        way = f"the node has to reach {client.endpoint.netloc}, by a public address, a NAT gateway or a VPC endpoint"
-        remedy = f"if EC2 is down or throttles, wait and move nothing; otherwise {way}"
+        connectivity = (
+            f"the node has to reach {client.endpoint.netloc}, by a public address, a NAT gateway or a VPC endpoint"
+        )
+        remedy = f"if EC2 is down or throttles, wait and move nothing; otherwise {connectivity}"
         unreachable = failure("EC2", str(error), error.remedy or remedy, temporary=error.kind is not ErrorKind.FATAL)
         yield denial_finding("permissions", error) if error.kind is ErrorKind.PERMISSION else unreachable
         return
@@ -81,7 +83,7 @@ def _permissions(client: Ec2Client, node: NodeView, deadline: Deadline) -> Itera
         # Skip objects that do not exist; another check reports them.
         if missing([part]) not in node.locations[vip.address].missing
     }
-    for (interface, action, place), part in tried.items():
+    for (interface, action, parent_id), part in tried.items():
         harmless = dict(parameters([part], interface), DryRun="true")
         try:
             client.call(
@@ -93,11 +95,11 @@ def _permissions(client: Ec2Client, node: NodeView, deadline: Deadline) -> Itera
             if is_not_found(error):
                 continue
             if error.kind is ErrorKind.PERMISSION:
-                yield denial_finding(f"{action} in {place}", error)
+                yield denial_finding(f"{action} in {parent_id}", error)
                 continue
             if action != ASSIGN or not any(code in str(error) for code in _PERMITTED):
                 raise
-        yield ok(f"{action} in {place}", "allowed")
+        yield ok(f"{action} in {parent_id}", "allowed")
 
 
 def _interfaces(client: Ec2Client, node: NodeView, deadline: Deadline) -> Iterator[Finding]:

@@ -47,13 +47,13 @@ class Ec2Instances(InstancePower):
         instance_id: str,
         goal: PowerGoal,
         deadline: Deadline,
-        tell: Callable[[str], object] = str,
-        may_act: Callable[[], str] = str,
-        may_send: Optional[Callable[[], str]] = None,
+        on_state: Callable[[str], object] = str,
+        veto_reason: Callable[[], str] = str,
+        abort_reason: Optional[Callable[[], str]] = None,
     ) -> None:
         """Bring the instance to the goal as Power.drive_to() does, but distrust `stopped` until a stop confirms it."""
         self._unconfirmed_stop = instance_id if goal is self.off else None
-        super().drive_to(instance_id, goal, deadline, tell, may_act, may_send)
+        super().drive_to(instance_id, goal, deadline, on_state, veto_reason, abort_reason)
 
     def state(self, instance_id: str, deadline: Deadline) -> str:
         """Return the instance's state from DescribeInstances, or "said to be stopped" if that may be stale."""
@@ -62,11 +62,11 @@ class Ec2Instances(InstancePower):
         return "said to be stopped" if (instance_id, state) == (self._unconfirmed_stop, "stopped") else state
 
     def act(
-        self, instance_id: str, action: str, deadline: Deadline, may_send: Optional[Callable[[], str]] = None
+        self, instance_id: str, action: str, deadline: Deadline, abort_reason: Optional[Callable[[], str]] = None
     ) -> str:
         """Force-stop or start the instance, and return its new state."""
         parameters = {"InstanceId.1": instance_id, **(_HARD_STOP if action == _STOP else {})}
-        state = self._call_for_state(action, parameters, "instancesSet/item/currentState/name", deadline, may_send)
+        state = self._call_for_state(action, parameters, "instancesSet/item/currentState/name", deadline, abort_reason)
         if state == "stopped":
             self._unconfirmed_stop = None
         return state
@@ -94,11 +94,11 @@ class Ec2Instances(InstancePower):
         parameters: Dict[str, str],
         path: str,
         deadline: Deadline,
-        may_send: Optional[Callable[[], str]] = None,
+        abort_reason: Optional[Callable[[], str]] = None,
     ) -> str:
-        asked = self.clock.uptime()
-        response = self._client.call(action, parameters, deadline, may_send)
-        self.queried_uptime, self.response_time = asked, date_of(response, self.clock)
+        sent_at = self.clock.uptime()
+        response = self._client.call(action, parameters, deadline, abort_reason)
+        self.queried_uptime, self.response_time = sent_at, date_of(response, self.clock)
         state = text_in(parsed(response, action), action, path)
         self._sources[state] = f"{path} in the response to {action}"
         return state

@@ -59,7 +59,7 @@ def missing(parts: Iterable[Part]) -> str:
 
 def is_not_found(error: CloudError) -> bool:
     """Return whether the EC2 error means that the route, route table or Elastic IP does not exist."""
-    return any(words in str(error) for words in _NOT_FOUND)
+    return any(text in str(error) for text in _NOT_FOUND)
 
 
 def interface_of(vip: Vip) -> str:
@@ -84,13 +84,13 @@ def parts_of(vip: Vip) -> List[Part]:
 
 def parameters(parts: Sequence[Part], interface: str) -> Dict[str, str]:
     """Return the parameters of the EC2 call that moves one part, or several secondary addresses, to an interface."""
-    action, place, value = parts[0]
+    action, parent_id, value = parts[0]
     if action == ASSIGN:
         own = {"AllowReassignment": "true", **numbered("PrivateIpAddress", (part.value for part in parts))}
     elif action == REPLACE:
-        own = {"RouteTableId": place, "DestinationCidrBlock": value}
+        own = {"RouteTableId": parent_id, "DestinationCidrBlock": value}
     else:
-        own = {"AllocationId": place, "PrivateIpAddress": value, "AllowReassociation": "true"}
+        own = {"AllocationId": parent_id, "PrivateIpAddress": value, "AllowReassociation": "true"}
     return dict(own, NetworkInterfaceId=interface)
 
 
@@ -113,11 +113,11 @@ Owners = Iterator[Tuple[Part, Optional[str]]]
 
 def _addresses(client: Ec2Client, parts: Sequence[Part], deadline: Deadline) -> Owners:
     action = "DescribeNetworkInterfaces"
-    asked = filters(
+    query = filters(
         ("subnet-id", (p.parent_id for p in parts)), ("addresses.private-ip-address", (p.value for p in parts))
     )
     found, primary = {}, set()
-    for item in items_in(client.read(action, asked, deadline), action, "networkInterfaceSet"):
+    for item in items_in(client.read(action, query, deadline), action, "networkInterfaceSet"):
         subnet = text_in(item, action, "subnetId")
         primary.add((subnet, text_in(item, action, "privateIpAddress")))
         for address in items_in(item, action, "privateIpAddressesSet", may_be_empty=False):
@@ -130,8 +130,8 @@ def _addresses(client: Ec2Client, parts: Sequence[Part], deadline: Deadline) -> 
 
 def _routes(client: Ec2Client, parts: Sequence[Part], deadline: Deadline) -> Owners:
     action = "DescribeRouteTables"
-    asked = filters(("route-table-id", (part.parent_id for part in parts)))
-    for table in items_in(client.read(action, asked, deadline), action, "routeTableSet"):
+    query = filters(("route-table-id", (part.parent_id for part in parts)))
+    for table in items_in(client.read(action, query, deadline), action, "routeTableSet"):
         table_id = text_in(table, action, "routeTableId")
         # An empty list means an incomplete response, because every table has the VPC's local route.
         routes = items_in(table, action, "routeSet", may_be_empty=False)
@@ -157,8 +157,8 @@ def _target(route: "Element", action: str) -> Optional[str]:
 
 def _elastic_ips(client: Ec2Client, parts: Sequence[Part], deadline: Deadline) -> Owners:
     action = "DescribeAddresses"
-    asked = filters(("allocation-id", (part.parent_id for part in parts)))
-    for item in items_in(client.read(action, asked, deadline), action, "addressesSet"):
+    query = filters(("allocation-id", (part.parent_id for part in parts)))
+    for item in items_in(client.read(action, query, deadline), action, "addressesSet"):
         allocation = text_in(item, action, "allocationId")
         is_associated = _first(item, ("networkInterfaceId", "associationId", "privateIpAddress", "instanceId"))
         owner = text_in(item, action, "networkInterfaceId") if is_associated else None

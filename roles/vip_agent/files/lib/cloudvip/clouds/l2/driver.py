@@ -72,10 +72,14 @@ class L2Driver(Driver):
         self._netdev = Netdev()
 
     def assign(
-        self, vips: Sequence[Vip], deadline: Deadline, done: Callable[[AssignResult], None], may_send: Callable[[], str]
+        self,
+        vips: Sequence[Vip],
+        deadline: Deadline,
+        done: Callable[[AssignResult], None],
+        abort_reason: Callable[[], str],
     ) -> None:
         """Report success for every VIP, because a plain network has no API to call."""
-        del deadline, may_send
+        del deadline, abort_reason
         for vip in vips:
             done(AssignResult(vip, 0.0, 1, "", None))
 
@@ -114,19 +118,19 @@ class L2Driver(Driver):
     def _probe(self, vips: Sequence[Vip], seconds: float) -> Dict[str, _ProbeResult]:
         interfaces = self._netdev.read()
         links = {vip.address: find(interfaces, vip) for vip in vips}
-        questions = [
+        probes = [
             AddressProbe(link.name, link.mac, address, self.own_address(link))
             for address, link in links.items()
             if link
         ]
-        heard = find_owners(questions, seconds)
+        replies = find_owners(probes, seconds)
         # Ignore replies from this node itself, which one interface may receive from another.
         own = {interface.mac for interface in interfaces}
-        unknown = {a for a, found in heard.items() if found.answering - own - set(self._nodes)}
+        unknown = {a for a, found in replies.items() if found.answering - own - set(self._nodes)}
         known_as = self._configured_macs([(vip, links[vip.address]) for vip in vips if vip.address in unknown])
         seen = {}
         for address in links:
-            found = heard.get(address, ProbeReplies(set(), set()))
+            found = replies.get(address, ProbeReplies(set(), set()))
             answering, announcing = ({known_as.get(mac, mac) for mac in macs} for macs in found)
             nodes = {self._nodes[mac]: mac for mac in answering - own if mac in self._nodes}
             seen[address] = _ProbeResult(
@@ -139,14 +143,14 @@ class L2Driver(Driver):
 
     def _configured_macs(self, places: Sequence[Tuple[Vip, Optional[Interface]]]) -> Dict[str, str]:
         """Map the MAC addresses that the other nodes now use on these links to their configured MAC addresses."""
-        asked = {
+        probes = {
             AddressProbe(link.name, link.mac, address, self.own_address(link)): configured
             for vip, link in places
             if link
             for address, configured in self._neighbours.get(vip.primary, {}).items()
         }
-        heard = find_owners(list(asked), _REPLY_SECONDS) if asked else {}
-        return {mac: configured for question, configured in asked.items() for mac in heard[question.address].answering}
+        replies = find_owners(list(probes), _REPLY_SECONDS) if probes else {}
+        return {mac: configured for probe, configured in probes.items() for mac in replies[probe.address].answering}
 
     def own_address(self, link: Interface) -> str:
         """Return a non-VIP IPv4 address of the interface, preferring one with a subnet, or 0.0.0.0 if there is none."""

@@ -27,8 +27,14 @@ def examine(node: NodeView, own_address: Callable[[Interface], str], now: float)
     fresh = {address for claim in claims for address, at in claim.since.items() if now < at + LINGER + _LATE}
     for vip in node.vips:
         interface, holder = find(node.interfaces, vip), node.locations[vip.address]
-        alone = holder.presence is Presence.HERE and not holder.rival
-        if alone and vip.address not in fresh and not vip.ipv6 and interface and vip.address in interface.addresses:
+        is_sole_holder = holder.presence is Presence.HERE and not holder.rival
+        if (
+            is_sole_holder
+            and vip.address not in fresh
+            and not vip.ipv6
+            and interface
+            and vip.address in interface.addresses
+        ):
             held.setdefault(interface.name, []).append(vip.address)
     for interface in node.interfaces:
         for address in _dropped(own_address(interface), node, interface, held.get(interface.name, [])):
@@ -41,9 +47,9 @@ def _dropped(own: str, node: NodeView, interface: Interface, vips: List[str]) ->
     """Return the VIPs whose ARP requests a peer does not answer, although it answers those from the address `own`."""
     with contextlib.suppress(OSError):
         for neighbour in _neighbours(node, interface) if vips else ():
-            heard = answered(interface.name, interface.mac, [own, *vips], neighbour, _SECONDS)
-            if own in heard:
-                return [address for address in vips if address not in heard]
+            replied = answered(interface.name, interface.mac, [own, *vips], neighbour, _SECONDS)
+            if own in replied:
+                return [address for address in vips if address not in replied]
     return []
 
 

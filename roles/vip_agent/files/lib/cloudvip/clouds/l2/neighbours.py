@@ -99,15 +99,15 @@ def _advertise(interface: str, mac: bytes, address: str, router: bool) -> None:
         channel.sendto(head + bytes((_TARGET_MAC, 1)) + mac, (_ALL_NODES, 0, 0, socket.if_nametoindex(interface)))
 
 
-def find_owners(questions: Sequence[AddressProbe], seconds: float) -> Dict[str, ProbeReplies]:
+def find_owners(probes: Sequence[AddressProbe], seconds: float) -> Dict[str, ProbeReplies]:
     """Send the requests, listen for `seconds`, and return the MAC addresses that answer for each address.
 
     Interfaces that cannot send are skipped. Raises PermissionError.
     """
-    heard = {question.address: ProbeReplies(set(), set()) for question in questions}
+    replies = {probe.address: ProbeReplies(set(), set()) for probe in probes}
     with contextlib.ExitStack() as stack:
         channels: Dict[Tuple[str, bool], socket.socket] = {}
-        for interface, ipv6 in {(question.interface, ":" in question.address) for question in questions}:
+        for interface, ipv6 in {(probe.interface, ":" in probe.address) for probe in probes}:
             try:
                 channels[interface, ipv6] = stack.enter_context(_icmpv6(interface) if ipv6 else _arp_only(interface))
             except PermissionError:
@@ -116,15 +116,15 @@ def find_owners(questions: Sequence[AddressProbe], seconds: float) -> Dict[str, 
                 continue
         listening = list(channels.values())
         for pause in (_RESEND_SECONDS, seconds - _RESEND_SECONDS):
-            for number, question in enumerate(questions, 1):
-                channel = channels.get((question.interface, ":" in question.address))
+            for number, probe in enumerate(probes, 1):
+                channel = channels.get((probe.interface, ":" in probe.address))
                 if channel:
                     with contextlib.suppress(OSError):
-                        _send(channel, question)
+                        _send(channel, probe)
                 if not number % _BURST:
-                    _listen(listening, time.monotonic() + _BURST_PAUSE, heard)
-            _listen(listening, time.monotonic() + pause, heard)
-    return heard
+                    _listen(listening, time.monotonic() + _BURST_PAUSE, replies)
+            _listen(listening, time.monotonic() + pause, replies)
+    return replies
 
 
 def answered(interface: str, mac: str, senders: Collection[str], neighbour: str, seconds: float) -> Set[str]:
@@ -149,20 +149,20 @@ def _arp_only(interface: str) -> socket.socket:
     return link
 
 
-def _send(channel: socket.socket, question: AddressProbe) -> None:
-    mac = _packed(question.mac)
-    if ":" not in question.address:
-        sender, target = socket.inet_aton(question.sender), socket.inet_aton(question.address)
+def _send(channel: socket.socket, probe: AddressProbe) -> None:
+    mac = _packed(probe.mac)
+    if ":" not in probe.address:
+        sender, target = socket.inet_aton(probe.sender), socket.inet_aton(probe.address)
         channel.send(_arp(_REQUEST, mac, sender, _ZERO_MAC, target))
         return
-    target = socket.inet_pton(socket.AF_INET6, question.address)
+    target = socket.inet_pton(socket.AF_INET6, probe.address)
     packet = struct.pack("!BBHI", _SOLICITATION, 0, 0, 0) + target + bytes((_SOURCE_MAC, 1)) + mac
     group = socket.inet_ntop(socket.AF_INET6, bytes.fromhex("ff0200000000000000000001ff") + target[13:])
-    channel.sendto(packet, (group, 0, 0, socket.if_nametoindex(question.interface)))
+    channel.sendto(packet, (group, 0, 0, socket.if_nametoindex(probe.interface)))
 
 
-def _listen(channels: List[socket.socket], end: float, heard: Dict[str, ProbeReplies]) -> None:
-    """Add the replies and announcements that arrive to `heard`, until the monotonic time `end`."""
+def _listen(channels: List[socket.socket], end: float, replies: Dict[str, ProbeReplies]) -> None:
+    """Add the replies and announcements that arrive to `replies`, until the monotonic time `end`."""
     while True:
         left = end - time.monotonic()
         if left <= 0:
@@ -173,11 +173,11 @@ def _listen(channels: List[socket.socket], end: float, heard: Dict[str, ProbeRep
             except OSError:
                 # The interface has just gone down. The socket raises this error only once.
                 continue
-            address, mac, unasked = (parse_advertisement if channel.family == socket.AF_INET6 else parse_arp)(data)
-            if address in heard and len(mac) == len(_ZERO_MAC):
-                heard[address].answering.add(_text(mac))
-                if unasked:
-                    heard[address].announcing.add(_text(mac))
+            address, mac, unsolicited = (parse_advertisement if channel.family == socket.AF_INET6 else parse_arp)(data)
+            if address in replies and len(mac) == len(_ZERO_MAC):
+                replies[address].answering.add(_text(mac))
+                if unsolicited:
+                    replies[address].announcing.add(_text(mac))
 
 
 def parse_arp(data: bytes) -> Tuple[str, bytes, bool]:
@@ -190,10 +190,10 @@ def parse_advertisement(data: bytes) -> Tuple[str, bytes, bool]:
     """Return a neighbour advertisement's target IPv6 address and MAC address, and whether it is unsolicited."""
     data = data.ljust(24, b"\0")
     address = socket.inet_ntop(socket.AF_INET6, data[8:24])
-    unasked = not struct.unpack("!I", data[4:8])[0] & _SOLICITED
+    unsolicited = not struct.unpack("!I", data[4:8])[0] & _SOLICITED
     options = data[24:]
     while len(options) >= 8 and options[1]:
         if options[0] == _TARGET_MAC:
-            return address, options[2:8], unasked
+            return address, options[2:8], unsolicited
         options = options[8 * options[1] :]
-    return address, b"", unasked
+    return address, b"", unsolicited

@@ -148,11 +148,11 @@ class OciClient:
         return True
 
     def get(
-        self, kind: IpKind, object_id: str, deadline: Deadline, may_send: Optional[Callable[[], str]] = None
+        self, kind: IpKind, object_id: str, deadline: Deadline, abort_reason: Optional[Callable[[], str]] = None
     ) -> PrivateIp:
         """Read one private IP or IPv6 object by its OCID. Raises CloudError."""
         operation = "Get" + kind.name
-        response = self.send(operation, "GET", f"{kind.path}/{quote(object_id)}", deadline, may_send)
+        response = self.send(operation, "GET", f"{kind.path}/{quote(object_id)}", deadline, abort_reason)
         return as_private_ip(response.json(), operation, [object_id])
 
     def find(
@@ -160,7 +160,7 @@ class OciClient:
         kind: IpKind,
         query: Dict[str, str],
         deadline: Deadline,
-        may_send: Optional[Callable[[], str]] = None,
+        abort_reason: Optional[Callable[[], str]] = None,
         ours: Collection[str] = (),
         skipped: Optional[List[CloudError]] = None,
     ) -> List[PrivateIp]:
@@ -174,7 +174,7 @@ class OciClient:
         found: List[PrivateIp] = []
         while True:
             parameters = "&".join(f"{name}={quote(value)}" for name, value in query.items())
-            response = self.send(operation, "GET", f"{kind.path}?{parameters}", deadline, may_send)
+            response = self.send(operation, "GET", f"{kind.path}?{parameters}", deadline, abort_reason)
             items = response.json()
             if not isinstance(items, list):
                 raise CloudError(ErrorKind.RETRYABLE, f"{operation}: the answer is not a list")
@@ -191,7 +191,7 @@ class OciClient:
             query["page"] = page
 
     def look_up(
-        self, vip: Vip, deadline: Deadline, may_send: Optional[Callable[[], str]] = None
+        self, vip: Vip, deadline: Deadline, abort_reason: Optional[Callable[[], str]] = None
     ) -> Optional[PrivateIp]:
         """Return the object that has the VIP's address now, whatever its OCID, or None. Raises CloudError.
 
@@ -199,10 +199,10 @@ class OciClient:
         """
         known, kind = ids(vip), kind_of(vip)
         query = {"subnetId": known.subnet_id, "ipAddress": vip.address}
-        found = self.find(kind, query, deadline, may_send, [known.private_ip_id])
+        found = self.find(kind, query, deadline, abort_reason, [known.private_ip_id])
         try:
             # A list may omit unassigned addresses, so also read the object directly.
-            return found[0] if found else self.get(kind, known.private_ip_id, deadline, may_send)
+            return found[0] if found else self.get(kind, known.private_ip_id, deadline, abort_reason)
         except CloudError as error:
             if error.kind is not ErrorKind.PERMISSION:
                 raise
@@ -221,18 +221,18 @@ class OciClient:
         method: str,
         path: str,
         deadline: Deadline,
-        may_send: Optional[Callable[[], str]] = None,
+        abort_reason: Optional[Callable[[], str]] = None,
     ) -> Response:
         """Send an API call without a body, and retry with a new token if the first is rejected. Raises CloudError."""
         request = self._request(method, path)
         credential = self.session.credential()
         try:
-            return self._call(operation, request, credential, deadline, may_send)
+            return self._call(operation, request, credential, deadline, abort_reason)
         except CloudError as error:
             if error.kind is not ErrorKind.AUTH:
                 raise
         self.session.replace(credential)
-        return self._call(operation, request, self.session.credential(), deadline, may_send)
+        return self._call(operation, request, self.session.credential(), deadline, abort_reason)
 
     def _request(self, method: str, path: str, body: Any = None, if_match: str = "") -> OciRequest:
         data = b"" if body is None else json.dumps(body).encode("ascii")
@@ -244,14 +244,14 @@ class OciClient:
         request: OciRequest,
         credential: OciCredential,
         deadline: Deadline,
-        may_send: Optional[Callable[[], str]] = None,
+        abort_reason: Optional[Callable[[], str]] = None,
     ) -> Response:
         timeout = min(_TIMEOUT, deadline.remaining())
         if timeout <= 0:
             raise CloudError(ErrorKind.RETRYABLE, f"{operation}: no time left")
         try:
             response = signed_call(
-                self._endpoint, request, credential.key_id, credential.key, self._signing_clock, timeout, may_send
+                self._endpoint, request, credential.key_id, credential.key, self._signing_clock, timeout, abort_reason
             )
         except CloudError as error:
             raise CloudError(error.kind, f"{operation}: {error}") from error

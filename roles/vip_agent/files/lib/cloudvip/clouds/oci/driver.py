@@ -82,7 +82,11 @@ class OciDriver(OciClient, Driver):
         return examine(self, node)
 
     def assign(
-        self, vips: Sequence[Vip], deadline: Deadline, done: Callable[[AssignResult], None], may_send: Callable[[], str]
+        self,
+        vips: Sequence[Vip],
+        deadline: Deadline,
+        done: Callable[[AssignResult], None],
+        abort_reason: Callable[[], str],
     ) -> None:
         """Move the VIPs to this node, with one UpdatePrivateIp call for each, in parallel."""
         results: Dict[str, AssignResult] = {}
@@ -99,7 +103,7 @@ class OciDriver(OciClient, Driver):
         def left() -> int:
             return len(vips) - len(results)
 
-        crashed = in_parallel(lambda vip: report(self._assign(vip, deadline, may_send, left)), vips, deadline)
+        crashed = in_parallel(lambda vip: report(self._assign(vip, deadline, abort_reason, left)), vips, deadline)
         late = CloudError(ErrorKind.RETRYABLE, crashed or "UpdatePrivateIp: no answer in time")
         for vip in vips:
             report(AssignResult(vip, 0.0, 0, "", late))
@@ -162,7 +166,7 @@ class OciDriver(OciClient, Driver):
         return Location(Presence.HERE if found.vnic_id == ids(vip).vnic_id else Presence.ELSEWHERE, "", found.vnic_id)
 
     def _assign(
-        self, vip: Vip, deadline: Deadline, may_send: Callable[[], str], left: Callable[[], int]
+        self, vip: Vip, deadline: Deadline, abort_reason: Callable[[], str], left: Callable[[], int]
     ) -> AssignResult:
         began = self.clock.monotonic()
         attempts = tokenless = 0
@@ -175,7 +179,7 @@ class OciDriver(OciClient, Driver):
             credential = None
             try:
                 credential = self.session.credential()
-                request_id = self._update(vip, object_id, credential, deadline, may_send)
+                request_id = self._update(vip, object_id, credential, deadline, abort_reason)
                 return AssignResult(
                     vip, self.clock.monotonic() - began, attempts, request_id, None, note, retried=retried
                 )
@@ -194,7 +198,7 @@ class OciDriver(OciClient, Driver):
                 # Check whether the object was deleted or recreated: after the first denial, because the group's
                 # services wait for the claim, and again before giving up.
                 if failure.kind is ErrorKind.PERMISSION and (wait is None or failures[failure.kind] == 1) and not note:
-                    found = self._find_again(vip, failure, deadline, may_send)
+                    found = self._find_again(vip, failure, deadline, abort_reason)
                     if found is None or missing(vip, found):
                         took = self.clock.monotonic() - began
                         return AssignResult(vip, took, attempts, "", None, missing=missing(vip, found))
@@ -214,14 +218,14 @@ class OciDriver(OciClient, Driver):
             self.clock.sleep(wait)
 
     def _update(
-        self, vip: Vip, object_id: str, credential: OciCredential, deadline: Deadline, may_send: Callable[[], str]
+        self, vip: Vip, object_id: str, credential: OciCredential, deadline: Deadline, abort_reason: Callable[[], str]
     ) -> str:
         """Assign the address object to this node's VNIC, and return the request ID."""
         kind, vnic_id = kind_of(vip), ids(vip).vnic_id
         operation = "Update" + kind.name
         request = self._request("PUT", f"{kind.path}/{quote(object_id)}", {"vnicId": vnic_id})
         try:
-            response = self._call(operation, request, credential, deadline, may_send)
+            response = self._call(operation, request, credential, deadline, abort_reason)
             answer = response.json()
             if not isinstance(answer, dict):
                 raise MissingFieldError(operation, "object")
@@ -232,19 +236,22 @@ class OciDriver(OciClient, Driver):
             return response.request_id
         except CloudError as error:
             # The conflict may come from this node's own earlier request, whose response was lost.
-            if error.kind is ErrorKind.CONFLICT and self.get(kind, object_id, deadline, may_send).vnic_id == vnic_id:
+            if (
+                error.kind is ErrorKind.CONFLICT
+                and self.get(kind, object_id, deadline, abort_reason).vnic_id == vnic_id
+            ):
                 return ""
             if error.kind is not ErrorKind.PERMISSION:
                 raise
             raise with_policy_hint(error, operation) from error
 
     def _find_again(
-        self, vip: Vip, failure: CloudError, deadline: Deadline, may_send: Callable[[], str]
+        self, vip: Vip, failure: CloudError, deadline: Deadline, abort_reason: Callable[[], str]
     ) -> Optional[PrivateIp]:
         """Look up the VIP's object after a denied call. Raises CloudError: `failure` if the lookup is denied too."""
         if not ids(vip).subnet_id:
             raise failure
         try:
-            return self.look_up(vip, deadline, may_send)
+            return self.look_up(vip, deadline, abort_reason)
         except CloudError as error:
             raise failure if error.kind is ErrorKind.PERMISSION else error from error

@@ -104,13 +104,13 @@ def _deduplicated(client: OciClient, node: NodeView, findings: Sequence[Finding]
             compartment_id = with_timeout(
                 node.at_most(_METADATA_SECONDS), lambda: service.get("instance/compartmentId")
             )
-    said = set()
+    reported = set()
     for finding in findings:
         remedy = finding.remedy.replace(scope(""), scope(compartment_id))
         refusal = (finding.operation, finding.permissions, remedy)
-        if not finding.permissions or refusal not in said:
+        if not finding.permissions or refusal not in reported:
             yield finding._replace(remedy=remedy)
-        said.add(refusal)
+        reported.add(refusal)
 
 
 def _metadata(client: OciClient, node: NodeView) -> Iterator[Finding]:
@@ -201,16 +201,18 @@ def _token(client: OciClient, node: NodeView) -> Iterator[Finding]:
     state = f"the present one has {duration(left)} left" if left > 0 else "and there is no valid one"
     yield failure("token", f"cannot be renewed, {state}: {problem}", remedy, temporary)
     if left <= 0:
-        unasked = Location(Presence.UNKNOWN, "without a token the cloud cannot be asked")
-        node.locations = {vip.address: unasked for vip in node.vips}
+        unknown = Location(Presence.UNKNOWN, "without a token the cloud cannot be asked")
+        node.locations = {vip.address: unknown for vip in node.vips}
 
 
 def _allowed(client: OciClient, vip: Vip, holder: Location, deadline: Deadline) -> Iterator[Finding]:
     """Test the permission for each API call of a takeover on one VIP. The updates are no-ops."""
     kind, address = kind_of(vip), vip.address
-    listing, reading, writing = f"List{kind.name}s", "Get" + kind.name, "Update" + kind.name
+    list_call, get_call, update_call = f"List{kind.name}s", "Get" + kind.name, "Update" + kind.name
     if holder.presence is Presence.UNKNOWN and not holder.refused:
-        yield _unanswered(client, listing, f"subnet of {address}: {holder.detail}", not holder.permanent, holder.remedy)
+        yield _unanswered(
+            client, list_call, f"subnet of {address}: {holder.detail}", not holder.permanent, holder.remedy
+        )
         return
     target = f"{kind.path}/{ids(vip).private_ip_id}"
 
@@ -220,45 +222,45 @@ def _allowed(client: OciClient, vip: Vip, holder: Location, deadline: Deadline) 
         except CloudError as error:
             return error
 
-    read = attempt(reading, "GET")
+    read = attempt(get_call, "GET")
     if holder.refused:
-        known = () if isinstance(read, CloudError) else NEEDED[reading]
-        lacking = [permission for permission in NEEDED[listing] if permission not in known]
-        yield refused(listing, f"subnet of {address}: {holder.detail}", lacking)
+        known = () if isinstance(read, CloudError) else NEEDED[get_call]
+        lacking = [permission for permission in NEEDED[list_call] if permission not in known]
+        yield refused(list_call, f"subnet of {address}: {holder.detail}", lacking)
     else:
-        yield ok(listing, f"allowed in the subnet of {address}")
+        yield ok(list_call, f"allowed in the subnet of {address}")
     if isinstance(read, CloudError):
         # A deleted object is reported by another check.
         if holder.refused or not holder.detail:
-            yield _failed(client, reading, address, read)
+            yield _failed(client, get_call, address, read)
         return
     try:
         found = read.json()
-        vnic_id = vnic_of(found, reading)
+        vnic_id = vnic_of(found, get_call)
     except CloudError as error:
-        yield _failed(client, reading, address, error)
+        yield _failed(client, get_call, address, error)
         return
     # Choose a field for a no-op update. Where OCI does not support reserved private IPs, there is no `lifetime`.
     harmless = "lifetime" if found.get("lifetime") in ("RESERVED", "EPHEMERAL") else "displayName"
     as_it_is = {harmless: found[harmless]} if found.get(harmless) else {}
     compartment_id = str(found.get("compartmentId") or "")
-    yield ok(reading, f"allowed for {address}")
+    yield ok(get_call, f"allowed for {address}")
     # The update names the VIP's current VNIC, so it changes nothing. If another node takes the VIP over at this moment,
     # the ETag no longer matches, and the API rejects the request.
     etag = read.headers.get("etag") or "none"
-    write = attempt(writing, "PUT", {"vnicId": vnic_id} if vnic_id else as_it_is, etag)
+    write = attempt(update_call, "PUT", {"vnicId": vnic_id} if vnic_id else as_it_is, etag)
     if not isinstance(write, CloudError) or write.kind is ErrorKind.CONFLICT:
         untried = "; VNIC_UNASSIGN can only be tried while a VNIC has it" if vip.ipv6 and not vnic_id else ""
-        yield ok(writing, f"allowed for {address} (it was left where it is{untried})")
+        yield ok(update_call, f"allowed for {address} (it was left where it is{untried})")
         return
     part: Tuple[str, ...] = ()
     if vip.ipv6 and write.kind is ErrorKind.PERMISSION:
-        alone = attempt(writing, "PUT", as_it_is, etag) if vnic_id else write
-        if not isinstance(alone, CloudError):
+        without_move = attempt(update_call, "PUT", as_it_is, etag) if vnic_id else write
+        if not isinstance(without_move, CloudError):
             part = MOVE
-        elif alone.kind is ErrorKind.PERMISSION:
+        elif without_move.kind is ErrorKind.PERMISSION:
             part = ("IPV6_UPDATE",)
-    yield _failed(client, writing, address, write, part, compartment_id)
+    yield _failed(client, update_call, address, write, part, compartment_id)
 
 
 def _first_claims(client: OciClient, node: NodeView, deadline: Deadline) -> Iterator[Finding]:

@@ -25,20 +25,20 @@ def holders(client: OciClient, vips: Sequence[Vip], seconds: float) -> Dict[str,
     found: Dict[str, Location] = {}
 
     def look(place: Tuple[IpKind, str]) -> None:
-        (kind, subnet_id), mine = place, places[place]
+        (kind, subnet_id), subnet_vips = place, places[place]
         try:
             skipped: List[CloudError] = []
-            ours = {ids(vip).private_ip_id for vip in mine}
+            ours = {ids(vip).private_ip_id for vip in subnet_vips}
             items = client.find(kind, {"subnetId": subnet_id}, deadline, ours=ours, skipped=skipped)
             # A list may omit unassigned addresses, so read the unlisted objects directly.
-            items += [item for vip in mine if not _match(vip, items) for item in _object(client, vip, deadline)]
-            for vip in mine:
+            items += [item for vip in subnet_vips if not _match(vip, items) for item in _object(client, vip, deadline)]
+            for vip in subnet_vips:
                 # An unmatched VIP is UNKNOWN if an incomplete entry was skipped, because that entry may be the VIP's.
                 found[vip.address] = (
                     unknown_location(skipped[0]) if skipped and not _match(vip, items) else _holder(vip, items)
                 )
         except CloudError as error:
-            found.update((vip.address, unknown_location(error)) for vip in mine)
+            found.update((vip.address, unknown_location(error)) for vip in subnet_vips)
 
     crashed = in_parallel(look, list(places), deadline)
     late = Location(Presence.UNKNOWN, crashed or f"no answer within {seconds:.0f} s", remedy=crashed and crash.REMEDY)

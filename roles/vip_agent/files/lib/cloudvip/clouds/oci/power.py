@@ -33,9 +33,9 @@ class OciInstances(InstancePower):
         return self._call_for_state("GetInstance", "GET", instance_id, deadline)
 
     def act(
-        self, instance_id: str, action: str, deadline: Deadline, may_send: Optional[Callable[[], str]] = None
+        self, instance_id: str, action: str, deadline: Deadline, abort_reason: Optional[Callable[[], str]] = None
     ) -> str:
-        return self._call_for_state("InstanceAction", "POST", instance_id, deadline, "?action=" + action, may_send)
+        return self._call_for_state("InstanceAction", "POST", instance_id, deadline, "?action=" + action, abort_reason)
 
     def check_may_stop(self, instance_id: str, deadline: Deadline) -> None:
         """Test the permission to stop the instance, which is the same for all power actions.
@@ -70,11 +70,11 @@ class OciInstances(InstancePower):
         instance_id: str,
         deadline: Deadline,
         query: str = "",
-        may_send: Optional[Callable[[], str]] = None,
+        abort_reason: Optional[Callable[[], str]] = None,
     ) -> str:
         path = f"instances/{quote(instance_id)}{query}"
         try:
-            answer: Any = self._client.send(operation, method, path, deadline, may_send).json()
+            answer: Any = self._client.send(operation, method, path, deadline, abort_reason).json()
         except CloudError as error:
             raise with_policy_hint(error, operation) from error
         if required(answer, operation, "id") != instance_id:

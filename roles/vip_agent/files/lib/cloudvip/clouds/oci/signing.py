@@ -219,7 +219,7 @@ def signed_call(
     key: str,
     clock: SigningClock,
     timeout: float,
-    may_send: Optional[Callable[[], str]] = None,
+    abort_reason: Optional[Callable[[], str]] = None,
     sign_host: bool = True,
 ) -> Response:
     """Sign and send a request, and return the response. Retry once after a 401 due to clock skew. Raises CloudError."""
@@ -231,7 +231,7 @@ def signed_call(
         if request.if_match:
             headers["if-match"] = request.if_match
         response = endpoint.call(
-            request.method, request.target, headers, request.body, end - time.monotonic(), may_send
+            request.method, request.target, headers, request.body, end - time.monotonic(), abort_reason
         )
         clock.learn(response.headers.get("date", ""))
         if response.status != 401 or clock.skew == skew or last:

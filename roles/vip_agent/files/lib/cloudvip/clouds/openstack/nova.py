@@ -76,10 +76,10 @@ class Nova(InstancePower):
         return "" if state in _STATUSES or state in self._tasks else f"server.status in the response to {_SHOW}"
 
     def act(
-        self, instance_id: str, action: str, deadline: Deadline, may_send: Optional[Callable[[], str]] = None
+        self, instance_id: str, action: str, deadline: Deadline, abort_reason: Optional[Callable[[], str]] = None
     ) -> str:
         """Send a power action, and return "accepted", because Nova's response contains no state."""
-        self._send("POST", instance_id, "/action", json.dumps({action: None}).encode("ascii"), deadline, may_send)
+        self._send("POST", instance_id, "/action", json.dumps({action: None}).encode("ascii"), deadline, abort_reason)
         return "accepted"
 
     def check_may_stop(self, instance_id: str, deadline: Deadline) -> None:
@@ -121,22 +121,22 @@ class Nova(InstancePower):
         path: str,
         body: bytes,
         deadline: Deadline,
-        may_send: Optional[Callable[[], str]] = None,
+        abort_reason: Optional[Callable[[], str]] = None,
     ) -> Response:
         """Call Nova, and retry with a new token if the cached one is rejected. Raises CloudError."""
         what, target = f"{method} /servers/{instance_id}{path}", f"/servers/{instance_id}{path}"
         for is_new in (not self._token, True):
             if is_new:
                 self._token = self._authenticate(deadline)
-            asked = self.clock.uptime()
+            sent_at = self.clock.uptime()
             headers = {"x-auth-token": self._token}
-            response = self._call(self._nova, method, target, headers, body, deadline, may_send)
+            response = self._call(self._nova, method, target, headers, body, deadline, abort_reason)
             if response.status != 401 or is_new:
                 break
         if response.status == 401:
             raise CloudError(ErrorKind.AUTH, with_request_id(f"{what}: 401 {_ACCESS_RULES_HINT}", response.request_id))
         _checked(response, what)
-        self.queried_uptime, self.response_time = asked, _response_time(response, what)
+        self.queried_uptime, self.response_time = sent_at, _response_time(response, what)
         return response
 
     def _authenticate(self, deadline: Deadline) -> str:
@@ -158,7 +158,7 @@ class Nova(InstancePower):
         headers: Dict[str, str],
         body: bytes,
         deadline: Deadline,
-        may_send: Optional[Callable[[], str]] = None,
+        abort_reason: Optional[Callable[[], str]] = None,
     ) -> Response:
         timeout = min(_TIMEOUT, deadline.remaining())
         if timeout <= 0:
@@ -166,7 +166,7 @@ class Nova(InstancePower):
         headers = {"host": endpoint.netloc, "accept": "application/json", **headers}
         if body:
             headers.update({"content-type": "application/json", "content-length": str(len(body))})
-        return endpoint.call(method, endpoint.path + target, headers, body, timeout, may_send)
+        return endpoint.call(method, endpoint.path + target, headers, body, timeout, abort_reason)
 
 
 def _is_url(value: str) -> bool:

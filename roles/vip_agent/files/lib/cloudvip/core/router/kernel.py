@@ -50,11 +50,11 @@ def is_settled(mover: Mover, group: str) -> bool:
 def has_table(mover: Mover, routing: Routing, interfaces: Sequence[Interface]) -> bool:
     """Return whether the kernel has the nftables table that the configuration needs. Raises ProcessError if unknown."""
     loaded = mover.state.read(_LOADED) or {}
-    lasting = rules.chains_of(routing, interfaces, _isolated(mover, routing, interfaces), False)
-    if not lasting:
+    common = rules.chains_of(routing, interfaces, _isolated(mover, routing, interfaces), False)
+    if not common:
         return True
     listed = _listed()
-    return bool(listed) and lasting == loaded.get("lasting") and loaded.get("listed") in (listed, None)
+    return bool(listed) and common == loaded.get("lasting") and loaded.get("listed") in (listed, None)
 
 
 def _isolated(mover: Mover, routing: Routing, interfaces: Sequence[Interface]) -> List[Vip]:
@@ -131,7 +131,7 @@ def _put_table(mover: Mover, routing: Routing, interfaces: Sequence[Interface]) 
         chains.update(rules.gate_chains(routing.snat_addresses))
         wanted = gate.policies(routing.snat_addresses)
     table, loaded = rules.table(chains), mover.state.read(_LOADED) or {}
-    lasting, listed = rules.chains_of(routing, interfaces, isolated, False), ""
+    common, listed = rules.chains_of(routing, interfaces, isolated, False), ""
     try:
         listed = _listed()
     except process.ProcessError:
@@ -139,7 +139,7 @@ def _put_table(mover: Mover, routing: Routing, interfaces: Sequence[Interface]) 
         if loaded:
             raise
     # The state file of an earlier version lacks keys that has_table() needs, so the table is then loaded again.
-    is_in_force = bool(listed) and (lasting, listed) == (loaded.get("lasting"), loaded.get("listed"))
+    is_in_force = bool(listed) and (common, listed) == (loaded.get("lasting"), loaded.get("listed"))
     done = []
     if (table or listed) and not (is_in_force and table == loaded.get("table")):
         if loaded and table != loaded.get("table"):
@@ -151,7 +151,7 @@ def _put_table(mover: Mover, routing: Routing, interfaces: Sequence[Interface]) 
                 gate.put(ip, wanted)
             raise
         done.append(f"nft {'replace' if table else 'delete'} table {rules.TABLE}")
-        loaded = {"table": table, "listed": None, "isolated": [vip.to_json() for vip in isolated], "lasting": lasting}
+        loaded = {"table": table, "listed": None, "isolated": [vip.to_json() for vip in isolated], "lasting": common}
         with contextlib.suppress(process.ProcessError):
             listed = _listed()
             # A firewall that is being restarted may already have replaced the table with a saved one.

@@ -38,8 +38,8 @@ def purge_untranslated(kept: Sequence[IPv4Network], translated: Collection[str])
     Raises OSError and ProcessError.
     """
     entries = [entry for entry in _routed(kept) if not int.from_bytes(entry[_STATUS][4:], "big") & _HAS_SNAT]
-    ways = outgoing_interfaces({str(_sender(entry, _REPLY)) for entry in entries})
-    return _delete(entry for entry in entries if ways.get((str(_sender(entry, _REPLY)), "")) in translated)
+    interfaces = outgoing_interfaces({str(_sender(entry, _REPLY)) for entry in entries})
+    return _delete(entry for entry in entries if interfaces.get((str(_sender(entry, _REPLY)), "")) in translated)
 
 
 def _routed(kept: Sequence[IPv4Network]) -> Iterator[Dict[int, bytes]]:

@@ -63,17 +63,17 @@ def commands(verb: str, routes: Iterable[StaticRoute]) -> List[str]:
     return [f"route {verb} {route} protocol {_PROTOCOL} metric {METRIC}" for route in sorted(routes)]
 
 
-def outgoing_interfaces(questions: Iterable[str]) -> Dict[Tuple[str, str], str]:
+def outgoing_interfaces(lookups: Iterable[str]) -> Dict[Tuple[str, str], str]:
     """Look up outgoing interfaces with `ip route get`. Each question holds the arguments of one lookup.
 
     Return the interface by destination and source. Unroutable packets are left out. Raises ProcessError.
     """
-    lines = "".join(f"route get {question}\n" for question in questions)
-    status, said = (
+    lines = "".join(f"route get {lookup}\n" for lookup in lookups)
+    status, output = (
         process.run_unchecked(["ip", "-force", "-batch", "-"], lines.encode("utf-8"), 10.0) if lines else (0, "")
     )
     # ip prints "Command failed" for each unroutable packet. Any other failure means that the result is unknown.
-    if status < 0 or (status and "Command failed" not in said) or "Cannot allocate memory" in said:
-        raise process.ProcessError(f"ip route get failed with status {status}: {said.strip()[-200:]}")
-    found = re.findall(r"^([\d.]+)(?: from (\S+))? .*?\bdev (\S+)", said, re.MULTILINE)
+    if status < 0 or (status and "Command failed" not in output) or "Cannot allocate memory" in output:
+        raise process.ProcessError(f"ip route get failed with status {status}: {output.strip()[-200:]}")
+    found = re.findall(r"^([\d.]+)(?: from (\S+))? .*?\bdev (\S+)", output, re.MULTILINE)
     return {(destination, source): interface for destination, source, interface in found}

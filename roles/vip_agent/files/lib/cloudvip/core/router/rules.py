@@ -86,17 +86,17 @@ def table(chains: Chains) -> str:
 
 def _translate(chains: Chains, routing: Routing, interfaces: Sequence[Interface], is_waiting: bool) -> None:
     names = _set(_name(interfaces, vip) for vip in routing.translated)
-    spared = ["fib saddr type local return"]
+    exemptions = ["fib saddr type local return"]
     others = routing.other_networks(interfaces)
     if others:
-        spared.append(f"ip saddr {_set(map(str, others))} return")
+        exemptions.append(f"ip saddr {_set(map(str, others))} return")
     if routing.own_address:
         # Never translate the node's own address. It is briefly not local while NetworkManager activates its interface;
         # one VRRP advert translated then would make conntrack translate all later ones, and leave two masters.
-        spared += [f"ip {field} {routing.own_address} return" for field in ("saddr", "daddr")]
+        exemptions += [f"ip {field} {routing.own_address} return" for field in ("saddr", "daddr")]
     # Random ports keep a new connection from taking the port of a connection that is not synchronized yet.
     ports = " fully-random" if routing.sync else ""
-    chains["postrouting"] += spared
+    chains["postrouting"] += exemptions
     chains["postrouting"] += [
         f"oifname {_name(interfaces, vip)} counter snat ip to {vip.address}{ports}" for vip in routing.translated
     ]
@@ -104,7 +104,7 @@ def _translate(chains: Chains, routing: Routing, interfaces: Sequence[Interface]
     chains["untranslated"] += [
         *("meta nfproto ipv6 return", f"oifname != {names} return"),
         *("ct status snat return", "ct direction reply return"),
-        *spared,
+        *exemptions,
         *("ct state invalid drop", "ct direction original counter drop"),
     ]
     if routing.sync and is_waiting:

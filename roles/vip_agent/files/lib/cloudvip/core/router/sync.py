@@ -84,11 +84,11 @@ class Synchronizer:
     def receive_heartbeat(self, message: bytes, address: str) -> None:
         """Record a holder's heartbeat. Malformed messages and unknown senders are ignored."""
         with contextlib.suppress(ValueError, KeyError, TypeError, OverflowError, RecursionError):
-            said, name = json.loads(message.decode("ascii")), {at: name for name, at in self._sync.peers}[address]
+            fields, name = json.loads(message.decode("ascii")), {at: name for name, at in self._sync.peers}[address]
             if name not in self._heartbeats:
                 self._next_round = 0.0
             self._heartbeats[name] = Heartbeat(
-                self._mover.clock.monotonic(), int(said["connections"]), said["settled"] is True
+                self._mover.clock.monotonic(), int(fields["connections"]), fields["settled"] is True
             )
 
     def step(self) -> float:
@@ -154,7 +154,7 @@ class Synchronizer:
         self._problems.clear()
         self._unknown.clear()
         counts, now = self._counts(), mover.clock.monotonic()
-        holders = {name: heard for name, heard in self._heartbeats.items() if now - heard.at < SILENCE}
+        holders = {name: heartbeat for name, heartbeat in self._heartbeats.items() if now - heartbeat.at < SILENCE}
         report: Dict[str, Any] = {"holder": None, "known": None, "of_holder": None}
         settled = False
         # A change counter that has dropped means that the daemon was restarted and needs a new full resync.

@@ -59,15 +59,15 @@ def _keep_repairing(mover: Mover) -> NoReturn:
     changes = NetlinkWatcher()
     problem = repair(mover)
     systemd.notify("READY=1")
-    told, dropped = "", 0
+    logged, dropped = "", 0
     while True:
         try:
             dropped = _purge_after_drops(mover, dropped)
         except _ERRORS as error:
             problem = problem or str(error)
-        if problem and problem != told:
+        if problem and problem != logged:
             mover.log.warning(f"router: {problem}")
-        told = problem
+        logged = problem
         mover.clock.sleep(_PAUSE)
         changes.wait(_MAX_PAUSE)
         # In maintenance, leave manual changes alone. Restore only the nftables table, because it isolates the

@@ -107,18 +107,18 @@ class ElectorService:
     def _record(self, url: str, answer: ElectorAnswer) -> None:
         paused = self._paused if answer.result == SILENT else answer.paused
         # Keep the last TLS error: a server that rejects a client certificate sometimes just closes the connection.
-        refusal = (answer.tls_error or self._tls_error) if answer.result == SILENT else ""
-        if (answer.result, paused, refusal) == (self._result, self._paused, self._tls_error):
+        tls_error = (answer.tls_error or self._tls_error) if answer.result == SILENT else ""
+        if (answer.result, paused, tls_error) == (self._result, self._paused, self._tls_error):
             return
-        if not (refusal and self._tls_error):
+        if not (tls_error and self._tls_error):
             # Log the URL without its query string, which may contain a secret.
             self._mover.log.decision(
-                "elector", url.partition("?")[0], answer.result, note=refusal or ("paused" if paused else "")
+                "elector", url.partition("?")[0], answer.result, note=tls_error or ("paused" if paused else "")
             )
-        self._result, self._paused, self._tls_error = answer.result, paused, refusal
+        self._result, self._paused, self._tls_error = answer.result, paused, tls_error
         self._has_responded = self._has_responded or answer.result != SILENT
-        said = {"word": self._result, "heard": self._has_responded, "paused": paused}
-        self._mover.state.write(ELECTOR, dict(said, refusal=refusal) if refusal else said)
+        stored = {"word": self._result, "heard": self._has_responded, "paused": paused}
+        self._mover.state.write(ELECTOR, dict(stored, refusal=tls_error) if tls_error else stored)
 
     def _follow(self, name: str, configured: bool, changed: bool) -> None:
         worker = self._worker(name)

@@ -34,9 +34,9 @@ class ExternalEngine(Engine):
         if stopped:
             return EngineStatus(self.name, tuple(stopped.values()))
         answer = _last_answer(mover.state)
-        refusal = (mover.state.read(ELECTOR) or {}).get("refusal")
-        if refusal:
-            return EngineStatus(self.name, (Obstacle(f"TLS with the elector fails: {refusal}", _TLS),))
+        tls_error = (mover.state.read(ELECTOR) or {}).get("refusal")
+        if tls_error:
+            return EngineStatus(self.name, (Obstacle(f"TLS with the elector fails: {tls_error}", _TLS),))
         if answer == SILENT:
             # Show the URL without its query string, which may contain a secret.
             text = f"the elector does not answer at {config.elector.partition('?')[0]}"

@@ -28,7 +28,7 @@ class ElectorAnswer(NamedTuple):
 def query_elector(config: Config) -> ElectorAnswer:
     """Query the elector; status 200 means CHOSEN. Certificates are read on each call, so renewals apply at once."""
     url, tls = config.elector or "", config.file.values().get("elector_tls") or {}
-    endpoint = Endpoint(url, tls.get("cafile"), client=TlsOptions(*map(tls.get, TlsOptions._fields)))
+    endpoint = Endpoint(url, tls.get("cafile"), tls_options=TlsOptions(*map(tls.get, TlsOptions._fields)))
     target = url.split(endpoint.netloc, 1)[1] or "/"
     try:
         response = endpoint.call("GET", target, {"host": endpoint.netloc}, b"", _TIMEOUT)

@@ -211,7 +211,7 @@ class Consumer:
         known = {_MARKER.format(number) for number in routers.values()}
         # An unknown marker means that keepalived has not yet reloaded the new configuration. Until then its instances
         # cannot be mapped to groups, so nothing is released.
-        ahead = self._present and any(a.startswith(_MARKER.format("")) and a not in known for a in own)
+        has_unknown_marker = self._present and any(a.startswith(_MARKER.format("")) and a not in known for a in own)
         for name in {*routers, *self._mover.state.claimed_groups()}:
             master = name in self._workers and self._workers[name].schedule.master
             if self._present and name in routers and _MARKER.format(routers[name]) in own:
@@ -219,11 +219,11 @@ class Consumer:
                     self._mover.log.decision("vrrp", name, "master", note="found")
                     self.worker(name).promote(resumed=True)
             # Do not demote a master whose marker address was deleted. keepalived reports a real demotion in the FIFO.
-            elif self._mover.state.has_claim(name) and not ahead and not (master and name in routers):
-                self._demote(name, is_well=False)
+            elif self._mover.state.has_claim(name) and not has_unknown_marker and not (master and name in routers):
+                self._demote(name, planned=False)
 
-    def _demote(self, name: str, is_well: bool = True) -> None:
-        self.worker(name).demote(held_until(self._mover) - self._mover.clock.uptime(), planned=is_well)
+    def _demote(self, name: str, planned: bool = True) -> None:
+        self.worker(name).demote(held_until(self._mover) - self._mover.clock.uptime(), planned=planned)
 
     def worker(self, name: str) -> VrrpWorker:
         """Return the worker of a group, and start it on first use."""

@@ -126,14 +126,14 @@ def _instances(mover: Mover, config: Config) -> EngineStatus:
 def _instance(mover: Mover, config: Config, group: str, router: int, adverts: Adverts) -> List[Obstacle]:
     """Return the first obstacle, if any, that would keep keepalived from electing this node for a group."""
     vrrp_state, others, remedy = last_state(mover.state, group), peers(config), firewall_remedy(config, _VRRP_TRAFFIC)
-    heard, sender = router in adverts.accepted, adverts.arrived.get(router)
-    if sender and not heard:
+    accepted, sender = router in adverts.accepted, adverts.arrived.get(router)
+    if sender and not accepted:
         text = f"it does not hear {others.get(sender, sender)}: the firewall of this node drops the VRRP adverts"
         return [Obstacle(text, remedy, SETUP)]
     fault, journal = f"keepalived is in FAULT for group {group}: ", "journalctl -u keepalived -u cloudvip-vrrp"
     if vrrp_state == "FAULT" and not has_stepped_down(mover, group):
         return [Obstacle(fault + "a health check fails, or an interface is down", journal, groups=(group,))]
-    if vrrp_state != "MASTER" and others and not heard:
+    if vrrp_state != "MASTER" and others and not accepted:
         text = f"it does not hear {' or '.join(others.values())}: no VRRP advert of group {group} arrives at this node"
         return [Obstacle(text, f"if another node is master, {remedy}")]
     if vrrp_state == "FAULT":

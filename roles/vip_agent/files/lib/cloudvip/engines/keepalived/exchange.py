@@ -62,14 +62,14 @@ class VrrpHealthExchange(HealthExchange):
             self.close()
         faults = [group for group in self._config.vrrp if last_state(state, group) == "FAULT"]
         health = health._replace(ineligible=[*health.ineligible, *faults])
-        answer = _REPLY + health.encode()
+        reply = _REPLY + health.encode()
         # A long message may omit the groups' addresses, unless a peer has missed a configuration change and needs them.
         is_needed = any(peer.generation.has_missed(health.generation) for peer in self.cached().values())
-        is_whole = is_needed or len(answer) <= _ONE_PACKET
-        _send(self._channels, answer if is_whole else _REPLY + health._replace(groups=None).encode())
+        includes_groups = is_needed or len(reply) <= _ONE_PACKET
+        _send(self._channels, reply if includes_groups else _REPLY + health._replace(groups=None).encode())
         for channel, message in self._receive(seconds):
             if message == _REQUEST:
-                _send([channel], answer)
+                _send([channel], reply)
             self._store(channel, message)
 
     def query(self) -> Dict[str, HealthMessage]:

@@ -22,9 +22,9 @@ def repair(mover: Mover, run: Systemctl = systemctl) -> None:
     """Reload keepalived if it has lost its VRRP socket or an interface was renamed. A reload moves no served group."""
     try:
         states = {last_state(mover.state, group) for group in mover.config().vrrp}
-        is_deaf = not states.isdisjoint(("BACKUP", "MASTER")) and not has_socket()
+        has_lost_socket = not states.isdisjoint(("BACKUP", "MASTER")) and not has_socket()
         is_renamed = name_interfaces(mover)
-        if is_deaf or is_renamed:
+        if has_lost_socket or is_renamed:
             why = "its interface has another name" if is_renamed else "it has lost its socket"
             mover.log.warning(f"vrrp: reloading keepalived, because {why}")
             run(["reload", "--no-block", "keepalived.service"], _TIMEOUT)

@@ -32,10 +32,10 @@ _HANDOVER = "handover"
 class VrrpWorker(GroupWorker):
     """A group worker that steps down by putting the group's VRRP instance into FAULT."""
 
-    def demote(self, spare: float = 0.0, planned: bool = False) -> None:
+    def demote(self, delay: float = 0.0, planned: bool = False) -> None:
         """Release first, and then count an unplanned loss of the group for the flap damping."""
         claim = self._mover.state.claim(self._name) if self.schedule.master and not planned else None
-        super().demote(spare, planned)
+        super().demote(delay, planned)
         if claim:
             count_fault(self._mover, claim)
 
@@ -132,5 +132,5 @@ def handover(mover: Mover, seconds: float) -> None:
 
 def held_until(mover: Mover) -> float:
     """Return the uptime until which the consumer defers all releases, as set by handover(); 0 if never set."""
-    said: Dict[str, float] = mover.state.read(_HANDOVER) or {}
-    return said.get("until", 0.0)
+    stored: Dict[str, float] = mover.state.read(_HANDOVER) or {}
+    return stored.get("until", 0.0)

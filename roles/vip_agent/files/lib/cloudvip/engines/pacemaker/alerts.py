@@ -58,7 +58,7 @@ def remove(directory: str, names: Sequence[str]) -> None:
             os.unlink(name, dir_fd=descriptor)
 
 
-def events(names: Sequence[str], before: Sequence[Dict[str, Any]], ask: RunCommand) -> List[Dict[str, Any]]:
+def events(names: Sequence[str], before: Sequence[Dict[str, Any]], run: RunCommand) -> List[Dict[str, Any]]:
     """Convert the alerts' file names into history events. before: the existing history, oldest event first."""
     last = {peer_of(event): event["event"] for event in before if peer_of(event)}
     found = [match.groups() for match in map(_ALERT.match, names) if match]
@@ -70,7 +70,7 @@ def events(names: Sequence[str], before: Sequence[Dict[str, Any]], ask: RunComma
         if (alert == RETURNED and node not in last) or (alert != LOST and last.get(node) == alert):
             continue
         # A fenced node also has expected="down" in the CIB, so it must not be mistaken for a clean shutdown.
-        planned = alert == LOST and node not in fenced and last.get(node) != FENCED and has_left_cleanly(node, ask)
+        planned = alert == LOST and node not in fenced and last.get(node) != FENCED and has_left_cleanly(node, run)
         kind = last[node] = LEFT if planned else alert
         event = {"event": kind, "at": at, "peer": node, "reason": _REASONS[kind]}
         new.append(dict(event, lost=node) if kind == LOST else event)
@@ -82,10 +82,10 @@ def peer_of(event: Dict[str, Any]) -> str:
     return str(event.get("peer") or event.get("lost") or "")
 
 
-def has_left_cleanly(node: str, ask: RunCommand) -> bool:
+def has_left_cleanly(node: str, run: RunCommand) -> bool:
     """Return whether the CIB shows that a node has shut down cleanly. The alert is the same as for a crashed node."""
     try:
-        ask(["cibadmin", "--query", "--no-children", "--xpath", f"//node_state[@uname='{node}' and @expected='down']"])
+        run(["cibadmin", "--query", "--no-children", "--xpath", f"//node_state[@uname='{node}' and @expected='down']"])
     except process.ProcessError:
         return False
     return True
@@ -94,9 +94,9 @@ def has_left_cleanly(node: str, ask: RunCommand) -> bool:
 class PacemakerMembers:
     """The names of the present and the lost nodes, from `crm_node --list`. Both are empty if Pacemaker is stopped."""
 
-    def __init__(self, ask: Callable[[Sequence[str]], bytes]) -> None:
+    def __init__(self, run: Callable[[Sequence[str]], bytes]) -> None:
         try:
-            lines = [line.split() for line in ask(["crm_node", "--list"]).decode("utf-8", "replace").splitlines()]
+            lines = [line.split() for line in run(["crm_node", "--list"]).decode("utf-8", "replace").splitlines()]
         except process.ProcessError:
             lines = []
         # Each line has a node's ID, its name, and `member` or `lost`.

@@ -33,9 +33,9 @@ def parse(shown: bytes) -> ElementTree.Element:
         raise ProcessError(str(error)) from error
 
 
-def find_obstacles(seen: ElementTree.Element, me: str) -> Iterator[Obstacle]:
-    """Yield the obstacles to a takeover by the node `me` that crm_mon's output `seen` shows."""
-    options = _attributes(seen, "summary/cluster_options")
+def find_obstacles(status: ElementTree.Element, me: str) -> Iterator[Obstacle]:
+    """Yield the obstacles to a takeover by the node `me` that crm_mon's output `status` shows."""
+    options = _attributes(status, "summary/cluster_options")
     maintenance = options.get("maintenance-mode") == "true"
     if maintenance:
         remedy = "crm_attribute --name maintenance-mode --delete"
@@ -44,14 +44,14 @@ def find_obstacles(seen: ElementTree.Element, me: str) -> Iterator[Obstacle]:
         yield Obstacle(
             "the cluster has stop-all-resources set", "crm_attribute --name stop-all-resources --delete", SETUP
         )
-    node = _named(seen.findall("nodes/node"), me)
+    node = _named(status.findall("nodes/node"), me)
     if node is None or node.get("online") != "true":
         remedy = "corosync-cfgtool -s; journalctl -u corosync -u pacemaker"
         yield Obstacle("this node is not a member of the cluster", remedy, NO_MEMBER)
         return
-    if _attributes(seen, "summary/current_dc").get("with_quorum") == "false":
+    if _attributes(status, "summary/current_dc").get("with_quorum") == "false":
         yield Obstacle("the cluster has no quorum", "bring the other nodes back; see corosync-quorumtool", NO_QUORUM)
-    if is_in_maintenance(seen, me):
+    if is_in_maintenance(status, me):
         yield Obstacle("this node is marked for maintenance", f"on {me}: {LEAVE_COMMAND}", MAINTENANCE)
     if node.get("standby") == "true":
         yield Obstacle("this node is in standby", f"on {me}: {LEAVE_COMMAND}", STANDBY)
@@ -59,18 +59,18 @@ def find_obstacles(seen: ElementTree.Element, me: str) -> Iterator[Obstacle]:
         yield Obstacle(
             "this node is in maintenance", f"crm_attribute --node {me} --name maintenance --delete", MAINTENANCE
         )
-    history = _named(seen.findall("node_history/node"), me)
+    history = _named(status.findall("node_history/node"), me)
     failed = {e.get("id") for e in history if _has_failed(e)} if history is not None else set()
-    bans = {b.get("resource", ""): b.get("id", "") for b in seen.findall("bans/ban") if b.get("node") == me}
+    bans = {b.get("resource", ""): b.get("id", "") for b in status.findall("bans/ban") if b.get("node") == me}
     # A VIP group's essential services form a resource group, so a failed or banned service keeps the VIPs away too.
-    for name in [resource.get("id", "") for resource in seen.findall("resources/group/resource")]:
+    for name in [resource.get("id", "") for resource in status.findall("resources/group/resource")]:
         if name.startswith(SERVICE) and name in failed:
             text = f"service {name[len(SERVICE) :]} has failed on this node"
             yield Obstacle(text, f"repair it, and then: crm_resource --resource {name} --cleanup")
         if name.startswith(SERVICE) and name in bans:
             yield _ban(name, bans[name])
     yield from (_ban(name, ban) for name, ban in bans.items() if name.startswith(SERVICES))
-    for resource in vip_resources(seen):
+    for resource in vip_resources(status):
         name = resource.get("id", "")
         change = f"crm_resource --resource {name}"
         if resource.get("managed") == "false" and not maintenance and node.get("maintenance") != "true":
@@ -83,9 +83,9 @@ def find_obstacles(seen: ElementTree.Element, me: str) -> Iterator[Obstacle]:
             yield Obstacle(f"{name} has failed on this node", f"journalctl -t cloudvip; {change} --cleanup")
 
 
-def is_in_maintenance(seen: ElementTree.Element, node: str) -> bool:
+def is_in_maintenance(status: ElementTree.Element, node: str) -> bool:
     """Return whether `cloudvip maintenance on` has marked a node. This is not Pacemaker's own maintenance mode."""
-    return seen.find(f"node_attributes/node[@name='{node}']/attribute[@name='{MAINTENANCE_ATTRIBUTE}']") is not None
+    return status.find(f"node_attributes/node[@name='{node}']/attribute[@name='{MAINTENANCE_ATTRIBUTE}']") is not None
 
 
 def _ban(resource: str, constraint: str) -> Obstacle:
@@ -105,14 +105,14 @@ def _agent_of(resource: ElementTree.Element) -> str:
     return resource.get("resource_agent", "").replace("::", ":")
 
 
-def vip_resources(seen: ElementTree.Element) -> List[ElementTree.Element]:
+def vip_resources(status: ElementTree.Element) -> List[ElementTree.Element]:
     """Return the resources of the VIP groups from crm_mon's output."""
-    return [resource for resource in seen.iter("resource") if _agent_of(resource) == _AGENT]
+    return [resource for resource in status.iter("resource") if _agent_of(resource) == _AGENT]
 
 
-def agents(seen: ElementTree.Element) -> Iterator[AgentResource]:
+def agents(status: ElementTree.Element) -> Iterator[AgentResource]:
     """Yield the services that use their own resource agent instead of ocf:cloudvip:unit."""
-    for resource in seen.iter("resource"):
+    for resource in status.iter("resource"):
         name = resource.get("id", "")
         if name.startswith(SERVICE) and _agent_of(resource) != _UNIT_AGENT:
             state = "FAILED" if resource.get("failed") == "true" else resource.get("role", "")
@@ -121,10 +121,10 @@ def agents(seen: ElementTree.Element) -> Iterator[AgentResource]:
             )
 
 
-def service_failures(seen: ElementTree.Element, group: str, node: str) -> List[str]:
+def service_failures(status: ElementTree.Element, group: str, node: str) -> List[str]:
     """Return the ID and last failure time of each essential service of a group that is at its fail limit on a node."""
-    members = {member.get("id") for member in seen.findall(f"resources/group[@id='{SERVICES}{group}']/resource")}
-    history = seen.findall(f"node_history/node[@name='{node}']/resource_history")
+    members = {member.get("id") for member in status.findall(f"resources/group[@id='{SERVICES}{group}']/resource")}
+    history = status.findall(f"node_history/node[@name='{node}']/resource_history")
     return [f"{e.get('id')} {e.get('last-failure')}" for e in history if e.get("id") in members and _has_failed(e)]
 
 
@@ -138,8 +138,8 @@ def _has_failed(entry: ElementTree.Element) -> bool:
     return 0 < limit <= failures
 
 
-def _attributes(seen: ElementTree.Element, path: str) -> Dict[str, str]:
-    element = seen.find(path)
+def _attributes(status: ElementTree.Element, path: str) -> Dict[str, str]:
+    element = status.find(path)
     return {} if element is None else dict(element.attrib)
 
 
@@ -147,11 +147,11 @@ def _named(elements: List[ElementTree.Element], name: str) -> Optional[ElementTr
     return next((element for element in elements if element.get("name") == name), None)
 
 
-def fencing_findings(seen: ElementTree.Element) -> Iterator[Finding]:
+def fencing_findings(status: ElementTree.Element) -> Iterator[Finding]:
     """Yield a warning for each unclean node, which the cluster has not yet confirmed as fenced."""
-    for node in seen.findall("nodes/node[@unclean='true']"):
+    for node in status.findall("nodes/node[@unclean='true']"):
         name = node.get("name", "")
-        failed = seen.find(f"fence_history/fence_event[@target='{name}'][@status='failed']")
+        failed = status.find(f"fence_history/fence_event[@target='{name}'][@status='failed']")
         reason = "" if failed is None else f": {failed.get('exit-reason') or 'it has failed'}"
         remedy = f"wait; or make sure that it is off, and then: stonith_admin --confirm {name}"
         yield warning("fencing of " + name, "its services stay down until it is known to be off" + reason, remedy)

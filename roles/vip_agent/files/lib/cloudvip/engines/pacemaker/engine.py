@@ -55,9 +55,9 @@ class PacemakerEngine(Engine):
                 )
             return EngineStatus(self.name, tuple(stopped.values()))
         me = process.run(["crm_node", "--name"], timeout=_SECONDS).decode("utf-8", "replace").strip()
-        seen = crm_mon.query()
-        found = list(crm_mon.find_obstacles(seen, me))
-        scheduler = Scheduler(seen)
+        status = crm_mon.query()
+        found = list(crm_mon.find_obstacles(status, me))
+        scheduler = Scheduler(status)
         known = {name: knows_by_revision(revision) for name, revision in scheduler.revisions().items()}
         former_names = former_groups_of(config, known)
         if config.groups.keys() - known.keys() - former_names.keys():
@@ -68,22 +68,22 @@ class PacemakerEngine(Engine):
             found.append(Obstacle(f"Pacemaker could not run the resource agent: {error}", PLAYBOOK))
         objects = config.file.values().get("engine_objects", ())
         is_fencing = crm_mon.DEVICE in objects
-        losses = [] if found else list(scheduler.failover_problems(me, is_fencing))
-        found += [Obstacle(loss.text, loss.remedy) for loss in losses if loss.is_vital]
-        findings = [defect("failover", loss.text, loss.remedy) for loss in losses if not loss.is_vital]
+        problems = [] if found else list(scheduler.failover_problems(me, is_fencing))
+        found += [Obstacle(problem.text, problem.remedy) for problem in problems if problem.is_vital]
+        findings = [defect("failover", problem.text, problem.remedy) for problem in problems if not problem.is_vital]
         findings += regrouping_defects(former_names)
         lacking = scheduler.missing_ids(objects)
         if lacking:
             findings.append(defect("CIB", "lacks " + ", ".join(lacking), PLAYBOOK))
         if is_fencing:
-            findings += crm_mon.fencing_findings(seen)
+            findings += crm_mon.fencing_findings(status)
         return EngineStatus(
             self.name,
             tuple(found),
             findings=tuple(findings),
-            unreachable=tuple(node.get("name", "") for node in seen.findall("nodes/node[@online='false']")),
+            unreachable=tuple(node.get("name", "") for node in status.findall("nodes/node[@online='false']")),
             firewall_remedy=firewall_remedy(config, "corosync (UDP 5405)"),
-            agents=tuple(crm_mon.agents(seen)),
+            agents=tuple(crm_mon.agents(status)),
         )
 
     def manual_move_warning(self, group: str, consequence: str) -> str:

@@ -104,7 +104,7 @@ def _start(mover: Mover, group: str, environment: Mapping[str, str]) -> Result:
             return Result(Outcome.FAILED, problem)
         seconds -= mover.clock.monotonic() - began
     return mover.claim(
-        group, seconds, _unreachable_nodes, is_told=knows_by_revision(environment.get("OCF_RESKEY_revision"))
+        group, seconds, _unreachable_nodes, engine_knows=knows_by_revision(environment.get("OCF_RESKEY_revision"))
     )
 
 
@@ -142,21 +142,21 @@ def _run_health_checks(mover: Mover, group: str, seconds: float) -> Result:
         # An unknown check result never causes a failover.
         mover.log.warning(f"monitor {group}: the checks are not known to pass: {error}")
         return Result(Outcome.SUCCESS)
-    fallen = any(counts.get(check.name, 0) >= check.fall for check in checks)
+    has_failed = any(counts.get(check.name, 0) >= check.fall for check in checks)
     problem = _describe_failures(
         {f"{name}, failure {counts[name]} in a row": reason for name, reason in reasons.items()}
     )
     damping = GroupDamping(mover, group, CHECK)
     # The monitor may run again before Pacemaker stops the group. It must then fail again without counting twice.
-    is_new = fallen and mover.state.read(FAILURE_REASON + group) is None
+    is_new = has_failed and mover.state.read(FAILURE_REASON + group) is None
     if is_new and damping.keeps_group():
         if any(counts.get(check.name, 0) == check.fall for check in checks):
             mover.log.decision(Operation.MONITOR.value, group, "success", problem=f"{problem}; {damping.reason()}")
         return Result(Outcome.SUCCESS, problem)
-    outcome = Outcome.FAILED if fallen else Outcome.SUCCESS
+    outcome = Outcome.FAILED if has_failed else Outcome.SUCCESS
     if problem:
         mover.log.decision(Operation.MONITOR.value, group, outcome.name.lower(), problem=problem)
-    if fallen:
+    if has_failed:
         record_failure(mover.state, group, problem)
     if is_new:
         damping.record()

@@ -23,14 +23,14 @@ class FailoverProblem(NamedTuple):
 
 
 class Scheduler:
-    """Simulates failovers on a copy of the live CIB. seen: the output of crm_mon. All methods raise ProcessError."""
+    """Simulates failovers on a copy of the live CIB. status: the output of crm_mon. All methods raise ProcessError."""
 
-    def __init__(self, seen: ElementTree.Element) -> None:
-        self._status = seen
+    def __init__(self, status: ElementTree.Element) -> None:
+        self._status = status
         self._cib = crm_mon.parse(process.run(["cibadmin", "--query"], timeout=_SECONDS))
-        self._vips = {resource.get("id", "") for resource in crm_mon.vip_resources(seen)}
+        self._vips = {resource.get("id", "") for resource in crm_mon.vip_resources(status)}
         self._running: Dict[str, List[str]] = {}
-        for resource in seen.iter("resource"):
+        for resource in status.iter("resource"):
             name = resource.get("id", "")
             if name in self._vips or name.startswith(crm_mon.SERVICE):
                 for node in resource.findall("node"):

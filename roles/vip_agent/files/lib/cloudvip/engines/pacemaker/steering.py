@@ -20,25 +20,25 @@ class PacemakerSteering(Steering):
     def __init__(self, group: str, target: str) -> None:
         self._resource = "cloudvip-" + group
         self._constraint = "cloudvip.move." + group
-        seen = crm_mon.query()
-        self.source = _node_of(seen, self._resource)
+        status = crm_mon.query()
+        self.source = _node_of(status, self._resource)
         if not self.source:
             raise MoveError(f"no node holds group {group} at present; cloudvip status says why")
-        services = seen.findall(f"resources/group[@id='cloudvip.services.{group}']/resource")
-        self._moving = [self._resource, *(s.get("id", "") for s in services if _node_of(seen, s.get("id", "")))]
-        self._failed_before = set(_failures(seen))
-        self.target = target if target == self.source else self._choose(seen, target)
+        services = status.findall(f"resources/group[@id='cloudvip.services.{group}']/resource")
+        self._moving = [self._resource, *(s.get("id", "") for s in services if _node_of(status, s.get("id", "")))]
+        self._failed_before = set(_failures(status))
+        self.target = target if target == self.source else self._choose(status, target)
 
-    def _choose(self, seen: ElementTree.Element, wanted: str) -> str:
+    def _choose(self, status: ElementTree.Element, wanted: str) -> str:
         """Return the target: `wanted`, or else the best other node. Raises MoveError if it cannot take over."""
         section = ElementTree.fromstring(constraints.cibadmin("--query"))
         locations = section.findall(f"rsc_location[@rsc='{self._resource}']")
         preferred = {c.get("node") for c in locations if c.get("id") == self._resource + "-prefers"}
-        others = [name for name in (n.get("name", "") for n in seen.findall("nodes/node")) if name != self.source]
+        others = [name for name in (n.get("name", "") for n in status.findall("nodes/node")) if name != self.source]
         reasons: List[str] = []
         for node in [wanted] if wanted else sorted(others, key=lambda name: name not in preferred):
-            found = [f"{o.text.replace('this node', node)} ({o.remedy})" for o in crm_mon.find_obstacles(seen, node)]
-            if seen.find(f"nodes/node[@name='{node}'][@shutdown='true']") is not None:
+            found = [f"{o.text.replace('this node', node)} ({o.remedy})" for o in crm_mon.find_obstacles(status, node)]
+            if status.find(f"nodes/node[@name='{node}'][@shutdown='true']") is not None:
                 found.append(f"{node} is shutting down")
             found += [
                 f"the constraint {c.get('id')} keeps {self._resource} on {c.get('node')}"
@@ -57,17 +57,17 @@ class PacemakerSteering(Steering):
     def progress(self) -> MoveProgress:
         """Return the move's progress from crm_mon: where the resources run, and new failures on the target."""
         try:
-            seen = crm_mon.query()
+            status = crm_mon.query()
         except ProcessError:
             return MoveProgress()
-        places = {_node_of(seen, name) for name in self._moving}
+        places = {_node_of(status, name) for name in self._moving}
         failures = [
             f"{failure.get('op_key', '').rpartition('_start_')[0] or failure.get('op_key')} has failed on "
             f"{self.target}: {failure.get('exitreason') or failure.get('exitstatus')}"
-            for key, failure in _failures(seen).items()
+            for key, failure in _failures(status).items()
             if key not in self._failed_before and key[0] == self.target and key[1].rsplit("_", 2)[0] in self._moving
         ]
-        busy = any(resource.get("pending") for resource in seen.iter("resource"))
+        busy = any(resource.get("pending") for resource in status.iter("resource"))
         return MoveProgress(places.pop() if len(places) == 1 else "", _listed(failures), busy)
 
     def end(self) -> None:
@@ -79,15 +79,15 @@ def _listed(texts: List[str]) -> str:
     return "; ".join(dict.fromkeys(texts))
 
 
-def _node_of(seen: ElementTree.Element, name: str) -> str:
+def _node_of(status: ElementTree.Element, name: str) -> str:
     """Return the node on which a resource is fully started; empty if it is failed, stopped or on several nodes."""
-    resource = seen.find(f"resources//resource[@id='{name}']")
+    resource = status.find(f"resources//resource[@id='{name}']")
     if resource is None or resource.get("role") != "Started" or resource.get("failed") == "true":
         return ""
     nodes: Set[str] = {node.get("name", "") for node in resource.findall("node")}
     return nodes.pop() if len(nodes) == 1 else ""
 
 
-def _failures(seen: ElementTree.Element) -> Dict[Tuple[str, str, str], ElementTree.Element]:
+def _failures(status: ElementTree.Element) -> Dict[Tuple[str, str, str], ElementTree.Element]:
     """Return the failed operations in crm_mon's output, keyed by node, operation key and call ID."""
-    return {(f.get("node", ""), f.get("op_key", ""), f.get("call", "")): f for f in seen.findall("failures/failure")}
+    return {(f.get("node", ""), f.get("op_key", ""), f.get("call", "")): f for f in status.findall("failures/failure")}

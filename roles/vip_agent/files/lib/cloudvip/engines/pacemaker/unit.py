@@ -81,10 +81,10 @@ def _run(argv: Sequence[str], environment: Mapping[str, str], output: TextIO, er
 
 def _act(action: str, unit: Unit, resource: str, once: bool) -> Tuple[int, str]:
     """Run an action on the unit, and return the OCF code and the reason. once: a probe, not a recurring monitor."""
-    watch = ServiceHealth(unit.name, unit.started)
+    checker = ServiceHealth(unit.name, unit.started)
     if action == "start":
         unit.permit(resource)
-        watch.reset()
+        checker.reset()
     elif action == "stop":
         unit.forbid()
     problem = unit.run_verb(action) if action in ("start", "stop") else ""
@@ -94,7 +94,7 @@ def _act(action: str, unit: Unit, resource: str, once: bool) -> Tuple[int, str]:
     if action == "validate-all":
         return OCF_SUCCESS, ""
     if action == "start":
-        problem = _wait_for_check(unit, watch) if running else problem or trouble
+        problem = _wait_for_check(unit, checker) if running else problem or trouble
         return (OCF_ERR_GENERIC, problem) if problem else (OCF_SUCCESS, "")
     if action == "stop":
         # systemd also reports a unit that does not exist as inactive, so stopping it succeeds.
@@ -103,20 +103,20 @@ def _act(action: str, unit: Unit, resource: str, once: bool) -> Tuple[int, str]:
         if not once:
             # Permit the unit here too: Pacemaker never calls `start` for a service that it found already running.
             unit.permit(resource)
-            if watch.check(max(_PAUSE, unit.seconds_left() - _MARGIN)) is HealthState.FAILED:
-                return OCF_ERR_GENERIC, watch.reason
+            if checker.check(max(_PAUSE, unit.seconds_left() - _MARGIN)) is HealthState.FAILED:
+                return OCF_ERR_GENERIC, checker.reason
         return OCF_SUCCESS, ""
     if state == "inactive" or (state == "failed" and once):
         return OCF_NOT_RUNNING, ""
     return OCF_ERR_GENERIC, trouble
 
 
-def _wait_for_check(unit: Unit, watch: ServiceHealth) -> str:
+def _wait_for_check(unit: Unit, checker: ServiceHealth) -> str:
     """Wait until a started service passes its health check, as later ones may need it. Return the failure, or ""."""
     while True:
-        health = watch.check(max(_PAUSE, unit.seconds_left() - _MARGIN))
+        health = checker.check(max(_PAUSE, unit.seconds_left() - _MARGIN))
         if health is HealthState.HEALTHY:
             return ""
         if health is HealthState.FAILED or unit.seconds_left() < 2 * _MARGIN or unit.settled_state() not in RUNNING:
-            return watch.reason
+            return checker.reason
         time.sleep(CHECK_PAUSE)

@@ -38,8 +38,8 @@ class VerdictAttributes(VerdictChannel):
 
     def requests(self) -> Set[str]:
         """Return the tokens of the requests that name this node."""
-        asked = (value.decode("utf-8", "replace").split(" ") for value in _read(_REQUEST).values())
-        return {token for token, *nodes in asked if self._node in nodes and TOKEN.fullmatch(token)}
+        requests = (value.decode("utf-8", "replace").split(" ") for value in _read(_REQUEST).values())
+        return {token for token, *nodes in requests if self._node in nodes and TOKEN.fullmatch(token)}
 
     def publish(self, reply: VerdictReply) -> None:
         """Store the reply in this node's attribute, if it has changed."""

@@ -44,9 +44,9 @@ class PacemakerWithdrawal(Withdrawal):
     def electable(self, group: str, nodes: Sequence[str]) -> List[str]:
         """Return the nodes for which crm_mon shows no obstacle to a takeover. Raises MoveError if there is none."""
         del group
-        seen = crm_mon.query()
+        status = crm_mon.query()
         found = {
-            node: "; ".join(o.text.replace("this node", node) for o in crm_mon.find_obstacles(seen, node))
+            node: "; ".join(o.text.replace("this node", node) for o in crm_mon.find_obstacles(status, node))
             for node in nodes
         }
         if all(found.values()):
@@ -58,18 +58,17 @@ class PacemakerWithdrawal(Withdrawal):
 
         Other nodes in maintenance count as switched off, because they may be rebooted at any time.
         """
-        seen, votes = crm_mon.query(), quorum(self._config)
-        if seen.find("summary/cluster_options[@no-quorum-policy='ignore']") is not None:
+        status, votes = crm_mon.query(), quorum(self._config)
+        if status.find("summary/cluster_options[@no-quorum-policy='ignore']") is not None:
             return ""
         if votes.survives_loss is False:
             return f"{votes.text} ({votes.remedy})"
-        online = {node.get("name", "") for node in seen.findall("nodes/node[@online='true']")} - {self._node}
-        resting = sorted(node for node in online if crm_mon.is_in_maintenance(seen, node))
-        expected = len(seen.findall("nodes/node")) + (votes.device is not None)
-        if resting and 2 * (len(online) - len(resting) + bool(votes.device)) <= expected:
-            return (
-                f"the cluster would lose its quorum if this node and {' and '.join(resting)} (in maintenance) were off"
-            )
+        online = {node.get("name", "") for node in status.findall("nodes/node[@online='true']")} - {self._node}
+        in_maintenance = sorted(node for node in online if crm_mon.is_in_maintenance(status, node))
+        expected = len(status.findall("nodes/node")) + (votes.device is not None)
+        if in_maintenance and 2 * (len(online) - len(in_maintenance) + bool(votes.device)) <= expected:
+            names = " and ".join(in_maintenance)
+            return f"the cluster would lose its quorum if this node and {names} (in maintenance) were off"
         return ""
 
     def announce(self, is_entering: bool) -> None:
@@ -91,14 +90,14 @@ class PacemakerWithdrawal(Withdrawal):
         """Return the first resource that has not finished moving off this node. The user's own resources count too."""
         if not self.is_running():
             return PendingHandover()
-        seen = crm_mon.query()
-        busy = [resource.get("id") for resource in seen.iter("resource") if resource.get("pending")]
+        status = crm_mon.query()
+        busy = [resource.get("id") for resource in status.iter("resource") if resource.get("pending")]
         if busy:
             return PendingHandover(f"{busy[0]} is starting or stopping", True)
-        for resource in seen.iter("resource"):
+        for resource in status.iter("resource"):
             if resource.find(f"node[@name='{self._node}']") is not None:
                 return PendingHandover(f"{resource.get('id')} still runs on this node")
-        idle = [each.get("id") for each in crm_mon.vip_resources(seen) if each.get("role") != "Started"]
+        idle = [each.get("id") for each in crm_mon.vip_resources(status) if each.get("role") != "Started"]
         return PendingHandover(f"no other node runs {idle[0]}" if idle else "")
 
     def is_restored(self) -> bool:

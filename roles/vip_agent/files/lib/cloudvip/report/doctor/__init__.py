@@ -103,13 +103,13 @@ def examine(node: ExaminedNode) -> NodeVerdict:
     return NodeVerdict(with_maintenance(node, findings))
 
 
-def cached_node(mover: Mover, config: Config, held: Optional[Dict[str, Location]] = None) -> ExaminedNode:
+def cached_node(mover: Mover, config: Config, locations: Optional[Dict[str, Location]] = None) -> ExaminedNode:
     """Return an ExaminedNode for which examine() uses cached cloud checks, as status and metrics do.
 
-    held: the Location of each VIP by address, if the caller has just fetched them.
+    locations: the Location of each VIP by address, if the caller has just fetched them.
     """
     node = ExaminedNode(mover, config, Deadline(mover.clock, _CACHED_SECONDS))
-    node.uses_cache, node.locations = True, held or {}
+    node.uses_cache, node.locations = True, locations or {}
     return node
 
 
@@ -195,10 +195,10 @@ def _services(node: ExaminedNode) -> Iterator[Finding]:
 def _cloud(node: ExaminedNode) -> Iterator[Finding]:
     """Check that the cloud or network would let this node claim the VIPs, and report who has them now."""
     if not node.uses_cache:
-        asked = _check_cloud(node)
-        if NodeVerdict(asked).failures:
+        findings = _check_cloud(node)
+        if NodeVerdict(findings).failures:
             cloud_cache.clear(node)
-        yield from asked
+        yield from findings
         return
     now = _with_unknown_holders(node, list(_holders(node))) if node.locations else []
     # A fresh failure invalidates the cache. Skip the other cloud checks then, so as not to wait for a second timeout.
@@ -232,12 +232,12 @@ def _with_unknown_holders(node: ExaminedNode, findings: List[Finding]) -> List[F
 
 
 def _holders(node: ExaminedNode) -> Iterator[Finding]:
-    held = node.locations = node.locations or node.driver.holders(node.vips, node.at_most(_SECONDS))
+    locations = node.locations = node.locations or node.driver.holders(node.vips, node.at_most(_SECONDS))
     for name, group in node.config.groups.items():
         claim = node.mover.state.claim(name)
         claimed = {vip.address for vip in claim.vips} if claim and claim.complete else set()
         for vip in group.vips:
-            holder, subject = held[vip.address], _HOLDER + vip.address
+            holder, subject = locations[vip.address], _HOLDER + vip.address
             mine = vip.address in claimed
             if holder.presence is Presence.UNKNOWN:
                 text = f"cannot be read, so any other node or instance may have it: {holder.detail}"

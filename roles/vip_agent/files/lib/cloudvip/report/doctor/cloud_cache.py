@@ -19,14 +19,14 @@ _FILE = "proof"
 _PASSED, _FAILED = 600.0, 20.0
 
 
-def cached(node: ExaminedNode, ask: Callable[[ExaminedNode], Iterable[Finding]]) -> List[Finding]:
-    """Return the warnings and failures of `ask`, from the cache unless it has expired or its fingerprint differs."""
+def cached(node: ExaminedNode, check: Callable[[ExaminedNode], Iterable[Finding]]) -> List[Finding]:
+    """Return the warnings and failures of `check`, from the cache unless it has expired or its fingerprint differs."""
     state, clock = node.mover.state, node.mover.clock
     known = state.read(_FILE) or {}
     if known.get("of") == _fingerprint(node) and clock.monotonic() < known["until"]:
         node.primary = set(known["primary"])
         return [Finding(Level(level), *rest) for level, *rest in known["findings"]]
-    findings = [finding for finding in ask(node) if finding.level is not Level.OK]
+    findings = [finding for finding in check(node) if finding.level is not Level.OK]
     failed = any(finding.level is Level.FAILURE for finding in findings)
     record = {
         "of": _fingerprint(node),

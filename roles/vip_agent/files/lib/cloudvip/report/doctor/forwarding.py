@@ -72,17 +72,19 @@ def _firewall(node: ExaminedNode, routing: Routing, partners: _Partners) -> Iter
 
     A partial block may be intended, and gives only a warning.
     """
-    ways = {name: _packets(node, routing, name, others) for name, others in partners.items()}
+    test_packets = {name: _packets(node, routing, name, others) for name, others in partners.items()}
     ruleset = Ruleset()
-    dropped = ruleset.dropped_packets({packet for packets in ways.values() for packet in packets})
+    dropped = ruleset.dropped_packets({packet for packets in test_packets.values() for packet in packets})
     names = sorted({*partners, *(other for others in partners.values() for other in others)})
-    cut_off = [name for name, packets in ways.items() if all(packet in dropped for packet in packets)]
-    apart = [packet for packet in sorted(dropped) if packet[0] < packet[1] and Packet(packet[1], packet[0]) in dropped]
+    cut_off = [name for name, packets in test_packets.items() if all(packet in dropped for packet in packets)]
+    blocked_pairs = [
+        packet for packet in sorted(dropped) if packet[0] < packet[1] and Packet(packet[1], packet[0]) in dropped
+    ]
     if cut_off:
-        chain = dropped[ways[cut_off[0]][0]]
+        chain = dropped[test_packets[cut_off[0]][0]]
         text = f"all traffic routed through {' and '.join(cut_off)} is dropped by {chain}"
         yield _cut_off(node, cut_off, text, remedy(chain, names))
-    for packet in () if cut_off else apart:
+    for packet in () if cut_off else blocked_pairs:
         text = f"all traffic between {packet.incoming} and {packet.outgoing} is dropped by {dropped[packet]}"
         yield warning(_SUBJECT, text, remedy(dropped[packet], packet[:2]))
     yield from _quarantines(ruleset, paths.served_networks(node, routing), partners)

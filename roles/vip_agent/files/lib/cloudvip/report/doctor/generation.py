@@ -33,13 +33,13 @@ def newest_peer_generation(mover: Mover) -> Optional[PeerGeneration]:
 
 def missed_change(mover: Mover, config: Config) -> str:
     """Describe the configuration change that this node missed, or return "" if none is known. Raises ConfigError."""
-    own, heard = generation_of(config), newest_peer_generation(mover)
-    if heard is None or not own.has_missed(heard.generation):
+    own, peer = generation_of(config), newest_peer_generation(mover)
+    if peer is None or not own.has_missed(peer.generation):
         return ""
-    if own.number == heard.generation.number:
-        return f"this node and {heard.node} were changed separately, each to its own generation {own.number}"
-    numbers = f"generation {heard.generation.number}, here {own.number}"
-    return f"this node has missed a change that {heard.node} has got ({numbers})"
+    if own.number == peer.generation.number:
+        return f"this node and {peer.node} were changed separately, each to its own generation {own.number}"
+    numbers = f"generation {peer.generation.number}, here {own.number}"
+    return f"this node has missed a change that {peer.node} has got ({numbers})"
 
 
 def examine(node: ExaminedNode) -> Iterator[Finding]:

@@ -59,8 +59,8 @@ def _interface(node: ExaminedNode, vip: Vip) -> Iterator[Finding]:
 
 def _own_address(node: ExaminedNode, vip: Vip) -> str:
     """Return the node's own address on a VIP's interface, or "" if the configuration has none."""
-    vnics = node.config.site.get("members", {}).get(node.config.node, {}).get("vnics", ())
-    return vip.primary or next((vnic["private_ip"] for vnic in vnics if vnic["mac"].lower() == vip.mac), "")
+    nics = node.config.site.get("members", {}).get(node.config.node, {}).get("vnics", ())
+    return vip.primary or next((nic["private_ip"] for nic in nics if nic["mac"].lower() == vip.mac), "")
 
 
 def _restore_command(node: ExaminedNode, name: str, own: str) -> str:

@@ -98,24 +98,24 @@ def examine(node: ExaminedNode, routing: Routing, partners: Dict[str, List[str]]
         peers = [(peer, other) for other in partners[place.interface] if other in first for peer in first[other].hosts]
         return [_Path(host, place.interface, *peer) for host in _hosts(part, own) for peer in peers]
 
-    asked = {
+    probed = {
         path
         for place, each in suspects
         for network in {place.network, *(entry.network for entry in each)}
         for path in paths(place, network)
     }
-    broken = _broken(asked, " mark " + gate.MARK if routing.is_gated else "")
+    broken = _broken(probed, " mark " + gate.MARK if routing.is_gated else "")
     named = [entry.network for _place, each in suspects for entry in each]
     for place, each in suspects:
         causes = [entry for entry in each if _is_cause(place, entry, paths(place, entry.network), broken)]
-        whole = paths(place, place.network)
-        unexplained = [path for path in whole if not any(_is_in(end, named) for end in (path.host, path.peer))]
+        all_paths = paths(place, place.network)
+        unexplained = [path for path in all_paths if not any(_is_in(end, named) for end in (path.host, path.peer))]
         if causes:
             cause = f"the {causes[0].kind} `{causes[0].arguments}`" + (", among others," if causes[1:] else "")
             yield place.interface, override_warning(place, cause, f"ip {causes[0].kind} delete {causes[0].arguments}")
-        if unexplained and broken.issuperset(whole):
+        if unexplained and broken.issuperset(all_paths):
             text = f"the kernel does not route between {unexplained[0].other} and {place.network} on {place.interface}"
-            advice = "; ".join(["ip rule", *("ip route get " + question for question in unexplained[0].lookups())])
+            advice = "; ".join(["ip rule", *("ip route get " + lookup for lookup in unexplained[0].lookups())])
             if place is first[place.interface]:
                 # Temporary, because one of our services may be about to restore the route.
                 yield place.interface, failure(SUBJECT, text, advice, temporary=True)
@@ -145,7 +145,7 @@ def _is_cause(place: ServedNetwork, entry: ForeignEntry, paths: Sequence[_Path],
 
 def _broken(paths: Set[_Path], mark: str) -> Set[_Path]:
     """Return the paths that the kernel misroutes in at least one direction. Raises ProcessError."""
-    answers = routes.outgoing_interfaces({question + mark for path in paths for question in path.lookups()})
+    answers = routes.outgoing_interfaces({lookup + mark for path in paths for lookup in path.lookups()})
     return {
         path
         for path in paths

@@ -33,9 +33,9 @@ def examine(node: ExaminedNode) -> Iterator[Finding]:
         yield failure(subject, text, _APPLY, temporary=True) if text in harmful else warning(subject, text, _APPLY)
     if harmful:
         return
-    astray = list(_misrouted(node))
-    yield from astray
-    if configured and not astray:
+    misrouted = list(_misrouted(node))
+    yield from misrouted
+    if configured and not misrouted:
         tables = ", ".join(str(interface.table) for interface in configured)
         have = (
             "have their addresses, rules and tables" if subject == "own interfaces" else "have their rules and tables"
@@ -48,10 +48,10 @@ def _misrouted(node: ExaminedNode) -> Iterator[Finding]:
 
     Only VIPs that are on this node can be checked: the kernel refuses a route lookup from an address that it lacks.
     """
-    ways = {address for interface in vip_interfaces(node.config.file) for address in interface.vips}
+    with_table = {address for interface in vip_interfaces(node.config.file) for address in interface.vips}
     for vip in [] if node.config.router else node.vips:
         # Only clouds are known to drop such replies. Elsewhere, check only the VIPs that have their own routing table.
-        if not node.config.exclusive and vip.address not in ways:
+        if not node.config.exclusive and vip.address not in with_table:
             continue
         interface = find(node.interfaces, vip)
         if interface is None or vip.address not in interface.addresses:
@@ -67,7 +67,7 @@ def _misrouted(node: ExaminedNode) -> Iterator[Finding]:
 def _device(client: str, address: str) -> str:
     """Return the interface through which packets from `address` to `client` leave, or "" if there is no route."""
     try:
-        (way,) = json.loads(Ip().query("-json", "route", "get", client, "from", address))
-        return str(way["dev"])
+        (route,) = json.loads(Ip().query("-json", "route", "get", client, "from", address))
+        return str(route["dev"])
     except (NetdevError, ValueError, KeyError, TypeError):
         return ""
