@@ -80,7 +80,7 @@ def program(device: Mapping[str, Any]) -> str:
 
 
 def is_off_by_default(name: str, metadata: str) -> bool:
-    """Return whether a fence agent's option is a flag that defaults to off. Mirrors `clouds/flags.py` on the nodes."""
+    """Return whether a fence agent's option is a flag that defaults to off. Mirrors the agent's `fence_flags.py`."""
     content = re.search(f'<parameter name="{re.escape(name)}".*?<content ([^>]*)', metadata, re.DOTALL)
     if not content:
         return name in ("ssl_insecure", "missing_as_off")

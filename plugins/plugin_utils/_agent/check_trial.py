@@ -28,7 +28,7 @@ _MODULES = (
     *(f"cloudvip/base/{name}" for name in ("__init__", "clock", "config", "crash", "model")),
     *(f"cloudvip/base/{name}" for name in ("process", "state", "systemd")),
     *(f"cloudvip/{name}" for name in ("__init__", "core/__init__", "core/checks", "core/service_check")),
-    *(f"cloudvip_check_trial/{name}" for name in ("__init__", "script_rights", "subject", "trial")),
+    *(f"cloudvip_check_trial/{name}" for name in ("__init__", "dependencies", "script_permissions", "trial")),
 )
 SERVICE_CHECK = "/etc/cloudvip/check-{}.service.json"
 _WAY = "Move it from cloudvip_checks to the service in cloudvip_services, where it counts only while the service runs"

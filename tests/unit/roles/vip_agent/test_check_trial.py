@@ -15,8 +15,8 @@ import pytest
 from cloudvip.base.config import Reader
 from cloudvip.base.state import State
 from cloudvip.core.checks import LOCKED_OUT, load, parse, run_checks_as_user
-from cloudvip_check_trial import subject
-from cloudvip_check_trial.script_rights import problem
+from cloudvip_check_trial import dependencies
+from cloudvip_check_trial.script_permissions import problem
 from cloudvip_check_trial.trial import CheckTrial
 
 from tests.unit.roles.vip_agent.checking import exists, http, script, tcp
@@ -102,11 +102,11 @@ def test_the_user_of_the_checks_really_starts_the_program(
 
 @pytest.mark.parametrize("bound", ["127.0.0.1", "127.0.0.2"])
 def test_a_check_is_traced_to_the_process_that_answers_it(monkeypatch: pytest.MonkeyPatch, bound: str) -> None:
-    monkeypatch.setattr("cloudvip_check_trial.subject._unit", lambda pid: "web" if int(pid) == os.getpid() else "")
+    monkeypatch.setattr("cloudvip_check_trial.dependencies._unit", lambda pid: "web" if int(pid) == os.getpid() else "")
     with socket.create_server((bound, 0)) as listener:
         port = listener.getsockname()[1]
         for check in (tcp("line", port), http("page", f"http://localhost:{port}/")):
-            assert subject.units(parse(Reader(check, "check"))) == ["web"] * (bound == "127.0.0.1")
+            assert dependencies.units(parse(Reader(check, "check"))) == ["web"] * (bound == "127.0.0.1")
 
 
 @pytest.mark.parametrize("needs_service", [True, False])

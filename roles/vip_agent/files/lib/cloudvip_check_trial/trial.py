@@ -13,7 +13,7 @@ from cloudvip.base.systemd import RUNNING, Systemctl, Unit, systemctl
 from cloudvip.core import checks, service_check
 from cloudvip.core.service_check import CHECK_PAUSE
 
-from cloudvip_check_trial import script_rights, subject
+from cloudvip_check_trial import dependencies, script_permissions
 
 # A unit has this drop-in once the cluster manages it.
 _DROP_IN = "/etc/systemd/system/{}.service.d/50-cloudvip.conf"
@@ -84,9 +84,9 @@ class CheckTrial:
         return {
             "failing": reasons,
             "locked_out": next((reason for reason in reasons.values() if reason.startswith(checks.LOCKED_OUT)), ""),
-            "addresses": {check.name: subject.addresses(check) for check in safe},
+            "addresses": {check.name: dependencies.addresses(check) for check in safe},
             "answered_by": {
-                check.name: subject.units(check) for check in safe if self._services and check.name not in reasons
+                check.name: dependencies.units(check) for check in safe if self._services and check.name not in reasons
             },
         }
 
@@ -170,5 +170,7 @@ class CheckTrial:
 
 
 def _unsafe(definitions: Mapping[str, Mapping[str, Any]]) -> Dict[str, str]:
-    found = {name: script_rights.problem(check["command"]) for name, check in definitions.items() if "command" in check}
+    found = {
+        name: script_permissions.problem(check["command"]) for name, check in definitions.items() if "command" in check
+    }
     return {name: problem for name, problem in found.items() if problem}

@@ -174,6 +174,8 @@ def leave(status: int) -> NoReturn:
 
     An abandoned call may still be using TLS in its thread. A normal exit would shut OpenSSL down under that thread,
     which sometimes aborts the process.
+
+    Do not rename this function: during an upgrade, the entry points of one version import it from the other's archive.
     """
     for stream in (sys.stdout, sys.stderr):
         try:

@@ -142,7 +142,7 @@ def run_audit(call: Invocation) -> int:
 def run_reset_damping(call: Invocation) -> int:
     """Reset this node's flap damping: its failure counts, and its counts of restarts of fenced nodes."""
     from cloudvip.core.damping import reset_failures
-    from cloudvip.core.power_on import restarted_nodes
+    from cloudvip.core.restart_limit import restarted_nodes
 
     reset_failures(call.mover.state)
     for peer in restarted_nodes(call.mover):

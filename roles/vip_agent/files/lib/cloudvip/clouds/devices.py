@@ -13,10 +13,10 @@ from cloudvip.base.clock import Clock, Deadline
 from cloudvip.base.config import Config, Reader, read
 from cloudvip.base.errors import CloudError, ErrorKind
 from cloudvip.base.state import State
+from cloudvip.clouds.fence_flags import false_options, is_off_by_default
 from cloudvip.clouds.fencing import ANSWER_SECONDS, FenceDriver
-from cloudvip.clouds.flags import false_options, is_off_by_default
 from cloudvip.clouds.power import Power, PowerGoal
-from cloudvip.clouds.slots import TimedTieBreaker
+from cloudvip.clouds.timed_tie_breaker import TimedTieBreaker
 
 FILE = "/etc/cloudvip/fence-devices.json"
 DIRECTORY = "/usr/sbin"

@@ -23,7 +23,7 @@ from cloudvip.base.netdev import NetdevError
 from cloudvip.base.state import BusyError
 from cloudvip.clouds.driver import Location
 from cloudvip.core import events
-from cloudvip.core.answer import ClaimLocations, locate_claimed
+from cloudvip.core.locations import ClaimLocations, locate_claimed
 from cloudvip.core.mover import APPLY_LATER, AUDITED, HAS_FENCED, YIELDED, ClaimFailures, Mover, Result, observations
 
 # Seconds: the minimum interval between audits, the maximum random delay before an audit, and an audit's timeout.

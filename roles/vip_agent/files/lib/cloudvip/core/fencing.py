@@ -14,7 +14,7 @@ from cloudvip.clouds.devices import DeviceFenceDriver
 from cloudvip.clouds.fencing import ANSWER_SECONDS, FenceDriver, TieBreaker
 from cloudvip.core.address import lost_address
 from cloudvip.core.mover import HAS_FENCED, YIELDED, Mover
-from cloudvip.core.power_on import RestartLimit
+from cloudvip.core.restart_limit import RestartLimit
 
 # Timeout of one power action, in seconds. It is below Pacemaker's timeout, so that the agent can report the cause.
 _POWER_SECONDS = 150.0

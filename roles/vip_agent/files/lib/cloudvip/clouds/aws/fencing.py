@@ -11,7 +11,7 @@ from cloudvip.base.state import State
 from cloudvip.clouds.aws.client import Ec2Client, date_of, parsed, text_in
 from cloudvip.clouds.fencing import FenceDriver
 from cloudvip.clouds.power import InstancePower, PowerGoal
-from cloudvip.clouds.slots import TimedTieBreaker
+from cloudvip.clouds.timed_tie_breaker import TimedTieBreaker
 
 _STOP = "StopInstances"
 # With Force alone, EC2 would still wait for the operating system to shut down.

@@ -81,11 +81,11 @@ def examine(client: OciClient, node: NodeView) -> Iterator[Finding]:
     if client.instances:
         # Imported lazily: few clusters have fencing.
         from cloudvip.clouds.fencing import examine_fencing
-        from cloudvip.clouds.oci import turn
+        from cloudvip.clouds.oci import tie_breaker
         from cloudvip.clouds.oci.power import OciInstances
 
         yield from examine_fencing(OciInstances(client), client.instances, deadline)
-        yield from turn.examine(client, node.vips, deadline)
+        yield from tie_breaker.examine(client, node.vips, deadline)
     yield _clock(client.skew)
     if node.state.claimed_groups():
         yield from _reboot(client, deadline)

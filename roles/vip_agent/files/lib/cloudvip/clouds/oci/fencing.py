@@ -13,7 +13,7 @@ from cloudvip.clouds.fencing import ANSWER_SECONDS, FenceDriver
 from cloudvip.clouds.oci.driver import OciDriver
 from cloudvip.clouds.oci.metadata import OciMetadata
 from cloudvip.clouds.oci.power import OciInstances, names
-from cloudvip.clouds.oci.turn import OciTieBreaker
+from cloudvip.clouds.oci.tie_breaker import OciTieBreaker
 
 METADATA_URL = "http://169.254.169.254/opc/v2"
 # Name of the state file that caches the instance metadata, on an instance without a configuration.

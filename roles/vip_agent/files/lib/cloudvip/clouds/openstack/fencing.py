@@ -8,7 +8,7 @@ from cloudvip.base.config import Config
 from cloudvip.base.state import State
 from cloudvip.clouds.fencing import FenceDriver
 from cloudvip.clouds.openstack.nova import FILE, Nova
-from cloudvip.clouds.slots import TimedTieBreaker
+from cloudvip.clouds.timed_tie_breaker import TimedTieBreaker
 
 
 class OpenStackFenceDriver(FenceDriver):

@@ -16,7 +16,7 @@ from cloudvip.base.config import Config, ConfigError
 from cloudvip.core.mover import Mover
 from cloudvip.engines.engine import CHOSEN, NOT_CHOSEN, SILENT
 from cloudvip.engines.external.engine import ELECTOR
-from cloudvip.engines.external.question import ElectorAnswer, query_elector
+from cloudvip.engines.external.query import ElectorAnswer, query_elector
 from cloudvip.engines.worker import GroupWorker
 
 # Seconds: the polling interval, and how long one step waits for the elector's response.

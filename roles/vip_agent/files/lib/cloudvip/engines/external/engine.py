@@ -67,7 +67,7 @@ class ExternalEngine(Engine):
         if is_same or not node.config.elector:
             return
         # Lazy import: `cloudvip claim` loads this module, and needs no TLS in a plain network.
-        from cloudvip.engines.external.question import query_elector
+        from cloudvip.engines.external.query import query_elector
 
         old, new = query_elector(before).result if before.elector else SILENT, query_elector(node.config)
         others = [place.owner for place in node.locations.values() if not _no_other_node_has(place) and place.owner]

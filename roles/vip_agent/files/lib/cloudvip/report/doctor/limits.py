@@ -9,7 +9,7 @@ from cloudvip.base.state import FAILURE_REASON
 from cloudvip.base.systemd import RUNNING
 from cloudvip.core.audit import given_up
 from cloudvip.core.damping import CAUSES, CHECK, SERVICE, GroupDamping
-from cloudvip.core.power_on import restarted_nodes
+from cloudvip.core.restart_limit import restarted_nodes
 from cloudvip.core.services import service_states
 from cloudvip.report.doctor.node import ExaminedNode
 
