@@ -12,16 +12,50 @@
     - name: Check the input
       ansible.builtin.import_tasks: tasks/input.yml
 
-    - name: Build the model, and refuse what cannot work
+    - name: In a run of vips.yml, refuse changes that are not about VIPs
+      ansible.builtin.import_role:
+        name: cloudvip.ha.node
+        tasks_from: only_vips
+        rolespec_validate: false
+      when: site_only_vips | default(false)
+
+    - name: Lock the cluster, and run the preflight checks
       ansible.builtin.import_tasks: tasks/model.yml
+
+    - name: Skip clusters without PODs
+      ansible.builtin.meta: end_host
+      when: cloudvip_pods | default([]) is falsy and cloudvip_generated_pods | default([]) is falsy
+
+    # Last, because it changes the cloud. Until here, the model predicts these interfaces.
+    - name: Give new PODs their interfaces
+      ansible.builtin.include_tasks: tasks/pods.yml
 
 - name: Create what the cloud lacks
   hosts: cloudvip
   strategy: ansible.builtin.linear
   gather_facts: false
   tasks:
-    - name: Reserve the addresses in the cloud
-      ansible.builtin.import_tasks: tasks/cloud.yml
+    - name: Use only the first node of each cluster
+      ansible.builtin.import_tasks: tasks/first_nodes.yml
+
+    - name: Skip clusters in a plain network
+      ansible.builtin.meta: end_host
+      when: not __cloudvip_cloud.role
+
+    # The role first checks the cloud. If something else uses an address, it refuses the cluster before it creates anything.
+    - name: Reserve the addresses and permit the nodes to move them
+      ansible.builtin.include_role:
+        name: cloudvip.ha.{{ __cloudvip_cloud.role }}
+        rolespec_validate: false
+
+    - name: Keep the completed model on each node
+      ansible.builtin.set_fact:
+        cloudvip_model: "{{ cloudvip_newest_model }}"
+      delegate_to: "{{ cloud_node }}"
+      delegate_facts: true
+      loop: "{{ cloudvip_present_nodes }}"
+      loop_control:
+        loop_var: cloud_node
 
 - name: Change the nodes of the clusters that have work
   hosts: cloudvip
@@ -30,13 +64,32 @@
   # Run the handlers even if a later task fails: the next run would find the files unchanged and notify no handler.
   force_handlers: true
   become: true
-  # Until switch.yml, the roles only add.
+  # Until tasks/clean_up.yml, the roles only add.
   vars:
     node_keep_settings: true
     firewall_keep_open: true
   tasks:
-    - name: Survey the nodes, and plan
-      ansible.builtin.import_tasks: tasks/plan.yml
+    - name: Skip clusters with a failed node
+      ansible.builtin.import_tasks: tasks/whole.yml
+
+    - name: Find out which roles have work
+      cloudvip.ha.call:
+        function: survey_node
+        model: "{{ cloudvip_model }}"
+      register: run_survey
+
+    - name: Skip clusters with a failed node
+      ansible.builtin.import_tasks: tasks/whole.yml
+
+    - name: Plan the run
+      cloudvip.ha.call:
+        function: plan_run
+      register: run_plan
+      run_once: true
+
+    - name: Skip clusters without work
+      ansible.builtin.meta: end_host
+      when: inventory_hostname not in run_plan.roles
 
     - name: Add, prove, switch, and take away
       ansible.builtin.include_tasks: tasks/change.yml
@@ -46,8 +99,29 @@
   strategy: ansible.builtin.linear
   gather_facts: false
   tasks:
-    - name: Update the cloud's objects
-      ansible.builtin.import_tasks: tasks/references.yml
+    - name: Use only the first node of each cluster
+      ansible.builtin.import_tasks: tasks/first_nodes.yml
+
+    # The cloud accepts both only for addresses that are on an interface, which they are by this point.
+    - name: Give the VIPs public IPs and routes
+      ansible.builtin.include_role:
+        name: cloudvip.ha.{{ __cloudvip_cloud.role }}
+        tasks_from: references
+        rolespec_validate: false
+      when: __cloudvip_cloud.role is truthy
+
+    # The cluster has released them.
+    - name: Remove absent VIPs
+      ansible.builtin.include_role:
+        name: cloudvip.ha.{{ __cloudvip_cloud.role }}
+        tasks_from: absent
+        rolespec_validate: false
+      when: __cloudvip_cloud.role is truthy
+
+    - name: Unlock the cluster
+      ansible.builtin.import_tasks: tasks/lock.yml
+      vars:
+        lock_state: released
 
 # For operators: nothing that moves a VIP waits for it.
 - name: Install Oracle's CLI where the inventory asks for it

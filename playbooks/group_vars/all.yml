@@ -14,6 +14,6 @@ cloudvip_newest_model: >-
   {{ [__cloudvip_cloud.name ~ '_completed_model', 'node_built_model']
      | map('extract', hostvars[cloudvip_present_nodes[0]]) | select('defined') | first | default({}) }}
 
-# Ansible works a variable out again whenever a task reads it. So site.yml and vips.yml keep these two as facts.
+# Ansible works a variable out again whenever a task reads it. So site.yml keeps these two as facts.
 cloudvip_present_nodes: "{{ cloudvip_wanted_nodes }}"
 cloudvip_model: "{{ cloudvip_newest_model }}"

@@ -1,55 +1,18 @@
 ---
-# What site.yml does on the nodes of a cluster that has work.
+# Change the nodes of a cluster that has work: add, prove, switch, and only then take away.
+# If only the VIPs differ, `plan_run` lists the nodes in `run_plan.short_path`. They skip the tasks that have no work, but no proof.
 
-- name: Note that a run disables the engine, which its role must not take for a person's decision
-  cloudvip.ha.record:
-    role: "{{ cloudvip_model.engine }}"
-    writing: ["/etc/systemd/system/multi-user.target.wants/{{ run_refusals.stopping[0].name }}"]
-  when: run_refusals.stopping | length > 0
-
-# A node with a new address hears no peer, so its engine would claim the VIPs as soon as the configuration had that address.
-- name: Stop the engine on nodes that have a new address
-  ansible.builtin.systemd_service:
-    name: "{{ stopping_unit.name }}"
-    enabled: "{{ stopping_unit.enabled | default(omit) }}"
-    state: stopped
-  loop: "{{ run_refusals.stopping }}"
-  loop_control:
-    loop_var: stopping_unit
-    label: "{{ stopping_unit.name }}"
-
-# Early, because such a node is about to get the program and the open ports with which it could claim VIPs.
-- name: Stop the old cluster on nodes that were removed and come back
-  ansible.builtin.import_role:
-    name: cloudvip.ha.pacemaker
-    tasks_from: rejoin
-    rolespec_validate: false
-
-- name: Set up what the other roles need
-  ansible.builtin.include_role:
-    name: cloudvip.ha.node
-    rolespec_validate: false
-  when: "'node' in run_plan.roles[inventory_hostname]"
-
-- name: Let the nodes reach each other
-  ansible.builtin.include_role:
-    name: cloudvip.ha.firewall
-    rolespec_validate: false
-  when: "'firewall' in run_plan.roles[inventory_hostname]"
-
-- name: Install the programs with which the trial checks a router's rules
-  ansible.builtin.include_role:
-    name: cloudvip.ha.router
-    tasks_from: prepare
-    rolespec_validate: false
-  when: cloudvip_model.routing is defined
+- name: Prepare the nodes, unless only the VIPs differ
+  ansible.builtin.include_tasks: prepare.yml
+  when: inventory_hostname not in run_plan.short_path
 
 - name: Go on when all nodes are prepared
   ansible.builtin.import_tasks: next_phase.yml
 
-- name: Try and install the program that moves VIPs, and its configuration
-  ansible.builtin.import_role:
+- name: Try and install the agent's configuration, and on the full path the agent itself
+  ansible.builtin.include_role:
     name: cloudvip.ha.vip_agent
+    tasks_from: "{{ 'config' if inventory_hostname in run_plan.short_path else 'main' }}"
     rolespec_validate: false
 
 - name: Set up routes, SNAT, isolation and the sharing of connections
@@ -72,7 +35,46 @@
   ansible.builtin.include_tasks: report.yml
   when: cloudvip_nodes | intersect(ansible_play_hosts) | map('extract', hostvars, 'vip_agent_failures') | flatten | length > 0
 
-- name: Switch the engine to the new configuration, and take away what only the old one needed
-  ansible.builtin.import_tasks: switch.yml
-  vars:
-    switch_entry: main
+# With the old configuration, a holder would take a change of its group as done.
+- name: Skip clusters with a failed node
+  ansible.builtin.import_tasks: whole.yml
+
+# A VIP may have changed its group, or something else may serve a new one.
+- name: Claim the VIPs that a node serves already
+  ansible.builtin.import_role:
+    name: cloudvip.ha.vip_agent
+    tasks_from: adopt
+    rolespec_validate: false
+
+- name: Skip clusters with a failed node
+  ansible.builtin.import_tasks: whole.yml
+
+# On the full path, the role first stops the other engine. No VIP moves.
+- name: Let the engine of the inventory serve the VIPs
+  ansible.builtin.include_role:
+    name: cloudvip.ha.{{ cloudvip_model.engine }}
+    tasks_from: "{{ 'vips' if inventory_hostname in run_plan.short_path else 'main' }}"
+    rolespec_validate: false
+
+- name: Reload what has changed
+  ansible.builtin.meta: flush_handlers
+
+- name: Skip clusters with a failed node
+  ansible.builtin.import_tasks: whole.yml
+
+- name: Verify that the cloud, the interfaces and the engine agree
+  ansible.builtin.import_role:
+    name: cloudvip.ha.vip_agent
+    tasks_from: verify
+    rolespec_validate: false
+
+- name: Skip clusters with a failed node
+  ansible.builtin.import_tasks: whole.yml
+
+- name: Clean up after the old configuration, unless only the VIPs differ
+  ansible.builtin.include_tasks: clean_up.yml
+  when: inventory_hostname not in run_plan.short_path
+
+# The next play deletes the objects that this run's inventory does not have.
+- name: Go on when all nodes have switched
+  ansible.builtin.import_tasks: next_phase.yml

@@ -32,8 +32,3 @@
   loop_control:
     loop_var: refusing
     label: "{{ refusing.role }} {{ refusing.entry }}"
-
-# Last, because it changes the cloud. Until here, the model predicts these interfaces.
-- name: Give new PODs their interfaces
-  ansible.builtin.include_tasks: pods.yml
-  when: cloudvip_pods | default([]) is truthy or cloudvip_generated_pods | default([]) is truthy

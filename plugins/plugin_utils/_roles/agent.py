@@ -11,16 +11,18 @@ from typing import Any
 from .._agent import network, plan
 from .._agent.config import agent_config
 from .._agent.generation import known_generations
+from .._agent.trial import CONFIG_IN_FORCE
 from .._clouds import cloud_of
 from .._inventory.inputs import facts_of
 from . import conntrackd
-from .role import Role
+from .role import Role, file_differs
 
 
 class Agent(Role):
     """With a purpose, it plans for the time when the engine has released what the inventory has dropped."""
 
     name = "vip_agent"
+    short_path_reasons = (file_differs(CONFIG_IN_FORCE),)
 
     def plan(self) -> dict[str, Any]:
         """Return the node's configuration, and what its network managers and services need."""
@@ -45,9 +47,11 @@ class Agent(Role):
         }
 
     def other_work(self) -> Iterator[str]:
-        """Name what an earlier run has left for its last phase."""
+        """Yield the changes of services, interfaces and routing that no file of the role shows."""
         if self.planned["services"]["have_checks"] and self.internal("reviewed")["pending"]:
             yield "the check of a service is not in force"
+        if self.planned["new_interfaces"]:
+            yield "a VIP needs an interface that cloudvip has not configured"
         if self.planned["network"]["has_retired"]:
             yield "no VIP needs one of the interfaces"
         if self.input("vnic")["site"].get("routing") and "routing" not in self.model:

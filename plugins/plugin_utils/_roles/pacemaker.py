@@ -15,6 +15,8 @@ from .._engines.pacemaker import agents, plan, repositories
 from .._engines.pacemaker.resources import AGENT, pacemaker_resources
 from .role import Role
 
+_CIB_DIFFERS = "the CIB differs"
+
 
 class Pacemaker(Role):
     """It plans from what `pacemaker_info` has found on all nodes.
@@ -24,6 +26,7 @@ class Pacemaker(Role):
     """
 
     name = "pacemaker"
+    short_path_reasons = (_CIB_DIFFERS,)
 
     @cached_property
     def _nodes(self) -> list[str]:
@@ -97,8 +100,10 @@ class Pacemaker(Role):
 
     def other_work(self) -> Iterator[str]:
         """Compare the CIB and the repositories."""
-        if self._prediction.get("changed") or self._prediction.get("failed"):
-            yield "the CIB differs"
+        if self._prediction.get("failed"):
+            yield "the CIB could not be compared"
+        elif self._prediction.get("changed"):
+            yield _CIB_DIFFERS
         if self.internal("pcs_password"):
             yield "the password of pcs has to be tried"
         yield from (f"the repository {name} is disabled" for name in self.planned["repositories"])

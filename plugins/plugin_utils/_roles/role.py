@@ -82,6 +82,8 @@ class Role:
     """A role on one node. Its own tasks and the survey of a run both ask it. Each method may raise RefusalError."""
 
     name: ClassVar[str]
+    # The reasons for work that the short path of a run handles. Any other reason takes the full path.
+    short_path_reasons: ClassVar[tuple[str, ...]] = ()
 
     def __init__(self, task: Action, purpose: str = "") -> None:
         """Work with the variables and the node of a task."""
@@ -140,6 +142,11 @@ def compare(task: Action, declarations: Sequence[Declaration]) -> list[Drift]:
     return [_drift(each, found, bool(task.variable("__cloudvip_assume_drift"))) for each in declarations]
 
 
+def file_differs(path: str) -> str:
+    """Return the reason for work that says that a file is not as declared."""
+    return f"{path} differs"
+
+
 def _drift(wanted: Declaration, found: Mapping[str, Any], is_assumed: bool) -> Drift:
     files = [file["path"] for file in wanted.files.files]
     paths = differing(wanted.files.files, found["checksums"])
@@ -152,7 +159,7 @@ def _drift(wanted: Declaration, found: Mapping[str, Any], is_assumed: bool) -> D
     is_switching = _is_switching(wanted, found)
     leaves_units = wanted.leaves_units or _is_switched_off(wanted.switch, found, is_switching)
     others = list(differences({**vars(wanted), "units": () if leaves_units else wanted.units}, found))
-    reasons = [*wanted.reasons, *(f"{path} differs" for path in paths), *others]
+    reasons = [*wanted.reasons, *map(file_differs, paths), *others]
     declared = {"files": files, "units": list(wanted.units), "users": list(wanted.users)}
     is_new = noted.get("declared") != declared
     # A new or changed task has to run once, also on a node whose files are right.

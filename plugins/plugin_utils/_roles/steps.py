@@ -63,9 +63,22 @@ def try_program(
     # In check mode, the cloud may not have the objects that the configuration names.
     if task.check_mode or not differs or trial.CONFIG_IN_FORCE in drift["missing"]:
         return {"tried": False}
+    _run_trial(task, files, program if is_new else None, program["python"], timeout)
+    return {"tried": True}
+
+
+def try_configuration(task: Action, *, python: str, files: list[dict[str, Any]], timeout: int) -> Result:
+    """Fail unless a new configuration works with the installed program. Check mode tries nothing."""
+    if not task.check_mode:
+        _run_trial(task, rendered(files, task.render).files, None, python, timeout)
+    return {}
+
+
+def _run_trial(
+    task: Action, files: list[dict[str, str]], new_program: dict[str, str] | None, python: str, timeout: int
+) -> None:
     try:
-        failures = _stage(task, files, program if is_new else None)
-        failures = failures or _examine(task, program["python"], timeout)
+        failures = _stage(task, files, new_program) or _examine(task, python, timeout)
     finally:
         task.command(["rm", "-rf", trial.DIRECTORY])
     if failures:
@@ -73,7 +86,6 @@ def try_program(
             f"The new program or configuration does not work on {task.node}. Nothing was switched: all nodes "
             f"of its cluster run what they ran before.\n{doctor_report(failures)}"
         )
-    return {"tried": True}
 
 
 def _stage(task: Action, files: list[dict[str, str]], program: dict[str, str] | None) -> list[dict[str, Any]]:
@@ -209,6 +221,7 @@ def apply_cib(task: Action) -> Result:
 FUNCTIONS = (
     plan_role,
     try_program,
+    try_configuration,
     review_checks,
     run_doctor,
     verify_node,

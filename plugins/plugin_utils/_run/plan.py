@@ -1,14 +1,14 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""Decide from the surveys of a cluster's nodes which roles a run plays."""
+"""Decide from the surveys of a cluster's nodes which roles a run plays, and whether it takes the short path."""
 
 from __future__ import annotations
 
 from collections.abc import Mapping
 from typing import Any
 
-from .._agent.site import program
+from .._agent.site import program, site_changes
 from .._base.action import Action
 from .._base.types import Model
 from .._inventory.inputs import facts_of
@@ -20,10 +20,12 @@ from .survey import PREPARING, Survey, roles_of
 
 
 def plan_run(task: Action) -> dict[str, Any]:
-    """Return the `roles` to play on each node of a cluster that has work, and the `cluster_changes` for the summary.
+    """Plan the run for all clusters. Call it once, when each node has the result of `survey_node` in `run_survey`.
 
-    Call it once for the play, when each node has the result of `survey_node` in `run_survey`.
+    Return the `roles` to play on each node of a cluster that has work, the nodes that take the `short_path`, and the
+    `cluster_changes` for the summary.
     """
+    short_path: list[str] = []
     work, lines, warnings, seen = {}, [], [], set[str]()
     for host in task.variables["ansible_play_hosts"]:
         if host in seen:
@@ -34,10 +36,26 @@ def plan_run(task: Action) -> dict[str, Any]:
         facts = facts_of(list(nodes), nodes, {})
         if len(nodes) == len(model["nodes"]):
             warnings += placement_warnings(model["cluster"], facts)
-        if roles := roles_with_work(model, {node: own["run_survey"] for node, own in nodes.items()}):
+        surveys = {node: own["run_survey"] for node, own in nodes.items()}
+        if roles := roles_with_work(model, surveys):
             work.update(dict.fromkeys(nodes, roles))
             lines += changes(model, facts, program())
-    return {"roles": work, "cluster_changes": lines, **({"warnings": warnings} if warnings else {})}
+            if only_vips_differ(model, surveys, facts_of(model["nodes"], task.hostvars, {})):
+                short_path += nodes
+    plan = {"roles": work, "short_path": short_path, "cluster_changes": lines}
+    return {**plan, "warnings": warnings} if warnings else plan
+
+
+def only_vips_differ(model: Model, surveys: Mapping[str, Survey], facts: Mapping[str, Mapping[str, Any]]) -> bool:
+    """Return whether writing config.json and giving the engine the VIP groups is all the work that a cluster has.
+
+    :param facts: the fact `cloudvip_vnic` of each node, including absent nodes
+    """
+    # A cluster without any difference is only played because it is not well, and then gets all roles.
+    if not any(survey["work"] for survey in surveys.values()):
+        return False
+    # Settings such as cloudvip_fencing may show only in config.json and the CIB too, but need further tasks.
+    return not (any(survey["needs_full_path"] for survey in surveys.values()) or site_changes(model, facts))
 
 
 def roles_with_work(model: Model, surveys: Mapping[str, Survey]) -> list[str]:

@@ -5,14 +5,14 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from typing import Any, TypedDict
 
 from .._base.action import Action
 from .._base.types import Model
 from .._reports.status import STATUS
 from .._roles import PLANNERS
-from .._roles.firewall import Firewall
-from .._roles.role import Role, compare
+from .._roles.role import Drift, Role, compare
 
 # These only prepare a node. The other roles switch together, so they all play if one of them has work.
 PREPARING = ("node", "firewall")
@@ -25,11 +25,13 @@ class Survey(TypedDict):
 
     :param work: why each role has work; those without any are left out
     :param outdated: the roles that have work once another one has, such as to fetch package lists
+    :param needs_full_path: whether a role has work that the short path of a run would not do
     :param answer: that of `cloudvip status`; empty if the node has work anyway
     """
 
     work: dict[str, list[str]]
     outdated: list[str]
+    needs_full_path: bool
     answer: dict[str, Any]
 
 
@@ -38,38 +40,36 @@ def roles_of(model: Model) -> list[str]:
     return [*PREPARING, "vip_agent", *(["router"] if "routing" in model else []), model["engine"]]
 
 
-def survey_node(task: Action, *, model: Model, only_vips: bool = False) -> dict[str, Any]:
-    """Return the node's `Survey`. Call it as root. With `only_vips`, compare nothing and give only VIPs work."""
-    return {**task.platform(), **survey(task, model, only_vips)}
-
-
-def survey(task: Action, model: Model, only_vips: bool) -> Survey:
-    """Compare the node with all roles. Raises RefusalError if the engine would do harm with the model."""
+def survey_node(task: Action, *, model: Model) -> dict[str, Any]:
+    """Return the node's `Survey`. Call it as root. Raises RefusalError if the engine would do harm with the model."""
+    platform = task.platform()
     roles = [PLANNERS[name](task, "survey") for name in roles_of(model)]
     _entered(roles[-1]).prove()
-    if only_vips:
-        work = {"vip_agent": ["the run is for VIPs"]}
-        if _forwards_too_much(task, model):
-            work["firewall"] = ["the firewall forwards more than the VIPs need"]
-        return Survey(work=work, outdated=[], answer={})
     if not task.variables["ansible_facts"]["cloudvip_vnic"].get("site"):
-        return Survey(work={role.name: ["the node is new"] for role in roles}, outdated=[], answer={})
-    found = Survey(work={}, outdated=[], answer={})
-    for role, drift in zip(roles, compare(task, [_entered(role).declaration() for role in roles]), strict=True):
-        if reasons := drift["reasons"] or list(_entered(role).other_work()):
+        work = {role.name: ["the node is new"] for role in roles}
+        return {**platform, **Survey(work=work, outdated=[], needs_full_path=True, answer={})}
+    drifts = compare(task, [_entered(role).declaration() for role in roles])
+    found = find_work(zip(roles, drifts, strict=True))
+    if not found["work"]:
+        found["answer"] = task.command(_FRESH_STATUS)
+    return {**platform, **found}
+
+
+def find_work(compared: Iterable[tuple[Role, Drift]]) -> Survey:
+    """Return the survey of a configured node, without the node's status."""
+    found = Survey(work={}, outdated=[], needs_full_path=False, answer={})
+    for role, drift in compared:
+        reasons = drift["reasons"]
+        # `other_work` may have to call the node, so skip it if the role needs the full path anyway.
+        if set(reasons).issubset(role.short_path_reasons):
+            reasons = [*reasons, *_entered(role).other_work()]
+        if reasons:
             found["work"][role.name] = reasons
         elif drift["found"]:
             found["outdated"].append(role.name)
-    if not found["work"]:
-        found["answer"] = task.command(_FRESH_STATUS)
+        if not set(reasons).issubset(role.short_path_reasons):
+            found["needs_full_path"] = True
     return found
-
-
-def _forwards_too_much(task: Action, model: Model) -> bool:
-    if not (model["router"] or task.variables["ansible_facts"]["cloudvip_vnic"]["site"].get("router")):
-        return False
-    task.enter(Firewall.name)
-    return bool(Firewall(task).opening(keeps=True)["closes_later"])
 
 
 def _entered(role: Role) -> Role:

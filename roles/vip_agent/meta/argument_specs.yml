@@ -85,7 +85,7 @@ argument_specs:
       - The part of C(main) that VIPs, services and notifications need. Run it on a node that C(main) has set up.
     author: The cloudvip authors
     version_added: "0.2.0"
-    options:
+    options: &vips
       vip_agent_model: *model
       vip_agent_node: *node
       vip_agent_absent_nodes: *absent_nodes
@@ -103,6 +103,13 @@ argument_specs:
       vip_agent_fencing_credential: *fencing_credential
       vip_agent_secure_logging: *secure_logging
       vip_agent_private_ips: *private_ips
+  config:
+    short_description: Try and write a changed configuration of the agent
+    description:
+      - Use it instead of C(main) only if nothing but C(/etc/cloudvip/config.json) differs on the node.
+    author: The cloudvip authors
+    version_added: "0.4.0"
+    options: *vips
   fence:
     short_description: Install the fence agent alone
     description:

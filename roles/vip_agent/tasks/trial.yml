@@ -3,7 +3,7 @@
   cloudvip.ha.call:
     function: try_program
     program: "{{ __vip_agent_program }}"
-    files: "{{ __vip_agent_entry_points + __vip_agent_config_files + __vip_agent_fencing_files }}"
+    files: "{{ __vip_agent_trial_files }}"
     drift: "{{ __vip_agent_plan.drift }}"
     timeout: "{{ vip_agent_prove_timeout }}"
 

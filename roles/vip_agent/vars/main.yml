@@ -56,6 +56,9 @@ __vip_agent_fencing_files:
     mode: "0600"
     wanted: "{{ __vip_agent_plan.has_credential and vip_agent_fencing_credential.ca is truthy }}"
 
+# The files that a trial puts beside those in force.
+__vip_agent_trial_files: "{{ __vip_agent_entry_points + __vip_agent_config_files + __vip_agent_fencing_files }}"
+
 __vip_agent_notify_files:
   - {src: notify.json.j2, dest: /etc/cloudvip/notify.json, mode: "0600", when: "{{ __vip_agent_plan.writes_hooks }}"}
 

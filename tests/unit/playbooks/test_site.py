@@ -167,11 +167,12 @@ def test_where_a_message_says_the_cluster_of_nodes_in_several_groups_is_named(tm
 def test_the_tag_vips_chooses_the_playbook_of_that_name(
     tmp_path: Path, arguments: tuple[str, ...], playbook: str
 ) -> None:
-    def tasks(file: str, *more: str) -> list[str]:
-        listed = play(tmp_path, ROOT / file, inventory(tmp_path), "--list-tasks", *more)
-        return re.findall(r"^ +(.+)\tTAGS", listed.output, re.MULTILINE)
+    """Both playbooks have the same tasks, so a refused value shows which one runs."""
+    chosen = "{{ 'vips' if site_only_vips | default(false) else 'site' }}"
 
-    assert tasks("site.yml", *arguments) == tasks(f"playbooks/{playbook}.yml") != []
+    output = refusal(tmp_path, inventory(tmp_path), *arguments, node_time_sync=chosen)
+
+    assert f"node_time_sync = '{playbook}': expected" in output
 
 
 @pytest.mark.parametrize(("playbook", "tag"), [("site.yml", "vip"), ("playbooks/site.yml", "vips")])

@@ -34,7 +34,7 @@ def change(name: str, **more: object) -> dict[str, object]:
 
 @pytest.mark.parametrize("fails", [False, True])
 def test_a_run_says_what_it_changed_in_the_words_of_the_inventory_unless_it_fails(tmp_path: Path, fails: bool) -> None:
-    survey = {"work": {"node": ["the node is new"]}, "outdated": []}
+    survey = {"work": {"node": ["the node is new"]}, "outdated": [], "needs_full_path": True}
     tasks = [
         {"set_fact": {"cloudvip_model": {**MODEL, "nodes": ["a"], "fencing": "oci"}, "run_survey": survey}},
         {"cloudvip.ha.call": {"function": "plan_run"}},

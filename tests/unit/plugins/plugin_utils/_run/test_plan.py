@@ -1,8 +1,13 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Which roles a run plays."""
+"""Which roles a run plays, and when it takes the short path."""
+
+from types import SimpleNamespace
 
 import pytest
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._run.plan import roles_with_work
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent.site import site
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._roles import PLANNERS
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._run.plan import only_vips_differ, roles_with_work
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._run.survey import find_work
 
 from tests.unit.plugins.action.acting import said
 from tests.unit.plugins.plugin_utils._reports.test_verdict import node
@@ -35,3 +40,49 @@ def surveyed(work=(), outdated=(), claimed_revision="r1", **more):
 )
 def test_a_run_ends_early_only_if_nothing_differs_and_all_is_well(holder, standby, roles):
     assert roles_with_work(MODEL, {"n1": surveyed(holds=True, **holder), "n2": surveyed(**standby)}) == roles
+
+
+CONFIG = "/etc/cloudvip/config.json differs"
+RUNNING = {**MODEL, "groups": [], "router": False, "checks": [], "addresses": {}, "fencing": "oci"}
+
+
+def survey(drift=None, other=None, old_lists=False):
+    """Return the survey of a node. `drift` and `other` map roles to the reasons of their files and other checks."""
+    compared = []
+    for name in ALL:
+        role = PLANNERS[name](SimpleNamespace(enter=lambda _role: None))
+        role.other_work = lambda name=name: (other or {}).get(name, [])
+        reasons = (drift or {}).get(name, [])
+        compared.append((role, {"reasons": reasons, "found": bool(reasons) or old_lists}))
+    return find_work(compared)
+
+
+NEW_VIP = {"drift": {"vip_agent": [CONFIG]}, "other": {"pacemaker": ["the CIB differs"]}}
+
+
+@pytest.mark.parametrize(
+    ("second_node", "settings", "is_short"),
+    [
+        (NEW_VIP, {}, True),
+        ({}, {}, True),
+        ({**NEW_VIP, "old_lists": True}, {}, True),
+        (NEW_VIP, {"fencing": "none"}, False),
+        ({"drift": {"vip_agent": [CONFIG, "/usr/sbin/cloudvip differs"]}}, {}, False),
+        ({"drift": {"vip_agent": [CONFIG, "a run has broken off"]}}, {}, False),
+        ({"drift": {"vip_agent": [CONFIG], "node": ["the kernel has other settings"]}}, {}, False),
+        ({**NEW_VIP, "other": {"vip_agent": ["no VIP needs one of the interfaces"]}}, {}, False),
+        ({**NEW_VIP, "other": {"firewall": ["the firewall has other rules"]}}, {}, False),
+        ({**NEW_VIP, "other": {"pacemaker": ["the CIB could not be compared"]}}, {}, False),
+    ],
+)
+def test_any_other_difference_on_any_node_takes_the_full_path(second_node, settings, is_short):
+    facts = {name: {"site": site(RUNNING, name)} for name in RUNNING["nodes"]}
+    surveys = {"n1": survey(**NEW_VIP), "n2": survey(**second_node)}
+
+    assert only_vips_differ(RUNNING | settings, surveys, facts) is is_short
+
+
+def test_a_cluster_that_is_not_well_without_any_difference_takes_the_full_path():
+    facts = {name: {"site": site(RUNNING, name)} for name in RUNNING["nodes"]}
+
+    assert not only_vips_differ(RUNNING, {"n1": survey(), "n2": survey()}, facts)

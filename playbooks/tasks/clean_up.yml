@@ -1,0 +1,23 @@
+---
+# The last phase of the full path: take away the open ports, kernel settings and services that only the old configuration needed.
+
+# Before a router loses its isolation.
+- name: Close what only the old configuration needed in the firewall
+  ansible.builtin.include_role:
+    name: cloudvip.ha.firewall
+    tasks_from: close
+    rolespec_validate: false
+  when: "'firewall' in run_plan.roles[inventory_hostname]"
+
+- name: Remove the kernel settings that only the old configuration needed
+  ansible.builtin.import_role:
+    name: cloudvip.ha.node
+    tasks_from: prune
+    rolespec_validate: false
+
+- name: Remove the services of a router if the inventory has no routes, SNAT or isolation
+  ansible.builtin.include_role:
+    name: cloudvip.ha.router
+    tasks_from: remove
+    rolespec_validate: false
+  when: ansible_facts['cloudvip_vnic'].site.routing | default(false) and cloudvip_model.routing is undefined
