@@ -21,8 +21,7 @@
 
     - name: Merge the answers
       cloudvip.ha.call:
-        function: format_report
-        of: history
+        function: merge_histories
         nodes: "{{ ansible_play_hosts_all }}"
         results: history_of_node
       register: history_report

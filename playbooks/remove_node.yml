@@ -9,7 +9,7 @@
   any_errors_fatal: true
   vars:
     # The node answers for the VIPs as long as it serves them.
-    model_questions: [hooks, elector, networks]
+    preflight_probes_neighbours: false
     node_leaving_node: "{{ cloudvip_removed_node | default('') }}"
     pacemaker_leaving_node: "{{ cloudvip_removed_node | default('') }}"
   tasks:

@@ -14,8 +14,7 @@
 
     - name: List what belongs to each cluster
       cloudvip.ha.call:
-        function: format_report
-        of: clusters
+        function: list_belongings
         nodes: "{{ ansible_play_hosts_all }}"
       register: teardown_clusters
       run_once: true
@@ -133,8 +132,7 @@
 
     - name: Sum up what stays
       cloudvip.ha.call:
-        function: format_report
-        of: teardown
+        function: summarise_teardown
         nodes: "{{ cloudvip_nodes }}"
         results: strip_left
       register: teardown_report

@@ -114,8 +114,7 @@
 
     - name: Sum up the update
       cloudvip.ha.call:
-        function: format_report
-        of: update
+        function: summarise_update
         nodes: "{{ update_planned.order }}"
         results: update_done
       register: update_report

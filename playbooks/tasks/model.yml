@@ -14,7 +14,7 @@
   cloudvip.ha.call:
     function: check_model_on_node
     model: "{{ cloudvip_model }}"
-    of: "{{ model_questions | default(omit) }}"
+    probes_neighbours: "{{ preflight_probes_neighbours | default(true) }}"
   register: run_refusals
   become: true
 

@@ -22,11 +22,13 @@ from ..plugin_utils._bug_report import steps as bug_report
 from ..plugin_utils._provisioning import tasks as clouds
 from ..plugin_utils._provisioning.oci import tasks as oci
 from ..plugin_utils._provisioning.openstack import tasks as openstack
-from ..plugin_utils._roles import oci_cli
-from ..plugin_utils._roles import steps as roles
+from ..plugin_utils._roles import agent, agent_proofs, external, firewall, keepalived, node, oci_cli, pacemaker, router
 from ..plugin_utils._run import cluster, operations, plan, refusals, survey, verdict
 
-FILES = (bug_report, clouds, cluster, oci, oci_cli, openstack, operations, plan, refusals, roles, survey, verdict)
+FILES = (
+    *(agent, agent_proofs, external, firewall, keepalived, node, oci_cli, pacemaker, router),
+    *(bug_report, clouds, cluster, oci, openstack, operations, plan, refusals, survey, verdict),
+)
 FUNCTIONS: dict[str, Callable[..., dict[str, Any]]] = {
     function.__name__: function for file in FILES for function in file.FUNCTIONS
 }

@@ -5,9 +5,11 @@ import ast
 import re
 
 import pytest
+from ansible_collections.cloudvip.ha.plugins.action.call import FUNCTIONS
 from ansible_collections.cloudvip.ha.plugins.filter import compat
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._clouds import CLOUDS
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines import ENGINES
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._roles import PLANNERS
 
 from tests.unit.interpreter import ROOT
 from tests.unit.sources import parse_yaml
@@ -79,6 +81,22 @@ def test_nobody_reads_the_internals_of_a_role(role):
     assert [str(path) for path, text in outside.items() if re.search(rf"\b__{role}_{longer}", text)] == []
 
 
+def test_the_python_of_a_role_reads_only_the_internals_of_that_role():
+    """To learn something about another role, a role's class calls a method of that role's class."""
+    owners = {f"{role.__module__.rpartition('.')[2]}.py": name for name, role in PLANNERS.items()}
+    owners["agent_proofs.py"] = "vip_agent"
+    wrong = [
+        f"{path}: {node.value}"
+        for path, tree in SOURCES.items()
+        for node in ast.walk(tree)
+        if path.parent.name == "_roles" and isinstance(node, ast.Constant)
+        for role in ROLES
+        if str(node.value).startswith(f"__{role}_") and role != owners.get(path.name, path.stem)
+    ]
+
+    assert wrong == []
+
+
 def test_no_task_file_includes_itself_or_is_named_after_how_often_it_runs():
     wrong = [
         str(path)
@@ -91,12 +109,13 @@ def test_no_task_file_includes_itself_or_is_named_after_how_often_it_runs():
 
 
 @pytest.mark.parametrize("role", ROLES)
-def test_a_role_has_one_gate_at_most(role):
-    """A plan that compares nothing is no gate, and neither is that for the cleanup after VIPs have gone."""
+def test_a_role_compares_the_node_in_one_task(role):
+    """The cleanup after VIPs have gone has a comparison of its own."""
+    comparing = {name for name, function in FUNCTIONS.items() if "with_drift" in function.__code__.co_names}
     texts = [text for path, text in TEXTS.items() if path.parts[:2] == ("roles", role)]
-    plans = [plan for text in texts for plan in re.findall(r"function: plan_role\n(?:.+\n)+", text)]
+    called = [name for text in texts for name in re.findall(r"function: (\w+)", text)]
 
-    assert sum("compare: false" not in plan and "purpose: released" not in plan for plan in plans) <= 1
+    assert sum(name in comparing - {"plan_agent_cleanup"} for name in called) == (role in PLANNERS)
 
 
 def test_the_filters_that_are_kept_for_compatibility_are_deprecated_and_not_used():

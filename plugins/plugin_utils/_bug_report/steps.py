@@ -28,7 +28,7 @@ from .._base.secret_values import secret_values
 from .._clouds import cloud_named
 from .._engines import ENGINES
 from .._inventory.clusters import nodes_of, why_silent
-from .._run.cluster import Steps, check_inventory
+from .._run.cluster import ClusterInputs, check_inventory
 from . import contents, variables
 from .document import render
 from .pseudonyms import Pseudonyms
@@ -97,18 +97,18 @@ def review_for_report(task: Action) -> Result:
     result: Result = {}
     try:
         task.enter("node")
-        steps, nodes = Steps(task, _absent_nodes(task)), task.variable("node_nodes")
+        cluster, nodes = ClusterInputs(task, _absent_nodes(task)), task.variable("node_nodes")
         if task.in_play(nodes)[:1] != [task.node]:
             return {}
         try:
-            steps.input()
+            cluster.check()
         except Exception as error:
             result["refusal"] = _reason(error)
         if not (role := cloud_named(task.variable("node_cloud")).role):
             return result
         if unknown := [node for node in nodes if "is_identified" not in task.variable_of(node, "report_node", {})]:
             return {**result, "problem": f"The interfaces of {', '.join(unknown)} are not known."}
-        return {**result, "role": role, "model": steps.running().get("model") or steps.intended()}
+        return {**result, "role": role, "model": cluster.running().get("model") or cluster.intended()}
     except Exception as error:
         return {**result, "problem": _reason(error)}
 

@@ -5,13 +5,14 @@
 
 from __future__ import annotations
 
-from .agent import Agent, Router
+from .agent import Agent
 from .external import External
 from .firewall import Firewall
 from .keepalived import Keepalived
 from .node import Node
 from .pacemaker import Pacemaker
 from .role import Role
+from .router import Router
 
 PLANNERS: dict[str, type[Role]] = {
     role.name: role for role in (Node, Firewall, Agent, Router, Pacemaker, Keepalived, External)

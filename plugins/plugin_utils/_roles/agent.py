@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""The roles `vip_agent` and `router`."""
+"""The role `vip_agent`."""
 
 from __future__ import annotations
 
@@ -12,20 +12,28 @@ from .._agent import network, plan
 from .._agent.config import agent_config
 from .._agent.generation import known_generations
 from .._agent.trial import CONFIG_IN_FORCE
+from .._base.action import Action
 from .._clouds import cloud_of
 from .._inventory.inputs import facts_of
-from . import conntrackd
-from .role import Role, file_differs
+from .role import Result, Role, file_differs
 
 
 class Agent(Role):
-    """With a purpose, it plans for the time when the engine has released what the inventory has dropped."""
+    """Plans the agent's configuration. Removed groups and interfaces stay in it until the engine has released them."""
 
     name = "vip_agent"
     short_path_reasons = (file_differs(CONFIG_IN_FORCE),)
 
     def plan(self) -> dict[str, Any]:
         """Return the node's configuration, and what its network managers and services need."""
+        # Check mode shows the files as the end of the run would leave them.
+        return self._plan(is_released=self.task.check_mode)
+
+    def final_plan(self) -> dict[str, Any]:
+        """Return the plan without the groups and interfaces that the inventory has dropped."""
+        return self._plan(is_released=True)
+
+    def _plan(self, is_released: bool) -> dict[str, Any]:
         task, model, node, vnic = self.task, self.model, self.input("node"), self.input("vnic")
         settings = cloud_of(model).node_settings(task.variable, vnic)
         # With the role used alone, the model may name nodes that are no hosts of the inventory.
@@ -33,8 +41,6 @@ class Agent(Role):
         known = known_generations([vnic, *facts_of(peers, task.hostvars, {}).values()])
         private_ips = self.input("private_ips") or None
         config = agent_config(model, node, vnic["vnics"], private_ips, settings, task.check_mode, known=known)
-        # Check mode shows the files as the end of the run would leave them.
-        is_released = bool(self.purpose) or task.check_mode
         if not is_released:
             config = network.until_released(config, model, node, vnic)
         return {
@@ -58,17 +64,26 @@ class Agent(Role):
             yield "the node has the services of a router"
 
 
-class Router(Role):
-    """Its service repairs the routes and the table by itself."""
+def plan_agent(task: Action) -> Result:
+    """Return the plan of the role `vip_agent`, with the node's drift."""
+    role = Agent(task)
+    return {**task.platform(), **role.with_drift(role.plan())}
 
-    name = "router"
 
-    def plan(self) -> dict[str, Any]:
-        """Return the plan, with the file of each conntrackd."""
-        configured = self.task.command(["ls", "/etc/cloudvip/conntrackd"])["stdout"].split()
-        planned = conntrackd.plan(self.model, self.task.node, configured)
-        files = [
-            {"src": "conntrackd.conf.j2", "dest": peer["file"], "vars": {"__router_peer": peer}}
-            for peer in planned["peers"]
-        ]
-        return {**planned, "files": files, "units": [peer["unit"] for peer in planned["peers"]]}
+def plan_agent_config(task: Action) -> Result:
+    """Return the plan without comparing the node. The key `config` is the content of config.json."""
+    return {**task.platform(), **Agent(task).plan()}
+
+
+def plan_agent_cleanup(task: Action) -> Result:
+    """Return the plan for the time after the engine has released the removed VIPs, with the node's drift."""
+    role = Agent(task)
+    return {**task.platform(), **role.with_drift(role.final_plan())}
+
+
+def plan_agent_removal(task: Action) -> Result:
+    """Return the plan for a node that has released all VIPs, without comparing the node."""
+    return {**task.platform(), **Agent(task).final_plan()}
+
+
+FUNCTIONS = (plan_agent, plan_agent_config, plan_agent_cleanup, plan_agent_removal)

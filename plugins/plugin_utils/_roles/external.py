@@ -7,7 +7,10 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from .role import Role
+from .._base.action import Action
+from .keepalived import Keepalived
+from .pacemaker import Pacemaker
+from .role import Result, Role
 
 
 class External(Role):
@@ -16,7 +19,15 @@ class External(Role):
     name = "external"
 
     def other_work(self) -> Iterator[str]:
-        """Tell whether an engine has to go, by what the preflight of the role `pacemaker` has found."""
-        has_consumer = self.task.variable("__pacemaker_state")["services"]["cloudvip-vrrp"]["installed"]
-        if has_consumer or self.task.variable("__pacemaker_plan")["is_in_charge"]:
+        """Yield a reason if Pacemaker or keepalived still has to be stopped."""
+        if Pacemaker(self.task).is_in_charge() or Keepalived(self.task).is_in_charge():
             yield "another engine is in charge"
+
+
+def plan_external(task: Action) -> Result:
+    """Return the node's drift from the role `external`."""
+    role = External(task)
+    return {**task.platform(), **role.with_drift(role.plan())}
+
+
+FUNCTIONS = (plan_external,)

@@ -8,11 +8,12 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Any
 
+from .._base.action import Action
 from .._base.problems import RefusalError
 from .._base.values import switch
 from .._engines import ENGINES
 from . import firewall_opening
-from .role import Role
+from .role import Result, Role
 
 _FIREWALLD = "firewalld.service"
 
@@ -24,10 +25,16 @@ class Firewall(Role):
 
     def plan(self) -> dict[str, Any]:
         """Return which firewall the node has, what the nodes send to each other, and what they forward."""
-        task, provider = self.task, self.input("provider")
-        # The survey and check mode compare the node with the end of the run.
-        is_final = self.purpose == "survey" or task.check_mode or self.internal("is_closing")
-        plan = self.opening(keeps=bool(switch(self.input("keep_open"))) and not is_final)
+        # Check mode compares the node with the end of the run.
+        is_final = self.task.check_mode or self.internal("is_closing")
+        return self._plan(keeps=bool(switch(self.input("keep_open"))) and not is_final)
+
+    def final_plan(self) -> dict[str, Any]:
+        """Return the plan that keeps nothing open for the previous configuration."""
+        return self._plan(keeps=False)
+
+    def _plan(self, keeps: bool) -> dict[str, Any]:
+        task, provider, plan = self.task, self.input("provider"), self._opening(keeps)
         routed = [] if plan["forwards_all"] else plan["interfaces"]
         plan |= {"closed_zones": [], "routed": routed}
         if plan["firewalld_runs"] and provider in ("auto", "firewalld") and routed:
@@ -42,7 +49,7 @@ class Firewall(Role):
         has_ufw = provider in ("auto", "ufw") and found["has_ufw"]
         return {**plan, "provider": found["provider"], "has_ufw": has_ufw, "lacks_rules": found["changed"]}
 
-    def opening(self, keeps: bool) -> dict[str, Any]:
+    def _opening(self, keeps: bool) -> dict[str, Any]:
         """Return what the firewall has to let through, with `keeps` in addition to what it lets through now."""
         task, (states, stored) = self.task, self._look()
         fact = task.variables["ansible_facts"].get("cloudvip_vnic", {})
@@ -71,3 +78,12 @@ class Firewall(Role):
         if len(states.split()) != len(units):
             raise RefusalError(f"systemctl does not say whether the engines run: {answer['stderr']}")
         return dict(zip(units, states.split(), strict=True)), stored
+
+
+def plan_firewall(task: Action) -> Result:
+    """Return the plan of the role `firewall`, with the node's drift."""
+    role = Firewall(task)
+    return {**task.platform(), **role.with_drift(role.plan())}
+
+
+FUNCTIONS = (plan_firewall,)

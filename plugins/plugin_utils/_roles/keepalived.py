@@ -7,41 +7,42 @@ from __future__ import annotations
 
 import json
 from collections.abc import Iterator
+from functools import cached_property
 from pathlib import Path
 from typing import Any
 
+from .._base.action import Action
 from .._base.problems import RefusalError
 from .._engines.keepalived import owner
 from .._engines.keepalived.instances import keepalived_first_groups, keepalived_instances
-from .role import Role
+from .role import Result, Role
 
 
 class Keepalived(Role):
-    """Three purposes only find out whose keepalived.conf the node has.
-
-    `owner` refuses nothing, `foreign` the file of somebody else, and `added_lines` also ours with a person's lines.
-    """
+    """Plans the VRRP instances, and finds out who has written the node's keepalived.conf."""
 
     name = "keepalived"
 
     def plan(self) -> dict[str, Any]:
         """Return the VRRP instances, from what all nodes have registered."""
-        if self.purpose in ("owner", "foreign", "added_lines"):
-            return {"is_foreign": self._is_foreign()}
+        nodes = {node: self.task.hostvars[node] for node in self.internal("present_nodes")}
+        answers = {node: variables.get("__keepalived_status", {}).get("stdout") for node, variables in nodes.items()}
+        statuses = {node: json.loads(answer) for node, answer in answers.items() if answer}
+        return self._plan([variables["__keepalived_features"] for variables in nodes.values()], statuses)
+
+    def final_plan(self) -> dict[str, Any]:
+        """Return the VRRP instances for the keywords that this node's keepalived supports."""
+        # If another node knows fewer keywords, one of the two finds that its file differs.
+        features = self.task.ask("cloudvip.ha.keepalived_features", {"keywords": self.internal("keywords")})
+        return self._plan([features], {})
+
+    def _plan(self, features: list[dict[str, Any]], statuses: dict[str, Any]) -> dict[str, Any]:
         task, model = self.task, self.model
         interval, adverts = float(self.input("advert_int")), int(self.input("down_timer_adverts"))
-        if self.purpose == "survey":
-            # If another node knows fewer keywords, one of the two finds that its file differs.
-            nodes, features = {}, [task.ask("cloudvip.ha.keepalived_features", {"keywords": self.internal("keywords")})]
-        else:
-            nodes = {node: task.hostvars[node] for node in self.internal("present_nodes")}
-            features = [variables["__keepalived_features"] for variables in nodes.values()]
         # In check mode, a new node has no keepalived.
         known = [found["keywords"] for found in features if found["version"]]
         delay = self.input("preempt_delay")
         instances = keepalived_instances(model, task.node, interval, adverts, None if delay == "" else delay, known)
-        answers = {node: variables.get("__keepalived_status", {}).get("stdout") for node, variables in nodes.items()}
-        statuses = {node: json.loads(answer) for node, answer in answers.items() if answer}
         first = keepalived_first_groups(model, task.node, statuses)
         directories = ["", *(f"{group['name']}/" for group in model["groups"])]
         return {
@@ -56,16 +57,56 @@ class Keepalived(Role):
         if self.task.command(["sh", "-c", f"test ! -e /etc/selinux/config || ls -d {self.internal('selinux')}"])["rc"]:
             yield "SELinux confines keepalived"
 
-    def _is_foreign(self) -> bool:
-        task, path = self.task, self.internal("conf")["dest"]
-        read = task.command(["sh", "-c", 'test ! -e "$1" || cat "$1"', "sh", path])
+    def is_in_charge(self) -> bool:
+        """Return whether this role has set keepalived up on the node. Another role's class may call it."""
+        self.task.enter(self.name)
+        return bool(self.task.command(["test", "-e", self.internal("consumer_unit")])["rc"] == 0)
+
+    @cached_property
+    def conf(self) -> str:
+        """The text of the node's keepalived.conf, or an empty text if there is none."""
+        path = self.internal("conf")["dest"]
+        read = self.task.command(["sh", "-c", 'test ! -e "$1" || cat "$1"', "sh", path])
         if read["rc"] != 0:
             raise RefusalError(f"{path} cannot be read: {read['stderr']}")
-        conf = read["stdout"]
-        if self.purpose != "owner" and not owner.is_marked(conf):
-            paths = {"conf": path, "consumer": self.internal("consumer_unit")}
-            owner.check_foreign(task.ask("cloudvip.ha.keepalived_info", paths))
-        if self.purpose == "added_lines":
-            template = Path(task.variables["role_path"], "templates", "keepalived.conf.j2")
-            owner.check_added_lines(task.node, conf, template.read_text(encoding="utf-8"))
-        return bool(conf.strip()) and not owner.is_marked(conf)
+        return str(read["stdout"])
+
+    def ownership(self) -> Result:
+        """Return in `is_foreign` whether the node has a keepalived.conf that this role has not written."""
+        return {"is_foreign": bool(self.conf.strip()) and not owner.is_marked(self.conf)}
+
+    def refuse_foreign(self) -> None:
+        """Refuse to replace a keepalived that somebody else has set up."""
+        if not owner.is_marked(self.conf):
+            paths = {"conf": self.internal("conf")["dest"], "consumer": self.internal("consumer_unit")}
+            owner.check_foreign(self.task.ask("cloudvip.ha.keepalived_info", paths))
+
+
+def plan_keepalived(task: Action) -> Result:
+    """Return the plan of the role `keepalived`, with the node's drift."""
+    role = Keepalived(task)
+    return {**task.platform(), **role.with_drift(role.plan())}
+
+
+def find_keepalived_owner(task: Action) -> Result:
+    """Return in `is_foreign` whether somebody else has written the node's keepalived.conf."""
+    return Keepalived(task).ownership()
+
+
+def refuse_foreign_keepalived(task: Action) -> Result:
+    """Refuse a keepalived that somebody else has set up. Return the same as `find_keepalived_owner`."""
+    role = Keepalived(task)
+    role.refuse_foreign()
+    return role.ownership()
+
+
+def preflight_keepalived(task: Action) -> Result:
+    """Do as `refuse_foreign_keepalived`, and also refuse to drop lines that a person has added to keepalived.conf."""
+    role = Keepalived(task)
+    role.refuse_foreign()
+    template = Path(task.variables["role_path"], "templates", "keepalived.conf.j2")
+    owner.check_added_lines(task.node, role.conf, template.read_text(encoding="utf-8"))
+    return role.ownership()
+
+
+FUNCTIONS = (plan_keepalived, find_keepalived_owner, refuse_foreign_keepalived, preflight_keepalived)

@@ -9,8 +9,9 @@ from collections.abc import Collection, Iterable, Mapping
 from typing import Any
 
 from .._agent.bindings import vip_interfaces
+from .._base.action import Action
 from .._clouds import cloud_of
-from .role import Role
+from .role import Result, Role
 
 _CHRONY, _SOURCES, _OCID = "/usr/sbin/chronyd", "/etc/chrony/sources.d/cloudvip.sources", "/etc/oci-utils.conf.d"
 _SYNCHRONISED = "NTPSynchronized=yes"
@@ -52,3 +53,12 @@ def plan_for(
         "dnf_plugins": [f"{path}-plugins/cloudvip.py" for path in found if path.endswith("/dnf")],
         "restrains_ocid": _OCID in found and not needs_ocid,
     }
+
+
+def plan_node(task: Action) -> Result:
+    """Return the plan of the role `node`, with the node's drift."""
+    role = Node(task)
+    return {**task.platform(), **role.with_drift(role.plan())}
+
+
+FUNCTIONS = (plan_node,)

@@ -5,73 +5,94 @@
 
 from __future__ import annotations
 
+import json
 from collections.abc import Iterator
 from functools import cached_property
 from typing import Any
 
+from .._base.action import Action
 from .._base.problems import RefusalError
+from .._base.types import Model
 from .._engines import systemd
-from .._engines.pacemaker import agents, plan, repositories
+from .._engines.pacemaker import agents, devices, plan, repositories
+from .._engines.pacemaker.plan import Cluster
 from .._engines.pacemaker.resources import AGENT, pacemaker_resources
-from .role import Role
+from .._model.devices import fence_devices
+from .role import Result, Role
 
 _CIB_DIFFERS = "the CIB differs"
+# A module prints nothing while it runs, so it returns after so many seconds if it still waits for nodes.
+_PATIENCE = 10
 
 
 class Pacemaker(Role):
-    """It plans from what `pacemaker_info` has found on all nodes.
-
-    The purposes are to `check` the model, to check its `agents` after their installation, to `configure` or `survey`
-    the cluster, to `retire` it, to `leave` it, and to `forget` a node that has left.
-    """
+    """Plans from the result of the module `pacemaker_info`, which each node has in `__pacemaker_state`."""
 
     name = "pacemaker"
     short_path_reasons = (_CIB_DIFFERS,)
 
     @cached_property
-    def _nodes(self) -> list[str]:
-        return [self.task.node] if self.purpose == "leave" else list(self.internal("present_nodes"))
+    def nodes(self) -> list[str]:
+        """The cluster's nodes without the absent ones."""
+        return list(self.internal("present_nodes"))
 
     def plan(self) -> dict[str, Any]:
-        """Compare the nodes with the model."""
-        task, model, nodes = self.task, self.model, self._nodes
-        serves = self.purpose not in ("retire", "leave")
-        if serves:
-            self._check_options()
-        states = {node: task.variable_of(node, "__pacemaker_state") for node in nodes}
-        judged = model if serves else plan.without_pacemaker(model)
-        device = str(self.input("quorum_address")) if serves and model.get("quorum_device") else ""
-        cluster = plan.Cluster(judged, states, self.internal("mark"), self.input("leaving_node") or "", device)
-        if self.purpose == "forget" and not task.check_mode:
-            cluster.check_left()
-        result = cluster.place_of(task.node)
-        if self.purpose == "leave":
-            return result
+        """Return the node's membership, its changes of corosync, and the repositories and agents that it lacks."""
+        return {**self._plan(), "repositories": self.disabled_repositories()}
+
+    def final_plan(self) -> dict[str, Any]:
+        """Return the same as `plan`, but reuse the repositories that the preflight has got from dnf."""
+        return {**self._plan(), "repositories": list(self.internal("repositories")) if self.uses_dnf else []}
+
+    def _plan(self) -> dict[str, Any]:
+        cluster = self.wanted_cluster()
+        result = {**self.membership(cluster), **self.corosync_changes(cluster), **self.services()}
+        result["reasons"] += ["an agent is missing"] if result["lacks_agents"] else []
+        return result
+
+    def cluster(self, model: Model, nodes: list[str], device: str = "") -> Cluster:
+        """Compare the state of the nodes with a model. `device` is the address of the quorum device."""
+        states = {node: self.task.variable_of(node, "__pacemaker_state") for node in nodes}
+        return Cluster(model, states, self.internal("mark"), self.input("leaving_node") or "", device)
+
+    def wanted_cluster(self) -> Cluster:
+        """Refuse wrong options of the role, and compare the present nodes with the role's model."""
+        self._check_options()
+        device = str(self.input("quorum_address")) if self.model.get("quorum_device") else ""
+        return self.cluster(self.model, self.nodes, device)
+
+    def membership(self, cluster: Cluster) -> dict[str, Any]:
+        """Refuse a change that would harm the cluster. Return the members, and what this node needs to be one."""
         if cluster.problems:
             raise RefusalError("\n".join(cluster.problems))
-        if absent := [node for node in model["nodes"] if node not in nodes]:
+        if absent := [node for node in self.model["nodes"] if node not in self.nodes]:
             # The command fails if Pacemaker does not run.
-            plan.check_absent(absent, task.command(["crm_node", "--list"])["stdout"])
-        if self.purpose in ("configure", "survey", "forget"):
-            result["ids"] = cluster.node_ids()
-            result |= cluster.work_on(task.node, task.render("corosync.conf.j2", {"__pacemaker_ids": result["ids"]}))
-        if serves and self.purpose != "forget":
-            result["repositories"] = self._repositories(is_member=task.node in result["members"])
-            services = model.get("services", [])
-            result["units"] = self._units(systemd.of_services(services))
-            if self.purpose == "check" and (unwatched := systemd.unwatched(services, systemd.parse(result["units"]))):
-                result["warnings"] = unwatched
-            result["lacks_agents"] = self._lacks_agents(agents.paths(services))
-        if self.purpose in ("configure", "survey"):
-            result["reasons"] += ["an agent is missing"] if result["lacks_agents"] else []
-        return result
+            plan.check_absent(absent, self.task.command(["crm_node", "--list"])["stdout"])
+        return cluster.place_of(self.task.node)
+
+    def corosync_changes(self, cluster: Cluster) -> dict[str, Any]:
+        """Return the node `ids` for corosync.conf, and the work that the new file causes on this node."""
+        ids = cluster.node_ids()
+        conf = self.task.render("corosync.conf.j2", {"__pacemaker_ids": ids})
+        return {"ids": ids, **cluster.work_on(self.task.node, conf)}
+
+    def services(self) -> dict[str, Any]:
+        """Refuse services that cannot run here. Return the state of their `units`, and if the node `lacks_agents`."""
+        units = self._units(systemd.of_services(self.model.get("services", [])))
+        missing, packages = self.missing_agents()
+        has_packages = not missing or set(self.internal("agent_packages")) <= set(packages)
+        return {"units": units, "lacks_agents": agents.need_packages(self.task.node, missing, has_packages)}
+
+    def is_in_charge(self) -> bool:
+        """Return whether the preflight has found Pacemaker in charge of the VIPs. Another role's class may call it."""
+        return bool(self.internal("plan")["is_in_charge"])
 
     def cib(self) -> dict[str, Any]:
         """Return the options of the module `pacemaker_cib`."""
-        units = [self.task.variable_of(node, "__pacemaker_plan", {}).get("units", "") for node in self._nodes]
+        units = [self.task.variable_of(node, "__pacemaker_plan", {}).get("units", "") for node in self.nodes]
         planned = pacemaker_resources(self.model, self.input("revisions"), units)
         # The entry point `vips` may run without a plan.
-        serving = (self.internal("plan") or {}).get("serving", self._nodes)
+        serving = (self.internal("plan") or {}).get("serving", self.nodes)
         return {
             **planned,
             "nodes": serving,
@@ -108,19 +129,22 @@ class Pacemaker(Role):
             yield "the password of pcs has to be tried"
         yield from (f"the repository {name} is disabled" for name in self.planned["repositories"])
 
-    def _repositories(self, is_member: bool) -> list[str]:
+    @property
+    def uses_dnf(self) -> bool:
+        """Whether this node has to get Pacemaker's packages from dnf."""
         facts = self.task.variables["ansible_facts"]
-        if facts["pkg_mgr"] == "apt" or self.model.get("engine", self.name) != self.name:
+        return bool(facts["pkg_mgr"] != "apt" and self.model.get("engine", self.name) == self.name)
+
+    @property
+    def system(self) -> str:
+        """The node's name and distribution, for messages."""
+        return f"{self.task.node} ({self.task.variables['ansible_facts']['distribution']})"
+
+    def disabled_repositories(self) -> list[str]:
+        """Return the dnf repositories that the node has to enable for Pacemaker's packages."""
+        if not self.uses_dnf:
             return []
-        if self.purpose == "survey":
-            # The preflight has asked dnf already.
-            return list(self.internal("repositories"))
-        system = f"{self.task.node} ({facts['distribution']})"
-        enabling = repositories.to_enable(system, self.internal("usual_repositories"), self.task.command)
-        # The preflight comes before the cloud's objects. A member has its packages, so an idle run asks nothing more.
-        if self.purpose == "check" and not is_member:
-            repositories.check_offered(system, self.internal("packages"), enabling, self.task.command)
-        return enabling
+        return repositories.to_enable(self.system, self.internal("usual_repositories"), self.task.command)
 
     def _check_options(self) -> None:
         distribution = self.task.variables["ansible_facts"]["distribution"]
@@ -138,10 +162,96 @@ class Pacemaker(Role):
             raise RefusalError("\n".join(problems))
         return shown
 
-    def _lacks_agents(self, paths: list[str]) -> bool:
-        if not paths:
-            return False
+    def missing_agents(self) -> tuple[list[str], list[str]]:
+        """Return the paths of the services' resource agents that the node lacks, and its installed packages."""
+        if not (paths := agents.paths(self.model.get("services", []))):
+            return [], []
         found = self.task.ask("cloudvip.ha.node_info", {"package_manager": "auto", "checksums": paths})
-        missing = [path for path in paths if found["checksums"][path] is None]
-        has_packages = self.purpose == "agents" or set(self.internal("agent_packages")) <= set(found["packages"])
-        return agents.need_packages(self.task.node, missing, has_packages)
+        return [path for path in paths if found["checksums"][path] is None], found["packages"]
+
+
+def preflight_pacemaker(task: Action) -> Result:
+    """Refuse changes that would harm the cluster, and services or packages that the node cannot get or run."""
+    platform, role = task.platform(), Pacemaker(task)
+    result = {**role.membership(role.wanted_cluster()), "repositories": role.disabled_repositories()}
+    # The preflight comes before the cloud's objects. A member has its packages, so an idle run asks nothing more.
+    if role.uses_dnf and task.node not in result["members"]:
+        repositories.check_offered(role.system, role.internal("packages"), result["repositories"], task.command)
+    result |= role.services()
+    if unwatched := systemd.unwatched(role.model.get("services", []), systemd.parse(result["units"])):
+        result["warnings"] = unwatched
+    return {**platform, **result}
+
+
+def plan_pacemaker(task: Action) -> Result:
+    """Return the plan of the role `pacemaker`, with the node's drift."""
+    role = Pacemaker(task)
+    return {**task.platform(), **role.with_drift(role.plan())}
+
+
+def refuse_missing_agents(task: Action) -> Result:
+    """Refuse resource agents that the node still lacks after the installation of the usual packages."""
+    missing, _packages = Pacemaker(task).missing_agents()
+    agents.need_packages(task.node, missing, has_packages=True)
+    return {}
+
+
+def plan_pacemaker_stop(task: Action) -> Result:
+    """Refuse to stop a Pacemaker that runs other people's resources. Return the node's membership."""
+    platform, role = task.platform(), Pacemaker(task)
+    return {**platform, **role.membership(role.cluster(plan.without_pacemaker(role.model), role.nodes))}
+
+
+def find_pacemaker_owner(task: Action) -> Result:
+    """Return in `is_own` whether this role has built the node's cluster. Reads no other node, and refuses nothing."""
+    role = Pacemaker(task)
+    return role.cluster(plan.without_pacemaker(role.model), [task.node]).place_of(task.node)
+
+
+def plan_forgetting_node(task: Action) -> Result:
+    """Return the plan for a corosync.conf without the leaving node. Refuse if that node is still online."""
+    platform, role = task.platform(), Pacemaker(task)
+    cluster = role.wanted_cluster()
+    if not task.check_mode:
+        cluster.check_left()
+    return {**platform, **role.membership(cluster), **role.corosync_changes(cluster)}
+
+
+def try_fence_devices(task: Action, *, model: Model, nodes: list[str], may_install: bool = False) -> Result:
+    """Have the node read the power of the others. With `may_install`, return the agents that it lacks for that."""
+    others = [node for node in nodes if node != task.node]
+    given = json.dumps(fence_devices(model["nodes"], task.hostvars))
+    answers = task.ask("cloudvip.ha.fence_device_info", {"devices": given, "nodes": others})["answers"]
+    missing = sorted({answer["missing"] for answer in answers.values()} - {""})
+    if missing and may_install:
+        return {"missing": missing}
+    if found := list(devices.problems(task.node, model["fence_agents"], answers)):
+        raise RefusalError("\n- ".join(["Fencing would not work; the cluster was not changed.", *found]))
+    return {"missing": []}
+
+
+def apply_cib(task: Action) -> Result:
+    """Apply the model in one transaction, and return the result of the module `pacemaker_cib`."""
+    options = Pacemaker(task).cib()
+    options["patience"] = min(_PATIENCE, options["wait_timeout"])
+    result: dict[str, Any] = {}
+
+    def awaited() -> str:
+        result.clear()
+        result.update(task.module("cloudvip.ha.pacemaker_cib", options))
+        return "; ".join(result.get("awaited", []))
+
+    task.wait(awaited, options["wait_timeout"], pause=0)
+    return {**result, "failed": True} if result.get("awaited") else result
+
+
+FUNCTIONS = (
+    preflight_pacemaker,
+    plan_pacemaker,
+    refuse_missing_agents,
+    plan_pacemaker_stop,
+    find_pacemaker_owner,
+    plan_forgetting_node,
+    try_fence_devices,
+    apply_cib,
+)

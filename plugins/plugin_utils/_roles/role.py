@@ -18,6 +18,8 @@ from .._base.types import Model
 from .drift import Files, differences, differing, has_old_lists, rendered, role_version
 from .files import sources
 
+Result = dict[str, Any]
+
 _WANTS = "/etc/systemd/system/multi-user.target.wants/"
 
 
@@ -85,9 +87,9 @@ class Role:
     # The reasons for work that the short path of a run handles. Any other reason takes the full path.
     short_path_reasons: ClassVar[tuple[str, ...]] = ()
 
-    def __init__(self, task: Action, purpose: str = "") -> None:
+    def __init__(self, task: Action) -> None:
         """Work with the variables and the node of a task."""
-        self.task, self.purpose = task, purpose
+        self.task = task
         self.planned: dict[str, Any] = {}
 
     @cached_property
@@ -108,6 +110,10 @@ class Role:
         """Return what the role's tasks and templates read as `__ROLE_plan`."""
         return {}
 
+    def final_plan(self) -> dict[str, Any]:
+        """Return the plan for the end of the run. The survey calls this before any of the role's tasks has run."""
+        return self.plan()
+
     def other_work(self) -> Iterable[str]:
         """Name what those tasks would change that the role also plays on a node that has not drifted."""
         return ()
@@ -115,9 +121,14 @@ class Role:
     def prove(self) -> None:
         """Refuse a change that would harm what is served, before any role has switched to it."""
 
-    def declaration(self) -> Declaration:
-        """Plan, and return what the role puts on the node."""
-        self.planned = self.plan()
+    def with_drift(self, plan: dict[str, Any]) -> Result:
+        """Compare the node with the role's declaration for a plan. Return the plan with the additional key `drift`."""
+        (drift,) = compare(self.task, [self.declaration(plan)])
+        return {**plan, "drift": drift}
+
+    def declaration(self, plan: dict[str, Any]) -> Declaration:
+        """Return the packages, units and rendered files that the role puts on the node for a plan."""
+        self.planned = plan
         self.task.register(f"__{self.name}_plan", self.planned)
         declared = dict(self.internal("declared"))
         files = rendered(declared.pop("files"), self.task.render)

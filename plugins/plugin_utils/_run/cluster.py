@@ -38,30 +38,31 @@ def check_inventory(task: Action) -> Result:
     return {}
 
 
-class Steps:
-    """Each public method is a step, which returns the result of its task or raises RefusalError."""
+class ClusterInputs:
+    """The inputs of the role `node` for the cluster of a task's node. Methods raise RefusalError."""
 
-    def __init__(self, task: Action, absent: list[str]) -> None:
-        """Work for the cluster of a task's node, without the nodes that a person has listed as absent."""
-        self._task, self._absent = task, absent
-        self._name, self._nodes = str(task.variable("node_cluster")), task.variable("node_nodes")
+    def __init__(self, task: Action, absent: list[str] | None = None) -> None:
+        """Read the cluster's name and nodes. `absent` replaces the input `node_absent_nodes`."""
+        self._task = task
+        self.absent = task.list_variable("node_absent_nodes") if absent is None else absent
+        self.name, self.nodes = str(task.variable("node_cluster")), task.variable("node_nodes")
 
-    def input(self) -> Result:
+    def check(self) -> None:
         """Check the input before any connection. The first node does it for all."""
-        task, nodes, hosts = self._task, self._nodes, self._task.variables["ansible_play_hosts_all"]
+        task, nodes, hosts = self._task, self.nodes, self._task.variables["ansible_play_hosts_all"]
         if isinstance(nodes, str):
             # The model says how to write a list.
-            inputs.refuse(self._review(inputs.settings_of(task.variable, self._name, nodes, {}))["problems"])
+            inputs.refuse(self._review(inputs.settings_of(task.variable, self.name, nodes, {}))["problems"])
         if task.node != next((node for node in nodes if node in hosts), None):
-            return {}
-        inputs.refuse(review.absent_problems(nodes, self._absent, task.variables["groups"]))
-        inputs.refuse(inputs.partial_run(self._name, nodes, self._absent, hosts))
+            return
+        inputs.refuse(review.absent_problems(nodes, self.absent, task.variables["groups"]))
+        inputs.refuse(inputs.partial_run(self.name, nodes, self.absent, hosts))
         shared = ["cloudvip_vips", *(f"cloudvip_{name}" for name, row in TABLE.items() if not row.per_node)]
         # This fails for one that uses an undefined variable. The role's default would silently take its place.
         for name in ("vips", *TABLE):
             task.variable(f"cloudvip_{name}")
         others = inputs.other_variables(task.variables, task.variable, nodes, task.hostvars)
-        settings = self._settings(predicted=task.check_mode, settings=others)
+        settings = self.settings(predicted=task.check_mode, settings=others)
         roles = ["node", "firewall", "vip_agent", engine_name(settings.engine), cloud_named(settings.cloud).role]
         inputs.refuse(
             [
@@ -70,133 +71,117 @@ class Steps:
                 *role_input_problems(task.values, nodes, task.hostvars, filter(None, roles)),
             ]
         )
-        return {}
-
-    def identity(self) -> Result:
-        """Gather the fact `cloudvip_vnic` in the way of the cluster's cloud."""
-        task = self._task
-        result = task.module(*cloud_named(task.variable("node_cloud")).identity(task.variable))
-        if task.node in self._absent:
-            # A node may answer although a person has listed it: one that is back already, or a mistaken name.
-            units = [unit for engine in ENGINES.values() for unit in engine.units]
-            listing = ["systemctl", "list-units", "--no-legend", "--plain", "--state=active", *units]
-            result["engines"] = task.command(listing)["stdout"]
-        return result
-
-    def nodes(self) -> Result:
-        """Compare the nodes with those that answer, and return what these remember of absent ones."""
-        task, nodes, hostvars = self._task, self._nodes, self._task.hostvars
-        present = [node for node in nodes if node not in self._absent]
-        if task.in_play(present)[:1] != [task.node]:
-            return {}
-        engine = engine_name(task.variable("node_engine"))
-        vips, pods = review.all_entries(task.variable("node_vips"), self._settings())
-        result: Result = {}
-        if engine_named(engine).has_virtual_routers:
-            facts, ids = inputs.facts_of(nodes, hostvars, {}), task.variable("node_virtual_router_ids")
-            result["virtual_routers"] = review.virtual_routers(vips, self._name, facts, pods, ids)
-        try:
-            if silent := clusters.silent(present, hostvars):
-                raise RefusalError("\n- ".join([f"Nothing was touched in cluster {self._name}.", *silent]))
-            if former := absence.former(present, hostvars, [*self._absent, task.variable("node_leaving_node")]):
-                running = task.ask("cloudvip.ha.vrrp_info", {"addresses": list(former.values())})["running"]
-                absence.check_former(self._name, former, running)
-            recalled = review.absent_nodes(nodes, self._absent, hostvars, pods, engine)
-            inputs.refuse(recalled["problems"])
-        except RefusalError as refusal:
-            # The routers of a cluster that is refused still run.
-            return {**result, "failed": True, "msg": str(refusal)}
-        return {**result, "remembered": recalled["facts"]}
-
-    def fit(self) -> Result:
-        """Build a model that predicts the interfaces of new PODs, and compare the cluster with the others."""
-        result, problems = self._build(predicted=True)
-        inputs.refuse([*self._conflicts(), *problems, *self._router_conflicts()])
-        return result
-
-    def model(self) -> Result:
-        """Build the model when new PODs have their interfaces."""
-        result, problems = self._build(predicted=self._task.check_mode)
-        if problems:
-            raise RefusalError("\n".join(problems))
-        return result
 
     def running(self) -> Result:
         """Return the model of what the nodes have been given, or why there is none."""
-        facts = inputs.facts_of(self._nodes, self._task.hostvars, {})
-        return review.running(self._task.variable("node_vips"), self._settings(vnics=facts))
+        facts = inputs.facts_of(self.nodes, self._task.hostvars, {})
+        return review.running(self._task.variable("node_vips"), self.settings(vnics=facts))
 
     def intended(self) -> Model:
         """Return the model that a run would build from the inventory. Raises RefusalError."""
-        result, problems = self._build(predicted=True)
+        result, problems = self.build(predicted=True)
         inputs.refuse(problems)
         model: Model = result["model"]
         return model
 
-    def _settings(self, **more: Any) -> Settings:
-        return inputs.settings_of(self._task.variable, self._name, self._nodes, self._task.hostvars, **more)
+    def settings(self, **more: Any) -> Settings:
+        """Return the cluster's settings. `more` has further fields of `Settings`."""
+        return inputs.settings_of(self._task.variable, self.name, self.nodes, self._task.hostvars, **more)
 
     def _review(self, settings: Settings) -> Result:
         return review.review(self._task.variable("node_vips"), settings)
 
-    def _build(self, predicted: bool) -> tuple[Result, list[str]]:
+    def build(self, predicted: bool) -> tuple[Result, list[str]]:
+        """Return the `model` with its `site_changes`, and the problems. `predicted` assumes new interfaces."""
         remembered = (self._task.variable(_COMPARED) or {}).get("remembered", {})
-        facts = inputs.facts_of(self._nodes, self._task.hostvars, remembered)
-        reviewed = self._review(self._settings(vnics=facts, predicted=predicted))
+        facts = inputs.facts_of(self.nodes, self._task.hostvars, remembered)
+        reviewed = self._review(self.settings(vnics=facts, predicted=predicted))
         if reviewed["problems"]:
             return {}, reviewed["problems"]
         return {"model": reviewed["model"], "site_changes": site_changes(reviewed["model"], facts)}, []
-
-    def _conflicts(self) -> list[str]:
-        # That takes the variables of every host, so only the first cluster compares all of them.
-        variables = self._task.variables
-        hosts = variables["ansible_play_hosts"]
-        if hosts[0] not in self._nodes:
-            return []
-        return rivals.conflicts(hosts, self._task.hostvars, variables["groups"], variables["ansible_play_hosts_all"])
-
-    def _router_conflicts(self) -> list[str]:
-        task = self._task
-        if not (own := (task.variable(_COMPARED) or {}).get("virtual_routers")):
-            return []
-        results = [task.variable_of(host, _COMPARED, {}) for host in task.variables["ansible_play_hosts_all"]]
-        return clusters.conflicts(own, [result["virtual_routers"] for result in results if "virtual_routers" in result])
-
-
-def _steps(task: Action) -> Steps:
-    return Steps(task, task.list_variable("node_absent_nodes"))
 
 
 def check_cluster_input(task: Action) -> Result:
     """Refuse a wrong play or wrong input, before any connection to a node."""
     hosts, batch = (task.variables[name] for name in ("ansible_play_hosts", "ansible_play_batch"))
     inputs.refuse(inputs.play_problems(task.variable("node_nodes"), hosts, batch, task.strategy))
-    return _steps(task).input()
+    ClusterInputs(task).check()
+    return {}
 
 
 def identify_node(task: Action) -> Result:
-    """Gather the fact `cloudvip_vnic`."""
-    return _steps(task).identity()
+    """Gather the fact `cloudvip_vnic` in the way of the cluster's cloud."""
+    result = task.module(*cloud_named(task.variable("node_cloud")).identity(task.variable))
+    if task.node in task.list_variable("node_absent_nodes"):
+        # A node may answer although a person has listed it: one that is back already, or a mistaken name.
+        units = [unit for engine in ENGINES.values() for unit in engine.units]
+        listing = ["systemctl", "list-units", "--no-legend", "--plain", "--state=active", *units]
+        result["engines"] = task.command(listing)["stdout"]
+    return result
 
 
 def compare_nodes(task: Action) -> Result:
     """Refuse unreachable or forgotten nodes, and return what the others have stored about absent nodes."""
-    return _steps(task).nodes()
+    cluster, hostvars = ClusterInputs(task), task.hostvars
+    nodes = cluster.nodes
+    present = [node for node in nodes if node not in cluster.absent]
+    if task.in_play(present)[:1] != [task.node]:
+        return {}
+    engine = engine_name(task.variable("node_engine"))
+    vips, pods = review.all_entries(task.variable("node_vips"), cluster.settings())
+    result: Result = {}
+    if engine_named(engine).has_virtual_routers:
+        facts, ids = inputs.facts_of(nodes, hostvars, {}), task.variable("node_virtual_router_ids")
+        result["virtual_routers"] = review.virtual_routers(vips, cluster.name, facts, pods, ids)
+    try:
+        if silent := clusters.silent(present, hostvars):
+            raise RefusalError("\n- ".join([f"Nothing was touched in cluster {cluster.name}.", *silent]))
+        if former := absence.former(present, hostvars, [*cluster.absent, task.variable("node_leaving_node")]):
+            running = task.ask("cloudvip.ha.vrrp_info", {"addresses": list(former.values())})["running"]
+            absence.check_former(cluster.name, former, running)
+        recalled = review.absent_nodes(nodes, cluster.absent, hostvars, pods, engine)
+        inputs.refuse(recalled["problems"])
+    except RefusalError as refusal:
+        # The routers of a cluster that is refused still run.
+        return {**result, "failed": True, "msg": str(refusal)}
+    return {**result, "remembered": recalled["facts"]}
 
 
 def predict_model(task: Action) -> Result:
     """Return the model with predicted interfaces for new PODs, and refuse conflicts with other clusters."""
-    return _steps(task).fit()
+    cluster = ClusterInputs(task)
+    result, problems = cluster.build(predicted=True)
+    inputs.refuse([*_conflicts(task, cluster.nodes), *problems, *_router_conflicts(task)])
+    return result
 
 
 def build_model(task: Action) -> Result:
     """Return the model, once new PODs have their interfaces."""
-    return _steps(task).model()
+    result, problems = ClusterInputs(task).build(predicted=task.check_mode)
+    if problems:
+        raise RefusalError("\n".join(problems))
+    return result
 
 
 def build_running_model(task: Action) -> Result:
     """Return the model of the configuration that the nodes already have."""
-    return _steps(task).running()
+    return ClusterInputs(task).running()
+
+
+def _conflicts(task: Action, nodes: list[str]) -> list[str]:
+    # That takes the variables of every host, so only the first cluster compares all of them.
+    variables = task.variables
+    hosts = variables["ansible_play_hosts"]
+    if hosts[0] not in nodes:
+        return []
+    return rivals.conflicts(hosts, task.hostvars, variables["groups"], variables["ansible_play_hosts_all"])
+
+
+def _router_conflicts(task: Action) -> list[str]:
+    if not (own := (task.variable(_COMPARED) or {}).get("virtual_routers")):
+        return []
+    results = [task.variable_of(host, _COMPARED, {}) for host in task.variables["ansible_play_hosts_all"]]
+    return clusters.conflicts(own, [result["virtual_routers"] for result in results if "virtual_routers" in result])
 
 
 FUNCTIONS = (

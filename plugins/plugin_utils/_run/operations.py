@@ -159,22 +159,27 @@ def judge_drill(
     return {"well": result["well"], "summary": summary, "page": result["page"]}
 
 
-def format_report(task: Action, *, of: str, nodes: list[str], results: str = "") -> Result:
-    """Return a text about the `clusters`, or from the nodes' results of a `history`, a `teardown` or an `update`."""
-    lines = _lines(task, of, nodes, results)
-    return {"text": "\n".join(lines), "lines": lines}
+def list_belongings(task: Action, *, nodes: list[str]) -> Result:
+    """Return a `text` that lists the nodes and cloud objects of each cluster."""
+    return {"text": "\n".join(removal.belongings(nodes, task.hostvars).splitlines())}
 
 
-def _lines(task: Action, subject: str, nodes: list[str], variable: str) -> list[str]:
-    if subject == "clusters":
-        return removal.belongings(nodes, task.hostvars).splitlines()
-    if subject == "history":
-        return history.cluster_history(nodes, task.hostvars, variable)
-    cluster = task.variable("cloudvip_cluster")
-    results = {node: task.variable_of(node, variable) for node in nodes}
-    if subject == "teardown":
-        return removal.teardown_summary(cluster, task.variable("cloudvip_model"), results, task.check_mode)
-    return update.summary(cluster, results, task.check_mode)
+def merge_histories(task: Action, *, nodes: list[str], results: str) -> Result:
+    """Return the `lines` of one history, from the history that each node has in the variable `results`."""
+    return {"lines": history.cluster_history(nodes, task.hostvars, results)}
+
+
+def summarise_teardown(task: Action, *, nodes: list[str], results: str) -> Result:
+    """Return a `text` about what a teardown has left, from the list that each node has in the variable `results`."""
+    cluster, model = task.variable("cloudvip_cluster"), task.variable("cloudvip_model")
+    left = {node: task.variable_of(node, results) for node in nodes}
+    return {"text": "\n".join(removal.teardown_summary(cluster, model, left, task.check_mode))}
+
+
+def summarise_update(task: Action, *, nodes: list[str], results: str) -> Result:
+    """Return a `text` about an update, from the outcome that each node has in the variable `results`."""
+    outcomes = {node: task.variable_of(node, results) for node in nodes}
+    return {"text": "\n".join(update.summary(task.variable("cloudvip_cluster"), outcomes, task.check_mode))}
 
 
 FUNCTIONS = (
@@ -189,5 +194,8 @@ FUNCTIONS = (
     plan_drill,
     plan_public_drill,
     judge_drill,
-    format_report,
+    list_belongings,
+    merge_histories,
+    summarise_teardown,
+    summarise_update,
 )

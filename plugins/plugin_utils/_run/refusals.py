@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Mapping
 from typing import Any
 from urllib.parse import urlsplit
 
@@ -38,7 +38,7 @@ def _elector(task: Action, model: Model) -> None:
         task.ask("cloudvip.ha.elector_info", {"host": urlsplit(url).hostname})
 
 
-def _networks(task: Action, model: Model) -> None:
+def refuse_blocking_routes(task: Action, *, model: Model) -> dict[str, Any]:
     """Refuse networks whose routes would cut the node off."""
     if any(subnet["networks"] for subnet in model.get("routing", {}).get("subnets", ())):
         vnic = task.variable("vip_agent_vnic")
@@ -46,6 +46,7 @@ def _networks(task: Action, model: Model) -> None:
         hosts = [urlsplit(value).hostname for value in settings if isinstance(value, str) and "://" in value]
         needed = task.ask("cloudvip.ha.path_info", {"api_hosts": [host for host in hosts if host]})["paths"]
         refuse(cut_off(model, task.node, vnic["vnics"], needed))
+    return {}
 
 
 def _kernel(task: Action, model: Model) -> None:
@@ -67,10 +68,10 @@ def _maintenance(task: Action, model: Model) -> None:
         )
 
 
-def _neighbours(task: Action, model: Model) -> None:
+def refuse_used_addresses(task: Action, *, model: Model) -> dict[str, Any]:
     """Refuse addresses for which another device answers. One node asks for all."""
     if model["exclusive"] or task.in_play(model["nodes"])[:1] != [task.node]:
-        return
+        return {}
     vips = [vip for group in model["groups"] for vip in group["vips"]]
     names = {vip["address"]: vip["name"] for vip in vips}
     routed = {vip["address"]: vip["routed_to"] for vip in vips if "routed_to" in vip}
@@ -84,27 +85,25 @@ def _neighbours(task: Action, model: Model) -> None:
     ]
     if refusals:
         raise RefusalError("\n".join(refusals))
+    return {}
 
 
-QUESTIONS = {
-    "hooks": _hooks,
-    "elector": _elector,
-    "networks": _networks,
-    "kernel": _kernel,
-    "maintenance": _maintenance,
-    "neighbours": _neighbours,
-}
-
-
-def check_model_on_node(task: Action, *, model: Model, of: Sequence[str] = tuple(QUESTIONS)) -> dict[str, Any]:
+def check_model_on_node(task: Action, *, model: Model, probes_neighbours: bool) -> dict[str, Any]:
     """Refuse a model that cannot work on the node. Call it as root.
 
     Return the roles' `entry_points` with more preflight checks, and in `stopping` the engine's units that have to stop
     because the node has a new address.
+
+    :param probes_neighbours: whether to refuse VIPs for which a device outside of the model answers
     """
     task.enter("vip_agent")
-    for subject in of:
-        QUESTIONS[subject](task, model)
+    _hooks(task, model)
+    _elector(task, model)
+    refuse_blocking_routes(task, model=model)
+    _kernel(task, model)
+    _maintenance(task, model)
+    if probes_neighbours:
+        refuse_used_addresses(task, model=model)
     first = next(iter(task.in_play(model["nodes"])), task.node)
     site = facts_of([first], task.hostvars, {})[first].get("site", {})
     return {"entry_points": entry_points(model, site.get("addresses", {})), "stopping": units_to_stop(task, model)}
@@ -129,4 +128,4 @@ def entry_points(model: Model, known: Mapping[str, str]) -> list[dict[str, Any]]
     return [{"role": role, "entry": entry, "after": str(found[:n])} for n, (role, entry) in enumerate(found)]
 
 
-FUNCTIONS = (check_model_on_node,)
+FUNCTIONS = (check_model_on_node, refuse_blocking_routes, refuse_used_addresses)

@@ -43,12 +43,12 @@ def roles_of(model: Model) -> list[str]:
 def survey_node(task: Action, *, model: Model) -> dict[str, Any]:
     """Return the node's `Survey`. Call it as root. Raises RefusalError if the engine would do harm with the model."""
     platform = task.platform()
-    roles = [PLANNERS[name](task, "survey") for name in roles_of(model)]
+    roles = [PLANNERS[name](task) for name in roles_of(model)]
     _entered(roles[-1]).prove()
     if not task.variables["ansible_facts"]["cloudvip_vnic"].get("site"):
         work = {role.name: ["the node is new"] for role in roles}
         return {**platform, **Survey(work=work, outdated=[], needs_full_path=True, answer={})}
-    drifts = compare(task, [_entered(role).declaration() for role in roles])
+    drifts = compare(task, [_entered(role).declaration(role.final_plan()) for role in roles])
     found = find_work(zip(roles, drifts, strict=True))
     if not found["work"]:
         found["answer"] = task.command(_FRESH_STATUS)

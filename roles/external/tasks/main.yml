@@ -1,8 +1,7 @@
 ---
 - name: Compare the node with what the role declares
   cloudvip.ha.call:
-    function: plan_role
-    role: external
+    function: plan_external
   register: __external_plan
 
 - name: Stop Pacemaker if it is in charge

@@ -1,10 +1,7 @@
 ---
 - name: Refuse a keepalived of somebody else
   cloudvip.ha.call:
-    function: plan_role
-    role: keepalived
-    purpose: foreign
-    compare: false
+    function: refuse_foreign_keepalived
   register: __keepalived_owner
   become: true
 

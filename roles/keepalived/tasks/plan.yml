@@ -10,8 +10,7 @@
 
 - name: Plan | Work out the VRRP instances, and compare the node with what the role declares
   cloudvip.ha.call:
-    function: plan_role
-    role: keepalived
+    function: plan_keepalived
   register: __keepalived_plan
 
 - name: Plan | Skip clusters with a failed node

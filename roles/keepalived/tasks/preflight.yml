@@ -1,10 +1,7 @@
 ---
 - name: Preflight | Refuse a keepalived of somebody else, and to remove lines that a person has added
   cloudvip.ha.call:
-    function: plan_role
-    role: keepalived
-    purpose: added_lines
-    compare: false
+    function: preflight_keepalived
   register: __keepalived_owner
   become: true
 

@@ -12,10 +12,7 @@
 
 - name: Stop | Read whose configuration keepalived has by now
   cloudvip.ha.call:
-    function: plan_role
-    role: keepalived
-    purpose: owner
-    compare: false
+    function: find_keepalived_owner
   register: __keepalived_owner
   become: true
 

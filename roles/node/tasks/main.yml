@@ -1,8 +1,7 @@
 ---
 - name: Compare the node with what the role declares
   cloudvip.ha.call:
-    function: plan_role
-    role: node
+    function: plan_node
   register: __node_plan
 
 - name: Install packages, and configure updates, the time and forwarding, if the node has drifted

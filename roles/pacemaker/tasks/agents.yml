@@ -16,8 +16,5 @@
 
 - name: Agents | Refuse agents that the node still does not have
   cloudvip.ha.call:
-    function: plan_role
-    role: pacemaker
-    purpose: agents
-    compare: false
+    function: refuse_missing_agents
   when: not ansible_check_mode

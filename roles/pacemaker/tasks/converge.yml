@@ -8,8 +8,6 @@
 
 - name: Converge | Let nodes rejoin that were removed earlier
   when: __pacemaker_plan.outdated | length > 0
-  vars:
-    __pacemaker_purpose: configure
   block:
     - name: Converge | Stop their old cluster
       ansible.builtin.include_tasks: rejoin.yml

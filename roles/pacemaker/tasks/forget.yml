@@ -2,10 +2,18 @@
 - name: Forget | Drop the leaving node if Pacemaker is the cluster's engine
   when: pacemaker_model.engine == 'pacemaker'
   block:
-    - name: Forget | Read the state of the cluster, and refuse changes that would harm it
-      ansible.builtin.import_tasks: plan.yml
-      vars:
-        __pacemaker_purpose: forget
+    - name: Forget | Read the state of the cluster
+      ansible.builtin.import_tasks: state.yml
+
+    - name: Forget | Refuse a node that is still online, and plan corosync.conf without it
+      cloudvip.ha.call:
+        function: plan_forgetting_node
+      register: __pacemaker_plan
+      become: true
+
+    - name: Forget | Skip clusters with a failed node
+      ansible.builtin.meta: end_host
+      when: __pacemaker_present_nodes is not subset(ansible_play_hosts)
 
     - name: Forget | Write corosync.conf without the node
       ansible.builtin.import_tasks: corosync.yml

@@ -7,10 +7,7 @@
 
 - name: Leave | Find out whether the role has built it
   cloudvip.ha.call:
-    function: plan_role
-    role: pacemaker
-    purpose: leave
-    compare: false
+    function: find_pacemaker_owner
   register: __pacemaker_left
 
 - name: Leave | Stop the cluster's daemons for good

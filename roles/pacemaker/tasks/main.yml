@@ -1,8 +1,6 @@
 ---
 - name: Read the state of the cluster, and refuse changes that would harm it
   ansible.builtin.import_tasks: plan.yml
-  vars:
-    __pacemaker_purpose: configure
 
 # All nodes take part, because a new one needs the others' key, and they need to learn of it.
 - name: Write corosync.conf, install the packages and start the cluster, if a node has drifted

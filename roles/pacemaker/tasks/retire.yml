@@ -1,8 +1,16 @@
 ---
-- name: Retire | Read the state of the cluster, and refuse to stop other people's resources
-  ansible.builtin.import_tasks: plan.yml
-  vars:
-    __pacemaker_purpose: retire
+- name: Retire | Read the state of the cluster
+  ansible.builtin.import_tasks: state.yml
+
+- name: Retire | Refuse to stop other people's resources
+  cloudvip.ha.call:
+    function: plan_pacemaker_stop
+  register: __pacemaker_plan
+  become: true
+
+- name: Retire | Skip clusters with a failed node
+  ansible.builtin.meta: end_host
+  when: __pacemaker_present_nodes is not subset(ansible_play_hosts)
 
 - name: Retire | Stop Pacemaker if it is in charge
   ansible.builtin.include_tasks: stop.yml

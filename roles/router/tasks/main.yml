@@ -1,8 +1,7 @@
 ---
 - name: Compare the node with what the role declares
   cloudvip.ha.call:
-    function: plan_role
-    role: router
+    function: plan_router
   register: __router_plan
 
 - name: Install, configure and start its services, if the node has drifted

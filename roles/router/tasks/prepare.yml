@@ -1,9 +1,7 @@
 ---
 - name: Prepare | Work out which packages the node needs
   cloudvip.ha.call:
-    function: plan_role
-    role: router
-    compare: false
+    function: plan_router_packages
   register: __router_plan
 
 # Check mode has no trial, and shows the packages in converge.yml.

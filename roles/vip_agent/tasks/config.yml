@@ -1,9 +1,7 @@
 ---
 - name: Config | Build the content of config.json
   cloudvip.ha.call:
-    function: plan_role
-    role: vip_agent
-    compare: false
+    function: plan_agent_config
   register: __vip_agent_plan
 
 - name: Config | Try the new config.json beside the one in force

@@ -1,9 +1,7 @@
 ---
 - name: Leftovers | Work out the node's configuration without the VIPs and groups that have gone
   cloudvip.ha.call:
-    function: plan_role
-    role: vip_agent
-    purpose: released
+    function: plan_agent_cleanup
   register: __vip_agent_plan
 
 - name: Leftovers | Forget the former groups and interfaces of VIPs

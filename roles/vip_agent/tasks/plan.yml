@@ -1,8 +1,7 @@
 ---
 - name: Plan | Compare the node with what the role declares
   cloudvip.ha.call:
-    function: plan_role
-    role: vip_agent
+    function: plan_agent
   register: __vip_agent_plan
 
 - name: Plan | Skip clusters with a failed node

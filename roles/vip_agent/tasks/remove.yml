@@ -36,10 +36,7 @@
 
     - name: Remove | Work out a configuration without VIPs
       cloudvip.ha.call:
-        function: plan_role
-        role: vip_agent
-        purpose: released
-        compare: false
+        function: plan_agent_removal
       register: __vip_agent_plan
 
     - name: Remove | Write the configuration without VIPs

@@ -8,8 +8,7 @@
 
 - name: Service_checks | Refuse those that fail
   cloudvip.ha.call:
-    function: review_checks
-    stage: by_engine
+    function: review_service_checks
     model: "{{ vip_agent_model }}"
     registered: __vip_agent_offered
   register: __vip_agent_accepted

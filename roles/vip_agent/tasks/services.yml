@@ -19,8 +19,7 @@
 
     - name: Services | Start them again and refuse if a check needs them
       cloudvip.ha.call:
-        function: review_checks
-        stage: without_services
+        function: review_checks_without_services
         model: "{{ vip_agent_model }}"
         registered: __vip_agent_stopped
 

@@ -10,8 +10,7 @@
 
 - name: Try | Refuse checks that would take a VIP away or leave no standby
   cloudvip.ha.call:
-    function: review_checks
-    stage: before
+    function: review_checks_before_run
     model: "{{ vip_agent_model }}"
     node: "{{ vip_agent_node }}"
     registered: __vip_agent_tried

@@ -15,8 +15,6 @@ import yaml
 from tests.unit.interpreter import ROOT
 from tests.unit.playing import play
 
-# What the role pacemaker is told when a test plays the parts of `main` one by one.
-CONFIGURING = {"__pacemaker_purpose": "configure"}
 PROGRAMS = (
     "systemctl", "cloudvip", "ip", "keepalived", "crm_attribute", "crm_mon", "corosync-cfgtool", "corosync-cmapctl",
     "semodule",

@@ -12,7 +12,7 @@ import yaml
 from jinja2 import Environment, FileSystemLoader, StrictUndefined
 from jinja2.nativetypes import NativeEnvironment
 
-from tests.unit.roles.fake_nodes import CONFIGURING, Nodes
+from tests.unit.roles.fake_nodes import Nodes
 
 ROOT = Path(__file__).parents[4]
 ROLE = ROOT / "roles/pacemaker"
@@ -123,7 +123,7 @@ def test_one_running_member_reloads_whenever_corosync_has_not_read_the_file(tmp_
 
     def configure(*entries: str, **variables: Any) -> tuple[int, list[str]]:
         """Return the number of changes, and the nodes that have reloaded corosync."""
-        inputs = {**CONFIGURING, "cloudvip_model": model, "cloudvip_nodes": nodes.names, **variables}
+        inputs = {"cloudvip_model": model, "cloudvip_nodes": nodes.names, **variables}
         good, changed, output = nodes.play("pacemaker", "plan", *entries, "configure", **inputs)
         assert good, output
         return changed, [call.split()[0] for call in nodes.calls() if call.endswith("corosync-cfgtool -R")]

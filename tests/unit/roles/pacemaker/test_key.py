@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 from tests.unit.plugins.plugin_utils._engines.test_membership import look
-from tests.unit.roles.fake_nodes import CONFIGURING, Nodes
+from tests.unit.roles.fake_nodes import Nodes
 
 NAMES = ("vr1", "vr2")
 ADDRESSES = {"vr1": "192.0.2.11", "vr2": "192.0.2.12"}
@@ -35,9 +35,7 @@ def keys(nodes: Nodes) -> list[bytes]:
 
 
 def play(nodes: Nodes, *entries: str) -> list[str]:
-    good, _, output = nodes.play(
-        "pacemaker", "plan", "key", *entries, **CONFIGURING, cloudvip_nodes=NAMES, cloudvip_model=MODEL
-    )
+    good, _, output = nodes.play("pacemaker", "plan", "key", *entries, cloudvip_nodes=NAMES, cloudvip_model=MODEL)
     assert good, output
     return nodes.calls()
 
@@ -72,9 +70,7 @@ def build(nodes: Nodes, *primitives: str, conf: str = FOREIGN, key: bytes = b"")
 def test_a_cluster_with_resources_of_somebody_else_is_not_ended(nodes: Nodes) -> None:
     build(nodes, OURS, THEIRS)
 
-    good, changed, output = nodes.play(
-        "pacemaker", "plan", "key", **CONFIGURING, cloudvip_nodes=NAMES, cloudvip_model=MODEL
-    )
+    good, changed, output = nodes.play("pacemaker", "plan", "key", cloudvip_nodes=NAMES, cloudvip_model=MODEL)
 
     assert (good, changed, nodes.calls()) == (False, 0, [])
     assert "cib.xml has the resources database: expected none" in output
@@ -152,7 +148,7 @@ def test_units_that_a_failed_run_has_written_are_loaded_by_the_next_run(tmp_path
 
     def run(reload: str) -> tuple[bool, int, str]:
         nodes.program("systemctl", f'#!/bin/sh\n[ "$1" = daemon-reload ] && {reload}\nexec {systemctl} "$@"\n')
-        return nodes.play("pacemaker", "plan", "converge", **CONFIGURING, cloudvip_nodes=NAMES, cloudvip_model=MODEL)
+        return nodes.play("pacemaker", "plan", "converge", cloudvip_nodes=NAMES, cloudvip_model=MODEL)
 
     good, _, output = run("exit 1")
     assert (good, (tmp_path / "vr1/etc/systemd/system/pacemaker.service.d").exists()) == (False, True), output

@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.unit.roles.fake_nodes import CONFIGURING, Nodes
+from tests.unit.roles.fake_nodes import Nodes
 
 NAMES = ("n1", "n2")
 RELOAD = "n1 corosync-cfgtool -R"
@@ -24,7 +24,6 @@ def play(nodes: Nodes, **device: str) -> tuple[int, list[str]]:
     """Configure the cluster with this device, or none; what that changed, and what happened in which order."""
     good, changed, output = nodes.play(
         *("pacemaker", "plan", "key", "configure", "quorum_daemon"),
-        **CONFIGURING,
         cloudvip_model={**MODEL, **device},
         cloudvip_nodes=list(NAMES),
         pacemaker_quorum_address="192.0.2.99",
@@ -65,7 +64,6 @@ def test_a_server_that_another_cluster_of_this_name_uses_is_refused(tmp_path: Pa
 
     good, _, output = nodes.play(
         *("pacemaker", "plan", "key", "quorum"),
-        **CONFIGURING,
         cloudvip_model={**MODEL, "quorum_device": "localhost"},
         cloudvip_nodes=list(NAMES),
     )

@@ -10,7 +10,7 @@ import pytest
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.problems import RefusalError
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines.pacemaker.plan import check_shell
 
-from tests.unit.roles.fake_nodes import CONFIGURING, Nodes
+from tests.unit.roles.fake_nodes import Nodes
 
 NAMES = ("vr1", "vr2")
 MODEL = {
@@ -48,7 +48,7 @@ def nodes(tmp_path: Path) -> Nodes:
 
 def prepare(nodes: Nodes, password: str = PASSWORD) -> tuple[bool, int, str]:
     inputs = {"cloudvip_nodes": NAMES, "cloudvip_model": MODEL, "pacemaker_pcs_password": password}
-    return nodes.play("pacemaker", "plan", "pcs", **CONFIGURING, **inputs)
+    return nodes.play("pacemaker", "plan", "pcs", **inputs)
 
 
 def hashes(nodes: Nodes) -> list[str]:

@@ -8,7 +8,7 @@ from types import SimpleNamespace
 import pytest
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent import kernel_modules
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.problems import RefusalError
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._run.refusals import QUESTIONS
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._run.refusals import _kernel
 
 UEK = "5.15.0-300.163.18.el9uek.aarch64"
 MODPROBE = """case $2 in
@@ -34,7 +34,7 @@ def ask(tmp_path, monkeypatch):
 
     def preflight(snat=False, synced_group=""):
         routing = {"subnets": [{"snat": snat, "isolated": True}], "synced_group": synced_group}
-        QUESTIONS["kernel"](SimpleNamespace(node="vr1", command=command), {"routing": routing})
+        _kernel(SimpleNamespace(node="vr1", command=command), {"routing": routing})
 
     return preflight
 

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""The steps in which roles try something on a node, or wait for it. Each may raise RefusalError.
+"""The functions with which the role `vip_agent` proves a change on a node. Each may raise RefusalError.
 
 `registered` is always the variable in which each node has the result of the step before.
 """
@@ -16,36 +16,17 @@ from .._agent.network import has_leftovers
 from .._base.action import Action
 from .._base.problems import RefusalError
 from .._base.types import Model
-from .._engines.pacemaker import devices
-from .._model.devices import fence_devices
 from .._reports import takeover
 from .._reports.nodes import doctor_awaited, doctor_report, vip_unsettled
 from .._reports.status import DOCTOR, STATUS
 from .._reports.verdict import split_groups
-from . import PLANNERS
 from .drift import rendered
 from .files import sources
-from .pacemaker import Pacemaker
-from .role import compare as compare_with_node
-
-Result = dict[str, Any]
+from .role import Result
 
 _PROGRAM = "/usr/sbin/cloudvip"
 # Seconds between two looks.
 _PAUSE = 2
-# A module prints nothing while it runs, so it returns after so many seconds if it still waits for nodes.
-_PATIENCE = 10
-_STAGES = {stage.__name__: stage for stage in (check_trial.before, check_trial.without_services, check_trial.by_engine)}
-
-
-def plan_role(task: Action, *, role: str, purpose: str = "", compare: bool = True) -> Result:
-    """Return a role's plan for the node, which has no secret. With `compare`, also return the node's `drift`."""
-    facts = task.platform()
-    planner = PLANNERS[role](task, purpose)
-    if not compare:
-        return {**facts, **planner.plan()}
-    (drift,) = compare_with_node(task, [planner.declaration()])
-    return {**facts, **planner.planned, "drift": drift}
 
 
 def try_program(
@@ -108,28 +89,48 @@ def _examine(task: Action, python: str, timeout: int) -> list[dict[str, Any]]:
     return failures
 
 
-def review_checks(task: Action, *, stage: str, model: Model, registered: str, node: str = "") -> Result:
-    """Compare the nodes' trials of health checks. Every node comes to the same result, so all stop or none."""
-    node = node or task.node
+def review_checks_before_run(task: Action, *, model: Model, registered: str, node: str) -> Result:
+    """Refuse health checks that would take a VIP away or leave no standby.
+
+    Return the `notes` for the user, whether a service check is `pending`, and the files of `outdated` service checks.
+    """
+    reports = _check_reports(task, model, registered, node)
+    review = check_trial.before(model, reports)
+    if review.refusals:
+        raise RefusalError("\n".join(review.refusals))
+    is_first = node == next(iter(reports), None)
+    return {"notes": review.warnings if is_first else [], "pending": review.pending, "outdated": review.outdated}
+
+
+def review_checks_without_services(task: Action, *, model: Model, registered: str) -> Result:
+    """Refuse health checks that fail without the services which the trial has stopped, and restart those services."""
+    reports = _check_reports(task, model, registered, task.node)
+    if refusals := check_trial.without_services(model, reports).refusals:
+        if stopped := reports.get(task.node, {}).get("stopped"):
+            started = task.command(["systemctl", "start", *(f"{unit}.service" for unit in stopped)])
+            refusals += [f"But on {task.node}: {started['stderr']}"] if started["rc"] else []
+        raise RefusalError("\n".join(refusals))
+    return {}
+
+
+def review_service_checks(task: Action, *, model: Model, registered: str) -> Result:
+    """Refuse service checks that failed when the engine ran them. Return the `files` that put the checks into force."""
+    review = check_trial.by_engine(model, _check_reports(task, model, registered, task.node))
+    # In check mode, no engine has tried anything, and the files are a prediction.
+    if review.refusals and not task.check_mode:
+        raise RefusalError("\n".join(review.refusals))
+    return {"files": review.files}
+
+
+def _check_reports(task: Action, model: Model, registered: str, node: str) -> dict[str, Any]:
+    """Return each node's report of a trial of health checks. All nodes judge the same reports, so all stop or none.
+
+    :param node: the name that the task's host has in the model
+    """
     hosts = {name: task.node if name == node else name for name in model["nodes"]}
     present = set(task.variables["ansible_play_hosts"])
     results = {name: task.variable_of(host, registered, {}) for name, host in hosts.items() if host in present}
-    reports = {name: result["report"] for name, result in results.items() if result.get("stage") == stage}
-    review = _STAGES[stage](model, reports)
-    # In check mode, no engine has tried anything, and the files are a prediction.
-    if review.refusals and (stage == "before" or not task.check_mode):
-        stopped = reports.get(node, {}).get("stopped")
-        if stopped:
-            started = task.command(["systemctl", "start", *(f"{unit}.service" for unit in stopped)])
-            review.refusals += [f"But on {node}: {started['stderr']}"] if started["rc"] else []
-        raise RefusalError("\n".join(review.refusals))
-    is_first = node == next(iter(reports), None)
-    return {
-        "notes": review.warnings if is_first else [],
-        "pending": review.pending,
-        "outdated": review.outdated,
-        "files": review.files,
-    }
+    return {name: result["report"] for name, result in results.items() if "report" in result}
 
 
 def run_doctor(task: Action, *, cluster: bool, timeout: int) -> Result:
@@ -190,42 +191,13 @@ def compare_statuses(task: Action, *, model: Model, registered: str) -> Result:
     return {}
 
 
-def try_fence_devices(task: Action, *, model: Model, nodes: list[str], may_install: bool = False) -> Result:
-    """Have the node read the power of the others. With `may_install`, return the agents that it lacks for that."""
-    others = [node for node in nodes if node != task.node]
-    given = json.dumps(fence_devices(model["nodes"], task.hostvars))
-    answers = task.ask("cloudvip.ha.fence_device_info", {"devices": given, "nodes": others})["answers"]
-    missing = sorted({answer["missing"] for answer in answers.values()} - {""})
-    if missing and may_install:
-        return {"missing": missing}
-    if found := list(devices.problems(task.node, model["fence_agents"], answers)):
-        raise RefusalError("\n- ".join(["Fencing would not work; the cluster was not changed.", *found]))
-    return {"missing": []}
-
-
-def apply_cib(task: Action) -> Result:
-    """Apply the model in one transaction, and return the result of the module `pacemaker_cib`."""
-    options = Pacemaker(task).cib()
-    options["patience"] = min(_PATIENCE, options["wait_timeout"])
-    result: dict[str, Any] = {}
-
-    def awaited() -> str:
-        result.clear()
-        result.update(task.module("cloudvip.ha.pacemaker_cib", options))
-        return "; ".join(result.get("awaited", []))
-
-    task.wait(awaited, options["wait_timeout"], pause=0)
-    return {**result, "failed": True} if result.get("awaited") else result
-
-
 FUNCTIONS = (
-    plan_role,
     try_program,
     try_configuration,
-    review_checks,
+    review_checks_before_run,
+    review_checks_without_services,
+    review_service_checks,
     run_doctor,
     verify_node,
     compare_statuses,
-    try_fence_devices,
-    apply_cib,
 )
