@@ -28,7 +28,7 @@
         vip_agent_examine_cluster: true
 
     - name: Report what is wrong
-      ansible.builtin.include_tasks: tasks/report.yml
+      ansible.builtin.include_tasks: tasks/report_failures.yml
       # In some clouds, only the controller can see what a standby lacks.
       when: >-
         __cloudvip_cloud.standby_is_blind
@@ -48,7 +48,7 @@
   gather_facts: false
   tasks:
     - name: Skip clusters with a failed node
-      ansible.builtin.import_tasks: tasks/whole.yml
+      ansible.builtin.import_tasks: tasks/skip_failed_clusters.yml
 
     - name: Say whether all is well
       ansible.builtin.import_tasks: tasks/verdict.yml

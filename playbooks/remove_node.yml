@@ -78,10 +78,10 @@
       ansible.builtin.import_tasks: tasks/input.yml
 
     - name: Build the model
-      ansible.builtin.import_tasks: tasks/model.yml
+      ansible.builtin.import_tasks: tasks/preflight.yml
 
     - name: Stop if a node of the cluster has failed
-      ansible.builtin.import_tasks: tasks/whole.yml
+      ansible.builtin.import_tasks: tasks/skip_failed_clusters.yml
 
     - name: Group the node
       ansible.builtin.add_host:
@@ -149,7 +149,7 @@
     keepalived_nodes: "{{ cloudvip_present_nodes }}"
   tasks:
     - name: Remove all that site.yml has made there
-      ansible.builtin.import_tasks: tasks/strip_node.yml
+      ansible.builtin.import_tasks: tasks/uninstall.yml
 
     - name: Say what stays on the node
       ansible.builtin.debug:

@@ -20,7 +20,7 @@
       when: site_only_vips | default(false)
 
     - name: Lock the cluster, and run the preflight checks
-      ansible.builtin.import_tasks: tasks/model.yml
+      ansible.builtin.import_tasks: tasks/preflight.yml
 
     - name: Skip clusters without PODs
       ansible.builtin.meta: end_host
@@ -36,7 +36,7 @@
   gather_facts: false
   tasks:
     - name: Use only the first node of each cluster
-      ansible.builtin.import_tasks: tasks/first_nodes.yml
+      ansible.builtin.import_tasks: tasks/first_node_only.yml
 
     - name: Skip clusters in a plain network
       ansible.builtin.meta: end_host
@@ -70,7 +70,7 @@
     firewall_keep_open: true
   tasks:
     - name: Skip clusters with a failed node
-      ansible.builtin.import_tasks: tasks/whole.yml
+      ansible.builtin.import_tasks: tasks/skip_failed_clusters.yml
 
     - name: Find out which roles have work
       cloudvip.ha.call:
@@ -79,7 +79,7 @@
       register: run_survey
 
     - name: Skip clusters with a failed node
-      ansible.builtin.import_tasks: tasks/whole.yml
+      ansible.builtin.import_tasks: tasks/skip_failed_clusters.yml
 
     - name: Plan the run
       cloudvip.ha.call:
@@ -100,7 +100,7 @@
   gather_facts: false
   tasks:
     - name: Use only the first node of each cluster
-      ansible.builtin.import_tasks: tasks/first_nodes.yml
+      ansible.builtin.import_tasks: tasks/first_node_only.yml
 
     # The cloud accepts both only for addresses that are on an interface, which they are by this point.
     - name: Give the VIPs public IPs and routes
@@ -131,7 +131,7 @@
   become: true
   tasks:
     - name: Skip clusters with a failed node
-      ansible.builtin.import_tasks: tasks/whole.yml
+      ansible.builtin.import_tasks: tasks/skip_failed_clusters.yml
 
     - name: Skip nodes without cloudvip_oci_cli
       ansible.builtin.meta: end_host
@@ -147,7 +147,7 @@
   gather_facts: false
   tasks:
     - name: Skip clusters with a failed node
-      ansible.builtin.import_tasks: tasks/whole.yml
+      ansible.builtin.import_tasks: tasks/skip_failed_clusters.yml
 
     - name: Give the verdict
       ansible.builtin.import_tasks: tasks/verdict.yml

@@ -54,7 +54,7 @@
         rolespec_validate: false
 
     - name: Give absent nodes the facts that the others remember
-      ansible.builtin.import_tasks: tasks/remembered.yml
+      ansible.builtin.import_tasks: tasks/absent_node_facts.yml
 
     - name: Build a model without VIPs
       ansible.builtin.import_role:
@@ -68,10 +68,10 @@
         lock_state: taken
 
     - name: Stop if a node of the cluster has failed
-      ansible.builtin.import_tasks: tasks/whole.yml
+      ansible.builtin.import_tasks: tasks/skip_failed_clusters.yml
 
     - name: Keep that model
-      ansible.builtin.import_tasks: tasks/keep_new_model.yml
+      ansible.builtin.import_tasks: tasks/store_model.yml
 
     - name: Refuse to stop a Pacemaker that has other work
       ansible.builtin.import_role:
@@ -87,7 +87,7 @@
       when: __cloudvip_cloud.checks_removal
 
     - name: Stop if a node of the cluster has failed
-      ansible.builtin.import_tasks: tasks/whole.yml
+      ansible.builtin.import_tasks: tasks/skip_failed_clusters.yml
 
     - name: Group its nodes
       ansible.builtin.group_by:
@@ -105,7 +105,7 @@
       ansible.builtin.import_tasks: tasks/next_phase.yml
 
     - name: Remove all that site.yml has made there
-      ansible.builtin.import_tasks: tasks/strip_node.yml
+      ansible.builtin.import_tasks: tasks/uninstall.yml
 
 - name: Remove the cluster from the cloud
   hosts: "{{ groups.cloudvip_leaving | default('!all') }}"
@@ -113,7 +113,7 @@
   gather_facts: false
   tasks:
     - name: Stop if a node of the cluster has failed
-      ansible.builtin.import_tasks: tasks/whole.yml
+      ansible.builtin.import_tasks: tasks/skip_failed_clusters.yml
 
     # Unlock first: the next task may delete a security group or an address that SSH needs.
     - name: Unlock the cluster
@@ -128,7 +128,7 @@
       when: __cloudvip_cloud.role | length > 0
 
     - name: Stop if the cloud has kept something
-      ansible.builtin.import_tasks: tasks/whole.yml
+      ansible.builtin.import_tasks: tasks/skip_failed_clusters.yml
 
     - name: Sum up what stays
       cloudvip.ha.call:

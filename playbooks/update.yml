@@ -23,7 +23,7 @@
   become: true
   tasks:
     - name: Skip clusters with a failed node
-      ansible.builtin.import_tasks: tasks/whole.yml
+      ansible.builtin.import_tasks: tasks/skip_failed_clusters.yml
 
     # A group that moved to an absent node would not be served.
     - name: Refuse a cluster with an absent node
@@ -40,7 +40,7 @@
         lock_despite_dead_nodes: true
 
     - name: Skip clusters with a failed node
-      ansible.builtin.import_tasks: tasks/whole.yml
+      ansible.builtin.import_tasks: tasks/skip_failed_clusters.yml
 
     - name: Ask which node serves what, and whether it would take over
       cloudvip.ha.call:
@@ -105,7 +105,7 @@
       when: update_done is undefined
 
     - name: Skip clusters with a failed node
-      ansible.builtin.import_tasks: tasks/whole.yml
+      ansible.builtin.import_tasks: tasks/skip_failed_clusters.yml
 
     - name: Unlock the cluster
       ansible.builtin.import_tasks: tasks/lock.yml

@@ -32,12 +32,12 @@
     rolespec_validate: false
 
 - name: Report what is wrong
-  ansible.builtin.include_tasks: report.yml
+  ansible.builtin.include_tasks: report_failures.yml
   when: cloudvip_nodes | intersect(ansible_play_hosts) | map('extract', hostvars, 'vip_agent_failures') | flatten | length > 0
 
 # With the old configuration, a holder would take a change of its group as done.
 - name: Skip clusters with a failed node
-  ansible.builtin.import_tasks: whole.yml
+  ansible.builtin.import_tasks: skip_failed_clusters.yml
 
 # A VIP may have changed its group, or something else may serve a new one.
 - name: Claim the VIPs that a node serves already
@@ -47,7 +47,7 @@
     rolespec_validate: false
 
 - name: Skip clusters with a failed node
-  ansible.builtin.import_tasks: whole.yml
+  ansible.builtin.import_tasks: skip_failed_clusters.yml
 
 # On the full path, the role first stops the other engine. No VIP moves.
 - name: Let the engine of the inventory serve the VIPs
@@ -60,7 +60,7 @@
   ansible.builtin.meta: flush_handlers
 
 - name: Skip clusters with a failed node
-  ansible.builtin.import_tasks: whole.yml
+  ansible.builtin.import_tasks: skip_failed_clusters.yml
 
 - name: Verify that the cloud, the interfaces and the engine agree
   ansible.builtin.import_role:
@@ -69,7 +69,7 @@
     rolespec_validate: false
 
 - name: Skip clusters with a failed node
-  ansible.builtin.import_tasks: whole.yml
+  ansible.builtin.import_tasks: skip_failed_clusters.yml
 
 - name: Clean up after the old configuration, unless only the VIPs differ
   ansible.builtin.include_tasks: clean_up.yml

@@ -36,4 +36,4 @@
     rolespec_validate: false
 
 - name: Give absent nodes the facts that the others remember
-  ansible.builtin.import_tasks: remembered.yml
+  ansible.builtin.import_tasks: absent_node_facts.yml

@@ -8,4 +8,4 @@
     lock_state: renewed
 
 - name: Skip clusters with a failed node
-  ansible.builtin.import_tasks: whole.yml
+  ansible.builtin.import_tasks: skip_failed_clusters.yml

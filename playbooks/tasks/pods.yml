@@ -1,6 +1,6 @@
 ---
 - name: Skip clusters with a failed node
-  ansible.builtin.import_tasks: whole.yml
+  ansible.builtin.import_tasks: skip_failed_clusters.yml
 
 - name: Attach the interfaces of new PODs
   ansible.builtin.include_role:
@@ -8,7 +8,7 @@
     tasks_from: pods
 
 - name: Skip clusters with a failed node
-  ansible.builtin.import_tasks: whole.yml
+  ansible.builtin.import_tasks: skip_failed_clusters.yml
 
 - name: Build the model with these interfaces
   ansible.builtin.import_role:
@@ -17,7 +17,7 @@
     rolespec_validate: false
 
 - name: Skip clusters with a failed node
-  ansible.builtin.import_tasks: whole.yml
+  ansible.builtin.import_tasks: skip_failed_clusters.yml
 
 - name: Keep that model
-  ansible.builtin.import_tasks: keep_new_model.yml
+  ansible.builtin.import_tasks: store_model.yml

@@ -3,7 +3,7 @@
   ansible.builtin.systemd_service:
     daemon_reload: true
 
-# Never starts keepalived; `begin.yml` and `start.yml` do that at the right moment. After a reload, a master is a backup until every new
+# Never starts keepalived; `first_masters.yml` and `start.yml` do that at the right moment. After a reload, a master is a backup until every new
 # health check has passed once, or until the timers have run out if its router id has changed. `handover` keeps its VIPs in place meanwhile.
 - name: Keepalived | Reload keepalived
   ansible.builtin.shell:

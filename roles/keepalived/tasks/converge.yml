@@ -16,7 +16,7 @@
   when: __keepalived_present_nodes is not subset(ansible_play_hosts)
 
 - name: Converge | Give every group its first master, where its VIPs are
-  ansible.builtin.import_tasks: begin.yml
+  ansible.builtin.import_tasks: first_masters.yml
 
 - name: Converge | Skip clusters with a failed node
   ansible.builtin.meta: end_host

@@ -47,7 +47,7 @@ def start(nodes: Nodes, wanted: dict[str, Any], absent: tuple[str, ...] = ()) ->
     features = {"version": "2.3.3", "keywords": ["down_timer_adverts"]}
     good, changed, output = nodes.play(
         "keepalived",
-        *("begin", "start", "apply"),
+        *("first_masters", "start", "apply"),
         keepalived_model=wanted,
         keepalived_nodes=wanted["nodes"],
         keepalived_absent_nodes=absent,

@@ -84,7 +84,7 @@ def test_a_cluster_is_built_without_showing_its_secret_examined_and_removed(site
     assert not re.search(r"""secret\\?["']: \\?["']power""", made.output)
 
     cloud.change(second, allowed_address_pairs=[{"ip_address": BLOG}])
-    report = [{"include_tasks": str(ROOT / "playbooks/tasks/report.yml")}]
+    report = [{"include_tasks": str(ROOT / "playbooks/tasks/report_failures.yml")}]
     said = played(site, tmp_path, report, vip_agent_failures=[], __cloudvip_cloud={"role": "openstack"}).output
     assert ("fatal: [n1]" in said, "fatal: [n2]" in said, warning in said) == (False, True, True), said
     assert f"{SHOP}: Neutron drops what this node sends from it: its port {second} has no" in said

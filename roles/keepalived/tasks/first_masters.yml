@@ -2,7 +2,7 @@
 # The first master of a group claims it. So that no VIP moves, the first master must be the node that serves the group already, or the
 # preferred node if none does. Each node therefore first starts keepalived with just the groups that are to begin there. The other nodes
 # join when these groups have a master, and do not replace it.
-- name: Begin | Ask whether keepalived runs
+- name: First_masters | Ask whether keepalived runs
   ansible.builtin.command:
     argv: [systemctl, is-active, keepalived.service]
   register: __keepalived_active
@@ -11,7 +11,7 @@
   failed_when: __keepalived_active.rc not in [0, 3, 4]
   check_mode: false
 
-- name: Begin | Ask which groups this node serves
+- name: First_masters | Ask which groups this node serves
   ansible.builtin.command:
     argv: [/usr/sbin/cloudvip, status, --json]
   register: __keepalived_status
@@ -20,31 +20,31 @@
     - not ansible_check_mode
     - __keepalived_active.rc != 0
 
-- name: Begin | Work out the instances for the keepalived that is installed, and the groups that begin here
+- name: First_masters | Work out the instances for the keepalived that is installed, and the groups that begin here
   ansible.builtin.import_tasks: plan.yml
 
-- name: Begin | Start keepalived where a group needs its first master
+- name: First_masters | Start keepalived where a group needs its first master
   when: __keepalived_plan.first_instances | length > 0 and not __keepalived_plan.drift.leaves_units
   vars:
     __keepalived_instances: "{{ __keepalived_plan.first_instances }}"
   block:
-    - name: Begin | Write the configuration of just these groups
+    - name: First_masters | Write the configuration of just these groups
       ansible.builtin.import_tasks: configure.yml
 
     # 60 s is longer than keepalived needs to become master.
-    - name: Begin | Keep the VIPs in place until keepalived is master
+    - name: First_masters | Keep the VIPs in place until keepalived is master
       ansible.builtin.command:
         argv: [/usr/sbin/cloudvip, handover, "60"]
       changed_when: true
 
-    - name: Begin | Start keepalived
+    - name: First_masters | Start keepalived
       ansible.builtin.systemd_service:
         name: keepalived.service
         enabled: true
         state: started
 
     # Gives up after 45 s: a node whose checks fail never becomes master, and another node should then get the group.
-    - name: Begin | Wait until this node is master of these groups
+    - name: First_masters | Wait until this node is master of these groups
       ansible.builtin.command:
         argv: [ip, -brief, -4, address, show, dev, lo]
       register: __keepalived_markers

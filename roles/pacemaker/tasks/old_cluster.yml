@@ -1,10 +1,10 @@
 ---
-- name: Outdated | Save what the role replaces, for teardown
+- name: Old_cluster | Save what the role replaces, for teardown
   ansible.builtin.import_tasks: record.yml
 
 # The other nodes have removed this one from the cluster. While its corosync runs, they form their membership anew every two seconds. And if its CIB
 # has seen more changes than theirs, it would replace theirs. The role moves the old files aside, in case somebody needs them.
-- name: Outdated | Stop the cluster on a node that the others have removed
+- name: Old_cluster | Stop the cluster on a node that the others have removed
   ansible.builtin.command:
     argv: [systemctl, stop, pacemaker.service, corosync.service]
   register: __pacemaker_stop
@@ -13,7 +13,7 @@
   failed_when: __pacemaker_stop.rc not in [0, 5]
   become: true
 
-- name: Outdated | Move the old configuration and key aside
+- name: Old_cluster | Move the old configuration and key aside
   ansible.builtin.shell:
     cmd: |
       install --directory --mode=0700 /var/lib/pacemaker/outdated || exit

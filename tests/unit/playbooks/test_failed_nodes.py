@@ -10,7 +10,7 @@ import yaml
 from tests.unit.interpreter import ROOT
 from tests.unit.playing import play
 
-WHOLE = {"ansible.builtin.import_tasks": str(ROOT / "playbooks/tasks/whole.yml")}
+SKIP_FAILED = {"ansible.builtin.import_tasks": str(ROOT / "playbooks/tasks/skip_failed_clusters.yml")}
 CLUSTERS = {"web": ["a", "b"], "mail": ["c", "d"], "shop": ["e", "f"]}
 ABSENT = "e"
 LINEAR = "ansible.builtin.linear"
@@ -32,7 +32,8 @@ REACHED = {"ansible.builtin.debug": {"msg": "reached"}}
 def test_a_failed_node_ends_the_run_for_its_own_cluster_and_an_absent_one_for_itself(tmp_path: Path) -> None:
     """In this play and in the next."""
     plays = [
-        {"hosts": "all", "gather_facts": False, "tasks": tasks} for tasks in ([FAIL, WHOLE, REACHED], [WHOLE, REACHED])
+        {"hosts": "all", "gather_facts": False, "tasks": tasks}
+        for tasks in ([FAIL, SKIP_FAILED, REACHED], [SKIP_FAILED, REACHED])
     ]
 
     played = play(tmp_path, plays, INVENTORY)
@@ -44,10 +45,10 @@ def test_a_failed_node_ends_the_run_for_its_own_cluster_and_an_absent_one_for_it
 def test_one_node_that_is_present_speaks_for_each_whole_cluster_and_the_others_are_back_afterwards(
     tmp_path: Path,
 ) -> None:
-    first_nodes = {"ansible.builtin.import_tasks": str(ROOT / "playbooks/tasks/first_nodes.yml")}
+    first_nodes = {"ansible.builtin.import_tasks": str(ROOT / "playbooks/tasks/first_node_only.yml")}
     plays = [
         {"hosts": "all", "gather_facts": False, "tasks": tasks}
-        for tasks in ([FAIL], [first_nodes, REACHED], [WHOLE, REACHED])
+        for tasks in ([FAIL], [first_nodes, REACHED], [SKIP_FAILED, REACHED])
     ]
 
     played = play(tmp_path, plays, INVENTORY)

@@ -1,9 +1,9 @@
 ---
 - name: Skip clusters with a failed node
-  ansible.builtin.import_tasks: whole.yml
+  ansible.builtin.import_tasks: skip_failed_clusters.yml
 
 - name: Keep the model
-  ansible.builtin.import_tasks: keep_new_model.yml
+  ansible.builtin.import_tasks: store_model.yml
 
 - name: Lock the cluster
   ansible.builtin.import_tasks: lock.yml
@@ -19,7 +19,7 @@
   become: true
 
 - name: Skip clusters with a failed node
-  ansible.builtin.import_tasks: whole.yml
+  ansible.builtin.import_tasks: skip_failed_clusters.yml
 
 - name: Refuse other machines, harm to an engine, and health checks or fence devices that fail
   ansible.builtin.include_role:

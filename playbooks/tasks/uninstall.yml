@@ -11,7 +11,7 @@
     tasks_from: remove
 
 - name: Stop if a node of the cluster has failed
-  ansible.builtin.import_tasks: whole.yml
+  ansible.builtin.import_tasks: skip_failed_clusters.yml
 
 - name: Stop forwarding between customers, before their isolation goes
   ansible.builtin.import_role:
