@@ -1,0 +1,38 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The functions that judge the nodes' trials of health checks."""
+
+import pytest
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.problems import RefusalError
+
+from tests.unit.plugins.action.acting import action, said
+
+CHECK = {"name": "page", "type": "tcp", "host": "127.0.0.1", "port": 80}
+SERVICE = {"name": "site", "unit": "web", "group": "main", "check": {"type": "tcp", "port": 80}}
+MODEL = {"nodes": ["vr1", "vr2"], "engine": "pacemaker", "checks": [CHECK], "services": [SERVICE]}
+
+
+def with_reports(monkeypatch, **reports):
+    task = action(monkeypatch, lambda _calls: said(""))
+    hostvars = {node: {"tried": {"report": report}} for node, report in reports.items()}
+    task.variables |= {"hostvars": hostvars, "ansible_play_hosts": list(reports)}
+    return task
+
+
+def test_a_node_restarts_its_services_if_a_check_fails_without_them_on_another_node(monkeypatch):
+    stopped = {"stopped": ["web"], "broken": {}}
+    task = with_reports(monkeypatch, vr1=stopped, vr2={**stopped, "broken": {"page": "refused"}})
+
+    with pytest.raises(RefusalError, match="page fails on vr2 without web"):
+        task.act(function="review_checks_without_services", model=MODEL, registered="tried")
+
+    assert task.calls == ["start web.service"]
+
+
+def test_a_service_check_gets_its_file_only_if_it_has_passed_where_the_service_runs(monkeypatch):
+    def review(problem):
+        task = with_reports(monkeypatch, vr1={"tried": {}}, vr2={"tried": {"web": problem}})
+        return task.act(function="review_service_checks", model=MODEL, registered="tried")
+
+    assert len(review("")["files"]) == 1
+    with pytest.raises(RefusalError, match="fails on vr2: refused"):
+        review("refused")
