@@ -31,10 +31,10 @@ from ansible import constants, context
 from ansible.plugins.callback.default import CallbackModule as Default
 
 # The maximum number of changes that the summary lists. A first run has far more than anybody reads.
-MOST_CHANGES = 15
+MAX_CHANGES = 15
 # The keys of a result that hold the output of a program.
-PRINTED = ("stderr", "stdout", "module_stderr", "module_stdout")
-SAYING = ("debug", "ansible.builtin.debug", "ansible.legacy.debug")
+OUTPUT_KEYS = ("stderr", "stdout", "module_stderr", "module_stdout")
+DEBUG_ACTIONS = ("debug", "ansible.builtin.debug", "ansible.legacy.debug")
 
 
 class CallbackModule(Default):
@@ -48,22 +48,22 @@ class CallbackModule(Default):
         super().__init__()
         # These three map each text of the summary to the hosts that it concerns.
         self._changes: dict[str, list[str]] = {}
-        self._said: dict[str, list[str]] = {}
+        self._messages: dict[str, list[str]] = {}
         self._failures: dict[str, list[str]] = {}
         # The changes that the action `plan` has announced. They are shown only if the run succeeds.
         self._planned: list[str] = []
         self._in_cloud: list[str] = []
         self._minor: set[str] = set()
-        self._waiting: Any = None
+        self._deferred_play: Any = None
         self._included: tuple[str, str] | None = None
         # The diffs that the current task has already shown, each with the first host that had it.
         self._diffs: dict[str, str] = {}
         # Ansible does not call v2_playbook_on_stats after an interrupt, so also print the summary at exit.
-        atexit.register(self._tell)
+        atexit.register(self._print_summary)
 
     def v2_playbook_on_play_start(self, play: Any) -> None:
         """Defer the play's banner until a task prints something: after a failure, the remaining plays may be empty."""
-        self._play = self._waiting = play
+        self._play = self._deferred_play = play
 
     def v2_playbook_on_no_hosts_matched(self) -> None:
         """Report that a play has no hosts, unless the run has already failed."""
@@ -102,9 +102,9 @@ class CallbackModule(Default):
         super()._print_task_banner(task)
 
     def _show_play(self) -> None:
-        if self._waiting is not None:
-            super().v2_playbook_on_play_start(self._waiting)
-            self._waiting = None
+        if self._deferred_play is not None:
+            super().v2_playbook_on_play_start(self._deferred_play)
+            self._deferred_play = None
 
     def v2_runner_on_ok(self, result: Any) -> None:
         """Collect the task's changes and debug message for the summary."""
@@ -112,13 +112,13 @@ class CallbackModule(Default):
         if outcome.get("changed"):
             # A single task makes all changes in a cloud, so list its `cloud_changes` instead of the task's name.
             if not outcome.get("cloud_changes"):
-                _note(self._changes, _name(task), _target(task, host))
+                _add(self._changes, _name(task), _target(task, host))
             self._in_cloud += outcome.get("cloud_changes") or []
             self._minor.update(outcome.get("minor_cloud_changes") or [])
         self._planned += outcome.get("cluster_changes", [])
-        if task.action in SAYING and "msg" in outcome and not task.loop and not self._display.verbosity:
+        if task.action in DEBUG_ACTIONS and "msg" in outcome and not task.loop and not self._display.verbosity:
             # The message of a `run_once` task concerns no particular host.
-            _note(self._said, _text(outcome["msg"]), "" if task.run_once else host)
+            _add(self._messages, _text(outcome["msg"]), "" if task.run_once else host)
             outcome.pop("_ansible_verbose_always", None)
         super().v2_runner_on_ok(result)
 
@@ -156,14 +156,14 @@ class CallbackModule(Default):
     def v2_playbook_on_stats(self, stats: Any) -> None:
         """Print Ansible's recap, and then the summary."""
         super().v2_playbook_on_stats(stats)
-        self._tell(succeeded=not (self._failures or stats.failures or stats.dark))
+        self._print_summary(succeeded=not (self._failures or stats.failures or stats.dark))
 
     def _fail(self, result: Any) -> None:
         host, task, outcome = _parts(result)
         text, item = _reason(outcome, task), _item(outcome)
         parts = [text if item in text else f"{item}: {text}"]
-        parts += [str(outcome[key]).strip() for key in PRINTED if outcome.get(key)]
-        _note(self._failures, "\n".join(parts), "" if task.run_once else host)
+        parts += [str(outcome[key]).strip() for key in OUTPUT_KEYS if outcome.get(key)]
+        _add(self._failures, "\n".join(parts), "" if task.run_once else host)
 
     def _show_failed(self, result: Any, how: str) -> None:
         _host, task, _outcome = _parts(result)
@@ -173,9 +173,9 @@ class CallbackModule(Default):
         text = f"fatal: [{self.host_label(result)}]: {how}"
         self._display.display(text, color=constants.COLOR_ERROR, stderr=self.get_option("display_failed_stderr"))
 
-    def _tell(self, succeeded: bool = False) -> None:
+    def _print_summary(self, succeeded: bool = False) -> None:
         """Print the summary of changes, messages and failures, and clear it so that it is printed only once."""
-        parts = [(_headed(text, hosts), None) for text, hosts in self._said.items()]
+        parts = [(_headed(text, hosts), None) for text, hosts in self._messages.items()]
         parts += [(_headed(text, hosts), constants.COLOR_ERROR) for text, hosts in self._failures.items()]
         if self._changes or self._in_cloud:
             title = "Would change" if context.CLIARGS.get("check") else "Changed"
@@ -184,14 +184,14 @@ class CallbackModule(Default):
             parts.insert(0, ("\n  ".join([f"{title}:", *lines]), constants.COLOR_CHANGED))
         for number, (text, color) in enumerate(parts):
             self._display.display(("\n" if number > 0 else "") + text, color=color)
-        for told in (self._changes, self._in_cloud, self._said, self._failures):
-            told.clear()
+        for section in (self._changes, self._in_cloud, self._messages, self._failures):
+            section.clear()
 
     def _cloud_changes(self) -> list[str]:
         """Return the summary's lines for cloud changes. In a long list, changes of names and tags shrink to a count."""
         every = list(dict.fromkeys(self._in_cloud))
         major, minor = ([line for line in every if (line in self._minor) is wanted] for wanted in (False, True))
-        if len(every) > MOST_CHANGES and len(minor) > 1:
+        if len(every) > MAX_CHANGES and len(minor) > 1:
             minor = [f"cloud: {len(minor)} changes of names and tags"]
         return [*_first(major, "changes in the cloud"), *minor]
 
@@ -200,8 +200,8 @@ class CallbackModule(Default):
 
 
 def _first(lines: list[str], what: str) -> list[str]:
-    more = len(lines) - MOST_CHANGES
-    return [*lines[:MOST_CHANGES], f"and {more} more {what}"] if more > 1 else lines
+    more = len(lines) - MAX_CHANGES
+    return [*lines[:MAX_CHANGES], f"and {more} more {what}"] if more > 1 else lines
 
 
 def _name(task: Any) -> str:
@@ -214,7 +214,7 @@ def _target(task: Any, host: str) -> str:
     return host if task.loop or task.delegate_to in (None, "", "localhost") else str(task.delegate_to)
 
 
-def _note(texts: dict[str, list[str]], text: str, host: str) -> None:
+def _add(texts: dict[str, list[str]], text: str, host: str) -> None:
     """Add a text to a section of the summary, and the host to that text's hosts."""
     hosts = texts.setdefault(text, [])
     if host not in hosts:

@@ -8,7 +8,7 @@ from __future__ import annotations
 import importlib
 
 
-def accept_plain_authorities() -> None:
+def disable_strict_x509() -> None:
     """Turn off strict X.509 checks for the rest of this process, which connects to one cloud only.
 
     With Python 3.13 and newer, urllib3 rejects a CA certificate without the key usage extension, such as one from

@@ -34,7 +34,7 @@ class CibError(Exception):
     """The CIB cannot be read or changed as requested. The message gives the reason."""
 
 
-class Operation(NamedTuple):
+class ResourceOperation(NamedTuple):
     """An operation of a resource; name and interval identify it.
 
     :param attributes: attributes of the operation, such as timeout
@@ -47,7 +47,7 @@ class Operation(NamedTuple):
     params: Mapping[str, str]
 
 
-class Resource(NamedTuple):
+class Primitive(NamedTuple):
     """A primitive resource.
 
     A request replaces all parameters and operations of the resource. It sets only the given meta attributes, because
@@ -59,10 +59,10 @@ class Resource(NamedTuple):
     agent: Mapping[str, str]
     params: Mapping[str, str]
     meta: Mapping[str, str]
-    operations: Tuple[Operation, ...]
+    operations: Tuple[ResourceOperation, ...]
 
 
-class Location(NamedTuple):
+class LocationConstraint(NamedTuple):
     """A resource's preference for a node."""
 
     id: str
@@ -72,25 +72,25 @@ class Location(NamedTuple):
     score: str
 
 
-class Request(NamedTuple):
+class CibRequest(NamedTuple):
     """The desired changes to the CIB, which are applied in one transaction."""
 
     properties: Mapping[str, str]
     resource_defaults: Mapping[str, str]
-    resources: Tuple[Resource, ...]
-    locations: Tuple[Location, ...]
+    resources: Tuple[Primitive, ...]
+    locations: Tuple[LocationConstraint, ...]
     purge_agent: Mapping[str, str]
-    around: _cib_groups.Around
+    extras: _cib_groups.GroupsAndConstraints
 
     @classmethod
-    def from_params(cls, params: Mapping[str, Any]) -> "Request":
+    def from_params(cls, params: Mapping[str, Any]) -> "CibRequest":
         """Build a request from the options of the module ``pacemaker_cib``."""
         return cls(
             properties=_texts(params["properties"]),
             resource_defaults=_texts(params["resource_defaults"]),
             resources=tuple(_resource(entry) for entry in params["resources"]),
             locations=tuple(
-                Location(
+                LocationConstraint(
                     id=entry["id"],
                     present=entry["state"] == "present",
                     resource=entry["resource"] or "",
@@ -100,13 +100,13 @@ class Request(NamedTuple):
                 for entry in params["locations"]
             ),
             purge_agent=_agent("purge_agent", params["purge_agent"]) if params["purge_agent"] else {},
-            around=_cib_groups.Around.from_params(params),
+            extras=_cib_groups.GroupsAndConstraints.from_params(params),
         )
 
 
-def _resource(entry: Mapping[str, Any]) -> Resource:
+def _resource(entry: Mapping[str, Any]) -> Primitive:
     operations = [
-        Operation(
+        ResourceOperation(
             name=operation["name"],
             interval=operation["interval"],
             attributes=_texts(operation["attributes"]),
@@ -114,7 +114,7 @@ def _resource(entry: Mapping[str, Any]) -> Resource:
         )
         for operation in entry["operations"]
     ]
-    return Resource(
+    return Primitive(
         id=entry["id"],
         present=entry["state"] == "present",
         agent=_agent(f"agent of resource '{entry['id']}'", entry["agent"]) if entry["state"] == "present" else {},
@@ -124,12 +124,12 @@ def _resource(entry: Mapping[str, Any]) -> Resource:
     )
 
 
-def _agent(what: str, name: str) -> Dict[str, str]:
+def _agent(subject: str, name: str) -> Dict[str, str]:
     parts = name.split(":")
     # Fence agents have no provider.
     keys = ("class", "type") if parts[0] == "stonith" else ("class", "provider", "type")
     if len(parts) != len(keys) or not all(parts):
-        raise CibError(f"{what} = '{name}': expected {':'.join(keys)}")
+        raise CibError(f"{subject} = '{name}': expected {':'.join(keys)}")
     return dict(zip(keys, parts))
 
 
@@ -161,7 +161,7 @@ def serialise(root: ET.Element) -> str:
     return ET.tostring(root, encoding="unicode")
 
 
-def apply(current: ET.Element, request: Request) -> ET.Element:
+def apply(current: ET.Element, request: CibRequest) -> ET.Element:
     """Return a copy of the CIB with the requested changes. An equal copy means that there is nothing to do."""
     root = copy.deepcopy(current)
     configuration = _child(root, "configuration")
@@ -181,14 +181,14 @@ def apply(current: ET.Element, request: Request) -> ET.Element:
     for resource_id in _purged(root, request):
         _drop_resource(resources, constraints, resource_id)
     for name in ids(current) - ids(root):
-        _cib_groups.forget(configuration, name)
-    _cib_groups.put(configuration, resources, constraints, request.around, {each.id for each in request.resources})
+        _cib_groups.remove_references(configuration, name)
+    _cib_groups.put(configuration, resources, constraints, request.extras, {each.id for each in request.resources})
     for location in request.locations:
         _put_location(constraints, location)
     return root
 
 
-def _properties(root: ET.Element, request: Request) -> Dict[str, str]:
+def _properties(root: ET.Element, request: CibRequest) -> Dict[str, str]:
     """Return the requested cluster properties, plus the new names of those that Pacemaker has renamed.
 
     A new name is added if the cluster's version supports it or the CIB already has it. The old name stays for nodes
@@ -243,7 +243,7 @@ def _put_pairs(parent: ET.Element, tag: str, wanted: Mapping[str, str], exact: b
             parent.remove(found)
 
 
-def _put_resource(resources: ET.Element, wanted: Resource) -> None:
+def _put_resource(resources: ET.Element, wanted: Primitive) -> None:
     primitive = next((found for found in resources.iter("primitive") if found.get("id") == wanted.id), None)
     if primitive is None:
         primitive = ET.SubElement(resources, "primitive", {"id": wanted.id, **wanted.agent})
@@ -255,7 +255,7 @@ def _put_resource(resources: ET.Element, wanted: Resource) -> None:
     _put_operations(primitive, wanted.operations)
 
 
-def _put_operations(primitive: ET.Element, wanted: Tuple[Operation, ...]) -> None:
+def _put_operations(primitive: ET.Element, wanted: Tuple[ResourceOperation, ...]) -> None:
     operations = _child(primitive, "operations")
     existing = {(op.get("name"), op.get("interval")): op for op in operations.findall("op")}
     for operation in wanted:
@@ -272,7 +272,7 @@ def _put_operations(primitive: ET.Element, wanted: Tuple[Operation, ...]) -> Non
         operations.remove(op)
 
 
-def _purged(root: ET.Element, request: Request) -> Set[str]:
+def _purged(root: ET.Element, request: CibRequest) -> Set[str]:
     """Return the ids of unrequested resources that use `purge_agent`, or whose id begins with `purge_prefix`."""
     found = {
         str(primitive.get("id"))
@@ -281,7 +281,7 @@ def _purged(root: ET.Element, request: Request) -> Set[str]:
     }
     requested = {resource.id for resource in request.resources}
     resources = root.find("configuration/resources")
-    ours = [] if resources is None else _cib_groups.outdated(resources, request.around, requested)
+    ours = [] if resources is None else _cib_groups.purged_by_prefix(resources, request.extras, requested)
     return (found - requested) | set(ours)
 
 
@@ -295,7 +295,7 @@ def _drop_resource(resources: ET.Element, constraints: ET.Element, resource_id: 
             constraints.remove(constraint)
 
 
-def _put_location(constraints: ET.Element, wanted: Location) -> None:
+def _put_location(constraints: ET.Element, wanted: LocationConstraint) -> None:
     found = next((entry for entry in constraints.findall("rsc_location") if entry.get("id") == wanted.id), None)
     if not wanted.present:
         if found is not None:
@@ -309,7 +309,7 @@ def _put_location(constraints: ET.Element, wanted: Location) -> None:
         found.attrib.update(attributes)
 
 
-def describe(root: ET.Element, request: Request) -> str:
+def describe(root: ET.Element, request: CibRequest) -> str:
     """Return the parts of the CIB that the request names, as text for ``--diff``.
 
     Other resources are omitted, because their parameters may be secret.
@@ -317,7 +317,7 @@ def describe(root: ET.Element, request: Request) -> str:
     return "".join(f"{line}\n" for line in _lines(root, request))
 
 
-def _lines(root: ET.Element, request: Request) -> Iterator[str]:
+def _lines(root: ET.Element, request: CibRequest) -> Iterator[str]:
     properties = root.find("configuration/crm_config/cluster_property_set")
     for name, value in sorted(_pairs(properties).items()):
         if name in _properties(root, request):
@@ -326,9 +326,9 @@ def _lines(root: ET.Element, request: Request) -> Iterator[str]:
     for name, value in sorted(_pairs(defaults).items()):
         if name in request.resource_defaults:
             yield f"resource default {name}={value}"
-    yield from _cib_groups.lines(root, request.around)
+    yield from _cib_groups.diff_lines(root, request.extras)
     named = {resource.id for resource in request.resources} | _purged(root, request)
-    named |= {group.id for group in request.around.groups}
+    named |= {group.id for group in request.extras.groups}
     for primitive in root.iterfind("configuration/resources//primitive"):
         if primitive.get("id") in named:
             yield from _resource_lines(primitive)
@@ -366,21 +366,21 @@ def contents(root: ET.Element) -> Dict[str, List[Dict[str, Any]]]:
         for found in root.iterfind("configuration/resources//primitive")
     ]
     references = [
-        {"id": str(found.get("id")), "resources": _named(found)}
+        {"id": str(found.get("id")), "resources": _referenced_ids(found)}
         for section in ("resources//*[primitive]", "constraints/*", "tags/*")
         for found in root.iterfind(f"configuration/{section}")
     ]
     return {"resources": resources, "references": references}
 
 
-def _named(element: ET.Element) -> List[str]:
+def _referenced_ids(element: ET.Element) -> List[str]:
     """Return the ids of the resources that an element contains or refers to."""
     attributes = [element.get(name) for name in REFERENCES]
     inside = [found.get("id") for tag in ("primitive", "resource_ref", "obj_ref") for found in element.iter(tag)]
     return [name for name in attributes + inside if name]
 
 
-def departed(root: ET.Element, nodes: List[str]) -> List[str]:
+def former_nodes(root: ET.Element, nodes: List[str]) -> List[str]:
     """Return the CIB's nodes that are not in `nodes`, except remote and guest nodes, which belong to resources."""
     members = [node for node in root.iterfind("configuration/nodes/node") if node.get("type") != "remote"]
     return [node.get("uname", "") for node in members if node.get("uname") not in nodes]
@@ -418,7 +418,7 @@ def membership_problems(status: str, nodes: List[str]) -> List[str]:
     return problems
 
 
-def resource_problems(status: str, request: Request) -> List[str]:
+def resource_problems(status: str, request: CibRequest) -> List[str]:
     """Return a message for each resource that is not in its requested state: started on exactly one node, or gone.
 
     :param status: output of ``crm_mon --one-shot --output-as=xml``
@@ -429,7 +429,7 @@ def resource_problems(status: str, request: Request) -> List[str]:
     agent = ":".join(request.purge_agent.values())
     # Pacemaker 2.0 separates class and provider by two colons.
     purged = {name for name, state in states.items() if state.get("resource_agent", "").replace("::", ":") == agent}
-    prefix = request.around.prefix
+    prefix = request.extras.prefix
     purged |= {name for name in states if prefix and name.startswith(prefix)}
     gone = (purged | {resource.id for resource in request.resources}) - {resource.id for resource in present}
     problems = [
@@ -443,11 +443,11 @@ def resource_problems(status: str, request: Request) -> List[str]:
             problems.append(f"resource '{resource.id}' is not known to the cluster")
             continue
         good = {"role": "Started", "failed": "false", "blocked": "false", "nodes_running_on": "1"}
-        seen = ", ".join(
+        actual = ", ".join(
             f"{name}={state.get(name)}" for name in (*good, "managed", "target_role") if state.get(name) is not None
         )
         if any(state.get(name) != value for name, value in good.items()):
-            problems.append(f"resource '{resource.id}' is not started on exactly one node: {seen}")
+            problems.append(f"resource '{resource.id}' is not started on exactly one node: {actual}")
     if problems:
         for failure in root.iterfind("failures/failure"):
             reason = failure.get("exitreason") or failure.get("exitstatus")
@@ -455,7 +455,7 @@ def resource_problems(status: str, request: Request) -> List[str]:
     return problems
 
 
-def unwatched(status: str, request: Request) -> List[str]:
+def maintenance_warnings(status: str, request: CibRequest) -> List[str]:
     """Return warnings if the cluster is in maintenance mode, or if requested resources are unmanaged.
 
     :param status: output of ``crm_mon --one-shot --output-as=xml``
@@ -486,7 +486,7 @@ def _parse_status(status: str) -> ET.Element:
         raise CibError(f"the cluster's status is not XML: {error}") from error
 
 
-def found_missing(root: ET.Element) -> List[Tuple[str, str]]:
+def failed_probes(root: ET.Element) -> List[Tuple[str, str]]:
     """Return the (node, resource) pairs whose probe failed because cloudvip's resource agent was not installed.
 
     Pacemaker never starts the resource on that node again, even after the agent is installed, and shows no failure.

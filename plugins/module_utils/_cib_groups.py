@@ -13,22 +13,22 @@ from typing import Any, Dict, Iterator, List, Mapping, NamedTuple, Set, Tuple
 EVENTS = {"nodes": "select_nodes", "fencing": "select_fencing", "resources": "select_resources"}
 
 
-class Group(NamedTuple):
+class ResourceGroup(NamedTuple):
     """A Pacemaker resource group. Its members start in this order on one node, and stop in reverse order."""
 
     id: str
     members: Tuple[str, ...]
 
 
-class Tie(NamedTuple):
+class Constraint(NamedTuple):
     """A Pacemaker constraint, or one of its child elements, in a form that can be compared."""
 
     tag: str
     attributes: Mapping[str, str]
-    children: Tuple["Tie", ...] = ()
+    children: Tuple["Constraint", ...] = ()
 
     @classmethod
-    def of(cls, element: ET.Element) -> "Tie":
+    def of(cls, element: ET.Element) -> "Constraint":
         """Convert an XML element and its children."""
         return cls(element.tag, dict(element.attrib), tuple(map(cls.of, element)))
 
@@ -39,13 +39,13 @@ class Tie(NamedTuple):
         return element
 
 
-def _last_choice(entry: Mapping[str, str]) -> Tie:
+def _last_choice(entry: Mapping[str, str]) -> Constraint:
     # Prefer the nodes without the attribute instead of penalising those with it: if every node had a negative score,
     # the resource would stop.
     name = entry["id"]
-    test = Tie("expression", {"id": f"{name}.test", "attribute": entry["attribute"], "operation": "not_defined"})
-    rule = Tie("rule", {"id": f"{name}.rule", "score": entry["score"]}, (test,))
-    return Tie("rsc_location", {"id": name, "rsc": entry["resource"]}, (rule,))
+    test = Constraint("expression", {"id": f"{name}.test", "attribute": entry["attribute"], "operation": "not_defined"})
+    rule = Constraint("rule", {"id": f"{name}.rule", "score": entry["score"]}, (test,))
+    return Constraint("rsc_location", {"id": name, "rsc": entry["resource"]}, (rule,))
 
 
 class Alert(NamedTuple):
@@ -56,77 +56,81 @@ class Alert(NamedTuple):
     events: Tuple[str, ...]
 
 
-class Around(NamedTuple):
+class GroupsAndConstraints(NamedTuple):
     """The resource groups, constraints and alerts of a request to change the CIB.
 
     :param prefix: unrequested resources, groups, constraints and alerts whose id begins with this prefix are removed
     """
 
-    groups: Tuple[Group, ...]
-    ties: Tuple[Tie, ...]
+    groups: Tuple[ResourceGroup, ...]
+    constraints: Tuple[Constraint, ...]
     alerts: Tuple[Alert, ...]
     prefix: str
 
     @classmethod
-    def from_params(cls, params: Mapping[str, Any]) -> "Around":
+    def from_params(cls, params: Mapping[str, Any]) -> "GroupsAndConstraints":
         """Read the groups, constraints and alerts from the options of the module ``pacemaker_cib``."""
-        ties = [
-            Tie(
+        constraints = [
+            Constraint(
                 "rsc_colocation",
                 {"id": entry["id"], "rsc": entry["resource"], "with-rsc": entry["with_resource"], "score": "INFINITY"},
             )
             for entry in params.get("colocations") or []
         ]
-        ties += [
-            Tie(
+        constraints += [
+            Constraint(
                 "rsc_order",
                 {"id": entry["id"], "first": entry["first"], "then": entry["then"], "kind": "Mandatory"},
             )
             for entry in params.get("orders") or []
         ]
-        ties += map(_last_choice, params.get("last_choices") or [])
+        constraints += map(_last_choice, params.get("last_choices") or [])
         return cls(
-            tuple(Group(entry["id"], tuple(entry["members"])) for entry in params.get("groups") or []),
-            tuple(ties),
+            tuple(ResourceGroup(entry["id"], tuple(entry["members"])) for entry in params.get("groups") or []),
+            tuple(constraints),
             tuple(Alert(entry["id"], entry["path"], tuple(entry["events"])) for entry in params.get("alerts") or []),
             params.get("purge_prefix") or "",
         )
 
 
-def outdated(resources: ET.Element, around: Around, requested: Set[str]) -> List[str]:
+def purged_by_prefix(resources: ET.Element, extras: GroupsAndConstraints, requested: Set[str]) -> List[str]:
     """Return the ids of the resources that begin with the purge prefix and are no longer requested."""
     found = [str(primitive.get("id")) for primitive in resources.iter("primitive")]
-    return [name for name in found if around.prefix and name.startswith(around.prefix) and name not in requested]
+    return [name for name in found if extras.prefix and name.startswith(extras.prefix) and name not in requested]
 
 
 def put(
-    configuration: ET.Element, resources: ET.Element, constraints: ET.Element, around: Around, requested: Set[str]
+    configuration: ET.Element,
+    resources: ET.Element,
+    constraints: ET.Element,
+    extras: GroupsAndConstraints,
+    requested: Set[str],
 ) -> None:
     """Write the requested groups, constraints and alerts into the CIB. The resources must already be there.
 
     :param requested: the ids of the requested resources. Any other member of a group was added by an operator, and
         stays.
     """
-    for group in around.groups:
+    for group in extras.groups:
         _put_group(resources, group, requested)
-    wanted = {group.id for group in around.groups}
+    wanted = {group.id for group in extras.groups}
     for group_element in resources.findall("group"):
         name = str(group_element.get("id"))
-        if around.prefix and name.startswith(around.prefix) and name not in wanted:
+        if extras.prefix and name.startswith(extras.prefix) and name not in wanted:
             # Dissolve an obsolete group. Its members, including any that an operator has added, keep running ungrouped.
-            _release(resources, group_element, {str(found.get("id")) for found in group_element.findall("primitive")})
+            _ungroup(resources, group_element, {str(found.get("id")) for found in group_element.findall("primitive")})
         if group_element.find("primitive") is None:
             resources.remove(group_element)
-            forget(configuration, name)
-    _put_ties(constraints, around)
-    _put_alerts(configuration, around)
+            remove_references(configuration, name)
+    _put_constraints(constraints, extras)
+    _put_alerts(configuration, extras)
 
 
-def _put_group(resources: ET.Element, wanted: Group, requested: Set[str]) -> None:
+def _put_group(resources: ET.Element, wanted: ResourceGroup, requested: Set[str]) -> None:
     group = next((found for found in resources.findall("group") if found.get("id") == wanted.id), None)
     if group is None:
         group = ET.SubElement(resources, "group", {"id": wanted.id})
-    _release(resources, group, requested - set(wanted.members))
+    _ungroup(resources, group, requested - set(wanted.members))
     present = [str(found.get("id")) for found in group.findall("primitive")]
     if [name for name in present if name in wanted.members] == list(wanted.members):
         return
@@ -138,7 +142,7 @@ def _put_group(resources: ET.Element, wanted: Group, requested: Set[str]) -> Non
                     group.append(primitive)
 
 
-def _release(resources: ET.Element, group: ET.Element, names: Set[str]) -> None:
+def _ungroup(resources: ET.Element, group: ET.Element, names: Set[str]) -> None:
     """Move resources out of a group."""
     for primitive in group.findall("primitive"):
         if primitive.get("id") in names:
@@ -146,7 +150,7 @@ def _release(resources: ET.Element, group: ET.Element, names: Set[str]) -> None:
             resources.append(primitive)
 
 
-def forget(configuration: ET.Element, name: str) -> None:
+def remove_references(configuration: ET.Element, name: str) -> None:
     """Remove the references to a deleted resource or group from constraints, resource sets and tags."""
     for section, part in (("constraints", "resource_ref"), ("tags", "obj_ref")):
         for parent in list(configuration.iterfind(section)):
@@ -173,29 +177,29 @@ def _remove_empty(section: ET.Element, part: str) -> None:
             section.remove(entry)
 
 
-def _put_ties(constraints: ET.Element, around: Around) -> None:
-    wanted = {tie.attributes["id"]: tie for tie in around.ties}
+def _put_constraints(constraints: ET.Element, extras: GroupsAndConstraints) -> None:
+    wanted = {each.attributes["id"]: each for each in extras.constraints}
     for constraint in list(constraints):
         name = str(constraint.get("id"))
-        tie = wanted.get(name)
-        if tie == Tie.of(constraint):
+        each = wanted.get(name)
+        if each == Constraint.of(constraint):
             del wanted[name]
-        elif tie or (around.prefix and name.startswith(around.prefix)):
+        elif each or (extras.prefix and name.startswith(extras.prefix)):
             constraints.remove(constraint)
-    for tie in wanted.values():
-        constraints.append(tie.element())
+    for each in wanted.values():
+        constraints.append(each.element())
 
 
-def _put_alerts(configuration: ET.Element, around: Around) -> None:
+def _put_alerts(configuration: ET.Element, extras: GroupsAndConstraints) -> None:
     section = configuration.find("alerts")
     if section is None:
-        if not around.alerts:
+        if not extras.alerts:
             return
         section = ET.SubElement(configuration, "alerts")
-    wanted = {alert.id: alert for alert in around.alerts}
+    wanted = {alert.id: alert for alert in extras.alerts}
     for found in section.findall("alert"):
         name = str(found.get("id"))
-        if around.prefix and name.startswith(around.prefix) and name not in wanted:
+        if extras.prefix and name.startswith(extras.prefix) and name not in wanted:
             section.remove(found)
     for alert in wanted.values():
         _put_alert(section, alert)
@@ -220,17 +224,17 @@ def _put_alert(section: ET.Element, wanted: Alert) -> None:
     alert.insert(0, select)
 
 
-def lines(root: ET.Element, around: Around) -> Iterator[str]:
+def diff_lines(root: ET.Element, extras: GroupsAndConstraints) -> Iterator[str]:
     """Yield one line for ``--diff`` for each group and alert in the CIB that the request manages."""
-    groups = {group.id for group in around.groups}
+    groups = {group.id for group in extras.groups}
     for group in root.iterfind("configuration/resources/group"):
         name = str(group.get("id"))
-        if name in groups or (around.prefix and name.startswith(around.prefix)):
+        if name in groups or (extras.prefix and name.startswith(extras.prefix)):
             yield " ".join(["group", name, *(str(found.get("id")) for found in group.findall("primitive"))])
-    alerts = {alert.id for alert in around.alerts}
+    alerts = {alert.id for alert in extras.alerts}
     for alert in root.iterfind("configuration/alerts/alert"):
         name = str(alert.get("id"))
-        if name in alerts or (around.prefix and name.startswith(around.prefix)):
+        if name in alerts or (extras.prefix and name.startswith(extras.prefix)):
             events = [found.tag for found in alert.iterfind("select/*")]
             yield " ".join(["alert", name, str(alert.get("path")), *events])
 

@@ -12,7 +12,7 @@ from typing import Literal
 
 from ansible.module_utils.basic import AnsibleModule
 
-Kind = Literal["retryable", "absent", "changed", "refused"]
+CloudErrorKind = Literal["retryable", "absent", "changed", "refused"]
 
 
 class ModuleError(Exception):
@@ -29,11 +29,11 @@ class PlanError(ModuleError):
 
 
 class WaitError(ModuleError):
-    """A wait timed out, although the awaited event may still happen. `what` describes the event."""
+    """A wait timed out, although the awaited event may still happen. `awaited` describes the event."""
 
-    def __init__(self, what: str, seconds: float) -> None:
-        super().__init__(f"Timed out after {seconds:.0f} s waiting for {what}.")
-        self.what = what
+    def __init__(self, awaited: str, seconds: float) -> None:
+        super().__init__(f"Timed out after {seconds:.0f} s waiting for {awaited}.")
+        self.awaited = awaited
         self.seconds = seconds
 
 
@@ -50,24 +50,24 @@ class CloudError(ModuleError):
     :param message: the API's error message
     :param request_id: the ID by which the cloud's support can find the request, if known
     :param subject: the object that the call concerns, in words that the user knows
-    :param way_out: a remedy to add to the message
+    :param remedy: advice to add to the message
     """
 
     operation: str
-    kind: Kind
+    kind: CloudErrorKind
     status: int
     code: str
     message: str
     request_id: str | None = None
     subject: str = ""
-    way_out: str = ""
+    remedy: str = ""
 
     def __str__(self) -> str:
         answer = f"{self.status} {self.code}".strip() if self.status else self.code
         about = f"{self.subject}: " if self.subject else ""
         text = f"{about}{self.operation} failed: {answer}: {self.message.strip().rstrip('.')}."
         request = f"Request ID: {self.request_id}" if self.request_id else ""
-        return " ".join(part for part in (text, self._hint(), self.way_out, request) if part)
+        return " ".join(part for part in (text, self._hint(), self.remedy, request) if part)
 
     def _hint(self) -> str:
         """Return a hint at the cause of the failure. A cloud's subclass derives it from the error code."""
@@ -75,7 +75,7 @@ class CloudError(ModuleError):
 
 
 @contextlib.contextmanager
-def reported(module: AnsibleModule) -> Iterator[None]:
+def fail_on_error(module: AnsibleModule) -> Iterator[None]:
     """Turn a ModuleError into `fail_json`. For a PlanError, the result also lists the `problems`.
 
     After a timeout or a retryable error, the result has `awaited`, which describes the event to wait for.
@@ -85,7 +85,7 @@ def reported(module: AnsibleModule) -> Iterator[None]:
     except PlanError as error:
         module.fail_json(msg=str(error), problems=error.problems)
     except WaitError as error:
-        module.fail_json(msg=str(error), awaited=error.what)
+        module.fail_json(msg=str(error), awaited=error.awaited)
     except CloudError as error:
         later = {"awaited": str(error)} if error.kind == "retryable" else {}
         call = {name: getattr(error, name) for name in ("operation", "status", "code", "request_id")}

@@ -11,17 +11,17 @@ from ._peers import ALL_TRAFFIC, PCS
 
 # A built-in policy that holds the rules for peers until firewalld has loaded cloudvip's own policy. Every firewalld
 # with policies has it, and it too applies to packets from any zone to the host.
-STAND_IN = "allow-host-ipv6"
+FALLBACK_POLICY = "allow-host-ipv6"
 _OPENED = "|".join(
     f'port port="{ports}" protocol="{protocol}"' if ports else f'protocol value="{protocol}"'
     for protocol, ports, _description in (*ALL_TRAFFIC, PCS)
 )
-# Matches the rules that the role firewall adds for peers. No other program puts such rules into STAND_IN.
+# Matches the rules that the role firewall adds for peers. No other program puts such rules into FALLBACK_POLICY.
 _OF_PEERS = re.compile(rf'rule family="ipv[46]" source address="\S+" ({_OPENED}) accept')
 _TEXT = re.compile(r'"((?:\\.|[^"\\])*)"')
 
 
-class Policy(NamedTuple):
+class FirewalldPolicy(NamedTuple):
     """A parsed policy file: its rich rules, whether its egress zone is the host itself, and its ingress zones."""
 
     rules: Sequence[str]
@@ -36,7 +36,7 @@ class Zones(NamedTuple):
     default: str
 
 
-def read(text: str) -> Policy:
+def read(text: str) -> FirewalldPolicy:
     """Parse the XML of a firewalld policy. Raises ValueError."""
     try:
         policy = fromstring(text)
@@ -44,7 +44,7 @@ def read(text: str) -> Policy:
         raise ValueError(f"expected a policy of firewalld in XML: {error}") from error
     zones = [zone.get("name") for zone in policy.iterfind("egress-zone")]
     ingress = [zone.get("name", "") for zone in policy.iterfind("ingress-zone")]
-    return Policy([" ".join(_words(rule)) for rule in policy.iterfind("rule")], zones == ["HOST"], ingress)
+    return FirewalldPolicy([" ".join(_words(rule)) for rule in policy.iterfind("rule")], zones == ["HOST"], ingress)
 
 
 def _words(element: Element) -> List[str]:
@@ -52,26 +52,26 @@ def _words(element: Element) -> List[str]:
     return [*own, *(word for child in element for word in _words(child))]
 
 
-def texts(answer: str) -> List[str]:
+def quoted_strings(answer: str) -> List[str]:
     """Return the quoted strings in the output of busctl, unescaped."""
     return [re.sub(r"\\(.)", r"\1", text) for text in _TEXT.findall(answer)]
 
 
 def rules(answer: str) -> List[str]:
     """Return the rich rules from a policy's settings, as busctl prints them."""
-    return listed(answer, "rich_rules")
+    return list_setting(answer, "rich_rules")
 
 
-def listed(answer: str, setting: str) -> List[str]:
+def list_setting(answer: str, setting: str) -> List[str]:
     """Return the value of the list `setting` from a policy's settings, as busctl prints them."""
     found = re.search(rf'"{setting}" as (\d+) (.*)', answer, re.DOTALL)
-    return texts(found.group(2))[: int(found.group(1))] if found else []
+    return quoted_strings(found.group(2))[: int(found.group(1))] if found else []
 
 
 def zones(answer: str) -> Dict[str, List[str]]:
     """Return the interfaces of each active zone, from busctl's output for getActiveZones."""
     found = re.findall(r'"([^"]+)" \d+ "interfaces" \d+((?: "[^"]*")*?)(?= "sources"| "[^"]+" \d|$)', answer.strip())
-    return {name: texts(interfaces) for name, interfaces in found}
+    return {name: quoted_strings(interfaces) for name, interfaces in found}
 
 
 def bind(interfaces: Sequence[str], where: Zones) -> List[List[str]]:
@@ -85,7 +85,7 @@ def bind(interfaces: Sequence[str], where: Zones) -> List[List[str]]:
     return [options, ["--permanent", *options]] if free else []
 
 
-def common(interfaces: Sequence[str], where: Zones) -> str:
+def common_zone(interfaces: Sequence[str], where: Zones) -> str:
     """Return the one zone that all the interfaces belong to. Empty if there are several zones, or no interfaces."""
     found = zones_of(interfaces, where)
     return found[0] if len(found) == 1 else ""
@@ -93,35 +93,37 @@ def common(interfaces: Sequence[str], where: Zones) -> str:
 
 def zones_of(interfaces: Sequence[str], where: Zones) -> List[str]:
     """Return the zones of the interfaces. An unbound interface counts as being in the default zone."""
-    places = {name: zone for zone, names in where.interfaces.items() for name in names}
-    return sorted({places.get(name, where.default) for name in interfaces})
+    zone_by_interface = {name: zone for zone, names in where.interfaces.items() for name in names}
+    return sorted({zone_by_interface.get(name, where.default) for name in interfaces})
 
 
 def plan(
-    wanted: Mapping[str, Policy], in_force: Mapping[str, Optional[Sequence[str]]]
+    wanted: Mapping[str, FirewalldPolicy], loaded: Mapping[str, Optional[Sequence[str]]]
 ) -> Tuple[List[List[str]], List[str]]:
     """Return the options of each call of firewall-cmd that loads the rules, and the policies that need a reload.
 
     firewalld loads a new policy only on a reload, which closes ports that were opened at runtime and removes the
     iptables rules of other programs. To avoid a reload, a new policy's rules for incoming packets go into the existing
-    policy `STAND_IN`.
+    policy `FALLBACK_POLICY`.
 
-    :param in_force: the loaded rules of the wanted policies and of `STAND_IN`; None for a policy that is not loaded
+    :param loaded: the loaded rules of the wanted policies and of `FALLBACK_POLICY`; None if a policy is not loaded
     """
     changes: List[List[str]] = []
     unknown: List[str] = []
-    there = in_force.get(STAND_IN)
-    standing: List[str] = []
+    loaded_fallback = loaded.get(FALLBACK_POLICY)
+    fallback_rules: List[str] = []
     for name, policy in wanted.items():
-        now = in_force.get(name)
+        now = loaded.get(name)
         if now is not None:
             changes += _change(name, policy.rules, now)
-        elif policy.to_host and there is not None:
-            standing += policy.rules
+        elif policy.to_host and loaded_fallback is not None:
+            fallback_rules += policy.rules
         elif policy.rules:
             unknown.append(name)
-    if there is not None:
-        changes += _change(STAND_IN, standing, [rule for rule in there if _OF_PEERS.fullmatch(rule)])
+    if loaded_fallback is not None:
+        changes += _change(
+            FALLBACK_POLICY, fallback_rules, [rule for rule in loaded_fallback if _OF_PEERS.fullmatch(rule)]
+        )
     return changes, unknown
 
 
@@ -132,7 +134,7 @@ def _change(name: str, wanted: Sequence[str], now: Sequence[str]) -> List[List[s
     return [[f"--policy={name}", *options] for options in (added, removed) if options]
 
 
-def lost(running: str, permanent: str, ignored: Sequence[str] = ()) -> List[str]:
+def runtime_only(running: str, permanent: str, ignored: Sequence[str] = ()) -> List[str]:
     """Return the runtime settings of zones or policies that are not permanent, which a reload would discard."""
     kept = _zones(permanent)
     return [

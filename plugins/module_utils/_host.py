@@ -18,7 +18,7 @@ CONFIG_FILE = "/etc/cloudvip/config.json"
 PROFILES = "/run/NetworkManager/system-connections"
 CHECKS_FILE = "/etc/cloudvip/checks.json"
 # Stores the newest generation (version) of the configuration that the node's peers have reported.
-_HEARD_FILE = "/var/lib/cloudvip/generation.json"
+_PEER_GENERATION_FILE = "/var/lib/cloudvip/generation.json"
 _ROUTER_UNIT = "/etc/systemd/system/cloudvip-router.service"
 
 # The priority and the routing tables of the mover's `ip rule` entries. A rule with both counts as cloudvip's.
@@ -56,10 +56,10 @@ class Host(NamedTuple):
     :param rules: address -> the routing table that cloudvip's rule selects for it
     :param network_managers: the members of NETWORK_MANAGERS that are running
     :param network_files: name of the interface -> the .network file with which systemd-networkd configures it
-    :param permanent: names of the interfaces that have their original MAC address
-    :param automatic: names of the interfaces that NetworkManager configures with an auto-generated profile
+    :param original_mac_interfaces: names of the interfaces that have their original MAC address
+    :param auto_profile_interfaces: the interfaces that NetworkManager configures with an auto-generated profile
     :param served: MAC addresses of the interfaces that carry a VIP already
-    :param way_out: name of the interface with the default route, if there is one
+    :param default_route_interface: name of the interface with the default route, if there is one
     :param health_checks: the content of CHECKS_FILE
     :param site: the cluster's settings that the site playbook has applied to the node
     :param vips: the addresses of the VIPs in the node's configuration
@@ -73,10 +73,10 @@ class Host(NamedTuple):
     rules: Mapping[str, int]
     network_managers: Sequence[str]
     network_files: Mapping[str, str]
-    permanent: FrozenSet[str]
+    original_mac_interfaces: FrozenSet[str]
     shared: Mapping[str, int]
-    way_out: Optional[str]
-    automatic: FrozenSet[str]
+    default_route_interface: Optional[str]
+    auto_profile_interfaces: FrozenSet[str]
     served: FrozenSet[str]
     health_checks: Mapping[str, Any] = {}
     site: Mapping[str, Any] = {}
@@ -156,7 +156,7 @@ def network_files_by_interface(text: str) -> Dict[str, str]:
     return found
 
 
-class Configured(NamedTuple):
+class ConfiguredState(NamedTuple):
     """The fields of ``Host`` that come from the node's config.json."""
 
     tables: Mapping[str, int]
@@ -167,7 +167,7 @@ class Configured(NamedTuple):
     tables_by_address: Mapping[str, int] = {}
 
 
-def configured(path: str = CONFIG_FILE) -> Configured:
+def read_config(path: str = CONFIG_FILE) -> ConfiguredState:
     """Read the node's config.json. A missing file gives an empty result.
 
     An unreadable file is an error: cloudvip would no longer recognise its own interfaces, and stop configuring them.
@@ -185,9 +185,9 @@ def configured(path: str = CONFIG_FILE) -> Configured:
         vips = [vip for group in config.get("groups", {}).values() for vip in group["vips"]]
         served = frozenset(vip["mac"] for vip in vips)
         by_address = {entry.get("address"): entry["table"] for entry in config.get("shared_interfaces", [])}
-        return Configured(tables, shared, served, _site(config), [vip["address"] for vip in vips], by_address)
+        return ConfiguredState(tables, shared, served, _site(config), [vip["address"] for vip in vips], by_address)
     except FileNotFoundError:
-        return Configured({}, {}, frozenset())
+        return ConfiguredState({}, {}, frozenset())
     except OSError as error:
         raise NodeError(f"{path}: {error.strerror}: expected to be able to read it, which needs root") from error
     except (ValueError, KeyError, TypeError, AttributeError) as error:
@@ -219,7 +219,7 @@ def _generations(config: Mapping[str, Any]) -> List[Dict[str, Any]]:
     """
     return [
         {"number": each["number"], "digest": each["digest"]}
-        for each in (config.get("generation", {}), _json_object(_HEARD_FILE))
+        for each in (config.get("generation", {}), _json_object(_PEER_GENERATION_FILE))
         if isinstance(each.get("number"), int) and isinstance(each.get("digest"), str)
     ]
 
@@ -250,7 +250,7 @@ def left_to_ocid(run: Run, folder: str = "/etc/oci-utils.conf.d") -> FrozenSet[s
     return frozenset(name for name, _colon, state in devices if state != "connected")
 
 
-def way_out(text: str) -> Optional[str]:
+def default_route_interface(text: str) -> Optional[str]:
     """Return the interface from the output of ``ip -json -4 route get``, or None if there is no route."""
     found = re.search(r'"dev": *"([^"]+)"', text)
     return found.group(1) if found else None
@@ -297,7 +297,7 @@ def read_host(run: Run = run_program, config_file: str = CONFIG_FILE) -> Host:
     if NETWORKD in managers and not links.strip():
         # Fail now: without this output, systemd-networkd cannot be configured to keep the VIPs when it restarts.
         raise NodeError("networkctl status: no output: expected the interfaces of the running systemd-networkd")
-    config = configured(config_file)
+    config = read_config(config_file)
     return Host(
         interfaces=interfaces_by_mac(),
         addresses=addresses_by_interface(run(["ip", "-json", "-4", "address", "show"])),
@@ -305,10 +305,10 @@ def read_host(run: Run = run_program, config_file: str = CONFIG_FILE) -> Host:
         rules=tables_by_source(run(["ip", "-json", "-4", "rule", "show"])),
         network_managers=managers,
         network_files=network_files_by_interface(links),
-        permanent=permanent_interfaces(),
+        original_mac_interfaces=permanent_interfaces(),
         shared=config.shared,
-        way_out=way_out(run(["ip", "-json", "-4", "route", "get", _OUTSIDE])),
-        automatic=automatic_profiles(run) if "NetworkManager" in managers else frozenset(),
+        default_route_interface=default_route_interface(run(["ip", "-json", "-4", "route", "get", _OUTSIDE])),
+        auto_profile_interfaces=automatic_profiles(run) if "NetworkManager" in managers else frozenset(),
         served=config.served,
         health_checks=health_checks(),
         site=config.site,

@@ -19,7 +19,7 @@ _OPTIONS = (("inet", "-4"), ("inet6", "-6"))
 
 
 @contextlib.contextmanager
-def _understanding() -> Iterator[None]:
+def _parsing() -> Iterator[None]:
     """Turn the exceptions from parsing unexpected output of `ip` into a NodeError."""
     try:
         yield
@@ -27,7 +27,7 @@ def _understanding() -> Iterator[None]:
         raise NodeError(f"the output of ip is not understood: {error!r}") from error
 
 
-@_understanding()
+@_parsing()
 def gather(host: Host, run: Run = run_program, has_ports: bool = False) -> Dict[str, Any]:
     """Return the ``cloudvip_vnic`` fact.
 
@@ -41,12 +41,12 @@ def gather(host: Host, run: Run = run_program, has_ports: bool = False) -> Dict[
     }
     found = []
     for link in (link for link in links if link.get("link_type") == "ether"):
-        ipv4, ipv6 = _own(link, "inet"), _own(link, "inet6")
+        ipv4, ipv6 = _subnet_addresses(link, "inet"), _subnet_addresses(link, "inet6")
         if has_ports:
-            found += [_port(link, ipv4[:1] + ipv6[:1], gateways, host)] if ipv4 else []
+            found += [_interface_fact(link, ipv4[:1] + ipv6[:1], gateways, host)] if ipv4 else []
         else:
-            own = (ipv4 or _alone(link, host)) + ipv6
-            found += [_port(link, own, gateways, host)] if own else []
+            own = (ipv4 or _host_route_address(link, host)) + ipv6
+            found += [_interface_fact(link, own, gateways, host)] if own else []
     for port in found:
         if _answers_for_others(port["interface"], links, host):
             port["answers_for_others"] = True
@@ -69,7 +69,7 @@ def gather(host: Host, run: Run = run_program, has_ports: bool = False) -> Dict[
     }
 
 
-def places(
+def probe_targets(
     addresses: Sequence[str], run: Run = run_program, interfaces: Optional[Mapping[str, str]] = None
 ) -> List[Tuple[str, str, str, str]]:
     """Return where to look for each address by ARP or NDP: (interface, its MAC address, address, source address).
@@ -79,10 +79,10 @@ def places(
     """
     found = []
     for link in _decode(run(["ip", "-json", "address", "show"])):
-        own = _own(link, "inet") + _own(link, "inet6")
+        own = _subnet_addresses(link, "inet") + _subnet_addresses(link, "inet6")
         for address in addresses:
             wanted = ipaddress.ip_address(address)
-            senders = [str(mine.ip) for mine in own if wanted in mine.network]
+            senders = [str(local.ip) for local in own if wanted in local.network]
             if (interfaces or {}).get(address) == link["ifname"]:
                 # A request from 0.0.0.0 is an ARP probe (RFC 5227), which every device answers.
                 senders.append("0.0.0.0")
@@ -92,7 +92,7 @@ def places(
 
 
 def _decode(text: str) -> List[Any]:
-    with _understanding():
+    with _parsing():
         # iproute2 prints nothing if there is no route, and an empty object for an entry that a filter left out.
         return [entry for entry in json.loads(text or "[]") if entry]
 
@@ -106,7 +106,7 @@ def _gateways(routes: Sequence[Mapping[str, Any]]) -> Dict[str, str]:
     return found
 
 
-def _port(
+def _interface_fact(
     link: Mapping[str, Any], own: Sequence[Any], gateways: Mapping[str, Mapping[str, str]], host: Host
 ) -> Dict[str, Any]:
     """Return the entry of the fact's `vnics` for an interface that can carry VIPs.
@@ -114,8 +114,8 @@ def _port(
     :param own: the interface's own addresses, one per subnet, IPv4 first
     """
     name, mac, address = link["ifname"], str(link.get("address", "")).lower(), own[0]
-    ipv6 = next((mine for mine in own if mine.version == 6), None)
-    others = [str(mine) for mine in own if mine not in (address, ipv6)]
+    ipv6 = next((local for local in own if local.version == 6), None)
+    others = [str(local) for local in own if local not in (address, ipv6)]
     return {
         "vnic_id": mac,
         "mac": mac,
@@ -129,10 +129,10 @@ def _port(
         # The operating system configures these interfaces, so cloudvip never has to add their addresses.
         "addressed": True,
         "network_file": host.network_files.get(name),
-        "permanent": name in host.permanent,
+        "permanent": name in host.original_mac_interfaces,
         "owned": False,
         "table": host.tables_by_address.get(str(address.ip)),
-        "way_out": host.way_out in (None, name),
+        "way_out": host.default_route_interface in (None, name),
     }
 
 
@@ -142,7 +142,7 @@ def _answers_for_others(name: str, links: Sequence[Mapping[str, Any]], host: Hos
     Linux answers such requests by default. Neighbours are likely to send them for an address on a loopback or dummy
     interface, and for an address within this interface's subnets.
     """
-    subnets = [own.network for link in links if link["ifname"] == name for own in _own(link, "inet")]
+    subnets = [own.network for link in links if link["ifname"] == name for own in _subnet_addresses(link, "inet")]
     for link in (link for link in links if link["ifname"] != name):
         flags = link.get("flags", ())
         is_virtual = "LOOPBACK" in flags or ("NOARP" in flags and "POINTOPOINT" not in flags)
@@ -162,7 +162,7 @@ def _global(link: Mapping[str, Any], family: str) -> List[Any]:
     ]
 
 
-def _own(link: Mapping[str, Any], family: str) -> List[Any]:
+def _subnet_addresses(link: Mapping[str, Any], family: str) -> List[Any]:
     """Return the interface's first address in each of its subnets of a family."""
     found: Dict[Any, Any] = {}
     for address in _global(link, family):
@@ -171,7 +171,7 @@ def _own(link: Mapping[str, Any], family: str) -> List[Any]:
     return list(found.values())
 
 
-def _alone(link: Mapping[str, Any], host: Host) -> List[Any]:
+def _host_route_address(link: Mapping[str, Any], host: Host) -> List[Any]:
     """Return the /32 address of a server that has no subnet and routes everything through its hoster's gateway."""
     own = [address for address in _global(link, "inet") if str(address.ip) not in host.vips]
-    return own[:1] if link["ifname"] == host.way_out else []
+    return own[:1] if link["ifname"] == host.default_route_interface else []

@@ -12,7 +12,7 @@ import uuid
 from typing import Callable, List, NamedTuple, Sequence
 
 from ._host import NodeError, Run, run_program
-from ._vnics import Metadata, MetadataError
+from ._instance_metadata import MetadataClient, MetadataError
 
 # Nova labels the config drive in lower case. Tools for FAT may write a label in upper case.
 DRIVES = ("/dev/disk/by-label/config-2", "/dev/disk/by-label/CONFIG-2")
@@ -38,7 +38,9 @@ class Server(NamedTuple):
     problems: Sequence[str] = ()
 
 
-def identify(metadata: Metadata, run: Run = run_program, drives: Sequence[str] = DRIVES, dmi: str = DMI) -> Server:
+def identify(
+    metadata: MetadataClient, run: Run = run_program, drives: Sequence[str] = DRIVES, dmi: str = DMI
+) -> Server:
     """Identify the server from the first source that works: the metadata service, the config drive or the firmware.
 
     :param metadata: a client of the service, with a base such as http://169.254.169.254/openstack/latest

@@ -43,40 +43,40 @@ _REFUSE = "refuse"
 _NUMBERS = {"vrrp": "112"}
 
 
-class Service(NamedTuple):
+class OpenPort(NamedTuple):
     """A protocol that the rules allow, and for TCP and UDP its ports, such as ``5405-5412``."""
 
     protocol: str
     ports: Optional[str]
 
 
-class Wanted(NamedTuple):
+class Openings(NamedTuple):
     """The desired firewall openings: the allowed peers and services, and whether to allow forwarding.
 
     :param interfaces: limits forwarding to IPv4 between these interfaces; if empty, all packets may be forwarded
     """
 
     peers: Sequence[str] = ()
-    services: Sequence[Service] = ()
+    services: Sequence[OpenPort] = ()
     forward: bool = False
     interfaces: Sequence[str] = ()
 
 
-class Rule(NamedTuple):
+class FilterRule(NamedTuple):
     """A firewall rule, reduced to the properties that decide where cloudvip's rules go.
 
     :param target: ``refuse`` for a drop or reject, otherwise the chain to jump to or another verdict
-    :param mine: a comparable identity if cloudvip has added the rule; None for other rules
+    :param own_id: a comparable identity if cloudvip has added the rule; None for other rules
     """
 
     target: Optional[str]
     conditional: bool
-    mine: object = None
+    own_id: object = None
 
 
-def refuses(rule: Rule, chains: Mapping[str, Sequence[Rule]], some: bool) -> bool:
-    """Return whether a rule drops or rejects all packets that reach it, or with `some`, any of them."""
-    targets = [rule.target] if some or not rule.conditional else []
+def blocks(rule: FilterRule, chains: Mapping[str, Sequence[FilterRule]], partly: bool) -> bool:
+    """Return whether a rule drops or rejects all packets that reach it, or with `partly`, any of them."""
+    targets = [rule.target] if partly or not rule.conditional else []
     # Chains may jump to each other in a cycle.
     seen: Set[Optional[str]] = set()
     while targets:
@@ -100,7 +100,7 @@ def active(known: Mapping[str, Mapping[str, str]], unit: str) -> bool:
     return known.get(unit, {}).get("ActiveState") == "active"
 
 
-def saved(known: Mapping[str, Mapping[str, str]]) -> List[Tuple[int, str]]:
+def saved_rule_files(known: Mapping[str, Mapping[str, str]]) -> List[Tuple[int, str]]:
     """Return (IP version, path) for each file from which an active service loads iptables rules."""
     return [file for unit, files in SAVED.items() if active(known, unit) for file in files.items()]
 
@@ -108,7 +108,7 @@ def saved(known: Mapping[str, Mapping[str, str]]) -> List[Tuple[int, str]]:
 def detect(known: Mapping[str, Mapping[str, str]], files: Sequence[object]) -> str:
     """Return the firewall that a node uses: firewalld, iptables, nftables or none.
 
-    :param files: the results of `saved` that exist on disk
+    :param files: the results of `saved_rule_files` that exist on disk
     """
     if active(known, FIREWALLD):
         return "firewalld"
@@ -128,7 +128,7 @@ def configuration(known: Mapping[str, Mapping[str, str]]) -> Optional[str]:
 # iptables and ufw
 
 
-class Edit(NamedTuple):
+class IptablesEdit(NamedTuple):
     """The edited text of an iptables table, and the ``iptables-restore --noflush`` lines that make the same edit."""
 
     text: str
@@ -140,7 +140,7 @@ _WORD = re.compile(r'"((?:\\.|[^"\\])*)"|(\S+)')
 _UNCONDITIONAL = {"-j", "-g", "-m", "--comment", "--reject-with"}
 
 
-def iptables_rules(wanted: Wanted, version: int) -> Dict[str, List[str]]:
+def iptables_rules(wanted: Openings, version: int) -> Dict[str, List[str]]:
     """Return cloudvip's iptables rules for the chains INPUT and FORWARD, for one IP version."""
     end = f"-m comment --comment {MARK} -j ACCEPT"
     peers = [address for address in map(ip_address, wanted.peers) if address.version == version]
@@ -155,7 +155,7 @@ def iptables_rules(wanted: Wanted, version: int) -> Dict[str, List[str]]:
     }
 
 
-def ufw_rules(wanted: Wanted, version: int, text: str) -> Dict[str, List[str]]:
+def ufw_rules(wanted: Openings, version: int, text: str) -> Dict[str, List[str]]:
     """Return cloudvip's rules for each ufw chain that `text` declares: a ufw rule file, or the loaded rules."""
     declared = re.findall(r"^:(\S+)", text, re.MULTILINE)
     chains = _UFW_CHAINS[version]
@@ -167,31 +167,31 @@ def is_ufw_enabled(settings: str) -> bool:
     return re.search(r"""^\s*ENABLED=["']?yes""", settings, re.MULTILINE | re.IGNORECASE) is not None
 
 
-def _iptables_match(service: Service) -> str:
+def _iptables_match(service: OpenPort) -> str:
     if service.protocol in _NUMBERS:
         return f"-p {_NUMBERS[service.protocol]}"
     return f"-p {service.protocol} -m {service.protocol} --dport {str(service.ports).replace('-', ':')}"
 
 
-def _iptables_rule(specification: str) -> Rule:
+def _iptables_rule(specification: str) -> FilterRule:
     words = [quoted or word for quoted, word in _WORD.findall(specification)]
     pairs = [(words[index - 1], word) for index, word in enumerate(words) if index]
     options = {word for word in words if word.startswith("-")}
     matches = {value for option, value in pairs if option == "-m"}
     target = next((value for option, value in pairs if option in ("-j", "-g")), None)
-    mine = None
+    own_id = None
     if ("--comment", MARK) in pairs:
         # Normalise the rule: iptables releases print its words in different orders, and some print protocol numbers.
         names = {number: name for name, number in _NUMBERS.items()}
-        mine = sorted(names.get(word, word) if before == "-p" else word for before, word in [("", words[0]), *pairs])
-    return Rule(
+        own_id = sorted(names.get(word, word) if before == "-p" else word for before, word in [("", words[0]), *pairs])
+    return FilterRule(
         target=_REFUSE if target in ("DROP", "REJECT") else target,
         conditional=bool(options - _UNCONDITIONAL or matches - {"comment"}),
-        mine=mine,
+        own_id=own_id,
     )
 
 
-def edit_iptables(text: str, wanted: Mapping[str, Sequence[str]]) -> Edit:
+def edit_iptables(text: str, wanted: Mapping[str, Sequence[str]]) -> IptablesEdit:
     """Insert cloudvip's rules into the table ``filter`` of a text in the format of ``iptables-save``.
 
     In INPUT, the rules allow only peers, so they go above the first rule that drops or rejects anything. In FORWARD,
@@ -202,28 +202,28 @@ def edit_iptables(text: str, wanted: Mapping[str, Sequence[str]]) -> Edit:
     for chain, rules in wanted.items():
         text, more = _edit_chain(text, chain, rules)
         commands += more
-    return Edit(text, commands)
+    return IptablesEdit(text, commands)
 
 
-def _edit_chain(text: str, chain: str, rules: Sequence[str]) -> Edit:
+def _edit_chain(text: str, chain: str, rules: Sequence[str]) -> IptablesEdit:
     lines = text.splitlines(keepends=True)
     every, end = _filter(lines)
     if end is None:
-        return Edit(text, [])
+        return IptablesEdit(text, [])
     chains = {name: [rule for _number, rule in numbered] for name, numbered in every.items()}
-    own = [number for number, rule in every.get(chain, ()) if rule.mine]
-    others = [(number, rule) for number, rule in every.get(chain, ()) if not rule.mine]
+    own = [number for number, rule in every.get(chain, ()) if rule.own_id]
+    others = [(number, rule) for number, rule in every.get(chain, ()) if not rule.own_id]
     is_input = chain.upper().endswith("INPUT")
-    limit = next((number for number, rule in others if refuses(rule, chains, is_input)), len(lines))
-    mine = [rule.mine for _number, rule in every.get(chain, ()) if rule.mine]
-    if mine == [_iptables_rule(rule).mine for rule in rules] and all(number < limit for number in own):
-        return Edit(text, [])
+    limit = next((number for number, rule in others if blocks(rule, chains, is_input)), len(lines))
+    own_ids = [rule.own_id for _number, rule in every.get(chain, ()) if rule.own_id]
+    if own_ids == [_iptables_rule(rule).own_id for rule in rules] and all(number < limit for number in own):
+        return IptablesEdit(text, [])
     before = [number for number, _rule in others if number < limit]
-    place = limit if limit < len(lines) else before[-1] + 1 if before else end
+    position = limit if limit < len(lines) else before[-1] + 1 if before else end
     added = [f"-A {chain} {rule}\n" for rule in rules]
     kept = [(number, line) for number, line in enumerate(lines) if number not in own]
-    return Edit(
-        "".join([*(line for n, line in kept if n < place), *added, *(line for n, line in kept if n >= place)]),
+    return IptablesEdit(
+        "".join([*(line for n, line in kept if n < position), *added, *(line for n, line in kept if n >= position)]),
         [
             *(re.sub(r".*?-A", "-D", lines[number].strip(), count=1) for number in own),
             *(f"-I {chain} {number} {rule}" for number, rule in enumerate(rules, len(before) + 1)),
@@ -231,9 +231,9 @@ def _edit_chain(text: str, chain: str, rules: Sequence[str]) -> Edit:
     )
 
 
-def _filter(lines: Sequence[str]) -> Tuple[Dict[str, List[Tuple[int, Rule]]], Optional[int]]:
+def _filter(lines: Sequence[str]) -> Tuple[Dict[str, List[Tuple[int, FilterRule]]], Optional[int]]:
     """Parse the table ``filter``. Return each chain's rules with their line numbers, and the line number of COMMIT."""
-    rules: Dict[str, List[Tuple[int, Rule]]] = {}
+    rules: Dict[str, List[Tuple[int, FilterRule]]] = {}
     inside = False
     for number, line in enumerate(lines):
         if line.startswith("*"):
@@ -288,7 +288,7 @@ def edit_configuration(text: str, present: bool) -> str:
     return "\n".join(lines)
 
 
-def _nftables_rules(wanted: Wanted, family: str, hook: str) -> Dict[str, str]:
+def _nftables_rules(wanted: Openings, family: str, hook: str) -> Dict[str, str]:
     """Return cloudvip's rules for an input or forward chain, keyed by the comment that identifies each."""
     if hook == "forward" and wanted.forward and wanted.interfaces:
         names = "{ " + ", ".join(f'"{name}"' for name in wanted.interfaces) + " }"
@@ -313,19 +313,19 @@ def _nftables_rules(wanted: Wanted, family: str, hook: str) -> Dict[str, str]:
     }
 
 
-def _nftables_rule(rule: Mapping[str, Any]) -> Rule:
+def _nftables_rule(rule: Mapping[str, Any]) -> FilterRule:
     kinds = {kind: value for expression in rule["expr"] for kind, value in expression.items()}
     jump = kinds.get("jump") or kinds.get("goto")
     comment = rule.get("comment", "")
-    return Rule(
+    return FilterRule(
         target=_REFUSE if kinds.keys() & {"drop", "reject"} else jump["target"] if jump else None,
         conditional=bool(kinds.keys() - _HARMLESS),
-        mine=comment if comment.split(" ")[0] == MARK else None,
+        own_id=comment if comment.split(" ")[0] == MARK else None,
     )
 
 
 def plan_nftables(
-    ruleset: Iterable[Mapping[str, Any]], configured: Iterable[Tuple[str, str]], wanted: Wanted
+    ruleset: Iterable[Mapping[str, Any]], configured: Iterable[Tuple[str, str]], wanted: Openings
 ) -> NftablesPlan:
     """Plan cloudvip's rules for every input and forward filter chain in the tables that nftables.service loads.
 
@@ -337,7 +337,7 @@ def plan_nftables(
     :param ruleset: the output of ``nft --json list ruleset``
     """
     objects = list(ruleset)
-    rules: Dict[Tuple[str, str], Dict[str, List[Tuple[Mapping[str, Any], Rule]]]] = {}
+    rules: Dict[Tuple[str, str], Dict[str, List[Tuple[Mapping[str, Any], FilterRule]]]] = {}
     for rule in (entry["rule"] for entry in objects if "rule" in entry):
         table = rules.setdefault((rule["family"], rule["table"]), {})
         table.setdefault(rule["chain"], []).append((rule, _nftables_rule(rule)))
@@ -355,12 +355,12 @@ def plan_nftables(
             continue
         within = {other: [rule for _number, rule in entries] for other, entries in rules.get(where, {}).items()}
         here = within.get(chain["name"], [])
-        first = chain["hook"] == "input" or any(refuses(rule, within, False) for rule in here if not rule.mine)
+        first = chain["hook"] == "input" or any(blocks(rule, within, False) for rule in here if not rule.own_id)
         statements = [f'{name} {rule} comment "{comment}"' for comment, rule in new.items()]
         lines = [f"insert rule {s}" for s in reversed(statements)] if first else [f"add rule {s}" for s in statements]
         boot += [f"add table {' '.join(where)}", f"add chain {name}", *lines]
-        place = here[: len(new)] if first else [rule for rule in here if rule.mine]
-        if [rule.mine for rule in place] == list(new) and sum(bool(rule.mine) for rule in here) == len(new):
+        placed = here[: len(new)] if first else [rule for rule in here if rule.own_id]
+        if [rule.own_id for rule in placed] == list(new) and sum(bool(rule.own_id) for rule in here) == len(new):
             kept.add((*where, chain["name"]))
         else:
             added += lines
@@ -369,7 +369,7 @@ def plan_nftables(
         for where, entries in rules.items()
         for chain, numbered in entries.items()
         for rule, parsed in numbered
-        if parsed.mine and (*where, chain) not in kept
+        if parsed.own_id and (*where, chain) not in kept
     ]
     return NftablesPlan(
         commands="".join(f"{line}\n" for line in (*removed, *added)),

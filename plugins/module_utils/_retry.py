@@ -18,13 +18,13 @@ _FIRST_PAUSE = 1.0
 _LONGEST_PAUSE = 30.0
 
 
-class Patience:
+class RetryPolicy:
     """A retry policy with exponential back-off, jitter and a timeout.
 
     :param timeout: seconds after the first attempt; no attempt starts later
     :param clock: returns the monotonic time in seconds
     :param sleep: sleeps for the given seconds
-    :param chance: returns a random number from 0 to 1, for the jitter
+    :param jitter: returns a random number from 0 to 1
     """
 
     def __init__(
@@ -32,23 +32,23 @@ class Patience:
         timeout: float,
         clock: Callable[[], float] = time.monotonic,
         sleep: Callable[[float], None] = time.sleep,
-        chance: Callable[[], float] = random.random,
+        jitter: Callable[[], float] = random.random,
     ) -> None:
         self.timeout = timeout
         self.clock = clock
         self.sleep = sleep
-        self._chance = chance
+        self._jitter = jitter
 
     def _pauses(self) -> Iterator[float]:
         # Jitter: half of each pause is random, so that controllers that hit a rate limit together do not retry
         # together.
         pause = _FIRST_PAUSE
         while True:
-            yield pause * (0.5 + self._chance() / 2)
+            yield pause * (0.5 + self._jitter() / 2)
             pause = min(2 * pause, _LONGEST_PAUSE)
 
-    def call(self, function: Callable[[], T], worth_it: Callable[[CloudError], bool]) -> T:
-        """Call `function`, and retry while `worth_it` accepts its CloudError. Raises the last error at the timeout."""
+    def call(self, function: Callable[[], T], should_retry: Callable[[CloudError], bool]) -> T:
+        """Call `function`, and retry while `should_retry` accepts its CloudError. Raises the last error on timeout."""
         deadline = self.clock() + self.timeout
         pauses = self._pauses()
         while True:
@@ -56,11 +56,11 @@ class Patience:
             try:
                 return function()
             except CloudError as error:
-                if not worth_it(error) or self.clock() + pause > deadline:
+                if not should_retry(error) or self.clock() + pause > deadline:
                     raise
             self.sleep(pause)
 
-    def until(self, what: str, read: Callable[[], T], done: Callable[[T], bool]) -> T:
+    def poll(self, awaited: str, read: Callable[[], T], done: Callable[[T], bool]) -> T:
         """Poll `read` until `done` accepts its result, and return that result. Raises WaitError at the timeout."""
         deadline = self.clock() + self.timeout
         pauses = self._pauses()
@@ -70,5 +70,5 @@ class Patience:
             if done(value):
                 return value
             if self.clock() + pause > deadline:
-                raise WaitError(what, self.timeout)
+                raise WaitError(awaited, self.timeout)
             self.sleep(pause)

@@ -169,6 +169,6 @@ def _url(text: str, with_path: bool) -> str:
     return _URL.sub(replace, text)
 
 
-def without_lines(complaint: str) -> str:
+def without_lines(message: str) -> str:
     """Return a parser's error message about a credentials file, without the text that it quotes from the file."""
-    return re.sub(r"(alias |anchor |tag |tag handle |\[line +\d+\]: |line: \d+\n)['\"].*", rf"\1{HIDDEN}", complaint)
+    return re.sub(r"(alias |anchor |tag |tag handle |\[line +\d+\]: |line: \d+\n)['\"].*", rf"\1{HIDDEN}", message)

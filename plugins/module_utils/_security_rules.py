@@ -31,12 +31,12 @@ Ports = tuple[int, int] | None
 
 
 @dataclass(frozen=True)
-class Rule:
+class SecurityRule:
     """A security group rule. Comparisons ignore its description.
 
     :param protocol: `all` or a number
     :param peer: a network, SELF, or the ID of another group
-    :param more: (name, value) pairs of further cloud-specific fields that distinguish rules
+    :param extra_fields: (name, value) pairs of further cloud-specific fields that distinguish rules
     """
 
     direction: str
@@ -44,7 +44,7 @@ class Rule:
     peer: str
     ports: Ports = None
     description: str = field(default="", compare=False)
-    more: tuple[tuple[str, Any], ...] = ()
+    extra_fields: tuple[tuple[str, Any], ...] = ()
 
     def shown(self) -> dict[str, Any]:
         """Return the rule in the form of the option `rules`."""
@@ -54,34 +54,34 @@ class Rule:
             "peer": self.peer,
             "ports": port_range(self.ports),
             "description": self.description,
-            **dict(self.more),
+            **dict(self.extra_fields),
         }
 
 
 def parse(
-    params: Iterable[Mapping[str, Any]], most: int, make: Callable[[Rule], Rule] | None = None
-) -> tuple[Rule, ...]:
+    params: Iterable[Mapping[str, Any]], max_rules: int, normalise: Callable[[SecurityRule], SecurityRule] | None = None
+) -> tuple[SecurityRule, ...]:
     """Parse and validate the option `rules`. Raises PlanError with all problems.
 
-    :param most: the cloud's limit of rules per group
-    :param make: converts a rule into the form in which the cloud stores it
+    :param max_rules: the cloud's limit of rules per group
+    :param normalise: converts a rule into the form in which the cloud stores it
     """
-    rules: dict[Rule, int] = {}
+    rules: dict[SecurityRule, int] = {}
     problems: list[str] = []
     for index, param in enumerate(params):
         written, wrong = _parse(param)
-        rule = make(written) if make else written
+        rule = normalise(written) if normalise else written
         problems += [f"rules[{index}].{problem}" for problem in wrong]
         if not wrong and rules.setdefault(rule, index) != index:
             problems.append(f"rules[{index}]: expected once, rules[{rules[rule]}] is the same")
-    if len(rules) > most:
-        problems.append(f"rules: expected at most {most}, there are {len(rules)}")
+    if len(rules) > max_rules:
+        problems.append(f"rules: expected at most {max_rules}, there are {len(rules)}")
     if problems:
         raise PlanError(problems)
     return tuple(rules)
 
 
-def number(protocol: str) -> str:
+def protocol_number(protocol: str) -> str:
     """Return the number of a known protocol name, and any other value unchanged."""
     return _NUMBERS.get(protocol.lower(), protocol)
 
@@ -91,9 +91,9 @@ def port_range(ports: Ports) -> str | None:
     return None if ports is None else "-".join(str(port) for port in dict.fromkeys(ports))
 
 
-def _parse(param: Mapping[str, Any]) -> tuple[Rule, list[str]]:
+def _parse(param: Mapping[str, Any]) -> tuple[SecurityRule, list[str]]:
     problems = []
-    protocol = number(param["protocol"])
+    protocol = protocol_number(param["protocol"])
     if protocol != "all" and protocol not in _PROTOCOLS:
         expected = f"{', '.join(_NUMBERS)} or a protocol's number"
         problems.append(f"protocol = {param['protocol']!r}: expected {expected}")
@@ -106,7 +106,7 @@ def _parse(param: Mapping[str, Any]) -> tuple[Rule, list[str]]:
             problems.append(f"ports = {param['ports']!r}: expected a port or a range such as 5405-5412")
         if protocol not in _WITH_PORTS:
             problems.append(f"ports = {param['ports']!r}: expected none with the protocol {param['protocol']!r}")
-    return Rule(param["direction"], protocol, param["peer"], ports, param["description"] or ""), problems
+    return SecurityRule(param["direction"], protocol, param["peer"], ports, param["description"] or ""), problems
 
 
 def _is_network(text: str) -> bool:

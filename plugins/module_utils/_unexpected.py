@@ -19,8 +19,8 @@ from ._redaction import SECRET_NAME, redact, texts_in
 
 UNEXPECTED = "Unexpected"
 _COLLECTION = "ansible_collections/cloudvip/ha/"
-_MOST_CALLERS = 5
-_MOST_CHARACTERS = 1000
+_MAX_CALLERS = 5
+_MAX_CHARACTERS = 1000
 # ansible-test stops a module by raising one of these in AnsibleModule's constructor, and must be able to catch it.
 _RAISED_BY_ANSIBLE_TEST = ("AnsibleModuleCallError", "ImporterAnsibleModuleException")
 _HOW_TO_REPORT = (
@@ -35,14 +35,14 @@ def describe(error: BaseException, secrets: Iterable[str] = ()) -> str:
     *callers, innermost = traceback.extract_tb(error.__traceback__)
     own = [frame for frame in reversed(callers) if _COLLECTION in frame.filename]
     lines = [f"{UNEXPECTED} {_summary(error, known)} (in {_location(innermost)})"]
-    lines += [f"  called from {_location(frame)}" for frame in own[:_MOST_CALLERS]]
+    lines += [f"  called from {_location(frame)}" for frame in own[:_MAX_CALLERS]]
     if error.__cause__ is not None:
         lines.append(f"  caused by {_summary(error.__cause__, known)}")
     return "\n".join([*lines, _HOW_TO_REPORT])
 
 
 def _summary(error: BaseException, secrets: Iterable[str]) -> str:
-    message = " ".join(redact(str(error), secrets).split())[:_MOST_CHARACTERS]
+    message = " ".join(redact(str(error), secrets).split())[:_MAX_CHARACTERS]
     return f"{type(error).__name__}: {message}" if message else type(error).__name__
 
 

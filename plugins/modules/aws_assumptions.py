@@ -46,7 +46,7 @@ move_ms:
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils._aws import assumptions, session
-from ..module_utils._cloud_errors import reported
+from ..module_utils._cloud_errors import fail_on_error
 from ..module_utils._unexpected import run_module
 
 
@@ -57,10 +57,10 @@ def main() -> None:
     }
     module = AnsibleModule(argument_spec=session.argument_spec(**options), supports_check_mode=True)
     params = module.params
-    with reported(module):
+    with fail_on_error(module):
         if len(params["interfaces"]) != 2:
             module.fail_json(msg="interfaces: expected the network interfaces of two nodes")
-        trial = assumptions.Trial(session.Aws(params), params["interfaces"], params["address"])
+        trial = assumptions.AssumptionProbe(session.AwsSession(params), params["interfaces"], params["address"])
         if not module.check_mode:
             trial.run()
         module.exit_json(changed=False, facts=trial.facts, move_ms=trial.move_ms)

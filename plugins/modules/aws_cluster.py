@@ -36,20 +36,20 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils._aws import session
 from ..module_utils._aws.provider import AwsProvider
-from ..module_utils._cloud.cluster import Cluster
-from ..module_utils._cloud.provider import OPTIONS, carry_out
-from ..module_utils._cloud_errors import reported
+from ..module_utils._cloud.cluster import ClusterSpec
+from ..module_utils._cloud.provider import OPTIONS, run_step
+from ..module_utils._cloud_errors import fail_on_error
 from ..module_utils._unexpected import run_module
 
 
 def main() -> None:
     module = AnsibleModule(argument_spec=session.argument_spec(**OPTIONS), supports_check_mode=True)
-    with reported(module):
-        cluster = Cluster.of(module.params["cluster"])
-        vnics = (vnic for _node, fact in module.params["cluster"]["nodes"] for vnic in fact["vnics"])
-        files = {vnic["vnic_id"]: vnic.get("address_files", {}) for vnic in vnics}
-        provider = AwsProvider(session.Aws(module.params), cluster, files)
-        result = carry_out(cluster, provider, module.params["step"], module.check_mode)
+    with fail_on_error(module):
+        cluster = ClusterSpec.of(module.params["cluster"])
+        interfaces = (interface for _node, fact in module.params["cluster"]["nodes"] for interface in fact["vnics"])
+        files = {interface["vnic_id"]: interface.get("address_files", {}) for interface in interfaces}
+        provider = AwsProvider(session.AwsSession(module.params), cluster, files)
+        result = run_step(cluster, provider, module.params["step"], module.check_mode)
         for warning in provider.warnings:
             module.warn(warning)
         module.exit_json(**result)

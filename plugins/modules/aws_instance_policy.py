@@ -70,15 +70,15 @@ def main() -> None:
     )
     params = module.params
 
-    def plan(aws: session.Aws) -> Plan:
+    def plan(aws: session.AwsSession) -> Plan:
         name, ids = params["name"], params["instances"]
         instances = by_id(aws.instances({"instance-id": ids}), "Instance")
         session.require(ids, instances)
         nodes = ids if params["state"] == "present" else []
-        request = policy.Request(name, params["cluster"], nodes, params["statements"])
+        request = policy.InlinePolicyRequest(name, params["cluster"], nodes, params["statements"])
         planned = policy.plan_policy(aws, request, policy.read(aws, name, ids))
         for key, found in instances.items() if params["stoppable"] else ():
-            for obstacle in stops.Reader(aws).obstacles(found):
+            for obstacle in stops.StopChecker(aws).obstacles(found):
                 planned.problems.append(f"{key}: expected an instance that fencing can stop; this one {obstacle}")
         return planned
 

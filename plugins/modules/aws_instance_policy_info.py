@@ -35,7 +35,7 @@ policies:
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils._aws import policy, session
-from ..module_utils._cloud_errors import reported
+from ..module_utils._cloud_errors import fail_on_error
 from ..module_utils._unexpected import run_module
 
 
@@ -46,11 +46,11 @@ def main() -> None:
     }
     module = AnsibleModule(argument_spec=session.argument_spec(**options), supports_check_mode=True)
     params = module.params
-    with reported(module):
-        aws, ids = session.Aws(params), params["instances"]
+    with fail_on_error(module):
+        aws, ids = session.AwsSession(params), params["instances"]
         session.require(ids, (each["InstanceId"] for each in aws.instances({"instance-id": ids})))
-        seen = policy.read(aws, params["name"], ids)
-        module.exit_json(changed=False, profiles=seen.profiles, policies=seen.policies)
+        snapshot = policy.read(aws, params["name"], ids)
+        module.exit_json(changed=False, profiles=snapshot.profiles, policies=snapshot.policies)
 
 
 if __name__ == "__main__":

@@ -81,23 +81,25 @@ from typing import Any
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils._aws import session, steps
-from ..module_utils._aws.security_group import SecurityGroups, parse_rules
-from ..module_utils._cloud.security_group import Request
+from ..module_utils._aws.security_group import AwsSecurityGroups, parse_rules
+from ..module_utils._cloud.security_group import SecurityGroupRequest
 from ..module_utils._cloud.steps import Plan
 from ..module_utils._peers import SELF
 from ..module_utils._security_rules import OPTIONS
 from ..module_utils._unexpected import run_module
 
 
-def plan(aws: session.Aws, params: Mapping[str, Any]) -> Plan:
+def plan(aws: session.AwsSession, params: Mapping[str, Any]) -> Plan:
     """Plan the changes to the security group. An existing group that this cluster did not create is never changed."""
     name, cluster, members = params["name"], params["cluster"], params["interfaces"]
     is_wanted = params["state"] == "present"
-    groups, planned = SecurityGroups.around(aws, name, members), Plan()
+    groups, planned = AwsSecurityGroups.for_interfaces(aws, name, members), Plan()
     mark = groups.group and groups.group.mark
     if not groups.group or (mark and mark.is_made and mark.cluster == cluster):
         rules = parse_rules(params["rules"]) if is_wanted else ()
-        planned = groups.plan(Request(name, cluster, is_wanted, rules, members, lambda r: r.peer == SELF, evicts=True))
+        planned = groups.plan(
+            SecurityGroupRequest(name, cluster, is_wanted, rules, members, lambda r: r.peer == SELF, evicts=True)
+        )
     elif is_wanted:
         planned.problems.append(f"The security group {name}: expected the tag cloudvip-cluster={cluster}")
     planned.result = {"security_group": groups.describe()}

@@ -41,7 +41,7 @@ security_group:
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils._aws import security_group, session
-from ..module_utils._cloud_errors import reported
+from ..module_utils._cloud_errors import fail_on_error
 from ..module_utils._unexpected import run_module
 
 
@@ -52,8 +52,10 @@ def main() -> None:
     }
     module = AnsibleModule(argument_spec=session.argument_spec(**options), supports_check_mode=True)
     params = module.params
-    with reported(module):
-        groups = security_group.SecurityGroups.around(session.Aws(params), params["name"], params["interfaces"])
+    with fail_on_error(module):
+        groups = security_group.AwsSecurityGroups.for_interfaces(
+            session.AwsSession(params), params["name"], params["interfaces"]
+        )
         module.exit_json(changed=False, security_group=groups.describe())
 
 

@@ -128,7 +128,7 @@ leftovers:
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils._aws import session, steps, vpc
-from ..module_utils._aws.request import Request
+from ..module_utils._aws.request import AwsVipsRequest
 from ..module_utils._aws.vips import plan_vips
 from ..module_utils._cloud.steps import Plan
 from ..module_utils._unexpected import run_module
@@ -160,8 +160,8 @@ def main() -> None:
         supports_check_mode=True,
     )
 
-    def plan(aws: session.Aws) -> Plan:
-        request = Request.of(module.params)
+    def plan(aws: session.AwsSession) -> Plan:
+        request = AwsVipsRequest.of(module.params)
         return plan_vips(aws, request, vpc.read(aws, request.interfaces))
 
     steps.run(module, plan)

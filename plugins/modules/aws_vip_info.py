@@ -41,7 +41,7 @@ vips:
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils._aws import session, vips, vpc
-from ..module_utils._cloud_errors import reported
+from ..module_utils._cloud_errors import fail_on_error
 from ..module_utils._unexpected import run_module
 
 
@@ -52,9 +52,9 @@ def main() -> None:
     }
     module = AnsibleModule(argument_spec=session.argument_spec(**options), supports_check_mode=True)
     params = module.params
-    with reported(module):
-        seen = vpc.read(session.Aws(params), params["interfaces"])
-        module.exit_json(changed=False, vips=vips.describe(params["cluster"], seen))
+    with fail_on_error(module):
+        snapshot = vpc.read(session.AwsSession(params), params["interfaces"])
+        module.exit_json(changed=False, vips=vips.describe(params["cluster"], snapshot))
 
 
 if __name__ == "__main__":

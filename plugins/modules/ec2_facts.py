@@ -39,7 +39,7 @@ from typing import Any, Callable, Dict, List
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils import _host, _vnics
+from ..module_utils import _host, _instance_metadata
 from ..module_utils._unexpected import run_module
 
 _MACS = "network/interfaces/macs/"
@@ -79,15 +79,15 @@ def gather(get: Callable[[str], str], host: _host.Host, root: Path = Path("/")) 
     macs = [mac for mac in macs if "local-ipv4s" in get(f"{_MACS}{mac}/").split()]
     primary = get("mac")
     if primary not in macs:
-        raise _vnics.MetadataError(
+        raise _instance_metadata.MetadataError(
             f"metadata service: {_MACS}{primary}/ has no local-ipv4s: expected an IPv4 address on the primary interface"
         )
     # Device numbers start at 0 on each network card, so they alone do not identify the primary interface.
     macs.sort(key=lambda mac: (mac != primary, int(get(f"{_MACS}{mac}/device-number"))))
-    vnics = []
+    interfaces = []
     for mac in macs:
         subnet = IPv4Network(get(f"{_MACS}{mac}/subnet-ipv4-cidr-block"))
-        vnics.append(
+        interfaces.append(
             {
                 "vnicId": get(f"{_MACS}{mac}/interface-id"),
                 "macAddr": mac,
@@ -102,15 +102,18 @@ def gather(get: Callable[[str], str], host: _host.Host, root: Path = Path("/")) 
         "regionInfo": {"regionIdentifier": get("placement/region"), "realmDomainComponent": get("services/domain")},
         "availabilityDomain": get("placement/availability-zone"),
     }
-    fact, files = _vnics.facts(instance, vnics, get(f"{_MACS}{macs[0]}/owner-id"), host), address_files(root)
-    for vnic in fact["vnics"]:
-        up = host.addresses.get(vnic["interface"], ())
-        vnic["address_files"] = {
+    fact, files = (
+        _instance_metadata.facts(instance, interfaces, get(f"{_MACS}{macs[0]}/owner-id"), host),
+        address_files(root),
+    )
+    for interface in fact["vnics"]:
+        up = host.addresses.get(interface["interface"], ())
+        interface["address_files"] = {
             # cloudvip may already have masked the file of amazon-ec2-net-utils under /run. So that file counts only
             # if the address is on the interface now.
             str(address): [path for path in paths if path.startswith("/etc/") or str(address) in up]
             for address, paths in files.items()
-            if address in IPv4Network(vnic["subnet_cidr"]) and str(address) != vnic["private_ip"]
+            if address in IPv4Network(interface["subnet_cidr"]) and str(address) != interface["private_ip"]
         }
     return fact
 
@@ -120,10 +123,12 @@ def main() -> None:
     module = AnsibleModule(argument_spec=options, supports_check_mode=True)
     url = module.params["metadata_url"]
     try:
-        token = _vnics.Metadata(url, headers={"X-aws-ec2-metadata-token-ttl-seconds": "300"}).get("api/token", "PUT")
-        service = _vnics.Metadata(url, headers={"X-aws-ec2-metadata-token": token})
+        token = _instance_metadata.MetadataClient(url, headers={"X-aws-ec2-metadata-token-ttl-seconds": "300"}).get(
+            "api/token", "PUT"
+        )
+        service = _instance_metadata.MetadataClient(url, headers={"X-aws-ec2-metadata-token": token})
         fact = gather(lambda path: service.get(f"meta-data/{path}").strip(), _host.read_host())
-    except (_vnics.MetadataError, _host.NodeError) as error:
+    except (_instance_metadata.MetadataError, _host.NodeError) as error:
         module.fail_json(msg=str(error))
     except (ValueError, IndexError) as error:
         module.fail_json(msg=f"metadata service: the answer is not understood: {error}")

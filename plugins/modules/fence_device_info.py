@@ -54,7 +54,7 @@ from ansible.module_utils.basic import AnsibleModule
 from ..module_utils._record.disk import content, local
 from ..module_utils._unexpected import run_module
 
-IN_FORCE = "/etc/cloudvip/fence-devices.json"
+DEVICES_FILE = "/etc/cloudvip/fence-devices.json"
 _SECONDS = 30
 # Run fence agents in a minimal environment, as Pacemaker does: without proxy variables, for example. Most agents are
 # Python programs, so suppress the warnings that would precede their output.
@@ -87,7 +87,7 @@ def is_off_by_default(name: str, metadata: str) -> bool:
     return 'type="boolean"' in content[1] and not re.search('default="(1|yes|on|true)"', content[1], re.IGNORECASE)
 
 
-def ask(device: Mapping[str, Any]) -> Dict[str, Any]:
+def query(device: Mapping[str, Any]) -> Dict[str, Any]:
     """Check a fence device's agent and options, query its power status, and return its entry in `answers`."""
     agent = program(device)
     answer: Dict[str, Any] = {"missing": "", "options": [], "unknown": [], "power": "", "said": ""}
@@ -101,17 +101,17 @@ def ask(device: Mapping[str, Any]) -> Dict[str, Any]:
         return {**answer, "options": names, "unknown": unknown}
     left_out = [name for name in device.get("switched_off", ()) if is_off_by_default(name.replace("-", "_"), metadata)]
     options = {name: value for name, value in device["options"].items() if name not in left_out}
-    status, said = run(agent, {**options, "action": "status"})
-    power = "on" if status == 0 else "off" if status == 2 and "status: off" in said.lower() else "unknown"
+    status, output = run(agent, {**options, "action": "status"})
+    power = "on" if status == 0 else "off" if status == 2 and "status: off" in output.lower() else "unknown"
     for secret in device["secrets"]:
-        said = said.replace(secret, "…")
-    return {**answer, "power": power, "said": " ".join(said.split())[-500:]}
+        output = output.replace(secret, "…")
+    return {**answer, "power": power, "said": " ".join(output.split())[-500:]}
 
 
-def is_in_force(devices: Mapping[str, Any]) -> bool:
+def is_installed(devices: Mapping[str, Any]) -> bool:
     """Return whether the node's fence-devices.json already contains exactly these devices."""
     try:
-        return bool(json.loads(content(local(IN_FORCE)).decode()) == devices)
+        return bool(json.loads(content(local(DEVICES_FILE)).decode()) == devices)
     except ValueError:
         return False
 
@@ -126,10 +126,10 @@ def main() -> None:
     )
     devices, nodes = json.loads(module.params["devices"]), module.params["nodes"]
     try:
-        if is_in_force(devices):
+        if is_installed(devices):
             nodes = [node for node in nodes if not os.access(program(devices[node]), os.X_OK)]
         with ThreadPoolExecutor(max_workers=16) as pool:
-            answers = dict(zip(nodes, pool.map(ask, (devices[node] for node in nodes))))
+            answers = dict(zip(nodes, pool.map(query, (devices[node] for node in nodes))))
     except OSError as error:
         module.fail_json(msg=f"{error.filename}: {error.strerror}")
     module.exit_json(changed=False, answers=answers)

@@ -155,7 +155,7 @@ def current(path: Path) -> Optional[File]:
     return File(path.read_text(encoding="utf-8", errors="replace"), stat.S_IMODE(path.stat().st_mode))
 
 
-def strangers(directory: Path, wanted: Set[Path]) -> List[Path]:
+def unexpected_files(directory: Path, wanted: Set[Path]) -> List[Path]:
     """Return the files and links below a directory that are not in `wanted`, except those in __pycache__."""
     return sorted(
         path
@@ -222,7 +222,7 @@ def _program_summary(parts: Dict[str, str]) -> str:
     return f"Python program of {sources} source files, checksum {checksum}\n" if parts else ""
 
 
-class Module(AnsibleModule):
+class QuietModule(AnsibleModule):
     """An AnsibleModule that keeps the contents of files out of the node's journal and out of its results."""
 
     def log(self, msg: str, log_args: Optional[Dict[str, str]] = None) -> None:
@@ -237,11 +237,11 @@ class Module(AnsibleModule):
         super().fail_json(msg=msg, **{**result, "invocation": {"module_args": {}}})
 
 
-def _note(record: Record, role: str, trees: Iterable[str], files: Dict[Path, bytes]) -> None:
+def _add_to_record(record: Record, role: str, trees: Iterable[str], files: Dict[Path, bytes]) -> None:
     for tree in trees:
-        record.note_tree(role, Path(tree))
+        record.add_tree(role, Path(tree))
     for path, data in files.items():
-        record.note_file(role, path, data)
+        record.add_file(role, path, data)
     record.save()
 
 
@@ -254,7 +254,9 @@ def _apply(module: AnsibleModule) -> Tuple[List[Path], List[Dict[str, str]]]:
     }
     record = Record(module.check_mode) if module.params["record"] else None
     written = [path for path, file in wanted.items() if current(path) != file]
-    stale = {path: Path(top) for top in module.params["exact"] for path in strangers(Path(top), {*wanted, *programs})}
+    stale = {
+        path: Path(top) for top in module.params["exact"] for path in unexpected_files(Path(top), {*wanted, *programs})
+    }
     absent = [p for p in map(Path, module.params["absent"]) if os.path.lexists(p) and (not record or record.owns(p))]
     hidden = {Path(entry["path"]): entry["hidden_keys"] for entry in module.params["files"]}
     diff = [_file_diff(p, current(p), wanted.get(p), hidden.get(p)) for p in (*written, *stale, *absent)]
@@ -269,20 +271,20 @@ def _apply(module: AnsibleModule) -> Tuple[List[Path], List[Dict[str, str]]]:
         data = {path: pack(path, programs[path]) for path in built}
         data.update({path: file.text.encode() for path, file in wanted.items()})
         if record:
-            _note(record, module.params["record"], module.params["exact"], data)
+            _add_to_record(record, module.params["record"], module.params["exact"], data)
         for path in (*built, *written):
             write(path, data[path], wanted[path].mode if path in wanted else _PROGRAM_MODE)
         for path, top in stale.items():
             remove(path, top)
         for path in absent:
-            (record.give_back if record else Path.unlink)(path)
+            (record.restore if record else Path.unlink)(path)
         if record:
             record.save()
     return [*built, *written, *stale, *absent], diff
 
 
 def main() -> None:
-    module = Module(
+    module = QuietModule(
         argument_spec={
             "files": {
                 "type": "list",

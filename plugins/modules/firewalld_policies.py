@@ -80,9 +80,9 @@ from ..module_utils._unexpected import run_module
 # Query firewalld over D-Bus with busctl, because firewall-cmd takes a second to start even on an idle machine.
 _CALL = ("busctl", "call", "org.fedoraproject.FirewallD1")
 _PATH = "/org/fedoraproject/FirewallD1"
-_ABOUT = "org.fedoraproject.FirewallD1"
+_INTERFACE = "org.fedoraproject.FirewallD1"
 # Seconds to wait for firewalld to load its rules, which happens only after its service has started.
-_PATIENCE = 60.0
+_START_TIMEOUT = 60.0
 # Before version 2, a reload deletes all iptables rules, even those of other programs.
 _SPARES_IPTABLES = 2
 
@@ -100,43 +100,45 @@ class Firewalld:
             self._module.fail_json(msg=f"{' '.join(argv)}: {(errors or output).strip()}")
         return "" if code else str(output)
 
-    def ask(self, about: str, *words: str, check: bool = True) -> str:
-        """Call a D-Bus method of firewalld and return busctl's output. `about` is the suffix of the D-Bus interface."""
-        return self.run(*_CALL, _PATH, _ABOUT + about, *words, check=check)
+    def call(self, interface: str, *words: str, check: bool = True) -> str:
+        """Call a D-Bus method of firewalld and return busctl's output. `interface` is the end of its interface name."""
+        return self.run(*_CALL, _PATH, _INTERFACE + interface, *words, check=check)
 
-    def in_force(self, names: List[str]) -> Dict[str, Optional[List[str]]]:
+    def loaded_rules(self, names: List[str]) -> Dict[str, Optional[List[str]]]:
         """Return the loaded rich rules of each named policy, or None for a policy that is not loaded."""
-        deadline = time.monotonic() + _PATIENCE
-        while not self.ask(".policy", "getPolicies", check=time.monotonic() > deadline):
+        deadline = time.monotonic() + _START_TIMEOUT
+        while not self.call(".policy", "getPolicies", check=time.monotonic() > deadline):
             time.sleep(0.5)
-        there = firewalld.texts(self.ask(".policy", "getPolicies"))
+        existing = firewalld.quoted_strings(self.call(".policy", "getPolicies"))
         return {
-            name: firewalld.rules(self.ask(".policy", "getPolicySettings", "s", name)) if name in there else None
+            name: firewalld.rules(self.call(".policy", "getPolicySettings", "s", name)) if name in existing else None
             for name in names
         }
 
     def zones(self) -> firewalld.Zones:
         """Return the interfaces of each active zone, and the default zone."""
-        (default,) = firewalld.texts(self.ask("", "getDefaultZone"))
-        return firewalld.Zones(firewalld.zones(self.ask(".zone", "getActiveZones")), default)
+        (default,) = firewalld.quoted_strings(self.call("", "getDefaultZone"))
+        return firewalld.Zones(firewalld.zones(self.call(".zone", "getActiveZones")), default)
 
     def forwards(self, zone: str) -> bool:
         """Return whether a zone's runtime settings allow forwarding between its interfaces."""
-        return '"forward" b true' in self.ask(".zone", "getZoneSettings2", "s", zone)
+        return '"forward" b true' in self.call(".zone", "getZoneSettings2", "s", zone)
 
     def always_forwards(self, zone: str) -> bool:
         """Return whether a zone's permanent settings allow forwarding between its interfaces."""
-        (path,) = firewalld.texts(self.run(*_CALL, f"{_PATH}/config", f"{_ABOUT}.config", "getZoneByName", "s", zone))
-        return '"forward" b true' in self.run(*_CALL, path, f"{_ABOUT}.config.zone", "getSettings2")
+        (path,) = firewalld.quoted_strings(
+            self.run(*_CALL, f"{_PATH}/config", f"{_INTERFACE}.config", "getZoneByName", "s", zone)
+        )
+        return '"forward" b true' in self.run(*_CALL, path, f"{_INTERFACE}.config.zone", "getSettings2")
 
     def ingress(self, policy: str) -> List[str]:
         """Return the ingress zones of a loaded policy."""
-        return sorted(firewalld.listed(self.ask(".policy", "getPolicySettings", "s", policy), "ingress_zones"))
+        return sorted(firewalld.list_setting(self.call(".policy", "getPolicySettings", "s", policy), "ingress_zones"))
 
-    def lost(self) -> List[str]:
+    def lost_by_reload(self) -> List[str]:
         """Return the runtime settings and the foreign iptables rules that a reload of firewalld would discard."""
         zones = [self.run("firewall-cmd", *kind, "--list-all-zones") for kind in ((), ("--permanent",))]
-        found = firewalld.lost(*zones)
+        found = firewalld.runtime_only(*zones)
         if int(self.run("firewall-cmd", "--version").partition(".")[0]) < _SPARES_IPTABLES:
             saved = self.run("iptables-save", check=False) if self._module.get_bin_path("iptables-save") else ""
             count = sum(line.startswith("-A") for line in saved.splitlines())
@@ -144,15 +146,15 @@ class Firewalld:
                 found.append(f"{count} rules that others, such as Docker or podman, have made with iptables")
         return found
 
-    def is_as_saved(self, removed: List[str]) -> bool:
+    def runtime_is_permanent(self, removed: List[str]) -> bool:
         """Return whether runtime and permanent settings match, so that a reload only unloads `removed` policies."""
         zones = [self.run("firewall-cmd", *kind, "--list-all-zones") for kind in ((), ("--permanent",))]
         policies = [self.run("firewall-cmd", "--list-all-policies"), self._saved_policies(removed)]
         for running, saved in (zones, policies):
-            if firewalld.lost(running, saved, removed) or firewalld.lost(saved, running, removed):
+            if firewalld.runtime_only(running, saved, removed) or firewalld.runtime_only(saved, running, removed):
                 return False
         direct = {self.run("firewall-cmd", *kind, "--direct", "--get-all-rules") for kind in ((), ("--permanent",))}
-        return len(direct) == 1 and not self.lost()
+        return len(direct) == 1 and not self.lost_by_reload()
 
     def _saved_policies(self, removed: List[str]) -> str:
         # firewalld notices a deleted file seconds later, and --list-all-policies fails if that happens while it runs.
@@ -181,21 +183,25 @@ def main() -> None:
     node = Firewalld(module)
     texts = module.params["policies"]
     try:
-        wanted = {name: firewalld.read(text) if text else firewalld.Policy((), True) for name, text in texts.items()}
+        wanted = {
+            name: firewalld.read(text) if text else firewalld.FirewalldPolicy((), True) for name, text in texts.items()
+        }
     except ValueError as error:
         module.fail_json(msg=f"policies: {error}")
-    in_force = node.in_force([*wanted, firewalld.STAND_IN])
+    rules_by_policy = node.loaded_rules([*wanted, firewalld.FALLBACK_POLICY])
     # Only a reload changes a policy's ingress zones atomically. So treat a policy with other zones as not loaded, and
     # remove its rules.
-    loaded = [name for name, policy in wanted.items() if policy.rules and in_force[name] is not None]
+    loaded = [name for name, policy in wanted.items() if policy.rules and rules_by_policy[name] is not None]
     moved = [name for name in loaded if not wanted[name].to_host and node.ingress(name) != sorted(wanted[name].ingress)]
-    commands, unknown = firewalld.plan({**wanted, **dict.fromkeys(moved, firewalld.Policy((), False))}, in_force)
+    commands, unknown = firewalld.plan(
+        {**wanted, **dict.fromkeys(moved, firewalld.FirewalldPolicy((), False))}, rules_by_policy
+    )
     unknown += moved
     closed: List[str] = []
     interfaces = module.params["interfaces"]
     if interfaces:
         where = node.zones()
-        opening, zone = firewalld.bind(interfaces, where), firewalld.common(interfaces, where)
+        opening, zone = firewalld.bind(interfaces, where), firewalld.common_zone(interfaces, where)
         closed = [] if zone and node.always_forwards(zone) else firewalld.zones_of(interfaces, where)
         if zone and (unknown or not closed):
             opening += [] if node.forwards(zone) else [[f"--zone={zone}", "--add-forward"]]
@@ -203,7 +209,7 @@ def main() -> None:
         # Open the zone first, so that forwarding continues when a policy loses its rule.
         commands = opening + commands
     if unknown:
-        lost = node.lost()
+        lost = node.lost_by_reload()
         if lost:
             module.fail_json(msg=_REFUSAL.format("\n- ".join(lost)))
         # The reload loads all rules from the policy files, so only the permanent changes are still needed.
@@ -212,9 +218,11 @@ def main() -> None:
         for command in commands:
             node.run("firewall-cmd", *command)
     empty = [
-        name for name, text in texts.items() if module.params["unload"] and not text and in_force[name] is not None
+        name
+        for name, text in texts.items()
+        if module.params["unload"] and not text and rules_by_policy[name] is not None
     ]
-    if empty and node.is_as_saved(empty):
+    if empty and node.runtime_is_permanent(empty):
         empty, commands = [], [*commands, ["--reload"]]
         if not module.check_mode:
             node.run("firewall-cmd", "--reload")

@@ -67,10 +67,10 @@ def busy_resources(cib: ET.Element, node: str) -> Iterator[Dict[str, str]]:
             own = cib.find(f"configuration//primitive[@id='{name}']/operations/op[@name='{operation}'][@timeout]")
             timeout = own.get("timeout") if own is not None else default.get("value") if default is not None else None
             if operation in _OPERATIONS:
-                yield {"name": _called(name), "operation": operation, "timeout": timeout or _DEFAULT_TIMEOUT}
+                yield {"name": _inventory_name(name), "operation": operation, "timeout": timeout or _DEFAULT_TIMEOUT}
 
 
-def _called(resource: str) -> str:
+def _inventory_name(resource: str) -> str:
     """Return the inventory's name for a resource."""
     found = re.fullmatch(r"cloudvip(\.service\.|-)(.+)", resource)
     if not found:

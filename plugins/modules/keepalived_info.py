@@ -102,7 +102,7 @@ def served(conf: str) -> List[str]:
     return [f"{name}: {', '.join(addresses)}" if addresses else name for name, addresses in found.items()]
 
 
-def work(shown: str, is_configured: bool) -> str:
+def activity(shown: str, is_configured: bool) -> str:
     """Return "runs", "starts at boot" or "" for keepalived, from ``systemctl show``. Raises ValueError."""
     state = dict(line.split("=", 1) for line in shown.splitlines() if "=" in line)
     if not state.keys() >= {"ActiveState", "UnitFileState"}:
@@ -124,7 +124,7 @@ def main() -> None:
     is_configured = any(statements(module.params["conf"], set()))
     is_lost = not is_configured and os.path.exists(module.params["consumer"])
     try:
-        at_work = "" if is_lost else work(shown, is_configured)
+        at_work = "" if is_lost else activity(shown, is_configured)
     except ValueError as error:
         module.fail_json(msg=str(error))
     module.exit_json(changed=False, work=at_work, serves=served(module.params["conf"]))

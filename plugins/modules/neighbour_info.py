@@ -67,14 +67,16 @@ def main() -> None:
         supports_check_mode=True,
     )
     try:
-        places = _l2.places(module.params["addresses"], interfaces=module.params["interfaces"])
+        targets = _l2.probe_targets(module.params["addresses"], interfaces=module.params["interfaces"])
     except _host.NodeError as error:
         module.fail_json(msg=str(error))
         return
-    heard = _neighbours.ask([_neighbours.Question(*place) for place in places], module.params["seconds"])
+    replies = _neighbours.find_owners(
+        [_neighbours.AddressProbe(*target) for target in targets], module.params["seconds"]
+    )
     expected = {mac.lower() for mac in module.params["expected"]}
-    strangers = {address: sorted(found.answering - expected) for address, found in heard.items()}
-    module.exit_json(changed=False, strangers={address: macs for address, macs in strangers.items() if macs})
+    foreign = {address: sorted(found.answering - expected) for address, found in replies.items()}
+    module.exit_json(changed=False, strangers={address: macs for address, macs in foreign.items() if macs})
 
 
 if __name__ == "__main__":

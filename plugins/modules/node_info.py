@@ -233,7 +233,7 @@ def main() -> None:
         supports_check_mode=True,
     )
 
-    def ask(program: str, *arguments: str) -> str:
+    def output_of(program: str, *arguments: str) -> str:
         path = module.get_bin_path(program)
         if path is None:
             return ""
@@ -244,14 +244,16 @@ def main() -> None:
     manager = module.params["package_manager"]
     has_apt = manager == "apt" or (manager == "auto" and bool(module.get_bin_path("apt-get")))
     if has_apt:
-        packages = debian_packages(ask("dpkg-query", "--show", "--showformat=${Package} ${Status}\n"), APT)
+        packages = debian_packages(output_of("dpkg-query", "--show", "--showformat=${Package} ${Status}\n"), APT)
     elif manager:
-        packages = ask("rpm", "--query", "--all", "--nodigest", "--nosignature", "--queryformat=%{NAME}\n").split()
+        packages = output_of(
+            "rpm", "--query", "--all", "--nodigest", "--nosignature", "--queryformat=%{NAME}\n"
+        ).split()
     units = module.params["units"]
-    shown = ask("systemctl", "show", "--property=ActiveState,UnitFileState", "--", *units) if units else ""
+    shown = output_of("systemctl", "show", "--property=ActiveState,UnitFileState", "--", *units) if units else ""
     settings = module.params["settings"]
     names = [setting.partition("=")[0].strip() for setting in settings]
-    in_force = ask("sysctl", "--ignore", "--", *names) if names else ""
+    sysctl_output = output_of("sysctl", "--ignore", "--", *names) if names else ""
     module.exit_json(
         changed=False,
         packages=packages,
@@ -261,7 +263,7 @@ def main() -> None:
         stopped=units_in({"ActiveState": "inactive", "UnitFileState": "disabled"}, units, shown),
         states={unit: found["ActiveState"] for unit, found in zip(units, paragraphs(shown, "=")) if found},
         files=texts(module.params["files"]),
-        in_force=set(settings) <= set(in_force.splitlines()),
+        in_force=set(settings) <= set(sysctl_output.splitlines()),
         checksums={path: checksum(Path(path)) for path in module.params["checksums"]},
         leftovers=leftovers(module.params["unwanted"]),
         programs={path: installed(Path(path), python) for path, python in module.params["programs"].items()},

@@ -51,10 +51,10 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._cloud_errors import reported
+from ..module_utils._cloud_errors import fail_on_error
 from ..module_utils._oci import session
-from ..module_utils._oci.network import Network
-from ..module_utils._oci.records import RESERVED, Create, PrivateIp
+from ..module_utils._oci.network import NetworkApi
+from ..module_utils._oci.records import RESERVED, NewPrivateIp, PrivateIpRecord
 from ..module_utils._unexpected import run_module
 
 _NAME = "cloudvip-assumptions"
@@ -62,7 +62,7 @@ _NAME = "cloudvip-assumptions"
 _MOVES = 6
 
 
-def attempt(network: Network, made: PrivateIp, vnic_ids: list[str]) -> dict[str, Any]:
+def attempt(network: NetworkApi, made: PrivateIpRecord, vnic_ids: list[str]) -> dict[str, Any]:
     """Move an unassigned private IP between two VNICs. Return which assumptions held, and each move's duration."""
     facts = {"a reserved private IP needs no VNIC": made.vnic_id is None and made.lifetime == RESERVED}
     network.update_private_ip(made, {"vnic_id": vnic_ids[0]})
@@ -91,7 +91,7 @@ def attempt(network: Network, made: PrivateIp, vnic_ids: list[str]) -> dict[str,
     return {"facts": facts, "move_ms": times}
 
 
-def main(connect: Callable[[AnsibleModule], session.Cloud] = session.connect) -> None:
+def main(connect: Callable[[AnsibleModule], session.OciSession] = session.connect) -> None:
     module = AnsibleModule(
         argument_spec=session.argument_spec(
             vnic_ids={"type": "list", "elements": "str", "required": True},
@@ -104,11 +104,11 @@ def main(connect: Callable[[AnsibleModule], session.Cloud] = session.connect) ->
         module.fail_json(msg=f"vnic_ids = {vnic_ids!r}: expected two VNICs")
     if module.check_mode:
         module.exit_json(changed=True)
-    with reported(module):
+    with fail_on_error(module):
         network = connect(module).network
         subnet_id = network.vnic(vnic_ids[0]).subnet_id
         # OCI rejects an address that is in use, so the test cannot disturb an existing private IP.
-        made = network.create_private_ip(Create(subnet_id, address, None, RESERVED, _NAME, {}, None))
+        made = network.create_private_ip(NewPrivateIp(subnet_id, address, None, RESERVED, _NAME, {}, None))
         try:
             result = attempt(network, made, vnic_ids)
         finally:

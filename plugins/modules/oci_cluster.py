@@ -34,22 +34,22 @@ from collections.abc import Callable
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils._cloud import provider
-from ..module_utils._cloud.cluster import Cluster
-from ..module_utils._cloud_errors import PlanError, reported
+from ..module_utils._cloud.cluster import ClusterSpec
+from ..module_utils._cloud_errors import PlanError, fail_on_error
 from ..module_utils._oci import session
-from ..module_utils._oci.cluster import Tenancy
+from ..module_utils._oci.cluster import OciProvider
 from ..module_utils._unexpected import run_module
 
 
-def main(connect: Callable[[AnsibleModule], session.Cloud] = session.connect) -> None:
+def main(connect: Callable[[AnsibleModule], session.OciSession] = session.connect) -> None:
     module = AnsibleModule(argument_spec=session.argument_spec(**provider.OPTIONS), supports_check_mode=True)
-    with reported(module):
-        cluster = Cluster.of(module.params["cluster"])
-        tenancy = Tenancy(connect(module), cluster)
+    with fail_on_error(module):
+        cluster = ClusterSpec.of(module.params["cluster"])
+        tenancy = OciProvider(connect(module), cluster)
         try:
-            result = provider.carry_out(cluster, tenancy, module.params["step"], module.check_mode)
+            result = provider.run_step(cluster, tenancy, module.params["step"], module.check_mode)
         except PlanError as error:
-            raise PlanError([*error.problems, *tenancy.doubts]) from error
+            raise PlanError([*error.problems, *tenancy.unreadable_warnings]) from error
         module.exit_json(**result)
 
 

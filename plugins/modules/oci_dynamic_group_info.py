@@ -74,11 +74,11 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._cloud_errors import reported
+from ..module_utils._cloud_errors import fail_on_error
 from ..module_utils._oci import session
 from ..module_utils._oci.dynamic_group import DynamicGroup
+from ..module_utils._oci.iam_object import read
 from ..module_utils._oci.item import is_known
-from ..module_utils._oci.named import read
 from ..module_utils._unexpected import run_module
 
 
@@ -88,7 +88,7 @@ def shown(group: DynamicGroup) -> dict[str, Any]:
     return {key: value if is_known(value) else None for key, value in fields.items()}
 
 
-def main(connect: Callable[[AnsibleModule], session.Cloud] = session.connect) -> None:
+def main(connect: Callable[[AnsibleModule], session.OciSession] = session.connect) -> None:
     module = AnsibleModule(
         argument_spec=session.argument_spec(
             name={"type": "str"},
@@ -98,7 +98,7 @@ def main(connect: Callable[[AnsibleModule], session.Cloud] = session.connect) ->
         supports_check_mode=True,
     )
     params = module.params
-    with reported(module):
+    with fail_on_error(module):
         cloud = connect(module)
         store = cloud.identity.dynamic_groups(params["compartment_id"] or cloud.tenancy_id, params["domain"])
         module.exit_json(changed=False, dynamic_groups=[shown(group) for group in read(store, params["name"])])

@@ -87,12 +87,12 @@ from collections.abc import Callable
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils._cloud.security_group import shown
-from ..module_utils._cloud_errors import reported
+from ..module_utils._cloud_errors import fail_on_error
 from ..module_utils._oci import session
 from ..module_utils._unexpected import run_module
 
 
-def main(connect: Callable[[AnsibleModule], session.Cloud] = session.connect) -> None:
+def main(connect: Callable[[AnsibleModule], session.OciSession] = session.connect) -> None:
     module = AnsibleModule(
         argument_spec=session.argument_spec(
             compartment_id={"type": "str", "required": True},
@@ -105,7 +105,7 @@ def main(connect: Callable[[AnsibleModule], session.Cloud] = session.connect) ->
         supports_check_mode=True,
     )
     params = module.params
-    with reported(module):
+    with fail_on_error(module):
         cloud = connect(module)
         vcn_id = params["vcn_id"] or cloud.network.subnet(params["subnet_id"]).vcn_id
         groups = cloud.security.groups(params["compartment_id"], vcn_id, params["name"])

@@ -94,15 +94,15 @@ from collections.abc import Callable
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._cloud.steps import settle
-from ..module_utils._cloud_errors import reported
+from ..module_utils._cloud.steps import converge
+from ..module_utils._cloud_errors import fail_on_error
 from ..module_utils._oci import session
-from ..module_utils._oci.named import Request, plan
+from ..module_utils._oci.iam_object import IamObjectRequest, plan
 from ..module_utils._oci.policy import same_statements
 from ..module_utils._unexpected import run_module
 
 
-def main(connect: Callable[[AnsibleModule], session.Cloud] = session.connect) -> None:
+def main(connect: Callable[[AnsibleModule], session.OciSession] = session.connect) -> None:
     module = AnsibleModule(
         argument_spec=session.argument_spec(
             name={"type": "str", "required": True},
@@ -115,13 +115,13 @@ def main(connect: Callable[[AnsibleModule], session.Cloud] = session.connect) ->
         supports_check_mode=True,
     )
     params = module.params
-    with reported(module):
+    with fail_on_error(module):
         fields = {"description": params["description"], "statements": params["statements"]}
-        request = Request("policy", params["name"], params["state"], fields, {"statements": same_statements})
+        request = IamObjectRequest("policy", params["name"], params["state"], fields, {"statements": same_statements})
         cloud = connect(module)
         store = cloud.identity.policies(params["compartment_id"])
-        done = settle(lambda: plan(store, request, store.find(request.name)), cloud.patience, module.check_mode)
-        module.exit_json(**done.under("policy"))
+        done = converge(lambda: plan(store, request, store.find(request.name)), cloud.retry, module.check_mode)
+        module.exit_json(**done.result_under("policy"))
 
 
 if __name__ == "__main__":

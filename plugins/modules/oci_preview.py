@@ -58,11 +58,11 @@ from functools import cache
 from ansible.module_utils.basic import AnsibleModule
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 
-from ..module_utils._cloud_errors import reported
+from ..module_utils._cloud_errors import fail_on_error
 from ..module_utils._oci import session
 from ..module_utils._oci.errors import PlanError
 from ..module_utils._oci.work import (
-    Task,
+    ModuleCall,
     dynamic_group,
     network_security_group,
     policy_info,
@@ -72,40 +72,42 @@ from ..module_utils._oci.work import (
 )
 from ..module_utils._unexpected import run_module
 
-WORK = {
-    "oci_dynamic_group": dynamic_group.WORK,
-    "oci_vnic": vnic.WORK,
-    "oci_private_ip": private_ip.WORK,
-    "oci_network_security_group": network_security_group.WORK,
-    "oci_policy_info": policy_info.WORK,
-    "oci_private_ip_info": private_ip_info.WORK,
+DEFINITIONS = {
+    "oci_dynamic_group": dynamic_group.DEFINITION,
+    "oci_vnic": vnic.DEFINITION,
+    "oci_private_ip": private_ip.DEFINITION,
+    "oci_network_security_group": network_security_group.DEFINITION,
+    "oci_policy_info": policy_info.DEFINITION,
+    "oci_private_ip_info": private_ip_info.DEFINITION,
 }
 
 
-def main(connect: Callable[[AnsibleModule], session.Cloud] = session.connect) -> None:
+def main(connect: Callable[[AnsibleModule], session.OciSession] = session.connect) -> None:
     module = AnsibleModule(
         argument_spec=session.argument_spec(modules={"type": "dict", "required": True}), supports_check_mode=True
     )
 
     @cache
-    def cloud() -> session.Cloud:
+    def cloud() -> session.OciSession:
         opened = connect(module)
         # Cache the VNICs: several previews read the same ones, and a preview changes nothing.
         opened.network.vnic = cache(opened.network.vnic)  # type: ignore[method-assign]
         return opened
 
-    with reported(module):
+    with fail_on_error(module):
         problems, tasks = [], {}
         for name, options in module.params["modules"].items():
-            if name not in WORK:
-                problems.append(f"modules.{name}: expected one of {', '.join(WORK)}")
+            if name not in DEFINITIONS:
+                problems.append(f"modules.{name}: expected one of {', '.join(DEFINITIONS)}")
                 continue
-            checked = ArgumentSpecValidator(WORK[name].options, **WORK[name].rules).validate(options or {})
+            checked = ArgumentSpecValidator(DEFINITIONS[name].options, **DEFINITIONS[name].rules).validate(
+                options or {}
+            )
             problems += [f"modules.{name}: {text}" for text in checked.error_messages]
-            tasks[name] = Task(checked.validated_parameters, True, cloud, module.warn)
+            tasks[name] = ModuleCall(checked.validated_parameters, True, cloud, module.warn)
         if problems:
             raise PlanError(problems)
-        module.exit_json(changed=False, previews={name: WORK[name].run(task) for name, task in tasks.items()})
+        module.exit_json(changed=False, previews={name: DEFINITIONS[name].run(task) for name, task in tasks.items()})
 
 
 if __name__ == "__main__":

@@ -177,12 +177,12 @@ from collections.abc import Callable
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils._oci import session, work
-from ..module_utils._oci.work.private_ip import WORK
+from ..module_utils._oci.work.private_ip import DEFINITION
 from ..module_utils._unexpected import run_module
 
 
-def main(connect: Callable[[AnsibleModule], session.Cloud] = session.connect) -> None:
-    work.main(WORK, connect)
+def main(connect: Callable[[AnsibleModule], session.OciSession] = session.connect) -> None:
+    work.main(DEFINITION, connect)
 
 
 if __name__ == "__main__":

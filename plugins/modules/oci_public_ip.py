@@ -114,8 +114,8 @@ from collections.abc import Callable
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._cloud.steps import Plan, settle
-from ..module_utils._cloud_errors import reported
+from ..module_utils._cloud.steps import Plan, converge
+from ..module_utils._cloud_errors import fail_on_error
 from ..module_utils._oci import session
 from ..module_utils._oci.public_ip import parse, plan
 from ..module_utils._unexpected import run_module
@@ -130,7 +130,7 @@ _OPTIONS = {
 }
 
 
-def main(connect: Callable[[AnsibleModule], session.Cloud] = session.connect) -> None:
+def main(connect: Callable[[AnsibleModule], session.OciSession] = session.connect) -> None:
     module = AnsibleModule(
         argument_spec=session.argument_spec(
             compartment_id={"type": "str", "required": True},
@@ -139,7 +139,7 @@ def main(connect: Callable[[AnsibleModule], session.Cloud] = session.connect) ->
         supports_check_mode=True,
     )
     compartment_id = module.params["compartment_id"]
-    with reported(module):
+    with fail_on_error(module):
         requests = parse(module.params["public_ips"], predict=module.check_mode)
         cloud = connect(module)
         network = cloud.network
@@ -155,7 +155,7 @@ def main(connect: Callable[[AnsibleModule], session.Cloud] = session.connect) ->
             ]
             return plan(network, compartment_id, requests, [*current, *filter(None, others)])
 
-        module.exit_json(**settle(make, cloud.patience, module.check_mode).under("public_ips", {}))
+        module.exit_json(**converge(make, cloud.retry, module.check_mode).result_under("public_ips", {}))
 
 
 if __name__ == "__main__":

@@ -93,14 +93,14 @@ from functools import partial
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._cloud.steps import Plan, Step, settle
-from ..module_utils._cloud_errors import reported
+from ..module_utils._cloud.steps import Plan, Step, converge
+from ..module_utils._cloud_errors import fail_on_error
 from ..module_utils._oci import session
 from ..module_utils._oci.route_rule import merge, parse, shown
 from ..module_utils._unexpected import run_module
 
 
-def main(connect: Callable[[AnsibleModule], session.Cloud] = session.connect) -> None:
+def main(connect: Callable[[AnsibleModule], session.OciSession] = session.connect) -> None:
     module = AnsibleModule(
         argument_spec=session.argument_spec(
             route_table_id={"type": "str", "required": True},
@@ -118,7 +118,7 @@ def main(connect: Callable[[AnsibleModule], session.Cloud] = session.connect) ->
         ),
         supports_check_mode=True,
     )
-    with reported(module):
+    with fail_on_error(module):
         requests = parse(module.params["rules"], predict=module.check_mode)
         cloud, route_table_id = connect(module), module.params["route_table_id"]
 
@@ -129,7 +129,7 @@ def main(connect: Callable[[AnsibleModule], session.Cloud] = session.connect) ->
             result = {r.destination: after[r.destination] for r in requests if r.state == "present"}
             return Plan([] if before == after else [step], result=result, diff={"before": before, "after": after})
 
-        module.exit_json(**settle(make, cloud.patience, module.check_mode).under("rules", {}))
+        module.exit_json(**converge(make, cloud.retry, module.check_mode).result_under("rules", {}))
 
 
 if __name__ == "__main__":

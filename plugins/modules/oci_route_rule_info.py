@@ -62,17 +62,17 @@ from dataclasses import asdict
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._cloud_errors import reported
+from ..module_utils._cloud_errors import fail_on_error
 from ..module_utils._oci import session
 from ..module_utils._unexpected import run_module
 
 
-def main(connect: Callable[[AnsibleModule], session.Cloud] = session.connect) -> None:
+def main(connect: Callable[[AnsibleModule], session.OciSession] = session.connect) -> None:
     module = AnsibleModule(
         argument_spec=session.argument_spec(route_table_id={"type": "str", "required": True}),
         supports_check_mode=True,
     )
-    with reported(module):
+    with fail_on_error(module):
         table = connect(module).routing.route_table(module.params["route_table_id"])
         module.exit_json(changed=False, rules=[asdict(r) for r in table.rules])
 

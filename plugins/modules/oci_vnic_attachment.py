@@ -149,16 +149,16 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._cloud.steps import Plan, Step, settle
-from ..module_utils._cloud_errors import reported
+from ..module_utils._cloud.steps import Plan, Step, converge
+from ..module_utils._cloud_errors import fail_on_error
 from ..module_utils._oci import session
-from ..module_utils._oci.compute import Compute
+from ..module_utils._oci.compute import ComputeApi
 from ..module_utils._oci.errors import WaitError
 from ..module_utils._oci.records import PER_VNIC
 from ..module_utils._oci.vnic_attachment import (
     AttachedVnic,
-    Request,
     VnicAttachment,
+    VnicAttachmentRequest,
     check_subnets,
     find,
     obstacle,
@@ -168,29 +168,34 @@ from ..module_utils._oci.vnic_attachment import (
 from ..module_utils._unexpected import run_module
 
 
-def complete(compute: Compute, attachment: VnicAttachment, requests: Iterable[Request]) -> AttachedVnic:
+def complete(
+    compute: ComputeApi, attachment: VnicAttachment, requests: Iterable[VnicAttachmentRequest]
+) -> AttachedVnic:
     """Wait until a VNIC is attached, and return it. On a timeout, raise a WaitError with the request's label."""
     try:
         return compute.attached(attachment)
     except WaitError as error:
-        place = attachment.instance_id, attachment.subnet_id
-        label = next((r.label for r in requests if (r.instance_id, r.subnet_id) == place), attachment.id)
+        location = attachment.instance_id, attachment.subnet_id
+        label = next((r.label for r in requests if (r.instance_id, r.subnet_id) == location), attachment.id)
         raise WaitError(f"the VNIC of {label}", error.seconds) from error
 
 
-def attached(compute: Compute, compartment_id: str, requests: Sequence[Request]) -> list[AttachedVnic]:
+def attached(compute: ComputeApi, compartment_id: str, requests: Sequence[VnicAttachmentRequest]) -> list[AttachedVnic]:
     """Return the VNICs of the instances in the requested subnets."""
-    places = {(r.instance_id, r.subnet_id) for r in requests}
+    locations = {(r.instance_id, r.subnet_id) for r in requests}
     return [
         complete(compute, attachment, requests)
         for instance_id in dict.fromkeys(r.instance_id for r in requests)
         for attachment in compute.vnic_attachments(compartment_id, instance_id)
-        if (instance_id, attachment.subnet_id) in places
+        if (instance_id, attachment.subnet_id) in locations
     ]
 
 
 def plan(
-    cloud: session.Cloud, compartment_id: str, requests: Sequence[Request], cidrs: Mapping[str, list[str]]
+    cloud: session.OciSession,
+    compartment_id: str,
+    requests: Sequence[VnicAttachmentRequest],
+    cidrs: Mapping[str, list[str]],
 ) -> Plan:
     """Wait for pending attachments, and return the plan that attaches missing VNICs and detaches absent ones."""
     vnics, busy = attached(cloud.compute, compartment_id, requests), set()
@@ -216,7 +221,7 @@ def plan(
     return todo
 
 
-def main(connect: Callable[[AnsibleModule], session.Cloud] = session.connect) -> None:
+def main(connect: Callable[[AnsibleModule], session.OciSession] = session.connect) -> None:
     module = AnsibleModule(
         argument_spec=session.argument_spec(
             compartment_id={"type": "str", "required": True},
@@ -240,7 +245,7 @@ def main(connect: Callable[[AnsibleModule], session.Cloud] = session.connect) ->
         ),
         supports_check_mode=True,
     )
-    with reported(module):
+    with fail_on_error(module):
         requests = parse(module.params["attachments"], module.params["cluster"])
         cloud = connect(module)
         compute = cloud.compute
@@ -250,7 +255,7 @@ def main(connect: Callable[[AnsibleModule], session.Cloud] = session.connect) ->
         }
         check_subnets(present, cidrs)
         make = partial(plan, cloud, module.params["compartment_id"], requests, cidrs)
-        module.exit_json(**settle(make, cloud.patience, module.check_mode).under("vnics", {}))
+        module.exit_json(**converge(make, cloud.retry, module.check_mode).result_under("vnics", {}))
 
 
 if __name__ == "__main__":

@@ -76,9 +76,9 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._cloud_errors import reported
+from ..module_utils._cloud_errors import fail_on_error
 from ..module_utils._oci import session
-from ..module_utils._oci.item import certain
+from ..module_utils._oci.item import require_known
 from ..module_utils._oci.vnic_attachment import AttachedVnic, cidr_of
 from ..module_utils._unexpected import run_module
 
@@ -94,10 +94,10 @@ def shown(vnic: AttachedVnic, cidrs: Sequence[str]) -> dict[str, Any]:
         "private_ip": vnic.private_ip,
         "is_primary": vnic.is_primary,
     }
-    return {key: certain(value) for key, value in fields.items()}
+    return {key: require_known(value) for key, value in fields.items()}
 
 
-def main(connect: Callable[[AnsibleModule], session.Cloud] = session.connect) -> None:
+def main(connect: Callable[[AnsibleModule], session.OciSession] = session.connect) -> None:
     module = AnsibleModule(
         argument_spec=session.argument_spec(
             compartment_id={"type": "str", "required": True},
@@ -105,7 +105,7 @@ def main(connect: Callable[[AnsibleModule], session.Cloud] = session.connect) ->
         ),
         supports_check_mode=True,
     )
-    with reported(module):
+    with fail_on_error(module):
         compute = connect(module).compute
         vnics = {
             instance_id: [

@@ -125,10 +125,10 @@ from collections.abc import Callable, Sequence
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._cloud.steps import Plan, settle
-from ..module_utils._cloud_errors import reported
+from ..module_utils._cloud.steps import Plan, converge
+from ..module_utils._cloud_errors import fail_on_error
 from ..module_utils._openstack import session
-from ..module_utils._openstack.address_pair import Request, merge, notices, parse, result, shown
+from ..module_utils._openstack.address_pair import AddressPairRequest, merge, notices, parse, result, shown
 from ..module_utils._openstack.neutron import Neutron
 from ..module_utils._unexpected import run_module
 
@@ -140,14 +140,14 @@ _OPTIONS = {
 }
 
 
-def read(neutron: Neutron, requests: Sequence[Request]) -> Plan:
+def read(neutron: Neutron, requests: Sequence[AddressPairRequest]) -> Plan:
     """Read the nodes' Neutron ports, and plan the changes to their allowed address pairs. The result is by port ID."""
     nodes = neutron.node_ports(node for request in requests for node in request.nodes)
     ports = {request: nodes.find(request.nodes, missing_ok=request.state == "absent") for request in requests}
     plan, before, after = Plan(problems=nodes.problems), {}, {}
     for port in {port.id: port for found in ports.values() for port in found}.values():
-        asked = [request for request in requests if port in ports[request]]
-        change = merge(port, *([r.address for r in asked if r.state == state] for state in ("present", "absent")))
+        requested = [request for request in requests if port in ports[request]]
+        change = merge(port, *([r.address for r in requested if r.state == state] for state in ("present", "absent")))
         plan.steps += change.steps(neutron)
         plan.problems += change.obstacles(neutron)
         plan.result[port.id] = {**result(change.after), "added": change.added, "removed": change.removed}
@@ -163,9 +163,9 @@ def main(connect: Callable[[AnsibleModule], Neutron] = session.connect) -> None:
         ),
         supports_check_mode=True,
     )
-    with reported(module):
+    with fail_on_error(module):
         requests, neutron = parse(module.params["pairs"]), connect(module)
-        first, last, steps = settle(lambda: read(neutron, requests), neutron.patience, module.check_mode)
+        first, last, steps = converge(lambda: read(neutron, requests), neutron.retry, module.check_mode)
         done = {key: {k: port[k] for k in ("added", "removed")} for key, port in first.result.items()}
         routers = neutron.distributed_routers(port["network_id"] for port in last.result.values())
         module.exit_json(

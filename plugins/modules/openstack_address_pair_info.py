@@ -65,7 +65,7 @@ from collections.abc import Callable
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._cloud_errors import reported
+from ..module_utils._cloud_errors import fail_on_error
 from ..module_utils._openstack import session
 from ..module_utils._openstack.address_pair import result
 from ..module_utils._openstack.neutron import Neutron
@@ -80,9 +80,9 @@ def main(connect: Callable[[AnsibleModule], Neutron] = session.connect) -> None:
         ),
         supports_check_mode=True,
     )
-    with reported(module):
+    with fail_on_error(module):
         nodes = parse_nodes(module.params["ports"])
-        found = connect(module).node_ports(nodes).each(nodes)
+        found = connect(module).node_ports(nodes).find_each(nodes)
         module.exit_json(changed=False, ports={port.id: result(port) for port in found})
 
 

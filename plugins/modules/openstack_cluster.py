@@ -40,22 +40,22 @@ notices:
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._cloud.cluster import Cluster
-from ..module_utils._cloud.provider import OPTIONS, carry_out
-from ..module_utils._cloud_errors import reported
+from ..module_utils._cloud.cluster import ClusterSpec
+from ..module_utils._cloud.provider import OPTIONS, run_step
+from ..module_utils._cloud_errors import fail_on_error
 from ..module_utils._openstack import session
-from ..module_utils._openstack.provider import Provider
+from ..module_utils._openstack.provider import OpenStackProvider
 from ..module_utils._unexpected import run_module
 
 
 def main() -> None:
     options = session.argument_spec(**OPTIONS, diagnose={"type": "bool", "default": False})
     module = AnsibleModule(argument_spec=options, supports_check_mode=True)
-    with reported(module):
-        provider = Provider(session.connect(module), Cluster.of(module.params["cluster"]))
+    with fail_on_error(module):
+        provider = OpenStackProvider(session.connect(module), ClusterSpec.of(module.params["cluster"]))
         if module.params["diagnose"]:
-            module.exit_json(changed=False, **provider.lacks())
-        module.exit_json(**carry_out(provider.cluster, provider, module.params["step"], module.check_mode))
+            module.exit_json(changed=False, **provider.missing_on_ports())
+        module.exit_json(**run_step(provider.cluster, provider, module.params["step"], module.check_mode))
 
 
 if __name__ == "__main__":

@@ -69,10 +69,10 @@ from pathlib import Path
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._cloud_errors import ModuleError, PlanError, reported
+from ..module_utils._cloud_errors import ModuleError, PlanError, fail_on_error
 from ..module_utils._openstack import session
-from ..module_utils._openstack.credential import Credential
-from ..module_utils._retry import Patience
+from ..module_utils._openstack.credential import FencingCredential
+from ..module_utils._retry import RetryPolicy
 from ..module_utils._unexpected import run_module
 
 
@@ -83,9 +83,9 @@ def main() -> None:
         ),
         supports_check_mode=True,
     )
-    with reported(module):
+    with fail_on_error(module):
         try:
-            credential = Credential(session.connection(module), Patience(module.params["timeout"]))
+            credential = FencingCredential(session.connection(module), RetryPolicy(module.params["timeout"]))
             found = credential.read(module.params["require_access_rules"])
             credential.check(found["endpoint"], module.params["servers"])
             ca_file = found.pop("ca_file")

@@ -135,10 +135,10 @@ from dataclasses import replace
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._cloud.steps import Plan, settle
-from ..module_utils._cloud_errors import reported
+from ..module_utils._cloud.steps import Plan, converge
+from ..module_utils._cloud_errors import fail_on_error
 from ..module_utils._openstack import session
-from ..module_utils._openstack.floating_ip import FloatingIps, Request, parse
+from ..module_utils._openstack.floating_ip import FloatingIpRequest, FloatingIps, parse
 from ..module_utils._openstack.neutron import Neutron
 from ..module_utils._openstack.ownership import marks
 from ..module_utils._openstack.port import parse_nodes
@@ -154,7 +154,9 @@ _OPTIONS = {
 }
 
 
-def read(neutron: Neutron, cluster: str, requests: Sequence[Request], project_id: str, network: str | None) -> Plan:
+def read(
+    neutron: Neutron, cluster: str, requests: Sequence[FloatingIpRequest], project_id: str, network: str | None
+) -> Plan:
     """Read the cluster's floating IPs from Neutron, and plan the requested changes."""
     if any(request.address and not request.port_id for request in requests):
         own = neutron.floating_ips(tags=marks(cluster)[0], project_id=project_id)
@@ -177,14 +179,14 @@ def main(connect: Callable[[AnsibleModule], Neutron] = session.connect) -> None:
         supports_check_mode=True,
     )
     cluster, network = module.params["cluster"], module.params["network"]
-    with reported(module):
+    with fail_on_error(module):
         requests = parse(module.params["floating_ips"], predict=module.check_mode)
         nodes, neutron = parse_nodes(module.params["ports"]), connect(module)
-        project = neutron.node_ports(nodes).each(nodes)[0].project_id if nodes else neutron.project_id
-        settled = settle(
-            lambda: read(neutron, cluster, requests, project, network), neutron.patience, module.check_mode
+        project = neutron.node_ports(nodes).find_each(nodes)[0].project_id if nodes else neutron.project_id
+        converged = converge(
+            lambda: read(neutron, cluster, requests, project, network), neutron.retry, module.check_mode
         )
-        session.finish(module, settled)
+        session.finish(module, converged)
 
 
 if __name__ == "__main__":

@@ -125,27 +125,27 @@ from dataclasses import replace
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._cloud.security_group import Request, shown
-from ..module_utils._cloud.steps import Plan, settle
-from ..module_utils._cloud_errors import reported
+from ..module_utils._cloud.security_group import SecurityGroupRequest, shown
+from ..module_utils._cloud.steps import Plan, converge
+from ..module_utils._cloud_errors import fail_on_error
 from ..module_utils._openstack import session
 from ..module_utils._openstack.neutron import Neutron
 from ..module_utils._openstack.port import NodePort, parse_nodes
-from ..module_utils._openstack.security_group import MOST_RULES, Groups
+from ..module_utils._openstack.security_group import MAX_RULES, NeutronSecurityGroups
 from ..module_utils._security_rules import OPTIONS
 from ..module_utils._unexpected import run_module
 
 
-def read(neutron: Neutron, request: Request, nodes: Sequence[NodePort]) -> Plan:
+def read(neutron: Neutron, request: SecurityGroupRequest, nodes: Sequence[NodePort]) -> Plan:
     """Read the security group and its ports from Neutron, and plan the requested changes. Raises PlanError."""
-    ports = {port.id: port for port in neutron.node_ports(nodes).each(nodes)}
+    ports = {port.id: port for port in neutron.node_ports(nodes).find_each(nodes)}
     if request.members is not None:
         request = replace(request, members=[key for key, port in ports.items() if port.port_security])
     # A security group must be in the project of its ports, which may differ from an administrator's own project.
     project_id = next((port.project_id for port in ports.values()), neutron.project_id)
     found = neutron.security_groups(name=request.name, project_id=project_id)
     members = [port for group in found for port in neutron.ports(security_groups=[group.id])]
-    groups = Groups(neutron, project_id, found, [*ports.values(), *members])
+    groups = NeutronSecurityGroups(neutron, project_id, found, [*ports.values(), *members])
     group = next(iter(groups.chosen(request)), None)
     is_made = bool(group and group.mark and group.mark.is_made)
     plan = groups.plan(replace(request, evicts=is_made))
@@ -180,12 +180,12 @@ def main(connect: Callable[[AnsibleModule], Neutron] = session.connect) -> None:
         supports_check_mode=True,
     )
     params = module.params
-    with reported(module):
+    with fail_on_error(module):
         members = None if params["ports"] is None else ()
-        request = Request.of(params, members, MOST_RULES)
+        request = SecurityGroupRequest.of(params, members, MAX_RULES)
         nodes, neutron = parse_nodes(params["ports"] or ()), connect(module)
-        settled = settle(lambda: read(neutron, request, nodes), neutron.patience, module.check_mode)
-        session.finish(module, settled, joined=settled.first.result["joined"])
+        converged = converge(lambda: read(neutron, request, nodes), neutron.retry, module.check_mode)
+        session.finish(module, converged, joined=converged.first.result["joined"])
 
 
 if __name__ == "__main__":

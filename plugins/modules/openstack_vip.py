@@ -155,12 +155,12 @@ from collections.abc import Callable, Sequence
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._cloud.steps import Plan, settle
-from ..module_utils._cloud_errors import reported
+from ..module_utils._cloud.steps import Plan, converge
+from ..module_utils._cloud_errors import fail_on_error
 from ..module_utils._openstack import session
 from ..module_utils._openstack.neutron import Neutron
 from ..module_utils._openstack.ownership import marks
-from ..module_utils._openstack.vip import Request, Reservations, device, main_address, parse, result
+from ..module_utils._openstack.vip import Reservations, VipPortRequest, device, main_address, parse, result
 from ..module_utils._unexpected import run_module
 
 _OPTIONS = {
@@ -174,7 +174,7 @@ _OPTIONS = {
 }
 
 
-def read(neutron: Neutron, cluster: str, requests: Sequence[Request]) -> Plan:
+def read(neutron: Neutron, cluster: str, requests: Sequence[VipPortRequest]) -> Plan:
     """Read the cluster's VIP ports from Neutron, and plan which to create, update and delete."""
     nodes = neutron.node_ports(node for request in requests for node in request.nodes)
     # Filter by project: an administrator sees all projects, and another one may have a cluster of the same name.
@@ -183,7 +183,7 @@ def read(neutron: Neutron, cluster: str, requests: Sequence[Request]) -> Plan:
     reserved = Reservations(neutron, cluster, requests, nodes, own)
     plan = reserved.plan()
     for port in (reserved.found.get(request.address) for request in requests if request.state == "absent"):
-        if port and reserved.let_go(plan, port):
+        if port and reserved.plan_removal(plan, port):
             plan.notes += [
                 f"The floating IP {found.address} was on {', '.join(port.addresses)} and is now unassigned. If "
                 f"nobody needs it: openstack floating ip delete {found.id}"
@@ -206,10 +206,12 @@ def main(connect: Callable[[AnsibleModule], Neutron] = session.connect) -> None:
         ),
         supports_check_mode=True,
     )
-    with reported(module):
+    with fail_on_error(module):
         requests, neutron = parse(module.params["vips"]), connect(module)
-        settled = settle(lambda: read(neutron, module.params["cluster"], requests), neutron.patience, module.check_mode)
-        session.finish(module, settled)
+        converged = converge(
+            lambda: read(neutron, module.params["cluster"], requests), neutron.retry, module.check_mode
+        )
+        session.finish(module, converged)
 
 
 if __name__ == "__main__":

@@ -79,7 +79,7 @@ from collections.abc import Callable
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._cloud_errors import reported
+from ..module_utils._cloud_errors import fail_on_error
 from ..module_utils._openstack import session
 from ..module_utils._openstack.neutron import Neutron
 from ..module_utils._openstack.ownership import marks
@@ -91,7 +91,7 @@ def main(connect: Callable[[AnsibleModule], Neutron] = session.connect) -> None:
     module = AnsibleModule(
         argument_spec=session.argument_spec(cluster={"type": "str", "required": True}), supports_check_mode=True
     )
-    with reported(module):
+    with fail_on_error(module):
         neutron = connect(module)
         # Filter by project: an administrator sees all projects, and another one may have a cluster of the same name.
         found = neutron.ports(tags=marks(module.params["cluster"])[0], project_id=neutron.project_id)

@@ -316,7 +316,7 @@ from typing import Any, Callable, Dict, List, Optional, Tuple
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils import _cib, _cib_groups, _cib_proof
+from ..module_utils import _cib, _cib_groups, _cib_simulation
 from ..module_utils._unexpected import run_module
 
 TOOLS = ("cibadmin", "crm_verify", "crm_diff", "crm_mon", "crm_resource", "crm_attribute", "crm_node")
@@ -419,7 +419,7 @@ ARGUMENTS: Dict[str, Any] = {
 }
 
 
-class Cluster:
+class PacemakerClient:
     """A client of the running Pacemaker cluster, through its command-line tools."""
 
     def __init__(self, module: AnsibleModule) -> None:
@@ -462,20 +462,20 @@ class Cluster:
 
         :raises CibError: if there are new errors
         """
-        rc, said = self._check(after)
+        rc, lines = self._check(after)
         if rc == 0:
             return []
         known = self._check(before)[1]
-        new = [line for line in said if line not in known]
-        harmless = said and ONLY_WARNINGS.search(said[-1])
+        new = [line for line in lines if line not in known]
+        harmless = lines and ONLY_WARNINGS.search(lines[-1])
         if not harmless and any("warning:" not in line for line in new):
             raise _cib.CibError(f"crm_verify --xml-file failed with status {rc}: {'; '.join(new)}")
         # Pacemaker 2.1.5 prints nothing but the last line for a change that removes a running service.
-        return [] if new == said[-1:] else new
+        return [] if new == lines[-1:] else new
 
     def _check(self, path: str) -> Tuple[int, List[str]]:
-        rc, _out, said = self.run("crm_verify", f"--xml-file={path}", "--verbose", good=(0, INVALID))
-        return rc, [line.strip() for line in said.splitlines() if line.strip()]
+        rc, _out, lines = self.run("crm_verify", f"--xml-file={path}", "--verbose", good=(0, INVALID))
+        return rc, [line.strip() for line in lines.splitlines() if line.strip()]
 
     def simulate(self, path: Optional[str] = None, failed: Optional[str] = None) -> str:
         """Return the output of crm_simulate for the CIB in a file, or for the live CIB. Empty if the tool fails.
@@ -509,7 +509,7 @@ class Cluster:
         """End a node's transient maintenance, so that Pacemaker monitors and manages its resources again."""
         self.run("crm_attribute", f"--node={node}", "--name=maintenance", "--lifetime=reboot", "--delete")
 
-    def forget(self, node: str) -> None:
+    def remove_node(self, node: str) -> None:
         """Delete a node that has left the cluster."""
         self.run("crm_node", "--force", f"--remove={node}")
 
@@ -528,11 +528,11 @@ class Cluster:
         self.run("crm_resource", "--wait", f"--timeout={timeout}s")
 
 
-class Harmful(_cib.CibError):
+class HarmfulChangeError(_cib.CibError):
     """The new CIB would stop a protected resource, or prevent its failover."""
 
 
-class NotReady(_cib.CibError):
+class NotReadyError(_cib.CibError):
     """The cluster was not ready in time.
 
     :param problems: the conditions that were still unmet
@@ -546,7 +546,7 @@ class NotReady(_cib.CibError):
 def wait_until_good(read: Callable[[], str], check: Callable[[str], List[str]], timeout: float) -> str:
     """Poll `read` until `check` finds no problem in its result, and return that result.
 
-    :raises NotReady: after the timeout, with the problems of the last check
+    :raises NotReadyError: after the timeout, with the problems of the last check
     """
     deadline = time.monotonic() + timeout
     while True:
@@ -558,7 +558,7 @@ def wait_until_good(read: Callable[[], str], check: Callable[[str], List[str]], 
         if not problems:
             return text
         if time.monotonic() >= deadline:
-            raise NotReady(timeout, problems)
+            raise NotReadyError(timeout, problems)
         time.sleep(PAUSE)
 
 
@@ -572,15 +572,15 @@ def write(module: AnsibleModule, name: str, text: str) -> str:
     return path
 
 
-def run(module: AnsibleModule, cluster: Cluster) -> Dict[str, Any]:
+def run(module: AnsibleModule, cluster: PacemakerClient) -> Dict[str, Any]:
     """Compute the new CIB, verify it, and apply it unless in check mode. Return the module's result."""
     params = module.params
-    request = _cib.Request.from_params(params)
+    request = _cib.CibRequest.from_params(params)
     if not module.check_mode:
-        patience = params["wait_timeout"] if params["patience"] is None else params["patience"]
+        timeout = params["wait_timeout"] if params["patience"] is None else params["patience"]
         try:
-            wait_until_good(cluster.status, lambda status: _cib.membership_problems(status, params["nodes"]), patience)
-        except NotReady as missing:
+            wait_until_good(cluster.status, lambda status: _cib.membership_problems(status, params["nodes"]), timeout)
+        except NotReadyError as missing:
             if params["patience"] is None:
                 raise
             return {"changed": False, "awaited": missing.problems, "msg": "; ".join(missing.problems)}
@@ -588,26 +588,28 @@ def run(module: AnsibleModule, cluster: Cluster) -> Dict[str, Any]:
     before = _cib.parse(text or _cib.EMPTY)
     after = _cib.apply(before, request)
     changed = _cib.serialise(before) != _cib.serialise(after)
-    resting = _cib.in_maintenance(before, params["nodes"]) if params["end_maintenance"] else []
-    departed = _cib.departed(before, params["nodes"]) if params["purge_nodes"] else []
-    shown = [f"node {node}\n" for node in departed] + [f"node {node} maintenance=true\n" for node in resting]
-    unprobed = _cib.found_missing(before)
+    in_maintenance = _cib.in_maintenance(before, params["nodes"]) if params["end_maintenance"] else []
+    former_nodes = _cib.former_nodes(before, params["nodes"]) if params["purge_nodes"] else []
+    shown = [f"node {node}\n" for node in former_nodes] + [f"node {node} maintenance=true\n" for node in in_maintenance]
+    unprobed = _cib.failed_probes(before)
     shown += [f"node {node} lacks the agent of {resource}\n" for node, resource in unprobed]
     result: Dict[str, Any] = {
         "changed": changed or bool(shown),
         "awaited": [],
-        "departed": departed,
+        "departed": former_nodes,
         "interrupted": [],
         "diff": {"before": "".join(shown) + _cib.describe(before, request), "after": _cib.describe(after, request)},
     }
     if shown and not module.check_mode:
-        for node in departed:
-            cluster.forget(node)
-        for node in resting:
+        for node in former_nodes:
+            cluster.remove_node(node)
+        for node in in_maintenance:
             cluster.end_maintenance(node)
         for node, resource in unprobed:
             cluster.run("crm_resource", "--refresh", f"--resource={resource}", f"--node={node}")
-        wait_until_good(cluster.configuration, lambda text: left_over(text, departed, resting), params["wait_timeout"])
+        wait_until_good(
+            cluster.configuration, lambda text: left_over(text, former_nodes, in_maintenance), params["wait_timeout"]
+        )
     if changed and text:
         # Serialise the old CIB too: before Python 3.8, ElementTree sorts attributes, and a patch against the original
         # text would contain the whole status section.
@@ -616,7 +618,7 @@ def run(module: AnsibleModule, cluster: Cluster) -> Dict[str, Any]:
         warnings = cluster.verify(old, new)
         if warnings:
             module.warn(f"crm_verify: {'; '.join(warnings)}")
-        prove(params, cluster, old, new)
+        simulate_change(params, cluster, old, new)
         removed = _cib.ids(before) - _cib.ids(after)
         result["interrupted"] = _cib_groups.interrupted(cluster.simulate(new), removed)
         if result["interrupted"]:
@@ -632,37 +634,41 @@ def run(module: AnsibleModule, cluster: Cluster) -> Dict[str, Any]:
         status = wait_until_good(
             cluster.status, lambda status: _cib.resource_problems(status, request), params["wait_timeout"]
         )
-        for warning in _cib.unwatched(status, request):
+        for warning in _cib.maintenance_warnings(status, request):
             module.warn(warning)
     return result
 
 
-def prove(params: Dict[str, Any], cluster: Cluster, old: str, new: str) -> None:
+def simulate_change(params: Dict[str, Any], cluster: PacemakerClient, old: str, new: str) -> None:
     """Simulate the old and the new CIB, both given as paths, and compare the protected resources.
 
-    :raises Harmful: if the new CIB would stop a protected resource, or prevent its failover
+    :raises HarmfulChangeError: if the new CIB would stop a protected resource, or prevent its failover
     """
     agent = params["protected_agent"]
     protected = [r["id"] for r in params["resources"] if agent and r["agent"] == agent and r["state"] == "present"]
     if not protected:
         return
     failover = "maintenance-mode" not in params["properties"]
-    losses = _cib_proof.losses(partial(cluster.simulate, old), partial(cluster.simulate, new), protected, failover)
-    if losses:
-        raise Harmful(
-            f"with this change, {'; '.join(losses)}. The cluster's configuration was not changed. Correct the cluster "
-            f"properties {params['properties']} or the resource defaults {params['resource_defaults']}"
+    regressions = _cib_simulation.regressions(
+        partial(cluster.simulate, old), partial(cluster.simulate, new), protected, failover
+    )
+    if regressions:
+        raise HarmfulChangeError(
+            f"with this change, {'; '.join(regressions)}. The cluster's configuration was not changed. Correct the "
+            f"cluster properties {params['properties']} or the resource defaults {params['resource_defaults']}"
         )
 
 
-def left_over(configuration: str, departed: List[str], resting: List[str]) -> List[str]:
-    """Return a message for each `departed` node still in the CIB, and each `resting` node still in maintenance."""
+def left_over(configuration: str, former_nodes: List[str], in_maintenance: List[str]) -> List[str]:
+    """Return a message for each former node still in the CIB, and each of `in_maintenance` still in maintenance."""
     root = _cib.parse(configuration)
-    known = [f"node '{node}' is still known to the cluster" for node in _cib.departed(root, []) if node in departed]
-    return known + [f"node '{node}' is still in maintenance" for node in _cib.in_maintenance(root, resting)]
+    known = [
+        f"node '{node}' is still known to the cluster" for node in _cib.former_nodes(root, []) if node in former_nodes
+    ]
+    return known + [f"node '{node}' is still in maintenance" for node in _cib.in_maintenance(root, in_maintenance)]
 
 
-def current_text(module: AnsibleModule, cluster: Cluster) -> Optional[str]:
+def current_text(module: AnsibleModule, cluster: PacemakerClient) -> Optional[str]:
     """Return the cluster's configuration, or None in check mode if the cluster does not run yet."""
     if not module.check_mode:
         return cluster.configuration()
@@ -677,13 +683,13 @@ def current_text(module: AnsibleModule, cluster: Cluster) -> Optional[str]:
 
 def main() -> None:
     module = AnsibleModule(argument_spec=ARGUMENTS, supports_check_mode=True)
-    cluster = Cluster(module)
+    cluster = PacemakerClient(module)
     try:
         if cluster.missing and not module.check_mode:
             raise _cib.CibError(f"not installed: {', '.join(cluster.missing)} (package pacemaker-cli-utils)")
         result = run(module, cluster)
     except _cib.CibError as error:
-        module.fail_json(msg=str(error), harmful=isinstance(error, Harmful))
+        module.fail_json(msg=str(error), harmful=isinstance(error, HarmfulChangeError))
     else:
         module.exit_json(**result)
 

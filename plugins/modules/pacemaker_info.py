@@ -101,7 +101,7 @@ from ..module_utils._unexpected import run_module
 SERVICES = ("pacemaker", "corosync", "corosync-qdevice", "cloudvip-vrrp")
 # The keys to read from corosync-cmapctl. Not all of `totem.`, because a foreign corosync.conf may put its secret key
 # there.
-IN_FORCE = ("totem.token", "totem.consensus", "totem.cluster_name", "nodelist.", "quorum.", "runtime.members.")
+CMAP_KEYS = ("totem.token", "totem.consensus", "totem.cluster_name", "nodelist.", "quorum.", "runtime.members.")
 _KEY = re.compile(r"^\s*key\s*:.*\n?", re.MULTILINE)
 
 
@@ -159,7 +159,7 @@ def main() -> None:
     result: Dict[str, Any] = {
         "key": hashlib.sha256(key).hexdigest()[:16] if key else "",
         "conf": without_keys(read(f"{module.params['corosync']}/corosync.conf").decode("utf-8", "replace")),
-        "running": run("corosync-cmapctl", *IN_FORCE) if runs else "",
+        "running": run("corosync-cmapctl", *CMAP_KEYS) if runs else "",
         "services": services,
         "maintenance": os.path.exists(MAINTENANCE_FILE),
         "resources": [],

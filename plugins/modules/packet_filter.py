@@ -116,7 +116,7 @@ from ..module_utils._unexpected import run_module
 PROGRAMS = {4: "iptables", 6: "ip6tables"}
 
 
-class Node:
+class FirewallChanges:
     """Runs programs on this node, collects the planned firewall changes, and applies them."""
 
     def __init__(self, module: AnsibleModule) -> None:
@@ -176,57 +176,61 @@ def read(path: Path) -> str:
         return ""
 
 
-def read_loaded(node: Node, version: int) -> str:
+def read_loaded(changes: FirewallChanges, version: int) -> str:
     """Return the loaded iptables rules. Empty if iptables was uninstalled, which leaves its rule files behind."""
     program = f"{PROGRAMS[version]}-save"
-    return node.run(program, "-t", "filter") if node.has(program) else ""
+    return changes.run(program, "-t", "filter") if changes.has(program) else ""
 
 
-def plan_loaded(node: Node, version: int, loaded: str, ours: Dict[str, List[str]]) -> None:
+def plan_loaded(changes: FirewallChanges, version: int, loaded: str, ours: Dict[str, List[str]]) -> None:
     """Plan the iptables-restore call that puts cloudvip's rules into the loaded ruleset."""
     program, now = PROGRAMS[version], rules.edit_iptables(loaded, ours)
     if now.commands:
         names = {"before_header": f"{program}-save", "after_header": f"{program}-save"}
         lines = "".join(f"{line}\n" for line in ("*filter", *now.commands, "COMMIT"))
-        step = partial(node.run, f"{program}-restore", "--wait", "--noflush", stdin=lines)
-        node.change({**names, "before": loaded, "after": now.text}, step)
+        step = partial(changes.run, f"{program}-restore", "--wait", "--noflush", stdin=lines)
+        changes.change({**names, "before": loaded, "after": now.text}, step)
 
 
-def plan_iptables(node: Node, files: Sequence[Tuple[int, str]], wanted: rules.Wanted) -> None:
+def plan_iptables(changes: FirewallChanges, files: Sequence[Tuple[int, str]], wanted: rules.Openings) -> None:
     """Plan the changes to the loaded iptables rules, and to the files that restore them at boot."""
     for version in dict(files):
         ours = rules.iptables_rules(wanted, version)
-        installed = node.has(f"{PROGRAMS[version]}-restore")
-        plan_loaded(node, version, read_loaded(node, version), ours)
-        for path in (Path(name) for its, name in files if its == version):
+        installed = changes.has(f"{PROGRAMS[version]}-restore")
+        plan_loaded(changes, version, read_loaded(changes, version), ours)
+        for path in (Path(name) for file_version, name in files if file_version == version):
             saved = read(path)
             boot = rules.edit_iptables(saved, ours).text
-            test = partial(node.run, f"{PROGRAMS[version]}-restore", "--wait", "--test", stdin=boot)
-            node.replace(path, saved, boot, *([test] if installed else []))
+            test = partial(changes.run, f"{PROGRAMS[version]}-restore", "--wait", "--test", stdin=boot)
+            changes.replace(path, saved, boot, *([test] if installed else []))
 
 
-def plan_ufw(node: Node, wanted: rules.Wanted) -> None:
+def plan_ufw(changes: FirewallChanges, wanted: rules.Openings) -> None:
     """Plan the changes to ufw's files and loaded chains. Avoids `ufw reload`, which would change other rules too."""
     files = [(version, Path(name)) for version, name in rules.UFW_FILES if os.path.exists(name)]
     for version in dict(files):
-        loaded = read_loaded(node, version)
-        plan_loaded(node, version, loaded, rules.ufw_rules(wanted, version, loaded))
+        loaded = read_loaded(changes, version)
+        plan_loaded(changes, version, loaded, rules.ufw_rules(wanted, version, loaded))
     for version, path in files:
         saved = read(path)
-        node.replace(path, saved, rules.edit_iptables(saved, rules.ufw_rules(wanted, version, saved)).text)
+        changes.replace(path, saved, rules.edit_iptables(saved, rules.ufw_rules(wanted, version, saved)).text)
 
 
-def read_ruleset(node: Node) -> List[Dict[str, Any]]:
+def read_ruleset(changes: FirewallChanges) -> List[Dict[str, Any]]:
     """Return the nftables ruleset as JSON objects, without cloudvip's router tables.
 
     Those tables may have the flag `owner`, and nft before 1.1 may print invalid JSON for such a table.
     """
-    names = [line.split()[1:3] for line in node.run("nft", "list", "tables").splitlines() if line.startswith("table ")]
-    listed = (node.run("nft", "--json", "list", "table", *name) for name in names if not name[1].startswith(rules.MARK))
+    names = [
+        line.split()[1:3] for line in changes.run("nft", "list", "tables").splitlines() if line.startswith("table ")
+    ]
+    listed = (
+        changes.run("nft", "--json", "list", "table", *name) for name in names if not name[1].startswith(rules.MARK)
+    )
     return [entry for text in listed for entry in json.loads(text)["nftables"]]
 
 
-def plan_nftables(node: Node, configuration: Path, wanted: rules.Wanted) -> None:
+def plan_nftables(changes: FirewallChanges, configuration: Path, wanted: rules.Openings) -> None:
     """Plan the changes to the loaded nftables rules, to cloudvip's rule file, and to the include in nftables.conf."""
     tables: Set[Tuple[str, str]] = set()
     texts: Dict[Path, str] = {}
@@ -238,47 +242,47 @@ def plan_nftables(node: Node, configuration: Path, wanted: rules.Wanted) -> None
             tables |= rules.tables(texts[path])
             patterns = [os.path.join("/etc", pattern) for pattern in rules.included(texts[path])]
             files += [Path(name) for pattern in patterns for name in glob.glob(pattern)]
-    plan = rules.plan_nftables(read_ruleset(node) if node.has("nft") else [], tables, wanted)
+    plan = rules.plan_nftables(read_ruleset(changes) if changes.has("nft") else [], tables, wanted)
     if plan.commands:
-        node.change({"prepared": plan.commands}, partial(node.run, "nft", "--file", "-", stdin=plan.commands))
+        changes.change({"prepared": plan.commands}, partial(changes.run, "nft", "--file", "-", stdin=plan.commands))
     ours, text = Path(rules.INCLUDE), texts[configuration]
-    node.replace(ours, read(ours), plan.boot)
-    node.replace(configuration, text, rules.edit_configuration(text, bool(plan.boot)))
+    changes.replace(ours, read(ours), plan.boot)
+    changes.replace(configuration, text, rules.edit_configuration(text, bool(plan.boot)))
 
 
-def plan(node: Node, provider: str, wanted: Optional[rules.Wanted]) -> str:
+def plan(changes: FirewallChanges, provider: str, wanted: Optional[rules.Openings]) -> str:
     """Plan all changes, and return the program that loads the node's rules. Raises OSError.
 
     :param wanted: the desired openings, or None to remove all of cloudvip's rules
     """
     show = ("show", "--property=Id,ActiveState,UnitFileState,ExecStart")
-    units = rules.units(node.run("systemctl", *show, rules.FIREWALLD, *rules.SAVED, rules.NFTABLES))
-    files = [(version, name) for version, name in rules.saved(units) if os.path.exists(name)]
+    units = rules.units(changes.run("systemctl", *show, rules.FIREWALLD, *rules.SAVED, rules.NFTABLES))
+    files = [(version, name) for version, name in rules.saved_rule_files(units) if os.path.exists(name)]
     if wanted is None:
         # Look everywhere: the node may have used another firewall when the module added its rules.
         every = [file for saved in rules.SAVED.values() for file in saved.items() if os.path.exists(file[1])]
-        plan_iptables(node, every, rules.Wanted())
-        plan_nftables(node, Path(rules.configuration(units) or rules.CONFIGURATION), rules.Wanted())
-        plan_ufw(node, rules.Wanted())
+        plan_iptables(changes, every, rules.Openings())
+        plan_nftables(changes, Path(rules.configuration(units) or rules.CONFIGURATION), rules.Openings())
+        plan_ufw(changes, rules.Openings())
         return rules.detect(units, files)
     if provider == "ufw" and not os.path.exists(rules.UFW_SETTINGS):
-        node.fail(f"provider ufw: expected it to be installed, but there is no {rules.UFW_SETTINGS}")
+        changes.fail(f"provider ufw: expected it to be installed, but there is no {rules.UFW_SETTINGS}")
     # Users enable ufw in addition to their image's firewall, and a packet then has to pass both.
     has_ufw = provider == "ufw" or (provider == "auto" and rules.is_ufw_enabled(read(Path(rules.UFW_SETTINGS))))
     if has_ufw:
-        plan_ufw(node, wanted)
+        plan_ufw(changes, wanted)
     if provider == "auto":
         provider = rules.detect(units, files)
     if provider == "iptables":
         if not files:
             names = ", ".join(name for saved in rules.SAVED.values() for name in saved.values())
-            node.fail(f"provider iptables: expected a service that has loaded one of the files {names}")
-        plan_iptables(node, files, wanted)
+            changes.fail(f"provider iptables: expected a service that has loaded one of the files {names}")
+        plan_iptables(changes, files, wanted)
     if provider == "nftables":
         configuration = rules.configuration(units)
         if configuration is None or not rules.active(units, rules.NFTABLES):
-            node.fail(f"provider nftables: expected {rules.NFTABLES} to have loaded its rules, but it is not active")
-        plan_nftables(node, Path(configuration), wanted)
+            changes.fail(f"provider nftables: expected {rules.NFTABLES} to have loaded its rules, but it is not active")
+        plan_nftables(changes, Path(configuration), wanted)
     return "ufw" if has_ufw and provider == "none" else provider
 
 
@@ -303,22 +307,22 @@ def main() -> None:
         },
         supports_check_mode=True,
     )
-    node, wanted = Node(module), None
+    changes, wanted = FirewallChanges(module), None
     if module.params["state"] == "present":
-        services = [rules.Service(**service) for service in module.params["services"]]
-        wanted = rules.Wanted(module.params["peers"], services, module.params["forward"], module.params["interfaces"])
+        services = [rules.OpenPort(**service) for service in module.params["services"]]
+        wanted = rules.Openings(module.params["peers"], services, module.params["forward"], module.params["interfaces"])
     try:
-        provider = plan(node, module.params["provider"], wanted)
+        provider = plan(changes, module.params["provider"], wanted)
         # Debian keeps ufw.conf when the packages are removed, so ignore the file if iptables is gone.
-        settings = read(Path(rules.UFW_SETTINGS)) if node.has("iptables") else ""
+        settings = read(Path(rules.UFW_SETTINGS)) if changes.has("iptables") else ""
         has_ufw = rules.is_ufw_enabled(settings) or (bool(settings) and provider in ("ufw", "none"))
         if not module.check_mode:
-            node.apply()
+            changes.apply()
     except OSError as error:
-        node.fail(f"{error.filename}: {error.strerror}")
+        changes.fail(f"{error.filename}: {error.strerror}")
     except ValueError as error:
-        node.fail(str(error))
-    module.exit_json(changed=bool(node.diff), provider=provider, has_ufw=has_ufw, diff=node.diff)
+        changes.fail(str(error))
+    module.exit_json(changed=bool(changes.diff), provider=provider, has_ufw=has_ufw, diff=changes.diff)
 
 
 if __name__ == "__main__":

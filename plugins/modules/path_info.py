@@ -78,10 +78,10 @@ def needed(api_hosts: Sequence[str]) -> Iterator[Tuple[str, str]]:
 
 def paths(api_hosts: Sequence[str]) -> Iterator[Dict[str, str]]:
     """Yield the current route to each address from `needed`, unless it has none. Raises NodeError."""
-    for address, what in dict(needed(api_hosts)).items():
+    for address, description in dict(needed(api_hosts)).items():
         with contextlib.suppress(ValueError, LookupError):
-            (way,) = json.loads(run_program(["ip", "-json", "-4", "route", "get", address]))
-            yield {"address": address, "what": what, "interface": way["dev"], "via": way.get("gateway", "")}
+            (route,) = json.loads(run_program(["ip", "-json", "-4", "route", "get", address]))
+            yield {"address": address, "what": description, "interface": route["dev"], "via": route.get("gateway", "")}
 
 
 def main() -> None:

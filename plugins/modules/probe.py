@@ -106,7 +106,7 @@ from ..module_utils._unexpected import run_module
 
 # The seconds at which to send an unmeasured ping, until the holder confirms that the pings reach it. On a busy machine,
 # the listener takes a while to start.
-FIRST = (0, 1, 2, 4, 8, 16, 32, 64)
+UNMEASURED_PING_TIMES = (0, 1, 2, 4, 8, 16, 32, 64)
 _LISTEN = 30.0
 # For each address family: the EtherType, the offset of the IP header's protocol field, ICMP's protocol number, and the
 # position of the source address.
@@ -115,13 +115,13 @@ _PACKETS = {
     socket.AF_INET6: (0x86DD, 6, socket.IPPROTO_ICMPV6, slice(8, 24)),
 }
 _SO_ATTACH_FILTER = 26
-_WAY_OUT = (
+_REMEDY = (
     "Install ping (iputils-ping or iputils), permit ping sockets with sysctl net.ipv4.ping_group_range='{0} {0}', "
     "or name another host that may ping with --extra-vars drill_prober=HOST"
 )
 
 
-def overhear(family: socket.AddressFamily) -> socket.socket:
+def capture_socket(family: socket.AddressFamily) -> socket.socket:
     """Return a packet socket that captures all incoming ICMP, including forwarded packets. Raises PermissionError."""
     kind, position, protocol, _sender = _PACKETS[family]
     found = socket.socket(socket.AF_PACKET, socket.SOCK_DGRAM, socket.htons(kind))
@@ -149,7 +149,7 @@ def pinged(packet: bytes, family: socket.AddressFamily, addresses: Sequence[str]
 
 def listen(addresses: Sequence[str], token: bytes, seconds: float = _LISTEN) -> List[str]:
     """Capture pings with the token for up to `seconds`, and return the addresses whose pings reach this machine."""
-    channels = {overhear(family): family for family in {family_of(a) for a in addresses}}
+    channels = {capture_socket(family): family for family in {family_of(a) for a in addresses}}
     seen: Set[str] = set()
     end = time.monotonic() + seconds
     while len(seen) < len(addresses) and time.monotonic() < end:
@@ -167,7 +167,7 @@ def check_permission(addresses: Sequence[str]) -> None:
             program.source_for(address)
             families.add(family_of(address))
     for family in families or {socket.AF_INET}:
-        channel = sockets.open_channel(family)
+        channel = sockets.open_socket(family)
         if channel is None:
             program.find(family)
         else:
@@ -178,12 +178,12 @@ class Prober:
     """Pings all addresses. Raises CannotPingError, or OSError if an address has no route."""
 
     def __init__(self, addresses: Sequence[str], token: bytes) -> None:
-        self._programs: Dict[socket.AddressFamily, program.Program] = {}
+        self._programs: Dict[socket.AddressFamily, program.PingCommand] = {}
         self.series = {address: self._open(address, token, index) for index, address in enumerate(addresses)}
 
     def _open(self, address: str, token: bytes, index: int) -> Series:
         family = family_of(address)
-        channel = sockets.open_channel(family)
+        channel = sockets.open_socket(family)
         if channel is not None:
             return sockets.SocketSeries(channel, address, token, index)
         if family not in self._programs:
@@ -204,7 +204,7 @@ class Prober:
     def finish(self) -> None:
         """Wait for the replies that are still in flight."""
         end, everything = time.monotonic(), self.series.values()
-        self.receive(max(series.allowance() for series in everything))
+        self.receive(max(series.reply_timeout() for series in everything))
         deadline = time.monotonic() + LATE + max(series.interval for series in everything)
         while time.monotonic() < deadline and not all(series.is_complete(end) for series in everything):
             self.receive(sockets.INTERVAL)
@@ -240,48 +240,48 @@ def read(path: str) -> Optional[str]:
         return None
 
 
-def is_known(prober: Prober, path: str) -> bool:
+def wait_for_confirmation(prober: Prober, path: str) -> bool:
     """Send a few unmeasured pings until the control file says "seen". Return False if the file is deleted first."""
     turn = 0
     while True:
-        said = read(path)
-        if said is None or said == "seen":
-            return said is not None
-        if turn in FIRST:
+        state = read(path)
+        if state is None or state == "seen":
+            return state is not None
+        if turn in UNMEASURED_PING_TIMES:
             for series in prober.series.values():
-                series.greet()
+                series.send_unmeasured()
         turn += 1
         prober.receive(1.0)
 
 
 def measure(prober: Prober, path: str) -> None:
     """Ping until the control file is deleted, and keep the current state, "well" or "lost", in that file."""
-    due = looked = time.monotonic()
-    said = "seen"
+    due = last_read = time.monotonic()
+    state = "seen"
     while True:
         for series in prober.series.values():
             series.send()
         # Skip missed intervals instead of catching up: a later burst of pings cannot measure the time that was missed.
         due = max(due + sockets.INTERVAL, time.monotonic())
         prober.receive(due - time.monotonic())
-        if time.monotonic() < looked + JITTER:
+        if time.monotonic() < last_read + JITTER:
             continue
-        looked = time.monotonic()
+        last_read = time.monotonic()
         if read(path) is None:
             break
-        now = "well" if all(series.is_well(looked) for series in prober.series.values()) else "lost"
-        if now != said:
+        now = "well" if all(series.is_answering(last_read) for series in prober.series.values()) else "lost"
+        if now != state:
             # "seen", "well" and "lost" have the same length, so the file can be overwritten without truncating it.
-            said = now
+            state = now
             with contextlib.suppress(FileNotFoundError), open(path, "r+", encoding="utf-8") as stream:
-                stream.write(said)
+                stream.write(state)
     prober.finish()
 
 
 def probe(addresses: Sequence[str], token: bytes, path: str) -> Optional[Dict[str, Any]]:
     """Return the measurement, or None if the first pings were never confirmed. Raises CannotPingError or OSError."""
     with contextlib.closing(Prober(addresses, token)) as prober:
-        if not is_known(prober, path):
+        if not wait_for_confirmation(prober, path):
             return None
         # Raise the priority, because the prober measures nothing while it waits for a CPU. This works only for root.
         with contextlib.suppress(OSError):
@@ -316,7 +316,7 @@ def main() -> None:
         measured = probe(addresses, token, path)
     except program.CannotPingError as error:
         module.fail_json(
-            msg=f"This user may open neither a ping socket nor a raw one, and {error}. {_WAY_OUT.format(os.getgid())}"
+            msg=f"This user may open neither a ping socket nor a raw one, and {error}. {_REMEDY.format(os.getgid())}"
         )
     except OSError as error:
         module.fail_json(msg="cannot ping {}: {}".format(", ".join(addresses), error.strerror))

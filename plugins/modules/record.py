@@ -124,26 +124,26 @@ from ..module_utils._record.store import Record, has_user
 from ..module_utils._unexpected import run_module
 
 
-def note(record: Record, given: Dict[str, Any]) -> None:
+def add_entries(record: Record, given: Dict[str, Any]) -> None:
     """Add the items that the module's options list to the node's record, and save it. Raises OSError."""
     role = given["role"]
     for path in map(Path, given["trees"]):
-        record.note_tree(role, path)
+        record.add_tree(role, path)
     for path in map(Path, given["files"]):
-        record.note_file(role, path)
+        record.add_file(role, path)
     for path in map(Path, given["written"]):
         record.entries["files"].setdefault(str(path), {"role": role})
-        record.note_text(path, disk.content(path))
+        record.add_checksum(path, disk.content(path))
     for path in map(Path, given["contents"]):
-        record.note_contents(role, path)
+        record.add_contents(role, path)
     for unit in given["units"] + given["lasting_units"]:
-        record.note_unit(role, unit, lasting=unit in given["lasting_units"])
+        record.add_unit(role, unit, report_only=unit in given["lasting_units"])
     for name in given["users"]:
-        record.note_user(role, name)
+        record.add_user(role, name)
     for key in given["settings"]:
-        record.note_setting(role, key)
-    for name, what in given["watched"].items():
-        record.note_watched(role, Path(name), what)
+        record.add_setting(role, key)
+    for name, description in given["watched"].items():
+        record.add_watched(role, Path(name), description)
     if given.get("declared"):
         record.entries["converged"].get(role, {}).pop("writing", None)
     for key, option in (("version", "converged"), ("declared", "declared"), ("writing", "writing")):
@@ -172,7 +172,7 @@ def main() -> None:
         record = Record(module.check_mode)
         removal = Removal(record, module.params["role"])
         if module.params["state"] == "present":
-            note(record, module.params)
+            add_entries(record, module.params)
         elif module.params["state"] == "stopped":
             removal.stop_own_units()
         else:
@@ -181,7 +181,7 @@ def main() -> None:
         module.fail_json(msg=f"{error.filename}: {error.strerror}")
     module.exit_json(
         changed=bool(removal.done),
-        left=removal.left,
+        left=removal.leftovers,
         missing_users=[name for name in module.params["users"] if not has_user(name)],
         diff={"prepared": "".join(f"{step}\n" for step in removal.done)} if removal.done else [],
     )

@@ -69,7 +69,7 @@ from ansible.module_utils.basic import AnsibleModule
 from ..module_utils._unexpected import run_module
 
 # Seconds to wait for the connections to recover. TCP's back-off can delay a retransmission by as long as the outage.
-_PATIENCE = 60.0
+_RECOVERY_TIMEOUT = 60.0
 # OPEN_MAX of macOS, which refuses a higher soft limit of open files although its hard limit is infinite.
 _OPEN_MAX = 10240
 # How many connections to open in parallel, as each takes a round trip. This fits the smallest usual backlog, 128.
@@ -93,11 +93,11 @@ def connect(where: Tuple[str, int], count: int) -> List[socket.socket]:
         return [first, *pool.map(lambda _: socket.create_connection(where, 10), range(count - 1))]
 
 
-def serve(listener: socket.socket, goes_on: Callable[[], bool]) -> None:
-    """Accept connections, and send one byte per second on each, as long as `goes_on` returns true."""
+def serve(listener: socket.socket, keep_running: Callable[[], bool]) -> None:
+    """Accept connections, and send one byte per second on each, as long as `keep_running` returns true."""
     clients: List[socket.socket] = []
     due = time.monotonic()
-    while goes_on():
+    while keep_running():
         if select.select([listener], [], [], max(0.0, due - time.monotonic()))[0]:
             clients.append(listener.accept()[0])
         if time.monotonic() >= due:
@@ -107,7 +107,7 @@ def serve(listener: socket.socket, goes_on: Callable[[], bool]) -> None:
                     client.send(b".", socket.MSG_DONTWAIT)
 
 
-def survivors(connections: Sequence[socket.socket], seconds: float = _PATIENCE) -> int:
+def survivors(connections: Sequence[socket.socket], seconds: float = _RECOVERY_TIMEOUT) -> int:
     """Return how many connections deliver two new bytes, which proves that they work in both directions.
 
     The server's TCP sends the second byte only after the first was acknowledged.
@@ -128,9 +128,9 @@ def survivors(connections: Sequence[socket.socket], seconds: float = _PATIENCE) 
     return count
 
 
-def _say(path: str, word: str) -> None:
+def _write_state(path: str, state: str) -> None:
     with contextlib.suppress(FileNotFoundError), open(path, "r+", encoding="utf-8") as stream:
-        stream.write(word)
+        stream.write(state)
 
 
 def _listen(where: Tuple[str, int]) -> socket.socket:
@@ -160,9 +160,9 @@ def main() -> None:
     try:
         sockets = connect(where, count) if count else [_listen(where)]
     except OSError as error:
-        _say(path, "failed")
+        _write_state(path, "failed")
         module.fail_json(msg="cannot {} {}:{}: {}".format("connect to" if count else "listen at", *where, error))
-    _say(path, "open")
+    _write_state(path, "open")
     if not count:
         serve(sockets[0], lambda: os.path.exists(path))
         module.exit_json(changed=False)

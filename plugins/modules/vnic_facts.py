@@ -184,13 +184,13 @@ from typing import Any, Mapping
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils import _host, _l2, _openstack_server, _vnics
+from ..module_utils import _host, _instance_metadata, _l2, _openstack_server
 from ..module_utils._unexpected import run_module
 
 # The defaults for each cloud's metadata service: URL, timeout in seconds, retries and HTTP headers. OpenStack gets no
 # retries, because many of its networks have no such service, and the node has other sources there.
 SERVICES = {
-    "oci": ("http://169.254.169.254/opc/v2", 5.0, 3, _vnics.HEADERS),
+    "oci": ("http://169.254.169.254/opc/v2", 5.0, 3, _instance_metadata.HEADERS),
     "openstack": ("http://169.254.169.254/openstack/latest", 3.0, 0, {}),
 }
 
@@ -220,17 +220,17 @@ def main() -> None:
                     "Its ports can only be found by their addresses."
                 )
         else:
-            fact = _vnics.gather(_metadata(module.params), host)
-    except (_vnics.MetadataError, _host.NodeError) as error:
+            fact = _instance_metadata.gather(_metadata(module.params), host)
+    except (_instance_metadata.MetadataError, _host.NodeError) as error:
         module.fail_json(msg=str(error))
     else:
         module.exit_json(changed=False, ansible_facts={"cloudvip_vnic": fact})
 
 
-def _metadata(params: Mapping[str, Any]) -> _vnics.Metadata:
+def _metadata(params: Mapping[str, Any]) -> _instance_metadata.MetadataClient:
     """Return a client of the cloud's metadata service. The module's options override the cloud's defaults."""
     url, timeout, retries, headers = SERVICES[params["cloud"]]
-    return _vnics.Metadata(
+    return _instance_metadata.MetadataClient(
         params["metadata_url"] or url,
         timeout if params["timeout"] is None else params["timeout"],
         retries if params["retries"] is None else params["retries"],

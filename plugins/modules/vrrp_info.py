@@ -52,7 +52,7 @@ _IP_RECVERR = 11
 _SHORTEST = 8
 
 
-def up(address: str) -> bool:
+def is_up(address: str) -> bool:
     """Return whether a host is up: it accepts or refuses a TCP connection to port 22."""
     try:
         socket.create_connection((address, 22), timeout=3).close()
@@ -63,7 +63,7 @@ def up(address: str) -> bool:
     return True
 
 
-def speaks(address: str) -> bool:
+def accepts_vrrp(address: str) -> bool:
     """Return whether a host accepts VRRP packets, instead of replying with an ICMP error."""
     with socket.socket(socket.AF_INET, socket.SOCK_RAW, _VRRP) as probe:
         probe.setsockopt(socket.IPPROTO_IP, _IP_RECVERR, 1)
@@ -87,7 +87,7 @@ def speaks(address: str) -> bool:
 
 def running(addresses: Sequence[str]) -> List[str]:
     """Return the addresses of the hosts on which a VRRP daemon runs."""
-    return [address for address in addresses if up(address) and speaks(address)]
+    return [address for address in addresses if is_up(address) and accepts_vrrp(address)]
 
 
 def main() -> None:

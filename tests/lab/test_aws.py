@@ -5,7 +5,7 @@ import subprocess
 import time
 
 import pytest
-from ansible_collections.cloudvip.ha.plugins.module_utils._aws.session import Aws
+from ansible_collections.cloudvip.ha.plugins.module_utils._aws.session import AwsSession
 
 from lab import paths
 from lab.aws.account import stable_id
@@ -25,7 +25,7 @@ class Pair(sites.Pair):
     def everything(self):
         """The objects of the account."""
         files = {"config_file": str(paths.STATE / "aws/config"), "ca_bundle": str(paths.STATE / "pki/ca.pem")}
-        aws = Aws({"profile": "admin", "region": None, "timeout": 30, **files})
+        aws = AwsSession({"profile": "admin", "region": None, "timeout": 30, **files})
         kinds = ("NetworkInterfaces", "RouteTables", "SecurityGroups", "Addresses", "IamInstanceProfileAssociations")
         found = {kind: aws.find(kind, {}) for kind in kinds}
         subnets = [each["SubnetId"] for each in aws.find("Subnets", {})]

@@ -10,7 +10,7 @@ from dataclasses import replace
 from ipaddress import IPv4Network
 
 import botocore.loaders
-from ansible_collections.cloudvip.ha.plugins.module_utils._aws.session import Aws
+from ansible_collections.cloudvip.ha.plugins.module_utils._aws.session import AwsSession
 
 from lab import topology
 from lab.aws import keys
@@ -56,7 +56,7 @@ class Account:
         self.endpoint, self.metadata_url = f"https://{api}", f"http://{metadata}/latest"
         keys.write_config(directory / "config", self.endpoint)
         self.login = {"profile": "lab", "config_file": str(directory / "config"), "ca_bundle": str(found.ca_file)}
-        self.admin = Aws({**self.login, "profile": "admin", "region": None, "timeout": 10})
+        self.admin = AwsSession({**self.login, "profile": "admin", "region": None, "timeout": 10})
 
     @property
     def now(self):

@@ -13,9 +13,9 @@ from collections.abc import Sequence
 from ipaddress import IPv4Address, IPv4Network
 from typing import NamedTuple
 
-from .._cloud.ownership import CLUSTER_TAG, Mark, let_go
+from .._cloud.ownership import CLUSTER_TAG, Mark, plan_removal
 from .._cloud.steps import Step
-from .request import Request, Vip
+from .request import AwsVip, AwsVipsRequest
 from .session import as_tags
 from .steps import AwsPlan
 from .vpc import Vpc, marks
@@ -27,7 +27,7 @@ ADDRESS_TAG = "cloudvip-address:"
 KEPT_BY_AWS = 4
 
 
-class Marked(NamedTuple):
+class AddressMark(NamedTuple):
     """The ownership record of one of a cluster's secondary addresses.
 
     :param origin: the interface that originally had the address, if the user brought it; empty if the cluster created
@@ -39,30 +39,32 @@ class Marked(NamedTuple):
     carriers: Sequence[str]
 
 
-def marked(vpc: Vpc, cluster: str) -> dict[str, Marked]:
+def marked(vpc: Vpc, cluster: str) -> dict[str, AddressMark]:
     """Return the secondary addresses that tags record as the cluster's, by address."""
     found = {
-        each["Cidr"].removesuffix("/32"): Marked("", [key])
+        each["Cidr"].removesuffix("/32"): AddressMark("", [key])
         for key, each in vpc.reservations.items()
         if vpc.tags(key).get(CLUSTER_TAG) == cluster
     }
     for carrier, address, value in marks({**vpc.reservations, **vpc.interfaces}, ADDRESS_TAG):
         owner, _space, origin = value.partition(" ")
         if owner == cluster:
-            found[address] = Marked(origin, sorted({carrier, *(found[address].carriers if address in found else ())}))
+            found[address] = AddressMark(
+                origin, sorted({carrier, *(found[address].carriers if address in found else ())})
+            )
     return found
 
 
 def assignment(plan: AwsPlan, address: str, interface: str, moves: bool = False) -> Step:
     """Return the step that assigns an address to an interface. Unless `moves`, it fails if another interface has it."""
     where = {"NetworkInterfaceId": interface, "PrivateIpAddresses": [address], "AllowReassignment": moves}
-    return plan.adding(f"the address {address}", interface, "ec2:AssignPrivateIpAddresses", (), **where)
+    return plan.create_step(f"the address {address}", interface, "ec2:AssignPrivateIpAddresses", (), **where)
 
 
 def removal(plan: AwsPlan, address: str, interface: str) -> Step:
     """Return the step that unassigns an address from an interface."""
     where = {"NetworkInterfaceId": interface, "PrivateIpAddresses": [address]}
-    return plan.removing(f"the address {address}", interface, "ec2:UnassignPrivateIpAddresses", (), **where)
+    return plan.delete_step(f"the address {address}", interface, "ec2:UnassignPrivateIpAddresses", (), **where)
 
 
 def _reservation(vpc: Vpc, address: str) -> str:
@@ -70,24 +72,24 @@ def _reservation(vpc: Vpc, address: str) -> str:
     return next((k for k, each in vpc.reservations.items() if IPv4Address(address) in IPv4Network(each["Cidr"])), "")
 
 
-def _problem(request: Request, vpc: Vpc, vip: Vip, subnet: str, is_marked: bool) -> str:
+def _problem(request: AwsVipsRequest, vpc: Vpc, vip: AwsVip, subnet: str, is_marked: bool) -> str:
     owner, reservation = vpc.owner(vip.address), _reservation(vpc, vip.address)
     tags = vpc.tags(reservation)
-    rival = tags.get(CLUSTER_TAG) or tags.get(ADDRESS_TAG + vip.address, "").partition(" ")[0]
+    other_cluster = tags.get(CLUSTER_TAG) or tags.get(ADDRESS_TAG + vip.address, "").partition(" ")[0]
     if IPv4Address(vip.address) < vpc.networks[subnet][KEPT_BY_AWS]:
         return "AWS reserves the first four addresses of a subnet"
-    if rival not in ("", request.cluster):
-        return f"this address is a VIP of the cluster {rival}"
+    if other_cluster not in ("", request.cluster):
+        return f"this address is a VIP of the cluster {other_cluster}"
     if reservation and (kind := vpc.reservations[reservation]["ReservationType"]) != "explicit":
         return f"{reservation} reserves this address for {'prefixes' if kind == 'prefix' else kind}"
     if owner and (vpc.is_primary(vip.address) or not (is_marked or owner in vip.interfaces)):
         return f"the network interface {owner} has this address"
-    if owner and request.is_stranger(owner):
+    if owner and request.is_foreign(owner):
         return f"{owner} has it now, and is not a node's interface. Unassign it, or give it up with `state: absent`"
     return ""
 
 
-def add(plan: AwsPlan, request: Request, vpc: Vpc, vip: Vip, subnet: str, holder: str) -> None:
+def add(plan: AwsPlan, request: AwsVipsRequest, vpc: Vpc, vip: AwsVip, subnet: str, holder: str) -> None:
     """Plan to reserve a VIP's address, and to assign it to the interface `holder` if no interface has it."""
     address, key = vip.address, ADDRESS_TAG + vip.address
     own, owner, reservation = marked(vpc, request.cluster).get(address), vpc.owner(address), _reservation(vpc, address)
@@ -115,14 +117,14 @@ def add(plan: AwsPlan, request: Request, vpc: Vpc, vip: Vip, subnet: str, holder
             "TagSpecifications": [{"ResourceType": "subnet-cidr-reservation", "Tags": as_tags(tags)}],
         }
         subject = f"the reservation of {address}"
-        plan.steps.append(plan.adding(subject, subnet, "ec2:CreateSubnetCidrReservation", (), **parameters))
+        plan.steps.append(plan.create_step(subject, subnet, "ec2:CreateSubnetCidrReservation", (), **parameters))
     for carrier in carriers:
         plan.mark(carrier, vpc.tags(carrier), key, request.cluster, origin)
     if not owner:
         plan.steps.append(assignment(plan, address, holder))
 
 
-def remove(plan: AwsPlan, request: Request, vpc: Vpc) -> None:
+def remove(plan: AwsPlan, request: AwsVipsRequest, vpc: Vpc) -> None:
     """Plan to unassign or restore the addresses of absent VIPs, and then to remove their reservations and tags.
 
     For VIPs that stay, remove the ownership tags from the interfaces of former nodes.
@@ -130,26 +132,26 @@ def remove(plan: AwsPlan, request: Request, vpc: Vpc) -> None:
     found, staying = marked(vpc, request.cluster), {vip.address: vip for vip in request.present}
     for address in dict.fromkeys([*found, *(vip.address for vip in request.vips)]):
         own, owner = found.get(address), vpc.owner(address)
-        origin, carriers = own or Marked("", [])
+        origin, carriers = own or AddressMark("", [])
         if address in staying:
             carriers = [key for key in carriers if key in vpc.interfaces and key not in staying[address].interfaces]
-        elif not request.governs(address):
+        elif not request.may_remove(address):
             continue
         elif owner:
             is_displaced = origin != owner and origin in vpc.interfaces and request.owns(origin)
-            let_go(
+            plan_removal(
                 plan,
                 request.cluster,
                 f"the address {address}",
                 own and Mark(request.cluster, not origin),
                 delete=[removal(plan, address, owner)],
-                give_back=[assignment(plan, address, origin, True)._replace(before=owner)] if is_displaced else [],
-                user="" if request.owns(owner) and not vpc.is_primary(address) else owner,
+                restore=[assignment(plan, address, origin, True)._replace(before=owner)] if is_displaced else [],
+                used_by="" if request.owns(owner) and not vpc.is_primary(address) else owner,
             )
         for key in carriers:
             if key in vpc.reservations and CLUSTER_TAG in vpc.tags(key):
                 subject, action = f"the reservation of {address}", "ec2:DeleteSubnetCidrReservation"
                 subnet = vpc.reservations[key]["SubnetId"]
-                plan.leftovers.append(plan.removing(subject, subnet, action, SubnetCidrReservationId=key))
+                plan.leftovers.append(plan.delete_step(subject, subnet, action, SubnetCidrReservationId=key))
             else:
-                plan.leftovers += plan.untagging(key, vpc.tags(key), [ADDRESS_TAG + address])
+                plan.leftovers += plan.untag_steps(key, vpc.tags(key), [ADDRESS_TAG + address])

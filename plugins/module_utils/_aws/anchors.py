@@ -11,9 +11,9 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping
 from ipaddress import IPv4Network
 
-from .._cloud.ownership import Mark, let_go
+from .._cloud.ownership import Mark, plan_removal
 from .addresses import KEPT_BY_AWS, assignment, removal
-from .request import Request, Vip
+from .request import AwsVip, AwsVipsRequest
 from .steps import AwsPlan
 from .vpc import Vpc, marks
 
@@ -37,7 +37,7 @@ def marked(vpc: Vpc, cluster: str) -> dict[tuple[str, str], str]:
     return found
 
 
-def add(plan: AwsPlan, request: Request, vpc: Vpc, vip: Vip, taken: set[str]) -> dict[str, str]:
+def add(plan: AwsPlan, request: AwsVipsRequest, vpc: Vpc, vip: AwsVip, taken: set[str]) -> dict[str, str]:
     """Plan an anchor (a private address for the VIP's Elastic IP) on each node, and return them by interface ID.
 
     Each anchor is recorded in a tag before it is assigned, so that an interrupted run leaks no address.
@@ -57,7 +57,7 @@ def add(plan: AwsPlan, request: Request, vpc: Vpc, vip: Vip, taken: set[str]) ->
         plan.tag(interface, vpc.tags(interface), {ANCHOR_TAG + vip.address: f"{request.cluster}/{address}"})
         if not vpc.owner(address):
             step = assignment(plan, address, interface)
-            plan.steps.append(step if address == old else step._replace(take=None))
+            plan.steps.append(step if address == old else step._replace(apply=None))
     return anchors
 
 
@@ -70,7 +70,7 @@ def _free(vpc: Vpc, interface: str, taken: Collection[str]) -> str | None:
     return next((str(each) for each in addresses if str(each) not in used and not any(each in n for n in kept)), None)
 
 
-def remove(plan: AwsPlan, request: Request, vpc: Vpc, wanted: Mapping[str, Collection[str]]) -> None:
+def remove(plan: AwsPlan, request: AwsVipsRequest, vpc: Vpc, wanted: Mapping[str, Collection[str]]) -> None:
     """Plan to remove the anchor addresses of former nodes, and of VIPs that no longer have an Elastic IP.
 
     :param wanted: the interfaces that still need an anchor, by VIP address
@@ -81,14 +81,14 @@ def remove(plan: AwsPlan, request: Request, vpc: Vpc, wanted: Mapping[str, Colle
         if interface in vpc.interfaces:
             # Copy the record to the interface: version 0.2.0 kept it on the Elastic IP, which may pass to another VIP.
             plan.tag(interface, vpc.tags(interface), {ANCHOR_TAG + address: f"{request.cluster}/{anchor}"})
-        if not request.governs(address):
+        if not request.may_remove(address):
             continue
         if owner := vpc.owner(anchor):
             delete, user = [removal(plan, anchor, interface)], "" if owner == interface else owner
-            let_go(
-                plan, request.cluster, f"the address {anchor}", Mark(request.cluster, True), delete=delete, user=user
+            plan_removal(
+                plan, request.cluster, f"the address {anchor}", Mark(request.cluster, True), delete=delete, used_by=user
             )
-        plan.leftovers += plan.untagging(interface, vpc.tags(interface), [ANCHOR_TAG + address])
+        plan.leftovers += plan.untag_steps(interface, vpc.tags(interface), [ANCHOR_TAG + address])
         for key in vpc.elastic_ips:
             if vpc.tags(key).get(ANCHOR_TAG + interface) == anchor:
-                plan.leftovers += plan.untagging(key, vpc.tags(key), [ANCHOR_TAG + interface])
+                plan.leftovers += plan.untag_steps(key, vpc.tags(key), [ANCHOR_TAG + interface])

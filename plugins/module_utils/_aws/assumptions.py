@@ -13,17 +13,17 @@ from typing import Any
 
 from .._cloud_errors import CloudError, PlanError
 from . import vpc
-from .session import Aws
+from .session import AwsSession
 
 _ASSIGN = "ec2:AssignPrivateIpAddresses"
 # An address outside the subnet. `cloudvip doctor` tries to assign it, to test its permission without changing anything.
 _NOWHERE = "198.51.100.1"
 
 
-class Trial:
+class AssumptionProbe:
     """Moves a test address from the first interface to the second, and records in `facts` which assumptions held."""
 
-    def __init__(self, aws: Aws, interfaces: Sequence[str], address: str) -> None:
+    def __init__(self, aws: AwsSession, interfaces: Sequence[str], address: str) -> None:
         self._aws, self._interfaces, self._address = aws, interfaces, address
         self.facts: dict[str, bool] = {}
         self.move_ms = 0
@@ -33,15 +33,15 @@ class Trial:
 
         Raises ModuleError.
         """
-        seen, address = vpc.read(self._aws, self._interfaces), ip_address(self._address)
-        subnets = {seen.networks[seen.interfaces[each]["SubnetId"]] for each in self._interfaces}
-        table = seen.table_of(self._interfaces[0])
-        is_kept = any(each["Cidr"] == f"{address}/32" for each in seen.reservations.values())
-        if seen.owner(self._address) or seen.route(table, f"{address}/32") or is_kept:
+        snapshot, address = vpc.read(self._aws, self._interfaces), ip_address(self._address)
+        subnets = {snapshot.networks[snapshot.interfaces[each]["SubnetId"]] for each in self._interfaces}
+        table = snapshot.table_of(self._interfaces[0])
+        is_kept = any(each["Cidr"] == f"{address}/32" for each in snapshot.reservations.values())
+        if snapshot.owner(self._address) or snapshot.route(table, f"{address}/32") or is_kept:
             raise PlanError([f"address = {self._address!r}: expected one that nothing uses"])
         if all(address in subnet for subnet in subnets):
             self._as_address()
-        elif not any(address in each for each in seen.ranges):
+        elif not any(address in each for each in snapshot.ranges):
             self._as_route(table)
         else:
             raise PlanError(
@@ -56,7 +56,7 @@ class Trial:
         return ""
 
     def _shows(self, condition: Callable[[], bool]) -> bool:
-        deadline = time.monotonic() + self._aws.patience.timeout
+        deadline = time.monotonic() + self._aws.retry.timeout
         while not (holds := condition()) and time.monotonic() < deadline:
             time.sleep(0.2)
         return holds

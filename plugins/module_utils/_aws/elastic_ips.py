@@ -10,11 +10,11 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from .._cloud.ownership import CLUSTER_TAG, Mark, let_go
+from .._cloud.ownership import CLUSTER_TAG, Mark, plan_removal
 from .._response import Response
 from . import addresses, anchors
 from .anchors import VIP_TAG
-from .request import Request, Vip
+from .request import AwsVip, AwsVipsRequest
 from .session import Object, as_tags, tags_of
 from .steps import AwsPlan
 from .vpc import Vpc
@@ -29,10 +29,14 @@ def marked(vpc: Vpc, cluster: str) -> list[tuple[str, Response]]:
     """Return (VIP address, Elastic IP) for each Elastic IP tagged as the cluster's, associated ones first."""
     ordered = sorted(vpc.elastic_ips.values(), key=lambda each: "AssociationId" not in each)
     tagged = ((tags_of(each).get(VIP_TAG, "").rpartition("/"), each) for each in ordered)
-    return [(address, _whole(each)) for (owner, _slash, address), each in tagged if owner == f"{vpc.id}/{cluster}"]
+    return [
+        (address, _require_association_fields(each))
+        for (owner, _slash, address), each in tagged
+        if owner == f"{vpc.id}/{cluster}"
+    ]
 
 
-def _whole(found: Response) -> Response:
+def _require_association_fields(found: Response) -> Response:
     """Return the Elastic IP after checking that it has all association fields or none. Raises MissingFieldError.
 
     Callers can then take a missing field to mean that the Elastic IP is not associated.
@@ -42,7 +46,7 @@ def _whole(found: Response) -> Response:
     return found
 
 
-def find(request: Request, vpc: Vpc, vip: Vip) -> Response | None:
+def find(request: AwsVipsRequest, vpc: Vpc, vip: AwsVip) -> Response | None:
     """Return a VIP's Elastic IP, matched by ownership tag, then by association with the VIP, then by Name tag."""
     ours = marked(vpc, request.cluster)
     found = [each for address, each in ours if address == vip.address and vip.public_ip is not False]
@@ -52,15 +56,15 @@ def find(request: Request, vpc: Vpc, vip: Vip) -> Response | None:
         # Also match by name the Elastic IPs of unwanted addresses, so that a VIP keeps its own if its address changes.
         spare = [each for address, each in ours if all(address != other.address for other in request.present)]
         found += [each for each in spare + unmarked if tags_of(each).get("Name") == vip.display_name]
-    return next(map(_whole, found), None)
+    return next(map(_require_association_fields, found), None)
 
 
-def _is_on(found: Object, vip: Vip) -> bool:
+def _is_on(found: Object, vip: AwsVip) -> bool:
     is_near = found.get("PrivateIpAddress") == vip.address or found.get("NetworkInterfaceId") in vip.interfaces
     return is_near and found["PrivateIpAddress"] == vip.address and found["NetworkInterfaceId"] in vip.interfaces
 
 
-def _user(request: Request, vpc: Vpc, found: Object) -> str:
+def _foreign_target(request: AwsVipsRequest, vpc: Vpc, found: Object) -> str:
     """Return the address and interface that use an Elastic IP; "" if it is free or on one of the cluster's VIPs."""
     private, interface = found.get("PrivateIpAddress"), found.get("NetworkInterfaceId", "")
     anchored = {(anchor, key) for (_address, key), anchor in anchors.marked(vpc, request.cluster).items()}
@@ -70,17 +74,17 @@ def _user(request: Request, vpc: Vpc, found: Object) -> str:
     return f"{private} on {interface}"
 
 
-def _problem(request: Request, vpc: Vpc, vip: Vip, found: Object, groups: set[str]) -> str:
+def _problem(request: AwsVipsRequest, vpc: Vpc, vip: AwsVip, found: Object, groups: set[str]) -> str:
     if len(groups) > 1:
         return f"nodes in one network border group, which an Elastic IP cannot leave: {', '.join(sorted(groups))}"
     if groups and found.get("NetworkBorderGroup") not in (None, *groups):
         return f"an Elastic IP of {min(groups)}: {found['PublicIp']} is one of {found['NetworkBorderGroup']}"
-    user = _user(request, vpc, found)
+    user = _foreign_target(request, vpc, found)
     if VIP_TAG not in tags_of(found):
         if "AssociationId" in found and not _is_on(found, vip):
             where = f"{found['PublicIp']} is in use by {found.get('NetworkInterfaceId')}; disassociate it first"
             return f"a free Elastic IP named {vip.display_name}: {where}"
-    elif user and (found["PrivateIpAddress"] != vip.address or request.is_stranger(found["NetworkInterfaceId"])):
+    elif user and (found["PrivateIpAddress"] != vip.address or request.is_foreign(found["NetworkInterfaceId"])):
         return (
             f"an Elastic IP that is free: {found['PublicIp']} now serves {user}. Disassociate it, or leave it there "
             "with `public_ip: false`"
@@ -88,7 +92,9 @@ def _problem(request: Request, vpc: Vpc, vip: Vip, found: Object, groups: set[st
     return ""
 
 
-def add(plan: AwsPlan, request: Request, vpc: Vpc, vip: Vip, holder: str, anchored: Mapping[str, str]) -> None:
+def add(
+    plan: AwsPlan, request: AwsVipsRequest, vpc: Vpc, vip: AwsVip, holder: str, anchored: Mapping[str, str]
+) -> None:
     """Plan to allocate or adopt a VIP's Elastic IP, and to associate it.
 
     :param anchored: for a routed VIP, the private address to associate the Elastic IP with, by interface ID
@@ -106,7 +112,7 @@ def add(plan: AwsPlan, request: Request, vpc: Vpc, vip: Vip, holder: str, anchor
             "TagSpecifications": [{"ResourceType": "elastic-ip", "Tags": as_tags({**request.tags(vip), **mark})}],
             **({"NetworkBorderGroup": min(groups)} if groups else {}),
         }
-        plan.steps.append(plan.adding(subject, "allocated", "ec2:AllocateAddress", (), **parameters))
+        plan.steps.append(plan.create_step(subject, "allocated", "ec2:AllocateAddress", (), **parameters))
     elif CLUSTER_TAG in tags:
         plan.tag(found["AllocationId"], tags, {**request.tags(vip), **mark})
     else:
@@ -117,7 +123,7 @@ def add(plan: AwsPlan, request: Request, vpc: Vpc, vip: Vip, holder: str, anchor
     now, private = found.get("PrivateIpAddress"), anchored.get(holder, vip.address)
     if now in (vip.address, *anchored.values()):
         return
-    step = plan.adding(
+    step = plan.create_step(
         f"the association of {subject}",
         private,
         "ec2:AssociateAddress",
@@ -131,32 +137,34 @@ def add(plan: AwsPlan, request: Request, vpc: Vpc, vip: Vip, holder: str, anchor
     (plan.references if now else plan.steps).append(step._replace(before=now))
 
 
-def remove(plan: AwsPlan, request: Request, vpc: Vpc) -> None:
+def remove(plan: AwsPlan, request: AwsVipsRequest, vpc: Vpc) -> None:
     """Plan to release the unwanted Elastic IPs that the cluster allocated, and to restore the user's own."""
     used = [find(request, vpc, vip) for vip in request.present]
     for address, found in marked(vpc, request.cluster):
-        if found in used or not request.governs(address):
+        if found in used or not request.may_remove(address):
             continue
         key, tags, private = found["AllocationId"], tags_of(found), found.get("PrivateIpAddress")
         subject, off = f"the Elastic IP {found['PublicIp']}", []
         if private:
             link, action = f"the association of {subject}", "ec2:DisassociateAddress"
-            off.append(plan.removing(link, private, action, AssociationId=found["AssociationId"]))
-        release = plan.removing(subject, address, "ec2:ReleaseAddress", ("InvalidIPAddress.InUse",), **_named(found))
+            off.append(plan.delete_step(link, private, action, AssociationId=found["AssociationId"]))
+        release = plan.delete_step(
+            subject, address, "ec2:ReleaseAddress", ("InvalidIPAddress.InUse",), **_release_parameters(found)
+        )
         is_as_it_was = tags.get(_ORIGIN_TAG) == private and all(vip.address != private for vip in request.present)
-        let_go(
+        plan_removal(
             plan,
             request.cluster,
             subject,
             Mark(request.cluster, CLUSTER_TAG in tags),
             delete=[*off, release],
-            give_back=[] if is_as_it_was else off,
-            user=_user(request, vpc, found),
-            forget=plan.untagging(key, tags, [each for each in tags if _is_mark(each)]),
+            restore=[] if is_as_it_was else off,
+            used_by=_foreign_target(request, vpc, found),
+            unmark=plan.untag_steps(key, tags, [each for each in tags if _is_mark(each)]),
         )
 
 
-def _named(found: Object) -> Object:
+def _release_parameters(found: Object) -> Object:
     """Return the parameters for ReleaseAddress, which needs the network border group unless it is the region's own."""
     return {key: found[key] for key in ("AllocationId", "NetworkBorderGroup") if key in found}
 

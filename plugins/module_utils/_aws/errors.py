@@ -49,9 +49,9 @@ def classify(action: str, error: Exception) -> CloudError | None:
         return CloudError(action, "refused" if is_untrusted else "retryable", 0, name, str(error))
     # botocore raises a plain RuntimeError for expired credentials from the environment or a credential_process.
     if name in _EXPIRED or (isinstance(error, RuntimeError) and "still expired" in str(error)):
-        return CloudError(action, "refused", 0, name, str(error), way_out=_LOG_IN_AGAIN)
+        return CloudError(action, "refused", 0, name, str(error), remedy=_LOG_IN_AGAIN)
     if isinstance(error, exceptions.BotoCoreError):
-        return CloudError(action, "refused", 0, name, str(error), way_out=LOG_IN)
+        return CloudError(action, "refused", 0, name, str(error), remedy=LOG_IN)
     return None
 
 
@@ -60,9 +60,9 @@ def _answered(action: str, error: Any) -> CloudError:
     status, code = meta.get("HTTPStatusCode", 0), body.get("Code") or ""
     message = (body.get("Message") or "").partition(" Encoded authorization")[0]
     is_busy = code in (*_THROTTLED, "ConcurrentModification") or status == 429 or status >= 500
-    way_out = _REMEDIES.get(code) or {401: LOG_IN, 403: _PERMISSIONS, 429: _SLOW_DOWN}.get(status, "")
+    remedy = _REMEDIES.get(code) or {401: LOG_IN, 403: _PERMISSIONS, 429: _SLOW_DOWN}.get(status, "")
     if error.operation_name != action.partition(":")[2]:
         # The failed call is not the action itself, but botocore's call to STS or SSO to get credentials.
-        action, way_out = f"The login's {error.operation_name}", _REMEDIES.get(code, LOG_IN)
+        action, remedy = f"The login's {error.operation_name}", _REMEDIES.get(code, LOG_IN)
     kind: Any = "retryable" if is_busy else "refused"
-    return CloudError(action, kind, status, code, message, meta.get("RequestId"), way_out=way_out)
+    return CloudError(action, kind, status, code, message, meta.get("RequestId"), remedy=remedy)

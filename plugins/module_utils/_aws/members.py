@@ -7,10 +7,10 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator
 
-from .._cloud.security_group import Group
+from .._cloud.security_group import SecurityGroupState
 from .._cloud.steps import Plan
 from . import vips
-from .session import Aws
+from .session import AwsSession
 from .steps import AwsPlan
 from .vpc import Vpc, marks
 
@@ -21,7 +21,7 @@ _MEMBER_TAG = "cloudvip-member"
 _ROLE_TAG = "cloudvip-role:"
 
 
-def marked(vpc: Vpc, cluster: str, group: Group | None) -> set[str]:
+def marked(vpc: Vpc, cluster: str, group: SecurityGroupState | None) -> set[str]:
     """Return the IDs of the interfaces that tags or the security group record as belonging to the cluster's nodes."""
     tags = (_MEMBER_TAG, vips.FORWARDING_TAG)
     joined = group.joined if group and group.mark and group.mark.cluster == cluster else ()
@@ -41,7 +41,7 @@ def roles(vpc: Vpc, cluster: str) -> set[str]:
 
 
 def plan_members(
-    aws: Aws,
+    aws: AwsSession,
     vpc: Vpc,
     cluster: str,
     interfaces: Collection[str],
@@ -60,7 +60,7 @@ def plan_members(
         if interface in interfaces:
             plan.tag(interface, tags, wanted)
             plan.problems += vpc.too_many_tags(interface, wanted, "mark of the cluster")
-            plan.leftovers += plan.untagging(interface, tags, (key for key in old if key not in wanted))
+            plan.leftovers += plan.untag_steps(interface, tags, (key for key in old if key not in wanted))
         elif vpc.instance(interface) not in staying:
-            plan.leftovers += plan.untagging(interface, tags, old)
+            plan.leftovers += plan.untag_steps(interface, tags, old)
     return plan

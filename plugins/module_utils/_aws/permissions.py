@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
-from .._cloud.cluster import Cluster
+from .._cloud.cluster import ClusterSpec
 
 # Placeholder for an Elastic IP that is not allocated yet. It is as long as a real ID, so the policy's size is right.
 PREDICTED = "eipalloc-to-be-known-later"
@@ -16,7 +16,7 @@ SOURCE = "ec2:SourceInstanceARN"
 
 
 def statements(
-    cluster: Cluster, partition: str, objects: Sequence[Mapping[str, Any]], disk_keys: Sequence[str]
+    cluster: ClusterSpec, partition: str, objects: Sequence[Mapping[str, Any]], disk_keys: Sequence[str]
 ) -> list[dict[str, Any]]:
     """Return the statements of the nodes' IAM policy.
 

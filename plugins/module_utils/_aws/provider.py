@@ -10,27 +10,27 @@ from dataclasses import replace
 from typing import NamedTuple
 
 from .._cloud import security_group
-from .._cloud.cluster import Cluster
+from .._cloud.cluster import ClusterSpec
 from .._cloud.steps import Plan
 from .._cloud_errors import PlanError
 from . import anchors, members, network_files, permissions, policy, stops, vips, vpc
-from .request import Request
-from .security_group import SecurityGroups, parse_rules
-from .session import Aws, Object, permitted
+from .request import AwsVipsRequest
+from .security_group import AwsSecurityGroups, parse_rules
+from .session import AwsSession, Object, none_if_denied
 
 # IAM's maximum length of a role name.
 _LONGEST = 64
 
 
-class Seen(NamedTuple):
+class AwsSnapshot(NamedTuple):
     """A snapshot of the cluster's objects in AWS. `groups` is None if unreadable, and `iam` if IAM is not managed.
 
     :param members: the IDs of the instances that tags or policies record as the cluster's nodes
     """
 
     vpc: vpc.Vpc
-    groups: SecurityGroups | None
-    iam: policy.Seen | None
+    groups: AwsSecurityGroups | None
+    iam: policy.IamSnapshot | None
     members: set[str]
 
 
@@ -40,13 +40,13 @@ class AwsProvider:
     :param files: the `address_files` that the module `ec2_facts` returns, by interface ID
     """
 
-    def __init__(self, aws: Aws, cluster: Cluster, files: Mapping[str, network_files.Files]) -> None:
+    def __init__(self, aws: AwsSession, cluster: ClusterSpec, files: Mapping[str, network_files.Files]) -> None:
         self._files = files
-        self._aws, self._cluster, self.patience = aws, cluster, aws.patience
-        self._firsts = [node.interfaces[0].id for node in cluster.nodes]
+        self._aws, self._cluster, self.retry = aws, cluster, aws.retry
+        self._primary_interfaces = [node.interfaces[0].id for node in cluster.nodes]
         self._instances = [node.instance_id for node in cluster.nodes]
         self._group_name = f"cloudvip-{cluster.name}"
-        self._unused: Seen | None = None
+        self._cached_snapshot: AwsSnapshot | None = None
         self._findings = stops.Findings([], [], []) if cluster.is_removed else None
 
     @property
@@ -61,26 +61,26 @@ class AwsProvider:
         """
         return f"{self._group_name[: _LONGEST - len(found.id) - 1]}-{found.id}"
 
-    def _read(self) -> Seen:
+    def _read(self) -> AwsSnapshot:
         aws, cluster = self._aws, self._cluster
         found = vpc.read(aws, [each.id for node in cluster.nodes for each in node.interfaces], cluster.is_removed)
 
-        def read_groups() -> SecurityGroups:
-            return SecurityGroups(aws, self._group_name, found.interfaces)
+        def read_groups() -> AwsSecurityGroups:
+            return AwsSecurityGroups(aws, self._group_name, found.interfaces)
 
-        groups = read_groups() if cluster.settings["security"] else permitted(read_groups)
+        groups = read_groups() if cluster.settings["security"] else none_if_denied(read_groups)
         named = set(map(found.instance, members.marked(found, cluster.name, groups.group if groups else None))) - {""}
         iam = None
         if cluster.settings["iam"]:
             instances = {*self._instances, *cluster.former, *named}
             iam = policy.read(aws, self._policy_name(found), instances, members.roles(found, cluster.name))
             named.update(each for document in iam.policies.values() for each in policy.named_instances(document))
-        return Seen(found, groups, iam, named)
+        return AwsSnapshot(found, groups, iam, named)
 
     def members(self) -> Collection[str]:
         """Return the instances recorded as nodes. If version 0.2.0 recorded none, return the VIPs' holders."""
-        seen = self._unused = self._read()
-        return seen.members or set(members.holders(seen.vpc, self._cluster.name))
+        snapshot = self._cached_snapshot = self._read()
+        return snapshot.members or set(members.holders(snapshot.vpc, self._cluster.name))
 
     def existing(self, instances: Collection[str]) -> Collection[str]:
         """Return the given instances that are neither terminated nor shutting down."""
@@ -92,30 +92,32 @@ class AwsProvider:
 
         Its result also has each VIP's `objects`, the VPC's `ranges` and the policy's `statements`.
         """
-        seen, self._unused = self._unused or self._read(), None
-        aws, cluster, found, plan = self._aws, self._cluster, seen.vpc, Plan()
-        own = {*self._instances, *cluster.former, *seen.members}
-        request = self._request(seen, own)
-        self._findings = self._findings or self._judge(found)
+        snapshot, self._cached_snapshot = self._cached_snapshot or self._read(), None
+        aws, cluster, found, plan = self._aws, self._cluster, snapshot.vpc, Plan()
+        own = {*self._instances, *cluster.former, *snapshot.members}
+        request = self._request(snapshot, own)
+        self._findings = self._findings or self._check_nodes(found)
         of_vips = vips.plan_vips(aws, request, found)
         objects = {address: _predicted(each) for address, each in of_vips.result["vips"].items()}
         # The nodes need permission to move an unwanted route or Elastic IP until they have stopped managing it.
         existing = of_vips.result["existing"]
         statements, final = (
             permissions.statements(cluster, found.partition, [*objects.values(), *more], self._findings.disk_keys)
-            for more in (existing.values(), [each for key, each in existing.items() if not request.governs(key)])
+            for more in (existing.values(), [each for key, each in existing.items() if not request.may_remove(key)])
         )
         name, nodes = self._policy_name(found), [] if cluster.is_removed else self._instances
         of_iam, roles = Plan(), members.roles(found, cluster.name)
-        if seen.iam:
+        if snapshot.iam:
             of_iam = policy.plan_policy(
-                aws, policy.Request(name, cluster.name, nodes, statements, own, final), seen.iam
+                aws, policy.InlinePolicyRequest(name, cluster.name, nodes, statements, own, final), snapshot.iam
             )
             roles = set(of_iam.result["roles"]) - {name}
-        firsts, staying = ([], []) if cluster.is_removed else (self._firsts, list(members.holders(found, cluster.name)))
+        primary, staying = (
+            ([], []) if cluster.is_removed else (self._primary_interfaces, list(members.holders(found, cluster.name)))
+        )
         for part in (
-            members.plan_members(aws, found, cluster.name, firsts, roles, staying),
-            self._group(seen),
+            members.plan_members(aws, found, cluster.name, primary, roles, staying),
+            self._group(snapshot),
             of_vips,
             of_iam,
         ):
@@ -132,9 +134,9 @@ class AwsProvider:
         }
         return plan
 
-    def _judge(self, found: vpc.Vpc) -> stops.Findings:
+    def _check_nodes(self, found: vpc.Vpc) -> stops.Findings:
         """Check whether the nodes survive a stop and a reboot. A run does not affect the result, so once is enough."""
-        cluster, findings = self._cluster, stops.judge(self._aws, self._cluster, found)
+        cluster, findings = self._cluster, stops.check_stop_safety(self._aws, self._cluster, found)
         wanted = [vip.address for vip in cluster.wanted]
         ours = {*(vip.address for vip in cluster.vips), *vips.describe(cluster.name, found)}
         ours.update(anchors.marked(found, cluster.name).values())
@@ -146,8 +148,8 @@ class AwsProvider:
                 findings.warnings.extend(network_files.warnings(node.name, files, others))
         return findings
 
-    def _request(self, seen: Seen, own: Collection[str]) -> Request:
-        cluster, found = self._cluster, seen.vpc
+    def _request(self, snapshot: AwsSnapshot, own: Collection[str]) -> AwsVipsRequest:
+        cluster, found = self._cluster, snapshot.vpc
         if problems := list(_misplaced(cluster)):
             raise PlanError(problems)
         entries = [
@@ -163,24 +165,26 @@ class AwsProvider:
         ]
         options = {
             "cluster": cluster.name,
-            "interfaces": self._firsts,
+            "interfaces": self._primary_interfaces,
             "vips": entries,
             "route_tables": cluster.settings["route_tables"],
             "forwarding": cluster.model["router"],
             "state": "absent" if cluster.is_removed else "present",
         }
         # Include tagged interfaces, because an interface may outlive its instance.
-        marked = members.marked(found, cluster.name, seen.groups.group if seen.groups else None)
+        marked = members.marked(found, cluster.name, snapshot.groups.group if snapshot.groups else None)
         return replace(
-            Request.of(options), own={*marked, *(key for key in found.interfaces if found.instance(key) in own)}
+            AwsVipsRequest.of(options), own={*marked, *(key for key in found.interfaces if found.instance(key) in own)}
         )
 
-    def _group(self, seen: Seen) -> Plan:
-        cluster, groups = self._cluster, seen.groups
+    def _group(self, snapshot: AwsSnapshot) -> Plan:
+        cluster, groups = self._cluster, snapshot.groups
         if groups and cluster.settings["security"]:
             rules = parse_rules(cluster.rules)
             return groups.plan(
-                security_group.Request(self._group_name, cluster.name, not cluster.is_removed, rules, self._firsts)
+                security_group.SecurityGroupRequest(
+                    self._group_name, cluster.name, not cluster.is_removed, rules, self._primary_interfaces
+                )
             )
         if groups and (group := groups.group) and group.mark and group.mark.cluster == cluster.name:
             return Plan(notes=[f"The security group {group.name} ({group.id}) stays: cloudvip_aws_security is false."])
@@ -195,7 +199,7 @@ def _predicted(found: Object) -> Object:
     return {**found, "allocation_id": found["allocation_id"] or permissions.PREDICTED if found["anchors"] else None}
 
 
-def _misplaced(cluster: Cluster) -> Iterator[str]:
+def _misplaced(cluster: ClusterSpec) -> Iterator[str]:
     for vip in (vip for group in cluster.model["groups"] for vip in group["vips"] if "routed_to" in vip):
         if ":" not in vip["address"] and vip["prefix"] != 32:
             yield (

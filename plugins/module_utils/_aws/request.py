@@ -14,7 +14,7 @@ from .._cloud.ownership import CLUSTER_TAG
 from .._cloud_errors import PlanError
 
 
-class Vip(NamedTuple):
+class AwsVip(NamedTuple):
     """One entry of the option `vips` of the module `aws_vip`."""
 
     address: str
@@ -29,7 +29,7 @@ class Vip(NamedTuple):
 
 
 @dataclass(frozen=True)
-class Request:
+class AwsVipsRequest:
     """The options of the module `aws_vip`.
 
     :param own: the interface IDs of all current and former nodes; None if the caller does not know the former nodes
@@ -37,20 +37,20 @@ class Request:
 
     cluster: str
     interfaces: Sequence[str]
-    vips: Sequence[Vip] = ()
+    vips: Sequence[AwsVip] = ()
     route_tables: Sequence[str] = ()
     forwarding: bool = False
     state: str = "present"
     own: Collection[str] | None = None
 
     @classmethod
-    def of(cls, params: Mapping[str, Any]) -> Request:
-        """Build a Request from the module's options. Raises PlanError."""
+    def of(cls, params: Mapping[str, Any]) -> AwsVipsRequest:
+        """Build a request from the module's options. Raises PlanError."""
         vips, problems = [], []
         for entry in params["vips"]:
             address = entry["address"]
             named = {"label": entry["label"] or address, "display_name": entry["display_name"] or address}
-            vip = Vip(**{**entry, **named, "interfaces": entry["interfaces"] or params["interfaces"]})
+            vip = AwsVip(**{**entry, **named, "interfaces": entry["interfaces"] or params["interfaces"]})
             try:
                 vips.append(vip._replace(address=str(IPv4Address(address))))
             except ValueError:
@@ -63,11 +63,11 @@ class Request:
         return cls(params["cluster"], interfaces, vips, params["route_tables"], params["forwarding"], params["state"])
 
     @property
-    def present(self) -> list[Vip]:
+    def present(self) -> list[AwsVip]:
         """The VIPs that should exist after the run."""
         return [vip for vip in self.vips if vip.state == self.state == "present"]
 
-    def governs(self, address: str) -> bool:
+    def may_remove(self, address: str) -> bool:
         """Return whether this run may remove a VIP's objects: only in a teardown, or if the request lists the VIP."""
         return self.state == "absent" or any(vip.address == address for vip in self.vips)
 
@@ -75,10 +75,10 @@ class Request:
         """Return whether an interface is known to belong to a current or former node."""
         return interface in self.interfaces or interface in (self.own or ())
 
-    def is_stranger(self, interface: str) -> bool:
+    def is_foreign(self, interface: str) -> bool:
         """Return whether an interface is known not to belong to the cluster. Always False if `own` is None."""
         return self.own is not None and not self.owns(interface)
 
-    def tags(self, vip: Vip) -> dict[str, str]:
+    def tags(self, vip: AwsVip) -> dict[str, str]:
         """Return the tags for an object that the cluster creates for a VIP."""
         return {**{key: str(tag) for key, tag in vip.tags.items()}, "Name": vip.display_name, CLUSTER_TAG: self.cluster}

@@ -10,8 +10,8 @@ from collections.abc import Iterator, Sequence
 from ipaddress import IPv4Network
 from typing import NamedTuple
 
-from .._cloud.ownership import Mark, let_go
-from .request import Request, Vip
+from .._cloud.ownership import Mark, plan_removal
+from .request import AwsVip, AwsVipsRequest
 from .session import Object
 from .steps import AwsPlan
 from .vpc import Vpc, marks
@@ -20,12 +20,12 @@ from .vpc import Vpc, marks
 # `CLUSTER/ADDRESS` of the route's VIP and, if the user brought the route, its original target interface.
 ROUTE_TAG = "cloudvip-route:"
 # AWS's rate limit allows a burst of 50 route changes, then five per second. With more routes, a claim would time out.
-MOST_ROUTES = 200
+MAX_ROUTES = 200
 
-Route = tuple[str, str]
+RouteKey = tuple[str, str]
 
 
-class Marked(NamedTuple):
+class RouteMark(NamedTuple):
     """A route's ownership record. `origin` is its original target, or empty if the cluster created the route."""
 
     cluster: str
@@ -33,17 +33,17 @@ class Marked(NamedTuple):
     origin: str
 
 
-def marked(vpc: Vpc) -> dict[Route, Marked]:
+def marked(vpc: Vpc) -> dict[RouteKey, RouteMark]:
     """Return the ownership records of all clusters' routes in the VPC, by (route table ID, destination)."""
     found = {}
     for table, destination, value in marks(vpc.tables, ROUTE_TAG):
         owner, _space, origin = value.partition(" ")
         cluster, _slash, address = owner.rpartition("/")
-        found[table, destination] = Marked(cluster, address, origin)
+        found[table, destination] = RouteMark(cluster, address, origin)
     return found
 
 
-def wanted(request: Request, vpc: Vpc, vip: Vip) -> list[Route]:
+def wanted(request: AwsVipsRequest, vpc: Vpc, vip: AwsVip) -> list[RouteKey]:
     """Return (table, destination) of each route that follows a VIP, including a routed VIP's own /32 routes."""
     routes = [(route["table"], route["destination"]) for route in vip.routes]
     if vpc.subnet_of(vip):
@@ -61,14 +61,14 @@ def target(route: Object) -> str:
     return str(next((route[key] for key in keys), "a target that this version of boto3 does not know"))
 
 
-def _user(request: Request, vpc: Vpc, route: Object) -> str:
+def _foreign_target(request: AwsVipsRequest, vpc: Vpc, route: Object) -> str:
     """Return a route's target if it is somebody else's; "" if it is a node's interface or has been deleted."""
     interface = route.get("NetworkInterfaceId")
     is_dead = interface not in vpc.interfaces and route["State"] == "blackhole"
     return "" if is_dead or request.owns(interface or "") else target(route)
 
 
-def add(plan: AwsPlan, request: Request, vpc: Vpc, vip: Vip, holder: str) -> None:
+def add(plan: AwsPlan, request: AwsVipsRequest, vpc: Vpc, vip: AwsVip, holder: str) -> None:
     """Plan to tag a VIP's routes as the cluster's, and to create the missing ones with `holder` as their target."""
     known = marked(vpc)
     for table, destination in wanted(request, vpc, vip):
@@ -83,14 +83,14 @@ def add(plan: AwsPlan, request: Request, vpc: Vpc, vip: Vip, holder: str) -> Non
         plan.mark(table, vpc.tags(table), ROUTE_TAG + destination, f"{request.cluster}/{vip.address}", origin)
         if not route:
             where = {"RouteTableId": table, "DestinationCidrBlock": destination, "NetworkInterfaceId": holder}
-            plan.steps.append(plan.adding(subject, holder, "ec2:CreateRoute", (), **where))
+            plan.steps.append(plan.create_step(subject, holder, "ec2:CreateRoute", (), **where))
 
 
 def _name(table: str, destination: str) -> str:
     return f"the route to {destination} in {table}"
 
 
-def _problem(vpc: Vpc, vip: Vip, table: str, destination: IPv4Network) -> str:
+def _problem(vpc: Vpc, vip: AwsVip, table: str, destination: IPv4Network) -> str:
     if table not in vpc.tables:
         return f"a route table of {vpc.id}: {', '.join(vpc.tables)}"
     inside = next((each for each in vpc.ranges if destination.subnet_of(each)), None)
@@ -109,12 +109,12 @@ def _problem(vpc: Vpc, vip: Vip, table: str, destination: IPv4Network) -> str:
     return ""
 
 
-def _not_free(request: Request, vpc: Vpc, vip: Vip, key: Route, mark: Marked | None) -> str:
+def _not_free(request: AwsVipsRequest, vpc: Vpc, vip: AwsVip, key: RouteKey, mark: RouteMark | None) -> str:
     if mark and mark.cluster != request.cluster:
         return f"one that is free: it belongs to the cluster {mark.cluster}"
     if (route := vpc.route(*key)) is None:
         return ""
-    is_led_away = request.is_stranger(target(route)) and _user(request, vpc, route)
+    is_led_away = request.is_foreign(target(route)) and _foreign_target(request, vpc, route)
     if is_led_away if mark else target(route) not in vip.interfaces:
         return (
             f"one that is free: it leads to {target(route)}. To hand it over, delete it, or run `aws ec2 replace-route "
@@ -123,10 +123,10 @@ def _not_free(request: Request, vpc: Vpc, vip: Vip, key: Route, mark: Marked | N
     return ""
 
 
-def limits(vpc: Vpc, routes: Sequence[Route]) -> Iterator[str]:
+def limits(vpc: Vpc, routes: Sequence[RouteKey]) -> Iterator[str]:
     """Yield errors for more routes than a failover can move, for duplicate routes, and for too many tags on a table."""
-    if len(routes) > MOST_ROUTES:
-        yield f"The VIPs have {len(routes)} routes: expected at most {MOST_ROUTES}, due to the AWS rate limit"
+    if len(routes) > MAX_ROUTES:
+        yield f"The VIPs have {len(routes)} routes: expected at most {MAX_ROUTES}, due to the AWS rate limit"
     for (table, destination), count in Counter(routes).items():
         if count > 1:
             yield f"The route to {destination} in {table}: expected only one VIP to have this route"
@@ -135,22 +135,22 @@ def limits(vpc: Vpc, routes: Sequence[Route]) -> Iterator[str]:
         yield from vpc.too_many_tags(table, new, "route")
 
 
-def remove(plan: AwsPlan, request: Request, vpc: Vpc, routes: Sequence[Route]) -> None:
+def remove(plan: AwsPlan, request: AwsVipsRequest, vpc: Vpc, routes: Sequence[RouteKey]) -> None:
     """Plan to delete the cluster's routes that are not in `routes`, or to restore them if the user brought them."""
     for (table, destination), (cluster, address, origin) in marked(vpc).items():
-        if cluster != request.cluster or not request.governs(address) or (table, destination) in routes:
+        if cluster != request.cluster or not request.may_remove(address) or (table, destination) in routes:
             continue
         if route := vpc.route(table, destination):
             subject, now = _name(table, destination), target(route)
             where: Object = {"RouteTableId": table, "DestinationCidrBlock": destination}
-            back = plan.adding(subject, origin, "ec2:ReplaceRoute", **where, NetworkInterfaceId=origin)
-            let_go(
+            back = plan.create_step(subject, origin, "ec2:ReplaceRoute", **where, NetworkInterfaceId=origin)
+            plan_removal(
                 plan,
                 cluster,
                 subject,
                 Mark(cluster, not origin),
-                delete=[plan.removing(subject, now, "ec2:DeleteRoute", **where)],
-                give_back=[back._replace(before=now)] if origin != now and origin in vpc.interfaces else [],
-                user=_user(request, vpc, route),
+                delete=[plan.delete_step(subject, now, "ec2:DeleteRoute", **where)],
+                restore=[back._replace(before=now)] if origin != now and origin in vpc.interfaces else [],
+                used_by=_foreign_target(request, vpc, route),
             )
-        plan.leftovers += plan.untagging(table, vpc.tags(table), [ROUTE_TAG + destination])
+        plan.leftovers += plan.untag_steps(table, vpc.tags(table), [ROUTE_TAG + destination])

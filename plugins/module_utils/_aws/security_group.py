@@ -10,38 +10,40 @@ from functools import cached_property, partial
 from typing import Any
 
 from .._cloud.ownership import CLUSTER_TAG, Mark
-from .._cloud.security_group import Group, Request, plan_group
+from .._cloud.security_group import SecurityGroupRequest, SecurityGroupState, plan_group
 from .._cloud.steps import Plan, Step
 from .._peers import SELF
 from .._response import Response
-from .._security_rules import Rule, parse
-from .session import Aws, Object, as_tags, permitted, require, tags_of, with_tags
+from .._security_rules import SecurityRule, parse
+from .session import AwsSession, Object, as_tags, none_if_denied, require, tags_of, with_tags
 from .vpc import by_id
 
 # _USED_TAG replaces CLUSTER_TAG on a group that the user brought. _DETAILS_TAG lists the members that the cluster
 # added.
 _USED_TAG, _DETAILS_TAG = "cloudvip-used-by", "cloudvip-details"
-_MOST_RULES = 60
+_MAX_RULES = 60
 _SIDES = {"ingress": "IpPermissions", "egress": "IpPermissionsEgress"}
 _PEERS = {"IpRanges": "CidrIp", "Ipv6Ranges": "CidrIpv6", "UserIdGroupPairs": "GroupId"}
 _NAMES = {"all": "-1", "1": "icmp", "6": "tcp", "17": "udp"}
 _ALL_PORTS = {"6": (0, 65535), "17": (0, 65535)}
 # The default egress rules of a new group (IPv6 only in a VPC with IPv6). They are removed, because they would allow
 # outbound traffic that the nodes' other groups do not.
-_ALL_OUT = (Rule("egress", "all", "0.0.0.0/0"), Rule("egress", "all", "::/0"))
+_ALL_OUT = (SecurityRule("egress", "all", "0.0.0.0/0"), SecurityRule("egress", "all", "::/0"))
 _NOT_YET = ("InvalidGroup.NotFound",)
 
 
-def parse_rules(options: Iterable[Mapping[str, Any]]) -> Sequence[Rule]:
+def parse_rules(options: Iterable[Mapping[str, Any]]) -> Sequence[SecurityRule]:
     """Parse the module option `rules`. Raises PlanError."""
-    return parse(options, _MOST_RULES, lambda r: _rule(r.direction, r.protocol, r.peer, r.ports, r.description))
+    return parse(options, _MAX_RULES, lambda r: _rule(r.direction, r.protocol, r.peer, r.ports, r.description))
 
 
-def _rule(direction: str, protocol: str, peer: str, ports: tuple[int, int] | None, description: str) -> Rule:
-    return Rule(direction, protocol, peer, None if ports == _ALL_PORTS.get(protocol, ports) else ports, description)
+def _rule(direction: str, protocol: str, peer: str, ports: tuple[int, int] | None, description: str) -> SecurityRule:
+    return SecurityRule(
+        direction, protocol, peer, None if ports == _ALL_PORTS.get(protocol, ports) else ports, description
+    )
 
 
-def _rules_of(group: Response) -> Iterator[Rule]:
+def _rules_of(group: Response) -> Iterator[SecurityRule]:
     """Yield a group's rules whose peer is a CIDR block or the group itself. Skips prefix lists and other groups."""
     numbers = {name: number for number, name in _NAMES.items()}
     for direction, side in _SIDES.items():
@@ -58,7 +60,7 @@ def _rules_of(group: Response) -> Iterator[Rule]:
                         yield _rule(direction, protocol, peer, ports, each.get("Description", ""))
 
 
-def _permission(group: str, rule: Rule) -> Object:
+def _permission(group: str, rule: SecurityRule) -> Object:
     low, high = rule.ports or _ALL_PORTS.get(rule.protocol, (-1, -1))
     key, peer = "IpRanges", {"CidrIp": rule.peer}
     if rule.peer == SELF:
@@ -79,34 +81,36 @@ def _tags(mark: Mark | None) -> dict[str, str]:
     return {CLUSTER_TAG if mark.is_made else _USED_TAG: mark.cluster, **details}
 
 
-class SecurityGroups:
-    """A snapshot of the VPC's security group called `name`, which implements the `Groups` operations.
+class AwsSecurityGroups:
+    """A snapshot of the VPC's security group called `name`, which implements `SecurityGroupApi`.
 
     :param interfaces: all network interfaces of the VPC, by ID
     """
 
-    def __init__(self, aws: Aws, name: str, interfaces: Mapping[str, Object]) -> None:
+    def __init__(self, aws: AwsSession, name: str, interfaces: Mapping[str, Object]) -> None:
         self._aws, self._interfaces = aws, interfaces
         self._vpc = next(iter(interfaces.values()))["VpcId"]
         self._all = with_tags(partial(aws.find, "SecurityGroups"), {"vpc-id": [self._vpc]})
         self.group = next((self._read(each) for each in self._all if each["GroupName"] == name), None)
 
     @classmethod
-    def around(cls, aws: Aws, name: str, interfaces: Sequence[str]) -> SecurityGroups:
+    def for_interfaces(cls, aws: AwsSession, name: str, interfaces: Sequence[str]) -> AwsSecurityGroups:
         """Read the security group `name` in the VPC that the given interfaces are in. Raises PlanError."""
         own = by_id(aws.find("NetworkInterfaces", {"network-interface-id": interfaces}), "NetworkInterface")
         require(interfaces or ["interfaces"], own)
         every = aws.find("NetworkInterfaces", {"vpc-id": [own[interfaces[0]]["VpcId"]]})
         return cls(aws, name, {**own, **by_id(every, "NetworkInterface")})
 
-    def _read(self, found: Response) -> Group:
+    def _read(self, found: Response) -> SecurityGroupState:
         tags, key = tags_of(found), found["GroupId"]
         cluster = tags.get(CLUSTER_TAG) or tags.get(_USED_TAG)
         mark = Mark(cluster, CLUSTER_TAG in tags, tuple(tags.get(_DETAILS_TAG, "").split())) if cluster else None
         # The interface of a NAT gateway or a load balancer may have no groups.
         groups = ((name, group) for name, each in self._interfaces.items() for group in each.get("Groups", ()))
         members = [name for name, group in groups if group["GroupId"] == key]
-        return Group(key, found["GroupName"], {repr(rule): rule for rule in _rules_of(found)}, members, mark)
+        return SecurityGroupState(
+            key, found["GroupName"], {repr(rule): rule for rule in _rules_of(found)}, members, mark
+        )
 
     def _groups(self, interface: str) -> list[str]:
         return [group["GroupId"] for group in self._interfaces[interface]["Groups"]]
@@ -118,7 +122,7 @@ class SecurityGroups:
         rules = [{**rule.shown(), "description": ""} for rule in group.rules.values() if ":" not in rule.peer]
         return {"id": group.id, "rules": rules, "interfaces": group.members}
 
-    def plan(self, request: Request) -> Plan:
+    def plan(self, request: SecurityGroupRequest) -> Plan:
         """Return the plan of `plan_group`, adjusted for EC2's default egress rules and other groups' references."""
         group = self.group
         plan = plan_group(self, request, [group] if group else [])
@@ -128,12 +132,12 @@ class SecurityGroups:
         wide = {
             key: rule.shown() for key, rule in group.rules.items() if rule in _ALL_OUT and rule not in request.rules
         }
-        users = [each["GroupId"] for each in self._all if each["GroupId"] != group.id and _names(each, group.id)]
+        users = [each["GroupId"] for each in self._all if each["GroupId"] != group.id and _refers_to(each, group.id)]
         if request.is_wanted and wide:
             # Revoke the default egress rules first, before any node joins the group.
             revoke = partial(self.remove_rules, group, list(wide))
             plan.steps.insert(
-                0, Step(f"the default rules of {subject}", list(wide.values()), None, revoke, serves=False)
+                0, Step(f"the default rules of {subject}", list(wide.values()), None, revoke, affects_service=False)
             )
         elif not request.is_wanted and users:
             plan.leftovers = [step for step in plan.leftovers if step.subject != subject]
@@ -149,39 +153,39 @@ class SecurityGroups:
         }
         return self._aws.call("ec2:CreateSecurityGroup", parameters)
 
-    def set_mark(self, group: Group, mark: Mark | None) -> object:
+    def set_mark(self, group: SecurityGroupState, mark: Mark | None) -> object:
         action, tags = ("ec2:CreateTags", _tags(mark)) if mark else ("ec2:DeleteTags", _tags(group.mark))
         return self._aws.call(action, {"Resources": [group.id], "Tags": as_tags(tags)})
 
-    def add_rules(self, group: Group, rules: Sequence[Rule]) -> None:
+    def add_rules(self, group: SecurityGroupState, rules: Sequence[SecurityRule]) -> None:
         self._change_rules("Authorize", group, rules)
 
-    def remove_rules(self, group: Group, rule_ids: Sequence[str]) -> None:
+    def remove_rules(self, group: SecurityGroupState, rule_ids: Sequence[str]) -> None:
         self._change_rules("Revoke", group, [group.rules[key] for key in rule_ids])
 
-    def _change_rules(self, verb: str, group: Group, rules: Sequence[Rule]) -> None:
+    def _change_rules(self, verb: str, group: SecurityGroupState, rules: Sequence[SecurityRule]) -> None:
         for side in _SIDES:
             if permissions := [_permission(group.id, rule) for rule in rules if rule.direction == side]:
                 parameters = {"GroupId": group.id, "IpPermissions": permissions}
                 self._aws.call(f"ec2:{verb}SecurityGroup{side.title()}", parameters, _NOT_YET)
 
-    def join(self, group: Group, member: str) -> object:
+    def join(self, group: SecurityGroupState, member: str) -> object:
         return self._set_groups(member, [*self._groups(member), group.id])
 
-    def leave(self, group: Group, member: str) -> object:
+    def leave(self, group: SecurityGroupState, member: str) -> object:
         return self._set_groups(member, [each for each in self._groups(member) if each != group.id])
 
     def _set_groups(self, member: str, groups: Sequence[str]) -> object:
         change = {"NetworkInterfaceId": member, "Groups": groups}
         return self._aws.call("ec2:ModifyNetworkInterfaceAttribute", change, _NOT_YET)
 
-    def delete(self, group: Group) -> object:
+    def delete(self, group: SecurityGroupState) -> object:
         return self._aws.call("ec2:DeleteSecurityGroup", {"GroupId": group.id}, ("DependencyViolation",))
 
     def obstacle(self, member: str, joins: bool) -> str:
         """Return an error if joining exceeds an interface's group quota, or leaving removes its last group; else ""."""
         count = len(self._groups(member))
-        if joins and self._most_groups and count >= self._most_groups:
+        if joins and self._max_groups and count >= self._max_groups:
             return (
                 f"{member} has {count} security groups: expected room for one more. Take one off, have AWS raise the "
                 "quota, or let the nodes reach each other in a group of yours and set cloudvip_aws_security: false"
@@ -191,16 +195,16 @@ class SecurityGroups:
         return ""
 
     @cached_property
-    def _most_groups(self) -> int | None:
+    def _max_groups(self) -> int | None:
         """The account's limit of security groups per interface; None if the controller may not read it."""
-        said: Object = permitted(lambda: self._aws.call("ec2:DescribeAccountAttributes", {})) or {}
-        for each in said.get("AccountAttributes", ()):
+        response: Object = none_if_denied(lambda: self._aws.call("ec2:DescribeAccountAttributes", {})) or {}
+        for each in response.get("AccountAttributes", ()):
             if each.get("AttributeName") == "vpc-max-security-groups-per-interface":
                 return next((int(value["AttributeValue"]) for value in each.get("AttributeValues", ())), None)
         return None
 
 
-def _names(group: Object, other: str) -> bool:
+def _refers_to(group: Object, other: str) -> bool:
     """Return whether a rule of `group` refers to the group with the ID `other`, which EC2 then refuses to delete."""
     rules = (rule for side in _SIDES.values() for rule in group.get(side, ()))
     return any(pair.get("GroupId") == other for rule in rules for pair in rule.get("UserIdGroupPairs", ()))

@@ -12,7 +12,7 @@ from ansible.module_utils.basic import missing_required_lib
 
 from .._cloud_errors import CloudError, ModuleError, PlanError
 from .._response import Response
-from .._retry import Patience
+from .._retry import RetryPolicy
 from .errors import LOG_IN, classify
 
 try:
@@ -90,7 +90,7 @@ def as_tags(tags: Mapping[str, str]) -> list[dict[str, str]]:
     return [{"Key": key, "Value": value} for key, value in tags.items()]
 
 
-def permitted(read: Callable[[], T]) -> T | None:
+def none_if_denied(read: Callable[[], T]) -> T | None:
     """Return the result of an optional read, or None if AWS denies access."""
     try:
         return read()
@@ -106,13 +106,13 @@ def require(wanted: Iterable[str], found: Iterable[str]) -> None:
         raise PlanError([f"{missing}: expected in the account and region that the controller has logged in to"])
 
 
-class Aws:
+class AwsSession:
     """The API client for one AWS account and region. The constructor and the methods raise ModuleError."""
 
     def __init__(self, params: Mapping[str, Any]) -> None:
         if not HAS_BOTO3:
             raise ModuleError(missing_required_lib("boto3"))
-        self.patience = Patience(params["timeout"])
+        self.retry = RetryPolicy(params["timeout"])
         self._ca_bundle = params["ca_bundle"]
         self._clients: dict[str, Any] = {}
         core = botocore.session.Session(profile=params["profile"])
@@ -123,13 +123,13 @@ class Aws:
         except botocore.exceptions.BotoCoreError as error:
             raise ModuleError(f"{error}. {LOG_IN}") from error
 
-    def call(self, action: str, parameters: Mapping[str, Any], later: tuple[str, ...] = ()) -> Response:
+    def call(self, action: str, parameters: Mapping[str, Any], retry_codes: tuple[str, ...] = ()) -> Response:
         """Call an action such as `ec2:CreateRoute`, retry transient errors, and return the response. Raises CloudError.
 
-        :param later: additional error codes to retry
+        :param retry_codes: additional error codes to retry
         """
-        return self.patience.call(
-            lambda: self.send(action, parameters), lambda error: error.kind == "retryable" or error.code in later
+        return self.retry.call(
+            lambda: self.send(action, parameters), lambda error: error.kind == "retryable" or error.code in retry_codes
         )
 
     def get(self, action: str, **parameters: Any) -> Response | None:

@@ -11,9 +11,9 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from .._cloud.steps import PHASES, Plan, Step, settle
-from .._cloud_errors import CloudError, reported
-from .session import Aws, as_tags
+from .._cloud.steps import PHASES, Plan, Step, converge
+from .._cloud_errors import CloudError, fail_on_error
+from .session import AwsSession, as_tags
 
 OPTIONS = {
     "cluster": {"type": "str", "required": True},
@@ -25,37 +25,41 @@ OPTIONS = {
 class AwsPlan(Plan):
     """A Plan with helper methods that build steps from AWS API calls."""
 
-    def __init__(self, aws: Aws) -> None:
+    def __init__(self, aws: AwsSession) -> None:
         super().__init__()
         self.aws = aws
 
-    def adding(self, subject: str, after: Any, action: str, later: tuple[str, ...] = (), **parameters: Any) -> Step:
+    def create_step(
+        self, subject: str, after: Any, action: str, retry_codes: tuple[str, ...] = (), **parameters: Any
+    ) -> Step:
         """Return a step that creates or sets something. The step is deferred to a later plan if a parameter is None.
 
-        :param later: error codes to retry, because they mean that an earlier change has not propagated yet
+        :param retry_codes: error codes to retry, because they mean that an earlier change has not propagated yet
         """
         is_ready = None not in parameters.values()
-        return Step(subject, None, after, partial(self.aws.call, action, parameters, later) if is_ready else None)
+        return Step(subject, None, after, partial(self.aws.call, action, parameters, retry_codes) if is_ready else None)
 
-    def removing(self, subject: str, before: Any, action: str, later: tuple[str, ...] = (), **parameters: Any) -> Step:
+    def delete_step(
+        self, subject: str, before: Any, action: str, retry_codes: tuple[str, ...] = (), **parameters: Any
+    ) -> Step:
         """Return a step that removes something. It ignores "not found", since the plan may come from a stale read."""
 
-        def take() -> None:
+        def apply() -> None:
             try:
-                self.aws.call(action, parameters, later)
+                self.aws.call(action, parameters, retry_codes)
             except CloudError as error:
                 if not error.code.endswith((".NotFound", "NoSuchEntity")):
                     raise
 
-        return Step(subject, before, None, take)
+        return Step(subject, before, None, apply)
 
     def tag(self, resource: str, present: Mapping[str, str], wanted: Mapping[str, str]) -> None:
         """Add a step that sets the `wanted` tags which the resource lacks or has with another value."""
         if new := {key: value for key, value in wanted.items() if present.get(key) != value}:
             old = {key: present[key] for key in new if key in present}
             subject = f"the tags {', '.join(new)} of {resource}"
-            step = self.adding(subject, new, "ec2:CreateTags", Resources=[resource], Tags=as_tags(new))
-            self.steps.append(step._replace(before=old or None, serves=False))
+            step = self.create_step(subject, new, "ec2:CreateTags", Resources=[resource], Tags=as_tags(new))
+            self.steps.append(step._replace(before=old or None, affects_service=False))
 
     def mark(self, resource: str, present: Mapping[str, str], key: str, owner: str, origin: str) -> None:
         """Add a step that tags `resource` with the ownership of a route or an address, which cannot be tagged itself.
@@ -66,10 +70,12 @@ class AwsPlan(Plan):
             # Identify the step by the owner only, not the origin, so that it runs once. A read may show a new object
             # before its tag, and the next plan would otherwise retag the object as brought by the user.
             tags = as_tags({key: value})
-            step = self.adding(f"the tag {key} of {resource}", owner, "ec2:CreateTags", Resources=[resource], Tags=tags)
-            self.steps.append(step._replace(before=present.get(key), serves=False))
+            step = self.create_step(
+                f"the tag {key} of {resource}", owner, "ec2:CreateTags", Resources=[resource], Tags=tags
+            )
+            self.steps.append(step._replace(before=present.get(key), affects_service=False))
 
-    def untagging(self, resource: str, present: Mapping[str, str], keys: Iterable[str]) -> list[Step]:
+    def untag_steps(self, resource: str, present: Mapping[str, str], keys: Iterable[str]) -> list[Step]:
         """Return the step that removes these tags, if any is present.
 
         Add it after the step that removes the object which the tags record, so that an interrupted run can be resumed.
@@ -77,16 +83,16 @@ class AwsPlan(Plan):
         if not (old := {key: present[key] for key in keys if key in present}):
             return []
         subject = f"the tags {', '.join(old)} of {resource}"
-        return [self.removing(subject, old, "ec2:DeleteTags", Resources=[resource], Tags=as_tags(old))]
+        return [self.delete_step(subject, old, "ec2:DeleteTags", Resources=[resource], Tags=as_tags(old))]
 
 
-def run(module: AnsibleModule, make: Callable[[Aws], Plan]) -> None:
+def run(module: AnsibleModule, make: Callable[[AwsSession], Plan]) -> None:
     """Apply the plans from `make` for a module whose argument spec includes OPTIONS, and exit with the result."""
-    with reported(module):
-        aws = Aws(module.params)
+    with fail_on_error(module):
+        aws = AwsSession(module.params)
         purges = module.params["purge"] or module.params["state"] == "absent"
-        settled = settle(partial(make, aws), aws.patience, module.check_mode, PHASES if purges else PHASES[:-1])
-        for note in settled.first.notes:
+        converged = converge(partial(make, aws), aws.retry, module.check_mode, PHASES if purges else PHASES[:-1])
+        for note in converged.first.notes:
             module.warn(note)
-        leftovers = [] if purges else [step.subject for step in settled.last.leftovers]
-        module.exit_json(**settled.result, leftovers=leftovers)
+        leftovers = [] if purges else [step.subject for step in converged.last.leftovers]
+        module.exit_json(**converged.result, leftovers=leftovers)

@@ -11,10 +11,10 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator
 from typing import NamedTuple, TypeVar
 
-from .._cloud.cluster import Cluster
+from .._cloud.cluster import ClusterSpec
 from .._cloud_errors import CloudError
 from .._response import Response
-from .session import Aws, Object, permitted, tags_of, with_tags
+from .session import AwsSession, Object, none_if_denied, tags_of, with_tags
 from .vpc import Vpc
 
 T = TypeVar("T")
@@ -30,15 +30,15 @@ class Findings(NamedTuple):
     disk_keys: list[str]
 
 
-class Reader:
+class StopChecker:
     """Makes the optional reads for the node checks, and collects in `denied` the actions that AWS denied."""
 
-    def __init__(self, aws: Aws) -> None:
+    def __init__(self, aws: AwsSession) -> None:
         self._aws = aws
         self.denied: set[str] = set()
 
     def _try(self, action: str, read: Callable[[], T]) -> T | None:
-        if (found := permitted(read)) is None:
+        if (found := none_if_denied(read)) is None:
             self.denied.add(action)
         return found
 
@@ -47,11 +47,11 @@ class Reader:
 
     def obstacles(self, found: Object) -> Iterator[str]:
         """Yield the reasons why fencing could not stop an instance."""
-        action, asked = (
+        action, parameters = (
             "ec2:DescribeInstanceAttribute",
             {"InstanceId": found["InstanceId"], "Attribute": "disableApiStop"},
         )
-        protection = self._try(action, lambda: self._aws.call(action, asked))
+        protection = self._try(action, lambda: self._aws.call(action, parameters))
         if protection is not None and protection["DisableApiStop"]["Value"]:
             yield "has stop protection"
         if (root := found["RootDeviceType"]) != "ebs":
@@ -99,9 +99,9 @@ class Reader:
         )
 
 
-def judge(aws: Aws, cluster: Cluster, vpc: Vpc) -> Findings:
+def check_stop_safety(aws: AwsSession, cluster: ClusterSpec, vpc: Vpc) -> Findings:
     """Return errors and warnings about the effects of stopping the nodes, and the KMS keys needed to restart them."""
-    reader, found, is_fenced = Reader(aws), Findings([], [], []), cluster.model["fencing"] == "aws"
+    checker, found, is_fenced = StopChecker(aws), Findings([], [], []), cluster.model["fencing"] == "aws"
     for node in cluster.nodes:
         first = vpc.interfaces[node.interfaces[0].id]
         # In a Wavelength Zone, the association has a carrier IP in place of a public one.
@@ -109,7 +109,7 @@ def judge(aws: Aws, cluster: Cluster, vpc: Vpc) -> Findings:
             continue
         count = sum(vpc.instance(each) == node.instance_id for each in vpc.interfaces)
         why = _why_no_new_address(first, count, any(vip.public_ip for vip in cluster.wanted))
-        if why and not cluster.settings["node_endpoint"] and reader.needs_public_address(vpc, node.interfaces[0].id):
+        if why and not cluster.settings["node_endpoint"] and checker.needs_public_address(vpc, node.interfaces[0].id):
             (found.problems if is_fenced else found.warnings).append(
                 f"A stop releases {link['PublicIp']}, the public address by which {node.name} reaches EC2, and an "
                 f"instance with {why} gets no new one. It could then take no VIP. Give each node an Elastic IP of its "
@@ -123,10 +123,10 @@ def judge(aws: Aws, cluster: Cluster, vpc: Vpc) -> Findings:
             )
     names = {node.instance_id: node.name for node in cluster.nodes if is_fenced}
     for instance in with_tags(aws.instances, {"instance-id": names}, keys=["aws:*"]):
-        _judge_fencing(found, reader, cluster, names[instance["InstanceId"]], instance)
-    if is_fenced and reader.denied:
+        _check_fencing(found, checker, cluster, names[instance["InstanceId"]], instance)
+    if is_fenced and checker.denied:
         found.warnings.append(
-            f"Permit the controller {', '.join(sorted(reader.denied))}. Without that, the run cannot tell whether "
+            f"Permit the controller {', '.join(sorted(checker.denied))}. Without that, the run cannot tell whether "
             "fencing could stop the nodes and start them again."
         )
     problems = [f"cloudvip_fencing = 'aws': {problem}" for problem in found.problems]
@@ -140,17 +140,17 @@ def _why_no_new_address(first: Object, interfaces: int, has_elastic_vip: bool) -
     return "an Elastic IP on a secondary address" if has_elastic_vip or has_another else ""
 
 
-def _judge_fencing(found: Findings, reader: Reader, cluster: Cluster, node: str, instance: Object) -> None:
-    for obstacle in reader.obstacles(instance):
+def _check_fencing(found: Findings, checker: StopChecker, cluster: ClusterSpec, node: str, instance: Object) -> None:
+    for obstacle in checker.obstacles(instance):
         found.problems.append(
             f"{node} {obstacle}: expected an instance that can be stopped. Change that, or do without fencing"
         )
-    if not cluster.settings["disposable_instance_store"] and reader.has_instance_store(instance):
+    if not cluster.settings["disposable_instance_store"] and checker.has_instance_store(instance):
         found.problems.append(
             f"A stop erases the instance store of {node}, the local disks of its type {instance['InstanceType']}. "
             "Choose a type without one, or set cloudvip_aws_disposable_instance_store: true if its data may be lost"
         )
-    keys = reader.disk_keys(instance)
+    keys = checker.disk_keys(instance)
     found.disk_keys.extend(keys)
     if keys and not cluster.settings["iam"]:
         found.warnings.append(

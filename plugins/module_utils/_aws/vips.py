@@ -9,11 +9,11 @@ from collections.abc import Collection, Iterator, Mapping
 from ipaddress import ip_address
 from typing import Any
 
-from .._cloud.ownership import Mark, let_go
+from .._cloud.ownership import Mark, plan_removal
 from .._cloud.steps import Plan, Step
 from . import addresses, anchors, elastic_ips, routes
-from .request import Request, Vip
-from .session import Aws
+from .request import AwsVip, AwsVipsRequest
+from .session import AwsSession
 from .steps import AwsPlan
 from .vpc import Vpc, destination_of
 
@@ -21,7 +21,7 @@ from .vpc import Vpc, destination_of
 FORWARDING_TAG = "cloudvip-forwarding"
 
 
-def plan_vips(aws: Aws, request: Request, vpc: Vpc) -> Plan:
+def plan_vips(aws: AwsSession, request: AwsVipsRequest, vpc: Vpc) -> Plan:
     """Plan the addresses, routes and Elastic IPs of the VIPs. The plan never moves a wanted VIP to another node."""
     plan = AwsPlan(aws)
     routed = {vip.address: routes.wanted(request, vpc, vip) for vip in request.present}
@@ -48,7 +48,7 @@ def plan_vips(aws: Aws, request: Request, vpc: Vpc) -> Plan:
             "anchors": anchored,
         }
     every = [route for own in routed.values() for route in own]
-    plan.problems += [*routes.limits(vpc, every), *_crowded(vpc, needed)]
+    plan.problems += [*routes.limits(vpc, every), *_address_limit_problems(vpc, needed)]
     elastic_ips.remove(plan, request, vpc)
     anchors.remove(plan, request, vpc, {address: own["anchors"] for address, own in found.items()})
     routes.remove(plan, request, vpc, every)
@@ -59,7 +59,7 @@ def plan_vips(aws: Aws, request: Request, vpc: Vpc) -> Plan:
         "vips": found,
         "ranges": [str(each) for each in vpc.ranges],
         "existing": existing,
-        "unlisted": [_with_prefix(vpc, address) for address in existing if not request.governs(address)],
+        "unlisted": [_with_prefix(vpc, address) for address in existing if not request.may_remove(address)],
     }
     return plan
 
@@ -84,7 +84,7 @@ def _with_prefix(vpc: Vpc, address: str) -> str:
     return f"{address}/{next((net.prefixlen for net in vpc.networks.values() if ip_address(address) in net), 32)}"
 
 
-def _holder(request: Request, vpc: Vpc, vip: Vip) -> str:
+def _holder(request: AwsVipsRequest, vpc: Vpc, vip: AwsVip) -> str:
     """Return the VIP's interface on the node that holds an address or route of its VIP group, or on the first node."""
     for other in (other for other in request.present if other.group == vip.group):
         targets = (routes.target(found) for key in routes.wanted(request, vpc, other) if (found := vpc.route(*key)))
@@ -94,30 +94,30 @@ def _holder(request: Request, vpc: Vpc, vip: Vip) -> str:
     return vip.interfaces[0]
 
 
-def _crowded(vpc: Vpc, needed: Mapping[str, Collection[str]]) -> Iterator[str]:
-    for interface, room in vpc.room.items():
-        if len(needed.get(interface, ())) > room:
+def _address_limit_problems(vpc: Vpc, needed: Mapping[str, Collection[str]]) -> Iterator[str]:
+    for interface, max_addresses in vpc.max_addresses.items():
+        if len(needed.get(interface, ())) > max_addresses:
             yield (
                 f"{interface} would have {len(needed[interface])} addresses, including its primary one: expected at "
-                f"most {room}, the limit of its instance type. Choose a larger type, or VIPs outside of the VPC's "
-                "ranges"
+                f"most {max_addresses}, the limit of its instance type. Choose a larger type, or VIPs outside of the "
+                "VPC's ranges"
             )
 
 
 def _switching(plan: AwsPlan, interface: str, is_on: bool) -> Step:
     subject, action = f"the source/destination check of {interface}", "ec2:ModifyNetworkInterfaceAttribute"
-    step = plan.adding(subject, is_on, action, NetworkInterfaceId=interface, SourceDestCheck={"Value": is_on})
+    step = plan.create_step(subject, is_on, action, NetworkInterfaceId=interface, SourceDestCheck={"Value": is_on})
     return step._replace(before=not is_on)
 
 
-def _switch_checks_off(plan: AwsPlan, request: Request, vpc: Vpc, needed: Collection[str]) -> None:
+def _switch_checks_off(plan: AwsPlan, request: AwsVipsRequest, vpc: Vpc, needed: Collection[str]) -> None:
     for interface in sorted(needed):
         if vpc.interfaces[interface]["SourceDestCheck"]:
             plan.tag(interface, vpc.tags(interface), {FORWARDING_TAG: request.cluster})
             plan.steps.append(_switching(plan, interface, is_on=False))
 
 
-def _switch_checks_on(plan: AwsPlan, request: Request, vpc: Vpc, needed: Collection[str]) -> None:
+def _switch_checks_on(plan: AwsPlan, request: AwsVipsRequest, vpc: Vpc, needed: Collection[str]) -> None:
     """Plan to re-enable the source/destination checks that the cluster disabled and no longer needs off.
 
     A check stays off if somebody else's route now targets the interface.
@@ -134,5 +134,5 @@ def _switch_checks_on(plan: AwsPlan, request: Request, vpc: Vpc, needed: Collect
         }
         if not found["SourceDestCheck"]:
             step, mark = _switching(plan, interface, is_on=True), Mark(request.cluster, True)
-            let_go(plan, request.cluster, step.subject, mark, delete=[step], user=", ".join(sorted(others)))
-        plan.leftovers += plan.untagging(interface, vpc.tags(interface), [FORWARDING_TAG])
+            plan_removal(plan, request.cluster, step.subject, mark, delete=[step], used_by=", ".join(sorted(others)))
+        plan.leftovers += plan.untag_steps(interface, vpc.tags(interface), [FORWARDING_TAG])

@@ -13,10 +13,10 @@ from ipaddress import IPv4Network, ip_address
 from .._cloud_errors import PlanError
 from .._fields import required
 from .._response import Response
-from .request import Vip
-from .session import OWN_TAGS, Aws, Filters, Object, as_filters, permitted, require, tags_of, with_tags
+from .request import AwsVip
+from .session import OWN_TAGS, AwsSession, Filters, Object, as_filters, none_if_denied, require, tags_of, with_tags
 
-_MOST_TAGS = 50
+_MAX_TAGS = 50
 _DESTINATIONS = ("DestinationCidrBlock", "DestinationIpv6CidrBlock", "DestinationPrefixListId")
 
 
@@ -26,7 +26,7 @@ class Vpc:
 
     :param account: the nodes' AWS account. In a shared VPC, another account owns the subnets and route tables
     :param interfaces: all network interfaces of the VPC, not only the nodes'
-    :param room: the maximum number of IPv4 addresses of each node interface
+    :param max_addresses: the maximum number of IPv4 addresses of each node interface
     :param border_groups: the network border group for Elastic IPs, by availability zone; empty if access is denied
     """
 
@@ -38,7 +38,7 @@ class Vpc:
     interfaces: Mapping[str, Response]
     tables: Mapping[str, Response]
     elastic_ips: Mapping[str, Response]
-    room: Mapping[str, int]
+    max_addresses: Mapping[str, int]
     border_groups: Mapping[str, str]
 
     @property
@@ -56,13 +56,13 @@ class Vpc:
         kinds = (self.reservations, self.interfaces, self.tables, self.elastic_ips)
         return next((tags_of(kind[key]) for kind in kinds if key in kind), {})
 
-    def too_many_tags(self, key: str, new: Iterable[str], what: str) -> Iterator[str]:
+    def too_many_tags(self, key: str, new: Iterable[str], subject: str) -> Iterator[str]:
         """Yield an error if adding the tag keys `new` exceeds the object's tag limit. `aws:` tags do not count."""
         count = sum(not tag.startswith("aws:") for tag in {*self.tags(key), *new})
-        if count > _MOST_TAGS:
-            yield f"{key} would have {count} tags, one for each {what}: AWS permits {_MOST_TAGS}"
+        if count > _MAX_TAGS:
+            yield f"{key} would have {count} tags, one for each {subject}: AWS permits {_MAX_TAGS}"
 
-    def subnet_of(self, vip: Vip) -> str | None:
+    def subnet_of(self, vip: AwsVip) -> str | None:
         """Return the ID of the nodes' subnet if it contains the VIP; None for a routed VIP, which is outside it."""
         subnet: str = self.interfaces[vip.interfaces[0]]["SubnetId"]
         return subnet if ip_address(vip.address) in IPv4Network(self.subnets[subnet]["CidrBlock"]) else None
@@ -133,7 +133,7 @@ def by_id(objects: Iterable[Response], kind: str) -> dict[str, Response]:
     return {each[f"{kind}Id"]: each for each in objects}
 
 
-def read(aws: Aws, interfaces: Sequence[str], is_removed: bool = False) -> Vpc:
+def read(aws: AwsSession, interfaces: Sequence[str], is_removed: bool = False) -> Vpc:
     """Read the VPC that the nodes' interfaces are in. Raises PlanError if they are missing or in different VPCs.
 
     :param is_removed: whether this is a teardown, in which some nodes may be gone and VIPs may be in any subnet
@@ -147,7 +147,7 @@ def read(aws: Aws, interfaces: Sequence[str], is_removed: bool = False) -> Vpc:
     instances = aws.instances({"instance-id": set(map(instance_of, own.values())) - {""}})
     types = {each["InstanceId"]: each["InstanceType"] for each in instances}
     described = aws.find("InstanceTypes", {"instance-type": types.values()})
-    room = {each["InstanceType"]: each["NetworkInfo"]["Ipv4AddressesPerInterface"] for each in described}
+    max_addresses = {each["InstanceType"]: each["NetworkInfo"]["Ipv4AddressesPerInterface"] for each in described}
     subnets = by_id(aws.find("Subnets", where), "Subnet")
     used = {each["SubnetId"] for each in own.values()}
     zones = {"zone-name": [subnets[key]["AvailabilityZone"] for key in used]}
@@ -159,7 +159,7 @@ def read(aws: Aws, interfaces: Sequence[str], is_removed: bool = False) -> Vpc:
         if is_used and subnet["OwnerId"] == account:
             reservations += listing()
         elif is_used or is_removed:
-            reservations += permitted(listing) or ()
+            reservations += none_if_denied(listing) or ()
     # Read the reservations before the interfaces: a run removes an ownership tag after the object that it records, so
     # the reverse order could show the object without its tag.
     return Vpc(
@@ -171,12 +171,19 @@ def read(aws: Aws, interfaces: Sequence[str], is_removed: bool = False) -> Vpc:
         _interfaces(aws, where, own),
         _tables(aws, where, used),
         by_id(with_tags(partial(aws.find, "Addresses"), {"domain": ["vpc"]}, keys=(OWN_TAGS, "Name")), "Allocation"),
-        {key: room[kind] for key, each in own.items() if (kind := types.get(instance_of(each))) in room},
-        {z["ZoneName"]: z["NetworkBorderGroup"] for z in permitted(lambda: aws.find("AvailabilityZones", zones)) or ()},
+        {
+            key: max_addresses[kind]
+            for key, each in own.items()
+            if (kind := types.get(instance_of(each))) in max_addresses
+        },
+        {
+            z["ZoneName"]: z["NetworkBorderGroup"]
+            for z in none_if_denied(lambda: aws.find("AvailabilityZones", zones)) or ()
+        },
     )
 
 
-def _interfaces(aws: Aws, where: Filters, own: Collection[str]) -> dict[str, Response]:
+def _interfaces(aws: AwsSession, where: Filters, own: Collection[str]) -> dict[str, Response]:
     """Return a VPC's interfaces by ID.
 
     Security groups and the attached instance are required for the cluster's interfaces, but optional for others, such
@@ -191,7 +198,7 @@ def _interfaces(aws: Aws, where: Filters, own: Collection[str]) -> dict[str, Res
     return found
 
 
-def _tables(aws: Aws, where: Filters, subnets: Iterable[str]) -> dict[str, Response]:
+def _tables(aws: AwsSession, where: Filters, subnets: Iterable[str]) -> dict[str, Response]:
     """Return a VPC's route tables by ID, after checking that the response omits no association with `subnets`."""
     found = by_id(with_tags(partial(aws.find, "RouteTables"), where), "RouteTable")
     # A subnet without an association uses the main table, so an omitted association would move our routes there.
@@ -203,12 +210,12 @@ def _tables(aws: Aws, where: Filters, subnets: Iterable[str]) -> dict[str, Respo
     return found
 
 
-def _reservations(aws: Aws, subnet: str, filters: Filters) -> list[Response]:
+def _reservations(aws: AwsSession, subnet: str, filters: Filters) -> list[Response]:
     """Return a subnet's IPv4 CIDR reservations. Paginates by hand, because boto3 has no paginator for this call."""
-    asked = {"SubnetId": subnet, **({"Filters": as_filters(filters)} if filters else {})}
-    pages = [aws.call("ec2:GetSubnetCidrReservations", asked)]
+    parameters = {"SubnetId": subnet, **({"Filters": as_filters(filters)} if filters else {})}
+    pages = [aws.call("ec2:GetSubnetCidrReservations", parameters)]
     while token := pages[-1].get("NextToken"):
-        pages.append(aws.call("ec2:GetSubnetCidrReservations", {**asked, "NextToken": token}))
+        pages.append(aws.call("ec2:GetSubnetCidrReservations", {**parameters, "NextToken": token}))
     # Treat a missing IPv4 list as empty, unless an empty IPv6 list shows that EC2 does send empty lists.
     for page in (page for page in pages if page.get("SubnetIpv6CidrReservations") == []):
         page.require("SubnetIpv4CidrReservations")

@@ -10,7 +10,7 @@ from dataclasses import dataclass, field
 from typing import Any, NamedTuple
 
 
-class Interface(NamedTuple):
+class InterfaceSpec(NamedTuple):
     """A network interface of a node, with its ID in the cloud and its primary address."""
 
     id: str
@@ -18,7 +18,7 @@ class Interface(NamedTuple):
     mac: str
 
 
-class Route(NamedTuple):
+class RouteSpec(NamedTuple):
     """A route whose next hop is a VIP."""
 
     table: str
@@ -26,16 +26,16 @@ class Route(NamedTuple):
 
 
 @dataclass(frozen=True)
-class Node:
+class NodeSpec:
     """A cluster node. Cluster traffic between the nodes uses each node's first interface."""
 
     name: str
     instance_id: str
-    interfaces: Sequence[Interface]
+    interfaces: Sequence[InterfaceSpec]
 
 
 @dataclass(frozen=True)
-class Vip:
+class VipSpec:
     """A VIP or POD as the inventory declares it.
 
     :param is_wanted: False for `state: absent`, and for every VIP in a teardown
@@ -54,9 +54,9 @@ class Vip:
     is_named: bool
     tags: Mapping[str, str]
     public_ip: bool | None
-    routes: Sequence[Route]
+    routes: Sequence[RouteSpec]
     subnet_id: str | None
-    interfaces: Mapping[str, Interface]
+    interfaces: Mapping[str, InterfaceSpec]
     defined_tags: Mapping[str, Mapping[str, str]] = field(default_factory=dict)
 
     @property
@@ -65,21 +65,23 @@ class Vip:
         return f"cloudvip_{'pods' if self.subnet_id else 'vips'} ({self.name})"
 
     @classmethod
-    def of(cls, vip: Mapping[str, Any], cluster: str, is_removed: bool) -> Vip:
-        """Build a Vip from an entry of the cluster model."""
+    def of(cls, vip: Mapping[str, Any], cluster: str, is_removed: bool) -> VipSpec:
+        """Build a VipSpec from an entry of the cluster model."""
         return cls(
             **{key: vip[key] for key in ("name", "address", "prefix", "group", "display_name", "tags", "public_ip")},
             is_wanted=vip["state"] == "present" and not is_removed,
             is_named=vip["display_name"] != f"{cluster}-{vip['name']}",
-            routes=[Route(route["route_table_id"], route["destination"]) for route in vip["routes"]],
+            routes=[RouteSpec(route["route_table_id"], route["destination"]) for route in vip["routes"]],
             defined_tags=vip.get("defined_tags", {}),
             subnet_id=vip["subnet_id"],
-            interfaces={node: Interface(b["vnic_id"], b["primary"], b["mac"]) for node, b in vip["bindings"].items()},
+            interfaces={
+                node: InterfaceSpec(b["vnic_id"], b["primary"], b["mac"]) for node, b in vip["bindings"].items()
+            },
         )
 
 
 @dataclass(frozen=True)
-class Cluster:
+class ClusterSpec:
     """The desired state of a cluster, from which a cloud provider makes its plan.
 
     :param is_removed: whether this run is a teardown
@@ -91,8 +93,8 @@ class Cluster:
     """
 
     name: str
-    nodes: Sequence[Node]
-    vips: Sequence[Vip]
+    nodes: Sequence[NodeSpec]
+    vips: Sequence[VipSpec]
     is_removed: bool
     rules: Sequence[Mapping[str, Any]]
     omitted: Mapping[str, str]
@@ -101,27 +103,31 @@ class Cluster:
     settings: Mapping[str, Any]
 
     @property
-    def wanted(self) -> list[Vip]:
+    def wanted(self) -> list[VipSpec]:
         """The VIPs that should exist after the run."""
         return [vip for vip in self.vips if vip.is_wanted]
 
-    def in_words(self, text: str) -> str:
+    def with_interface_names(self, text: str) -> str:
         """Return `text` with each interface ID replaced by the node's name and the interface's address."""
         names = {each.id: f"{node.name}'s interface {each.address}" for node in self.nodes for each in node.interfaces}
         return " ".join(names.get(word, word) for word in text.split(" "))
 
     @classmethod
-    def of(cls, given: Mapping[str, Any]) -> Cluster:
-        """Build a Cluster from the module option `cluster`, which the controller's `Request` fills in."""
+    def of(cls, given: Mapping[str, Any]) -> ClusterSpec:
+        """Build a ClusterSpec from the module option `cluster`, which the controller's `Request` fills in."""
         model, is_removed = given["model"], given["is_removed"]
         vips = [*(vip for group in model["groups"] for vip in group["vips"]), *model["absent"]]
         nodes = [
-            Node(name, fact["instance_id"], [Interface(v["vnic_id"], v["private_ip"], v["mac"]) for v in fact["vnics"]])
+            NodeSpec(
+                name,
+                fact["instance_id"],
+                [InterfaceSpec(v["vnic_id"], v["private_ip"], v["mac"]) for v in fact["vnics"]],
+            )
             for name, fact in given["nodes"]
         ]
         return cls(
             model["cluster"],
             nodes,
-            [Vip.of(vip, model["cluster"], is_removed) for vip in vips],
+            [VipSpec.of(vip, model["cluster"], is_removed) for vip in vips],
             **{key: given[key] for key in ("is_removed", "rules", "omitted", "former", "model", "settings")},
         )

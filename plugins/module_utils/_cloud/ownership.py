@@ -31,35 +31,35 @@ class Mark:
     details: tuple[str, ...] = ()
 
 
-def let_go(
+def plan_removal(
     plan: Plan,
     cluster: str,
     subject: str,
     mark: Mark | None,
     *,
     delete: Sequence[Step],
-    give_back: Sequence[Step] = (),
-    user: str = "",
-    forget: Sequence[Step] = (),
+    restore: Sequence[Step] = (),
+    used_by: str = "",
+    unmark: Sequence[Step] = (),
 ) -> bool:
     """Plan to delete, restore or leave alone an object that the cluster no longer wants, depending on its owner.
 
     Return whether the object will be deleted.
 
     :param subject: the object's name in messages, such as "the public IP 203.0.113.7"
-    :param give_back: the steps that undo the cluster's changes to an object that the user brought, except for the mark
-    :param user: a description of whoever else uses the object now; empty if nobody does
-    :param forget: the steps that remove the ownership mark
+    :param restore: the steps that undo the cluster's changes to an object that the user brought, except for the mark
+    :param used_by: a description of whoever else uses the object now; empty if nobody does
+    :param unmark: the steps that remove the ownership mark
     """
     if mark and mark.cluster != cluster:
         plan.notes.append(f"The run leaves {subject} alone: it belongs to the cluster {mark.cluster!r}.")
-    elif user:
-        plan.notes.append(f"The run leaves {subject} alone: it serves {user}.")
-        plan.leftovers += forget if mark else ()
+    elif used_by:
+        plan.notes.append(f"The run leaves {subject} alone: it serves {used_by}.")
+        plan.leftovers += unmark if mark else ()
     elif mark and mark.is_made:
         plan.leftovers += delete
         return True
     else:
         plan.notes.append(f"The run does not delete {subject}: nothing shows that the cluster has made it.")
-        plan.leftovers += [*give_back, *(forget if mark else ())]
+        plan.leftovers += [*restore, *(unmark if mark else ())]
     return False

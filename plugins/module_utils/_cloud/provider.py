@@ -9,9 +9,9 @@ from collections.abc import Collection, Mapping
 from typing import Any, Protocol
 
 from .._cloud_errors import PlanError
-from .._retry import Patience
-from .cluster import Cluster
-from .steps import PHASES, Plan, settle
+from .._retry import RetryPolicy
+from .cluster import ClusterSpec
+from .steps import PHASES, Plan, converge
 
 OPTIONS = {
     "step": {"type": "str", "choices": ["members", "examine", "plan", *PHASES], "required": True},
@@ -23,7 +23,7 @@ class Provider(Protocol):
     """One cluster's view of a cloud. Every method is read-only, and raises ModuleError on failure."""
 
     @property
-    def patience(self) -> Patience:
+    def retry(self) -> RetryPolicy:
         """The timeout and clock to use when waiting for a change to take effect."""
 
     def members(self) -> Collection[str]:
@@ -43,26 +43,32 @@ class Provider(Protocol):
         """
 
 
-def carry_out(cluster: Cluster, provider: Provider, step: str, check_mode: bool) -> dict[str, Any]:
+def run_step(cluster: ClusterSpec, provider: Provider, step: str, check_mode: bool) -> dict[str, Any]:
     """Run `step`, one of the choices in OPTIONS, and return the module's result. Raises ModuleError."""
     if step == "examine":
         plan = provider.plan()
-        needed = [cluster.in_words(f"a run would {each}") for each in (*plan.steps, *plan.references) if each.serves]
-        lacks = list(dict.fromkeys([*plan.problems, *needed]))
-        return {"changed": False, "lacks": lacks, "public": plan.result.get("public", {})}
-    if problems := strangers(cluster, provider):
+        needed = [
+            cluster.with_interface_names(f"a run would {each}")
+            for each in (*plan.steps, *plan.references)
+            if each.affects_service
+        ]
+        missing = list(dict.fromkeys([*plan.problems, *needed]))
+        return {"changed": False, "lacks": missing, "public": plan.result.get("public", {})}
+    if problems := membership_problems(cluster, provider):
         raise PlanError(problems)
     if step == "members":
         return {"changed": False}
-    settled = settle(provider.plan, provider.patience, check_mode, [phase for phase in PHASES if phase == step])
-    first, last = settled.first, settled.last
+    converged = converge(provider.plan, provider.retry, check_mode, [phase for phase in PHASES if phase == step])
+    first, last = converged.first, converged.last
     public: Mapping[str, str | None] = first.result["public"]
     return {
-        **settled.result,
-        "cloud_changes": [cluster.in_words(f"cloud: {each}") for each in settled.steps],
+        **converged.result,
+        "cloud_changes": [cluster.with_interface_names(f"cloud: {each}") for each in converged.steps],
         # Changes that affect only names, tags or ownership marks. The run's summary lists them last.
-        "minor_cloud_changes": [cluster.in_words(f"cloud: {each}") for each in settled.steps if not each.serves],
-        "pending": [phase for phase in PHASES if last.of([phase])],
+        "minor_cloud_changes": [
+            cluster.with_interface_names(f"cloud: {each}") for each in converged.steps if not each.affects_service
+        ],
+        "pending": [phase for phase in PHASES if last.steps_of([phase])],
         # Include the first plan's notes: the last plan no longer sees an object that was returned to the user.
         "notes": list(dict.fromkeys([*first.notes, *last.notes])),
         # Use the first plan: a later one may see a new object before its mark, and mistake it for the user's.
@@ -71,7 +77,7 @@ def carry_out(cluster: Cluster, provider: Provider, step: str, check_mode: bool)
     }
 
 
-def strangers(cluster: Cluster, provider: Provider) -> list[str]:
+def membership_problems(cluster: ClusterSpec, provider: Provider) -> list[str]:
     """Return errors if another cluster has the same name, or if the inventory omits a member that still exists."""
     own, members = {node.instance_id for node in cluster.nodes}, set(provider.members())
     others = set() if own & members else members - set(cluster.former)

@@ -11,8 +11,8 @@ from functools import partial
 from typing import Any, Protocol
 
 from .._peers import is_peer_rule
-from .._security_rules import Rule, parse
-from .ownership import Mark, let_go
+from .._security_rules import SecurityRule, parse
+from .ownership import Mark, plan_removal
 from .steps import Plan, Step
 
 # The details of a group's ownership mark are this word, then the ID suffix of each member that the cluster added.
@@ -20,7 +20,7 @@ _MEMBERS = "members"
 
 
 @dataclass(frozen=True)
-class Group:
+class SecurityGroupState:
     """An existing security group. `rules` is keyed by rule ID, and `members` holds interface IDs.
 
     :param is_marked: False if `mark` is not stored on the group, but inferred, such as from an older version's traces
@@ -28,7 +28,7 @@ class Group:
 
     id: str
     name: str
-    rules: Mapping[str, Rule]
+    rules: Mapping[str, SecurityRule]
     members: Sequence[str]
     mark: Mark | None = None
     is_marked: bool = True
@@ -44,28 +44,28 @@ class Group:
         return list(self.members) if self.mark and self.mark.is_made else []
 
 
-class Groups(Protocol):
+class SecurityGroupApi(Protocol):
     """The security group operations that each cloud implements. Every method raises CloudError on failure."""
 
     def create(self, name: str, mark: Mark | None) -> object:
         """Create a security group with the given ownership mark."""
 
-    def set_mark(self, group: Group, mark: Mark | None) -> object:
+    def set_mark(self, group: SecurityGroupState, mark: Mark | None) -> object:
         """Replace the group's ownership mark, or remove it if `mark` is None."""
 
-    def add_rules(self, group: Group, rules: Sequence[Rule]) -> object:
+    def add_rules(self, group: SecurityGroupState, rules: Sequence[SecurityRule]) -> object:
         """Add rules to the group, keeping its existing rules."""
 
-    def remove_rules(self, group: Group, rule_ids: Sequence[str]) -> object:
+    def remove_rules(self, group: SecurityGroupState, rule_ids: Sequence[str]) -> object:
         """Remove the rules with these IDs from the group."""
 
-    def join(self, group: Group, member: str) -> object:
+    def join(self, group: SecurityGroupState, member: str) -> object:
         """Add a network interface to the group, keeping the interface's other groups."""
 
-    def leave(self, group: Group, member: str) -> object:
+    def leave(self, group: SecurityGroupState, member: str) -> object:
         """Remove a network interface from the group."""
 
-    def delete(self, group: Group) -> object:
+    def delete(self, group: SecurityGroupState) -> object:
         """Delete a group that has no members left."""
 
     def obstacle(self, member: str, joins: bool) -> str:
@@ -73,7 +73,7 @@ class Groups(Protocol):
 
 
 @dataclass(frozen=True)
-class Request:
+class SecurityGroupRequest:
     """The desired state of a security group.
 
     :param cluster: the owning cluster. With None, the group gets no ownership mark, and ownership is not checked
@@ -85,9 +85,9 @@ class Request:
     name: str
     cluster: str | None
     is_wanted: bool
-    rules: Sequence[Rule]
+    rules: Sequence[SecurityRule]
     members: Sequence[str] | None
-    is_unwanted: Callable[[Rule], bool] = lambda rule: is_peer_rule(rule.shown())
+    is_unwanted: Callable[[SecurityRule], bool] = lambda rule: is_peer_rule(rule.shown())
     evicts: bool = False
 
     @classmethod
@@ -95,15 +95,15 @@ class Request:
         cls,
         params: Mapping[str, Any],
         members: Sequence[str] | None,
-        most: int,
-        make: Callable[[Rule], Rule] | None = None,
-    ) -> Request:
-        """Build a Request from a security group module's options. Raises PlanError.
+        max_rules: int,
+        make: Callable[[SecurityRule], SecurityRule] | None = None,
+    ) -> SecurityGroupRequest:
+        """Build a request from a security group module's options. Raises PlanError.
 
-        `most` (the rule limit) and `make` (the cloud's normalisation of a rule) are passed to `parse`.
+        `max_rules` (the rule limit) and `make` (the cloud's normalisation of a rule) are passed to `parse`.
         """
         given = params["rules"] or ()
-        states = dict(zip(parse(given, most, make), (rule["state"] for rule in given), strict=True))
+        states = dict(zip(parse(given, max_rules, make), (rule["state"] for rule in given), strict=True))
         purges = params["rules"] is not None and params["purge_rules"]
         rules = [rule for rule, state in states.items() if state == "present"]
         is_wanted = params["state"] == "present"
@@ -112,7 +112,7 @@ class Request:
         )
 
 
-def choose(request: Request, found: Iterable[Group]) -> list[Group]:
+def choose(request: SecurityGroupRequest, found: Iterable[SecurityGroupState]) -> list[SecurityGroupState]:
     """Return the groups that match a request: by the cluster's ownership mark, or failing that by name."""
     groups = list(found)
     named = [group for group in groups if group.name == request.name]
@@ -123,7 +123,7 @@ def choose(request: Request, found: Iterable[Group]) -> list[Group]:
     return [group for group in own if group in named] or own or named
 
 
-def plan_group(api: Groups, request: Request, found: Sequence[Group]) -> Plan:
+def plan_group(api: SecurityGroupApi, request: SecurityGroupRequest, found: Sequence[SecurityGroupState]) -> Plan:
     """Return the plan that brings a security group to the requested state.
 
     If the group is wanted, the plan's result has its future `id`, `name`, `rules` and `members`, and in `joining` the
@@ -144,7 +144,7 @@ def plan_group(api: Groups, request: Request, found: Sequence[Group]) -> Plan:
     elif request.is_wanted:
         _keep(plan, api, request, group, subject)
     elif group:
-        _let_go(plan, api, request, group, subject)
+        _plan_removal(plan, api, request, group, subject)
     return plan
 
 
@@ -153,14 +153,16 @@ def members_mark(cluster: str, is_made: bool, members: Collection[str]) -> Mark:
     return Mark(cluster, is_made, (_MEMBERS, *sorted(map(_short, members))))
 
 
-def shown(rules: Iterable[Rule], members: Iterable[str], key: str) -> dict[str, Any]:
+def shown(rules: Iterable[SecurityRule], members: Iterable[str], key: str) -> dict[str, Any]:
     """Return a group's rules and members, sorted for module output. The members are stored under `key`."""
     texts = [rule.shown() for rule in rules]
     return {"rules": sorted(texts, key=lambda rule: [str(value) for value in rule.values()]), key: sorted(members)}
 
 
-def _keep(plan: Plan, api: Groups, request: Request, found: Group | None, subject: str) -> None:
-    group = found or Group("", request.name, {}, ())
+def _keep(
+    plan: Plan, api: SecurityGroupApi, request: SecurityGroupRequest, found: SecurityGroupState | None, subject: str
+) -> None:
+    group = found or SecurityGroupState("", request.name, {}, ())
     wanted = list(dict.fromkeys(group.members if request.members is None else request.members))
     joining = [member for member in wanted if member not in group.members]
     leaving = [member for member in (group.members if request.evicts else group.joined) if member not in wanted]
@@ -195,36 +197,40 @@ def _keep(plan: Plan, api: Groups, request: Request, found: Group | None, subjec
     }
 
 
-def _let_go(plan: Plan, api: Groups, request: Request, group: Group, subject: str) -> None:
+def _plan_removal(
+    plan: Plan, api: SecurityGroupApi, request: SecurityGroupRequest, group: SecurityGroupState, subject: str
+) -> None:
     mark = group.mark if request.cluster else Mark("", True)
     is_made = bool(mark and mark.is_made and mark.cluster == (request.cluster or ""))
     nodes = group.members if request.evicts else [*group.joined, *(request.members or ())]
     ours = nodes if is_made else group.joined if mark and mark.cluster == request.cluster else ()
     plan.leftovers += _leaving(plan, api, group, [member for member in group.members if member in ours], subject)
     peer_rules = [key for key, rule in group.rules.items() if is_peer_rule(rule.shown())]
-    let_go(
+    plan_removal(
         plan,
         request.cluster or "",
         f"{subject} ({group.id})",
         mark,
         delete=[Step(subject, group.id, None, partial(api.delete, group))],
-        give_back=_without_rules(api, group, peer_rules, subject),
-        user=", ".join(member for member in group.members if is_made and member not in ours),
+        restore=_without_rules(api, group, peer_rules, subject),
+        used_by=", ".join(member for member in group.members if is_made and member not in ours),
         # A group that the cluster created keeps its mark, so that a new cluster with the same name can reuse it.
-        forget=[] if is_made else [_marking(api, group, None, subject)],
+        unmark=[] if is_made else [_marking(api, group, None, subject)],
     )
 
 
-def _mark(request: Request, is_made: bool, members: Collection[str]) -> Mark | None:
+def _mark(request: SecurityGroupRequest, is_made: bool, members: Collection[str]) -> Mark | None:
     return members_mark(request.cluster, is_made, members) if request.cluster else None
 
 
-def _marking(api: Groups, group: Group, mark: Mark | None, subject: str) -> Step:
+def _marking(api: SecurityGroupApi, group: SecurityGroupState, mark: Mark | None, subject: str) -> Step:
     before, after = (each and " ".join([each.cluster, *each.details]) for each in (group.mark, mark))
-    return Step(f"the mark of {subject}", before, after, partial(api.set_mark, group, mark), serves=False)
+    return Step(f"the mark of {subject}", before, after, partial(api.set_mark, group, mark), affects_service=False)
 
 
-def _leaving(plan: Plan, api: Groups, group: Group, members: Sequence[str], subject: str) -> list[Step]:
+def _leaving(
+    plan: Plan, api: SecurityGroupApi, group: SecurityGroupState, members: Sequence[str], subject: str
+) -> list[Step]:
     plan.problems += filter(None, (api.obstacle(member, joins=False) for member in members))
     return [
         Step(f"{member} as a member of {subject}", "member", None, partial(api.leave, group, member))
@@ -232,7 +238,9 @@ def _leaving(plan: Plan, api: Groups, group: Group, members: Sequence[str], subj
     ]
 
 
-def _without_rules(api: Groups, group: Group, rule_ids: Sequence[str], subject: str) -> list[Step]:
+def _without_rules(
+    api: SecurityGroupApi, group: SecurityGroupState, rule_ids: Sequence[str], subject: str
+) -> list[Step]:
     rules = [group.rules[key].shown() for key in rule_ids]
     return [Step(f"old rules of {subject}", rules, None, partial(api.remove_rules, group, rule_ids))] if rules else []
 

@@ -10,7 +10,7 @@ from dataclasses import dataclass, field
 from typing import Any, Literal, NamedTuple
 
 from .._cloud_errors import CloudError, PlanError, WaitError
-from .._retry import Patience
+from .._retry import RetryPolicy
 
 Phase = Literal["steps", "references", "leftovers"]
 PHASES: tuple[Phase, ...] = ("steps", "references", "leftovers")
@@ -24,15 +24,15 @@ class Step(NamedTuple):
     :param subject: the object that changes, such as "the public IP of 192.0.2.4". With `after`, it identifies the step
     :param before: the current value; None if the object does not exist
     :param after: the new value; None if the object is removed
-    :param take: applies the change. None if the step depends on another step's result; a later plan then repeats it
-    :param serves: whether client traffic or failover depends on the change; False for names, tags and ownership marks
+    :param apply: applies the change. None if the step depends on another step's result; a later plan then repeats it
+    :param affects_service: whether client traffic or failover depends on the change; False for names, tags and marks
     """
 
     subject: str
     before: Any
     after: Any
-    take: Callable[[], object] | None
-    serves: bool = True
+    apply: Callable[[], object] | None
+    affects_service: bool = True
 
     def __str__(self) -> str:
         if (self.before, self.after) in (("on", "off"), ("off", "on"), (True, False), (False, True)):
@@ -77,19 +77,19 @@ class Plan:
         self.brought += other.brought
         return other.result
 
-    def of(self, phases: Iterable[Phase]) -> list[Step]:
+    def steps_of(self, phases: Iterable[Phase]) -> list[Step]:
         """Return the steps of these phases."""
         return [step for phase in phases for step in getattr(self, phase)]
 
 
-class Settled(NamedTuple):
-    """The outcome of `settle`: the plans before and after the changes, and the steps that the first plan called for."""
+class Converged(NamedTuple):
+    """The outcome of `converge`: the plans before and after the changes, and the steps of the first plan."""
 
     first: Plan
     last: Plan
     steps: Sequence[Step]
 
-    def under(self, key: str, nothing: Any = None) -> dict[str, Any]:
+    def result_under(self, key: str, nothing: Any = None) -> dict[str, Any]:
         """Return a module result with the last plan's result under `key`, or `nothing` there if that is empty."""
         return {"changed": bool(self.steps), "diff": self.result["diff"], key: self.last.result or nothing}
 
@@ -103,7 +103,9 @@ class Settled(NamedTuple):
         return {**self.last.result, "changed": bool(self.steps), "diff": self.first.diff or diff}
 
 
-def settle(make: Callable[[], Plan], patience: Patience, check_mode: bool, phases: Sequence[Phase] = PHASES) -> Settled:
+def converge(
+    make: Callable[[], Plan], retry: RetryPolicy, check_mode: bool, phases: Sequence[Phase] = PHASES
+) -> Converged:
     """Plan and apply repeatedly until the cloud shows every change. Raises ModuleError.
 
     Cloud reads are eventually consistent. So no step is applied twice, and only the first plan's problems are fatal at
@@ -115,32 +117,32 @@ def settle(make: Callable[[], Plan], patience: Patience, check_mode: bool, phase
     if first.problems:
         raise PlanError(list(dict.fromkeys(first.problems)))
     taken: set[tuple[str, str]] = set()
-    deadline = patience.clock() + patience.timeout
-    while not check_mode and (left := last.of(phases)):
+    deadline = retry.clock() + retry.timeout
+    while not check_mode and (left := last.steps_of(phases)):
         known = len(taken)
-        is_overtaken = not last.problems and not _take(left, taken)
+        is_overtaken = not last.problems and not _apply(left, taken)
         if len(taken) > known:
-            deadline = patience.clock() + patience.timeout
-        elif patience.clock() > deadline:
+            deadline = retry.clock() + retry.timeout
+        elif retry.clock() > deadline:
             awaited = "others to stop changing" if is_overtaken else "the cloud to show the change of"
-            raise WaitError("; ".join(last.problems) or f"{awaited} {left[0].subject}", patience.timeout)
+            raise WaitError("; ".join(last.problems) or f"{awaited} {left[0].subject}", retry.timeout)
         else:
-            patience.sleep(_PAUSE)
+            retry.sleep(_PAUSE)
         last = make()
-    return Settled(first, last, first.of(phases))
+    return Converged(first, last, first.steps_of(phases))
 
 
-def _take(steps: Iterable[Step], taken: set[tuple[str, str]]) -> bool:
+def _apply(steps: Iterable[Step], taken: set[tuple[str, str]]) -> bool:
     """Apply the steps that are ready and not yet in `taken`.
 
     Return False if a concurrent change made the plan stale.
     """
     for step in steps:
         key = step.subject, repr(step.after)
-        if step.take is None or key in taken:
+        if step.apply is None or key in taken:
             continue
         try:
-            step.take()
+            step.apply()
         except CloudError as error:
             if error.kind == "changed":
                 return False

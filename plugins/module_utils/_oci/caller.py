@@ -11,14 +11,14 @@ from typing import Any, TypeVar
 
 from .._cloud_errors import CloudError
 from .._fields import required
-from .._retry import Patience
+from .._retry import RetryPolicy
 from .errors import classify
 from .item import Item
 
 T = TypeVar("T")
 
 
-def unless_absent(read: Callable[[], T]) -> T | None:
+def none_if_not_found(read: Callable[[], T]) -> T | None:
     """Return `read()`, or None on a 404. OCI returns 404 both for a missing object and for a missing permission."""
     try:
         return read()
@@ -31,17 +31,17 @@ def unless_absent(read: Callable[[], T]) -> T | None:
 class Caller:
     """Base class that wraps one SDK client: it retries transient failures and converts exceptions to CloudError."""
 
-    def __init__(self, oci: Any, client: Any, patience: Patience) -> None:
+    def __init__(self, oci: Any, client: Any, retry: RetryPolicy) -> None:
         self._oci = oci
         self._client = client
-        self._patience = patience
+        self._retry = retry
 
     def _call(
         self,
         operation: str,
         method: str,
         *args: Any,
-        worth_it: Callable[[CloudError], bool] = lambda error: error.kind == "retryable",
+        should_retry: Callable[[CloudError], bool] = lambda error: error.kind == "retryable",
         **kwargs: Any,
     ) -> Any:
         function = getattr(self._client, method)
@@ -55,7 +55,7 @@ class Caller:
                     raise
                 raise known from error
 
-        return self._patience.call(once, worth_it)
+        return self._retry.call(once, should_retry)
 
     def _item(self, operation: str, method: str, *args: Any, **kwargs: Any) -> Item:
         response = self._call(operation, method, *args, **kwargs)
@@ -77,7 +77,7 @@ class Caller:
 
     def _completed(self, listed: Item, operation: str, method: str) -> Item:
         """Return a listed item that falls back to the given Get call when the listing omits a field."""
-        return listed.completed_by(lambda key: unless_absent(lambda: self._item(operation, method, key)))
+        return listed.completed_by(lambda key: none_if_not_found(lambda: self._item(operation, method, key)))
 
     def _delete(self, operation: str, method: str, key: str, exists: Callable[[str], Any], **kwargs: Any) -> None:
         try:
@@ -87,5 +87,5 @@ class Caller:
                 raise
             # A 404 can mean "already deleted" (a retry after a lost response) or "not authorized". Read the object to
             # find out which.
-            if unless_absent(lambda: exists(key)) is not None:
+            if none_if_not_found(lambda: exists(key)) is not None:
                 raise

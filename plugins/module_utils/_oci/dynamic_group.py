@@ -10,7 +10,7 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from typing import Any
 
-from .item import certain
+from .item import require_known
 
 DEFAULT_DOMAIN = "Default"
 
@@ -38,7 +38,7 @@ class DynamicGroup:
     @property
     def fields(self) -> dict[str, Any]:
         """Return the fields that can be changed."""
-        return {"description": certain(self.description), "matching_rule": certain(self.matching_rule)}
+        return {"description": require_known(self.description), "matching_rule": require_known(self.matching_rule)}
 
 
 def is_default(domain: str | None) -> bool:

@@ -9,11 +9,10 @@ import ssl
 from collections.abc import Iterator
 from typing import Any
 
-from .._cloud_errors import CloudError as AnyCloudError
-from .._cloud_errors import Kind, ModuleError, PlanError, WaitError
+from .._cloud_errors import CloudError, CloudErrorKind, ModuleError, PlanError, WaitError
 from .grants import advice
 
-__all__ = ["PERMISSIONS", "CloudError", "ModuleError", "PlanError", "WaitError", "classify"]
+__all__ = ["PERMISSIONS", "ModuleError", "OciError", "PlanError", "WaitError", "classify"]
 
 # The permissions that each operation needs, from Oracle's policy references for the core services and IAM. They do not
 # list the VnicDetach operations, so those entries have the permissions that a deletion needs to unassign.
@@ -95,17 +94,17 @@ _RETRYABLE_CONFLICTS = frozenset({"IncorrectState", "LockConflict"})
 _BUSY = "try again later"
 
 
-class CloudError(AnyCloudError):
+class OciError(CloudError):
     """A failed OCI API call."""
 
     def _hint(self) -> str:
         if self.kind == "absent":
             needed = PERMISSIONS[self.operation]
             is_iam = needed.startswith(("DYNAMIC_GROUP_", "POLICY_", "DOMAIN_"))
-            way_out = " If an administrator manages IAM, set cloudvip_oci_iam: false." if is_iam else ""
+            remedy = " If an administrator manages IAM, set cloudvip_oci_iam: false." if is_iam else ""
             return (
                 "OCI gives the same answer if an object does not exist and if the caller may not use it. "
-                f"Permissions that this call needs: {needed}. {advice(self.operation, needed)}{way_out}"
+                f"Permissions that this call needs: {needed}. {advice(self.operation, needed)}{remedy}"
             )
         if self.kind == "changed":
             return "Something else changed the object at the same time; run again."
@@ -131,17 +130,17 @@ class CloudError(AnyCloudError):
         return ""
 
 
-def classify(oci: Any, operation: str, error: Exception) -> CloudError | None:
-    """Return the CloudError for an SDK exception, or None if it is neither an API error nor a network error."""
+def classify(oci: Any, operation: str, error: Exception) -> OciError | None:
+    """Return the OciError for an SDK exception, or None if it is neither an API error nor a network error."""
     if isinstance(error, oci.exceptions.ServiceError):
         # Errors from an identity domain have no code, and carry their message in `detail`.
         status, code = int(error.status), str(error.code or "")
         message = str(error.message or error.args[0].get("detail", ""))
-        return CloudError(operation, _kind(status, code, message), status, code, message, error.request_id)
+        return OciError(operation, _kind(status, code, message), status, code, message, error.request_id)
     if isinstance(error, (oci.exceptions.RequestException, oci.exceptions.ConnectTimeout)):
         if any(isinstance(e, ssl.SSLCertVerificationError) for e in _chain(error)):
-            return CloudError(operation, "refused", 0, _UNTRUSTED, str(error))
-        return CloudError(operation, "retryable", 0, type(error).__name__, str(error))
+            return OciError(operation, "refused", 0, _UNTRUSTED, str(error))
+        return OciError(operation, "retryable", 0, type(error).__name__, str(error))
     return None
 
 
@@ -151,7 +150,7 @@ def _chain(error: BaseException | None) -> Iterator[BaseException]:
         error = error.__cause__ or error.__context__
 
 
-def _kind(status: int, code: str, message: str) -> Kind:
+def _kind(status: int, code: str, message: str) -> CloudErrorKind:
     busy = status == 409 and (code in _RETRYABLE_CONFLICTS or _BUSY in message)
     if status == 429 or (status >= 500 and status != 501) or busy:
         return "retryable"

@@ -11,16 +11,16 @@ from dataclasses import dataclass
 from typing import Any, TypeVar
 
 from .._fields import required
-from .._retry import Patience
+from .._retry import RetryPolicy
 from .caller import Caller
 from .dynamic_group import DynamicGroup, is_default
-from .errors import CloudError, ModuleError
+from .errors import ModuleError, OciError
+from .iam_object import Fields, Store, description_of
 from .item import Item
-from .named import Fields, Store, description_of
-from .policy import Policy
+from .policy import IamPolicy
 from .scim import ScimDynamicGroups
 
-T = TypeVar("T", DynamicGroup, Policy)
+T = TypeVar("T", DynamicGroup, IamPolicy)
 
 _ACTIVE = "ACTIVE"
 
@@ -55,15 +55,15 @@ class _Service(Caller):
     :param client: the SDK's IdentityClient
     """
 
-    def __init__(self, oci: Any, client: Any, patience: Patience, tenancy_id: str, clients: Clients) -> None:
-        super().__init__(oci, client, patience)
+    def __init__(self, oci: Any, client: Any, retry: RetryPolicy, tenancy_id: str, clients: Clients) -> None:
+        super().__init__(oci, client, retry)
         self._tenancy_id = tenancy_id
         self._clients = clients
 
     def _call(self, operation: str, method: str, *args: Any, **kwargs: Any) -> Any:
         try:
             return super()._call(operation, method, *args, **kwargs)
-        except CloudError as error:
+        except OciError as error:
             if error.code != "NotAllowed" or self._clients.in_region is None:
                 raise
         operation_of_regions = "ListRegionSubscriptions"
@@ -73,20 +73,22 @@ class _Service(Caller):
         self._client = self._clients.in_region(home)
         return super()._call(operation, method, *args, **kwargs)
 
-    def _active(self, created: T, what: str, read: Callable[[str], T]) -> T:
+    def _active(self, created: T, subject: str, read: Callable[[str], T]) -> T:
         if created.lifecycle_state == _ACTIVE:
             return created
 
         def look() -> T:
             try:
                 return read(created.id)
-            except CloudError as error:
+            except OciError as error:
                 # IAM may return 404 for some minutes after it has created an object.
                 if error.kind != "absent":
                     raise
                 return created
 
-        return self._patience.until(f"{what} to become {_ACTIVE}", look, lambda seen: seen.lifecycle_state == _ACTIVE)
+        return self._retry.poll(
+            f"{subject} to become {_ACTIVE}", look, lambda current: current.lifecycle_state == _ACTIVE
+        )
 
 
 class _Store(_Service):
@@ -102,10 +104,10 @@ class _DynamicGroups(_Store):
         return [_dynamic_group(item) for item in self._listed()]
 
     def names(self) -> dict[str, str]:
-        return {item.need("id"): item.need("name") for item in self._listed()}
+        return {item.require("id"): item.require("name") for item in self._listed()}
 
     def find(self, name: str) -> DynamicGroup | None:
-        return next((_dynamic_group(item) for item in self._listed(name=name) if item.need("name") == name), None)
+        return next((_dynamic_group(item) for item in self._listed(name=name) if item.require("name") == name), None)
 
     def _listed(self, **where: str) -> list[Item]:
         # In a tenancy with identity domains, the listing omits matching rules, so reading a rule costs a Get call.
@@ -137,30 +139,30 @@ class _DynamicGroups(_Store):
 class _Policies(_Store):
     """The `Store` for the policies of one compartment."""
 
-    def all(self) -> list[Policy]:
+    def all(self) -> list[IamPolicy]:
         return [_policy(item) for item in self._listed()]
 
     def names(self) -> dict[str, str]:
-        return {item.need("id"): item.need("name") for item in self._listed()}
+        return {item.require("id"): item.require("name") for item in self._listed()}
 
-    def find(self, name: str) -> Policy | None:
-        return next((_policy(item) for item in self._listed(name=name) if item.need("name") == name), None)
+    def find(self, name: str) -> IamPolicy | None:
+        return next((_policy(item) for item in self._listed(name=name) if item.require("name") == name), None)
 
     def _listed(self, **where: str) -> list[Item]:
         found = self._list("ListPolicies", "list_policies", self._compartment_id, **where)
         return [self._completed(item, "GetPolicy", "get_policy") for item in found]
 
-    def latest(self, found: Policy) -> Policy:
+    def latest(self, found: IamPolicy) -> IamPolicy:
         return self._read(found.id)
 
-    def create(self, name: str, fields: Fields) -> Policy:
+    def create(self, name: str, fields: Fields) -> IamPolicy:
         details = self._oci.identity.models.CreatePolicyDetails(
             compartment_id=self._compartment_id, name=name, **fields
         )
-        created = self._create("CreatePolicy", "create_policy", details, worth_it=_may_become_known)
+        created = self._create("CreatePolicy", "create_policy", details, should_retry=_is_retryable_policy_error)
         return self._active(_policy(created), f"policy {name}", self._read)
 
-    def update(self, current: Policy, changes: Fields) -> Policy:
+    def update(self, current: IamPolicy, changes: Fields) -> IamPolicy:
         details = self._oci.identity.models.UpdatePolicyDetails(**changes)
         changed = self._item(
             "UpdatePolicy",
@@ -168,25 +170,25 @@ class _Policies(_Store):
             current.id,
             details,
             if_match=current.etag,
-            worth_it=_may_become_known,
+            should_retry=_is_retryable_policy_error,
         )
         return _policy(changed)
 
-    def delete(self, current: Policy) -> None:
+    def delete(self, current: IamPolicy) -> None:
         self._delete("DeletePolicy", "delete_policy", current.id, self._read, if_match=current.etag)
 
-    def _read(self, policy_id: str) -> Policy:
+    def _read(self, policy_id: str) -> IamPolicy:
         return _policy(self._item("GetPolicy", "get_policy", policy_id))
 
 
-class Identity(_Service):
+class IdentityApi(_Service):
     """Client for the tenancy's IAM. Every method raises CloudError."""
 
     @property
     def _service(self) -> tuple[Any, ...]:
-        return self._oci, self._client, self._patience, self._tenancy_id, self._clients
+        return self._oci, self._client, self._retry, self._tenancy_id, self._clients
 
-    def policies(self, compartment_id: str) -> Store[Policy]:
+    def policies(self, compartment_id: str) -> Store[IamPolicy]:
         """Return the store for a compartment's policies. Their writable fields are description and statements."""
         return _Policies(compartment_id, *self._service)
 
@@ -200,49 +202,49 @@ class Identity(_Service):
         """
         if domain is None or is_default(domain):
             return _DynamicGroups(compartment_id, *self._service)
-        domains = {d.need("display_name"): d for d in self._list("ListDomains", "list_domains", compartment_id)}
+        domains = {d.require("display_name"): d for d in self._list("ListDomains", "list_domains", compartment_id)}
         name = next((n for n in domains if n.lower() == domain.lower()), None)
         if name is None:
-            there = ", ".join(sorted(domains)) or "none"
+            available = ", ".join(sorted(domains)) or "none"
             raise ModuleError(
-                f"domain = {domain!r}: expected an identity domain of {compartment_id}, which has {there}"
+                f"domain = {domain!r}: expected an identity domain of {compartment_id}, which has {available}"
             )
-        return ScimDynamicGroups(self._oci, self._clients.of_domain(domains[name].need("url")), self._patience, name)
+        return ScimDynamicGroups(self._oci, self._clients.of_domain(domains[name].require("url")), self._retry, name)
 
-    def lineage(self, compartment_id: str) -> list[Compartment]:
+    def ancestors(self, compartment_id: str) -> list[Compartment]:
         """Return a compartment and its ancestors, with the root compartment last."""
         found: list[Compartment] = []
         while not found or found[-1].id != self._tenancy_id:
             item = self._item("GetCompartment", "get_compartment", compartment_id)
-            found.append(Compartment(compartment_id, item.need("name")))
+            found.append(Compartment(compartment_id, item.require("name")))
             if compartment_id != self._tenancy_id:
-                compartment_id = item.need("compartment_id")
+                compartment_id = item.require("compartment_id")
         return found
 
 
-def _may_become_known(error: CloudError) -> bool:
+def _is_retryable_policy_error(error: OciError) -> bool:
     unknown_group = error.status in (400, 404) and _UNKNOWN_GROUP.search(error.message) is not None
     return error.kind == "retryable" or error.code == "RelatedResourceNotAuthorizedOrNotFound" or unknown_group
 
 
 def _dynamic_group(item: Item) -> DynamicGroup:
     return DynamicGroup(
-        id=item.need("id"),
-        name=item.need("name"),
-        description=description_of(item, item.need("name")),
-        matching_rule=item.lazy("matching_rule"),
-        lifecycle_state=item.lazy("lifecycle_state"),
+        id=item.require("id"),
+        name=item.require("name"),
+        description=description_of(item, item.require("name")),
+        matching_rule=item.get_or_unknown("matching_rule"),
+        lifecycle_state=item.get_or_unknown("lifecycle_state"),
         etag=item.etag,
     )
 
 
-def _policy(item: Item) -> Policy:
-    return Policy(
-        id=item.need("id"),
-        compartment_id=item.lazy("compartment_id"),
-        name=item.need("name"),
-        description=description_of(item, item.need("name")),
-        statements=tuple(item.need("statements")),
-        lifecycle_state=item.lazy("lifecycle_state"),
+def _policy(item: Item) -> IamPolicy:
+    return IamPolicy(
+        id=item.require("id"),
+        compartment_id=item.get_or_unknown("compartment_id"),
+        name=item.require("name"),
+        description=description_of(item, item.require("name")),
+        statements=tuple(item.require("statements")),
+        lifecycle_state=item.get_or_unknown("lifecycle_state"),
         etag=item.etag,
     )

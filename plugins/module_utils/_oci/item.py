@@ -40,7 +40,7 @@ def is_known(value: object) -> bool:
     return not isinstance(value, Unknown)
 
 
-def certain(value: T) -> T:
+def require_known(value: T) -> T:
     """Return `value`, or raise MissingFieldError if it is the placeholder `Unknown`."""
     if isinstance(value, Unknown):
         raise value.error
@@ -52,7 +52,7 @@ class Item:
 
     :param model: the SDK's model of the object
     :param reread: for an item of a listing, fetches the object with its Get call, or returns None. Listings omit some
-        fields, so `need` and `lazy` call it, at most once, before they treat a field as missing
+        fields, so `require` and `get_or_unknown` call it, at most once, before they treat a field as missing
     """
 
     def __init__(
@@ -64,11 +64,11 @@ class Item:
 
     def completed_by(self, read: Callable[[str], Item | None]) -> Item:
         """Return a copy of the item that calls `read` with the object's OCID when a field is missing."""
-        key = self.need("id")
+        key = self.require("id")
         return Item(self.operation, self._model, self.etag, lambda: read(key))
 
     @cached_property
-    def whole(self) -> Item | None:
+    def full_item(self) -> Item | None:
         """The full object from its Get call, fetched once; None if there is no `reread` or the object is not found."""
         return self._reread() if self._reread else None
 
@@ -76,16 +76,16 @@ class Item:
         """Return an optional field, or None if it is null or the SDK's model has no such attribute."""
         return getattr(self._model, name, None)
 
-    def lazy(self, name: str) -> Any:
+    def get_or_unknown(self, name: str) -> Any:
         """Return a field, falling back to the Get call. If it is still missing, return an `Unknown` placeholder."""
         value = self.get(name)
         if value not in (None, _NEW_VALUE):
             return value
-        return self.whole.lazy(name) if self.whole else Unknown(self.missing(name))
+        return self.full_item.get_or_unknown(name) if self.full_item else Unknown(self.missing(name))
 
-    def need(self, name: str) -> Any:
+    def require(self, name: str) -> Any:
         """Return a required field. Raises MissingFieldError if it is missing."""
-        return certain(self.lazy(name))
+        return require_known(self.get_or_unknown(name))
 
     def part(self, name: str) -> Item | None:
         """Return a nested object, or None if the field is null."""
@@ -94,7 +94,7 @@ class Item:
 
     def parts(self, name: str) -> list[Item]:
         """Return a required list of nested objects. Raises MissingFieldError if it is missing."""
-        return [Item(self.operation, value) for value in self.need(name)]
+        return [Item(self.operation, value) for value in self.require(name)]
 
     def missing(self, name: str) -> MissingFieldError:
         """Return the error for a field that is null, or has a value that the SDK does not know."""

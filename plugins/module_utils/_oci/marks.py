@@ -10,7 +10,7 @@ from collections.abc import Mapping
 from .._cloud.ownership import CLUSTER_TAG, Mark
 
 BROUGHT_TAG = "cloudvip-brought"
-MOST_TAGS = 10
+MAX_TAGS = 10
 
 
 def mark_of(tags: Mapping[str, str]) -> Mark | None:
@@ -27,6 +27,6 @@ def marked(tags: Mapping[str, str], mark: Mark | None) -> dict[str, str]:
     If the tag limit leaves no room, the object stays unmarked, and so counts as brought by the user.
     """
     others = {key: value for key, value in tags.items() if key not in (CLUSTER_TAG, BROUGHT_TAG)}
-    if mark is None or len(others) >= MOST_TAGS:
+    if mark is None or len(others) >= MAX_TAGS:
         return others
     return {**others, CLUSTER_TAG if mark.is_made else BROUGHT_TAG: " ".join([mark.cluster, *mark.details])}

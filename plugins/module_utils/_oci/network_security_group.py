@@ -9,43 +9,43 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 
 from .._cloud.ownership import Mark
-from .._cloud.security_group import Group
-from .._security_rules import Rule
-from .session import Cloud
+from .._cloud.security_group import SecurityGroupState
+from .._security_rules import SecurityRule
+from .session import OciSession
 
-MOST_RULES = 120
+MAX_RULES = 120
 _GROUPS_PER_VNIC = 5
 
 
 @dataclass(frozen=True)
-class VcnGroups:
-    """Implements `Groups` for the network security groups of one VCN in one compartment. Members are VNIC OCIDs."""
+class OciSecurityGroups:
+    """Implements `SecurityGroupApi` for one VCN in one compartment. Members are VNIC OCIDs."""
 
-    cloud: Cloud
+    cloud: OciSession
     compartment_id: str
     vcn_id: str
 
     def create(self, name: str, mark: Mark | None) -> None:
         self.cloud.security.create_group(self.compartment_id, self.vcn_id, name, mark)
 
-    def set_mark(self, group: Group, mark: Mark | None) -> None:
+    def set_mark(self, group: SecurityGroupState, mark: Mark | None) -> None:
         self.cloud.security.set_mark(group.id, mark)
 
-    def add_rules(self, group: Group, rules: Sequence[Rule]) -> None:
+    def add_rules(self, group: SecurityGroupState, rules: Sequence[SecurityRule]) -> None:
         self.cloud.security.add_rules(group.id, rules)
 
-    def remove_rules(self, group: Group, rule_ids: Sequence[str]) -> None:
+    def remove_rules(self, group: SecurityGroupState, rule_ids: Sequence[str]) -> None:
         self.cloud.security.remove_rules(group.id, rule_ids)
 
-    def join(self, group: Group, member: str) -> None:
+    def join(self, group: SecurityGroupState, member: str) -> None:
         vnic = self.cloud.network.vnic(member)
         self.cloud.network.update_vnic(vnic, {"nsg_ids": [*vnic.group_ids, group.id]})
 
-    def leave(self, group: Group, member: str) -> None:
+    def leave(self, group: SecurityGroupState, member: str) -> None:
         vnic = self.cloud.network.vnic(member)
         self.cloud.network.update_vnic(vnic, {"nsg_ids": [key for key in vnic.group_ids if key != group.id]})
 
-    def delete(self, group: Group) -> None:
+    def delete(self, group: SecurityGroupState) -> None:
         self.cloud.security.delete_group(group.id)
 
     def obstacle(self, member: str, joins: bool) -> str:

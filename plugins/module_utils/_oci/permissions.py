@@ -182,7 +182,7 @@ def missing_permissions(
     """
     groups = {dynamic_group_id.lower(), *(n.lower() for n in names.get(dynamic_group_id, ()))}
     scopes = {"tenancy", compartment_id.lower()}
-    scopes |= {text.lower() for key, them in names.items() if key != dynamic_group_id for text in (key, *them)}
+    scopes |= {text.lower() for key, aliases in names.items() if key != dynamic_group_id for text in (key, *aliases)}
     grants = [g for g in map(_parsed, statements) if g is not None and g.subjects & groups and g.scope in scopes]
     return [p for p in needed if not any(p in g.permissions and _holds(g.condition, p) for g in grants)]
 

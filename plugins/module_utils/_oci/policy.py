@@ -9,11 +9,11 @@ from collections.abc import Iterable
 from dataclasses import dataclass
 from typing import Any
 
-from .item import certain
+from .item import require_known
 
 
 @dataclass(frozen=True)
-class Policy:
+class IamPolicy:
     """An IAM policy. `etag` is sent with a write, so that it fails if somebody else has changed the policy."""
 
     id: str
@@ -27,7 +27,7 @@ class Policy:
     @property
     def fields(self) -> dict[str, Any]:
         """Return the fields that can be changed."""
-        return {"description": certain(self.description), "statements": list(self.statements)}
+        return {"description": require_known(self.description), "statements": list(self.statements)}
 
 
 def same_statements(left: Iterable[str], right: Iterable[str]) -> bool:

@@ -11,13 +11,24 @@ from functools import partial
 from ipaddress import ip_address
 from typing import Any, Literal
 
-from .._cloud.ownership import CLUSTER_TAG, Mark, let_go
+from .._cloud.ownership import CLUSTER_TAG, Mark, plan_removal
 from .._cloud.steps import Plan, Step
 from .errors import PlanError
 from .item import is_known
 from .marks import BROUGHT_TAG, mark_of, marked
-from .network import Network
-from .records import EPHEMERAL, PER_VNIC, RESERVED, Create, DefinedTags, Family, PrivateIp, Reference, family, merged
+from .network import NetworkApi
+from .records import (
+    EPHEMERAL,
+    PER_VNIC,
+    RESERVED,
+    DefinedTags,
+    Family,
+    NewPrivateIp,
+    PrivateIpRecord,
+    Reference,
+    family,
+    merged,
+)
 
 _EXPECTED = "expected an IPv4 or IPv6 address without a prefix"
 
@@ -37,7 +48,7 @@ def canonical(option: str, addresses: Iterable[str]) -> list[str]:
 
 
 @dataclass(frozen=True)
-class Request:
+class PrivateIpRequest:
     """The desired state of the private IP at one address.
 
     :param address: in canonical form
@@ -68,7 +79,7 @@ class Request:
     defined_tags: DefinedTags = field(default_factory=dict)
 
     @classmethod
-    def from_param(cls, index: int, param: Mapping[str, Any], cluster: str | None = None) -> Request:
+    def from_param(cls, index: int, param: Mapping[str, Any], cluster: str | None = None) -> PrivateIpRequest:
         """Parse one entry of the module option `private_ips`. Raises a PlanError that lists all its problems."""
         label, given = param["label"] or f"private_ips[{index}].address", param["address"]
         problems = []
@@ -98,49 +109,53 @@ class Request:
         )
 
 
-def parse(params: Iterable[Mapping[str, Any]], cluster: str | None = None) -> tuple[Request, ...]:
+def parse(params: Iterable[Mapping[str, Any]], cluster: str | None = None) -> tuple[PrivateIpRequest, ...]:
     """Parse the module option `private_ips`. Raises a PlanError that lists all problems."""
-    requests: list[Request] = []
+    requests: list[PrivateIpRequest] = []
     problems: list[str] = []
     for index, param in enumerate(params):
         try:
-            request = Request.from_param(index, param, cluster)
+            request = PrivateIpRequest.from_param(index, param, cluster)
         except PlanError as error:
             problems += error.problems
             continue
-        twin = next((r for r in requests if r.address == request.address), None)
-        if twin is not None:
-            problems.append(f"{request.label} = {request.address!r}: expected once, {twin.label} has this address too")
+        duplicate = next((r for r in requests if r.address == request.address), None)
+        if duplicate is not None:
+            problems.append(
+                f"{request.label} = {request.address!r}: expected once, {duplicate.label} has this address too"
+            )
         requests.append(request)
     if problems:
         raise PlanError(problems)
     return tuple(requests)
 
 
-def is_deleted(request: Request, found: PrivateIp) -> bool:
+def is_deleted(request: PrivateIpRequest, found: PrivateIpRecord) -> bool:
     """Return whether the request deletes this private IP, provided that nothing refers to it."""
     mark = mark_of(found.tags)
     is_ours = request.cluster is None or bool(mark and mark.is_made and mark.cluster == request.cluster)
     return request.state == "absent" and is_ours and not is_used_by_others(request, found)
 
 
-def is_used_by_others(request: Request, found: PrivateIp) -> bool:
+def is_used_by_others(request: PrivateIpRequest, found: PrivateIpRecord) -> bool:
     """Return whether a private IP is a VNIC's primary address, or is on a VNIC that the request does not list."""
     return found.is_primary or found.vnic_id not in (None, *request.vnic_ids)
 
 
-def unlisted(cluster: str | None, asked: Iterable[str], current: Iterable[PrivateIp]) -> list[PrivateIp]:
-    """Return the private IPs that have the cluster's ownership tag, but whose address is not in `asked`."""
-    listed = set(asked)
+def unlisted(
+    cluster: str | None, requested: Iterable[str], current: Iterable[PrivateIpRecord]
+) -> list[PrivateIpRecord]:
+    """Return the private IPs that have the cluster's ownership tag, but whose address is not in `requested`."""
+    listed = set(requested)
     # A private IP whose tags are unknown cannot be proved to be the cluster's, so it is left alone.
     others = (p for p in current if p.address not in listed and is_known(p.tags))
     return [p for p in others if (mark := mark_of(p.tags)) and mark.cluster == cluster]
 
 
 def plan(
-    network: Network,
-    requests: Sequence[Request],
-    current: Sequence[PrivateIp],
+    network: NetworkApi,
+    requests: Sequence[PrivateIpRequest],
+    current: Sequence[PrivateIpRecord],
     references: Mapping[str, Sequence[Reference]],
     instances: Mapping[str, str],
 ) -> Plan:
@@ -153,30 +168,30 @@ def plan(
     """
     before: dict[str, Any] = {}
     after: dict[str, Any] = {}
-    todo = Plan(problems=_overfull(requests, current), diff={"before": before, "after": after})
+    todo = Plan(problems=_address_limit_problems(requests, current), diff={"before": before, "after": after})
     found = {(p.subnet_id, p.address): p for p in current}
     # A region supports reserved private IPs entirely or not at all, so one private IP with a lifetime proves it.
     reserving = any(p.lifetime is not None for p in current) if current else None
     for request in requests:
-        address, there = request.address, found.get((str(request.subnet_id), request.address))
-        if there is not None:
-            todo.problems += filter(None, [_problem(request, there, references, instances)])
-            before[address] = _decided(request, there.shown())
+        address, existing = request.address, found.get((str(request.subnet_id), request.address))
+        if existing is not None:
+            todo.problems += filter(None, [_problem(request, existing, references, instances)])
+            before[address] = _diff_fields(request, existing.shown())
         if request.state == "present":
             todo.result[address] = (
-                _keep(todo, network, request, there) if there else _new(todo, network, request, reserving)
+                _keep(todo, network, request, existing) if existing else _new(todo, network, request, reserving)
             )
-            after[address] = _decided(request, todo.result[address])
-        elif there is not None and not _let_go(todo, network, request, there, instances):
-            after[address] = {**before[address], "tags": marked(there.tags, None)}
+            after[address] = _diff_fields(request, todo.result[address])
+        elif existing is not None and not _plan_removal(todo, network, request, existing, instances):
+            after[address] = {**before[address], "tags": marked(existing.tags, None)}
     return todo
 
 
-def _new(todo: Plan, network: Network, request: Request, reserving: bool | None) -> dict[str, Any]:
+def _new(todo: Plan, network: NetworkApi, request: PrivateIpRequest, reserving: bool | None) -> dict[str, Any]:
     """Plan to create a private IP, and return its predicted state."""
     tags = marked(request.tags, Mark(request.cluster, is_made=True)) if request.cluster else dict(request.tags)
     fallback = None if reserving else request.vnic_id or next(iter(request.vnic_ids), None)
-    new = Create(
+    new = NewPrivateIp(
         str(request.subnet_id),
         request.address,
         request.vnic_id,
@@ -196,7 +211,7 @@ def _new(todo: Plan, network: Network, request: Request, reserving: bool | None)
     return {"id": None, "compartment_id": None, "is_primary": False, **fields}
 
 
-def _keep(todo: Plan, network: Network, request: Request, found: PrivateIp) -> dict[str, Any]:
+def _keep(todo: Plan, network: NetworkApi, request: PrivateIpRequest, found: PrivateIpRecord) -> dict[str, Any]:
     """Plan to update an existing private IP, and return its future state."""
     tags, mark = {**found.tags, **request.tags}, mark_of(found.tags)
     if request.cluster and mark is None:
@@ -213,46 +228,48 @@ def _keep(todo: Plan, network: Network, request: Request, found: PrivateIp) -> d
     }
     if request.defined_tags:
         wanted["defined_tags"] = merged(found.defined_tags, request.defined_tags)
-    todo.steps += _changing(network, found, wanted)
+    todo.steps += _update_steps(network, found, wanted)
     return replace(found, **wanted).shown()
 
 
-def _let_go(todo: Plan, network: Network, request: Request, found: PrivateIp, instances: Mapping[str, str]) -> bool:
+def _plan_removal(
+    todo: Plan, network: NetworkApi, request: PrivateIpRequest, found: PrivateIpRecord, instances: Mapping[str, str]
+) -> bool:
     """Plan to delete an unwanted private IP, or to restore it if the user brought it. Return whether it is deleted."""
     subject, mark = f"the private IP {found.address}", mark_of(found.tags)
-    give_back = []
+    restore = []
     if mark and mark.details and mark.details[0] in request.vnic_ids:
         origin = {"vnic_id": mark.details[0], "lifetime": found.lifetime and mark.details[-1]}
-        give_back = _changing(network, found, origin)
+        restore = _update_steps(network, found, origin)
     elif mark and found.vnic_id and found.lifetime == RESERVED:
-        give_back = [Step(f"{subject} from its VNIC", found.vnic_id, None, partial(network.detach_private_ip, found))]
-    return let_go(
+        restore = [Step(f"{subject} from its VNIC", found.vnic_id, None, partial(network.detach_private_ip, found))]
+    return plan_removal(
         todo,
         request.cluster or "",
         subject,
         mark if request.cluster else Mark("", is_made=True),
         delete=[Step(subject, found.id, None, partial(network.delete_private_ip, found))],
-        give_back=give_back,
-        user=_holder(found, instances) if is_used_by_others(request, found) else "",
-        forget=_changing(network, found, {"tags": marked(found.tags, None)}),
+        restore=restore,
+        used_by=_holder(found, instances) if is_used_by_others(request, found) else "",
+        unmark=_update_steps(network, found, {"tags": marked(found.tags, None)}),
     )
 
 
-def _changing(network: Network, found: PrivateIp, wanted: Mapping[str, Any]) -> list[Step]:
+def _update_steps(network: NetworkApi, found: PrivateIpRecord, wanted: Mapping[str, Any]) -> list[Step]:
     changes = {key: value for key, value in wanted.items() if value != getattr(found, key)}
-    before, take = {key: getattr(found, key) for key in changes}, partial(network.update_private_ip, found, changes)
+    before, apply = {key: getattr(found, key) for key in changes}, partial(network.update_private_ip, found, changes)
     subject = f"{'the name of ' if set(changes) == {'display_name'} else ''}the private IP {found.address}"
-    return [Step(subject, before, changes, take, serves=False)] if changes else []
+    return [Step(subject, before, changes, apply, affects_service=False)] if changes else []
 
 
-def _holder(found: PrivateIp, instances: Mapping[str, str]) -> str:
+def _holder(found: PrivateIpRecord, instances: Mapping[str, str]) -> str:
     instance = instances.get(found.vnic_id or "")
     return f"the instance {instance!r}, on VNIC {found.vnic_id}" if instance else f"VNIC {found.vnic_id}"
 
 
 def _problem(
-    request: Request,
-    found: PrivateIp,
+    request: PrivateIpRequest,
+    found: PrivateIpRecord,
     references: Mapping[str, Sequence[Reference]],
     instances: Mapping[str, str],
 ) -> str | None:
@@ -289,28 +306,28 @@ def _problem(
     return None
 
 
-def _overfull(requests: Sequence[Request], current: Iterable[PrivateIp]) -> list[str]:
+def _address_limit_problems(requests: Sequence[PrivateIpRequest], current: Iterable[PrivateIpRecord]) -> list[str]:
     """Return an error for each VNIC that would exceed its address limit if it held all of its requested addresses."""
-    asked = {r.address for r in requests}
-    wanted: dict[tuple[str, Family], list[Request]] = {}
+    requested = {r.address for r in requests}
+    wanted: dict[tuple[str, Family], list[PrivateIpRequest]] = {}
     for request in requests:
         if request.state == "present":
             for vnic_id in request.vnic_ids:
                 wanted.setdefault((vnic_id, family(request.address)), []).append(request)
     others: dict[tuple[str | None, Family], int] = {}
     for private_ip in current:
-        if private_ip.address not in asked and is_known(private_ip.vnic_id):
+        if private_ip.address not in requested and is_known(private_ip.vnic_id):
             key = private_ip.vnic_id, private_ip.family
             others[key] = others.get(key, 0) + 1
     return [
-        f"{mine[-1].label} = {mine[-1].address!r}: expected at most {PER_VNIC[kind]} {kind} addresses on "
-        f"VNIC {vnic_id}: it already has {count} other addresses, and {len(mine)} are requested"
-        for (vnic_id, kind), mine in wanted.items()
-        if (count := others.get((vnic_id, kind), 0)) + len(mine) > PER_VNIC[kind]
+        f"{addresses[-1].label} = {addresses[-1].address!r}: expected at most {PER_VNIC[kind]} {kind} addresses on "
+        f"VNIC {vnic_id}: it already has {count} other addresses, and {len(addresses)} are requested"
+        for (vnic_id, kind), addresses in wanted.items()
+        if (count := others.get((vnic_id, kind), 0)) + len(addresses) > PER_VNIC[kind]
     ]
 
 
-def _decided(request: Request, shown: Mapping[str, Any]) -> dict[str, Any]:
+def _diff_fields(request: PrivateIpRequest, shown: Mapping[str, Any]) -> dict[str, Any]:
     """Return the fields of a private IP that the request controls, for the diff. `vnic_id` counts only if requested."""
     keys = ["lifetime", "display_name", "tags", *(["vnic_id"] if request.vnic_id else [])]
     return {key: shown[key] for key in keys}

@@ -12,12 +12,12 @@ from typing import Any, Literal
 
 from .._cloud.steps import Plan, Step
 from .errors import PlanError
-from .network import Network
+from .network import NetworkApi
 from .records import RESERVED, DefinedTags, PublicIp, merged
 
 
 @dataclass(frozen=True)
-class Request:
+class PublicIpRequest:
     """The desired state of one reserved public IP.
 
     :param display_name: the name by which an unassigned public IP is found
@@ -37,32 +37,36 @@ class Request:
     defined_tags: DefinedTags = field(default_factory=dict)
 
 
-def parse(params: Iterable[Mapping[str, Any]], predict: bool) -> tuple[Request, ...]:
+def parse(params: Iterable[Mapping[str, Any]], predict: bool) -> tuple[PublicIpRequest, ...]:
     """Parse the module option `public_ips`. Raises a PlanError that lists all problems.
 
     :param predict: whether `private_ip_id` may be empty, as in check mode, where the private IP may not exist yet
     """
-    requests: list[Request] = []
+    requests: list[PublicIpRequest] = []
     problems: list[str] = []
     for index, param in enumerate(params):
         name, private_ip_id = param["display_name"], param["private_ip_id"] or None
         label = param["label"] or f"public_ips[{index}].display_name"
         subject = f"{label} = {name!r}"
-        for twin in requests:
-            if twin.display_name == name:
-                problems.append(f"{subject}: expected once, {twin.label} has this name too")
-            elif private_ip_id is not None and twin.private_ip_id == private_ip_id:
-                problems.append(f"{subject}: expected a private_ip_id of its own, {twin.label} has {private_ip_id} too")
+        for duplicate in requests:
+            if duplicate.display_name == name:
+                problems.append(f"{subject}: expected once, {duplicate.label} has this name too")
+            elif private_ip_id is not None and duplicate.private_ip_id == private_ip_id:
+                problems.append(
+                    f"{subject}: expected a private_ip_id of its own, {duplicate.label} has {private_ip_id} too"
+                )
         if param["state"] == "present" and private_ip_id is None and not predict:
             problems.append(f"{subject}: expected the OCID of a private IP as private_ip_id")
         tags = dict(param["tags"] or {})
-        requests.append(Request(name, private_ip_id, param["state"], tags, label, param["subnet_id"]))
+        requests.append(PublicIpRequest(name, private_ip_id, param["state"], tags, label, param["subnet_id"]))
     if problems:
         raise PlanError(problems)
     return tuple(requests)
 
 
-def plan(network: Network, compartment_id: str, requests: Sequence[Request], current: Sequence[PublicIp]) -> Plan:
+def plan(
+    network: NetworkApi, compartment_id: str, requests: Sequence[PublicIpRequest], current: Sequence[PublicIp]
+) -> Plan:
     """Plan the requested public IPs. The plan's result has the future state of each wanted one, by display name.
 
     :param current: the compartment's public IPs, plus any that are assigned to the requested private IPs
@@ -73,21 +77,26 @@ def plan(network: Network, compartment_id: str, requests: Sequence[Request], cur
     for request in requests:
         name = request.display_name
         try:
-            there = find(request, current)
+            existing = find(request, current)
         except ValueError as error:
             todo.problems.append(f"{request.label} = {name!r}: {error}")
             continue
-        if there is not None:
-            before[name] = there.shown()
+        if existing is not None:
+            before[name] = existing.shown()
         if request.state == "present":
-            todo.result[name] = keep(todo, network, compartment_id, request, there)
-        elif there is not None:
-            todo.leftovers.append(deleting(network, there))
+            todo.result[name] = plan_assignment(todo, network, compartment_id, request, existing)
+        elif existing is not None:
+            todo.leftovers.append(delete_step(network, existing))
     return todo
 
 
-def keep(
-    todo: Plan, network: Network, compartment_id: str, request: Request, found: PublicIp | None, renames: bool = False
+def plan_assignment(
+    todo: Plan,
+    network: NetworkApi,
+    compartment_id: str,
+    request: PublicIpRequest,
+    found: PublicIp | None,
+    renames: bool = False,
 ) -> dict[str, Any]:
     """Plan to assign the public IP `found`, or a new one if it is None. Return the public IP's future state."""
     name, private_ip_id = request.display_name, request.private_ip_id
@@ -109,39 +118,39 @@ def keep(
     if private_ip_id is None:
         todo.references.append(Step(f"the public IP {found.address}", found.shown(), wanted, None))
     else:
-        todo.references += changing(network, found, wanted)
+        todo.references += update_steps(network, found, wanted)
     return replace(found, **wanted).shown()
 
 
-def changing(network: Network, found: PublicIp, wanted: Mapping[str, Any]) -> list[Step]:
+def update_steps(network: NetworkApi, found: PublicIp, wanted: Mapping[str, Any]) -> list[Step]:
     """Return a list with the step that updates a public IP to the `wanted` values; empty if nothing differs."""
     changes = {key: value for key, value in wanted.items() if value != getattr(found, key)}
-    before, take = {key: getattr(found, key) for key in changes}, partial(network.update_public_ip, found, changes)
+    before, apply = {key: getattr(found, key) for key in changes}, partial(network.update_public_ip, found, changes)
     return (
-        [Step(f"the public IP {found.address}", before, changes, take, "private_ip_id" in changes)] if changes else []
+        [Step(f"the public IP {found.address}", before, changes, apply, "private_ip_id" in changes)] if changes else []
     )
 
 
-def deleting(network: Network, found: PublicIp) -> Step:
+def delete_step(network: NetworkApi, found: PublicIp) -> Step:
     """Return the step that deletes a public IP."""
     return Step(f"the public IP {found.address}", found.id, None, partial(network.delete_public_ip, found))
 
 
-def find(request: Request, current: Iterable[PublicIp]) -> PublicIp | None:
+def find(request: PublicIpRequest, current: Iterable[PublicIp]) -> PublicIp | None:
     """Return the existing public IP that matches a request, or None. Raises ValueError if the match cannot be used."""
     named = [p for p in current if p.display_name == request.display_name]
     if request.private_ip_id is not None:
-        mine = next((p for p in current if p.private_ip_id == request.private_ip_id), None)
+        assigned = next((p for p in current if p.private_ip_id == request.private_ip_id), None)
         if request.state == "absent":
-            if mine is not None and mine not in named:
-                raise ValueError(f"expected no public IP of another name; {request.private_ip_id} has {mine}")
-            return mine
-        if mine is not None and mine.lifetime != RESERVED:
+            if assigned is not None and assigned not in named:
+                raise ValueError(f"expected no public IP of another name; {request.private_ip_id} has {assigned}")
+            return assigned
+        if assigned is not None and assigned.lifetime != RESERVED:
             raise ValueError(
-                f"expected a private IP without an ephemeral public IP; {request.private_ip_id} has {mine}"
+                f"expected a private IP without an ephemeral public IP; {request.private_ip_id} has {assigned}"
             )
-        if mine is not None:
-            return mine
+        if assigned is not None:
+            return assigned
     free = [p for p in named if p.private_ip_id is None]
     if len(free) > 1:
         raise ValueError(f"expected one reserved public IP of this name, not {', '.join(map(str, free))}")

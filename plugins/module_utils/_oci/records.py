@@ -9,7 +9,7 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field, replace
 from typing import Any, Literal
 
-from .item import certain
+from .item import require_known
 
 Family = Literal["IPv4", "IPv6"]
 # Defined tags: the values by namespace, then by key.
@@ -42,7 +42,7 @@ def _as_in(names: Iterable[str], name: str) -> str:
 
 
 @dataclass(frozen=True)
-class PrivateIp:
+class PrivateIpRecord:
     """An OCI private IP or IPv6 object.
 
     :param vnic_id: None while the address is unassigned
@@ -67,12 +67,12 @@ class PrivateIp:
     def shown(self) -> dict[str, Any]:
         """Return the private IP in the format of the modules' results."""
         keys = ("id", "subnet_id", "compartment_id", "vnic_id", "is_primary", "display_name")
-        fields = {key: certain(getattr(self, key)) for key in keys}
+        fields = {key: require_known(getattr(self, key)) for key in keys}
         return {**fields, "lifetime": self.lifetime or EPHEMERAL, "tags": dict(self.tags)}
 
 
 @dataclass(frozen=True)
-class Subnet:
+class OciSubnet:
     """A subnet. `cidrs` has both its IPv4 and its IPv6 blocks."""
 
     id: str
@@ -100,7 +100,7 @@ class Vnic:
 
 
 @dataclass(frozen=True)
-class Route:
+class ListedRouteRule:
     """A route rule. `table` is the route table's display name, and `network_entity_id` is the next hop."""
 
     table_id: str
@@ -128,7 +128,7 @@ class Reference:
 
 
 @dataclass(frozen=True)
-class Create:
+class NewPrivateIp:
     """The parameters for creating a private IP.
 
     :param vnic_id: None creates it unassigned; a node assigns it later
@@ -149,7 +149,7 @@ class Create:
     def family(self) -> Family:
         return family(self.address)
 
-    def unreserved(self) -> Create:
+    def unreserved(self) -> NewPrivateIp:
         """Return the parameters for a region without reserved private IPs: ephemeral, and on the fallback VNIC."""
         return replace(self, vnic_id=self.fallback_vnic_id, lifetime=EPHEMERAL, fallback_vnic_id=None)
 
@@ -172,5 +172,5 @@ class PublicIp:
 
     def shown(self) -> dict[str, Any]:
         """Return the public IP in the format of the modules' results."""
-        fields = {key: certain(getattr(self, key)) for key in ("id", "address", "private_ip_id", "display_name")}
+        fields = {key: require_known(getattr(self, key)) for key in ("id", "address", "private_ip_id", "display_name")}
         return {**fields, "tags": dict(self.tags)}

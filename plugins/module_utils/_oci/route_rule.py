@@ -36,7 +36,7 @@ class RouteTable:
 
 
 @dataclass(frozen=True)
-class Request:
+class RouteRuleRequest:
     """The desired route rule for one destination.
 
     :param destination: a CIDR block
@@ -50,13 +50,13 @@ class Request:
     state: Literal["present", "absent"]
 
 
-def parse(params: Iterable[Mapping[str, Any]], *, predict: bool) -> tuple[Request, ...]:
+def parse(params: Iterable[Mapping[str, Any]], *, predict: bool) -> tuple[RouteRuleRequest, ...]:
     """Parse the module option `rules`.
 
     :param predict: whether `private_ip_id` may be empty, as in check mode, where the private IP may not exist yet
     :raises PlanError: listing all problems
     """
-    requests: list[Request] = []
+    requests: list[RouteRuleRequest] = []
     problems: list[str] = []
     for index, param in enumerate(params):
         name = f"rules[{index}]"
@@ -69,7 +69,9 @@ def parse(params: Iterable[Mapping[str, Any]], *, predict: bool) -> tuple[Reques
             problems.append(f"{name}.destination = {destination!r}: expected once")
         if param["state"] == "present" and not param["private_ip_id"] and not predict:
             problems.append(f"{name}.private_ip_id = {param['private_ip_id']!r}: expected the OCID of a private IP")
-        requests.append(Request(destination, param["private_ip_id"] or None, param["description"], param["state"]))
+        requests.append(
+            RouteRuleRequest(destination, param["private_ip_id"] or None, param["description"], param["state"])
+        )
     if problems:
         raise PlanError(problems)
     return tuple(requests)
@@ -89,7 +91,7 @@ def described(rules: Iterable[RouteRule], others: Iterable[RouteRule]) -> tuple[
     )
 
 
-def merge(requests: Sequence[Request], rules: Sequence[RouteRule]) -> tuple[RouteRule, ...]:
+def merge(requests: Sequence[RouteRuleRequest], rules: Sequence[RouteRule]) -> tuple[RouteRule, ...]:
     """Return a table's rules with `requests` applied. Rules for other destinations, and the order, are preserved."""
     wanted = {r.destination: r for r in requests}
     after: list[RouteRule] = []
@@ -107,16 +109,16 @@ def merge(requests: Sequence[Request], rules: Sequence[RouteRule]) -> tuple[Rout
             )
         elif request.private_ip_id not in (None, rule.network_entity_id):
             after.append(rule)
-    there = {r.destination for r in rules}
+    existing = {r.destination for r in rules}
     after += [
         RouteRule(r.destination, CIDR_BLOCK, r.private_ip_id, r.description, None)
         for r in requests
-        if r.state == "present" and r.destination not in there
+        if r.state == "present" and r.destination not in existing
     ]
     return tuple(after)
 
 
-def shown(rules: Iterable[RouteRule], requests: Iterable[Request]) -> dict[str, Mapping[str, Any]]:
+def shown(rules: Iterable[RouteRule], requests: Iterable[RouteRuleRequest]) -> dict[str, Mapping[str, Any]]:
     """Return the rules for the requested destinations in the format of the module's result, by destination."""
     wanted = {request.destination for request in requests}
     return {

@@ -8,11 +8,11 @@ from __future__ import annotations
 import json
 from typing import Any
 
-from .._retry import Patience
+from .._retry import RetryPolicy
 from .caller import Caller
 from .dynamic_group import DynamicGroup
+from .iam_object import Fields, description_of
 from .item import Item
-from .named import Fields, description_of
 
 _SCHEMA = "urn:ietf:params:scim:schemas:oracle:idcs:DynamicResourceGroup"
 _PATCH_SCHEMA = "urn:ietf:params:scim:api:messages:2.0:PatchOp"
@@ -28,19 +28,19 @@ class ScimDynamicGroups(Caller):
     :param domain: the domain's name
     """
 
-    def __init__(self, oci: Any, client: Any, patience: Patience, domain: str) -> None:
-        super().__init__(oci, client, patience)
+    def __init__(self, oci: Any, client: Any, retry: RetryPolicy, domain: str) -> None:
+        super().__init__(oci, client, retry)
         self._domain = domain
 
     def all(self) -> list[DynamicGroup]:
         return [self._group(item) for item in self._search()]
 
     def names(self) -> dict[str, str]:
-        return {item.need("ocid"): item.need("display_name") for item in self._search()}
+        return {item.require("ocid"): item.require("display_name") for item in self._search()}
 
     def find(self, name: str) -> DynamicGroup | None:
         found = self._search(filter=f"displayName eq {json.dumps(name)}")
-        return next((self._group(item) for item in found if item.need("display_name") == name), None)
+        return next((self._group(item) for item in found if item.require("display_name") == name), None)
 
     def latest(self, found: DynamicGroup) -> DynamicGroup:
         """Return `found` without another call, because a SCIM listing already includes the ETag."""
@@ -88,7 +88,7 @@ class ScimDynamicGroups(Caller):
                 start_index=len(groups) + 1,
                 **criteria,
             )
-            total = page.need("total_results")
+            total = page.require("total_results")
             # SCIM may omit `resources` from an empty result.
             found = page.parts("resources") if total > len(groups) else []
             groups += found
@@ -98,12 +98,12 @@ class ScimDynamicGroups(Caller):
     def _group(self, item: Item) -> DynamicGroup:
         meta = item.part("meta")
         return DynamicGroup(
-            id=item.need("ocid"),
-            name=item.need("display_name"),
-            description=description_of(item, item.need("display_name")),
-            matching_rule=item.lazy("matching_rule"),
+            id=item.require("ocid"),
+            name=item.require("display_name"),
+            description=description_of(item, item.require("display_name")),
+            matching_rule=item.get_or_unknown("matching_rule"),
             lifecycle_state="ACTIVE",
             etag=meta.get("version") if meta else None,
             domain=self._domain,
-            key=item.need("id"),
+            key=item.require("id"),
         )

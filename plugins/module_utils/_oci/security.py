@@ -11,11 +11,11 @@ from functools import partial
 from typing import Any
 
 from .._cloud.ownership import Mark
-from .._cloud.security_group import Group
+from .._cloud.security_group import SecurityGroupState
 from .._peers import SELF, is_peer_rule
-from .._security_rules import Ports, Rule, port_range
+from .._security_rules import Ports, SecurityRule, port_range
 from .caller import Caller
-from .errors import CloudError
+from .errors import OciError
 from .item import Item, is_known
 from .marks import mark_of, marked
 
@@ -26,19 +26,23 @@ _OPTIONS = {"6": "tcp_options", "17": "udp_options"}
 
 
 @dataclass(frozen=True)
-class VcnGroup(Group):
+class VcnGroup(SecurityGroupState):
     """A network security group, with the OCID of its VCN."""
 
     vcn_id: str = ""
 
 
-def rule_of(rule: Rule, is_stateless: bool = False, source_ports: Ports = None, icmp: str | None = None) -> Rule:
+def rule_of(
+    rule: SecurityRule, is_stateless: bool = False, source_ports: Ports = None, icmp: str | None = None
+) -> SecurityRule:
     """Return `rule` with the extra fields that distinguish rules in OCI. The modules only create the default values."""
     more = {"description": rule.description, "is_stateless": is_stateless, "source_ports": port_range(source_ports)}
-    return Rule(rule.direction, rule.protocol, rule.peer, rule.ports, rule.description, (*more.items(), ("icmp", icmp)))
+    return SecurityRule(
+        rule.direction, rule.protocol, rule.peer, rule.ports, rule.description, (*more.items(), ("icmp", icmp))
+    )
 
 
-def unconfirmed(wanted: Iterable[Rule], there: Collection[Rule]) -> dict[Rule, str]:
+def unconfirmed(wanted: Iterable[SecurityRule], existing: Collection[SecurityRule]) -> dict[SecurityRule, str]:
     """Return the wanted rules that exist except for a missing description or port range, with the missing field's name.
 
     Both fields are optional, so the response may have omitted them. Such a rule allows the traffic either way.
@@ -50,11 +54,11 @@ def unconfirmed(wanted: Iterable[Rule], there: Collection[Rule]) -> dict[Rule, s
             ("description", replace(rule, description="")),
             ("udpOptions.destinationPortRange", replace(rule, ports=None)),
         )
-        if rule not in there and rule_of(without) in there
+        if rule not in existing and rule_of(without) in existing
     }
 
 
-class Security(Caller):
+class SecurityApi(Caller):
     """Client for network security groups. Every method raises CloudError; `create_group` also raises ModuleError.
 
     :param client: the SDK's VirtualNetworkClient
@@ -76,14 +80,18 @@ class Security(Caller):
         groups = []
         for listed in (each for each in found if each.get("lifecycle_state") not in _GONE):
             item = self._completed(listed, "GetNetworkSecurityGroup", "get_network_security_group")
-            key, tags, own_name = item.need("id"), item.lazy("freeform_tags"), item.lazy("display_name")
+            key, tags, own_name = (
+                item.require("id"),
+                item.get_or_unknown("freeform_tags"),
+                item.get_or_unknown("display_name"),
+            )
             is_named = name is None or (is_known(own_name) and own_name == name)
             # If the tags are missing, skip the group only if it lacks cluster rules: it could be our group, renamed.
             if not (is_named or is_known(tags) or any(is_peer_rule(r.shown()) for r in self._rules(key).values())):
                 continue
             mark = mark_of(tags)
             if is_named or (mark and mark.cluster == cluster):
-                shown, vcn = own_name if is_known(own_name) else "", vcn_id or item.need("vcn_id")
+                shown, vcn = own_name if is_known(own_name) else "", vcn_id or item.require("vcn_id")
                 groups.append(VcnGroup(key, shown, self._rules(key), self._vnic_ids(key), mark, vcn_id=vcn))
         return groups
 
@@ -91,7 +99,7 @@ class Security(Caller):
         """Replace the group's ownership tag, or remove it if `mark` is None."""
         now = self._get(group_id)
         details = self._oci.core.models.UpdateNetworkSecurityGroupDetails(
-            freeform_tags=marked(now.need("freeform_tags"), mark)
+            freeform_tags=marked(now.require("freeform_tags"), mark)
         )
         self._call("UpdateNetworkSecurityGroup", "update_network_security_group", group_id, details, if_match=now.etag)
 
@@ -100,19 +108,19 @@ class Security(Caller):
         details = self._oci.core.models.CreateNetworkSecurityGroupDetails(
             compartment_id=compartment_id, vcn_id=vcn_id, display_name=name, freeform_tags=marked({}, mark) or None
         )
-        key: str = self._create("CreateNetworkSecurityGroup", "create_network_security_group", details).need("id")
-        self._patience.until(
+        key: str = self._create("CreateNetworkSecurityGroup", "create_network_security_group", details).require("id")
+        self._retry.poll(
             f"network security group {name} to become {_AVAILABLE}",
             lambda: self._get(key),
-            lambda group: group.need("lifecycle_state") == _AVAILABLE,
+            lambda group: group.require("lifecycle_state") == _AVAILABLE,
         )
         return key
 
-    def add_rules(self, group_id: str, rules: Sequence[Rule]) -> None:
+    def add_rules(self, group_id: str, rules: Sequence[SecurityRule]) -> None:
         """Add the rules that the group lacks. The peer SELF means the group itself."""
 
-        def details(there: Mapping[str, Rule], some: Sequence[Rule]) -> Any:
-            missing = [_details(self._oci, r, group_id) for r in some if r not in there.values()]
+        def details(existing: Mapping[str, SecurityRule], some: Sequence[SecurityRule]) -> Any:
+            missing = [_details(self._oci, r, group_id) for r in some if r not in existing.values()]
             return missing and self._oci.core.models.AddNetworkSecurityGroupSecurityRulesDetails(security_rules=missing)
 
         self._change_rules("Add", group_id, rules, details)
@@ -120,8 +128,8 @@ class Security(Caller):
     def remove_rules(self, group_id: str, rule_ids: Sequence[str]) -> None:
         """Remove rules by ID, skipping any that are already gone."""
 
-        def details(there: Mapping[str, Rule], some: Sequence[str]) -> Any:
-            left = [key for key in some if key in there]
+        def details(existing: Mapping[str, SecurityRule], some: Sequence[str]) -> Any:
+            left = [key for key in some if key in existing]
             return left and self._oci.core.models.RemoveNetworkSecurityGroupSecurityRulesDetails(security_rule_ids=left)
 
         self._change_rules("Remove", group_id, rule_ids, details)
@@ -131,7 +139,7 @@ class Security(Caller):
         verb: str,
         group_id: str,
         items: Sequence[Any],
-        details: Callable[[Mapping[str, Rule], Sequence[Any]], Any],
+        details: Callable[[Mapping[str, SecurityRule], Sequence[Any]], Any],
     ) -> None:
         """Add or remove rules in batches.
 
@@ -147,39 +155,43 @@ class Security(Caller):
                     f"{verb.lower()}_network_security_group_security_rules",
                     group_id,
                     todo,
-                    worth_it=lambda _: False,
+                    should_retry=lambda _: False,
                 )
 
         for start in range(0, len(items), _AT_ONCE):
             some = items[start : start + _AT_ONCE]
-            self._patience.call(partial(once, some), lambda error: error.kind == "retryable")
+            self._retry.call(partial(once, some), lambda error: error.kind == "retryable")
 
     def delete_group(self, group_id: str) -> None:
         """Delete a group. Succeeds if it is already gone."""
         self._delete(
-            "DeleteNetworkSecurityGroup", "delete_network_security_group", group_id, self._get, worth_it=_may_be_deleted
+            "DeleteNetworkSecurityGroup",
+            "delete_network_security_group",
+            group_id,
+            self._get,
+            should_retry=_may_be_deleted,
         )
 
     def _get(self, group_id: str) -> Item:
         return self._item("GetNetworkSecurityGroup", "get_network_security_group", group_id)
 
-    def _rules(self, group_id: str) -> dict[str, Rule]:
+    def _rules(self, group_id: str) -> dict[str, SecurityRule]:
         found = self._list(
             "ListNetworkSecurityGroupSecurityRules", "list_network_security_group_security_rules", group_id
         )
-        return {rule.need("id"): _rule(rule, group_id) for rule in found}
+        return {rule.require("id"): _rule(rule, group_id) for rule in found}
 
     def _vnic_ids(self, group_id: str) -> tuple[str, ...]:
         found = self._list("ListNetworkSecurityGroupVnics", "list_network_security_group_vnics", group_id)
-        return tuple(vnic.need("vnic_id") for vnic in found)
+        return tuple(vnic.require("vnic_id") for vnic in found)
 
 
-def _may_be_deleted(error: CloudError) -> bool:
+def _may_be_deleted(error: OciError) -> bool:
     # Retry PreconditionFailed: OCI may still count VNICs as members for a while after they were removed.
     return error.kind == "retryable" or error.code == "PreconditionFailed"
 
 
-def _details(oci: Any, rule: Rule, group_id: str) -> Any:
+def _details(oci: Any, rule: SecurityRule, group_id: str) -> Any:
     end = "source" if rule.direction == "ingress" else "destination"
     fields: dict[str, Any] = {
         end: group_id if rule.peer == SELF else rule.peer,
@@ -195,16 +207,16 @@ def _details(oci: Any, rule: Rule, group_id: str) -> Any:
     )
 
 
-def _rule(item: Item, group_id: str) -> Rule:
+def _rule(item: Item, group_id: str) -> SecurityRule:
     # Use `get` first, so that a direction unknown to the SDK is no error: the rule just matches none of ours.
-    direction = item.get("direction") or item.need("direction")
+    direction = item.get("direction") or item.require("direction")
     end = {"INGRESS": "source", "EGRESS": "destination"}.get(direction)
-    peer = item.need(end) if end else ""
+    peer = item.require(end) if end else ""
     options, icmp = item.part("tcp_options") or item.part("udp_options"), item.part("icmp_options")
     ports, source_ports = (_range(options and options.part(f"{each}_port_range")) for each in ("destination", "source"))
-    protocol, description = item.need("protocol"), item.get("description") or ""
+    protocol, description = item.require("protocol"), item.get("description") or ""
     return rule_of(
-        Rule(direction.lower(), protocol, SELF if peer == group_id else peer, ports, description),
+        SecurityRule(direction.lower(), protocol, SELF if peer == group_id else peer, ports, description),
         bool(item.get("is_stateless")),
         source_ports,
         "/".join(str(number) for number in map(icmp.get, ("type", "code")) if number is not None) if icmp else None,
@@ -212,4 +224,4 @@ def _rule(item: Item, group_id: str) -> Rule:
 
 
 def _range(ports: Item | None) -> Ports:
-    return (ports.need("min"), ports.need("max")) if ports else None
+    return (ports.require("min"), ports.require("max")) if ports else None

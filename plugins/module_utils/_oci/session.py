@@ -13,16 +13,16 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule, env_fallback, missing_required_lib
 
-from .._authorities import accept_plain_authorities
+from .._authorities import disable_strict_x509
 from .._garbage import collect_rarely
-from .._retry import Patience
+from .._retry import RetryPolicy
 from .._secrets import without_lines
-from .compute import Compute
+from .compute import ComputeApi
 from .errors import ModuleError
-from .identity import Clients, Identity
-from .network import Network
-from .routing import Routing
-from .security import Security
+from .identity import Clients, IdentityApi
+from .network import NetworkApi
+from .routing import RouteTableApi
+from .security import SecurityApi
 
 collect_rarely()
 try:
@@ -58,11 +58,11 @@ def argument_spec(**options: Any) -> dict[str, Any]:
     }
 
 
-def connect(module: AnsibleModule) -> Cloud:
-    """Return a `Cloud` for the module's options. Fails the module if the SDK is missing. Raises ModuleError."""
+def connect(module: AnsibleModule) -> OciSession:
+    """Return an `OciSession` for the module's options. Fails the module if the SDK is missing. Raises ModuleError."""
     if _IMPORT_ERROR is not None:
         module.fail_json(msg=missing_required_lib("oci"), exception=_IMPORT_ERROR)
-    return Cloud(oci, module.params, Patience(module.params["timeout"]))
+    return OciSession(oci, module.params, RetryPolicy(module.params["timeout"]))
 
 
 def _token(profile: Mapping[str, str], key: str, hint: str) -> str:
@@ -72,24 +72,24 @@ def _token(profile: Mapping[str, str], key: str, hint: str) -> str:
         return file.read().strip()
 
 
-class Cloud:
+class OciSession:
     """The API clients for one OCI tenancy. Each is created on first use, because each needs a slow import.
 
     :param params: the module's parameters, as `argument_spec` defines them
     :raises ModuleError: when the configuration or the principal cannot be used
     """
 
-    def __init__(self, oci: Any, params: Mapping[str, Any], patience: Patience) -> None:
+    def __init__(self, oci: Any, params: Mapping[str, Any], retry: RetryPolicy) -> None:
         self._oci = oci
         self._params = params
-        self.patience = patience
+        self.retry = retry
         if params["ca_bundle"]:
             if not os.path.isfile(params["ca_bundle"]):
                 raise ModuleError(f"ca_bundle = {params['ca_bundle']!r}: expected a file with certificates")
             # The SDK's HTTP library lets this environment variable override a client's setting, and the federation
             # client for instance principals reads only the variable.
             os.environ["REQUESTS_CA_BUNDLE"] = params["ca_bundle"]
-            accept_plain_authorities()
+            disable_strict_x509()
         try:
             self._config, self._signer = self._principal()
         except Exception as error:  # The SDK raises a dozen unrelated types here, including ValueError and OSError.
@@ -137,24 +137,24 @@ class Cloud:
         return self._client(self._oci.core.VirtualNetworkClient, self._params["endpoint"])
 
     @cached_property
-    def network(self) -> Network:
-        return Network(self._oci, self._of_network, self.patience)
+    def network(self) -> NetworkApi:
+        return NetworkApi(self._oci, self._of_network, self.retry)
 
     @cached_property
-    def compute(self) -> Compute:
+    def compute(self) -> ComputeApi:
         client = self._client(self._oci.core.ComputeClient, self._params["endpoint"])
-        return Compute(self._oci, client, self.network, self.patience)
+        return ComputeApi(self._oci, client, self.network, self.retry)
 
     @cached_property
-    def routing(self) -> Routing:
-        return Routing(self._oci, self._of_network, self.patience)
+    def routing(self) -> RouteTableApi:
+        return RouteTableApi(self._oci, self._of_network, self.retry)
 
     @cached_property
-    def security(self) -> Security:
-        return Security(self._oci, self._of_network, self.patience)
+    def security(self) -> SecurityApi:
+        return SecurityApi(self._oci, self._of_network, self.retry)
 
     @cached_property
-    def identity(self) -> Identity:
+    def identity(self) -> IdentityApi:
         oci = self._oci
         endpoint = self._params["identity_endpoint"] or self._params["endpoint"]
         clients = Clients(
@@ -162,4 +162,4 @@ class Cloud:
             lambda url: self._client(oci.identity_domains.IdentityDomainsClient, url),
         )
         client = self._client(oci.identity.IdentityClient, endpoint)
-        return Identity(oci, client, self.patience, self.tenancy_id, clients)
+        return IdentityApi(oci, client, self.retry, self.tenancy_id, clients)

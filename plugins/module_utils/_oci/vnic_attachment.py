@@ -12,7 +12,7 @@ from typing import Any, Literal
 
 from .._cloud.ownership import Mark
 from .errors import PlanError
-from .item import certain
+from .item import require_known
 from .marks import marked
 from .records import Vnic
 
@@ -37,7 +37,7 @@ class AttachedVnic(Vnic):
 
 
 @dataclass(frozen=True)
-class Request:
+class VnicAttachmentRequest:
     """The desired state of an instance's VNIC in one subnet.
 
     :param display_name: the name for a new VNIC; with `absent`, the name of the VNIC to detach
@@ -59,7 +59,7 @@ class Request:
     tags: Mapping[str, str] = field(default_factory=dict)
 
     @classmethod
-    def from_param(cls, index: int, param: Mapping[str, Any], cluster: str | None) -> Request:
+    def from_param(cls, index: int, param: Mapping[str, Any], cluster: str | None) -> VnicAttachmentRequest:
         """Parse one entry of the module option `attachments`. Raises ValueError if it is invalid."""
         label = param["label"] or f"attachments[{index}]"
         private_ip = param["private_ip"]
@@ -87,23 +87,23 @@ def pod_vnic_name(cluster: str, subnet_id: str) -> str:
     return f"{cluster}-{subnet_id[-8:]}"
 
 
-def parse(params: Iterable[Mapping[str, Any]], cluster: str | None = None) -> tuple[Request, ...]:
+def parse(params: Iterable[Mapping[str, Any]], cluster: str | None = None) -> tuple[VnicAttachmentRequest, ...]:
     """Parse the module option `attachments`. Raises a PlanError that lists all problems."""
-    requests: list[Request] = []
+    requests: list[VnicAttachmentRequest] = []
     problems: list[str] = []
     for index, param in enumerate(params):
         try:
-            request = Request.from_param(index, param, cluster)
+            request = VnicAttachmentRequest.from_param(index, param, cluster)
         except ValueError as error:
             problems.append(str(error))
             continue
-        for twin in requests:
-            if twin.label == request.label:
+        for duplicate in requests:
+            if duplicate.label == request.label:
                 problems.append(f"attachments[{index}].label = {request.label!r}: expected a label of its own")
-            elif (twin.instance_id, twin.subnet_id) == (request.instance_id, request.subnet_id):
+            elif (duplicate.instance_id, duplicate.subnet_id) == (request.instance_id, request.subnet_id):
                 problems.append(
-                    f"{request.label}.subnet_id = {request.subnet_id!r}: expected once for each instance, {twin.label} "
-                    "has this instance and subnet too"
+                    f"{request.label}.subnet_id = {request.subnet_id!r}: expected once for each instance, "
+                    f"{duplicate.label} has this instance and subnet too"
                 )
         requests.append(request)
     if problems:
@@ -111,14 +111,14 @@ def parse(params: Iterable[Mapping[str, Any]], cluster: str | None = None) -> tu
     return tuple(requests)
 
 
-def find(request: Request, vnics: Iterable[AttachedVnic]) -> AttachedVnic | None:
+def find(request: VnicAttachmentRequest, vnics: Iterable[AttachedVnic]) -> AttachedVnic | None:
     """Return the instance's VNIC in the requested subnet. `present` prefers a matching name; `absent` requires one."""
-    there = [v for v in vnics if (v.instance_id, v.subnet_id) == (request.instance_id, request.subnet_id)]
-    named = [v for v in there if v.display_name == request.display_name]
-    return next(iter(named if request.state == "absent" else [*named, *there]), None)
+    existing = [v for v in vnics if (v.instance_id, v.subnet_id) == (request.instance_id, request.subnet_id)]
+    named = [v for v in existing if v.display_name == request.display_name]
+    return next(iter(named if request.state == "absent" else [*named, *existing]), None)
 
 
-def obstacle(request: Request, vnic: AttachedVnic, addresses: Sequence[str]) -> str | None:
+def obstacle(request: VnicAttachmentRequest, vnic: AttachedVnic, addresses: Sequence[str]) -> str | None:
     """Return why a VNIC cannot be detached, or None if it can. `addresses` are its secondary private IPs."""
     given = f"{request.label}.display_name = {request.display_name!r}: expected a"
     if vnic.is_primary:
@@ -128,7 +128,7 @@ def obstacle(request: Request, vnic: AttachedVnic, addresses: Sequence[str]) -> 
     return None
 
 
-def check_subnets(requests: Iterable[Request], cidrs: Mapping[str, Sequence[str]]) -> None:
+def check_subnets(requests: Iterable[VnicAttachmentRequest], cidrs: Mapping[str, Sequence[str]]) -> None:
     """Raise PlanError if a request's VIP is outside the request's subnet.
 
     :param cidrs: the IPv4 blocks of each subnet
@@ -144,7 +144,7 @@ def check_subnets(requests: Iterable[Request], cidrs: Mapping[str, Sequence[str]
         raise PlanError(problems)
 
 
-def result(request: Request, vnic: AttachedVnic | None, cidrs: Sequence[str]) -> dict[str, Any]:
+def result(request: VnicAttachmentRequest, vnic: AttachedVnic | None, cidrs: Sequence[str]) -> dict[str, Any]:
     """Return a VNIC in the format of the module's result. If `vnic` is None, predict the values from the request.
 
     :param cidrs: the IPv4 blocks of the VNIC's subnet
@@ -155,8 +155,8 @@ def result(request: Request, vnic: AttachedVnic | None, cidrs: Sequence[str]) ->
         "subnet_id": request.subnet_id,
         "subnet_cidr": cidr_of(address, cidrs),
         "vnic_id": None if vnic is None else vnic.id,
-        "display_name": request.display_name if vnic is None else certain(vnic.display_name),
-        "mac_address": None if vnic is None else certain(vnic.mac_address),
+        "display_name": request.display_name if vnic is None else require_known(vnic.display_name),
+        "mac_address": None if vnic is None else require_known(vnic.mac_address),
         "private_ip": address,
     }
 

@@ -14,11 +14,11 @@ from .._cloud.steps import Step
 from .._cloud_errors import CloudError, PlanError
 from .neutron import Neutron
 from .port import NodePort
-from .resources import Pair, Port, Subnet, canonical
+from .resources import NeutronPort, NeutronSubnet, Pair, canonical
 
 
 @dataclass(frozen=True)
-class Request:
+class AddressPairRequest:
     """An address that the nodes' ports should, or should not, have as an allowed address pair.
 
     :param label: the name of the request in messages
@@ -31,7 +31,7 @@ class Request:
 
 
 @dataclass(frozen=True)
-class Change:
+class PairChange:
     """A planned change to a port's allowed address pairs.
 
     :param pairs: the port's complete list of pairs after the change
@@ -39,26 +39,26 @@ class Change:
     :param removed: the addresses that lose their pair
     """
 
-    port: Port
+    port: NeutronPort
     pairs: tuple[Pair, ...]
     added: tuple[str, ...]
     removed: tuple[str, ...]
 
     @property
-    def after(self) -> Port:
+    def after(self) -> NeutronPort:
         """The port as it will be after the change."""
         return replace(self.port, pairs=self.pairs)
 
     def steps(self, neutron: Neutron) -> list[Step]:
         """Return a list with the step that applies the change; empty if nothing is added or removed."""
 
-        def take() -> None:
-            now = merge(neutron.fresh(self.port), self.added, self.removed)
+        def apply() -> None:
+            now = merge(neutron.reread(self.port), self.added, self.removed)
             neutron.set_pairs(now.port, now.pairs)
 
         addresses = ", ".join((*self.added, *self.removed))
         subject = f"the address pairs of the port {self.port.id} for {addresses}"
-        return [Step(subject, self.removed or None, self.added or None, take)] if addresses else []
+        return [Step(subject, self.removed or None, self.added or None, apply)] if addresses else []
 
     def obstacles(self, neutron: Neutron) -> list[str]:
         """Dry-run the change, and return why Neutron would refuse it, with advice for the cloud operator."""
@@ -95,9 +95,9 @@ class Change:
         )
 
 
-def parse(params: Iterable[Mapping[str, Any]]) -> tuple[Request, ...]:
+def parse(params: Iterable[Mapping[str, Any]]) -> tuple[AddressPairRequest, ...]:
     """Parse the module option `pairs`. Raises a PlanError that lists all problems."""
-    requests: dict[str, Request] = {}
+    requests: dict[str, AddressPairRequest] = {}
     problems = []
     for index, param in enumerate(params):
         label, given = param["label"] or f"pairs[{index}].address", param["address"]
@@ -109,30 +109,30 @@ def parse(params: Iterable[Mapping[str, Any]]) -> tuple[Request, ...]:
             continue
         if address in requests:
             problems.append(f"{label} = {given!r}: expected once, {requests[address].label} has this address too")
-        requests[address] = Request(address, param["state"], nodes, label)
+        requests[address] = AddressPairRequest(address, param["state"], nodes, label)
     if problems:
         raise PlanError(problems)
     return tuple(requests.values())
 
 
-def merge(port: Port, present: Iterable[str], absent: Iterable[str]) -> Change:
-    """Return the Change that adds pairs for `present` and removes those for `absent`. Other pairs stay unchanged."""
+def merge(port: NeutronPort, present: Iterable[str], absent: Iterable[str]) -> PairChange:
+    """Return the change that adds pairs for `present` and removes those for `absent`. Other pairs stay unchanged."""
     if not port.port_security:
-        return Change(port, port.pairs, (), ())
+        return PairChange(port, port.pairs, (), ())
     own = {pair: _single(port, pair) for pair in port.pairs}
-    there = allowed(port)
-    added = tuple(address for address in present if address not in there)
-    removed = tuple(address for address in absent if address in there)
+    existing = allowed(port)
+    added = tuple(address for address in present if address not in existing)
+    removed = tuple(address for address in absent if address in existing)
     kept = [pair for pair, address in own.items() if address not in removed]
-    return Change(port, (*kept, *(Pair(address, port.mac_address) for address in added)), added, removed)
+    return PairChange(port, (*kept, *(Pair(address, port.mac_address) for address in added)), added, removed)
 
 
-def allowed(port: Port) -> set[str]:
+def allowed(port: NeutronPort) -> set[str]:
     """Return the addresses for which a port has a single-address pair with the port's own MAC address."""
     return {address for pair in port.pairs if (address := _single(port, pair))}
 
 
-def notices(present: Sequence[str], routers: Mapping[Subnet, str]) -> list[str]:
+def notices(present: Sequence[str], routers: Mapping[NeutronSubnet, str]) -> list[str]:
     """Return a warning for each subnet whose distributed router (DVR) would not follow a failover of its VIPs.
 
     A distributed router gets a permanent neighbour entry for each pair (Neutron bug 1774459). This is only a warning,
@@ -150,7 +150,7 @@ def notices(present: Sequence[str], routers: Mapping[Subnet, str]) -> list[str]:
     ]
 
 
-def result(port: Port) -> dict[str, Any]:
+def result(port: NeutronPort) -> dict[str, Any]:
     """Return a port in the format of the modules' results."""
     return {
         "instance_id": port.device_id,
@@ -161,7 +161,7 @@ def result(port: Port) -> dict[str, Any]:
     }
 
 
-def shown(port: Port) -> list[str]:
+def shown(port: NeutronPort) -> list[str]:
     """Return a port's allowed address pairs as sorted, normalised strings. A MAC address is shown if not the port's."""
     texts = []
     for pair in port.pairs:
@@ -171,7 +171,7 @@ def shown(port: Port) -> list[str]:
     return sorted(set(texts))
 
 
-def _single(port: Port, pair: Pair) -> str | None:
+def _single(port: NeutronPort, pair: Pair) -> str | None:
     """Return a pair's address if the pair covers a single address with the port's own MAC address; otherwise None."""
     network = ip_network(pair.ip_address, strict=False)
     single = network.prefixlen == network.max_prefixlen and pair.mac_address.lower() == port.mac_address

@@ -12,7 +12,7 @@ from typing import Any, TypeVar
 from urllib.parse import urlsplit
 
 from .._cloud_errors import CloudError, PlanError
-from .._retry import Patience
+from .._retry import RetryPolicy
 from .access_rules import CREATE
 from .errors import classify
 
@@ -25,15 +25,15 @@ _WITHOUT_RULES = (
 )
 
 
-class Credential:
+class FencingCredential:
     """The credential of an OpenStack connection. The methods raise ModuleError.
 
     :param connection: an openstacksdk Connection
     """
 
-    def __init__(self, connection: Any, patience: Patience) -> None:
+    def __init__(self, connection: Any, retry: RetryPolicy) -> None:
         self._connection = connection
-        self._patience = patience
+        self._retry = retry
 
     def _call(self, operation: str, function: Callable[[], T]) -> T:
         def once() -> T:
@@ -45,7 +45,7 @@ class Credential:
                     raise
                 raise known from error
 
-        return self._patience.call(once, lambda error: error.kind == "retryable")
+        return self._retry.call(once, lambda error: error.kind == "retryable")
 
     def read(self, require_access_rules: bool) -> dict[str, Any]:
         """Return the URLs, ID, secret and CA file that a node needs for fencing.

@@ -8,12 +8,13 @@ from __future__ import annotations
 import re
 from typing import Any
 
-from .._cloud_errors import CloudError as AnyCloudError
-from .._cloud_errors import Kind
+from .._cloud_errors import CloudError, CloudErrorKind
 
 # Neutron's error types that mean a concurrent request has already made a conflicting change.
-_OVERTAKEN = frozenset({"IpAddressAlreadyAllocated", "SecurityGroupRuleExists", "FloatingIPPortAlreadyAssociated"})
-_LATER = frozenset({429, 502, 503, 504})
+_CONCURRENT_CHANGE = frozenset(
+    {"IpAddressAlreadyAllocated", "SecurityGroupRuleExists", "FloatingIPPortAlreadyAssociated"}
+)
+_RETRYABLE_STATUSES = frozenset({429, 502, 503, 504})
 _AUTHENTICATION = "Authentication"
 # The suffix after the collection name in an access rule's path, by HTTP method. PUT needs `/**` to cover `/ID/tags`.
 _RULE_ENDS = {"POST": "", "PUT": "/**", "DELETE": "/*"}
@@ -23,7 +24,7 @@ _LOG_IN_AGAIN = (
 )
 
 
-class CloudError(AnyCloudError):
+class OpenStackError(CloudError):
     """A failed OpenStack API call."""
 
     def _hint(self) -> str:
@@ -46,8 +47,8 @@ class CloudError(AnyCloudError):
         return ""
 
 
-def classify(operation: str, error: Exception) -> CloudError | None:
-    """Return the CloudError for an exception, or None if it did not come from openstacksdk or keystoneauth.
+def classify(operation: str, error: Exception) -> OpenStackError | None:
+    """Return the OpenStackError for an exception, or None if it did not come from openstacksdk or keystoneauth.
 
     :param operation: the name of the failed call, for messages
     """
@@ -60,18 +61,18 @@ def classify(operation: str, error: Exception) -> CloudError | None:
         code = _neutron_type(error.response)
         where = operation if error.response is None else f"{operation} ({error.response.url.partition('?')[0]})"
         message = error.details if isinstance(error.details, str) else str(error)
-        way_out = _access_rule(error.response) if status == 401 else ""
-        return CloudError(where, _kind(status, code), status, code, message, error.request_id, way_out=way_out)
+        remedy = _access_rule(error.response) if status == 401 else ""
+        return OpenStackError(where, _kind(status, code), status, code, message, error.request_id, remedy=remedy)
     if isinstance(error, authentication.HttpError):
         status = int(error.http_status)
-        return CloudError(_AUTHENTICATION, _kind(status, ""), status, "", f"{error.message} ({error.url})")
+        return OpenStackError(_AUTHENTICATION, _kind(status, ""), status, "", f"{error.message} ({error.url})")
     if isinstance(error, authentication.SSLError):
-        way_out = "Set `cacert` in clouds.yaml, or OS_CACERT, to a file with the certificate of its authority."
-        return CloudError(operation, "refused", 0, "SSLError", str(error), way_out=way_out)
+        remedy = "Set `cacert` in clouds.yaml, or OS_CACERT, to a file with the certificate of its authority."
+        return OpenStackError(operation, "refused", 0, "SSLError", str(error), remedy=remedy)
     if isinstance(error, authentication.ConnectionError):
-        return CloudError(operation, "retryable", 0, type(error).__name__, str(error))
+        return OpenStackError(operation, "retryable", 0, type(error).__name__, str(error))
     if isinstance(error, (exceptions.SDKException, authentication.ClientException)):
-        return CloudError(operation, "refused", 0, type(error).__name__, str(error))
+        return OpenStackError(operation, "refused", 0, type(error).__name__, str(error))
     return None
 
 
@@ -93,9 +94,9 @@ def _neutron_type(response: Any) -> str:
         return ""
 
 
-def _kind(status: int, code: str) -> Kind:
-    if status in _LATER:
+def _kind(status: int, code: str) -> CloudErrorKind:
+    if status in _RETRYABLE_STATUSES:
         return "retryable"
     if status == 404:
         return "absent"
-    return "changed" if status == 412 or code in _OVERTAKEN else "refused"
+    return "changed" if status == 412 or code in _CONCURRENT_CHANGE else "refused"

@@ -10,11 +10,11 @@ from dataclasses import dataclass, replace
 from functools import partial
 from typing import Any, Literal
 
-from .._cloud.ownership import let_go
+from .._cloud.ownership import plan_removal
 from .._cloud.steps import Plan, Step
 from .._cloud_errors import PlanError
 from .neutron import Neutron
-from .ownership import CLUSTER, VIP, forgetting, is_made, mark_of, marks, tagging, value, with_marks
+from .ownership import CLUSTER, VIP, is_made, mark_of, marks, tag_steps, unmark_steps, value, with_marks
 from .resources import FloatingIp
 
 # Prefix of the VIP's address in the description of a floating IP that the cluster creates. It identifies the VIP even
@@ -27,7 +27,7 @@ State = Literal["present", "absent", "gone", "kept"]
 
 
 @dataclass(frozen=True)
-class Request:
+class FloatingIpRequest:
     """The desired state of one VIP's floating IP.
 
     :param port_id: the VIP's port; None if the port does not exist yet
@@ -48,17 +48,17 @@ class Request:
         return f"{self.label} = {self.name!r}"
 
 
-def parse(params: Iterable[Mapping[str, Any]], predict: bool) -> tuple[Request, ...]:
+def parse(params: Iterable[Mapping[str, Any]], predict: bool) -> tuple[FloatingIpRequest, ...]:
     """Parse the module option `floating_ips`. Raises a PlanError that lists all problems.
 
     :param predict: whether `port_id` may be empty, as in check mode, where the port may not exist yet
     """
-    requests: dict[str, Request] = {}
+    requests: dict[str, FloatingIpRequest] = {}
     problems = []
     for index, param in enumerate(params):
         name, port_id, address = param["name"], param["port_id"] or None, param["address"] or None
         label = param["label"] or f"floating_ips[{index}].name"
-        request = Request(name, address, port_id, param["subnet_id"] or None, param["state"], label)
+        request = FloatingIpRequest(name, address, port_id, param["subnet_id"] or None, param["state"], label)
         if name in requests:
             problems.append(f"{request}: expected once, {requests[name].label} has this name too")
         if request.state == "present" and port_id is None and not predict:
@@ -70,13 +70,18 @@ def parse(params: Iterable[Mapping[str, Any]], predict: bool) -> tuple[Request, 
 
 
 class FloatingIps:
-    """A snapshot of a cluster's floating IPs, and their planner. `rest` has those not yet matched to a request.
+    """A snapshot of a cluster's floating IPs, and their planner. `unmatched` has those not yet matched to a request.
 
     :param network: the name or ID of the external network for new floating IPs, if the user has set one
     """
 
     def __init__(
-        self, neutron: Neutron, cluster: str, requests: Sequence[Request], project_id: str, network: str | None
+        self,
+        neutron: Neutron,
+        cluster: str,
+        requests: Sequence[FloatingIpRequest],
+        project_id: str,
+        network: str | None,
     ) -> None:
         self._neutron, self._cluster, self._requests = neutron, cluster, requests
         self._project_id, self._network = project_id, network
@@ -86,7 +91,7 @@ class FloatingIps:
             found += neutron.floating_ips(port_id=list(bare))
         self.own = [ip for ip in found if value(ip, CLUSTER) == cluster]
         self._by_port = {ip.port_id: ip for ip in found if ip.port_id}
-        self.rest = [ip for ip in self.own if not any(ip.port_id == r.port_id for r in requests if r.port_id)]
+        self.unmatched = [ip for ip in self.own if not any(ip.port_id == r.port_id for r in requests if r.port_id)]
         self.before: dict[str, Mapping[str, Any]] = {}
 
     def plan(self, spare: Collection[str] = ()) -> Plan:
@@ -98,91 +103,97 @@ class FloatingIps:
         plan = Plan()
         # Handle `present` requests first, so that they can reuse a floating IP before another request deletes it.
         for request in sorted(self._requests, key=lambda request: request.state != "present"):
-            there = self._by_port.get(request.port_id or "")
+            existing = self._by_port.get(request.port_id or "")
             if request.state == "present":
-                self._provide(plan, request, there, spare)
+                self._provide(plan, request, existing, spare)
             elif request.state == "kept":
-                plan.result |= {request.name: result(there)} if there else {}
+                plan.result |= {request.name: result(existing)} if existing else {}
             else:
-                self._withdraw(plan, request, there)
+                self._withdraw(plan, request, existing)
         return plan
 
-    def let_go(self, plan: Plan, found: FloatingIp, user: str = "", unassign: bool = False) -> None:
+    def plan_removal(self, plan: Plan, found: FloatingIp, user: str = "", unassign: bool = False) -> None:
         """Plan to delete an unwanted floating IP, or to restore it if the user brought it.
 
         :param unassign: whether to unassign the user's floating IP even if the cluster did not assign it
         """
         subject = f"the floating IP {found.address}"
-        take = partial(self._neutron.assign_floating_ip, found, None)
+        apply = partial(self._neutron.assign_floating_ip, found, None)
         leaves = found.port_id and (unassign or _ASSIGNED in found.tags)
-        let_go(
+        plan_removal(
             plan,
             self._cluster,
             subject,
             mark_of(found),
             delete=[Step(subject, found.id, None, partial(self._neutron.delete_floating_ip, found))],
-            give_back=[Step(f"the assignment of {subject}", found.port_id, None, take)] if leaves else [],
-            user=user,
-            forget=forgetting(self._neutron, subject, found),
+            restore=[Step(f"the assignment of {subject}", found.port_id, None, apply)] if leaves else [],
+            used_by=user,
+            unmark=unmark_steps(self._neutron, subject, found),
         )
 
-    def _meant(self, request: Request) -> list[FloatingIp]:
+    def _marked_for(self, request: FloatingIpRequest) -> list[FloatingIp]:
         """Return the unmatched floating IPs that are marked for the request's VIP: by address first, then by name."""
-        made = [ip for ip in self.rest if not ip.port_id and request.address and value(ip, _ADDRESS) == request.address]
-        return [*made, *(ip for ip in self.rest if value(ip, VIP) == request.name and ip not in made)]
+        made = [
+            ip for ip in self.unmatched if not ip.port_id and request.address and value(ip, _ADDRESS) == request.address
+        ]
+        return [*made, *(ip for ip in self.unmatched if value(ip, VIP) == request.name and ip not in made)]
 
-    def _provide(self, plan: Plan, request: Request, there: FloatingIp | None, spare: Collection[str]) -> None:
-        meant = [] if there else self._meant(request)
-        if free := [ip for ip in meant if ip.port_id is None or ip.port_id in spare]:
-            there = free[0]
-            self.rest.remove(there)
-        if there:
-            self._keep(plan, request, there)
-        elif meant:
-            used = ", ".join(f"{ip.address} is assigned to the port {ip.port_id}" for ip in meant)
+    def _provide(
+        self, plan: Plan, request: FloatingIpRequest, existing: FloatingIp | None, spare: Collection[str]
+    ) -> None:
+        marked = [] if existing else self._marked_for(request)
+        if free := [ip for ip in marked if ip.port_id is None or ip.port_id in spare]:
+            existing = free[0]
+            self.unmatched.remove(existing)
+        if existing:
+            self._keep(plan, request, existing)
+        elif marked:
+            used = ", ".join(f"{ip.address} is assigned to the port {ip.port_id}" for ip in marked)
             plan.problems.append(f"{request}: expected its floating IP to be free or assigned to the VIP; {used}")
         else:
             self._create(plan, request)
 
-    def _keep(self, plan: Plan, request: Request, found: FloatingIp) -> None:
+    def _keep(self, plan: Plan, request: FloatingIpRequest, found: FloatingIp) -> None:
         subject, moves = f"the floating IP {found.address}", not found.port_id or found.port_id != request.port_id
         more = [*marks(self._cluster, request.name), *([_ASSIGNED] if moves and not is_made(found) else [])]
         # Do not tag a floating IP that somebody else has assigned to the VIP.
         tags = with_marks(found, *more) if found in self.own else found.tags
         if not mark_of(found):
             plan.brought.append(subject)
-        plan.references += tagging(self._neutron, subject, found, tags)
+        plan.references += tag_steps(self._neutron, subject, found, tags)
         if moves:
-            take = partial(self._neutron.assign_floating_ip, found, request.port_id) if request.port_id else None
-            plan.references.append(Step(f"the assignment of {subject}", found.port_id, request.name, take))
+            apply = partial(self._neutron.assign_floating_ip, found, request.port_id) if request.port_id else None
+            plan.references.append(Step(f"the assignment of {subject}", found.port_id, request.name, apply))
         self.before[request.name] = result(found)
         plan.result[request.name] = result(replace(found, tags=tuple(tags), port_id=request.port_id))
 
-    def _create(self, plan: Plan, request: Request) -> None:
+    def _create(self, plan: Plan, request: FloatingIpRequest) -> None:
         try:
             network_id = _external_network(self._neutron, request, self._network)
         except ValueError as error:
             plan.problems.append(f"{request}: {error}")
             return
-        tags, take = marks(self._cluster, request.name), None
+        tags, apply = marks(self._cluster, request.name), None
         if request.port_id:
             description = " ".join([*tags, *([_ADDRESS + request.address] if request.address else [])])
-            take = partial(self._neutron.create_floating_ip, network_id, request.port_id, description, self._project_id)
-        plan.references.append(Step(f"the floating IP of VIP {request.name}", None, network_id, take))
+            apply = partial(
+                self._neutron.create_floating_ip, network_id, request.port_id, description, self._project_id
+            )
+        plan.references.append(Step(f"the floating IP of VIP {request.name}", None, network_id, apply))
         plan.result[request.name] = result(FloatingIp("", "", network_id, request.port_id, tags=tags))
 
-    def _withdraw(self, plan: Plan, request: Request, there: FloatingIp | None) -> None:
-        if there and there not in self.own and request.state == "absent":
+    def _withdraw(self, plan: Plan, request: FloatingIpRequest, existing: FloatingIp | None) -> None:
+        if existing and existing not in self.own and request.state == "absent":
             plan.problems.append(
                 f"{request}: expected no floating IP that somebody else has assigned to the VIP; it has "
-                f"{there.address}. To unassign that: openstack floating ip unset --port {there.id}"
+                f"{existing.address}. To unassign that: openstack floating ip unset --port {existing.id}"
             )
             return
-        free = [ip for ip in self._meant(request) if ip.port_id is None and mark_of(ip)]
-        self.rest = [ip for ip in self.rest if ip not in free]
-        for found in [there, *free] if there else free:
+        free = [ip for ip in self._marked_for(request) if ip.port_id is None and mark_of(ip)]
+        self.unmatched = [ip for ip in self.unmatched if ip not in free]
+        for found in [existing, *free] if existing else free:
             self.before[request.name] = result(found)
-            self.let_go(plan, found, unassign=request.state == "absent")
+            self.plan_removal(plan, found, unassign=request.state == "absent")
 
 
 def result(found: FloatingIp) -> dict[str, Any]:
@@ -196,18 +207,18 @@ def result(found: FloatingIp) -> dict[str, Any]:
     }
 
 
-def _external_network(neutron: Neutron, request: Request, name: str | None) -> str:
+def _external_network(neutron: Neutron, request: FloatingIpRequest, name: str | None) -> str:
     """Return the ID of the external network in which to create a floating IP.
 
     :param name: the network's name or ID, if the user has set one
     :raises ValueError: if no network or more than one network qualifies
     """
     known = neutron.external_networks()
-    there = ", ".join(f"{label} ({key})" for key, label in known.items()) or "none"
+    available = ", ".join(f"{label} ({key})" for key, label in known.items()) or "none"
     if name is not None:
         found = [key for key, label in known.items() if name in (key, label)]
         if len(found) != 1:
-            raise ValueError(f"expected one external network {name!r} as `network`; there are {there}")
+            raise ValueError(f"expected one external network {name!r} as `network`; there are {available}")
         return found[0]
     subnet_id = request.subnet_id or neutron.subnet_of(request.port_id)
     routers = neutron.gateways(subnet_id) if subnet_id else []
@@ -218,6 +229,6 @@ def _external_network(neutron: Neutron, request: Request, name: str | None) -> s
         raise ValueError(f"expected a router with an external gateway in the subnet {subnet_id}; it has none")
     if len(known) != 1:
         raise ValueError(
-            f"expected the external network in `network`, as the subnet has no visible router; there are {there}"
+            f"expected the external network in `network`, as the subnet has no visible router; there are {available}"
         )
     return next(iter(known))

@@ -12,11 +12,11 @@ from urllib.parse import parse_qs, urlsplit
 from .._cloud_errors import CloudError
 from .._peers import SELF
 from .._response import Response
-from .._retry import Patience
-from .._security_rules import Rule
+from .._retry import RetryPolicy
+from .._security_rules import SecurityRule
 from .errors import classify
 from .port import NodePort, NodePorts
-from .resources import FloatingIp, Pair, Port, SecurityGroup, Subnet, Tagged
+from .resources import FloatingIp, NeutronPort, NeutronSubnet, Pair, SecurityGroup, Tagged
 
 T = TypeVar("T")
 
@@ -28,10 +28,10 @@ _DISTRIBUTED = "network:router_interface_distributed"
 _ROUTER_INTERFACES = [_DISTRIBUTED, "network:router_interface", "network:ha_router_replicated_interface"]
 
 # Each record type's name in the SDK's methods, such as `update_ip`.
-_KINDS = {Port: "port", FloatingIp: "ip", SecurityGroup: "security_group"}
+_KINDS = {NeutronPort: "port", FloatingIp: "ip", SecurityGroup: "security_group"}
 # Each record type's URL path, and its key in a response body.
 _RESOURCES = {
-    Port: ("ports", "port"),
+    NeutronPort: ("ports", "port"),
     FloatingIp: ("floatingips", "floatingip"),
     SecurityGroup: ("security-groups", "security_group"),
 }
@@ -45,13 +45,13 @@ class Neutron:
     :param connection: an openstacksdk Connection
     """
 
-    def __init__(self, connection: Any, patience: Patience) -> None:
+    def __init__(self, connection: Any, retry: RetryPolicy) -> None:
         self._connection = connection
-        self.patience = patience
+        self.retry = retry
         self._answers: dict[tuple[str, ...], Any] = {}
 
-    def _call(self, operation: str, function: Callable[[Any], T], again: bool = True) -> T:
-        """Call `function` with the SDK's network client, and return its result. Retry transient errors if `again`."""
+    def _call(self, operation: str, function: Callable[[Any], T], repeatable: bool = True) -> T:
+        """Call `function` with the SDK's network client. Retry transient errors if `repeatable`."""
 
         def once() -> T:
             try:
@@ -62,7 +62,7 @@ class Neutron:
                     raise
                 raise known from error
 
-        return self.patience.call(once, lambda error: again and error.kind == "retryable")
+        return self.retry.call(once, lambda error: repeatable and error.kind == "retryable")
 
     def _request(self, operation: str, method: str, path: str, **options: Any) -> Response:
         """Send a request through the SDK's session, and return the parsed response."""
@@ -89,7 +89,7 @@ class Neutron:
             # Behind a proxy, the link may have Neutron's internal host name, so only its query is used.
             filters = parse_qs(urlsplit(following[0]).query)
 
-    def _once(self, key: Iterable[str], read: Callable[[], T]) -> T:
+    def _cached(self, key: Iterable[str], read: Callable[[], T]) -> T:
         """Return the result of `read`, cached under `key`. Only for data that a run does not change."""
         question = tuple(key)
         if question not in self._answers:
@@ -97,9 +97,9 @@ class Neutron:
         answer: T = self._answers[question]
         return answer
 
-    def _has(self, alias: str) -> bool:
+    def _has_extension(self, alias: str) -> bool:
         """Return whether Neutron has the API extension with this alias."""
-        extensions = self._once(["extensions"], lambda: self._list("List extensions", "extensions"))
+        extensions = self._cached(["extensions"], lambda: self._list("List extensions", "extensions"))
         return any(each["alias"] == alias for each in extensions)
 
     @property
@@ -114,11 +114,11 @@ class Neutron:
         """
         return {} if project_id == self.project_id else {"project_id": project_id}
 
-    def ports(self, **filters: Any) -> list[Port]:
+    def ports(self, **filters: Any) -> list[NeutronPort]:
         """Return the ports that match all filters. A filter with a list matches any of its values."""
-        return [Port.read(each, self._has) for each in self._list("List ports", "ports", **filters)]
+        return [NeutronPort.read(each, self._has_extension) for each in self._list("List ports", "ports", **filters)]
 
-    def ports_at(self, network_ids: Iterable[str], addresses: Iterable[str]) -> list[Port]:
+    def ports_at(self, network_ids: Iterable[str], addresses: Iterable[str]) -> list[NeutronPort]:
         """Return the ports that have one of the addresses in one of the networks."""
         networks, fixed_ips = list(network_ids), [f"ip_address={address}" for address in addresses]
         # Neutron would treat an empty filter as matching every port.
@@ -134,15 +134,15 @@ class Neutron:
             found += self.ports(fixed_ips=[f"ip_address={address}" for address in addresses])
         return NodePorts(list({port.id: port for port in found}.values()), self.project_id)
 
-    def subnets(self, network_ids: Iterable[str]) -> list[Subnet]:
+    def subnets(self, network_ids: Iterable[str]) -> list[NeutronSubnet]:
         """Return the subnets of the given networks. The result is cached."""
         wanted = sorted(set(network_ids))
         if not wanted:
             return []
-        found = self._once(["subnets", *wanted], lambda: self._list("List subnets", "subnets", network_id=wanted))
-        return list(map(Subnet.read, found))
+        found = self._cached(["subnets", *wanted], lambda: self._list("List subnets", "subnets", network_id=wanted))
+        return list(map(NeutronSubnet.read, found))
 
-    def check_creation(self, subnet: Subnet) -> None:
+    def check_creation(self, subnet: NeutronSubnet) -> None:
         """Dry-run the creation of a port with a fixed IP. Raises CloudError if the policy or the quota forbids it."""
         nowhere = "::" if ":" in subnet.cidr else "0.0.0.0"
         try:
@@ -152,7 +152,7 @@ class Neutron:
             if error.status != 400:
                 raise
 
-    def create_port(self, subnet: Subnet, address: str, **attributes: Any) -> None:
+    def create_port(self, subnet: NeutronSubnet, address: str, **attributes: Any) -> None:
         """Create a disabled, unattached port that only reserves an address."""
         self._call(
             "Create a port",
@@ -165,22 +165,22 @@ class Neutron:
             ),
         )
 
-    def fresh(self, port: Port) -> Port:
+    def reread(self, port: NeutronPort) -> NeutronPort:
         """Read a port again to get its current revision, which every update increments."""
-        return Port.read(self._request("Read a port", "GET", f"ports/{port.id}")["port"], self._has)
+        return NeutronPort.read(self._request("Read a port", "GET", f"ports/{port.id}")["port"], self._has_extension)
 
-    def update_port(self, port: Port, **attributes: Any) -> None:
+    def update_port(self, port: NeutronPort, **attributes: Any) -> None:
         """Update a port. Fails if somebody else has changed the port since it was read."""
         self._call("Change a port", lambda n: n.update_port(port.id, if_revision=port.revision, **attributes))
 
-    def set_pairs(self, port: Port, pairs: Sequence[Pair]) -> None:
+    def set_pairs(self, port: NeutronPort, pairs: Sequence[Pair]) -> None:
         """Replace a port's allowed address pairs. Fails if somebody else has changed the port since it was read."""
         self.update_port(port, allowed_address_pairs=_attributes(port, pairs))
 
-    def check_pairs(self, port: Port, pairs: Sequence[Pair]) -> None:
+    def check_pairs(self, port: NeutronPort, pairs: Sequence[Pair]) -> None:
         """Dry-run `set_pairs`, and raise the CloudError that it would cause. Does nothing if no dry run is possible."""
         # Without revision checks, Neutron would really apply the update.
-        if port.revision is None or not self._has("revision-if-match"):
+        if port.revision is None or not self._has_extension("revision-if-match"):
             return
         attributes = _attributes(port, pairs)
         try:
@@ -202,13 +202,16 @@ class Neutron:
         """Set the description of a port, floating IP or security group to ""."""
         self._call("Set a description", lambda n: getattr(n, f"update_{_KINDS[type(found)]}")(found.id, description=""))
 
-    def delete_port(self, port: Port) -> None:
+    def delete_port(self, port: NeutronPort) -> None:
         """Delete a port. Fails if the port has changed since it was read; succeeds if it is already gone."""
         self._call("Delete a port", lambda network: network.delete_port(port.id, if_revision=port.revision))
 
     def floating_ips(self, **filters: Any) -> list[FloatingIp]:
         """Return the floating IPs that match all filters."""
-        return [FloatingIp.read(each, self._has) for each in self._list("List floating IPs", "floatingips", **filters)]
+        return [
+            FloatingIp.read(each, self._has_extension)
+            for each in self._list("List floating IPs", "floatingips", **filters)
+        ]
 
     def create_floating_ip(self, network_id: str, port_id: str, description: str, project_id: str) -> None:
         """Create a floating IP for a port."""
@@ -227,7 +230,7 @@ class Neutron:
 
     def external_networks(self) -> dict[str, str]:
         """Return the names of the external networks, which provide floating IPs, by network ID."""
-        found = self._once(["networks"], lambda: self._list("List networks", "networks", **{"router:external": True}))
+        found = self._cached(["networks"], lambda: self._list("List networks", "networks", **{"router:external": True}))
         return {each["id"]: each["name"] for each in found}
 
     def subnet_of(self, port_id: str | None) -> str | None:
@@ -242,20 +245,20 @@ class Neutron:
         gateways = (router.nullable("external_gateway_info") for router in routers if router is not None)
         return [None if gateway is None else gateway["network_id"] for gateway in gateways]
 
-    def distributed_routers(self, network_ids: Iterable[str]) -> dict[Subnet, str]:
+    def distributed_routers(self, network_ids: Iterable[str]) -> dict[NeutronSubnet, str]:
         """Return the ID of the distributed router (DVR) on each subnet of these networks that has a visible one."""
         wanted = sorted(set(network_ids))
         ports = self._router_ports(wanted, network_id=wanted, device_owner=_DISTRIBUTED) if wanted else []
         routers = {subnet_id: port.device_id for port in ports for subnet_id in port.addresses.values()}
         return {s: routers[s.id] for s in self.subnets(port.network_id for port in ports) if s.id in routers}
 
-    def _router_ports(self, key: Iterable[str], **filters: Any) -> list[Port]:
-        return self._once(["ports", *key], lambda: self.ports(**filters))
+    def _router_ports(self, key: Iterable[str], **filters: Any) -> list[NeutronPort]:
+        return self._cached(["ports", *key], lambda: self.ports(**filters))
 
     def _router(self, router_id: str) -> Response | None:
         path = f"routers/{router_id}"
         try:
-            router: Response = self._once([path], lambda: self._request("Read a router", "GET", path)["router"])
+            router: Response = self._cached([path], lambda: self._request("Read a router", "GET", path)["router"])
         except CloudError as error:
             # A project can see the port of an operator's router in its own network, but gets 404 for the router.
             if error.kind != "absent":
@@ -266,15 +269,15 @@ class Neutron:
     def security_groups(self, **filters: Any) -> list[SecurityGroup]:
         """Return the security groups that match all filters, with their rules."""
         found = self._list("List security groups", "security-groups", **filters)
-        return [SecurityGroup.read(each, self._has) for each in found]
+        return [SecurityGroup.read(each, self._has_extension) for each in found]
 
     def create_security_group(self, name: str, description: str, project_id: str) -> None:
         """Create a security group. Neutron adds its default egress rules."""
         attributes = {"name": name, "description": description, **self.owner_attributes(project_id)}
         # Do not retry: if the response was lost, a retry would create a second group.
-        self._call("Create a security group", lambda n: n.create_security_group(**attributes), again=False)
+        self._call("Create a security group", lambda n: n.create_security_group(**attributes), repeatable=False)
 
-    def add_rule(self, group_id: str, rule: Rule, project_id: str) -> None:
+    def add_rule(self, group_id: str, rule: SecurityRule, project_id: str) -> None:
         low, high = rule.ports or (None, None)
         peer = {"remote_group_id": group_id} if rule.peer == SELF else {"remote_ip_prefix": rule.peer}
         owner = self.owner_attributes(project_id)
@@ -302,7 +305,7 @@ class Neutron:
         self._call("Delete a security group", lambda network: network.delete_security_group(group_id))
 
 
-def _attributes(port: Port, pairs: Iterable[Pair]) -> list[dict[str, str]]:
+def _attributes(port: NeutronPort, pairs: Iterable[Pair]) -> list[dict[str, str]]:
     # Omit the port's own MAC address, which Neutron fills in: specifying a MAC address needs an extra permission.
     return [
         {"ip_address": ip, **({} if mac.lower() == port.mac_address else {"mac_address": mac})} for ip, mac in pairs

@@ -7,12 +7,12 @@ from __future__ import annotations
 
 from collections.abc import Collection
 
-from .._cloud.ownership import let_go
+from .._cloud.ownership import plan_removal
 from .._cloud.steps import Plan
 from .address_pair import allowed, merge
 from .neutron import Neutron
-from .ownership import tagging, values
-from .resources import Port
+from .ownership import tag_steps, values
+from .resources import NeutronPort
 from .security_group import MEMBER
 
 # Tag prefixes. The full tags are `cloudvip-node=CLUSTER NODE` and `cloudvip-pairs=CLUSTER ADDRESS ADDRESS ...`.
@@ -21,12 +21,12 @@ _NODE, _PAIRS = "cloudvip-node=", "cloudvip-pairs="
 _PAIRS_PER_TAG = 4
 
 
-def node_of(port: Port, cluster: str) -> str | None:
+def node_of(port: NeutronPort, cluster: str) -> str | None:
     """Return the name of the current or former cluster node that a port is tagged with, or None."""
     return next(iter(values(port.tags, f"{_NODE}{cluster} ")), None)
 
 
-def added_pairs(port: Port, cluster: str) -> set[str]:
+def added_pairs(port: NeutronPort, cluster: str) -> set[str]:
     """Return the addresses for which a cluster has added pairs to a port."""
     return {address for words in values(port.tags, f"{_PAIRS}{cluster} ") for address in words.split()}
 
@@ -34,15 +34,15 @@ def added_pairs(port: Port, cluster: str) -> set[str]:
 class NodePlans:
     """Collects two plans for the nodes' ports: `tags`, applied first, and `pairs`, applied after the VIPs are reserved.
 
-    :param unnoted: the addresses whose pairs an older version added without recording them in tags
+    :param unrecorded: the addresses whose pairs an older version added without recording them in tags
     :param absent: the addresses of the VIPs that are to be removed
     """
 
-    def __init__(self, neutron: Neutron, cluster: str, unnoted: Collection[str], absent: Collection[str]) -> None:
-        self._neutron, self._cluster, self._unnoted, self._absent = neutron, cluster, unnoted, absent
+    def __init__(self, neutron: Neutron, cluster: str, unrecorded: Collection[str], absent: Collection[str]) -> None:
+        self._neutron, self._cluster, self._unrecorded, self._absent = neutron, cluster, unrecorded, absent
         self.tags, self.pairs = Plan(), Plan()
 
-    def add(self, port: Port, node: str | None, wanted: Collection[str]) -> None:
+    def add(self, port: NeutronPort, node: str | None, wanted: Collection[str]) -> None:
         """Plan the tags and the allowed address pairs of one port.
 
         :param node: the name of the port's node; None if the cluster no longer uses the port
@@ -51,12 +51,12 @@ class NodePlans:
         subject, new = f"the port {port.id}", merge(port, wanted, ())
         ours = {*added_pairs(port, self._cluster), *new.added}
         if node_of(port, self._cluster) is None:
-            ours |= allowed(port).intersection(self._unnoted)
+            ours |= allowed(port).intersection(self._unrecorded)
             brought = sorted(allowed(port).intersection(wanted) - ours)
             self.pairs.brought += [f"the address pair of {subject} for {address}" for address in brought]
         old = merge(port, (), sorted(ours.difference(wanted)))
         during = self._tags(port, node or node_of(port, self._cluster), ours)
-        self.tags.steps += tagging(self._neutron, subject, port, during)
+        self.tags.steps += tag_steps(self._neutron, subject, port, during)
         self.pairs.steps += new.steps(self._neutron)
         self.pairs.problems += new.obstacles(self._neutron)
         # If only an operator may remove an old pair, report it as a note, so that it cannot block a node's replacement.
@@ -64,12 +64,12 @@ class NodePlans:
         self.pairs.notes += refusals
         self.pairs.leftovers += [] if refusals else old.steps(self._neutron)
         for address in sorted(allowed(port).intersection(self._absent) - ours):
-            let_go(self.pairs, self._cluster, f"the address pair of {subject} for {address}", None, delete=())
+            plan_removal(self.pairs, self._cluster, f"the address pair of {subject} for {address}", None, delete=())
         left = {MEMBER + group for group in values(port.tags, MEMBER) if group not in port.security_group_ids}
         if (after := self._tags(port, node, ours.intersection(wanted)) - left) != during:
-            self.tags.leftovers += tagging(self._neutron, subject, port, after)
+            self.tags.leftovers += tag_steps(self._neutron, subject, port, after)
 
-    def _tags(self, port: Port, node: str | None, pairs: Collection[str]) -> set[str]:
+    def _tags(self, port: NeutronPort, node: str | None, pairs: Collection[str]) -> set[str]:
         prefixes, addresses = (f"{_NODE}{self._cluster} ", f"{_PAIRS}{self._cluster} "), sorted(pairs)
         parts = [addresses[first : first + _PAIRS_PER_TAG] for first in range(0, len(addresses), _PAIRS_PER_TAG)]
         own = [*([prefixes[0] + node] if node else []), *(prefixes[1] + " ".join(part) for part in parts)]

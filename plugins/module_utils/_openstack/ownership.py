@@ -67,16 +67,18 @@ def with_marks(found: Tagged, *more: str) -> set[str]:
     return {*tags, BROUGHT, *(_HAD + tag for tag in had), *(_ADDED + tag for tag in added)}
 
 
-def tagging(neutron: Neutron, subject: str, found: Tagged, tags: Iterable[str]) -> list[Step]:
+def tag_steps(neutron: Neutron, subject: str, found: Tagged, tags: Iterable[str]) -> list[Step]:
     """Return a list with the step that sets an object's tags to exactly `tags`; empty if nothing differs."""
     old, new = set(found.tags), set(tags)
-    take = partial(neutron.retag, found, new - old, old - new)
-    return [] if old == new else [Step(f"the tags of {subject}", sorted(old), sorted(new), take, serves=False)]
+    apply = partial(neutron.retag, found, new - old, old - new)
+    return (
+        [] if old == new else [Step(f"the tags of {subject}", sorted(old), sorted(new), apply, affects_service=False)]
+    )
 
 
-def forgetting(neutron: Neutron, subject: str, found: Tagged) -> list[Step]:
+def unmark_steps(neutron: Neutron, subject: str, found: Tagged) -> list[Step]:
     """Return the steps that remove the cluster's tags and description from an object, and restore its original tags."""
     kept = [tag for tag in found.tags if not tag.startswith(_OURS) and _ADDED + tag not in found.tags]
     clear = Step(f"the description of {subject}", found.description, None, partial(neutron.clear_description, found))
-    tags = tagging(neutron, subject, found, [*kept, *values(found.tags, _HAD)])
+    tags = tag_steps(neutron, subject, found, [*kept, *values(found.tags, _HAD)])
     return [clear, *tags] if is_made(found) else tags

@@ -10,7 +10,7 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from .._cloud_errors import PlanError
-from .resources import Port, canonical
+from .resources import NeutronPort, canonical
 
 
 @dataclass(frozen=True)
@@ -30,7 +30,7 @@ class NodePort:
         except ValueError as error:
             raise ValueError(f"{error} in `ports`, not {param['address']!r}") from None
 
-    def fits(self, port: Port) -> bool:
+    def matches(self, port: NeutronPort) -> bool:
         """Return whether a port has the node's address and, if the instance ID is known, belongs to that instance."""
         return self.address in port.addresses and self.instance_id in ("", port.device_id)
 
@@ -59,11 +59,11 @@ class NodePorts:
     :param project_id: the project that was searched, for error messages
     """
 
-    visible: Sequence[Port]
+    visible: Sequence[NeutronPort]
     project_id: str
     problems: list[str] = field(default_factory=list)
 
-    def each(self, nodes: Iterable[NodePort]) -> list[Port]:
+    def find_each(self, nodes: Iterable[NodePort]) -> list[NeutronPort]:
         """Return each node's port; the nodes may be in different networks.
 
         Raises a PlanError that lists all problems.
@@ -73,26 +73,26 @@ class NodePorts:
             raise PlanError(self.problems)
         return found
 
-    def find(self, nodes: Iterable[NodePort], missing_ok: bool = False) -> list[Port]:
+    def find(self, nodes: Iterable[NodePort], missing_ok: bool = False) -> list[NeutronPort]:
         """Return the ports of nodes that share a network. A missing or ambiguous port is added to `problems`."""
-        fitting = {node: self._fitting(node) for node in nodes}
-        networks = [{port.network_id for port in ports} for ports in fitting.values() if ports]
+        matching = {node: self._matching(node) for node in nodes}
+        networks = [{port.network_id for port in ports} for ports in matching.values() if ports]
         common = set.intersection(*networks) if networks else set()
         found = []
-        for node, ports in fitting.items():
+        for node, ports in matching.items():
             # Networks may have overlapping addresses. If several ports match, choose the network that all nodes share.
             choice = [port for port in ports if port.network_id in common] if len(ports) > 1 else ports
             if len(choice) == 1:
                 found += choice
             elif ports:
-                there = "; ".join(map(str, ports))
-                self._add(f"{node}: expected one port with this address; there are {there}. Give its mac_address too")
+                listed = "; ".join(map(str, ports))
+                self._add(f"{node}: expected one port with this address; there are {listed}. Give its mac_address too")
             elif not missing_ok:
                 self._add(f"{node}: {self._missing(node)}")
         return found
 
-    def _fitting(self, node: NodePort) -> list[Port]:
-        ports = [port for port in self.visible if node.fits(port)]
+    def _matching(self, node: NodePort) -> list[NeutronPort]:
+        ports = [port for port in self.visible if node.matches(port)]
         return [port for port in ports if port.mac_address == node.mac_address] or ports
 
     def _missing(self, node: NodePort) -> str:

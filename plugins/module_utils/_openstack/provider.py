@@ -11,7 +11,7 @@ from ipaddress import ip_network
 from typing import Any
 
 from .._cloud import security_group
-from .._cloud.cluster import Cluster, Vip
+from .._cloud.cluster import ClusterSpec, VipSpec
 from .._cloud.steps import Plan
 from .._security_rules import parse
 from . import floating_ip, vip
@@ -22,16 +22,16 @@ from .neutron import Neutron
 from .nodes import NodePlans, node_of
 from .ownership import CLUSTER, NODES_TAGGED, is_made, mark_of, marks, value
 from .port import NodePorts
-from .resources import Port, Tagged
-from .security_group import MOST_RULES, Groups
+from .resources import NeutronPort, Tagged
+from .security_group import MAX_RULES, NeutronSecurityGroups
 from .vip import Reservations, device, main_address
 
 
-class Provider:
+class OpenStackProvider:
     """The implementation of `Provider` for OpenStack. `cluster` is completed with instance IDs from Neutron's ports."""
 
-    def __init__(self, neutron: Neutron, cluster: Cluster) -> None:
-        self._neutron, self.patience = neutron, neutron.patience
+    def __init__(self, neutron: Neutron, cluster: ClusterSpec) -> None:
+        self._neutron, self.retry = neutron, neutron.retry
         self.cluster, self._projects = identify(neutron, replace(cluster, name=cluster.settings["cluster"]))
         self._name, self._settings = self.cluster.name, cluster.settings
         self._read()
@@ -42,8 +42,8 @@ class Provider:
         self._ports = self._neutron.ports(project_id=self._projects)
         self._nodes = NodePorts(self._ports, self._projects[0])
         # Cluster traffic between the nodes uses each node's first interface.
-        asked = [node_port(node, node.interfaces[0]) for node in self.cluster.nodes]
-        self._firsts = [port for own in asked for port in self._nodes.find([own], self.cluster.is_removed)]
+        lookups = [node_port(node, node.interfaces[0]) for node in self.cluster.nodes]
+        self._primary_ports = [port for own in lookups for port in self._nodes.find([own], self.cluster.is_removed)]
         groups, name = self._neutron.security_groups, self._settings["security_group"]
         self._groups = groups(project_id=self._projects[0], tags=marks(self._name)[0])
         if not any(group.name == name for group in self._groups):
@@ -55,13 +55,13 @@ class Provider:
         Older versions tagged no ports, so their nodes are recognised by address pairs and security group membership.
         """
         groups = {group.id for group in self._groups if self._is_old(group)}
-        places = {(port.network_id, a) for port in self._ports if self._is_old(port, True) for a in port.addresses}
+        locations = {(port.network_id, a) for port in self._ports if self._is_old(port, True) for a in port.addresses}
         return {
             port.device_id
             for port in self._ports
             if node_of(port, self._name)
             or groups.intersection(port.security_group_ids)
-            or places.intersection((port.network_id, address) for address in allowed(port))
+            or locations.intersection((port.network_id, address) for address in allowed(port))
         } - {""}
 
     def _is_old(self, found: Tagged, or_brought: bool = False) -> bool:
@@ -86,10 +86,10 @@ class Provider:
         absent = [
             port for each in self.cluster.vips if not each.is_wanted and (port := reserved.found.get(each.address))
         ]
-        users = {port.id: device(port) or self._users(port, ours) for port in (*absent, *unlisted)}
+        users = {port.id: device(port) or self._other_instances(port, ours) for port in (*absent, *unlisted)}
         ending = Plan()
         for port in [*absent, *unlisted] if self.cluster.is_removed else absent:
-            reserved.let_go(ending, port, users[port.id])
+            reserved.plan_removal(ending, port, users[port.id])
         plan.include(ending)
         plan.include(nodes.pairs)
         public = plan.include(self._plan_public(reserved, vips, users))
@@ -107,10 +107,10 @@ class Provider:
         }
         return plan
 
-    def lacks(self) -> dict[str, Any]:
+    def missing_on_ports(self) -> dict[str, Any]:
         """Return the address pairs and group memberships that the nodes' ports lack, in the public modules' format."""
         reserved, ports = self._reservations(), {port.id: port for port in self._ports}
-        added = {key: merge(ports[key], wanted, ()).added for key, wanted in self._carried(reserved).items()}
+        added = {key: merge(ports[key], wanted, ()).added for key, wanted in self._addresses_by_port(reserved).items()}
         return {
             "ports": {key: {**result(ports[key]), "added": addresses} for key, addresses in added.items()},
             "joined": {key: result(ports[key]) for key in self._plan_group().result.get("joining", ())},
@@ -121,7 +121,7 @@ class Provider:
     def _reservations(self) -> Reservations:
         nodes = {node.name: node for node in self.cluster.nodes}
         requests = [
-            vip.Request(
+            vip.VipPortRequest(
                 each.address,
                 each.name,
                 "present" if each.is_wanted else "absent",
@@ -134,9 +134,9 @@ class Provider:
         ]
         return Reservations(self._neutron, self._name, requests, self._nodes, self._ports)
 
-    def _carried(self, reserved: Reservations) -> dict[str, list[str]]:
+    def _addresses_by_port(self, reserved: Reservations) -> dict[str, list[str]]:
         """Return the VIP addresses that each node port must be allowed to use, by port ID."""
-        carried: dict[str, list[str]] = {port.id: [] for port in self._firsts}
+        carried: dict[str, list[str]] = {port.id: [] for port in self._primary_ports}
         for each in self.cluster.wanted:
             for port in reserved.carriers[each.address]:
                 carried.setdefault(port.id, []).append(each.address)
@@ -147,15 +147,17 @@ class Provider:
         networks = (port.network_id for address in addresses for port in reserved.carriers[address])
         return notices(addresses, self._neutron.distributed_routers(networks))
 
-    def _of_nodes(self) -> list[Port]:
+    def _of_nodes(self) -> list[NeutronPort]:
         """Return the ports of the current and former nodes."""
         instances = {*self.cluster.former, *(node.instance_id for node in self.cluster.nodes)} - {""}
         tagged = tagged_ports(self.cluster, self._ports)
         return [
-            port for port in self._ports if port.device_id in instances or port.id in tagged or port in self._firsts
+            port
+            for port in self._ports
+            if port.device_id in instances or port.id in tagged or port in self._primary_ports
         ]
 
-    def _users(self, reservation: Port, ours: Collection[Port]) -> str:
+    def _other_instances(self, reservation: NeutronPort, ours: Collection[NeutronPort]) -> str:
         """Describe the instances outside the cluster that have an address pair for a VIP port's address; "" if none."""
         return ", ".join(
             f"the instance {port.device_id}, whose port {port.id} has an address pair for it"
@@ -164,10 +166,10 @@ class Provider:
             if not allowed(port).isdisjoint(reservation.addresses)
         )
 
-    def _plan_nodes(self, reserved: Reservations, ours: Collection[Port]) -> NodePlans:
-        unnoted = [address for port in reserved.own if self._is_old(port) for address in port.addresses]
+    def _plan_nodes(self, reserved: Reservations, ours: Collection[NeutronPort]) -> NodePlans:
+        unrecorded = [address for port in reserved.own if self._is_old(port) for address in port.addresses]
         absent = [each.address for each in self.cluster.vips if not each.is_wanted]
-        plans, carried = NodePlans(self._neutron, self._name, unnoted, absent), self._carried(reserved)
+        plans, carried = NodePlans(self._neutron, self._name, unrecorded, absent), self._addresses_by_port(reserved)
         names = {node.instance_id: node.name for node in self.cluster.nodes}
         for port in ours:
             stays = port.id in carried and not self.cluster.is_removed
@@ -176,11 +178,11 @@ class Provider:
 
     def _plan_group(self) -> Plan:
         former = [port.id for port in self._ports if port.device_id in self.cluster.former]
-        groups = Groups(self._neutron, self._projects[0], self._groups, self._ports, former)
-        rules = parse(self.cluster.rules, MOST_RULES)
+        groups = NeutronSecurityGroups(self._neutron, self._projects[0], self._groups, self._ports, former)
+        rules = parse(self.cluster.rules, MAX_RULES)
         # A port with port security disabled cannot be in a security group.
-        members = [port.id for port in self._firsts if port.port_security]
-        request = security_group.Request(
+        members = [port.id for port in self._primary_ports if port.port_security]
+        request = security_group.SecurityGroupRequest(
             self._settings["security_group"], self._name, not self.cluster.is_removed, rules, members
         )
         if self._settings["security"] or self.cluster.is_removed:
@@ -199,24 +201,26 @@ class Provider:
             port = reserved.found.get(each.address)
             port_id = port.id if port and not users.get(port.id) else None
             subnet_id, label = vips.get(each.address, {}).get("subnet_id"), f"{each.label}.public_ip"
-            requests.append(floating_ip.Request(each.name, each.address, port_id, subnet_id, _state(each), label))
+            requests.append(
+                floating_ip.FloatingIpRequest(each.name, each.address, port_id, subnet_id, _state(each), label)
+            )
         network = self._settings["external_network"] or None
         floating = FloatingIps(self._neutron, self._name, requests, self._projects[0], network)
         spare = [key for key, user in users.items() if not user]
         plan, ports = floating.plan(spare), {port.id for port in reserved.own}
-        for found in filter(mark_of, floating.rest):
+        for found in filter(mark_of, floating.unmatched):
             if self.cluster.is_removed and found.port_id in (None, *spare):
-                floating.let_go(plan, found)
+                floating.plan_removal(plan, found)
             elif self.cluster.is_removed and found.port_id in ports:
                 plan.notes.append(f"The floating IP {found.address} stays with the port {found.port_id}.")
             elif self.cluster.is_removed:
-                floating.let_go(plan, found, f"the port {found.port_id}")
+                floating.plan_removal(plan, found, f"the port {found.port_id}")
             elif found.port_id not in ports:
                 plan.notes.append(f"The cluster's floating IP {found.address} serves none of its VIPs.")
         return plan
 
 
-def _state(each: Vip) -> floating_ip.State:
+def _state(each: VipSpec) -> floating_ip.State:
     if not each.is_wanted:
         return "gone"
     return "kept" if each.public_ip is None else "present" if each.public_ip else "absent"

@@ -13,7 +13,7 @@ from typing import Any, NamedTuple
 from .._cloud.ownership import CLUSTER_TAG
 from .._peers import SELF
 from .._response import Response
-from .._security_rules import Rule, number
+from .._security_rules import SecurityRule, protocol_number
 
 # IPv6 address modes in which Neutron derives a port's address from its MAC address, and refuses a chosen address.
 _AUTOMATIC = ("slaac", "dhcpv6-stateless")
@@ -68,7 +68,7 @@ class Pair(NamedTuple):
 
 
 @dataclass(frozen=True)
-class Subnet:
+class NeutronSubnet:
     """A subnet. `automatic` means that Neutron derives its addresses by SLAAC, so a fixed IP cannot be chosen."""
 
     id: str
@@ -78,7 +78,7 @@ class Subnet:
     automatic: bool
 
     @classmethod
-    def read(cls, found: Response) -> Subnet:
+    def read(cls, found: Response) -> NeutronSubnet:
         """Parse a subnet from a Neutron response. Raises MissingFieldError."""
         gateway, cidr = found.nullable("gateway_ip"), found["cidr"]
         automatic = ":" in cidr and found.nullable("ipv6_address_mode") in _AUTOMATIC
@@ -89,7 +89,7 @@ class Subnet:
 
 
 @dataclass(frozen=True)
-class Port:
+class NeutronPort:
     """A Neutron port.
 
     :param addresses: the subnet ID of each of the port's fixed IPs, by address
@@ -112,7 +112,7 @@ class Port:
     revision: int | None = 0
 
     @classmethod
-    def read(cls, found: Response, has: HasExtension) -> Port:
+    def read(cls, found: Response, has: HasExtension) -> NeutronPort:
         """Parse a port from a Neutron response. Raises MissingFieldError."""
         marks, pairs = _marks(found, has), _extended(found, "allowed_address_pairs", has, ())
         return cls(
@@ -170,7 +170,7 @@ class SecurityGroup:
 
     id: str
     name: str
-    rules: Mapping[str, Rule]
+    rules: Mapping[str, SecurityRule]
     description: str = ""
     tags: tuple[str, ...] = ()
 
@@ -181,7 +181,7 @@ class SecurityGroup:
         return cls(found["id"], found["name"], rules, **_marks(found, has))
 
 
-def read_rule(found: Response, has: HasExtension) -> Rule:
+def read_rule(found: Response, has: HasExtension) -> SecurityRule:
     """Parse a security group rule, in which a null field means "any".
 
     If the peer is a group, the result is an IPv4 rule unless it has the extra field `ethertype`.
@@ -190,9 +190,9 @@ def read_rule(found: Response, has: HasExtension) -> Rule:
     group = found.nullable("remote_group_id") or found.get("remote_address_group_id")
     network = ip_network(found.nullable("remote_ip_prefix") or ("::/0" if is_ipv6 else "0.0.0.0/0"), strict=False)
     protocol, low, high = map(found.nullable, ("protocol", "port_range_min", "port_range_max"))
-    return Rule(
+    return SecurityRule(
         found["direction"],
-        "all" if protocol in (None, "any", "0") else number(str(protocol)),
+        "all" if protocol in (None, "any", "0") else protocol_number(str(protocol)),
         SELF if group == found["security_group_id"] else group or str(network),
         None if low is None else (int(low), int(low if high is None else high)),
         _description(found, has, ()),
@@ -200,4 +200,4 @@ def read_rule(found: Response, has: HasExtension) -> Rule:
     )
 
 
-Tagged = Port | FloatingIp | SecurityGroup
+Tagged = NeutronPort | FloatingIp | SecurityGroup

@@ -15,23 +15,23 @@ from dataclasses import dataclass, field, replace
 from functools import partial
 
 from .._cloud.ownership import Mark
-from .._cloud.security_group import Group, Request, choose, members_mark, plan_group
+from .._cloud.security_group import SecurityGroupRequest, SecurityGroupState, choose, members_mark, plan_group
 from .._cloud.steps import Plan, Step
 from .._cloud_errors import CloudError
-from .._security_rules import Rule
+from .._security_rules import SecurityRule
 from .neutron import Neutron
-from .ownership import CLUSTER, NODES_TAGGED, is_made, marks, tagging, value
-from .resources import Port, SecurityGroup
+from .ownership import CLUSTER, NODES_TAGGED, is_made, marks, tag_steps, value
+from .resources import NeutronPort, SecurityGroup
 
 # Neutron's default quota of security group rules, which all groups of a project share.
-MOST_RULES = 100
+MAX_RULES = 100
 # Tag prefix on a port, followed by the ID of a security group that the cluster added the port to.
 MEMBER = "cloudvip-member-of="
 
 
 @dataclass
-class Groups:
-    """A snapshot of a project's security groups, which implements `_cloud.security_group.Groups`.
+class NeutronSecurityGroups:
+    """A snapshot of a project's security groups, which implements `SecurityGroupApi`.
 
     :param found: the candidate groups for a request
     :param ports: at least the groups' member ports, and the ports that should join
@@ -41,21 +41,21 @@ class Groups:
     neutron: Neutron
     project_id: str
     found: Sequence[SecurityGroup]
-    ports: Iterable[Port]
+    ports: Iterable[NeutronPort]
     former: Collection[str] = ()
-    _ports: dict[str, Port] = field(init=False)
+    _ports: dict[str, NeutronPort] = field(init=False)
 
     def __post_init__(self) -> None:
         self._ports = {port.id: port for port in self.ports}
 
-    def chosen(self, request: Request) -> list[Group]:
+    def chosen(self, request: SecurityGroupRequest) -> list[SecurityGroupState]:
         """Return the groups that match a request.
 
         Only groups with the cluster's tag count: a name proves no ownership.
         """
         return choose(request, [self._read(request, g) for g in self.found if value(g, CLUSTER) == request.cluster])
 
-    def plan(self, request: Request) -> Plan:
+    def plan(self, request: SecurityGroupRequest) -> Plan:
         """Return the plan of `plan_group`, plus the removal of Neutron's default rules and of stale membership tags."""
         chosen, tag = self.chosen(request), marks(request.cluster or "")[0]
         plan = plan_group(self, request, chosen)
@@ -69,31 +69,35 @@ class Groups:
             plan.steps[:0] = self._without_defaults(request, group)
         for group in () if request.is_wanted else chosen:
             for port in self._ports.values():
-                plan.leftovers += tagging(self.neutron, f"the port {port.id}", port, {*port.tags} - {MEMBER + group.id})
+                plan.leftovers += tag_steps(
+                    self.neutron, f"the port {port.id}", port, {*port.tags} - {MEMBER + group.id}
+                )
         return plan
 
-    def _without_defaults(self, request: Request, group: Group) -> list[Step]:
+    def _without_defaults(self, request: SecurityGroupRequest, group: SecurityGroupState) -> list[Step]:
         """Return the step that removes Neutron's default rules from a new group, as they allow all outbound traffic."""
         is_new = group.mark and group.mark.is_made and not group.is_marked and not group.members
         rules = {key: rule.shown() for key, rule in group.rules.items() if is_new and rule not in request.rules}
         subject = f"the default rules of the security group {group.name}"
         remove = partial(self.remove_rules, group, list(rules))
-        return [Step(subject, list(rules.values()), None, remove, serves=False)] if rules else []
+        return [Step(subject, list(rules.values()), None, remove, affects_service=False)] if rules else []
 
-    def _read(self, request: Request, found: SecurityGroup) -> Group:
+    def _read(self, request: SecurityGroupRequest, found: SecurityGroup) -> SecurityGroupState:
         members = [port.id for port in self._ports.values() if found.id in port.security_group_ids]
         ours = {port.id for port in self._ports.values() if MEMBER + found.id in port.tags}
         ours |= {member for member in members if member in self.former and is_made(found)}
         # The user set the cluster tag on a brought group, and it stays. So that tag alone is no mark to be removed.
         is_used = is_made(found) or ours or request.is_wanted
         mark = members_mark(request.cluster or "", is_made(found), ours) if is_used else None
-        return Group(found.id, found.name, found.rules, members, mark, f"{CLUSTER}{request.cluster}" in found.tags)
+        return SecurityGroupState(
+            found.id, found.name, found.rules, members, mark, f"{CLUSTER}{request.cluster}" in found.tags
+        )
 
     def create(self, name: str, mark: Mark | None) -> None:
         """Create a security group. Its description records the owning cluster until a later step tags it."""
         self.neutron.create_security_group(name, marks(mark.cluster)[0] if mark else "", self.project_id)
 
-    def set_mark(self, group: Group, mark: Mark | None) -> None:
+    def set_mark(self, group: SecurityGroupState, mark: Mark | None) -> None:
         """Store `mark` by updating the ports' membership tags, and by tagging the group if the cluster created it."""
         tag, named = {MEMBER + group.id}, replace(group, members=list(self._ports), mark=mark).joined
         for port in self._ports.values():
@@ -105,23 +109,23 @@ class Groups:
             with contextlib.suppress(CloudError) if group.is_marked else contextlib.nullcontext():
                 self.neutron.retag(found, [*marks(mark.cluster), NODES_TAGGED], ())
 
-    def add_rules(self, group: Group, rules: Sequence[Rule]) -> None:
+    def add_rules(self, group: SecurityGroupState, rules: Sequence[SecurityRule]) -> None:
         for rule in rules:
             self.neutron.add_rule(group.id, rule, self.project_id)
 
-    def remove_rules(self, _group: Group, rule_ids: Sequence[str]) -> None:
+    def remove_rules(self, _group: SecurityGroupState, rule_ids: Sequence[str]) -> None:
         for rule_id in rule_ids:
             self.neutron.remove_rule(rule_id)
 
-    def join(self, group: Group, member: str) -> None:
-        port = self.neutron.fresh(self._ports[member])
+    def join(self, group: SecurityGroupState, member: str) -> None:
+        port = self.neutron.reread(self._ports[member])
         self.neutron.update_port(port, security_group_ids=sorted({*port.security_group_ids, group.id}))
 
-    def leave(self, group: Group, member: str) -> None:
-        port = self.neutron.fresh(self._ports[member])
+    def leave(self, group: SecurityGroupState, member: str) -> None:
+        port = self.neutron.reread(self._ports[member])
         self.neutron.update_port(port, security_group_ids=sorted({*port.security_group_ids} - {group.id}))
 
-    def delete(self, group: Group) -> None:
+    def delete(self, group: SecurityGroupState) -> None:
         self.neutron.delete_security_group(group.id)
 
     def obstacle(self, member: str, joins: bool) -> str:

@@ -14,11 +14,11 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule, missing_required_lib
 
-from .._authorities import accept_plain_authorities
-from .._cloud.steps import Settled
+from .._authorities import disable_strict_x509
+from .._cloud.steps import Converged
 from .._cloud_errors import ModuleError
 from .._garbage import collect_rarely
-from .._retry import Patience
+from .._retry import RetryPolicy
 from .._secrets import without_lines
 from .neutron import Neutron
 
@@ -38,7 +38,7 @@ NODE_PORT = {
 }
 """The argument spec of the suboptions that identify a node's port."""
 
-_WAY_OUT = (
+_REMEDY = (
     "Expected the name of a cloud of clouds.yaml in `cloud` or OS_CLOUD, or OS_AUTH_URL and the other variables of an "
     "openrc file."
 )
@@ -71,14 +71,14 @@ def connection(module: AnsibleModule) -> Any:
 
 def connect(module: AnsibleModule) -> Neutron:
     """Return a Neutron client for the module's options."""
-    return Neutron(connection(module), Patience(module.params["timeout"]))
+    return Neutron(connection(module), RetryPolicy(module.params["timeout"]))
 
 
-def finish(module: AnsibleModule, settled: Settled, **more: Any) -> None:
-    """Exit the module with the result of `settled` plus `more`, and show the first plan's notes as warnings."""
-    for note in settled.first.notes:
+def finish(module: AnsibleModule, converged: Converged, **more: Any) -> None:
+    """Exit the module with the result of `converged` plus `more`, and show the first plan's notes as warnings."""
+    for note in converged.first.notes:
         module.warn(note)
-    module.exit_json(**{**settled.result, **more})
+    module.exit_json(**{**converged.result, **more})
 
 
 def _region(params: Mapping[str, Any]) -> Any:
@@ -96,11 +96,11 @@ def _region(params: Mapping[str, Any]) -> Any:
         region = known.get_one(**given)
     except Exception as error:  # Each auth plugin raises its own exception types for bad options.
         reason = without_lines(f"{error}. {skipped.getvalue()}")
-        raise ModuleError(f"The cloud cannot be used: {reason}{_WAY_OUT}") from error
+        raise ModuleError(f"The cloud cannot be used: {reason}{_REMEDY}") from error
     finally:
         logging.getLogger("openstack.config").removeHandler(handler)
     if region.config.get("api_timeout") is None:
         region.config["api_timeout"] = _ANSWER_SECONDS
     if region.config.get("cacert"):
-        accept_plain_authorities()
+        disable_strict_x509()
     return region

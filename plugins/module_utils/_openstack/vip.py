@@ -11,20 +11,20 @@ from functools import partial
 from ipaddress import ip_address, ip_network
 from typing import Any, Literal
 
-from .._cloud.ownership import let_go
+from .._cloud.ownership import plan_removal
 from .._cloud.steps import Plan, Step
 from .._cloud_errors import CloudError, PlanError
 from .neutron import Neutron
-from .ownership import CLUSTER, VIP, forgetting, is_made, mark_of, marks, tagging, value, values, with_marks
+from .ownership import CLUSTER, VIP, is_made, mark_of, marks, tag_steps, unmark_steps, value, values, with_marks
 from .port import NodePort, NodePorts
-from .resources import Port, Subnet, canonical
+from .resources import NeutronPort, NeutronSubnet, canonical
 
 # Tag prefix on a port that the user brought, followed by the port's name before the inventory renamed it.
 _NAME = "cloudvip-name="
 
 
 @dataclass(frozen=True)
-class Request:
+class VipPortRequest:
     """The desired state of the port that reserves one VIP's address.
 
     :param display_name: the port's name; None keeps the current name
@@ -46,16 +46,16 @@ class Request:
 
 
 @dataclass(frozen=True)
-class Place:
+class VipLocation:
     """The subnet that contains a VIP's address, and the project of the nodes' ports in that network."""
 
-    subnet: Subnet
+    subnet: NeutronSubnet
     project_id: str
 
 
-def parse(params: Iterable[Mapping[str, Any]]) -> tuple[Request, ...]:
+def parse(params: Iterable[Mapping[str, Any]]) -> tuple[VipPortRequest, ...]:
     """Parse the module option `vips`. Raises a PlanError that lists all problems."""
-    requests: list[Request] = []
+    requests: list[VipPortRequest] = []
     problems: list[str] = []
     for index, param in enumerate(params):
         label, given = param["label"] or f"vips[{index}].address", param["address"]
@@ -66,11 +66,11 @@ def parse(params: Iterable[Mapping[str, Any]]) -> tuple[Request, ...]:
             problems.append(f"{label} = {given!r}: {error}")
             continue
         tags = tuple(param["tags"])
-        request = Request(address, param["name"], param["state"], param["display_name"], tags, nodes, label)
+        request = VipPortRequest(address, param["name"], param["state"], param["display_name"], tags, nodes, label)
         problems += [
-            f"{request}: expected once, {twin.label} has this address too"
-            for twin in requests
-            if twin.address == address
+            f"{request}: expected once, {duplicate.label} has this address too"
+            for duplicate in requests
+            if duplicate.address == address
         ]
         if not nodes and request.state == "present":
             problems.append(f"{request}: expected the ports of the nodes in `ports`")
@@ -80,7 +80,7 @@ def parse(params: Iterable[Mapping[str, Any]]) -> tuple[Request, ...]:
     return tuple(requests)
 
 
-def locate(request: Request, ports: Sequence[Port], subnets: Iterable[Subnet]) -> Place:
+def locate(request: VipPortRequest, ports: Sequence[NeutronPort], subnets: Iterable[NeutronSubnet]) -> VipLocation:
     """Return the subnet and the project in which to reserve the requested address.
 
     :param ports: the nodes' ports
@@ -90,10 +90,10 @@ def locate(request: Request, ports: Sequence[Port], subnets: Iterable[Subnet]) -
     networks = sorted({port.network_id for port in ports})
     if len(networks) > 1:
         raise ValueError(f"expected ports in one network; there are {'; '.join(map(str, ports))}")
-    there = [subnet for subnet in subnets if subnet.network_id in networks]
-    subnet = next((subnet for subnet in there if request.address in subnet), None)
+    candidates = [subnet for subnet in subnets if subnet.network_id in networks]
+    subnet = next((subnet for subnet in candidates if request.address in subnet), None)
     if subnet is None:
-        ranges = ", ".join(subnet.cidr for subnet in there) or "no subnet"
+        ranges = ", ".join(subnet.cidr for subnet in candidates) or "no subnet"
         raise ValueError(f"expected an address in the network of the nodes, {networks[0]}, which has {ranges}")
     if request.address == subnet.gateway:
         raise ValueError(f"expected an unused address; it is the gateway of the subnet {subnet.cidr}")
@@ -101,7 +101,7 @@ def locate(request: Request, ports: Sequence[Port], subnets: Iterable[Subnet]) -
     edges = {network.network_address: "network", network.broadcast_address: "broadcast"}
     if network.version == 4 and network.prefixlen < 31 and (edge := edges.get(ip_address(request.address))):
         raise ValueError(f"expected an unused address; it is the {edge} address of the subnet {subnet.cidr}")
-    return Place(subnet, ports[0].project_id)
+    return VipLocation(subnet, ports[0].project_id)
 
 
 class Reservations:
@@ -111,7 +111,12 @@ class Reservations:
     """
 
     def __init__(
-        self, neutron: Neutron, cluster: str, requests: Sequence[Request], nodes: NodePorts, visible: Iterable[Port]
+        self,
+        neutron: Neutron,
+        cluster: str,
+        requests: Sequence[VipPortRequest],
+        nodes: NodePorts,
+        visible: Iterable[NeutronPort],
     ) -> None:
         self._neutron, self._cluster, self._requests = neutron, cluster, requests
         self.own = [port for port in visible if value(port, CLUSTER) == cluster]
@@ -119,25 +124,27 @@ class Reservations:
         networks = (port.network_id for ports in (*self.carriers.values(), self.own) for port in ports)
         self.subnets = {subnet.id: subnet for subnet in neutron.subnets(networks)}
         self._problems = list(nodes.problems)
-        self._places: dict[str, Place] = {}
+        self._locations: dict[str, VipLocation] = {}
         for request in (request for request in requests if self.carriers[request.address]):
             try:
-                self._places[request.address] = locate(request, self.carriers[request.address], self.subnets.values())
+                self._locations[request.address] = locate(
+                    request, self.carriers[request.address], self.subnets.values()
+                )
             except ValueError as error:
                 self._problems += [f"{request}: {error}"] if request.state == "present" else []
         # Look among the cluster's own ports first. Any other address may be in use by somebody else's port.
         self.found = {r.address: port for r in requests if (port := self._at(r.address, self.own))}
-        lacking = [r.address for r in requests if r.state == "present" and r.address not in self.found]
-        others = neutron.ports_at({place.subnet.network_id for place in self._places.values()}, lacking)
-        self.found |= {a: port for a in lacking if a in self._places and (port := self._at(a, others))}
+        missing = [r.address for r in requests if r.state == "present" and r.address not in self.found]
+        others = neutron.ports_at({location.subnet.network_id for location in self._locations.values()}, missing)
+        self.found |= {a: port for a in missing if a in self._locations and (port := self._at(a, others))}
 
-    def _at(self, address: str, ports: Iterable[Port]) -> Port | None:
-        place = self._places.get(address)
-        here = (port for port in ports if place is None or place.subnet.network_id == port.network_id)
+    def _at(self, address: str, ports: Iterable[NeutronPort]) -> NeutronPort | None:
+        location = self._locations.get(address)
+        here = (port for port in ports if location is None or location.subnet.network_id == port.network_id)
         return next((port for port in here if address in port.addresses), None)
 
     @property
-    def unlisted(self) -> list[Port]:
+    def unlisted(self) -> list[NeutronPort]:
         """The ports with the cluster's tag that match no request."""
         return [port for port in self.own if port not in self.found.values()]
 
@@ -147,13 +154,13 @@ class Reservations:
         The plan's result has their future state by address, as `result` formats it.
         """
         plan, new = Plan(problems=list(self._problems)), []
-        for request in (r for r in self._requests if r.state == "present" and r.address in self._places):
-            place, port = self._places[request.address], self.found.get(request.address)
+        for request in (r for r in self._requests if r.state == "present" and r.address in self._locations):
+            location, port = self._locations[request.address], self.found.get(request.address)
             if port is None:
-                port = self._new(request, place)
+                port = self._new(request, location)
                 plan.result[request.address] = result(port, request.address, self.subnets)
-                new += [] if place.subnet.automatic else [(request, place.subnet, port)]
-            elif problem := _problem(port, place, self._cluster):
+                new += [] if location.subnet.automatic else [(request, location.subnet, port)]
+            elif problem := _problem(port, location, self._cluster):
                 plan.problems.append(f"{request}: {problem}")
             else:
                 plan.result[request.address] = result(self._keep(plan, request, port), request.address, self.subnets)
@@ -170,31 +177,31 @@ class Reservations:
                 )
         return plan
 
-    def let_go(self, plan: Plan, port: Port, user: str = "") -> bool:
+    def plan_removal(self, plan: Plan, port: NeutronPort, user: str = "") -> bool:
         """Plan to delete an unwanted port, or to restore it if the user brought it. Return whether it is deleted.
 
         :param user: who else uses the address, other than a device on the port. The port then keeps its ownership tags
         """
         subject = f"the port of {main_address(port, self.subnets) or port.id}"
-        return let_go(
+        return plan_removal(
             plan,
             self._cluster,
             f"{subject} ({port.id})",
             mark_of(port),
             delete=[Step(subject, port.id, None, partial(self._neutron.delete_port, port))],
-            give_back=[step for name in values(port.tags, _NAME) for step in self._naming(subject, port, name)],
-            user=device(port) or user,
-            forget=[] if user and not device(port) else forgetting(self._neutron, subject, port),
+            restore=[step for name in values(port.tags, _NAME) for step in self._naming(subject, port, name)],
+            used_by=device(port) or user,
+            unmark=[] if user and not device(port) else unmark_steps(self._neutron, subject, port),
         )
 
-    def _new(self, request: Request, place: Place) -> Port:
+    def _new(self, request: VipPortRequest, location: VipLocation) -> NeutronPort:
         """Return the record of the port to create. Its description holds the ownership marks until it is tagged."""
-        own, subnet = marks(self._cluster, request.name), place.subnet
+        own, subnet = marks(self._cluster, request.name), location.subnet
         name, addresses = request.display_name or f"{self._cluster}-{request.name}", {request.address: subnet.id}
-        port = Port("", name, subnet.network_id, place.project_id, "", addresses, description=" ".join(own))
+        port = NeutronPort("", name, subnet.network_id, location.project_id, "", addresses, description=" ".join(own))
         return replace(port, tags=tuple({*own, *request.tags}))
 
-    def _refusal(self, subnet: Subnet) -> str:
+    def _refusal(self, subnet: NeutronSubnet) -> str:
         """Return Neutron's error message if its policy forbids creating a port with a fixed IP; otherwise ""."""
         try:
             self._neutron.check_creation(subnet)
@@ -204,7 +211,7 @@ class Reservations:
             return error.message
         return ""
 
-    def _create(self, request: Request, subnet: Subnet, port: Port) -> None:
+    def _create(self, request: VipPortRequest, subnet: NeutronSubnet, port: NeutronPort) -> None:
         """Create a port. The next plan tags it, or tags the port that a concurrent request has created instead."""
         owner = self._neutron.owner_attributes(port.project_id)
         try:
@@ -213,37 +220,39 @@ class Reservations:
             error.subject = str(request)
             if error.kind == "changed" and not self._neutron.ports_at([subnet.network_id], [request.address]):
                 error.kind = "refused"
-                error.way_out = "Another project's port, which is not visible here, has the address."
+                error.remedy = "Another project's port, which is not visible here, has the address."
             raise
 
-    def _keep(self, plan: Plan, request: Request, port: Port) -> Port:
+    def _keep(self, plan: Plan, request: VipPortRequest, port: NeutronPort) -> NeutronPort:
         """Plan to update an existing port's name and tags, and return the port's future state."""
         # If the port still has its default name CLUSTER-VIP, rename it when the VIP is renamed.
         follows = is_made(port) and port.name == f"{self._cluster}-{value(port, VIP)}"
         name = request.display_name or (f"{self._cluster}-{request.name}" if follows else port.name)
-        is_noted = name == port.name or is_made(port) or values(port.tags, _NAME)
-        old_name = [] if is_noted else [_NAME + port.name]
+        is_recorded = name == port.name or is_made(port) or values(port.tags, _NAME)
+        old_name = [] if is_recorded else [_NAME + port.name]
         tags = with_marks(port, *marks(self._cluster, request.name), *request.tags, *old_name)
         subject = f"the port of {request.address}"
         if not mark_of(port):
             plan.brought.append(f"{subject} ({port.id})")
-        plan.steps += [*tagging(self._neutron, subject, port, tags), *self._naming(subject, port, name)]
+        plan.steps += [*tag_steps(self._neutron, subject, port, tags), *self._naming(subject, port, name)]
         return replace(port, name=name, tags=tuple(tags))
 
-    def _naming(self, subject: str, port: Port, name: str) -> list[Step]:
-        def take() -> None:
-            self._neutron.update_port(self._neutron.fresh(port), name=name)
+    def _naming(self, subject: str, port: NeutronPort, name: str) -> list[Step]:
+        def apply() -> None:
+            self._neutron.update_port(self._neutron.reread(port), name=name)
 
-        return [] if name == port.name else [Step(f"the name of {subject}", port.name, name, take, serves=False)]
+        return (
+            [] if name == port.name else [Step(f"the name of {subject}", port.name, name, apply, affects_service=False)]
+        )
 
 
-def main_address(port: Port, subnets: Mapping[str, Subnet]) -> str:
+def main_address(port: NeutronPort, subnets: Mapping[str, NeutronSubnet]) -> str:
     """Return a port's explicitly chosen address, as opposed to any that Neutron adds for SLAAC subnets."""
     chosen = [a for a, subnet_id in port.addresses.items() if subnet_id in subnets and not subnets[subnet_id].automatic]
     return next(iter([*chosen, *port.addresses]), "")
 
 
-def result(port: Port, address: str, subnets: Mapping[str, Subnet]) -> dict[str, Any]:
+def result(port: NeutronPort, address: str, subnets: Mapping[str, NeutronSubnet]) -> dict[str, Any]:
     """Return a VIP's port in the format of the modules' results."""
     subnet = subnets.get(port.addresses.get(address, ""))
     return {
@@ -258,12 +267,12 @@ def result(port: Port, address: str, subnets: Mapping[str, Subnet]) -> dict[str,
     }
 
 
-def device(port: Port) -> str:
+def device(port: NeutronPort) -> str:
     """Return the owner and ID of the device that a port is attached to, or "" if the port is unattached."""
     return " ".join(filter(None, (port.device_owner, port.device_id)))
 
 
-def _problem(port: Port, place: Place, cluster: str) -> str | None:
+def _problem(port: NeutronPort, location: VipLocation, cluster: str) -> str | None:
     if device(port):
         return f"expected an address that nothing uses; {device(port)} has it on {port}"
     owner = value(port, CLUSTER)
@@ -274,6 +283,6 @@ def _problem(port: Port, place: Place, cluster: str) -> str | None:
             f"cloudvip_cluster: {owner} into the group_vars of the new group. If the other cluster has given the "
             f"address up, delete the port: openstack port delete {port.id}"
         )
-    if port.project_id != place.project_id:
+    if port.project_id != location.project_id:
         return f"expected an address that nothing uses; the project {port.project_id} has reserved it with {port}"
     return None

@@ -37,7 +37,7 @@ class CannotPingError(Exception):
     """The ping command is missing, or does not work for this user."""
 
 
-class Program(NamedTuple):
+class PingCommand(NamedTuple):
     """A working ping command, the shortest interval that it accepts, and whether it supports payload patterns (-p)."""
 
     path: str
@@ -65,7 +65,7 @@ def source_for(address: str) -> str:
         return str(channel.getsockname()[0])
 
 
-def _command(program: Program, token: bytes, index: int) -> List[str]:
+def _command(program: PingCommand, token: bytes, index: int) -> List[str]:
     size, pattern = signature(token, index)
     filling = ["-p", pattern.hex()] if program.has_patterns else []
     return [program.path, "-n", "-i", f"{program.interval:g}", "-s", str(size), *filling]
@@ -75,7 +75,7 @@ def _environment() -> Dict[str, str]:
     return {**os.environ, "LC_ALL": "C"}
 
 
-def find(family: socket.AddressFamily) -> Program:
+def find(family: socket.AddressFamily) -> PingCommand:
     """Return a ping command with working options for an address family, tested on loopback. Raises CannotPingError."""
     search = os.pathsep.join([*os.get_exec_path(), "/sbin", "/usr/sbin"])
     # On systems that have ping6, ping may support only IPv4.
@@ -84,14 +84,14 @@ def find(family: socket.AddressFamily) -> Program:
     if path is None:
         raise CannotPingError("the program ping is not installed")
     for interval, has_patterns in itertools.product(_INTERVALS, (True, False)):
-        program = Program(path, interval, has_patterns)
-        complaint = _try(program, _LOOPBACK[family])
-        if complaint is None:
+        program = PingCommand(path, interval, has_patterns)
+        error = _try(program, _LOOPBACK[family])
+        if error is None:
             return program
-    raise CannotPingError(f"{path} fails: {complaint}")
+    raise CannotPingError(f"{path} fails: {error}")
 
 
-def _try(program: Program, address: str) -> Optional[str]:
+def _try(program: PingCommand, address: str) -> Optional[str]:
     """Send one test ping. Return the command's error message, or None if it sent the ping, even without a reply."""
     command = [*_command(program, b"", 0), "-c", "1", address]
     try:
@@ -120,7 +120,7 @@ class ProgramSeries(Series):
     are assumed to be evenly spaced in between.
     """
 
-    def __init__(self, program: Program, address: str, token: bytes, index: int) -> None:
+    def __init__(self, program: PingCommand, address: str, token: bytes, index: int) -> None:
         super().__init__(program.interval)
         self._command = _command(program, token, index)
         self._address, self._source = address, source_for(address)
@@ -132,7 +132,7 @@ class ProgramSeries(Series):
         self._began: Optional[float] = None
         self._next_check = 0.0
 
-    def greet(self) -> None:
+    def send_unmeasured(self) -> None:
         """Send one unmeasured ping, which lets the holder confirm that the pings reach it."""
         self.close()
         if self._has_its_route():

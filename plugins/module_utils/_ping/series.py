@@ -30,7 +30,7 @@ class Series:
         # The key is the ping's index in `sent`.
         self.answered: Dict[int, float] = {}
 
-    def greet(self) -> None:
+    def send_unmeasured(self) -> None:
         """Send one unmeasured ping, which lets the holder confirm that the pings reach it."""
         raise NotImplementedError
 
@@ -62,13 +62,13 @@ class Series:
         first = itertools.islice(self.answered.items(), _SAMPLES)
         return statistics.median([at - self.sent[number] for number, at in first] or [0.0])
 
-    def allowance(self) -> float:
+    def reply_timeout(self) -> float:
         """Return the seconds after which a missing reply is no longer expected."""
         return JITTER + 2 * self.round_trip()
 
-    def is_well(self, now: float) -> bool:
+    def is_answering(self, now: float) -> bool:
         """Return whether all pings of the last second were answered, except those that may still be in flight."""
-        end = now - self.allowance()
+        end = now - self.reply_timeout()
         start = end - max(1.0, 2 * self.interval)
         recent = range(bisect.bisect_left(self.sent, start), bisect.bisect_right(self.sent, end))
         if not recent or self.sent[0] > start or self.sent[-1] < end - 2 * self.interval:

@@ -17,14 +17,14 @@ REPLY = {socket.AF_INET: 0, socket.AF_INET6: 129}
 HEADER = struct.Struct("!BBHHH")
 _NUMBERS = struct.Struct("!HI")
 # The sequence number of unmeasured pings. It is reserved, because their replies may arrive during the measurement.
-_GREETING = 0xFFFFFFFF
+_UNMEASURED = 0xFFFFFFFF
 
 
 def message(kind: int, token: bytes, index: int, number: int) -> bytes:
     """Return an ICMP message with its checksum, which only some kinds of socket fill in."""
     body = token + _NUMBERS.pack(index, number)
-    whole = HEADER.pack(kind, 0, 0, 0, number & 0xFFFF) + body + bytes(len(body) % 2)
-    total = sum(struct.unpack(f"!{len(whole) // 2}H", whole))
+    packet = HEADER.pack(kind, 0, 0, 0, number & 0xFFFF) + body + bytes(len(body) % 2)
+    total = sum(struct.unpack(f"!{len(packet) // 2}H", packet))
     total = (total >> 16) + (total & 0xFFFF)
     return HEADER.pack(kind, 0, ~(total + (total >> 16)) & 0xFFFF, 0, number & 0xFFFF) + body
 
@@ -51,7 +51,7 @@ def received(channel: socket.socket) -> Iterator[bytes]:
             yield channel.recv(2048)
 
 
-def open_channel(family: socket.AddressFamily) -> Optional[socket.socket]:
+def open_socket(family: socket.AddressFamily) -> Optional[socket.socket]:
     """Open an unprivileged ICMP socket, or else a raw one. Return None if this user may open neither."""
     protocol = socket.IPPROTO_ICMP if family == socket.AF_INET else socket.IPPROTO_ICMPV6
     for kind in (socket.SOCK_DGRAM, socket.SOCK_RAW):
@@ -61,7 +61,7 @@ def open_channel(family: socket.AddressFamily) -> Optional[socket.socket]:
 
 
 class SocketSeries(Series):
-    """Pings one address through a socket from `open_channel`. Raises OSError if there is no route to the address."""
+    """Pings one address through a socket from `open_socket`. Raises OSError if there is no route to the address."""
 
     def __init__(self, channel: socket.socket, address: str, token: bytes, index: int) -> None:
         super().__init__(INTERVAL)
@@ -70,8 +70,8 @@ class SocketSeries(Series):
         # Connecting pins the source address. If it disappears, as when a VPN drops, pings do not take another route.
         channel.connect((address, 0))
 
-    def greet(self) -> None:
-        self._send(_GREETING)
+    def send_unmeasured(self) -> None:
+        self._send(_UNMEASURED)
 
     def send(self) -> None:
         self.sent.append(time.monotonic())

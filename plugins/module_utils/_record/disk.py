@@ -27,7 +27,7 @@ def run(*argv: str) -> "subprocess.CompletedProcess[str]":
         return subprocess.CompletedProcess(argv, 127, "not found")
 
 
-def must(*argv: str) -> str:
+def check_output(*argv: str) -> str:
     """Run a program and return its output. Raises OSError if it fails."""
     done = run(*argv)
     if done.returncode:
@@ -56,7 +56,7 @@ def tree_digest(path: Path) -> str:
 def write(path: Path, data: bytes, mode: int) -> None:
     """Replace a file atomically. The temporary file is never more readable than `mode` allows."""
     path.parent.mkdir(parents=True, exist_ok=True)
-    temporary = _beside(path)
+    temporary = _temporary_path(path)
     with open(os.open(temporary, os.O_WRONLY | os.O_CREAT | os.O_EXCL, mode), "wb") as file:
         try:
             file.write(data)
@@ -73,9 +73,9 @@ def write(path: Path, data: bytes, mode: int) -> None:
 def copy(source: Path, target: Path) -> None:
     """Replace `target` by a copy with the same owner, mode, times and SELinux context."""
     target.parent.mkdir(parents=True, exist_ok=True)
-    temporary = _beside(target)
-    must("cp", "--archive", str(source), str(temporary))
-    must("sync", "--file-system", str(target.parent))
+    temporary = _temporary_path(target)
+    check_output("cp", "--archive", str(source), str(temporary))
+    check_output("sync", "--file-system", str(target.parent))
     if temporary.is_dir() and not temporary.is_symlink():
         delete(target)
     temporary.replace(target)
@@ -90,7 +90,7 @@ def delete(path: Path) -> None:
             path.unlink()
 
 
-def _beside(path: Path) -> Path:
+def _temporary_path(path: Path) -> Path:
     temporary = path.with_name(f".{path.name}.new")
     # Never reuse a temporary file from a crashed run: another process may still have it open.
     delete(temporary)

@@ -19,7 +19,7 @@ def _is_packaged(path: Path) -> bool:
     return any(disk.run(*question, str(path)).returncode == 0 for question in questions)
 
 
-def _in_words(state: Dict[str, Any]) -> str:
+def _describe(state: Dict[str, Any]) -> str:
     return f"{'running' if state['active'] else 'stopped'} and {'enabled' if state['enabled'] else 'not enabled'}"
 
 
@@ -27,16 +27,16 @@ class Removal:
     """The removal of a role from a node. Every method may raise OSError."""
 
     def __init__(self, record: Record, role: str) -> None:
-        """Prepare the removal. `done` collects the steps taken, and `left` the changes that remain."""
+        """Prepare the removal. `done` collects the steps taken, and `leftovers` the changes that remain."""
         self.done: List[str] = []
-        self.left: List[str] = []
+        self.leftovers: List[str] = []
         self._record = record
         self._role = role
-        self._acts = not record.check_mode
+        self._applies = not record.check_mode
         self._gone: Set[Path] = set()
         # If the user has replaced the engine's configuration, the engine is now theirs: keep its units and its state.
         paths = [disk.local(path) for engine, path in marks.CONFIGURATIONS.items() if engine == role]
-        self._is_theirs = any(path.exists() and not record.owns(path) for path in paths)
+        self._engine_is_foreign = any(path.exists() and not record.owns(path) for path in paths)
 
     def stop_own_units(self) -> None:
         """Stop and disable the systemd units whose unit files this role has written."""
@@ -54,30 +54,30 @@ class Removal:
         """Undo all recorded changes of the role. An interrupted removal can be run again."""
         self._record.save()
         units = self._of("units")
-        borrowed = {
+        foreign_units = {
             unit: entry
             for unit, entry in units.items()
-            if "file" not in entry and not entry.get("lasting") and not self._is_theirs
+            if "file" not in entry and not entry.get("lasting") and not self._engine_is_foreign
         }
         files = {Path(name): entry for name, entry in self._of("files").items()}
         # Decide ownership before deleting anything: the CIB may be the only proof that corosync.conf is cloudvip's.
         ours = [path for path in files if os.path.lexists(path) and self._record.owns(path)]
         self.stop_own_units()
-        self._stop(list(borrowed))
+        self._stop(list(foreign_units))
         for path, entry in files.items():
             self._file(path, entry, path in ours)
         self._state()
         self._users()
         for name in sorted(self._of("directories"), reverse=True):
             self._directory(Path(name))
-        if self._acts and not all(entry.get("lasting") for entry in units.values()):
-            disk.must("systemctl", "daemon-reload")
-            for unit in (unit for unit, entry in units.items() if "file" in entry or unit in borrowed):
+        if self._applies and not all(entry.get("lasting") for entry in units.values()):
+            disk.check_output("systemctl", "daemon-reload")
+            for unit in (unit for unit, entry in units.items() if "file" in entry or unit in foreign_units):
                 # Ignore errors: reset-failed fails for a unit that systemd has already unloaded.
                 disk.run("systemctl", "reset-failed", unit)
         for unit, entry in units.items():
             if "file" not in entry:
-                self._unit(unit, entry, unit in borrowed)
+                self._unit(unit, entry, unit in foreign_units)
         self._report()
         for kind in KINDS:
             for name in self._of(kind):
@@ -90,16 +90,16 @@ class Removal:
     def _stop(self, units: Sequence[str]) -> None:
         running = [unit for unit in units if any(unit_state(unit).values())]
         self.done += [f"stop and disable {unit}" for unit in running]
-        if running and self._acts:
+        if running and self._applies:
             # Stop all units in one call, so that systemd orders them by their dependencies.
-            disk.must("systemctl", "stop", *running)
-            disk.must("systemctl", "disable", *running)
+            disk.check_output("systemctl", "stop", *running)
+            disk.check_output("systemctl", "disable", *running)
 
     def _delete(self, path: Path) -> None:
         if os.path.lexists(path):
             self.done.append(f"delete {path}")
             self._gone.add(path)
-            if self._acts:
+            if self._applies:
                 disk.delete(path)
 
     def _file(self, path: Path, entry: Dict[str, Any], is_ours: bool) -> None:
@@ -107,32 +107,32 @@ class Removal:
         if is_ours or (original and not os.path.lexists(path)):
             self.done.append(f"{'put back' if original else 'delete'} {path}")
             self._gone.add(path)
-            self._record.give_back(path)
+            self._record.restore(path)
         elif not os.path.lexists(path):
             return
         elif original and disk.content(original) == disk.content(path):
-            if self._acts:
+            if self._applies:
                 disk.delete(original)
-        elif entry.get("aside") and not self._is_theirs and not os.path.lexists(f"{path}.old"):
+        elif entry.get("aside") and not self._engine_is_foreign and not os.path.lexists(f"{path}.old"):
             self.done.append(f"rename {path} to {path}.old")
-            self.left.append(f"{path}.old: the cluster's key. Nothing shows who made it, so it is only renamed")
-            if self._acts:
+            self.leftovers.append(f"{path}.old: the cluster's key. Nothing shows who made it, so it is only renamed")
+            if self._applies:
                 path.rename(f"{path}.old")
         else:
             self._gone.add(path)
             saved = f". What was there before cloudvip is in {original}" if original else ""
-            self.left.append(f"{path}: it is not as cloudvip wrote it{saved}")
+            self.leftovers.append(f"{path}: it is not as cloudvip wrote it{saved}")
 
     def _state(self) -> None:
         for name in self._of("trees"):
             self._delete(Path(name))
         for name, entry in self._of("contents").items():
             original = entry.get("original", "")
-            if self._is_theirs:
-                self.left += [f"{original}: what was in {name} before cloudvip"] if original else []
+            if self._engine_is_foreign:
+                self.leftovers += [f"{original}: what was in {name} before cloudvip"] if original else []
             elif os.path.exists(original):
                 self.done.append(f"put back {name}")
-                if self._acts:
+                if self._applies:
                     disk.copy(Path(original), Path(name))
                     disk.delete(Path(original))
             elif not original:
@@ -140,15 +140,15 @@ class Removal:
                     self._delete(path)
         for name in self._of("blocks"):
             self.done.append(f"delete the cluster's names from {name}")
-            if self._acts:
+            if self._applies:
                 # Write in place, because /etc/hosts is a bind mount in a container.
                 Path(name).write_bytes(marks.HOSTS_BLOCK.sub(b"", disk.content(Path(name))))
 
     def _users(self) -> None:
         for name in filter(has_user, self._of("users")):
-            refusal = disk.run("userdel", name) if self._acts else None
+            refusal = disk.run("userdel", name) if self._applies else None
             if refusal and refusal.returncode:
-                self.left.append(f"the user {name}: {refusal.stdout.strip()}")
+                self.leftovers.append(f"the user {name}: {refusal.stdout.strip()}")
             else:
                 self.done.append(f"delete the user {name}")
 
@@ -163,20 +163,20 @@ class Removal:
         others = sorted(p.name for p in path.iterdir() if p not in self._gone and str(p) not in recorded)
         if others:
             names = ", ".join(others[:_NAMED]) + (" and more" if others[_NAMED:] else "")
-            self.left.append(f"{path}: the directory has files that cloudvip did not write: {names}")
+            self.leftovers.append(f"{path}: the directory has files that cloudvip did not write: {names}")
 
     def _unit(self, unit: str, before: Dict[str, Any], put_back: bool) -> None:
         if put_back:
             for action in (action for action, key in (("enable", "enabled"), ("start", "active")) if before[key]):
                 self.done.append(f"{action} {unit}")
-                if self._acts:
+                if self._applies:
                     # Ignore errors here: the comparison below reports a unit that is in the wrong state.
                     disk.run("systemctl", action, unit)
-            if not self._acts:
+            if not self._applies:
                 return
-        now = _in_words(unit_state(unit))
-        if now != _in_words(before):
-            self.left.append(f"{unit} is {now}. Before cloudvip, it was {_in_words(before)}")
+        now = _describe(unit_state(unit))
+        if now != _describe(before):
+            self.leftovers.append(f"{unit} is {now}. Before cloudvip, it was {_describe(before)}")
 
     def _report(self) -> None:
         # Only report changed sysctl settings: other software may now depend on them, as Docker does on forwarding.
@@ -186,7 +186,7 @@ class Removal:
             if setting(key) not in ("", entry.get("before"))
         ]
         if changed:
-            self.left.append(f"kernel settings until the next boot: {', '.join(changed)}")
+            self.leftovers.append(f"kernel settings until the next boot: {', '.join(changed)}")
         for name, entry in self._of("watched").items():
             if disk.tree_digest(Path(name)) != entry["digest"]:
-                self.left.append(f"{name}: {entry['what']}")
+                self.leftovers.append(f"{name}: {entry['what']}")

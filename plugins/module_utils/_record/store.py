@@ -24,7 +24,7 @@ KINDS = ("files", "directories", "trees", "contents", "blocks", "units", "users"
 
 def unit_state(unit: str) -> Dict[str, bool]:
     """Return whether a unit is enabled, and whether it is active."""
-    shown = disk.must("systemctl", "show", "--property=ActiveState,UnitFileState", unit).splitlines()
+    shown = disk.check_output("systemctl", "show", "--property=ActiveState,UnitFileState", unit).splitlines()
     active = {"ActiveState=active", "ActiveState=activating", "ActiveState=reloading"}
     return {"enabled": "UnitFileState=enabled" in shown, "active": not active.isdisjoint(shown)}
 
@@ -67,7 +67,7 @@ class Record:
         self.entries: Dict[str, Dict[str, Dict[str, Any]]] = {kind: found.get(kind, {}) for kind in KINDS}
         for kind, name, entry in list(marks.entries(self.entries["files"])):
             if name not in self.entries[kind] and "original" in entry:
-                entry["original"] = self._keep(Path(entry["original"]), name)
+                entry["original"] = self._back_up(Path(entry["original"]), name)
             self.entries[kind].setdefault(name, entry)
         for name, entry in self.entries["files"].items():
             self._own_unit(entry["role"], Path(name))
@@ -99,7 +99,7 @@ class Record:
         digests, marked = entry.get("digests", []), marks.has_mark(path)
         return disk.digest(disk.content(path)) in digests or (not digests if marked is None else marked)
 
-    def note_file(self, role: str, path: Path, data: Optional[bytes] = None) -> None:
+    def add_file(self, role: str, path: Path, data: Optional[bytes] = None) -> None:
         """Record a file before it is written, and back up the existing file.
 
         :param data: the new content, if the caller knows it
@@ -108,52 +108,52 @@ class Record:
             return
         is_new = str(path) not in self.entries["files"]
         # The user may have replaced cloudvip's file with their own configuration, which then needs a backup too.
-        is_theirs = is_new or (data is None and not self.owns(path))
+        is_foreign = is_new or (data is None and not self.owns(path))
         entry = self.entries["files"].setdefault(str(path), {"role": role})
-        if is_theirs and os.path.lexists(path) and disk.content(path) != data and "aside" not in entry:
-            entry["original"] = self._keep(path, str(path))
+        if is_foreign and os.path.lexists(path) and disk.content(path) != data and "aside" not in entry:
+            entry["original"] = self._back_up(path, str(path))
         if data is not None:
-            self.note_text(path, data)
-        self._note_parents(role, path)
+            self.add_checksum(path, data)
+        self._add_parents(role, path)
         self._own_unit(role, path)
 
-    def note_text(self, path: Path, data: bytes) -> None:
+    def add_checksum(self, path: Path, data: bytes) -> None:
         """Record the checksum of a file's new content. Keep the previous checksum too, in case the write fails."""
         entry, new = self.entries["files"][str(path)], disk.digest(data)
         entry["digests"] = [*(old for old in entry.get("digests", []) if old != new), new][-2:]
 
-    def note_tree(self, role: str, path: Path) -> None:
+    def add_tree(self, role: str, path: Path) -> None:
         """Record a directory that a teardown deletes with all its contents."""
         self.entries["trees"].setdefault(str(path), {"role": role})
-        self._note_parents(role, path)
+        self._add_parents(role, path)
 
-    def note_contents(self, role: str, path: Path) -> None:
+    def add_contents(self, role: str, path: Path) -> None:
         """Record a package's directory in which a daemon will store the cluster's state, and back up its contents."""
         if str(path) not in self.entries["contents"]:
-            original = {"original": self._keep(path, str(path))} if any(path.glob("*")) else {}
+            original = {"original": self._back_up(path, str(path))} if any(path.glob("*")) else {}
             self.entries["contents"][str(path)] = {"role": role, **original}
 
-    def note_unit(self, role: str, unit: str, lasting: bool) -> None:
-        """Record the state of a third-party unit. A teardown restores that state, or only reports it if `lasting`."""
+    def add_unit(self, role: str, unit: str, report_only: bool) -> None:
+        """Record the state of a third-party unit. A teardown restores it, or only reports it if `report_only`."""
         if unit not in self.entries["units"]:
-            self.entries["units"][unit] = {"role": role, "lasting": lasting, **unit_state(unit)}
+            self.entries["units"][unit] = {"role": role, "lasting": report_only, **unit_state(unit)}
 
-    def note_user(self, role: str, name: str) -> None:
+    def add_user(self, role: str, name: str) -> None:
         """Record a user that the role is about to create. An existing user is not recorded."""
         if not has_user(name):
             self.entries["users"][name] = {"role": role}
 
-    def note_setting(self, role: str, key: str) -> None:
+    def add_setting(self, role: str, key: str) -> None:
         """Record the value of a sysctl setting before the role first changes it."""
         if key not in self.entries["settings"]:
             self.entries["settings"][key] = {"role": role, "before": setting(key)}
 
-    def note_watched(self, role: str, path: Path, what: str) -> None:
+    def add_watched(self, role: str, path: Path, description: str) -> None:
         """Record the checksum of a path that another program changes for the role, so that a teardown can report it."""
         if str(path) not in self.entries["watched"]:
-            self.entries["watched"][str(path)] = {"role": role, "what": what, "digest": disk.tree_digest(path)}
+            self.entries["watched"][str(path)] = {"role": role, "what": description, "digest": disk.tree_digest(path)}
 
-    def give_back(self, path: Path) -> None:
+    def restore(self, path: Path) -> None:
         """Delete a recorded file, or restore the original that it replaced, and drop its entry."""
         original = self.entries["files"].pop(str(path), {}).get("original")
         if self.check_mode:
@@ -169,7 +169,7 @@ class Record:
         if path.parent == disk.local("/etc/systemd/system") and not path.stem.endswith("@"):
             self.entries["units"].setdefault(path.name, {"role": role, "file": str(path)})
 
-    def _note_parents(self, role: str, path: Path) -> None:
+    def _add_parents(self, role: str, path: Path) -> None:
         for parent in path.parents:
             if not parent.exists():
                 self.entries["directories"].setdefault(str(parent), {"role": role})
@@ -177,7 +177,7 @@ class Record:
     def _make_directory(self) -> None:
         self.directory.mkdir(mode=0o700, parents=True, exist_ok=True)
 
-    def _keep(self, source: Path, name: str) -> str:
+    def _back_up(self, source: Path, name: str) -> str:
         original = self.directory / "originals" / name.lstrip("/")
         if not self.check_mode:
             self._make_directory()

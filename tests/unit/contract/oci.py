@@ -284,7 +284,7 @@ class Oci(Tenancy):
 def tenancy(request):
     monkeypatch = request.getfixturevalue("monkeypatch")
     # The emulator finishes its work after a number of reads, so a pause between them would only waste time.
-    monkeypatch.setattr(session, "Patience", instant_patience)
+    monkeypatch.setattr(session, "RetryPolicy", instant_patience)
     monkeypatch.setattr("oci._vendor.requests.sessions.get_environ_proxies", lambda *_args, **_options: {})
     with running(SHAPE, request.getfixturevalue("keys")) as lab:
         yield Oci(lab)

@@ -53,7 +53,7 @@ class Parsed(Subject):
             patch.setattr(Response, "of", lambda call, body, ids: wrap(call, tap.edit(call, body), ids))
             for name in ("get", "__contains__"):
                 patch.setattr(Response, name, recording(getattr(dict, name)))
-            patch.setattr(self.session, "Patience", instant_patience)
+            patch.setattr(self.session, "RetryPolicy", instant_patience)
             try:
                 yield
             finally:

@@ -15,7 +15,7 @@ from collections import Counter
 from collections.abc import Mapping
 from typing import NamedTuple
 
-from ansible_collections.cloudvip.ha.plugins.module_utils._retry import Patience
+from ansible_collections.cloudvip.ha.plugins.module_utils._retry import RetryPolicy
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.problems import RefusalError
 
 STAGES = ("first run", "idle run", "teardown")
@@ -89,7 +89,7 @@ def _omit(body, path, form):
 def instant_patience(timeout):
     """Return a Patience whose pauses take no time, so that a case that waits in vain ends at once."""
     slept = []
-    return Patience(timeout, lambda: sum(slept), slept.append, lambda: 0)
+    return RetryPolicy(timeout, lambda: sum(slept), slept.append, lambda: 0)
 
 
 class Subject(abc.ABC):

@@ -40,7 +40,7 @@ class Account(Parsed):
         return lambda: self.cloud.account.ec2.reset(History(copy.deepcopy(saved)))
 
     def intercept(self):
-        fetch = session.Aws.fetch
+        fetch = session.AwsSession.fetch
 
         def cached(aws, action, parameters):
             def send():
@@ -55,7 +55,7 @@ class Account(Parsed):
                 raise replace(response)
             return copy.deepcopy(response)
 
-        self.monkeypatch.setattr(session.Aws, "fetch", cached)
+        self.monkeypatch.setattr(session.AwsSession, "fetch", cached)
 
 
 @pytest.fixture

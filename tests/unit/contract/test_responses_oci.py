@@ -88,7 +88,7 @@ class Oracle(Subject):
 
         with pytest.MonkeyPatch.context() as patch:
             patch.setattr(BaseClient, "request", through_tap)
-            patch.setattr(session, "Patience", instant_patience)
+            patch.setattr(session, "RetryPolicy", instant_patience)
             yield
 
     def remember(self):

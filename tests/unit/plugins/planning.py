@@ -25,8 +25,8 @@ def planned(planner, *arguments, **answers):
     plan, calls = planner(api, *arguments), []
     if plan.problems:
         raise PlanError(plan.problems)
-    for step in plan.of(PHASES):
-        if step.take:
-            step.take()
-        calls.append(step.take and api.mock_calls[-1])
+    for step in plan.steps_of(PHASES):
+        if step.apply:
+            step.apply()
+        calls.append(step.apply and api.mock_calls[-1])
     return Planned(plan, calls)

@@ -9,7 +9,7 @@ from typing import Any
 
 import oci
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.cloudvip.ha.plugins.module_utils._oci.session import Cloud
+from ansible_collections.cloudvip.ha.plugins.module_utils._oci.session import OciSession
 
 from lab.cloud.names import TENANCY_ID
 from lab.cloud.state import RouteRule
@@ -33,13 +33,13 @@ class World:
             "identity_endpoint": None,
             "ca_bundle": None,
         }
-        self.cloud: Cloud = self.session()
+        self.cloud: OciSession = self.session()
 
-    def session(self, **params: Any) -> Cloud:
+    def session(self, **params: Any) -> OciSession:
         """Another session with other options."""
-        return Cloud(oci, {**self.params, **params}, instant_patience(120))
+        return OciSession(oci, {**self.params, **params}, instant_patience(120))
 
-    def connect(self, _module: AnsibleModule) -> Cloud:
+    def connect(self, _module: AnsibleModule) -> OciSession:
         """What a module's main() may be given to reach the cloud."""
         return self.cloud
 

@@ -8,35 +8,36 @@ from __future__ import annotations
 import re
 from collections.abc import Collection
 
-from ..._cloud.cluster import Cluster
+from ..._cloud.cluster import ClusterSpec
 from ..._cloud.steps import Plan
 from ..dynamic_group import instances_of
-from ..session import Cloud
+from ..session import OciSession
 from . import addresses, iam, interfaces, public_ips, routes
-from .survey import Survey
+from .snapshot import TenancySnapshot
 
 _GONE = ("TERMINATING", "TERMINATED")
 
 
-class Tenancy:
+class OciProvider:
     """The implementation of `Provider` for Oracle Cloud."""
 
-    def __init__(self, cloud: Cloud, cluster: Cluster) -> None:
-        self.patience = cloud.patience
-        self._seen = Survey(cloud, cluster)
+    def __init__(self, cloud: OciSession, cluster: ClusterSpec) -> None:
+        self.retry = cloud.retry
+        self._snapshot = TenancySnapshot(cloud, cluster)
 
     @property
-    def doubts(self) -> list[str]:
+    def unreadable_warnings(self) -> list[str]:
         """A warning that lists the instances that the controller could not read.
 
         Refusals include it, because the missing read permission may be their only cause.
         """
-        if not self._seen.unread:
+        if not self._snapshot.unread:
             return []
         return [
-            f"The controller cannot read {', '.join(sorted(self._seen.unread))}. Such an instance counts as existing, "
-            "addresses on its VNICs count as somebody else's, and a source/destination check that the cluster has "
-            "switched off there stays off. A policy grants INSTANCE_READ and INSTANCE_INSPECT with `read instances`."
+            f"The controller cannot read {', '.join(sorted(self._snapshot.unread))}. Such an instance counts as "
+            "existing, addresses on its VNICs count as somebody else's, and a source/destination check that the "
+            "cluster has switched off there stays off. A policy grants INSTANCE_READ and INSTANCE_INSPECT with "
+            "`read instances`."
         ]
 
     def members(self) -> Collection[str]:
@@ -45,20 +46,22 @@ class Tenancy:
         Another cluster with the same name may have named its dynamic group differently, so the policies are searched
         too.
         """
-        seen = self._seen
-        instances = set(seen.grouped)
-        for policy in seen.policies_in(seen.settings["compartment_id"]):
+        snapshot = self._snapshot
+        instances = set(snapshot.group_instances)
+        for policy in snapshot.policies_in(snapshot.settings["compartment_id"]):
             named = set(re.findall(r"dynamic-group id (\S+)", " ".join(policy.statements)))
-            if seen.is_own(policy) and named - {seen.group.id if seen.group else ""}:
-                found = (seen.groups.find(name) for key, name in seen.groups.names().items() if key in named)
-                groups = [group for group in found if group and seen.is_own(group)]
+            if snapshot.is_own(policy) and named - {snapshot.group.id if snapshot.group else ""}:
+                found = (snapshot.groups.find(name) for key, name in snapshot.groups.names().items() if key in named)
+                groups = [group for group in found if group and snapshot.is_own(group)]
                 instances.update(key for group in groups for key in instances_of(group.matching_rule))
-        own = {interface.id: node.instance_id for node in seen.cluster.nodes for interface in node.interfaces}
-        joined = [vnic_id for group in seen.security_groups if seen.has_mark(group.mark) for vnic_id in group.joined]
+        own = {interface.id: node.instance_id for node in snapshot.cluster.nodes for interface in node.interfaces}
+        joined = [
+            vnic_id for group in snapshot.security_groups if snapshot.has_mark(group.mark) for vnic_id in group.joined
+        ]
         instances.update(own[vnic_id] for vnic_id in joined if vnic_id in own)
         if not instances:
             # If the controller may not read the VNIC's attachment, use the VNIC's ID in place of the instance's.
-            instances.update(seen.cloud.compute.instance_of(vnic_id) or vnic_id for vnic_id in joined)
+            instances.update(snapshot.cloud.compute.instance_of(vnic_id) or vnic_id for vnic_id in joined)
         return instances
 
     def existing(self, instances: Collection[str]) -> Collection[str]:
@@ -66,33 +69,37 @@ class Tenancy:
 
         OCI returns the same 404 for a deleted and a forbidden instance.
         """
-        seen, own = self._seen, self._seen.cluster.nodes[0].instance_id
-        states = {key: seen.cloud.compute.instance_state(key) for key in instances}
-        if None in states.values() and self._sees_the_members(own):
+        snapshot, own = self._snapshot, self._snapshot.cluster.nodes[0].instance_id
+        states = {key: snapshot.cloud.compute.instance_state(key) for key in instances}
+        if None in states.values() and self._can_read_members(own):
             # A 404 means "deleted" here, except for an instance in another region, which this region's API cannot see.
             return [key for key, state in states.items() if _region(key) != _region(own) or state not in (None, *_GONE)]
-        seen.unread.update(key for key, state in states.items() if state is None)
+        snapshot.unread.update(key for key, state in states.items() if state is None)
         return [key for key, state in states.items() if state not in _GONE]
 
-    def _sees_the_members(self, own: str) -> bool:
+    def _can_read_members(self, own: str) -> bool:
         """Return whether the controller can read the cluster's members, so that a 404 for one means it was deleted.
 
         That holds if the members were in the current nodes' compartment, and the node instance `own` is readable.
         """
-        seen = self._seen
-        is_here = own in seen.grouped or any(map(seen.is_own, seen.policies_in(seen.settings["compartment_id"])))
-        return (is_here or not seen.grouped) and seen.cloud.compute.instance_state(own) is not None
+        snapshot = self._snapshot
+        is_here = own in snapshot.group_instances or any(
+            map(snapshot.is_own, snapshot.policies_in(snapshot.settings["compartment_id"]))
+        )
+        return (is_here or not snapshot.group_instances) and snapshot.cloud.compute.instance_state(own) is not None
 
     def plan(self) -> Plan:
-        seen, self._seen = self._seen, self._seen.afresh()
+        snapshot, self._snapshot = self._snapshot, self._snapshot.refreshed()
         plan = Plan()
-        permissions = plan.include(iam.plan(seen))
-        plan.include(interfaces.plan(seen))
-        vips = plan.include(addresses.plan(seen))
-        public = plan.include(public_ips.plan(seen))
-        plan.include(routes.plan(seen))
-        plan.notes += self.doubts
-        unlisted = [seen.with_prefix(*place) for place in dict.fromkeys([*seen.unlisted, *public["unlisted"]])]
+        permissions = plan.include(iam.plan(snapshot))
+        plan.include(interfaces.plan(snapshot))
+        vips = plan.include(addresses.plan(snapshot))
+        public = plan.include(public_ips.plan(snapshot))
+        plan.include(routes.plan(snapshot))
+        plan.notes += self.unreadable_warnings
+        unlisted = [
+            snapshot.with_prefix(*location) for location in dict.fromkeys([*snapshot.unlisted, *public["unlisted"]])
+        ]
         plan.result = {"vips": vips, "public": public["addresses"], "unlisted": list(filter(None, unlisted))}
         plan.result |= permissions
         return plan

@@ -12,93 +12,95 @@ from collections.abc import Sequence
 from dataclasses import replace
 from functools import partial
 
-from ..._cloud.cluster import Vip
-from ..._cloud.ownership import Mark, let_go
+from ..._cloud.cluster import VipSpec
+from ..._cloud.ownership import Mark, plan_removal
 from ..._cloud.steps import Plan
-from ..caller import unless_absent
-from ..item import certain, is_known
+from ..caller import none_if_not_found
+from ..item import is_known, require_known
 from ..marks import mark_of, marked
-from ..public_ip import Request, changing, deleting, find, keep
+from ..public_ip import PublicIpRequest, delete_step, find, plan_assignment, update_steps
 from ..records import PublicIp
-from .survey import Place, Survey
+from .snapshot import SubnetAddress, TenancySnapshot
 
 # Last word of the ownership tag if the public IP was already assigned to the VIP when the cluster adopted it.
 _ASSIGNED = "assigned"
 
 
-def plan(seen: Survey) -> Plan:
+def plan(snapshot: TenancySnapshot) -> Plan:
     """Plan the VIPs' public IPs.
 
     The plan's result has `addresses`, the public IP by VIP address, and `unlisted`, the (subnet, address) of each VIP
     that has a public IP but is not in the inventory.
     """
-    todo, current = Plan(result={"addresses": {}, "unlisted": []}), _read(seen)
-    vips = {seen.place(vip): vip for vip in seen.cluster.vips}
+    todo, current = Plan(result={"addresses": {}, "unlisted": []}), _read(snapshot)
+    vips = {snapshot.locate(vip): vip for vip in snapshot.cluster.vips}
     used = []
-    for vip in (vip for vip in seen.cluster.wanted if vip.public_ip is not False):
+    for vip in (vip for vip in snapshot.cluster.wanted if vip.public_ip is not False):
         try:
-            found = _of(seen, vip, [each for each in current if each not in used])
+            found = _find_for_vip(snapshot, vip, [each for each in current if each not in used])
         except ValueError as error:
             todo.problems.append(f"{vip.label}.public_ip = {vip.display_name!r}: {error}")
             continue
         if found or vip.public_ip:
             used.append(found)
             todo.result["addresses"][vip.address] = found and found.address
-        if vip.public_ip or (found and _place(seen, found)):
-            _keep(todo, seen, vip, found)
+        if vip.public_ip or (found and _tagged_vip(snapshot, found)):
+            _keep(todo, snapshot, vip, found)
     for found in (each for each in current if each not in used):
-        private = seen.own.get(found.private_ip_id or "")
-        place = (private.subnet_id, private.address) if private else _place(seen, found)
-        line = vips.get(place) if place else None
-        if place and (seen.cluster.is_removed or (line and (not line.is_wanted or line.public_ip is False))):
-            _let_go(todo, seen, found, must_unassign=bool(line and line.is_wanted))
-        elif place and line:
+        private = snapshot.own_private_ips.get(found.private_ip_id or "")
+        location = (private.subnet_id, private.address) if private else _tagged_vip(snapshot, found)
+        line = vips.get(location) if location else None
+        if location and (snapshot.cluster.is_removed or (line and (not line.is_wanted or line.public_ip is False))):
+            _plan_removal(todo, snapshot, found, must_unassign=bool(line and line.is_wanted))
+        elif location and line:
             todo.notes.append(f"The public IP {found} has the cluster's mark, but VIP {line.name} does not use it.")
-        elif place and (private or not found.private_ip_id):
-            todo.result["unlisted"].append(place)
+        elif location and (private or not found.private_ip_id):
+            todo.result["unlisted"].append(location)
     return todo
 
 
-def _read(seen: Survey) -> list[PublicIp]:
-    network, vips = seen.cloud.network, seen.cluster.vips
-    read = partial(network.public_ips, seen.settings["compartment_id"])
-    current = read() if any(vip.public_ip is not None for vip in vips) else unless_absent(read) or []
+def _read(snapshot: TenancySnapshot) -> list[PublicIp]:
+    network, vips = snapshot.cloud.network, snapshot.cluster.vips
+    read = partial(network.public_ips, snapshot.settings["compartment_id"])
+    current = read() if any(vip.public_ip is not None for vip in vips) else none_if_not_found(read) or []
     # The listing omits ephemeral public IPs and those in other compartments, so look them up by private IP.
-    asked = {seen.place(vip) for vip in vips if vip.public_ip is not None}
+    requested = {snapshot.locate(vip) for vip in vips if vip.public_ip is not None}
     unknown = [
         key
-        for key, private in seen.own.items()
+        for key, private in snapshot.own_private_ips.items()
         if private.family == "IPv4" and key not in {each.private_ip_id for each in current}
-        if key in seen.deleted or (private.subnet_id, private.address) in asked
+        if key in snapshot.deleted or (private.subnet_id, private.address) in requested
     ]
     return [*current, *filter(None, map(network.public_ip_of, unknown))]
 
 
-def _place(seen: Survey, found: PublicIp) -> Place | None:
+def _tagged_vip(snapshot: TenancySnapshot, found: PublicIp) -> SubnetAddress | None:
     """Return the (subnet, address) of the VIP in a public IP's ownership tag, or None if the tag is not ours.
 
     A tag that names a subnet without our nodes belongs to another cluster with the same name.
     """
     mark = mark_of(found.tags) if is_known(found.tags) else None
-    if mark and seen.has_mark(mark) and len(mark.details) > 1 and mark.details[0] in seen.subnets:
+    if mark and snapshot.has_mark(mark) and len(mark.details) > 1 and mark.details[0] in snapshot.subnets:
         return mark.details[0], mark.details[1]
     return None
 
 
-def _request(seen: Survey, vip: Vip) -> Request:
-    private, label = seen.private_ips.get(seen.place(vip)), f"{vip.label}.public_ip"
-    return Request(vip.display_name, private.id if private else None, "present", {}, label, seen.subnet_of(vip))
+def _request(snapshot: TenancySnapshot, vip: VipSpec) -> PublicIpRequest:
+    private, label = snapshot.private_ips.get(snapshot.locate(vip)), f"{vip.label}.public_ip"
+    return PublicIpRequest(
+        vip.display_name, private.id if private else None, "present", {}, label, snapshot.subnet_of(vip)
+    )
 
 
-def _of(seen: Survey, vip: Vip, current: Sequence[PublicIp]) -> PublicIp | None:
+def _find_for_vip(snapshot: TenancySnapshot, vip: VipSpec, current: Sequence[PublicIp]) -> PublicIp | None:
     """Return the public IP that is assigned to a VIP, is tagged for it, or has its name.
 
     Raises ValueError if that public IP cannot be used.
     """
-    request = _request(seen, vip)
+    request = _request(snapshot, vip)
     if assigned := [each for each in current if request.private_ip_id and each.private_ip_id == request.private_ip_id]:
         return find(request, assigned) if vip.public_ip else assigned[0]
-    if own := next((each for each in current if _place(seen, each) == seen.place(vip)), None):
+    if own := next((each for each in current if _tagged_vip(snapshot, each) == snapshot.locate(vip)), None):
         if own.private_ip_id is None:
             return own
         if vip.public_ip:
@@ -111,43 +113,46 @@ def _of(seen: Survey, vip: Vip, current: Sequence[PublicIp]) -> PublicIp | None:
     # Fail if a free public IP's tags are unknown: it may be this VIP's, and creating another would duplicate it.
     for each in current:
         if each.private_ip_id is None:
-            certain(each.tags)
+            require_known(each.tags)
     named = [each for each in current if each.display_name == vip.display_name]
-    wanted = {seen.place(each) for each in seen.cluster.wanted}
+    wanted = {snapshot.locate(each) for each in snapshot.cluster.wanted}
     for each in named:
         # The public IP is tagged with an address that is no longer wanted: the user changed the VIP's address.
-        if _place(seen, each) not in (None, *wanted) and each.private_ip_id in (None, *seen.own):
+        if _tagged_vip(snapshot, each) not in (None, *wanted) and each.private_ip_id in (
+            None,
+            *snapshot.own_private_ips,
+        ):
             return each
-    found = find(request, [each for each in named if _place(seen, each) is None])
-    if found and (mark := mark_of(found.tags)) and not seen.has_mark(mark):
+    found = find(request, [each for each in named if _tagged_vip(snapshot, each) is None])
+    if found and (mark := mark_of(found.tags)) and not snapshot.has_mark(mark):
         raise ValueError(f"expected a public IP that is free; {found} belongs to the cluster {mark.cluster!r}")
     return found
 
 
-def _keep(todo: Plan, seen: Survey, vip: Vip, found: PublicIp | None) -> None:
-    request, old = _request(seen, vip), found and mark_of(found.tags)
-    is_made = found is None or bool(old and old.is_made and seen.has_mark(old))
+def _keep(todo: Plan, snapshot: TenancySnapshot, vip: VipSpec, found: PublicIp | None) -> None:
+    request, old = _request(snapshot, vip), found and mark_of(found.tags)
+    is_made = found is None or bool(old and old.is_made and snapshot.has_mark(old))
     was_assigned = _ASSIGNED in old.details if old else bool(found and found.private_ip_id)
-    details = (*seen.place(vip), *([_ASSIGNED] if was_assigned else []))
+    details = (*snapshot.locate(vip), *([_ASSIGNED] if was_assigned else []))
     tags = {**(found.tags if found else {}), **vip.tags}
     if found and not old:
         todo.brought.append(f"the public IP {found.address}")
-    if not old or seen.has_mark(old):
-        tags = marked(tags, Mark(seen.cluster.name, is_made, details))
+    if not old or snapshot.has_mark(old):
+        tags = marked(tags, Mark(snapshot.cluster.name, is_made, details))
     request = replace(request, tags=tags, defined_tags=vip.defined_tags)
-    keep(todo, seen.cloud.network, seen.settings["compartment_id"], request, found, renames=is_made)
+    plan_assignment(todo, snapshot.cloud.network, snapshot.settings["compartment_id"], request, found, renames=is_made)
 
 
-def _let_go(todo: Plan, seen: Survey, found: PublicIp, must_unassign: bool) -> None:
-    network, mark, holder = seen.cloud.network, mark_of(found.tags), found.private_ip_id
-    stays = not (must_unassign or holder in seen.deleted) and (mark is None or _ASSIGNED in mark.details)
-    let_go(
+def _plan_removal(todo: Plan, snapshot: TenancySnapshot, found: PublicIp, must_unassign: bool) -> None:
+    network, mark, holder = snapshot.cloud.network, mark_of(found.tags), found.private_ip_id
+    stays = not (must_unassign or holder in snapshot.deleted) and (mark is None or _ASSIGNED in mark.details)
+    plan_removal(
         todo,
-        seen.cluster.name,
+        snapshot.cluster.name,
         f"the public IP {found}",
         mark,
-        delete=[deleting(network, found)],
-        give_back=[] if stays else changing(network, found, {"private_ip_id": None}),
-        user=f"the private IP {holder}" if holder and holder not in seen.own else "",
-        forget=changing(network, found, {"tags": marked(found.tags, None)}),
+        delete=[delete_step(network, found)],
+        restore=[] if stays else update_steps(network, found, {"private_ip_id": None}),
+        used_by=f"the private IP {holder}" if holder and holder not in snapshot.own_private_ips else "",
+        unmark=update_steps(network, found, {"tags": marked(found.tags, None)}),
     )

@@ -11,13 +11,13 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..._cloud.steps import Plan, Settled, settle
-from ..._cloud_errors import reported
+from ..._cloud.steps import Converged, Plan, converge
+from ..._cloud_errors import fail_on_error
 from .. import session
 
 
 @dataclass(frozen=True)
-class Task:
+class ModuleCall:
     """One invocation of a module: its parameters, check mode and callbacks.
 
     :param connect: returns the API clients
@@ -26,19 +26,19 @@ class Task:
 
     params: Mapping[str, Any]
     check_mode: bool
-    connect: Callable[[], session.Cloud]
+    connect: Callable[[], session.OciSession]
     warn: Callable[[str], None]
 
-    def settle(self, cloud: session.Cloud, make: Callable[[], Plan]) -> Settled:
+    def converge(self, cloud: session.OciSession, make: Callable[[], Plan]) -> Converged:
         """Plan and apply until done (only plan in check mode), and show the first plan's notes as warnings."""
-        settled = settle(make, cloud.patience, self.check_mode)
-        for note in settled.first.notes:
+        converged = converge(make, cloud.retry, self.check_mode)
+        for note in converged.first.notes:
             self.warn(note)
-        return settled
+        return converged
 
 
 @dataclass(frozen=True)
-class Work:
+class ModuleDefinition:
     """The definition of a module: its options and its implementation.
 
     :param options: the module's argument spec, without the options that all OCI modules share
@@ -47,13 +47,15 @@ class Work:
     """
 
     options: Mapping[str, Any]
-    run: Callable[[Task], dict[str, Any]]
+    run: Callable[[ModuleCall], dict[str, Any]]
     rules: Mapping[str, Any] = field(default_factory=dict)
 
 
-def main(work: Work, connect: Callable[[AnsibleModule], session.Cloud]) -> None:
-    """Run `work` as an Ansible module, and exit with its result."""
-    module = AnsibleModule(argument_spec=session.argument_spec(**work.options), supports_check_mode=True, **work.rules)
-    with reported(module):
-        task = Task(module.params, module.check_mode, lambda: connect(module), module.warn)
-        module.exit_json(**work.run(task))
+def main(definition: ModuleDefinition, connect: Callable[[AnsibleModule], session.OciSession]) -> None:
+    """Run `definition` as an Ansible module, and exit with its result."""
+    module = AnsibleModule(
+        argument_spec=session.argument_spec(**definition.options), supports_check_mode=True, **definition.rules
+    )
+    with fail_on_error(module):
+        call = ModuleCall(module.params, module.check_mode, lambda: connect(module), module.warn)
+        module.exit_json(**definition.run(call))

@@ -17,8 +17,8 @@ from ..dynamic_group import (
     tag_rule,
 )
 from ..errors import PlanError
-from ..named import Request, plan
-from . import Task, Work
+from ..iam_object import IamObjectRequest, plan
+from . import ModuleCall, ModuleDefinition
 
 _MEMBERS = ("instance_ids", "member_compartment_id", "member_tag", "matching_rule")
 
@@ -46,22 +46,22 @@ def rule_of(params: Mapping[str, Any]) -> str:
     return tag_rule(params["member_tag"]) if params["member_tag"] else str(params["matching_rule"])
 
 
-def run(task: Task) -> dict[str, Any]:
+def run(call: ModuleCall) -> dict[str, Any]:
     """Create, change or delete the dynamic group."""
-    params = task.params
+    params = call.params
     rule = rule_of(params) if params["state"] == "present" else None
-    cloud = task.connect()
+    cloud = call.connect()
     groups = cloud.identity.dynamic_groups(params["compartment_id"] or cloud.tenancy_id, params["domain"])
     fields = {"description": params["description"], "matching_rule": rule}
     same = {"matching_rule": same_rule}
-    request = Request("dynamic group", params["name"], params["state"], fields, same, ignores_case=True)
-    done = task.settle(cloud, lambda: plan(groups, request, groups.find(request.name))).under("dynamic_group")
+    request = IamObjectRequest("dynamic group", params["name"], params["state"], fields, same, ignores_case=True)
+    done = call.converge(cloud, lambda: plan(groups, request, groups.find(request.name))).result_under("dynamic_group")
     if done["dynamic_group"]:
         done["dynamic_group"]["domain"] = DEFAULT_DOMAIN if is_default(params["domain"]) else params["domain"]
     return done
 
 
-WORK = Work(
+DEFINITION = ModuleDefinition(
     {
         "name": {"type": "str", "required": True},
         "state": {"type": "str", "choices": ["present", "absent"], "default": "present"},

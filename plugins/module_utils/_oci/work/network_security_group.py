@@ -7,21 +7,21 @@ from __future__ import annotations
 
 from typing import Any
 
-from ..._cloud.security_group import Request, plan_group, shown
+from ..._cloud.security_group import SecurityGroupRequest, plan_group, shown
 from ..._cloud.steps import Plan
 from ..._security_rules import OPTIONS
 from ..errors import ModuleError
-from ..network_security_group import MOST_RULES, VcnGroups
+from ..network_security_group import MAX_RULES, OciSecurityGroups
 from ..security import rule_of
-from . import Task, Work
+from . import ModuleCall, ModuleDefinition
 
 
-def run(task: Task) -> dict[str, Any]:
+def run(call: ModuleCall) -> dict[str, Any]:
     """Create, change or delete the security group, with its rules and VNICs."""
-    params = task.params
+    params = call.params
     name, compartment_id, vnic_ids = params["name"], params["compartment_id"], params["vnic_ids"]
-    request = Request.of(params, vnic_ids, MOST_RULES, rule_of)
-    cloud = task.connect()
+    request = SecurityGroupRequest.of(params, vnic_ids, MAX_RULES, rule_of)
+    cloud = call.connect()
     if not (params["vcn_id"] or params["subnet_id"] or vnic_ids):
         raise ModuleError("vnic_ids = []: expected at least one VNIC where neither vcn_id nor subnet_id is given")
     vcn_id = (
@@ -31,7 +31,7 @@ def run(task: Task) -> dict[str, Any]:
 
     def make() -> Plan:
         found = cloud.security.groups(compartment_id, vcn_id, name)
-        plan = plan_group(VcnGroups(cloud, compartment_id, vcn_id), request, found)
+        plan = plan_group(OciSecurityGroups(cloud, compartment_id, vcn_id), request, found)
         before = shown(found[0].rules.values(), found[0].members, "vnic_ids") if found else {}
         others = [vnic_id for vnic_id in before.get("vnic_ids", ()) if vnic_id not in (vnic_ids or ())]
         if others and not request.is_wanted:
@@ -42,10 +42,10 @@ def run(task: Task) -> dict[str, Any]:
         plan.result = after and {"id": plan.result["id"], "name": name, "vcn_id": vcn_id, **after}
         return plan
 
-    return task.settle(cloud, make).under("network_security_group")
+    return call.converge(cloud, make).result_under("network_security_group")
 
 
-WORK = Work(
+DEFINITION = ModuleDefinition(
     {
         "name": {"type": "str", "required": True},
         "compartment_id": {"type": "str", "required": True},

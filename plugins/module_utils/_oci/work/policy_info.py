@@ -10,10 +10,10 @@ from typing import Any
 
 from ..dynamic_group import DEFAULT_DOMAIN, is_default
 from ..errors import PlanError
-from ..identity import Identity
-from ..named import read
+from ..iam_object import read
+from ..identity import IdentityApi
 from ..permissions import PERMISSIONS, missing_permissions
-from . import Task, Work
+from . import ModuleCall, ModuleDefinition
 
 
 def names_of(group: str | None) -> Collection[str]:
@@ -25,26 +25,26 @@ def names_of(group: str | None) -> Collection[str]:
 
 
 def missing(
-    identity: Identity, compartment_id: str, group_id: str, group: str | None, needed: Sequence[str]
+    identity: IdentityApi, compartment_id: str, group_id: str, group: str | None, needed: Sequence[str]
 ) -> list[str]:
     """Return the `needed` permissions that no policy in the compartment or its ancestors grants the dynamic group.
 
     Raises CloudError.
     """
-    lineage = identity.lineage(compartment_id)
-    statements = [s for c in lineage for p in identity.policies(c.id).all() for s in p.statements]
-    names: dict[str, Collection[str]] = {c.id: (c.name,) for c in lineage}
+    ancestors = identity.ancestors(compartment_id)
+    statements = [s for c in ancestors for p in identity.policies(c.id).all() for s in p.statements]
+    names: dict[str, Collection[str]] = {c.id: (c.name,) for c in ancestors}
     return missing_permissions(statements, group_id, {**names, group_id: names_of(group)}, compartment_id, needed)
 
 
-def run(task: Task) -> dict[str, Any]:
+def run(call: ModuleCall) -> dict[str, Any]:
     """Return the compartment's policies and, if requested, the needed permissions that no policy grants."""
-    params = task.params
+    params = call.params
     unknown = [p for p in params["needed_permissions"] or () if p not in PERMISSIONS]
     if unknown:
         known = ", ".join(sorted(PERMISSIONS))
         raise PlanError([f"needed_permissions: {p!r}: expected one of {known}" for p in unknown])
-    identity = task.connect().identity
+    identity = call.connect().identity
     found = read(identity.policies(params["compartment_id"]), params["name"])
     answer: dict[str, Any] = {"policies": [{"id": p.id, "name": p.name, **p.fields} for p in found]}
     if params["needed_permissions"] is not None:
@@ -53,7 +53,7 @@ def run(task: Task) -> dict[str, Any]:
     return {"changed": False, **answer}
 
 
-WORK = Work(
+DEFINITION = ModuleDefinition(
     {
         "compartment_id": {"type": "str", "required": True},
         "name": {"type": "str"},

@@ -11,14 +11,14 @@ from typing import Any
 from ..network import in_subnets, references
 from ..private_ip import canonical
 from ..records import PER_VNIC, family
-from . import Task, Work
+from . import ModuleCall, ModuleDefinition
 
 
-def run(task: Task) -> dict[str, Any]:
+def run(call: ModuleCall) -> dict[str, Any]:
     """Return the matching private IPs and, if requested, the route rules and public IPs that point at them."""
-    params = task.params
+    params = call.params
     wanted = None if params["addresses"] is None else canonical("addresses", params["addresses"])
-    network = task.connect().network
+    network = call.connect().network
     families = PER_VNIC if wanted is None else dict.fromkeys(family(address) for address in wanted)
     vnic_ids = params["vnic_ids"] or []
     if params["unassigned"]:
@@ -38,7 +38,7 @@ def run(task: Task) -> dict[str, Any]:
     return {"changed": False, "private_ips": shown}
 
 
-WORK = Work(
+DEFINITION = ModuleDefinition(
     {
         "subnet_id": {"type": "str"},
         "vnic_ids": {"type": "list", "elements": "str"},

@@ -9,15 +9,15 @@ from functools import partial
 from typing import Any
 
 from ..._cloud.steps import Plan, Step
-from . import Task, Work
+from . import ModuleCall, ModuleDefinition
 
 
-def run(task: Task) -> dict[str, Any]:
+def run(call: ModuleCall) -> dict[str, Any]:
     """Switch the source/destination check of each VNIC on or off."""
-    wanted, cloud = {"skip_source_dest_check": task.params["skip_source_dest_check"]}, task.connect()
+    wanted, cloud = {"skip_source_dest_check": call.params["skip_source_dest_check"]}, call.connect()
 
     def plan() -> Plan:
-        vnics = [cloud.network.vnic(vnic_id) for vnic_id in dict.fromkeys(task.params["vnic_ids"])]
+        vnics = [cloud.network.vnic(vnic_id) for vnic_id in dict.fromkeys(call.params["vnic_ids"])]
         before = {vnic.id: {"skip_source_dest_check": vnic.skip_source_dest_check} for vnic in vnics}
         steps = [
             Step(vnic.id, before[vnic.id], wanted, partial(cloud.network.update_vnic, vnic, wanted))
@@ -27,10 +27,10 @@ def run(task: Task) -> dict[str, Any]:
         result = {vnic.id: {"subnet_id": vnic.subnet_id, **wanted} for vnic in vnics}
         return Plan(steps, result=result, diff={"before": before, "after": dict.fromkeys(before, wanted)})
 
-    return task.settle(cloud, plan).under("vnics", {})
+    return call.converge(cloud, plan).result_under("vnics", {})
 
 
-WORK = Work(
+DEFINITION = ModuleDefinition(
     {
         "vnic_ids": {"type": "list", "elements": "str", "required": True},
         "skip_source_dest_check": {"type": "bool", "required": True},

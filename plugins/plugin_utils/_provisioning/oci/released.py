@@ -8,7 +8,13 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from typing import Any
 
-from ....module_utils._oci.foreign import group_problems, is_own, policy_problems, route_problems, security_problems
+from ....module_utils._oci.name_clashes import (
+    group_problems,
+    is_own,
+    policy_problems,
+    route_problems,
+    security_problems,
+)
 from ....module_utils._oci.permissions import FEATURES, features_of, needed_for, statements
 from ....module_utils._peers import old_rules, peer_rules
 from ..._base.problems import RefusalError

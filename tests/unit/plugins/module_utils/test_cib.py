@@ -35,8 +35,8 @@ PREFERS = {
 }
 
 
-def request(**params: Any) -> _cib.Request:
-    return _cib.Request.from_params(
+def request(**params: Any) -> _cib.CibRequest:
+    return _cib.CibRequest.from_params(
         {"properties": {}, "resource_defaults": {}, "resources": [], "locations": [], "purge_agent": None, **params}
     )
 
@@ -295,11 +295,11 @@ def test_the_maintenance_mode_is_told_and_nothing_that_comes_of_it() -> None:
     options = '<cluster_options stonith-enabled="false" maintenance-mode="{}"/></summary>'
     on, off = (STATUS.replace("</summary>", options.format(mode)) for mode in ("true", "false"))
 
-    (told,) = _cib.unwatched(on.replace('managed="true"', 'managed="false"'), request(resources=[MAIN]))
+    (told,) = _cib.maintenance_warnings(on.replace('managed="true"', 'managed="false"'), request(resources=[MAIN]))
 
     assert told.startswith("the cluster is in maintenance mode")
     assert "crm_attribute --name maintenance-mode --delete" in told
-    assert _cib.unwatched(off, request(resources=[MAIN])) == []
+    assert _cib.maintenance_warnings(off, request(resources=[MAIN])) == []
 
 
 def test_a_status_that_is_no_xml_is_refused() -> None:
@@ -357,4 +357,4 @@ def test_a_node_that_has_booted_without_our_agent_is_probed_again(provider, code
     history = f'<lrm_resource id="vips" provider="{provider}">{probe}</lrm_resource>'
     root = ET.fromstring(f'<cib><status><node_state uname="n1" crmd="online">{history}</node_state></status></cib>')
 
-    assert _cib.found_missing(root) == found
+    assert _cib.failed_probes(root) == found

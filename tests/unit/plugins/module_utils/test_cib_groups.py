@@ -33,9 +33,9 @@ def tied(to: str) -> dict[str, Any]:
     }
 
 
-def request(*members: str, alone: tuple[str, ...] = (), **more: Any) -> _cib.Request:
+def request(*members: str, alone: tuple[str, ...] = (), **more: Any) -> _cib.CibRequest:
     ids = [f"cloudvip.service.{name}" for name in members]
-    return _cib.Request.from_params(
+    return _cib.CibRequest.from_params(
         {
             "properties": {},
             "resource_defaults": {},
@@ -50,7 +50,7 @@ def request(*members: str, alone: tuple[str, ...] = (), **more: Any) -> _cib.Req
     )
 
 
-def after(xml: str | ET.Element, wanted: _cib.Request) -> ET.Element:
+def after(xml: str | ET.Element, wanted: _cib.CibRequest) -> ET.Element:
     root = _cib.apply(_cib.parse(xml) if isinstance(xml, str) else xml, wanted)
     assert _cib.serialise(_cib.apply(root, wanted)) == _cib.serialise(root)
     return root

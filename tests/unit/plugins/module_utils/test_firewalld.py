@@ -5,7 +5,7 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.cloudvip.ha.plugins.module_utils import _firewalld as firewalld
-from ansible_collections.cloudvip.ha.plugins.module_utils._firewalld import STAND_IN, Policy, Zones
+from ansible_collections.cloudvip.ha.plugins.module_utils._firewalld import FALLBACK_POLICY, FirewalldPolicy, Zones
 
 VRRP = 'rule family="ipv4" source address="192.0.2.12" protocol value="vrrp" accept'
 GONE = 'rule family="ipv4" source address="192.0.2.13" protocol value="vrrp" accept'
@@ -29,22 +29,24 @@ trusted
 
 
 def test_rules_for_peers_stand_in_a_policy_that_is_there_until_firewalld_knows_theirs() -> None:
-    wanted = {"peers": Policy([VRRP], True)}
+    wanted = {"peers": FirewalldPolicy([VRRP], True)}
 
-    first = firewalld.plan(wanted, {"peers": None, STAND_IN: [OTHER, GONE]})
-    later = firewalld.plan(wanted, {"peers": [VRRP], STAND_IN: [OTHER, VRRP]})
+    first = firewalld.plan(wanted, {"peers": None, FALLBACK_POLICY: [OTHER, GONE]})
+    later = firewalld.plan(wanted, {"peers": [VRRP], FALLBACK_POLICY: [OTHER, VRRP]})
 
     # firewall-cmd refuses to add and to remove in one call.
     calls = [
-        [f"--policy={STAND_IN}", f"--add-rich-rule={VRRP}"],
-        [f"--policy={STAND_IN}", f"--remove-rich-rule={GONE}"],
+        [f"--policy={FALLBACK_POLICY}", f"--add-rich-rule={VRRP}"],
+        [f"--policy={FALLBACK_POLICY}", f"--remove-rich-rule={GONE}"],
     ]
     assert first == (calls, [])
-    assert later == ([[f"--policy={STAND_IN}", f"--remove-rich-rule={VRRP}"]], [])
+    assert later == ([[f"--policy={FALLBACK_POLICY}", f"--remove-rich-rule={VRRP}"]], [])
 
 
 def test_what_is_forwarded_has_no_such_place() -> None:
-    assert firewalld.plan({"forward": Policy(["rule accept"], False)}, {"forward": None, STAND_IN: []}) == (
+    assert firewalld.plan(
+        {"forward": FirewalldPolicy(["rule accept"], False)}, {"forward": None, FALLBACK_POLICY: []}
+    ) == (
         [],
         ["forward"],
     )
@@ -76,15 +78,15 @@ def test_a_router_s_interfaces_get_into_the_zone_that_applies_to_them(
         bound
     )
     assert [o.rpartition("=")[2] for o in (firewalld.bind(["ens3", "ens5"], where) or [[""]])[0][1:]] == bound
-    assert firewalld.common(["ens3", "ens5"], where) == common
+    assert firewalld.common_zone(["ens3", "ens5"], where) == common
 
 
 def test_what_a_reload_would_close_is_named() -> None:
     permanent = LISTED.format(ports="", masquerade="no", rules="", space=" ")
     running = LISTED.format(ports=" 8080/tcp", masquerade="yes", rules="\n\trule accept", space="")
 
-    assert firewalld.lost(permanent, permanent) == []
-    assert firewalld.lost(running, permanent) == [
+    assert firewalld.runtime_only(permanent, permanent) == []
+    assert firewalld.runtime_only(running, permanent) == [
         "zone public, ports: 8080/tcp",
         "zone public, masquerade: yes",
         "zone public, rich rules: rule accept",

@@ -87,14 +87,14 @@ def test_an_address_is_asked_for_where_its_subnet_is() -> None:
     def run(_argv: Sequence[str]) -> str:
         return json.dumps([LOOPBACK, ETH0, ETH1])
 
-    assert _l2.places(["10.1.0.50", "2001:db8::50", "192.0.2.1"], run) == [
+    assert _l2.probe_targets(["10.1.0.50", "2001:db8::50", "192.0.2.1"], run) == [
         ("eth0", "02:aa:00:00:00:01", "2001:db8::50", "2001:db8::11"),
         ("eth1", "02:aa:00:00:00:02", "10.1.0.50", "10.1.0.11"),
     ]
 
 
 def test_a_routed_address_is_asked_for_on_its_interface() -> None:
-    found = _l2.places(["192.0.2.1"], lambda _: json.dumps([ETH0, ETH1]), {"192.0.2.1": "eth1"})
+    found = _l2.probe_targets(["192.0.2.1"], lambda _: json.dumps([ETH0, ETH1]), {"192.0.2.1": "eth1"})
 
     assert found == [("eth1", "02:aa:00:00:00:02", "192.0.2.1", "0.0.0.0")]
 

@@ -10,7 +10,7 @@ from collections.abc import Sequence
 from pathlib import Path
 
 import pytest
-from ansible_collections.cloudvip.ha.plugins.module_utils import _openstack_server, _vnics
+from ansible_collections.cloudvip.ha.plugins.module_utils import _instance_metadata, _openstack_server
 from ansible_collections.cloudvip.ha.plugins.module_utils._host import run_program
 from ansible_collections.cloudvip.ha.plugins.module_utils._openstack_server import Server
 
@@ -37,7 +37,7 @@ def nothing(_argv: Sequence[str]) -> str:
 
 
 def identify(url: str, drive: Path | None = None, dmi: Path | None = None) -> Server:
-    metadata = _vnics.Metadata(url, timeout=2, retries=0, headers={})
+    metadata = _instance_metadata.MetadataClient(url, timeout=2, retries=0, headers={})
     run = run_program if drive else nothing
     return _openstack_server.identify(metadata, run, [str(drive)] if drive else [], str(dmi))
 

@@ -134,13 +134,13 @@ NFTABLES = "Id=nftables.service\nActiveState={}\nUnitFileState={}\nExecStart={{ 
 def test_what_loads_the_rules_is_found_by_its_service(output: list[str], provider: str) -> None:
     known = rules.units("\n".join(output))
 
-    assert rules.detect(known, rules.saved(known)) == provider
+    assert rules.detect(known, rules.saved_rule_files(known)) == provider
 
 
 def test_a_service_without_its_file_loads_nothing() -> None:
     known = rules.units(PERSISTENT.format("active"))
 
-    assert rules.saved(known) == [(4, "/etc/iptables/rules.v4"), (6, "/etc/iptables/rules.v6")]
+    assert rules.saved_rule_files(known) == [(4, "/etc/iptables/rules.v4"), (6, "/etc/iptables/rules.v6")]
     assert rules.detect(known, []) == "none"
 
 

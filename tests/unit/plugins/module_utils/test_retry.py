@@ -6,8 +6,8 @@ from __future__ import annotations
 from unittest.mock import Mock
 
 import pytest
-from ansible_collections.cloudvip.ha.plugins.module_utils._oci.errors import CloudError
-from ansible_collections.cloudvip.ha.plugins.module_utils._retry import Patience
+from ansible_collections.cloudvip.ha.plugins.module_utils._oci.errors import OciError
+from ansible_collections.cloudvip.ha.plugins.module_utils._retry import RetryPolicy
 
 
 class Time:
@@ -25,11 +25,11 @@ class Time:
         self.now += seconds
 
 
-BUSY = CloudError("GetVnic", "retryable", 503, "ServiceUnavailable", "Later")
+BUSY = OciError("GetVnic", "retryable", 503, "ServiceUnavailable", "Later")
 
 
-def patience(time: Time, timeout: float = 120, chance: float = 1.0) -> Patience:
-    return Patience(timeout, time.clock, time.sleep, lambda: chance)
+def patience(time: Time, timeout: float = 120, chance: float = 1.0) -> RetryPolicy:
+    return RetryPolicy(timeout, time.clock, time.sleep, lambda: chance)
 
 
 def test_pauses_double_up_to_half_a_minute() -> None:
@@ -50,7 +50,7 @@ def test_half_of_a_pause_is_jitter() -> None:
 def test_the_last_error_is_raised_when_no_try_fits_before_the_deadline() -> None:
     time, call = Time(), Mock(side_effect=BUSY)
 
-    with pytest.raises(CloudError) as caught:
+    with pytest.raises(OciError) as caught:
         patience(time, timeout=10).call(call, lambda _error: True)
 
     assert caught.value is BUSY

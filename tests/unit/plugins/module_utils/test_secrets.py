@@ -13,9 +13,9 @@ import pytest
 import yaml
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 from ansible_collections.cloudvip.ha.plugins.module_utils._cloud_errors import ModuleError
-from ansible_collections.cloudvip.ha.plugins.module_utils._oci.session import Cloud
+from ansible_collections.cloudvip.ha.plugins.module_utils._oci.session import OciSession
 from ansible_collections.cloudvip.ha.plugins.module_utils._openstack.session import connection
-from ansible_collections.cloudvip.ha.plugins.module_utils._retry import Patience
+from ansible_collections.cloudvip.ha.plugins.module_utils._retry import RetryPolicy
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._inventory import clusters as _clusters
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._inventory import files as _inventory
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._inventory import role_inputs as _role_inputs
@@ -190,6 +190,6 @@ def test_a_broken_configuration_of_oci_is_refused_without_its_pass_phrase(tmp_pa
     params.update(auth_type="api_key", config_file_location=str(tmp_path / "config"))
 
     with pytest.raises(ModuleError, match="line") as refusal:
-        Cloud(oci, params, Patience(0))
+        OciSession(oci, params, RetryPolicy(0))
 
     assert MARK not in str(refusal.value)

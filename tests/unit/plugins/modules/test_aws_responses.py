@@ -3,7 +3,7 @@
 
 import pytest
 from ansible_collections.cloudvip.ha.plugins.module_utils._host import Host
-from ansible_collections.cloudvip.ha.plugins.module_utils._vnics import MetadataError
+from ansible_collections.cloudvip.ha.plugins.module_utils._instance_metadata import MetadataError
 from ansible_collections.cloudvip.ha.plugins.modules import ec2_facts
 
 from lab.aws import wire

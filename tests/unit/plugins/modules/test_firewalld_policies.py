@@ -30,4 +30,4 @@ class Module:
 
 @pytest.mark.parametrize(("saved_port", "may_reload"), [("80/tcp", True), ("443/tcp", False)])
 def test_only_the_policies_of_others_decide(saved_port, may_reload):
-    assert Firewalld(Module(saved_port)).is_as_saved(["cloudvip-forward"]) is may_reload
+    assert Firewalld(Module(saved_port)).runtime_is_permanent(["cloudvip-forward"]) is may_reload

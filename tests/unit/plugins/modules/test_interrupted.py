@@ -8,11 +8,11 @@ from typing import Any, NamedTuple, TypeVar
 
 import oci
 import pytest
-from ansible_collections.cloudvip.ha.plugins.module_utils._oci.errors import CloudError
+from ansible_collections.cloudvip.ha.plugins.module_utils._oci.errors import OciError
 from ansible_collections.cloudvip.ha.plugins.module_utils._oci.permissions import statements
-from ansible_collections.cloudvip.ha.plugins.module_utils._oci.session import Cloud
+from ansible_collections.cloudvip.ha.plugins.module_utils._oci.session import OciSession
 from ansible_collections.cloudvip.ha.plugins.module_utils._peers import peer_rules
-from ansible_collections.cloudvip.ha.plugins.module_utils._retry import Patience
+from ansible_collections.cloudvip.ha.plugins.module_utils._retry import RetryPolicy
 from ansible_collections.cloudvip.ha.plugins.modules import (
     oci_dynamic_group,
     oci_network_security_group,
@@ -38,13 +38,13 @@ TABLE = ocid("routetable", "transit")
 State = dict[str, Any]
 
 
-class _Once(Patience):
+class _Once(RetryPolicy):
     """Gives up at the first error; waits, without taking time, for what is under way."""
 
     def __init__(self) -> None:
         super().__init__(60, clock=lambda: 0.0, sleep=lambda _seconds: None)
 
-    def call(self, function: Callable[[], T], worth_it: Callable[[CloudError], bool]) -> T:
+    def call(self, function: Callable[[], T], worth_it: Callable[[OciError], bool]) -> T:
         del worth_it
         return function()
 
@@ -68,7 +68,7 @@ class Cluster:
     def __init__(self, world: World, run: Run) -> None:
         self.world = world
         self._run = run
-        self._session = Cloud(oci, world.params, _Once())
+        self._session = OciSession(oci, world.params, _Once())
         self.vnics = [world.vnic(node, "ens5") for node in NODES]
         self.steps: list[Step] = []
 

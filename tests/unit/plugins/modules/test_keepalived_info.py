@@ -64,7 +64,7 @@ def test_whether_it_is_at_work(
 
 def test_a_state_that_systemctl_does_not_tell_is_not_guessed() -> None:
     with pytest.raises(ValueError, match="expected ActiveState and UnitFileState"):
-        keepalived_info.work("UnitFileState=enabled\n", True)
+        keepalived_info.activity("UnitFileState=enabled\n", True)
 
 
 def test_an_include_of_an_impossible_name_includes_nothing(tmp_path: Path) -> None:

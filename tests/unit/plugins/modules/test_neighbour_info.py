@@ -14,11 +14,11 @@ PRINTER, NODE = "02:aa:00:00:00:99", "02:aa:00:00:00:01"
 
 def test_only_strangers_are_named(run: Run, monkeypatch: pytest.MonkeyPatch) -> None:
     heard = {"10.0.0.50": {PRINTER, NODE}, "10.0.0.51": {NODE}, "10.0.0.52": set()}
-    monkeypatch.setattr(_l2, "places", lambda addresses, **_: [("eth0", NODE, address) for address in addresses])
+    monkeypatch.setattr(_l2, "probe_targets", lambda addresses, **_: [("eth0", NODE, address) for address in addresses])
     monkeypatch.setattr(
         _neighbours,
-        "ask",
-        lambda questions, _seconds: {q.address: _neighbours.Heard(heard[q.address], set()) for q in questions},
+        "find_owners",
+        lambda questions, _seconds: {q.address: _neighbours.ProbeReplies(heard[q.address], set()) for q in questions},
     )
 
     answer = run(neighbour_info.main, addresses=list(heard), expected=[NODE.upper()])

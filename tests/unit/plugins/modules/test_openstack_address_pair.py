@@ -10,7 +10,7 @@ import pytest
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cloudvip.ha.plugins.module_utils._openstack import session
 from ansible_collections.cloudvip.ha.plugins.module_utils._openstack.neutron import Neutron
-from ansible_collections.cloudvip.ha.plugins.module_utils._openstack.resources import Pair, Port
+from ansible_collections.cloudvip.ha.plugins.module_utils._openstack.resources import NeutronPort, Pair
 from ansible_collections.cloudvip.ha.plugins.modules import openstack_address_pair_info
 from ansible_collections.cloudvip.ha.plugins.modules.openstack_address_pair import main
 from openstack.network.v2.network import Network
@@ -101,7 +101,7 @@ def disturbed(disturb: Callable[[], object]) -> Callable[[AnsibleModule], Neutro
     disturbances = [disturb]
 
     class Disturbed(Neutron):
-        def set_pairs(self, port: Port, pairs: Sequence[Pair]) -> None:
+        def set_pairs(self, port: NeutronPort, pairs: Sequence[Pair]) -> None:
             while disturbances:
                 disturbances.pop()()
             super().set_pairs(port, pairs)

@@ -10,7 +10,7 @@ import pytest
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cloudvip.ha.plugins.module_utils._openstack import session
 from ansible_collections.cloudvip.ha.plugins.module_utils._openstack.neutron import Neutron
-from ansible_collections.cloudvip.ha.plugins.module_utils._openstack.resources import Port, Subnet
+from ansible_collections.cloudvip.ha.plugins.module_utils._openstack.resources import NeutronPort, NeutronSubnet
 from ansible_collections.cloudvip.ha.plugins.modules import openstack_vip_info
 from ansible_collections.cloudvip.ha.plugins.modules.openstack_vip import main
 
@@ -86,7 +86,7 @@ def test_an_address_is_reserved_once_by_a_port_of_no_device_and_given_back(vips:
 
 def test_an_address_that_somebody_reserves_at_the_same_moment_is_looked_at_again(vips: Cluster, tenant: Tenant) -> None:
     class Overtaken(Neutron):
-        def create_port(self, subnet: Subnet, address: str, **attributes: Any) -> Port:
+        def create_port(self, subnet: NeutronSubnet, address: str, **attributes: Any) -> NeutronPort:
             if address == VIP:
                 tenant.reserve(VIP, description=attributes["description"])
             return super().create_port(subnet, address, **attributes)
@@ -101,7 +101,7 @@ def test_an_address_that_somebody_reserves_at_the_same_moment_is_looked_at_again
 
 def test_an_address_that_an_invisible_port_has_is_refused(vips: Cluster, tenant: Tenant) -> None:
     class Blind(Neutron):
-        def ports_at(self, *_: Iterable[str]) -> list[Port]:
+        def ports_at(self, *_: Iterable[str]) -> list[NeutronPort]:
             return []
 
     tenant.reserve(VIP)

@@ -47,11 +47,11 @@ def wires(monkeypatch: pytest.MonkeyPatch) -> list[Wire]:
     """The sockets that the module has opened."""
     opened: list[Wire] = []
 
-    def open_channel(family: socket.AddressFamily) -> Wire:
+    def open_socket(family: socket.AddressFamily) -> Wire:
         opened.append(Wire(family))
         return opened[-1]
 
-    monkeypatch.setattr(sockets, "open_channel", open_channel)
+    monkeypatch.setattr(sockets, "open_socket", open_socket)
     # Or all later tests of this process would have a higher priority than what they wait for.
     monkeypatch.setattr(os, "setpriority", lambda *_: None)
     return opened
@@ -107,10 +107,10 @@ def test_it_is_well_when_the_last_second_was_answered(round_trip: float) -> None
     pings = series.Series(0.01)
     pings.sent = [n / 100 for n in range(1000)]
     pings.answered = {n: at + round_trip for n, at in enumerate(pings.sent) if at + round_trip <= 10}
-    assert pings.is_well(10)
+    assert pings.is_answering(10)
 
-    del pings.answered[int((10 - pings.allowance()) * 100) - 1]
-    assert not pings.is_well(10)
+    del pings.answered[int((10 - pings.reply_timeout()) * 100) - 1]
+    assert not pings.is_answering(10)
 
 
 @pytest.mark.parametrize(
@@ -149,7 +149,7 @@ def test_an_ordinary_user_measures_an_outage_at_400_ms_of_round_trip(way: str, s
 
 
 def test_a_user_who_cannot_ping_at_all_learns_the_ways_out(run: Run, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(sockets, "open_channel", lambda _: None)
+    monkeypatch.setattr(sockets, "open_socket", lambda _: None)
     monkeypatch.setattr(program, "source_for", lambda _: "192.0.2.9")
     monkeypatch.setattr(program.shutil, "which", lambda *_, **__: None)
 
@@ -178,7 +178,7 @@ def test_a_node_has_seen_the_pings_of_others_with_the_token(
 ) -> None:
     family = series.family_of(address)
     wire = Wire(family)
-    monkeypatch.setattr(probe, "overhear", lambda _: wire)
+    monkeypatch.setattr(probe, "capture_socket", lambda _: wire)
 
     def bring(sender: str, token: bytes) -> None:
         ping = sockets.message(sockets.REQUEST[family], token, 0, 3)

@@ -83,14 +83,14 @@ class Node:
         paths = {k: [str(self.at(p)) for p in given.get(k, [])] for k in ("files", "written", "trees", "contents")}
         names = {kind: given.get(kind, []) for kind in ("units", "lasting_units", "users", "settings")}
         watched = {str(self.at(path)): what for path, what in given.get("watched", {}).items()}
-        record.note(Record(check_mode=False), {"role": role, **paths, **names, "watched": watched})
+        record.add_entries(Record(check_mode=False), {"role": role, **paths, **names, "watched": watched})
 
     def remove(self, *roles: str, check: bool = False) -> list[str]:
         left = []
         for role in roles or marks.MARKS:
             removal = Removal(Record(check), role)
             removal.remove()
-            left += [line.replace(str(self.root), "") for line in removal.left]
+            left += [line.replace(str(self.root), "") for line in removal.leftovers]
         return left
 
     def build_cluster(self) -> None:

@@ -7,7 +7,7 @@ import json
 from functools import partial
 
 import pytest
-from ansible_collections.cloudvip.ha.plugins.module_utils import _host, _l2, _openstack_server, _vnics
+from ansible_collections.cloudvip.ha.plugins.module_utils import _host, _instance_metadata, _l2, _openstack_server
 from ansible_collections.cloudvip.ha.plugins.modules import vnic_facts
 
 from tests.unit.plugins.module_utils.test_l2 import ETH0, HOST
@@ -22,7 +22,7 @@ def host(monkeypatch: pytest.MonkeyPatch) -> None:
 
 @pytest.mark.parametrize("check", [False, True])
 def test_the_fact_is_returned_and_nothing_changes(run: Run, monkeypatch: pytest.MonkeyPatch, check: bool) -> None:
-    monkeypatch.setattr(_vnics, "gather", lambda *_: {"region": "r"})
+    monkeypatch.setattr(_instance_metadata, "gather", lambda *_: {"region": "r"})
 
     answer = run(vnic_facts.main, check=check)
 

@@ -49,7 +49,7 @@ THEIRS = [
 
 
 @st.composite
-def requests(draw: st.DrawFn) -> _cib.Request:
+def requests(draw: st.DrawFn) -> _cib.CibRequest:
     """What the role asks for, for some VIP groups, services and hooks."""
     groups = ["main", *draw(st.lists(st.sampled_from(["a", "b"]), unique=True))]
     preferred = st.sampled_from([None, "vr1", "vr2"])
@@ -87,7 +87,7 @@ def entries(root: ET.Element) -> list[tuple[str, str]]:
 
 @given(requests(), requests(), st.lists(st.sampled_from(THEIRS), unique=True))
 def test_one_change_leads_from_any_cluster_to_any_other(
-    old: _cib.Request, new: _cib.Request, theirs: list[tuple[str, str]]
+    old: _cib.CibRequest, new: _cib.CibRequest, theirs: list[tuple[str, str]]
 ) -> None:
     before = beside(_cib.apply(_cib.parse(FRESH), old), theirs)
 
@@ -110,4 +110,4 @@ def test_what_the_tools_print_is_understood_or_refused(cib: str, status: str) ->
     with contextlib.suppress(_cib.CibError):
         _cib.membership_problems(status, ["vr1"])
         _cib.resource_problems(status, wanted)
-        _cib.unwatched(status, wanted)
+        _cib.maintenance_warnings(status, wanted)

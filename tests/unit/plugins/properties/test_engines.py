@@ -125,7 +125,7 @@ def test_the_state_of_every_unit_is_known_or_the_output_is_refused(shown: str) -
     with contextlib.suppress(ValueError):
         assert list(pacemaker_info.states(shown)) == list(pacemaker_info.SERVICES)
     with contextlib.suppress(ValueError):
-        assert keepalived_info.work(shown, True) in ("runs", "starts at boot", "")
+        assert keepalived_info.activity(shown, True) in ("runs", "starts at boot", "")
 
 
 def test_a_node_id_that_is_no_number_is_refused() -> None:

@@ -15,7 +15,7 @@ from tests.unit.plugins.module_utils.test_firewalld import LISTED, SETTINGS
 from tests.unit.plugins.module_utils.test_packet_filter import table
 from tests.unit.plugins.properties.damage import damaged
 
-WANTED = rules.Wanted(["192.0.2.12"], [rules.Service("vrrp", None), rules.Service("udp", "5405-5412")], True)
+WANTED = rules.Openings(["192.0.2.12"], [rules.OpenPort("vrrp", None), rules.OpenPort("udp", "5405-5412")], True)
 CHAINS = st.sampled_from(["INPUT", "FORWARD", "guard", "inner"])
 RULE = st.builds(
     "-A {} {}-j {}".format,
@@ -42,7 +42,7 @@ def test_our_iptables_rules_come_and_go_without_a_trace(text: str) -> None:
     edited = rules.edit_iptables(text, ours).text
 
     assert rules.edit_iptables(edited, ours) == (edited, [])
-    assert rules.edit_iptables(edited, rules.iptables_rules(rules.Wanted(), 4)).text == text
+    assert rules.edit_iptables(edited, rules.iptables_rules(rules.Openings(), 4)).text == text
 
 
 EXPRESSIONS = st.sampled_from([{"accept": None}, {"drop": None}, {"counter": {}}, {"match": {}}]) | st.builds(
@@ -82,7 +82,7 @@ def test_any_answer_of_firewalld_is_read(answer: str) -> None:
     firewalld.rules(answer)
     firewalld.zones(answer)
 
-    assert firewalld.lost(answer, answer) == []
+    assert firewalld.runtime_only(answer, answer) == []
 
 
 @given(damaged(POLICY))

@@ -14,11 +14,11 @@ from typing import Any
 
 import pytest
 from ansible_collections.cloudvip.ha.plugins.filter.compat import target
-from ansible_collections.cloudvip.ha.plugins.module_utils import _host, _l2, _openstack_server, _vnics
+from ansible_collections.cloudvip.ha.plugins.module_utils import _host, _instance_metadata, _l2, _openstack_server
 from hypothesis import given
 from hypothesis import strategies as st
 
-from tests.unit.plugins.module_utils.test_vnics import HOST, INSTANCE, MAC, PEM, VNIC
+from tests.unit.plugins.module_utils.test_instance_metadata import HOST, INSTANCE, MAC, PEM, VNIC
 from tests.unit.plugins.properties.damage import damaged, mutated
 
 ANSWER = 'HTTP/1.1 200 OK\r\nContent-Length: 11\r\n\r\n{"id": "a"}'
@@ -40,7 +40,7 @@ def judge(fact: dict[str, Any]) -> None:
     target("vip_review")(vips, cluster="web", nodes=["a", "b"], vnics={"a": fact, "b": fact})
 
 
-class Canned(_vnics.Metadata):
+class Canned(_instance_metadata.MetadataClient):
     """A service that has these bodies."""
 
     def __init__(self, bodies: dict[str, str]) -> None:
@@ -64,7 +64,7 @@ def service() -> Iterator[SimpleNamespace]:
 
     with socketserver.TCPServer(("127.0.0.1", 0), Handler) as server:
         threading.Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
-        state.client = _vnics.Metadata(f"http://127.0.0.1:{server.server_address[1]}", retries=0)
+        state.client = _instance_metadata.MetadataClient(f"http://127.0.0.1:{server.server_address[1]}", retries=0)
         yield state
         server.shutdown()
 
@@ -73,7 +73,7 @@ def service() -> Iterator[SimpleNamespace]:
 def test_any_http_answer_is_a_body_or_an_error(service: SimpleNamespace, answer: str) -> None:
     service.answer = answer.encode(errors="surrogateescape")
 
-    with contextlib.suppress(_vnics.MetadataError):
+    with contextlib.suppress(_instance_metadata.MetadataError):
         service.client.get_json("instance/")
 
 
@@ -86,8 +86,8 @@ def test_any_metadata_of_oracle_cloud(path: str, bodies: st.SearchStrategy[str],
     instance = json.dumps({**INSTANCE, "tenantId": None})
     good = {"instance/": instance, "vnics/": json.dumps([VNIC]), "identity/cert.pem": CERTIFICATE}
 
-    with contextlib.suppress(_vnics.MetadataError):
-        judge(_vnics.gather(Canned({**good, path: data.draw(bodies)}), HOST))
+    with contextlib.suppress(_instance_metadata.MetadataError):
+        judge(_instance_metadata.gather(Canned({**good, path: data.draw(bodies)}), HOST))
 
 
 @given(printed(SERVER))

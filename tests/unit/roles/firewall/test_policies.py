@@ -125,10 +125,10 @@ def test_every_rule_for_peers_is_loaded_once_and_removed_again_before_firewalld_
     policy = rendered("cloudvip-peers", engines=(engine,), pcs=True, sync_connections=True)
     rules = rich_rules(ET.tostring(policy, "unicode"))
     foreign = 'rule family="ipv4" source address="192.0.2.11" port port="22" protocol="tcp" accept'
-    in_force = {"peers": None, firewalld.STAND_IN: [foreign, *rules]}
+    in_force = {"peers": None, firewalld.FALLBACK_POLICY: [foreign, *rules]}
 
-    again, _ = firewalld.plan({"peers": firewalld.Policy(rules, True)}, in_force)
-    removal, _ = firewalld.plan({"peers": firewalld.Policy([], True)}, in_force)
+    again, _ = firewalld.plan({"peers": firewalld.FirewalldPolicy(rules, True)}, in_force)
+    removal, _ = firewalld.plan({"peers": firewalld.FirewalldPolicy([], True)}, in_force)
 
     assert again == []
-    assert removal == [[f"--policy={firewalld.STAND_IN}", *(f"--remove-rich-rule={rule}" for rule in rules)]]
+    assert removal == [[f"--policy={firewalld.FALLBACK_POLICY}", *(f"--remove-rich-rule={rule}" for rule in rules)]]

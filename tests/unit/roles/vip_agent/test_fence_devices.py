@@ -177,7 +177,7 @@ def test_the_proof_names_what_is_wrong_and_switches_nothing(rack, change, power,
     rack.configure(**change)
     (rack.sbin / "n2").write_text(power)
 
-    found = list(problems("n1", rack.agents, {"n2": fence_device_info.ask(rack.devices["n2"])}))
+    found = list(problems("n1", rack.agents, {"n2": fence_device_info.query(rack.devices["n2"])}))
 
     assert [expected in text for text in found] == ([True] if expected else [])
     assert "canary" not in "".join(found)
@@ -208,7 +208,7 @@ def test_an_agent_gets_no_flag_that_is_off_unless_it_is_on_by_default(rack, word
     found = from_inventory(password=PASSWORD, **dict.fromkeys(("ssl_insecure", "quick", "lanplus", "power_wait"), word))
     rack.file.write_text(json.dumps(found))
 
-    assert fence_device_info.ask(found["n2"])["power"] == "on"
+    assert fence_device_info.query(found["n2"])["power"] == "on"
     in_the_proof = given(rack)
     assert rack.run("off") == (0, "")
 
@@ -231,4 +231,4 @@ def test_an_upgrade_proves_a_device_again_whose_flag_no_longer_acts_as_true(rack
     (rack.directory / "etc/cloudvip").mkdir(parents=True)
     rack.file.rename(rack.directory / "etc/cloudvip/fence-devices.json")
 
-    assert fence_device_info.is_in_force(from_inventory(password=PASSWORD, ssl_insecure=flag)) == is_proved
+    assert fence_device_info.is_installed(from_inventory(password=PASSWORD, ssl_insecure=flag)) == is_proved

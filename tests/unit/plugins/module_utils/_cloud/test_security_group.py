@@ -10,22 +10,22 @@ from unittest.mock import call
 import pytest
 from ansible_collections.cloudvip.ha.plugins.module_utils._cloud.ownership import Mark
 from ansible_collections.cloudvip.ha.plugins.module_utils._cloud.security_group import (
-    Group,
-    Request,
+    SecurityGroupRequest,
+    SecurityGroupState,
     choose,
     plan_group,
 )
 from ansible_collections.cloudvip.ha.plugins.module_utils._cloud_errors import PlanError
 from ansible_collections.cloudvip.ha.plugins.module_utils._peers import old_rules, peer_rules
-from ansible_collections.cloudvip.ha.plugins.module_utils._security_rules import Rule
+from ansible_collections.cloudvip.ha.plugins.module_utils._security_rules import SecurityRule
 from ansible_collections.cloudvip.ha.plugins.module_utils._security_rules import parse as read_rules
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines import ENGINES
 
 from tests.unit.plugins.planning import planned
 
-SSH = Rule("ingress", "6", "0.0.0.0/0", (22, 22))
-VRRP = Rule("ingress", "112", "self", None, "VRRP")
-WANTED = Request("web", "web", True, [VRRP], ["a", "b"])
+SSH = SecurityRule("ingress", "6", "0.0.0.0/0", (22, 22))
+VRRP = SecurityRule("ingress", "112", "self", None, "VRRP")
+WANTED = SecurityGroupRequest("web", "web", True, [VRRP], ["a", "b"])
 UNWANTED = replace(WANTED, is_wanted=False)
 
 
@@ -33,16 +33,16 @@ def mark(*members: str, is_made: bool = True) -> Mark:
     return Mark("web", is_made, ("members", *members))
 
 
-THERE = Group("group-1", "web", {"1": SSH, "2": VRRP}, ["b", "a"], mark("a", "b"))
+THERE = SecurityGroupState("group-1", "web", {"1": SSH, "2": VRRP}, ["b", "a"], mark("a", "b"))
 
 
-def calls(request: Request, *found: Group, obstacle: str = "") -> list[Any]:
+def calls(request: SecurityGroupRequest, *found: SecurityGroupState, obstacle: str = "") -> list[Any]:
     """The calls without their group."""
     made = planned(plan_group, request, found, obstacle=obstacle).calls
     return [each and getattr(call, each[0])(*(a for a in each.args if a not in found)) for each in made]
 
 
-def parse(params: list[dict[str, Any]]) -> tuple[Rule, ...]:
+def parse(params: list[dict[str, Any]]) -> tuple[SecurityRule, ...]:
     return read_rules(params, 120)
 
 
@@ -92,7 +92,7 @@ def option(**changes: Any) -> dict[str, Any]:
         pytest.param(UNWANTED, [replace(THERE, mark=Mark("db", True))], [], id="another cluster's"),
     ],
 )
-def test_steps(request_: Request, found: list[Group], expected: list[Any]) -> None:
+def test_steps(request_: SecurityGroupRequest, found: list[SecurityGroupState], expected: list[Any]) -> None:
     assert calls(request_, *found) == expected
 
 
@@ -102,7 +102,7 @@ def test_the_group_of_another_cluster_is_refused() -> None:
 
 
 def test_the_mark_counts_before_the_name() -> None:
-    renamed, theirs = replace(THERE, name="other"), Group("group-2", "web", {}, ["z"])
+    renamed, theirs = replace(THERE, name="other"), SecurityGroupState("group-2", "web", {}, ["z"])
 
     assert choose(WANTED, [theirs, renamed]) == [renamed]
     # Its nodes were lost, or it is the group of a second cluster of this name.
@@ -116,15 +116,17 @@ def test_the_mark_counts_before_the_name() -> None:
 @pytest.mark.parametrize(
     ("given", "rule"),
     [
-        (option(ports="2224"), Rule("ingress", "6", "self", (2224, 2224))),
-        (option(protocol="UDP", ports="5405-5412"), Rule("ingress", "17", "self", (5405, 5412))),
-        (option(protocol="vrrp", direction="egress"), Rule("egress", "112", "self")),
-        (option(protocol="112", peer="10.0.0.0/8"), Rule("ingress", "112", "10.0.0.0/8")),
-        (option(protocol="all", peer="2001:db8::/32"), Rule("ingress", "all", "2001:db8::/32")),
-        (option(description="web"), Rule("ingress", "6", "self", None, "web")),
+        (option(ports="2224"), SecurityRule("ingress", "6", "self", (2224, 2224))),
+        (option(protocol="UDP", ports="5405-5412"), SecurityRule("ingress", "17", "self", (5405, 5412))),
+        (option(protocol="vrrp", direction="egress"), SecurityRule("egress", "112", "self")),
+        (option(protocol="112", peer="10.0.0.0/8"), SecurityRule("ingress", "112", "10.0.0.0/8")),
+        (option(protocol="all", peer="2001:db8::/32"), SecurityRule("ingress", "all", "2001:db8::/32")),
+        (option(description="web"), SecurityRule("ingress", "6", "self", None, "web")),
     ],
 )
-def test_a_rule_is_read_as_the_service_says_it_and_shown_as_it_was_given(given: dict[str, Any], rule: Rule) -> None:
+def test_a_rule_is_read_as_the_service_says_it_and_shown_as_it_was_given(
+    given: dict[str, Any], rule: SecurityRule
+) -> None:
     assert parse([given]) == (rule,)
     assert parse([{key: rule.shown()[key] for key in given}]) == (rule,)
 

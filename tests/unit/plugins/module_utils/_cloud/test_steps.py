@@ -4,15 +4,15 @@
 import itertools
 
 import pytest
-from ansible_collections.cloudvip.ha.plugins.module_utils._cloud.steps import Plan, Step, settle
+from ansible_collections.cloudvip.ha.plugins.module_utils._cloud.steps import Plan, Step, converge
 from ansible_collections.cloudvip.ha.plugins.module_utils._cloud_errors import CloudError, PlanError, WaitError
-from ansible_collections.cloudvip.ha.plugins.module_utils._retry import Patience
+from ansible_collections.cloudvip.ha.plugins.module_utils._retry import RetryPolicy
 
 
 def settled(plans, check_mode=False, **options):
     """Settle with these plans, of which the last one repeats. Each look at the clock takes a second."""
     reads = itertools.chain(plans, itertools.repeat(plans[-1]))
-    return settle(reads.__next__, Patience(60, itertools.count().__next__, lambda _: None), check_mode, **options)
+    return converge(reads.__next__, RetryPolicy(60, itertools.count().__next__, lambda _: None), check_mode, **options)
 
 
 def failing(kind):

@@ -4,8 +4,11 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.cloudvip.ha.plugins.module_utils._oci.errors import CloudError, ModuleError
-from ansible_collections.cloudvip.ha.plugins.module_utils._oci.vnic_attachment import Request, VnicAttachment
+from ansible_collections.cloudvip.ha.plugins.module_utils._oci.errors import ModuleError, OciError
+from ansible_collections.cloudvip.ha.plugins.module_utils._oci.vnic_attachment import (
+    VnicAttachment,
+    VnicAttachmentRequest,
+)
 
 from tests.unit.plugins.world import World
 
@@ -13,7 +16,7 @@ from tests.unit.plugins.world import World
 def begin(world: World) -> VnicAttachment:
     topology = world.topology
     place = topology.instance("vr1").id, topology.subnet("isv").id
-    return world.cloud.compute.attach_vnic(Request(*place, "isv", None, (), False, "present", "isv"))
+    return world.cloud.compute.attach_vnic(VnicAttachmentRequest(*place, "isv", None, (), False, "present", "isv"))
 
 
 def test_an_attachment_that_fails_is_an_error(world: World) -> None:
@@ -41,5 +44,5 @@ def test_a_detachment_that_is_not_allowed_is_an_error(world: World) -> None:
     vnic = compute.attached(begin(world))
     world.lab.fault(effect="status", status=404, method="DELETE")
 
-    with pytest.raises(CloudError, match="INSTANCE_DETACH_SECONDARY_VNIC"):
+    with pytest.raises(OciError, match="INSTANCE_DETACH_SECONDARY_VNIC"):
         compute.detach_vnic(vnic)

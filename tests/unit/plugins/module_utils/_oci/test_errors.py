@@ -5,10 +5,10 @@ from __future__ import annotations
 
 import oci
 import pytest
-from ansible_collections.cloudvip.ha.plugins.module_utils._cloud_errors import Kind
+from ansible_collections.cloudvip.ha.plugins.module_utils._cloud_errors import CloudErrorKind
 from ansible_collections.cloudvip.ha.plugins.module_utils._oci.errors import (
     PERMISSIONS,
-    CloudError,
+    OciError,
     classify,
 )
 
@@ -38,7 +38,7 @@ def refused(status: int, code: str, message: str = "No.") -> Exception:
         (oci.exceptions.ConnectTimeout("slow"), "retryable"),
     ],
 )
-def test_every_failure_has_a_kind(error: Exception, kind: Kind) -> None:
+def test_every_failure_has_a_kind(error: Exception, kind: CloudErrorKind) -> None:
     known = classify(oci, "GetVnic", error)
 
     assert known is not None
@@ -73,13 +73,13 @@ def test_not_found_names_the_permissions_that_may_be_missing(operation: str) -> 
 @pytest.mark.parametrize(
     ("error", "hint"),
     [
-        (CloudError("CreatePolicy", "refused", 403, "NotAllowed", "Go home"), "home region: set `identity_endpoint`"),
-        (CloudError("GetVnic", "refused", 401, "NotAuthenticated", "Who?"), "clock is more than 5 minutes off"),
-        (CloudError("UpdatePolicy", "changed", 412, "NoEtagMatch", "Stale"), "run again"),
-        (CloudError("GetVnic", "retryable", 429, "TooManyRequests", "Slow down"), "raise cloudvip_oci_timeout"),
-        (CloudError("CreatePrivateIp", "refused", 400, "LimitExceeded", "Full"), "request an increase"),
-        (CloudError("CreatePublicIp", "refused", 400, "QuotaExceeded", "Full"), "raise the quota"),
+        (OciError("CreatePolicy", "refused", 403, "NotAllowed", "Go home"), "home region: set `identity_endpoint`"),
+        (OciError("GetVnic", "refused", 401, "NotAuthenticated", "Who?"), "clock is more than 5 minutes off"),
+        (OciError("UpdatePolicy", "changed", 412, "NoEtagMatch", "Stale"), "run again"),
+        (OciError("GetVnic", "retryable", 429, "TooManyRequests", "Slow down"), "raise cloudvip_oci_timeout"),
+        (OciError("CreatePrivateIp", "refused", 400, "LimitExceeded", "Full"), "request an increase"),
+        (OciError("CreatePublicIp", "refused", 400, "QuotaExceeded", "Full"), "raise the quota"),
     ],
 )
-def test_the_text_says_what_to_do(error: CloudError, hint: str) -> None:
+def test_the_text_says_what_to_do(error: OciError, hint: str) -> None:
     assert hint in str(error)

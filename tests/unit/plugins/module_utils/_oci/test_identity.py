@@ -10,9 +10,9 @@ from typing import Any
 import pytest
 import urllib3.util.connection
 from ansible_collections.cloudvip.ha.plugins.module_utils._oci.dynamic_group import DynamicGroup, instances_rule
-from ansible_collections.cloudvip.ha.plugins.module_utils._oci.errors import CloudError
-from ansible_collections.cloudvip.ha.plugins.module_utils._oci.identity import Identity
-from ansible_collections.cloudvip.ha.plugins.module_utils._oci.named import Store
+from ansible_collections.cloudvip.ha.plugins.module_utils._oci.errors import OciError
+from ansible_collections.cloudvip.ha.plugins.module_utils._oci.iam_object import Store
+from ansible_collections.cloudvip.ha.plugins.module_utils._oci.identity import IdentityApi
 from ansible_collections.cloudvip.ha.plugins.module_utils._oci.permissions import statements
 
 from lab import permissions
@@ -60,7 +60,7 @@ def test_a_group_that_someone_else_changed_is_left_alone(groups: Store[DynamicGr
     groups.update(read, {"description": "Theirs"})
 
     for change in (lambda: groups.update(read, {"description": "Ours"}), lambda: groups.delete(read)):
-        with pytest.raises(CloudError) as caught:
+        with pytest.raises(OciError) as caught:
             change()
         assert (caught.value.kind, caught.value.status) == ("changed", 412)
     kept = groups.find("nodes")
@@ -79,7 +79,7 @@ def test_a_policy_that_someone_else_changed_is_left_alone(world: World) -> None:
     policies.update(read, {"description": "Theirs"})
 
     for change in (lambda: policies.update(read, {"description": "Ours"}), lambda: policies.delete(read)):
-        with pytest.raises(CloudError) as caught:
+        with pytest.raises(OciError) as caught:
             change()
         assert caught.value.kind == "changed"
     kept = policies.find("move")
@@ -111,7 +111,7 @@ def test_a_policy_waits_until_iam_knows_the_group(world: World) -> None:
 def test_a_policy_that_iam_cannot_parse_is_refused_at_once(world: World) -> None:
     policies = world.cloud.identity.policies(COMPARTMENT_ID)
 
-    with pytest.raises(CloudError, match="CreatePolicy failed: 400 InvalidParameter"):
+    with pytest.raises(OciError, match="CreatePolicy failed: 400 InvalidParameter"):
         policies.create("move", {"description": "x", "statements": ["please"]})
 
     assert world.calls() == [("POST", "policies")]
@@ -120,7 +120,7 @@ def test_a_policy_that_iam_cannot_parse_is_refused_at_once(world: World) -> None
 def test_an_identity_domain_is_quoted(world: World) -> None:
     groups = world.cloud.identity.dynamic_groups(TENANCY_ID, FURTHER_DOMAIN)
 
-    with pytest.raises(CloudError, match=r"failed: 400: Invalid matching rule '\?': .*"):
+    with pytest.raises(OciError, match=r"failed: 400: Invalid matching rule '\?': .*"):
         groups.create("nodes", {**GROUP, "matching_rule": "?"})
 
 
@@ -150,7 +150,7 @@ def abroad(topology: Topology, keys: Path, monkeypatch: pytest.MonkeyPatch) -> I
         yield World(lab, topology)
 
 
-def local(world: World, **params: Any) -> Identity:
+def local(world: World, **params: Any) -> IdentityApi:
     return world.session(endpoint=None, region=REGION, ca_bundle=str(world.lab.pki.ca_file), **params).identity
 
 
@@ -180,12 +180,12 @@ def test_changes_go_to_the_home_region_and_reads_do_not(abroad: World) -> None:
 def test_the_permission_to_find_the_home_region_is_named(abroad: World) -> None:
     abroad.lab.cloud.iam.granted = permissions.OCI["iam"].permissions
 
-    with pytest.raises(CloudError, match="`inspect tenancies`"):
+    with pytest.raises(OciError, match="`inspect tenancies`"):
         local(abroad).dynamic_groups(TENANCY_ID, None).create("nodes", GROUP)
 
 
 def test_an_endpoint_of_the_users_choice_is_kept(abroad: World) -> None:
     elsewhere = local(abroad, identity_endpoint=f"https://identity.{REGION}.oci.{REALM_DOMAIN}")
 
-    with pytest.raises(CloudError, match=r"go to your home region LA2 .* set `identity_endpoint` to that region's"):
+    with pytest.raises(OciError, match=r"go to your home region LA2 .* set `identity_endpoint` to that region's"):
         elsewhere.policies(COMPARTMENT_ID).create("move", {"description": "Move", "statements": move(abroad)})

@@ -9,8 +9,8 @@ from typing import Any
 
 import oci
 import pytest
-from ansible_collections.cloudvip.ha.plugins.module_utils._oci.errors import CloudError, ModuleError
-from ansible_collections.cloudvip.ha.plugins.module_utils._oci.records import Create, PrivateIp
+from ansible_collections.cloudvip.ha.plugins.module_utils._oci.errors import ModuleError, OciError
+from ansible_collections.cloudvip.ha.plugins.module_utils._oci.records import NewPrivateIp, PrivateIpRecord
 
 from lab.cloud.names import COMPARTMENT_ID
 from tests.unit.plugins.world import World
@@ -19,9 +19,9 @@ POD1 = "10.0.0.4"
 POD1_V6 = "2001:db8:0:a02::4"
 
 
-def wanted(subnet_id: str, address: str = POD1, **more: Any) -> Create:
+def wanted(subnet_id: str, address: str = POD1, **more: Any) -> NewPrivateIp:
     """A private IP that is reserved and on no VNIC, unless `more` says otherwise."""
-    return Create(
+    return NewPrivateIp(
         **{
             "subnet_id": subnet_id,
             "address": address,
@@ -35,7 +35,7 @@ def wanted(subnet_id: str, address: str = POD1, **more: Any) -> Create:
     )
 
 
-def there(world: World, subnet_id: str, private_ip_id: str) -> PrivateIp:
+def there(world: World, subnet_id: str, private_ip_id: str) -> PrivateIpRecord:
     """The private IP of this OCID."""
     found = [*world.cloud.network.private_ips(subnet_id), *world.cloud.network.private_ips(subnet_id, "IPv6")]
     return next(p for p in found if p.id == private_ip_id)
@@ -53,7 +53,7 @@ def test_where_nothing_can_be_reserved_an_address_is_on_a_vnic(world: World, pod
     vnic_id = world.vnic("vr2", "ens5")
     reserved = wanted(pod1, address, fallback_vnic_id=vnic_id)
 
-    with pytest.raises(CloudError) as caught:
+    with pytest.raises(OciError) as caught:
         world.cloud.network.create_private_ip(wanted(pod1, address))
     made = world.cloud.network.create_private_ip(reserved)
 
@@ -140,11 +140,11 @@ def test_a_deletion_that_is_not_allowed_is_no_success(world: World, pod1: str) -
     made = world.cloud.network.create_private_ip(wanted(pod1))
     world.lab.fault(effect="status", status=404, method="DELETE")
 
-    with pytest.raises(CloudError, match="PRIVATE_IP_DELETE"):
+    with pytest.raises(OciError, match="PRIVATE_IP_DELETE"):
         world.cloud.network.delete_private_ip(made)
 
 
-def assigned(world: World) -> PrivateIp:
+def assigned(world: World) -> PrivateIpRecord:
     """A reserved private IP on a VNIC."""
     made = world.cloud.network.create_private_ip(wanted(world.topology.subnet("pod1").id))
     return world.cloud.network.update_private_ip(made, {"vnic_id": world.vnic("vr1", "ens5")})
@@ -172,7 +172,7 @@ def test_a_detachment_that_answers_404_and_leaves_the_private_ip_assigned_says_w
     found = assigned(world)
     world.lab.fault(effect="status", status=404, path="/detach")
 
-    with pytest.raises(CloudError, match=f"PRIVATE_IP_UNASSIGN.* unassign {POD1} in the console"):
+    with pytest.raises(OciError, match=f"PRIVATE_IP_UNASSIGN.* unassign {POD1} in the console"):
         world.cloud.network.detach_private_ip(found)
 
 

@@ -10,17 +10,17 @@ from unittest.mock import call
 import pytest
 from ansible_collections.cloudvip.ha.plugins.module_utils._oci.errors import PlanError
 from ansible_collections.cloudvip.ha.plugins.module_utils._oci.private_ip import (
-    Request,
+    PrivateIpRequest,
     canonical,
     is_deleted,
     parse,
     plan,
 )
-from ansible_collections.cloudvip.ha.plugins.module_utils._oci.records import Create, PrivateIp
+from ansible_collections.cloudvip.ha.plugins.module_utils._oci.records import NewPrivateIp, PrivateIpRecord
 
 from tests.unit.plugins.planning import planned
 
-WANTED = Request(
+WANTED = PrivateIpRequest(
     "192.0.2.50",
     ("vnic-a", "vnic-b"),
     "present",
@@ -30,8 +30,8 @@ WANTED = Request(
     subnet_id="subnet",
 )
 UNWANTED = replace(WANTED, state="absent")
-OURS = PrivateIp("ip-1", "192.0.2.50", "subnet", "vnic-b", False, "RESERVED", "web", {"team": "x"})
-NEW = Create("subnet", "192.0.2.50", None, "RESERVED", "web", {"team": "x"}, None)
+OURS = PrivateIpRecord("ip-1", "192.0.2.50", "subnet", "vnic-b", False, "RESERVED", "web", {"team": "x"})
+NEW = NewPrivateIp("subnet", "192.0.2.50", None, "RESERVED", "web", {"team": "x"}, None)
 ON_A = replace(WANTED, vnic_id="vnic-a")
 OTHER = replace(WANTED, address="192.0.2.51", label="cloudvip_vips (db).address")
 
@@ -77,9 +77,9 @@ OTHER = replace(WANTED, address="192.0.2.51", label="cloudvip_vips (db).address"
         ),
     ],
 )
-def test_actions(request_: Request, current: list[PrivateIp], actions: list[Any]) -> None:
+def test_actions(request_: PrivateIpRequest, current: list[PrivateIpRecord], actions: list[Any]) -> None:
     assert planned(plan, [request_], current, {}, {}).calls == [
-        call.create_private_ip(a) if isinstance(a, Create) else a for a in actions
+        call.create_private_ip(a) if isinstance(a, NewPrivateIp) else a for a in actions
     ]
 
 
@@ -87,21 +87,25 @@ def test_actions(request_: Request, current: list[PrivateIp], actions: list[Any]
     "current", [[], [OURS], [replace(OURS, lifetime="EPHEMERAL", tags={})], [replace(OURS, lifetime=None)]]
 )
 @pytest.mark.parametrize("request_", [WANTED, UNWANTED, replace(ON_A, allow_reassociation=True)])
-def test_something_is_done_exactly_when_before_and_after_differ(request_: Request, current: list[PrivateIp]) -> None:
+def test_something_is_done_exactly_when_before_and_after_differ(
+    request_: PrivateIpRequest, current: list[PrivateIpRecord]
+) -> None:
     todo = planned(plan, [request_], current, {}, {})
 
     assert bool(todo.calls) == todo.differs
 
 
 @pytest.mark.parametrize("request_", [WANTED, UNWANTED])
-def test_a_primary_one_is_left_alone_also_on_a_vnic_of_ours(request_: Request) -> None:
+def test_a_primary_one_is_left_alone_also_on_a_vnic_of_ours(request_: PrivateIpRequest) -> None:
     with pytest.raises(PlanError, match="the primary private IP of VNIC vnic-b"):
         planned(plan, [request_], [replace(OURS, is_primary=True)], {}, {})
 
 
-def occupied(count: int) -> list[PrivateIp]:
+def occupied(count: int) -> list[PrivateIpRecord]:
     """So many addresses on vnic-b that are none of the cluster's VIPs."""
-    return [PrivateIp(f"x{i}", f"198.51.100.{i}", "subnet", "vnic-b", i == 0, "EPHEMERAL", "x") for i in range(count)]
+    return [
+        PrivateIpRecord(f"x{i}", f"198.51.100.{i}", "subnet", "vnic-b", i == 0, "EPHEMERAL", "x") for i in range(count)
+    ]
 
 
 def test_more_than_a_vnic_can_hold_is_refused() -> None:
@@ -116,7 +120,7 @@ def test_more_than_a_vnic_can_hold_is_refused() -> None:
 
 def test_the_families_have_limits_of_their_own() -> None:
     wanted = [replace(WANTED, address="2001:db8::50"), replace(OTHER, address="2001:db8::51")]
-    sixes = [PrivateIp(f"y{i}", f"2001:db8::{i}", "subnet", "vnic-b", False, "RESERVED", "y") for i in range(31)]
+    sixes = [PrivateIpRecord(f"y{i}", f"2001:db8::{i}", "subnet", "vnic-b", False, "RESERVED", "y") for i in range(31)]
 
     assert len(planned(plan, wanted, [*occupied(64), *sixes[:30]], {}, {}).calls) == 2
     with pytest.raises(PlanError, match="expected at most 32 IPv6 addresses on VNIC vnic-b: it already has 31 other"):

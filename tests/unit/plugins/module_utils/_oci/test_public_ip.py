@@ -9,12 +9,12 @@ from unittest.mock import call
 
 import pytest
 from ansible_collections.cloudvip.ha.plugins.module_utils._oci.errors import PlanError
-from ansible_collections.cloudvip.ha.plugins.module_utils._oci.public_ip import Request, parse, plan
+from ansible_collections.cloudvip.ha.plugins.module_utils._oci.public_ip import PublicIpRequest, parse, plan
 from ansible_collections.cloudvip.ha.plugins.module_utils._oci.records import PublicIp
 
 from tests.unit.plugins.planning import planned
 
-WANTED = Request("web", "ip-1", "present", {"team": "x"}, "cloudvip_vips (web).public_ip")
+WANTED = PublicIpRequest("web", "ip-1", "present", {"team": "x"}, "cloudvip_vips (web).public_ip")
 UNWANTED = replace(WANTED, state="absent")
 OURS = PublicIp("pip-1", "203.0.113.7", "ip-1", "RESERVED", "ASSIGNED", "web", {"team": "x"})
 FREE = replace(OURS, private_ip_id=None, lifecycle_state="AVAILABLE")
@@ -46,13 +46,15 @@ ELSEWHERE = replace(OURS, id="pip-2", address="203.0.113.8", private_ip_id="ip-2
         pytest.param(UNWANTED, [FREE], None, id="a free one may be for something else"),
     ],
 )
-def test_actions(request_: Request, current: list[PublicIp], action: Any) -> None:
+def test_actions(request_: PublicIpRequest, current: list[PublicIp], action: Any) -> None:
     assert [each or WAITS for each in planned(plan, "c", [request_], current).calls] == ([action] if action else [])
 
 
 @pytest.mark.parametrize("current", [[], [OURS], [FREE], [replace(OURS, tags={})]])
 @pytest.mark.parametrize("request_", [WANTED, UNWANTED])
-def test_something_is_done_exactly_when_before_and_after_differ(request_: Request, current: list[PublicIp]) -> None:
+def test_something_is_done_exactly_when_before_and_after_differ(
+    request_: PublicIpRequest, current: list[PublicIp]
+) -> None:
     todo = planned(plan, "c", [request_], current)
 
     assert bool(todo.calls) == todo.differs
@@ -81,7 +83,7 @@ def test_something_is_done_exactly_when_before_and_after_differ(request_: Reques
         ),
     ],
 )
-def test_what_is_in_the_way_is_named(request_: Request, current: list[PublicIp], problem: str) -> None:
+def test_what_is_in_the_way_is_named(request_: PublicIpRequest, current: list[PublicIp], problem: str) -> None:
     with pytest.raises(PlanError) as caught:
         planned(plan, "c", [request_], current)
 

@@ -6,12 +6,17 @@ from __future__ import annotations
 from dataclasses import replace
 
 import pytest
-from ansible_collections.cloudvip.ha.plugins.module_utils._oci.route_rule import Request, RouteRule, merge, shown
+from ansible_collections.cloudvip.ha.plugins.module_utils._oci.route_rule import (
+    RouteRule,
+    RouteRuleRequest,
+    merge,
+    shown,
+)
 
 DEFAULT = RouteRule("0.0.0.0/0", "CIDR_BLOCK", "gateway", None, "STATIC")
 SERVICES = RouteRule("all-iad-services", "SERVICE_CIDR_BLOCK", "servicegateway", None, "STATIC")
 POD = RouteRule("192.0.2.0/28", "CIDR_BLOCK", "vip", "POD 1", "STATIC")
-WANTED = Request("192.0.2.0/28", "vip", None, "present")
+WANTED = RouteRuleRequest("192.0.2.0/28", "vip", None, "present")
 NEW = RouteRule("192.0.2.0/28", "CIDR_BLOCK", "vip", None, None)
 
 
@@ -38,6 +43,8 @@ NEW = RouteRule("192.0.2.0/28", "CIDR_BLOCK", "vip", None, None)
         pytest.param(replace(WANTED, state="absent"), [DEFAULT], [DEFAULT], id="absent already"),
     ],
 )
-def test_only_the_rules_asked_for_change(request_: Request, rules: list[RouteRule], after: list[RouteRule]) -> None:
+def test_only_the_rules_asked_for_change(
+    request_: RouteRuleRequest, rules: list[RouteRule], after: list[RouteRule]
+) -> None:
     assert list(merge([request_], rules)) == after
     assert (rules != after) == (shown(rules, [request_]) != shown(after, [request_]))

@@ -5,16 +5,16 @@ from __future__ import annotations
 
 import oci
 import pytest
-from ansible_collections.cloudvip.ha.plugins.module_utils._oci.errors import CloudError
+from ansible_collections.cloudvip.ha.plugins.module_utils._oci.errors import OciError
 from ansible_collections.cloudvip.ha.plugins.module_utils._oci.security import rule_of
-from ansible_collections.cloudvip.ha.plugins.module_utils._security_rules import Rule
+from ansible_collections.cloudvip.ha.plugins.module_utils._security_rules import SecurityRule
 
 from lab.cloud.names import COMPARTMENT_ID
 from tests.unit.plugins.world import World
 
 
 def rule(*fields, **more):
-    return rule_of(Rule(*fields), **more)
+    return rule_of(SecurityRule(*fields), **more)
 
 
 PCSD = rule("ingress", "6", "self", (2224, 2224), "pcsd")
@@ -37,13 +37,13 @@ def key(world: World) -> str:
     return create(world)
 
 
-def rules_of(world: World, group_id: str) -> dict[str, Rule]:
+def rules_of(world: World, group_id: str) -> dict[str, SecurityRule]:
     groups = world.cloud.security.groups(COMPARTMENT_ID, vcn_id(world))
     return dict(next(g.rules for g in groups if g.id == group_id))
 
 
 def test_a_group_in_no_vcn_is_refused_with_the_permissions(world: World) -> None:
-    with pytest.raises(CloudError, match="NETWORK_SECURITY_GROUP_CREATE, VCN_ATTACH"):
+    with pytest.raises(OciError, match="NETWORK_SECURITY_GROUP_CREATE, VCN_ATTACH"):
         world.cloud.security.create_group(COMPARTMENT_ID, "ocid1.vcn.oc99.lab.nowhere", "web")
 
 
@@ -68,7 +68,7 @@ def test_a_vnic_that_someone_else_changed_meanwhile_is_left_alone(world: World) 
     read = world.cloud.network.vnic(vnic_id)
     world.cloud.network.update_vnic(read, {"nsg_ids": [second]})
 
-    with pytest.raises(CloudError) as caught:
+    with pytest.raises(OciError) as caught:
         world.cloud.network.update_vnic(read, {"nsg_ids": [first]})
 
     assert (caught.value.kind, world.cloud.network.vnic(vnic_id).group_ids) == ("changed", (second,))
@@ -77,7 +77,7 @@ def test_a_vnic_that_someone_else_changed_meanwhile_is_left_alone(world: World) 
 def test_a_group_with_a_vnic_is_not_deleted(world: World, key: str) -> None:
     world.cloud.network.update_vnic(world.cloud.network.vnic(world.vnic("vr1", "ens3")), {"nsg_ids": [key]})
 
-    with pytest.raises(CloudError) as caught:
+    with pytest.raises(OciError) as caught:
         world.cloud.security.delete_group(key)
 
     assert caught.value.status == 412

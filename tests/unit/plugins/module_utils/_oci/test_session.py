@@ -13,7 +13,7 @@ import pytest
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cloudvip.ha.plugins.module_utils._oci import session
 from ansible_collections.cloudvip.ha.plugins.module_utils._oci.dynamic_group import instances_rule
-from ansible_collections.cloudvip.ha.plugins.module_utils._oci.errors import CloudError, ModuleError
+from ansible_collections.cloudvip.ha.plugins.module_utils._oci.errors import ModuleError, OciError
 from ansible_collections.cloudvip.ha.plugins.module_utils._oci.permissions import statements
 from cryptography.hazmat.primitives.serialization import Encoding, NoEncryption, PrivateFormat
 
@@ -26,7 +26,7 @@ from tests.unit.plugins.world import World
 PEM = (Encoding.PEM, PrivateFormat.TraditionalOpenSSL, NoEncryption())
 
 
-def reaches_the_cloud(cloud: session.Cloud, world: World) -> bool:
+def reaches_the_cloud(cloud: session.OciSession, world: World) -> bool:
     vnic_id = world.vnic("vr1", "ens5")
     return cloud.network.vnic(vnic_id).id == vnic_id
 
@@ -83,7 +83,7 @@ def test_an_instance_is_told_which_permission_it_lacks(on_vr1: World) -> None:
 
     vnic = on_vr1.cloud.network.vnic(on_vr1.vnic("vr1", "ens5"))
 
-    with pytest.raises(CloudError, match=r"UpdateVnic failed: 404 .* VNIC_UPDATE"):
+    with pytest.raises(OciError, match=r"UpdateVnic failed: 404 .* VNIC_UPDATE"):
         cloud.network.update_vnic(vnic, {"skip_source_dest_check": True})
 
 
@@ -145,7 +145,7 @@ def test_an_authority_that_is_not_trusted_is_named_at_once(
     with running(topology, keys, tls=True) as lab:
         world = World(lab, topology)
 
-        with pytest.raises(CloudError, match="set `ca_bundle`") as caught:
+        with pytest.raises(OciError, match="set `ca_bundle`") as caught:
             reaches_the_cloud(world.session(), world)
 
     assert caught.value.kind == "refused"

@@ -10,13 +10,13 @@ import pytest
 from ansible_collections.cloudvip.ha.plugins.module_utils._oci.errors import PlanError
 from ansible_collections.cloudvip.ha.plugins.module_utils._oci.vnic_attachment import (
     AttachedVnic,
-    Request,
+    VnicAttachmentRequest,
     cidr_of,
     find,
     parse,
 )
 
-WANTED = Request("instance-a", "subnet", "pod1", "192.0.2.5", (), True, "present", "a pod1")
+WANTED = VnicAttachmentRequest("instance-a", "subnet", "pod1", "192.0.2.5", (), True, "present", "a pod1")
 UNWANTED = replace(WANTED, state="absent")
 OURS = AttachedVnic(
     "vnic-1", "subnet", "pod1", False, "c", "mac", "192.0.2.5", False, {}, (), None, "att", "instance-a"
@@ -35,7 +35,9 @@ OTHER = replace(OURS, id="vnic-2", display_name="someone's")
         pytest.param(UNWANTED, [OTHER], None, id="another name stays"),
     ],
 )
-def test_which_vnic_a_request_means(request_: Request, vnics: list[AttachedVnic], meant: AttachedVnic | None) -> None:
+def test_which_vnic_a_request_means(
+    request_: VnicAttachmentRequest, vnics: list[AttachedVnic], meant: AttachedVnic | None
+) -> None:
     assert find(request_, vnics) == meant
 
 

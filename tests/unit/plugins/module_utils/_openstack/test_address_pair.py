@@ -8,14 +8,16 @@ from typing import Any
 import pytest
 from ansible_collections.cloudvip.ha.plugins.module_utils._cloud_errors import PlanError
 from ansible_collections.cloudvip.ha.plugins.module_utils._openstack.address_pair import merge, parse, shown
-from ansible_collections.cloudvip.ha.plugins.module_utils._openstack.resources import Pair, Port
+from ansible_collections.cloudvip.ha.plugins.module_utils._openstack.resources import NeutronPort, Pair
 
 MAC, OTHER_MAC = "fa:16:3e:00:00:01", "00:00:5e:00:01:0a"
 VIP = "192.0.2.50"
 
 
-def port(*pairs: tuple[str, str], **more: Any) -> Port:
-    return Port("p", "", "lan", "demo", MAC, {"192.0.2.11": "s"}, pairs=tuple(Pair(*pair) for pair in pairs), **more)
+def port(*pairs: tuple[str, str], **more: Any) -> NeutronPort:
+    return NeutronPort(
+        "p", "", "lan", "demo", MAC, {"192.0.2.11": "s"}, pairs=tuple(Pair(*pair) for pair in pairs), **more
+    )
 
 
 @pytest.mark.parametrize(

@@ -4,7 +4,7 @@
 from unittest.mock import Mock
 
 import pytest
-from ansible_collections.cloudvip.ha.plugins.module_utils._openstack.floating_ip import FloatingIps, Request
+from ansible_collections.cloudvip.ha.plugins.module_utils._openstack.floating_ip import FloatingIpRequest, FloatingIps
 from ansible_collections.cloudvip.ha.plugins.module_utils._openstack.resources import FloatingIp
 
 MARKS = ("cloudvip-cluster=web", "cloudvip-vip=shop")
@@ -13,11 +13,11 @@ REMOVAL = "remove the floating IP 203.0.113.7"
 
 # The VIP that was `shop` is now `store`, and there is a new `shop`.
 def store(state):
-    return Request("store", "192.0.2.50", "port-50", "s", state, "store")
+    return FloatingIpRequest("store", "192.0.2.50", "port-50", "s", state, "store")
 
 
 def shop(state, port_id="port-51"):
-    return Request("shop", "192.0.2.51", port_id, "s", state, "shop")
+    return FloatingIpRequest("shop", "192.0.2.51", port_id, "s", state, "shop")
 
 
 def planned(*requests, port_id="port-50", is_made=True):

@@ -10,9 +10,9 @@ from typing import Any
 import pytest
 from ansible_collections.cloudvip.ha.plugins.module_utils._fields import MissingFieldError
 from ansible_collections.cloudvip.ha.plugins.module_utils._openstack.neutron import Neutron
-from ansible_collections.cloudvip.ha.plugins.module_utils._openstack.resources import Pair, Port
-from ansible_collections.cloudvip.ha.plugins.module_utils._retry import Patience
-from ansible_collections.cloudvip.ha.plugins.module_utils._security_rules import Rule
+from ansible_collections.cloudvip.ha.plugins.module_utils._openstack.resources import NeutronPort, Pair
+from ansible_collections.cloudvip.ha.plugins.module_utils._retry import RetryPolicy
+from ansible_collections.cloudvip.ha.plugins.module_utils._security_rules import SecurityRule
 
 MAC = "fa:16:3e:00:00:01"
 PORT = {
@@ -44,7 +44,7 @@ class Network:
 
 
 def neutron(network: Any) -> Neutron:
-    return Neutron(SimpleNamespace(network=network, current_project_id="mine"), Patience(0))
+    return Neutron(SimpleNamespace(network=network, current_project_id="mine"), RetryPolicy(0))
 
 
 @pytest.mark.parametrize(
@@ -59,7 +59,7 @@ def test_a_change_is_only_tried_where_neutron_compares_revisions(
     extensions: tuple[str, ...], revision: int | None, tries: int
 ) -> None:
     network = Network(*extensions)
-    port = Port("p", "", "lan", "demo", MAC, {}, revision=revision)
+    port = NeutronPort("p", "", "lan", "demo", MAC, {}, revision=revision)
 
     neutron(network).check_pairs(port, [Pair("192.0.2.50", MAC)])
 
@@ -77,7 +77,7 @@ def test_an_administrator_creates_objects_in_the_project_of_the_nodes(project_id
 
     client.create_floating_ip("internet", "p", "cloudvip-cluster=web", project_id)
     client.create_security_group("peers", "cloudvip-cluster=web", project_id)
-    client.add_rule("g", Rule("ingress", "112", "self"), project_id)
+    client.add_rule("g", SecurityRule("ingress", "112", "self"), project_id)
 
     assert made == [owner] * 3
 

@@ -5,11 +5,11 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.cloudvip.ha.plugins.module_utils._openstack.port import NodePort, NodePorts
-from ansible_collections.cloudvip.ha.plugins.module_utils._openstack.resources import Port
+from ansible_collections.cloudvip.ha.plugins.module_utils._openstack.resources import NeutronPort
 
 
-def port(key: str, address: str, network: str = "lan", instance: str = "one") -> Port:
-    return Port(key, "", network, "demo", f"fa:16:3e:00:00:{key}", {address: "subnet"}, instance)
+def port(key: str, address: str, network: str = "lan", instance: str = "one") -> NeutronPort:
+    return NeutronPort(key, "", network, "demo", f"fa:16:3e:00:00:{key}", {address: "subnet"}, instance)
 
 
 A, B = "192.0.2.11", "192.0.2.12"
@@ -28,7 +28,9 @@ TWINS = [port("01", A), port("02", B, instance="two"), port("03", A, "twin"), po
     ],
     ids=["instance", "interface", "MAC address", "network of the other node", "network of both"],
 )
-def test_a_port_is_found_by_what_the_node_knows(ports: list[Port], nodes: list[NodePort], found: list[str]) -> None:
+def test_a_port_is_found_by_what_the_node_knows(
+    ports: list[NeutronPort], nodes: list[NodePort], found: list[str]
+) -> None:
     node_ports = NodePorts(ports, "demo")
 
     assert [p.id for p in node_ports.find(nodes)] == found

@@ -8,7 +8,7 @@ from typing import Any
 import pytest
 from ansible_collections.cloudvip.ha.plugins.module_utils._openstack.resources import read_rule
 from ansible_collections.cloudvip.ha.plugins.module_utils._response import Response
-from ansible_collections.cloudvip.ha.plugins.module_utils._security_rules import Rule
+from ansible_collections.cloudvip.ha.plugins.module_utils._security_rules import SecurityRule
 
 RULE = {
     "security_group_id": "g",
@@ -23,12 +23,12 @@ RULE = {
 }
 
 
-def stored(**changes: Any) -> Rule:
+def stored(**changes: Any) -> SecurityRule:
     return read_rule(Response.of("List security groups", {**RULE, **changes}, ()), lambda _alias: True)
 
 
-def written(**changes: Any) -> Rule:
-    return Rule(**{"direction": "ingress", "protocol": "17", "peer": "self", "ports": (5405, 5412), **changes})
+def written(**changes: Any) -> SecurityRule:
+    return SecurityRule(**{"direction": "ingress", "protocol": "17", "peer": "self", "ports": (5405, 5412), **changes})
 
 
 NO_PORTS = {"port_range_min": None, "port_range_max": None}

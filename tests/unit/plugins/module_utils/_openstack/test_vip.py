@@ -5,8 +5,8 @@ from unittest.mock import Mock
 
 import pytest
 from ansible_collections.cloudvip.ha.plugins.module_utils._openstack.port import NodePort, NodePorts
-from ansible_collections.cloudvip.ha.plugins.module_utils._openstack.resources import Port, Subnet
-from ansible_collections.cloudvip.ha.plugins.module_utils._openstack.vip import Request, Reservations
+from ansible_collections.cloudvip.ha.plugins.module_utils._openstack.resources import NeutronPort, NeutronSubnet
+from ansible_collections.cloudvip.ha.plugins.module_utils._openstack.vip import Reservations, VipPortRequest
 
 VIP, NODE = "192.0.2.50", "192.0.2.11"
 MARKS = ("cloudvip-cluster=web", "cloudvip-vip=shop")
@@ -14,10 +14,10 @@ MARKS = ("cloudvip-cluster=web", "cloudvip-vip=shop")
 
 @pytest.mark.parametrize(("before", "after"), [("web-shop", "web-store"), ("front door", "front door")])
 def test_the_port_of_a_renamed_vip_has_only_the_new_name(before, after):
-    neutron = Mock(subnets=lambda _: [Subnet("s", "lan", "192.0.2.0/24", None, automatic=False)])
-    port = Port("p", before, "lan", "demo", "", {VIP: "s"}, description=" ".join(MARKS), tags=(*MARKS, "mine"))
-    nodes = NodePorts([Port("n", "", "lan", "demo", "", {NODE: "s"})], "demo")
-    request = Request(VIP, "store", "present", None, (), (NodePort(NODE),), "store")
+    neutron = Mock(subnets=lambda _: [NeutronSubnet("s", "lan", "192.0.2.0/24", None, automatic=False)])
+    port = NeutronPort("p", before, "lan", "demo", "", {VIP: "s"}, description=" ".join(MARKS), tags=(*MARKS, "mine"))
+    nodes = NodePorts([NeutronPort("n", "", "lan", "demo", "", {NODE: "s"})], "demo")
+    request = VipPortRequest(VIP, "store", "present", None, (), (NodePort(NODE),), "store")
 
     found = Reservations(neutron, "web", [request], nodes, [port]).plan().result[VIP]
 

@@ -44,7 +44,7 @@ def install(tmp_path, monkeypatch):
         path = tmp_path / name
         path.write_text(SCRIPT.format(python=sys.executable, shortest=shortest, lines=list(lines), stays=stays))
         path.chmod(0o755)
-        return program.Program(str(path), 0.1, True)
+        return program.PingCommand(str(path), 0.1, True)
 
     return install
 
@@ -112,7 +112,7 @@ def test_no_ping_goes_another_way_when_the_source_address_is_gone(install, monke
     monkeypatch.setattr(program, "source_for", lambda _: "198.51.100.9")
 
     run_until(series, lambda: not series.descriptors())
-    series.greet()
+    series.send_unmeasured()
     assert series.descriptors() == []
 
 
@@ -122,7 +122,7 @@ def test_the_program_ends_when_the_module_is_killed(install, tmp_path):
 import select, sys
 from {program.__package__} import program
 program.source_for = lambda _: ""
-series = program.ProgramSeries(program.Program({found.path!r}, 1, True), {VIP!r}, b"", 0)
+series = program.ProgramSeries(program.PingCommand({found.path!r}, 1, True), {VIP!r}, b"", 0)
 series.send()
 select.select(series.descriptors(), [], [])
 print(flush=True)
@@ -166,4 +166,4 @@ def test_silence_is_not_well_although_the_program_prints_no_loss(install):
     for n in range(30):
         series.record(n, 0.0, n / 10)
 
-    assert (series.is_well(3.0), series.is_well(3.5)) == (True, False)
+    assert (series.is_answering(3.0), series.is_answering(3.5)) == (True, False)

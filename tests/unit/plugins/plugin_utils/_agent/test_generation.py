@@ -81,9 +81,9 @@ def test_a_run_overtakes_both_of_two_parts_that_were_changed_separately():
 def test_a_run_overtakes_the_generation_that_a_node_has_heard_from_a_lost_peer(tmp_path, monkeypatch, heard, number):
     (tmp_path / "config.json").write_text(json.dumps(FIRST))
     (tmp_path / "generation.json").write_text(heard)
-    monkeypatch.setattr(_host, "_HEARD_FILE", str(tmp_path / "generation.json"))
+    monkeypatch.setattr(_host, "_PEER_GENERATION_FILE", str(tmp_path / "generation.json"))
 
-    known = known_generations([{"site": _host.configured(str(tmp_path / "config.json")).site}, {}])
+    known = known_generations([{"site": _host.read_config(str(tmp_path / "config.json")).site}, {}])
 
     assert agent_config(MODEL, "vr1", VNICS, PRIVATE_IPS, OCI, known=known)["generation"]["number"] == number
 

@@ -10,31 +10,31 @@ from dataclasses import replace
 from functools import cache, cached_property, partial
 from ipaddress import ip_address, ip_network
 
-from ..._cloud.cluster import Cluster, Vip
+from ..._cloud.cluster import ClusterSpec, VipSpec
 from ..._cloud.ownership import Mark
 from ..._peers import is_peer_rule
-from ..caller import unless_absent
+from ..caller import none_if_not_found
 from ..dynamic_group import DynamicGroup, instances_of
 from ..errors import PlanError
-from ..foreign import GROUP_DESCRIPTION, POLICY_DESCRIPTION, is_own
-from ..named import Store
-from ..policy import Policy
-from ..private_ip import Request, is_deleted, is_used_by_others, unlisted
-from ..records import PrivateIp, Route, Subnet, Vnic, family
+from ..iam_object import Store
+from ..name_clashes import GROUP_DESCRIPTION, POLICY_DESCRIPTION, is_own
+from ..policy import IamPolicy
+from ..private_ip import PrivateIpRequest, is_deleted, is_used_by_others, unlisted
+from ..records import ListedRouteRule, OciSubnet, PrivateIpRecord, Vnic, family
 from ..security import VcnGroup
-from ..session import Cloud
+from ..session import OciSession
 
 # A VIP's location: (subnet OCID, address).
-Place = tuple[str, str]
+SubnetAddress = tuple[str, str]
 
 
-class Survey:
+class TenancySnapshot:
     """Lazy, cached reads of a cluster's objects in OCI. Every read raises ModuleError on failure.
 
     A 404 is tolerated for objects that the inventory does not need, as the controller may lack permission to read them.
     """
 
-    def __init__(self, cloud: Cloud, cluster: Cluster, earlier: Survey | None = None) -> None:
+    def __init__(self, cloud: OciSession, cluster: ClusterSpec, earlier: TenancySnapshot | None = None) -> None:
         self.cloud, self.cluster, self.settings = cloud, cluster, cluster.settings
         identity = cloud.identity
         self.has_iam: bool = self.settings.get("iam", True)
@@ -43,23 +43,23 @@ class Survey:
         self.groups: Store[DynamicGroup] = (
             earlier.groups if earlier else identity.dynamic_groups(self.settings["tenancy_id"], domain or None)
         )
-        self.policies: Callable[[str], Store[Policy]] = earlier.policies if earlier else cache(identity.policies)
-        self.subnet: Callable[[str], Subnet] = earlier.subnet if earlier else cache(cloud.network.subnet)
+        self.policies: Callable[[str], Store[IamPolicy]] = earlier.policies if earlier else cache(identity.policies)
+        self.subnet: Callable[[str], OciSubnet] = earlier.subnet if earlier else cache(cloud.network.subnet)
         # Instances outside the inventory that this survey or an earlier one could not read.
         self.unread: set[str] = earlier.unread if earlier else set()
         self.policies_in = cache(lambda compartment_id: self.policies(compartment_id).all() if self.has_iam else [])
 
-    def afresh(self) -> Survey:
+    def refreshed(self) -> TenancySnapshot:
         """Return a new survey that fetches again everything that a run can change."""
-        return Survey(self.cloud, self.cluster, self)
+        return TenancySnapshot(self.cloud, self.cluster, self)
 
     def has_mark(self, mark: Mark | None) -> bool:
         """Return whether an ownership mark names this cluster."""
         return mark is not None and mark.cluster == self.cluster.name
 
-    def is_own(self, found: DynamicGroup | Policy) -> bool:
+    def is_own(self, found: DynamicGroup | IamPolicy) -> bool:
         """Return whether the cluster created a dynamic group or policy, and nobody has edited it since."""
-        description = POLICY_DESCRIPTION if isinstance(found, Policy) else GROUP_DESCRIPTION
+        description = POLICY_DESCRIPTION if isinstance(found, IamPolicy) else GROUP_DESCRIPTION
         return is_own(found.fields, description.format(cluster=self.cluster.name))
 
     @cached_property
@@ -68,7 +68,7 @@ class Survey:
         return self.groups.find(self.settings["dynamic_group"]) if self.has_iam else None
 
     @property
-    def grouped(self) -> list[str]:
+    def group_instances(self) -> list[str]:
         """The IDs of the instances in the dynamic group; empty unless the cluster created the group."""
         return instances_of(self.group.matching_rule) if self.group and self.is_own(self.group) else []
 
@@ -76,10 +76,10 @@ class Survey:
     def instances(self) -> dict[str, str]:
         """The instance ID of each VNIC of the current and former nodes, by VNIC ID."""
         found = {interface.id: node.instance_id for node in self.cluster.nodes for interface in node.interfaces}
-        known = {*self.grouped, *(key for key in self.cluster.former if key.startswith("ocid1.instance."))}
+        known = {*self.group_instances, *(key for key in self.cluster.former if key.startswith("ocid1.instance."))}
         for instance_id in sorted(known - {*found.values(), *self.settings["instance_ids"]}):
             read = partial(self.cloud.compute.vnic_attachments, self.settings["compartment_id"], instance_id)
-            if (attachments := unless_absent(read)) is None:
+            if (attachments := none_if_not_found(read)) is None:
                 self.unread.add(instance_id)
             found.update({each.vnic_id: instance_id for each in attachments or () if each.vnic_id})
         return found
@@ -87,19 +87,19 @@ class Survey:
     @cached_property
     def vnics(self) -> dict[str, Vnic]:
         """The VNICs of the current and former nodes that still exist, by OCID."""
-        found = {key: unless_absent(partial(self.cloud.network.vnic, key)) for key in self.instances}
+        found = {key: none_if_not_found(partial(self.cloud.network.vnic, key)) for key in self.instances}
         # If no VNIC is readable, read the first one again so that OCI's error reaches the user.
         first = next(iter(found))
         return {key: vnic for key, vnic in found.items() if vnic} or {first: self.cloud.network.vnic(first)}
 
     @cached_property
-    def subnets(self) -> dict[str, Subnet]:
+    def subnets(self) -> dict[str, OciSubnet]:
         """The subnets of the nodes' VNICs and of absent PODs, by OCID. The first VNIC's subnet comes first."""
         pods = (vip.subnet_id for vip in self.cluster.vips if vip.subnet_id and not vip.is_wanted)
         needed = [next(iter(self.vnics.values())).subnet_id, *map(self.subnet_of, self.cluster.wanted)]
         others = dict.fromkeys([*(vnic.subnet_id for vnic in self.vnics.values()), *pods])
         found = {
-            key: self.subnet(key) if key in needed else unless_absent(partial(self.subnet, key))
+            key: self.subnet(key) if key in needed else none_if_not_found(partial(self.subnet, key))
             for key in [*needed, *others]
         }
         return {key: subnet for key, subnet in found.items() if subnet}
@@ -109,7 +109,7 @@ class Survey:
         """The OCID of the VCN that carries the traffic between the nodes."""
         return next(iter(self.subnets.values())).vcn_id
 
-    def subnet_of(self, vip: Vip) -> str:
+    def subnet_of(self, vip: VipSpec) -> str:
         """Return the OCID of a VIP's subnet, or "" for an absent VIP that lies in none of `subnets`."""
         known = (self.vnics[each.id].subnet_id for each in vip.interfaces.values() if each.id in self.vnics)
         subnet_id = next(known, vip.subnet_id or "")
@@ -117,7 +117,7 @@ class Survey:
             raise PlanError([f"{vip.label}: expected that the controller may read the nodes' VNICs in its subnet"])
         return subnet_id or next((key for key in self.subnets if self.with_prefix(key, vip.address)), "")
 
-    def place(self, vip: Vip) -> Place:
+    def locate(self, vip: VipSpec) -> SubnetAddress:
         """Return a VIP's (subnet OCID, address)."""
         return self.subnet_of(vip), vip.address
 
@@ -127,25 +127,29 @@ class Survey:
         return next((f"{address}/{block.prefixlen}" for block in blocks if ip_address(address) in block), "")
 
     @cached_property
-    def private_ips(self) -> dict[Place, PrivateIp]:
+    def private_ips(self) -> dict[SubnetAddress, PrivateIpRecord]:
         """All private IPs in the surveyed subnets, by (subnet OCID, address)."""
         network, found = self.cloud.network, {}
-        places = [self.place(vip) for vip in self.cluster.vips]
+        locations = [self.locate(vip) for vip in self.cluster.vips]
         for key, subnet in self.subnets.items():
-            needed = {family(address) for subnet_id, address in places if subnet_id == key}
+            needed = {family(address) for subnet_id, address in locations if subnet_id == key}
             for kind in sorted({*map(family, subnet.cidrs), *needed}):
                 read = partial(network.private_ips, key, kind)
-                found.update({(key, p.address): p for p in (read() if kind in needed else unless_absent(read) or ())})
+                found.update(
+                    {(key, p.address): p for p in (read() if kind in needed else none_if_not_found(read) or ())}
+                )
         # The subnet's listing may omit an address that a query for that exact address finds.
-        for place in (place for place in places if place[0] in self.subnets and place not in found):
-            found.update(dict.fromkeys([place], p) if (p := next(iter(network.private_ips_at(*place)), None)) else {})
+        for location in (location for location in locations if location[0] in self.subnets and location not in found):
+            found.update(
+                dict.fromkeys([location], p) if (p := next(iter(network.private_ips_at(*location)), None)) else {}
+            )
         return found
 
     @cached_property
-    def unlisted(self) -> list[Place]:
+    def unlisted(self) -> list[SubnetAddress]:
         """The private IPs that carry the cluster's tag but are not in the inventory, unless on somebody else's VNIC."""
-        listed = {self.place(vip) for vip in self.cluster.vips}
-        others = [p for place, p in self.private_ips.items() if place not in listed]
+        listed = {self.locate(vip) for vip in self.cluster.vips}
+        others = [p for location, p in self.private_ips.items() if location not in listed]
         return (
             []
             if self.cluster.is_removed
@@ -157,14 +161,14 @@ class Survey:
         )
 
     @cached_property
-    def requests(self) -> dict[Place, Request]:
+    def requests(self) -> dict[SubnetAddress, PrivateIpRequest]:
         """The desired state of each private IP. A teardown also removes tagged ones that are not in the inventory."""
         return {(str(request.subnet_id), request.address): request for request in self._requests()}
 
-    def _requests(self) -> Iterator[Request]:
-        def request(subnet_id: str, address: str) -> Request:
+    def _requests(self) -> Iterator[PrivateIpRequest]:
+        def request(subnet_id: str, address: str) -> PrivateIpRequest:
             vnic_ids = tuple(key for key, vnic in self.vnics.items() if vnic.subnet_id == subnet_id)
-            return Request(
+            return PrivateIpRequest(
                 address, vnic_ids, "absent", None, {}, "The VIP", subnet_id=subnet_id, cluster=self.cluster.name
             )
 
@@ -172,7 +176,7 @@ class Survey:
             yield request(found.subnet_id, found.address)
         for vip in self.cluster.vips:
             yield replace(
-                request(*self.place(vip)),
+                request(*self.locate(vip)),
                 state="present" if vip.is_wanted else "absent",
                 display_name=vip.display_name,
                 renames=vip.is_named,
@@ -182,11 +186,11 @@ class Survey:
             )
 
     @cached_property
-    def own(self) -> Mapping[str, PrivateIp]:
+    def own_private_ips(self) -> Mapping[str, PrivateIpRecord]:
         """The private IPs of the cluster's VIPs by OCID, including unlisted VIPs, except those that others now use."""
-        asked = [(request, self.private_ips.get(place)) for place, request in self.requests.items()]
-        found = [p for request, p in asked if p and not is_used_by_others(request, p)]
-        return {p.id: p for p in [*found, *(self.private_ips[place] for place in self.unlisted)]}
+        requested = [(request, self.private_ips.get(location)) for location, request in self.requests.items()]
+        found = [p for request, p in requested if p and not is_used_by_others(request, p)]
+        return {p.id: p for p in [*found, *(self.private_ips[location] for location in self.unlisted)]}
 
     @cached_property
     def deleted(self) -> set[str]:
@@ -195,17 +199,23 @@ class Survey:
         return {found[at].id for at, request in self.requests.items() if at in found and is_deleted(request, found[at])}
 
     @cached_property
-    def routes(self) -> list[Route]:
+    def routes(self) -> list[ListedRouteRule]:
         """The rules of the VCNs' route tables, as far as these are in the subnets' or the nodes' compartments."""
-        places = dict.fromkeys(
+        locations = dict.fromkeys(
             (subnet.vcn_id, compartment_id)
             for subnet in self.subnets.values()
             for compartment_id in (subnet.compartment_id, self.settings["compartment_id"])
         )
         # Where a private IP is to be deleted, the route tables must be readable, to find rules that point at it.
-        needed = {(s.vcn_id, s.compartment_id) for key in self.deleted for s in [self.subnets[self.own[key].subnet_id]]}
-        reads = {place: partial(self.cloud.network.routes, *place) for place in places}
-        return [rule for at, read in reads.items() for rule in (read() if at in needed else unless_absent(read) or ())]
+        needed = {
+            (s.vcn_id, s.compartment_id)
+            for key in self.deleted
+            for s in [self.subnets[self.own_private_ips[key].subnet_id]]
+        }
+        reads = {location: partial(self.cloud.network.routes, *location) for location in locations}
+        return [
+            rule for at, read in reads.items() for rule in (read() if at in needed else none_if_not_found(read) or ())
+        ]
 
     @cached_property
     def security_groups(self) -> list[VcnGroup]:
@@ -213,7 +223,7 @@ class Survey:
         cluster = self.cluster.name
         where = self.settings["compartment_id"], self.vcn_id, self.settings["network_security_group"], cluster
         read = partial(self.cloud.security.groups, *where)
-        found = read() if self.settings["security"] else unless_absent(read) or []
+        found = read() if self.settings["security"] else none_if_not_found(read) or []
         return [replace(g, mark=Mark(cluster, True), is_marked=False) if self._is_old(g) else g for g in found]
 
     def _is_old(self, group: VcnGroup) -> bool:

@@ -32,7 +32,7 @@ class MetadataError(Exception):
     """A request to the metadata service failed, or its response is unusable. The message names the path and cause."""
 
 
-class Metadata:
+class MetadataClient:
     """A client of the instance metadata service, with a timeout for each request and a limited number of retries."""
 
     def __init__(
@@ -113,12 +113,12 @@ def tenancy_of(certificate: str) -> str:
 
 
 def facts(
-    instance: Mapping[str, Any], vnics: Sequence[Mapping[str, Any]], tenancy_id: str, host: Host
+    instance: Mapping[str, Any], interfaces: Sequence[Mapping[str, Any]], tenancy_id: str, host: Host
 ) -> Dict[str, Any]:
     """Return the ``cloudvip_vnic`` fact.
 
     :param instance: body of ``instance/``
-    :param vnics: body of ``vnics/``; the first one is the primary
+    :param interfaces: body of ``vnics/``; the first one is the primary
     """
     region = _needed(instance, "regionInfo", "instance/")
     return {
@@ -133,7 +133,7 @@ def facts(
         "health_checks": dict(host.health_checks),
         "site": dict(host.site),
         "vips": list(host.vips),
-        "vnics": [vnic_fact(vnic, host) for vnic in vnics if _has_ipv4(vnic)],
+        "vnics": [interface_fact(entry, host) for entry in interfaces if _has_ipv4(entry)],
     }
 
 
@@ -144,51 +144,51 @@ def _needed(body: Mapping[str, Any], key: str, path: str) -> Any:
     return body[key]
 
 
-def _has_ipv4(vnic: Mapping[str, Any]) -> bool:
+def _has_ipv4(entry: Mapping[str, Any]) -> bool:
     """Return whether a VNIC has or should have a private IPv4 address. VLAN and IPv6-only VNICs cannot be used."""
-    in_ipv4_subnet = "/" in (vnic.get("subnetCidrBlock") or "")
-    return bool(vnic.get("privateIp")) or (in_ipv4_subnet and not vnic.get("ipv6Addresses"))
+    in_ipv4_subnet = "/" in (entry.get("subnetCidrBlock") or "")
+    return bool(entry.get("privateIp")) or (in_ipv4_subnet and not entry.get("ipv6Addresses"))
 
 
-def vnic_fact(vnic: Mapping[str, Any], host: Host) -> Dict[str, Any]:
+def interface_fact(entry: Mapping[str, Any], host: Host) -> Dict[str, Any]:
     """Return an entry of the fact's `vnics`, from a VNIC in the format of Oracle's metadata service."""
     for key in ("vnicId", "macAddr", "privateIp", "subnetCidrBlock", "virtualRouterIp"):
-        _needed(vnic, key, "vnics/")
-    mac = vnic["macAddr"].lower()
+        _needed(entry, key, "vnics/")
+    mac = entry["macAddr"].lower()
     interface = host.interfaces.get(mac)
     # Fall back to the routing rule: an interrupted run may have removed the interface from config.json, but not yet
     # removed the interface's settings.
-    table = host.tables.get(mac, host.rules.get(vnic["privateIp"]))
-    addressed = interface is not None and vnic["privateIp"] in host.addresses.get(interface, ())
-    needs_ocid = addressed and interface in host.left_to_ocid and interface != host.way_out
+    table = host.tables.get(mac, host.rules.get(entry["privateIp"]))
+    addressed = interface is not None and entry["privateIp"] in host.addresses.get(interface, ())
+    needs_ocid = addressed and interface in host.left_to_ocid and interface != host.default_route_interface
     # Taking the default route's interface from NetworkManager would cut off SSH and an iSCSI boot volume.
-    is_automatic = interface in host.automatic and interface != host.way_out
+    is_automatic = interface in host.auto_profile_interfaces and interface != host.default_route_interface
     return {
-        "vnic_id": vnic["vnicId"],
+        "vnic_id": entry["vnicId"],
         "mac": mac,
-        "private_ip": vnic["privateIp"],
-        "subnet_cidr": vnic["subnetCidrBlock"],
-        "ipv6_subnet_cidr": vnic.get("ipv6SubnetCidrBlock"),
-        "virtual_router_ip": vnic["virtualRouterIp"],
-        "ipv6_virtual_router_ip": vnic.get("ipv6VirtualRouterIp"),
+        "private_ip": entry["privateIp"],
+        "subnet_cidr": entry["subnetCidrBlock"],
+        "ipv6_subnet_cidr": entry.get("ipv6SubnetCidrBlock"),
+        "virtual_router_ip": entry["virtualRouterIp"],
+        "ipv6_virtual_router_ip": entry.get("ipv6VirtualRouterIp"),
         "interface": interface,
         # Do not take an interface from NetworkManager while it serves a VIP.
         "addressed": addressed and (mac in host.served or not (needs_ocid or is_automatic)),
         **({"needs_ocid": True} if needs_ocid else {}),
         "network_file": None if interface is None else host.network_files.get(interface),
-        "permanent": interface in host.permanent,
+        "permanent": interface in host.original_mac_interfaces,
         "owned": table is not None,
         "table": host.shared.get(mac) if table is None else table,
-        "way_out": interface is not None and host.way_out in (None, interface),
+        "way_out": interface is not None and host.default_route_interface in (None, interface),
     }
 
 
-def gather(metadata: Metadata, host: Host) -> Dict[str, Any]:
+def gather(metadata: MetadataClient, host: Host) -> Dict[str, Any]:
     """Query the metadata service and return the ``cloudvip_vnic`` fact."""
     instance: Dict[str, Any] = metadata.get_json("instance/")
-    vnics: List[Dict[str, Any]] = metadata.get_json("vnics/")
+    interfaces: List[Dict[str, Any]] = metadata.get_json("vnics/")
     try:
         tenancy_id = instance.get("tenantId") or tenancy_of(metadata.get("identity/cert.pem"))
-        return facts(instance, vnics, tenancy_id, host)
+        return facts(instance, interfaces, tenancy_id, host)
     except (ValueError, TypeError, AttributeError) as error:
         raise MetadataError(f"metadata service: the answer is not understood: {error}") from error

@@ -2,7 +2,7 @@
 """A change of the CIB is compared with the configuration in force, by what crm_simulate prints for both."""
 
 import pytest
-from ansible_collections.cloudvip.ha.plugins.module_utils._cib_proof import losses
+from ansible_collections.cloudvip.ha.plugins.module_utils._cib_simulation import regressions
 
 # Pacemaker 2.1 and 3.0; Pacemaker 2.0.
 FORMS = (
@@ -33,4 +33,4 @@ def test_only_what_the_change_makes_worse_is_a_loss(form, old, new, failover, fo
     def simulation(states):
         return lambda failed: form.format(states[failed is not None])
 
-    assert losses(simulation(old), simulation(new), ["main"], failover) == found
+    assert regressions(simulation(old), simulation(new), ["main"], failover) == found

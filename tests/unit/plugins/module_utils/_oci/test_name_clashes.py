@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 from ansible_collections.cloudvip.ha.plugins.module_utils._oci.dynamic_group import covers, instances_rule
-from ansible_collections.cloudvip.ha.plugins.module_utils._oci.foreign import (
+from ansible_collections.cloudvip.ha.plugins.module_utils._oci.name_clashes import (
     group_problems,
     is_own,
     policy_problems,

@@ -18,7 +18,7 @@ def holders(simulation: str, resources: Collection[str]) -> Dict[str, str]:
     return {name: node for name, node in _STARTED.findall("".join(revised)) if name in resources}
 
 
-def losses(old: Simulate, new: Simulate, resources: Collection[str], failover: bool) -> List[str]:
+def regressions(old: Simulate, new: Simulate, resources: Collection[str], failover: bool) -> List[str]:
     """Return a message for each resource that would run or fail over with the old CIB, but not with the new one.
 
     :param failover: whether to also simulate the failure of each node that runs one of the resources

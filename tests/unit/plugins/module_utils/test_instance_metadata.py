@@ -11,7 +11,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.cloudvip.ha.plugins.module_utils import _host, _vnics
+from ansible_collections.cloudvip.ha.plugins.module_utils import _host, _instance_metadata
 
 from tests.unit.contract.sweep import Omission, Tap
 from tests.unit.plugins.module_utils.conftest import Service
@@ -34,9 +34,11 @@ MAC = "02:00:17:aa:bb:cc"
 PEM = "-----BEGIN CERTIFICATE-----\n{}\n-----END CERTIFICATE-----\n"
 
 
-def client(service: Service, pauses: list[float] | None = None, retries: int = 3) -> _vnics.Metadata:
+def client(service: Service, pauses: list[float] | None = None, retries: int = 3) -> _instance_metadata.MetadataClient:
     waited: list[float] = [] if pauses is None else pauses
-    return _vnics.Metadata(f"{service.origin}/opc/v2", timeout=2, retries=retries, sleep=waited.append)
+    return _instance_metadata.MetadataClient(
+        f"{service.origin}/opc/v2", timeout=2, retries=retries, sleep=waited.append
+    )
 
 
 def test_the_header_of_version_2_is_sent(service: Service) -> None:
@@ -66,7 +68,7 @@ def test_a_moment_s_trouble_is_waited_out(service: Service, status: int) -> None
 def test_the_attempts_are_bounded_and_the_last_problem_is_named(service: Service) -> None:
     pauses: list[float] = []
 
-    with pytest.raises(_vnics.MetadataError, match=r"GET http://127.0.0.1:\d+/opc/v2/x: HTTP status 404"):
+    with pytest.raises(_instance_metadata.MetadataError, match=r"GET http://127.0.0.1:\d+/opc/v2/x: HTTP status 404"):
         client(service, pauses, retries=2).get("x")
 
     assert len(service.asked) == 3
@@ -77,7 +79,7 @@ def test_a_refusal_is_not_repeated(service: Service) -> None:
     service.bodies["/opc/v2/x"] = "answer"
     service.failures = [401]
 
-    with pytest.raises(_vnics.MetadataError, match="HTTP status 401"):
+    with pytest.raises(_instance_metadata.MetadataError, match="HTTP status 401"):
         client(service).get("x")
 
     assert len(service.asked) == 1
@@ -91,10 +93,10 @@ HOST = _host.Host(
     rules={},
     network_managers=["systemd-networkd"],
     network_files={"ens3": FILE},
-    permanent=frozenset({"ens3"}),
+    original_mac_interfaces=frozenset({"ens3"}),
     shared={},
-    way_out="ens3",
-    automatic=frozenset(),
+    default_route_interface="ens3",
+    auto_profile_interfaces=frozenset(),
     served=frozenset(),
 )
 
@@ -102,7 +104,7 @@ HOST = _host.Host(
 def gather(service: Service, instance: dict[str, Any]) -> dict[str, Any]:
     service.bodies["/opc/v2/instance/"] = json.dumps(instance)
     service.bodies["/opc/v2/vnics/"] = json.dumps([VNIC])
-    return _vnics.gather(client(service), HOST)
+    return _instance_metadata.gather(client(service), HOST)
 
 
 def test_the_fact_is_complete(service: Service) -> None:
@@ -152,8 +154,8 @@ def test_the_certificate_names_the_tenancy_where_the_instance_does_not(service: 
     "certificate", ["", PEM.format("abc"), PEM.format(base64.b64encode(b"opc-instance:ocid1.instance.a").decode())]
 )
 def test_a_certificate_without_a_tenancy_is_an_error(certificate: str) -> None:
-    with pytest.raises(_vnics.MetadataError, match="names no tenancy"):
-        _vnics.tenancy_of(certificate)
+    with pytest.raises(_instance_metadata.MetadataError, match="names no tenancy"):
+        _instance_metadata.tenancy_of(certificate)
 
 
 @pytest.mark.parametrize(
@@ -167,7 +169,7 @@ def test_a_certificate_without_a_tenancy_is_an_error(certificate: str) -> None:
 def test_a_vnic_without_ipv4_is_left_out(shape: dict[str, Any]) -> None:
     other = {"vnicId": "ocid1.vnic.six", "macAddr": "02:00:17:00:00:66", **shape}
 
-    found = _vnics.facts(INSTANCE, [VNIC, other], "t", HOST)["vnics"]
+    found = _instance_metadata.facts(INSTANCE, [VNIC, other], "t", HOST)["vnics"]
 
     assert [vnic["vnic_id"] for vnic in found] == ["ocid1.vnic.a"]
 
@@ -177,14 +179,14 @@ def test_each_missing_field_is_named_or_changes_nothing_that_a_failover_needs(fo
     def read(tap: Tap) -> dict[str, Any]:
         bodies = {"instance/": INSTANCE, "vnics/": [VNIC]}
         instance, vnics = (tap.watch(path, tap.edit(path, copy.deepcopy(body))) for path, body in bodies.items())
-        return {**_vnics.facts(instance, vnics, "t", HOST), "availability_domain": None}
+        return {**_instance_metadata.facts(instance, vnics, "t", HOST), "availability_domain": None}
 
     recording, refusals = Tap(), {}
     complete = read(recording)
     for call, path in recording.read:
         try:
             assert read(Tap(Omission(call, path, form))) == complete, path
-        except _vnics.MetadataError as error:
+        except _instance_metadata.MetadataError as error:
             refusals[f"metadata service: the answer for {call} lacks {path[-1]!r}"] = str(error)
 
     assert refusals
@@ -220,7 +222,7 @@ def test_an_interface_that_was_given_its_mac_address_is_told_from_one_that_was_m
 
 def vnic(host: _host.Host) -> dict[str, Any]:
     """The fact of the one VNIC on a node that knows that much."""
-    found: dict[str, Any] = _vnics.facts(INSTANCE, [VNIC], "t", host)["vnics"][0]
+    found: dict[str, Any] = _instance_metadata.facts(INSTANCE, [VNIC], "t", host)["vnics"][0]
     return found
 
 
@@ -254,7 +256,7 @@ def test_the_table_for_the_vips_on_an_interface_makes_it_nobody_elses() -> None:
     ("text", "expected"), [('[{"dst":"198.51.100.1","gateway":"10.8.0.1","dev":"tun0","flags":[]}]', False), ("", True)]
 )
 def test_a_vpn_that_takes_the_default_route_shows(text: str, expected: bool) -> None:
-    assert vnic(HOST._replace(way_out=_host.way_out(text)))["way_out"] is expected
+    assert vnic(HOST._replace(default_route_interface=_host.default_route_interface(text)))["way_out"] is expected
 
 
 # From iproute2 6.1. Only the second is cloudvip's.
@@ -304,13 +306,13 @@ def test_addresses_that_are_not_understood(text: str) -> None:
 
 def test_the_tables_are_those_of_the_configuration(tmp_path: Path) -> None:
     file = tmp_path / "config.json"
-    assert _host.configured(str(file)).tables == {}
+    assert _host.read_config(str(file)).tables == {}
 
     file.write_text('{"version": 1}')
-    assert _host.configured(str(file)).tables == {}
+    assert _host.read_config(str(file)).tables == {}
 
     file.write_text(json.dumps({"interfaces": [{"mac": MAC, "table": 7001, "address": "10.0.2.5"}]}))
-    assert _host.configured(str(file)).tables == {MAC: 7001}
+    assert _host.read_config(str(file)).tables == {MAC: 7001}
 
 
 def test_the_vips_are_those_of_all_groups(tmp_path: Path) -> None:
@@ -318,7 +320,7 @@ def test_the_vips_are_those_of_all_groups(tmp_path: Path) -> None:
     vips = {"main": "192.0.2.50", "other": "2001:db8::50"}
     file.write_text(json.dumps({"groups": {g: {"vips": [{"mac": MAC, "address": a}]} for g, a in vips.items()}}))
 
-    assert _host.configured(str(file)).vips == ["192.0.2.50", "2001:db8::50"]
+    assert _host.read_config(str(file)).vips == ["192.0.2.50", "2001:db8::50"]
 
 
 @pytest.mark.parametrize("text", ["", "[]", '{"interfaces": [{}]}'])
@@ -327,12 +329,12 @@ def test_a_configuration_that_cannot_be_read_is_not_taken_for_none(tmp_path: Pat
     file.write_text(text)
 
     with pytest.raises(_host.NodeError, match=r"config\.json: .*: expected what the playbook wrote"):
-        _host.configured(str(file))
+        _host.read_config(str(file))
 
 
 def test_a_configuration_that_may_not_be_read_is_not_taken_for_none(tmp_path: Path) -> None:
     with pytest.raises(_host.NodeError, match="expected to be able to read it, which needs root"):
-        _host.configured(str(tmp_path))
+        _host.read_config(str(tmp_path))
 
 
 # From NetworkManager 1.42: made for an interface that nobody has written a profile for, and for one that it watches.
@@ -368,14 +370,14 @@ def test_a_profile_that_nobody_wrote(tmp_path: Path, name: str, text: str, activ
 
 
 def test_an_interface_that_only_networkmanager_wanted_is_nobodys_until_it_serves_a_vip() -> None:
-    host = HOST._replace(automatic=frozenset({"ens3"}), way_out="ens5")
+    host = HOST._replace(auto_profile_interfaces=frozenset({"ens3"}), default_route_interface="ens5")
 
     assert vnic(host)["addressed"] is False
     assert vnic(host._replace(served=frozenset({MAC})))["addressed"] is True
 
 
 def test_the_interface_of_the_default_route_stays_with_networkmanager_whatever_its_profile() -> None:
-    assert vnic(HOST._replace(automatic=frozenset({"ens3"})))["addressed"] is True
+    assert vnic(HOST._replace(auto_profile_interfaces=frozenset({"ens3"})))["addressed"] is True
 
 
 # From systemd 247, which fills the names up with blanks, and 257, which lists drop-ins.
@@ -457,8 +459,8 @@ def test_the_health_checks_in_effect(tmp_path: Path) -> None:
 def test_an_answer_of_another_form_is_an_error(service: Service, instance: Any, vnics: Any) -> None:
     service.bodies = {"/opc/v2/instance/": json.dumps(instance), "/opc/v2/vnics/": json.dumps(vnics)}
 
-    with pytest.raises(_vnics.MetadataError, match="the answer is not understood"):
-        _vnics.gather(client(service), HOST)
+    with pytest.raises(_instance_metadata.MetadataError, match="the answer is not understood"):
+        _instance_metadata.gather(client(service), HOST)
 
 
 @pytest.mark.parametrize("length", [100, 10**18, 10**20])
@@ -468,7 +470,7 @@ def test_an_answer_that_breaks_off_is_asked_for_again(
     service.bodies["/opc/v2/x"] = "answer"
     monkeypatch.setattr(BaseHTTPRequestHandler, "version_string", lambda _: f"lab\r\nContent-Length: {length}")
 
-    with pytest.raises(_vnics.MetadataError, match="the answer is not understood"):
+    with pytest.raises(_instance_metadata.MetadataError, match="the answer is not understood"):
         client(service, retries=1).get("x")
 
     assert len(service.asked) == 2

@@ -11,7 +11,7 @@ from functools import partial
 from typing import Any, Literal, Protocol, TypeVar
 
 from .._cloud.steps import Plan, Step
-from .errors import CloudError
+from .errors import OciError
 from .item import Item, is_known
 
 DEFAULT_DESCRIPTION = "Managed by Ansible"
@@ -19,7 +19,7 @@ DEFAULT_DESCRIPTION = "Managed by Ansible"
 Fields = Mapping[str, Any]
 
 
-class Record(Protocol):
+class IamObject(Protocol):
     """An IAM object that is identified by name: a dynamic group or a policy."""
 
     @property
@@ -35,7 +35,7 @@ class Record(Protocol):
         """Return the fields that can be changed."""
 
 
-T = TypeVar("T", bound=Record)
+T = TypeVar("T", bound=IamObject)
 
 
 class Store(Protocol[T]):
@@ -69,7 +69,7 @@ def description_of(item: Item, name: str) -> str:
     The description records ownership. So if the name starts with `cloudvip-`, a missing description is returned as
     `Unknown`, not as empty.
     """
-    description: str = item.lazy("description")
+    description: str = item.get_or_unknown("description")
     return description if is_known(description) or name.startswith("cloudvip-") else ""
 
 
@@ -82,7 +82,7 @@ def read(store: Store[T], name: str | None) -> list[T]:
 
 
 @dataclass(frozen=True)
-class Request:
+class IamObjectRequest:
     """The desired state of a dynamic group or a policy.
 
     :param kind: the object's type in messages, such as "policy"
@@ -99,7 +99,7 @@ class Request:
     ignores_case: bool = False
 
 
-def _is_so(request: Request, name: str, current: Any) -> bool:
+def _matches(request: IamObjectRequest, name: str, current: Any) -> bool:
     wanted = request.fields[name]
     if name == "description" and wanted is None:
         return True
@@ -112,23 +112,27 @@ def _text(fields: Fields) -> str:
     return "; ".join(f"{name.replace('_', ' ')}: {text}" for name, text in lists.items())
 
 
-def plan(store: Store[T], request: Request, current: T | None) -> Plan:
+def plan(store: Store[T], request: IamObjectRequest, current: T | None) -> Plan:
     """Plan to create, update or delete the object. If it is wanted, the plan's result has its ID, name and fields."""
     subject, before = f"the {request.kind} {request.name}", {} if current is None else current.fields
     if request.state == "absent":
         steps = (
-            [] if current is None else [Step(subject, before, None, lambda: store.delete(_unchanged(store, current)))]
+            []
+            if current is None
+            else [Step(subject, before, None, lambda: store.delete(_reread_unchanged(store, current)))]
         )
         return Plan(leftovers=steps, diff={"before": before, "after": {}})
     todo = Plan()
     if current is None:
         changes = {**request.fields, "description": request.fields["description"] or DEFAULT_DESCRIPTION}
         names = store.names().values() if request.ignores_case else ()
-        for twin in (name for name in names if name.lower() == request.name.lower()):
-            problem = f"expected a name that does not differ from {twin!r}, which exists, by upper and lower case alone"
+        for duplicate in (name for name in names if name.lower() == request.name.lower()):
+            problem = (
+                f"expected a name that does not differ from {duplicate!r}, which exists, by upper and lower case alone"
+            )
             todo.problems.append(f"name = {request.name!r}: {problem}")
     else:
-        changes = {name: value for name, value in request.fields.items() if not _is_so(request, name, before[name])}
+        changes = {name: value for name, value in request.fields.items() if not _matches(request, name, before[name])}
     after = {**before, **changes}
     if changes:
         todo.steps.append(Step(subject, before or None, after, partial(_write, store, request.name, current, changes)))
@@ -137,11 +141,11 @@ def plan(store: Store[T], request: Request, current: T | None) -> Plan:
     return todo
 
 
-def _unchanged(store: Store[T], listed: T) -> T:
+def _reread_unchanged(store: Store[T], listed: T) -> T:
     """Read an object again for its ETag, which listings omit. Raises CloudError if it has changed since the listing."""
     latest = store.latest(listed)
     if latest.fields != listed.fields:
-        raise CloudError(f"The change of {listed.name}", "changed", 0, "Changed", "it has changed since it was read")
+        raise OciError(f"The change of {listed.name}", "changed", 0, "Changed", "it has changed since it was read")
     return latest
 
 
@@ -150,9 +154,9 @@ def _write(store: Store[T], name: str, current: T | None, changes: Fields) -> No
         if current is None:
             store.create(name, changes)
         else:
-            store.update(_unchanged(store, current), changes)
-    except CloudError as error:
+            store.update(_reread_unchanged(store, current), changes)
+    except OciError as error:
         if error.kind == "absent" or error.status == 403:
             fields = {**(current.fields if current else {}), **changes}
-            error.way_out = f"Or ask an administrator to set {name!r} as follows, and run again: {_text(fields)}"
+            error.remedy = f"Or ask an administrator to set {name!r} as follows, and run again: {_text(fields)}"
         raise
