@@ -332,7 +332,7 @@ def test_a_run_with_every_gate_open_changes_nothing(lab: Lab, engine: str) -> No
 
     assert set(again.changed.values()) == {0}, again.output[-8000:]
     for role in ("node", "firewall", "vip_agent", engine):
-        assert f"[cloudvip.ha.{role} : Converge | Note that this version of the role has run]" in again.output
+        assert f"[cloudvip.ha.{role} : Converge | Record that this version of the role has run]" in again.output
 
 
 @pytest.mark.thorough

@@ -12,7 +12,7 @@
     record: firewall
     files: ["{{ __firewall_opening_file }}"]
 
-- name: Converge | Note that this version of the role has run
+- name: Converge | Record that this version of the role has run
   cloudvip.ha.record:
     role: firewall
     converged: "{{ __firewall_plan.drift.version }}"

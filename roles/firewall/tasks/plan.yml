@@ -1,5 +1,5 @@
 ---
-- name: Plan | Work out the rules, and compare the node with what the role declares
+- name: Plan | Plan the firewall rules, and check the node for drift
   cloudvip.ha.call:
     function: plan_firewall
   register: __firewall_plan

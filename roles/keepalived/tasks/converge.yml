@@ -6,7 +6,7 @@
   ansible.builtin.meta: end_host
   when: __keepalived_present_nodes is not subset(ansible_play_hosts)
 
-- name: Converge | Stop Pacemaker if it is in charge
+- name: Converge | Stop Pacemaker if it currently manages the VIPs
   ansible.builtin.include_role:
     name: cloudvip.ha.pacemaker
     tasks_from: retire
@@ -15,7 +15,7 @@
   ansible.builtin.meta: end_host
   when: __keepalived_present_nodes is not subset(ansible_play_hosts)
 
-- name: Converge | Give every group its first master, where its VIPs are
+- name: Converge | Make each group's current holder or preferred node its first VRRP master
   ansible.builtin.import_tasks: first_masters.yml
 
 - name: Converge | Skip clusters with a failed node
@@ -25,7 +25,7 @@
 - name: Converge | Configure and start keepalived
   ansible.builtin.import_tasks: start.yml
 
-- name: Converge | Note that this version of the role has run
+- name: Converge | Record that this version of the role has run
   cloudvip.ha.record:
     role: keepalived
     converged: "{{ __keepalived_plan.drift.version }}"

@@ -1,17 +1,17 @@
 ---
-# The first master of a group claims it. So that no VIP moves, the first master must be the node that serves the group already, or the
-# preferred node if none does. Each node therefore first starts keepalived with just the groups that are to begin there. The other nodes
-# join when these groups have a master, and do not replace it.
-- name: First_masters | Ask whether keepalived runs
+# The first master of a group claims its VIPs. To avoid a move, that must be the current holder, or the preferred node if there is no holder. So each
+# node first starts keepalived with only the groups of which it should become master. The other nodes join these VRRP instances later, and do not
+# preempt the master.
+- name: First_masters | Check whether keepalived is running
   ansible.builtin.command:
     argv: [systemctl, is-active, keepalived.service]
   register: __keepalived_active
   changed_when: false
-  # 3: it does not run; 4: the unit does not exist yet
+  # Exit status 3: the unit is not active. 4: the unit does not exist yet.
   failed_when: __keepalived_active.rc not in [0, 3, 4]
   check_mode: false
 
-- name: First_masters | Ask which groups this node serves
+- name: First_masters | Read which VIP groups this node holds
   ansible.builtin.command:
     argv: [/usr/sbin/cloudvip, status, --json]
   register: __keepalived_status
@@ -20,18 +20,18 @@
     - not ansible_check_mode
     - __keepalived_active.rc != 0
 
-- name: First_masters | Work out the instances for the keepalived that is installed, and the groups that begin here
+- name: First_masters | Plan the VRRP instances for the installed keepalived, and choose each group's first master
   ansible.builtin.import_tasks: plan.yml
 
-- name: First_masters | Start keepalived where a group needs its first master
+- name: First_masters | Start keepalived on the nodes that should become the first master of a group
   when: __keepalived_plan.first_instances | length > 0 and not __keepalived_plan.drift.leaves_units
   vars:
     __keepalived_instances: "{{ __keepalived_plan.first_instances }}"
   block:
-    - name: First_masters | Write the configuration of just these groups
+    - name: First_masters | Write a keepalived.conf with only the groups of which this node should become master
       ansible.builtin.import_tasks: configure.yml
 
-    # 60 s is longer than keepalived needs to become master.
+    # `cloudvip handover 60` keeps the VIPs for 60 s, which is longer than keepalived needs to become master.
     - name: First_masters | Keep the VIPs in place until keepalived is master
       ansible.builtin.command:
         argv: [/usr/sbin/cloudvip, handover, "60"]
@@ -43,8 +43,8 @@
         enabled: true
         state: started
 
-    # Gives up after 45 s: a node whose checks fail never becomes master, and another node should then get the group.
-    - name: First_masters | Wait until this node is master of these groups
+    # Give up after 45 s without failing: a node whose health checks fail never becomes master, and another node should then get the group.
+    - name: First_masters | Wait until this node is master of its initial groups
       ansible.builtin.command:
         argv: [ip, -brief, -4, address, show, dev, lo]
       register: __keepalived_markers

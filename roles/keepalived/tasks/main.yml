@@ -1,20 +1,20 @@
 ---
-- name: Refuse a keepalived of somebody else
+- name: Refuse to replace a keepalived setup that this role does not manage
   cloudvip.ha.call:
     function: refuse_foreign_keepalived
   register: __keepalived_owner
   become: true
 
-- name: Work out the node's configuration
+- name: Plan the node's keepalived configuration
   ansible.builtin.import_tasks: plan.yml
 
-- name: Permit keepalived to run the consumer and the checks
+- name: Let keepalived reach cloudvip-vrrp.service and run the health checks under SELinux
   ansible.builtin.import_tasks: selinux.yml
 
-# All nodes take part, because the first master of a group is chosen among all.
-- name: Install, configure and start keepalived, if a node has drifted
+# If one node has drifted, all nodes converge, because a group's first master is chosen among all nodes.
+- name: Install, configure and start keepalived, if any node has drifted
   ansible.builtin.include_tasks: converge.yml
   when: __keepalived_present_nodes | map('extract', hostvars, ['__keepalived_plan', 'drift', 'found']) is any
 
-- name: Let the holders apply changes of their groups
+- name: Apply VIP changes to the groups that this node holds
   ansible.builtin.import_tasks: apply.yml

@@ -1,5 +1,5 @@
 ---
-- name: Plan | Learn which keywords this keepalived knows
+- name: Plan | Detect which configuration keywords the installed keepalived supports
   cloudvip.ha.keepalived_features:
     keywords: "{{ __keepalived_keywords }}"
   register: __keepalived_features
@@ -8,7 +8,7 @@
   ansible.builtin.meta: end_host
   when: __keepalived_present_nodes is not subset(ansible_play_hosts)
 
-- name: Plan | Work out the VRRP instances, and compare the node with what the role declares
+- name: Plan | Plan the VRRP instances, and check the node for drift
   cloudvip.ha.call:
     function: plan_keepalived
   register: __keepalived_plan

@@ -1,5 +1,5 @@
 ---
-- name: Preflight | Refuse a keepalived of somebody else, and to remove lines that a person has added
+- name: Preflight | Refuse to replace an unmanaged keepalived setup, or lines added to keepalived.conf by hand
   cloudvip.ha.call:
     function: preflight_keepalived
   register: __keepalived_owner

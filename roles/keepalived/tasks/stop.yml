@@ -1,38 +1,38 @@
 ---
-# Stop the consumers on all nodes first. When the first keepalived stops, another node becomes master; without a consumer, no VIP moves.
-- name: Stop | Stop the consumer
+# Stop cloudvip-vrrp.service on all nodes first. When the first keepalived stops, another node becomes master, but without that service no VIP moves.
+- name: Stop | Stop cloudvip-vrrp.service, which claims and releases the VIPs
   ansible.builtin.systemd_service:
     name: cloudvip-vrrp.service
     state: stopped
 
-# Where the consumer still runs, it would claim the VIPs of the nodes that stop.
+# A failed node may still run cloudvip-vrrp.service, and would claim the VIPs when keepalived stops on the other nodes.
 - name: Stop | Skip clusters with a failed node
   ansible.builtin.meta: end_host
   when: keepalived_nodes | default(ansible_play_hosts) | difference(keepalived_absent_nodes | default([]) + ansible_play_hosts) | length > 0
 
-- name: Stop | Read whose configuration keepalived has by now
+- name: Stop | Check whether keepalived.conf is still the file that this role has written
   cloudvip.ha.call:
     function: find_keepalived_owner
   register: __keepalived_owner
   become: true
 
-- name: Stop | Note that a run disables keepalived, which the next run must not take for a person's decision
+- name: Stop | Record that the playbook, and not an operator, disables keepalived
   cloudvip.ha.record:
     role: keepalived
     writing: [/etc/systemd/system/multi-user.target.wants/keepalived.service]
 
-- name: Stop | Stop keepalived and keep it from starting
+- name: Stop | Stop and disable keepalived
   ansible.builtin.systemd_service:
     name: keepalived.service
     enabled: false
     state: stopped
   when: not __keepalived_owner.is_foreign
 
-- name: Stop | Remove the units
+- name: Stop | Remove cloudvip-vrrp.service and the drop-in for keepalived
   cloudvip.ha.files:
     record: keepalived
     files: []
-    # Not __keepalived_files, which needs the model: `retire` works without one.
+    # The paths are repeated here, because __keepalived_files needs the model and `retire` has to work without one.
     absent:
       - /etc/systemd/system/cloudvip-vrrp.service
       - /etc/systemd/system/keepalived.service.d/cloudvip.conf

@@ -16,7 +16,7 @@
 - name: Converge | Configure the sysctls for VIPs and forwarding
   ansible.builtin.import_tasks: forwarding.yml
 
-- name: Converge | Note that this version of the role has run
+- name: Converge | Record that this version of the role has run
   cloudvip.ha.record:
     role: node
     converged: "{{ __node_plan.drift.version }}"

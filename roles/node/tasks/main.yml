@@ -1,9 +1,9 @@
 ---
-- name: Compare the node with what the role declares
+- name: Check the node for drift from the role's declared state
   cloudvip.ha.call:
     function: plan_node
   register: __node_plan
 
-- name: Install packages, and configure updates, the time and forwarding, if the node has drifted
+- name: Install packages, and configure automatic updates, time synchronisation and sysctls, if the node has drifted
   ansible.builtin.include_tasks: converge.yml
   when: __node_plan.drift.found

@@ -1,6 +1,6 @@
 ---
-# In a plain network, no cloud prevents two devices from using the same address.
-- name: Neighbours | Refuse an address that another device has
+# In a plain network, no cloud prevents duplicate addresses, so probe for them by ARP and neighbour solicitation.
+- name: Neighbours | Refuse a VIP address that another device on the network already uses
   cloudvip.ha.call:
     function: refuse_used_addresses
     model: "{{ node_model }}"

@@ -1,5 +1,5 @@
 ---
-- name: Agents | Install the packages with the common agents
+- name: Agents | Install the packages with the common OCF resource agents
   ansible.builtin.package:
     name: "{{ __pacemaker_agent_packages }}"
   module_defaults:
@@ -14,7 +14,7 @@
       install_weak_deps: false
       lock_timeout: 300
 
-- name: Agents | Refuse agents that the node still does not have
+- name: Agents | Refuse services whose resource agent is still missing
   cloudvip.ha.call:
     function: refuse_missing_agents
   when: not ansible_check_mode

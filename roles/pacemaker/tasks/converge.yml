@@ -1,21 +1,21 @@
 ---
-- name: Converge | Save what the role replaces, for teardown
+- name: Converge | Back up the files that the role will replace, for teardown
   ansible.builtin.import_tasks: record.yml
 
-- name: Converge | Install the agents that services need
+- name: Converge | Install the resource agents that the services need
   ansible.builtin.include_tasks: agents.yml
   when: __pacemaker_plan.lacks_agents
 
-- name: Converge | Let nodes rejoin that were removed earlier
+- name: Converge | Reset previously removed nodes so that they can rejoin
   when: __pacemaker_plan.outdated | length > 0
   block:
-    - name: Converge | Stop their old cluster
+    - name: Converge | Stop the stale cluster on previously removed nodes
       ansible.builtin.include_tasks: rejoin.yml
 
     - name: Converge | Read the state of the nodes again
       ansible.builtin.include_tasks: plan.yml
 
-- name: Converge | Give every node the cluster's key
+- name: Converge | Distribute the corosync authkey to all nodes
   ansible.builtin.include_tasks: key.yml
   when: __pacemaker_plan.needs_key
 
@@ -31,14 +31,14 @@
   ansible.builtin.meta: end_host
   when: __pacemaker_present_nodes is not subset(ansible_play_hosts)
 
-- name: Converge | Note which files change, in case the run breaks off before they are loaded
+- name: Converge | Record which files will change, so that the next run reloads them if this run is interrupted
   cloudvip.ha.record:
     role: pacemaker
     writing: "{{ __pacemaker_plan.drift.writing }}"
   when: __pacemaker_plan.drift.writing is truthy
 
-# Before the packages: if corosync ever started with the distribution's file, each node would form a cluster of its own.
-- name: Converge | Configure the nodes that do not run in the cluster
+# Configure before installing the packages: if corosync started with the distribution's file, each node would form its own cluster.
+- name: Converge | Configure the nodes that are not running cluster members
   ansible.builtin.include_tasks: configure.yml
   when: not __pacemaker_plan.is_running_member
 
@@ -49,13 +49,13 @@
   ansible.builtin.meta: end_host
   when: __pacemaker_present_nodes is not subset(ansible_play_hosts)
 
-# Only when new nodes are ready to start: corosync counts them at once, and a pair cannot fail over while a third node is down.
+# Reload only when the new nodes are ready to start. corosync expects their votes at once, and a pair cannot fail over while a third node is down.
 - name: Converge | Configure the running members, and reload corosync
   ansible.builtin.include_tasks: configure.yml
   when: __pacemaker_plan.is_running_member
 
-# At once: until this daemon runs, the quorum device has no vote, and the loss of a node would stop the cluster.
-- name: Converge | Let the running nodes ask the quorum device
+# Start corosync-qdevice right after the reload. Until it runs, the quorum device has no vote, and losing one node would stop the cluster.
+- name: Converge | Start or stop corosync-qdevice on the running members
   ansible.builtin.include_tasks: quorum_daemon.yml
   when: __pacemaker_plan.asks_device and __pacemaker_state.services['corosync'].state == 'active'
 
@@ -66,7 +66,7 @@
 - name: Converge | Start the cluster
   ansible.builtin.import_tasks: start.yml
 
-- name: Converge | Note that this version of the role has run
+- name: Converge | Record that this version of the role has run
   cloudvip.ha.record:
     role: pacemaker
     converged: "{{ __pacemaker_plan.drift.version }}"

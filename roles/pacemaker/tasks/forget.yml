@@ -1,5 +1,5 @@
 ---
-- name: Forget | Drop the leaving node if Pacemaker is the cluster's engine
+- name: Forget | Remove the leaving node from corosync, if the engine is Pacemaker
   when: pacemaker_model.engine == 'pacemaker'
   block:
     - name: Forget | Read the state of the cluster

@@ -1,11 +1,11 @@
 ---
-- name: Leave | Read whose cluster the node is in
+- name: Leave | Read the node's corosync and Pacemaker state
   cloudvip.ha.pacemaker_info:
     corosync: /etc/corosync
     cib: /var/lib/pacemaker/cib/cib.xml
   register: __pacemaker_state
 
-- name: Leave | Find out whether the role has built it
+- name: Leave | Check whether this role has built the node's cluster
   cloudvip.ha.call:
     function: find_pacemaker_owner
   register: __pacemaker_left

@@ -1,15 +1,15 @@
 ---
-- name: Old_cluster | Save what the role replaces, for teardown
+- name: Old_cluster | Back up the files that the role will replace, for teardown
   ansible.builtin.import_tasks: record.yml
 
-# The other nodes have removed this one from the cluster. While its corosync runs, they form their membership anew every two seconds. And if its CIB
-# has seen more changes than theirs, it would replace theirs. The role moves the old files aside, in case somebody needs them.
+# The other nodes have removed this node from the cluster. While its corosync runs, they re-form their membership every two seconds, and its CIB would
+# overwrite theirs if it has a higher epoch. The old files are moved aside instead of deleted, in case an operator needs them.
 - name: Old_cluster | Stop the cluster on a node that the others have removed
   ansible.builtin.command:
     argv: [systemctl, stop, pacemaker.service, corosync.service]
   register: __pacemaker_stop
   changed_when: __pacemaker_stop.rc == 0
-  # 5: the units do not exist. The others do not know a new node either, if a run broke off before it had its packages.
+  # Exit status 5: the units do not exist. A new node also looks removed if a run was interrupted before installing its packages.
   failed_when: __pacemaker_stop.rc not in [0, 5]
   become: true
 
@@ -20,6 +20,6 @@
       for file in /var/lib/pacemaker/cib/* /etc/corosync/corosync.conf /etc/corosync/authkey; do
         test ! -f "$file" || mv -f "$file" /var/lib/pacemaker/outdated/ || exit
       done
-    # Lets check mode report the change.
+    # With `removes`, check mode reports this command as a change instead of skipping it.
     removes: /etc/corosync/authkey
   become: true

@@ -2,7 +2,7 @@
 - name: Plan | Read the state of the cluster
   ansible.builtin.import_tasks: state.yml
 
-- name: Plan | Refuse changes that would harm the cluster, and compare the node with what the role declares
+- name: Plan | Refuse changes that would harm the cluster, and check the node for drift
   cloudvip.ha.call:
     function: plan_pacemaker
   register: __pacemaker_plan

@@ -2,7 +2,7 @@
 - name: Preflight | Read the state of the cluster
   ansible.builtin.import_tasks: state.yml
 
-- name: Preflight | Refuse changes that would harm the cluster, and services that cannot run here
+- name: Preflight | Plan the changes, and refuse harmful ones and services that cannot run on this node
   cloudvip.ha.call:
     function: preflight_pacemaker
   register: __pacemaker_plan

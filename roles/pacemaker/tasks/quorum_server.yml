@@ -2,7 +2,7 @@
 - name: Quorum server | Install and start corosync-qnetd
   delegate_to: "{{ __pacemaker_quorum_device }}"
   become: true
-  # Several clusters of a run may share the server.
+  # Run for one cluster at a time, because several clusters of a run may share the quorum server.
   throttle: 1
   when: inventory_hostname == __pacemaker_first_node
   block:

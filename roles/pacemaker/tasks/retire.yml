@@ -2,7 +2,7 @@
 - name: Retire | Read the state of the cluster
   ansible.builtin.import_tasks: state.yml
 
-- name: Retire | Refuse to stop other people's resources
+- name: Retire | Refuse to stop resources that are not cloudvip's
   cloudvip.ha.call:
     function: plan_pacemaker_stop
   register: __pacemaker_plan
@@ -12,6 +12,6 @@
   ansible.builtin.meta: end_host
   when: __pacemaker_present_nodes is not subset(ansible_play_hosts)
 
-- name: Retire | Stop Pacemaker if it is in charge
+- name: Retire | Stop Pacemaker if it currently manages the VIPs
   ansible.builtin.include_tasks: stop.yml
   when: __pacemaker_plan.is_in_charge

@@ -40,7 +40,7 @@
   # In check mode, a new node does not have the units yet.
   when: not (ansible_check_mode and __router_written is changed)
 
-- name: Converge | Note that this version of the role has run
+- name: Converge | Record that this version of the role has run
   cloudvip.ha.record:
     role: router
     converged: "{{ __router_plan.drift.version }}"

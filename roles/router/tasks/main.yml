@@ -1,14 +1,14 @@
 ---
-- name: Compare the node with what the role declares
+- name: Check the node for drift from the role's declared state
   cloudvip.ha.call:
     function: plan_router
   register: __router_plan
 
-- name: Install, configure and start its services, if the node has drifted
+- name: Install, configure and start the router services, if the node has drifted
   ansible.builtin.include_tasks: converge.yml
   when: __router_plan.drift.found
 
-- name: Set the routes and the table of nftables
+- name: Apply the customer routes and the nftables table
   ansible.builtin.command:
     argv: [/usr/sbin/cloudvip, router, apply]
   register: __router_applied

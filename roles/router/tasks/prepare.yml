@@ -1,10 +1,10 @@
 ---
-- name: Prepare | Work out which packages the node needs
+- name: Prepare | Determine which router packages the node needs
   cloudvip.ha.call:
     function: plan_router_packages
   register: __router_plan
 
-# Check mode has no trial, and shows the packages in converge.yml.
+# The packages are installed early for the agent's trial. Check mode skips the trial, and reports the packages in converge.yml.
 - name: Prepare | Install nftables and conntrackd
   ansible.builtin.import_tasks: install.yml
   when: not ansible_check_mode

@@ -4,7 +4,7 @@
     function: plan_agent_config
   register: __vip_agent_plan
 
-- name: Config | Try the new config.json beside the one in force
+- name: Config | Test the new config.json without replacing the installed file
   cloudvip.ha.call:
     function: try_configuration
     python: "{{ vip_agent_python }}"

@@ -15,7 +15,7 @@
 - name: Converge | Start the agent's systemd units
   ansible.builtin.import_tasks: start.yml
 
-- name: Converge | Note that this version of the role has run
+- name: Converge | Record that this version of the role has run
   cloudvip.ha.record:
     role: vip_agent
     converged: "{{ __vip_agent_plan.drift.version }}"

@@ -1,19 +1,19 @@
 ---
-- name: Leftovers | Work out the node's configuration without the VIPs and groups that have gone
+- name: Leftovers | Plan the node's configuration without the removed VIPs and groups
   cloudvip.ha.call:
     function: plan_agent_cleanup
   register: __vip_agent_plan
 
-- name: Leftovers | Forget the former groups and interfaces of VIPs
+- name: Leftovers | Rewrite config.json without the VIPs' former groups and interfaces
   cloudvip.ha.templates:
     record: vip_agent
     files: "{{ __vip_agent_config_files }}"
   when: __vip_agent_plan.drift.paths is truthy
 
-- name: Leftovers | Give the interfaces without VIPs back to the network managers
+- name: Leftovers | Return interfaces that no longer have VIPs to the network managers
   ansible.builtin.import_tasks: interfaces.yml
 
-- name: Leftovers | Note what the role declares now
+- name: Leftovers | Record the role's current list of files, units and users
   cloudvip.ha.record:
     role: vip_agent
     declared: "{{ __vip_agent_plan.drift.declared }}"

@@ -1,5 +1,5 @@
 ---
-- name: Plan | Compare the node with what the role declares
+- name: Plan | Check the node for drift from the role's declared state
   cloudvip.ha.call:
     function: plan_agent
   register: __vip_agent_plan

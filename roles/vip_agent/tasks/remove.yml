@@ -1,5 +1,5 @@
 ---
-- name: Remove | Look for the program
+- name: Remove | Check whether the agent is installed
   ansible.builtin.stat:
     path: /usr/sbin/cloudvip
   register: __vip_agent_command
@@ -10,18 +10,18 @@
     state: absent
   register: vip_agent_guard_removed
 
-# Otherwise one of them would claim the VIPs again.
+# Stop the units first, or one of them would claim the VIPs again.
 - name: Remove | Stop the units of cloudvip
   cloudvip.ha.record:
     role: vip_agent
     state: stopped
 
-- name: Remove | Give up the VIPs and the interfaces
+- name: Remove | Release the VIPs, and undo the configuration of their interfaces
   when:
     - __vip_agent_command.stat.exists
     - not ansible_check_mode
   block:
-    # Works without the cloud.
+    # `cloudvip release` makes no API call, so this works even if the cloud is unreachable.
     - name: Remove | Take the VIPs off the interfaces
       ansible.builtin.shell:
         cmd: |
@@ -34,7 +34,7 @@
       register: __vip_agent_released
       changed_when: __vip_agent_released.stdout | length > 0
 
-    - name: Remove | Work out a configuration without VIPs
+    - name: Remove | Plan a configuration without VIPs
       cloudvip.ha.call:
         function: plan_agent_removal
       register: __vip_agent_plan
@@ -44,10 +44,10 @@
         record: vip_agent
         files: "{{ __vip_agent_config_files }}"
 
-    - name: Remove | Take back what the interfaces had for the VIPs
+    - name: Remove | Remove the addresses, routing tables and rules that the VIPs' interfaces needed
       ansible.builtin.import_tasks: addresses.yml
 
-- name: Remove | Delete the program, its settings and its history, and put back what was there
+- name: Remove | Delete the agent, its configuration and its history, and restore replaced files
   cloudvip.ha.record:
     role: vip_agent
     state: absent

@@ -1,19 +1,19 @@
 ---
-# A wrong check would restart a healthy service and move its VIPs. So no node gets a check until the engine has seen it pass on the holder.
-- name: Service_checks | Let the engine try new checks where their services run
+# A wrong check would restart a healthy service and move its VIPs. So a check is enabled only after the engine has seen it pass on the holder.
+- name: Service_checks | Have the engine test new service checks on the nodes that run the services
   cloudvip.ha.check_trial:
     stage: by_engine
     model: "{{ vip_agent_model }}"
   register: __vip_agent_offered
 
-- name: Service_checks | Refuse those that fail
+- name: Service_checks | Refuse new service checks that fail
   cloudvip.ha.call:
     function: review_service_checks
     model: "{{ vip_agent_model }}"
     registered: __vip_agent_offered
   register: __vip_agent_accepted
 
-- name: Service_checks | Put the checks of services into force
+- name: Service_checks | Enable the service checks that have passed
   cloudvip.ha.files:
     record: vip_agent
     files: "{{ __vip_agent_accepted.files }}"

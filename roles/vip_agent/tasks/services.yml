@@ -1,31 +1,32 @@
 ---
-# A removal does not start them again: they may need their VIPs, or must not run twice.
-- name: Services | Note their state
+# Teardown does not start these services again, because they may need their VIPs, or must not run on two nodes.
+- name: Services | Record the state of the services before the cluster takes control of them
   cloudvip.ha.record:
     role: vip_agent
     lasting_units: "{{ __vip_agent_plan.services.following | map(attribute='unit') | list }}"
 
-# Nobody can tell from outside what a script checks. So the nodes show that they pass the checks without the services that they will lose.
-- name: Services | Try the health checks without new services
+# A script check may depend on a service that will now run only on the holder. So test that the standbys pass the checks without these services.
+- name: Services | Test that the standbys pass the health checks without the new services
   when:
     - __vip_agent_plan.has_checks
     - not ansible_check_mode
   block:
-    - name: Services | Stop new ones on trial on nodes without their VIPs
+    - name: Services | Stop new services on the standbys, and run the health checks
       cloudvip.ha.check_trial:
         stage: without_services
         model: "{{ vip_agent_model }}"
       register: __vip_agent_stopped
 
-    - name: Services | Start them again and refuse if a check needs them
+    - name: Services | If a health check needs a stopped service, start the services again and refuse the change
       cloudvip.ha.call:
         function: review_checks_without_services
         model: "{{ vip_agent_model }}"
         registered: __vip_agent_stopped
 
-# The cluster would find a service on two nodes, and stop it on both. Where its VIPs are, it goes on, and the cluster takes it over as it runs.
-# Where the VIPs of a new group are is only known to `cloudvip adopt`, so the task leaves it a note. The drop-in says that this has been done.
-- name: Services | Stop new ones on nodes without their VIPs
+# If the cluster found a service running on two nodes, it would stop both. So stop it on the standbys; on the holder it keeps running and is adopted.
+# Only `cloudvip adopt` knows the holder of a new group, so this task leaves a marker file for it. A service that has its drop-in has been handled by
+# an earlier run.
+- name: Services | Stop new services on the nodes that do not hold their VIP group
   ansible.builtin.shell:
     cmd: |
       mkdir -p /run/cloudvip/units && cd /run/cloudvip || exit
@@ -46,7 +47,7 @@
     - not ansible_check_mode
     - __vip_agent_service.drop_in in __vip_agent_plan.drift.missing
 
-- name: Services | Leave it to the cluster to start them
+- name: Services | Write the drop-ins that let only the cluster start the services
   cloudvip.ha.templates:
     record: vip_agent
     files: "{{ __vip_agent_service_files }}"

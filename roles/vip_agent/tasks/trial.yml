@@ -1,5 +1,5 @@
 ---
-- name: Trial | Try the new program and configuration beside those in force
+- name: Trial | Test the new agent and configuration without replacing the installed version
   cloudvip.ha.call:
     function: try_program
     program: "{{ __vip_agent_program }}"
@@ -11,7 +11,7 @@
   ansible.builtin.meta: end_host
   when: __vip_agent_present_nodes is not subset(ansible_play_hosts)
 
-- name: Trial | Note which files change, in case the run breaks off before their handlers
+- name: Trial | Record which files will change, so that the next run reloads them if this run is interrupted
   cloudvip.ha.record:
     role: vip_agent
     writing: "{{ __vip_agent_plan.drift.writing }}"

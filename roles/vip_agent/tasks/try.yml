@@ -1,6 +1,6 @@
 ---
-# A check that cannot pass would make every node release its VIPs, and one that passes only on the holder would leave no standby. So every
-# node runs the checks before the role configures any, as the user that will run them later.
+# A check that cannot pass would make every node release its VIPs, and a check that passes only on the holder would leave no standby. So every node
+# tests the checks before the role configures them, as the user that will run them later.
 - name: Try | Run the health checks
   cloudvip.ha.check_trial:
     stage: before
@@ -8,7 +8,7 @@
     in_force: "{{ vip_agent_vnic.health_checks | default({}) }}"
   register: __vip_agent_tried
 
-- name: Try | Refuse checks that would take a VIP away or leave no standby
+- name: Try | Refuse health checks that fail on a holder or on all standbys
   cloudvip.ha.call:
     function: review_checks_before_run
     model: "{{ vip_agent_model }}"

@@ -1,8 +1,8 @@
 ---
-# What the role puts on a node. The comparison in plan.yml and the tasks both read these lists. A file has `src`, a template in
-# templates/vip_agent, `dest`, and perhaps `mode`. With `wanted: false` it is deleted, and with `when: false` it is left as it is.
+# The files, users and units that the role installs. Both drift detection and the tasks read these lists. A file has `src` (a template in
+# templates/vip_agent), `dest` and optionally `mode`. `wanted: false` deletes the file, and `when: false` leaves it as it is.
 
-# One archive with the sources and their bytecode. It is replaced in one step, so no process runs a mixture of two versions.
+# The agent is one archive with its sources and bytecode. It is replaced atomically, so no process runs a mixture of two versions.
 __vip_agent_program:
   sources: "{{ role_path }}/files/lib/cloudvip"
   path: /usr/lib/cloudvip/cloudvip.zip
@@ -34,20 +34,20 @@ __vip_agent_system_files:
   - {src: cloudvip-token.timer.j2, dest: /etc/systemd/system/cloudvip-token.timer}
   - {src: cloudvip-metrics.service.j2, dest: /etc/systemd/system/cloudvip-metrics.service, wanted: "{{ vip_agent_metrics | bool }}"}
   - {src: cloudvip-metrics.timer.j2, dest: /etc/systemd/system/cloudvip-metrics.timer, wanted: "{{ vip_agent_metrics | bool }}"}
-  # node_exporter would go on reading the last metrics for ever.
+  # Delete the metrics file when metrics are turned off, or node_exporter would export stale values for ever.
   - {dest: "{{ vip_agent_metrics_directory }}/cloudvip.prom", wanted: false, when: "{{ not vip_agent_metrics | bool }}"}
-  # From the role `external`. Without its unit, the elector service ends by itself.
+  # Delete the unit of the role `external` if the cluster no longer has an elector. The service exits once its unit file is gone.
   - dest: [/etc/systemd/system/multi-user.target.wants/cloudvip-elector.service, /etc/systemd/system/cloudvip-elector.service]
     wanted: false
     when: "{{ not __vip_agent_plan.has_elector }}"
 
 __vip_agent_config_files:
-  # The elector's URL or command may contain a secret, and `site` repeats it among the settings of the last run.
+  # Hide two keys in diffs: the elector's URL or command may contain a secret, and `site` (the settings of the last run) repeats it.
   - {src: config.json.j2, dest: /etc/cloudvip/config.json, mode: "0640", hidden_keys: [elector, site]}
-  # Everybody may read the checks, because keepalived does not run them as root.
+  # checks.json is world-readable, because keepalived does not run the checks as root.
   - {src: checks.json.j2, dest: /etc/cloudvip/checks.json, wanted: "{{ __vip_agent_plan.has_checks }}"}
 
-# The credential with which the nodes switch each other off, and the certificates of a private authority; or their fence devices.
+# The fencing secrets: either the nodes' fence devices, or a cloud credential and the certificate of a private CA.
 __vip_agent_fencing_files:
   - {src: fence-devices.json.j2, dest: /etc/cloudvip/fence-devices.json, mode: "0600", wanted: "{{ __vip_agent_plan.has_devices }}"}
   - {src: fencing.json.j2, dest: /etc/cloudvip/fencing.json, mode: "0600", wanted: "{{ __vip_agent_plan.has_credential }}"}
@@ -56,7 +56,7 @@ __vip_agent_fencing_files:
     mode: "0600"
     wanted: "{{ __vip_agent_plan.has_credential and vip_agent_fencing_credential.ca is truthy }}"
 
-# The files that a trial puts beside those in force.
+# The files that the trial installs in a temporary place, to test them before they replace the active files.
 __vip_agent_trial_files: "{{ __vip_agent_entry_points + __vip_agent_config_files + __vip_agent_fencing_files }}"
 
 __vip_agent_notify_files:
@@ -66,35 +66,36 @@ __vip_agent_service_files:
   - {src: service.conf.j2, dest: "{{ __vip_agent_plan.services.following | map(attribute='drop_in') | list }}"}
   - {dest: "{{ __vip_agent_plan.services.old_files + __vip_agent_reviewed.outdated | default([]) }}", wanted: false}
 
-# ifupdown needs no file, because it configures only listed interfaces. Netplan uses one of these two managers.
+# These files keep network managers from removing VIPs. ifupdown needs none, because it configures only the interfaces that it lists. Netplan uses one
+# of these two managers.
 __vip_agent_network_files:
   - {src: 90-cloudvip.conf.j2, dest: /etc/NetworkManager/conf.d/90-cloudvip.conf, wanted: "{{ 'NetworkManager' in __vip_agent_plan.network.managers }}"}
-  # The first file that matches an interface wins. Netplan's files begin with 10.
+  # systemd-networkd uses the first file that matches an interface, so this name sorts before Netplan's `10-*` files.
   - src: 05-cloudvip.network.j2
     dest: /etc/systemd/network/05-cloudvip.network
     wanted: "{{ 'systemd-networkd' in __vip_agent_plan.network.managers }}"
-  # On the interfaces that systemd-networkd goes on configuring, it must not remove VIPs.
+  # These drop-ins keep systemd-networkd from removing VIPs from the interfaces that it still manages.
   - {src: keep.conf.j2, dest: "{{ __vip_agent_plan.network.drop_ins }}"}
 
 __vip_agent_users: "{{ ['cloudvip-notify'] if __vip_agent_plan.has_hooks else [] }}"
 
-# The units that run, such as the timer that renews the token of Oracle Cloud.
+# The units to enable and start. `cloud_units` are the cloud's own, such as the timer that renews the OCI token.
 __vip_agent_units: >-
   {{ ['cloudvip-history.path', 'cloudvip-shutdown.service'] + __vip_agent_plan.cloud_units + (['cloudvip-metrics.timer'] if vip_agent_metrics | bool else []) }}
-# The units that only some VIPs need.
+# Units that only some configurations need. Each is started if `runs` is true, and stopped otherwise.
 __vip_agent_optional_units:
   - {name: cloudvip-interfaces.timer, runs: "{{ __vip_agent_plan.needs_timer }}"}
   - {name: cloudvip-health.service, runs: "{{ 'watches_health' in __vip_agent_plan.config }}"}
 
 __vip_agent_python_of:
   default: /usr/bin/python3
-  # /usr/bin/python3 is what an administrator has chosen, if it is there at all.
+  # On Enterprise Linux 8, /usr/bin/python3 may be missing, or be any version that an administrator has chosen.
   RedHat 8: /usr/libexec/platform-python
 
-# The nodes of the cluster that the play has, failed ones too.
+# The cluster's nodes in this play that are not listed as absent, including failed nodes.
 __vip_agent_present_nodes: "{{ vip_agent_model.nodes | reject('in', vip_agent_absent_nodes) | select('in', ansible_play_hosts_all) | list }}"
 
-# All that a run compares with the node: see Declaration in plugins/plugin_utils/_roles/role.py.
+# The state that drift detection compares with the node: see Declaration in plugins/plugin_utils/_roles/role.py.
 __vip_agent_declared:
   program: "{{ __vip_agent_program }}"
   files: >-
