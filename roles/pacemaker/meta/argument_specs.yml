@@ -25,7 +25,7 @@ argument_specs:
         version_added: "0.2.0"
       pacemaker_shell: &shell
         description:
-          - The shell that the role installs to administer the cluster. Both can read and change the role's configuration.
+          - The shell that the role installs to administer the cluster. Both shells can read and change the role's configuration.
           - V(crmsh) is for Debian and Ubuntu. A shell that is on the nodes already stays there.
         type: str
         choices: [pcs, crmsh]

@@ -4,7 +4,7 @@ argument_specs:
     short_description: Install the program that moves VIPs
     description:
       - Installs the mover (the OCF agent C(ocf:cloudvip:vips) and the command C(cloudvip)), its configuration, and the timer that renews its token.
-      - On nodes that have a configuration, it first tries a new program or configuration beside the one in force, and switches no node of a cluster
+      - On nodes that have a configuration, it first tests a new program or configuration beside the installed one, and switches no node of a cluster
         unless it works on all of them.
     author: The cloudvip authors
     version_added: "0.1.0"
@@ -57,15 +57,15 @@ argument_specs:
       vip_agent_metrics_directory: &metrics_directory
         description:
           - The directory from which node_exporter reads the metrics, its option C(--collector.textfile.directory).
-          - To stop writing them, set C(cloudvip_metrics) to false for one run before you remove this one, so that the run finds the last ones.
+          - To stop writing them, set C(cloudvip_metrics) to false for one run before you remove this variable, so that the run can delete the file.
         type: path
         default: /var/lib/prometheus/node-exporter
       vip_agent_notify: &notify
-        description: Whom the node tells of VIPs that have moved, see C(node_notify) of the role C(node).
+        description: The notification hooks that the node calls when VIPs have moved, see C(node_notify) of the role C(node).
         type: raw
         default: []
       vip_agent_fencing_credential: &fencing_credential
-        description: What the nodes need in OpenStack to switch each other off, see M(cloudvip.ha.openstack_credential_info).
+        description: The OpenStack credential with which the nodes fence each other, see M(cloudvip.ha.openstack_credential_info).
         type: dict
         version_added: "0.2.0"
       vip_agent_secure_logging: &secure_logging
@@ -80,7 +80,7 @@ argument_specs:
         type: dict
         default: {}
   vips:
-    short_description: Give a node changed VIP groups
+    short_description: Apply changed VIP groups to the agent's configuration
     description:
       - The part of C(main) that VIPs, services and notifications need. Run it on a node that C(main) has set up.
     author: The cloudvip authors
@@ -161,7 +161,7 @@ argument_specs:
     version_added: "0.1.0"
     options:
       vip_agent_missing_permissions:
-        description: The needed permissions that no policy grants. Null if nobody has read the policies.
+        description: The needed permissions that no policy grants. Null if the policies were not read.
         type: list
         elements: str
   adopt:
@@ -175,7 +175,7 @@ argument_specs:
     short_description: Wait until the cloud and the interfaces agree
     description:
       - Waits until the cloud delivers every VIP to the one node that has it on its interface.
-      - Has a holder apply a change of its groups that it has missed.
+      - Applies any change of its groups that the holder has missed.
       - Removes the configuration of interfaces that only removed VIPs needed.
     author: The cloudvip authors
     version_added: "0.1.0"
@@ -189,7 +189,7 @@ argument_specs:
       vip_agent_oci_metadata_url: *metadata_url
       vip_agent_private_ips: *private_ips
       vip_agent_verify_timeout:
-        description: How many seconds to wait.
+        description: How many seconds to wait for the cloud and the interfaces to agree.
         type: int
         default: 120
   remove:
