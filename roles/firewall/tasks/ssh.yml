@@ -17,8 +17,8 @@
   ansible.builtin.assert:
     that: __firewall_ssh_port | int == 22
     fail_msg: >-
-      firewall_provider = firewalld: expected it to run already where SSH is on port {{ __firewall_ssh_port }}, as it lets in SSH on port 22 and nothing
-      else when it starts. Open the port in /etc/firewalld/zones, install firewalld and start it.
+      firewall_provider = firewalld: expected firewalld to run already where SSH is on port {{ __firewall_ssh_port }}, because a new firewalld allows
+      SSH only on port 22. Open the port in /etc/firewalld/zones, install firewalld and start it.
     quiet: true
   vars:
     # SSH_CONNECTION holds the client's address and port, then the server's address and port.
