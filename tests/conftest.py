@@ -9,6 +9,9 @@ from types import ModuleType
 import pytest
 from hypothesis import HealthCheck, settings
 
+# Without this, an assertion that fails in a helper of the lab tests shows no values.
+pytest.register_assert_rewrite("tests.lab")
+
 # Every run tries the same examples, and a slow machine fails no test.
 settings.register_profile(
     "seeded", derandomize=True, database=None, deadline=None, suppress_health_check=[HealthCheck.too_slow]
