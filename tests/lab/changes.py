@@ -63,14 +63,13 @@ class Cluster(Routers):
         return self.lab.sh(self.holder, "crm_attribute --name stonith-enabled --query --quiet", check=False) == "true\n"
 
     def objections(self, node, seconds):
-        """Return why a node would not take over, by its own verdict. Only `doctor` asks the cloud anew."""
+        """Return why a node would not take over. `doctor` gives the verdict of `status` without its cloud cache."""
         findings = json.loads(self.lab.sh(node, f"cloudvip doctor --json --wait {seconds}", check=False))
-        failures = [f"{each['subject']}: {each['text']}" for each in findings if each["level"] == "failure"]
-        status = self.status(node)
-        found = failures + [each["text"] for each in status["missing"]]
-        if not failures and not status["would_take_over"]:
-            found.append(f"it would not take over: {status['reasons']}")
-        return [f"{node}: {each}" for each in found]
+        return [
+            f"{node}: {each['subject']}: {each['text']}"
+            for each in findings
+            if each["level"] == "failure" or each["kind"] in ("missing", "no engine")
+        ]
 
     def outages(self, step):
         """Yield what is wrong with the VIPs, the customers' routes and isolation, and the quorum."""

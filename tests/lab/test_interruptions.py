@@ -41,8 +41,8 @@ def test_the_cluster_serves_isolates_and_would_fail_over_after_each_step(lab, tm
 
     def examine(step, **_):
         if step:
-            problems = cluster.problems(step)
-            sys.stdout.write(f"{time.strftime('%X')} {step}: {problems or 'well'}\n")
+            paused, problems = time.strftime("%X"), cluster.problems(step)
+            sys.stdout.write(f"{paused} to {time.strftime('%X')} {step}: {problems or 'well'}\n")
             found.append((step, problems))
 
     for _ in change(cluster):
