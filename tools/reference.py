@@ -91,7 +91,7 @@ HOOK = {
     "command": "str | | The absolute path of a program, with its arguments.",
     "url": "str | | A URL that gets JSON by `POST`.",
     "topic": "str | | The OCID of a topic of OCI Notifications.",
-    "on": "list | all but `released` and `let_go` | The [events](notifications.md#events) that trigger the hook.",
+    "on": "list | all but `released`, `let_go`, `maintenance_*` | The hook's [events](notifications.md#events).",
 }
 # The model also has the defaults of the checks: type and meaning.
 CHECK = {
