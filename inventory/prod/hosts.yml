@@ -3,7 +3,7 @@
 #   ansible-playbook site.yml -i inventory/<your copy>
 #
 # Each group below `cloudvip` is a cluster. Its name has to be unique in the tenancy. Its hosts are
-# the cluster's nodes; with keepalived, the first of them that is well takes over. If a node has to
+# the cluster's nodes; with keepalived, the first healthy node takes over. If a node has to
 # be in a second group here, set cloudvip_cluster and cloudvip_nodes in group_vars/<cluster>.yml.
 cloudvip:
   children:

@@ -7,7 +7,7 @@ ansible_user: opc
 # ansible_ssh_private_key_file: ~/.ssh/id_ed25519
 
 # The account that creates the dynamic group, the policy and the VIPs' address objects. Only this
-# machine uses it, while the playbook runs; nodes act as themselves, with their instance principal.
+# machine uses it, while the playbook runs; the nodes use their instance principals.
 # By default this is the profile DEFAULT of ~/.oci/config.
 # cloudvip_oci_config_file: ~/.oci/config
 # cloudvip_oci_config_profile: DEFAULT
@@ -19,6 +19,6 @@ ansible_user: opc
 # cloudvip_metrics: true
 
 # The playbook opens the cluster's ports in the firewall that a node has. If a node has none, the
-# cloud's security rules alone protect it. This setting installs one there, which only lets in SSH
+# cloud's security rules alone protect it. This setting installs a firewall that only admits SSH
 # on port 22 and the cluster.
 # firewall_provider: firewalld

@@ -2,17 +2,17 @@
 # One cluster: three routers between a transit network and two PODs. This file has the name of the
 # cluster's group in hosts.yml.
 
-# What decides which node serves the VIPs: `pacemaker` (a majority decides) or `keepalived`
-# (quicker, and no majority is asked for).
+# The engine decides which node serves the VIPs: `pacemaker` (a majority decides) or `keepalived`
+# (quicker, and needs no majority).
 cloudvip_engine: pacemaker
 
 # Where the nodes are: `oci` (Oracle Cloud), `openstack`, for which inventory/prod-openstack is the
 # better example, or `none` for a plain network, such as a data centre, Proxmox, libvirt or a VLAN.
-# There, the nodes announce the addresses themselves, and what is about OCIDs, tags, public IPs,
-# routes and PODs below does not apply.
+# There, the nodes announce the addresses themselves, and the settings below for OCIDs, tags, public
+# IPs, routes and PODs do not apply.
 cloudvip_cloud: oci
 
-# How soon a silent node is given up; sets every timer:
+# The profile sets all timers, and so how soon a silent node is replaced:
 #   fast      in about 2 s (keepalived: 0.5 s): nodes of one availability domain, on a network that
 #             loses nothing
 #   balanced  in about 4 s (keepalived: 1.2 s): the default
@@ -63,7 +63,7 @@ cloudvip_vips:
 #     prefix: 28
 #     subnet_id: ocid1.subnet.oc1.iad.bbbb
 
-# What has to work on every node, the standbys included. If a check fails on the holder, the VIPs
+# Health checks, which the standbys have to pass too. If a check fails on the holder, the VIPs
 # move to a node on which all checks pass. Do not check a service of cloudvip_services here: it
 # does not run on a standby.
 # cloudvip_checks:
@@ -73,18 +73,18 @@ cloudvip_vips:
 #   - {name: disk, type: script, command: /usr/local/bin/disk-ok /srv}  # no shell
 #     # All of them take: interval: 2, timeout: 1 (seconds), fall: 2, rise: 2 (times in a row)
 
-# What runs only on the node that serves the VIPs. The check of a service counts only there.
+# Services that run only on the holder of the VIPs. A service's check counts only there.
 # cloudvip_services:
 #   - {name: web, unit: nginx, check: {type: http, url: "http://127.0.0.1:8080/health"}}
 #   - {name: reports, unit: reports, essential: false}  # if it fails, the VIPs stay
 
-# Who is told when VIPs have moved.
+# Hooks that are called when VIPs have moved.
 # cloudvip_notify:
 #   - url: "https://hooks.example.com/x"     # gets JSON, which Slack and Mattermost show
 #   - topic: ocid1.onstopic.oc1.iad.bbbb     # OCI Notifications: mail, PagerDuty and others
 #   - command: /usr/local/bin/after-move     # runs on the node, as the user cloudvip-notify
-#     "on": [moved, released, let_go, lost]  # by default all but released and let_go
+#     "on": [moved, released, let_go, lost]  # docs/notifications.md lists the events
 
 # keepalived only: the id of a group's virtual router. Needed only if an error says that the
-# automatic one is taken.
+# automatic id is taken.
 # cloudvip_virtual_router_ids: {main: 51}
