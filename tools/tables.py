@@ -58,10 +58,6 @@ def permissions(page: Path) -> str:
             sys.exit(f"the policy for {feature} grants {sorted(granted)}, but its calls need {sorted(needed)}")
         statements = policy.statements("GROUP", "COMPARTMENT", {feature})
         parts[f"the statements for {feature}"] = [f"    {statement}" for statement in statements]
-    parts["the calls of the nodes"] = table(
-        ("feature", "operation", "permissions"),
-        ((f"`{feature}`", call, needs[call]) for feature, calls in OPERATIONS.items() for call in calls),
-    )
     return filled(page, {**parts, **_controller_in_oci(), **_controller_in_openstack()})
 
 
