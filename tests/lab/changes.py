@@ -118,7 +118,8 @@ class Cluster(Routers):
     def finish(self):
         """Run the current change to its end, unnoticed."""
         with self.unnoticed():
-            assert "All is well" in self.run(*self.call).output
+            play = self.run(*self.call)
+            assert "All is well" in play.output, play.story
 
 
 def restored(lab, directory, engine, *, spoil=True):
@@ -131,69 +132,83 @@ def restored(lab, directory, engine, *, spoil=True):
     return cluster
 
 
-# Each of these changes the inventory twice, and yields for the run that applies the change.
-def contents(cluster):
-    """A VIP, a customer, a POD and a service come and go, and SNAT goes and comes."""
-    vip = {"name": "new", "address": "172.20.136.141/28"}
+# Each of these prepares one run of `cluster.call`. Some first finish the change that they undo or build on.
+def additions(cluster):
+    """Add a VIP, a customer, a POD and a service, and switch SNAT off."""
     pod = {"name": "pod3", "address": "10.0.0.68/28", "subnet_id": ocid("subnet", "pod3")}
     for node in cluster.nodes:
         install_service(cluster.lab, node)
-    cluster.vips.append(vip)
+    cluster.vips.append({"name": "new", "address": "172.20.136.141/28"})
     cluster.networks.append({"name": "customer4", "destination": "172.16.0.0/24"})
     cluster.vips[2]["snat"] = False
     cluster.settings |= {"cloudvip_pods": [pod], "cloudvip_services": [{"name": "site", "unit": "web"}]}
-    yield
+
+
+def removals(cluster):
+    """Undo `additions`."""
+    additions(cluster)
+    cluster.finish()
     assert [node for node in cluster.nodes if pid(cluster.lab, node)] == [cluster.holder]
-    vip["state"] = pod["state"] = "absent"
+    cluster.vips[-1]["state"] = cluster.settings["cloudvip_pods"][0]["state"] = "absent"
     cluster.networks.pop()
     cluster.vips[2]["snat"] = True
     cluster.settings["cloudvip_services"] = []
-    yield
 
 
-def members(cluster):
-    """The third node leaves, and joins again."""
+def leaving(cluster):
+    """Remove the third node."""
     if cluster.holder == "vr3":
         cluster.lab.sh("vr3", "cloudvip move")
     cluster.nodes.remove("vr3")
     cluster.call = REMOVAL
     cluster.steps_without_a_vote = ("Stop the cluster's daemons for good", "Write corosync.conf")
-    yield
+
+
+def joining(cluster):
+    """Let the removed third node join again."""
+    leaving(cluster)
+    cluster.finish()
     # Any node may become Pacemaker's coordinator, and would then list the removed node again.
     assert not any("vr3" in cluster.lab.sh(node, "crm_node --list", check=False) for node in cluster.nodes)
     del cluster.call
     cluster.steps_without_a_vote = ("Make all members read their corosync.conf",)
-    yield
 
 
-def groups(cluster):
-    """A VIP gets a group of its own, and the other group gets a new name."""
-    others, apart = list(cluster.vips), {"name": "apart", "address": "172.20.136.142/28"}
-    cluster.vips.append(apart)
-    cluster.run("playbooks/vips.yml")
-    apart["group"], cluster.apart = "edge", ("172.20.136.142",)
-    yield
-    for vip in others:
-        vip["group"] = "renamed"
-    # The engine stops one group and starts another.
-    cluster.may_lose_packets = True
-    yield
-
-
-def engines(cluster):
-    """Pacemaker stops fencing and is replaced by keepalived, or the reverse."""
+def fencing(cluster):
+    """Switch Pacemaker's fencing off, or switch it on after Pacemaker has replaced keepalived."""
     if cluster.engine == "pacemaker":
         cluster.settings["cloudvip_fencing"] = "none"
         assert "Nothing was switched" in cluster.play("site.yml", *FAILING_TRIAL).output
         assert cluster.fences()
-        yield
-        cluster.settings["cloudvip_engine"], cluster.may_lack_an_engine = "keepalived", True
-        yield
     else:
-        cluster.settings["cloudvip_engine"], cluster.may_lack_an_engine = "pacemaker", True
-        yield
+        other_engine(cluster)
+        cluster.finish()
         cluster.settings["cloudvip_fencing"], cluster.may_lack_an_engine = "oci", False
-        yield
 
 
-CHANGES = (contents, members, groups, engines)
+def other_engine(cluster):
+    """Replace keepalived with Pacemaker, or the reverse."""
+    if cluster.engine == "pacemaker":
+        cluster.settings["cloudvip_fencing"] = "none"
+        cluster.finish()
+    cluster.settings["cloudvip_engine"] = "keepalived" if cluster.engine == "pacemaker" else "pacemaker"
+    cluster.may_lack_an_engine = True
+
+
+def renaming(cluster):
+    """Rename the group."""
+    for vip in cluster.vips:
+        vip["group"] = "renamed"
+    # The engine stops one group and starts another.
+    cluster.may_lose_packets = True
+
+
+def splitting(cluster):
+    """Give a served VIP a group of its own."""
+    apart = {"name": "apart", "address": "172.20.136.142/28"}
+    cluster.vips.append(apart)
+    cluster.run("playbooks/vips.yml")
+    apart["group"], cluster.apart = "edge", ("172.20.136.142",)
+
+
+CHANGES = (additions, removals, leaving, joining, fencing, other_engine, renaming, splitting)

@@ -3,7 +3,7 @@
 
 import pytest
 
-from tests.lab.changes import members, restored
+from tests.lab.changes import leaving, restored
 from tests.lab.interruptions import KILLED, interrupting
 from tests.lab.turns import turn
 
@@ -12,7 +12,7 @@ pytestmark = [pytest.mark.thorough, turn("other uses of fencing")]
 
 def test_a_failover_in_the_middle_of_a_removal_does_not_fence_the_leaving_node(lab, tmp_path):
     cluster = restored(lab, tmp_path, "pacemaker")
-    next(members(cluster))
+    leaving(cluster)
     lab.sh("vr3", "touch /run/same-boot")
     with interrupting(lambda step, **_: step.endswith("Make all members read their corosync.conf")):
         play = cluster.play(*cluster.call)

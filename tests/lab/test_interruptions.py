@@ -45,10 +45,9 @@ def test_the_cluster_serves_isolates_and_would_fail_over_after_each_step(lab, tm
             sys.stdout.write(f"{paused} to {time.strftime('%X')} {step}: {problems or 'well'}\n")
             found.append((step, problems))
 
-    for _ in change(cluster):
-        found.clear()
-        with interrupting(examine):
-            cluster.finish()
+    change(cluster)
+    with interrupting(examine):
+        cluster.finish()
 
-        assert found
-        assert [f"after {step}: {problem}" for step, problems in found for problem in problems] == []
+    assert found
+    assert [f"after {step}: {problem}" for step, problems in found for problem in problems] == []

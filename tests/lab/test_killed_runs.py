@@ -22,13 +22,13 @@ CASES = [(*run, phase) for run, phase in zip(RUNS * len(PHASES), itertools.cycle
 def test_a_run_may_be_killed_between_two_phases(lab, tmp_path, engine, change, phase):
     cluster = restored(lab, tmp_path, engine)
 
-    for _ in change(cluster):
-        with cluster.unnoticed(), interrupting(lambda boundary, **_: boundary == PHASES.index(phase) + 1):
-            play = cluster.play(*cluster.call)
-        assert play.returncode == KILLED, play.story
+    change(cluster)
+    with cluster.unnoticed(), interrupting(lambda boundary, **_: boundary == PHASES.index(phase) + 1):
+        play = cluster.play(*cluster.call)
+    assert play.returncode == KILLED, play.story
 
-        cluster.survives_a_power_cut()
-        cluster.finish()
+    cluster.survives_a_power_cut()
+    cluster.finish()
 
 
 @pytest.mark.long
@@ -37,15 +37,14 @@ def test_a_run_may_be_killed_after_each_step(lab, tmp_path, engine, change):
     """Each run goes one step further than the previous one."""
     cluster, steps = restored(lab, tmp_path, engine), tmp_path / "steps"
 
-    for _ in change(cluster):
-        steps.write_text("")
-        while True:
-            with cluster.unnoticed(), killing(steps):
-                play = cluster.play(*cluster.call)
-            if play.returncode != KILLED:
-                break
-            may_miss_a_vote = steps.read_text().rstrip().endswith(cluster.steps_without_a_vote)
-            if not ((may_miss_a_vote and cluster.misses_a_vote()) or cluster.is_between_engines()):
-                cluster.survives_a_power_cut()
+    change(cluster)
+    while True:
+        with cluster.unnoticed(), killing(steps):
+            play = cluster.play(*cluster.call)
+        if play.returncode != KILLED:
+            break
+        may_miss_a_vote = steps.read_text().rstrip().endswith(cluster.steps_without_a_vote)
+        if not ((may_miss_a_vote and cluster.misses_a_vote()) or cluster.is_between_engines()):
+            cluster.survives_a_power_cut()
 
-        assert play.returncode == 0, play.story
+    assert play.returncode == 0, play.story
