@@ -86,4 +86,17 @@ def plan_agent_removal(task: Action) -> Result:
     return {**task.platform(), **Agent(task).final_plan()}
 
 
-FUNCTIONS = (plan_agent, plan_agent_config, plan_agent_cleanup, plan_agent_removal)
+def run_agent_command(task: Action, *, argv: list[str]) -> Result:
+    """Run a command of the agent that prints only its changes. Check mode runs nothing.
+
+    This is faster than the module `command`, which starts a second Python on the node.
+    """
+    if task.check_mode:
+        return {}
+    answer = task.command(argv)
+    if answer["rc"] != 0:
+        return {**answer, "failed": True, "msg": f"{' '.join(argv)} has ended with status {answer['rc']}."}
+    return {**answer, "changed": bool(answer["stdout"])}
+
+
+FUNCTIONS = (plan_agent, plan_agent_config, plan_agent_cleanup, plan_agent_removal, run_agent_command)

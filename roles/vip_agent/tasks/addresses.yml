@@ -1,7 +1,5 @@
 ---
 - name: Addresses | Apply the interfaces' addresses, routing tables and policy routing rules
-  ansible.builtin.command:
+  cloudvip.ha.call:
+    function: run_agent_command
     argv: [/usr/sbin/cloudvip, interfaces, apply]
-  register: __vip_agent_applied
-  changed_when: __vip_agent_applied.stdout != ''
-  when: not ansible_check_mode

@@ -1,0 +1,24 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The function that runs a command of the agent for a task."""
+
+import pytest
+
+from tests.unit.plugins.action.acting import action
+
+
+@pytest.mark.parametrize(
+    ("rc", "stdout", "changed", "failed"), [(0, "", False, False), (0, "main", True, False), (1, "", False, True)]
+)
+def test_output_is_a_change_and_a_failure_keeps_its_reason(monkeypatch, rc, stdout, changed, failed):
+    task = action(monkeypatch, lambda _calls: {"rc": rc, "stdout": stdout, "stderr": "why"})
+
+    result = task.act(function="run_agent_command", argv=["cloudvip", "adopt"])
+
+    assert (result.get("changed", False), result.get("failed", False), result["stderr"]) == (changed, failed, "why")
+
+
+def test_check_mode_runs_nothing(monkeypatch):
+    task = action(monkeypatch, None)
+    vars(task)["_task"].check_mode = True
+
+    assert (task.act(function="run_agent_command", argv=["cloudvip", "adopt"]), task.calls) == ({}, [])
