@@ -60,7 +60,7 @@ def failover(
             target.address,
             tuple(page.Outage(ms(o.start), None if o.end is None else ms(o.end)) for o in measured[target].outages),
             # What answers at the end of a flow is no node.
-            tuple(page.Held(node, ms(start), ms(end)) for node, start, end in _holders(found, began))
+            tuple(page.HolderPeriod(node, ms(start), ms(end)) for node, start, end in _holders(found, began))
             if target.kind == "vip"
             else (),
         )
@@ -71,7 +71,7 @@ def failover(
         at=wall,
         lanes=lanes,
         journal=tuple(
-            page.Line(ms(line.t), line.node, line.program, line.message)
+            page.JournalLine(ms(line.t), line.node, line.program, line.message)
             for line in journal
             if line.t >= began and page.is_decision(line.program, line.message)
         ),

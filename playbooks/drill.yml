@@ -9,7 +9,7 @@
     drill_port: 7007
     drill_report: "{{ lookup('ansible.builtin.env', 'PWD') }}/drill.html"
     drill_advice: Nothing was moved. Name another host that may ping the VIPs with --extra-vars drill_prober=HOST
-    drill_unseen: "{{ drill_planned.pinged | difference(drill_heard.seen) }}"
+    drill_unseen: "{{ drill_planned.pinged | difference(drill_captured.seen) }}"
     # Whether the prober and the server use sudo; the controller never does. A delegated task evaluates ansible_become
     # with the variables of its delegate, hence hostvars.
     drill_become: "{{ hostvars[ansible_play_hosts_all | first].drill_planned.become }}"
@@ -79,7 +79,7 @@
 
         - name: Ping their public addresses if the prober is outside of their network
           ansible.builtin.include_tasks: tasks/drill_public.yml
-          when: drill_heard.seen is falsy and __cloudvip_cloud.role is truthy and drill_flows | default([]) is falsy
+          when: drill_captured.seen is falsy and __cloudvip_cloud.role is truthy and drill_flows | default([]) is falsy
 
         - name: Prove that the pings arrive, and disturb the holder
           run_once: true

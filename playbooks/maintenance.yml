@@ -31,14 +31,14 @@
         - name: Ask the nodes
           cloudvip.ha.call:
             function: read_node_status
-          register: maintenance_asked
+          register: maintenance_status
           become: true
 
         - name: Refuse a node that the cluster cannot spare, or that lacks the command
           cloudvip.ha.call:
             function: plan_maintenance
             nodes: "{{ cloudvip_nodes | intersect(ansible_play_hosts) }}"
-            answers: maintenance_asked
+            answers: maintenance_status
             is_on: "{{ maintenance_request.is_on }}"
           when: inventory_hostname == maintenance_request.node
 

@@ -19,7 +19,7 @@
       cloudvip.ha.call:
         function: read_node_status
         fresh: true
-      register: move_asked
+      register: move_status
       become: true
 
     - name: Move the groups
@@ -29,7 +29,7 @@
           cloudvip.ha.call:
             function: plan_move
             nodes: "{{ ansible_play_hosts_all }}"
-            answers: move_asked
+            answers: move_status
             group: "{{ move_group | default('') }}"
             target: "{{ move_to | default('') }}"
             force: "{{ move_force | default(false) }}"
@@ -43,7 +43,7 @@
           ansible.builtin.include_tasks: tasks/move_group.yml
           loop: "{{ move_planned.moves }}"
           loop_control:
-            loop_var: move_one
+            loop_var: move_step
           when: not ansible_check_mode
 
     - name: Unlock the cluster

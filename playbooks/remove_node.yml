@@ -41,7 +41,7 @@
         fresh: true
         # A node whose claim has just failed would take over again within a minute. After that, the plan says what is wrong with it.
         wait: "{{ 0 if inventory_hostname == cloudvip_removed_node else 70 }}"
-      register: remove_asked
+      register: remove_status
       become: true
 
     - name: Plan the removal, or refuse one that would do harm
@@ -51,7 +51,7 @@
         cluster: "{{ cloudvip_cluster }}"
         nodes: "{{ cloudvip_nodes }}"
         present: "{{ cloudvip_present_nodes }}"
-        answers: remove_asked
+        answers: remove_status
       register: remove_plan
       run_once: true
 
@@ -61,7 +61,7 @@
         # site.yml releases the lock, also on the removed node.
         lock_nodes: "{{ cloudvip_nodes }}"
         # The last play must not see the verdict of an earlier playbook of the same command.
-        verdict_asked: {}
+        verdict_status: {}
 
     # site.yml checks the rest, and nothing is to be done before.
     - name: Skip to site.yml if the node does not answer
@@ -174,5 +174,5 @@
     - name: Say what became of the node, and what is left to do
       ansible.builtin.debug:
         msg: "{{ remove_plan.summary }}"
-      when: hostvars[remove_plan.remaining | first].verdict_asked | length > 0
+      when: hostvars[remove_plan.remaining | first].verdict_status | length > 0
       run_once: true

@@ -6,7 +6,7 @@
   strategy: ansible.builtin.linear
   gather_facts: false
   vars:
-    teardown_name: "{{ cloudvip_teardown | default(teardown_asked.user_input | default('')) | trim }}"
+    teardown_name: "{{ cloudvip_teardown | default(teardown_prompt.user_input | default('')) | trim }}"
     teardown_names: "{{ ansible_play_hosts_all | map('extract', hostvars, 'cloudvip_cluster') | unique | list }}"
   tasks:
     - name: Check the inventory as a whole
@@ -25,7 +25,7 @@
           {{ teardown_clusters.text }}
 
           Packages stay, and so does what others have made. To remove a cluster with all of the above, type its name
-      register: teardown_asked
+      register: teardown_prompt
       run_once: true
       when: cloudvip_teardown is undefined
 

@@ -48,14 +48,14 @@
         fresh: true
         # One call of the cloud that fails for a moment should not cost a cluster its update.
         wait: 60
-      register: update_asked
+      register: update_status
 
     - name: Plan the update, or refuse a cluster that cannot spare a node
       cloudvip.ha.call:
         function: plan_update
         cluster: "{{ cloudvip_cluster }}"
         nodes: "{{ cloudvip_present_nodes }}"
-        answers: update_asked
+        answers: update_status
       register: update_planned
 
     - name: Group the nodes by their turns

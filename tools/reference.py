@@ -237,9 +237,9 @@ def keys(rows: Mapping[str, str], known: Iterable[str]) -> list[str]:
 def check_keys() -> list[str]:
     """The table of a health check's keys, with the model's defaults."""
     defaults = dict.fromkeys(model("checks", "KEYS"), "*required*")
-    for known in (model("checks", "OF_ALL"), *model("checks", "OF_TYPE").values()):
+    for known in (model("checks", "COMMON_OPTIONS"), *model("checks", "TYPE_OPTIONS").values()):
         defaults |= {key: "*required*" if row.default is None else f"`{row.default}`" for key, row in known.items()}
-    for key, row in model("checks", "OF_SERVICE").items():
+    for key, row in model("checks", "SERVICE_OPTIONS").items():
         if key not in defaults:
             defaults[key] = f"`{row.default}`, only for a service"
         elif defaults[key] != f"`{row.default}`":

@@ -29,7 +29,7 @@
     addresses: "{{ drill_planned.pinged | list }}"
     token: "{{ drill_planned.token }}"
     listen: true
-  register: drill_heard
+  register: drill_captured
   delegate_to: "{{ drill_planned.holder }}"
   become: true
   run_once: true

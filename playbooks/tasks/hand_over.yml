@@ -29,7 +29,7 @@
           cloudvip.ha.call:
             function: read_node_status
             wait: 1
-          register: handover_asked
+          register: handover_obstacles
           delegate_to: "{{ handover_node }}"
           loop: "{{ handover_planned.nodes | difference([inventory_hostname]) }}"
           loop_control:
@@ -38,7 +38,7 @@
         - name: Fail if none would
           ansible.builtin.fail:
             msg: "{{ handover_moved.stderr }}"
-          when: handover_asked.results | rejectattr('obstacle') | list | length == 0
+          when: handover_obstacles.results | rejectattr('obstacle') | list | length == 0
 
     - name: Take the node out of service
       ansible.builtin.command:

@@ -2,7 +2,7 @@
 - name: Ask all nodes what they serve
   cloudvip.ha.handover_info:
     has_cib: "{{ handover_planned.has_cib }}"
-  register: handover_seen
+  register: handover_polls
   # The next task names a node that does not answer, and this node then returns to service.
   failed_when: false
   ignore_unreachable: true
@@ -15,6 +15,6 @@
   cloudvip.ha.call:
     function: await_handover
     before: "{{ handover_planned.groups }}"
-    seen: "{{ handover_seen.results }}"
+    seen: "{{ handover_polls.results }}"
     clock: "{{ handover_found.clock | default({}) }}"
   register: handover_found

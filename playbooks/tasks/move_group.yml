@@ -6,21 +6,21 @@
     # Each of them ends that by itself.
     - name: Have the nodes stand aside that keepalived might choose instead
       ansible.builtin.command:
-        argv: [/usr/sbin/cloudvip, move, "{{ move_one.group }}", --stand-aside]
+        argv: [/usr/sbin/cloudvip, move, "{{ move_step.group }}", --stand-aside]
       changed_when: false
       delegate_to: "{{ move_node }}"
-      loop: "{{ move_one.aside }}"
+      loop: "{{ move_step.aside }}"
       loop_control:
         loop_var: move_node
 
     - name: Move the group away
       ansible.builtin.command:
-        argv: "{{ move_one.argv }}"
+        argv: "{{ move_step.argv }}"
       register: move_done
       changed_when: move_done.rc != 4
       # With keepalived, a third node takes over from a target that cannot claim the group.
-      failed_when: move_done.rc != 0 or move_one.target not in move_done.stdout.split()
-      delegate_to: "{{ move_one.holder }}"
+      failed_when: move_done.rc != 0 or move_step.target not in move_done.stdout.split()
+      delegate_to: "{{ move_step.holder }}"
   rescue:
     # With keepalived, the holder does not learn why.
     - name: Read the last failed claim on the target
@@ -29,7 +29,7 @@
       register: move_journal
       changed_when: false
       ignore_unreachable: true
-      delegate_to: "{{ move_one.target }}"
+      delegate_to: "{{ move_step.target }}"
 
     - name: Say why the group has not moved
       ansible.builtin.fail:

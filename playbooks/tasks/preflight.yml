@@ -23,12 +23,12 @@
 
 - name: Refuse other machines, harm to an engine, and health checks or fence devices that fail
   ansible.builtin.include_role:
-    name: cloudvip.ha.{{ refusing.role }}
-    tasks_from: "{{ refusing.entry }}"
+    name: cloudvip.ha.{{ preflight_entry.role }}
+    tasks_from: "{{ preflight_entry.entry }}"
     rolespec_validate: false
     apply:
       become: true
   loop: "{{ run_refusals.entry_points }}"
   loop_control:
-    loop_var: refusing
-    label: "{{ refusing.role }} {{ refusing.entry }}"
+    loop_var: preflight_entry
+    label: "{{ preflight_entry.role }} {{ preflight_entry.entry }}"

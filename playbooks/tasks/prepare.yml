@@ -4,7 +4,7 @@
 - name: Note that a run disables the engine, which its role must not take for a person's decision
   cloudvip.ha.record:
     role: "{{ cloudvip_model.engine }}"
-    writing: ["/etc/systemd/system/multi-user.target.wants/{{ run_refusals.stopping[0].name }}"]
+    pending_files: ["/etc/systemd/system/multi-user.target.wants/{{ run_refusals.stopping[0].name }}"]
   when: run_refusals.stopping | length > 0
 
 # A node with a new address hears no peer, so its engine would claim the VIPs as soon as the configuration had that address.

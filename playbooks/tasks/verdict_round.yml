@@ -7,14 +7,14 @@
     present: "{{ cloudvip_present_nodes }}"
     # In check mode, a run has not made the changes that it would be judged by.
     ask: "{{ inventory_hostname in cloudvip_present_nodes and (verdict_strict | default(false) or not ansible_check_mode) }}"
-  register: verdict_asked
+  register: verdict_status
   become: true
 
 - name: Compare the answers
   cloudvip.ha.call:
     function: judge_clusters
     hosts: "{{ ansible_play_hosts }}"
-    answers: verdict_asked
+    answers: verdict_status
     cloud: verdict_cloud
     expected: "{{ verdict_expected | default([]) }}"
     strict: "{{ verdict_strict | default(false) }}"

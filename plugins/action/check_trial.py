@@ -21,7 +21,7 @@ class ActionModule(Action):
         *,
         stage: Literal["before", "without_services", "by_engine"],
         model: Model,
-        in_force: dict[str, Any] | None = None,
+        installed: dict[str, Any] | None = None,
     ) -> dict[str, Any]:
         """Return the module's result, and add to its `report` the names of the checks that are new on the node."""
         # A check's URL may contain a secret. As one `no_log` string, the request stays out of the node's journal.
@@ -35,5 +35,5 @@ class ActionModule(Action):
             },
         )
         if "report" in result:
-            result["report"]["new_checks"] = check_trial.new_checks(model, in_force or {})
+            result["report"]["new_checks"] = check_trial.new_checks(model, installed or {})
         return result

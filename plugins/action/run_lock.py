@@ -20,7 +20,7 @@ from ansible.errors import AnsibleError
 from ..plugin_utils._base.action import Action
 from ..plugin_utils._run import background, lock
 
-_NODE_FAILURES = (AnsibleError, lock.NodeError)
+_NODE_FAILURES = (AnsibleError, lock.LockFileError)
 
 
 class ActionModule(Action):
@@ -65,7 +65,7 @@ class ActionModule(Action):
     def _change(self, run: int, state: str, cluster: str, optional: bool, breaking: str) -> None:
         # Ansible deletes its local temporary directory when the run ends.
         names = (quote(name, safe="") for name in (f"lock-{run}-{cluster}", self._task.delegate_to))
-        lease = lock.Lease(self.raw_command, lock.Run.of(run), Path(constants.DEFAULT_LOCAL_TMP, *names))
+        lease = lock.Lease(self.raw_command, lock.PlaybookRun.of(run), Path(constants.DEFAULT_LOCAL_TMP, *names))
         if lease.is_taken():
             # Ignore an unreachable node: its own tasks report the failure, and its lease expires.
             with suppress(*_NODE_FAILURES):

@@ -38,7 +38,7 @@ class WaitError(ModuleError):
 
 
 @dataclass(eq=False)
-class CloudError(ModuleError):
+class ApiError(ModuleError):
     """A failed call to a cloud's API.
 
     :param operation: the API's name for the call
@@ -86,7 +86,7 @@ def fail_on_error(module: AnsibleModule) -> Iterator[None]:
         module.fail_json(msg=str(error), problems=error.problems)
     except WaitError as error:
         module.fail_json(msg=str(error), awaited=error.awaited)
-    except CloudError as error:
+    except ApiError as error:
         later = {"awaited": str(error)} if error.kind == "retryable" else {}
         call = {name: getattr(error, name) for name in ("operation", "status", "code", "request_id")}
         module.fail_json(msg=str(error), failed_call=call, **later)

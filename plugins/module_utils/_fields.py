@@ -12,7 +12,7 @@ from ._cloud_errors import ModuleError
 T = TypeVar("T")
 
 
-class MissingFieldError(ModuleError):
+class ResponseFieldError(ModuleError):
     """A field of a response is null or absent, so its value is unknown.
 
     :param operation: the API's name for the call
@@ -31,7 +31,7 @@ class MissingFieldError(ModuleError):
 
 
 def required(value: T | None, operation: str, field: str, subject: str | None = None) -> T:
-    """Return the value of a response's field. Raises MissingFieldError for None, but not for an empty value."""
+    """Return the value of a response's field. Raises ResponseFieldError for None, but not for an empty value."""
     if value is None:
-        raise MissingFieldError(operation, field, subject)
+        raise ResponseFieldError(operation, field, subject)
     return value

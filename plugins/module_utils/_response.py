@@ -8,10 +8,10 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from ._fields import MissingFieldError
+from ._fields import ResponseFieldError
 
 
-class Response(dict[str, Any]):
+class ApiResponse(dict[str, Any]):
     """A response, or an object within one. Index it for a required field, and use `get` for an optional one.
 
     :param path: the keys that lead from the top of the response to this object
@@ -23,7 +23,7 @@ class Response(dict[str, Any]):
         self.operation, self.path, self.subject = operation, path, subject
 
     @classmethod
-    def of(cls, operation: str, body: Mapping[str, Any], id_keys: Sequence[str]) -> Response:
+    def of(cls, operation: str, body: Mapping[str, Any], id_keys: Sequence[str]) -> ApiResponse:
         """Wrap a response and every object in it.
 
         :param id_keys: the fields that identify an object in a message, in order of preference
@@ -38,27 +38,27 @@ class Response(dict[str, Any]):
             found.update({key: wrap(each, (*path, key), found.subject) for key, each in value.items()})
             return found
 
-        response: Response = wrap(body, (), None)
+        response: ApiResponse = wrap(body, (), None)
         return response
 
     def __getitem__(self, key: str) -> Any:
-        """Return a field. Raises MissingFieldError if it is absent or null."""
+        """Return a field. Raises ResponseFieldError if it is absent or null."""
         if (value := self.get(key)) is None:
             raise self.missing(key)
         return value
 
     def nullable(self, key: str) -> Any:
-        """Return a field for which null is a value. Raises MissingFieldError if it is absent."""
+        """Return a field for which null is a value. Raises ResponseFieldError if it is absent."""
         if key not in self:
             raise self.missing(key)
         return self.get(key)
 
     def require(self, *keys: str) -> None:
-        """Raise MissingFieldError unless all of these fields have a value."""
+        """Raise ResponseFieldError unless all of these fields have a value."""
         for key in keys:
             if self.get(key) is None:
                 raise self.missing(key)
 
-    def missing(self, *keys: str) -> MissingFieldError:
+    def missing(self, *keys: str) -> ResponseFieldError:
         """Return the error for a missing field, or for several of which one is required."""
-        return MissingFieldError(self.operation, ".".join((*self.path, " or ".join(keys))), self.subject)
+        return ResponseFieldError(self.operation, ".".join((*self.path, " or ".join(keys))), self.subject)

@@ -10,7 +10,7 @@ import time
 from collections.abc import Callable, Iterator
 from typing import TypeVar
 
-from ._cloud_errors import CloudError, WaitError
+from ._cloud_errors import ApiError, WaitError
 
 T = TypeVar("T")
 
@@ -47,15 +47,15 @@ class RetryPolicy:
             yield pause * (0.5 + self._jitter() / 2)
             pause = min(2 * pause, _LONGEST_PAUSE)
 
-    def call(self, function: Callable[[], T], should_retry: Callable[[CloudError], bool]) -> T:
-        """Call `function`, and retry while `should_retry` accepts its CloudError. Raises the last error on timeout."""
+    def call(self, function: Callable[[], T], should_retry: Callable[[ApiError], bool]) -> T:
+        """Call `function`, and retry while `should_retry` accepts its ApiError. Raises the last error on timeout."""
         deadline = self.clock() + self.timeout
         pauses = self._pauses()
         while True:
             pause = next(pauses)
             try:
                 return function()
-            except CloudError as error:
+            except ApiError as error:
                 if not should_retry(error) or self.clock() + pause > deadline:
                     raise
             self.sleep(pause)

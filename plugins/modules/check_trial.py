@@ -26,7 +26,7 @@ options:
   model:
     description: The model of the cluster, see P(cloudvip.ha.vip_model#filter).
     type: dict
-  in_force:
+  installed:
     description: The health checks that the node has, see M(cloudvip.ha.vnic_facts).
     type: dict
     default: {}
@@ -74,7 +74,7 @@ def main() -> None:
         argument_spec={
             "stage": {"type": "str", "choices": ["before", "without_services", "by_engine"], "required": True},
             "model": {"type": "dict"},
-            "in_force": {"type": "dict", "default": {}},
+            "installed": {"type": "dict", "default": {}},
             "request": {"type": "str", "no_log": True},
             "code": {"type": "str", "no_log": True},
         },

@@ -37,7 +37,7 @@ answers:
   description:
     - For each node, C(power) is V(on), V(off), V(unknown), or empty if the device was not queried.
     - C(missing) is the agent's path if it is not installed. C(unknown) lists the device's options that the agent does
-      not support, and C(options) then lists the supported ones. C(said) is the agent's output without secrets.
+      not support, and C(options) then lists the supported ones. C(output) is the agent's output without secrets.
   returned: success
   type: dict
 """
@@ -90,7 +90,7 @@ def is_off_by_default(name: str, metadata: str) -> bool:
 def query(device: Mapping[str, Any]) -> Dict[str, Any]:
     """Check a fence device's agent and options, query its power status, and return its entry in `answers`."""
     agent = program(device)
-    answer: Dict[str, Any] = {"missing": "", "options": [], "unknown": [], "power": "", "said": ""}
+    answer: Dict[str, Any] = {"missing": "", "options": [], "unknown": [], "power": "", "output": ""}
     if not os.access(agent, os.X_OK):
         return {**answer, "missing": agent}
     metadata = run(agent, {"action": "metadata"})[1].replace("-", "_")
@@ -105,7 +105,7 @@ def query(device: Mapping[str, Any]) -> Dict[str, Any]:
     power = "on" if status == 0 else "off" if status == 2 and "status: off" in output.lower() else "unknown"
     for secret in device["secrets"]:
         output = output.replace(secret, "…")
-    return {**answer, "power": power, "said": " ".join(output.split())[-500:]}
+    return {**answer, "power": power, "output": " ".join(output.split())[-500:]}
 
 
 def is_installed(devices: Mapping[str, Any]) -> bool:

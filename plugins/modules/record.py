@@ -54,7 +54,7 @@ options:
     type: list
     elements: str
     default: []
-  lasting_units:
+  report_only_units:
     description: Like O(units), but a removal only reports their state, because starting or stopping them could do harm.
     type: list
     elements: str
@@ -80,7 +80,7 @@ options:
   declared:
     description: The C(files), C(units) and C(users) of the role. C(cloudvip doctor) checks that they exist.
     type: dict
-  writing:
+  pending_files:
     description: Files that the role is about to change. Their handlers count as pending until the role records
       O(declared).
     type: list
@@ -136,8 +136,8 @@ def add_entries(record: Record, given: Dict[str, Any]) -> None:
         record.add_checksum(path, disk.content(path))
     for path in map(Path, given["contents"]):
         record.add_contents(role, path)
-    for unit in given["units"] + given["lasting_units"]:
-        record.add_unit(role, unit, report_only=unit in given["lasting_units"])
+    for unit in given["units"] + given["report_only_units"]:
+        record.add_unit(role, unit, report_only=unit in given["report_only_units"])
     for name in given["users"]:
         record.add_user(role, name)
     for key in given["settings"]:
@@ -146,7 +146,7 @@ def add_entries(record: Record, given: Dict[str, Any]) -> None:
         record.add_watched(role, Path(name), description)
     if given.get("declared"):
         record.entries["converged"].get(role, {}).pop("writing", None)
-    for key, option in (("version", "converged"), ("declared", "declared"), ("writing", "writing")):
+    for key, option in (("version", "converged"), ("declared", "declared"), ("writing", "pending_files")):
         if given.get(option):
             record.entries["converged"].setdefault(role, {"role": role})[key] = given[option]
     record.save()
@@ -160,11 +160,11 @@ def main() -> None:
             "role": {"type": "str", "required": True},
             "state": {"type": "str", "choices": ["present", "stopped", "absent"], "default": "present"},
             **dict.fromkeys(("files", "written", "trees", "contents"), paths),
-            **dict.fromkeys(("units", "lasting_units", "users", "settings"), names),
+            **dict.fromkeys(("units", "report_only_units", "users", "settings"), names),
             "watched": {"type": "dict", "default": {}},
             "converged": {"type": "str"},
             "declared": {"type": "dict"},
-            "writing": {"type": "list", "elements": "str"},
+            "pending_files": {"type": "list", "elements": "str"},
         },
         supports_check_mode=True,
     )

@@ -13,9 +13,9 @@ from tests.lab.scene import Scene
 pytestmark = [pytest.mark.thorough, pytest.mark.rotate(turn=0, of=4)]
 INVENTORY = "inventory/lab-l2"
 TOY = {"cloudvip_cloud": "toy", "cloudvip_profile": "balanced", "firewall_provider": "none"}
-RECORD = """from ..record import Cloud
+RECORD = """from ..record import CloudRecord
 
-CLOUD = Cloud("the toy cloud", role="toy")
+CLOUD = CloudRecord("the toy cloud", role="toy")
 """
 DRIVER = """from cloudvip.clouds import l2
 

@@ -11,7 +11,7 @@ from collections.abc import Callable, Mapping, Sequence
 from ipaddress import ip_address
 from typing import Any
 
-from .._cloud_errors import CloudError, PlanError
+from .._cloud_errors import ApiError, PlanError
 from . import vpc
 from .session import AwsSession
 
@@ -51,7 +51,7 @@ class AssumptionProbe:
     def _code(self, action: str, parameters: Mapping[str, Any]) -> str:
         try:
             self._aws.call(action, parameters)
-        except CloudError as error:
+        except ApiError as error:
             return error.code
         return ""
 
@@ -87,7 +87,7 @@ class AssumptionProbe:
         finally:
             for parameters in (first, second):
                 # Only one of the two interfaces has the address, so the other call fails.
-                with contextlib.suppress(CloudError):
+                with contextlib.suppress(ApiError):
                     self._aws.call("ec2:UnassignPrivateIpAddresses", parameters)
 
     def _as_route(self, table: str) -> None:

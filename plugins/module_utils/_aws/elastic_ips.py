@@ -11,7 +11,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from .._cloud.ownership import CLUSTER_TAG, Mark, plan_removal
-from .._response import Response
+from .._response import ApiResponse
 from . import addresses, anchors
 from .anchors import VIP_TAG
 from .request import AwsVip, AwsVipsRequest
@@ -25,7 +25,7 @@ _ORIGIN_TAG = "cloudvip-origin"
 _ASSOCIATION = ("AssociationId", "NetworkInterfaceId", "PrivateIpAddress")
 
 
-def marked(vpc: Vpc, cluster: str) -> list[tuple[str, Response]]:
+def marked(vpc: Vpc, cluster: str) -> list[tuple[str, ApiResponse]]:
     """Return (VIP address, Elastic IP) for each Elastic IP tagged as the cluster's, associated ones first."""
     ordered = sorted(vpc.elastic_ips.values(), key=lambda each: "AssociationId" not in each)
     tagged = ((tags_of(each).get(VIP_TAG, "").rpartition("/"), each) for each in ordered)
@@ -36,8 +36,8 @@ def marked(vpc: Vpc, cluster: str) -> list[tuple[str, Response]]:
     ]
 
 
-def _require_association_fields(found: Response) -> Response:
-    """Return the Elastic IP after checking that it has all association fields or none. Raises MissingFieldError.
+def _require_association_fields(found: ApiResponse) -> ApiResponse:
+    """Return the Elastic IP after checking that it has all association fields or none. Raises ResponseFieldError.
 
     Callers can then take a missing field to mean that the Elastic IP is not associated.
     """
@@ -46,7 +46,7 @@ def _require_association_fields(found: Response) -> Response:
     return found
 
 
-def find(request: AwsVipsRequest, vpc: Vpc, vip: AwsVip) -> Response | None:
+def find(request: AwsVipsRequest, vpc: Vpc, vip: AwsVip) -> ApiResponse | None:
     """Return a VIP's Elastic IP, matched by ownership tag, then by association with the VIP, then by Name tag."""
     ours = marked(vpc, request.cluster)
     found = [each for address, each in ours if address == vip.address and vip.public_ip is not False]

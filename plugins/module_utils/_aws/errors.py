@@ -1,13 +1,13 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This module util is PRIVATE to the collection.
-"""Convert boto3's exceptions to CloudError, with advice for the user."""
+"""Convert boto3's exceptions to ApiError, with advice for the user."""
 
 from __future__ import annotations
 
 from typing import Any
 
-from .._cloud_errors import CloudError
+from .._cloud_errors import ApiError
 
 LOG_IN = "Log in as for the AWS CLI: with AWS_PROFILE, `aws sso login`, or AWS_ACCESS_KEY_ID and its secret."
 _LOG_IN_AGAIN = (
@@ -36,8 +36,8 @@ _REMEDIES = {
 _EXPIRED = ("TokenRetrievalError", "UnauthorizedSSOTokenError", "SSOTokenLoadError", "LoginRefreshRequired")
 
 
-def classify(action: str, error: Exception) -> CloudError | None:
-    """Return the CloudError for an exception, or None if it is not an API, credential or network error."""
+def classify(action: str, error: Exception) -> ApiError | None:
+    """Return the ApiError for an exception, or None if it is not an API, credential or network error."""
     # This import cannot fail: the exception came from a botocore call.
     from botocore import exceptions
 
@@ -46,16 +46,16 @@ def classify(action: str, error: Exception) -> CloudError | None:
         return _answered(action, error)
     if isinstance(error, (exceptions.ConnectionError, exceptions.HTTPClientError)):
         is_untrusted = isinstance(error, exceptions.SSLError)
-        return CloudError(action, "refused" if is_untrusted else "retryable", 0, name, str(error))
+        return ApiError(action, "refused" if is_untrusted else "retryable", 0, name, str(error))
     # botocore raises a plain RuntimeError for expired credentials from the environment or a credential_process.
     if name in _EXPIRED or (isinstance(error, RuntimeError) and "still expired" in str(error)):
-        return CloudError(action, "refused", 0, name, str(error), remedy=_LOG_IN_AGAIN)
+        return ApiError(action, "refused", 0, name, str(error), remedy=_LOG_IN_AGAIN)
     if isinstance(error, exceptions.BotoCoreError):
-        return CloudError(action, "refused", 0, name, str(error), remedy=LOG_IN)
+        return ApiError(action, "refused", 0, name, str(error), remedy=LOG_IN)
     return None
 
 
-def _answered(action: str, error: Any) -> CloudError:
+def _answered(action: str, error: Any) -> ApiError:
     body, meta = error.response.get("Error", {}), error.response.get("ResponseMetadata", {})
     status, code = meta.get("HTTPStatusCode", 0), body.get("Code") or ""
     message = (body.get("Message") or "").partition(" Encoded authorization")[0]
@@ -65,4 +65,4 @@ def _answered(action: str, error: Any) -> CloudError:
         # The failed call is not the action itself, but botocore's call to STS or SSO to get credentials.
         action, remedy = f"The login's {error.operation_name}", _REMEDIES.get(code, LOG_IN)
     kind: Any = "retryable" if is_busy else "refused"
-    return CloudError(action, kind, status, code, message, meta.get("RequestId"), remedy=remedy)
+    return ApiError(action, kind, status, code, message, meta.get("RequestId"), remedy=remedy)

@@ -13,7 +13,7 @@ from .._cloud.ownership import CLUSTER_TAG, Mark
 from .._cloud.security_group import SecurityGroupRequest, SecurityGroupState, plan_group
 from .._cloud.steps import Plan, Step
 from .._peers import SELF
-from .._response import Response
+from .._response import ApiResponse
 from .._security_rules import SecurityRule, parse
 from .session import AwsSession, Object, as_tags, none_if_denied, require, tags_of, with_tags
 from .vpc import by_id
@@ -43,7 +43,7 @@ def _rule(direction: str, protocol: str, peer: str, ports: tuple[int, int] | Non
     )
 
 
-def _rules_of(group: Response) -> Iterator[SecurityRule]:
+def _rules_of(group: ApiResponse) -> Iterator[SecurityRule]:
     """Yield a group's rules whose peer is a CIDR block or the group itself. Skips prefix lists and other groups."""
     numbers = {name: number for number, name in _NAMES.items()}
     for direction, side in _SIDES.items():
@@ -101,7 +101,7 @@ class AwsSecurityGroups:
         every = aws.find("NetworkInterfaces", {"vpc-id": [own[interfaces[0]]["VpcId"]]})
         return cls(aws, name, {**own, **by_id(every, "NetworkInterface")})
 
-    def _read(self, found: Response) -> SecurityGroupState:
+    def _read(self, found: ApiResponse) -> SecurityGroupState:
         tags, key = tags_of(found), found["GroupId"]
         cluster = tags.get(CLUSTER_TAG) or tags.get(_USED_TAG)
         mark = Mark(cluster, CLUSTER_TAG in tags, tuple(tags.get(_DETAILS_TAG, "").split())) if cluster else None

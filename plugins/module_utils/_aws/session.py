@@ -10,8 +10,8 @@ from typing import Any, TypeVar
 
 from ansible.module_utils.basic import missing_required_lib
 
-from .._cloud_errors import CloudError, ModuleError, PlanError
-from .._response import Response
+from .._cloud_errors import ApiError, ModuleError, PlanError
+from .._response import ApiResponse
 from .._retry import RetryPolicy
 from .errors import LOG_IN, classify
 
@@ -59,14 +59,14 @@ def tags_of(found: Mapping[str, Any]) -> dict[str, str]:
 
 
 def with_tags(
-    find: Callable[[Filters], list[Response]],
+    find: Callable[[Filters], list[ApiResponse]],
     filters: Filters,
     field: str = "Tags",
     keys: Collection[str] = (OWN_TAGS,),
-) -> list[Response]:
+) -> list[ApiResponse]:
     """Return `find(filters)`, after checking that the response did not omit any object's tags.
 
-    Raises MissingFieldError.
+    Raises ResponseFieldError.
 
     EC2 omits an empty tag list. Only a second call, filtered by tag key, can distinguish an untagged object from an
     incomplete response.
@@ -94,7 +94,7 @@ def none_if_denied(read: Callable[[], T]) -> T | None:
     """Return the result of an optional read, or None if AWS denies access."""
     try:
         return read()
-    except CloudError as error:
+    except ApiError as error:
         if error.code not in _DENIED:
             raise
     return None
@@ -123,8 +123,8 @@ class AwsSession:
         except botocore.exceptions.BotoCoreError as error:
             raise ModuleError(f"{error}. {LOG_IN}") from error
 
-    def call(self, action: str, parameters: Mapping[str, Any], retry_codes: tuple[str, ...] = ()) -> Response:
-        """Call an action such as `ec2:CreateRoute`, retry transient errors, and return the response. Raises CloudError.
+    def call(self, action: str, parameters: Mapping[str, Any], retry_codes: tuple[str, ...] = ()) -> ApiResponse:
+        """Call an action such as `ec2:CreateRoute`, retry transient errors, and return the response. Raises ApiError.
 
         :param retry_codes: additional error codes to retry
         """
@@ -132,16 +132,16 @@ class AwsSession:
             lambda: self.send(action, parameters), lambda error: error.kind == "retryable" or error.code in retry_codes
         )
 
-    def get(self, action: str, **parameters: Any) -> Response | None:
+    def get(self, action: str, **parameters: Any) -> ApiResponse | None:
         """Call a read-only IAM action, and return the response, or None if the entity does not exist."""
         try:
             return self.call(f"iam:{action}", parameters)
-        except CloudError as error:
+        except ApiError as error:
             if error.code != "NoSuchEntity":
                 raise
         return None
 
-    def find(self, kind: str, filters: Filters, key: str = "") -> list[Response]:
+    def find(self, kind: str, filters: Filters, key: str = "") -> list[ApiResponse]:
         """Return the EC2 objects of one kind that match the filters.
 
         Filters are used instead of ID parameters, which fail if an object no longer exists.
@@ -150,16 +150,16 @@ class AwsSession:
             return []
         return list(self.call(f"ec2:Describe{kind}", {"Filters": as_filters(filters)})[key or kind])
 
-    def instances(self, filters: Filters) -> list[Response]:
+    def instances(self, filters: Filters) -> list[ApiResponse]:
         """Return the instances that match the filters."""
         return [each for launch in self.find("Instances", filters, "Reservations") for each in launch["Instances"]]
 
-    def send(self, action: str, parameters: Mapping[str, Any]) -> Response:
-        """Call an action without retries, and return the response with all pages merged. Raises CloudError."""
-        return Response.of(action, self.fetch(action, parameters), _ID_KEYS)
+    def send(self, action: str, parameters: Mapping[str, Any]) -> ApiResponse:
+        """Call an action without retries, and return the response with all pages merged. Raises ApiError."""
+        return ApiResponse.of(action, self.fetch(action, parameters), _ID_KEYS)
 
     def fetch(self, action: str, parameters: Mapping[str, Any]) -> Object:
-        """Call an action without retries, and return boto3's raw result with all pages merged. Raises CloudError."""
+        """Call an action without retries, and return boto3's raw result with all pages merged. Raises ApiError."""
         service, name = action.split(":")
         try:
             if service not in self._clients:

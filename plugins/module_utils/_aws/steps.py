@@ -12,7 +12,7 @@ from typing import Any
 from ansible.module_utils.basic import AnsibleModule
 
 from .._cloud.steps import PHASES, Plan, Step, converge
-from .._cloud_errors import CloudError, fail_on_error
+from .._cloud_errors import ApiError, fail_on_error
 from .session import AwsSession, as_tags
 
 OPTIONS = {
@@ -47,7 +47,7 @@ class AwsPlan(Plan):
         def apply() -> None:
             try:
                 self.aws.call(action, parameters, retry_codes)
-            except CloudError as error:
+            except ApiError as error:
                 if not error.code.endswith((".NotFound", "NoSuchEntity")):
                     raise
 

@@ -12,8 +12,8 @@ from collections.abc import Callable, Iterator
 from typing import NamedTuple, TypeVar
 
 from .._cloud.cluster import ClusterSpec
-from .._cloud_errors import CloudError
-from .._response import Response
+from .._cloud_errors import ApiError
+from .._response import ApiResponse
 from .session import AwsSession, Object, none_if_denied, tags_of, with_tags
 from .vpc import Vpc
 
@@ -42,7 +42,7 @@ class StopChecker:
             self.denied.add(action)
         return found
 
-    def _find(self, kind: str, name: str, value: str) -> list[Response]:
+    def _find(self, kind: str, name: str, value: str) -> list[ApiResponse]:
         return self._try(f"ec2:Describe{kind}", lambda: self._aws.find(kind, {name: [value]})) or []
 
     def obstacles(self, found: Object) -> Iterator[str]:
@@ -83,7 +83,7 @@ class StopChecker:
         """Return whether a KMS key needs a grant. An AWS-managed key does not; an unreadable key is assumed to."""
         try:
             return bool(self._aws.send("kms:DescribeKey", {"KeyId": key})["KeyMetadata"]["KeyManager"] != "AWS")
-        except CloudError:
+        except ApiError:
             # Catch more than "access denied": the controller may also be unable to reach KMS.
             return True
 

@@ -12,7 +12,7 @@ from ipaddress import IPv4Network, ip_address
 
 from .._cloud_errors import PlanError
 from .._fields import required
-from .._response import Response
+from .._response import ApiResponse
 from .request import AwsVip
 from .session import OWN_TAGS, AwsSession, Filters, Object, as_filters, none_if_denied, require, tags_of, with_tags
 
@@ -33,11 +33,11 @@ class Vpc:
     id: str
     account: str
     ranges: Sequence[IPv4Network]
-    subnets: Mapping[str, Response]
-    reservations: Mapping[str, Response]
-    interfaces: Mapping[str, Response]
-    tables: Mapping[str, Response]
-    elastic_ips: Mapping[str, Response]
+    subnets: Mapping[str, ApiResponse]
+    reservations: Mapping[str, ApiResponse]
+    interfaces: Mapping[str, ApiResponse]
+    tables: Mapping[str, ApiResponse]
+    elastic_ips: Mapping[str, ApiResponse]
     max_addresses: Mapping[str, int]
     border_groups: Mapping[str, str]
 
@@ -96,20 +96,20 @@ class Vpc:
         main = next((key for link, key in links if link.get("Main")), None)
         return required(main, "ec2:DescribeRouteTables", "RouteTables.Associations.Main", self.id)
 
-    def route(self, table: str, destination: str) -> Response | None:
+    def route(self, table: str, destination: str) -> ApiResponse | None:
         """Return a route table's route for `destination`, or None."""
         routes = self.tables[table]["Routes"] if table in self.tables else ()
         return next((route for route in routes if destination_of(route) == destination), None)
 
 
-def destination_of(route: Response) -> str:
+def destination_of(route: ApiResponse) -> str:
     """Return the destination of a route: an IPv4 network, an IPv6 network or a prefix list."""
     if (destination := next(filter(None, map(route.get, _DESTINATIONS)), None)) is None:
         raise route.missing(*_DESTINATIONS)
     return str(destination)
 
 
-def _associated(tables: Mapping[str, Response], subnet: str) -> str | None:
+def _associated(tables: Mapping[str, ApiResponse], subnet: str) -> str | None:
     """Return the ID of the route table that is explicitly associated with a subnet, or None."""
     links = ((link, key) for key, table in tables.items() for link in table.get("Associations", ()))
     return next((key for link, key in links if link.get("SubnetId") == subnet), None)
@@ -128,7 +128,7 @@ def marks(objects: Mapping[str, Object], prefix: str) -> Iterator[tuple[str, str
                 yield identifier, key.removeprefix(prefix), value
 
 
-def by_id(objects: Iterable[Response], kind: str) -> dict[str, Response]:
+def by_id(objects: Iterable[ApiResponse], kind: str) -> dict[str, ApiResponse]:
     """Index EC2 objects by their field `<kind>Id`."""
     return {each[f"{kind}Id"]: each for each in objects}
 
@@ -151,7 +151,7 @@ def read(aws: AwsSession, interfaces: Sequence[str], is_removed: bool = False) -
     subnets = by_id(aws.find("Subnets", where), "Subnet")
     used = {each["SubnetId"] for each in own.values()}
     zones = {"zone-name": [subnets[key]["AvailabilityZone"] for key in used]}
-    reservations: list[Response] = []
+    reservations: list[ApiResponse] = []
     for key, subnet in subnets.items():
         listing, is_used = partial(with_tags, partial(_reservations, aws, key), {}), key in used
         if is_used:
@@ -183,7 +183,7 @@ def read(aws: AwsSession, interfaces: Sequence[str], is_removed: bool = False) -
     )
 
 
-def _interfaces(aws: AwsSession, where: Filters, own: Collection[str]) -> dict[str, Response]:
+def _interfaces(aws: AwsSession, where: Filters, own: Collection[str]) -> dict[str, ApiResponse]:
     """Return a VPC's interfaces by ID.
 
     Security groups and the attached instance are required for the cluster's interfaces, but optional for others, such
@@ -198,7 +198,7 @@ def _interfaces(aws: AwsSession, where: Filters, own: Collection[str]) -> dict[s
     return found
 
 
-def _tables(aws: AwsSession, where: Filters, subnets: Iterable[str]) -> dict[str, Response]:
+def _tables(aws: AwsSession, where: Filters, subnets: Iterable[str]) -> dict[str, ApiResponse]:
     """Return a VPC's route tables by ID, after checking that the response omits no association with `subnets`."""
     found = by_id(with_tags(partial(aws.find, "RouteTables"), where), "RouteTable")
     # A subnet without an association uses the main table, so an omitted association would move our routes there.
@@ -210,7 +210,7 @@ def _tables(aws: AwsSession, where: Filters, subnets: Iterable[str]) -> dict[str
     return found
 
 
-def _reservations(aws: AwsSession, subnet: str, filters: Filters) -> list[Response]:
+def _reservations(aws: AwsSession, subnet: str, filters: Filters) -> list[ApiResponse]:
     """Return a subnet's IPv4 CIDR reservations. Paginates by hand, because boto3 has no paginator for this call."""
     parameters = {"SubnetId": subnet, **({"Filters": as_filters(filters)} if filters else {})}
     pages = [aws.call("ec2:GetSubnetCidrReservations", parameters)]

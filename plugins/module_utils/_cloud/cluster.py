@@ -114,7 +114,7 @@ class ClusterSpec:
 
     @classmethod
     def of(cls, given: Mapping[str, Any]) -> ClusterSpec:
-        """Build a ClusterSpec from the module option `cluster`, which the controller's `Request` fills in."""
+        """Build a ClusterSpec from the module option `cluster`, which the controller's `CloudRequest` fills in."""
         model, is_removed = given["model"], given["is_removed"]
         vips = [*(vip for group in model["groups"] for vip in group["vips"]), *model["absent"]]
         nodes = [

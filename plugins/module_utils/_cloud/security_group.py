@@ -45,7 +45,7 @@ class SecurityGroupState:
 
 
 class SecurityGroupApi(Protocol):
-    """The security group operations that each cloud implements. Every method raises CloudError on failure."""
+    """The security group operations that each cloud implements. Every method raises ApiError on failure."""
 
     def create(self, name: str, mark: Mark | None) -> object:
         """Create a security group with the given ownership mark."""

@@ -9,7 +9,7 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any, Literal, NamedTuple
 
-from .._cloud_errors import CloudError, PlanError, WaitError
+from .._cloud_errors import ApiError, PlanError, WaitError
 from .._retry import RetryPolicy
 
 Phase = Literal["steps", "references", "leftovers"]
@@ -143,7 +143,7 @@ def _apply(steps: Iterable[Step], taken: set[tuple[str, str]]) -> bool:
             continue
         try:
             step.apply()
-        except CloudError as error:
+        except ApiError as error:
             if error.kind == "changed":
                 return False
             error.subject = error.subject or step.subject

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This module util is PRIVATE to the collection.
-"""Call the OCI SDK, retry transient failures, and convert the SDK's exceptions to CloudError."""
+"""Call the OCI SDK, retry transient failures, and convert the SDK's exceptions to ApiError."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ import uuid
 from collections.abc import Callable
 from typing import Any, TypeVar
 
-from .._cloud_errors import CloudError
+from .._cloud_errors import ApiError
 from .._fields import required
 from .._retry import RetryPolicy
 from .errors import classify
@@ -22,14 +22,14 @@ def none_if_not_found(read: Callable[[], T]) -> T | None:
     """Return `read()`, or None on a 404. OCI returns 404 both for a missing object and for a missing permission."""
     try:
         return read()
-    except CloudError as error:
+    except ApiError as error:
         if error.kind != "absent":
             raise
         return None
 
 
 class Caller:
-    """Base class that wraps one SDK client: it retries transient failures and converts exceptions to CloudError."""
+    """Base class that wraps one SDK client: it retries transient failures and converts exceptions to ApiError."""
 
     def __init__(self, oci: Any, client: Any, retry: RetryPolicy) -> None:
         self._oci = oci
@@ -41,7 +41,7 @@ class Caller:
         operation: str,
         method: str,
         *args: Any,
-        should_retry: Callable[[CloudError], bool] = lambda error: error.kind == "retryable",
+        should_retry: Callable[[ApiError], bool] = lambda error: error.kind == "retryable",
         **kwargs: Any,
     ) -> Any:
         function = getattr(self._client, method)
@@ -82,7 +82,7 @@ class Caller:
     def _delete(self, operation: str, method: str, key: str, exists: Callable[[str], Any], **kwargs: Any) -> None:
         try:
             self._call(operation, method, key, **kwargs)
-        except CloudError as error:
+        except ApiError as error:
             if error.kind != "absent":
                 raise
             # A 404 can mean "already deleted" (a retry after a lost response) or "not authorized". Read the object to

@@ -20,7 +20,7 @@ _ATTACHING, ATTACHED, _DETACHED = "ATTACHING", "ATTACHED", "DETACHED"
 
 
 class ComputeApi(Caller):
-    """Client for VNIC attachments. Every method raises CloudError; methods that wait also raise ModuleError.
+    """Client for VNIC attachments. Every method raises ApiError; methods that wait also raise ModuleError.
 
     :param client: the SDK's ComputeClient
     """

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This module util is PRIVATE to the collection.
-"""Convert the OCI SDK's exceptions to CloudError, classified for retries and with advice for the user."""
+"""Convert the OCI SDK's exceptions to ApiError, classified for retries and with advice for the user."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ import ssl
 from collections.abc import Iterator
 from typing import Any
 
-from .._cloud_errors import CloudError, CloudErrorKind, ModuleError, PlanError, WaitError
+from .._cloud_errors import ApiError, CloudErrorKind, ModuleError, PlanError, WaitError
 from .grants import advice
 
 __all__ = ["PERMISSIONS", "ModuleError", "OciError", "PlanError", "WaitError", "classify"]
@@ -94,7 +94,7 @@ _RETRYABLE_CONFLICTS = frozenset({"IncorrectState", "LockConflict"})
 _BUSY = "try again later"
 
 
-class OciError(CloudError):
+class OciError(ApiError):
     """A failed OCI API call."""
 
     def _hint(self) -> str:

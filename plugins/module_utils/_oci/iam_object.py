@@ -39,7 +39,7 @@ T = TypeVar("T", bound=IamObject)
 
 
 class Store(Protocol[T]):
-    """Reads and writes one kind of IAM object in a compartment. Methods raise CloudError, or ModuleError on timeout."""
+    """Reads and writes one kind of IAM object in a compartment. Methods raise ApiError, or ModuleError on timeout."""
 
     def all(self) -> list[T]:
         """Return all objects of this kind in the compartment."""
@@ -142,7 +142,7 @@ def plan(store: Store[T], request: IamObjectRequest, current: T | None) -> Plan:
 
 
 def _reread_unchanged(store: Store[T], listed: T) -> T:
-    """Read an object again for its ETag, which listings omit. Raises CloudError if it has changed since the listing."""
+    """Read an object again for its ETag, which listings omit. Raises ApiError if it has changed since the listing."""
     latest = store.latest(listed)
     if latest.fields != listed.fields:
         raise OciError(f"The change of {listed.name}", "changed", 0, "Changed", "it has changed since it was read")

@@ -182,7 +182,7 @@ class _Policies(_Store):
 
 
 class IdentityApi(_Service):
-    """Client for the tenancy's IAM. Every method raises CloudError."""
+    """Client for the tenancy's IAM. Every method raises ApiError."""
 
     @property
     def _service(self) -> tuple[Any, ...]:

@@ -9,7 +9,7 @@ from collections.abc import Callable
 from functools import cached_property
 from typing import Any, NoReturn, TypeVar
 
-from .._fields import MissingFieldError
+from .._fields import ResponseFieldError
 
 T = TypeVar("T")
 
@@ -18,12 +18,12 @@ _NEW_VALUE = "UNKNOWN_ENUM_VALUE"
 
 
 class Unknown:
-    """Placeholder for a field that a response omitted. Any use of its value raises MissingFieldError.
+    """Placeholder for a field that a response omitted. Any use of its value raises ResponseFieldError.
 
     So an incomplete object, such as somebody else's, only stops the run if a decision depends on the missing field.
     """
 
-    def __init__(self, error: MissingFieldError) -> None:
+    def __init__(self, error: ResponseFieldError) -> None:
         self.error = error
 
     def __repr__(self) -> str:
@@ -41,7 +41,7 @@ def is_known(value: object) -> bool:
 
 
 def require_known(value: T) -> T:
-    """Return `value`, or raise MissingFieldError if it is the placeholder `Unknown`."""
+    """Return `value`, or raise ResponseFieldError if it is the placeholder `Unknown`."""
     if isinstance(value, Unknown):
         raise value.error
     return value
@@ -84,7 +84,7 @@ class Item:
         return self.full_item.get_or_unknown(name) if self.full_item else Unknown(self.missing(name))
 
     def require(self, name: str) -> Any:
-        """Return a required field. Raises MissingFieldError if it is missing."""
+        """Return a required field. Raises ResponseFieldError if it is missing."""
         return require_known(self.get_or_unknown(name))
 
     def part(self, name: str) -> Item | None:
@@ -93,12 +93,12 @@ class Item:
         return None if value is None else Item(self.operation, value)
 
     def parts(self, name: str) -> list[Item]:
-        """Return a required list of nested objects. Raises MissingFieldError if it is missing."""
+        """Return a required list of nested objects. Raises ResponseFieldError if it is missing."""
         return [Item(self.operation, value) for value in self.require(name)]
 
-    def missing(self, name: str) -> MissingFieldError:
+    def missing(self, name: str) -> ResponseFieldError:
         """Return the error for a field that is null, or has a value that the SDK does not know."""
         field = self._model.attribute_map[name]
         if self.get(name) == _NEW_VALUE:
             field += " that the installed Python package oci knows (upgrade it)"
-        return MissingFieldError(self.operation, field, self.get("id"))
+        return ResponseFieldError(self.operation, field, self.get("id"))

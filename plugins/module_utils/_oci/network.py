@@ -42,7 +42,7 @@ _NOT_UNDERSTOOD = ("InvalidParameter", "MissingParameter")
 
 
 class NetworkApi(Caller):
-    """Client for VNICs, private IPs and public IPs. Every method raises CloudError.
+    """Client for VNICs, private IPs and public IPs. Every method raises ApiError.
 
     :param client: the SDK's VirtualNetworkClient
     """

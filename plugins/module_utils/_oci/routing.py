@@ -13,7 +13,7 @@ from .route_rule import CIDR_BLOCK, RouteRule, RouteRuleRequest, RouteTable, des
 
 
 class RouteTableApi(Caller):
-    """Client for route tables. Every method raises CloudError.
+    """Client for route tables. Every method raises ApiError.
 
     :param client: the SDK's VirtualNetworkClient
     """
@@ -54,7 +54,7 @@ class RouteTableApi(Caller):
 
 
 def rules_of(table: Item) -> tuple[RouteRule, ...]:
-    """Return the rules of a route table. Raises MissingFieldError."""
+    """Return the rules of a route table. Raises ResponseFieldError."""
     return tuple(
         RouteRule(
             # An old rule, from before there were types of destinations, has only a `cidr_block`.

@@ -59,7 +59,7 @@ def unconfirmed(wanted: Iterable[SecurityRule], existing: Collection[SecurityRul
 
 
 class SecurityApi(Caller):
-    """Client for network security groups. Every method raises CloudError; `create_group` also raises ModuleError.
+    """Client for network security groups. Every method raises ApiError; `create_group` also raises ModuleError.
 
     :param client: the SDK's VirtualNetworkClient
     """

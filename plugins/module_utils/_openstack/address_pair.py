@@ -11,7 +11,7 @@ from ipaddress import ip_network
 from typing import Any, Literal
 
 from .._cloud.steps import Step
-from .._cloud_errors import CloudError, PlanError
+from .._cloud_errors import ApiError, PlanError
 from .neutron import Neutron
 from .port import NodePort
 from .resources import NeutronPort, NeutronSubnet, Pair, canonical
@@ -65,7 +65,7 @@ class PairChange:
         try:
             if self.added or self.removed:
                 neutron.check_pairs(self.port, self.pairs)
-        except CloudError as error:
+        except ApiError as error:
             if error.status == 403:
                 return [
                     f"{self.port}: expected permission to change its allowed address pairs: {error.message}. On a "

@@ -11,7 +11,7 @@ from functools import partial
 from typing import Any, TypeVar
 from urllib.parse import urlsplit
 
-from .._cloud_errors import CloudError, PlanError
+from .._cloud_errors import ApiError, PlanError
 from .._retry import RetryPolicy
 from .access_rules import CREATE
 from .errors import classify
@@ -108,7 +108,7 @@ class FencingCredential:
         for name, server_id in servers.items():
             try:
                 self._call("Show server", partial(show, server_id))
-            except CloudError as error:
+            except ApiError as error:
                 cause = f"it is not in the credential's project, or does not exist any more. {error}"
                 problems.append(f"{name}: {cause if error.status == 404 else error}")
                 is_refused |= error.status == 401

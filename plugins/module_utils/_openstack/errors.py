@@ -1,14 +1,14 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This module util is PRIVATE to the collection.
-"""Convert openstacksdk's exceptions to CloudError, classified for retries and with advice for the user."""
+"""Convert openstacksdk's exceptions to ApiError, classified for retries and with advice for the user."""
 
 from __future__ import annotations
 
 import re
 from typing import Any
 
-from .._cloud_errors import CloudError, CloudErrorKind
+from .._cloud_errors import ApiError, CloudErrorKind
 
 # Neutron's error types that mean a concurrent request has already made a conflicting change.
 _CONCURRENT_CHANGE = frozenset(
@@ -24,7 +24,7 @@ _LOG_IN_AGAIN = (
 )
 
 
-class OpenStackError(CloudError):
+class OpenStackError(ApiError):
     """A failed OpenStack API call."""
 
     def _hint(self) -> str:

@@ -9,9 +9,9 @@ from collections.abc import Callable, Collection, Iterable, Sequence
 from typing import Any, TypeVar
 from urllib.parse import parse_qs, urlsplit
 
-from .._cloud_errors import CloudError
+from .._cloud_errors import ApiError
 from .._peers import SELF
-from .._response import Response
+from .._response import ApiResponse
 from .._retry import RetryPolicy
 from .._security_rules import SecurityRule
 from .errors import classify
@@ -38,7 +38,7 @@ _RESOURCES = {
 
 
 class Neutron:
-    """Client for the Neutron API. Every method raises CloudError or MissingFieldError.
+    """Client for the Neutron API. Every method raises ApiError or ResponseFieldError.
 
     Reads parse Neutron's raw JSON, because the SDK's objects do not distinguish a missing field from an empty one.
 
@@ -64,7 +64,7 @@ class Neutron:
 
         return self.retry.call(once, lambda error: repeatable and error.kind == "retryable")
 
-    def _request(self, operation: str, method: str, path: str, **options: Any) -> Response:
+    def _request(self, operation: str, method: str, path: str, **options: Any) -> ApiResponse:
         """Send a request through the SDK's session, and return the parsed response."""
 
         def send(network: Any) -> Any:
@@ -75,9 +75,9 @@ class Neutron:
             raise_from_response(answer)
             return answer.json()
 
-        return Response.of(operation, self._call(operation, send), ["id"])
+        return ApiResponse.of(operation, self._call(operation, send), ["id"])
 
-    def _list(self, operation: str, path: str, **filters: Any) -> list[Response]:
+    def _list(self, operation: str, path: str, **filters: Any) -> list[ApiResponse]:
         """Return all objects of a collection, following pagination links."""
         key, found = path.replace("-", "_"), []
         while True:
@@ -143,11 +143,11 @@ class Neutron:
         return list(map(NeutronSubnet.read, found))
 
     def check_creation(self, subnet: NeutronSubnet) -> None:
-        """Dry-run the creation of a port with a fixed IP. Raises CloudError if the policy or the quota forbids it."""
+        """Dry-run the creation of a port with a fixed IP. Raises ApiError if the policy or the quota forbids it."""
         nowhere = "::" if ":" in subnet.cidr else "0.0.0.0"
         try:
             self.create_port(subnet, nowhere)
-        except CloudError as error:
+        except ApiError as error:
             # A 400 means that policy and quota passed: Neutron validates the address last, and this one is invalid.
             if error.status != 400:
                 raise
@@ -178,7 +178,7 @@ class Neutron:
         self.update_port(port, allowed_address_pairs=_attributes(port, pairs))
 
     def check_pairs(self, port: NeutronPort, pairs: Sequence[Pair]) -> None:
-        """Dry-run `set_pairs`, and raise the CloudError that it would cause. Does nothing if no dry run is possible."""
+        """Dry-run `set_pairs`, and raise the ApiError that it would cause. Does nothing if no dry run is possible."""
         # Without revision checks, Neutron would really apply the update.
         if port.revision is None or not self._has_extension("revision-if-match"):
             return
@@ -188,7 +188,7 @@ class Neutron:
                 "Change a port",
                 lambda n: n.update_port(port.id, if_revision=_NEVER, allowed_address_pairs=attributes),
             )
-        except CloudError as error:
+        except ApiError as error:
             if error.kind != "changed":
                 raise
 
@@ -255,11 +255,11 @@ class Neutron:
     def _router_ports(self, key: Iterable[str], **filters: Any) -> list[NeutronPort]:
         return self._cached(["ports", *key], lambda: self.ports(**filters))
 
-    def _router(self, router_id: str) -> Response | None:
+    def _router(self, router_id: str) -> ApiResponse | None:
         path = f"routers/{router_id}"
         try:
-            router: Response = self._cached([path], lambda: self._request("Read a router", "GET", path)["router"])
-        except CloudError as error:
+            router: ApiResponse = self._cached([path], lambda: self._request("Read a router", "GET", path)["router"])
+        except ApiError as error:
             # A project can see the port of an operator's router in its own network, but gets 404 for the router.
             if error.kind != "absent":
                 raise

@@ -12,7 +12,7 @@ from typing import Any, NamedTuple
 
 from .._cloud.ownership import CLUSTER_TAG
 from .._peers import SELF
-from .._response import Response
+from .._response import ApiResponse
 from .._security_rules import SecurityRule, protocol_number
 
 # IPv6 address modes in which Neutron derives a port's address from its MAC address, and refuses a chosen address.
@@ -39,22 +39,22 @@ def canonical(address: str) -> str:
         raise ValueError("expected an IPv4 or IPv6 address without a prefix") from None
 
 
-def _extended(found: Response, key: str, has: HasExtension, default: Any) -> Any:
-    """Return a field that an API extension provides, or `default` without the extension. Raises MissingFieldError."""
+def _extended(found: ApiResponse, key: str, has: HasExtension, default: Any) -> Any:
+    """Return a field that an API extension provides, or `default` without the extension. Raises ResponseFieldError."""
     return default if found.get(key) is None and not has(_EXTENSIONS[key]) else found[key]
 
 
-def _text(found: Response, key: str, tags: Collection[str]) -> str:
+def _text(found: ApiResponse, key: str, tags: Collection[str]) -> str:
     """Return an object's name or description. Null is read as "", except on a cluster's own objects, which set both."""
     is_own = BROUGHT not in tags and any(tag.startswith(f"{CLUSTER_TAG}=") for tag in tags)
     return str(found[key] if is_own else found.nullable(key) or "")
 
 
-def _description(found: Response, has: HasExtension, tags: Collection[str]) -> str:
+def _description(found: ApiResponse, has: HasExtension, tags: Collection[str]) -> str:
     return _text(found, "description", tags) if "description" in found or has(_EXTENSIONS["description"]) else ""
 
 
-def _marks(found: Response, has: HasExtension) -> dict[str, Any]:
+def _marks(found: ApiResponse, has: HasExtension) -> dict[str, Any]:
     """Return the description and the tags of an object."""
     tags = tuple(_extended(found, "tags", has, ()))
     return {"description": _description(found, has, tags), "tags": tags}
@@ -78,8 +78,8 @@ class NeutronSubnet:
     automatic: bool
 
     @classmethod
-    def read(cls, found: Response) -> NeutronSubnet:
-        """Parse a subnet from a Neutron response. Raises MissingFieldError."""
+    def read(cls, found: ApiResponse) -> NeutronSubnet:
+        """Parse a subnet from a Neutron response. Raises ResponseFieldError."""
         gateway, cidr = found.nullable("gateway_ip"), found["cidr"]
         automatic = ":" in cidr and found.nullable("ipv6_address_mode") in _AUTOMATIC
         return cls(found["id"], found["network_id"], cidr, canonical(gateway) if gateway else None, automatic)
@@ -112,8 +112,8 @@ class NeutronPort:
     revision: int | None = 0
 
     @classmethod
-    def read(cls, found: Response, has: HasExtension) -> NeutronPort:
-        """Parse a port from a Neutron response. Raises MissingFieldError."""
+    def read(cls, found: ApiResponse, has: HasExtension) -> NeutronPort:
+        """Parse a port from a Neutron response. Raises ResponseFieldError."""
         marks, pairs = _marks(found, has), _extended(found, "allowed_address_pairs", has, ())
         return cls(
             id=found["id"],
@@ -151,8 +151,8 @@ class FloatingIp:
     tags: tuple[str, ...] = ()
 
     @classmethod
-    def read(cls, found: Response, has: HasExtension) -> FloatingIp:
-        """Parse a floating IP from a Neutron response. Raises MissingFieldError."""
+    def read(cls, found: ApiResponse, has: HasExtension) -> FloatingIp:
+        """Parse a floating IP from a Neutron response. Raises ResponseFieldError."""
         is_assigned = found.nullable("port_id") or found.get("fixed_ip_address")
         return cls(
             id=found["id"],
@@ -175,13 +175,13 @@ class SecurityGroup:
     tags: tuple[str, ...] = ()
 
     @classmethod
-    def read(cls, found: Response, has: HasExtension) -> SecurityGroup:
-        """Parse a security group from a Neutron response. Raises MissingFieldError."""
+    def read(cls, found: ApiResponse, has: HasExtension) -> SecurityGroup:
+        """Parse a security group from a Neutron response. Raises ResponseFieldError."""
         rules = {rule["id"]: read_rule(rule, has) for rule in found["security_group_rules"]}
         return cls(found["id"], found["name"], rules, **_marks(found, has))
 
 
-def read_rule(found: Response, has: HasExtension) -> SecurityRule:
+def read_rule(found: ApiResponse, has: HasExtension) -> SecurityRule:
     """Parse a security group rule, in which a null field means "any".
 
     If the peer is a group, the result is an IPv4 rule unless it has the extra field `ethertype`.

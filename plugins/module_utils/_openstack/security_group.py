@@ -17,7 +17,7 @@ from functools import partial
 from .._cloud.ownership import Mark
 from .._cloud.security_group import SecurityGroupRequest, SecurityGroupState, choose, members_mark, plan_group
 from .._cloud.steps import Plan, Step
-from .._cloud_errors import CloudError
+from .._cloud_errors import ApiError
 from .._security_rules import SecurityRule
 from .neutron import Neutron
 from .ownership import CLUSTER, NODES_TAGGED, is_made, marks, tag_steps, value
@@ -106,7 +106,7 @@ class NeutronSecurityGroups:
         found = next(found for found in self.found if found.id == group.id)
         if mark and mark.is_made and not (group.is_marked and NODES_TAGGED in found.tags):
             # If only NODES_TAGGED is missing, ignore a failure: the credential may not be allowed to update groups.
-            with contextlib.suppress(CloudError) if group.is_marked else contextlib.nullcontext():
+            with contextlib.suppress(ApiError) if group.is_marked else contextlib.nullcontext():
                 self.neutron.retag(found, [*marks(mark.cluster), NODES_TAGGED], ())
 
     def add_rules(self, group: SecurityGroupState, rules: Sequence[SecurityRule]) -> None:

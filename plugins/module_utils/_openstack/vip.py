@@ -13,7 +13,7 @@ from typing import Any, Literal
 
 from .._cloud.ownership import plan_removal
 from .._cloud.steps import Plan, Step
-from .._cloud_errors import CloudError, PlanError
+from .._cloud_errors import ApiError, PlanError
 from .neutron import Neutron
 from .ownership import CLUSTER, VIP, is_made, mark_of, marks, tag_steps, unmark_steps, value, values, with_marks
 from .port import NodePort, NodePorts
@@ -205,7 +205,7 @@ class Reservations:
         """Return Neutron's error message if its policy forbids creating a port with a fixed IP; otherwise ""."""
         try:
             self._neutron.check_creation(subnet)
-        except CloudError as error:
+        except ApiError as error:
             if error.status != 403:
                 raise
             return error.message
@@ -216,7 +216,7 @@ class Reservations:
         owner = self._neutron.owner_attributes(port.project_id)
         try:
             self._neutron.create_port(subnet, request.address, name=port.name, description=port.description, **owner)
-        except CloudError as error:
+        except ApiError as error:
             error.subject = str(request)
             if error.kind == "changed" and not self._neutron.ports_at([subnet.network_id], [request.address]):
                 error.kind = "refused"

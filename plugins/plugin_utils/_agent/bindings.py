@@ -13,37 +13,37 @@ from .._clouds import cloud_of
 from .._model.interfaces import Key, interfaces
 
 
-def bound(group: Mapping[str, Any], node: str) -> list[tuple[Mapping[str, Any], Mapping[str, Any]]]:
+def bound_vips(group: Mapping[str, Any], node: str) -> list[tuple[Mapping[str, Any], Mapping[str, Any]]]:
     """Return (VIP, the node's interface for it) for a group's VIPs. Skip new PODs that have no interface yet."""
     return [(vip, vip["bindings"][node]) for vip in group["vips"] if node in vip["bindings"]]
 
 
 def vip_interfaces(model: Model, node: str) -> list[str]:
     """Return the names of the node's interfaces that can carry VIPs."""
-    return sorted({binding["interface"] for group in model["groups"] for _vip, binding in bound(group, node)})
+    return sorted({binding["interface"] for group in model["groups"] for _vip, binding in bound_vips(group, node)})
 
 
 def configured_interfaces(
-    model: Model, node: str, vnics: Sequence[Mapping[str, Any]], kept: Collection[str] = ()
+    model: Model, node: str, ports: Sequence[Mapping[str, Any]], kept: Collection[str] = ()
 ) -> dict[str, Any]:
     """Return the part of config.json that tells the agent how to configure the interfaces that carry VIPs.
 
     :param kept: the MAC addresses of interfaces that the agent keeps configuring although they have no VIP
     """
     vips: dict[Key, list[str]] = {
-        (each["vnic_id"], each["interface"]): [] for each in vnics if each["mac"] in kept and each["interface"]
+        (each["vnic_id"], each["interface"]): [] for each in ports if each["mac"] in kept and each["interface"]
     }
     for group in model["groups"]:
-        for vip, binding in bound(group, node):
+        for vip, binding in bound_vips(group, node):
             vips.setdefault((binding["vnic_id"], binding["interface"]), []).append(vip["address"])
-    return {**interfaces(vnics, vips, model["router"], cloud_of(model).has_ports), "router": model["router"]}
+    return {**interfaces(ports, vips, model["router"], cloud_of(model).has_ports), "router": model["router"]}
 
 
 def neighbours(model: Model, node: str) -> dict[str, dict[str, str]]:
     """Map the address of each of the node's VIP interfaces to the other nodes on that link: {address: interface ID}."""
     found: dict[str, dict[str, str]] = {}
     for group in model["groups"]:
-        for vip, own in bound(group, node):
+        for vip, own in bound_vips(group, node):
             others = (binding for name, binding in vip["bindings"].items() if name != node)
             found.setdefault(own["primary"], {}).update((other["primary"], other["vnic_id"]) for other in others)
     return found

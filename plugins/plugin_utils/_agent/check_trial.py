@@ -31,11 +31,13 @@ _MODULES = (
     *(f"cloudvip_check_trial/{name}" for name in ("__init__", "dependencies", "script_permissions", "trial")),
 )
 SERVICE_CHECK = "/etc/cloudvip/check-{}.service.json"
-_WAY = "Move it from cloudvip_checks to the service in cloudvip_services, where it counts only while the service runs"
+_REMEDY = (
+    "Move it from cloudvip_checks to the service in cloudvip_services, where it counts only while the service runs"
+)
 
 
 @dataclass
-class Review:
+class CheckReview:
     """The conclusions from the nodes' trial reports.
 
     :param pending: whether a service has a check that is not yet installed on every node
@@ -78,9 +80,9 @@ def request(model: Model) -> dict[str, Any]:
     }
 
 
-def new_checks(model: Model, in_force: Mapping[str, Any]) -> list[str]:
+def new_checks(model: Model, installed: Mapping[str, Any]) -> list[str]:
     """Return the names of the health checks that are new or changed on a node; all of them if their user changes."""
-    known = in_force.get("checks", []) if in_force.get("user", "root") == request(model)["user"] else []
+    known = installed.get("checks", []) if installed.get("user", "root") == request(model)["user"] else []
     return [check["name"] for check in model.get("checks", ()) if check not in known]
 
 
@@ -94,13 +96,13 @@ def _own_check(model: Model, service: Mapping[str, Any]) -> dict[str, Any] | Non
     return {"name": service["name"], "engine": model.get("engine"), **check} if check else None
 
 
-def before(model: Model, reports: Reports) -> Review:
+def review_before_run(model: Model, reports: Reports) -> CheckReview:
     """Review the trial that runs all checks before the run has changed anything."""
-    review = Review(refusals=[*_unsafe(model, reports), *_locked_out(reports)])
+    review = CheckReview(refusals=[*_unsafe(model, reports), *_locked_out(reports)])
     if review.refusals:
         return review
     for check in model.get("checks", ()):
-        refusal = _trap(model, check, reports) or _failure(model, check, reports)
+        refusal = _needs_holder_refusal(model, check, reports) or _failure(model, check, reports)
         review.refusals += [refusal] if refusal else []
     review.refusals = review.refusals or _no_standby(model, reports)
     review.warnings = [
@@ -123,9 +125,9 @@ def before(model: Model, reports: Reports) -> Review:
     return review
 
 
-def without_services(model: Model, reports: Reports) -> Review:
+def review_without_services(model: Model, reports: Reports) -> CheckReview:
     """Refuse health checks that fail once a standby has stopped the services that are to run only on the holder."""
-    review = Review()
+    review = CheckReview()
     for check in model.get("checks", ()):
         node = next((node for node, report in reports.items() if check["name"] in report["broken"]), None)
         if node:
@@ -135,14 +137,14 @@ def without_services(model: Model, reports: Reports) -> Review:
                 f"cloudvip_checks: {check['name']} fails on {node} without {' and '.join(stopped)}, which "
                 f"cloudvip_services runs only beside the VIPs: {reports[node]['broken'][check['name']]}. Expected a "
                 f"check that a standby passes, or no node could take over. What was stopped for this trial runs again. "
-                f"{_WAY}: {as_service_check(check, service)}"
+                f"{_REMEDY}: {as_service_check(check, service)}"
             )
     return review
 
 
-def by_engine(model: Model, reports: Reports) -> Review:
+def review_by_engine(model: Model, reports: Reports) -> CheckReview:
     """Review the services' checks after the engine has run each on the node where its service runs."""
-    review = Review()
+    review = CheckReview()
     for unit, service in _units(model).items():
         check = _own_check(model, service)
         if not check:
@@ -191,16 +193,16 @@ def _locked_out(reports: Reports) -> Iterator[str]:
             )
 
 
-def _trap(model: Model, check: Mapping[str, Any], reports: Reports) -> str:
+def _needs_holder_refusal(model: Model, check: Mapping[str, Any], reports: Reports) -> str:
     """Return a refusal if a check passes only because of a VIP or a service that a standby will not have."""
     name, units = check["name"], _units(model)
     vips = {ipaddress.ip_address(vip["address"]) for group in model["groups"] for vip in group["vips"]}
     for node, report in reports.items():
         is_new = name in report["new_checks"]
-        asked = [address.partition("%")[0] for address in report["addresses"].get(name, [])]
-        if is_new and asked and all(ipaddress.ip_address(address) in vips for address in asked):
+        targets = [address.partition("%")[0] for address in report["addresses"].get(name, [])]
+        if is_new and targets and all(ipaddress.ip_address(address) in vips for address in targets):
             return (
-                f"cloudvip_checks: {name} asks the VIP {asked[0]}: expected an address of the node itself, such as "
+                f"cloudvip_checks: {name} asks the VIP {targets[0]}: expected an address of the node itself, such as "
                 "127.0.0.1. When the holder is lost, the check fails on all nodes, and none takes over. The check of "
                 f"a service in cloudvip_services may ask a VIP: {as_service_check(check, None)}"
             )
@@ -210,7 +212,7 @@ def _trap(model: Model, check: Mapping[str, Any], reports: Reports) -> str:
             return (
                 f"cloudvip_checks: {name} passes on {node} only because {service['unit']} runs there, which "
                 f"cloudvip_services runs only beside the VIPs ({service['name']}): expected a check that a standby "
-                f"passes, or no node could take over. {_WAY}: {as_service_check(check, service)}"
+                f"passes, or no node could take over. {_REMEDY}: {as_service_check(check, service)}"
             )
     return ""
 
@@ -238,17 +240,17 @@ def _failure(model: Model, check: Mapping[str, Any], reports: Reports) -> str:
 
 def _no_standby(model: Model, reports: Reports) -> list[str]:
     """Return refusals if the new checks pass only on the holder, so that no standby could take over."""
-    able = [node for node, report in reports.items() if not _new_failures(report)]
-    if len(able) != 1 or not reports[able[0]]["serves"]:
+    passing = [node for node, report in reports.items() if not _new_failures(report)]
+    if len(passing) != 1 or not reports[passing[0]]["serves"]:
         return []
     refusals = []
     for check in model.get("checks", ()):
         name = check["name"]
         failures = [f"{node}: {why}" for node, report in reports.items() if (why := _new_failures(report).get(name))]
         # If the holder has this check already, it fails only on a joining node, and the cluster loses no standby.
-        if failures and name in reports[able[0]]["new_checks"]:
+        if failures and name in reports[passing[0]]["new_checks"]:
             refusals.append(
-                f"cloudvip_checks: {name} passes on {able[0]}, which serves the VIPs, and fails on "
+                f"cloudvip_checks: {name} passes on {passing[0]}, which serves the VIPs, and fails on "
                 f"{'; on '.join(failures)}. Expected a standby that passes all checks, or no node could take over. "
                 f"If a standby is sick, repair it first.{_hint(model, check, always=True)}"
             )
@@ -261,4 +263,4 @@ def _hint(model: Model, check: Mapping[str, Any], always: bool = False) -> str:
     if not units and not always:
         return ""
     entry = as_service_check(check, units[0] if len(units) == 1 else None)
-    return f" Does it check a service that runs only beside the VIPs? {_WAY}: {entry}"
+    return f" Does it check a service that runs only beside the VIPs? {_REMEDY}: {entry}"

@@ -16,8 +16,8 @@ from .._model import elector
 from .._model.notify import parse_hooks
 from .._provisioning.oci.requests import oci_model
 from . import routing
-from .bindings import bound, configured_interfaces, neighbours
-from .generation import Generation, next_generation
+from .bindings import bound_vips, configured_interfaces, neighbours
+from .generation import ConfigGeneration, next_generation
 from .site import site
 
 
@@ -44,7 +44,7 @@ def agent_config(
     oci: Mapping[str, Any] | None = None,
     predicted: bool = False,
     *,
-    known: Sequence[Generation] = (),
+    known: Sequence[ConfigGeneration] = (),
 ) -> dict[str, Any]:
     """Return the content of a node's ``/etc/cloudvip/config.json``.
 
@@ -68,7 +68,7 @@ def agent_config(
         **({cloud: settings} if (settings := {**(oci or {}), **_fencing(model)}) else {}),
         **configured_interfaces(model, node, vnics),
         "groups": groups,
-        **({"routing": routing.of_node(model, node, vnics)} if "routing" in model else {}),
+        **({"routing": routing.node_routing(model, node, vnics)} if "routing" in model else {}),
         **({"routed_groups": model["routed_groups"]} if "routed_groups" in model else {}),
         # With an external elector, the nodes cannot exchange their health or move a group because of it.
         **({"watches_health": True} if engine_of(model).control is not None else {}),
@@ -76,7 +76,7 @@ def agent_config(
         **({"engine_objects": objects} if (objects := engine_of(model).objects(model)) else {}),
         **({"services": services} if (services := _services(model)) else {}),
         "lingering": [name for name in model.get("lingering", ()) if name in groups],
-        **elector.of_node(model, node),
+        **elector.node_settings(model, node),
         **({"fence_agents": model["fence_agents"]} if "fence_agents" in model else {}),
         "site": site(model, node),
         # Write the VRRP IDs with every engine: during an engine change, keepalived still runs with the new file.
@@ -157,7 +157,7 @@ def _groups(model: Model, node: str, cloud: str) -> dict[str, Any]:
                     **({} if CLOUDS[cloud].has_ports else {"primary": binding["primary"]}),
                     **on_node(vip, binding),
                 }
-                for vip, binding in bound(group, node)
+                for vip, binding in bound_vips(group, node)
             ],
         }
         for group in model["groups"]

@@ -15,7 +15,7 @@ from typing import Any, TypedDict
 
 from .._base.types import Model
 from .._clouds import cloud_of
-from .bindings import bound
+from .bindings import bound_vips
 
 # The model's keys that go into the digest besides the groups. With stale values, a node would fail over wrongly.
 _SERVING = (
@@ -24,7 +24,7 @@ _SERVING = (
 )
 
 
-class Generation(TypedDict):
+class ConfigGeneration(TypedDict):
     """One version of a cluster's configuration.
 
     :param number: increases whenever the digest changes
@@ -35,7 +35,7 @@ class Generation(TypedDict):
     digest: str
 
 
-def next_generation(model: Model, known: Iterable[Generation]) -> Generation:
+def next_generation(model: Model, known: Iterable[ConfigGeneration]) -> ConfigGeneration:
     """Return the generation for a completed model: the highest known one if nothing changed, otherwise the next.
 
     :param known: the generations that the nodes have, or have received from peers
@@ -44,10 +44,10 @@ def next_generation(model: Model, known: Iterable[Generation]) -> Generation:
     highest = max((each["number"] for each in known), default=0)
     # Two parts of a cluster that were changed separately can have the same number with different digests.
     is_unchanged = {each["digest"] for each in known if each["number"] == highest} == {digest}
-    return Generation(number=highest if is_unchanged else highest + 1, digest=digest)
+    return ConfigGeneration(number=highest if is_unchanged else highest + 1, digest=digest)
 
 
-def known_generations(facts: Iterable[Mapping[str, Any]]) -> list[Generation]:
+def known_generations(facts: Iterable[Mapping[str, Any]]) -> list[ConfigGeneration]:
     """Return the generations in the nodes' ``cloudvip_vnic`` facts."""
     return [each for fact in facts for each in (fact.get("site") or {}).get("generations", ())]
 
@@ -59,7 +59,9 @@ def _digest(model: Model) -> str:
             "revision": group["revision"],
             "virtual_router_id": group["virtual_router_id"],
             # All nodes move the same cloud objects, so the first node's bindings are enough.
-            "vips": {vip["address"]: [vip["prefix"], on_node(vip, at)] for vip, at in bound(group, model["nodes"][0])},
+            "vips": {
+                vip["address"]: [vip["prefix"], on_node(vip, at)] for vip, at in bound_vips(group, model["nodes"][0])
+            },
         }
         for group in model["groups"]
     }

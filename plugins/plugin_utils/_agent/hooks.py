@@ -15,7 +15,7 @@ USER = "cloudvip-notify"
 
 # Prints `missing`, `runs` or `forbidden` for each program. Before the first run has created the hooks' user, the script
 # tests as `nobody`, who has the same rights.
-_LOOK = f"""
+_PROBE_SCRIPT = f"""
 PATH=/usr/sbin:/usr/bin:/sbin:/bin
 id {USER} >/dev/null 2>&1 && user={USER} || user=nobody
 for program; do
@@ -40,7 +40,7 @@ def programs(notify: object) -> list[str]:
 
 def command(paths: Sequence[str]) -> list[str]:
     """Return the command that tests on a node whether the hooks' user can execute each of the programs."""
-    return ["/bin/sh", "-c", _LOOK, "sh", *paths]
+    return ["/bin/sh", "-c", _PROBE_SCRIPT, "sh", *paths]
 
 
 def problems(node: str, paths: Sequence[str], output: str) -> list[str]:

@@ -7,11 +7,11 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from .._base.types import Routing
+from .._base.types import ModelRouting
 
 # Prints the kernel's release, then each module that is neither loaded nor loadable. It loads nothing. A container has
 # no /lib/modules to check, so there it reports no module.
-_LOOK = r"""
+_PROBE_SCRIPT = r"""
 PATH=$PATH:/usr/sbin:/sbin
 root=$1 release=$(uname -r); shift; echo "$release"
 test -d "$root/lib/modules/$release" && command -v modprobe >/dev/null || exit 0
@@ -23,7 +23,7 @@ done
 """
 
 
-def needed(routing: Routing) -> list[str]:
+def needed(routing: ModelRouting) -> list[str]:
     """Return the kernel modules that the router needs: for nftables, its xfrm policies and conntrackd.
 
     The agent's `core/router/rules.py` and `gate.py` have the rules.
@@ -43,7 +43,7 @@ def needed(routing: Routing) -> list[str]:
 
 def command(modules: Sequence[str], root: str = "") -> list[str]:
     """Return the command that looks for the modules on a node."""
-    return ["/bin/sh", "-c", _LOOK, "sh", root, *modules]
+    return ["/bin/sh", "-c", _PROBE_SCRIPT, "sh", root, *modules]
 
 
 def problem(node: str, output: str) -> str:

@@ -14,25 +14,25 @@ from .bindings import configured_interfaces
 from .config import with_former_groups
 
 
-def _configured(model: Model, node: str, vnic: Mapping[str, Any]) -> set[str]:
-    return {interface["mac"] for interface in configured_interfaces(model, node, vnic["vnics"])["interfaces"]}
+def _configured(model: Model, node: str, fact: Mapping[str, Any]) -> set[str]:
+    return {interface["mac"] for interface in configured_interfaces(model, node, fact["vnics"])["interfaces"]}
 
 
-def retired(model: Model, node: str, vnic: Mapping[str, Any]) -> set[str]:
+def retired(model: Model, node: str, fact: Mapping[str, Any]) -> set[str]:
     """Return the MAC addresses of the interfaces that cloudvip has configured, and that no VIP needs any more.
 
-    :param vnic: the node's ``cloudvip_vnic`` fact
+    :param fact: the node's ``cloudvip_vnic`` fact
     """
-    return {interface["mac"] for interface in vnic["vnics"] if interface["owned"]} - _configured(model, node, vnic)
+    return {interface["mac"] for interface in fact["vnics"] if interface["owned"]} - _configured(model, node, fact)
 
 
-def new_interfaces(model: Model, node: str, vnic: Mapping[str, Any]) -> list[str]:
+def new_interfaces(model: Model, node: str, fact: Mapping[str, Any]) -> list[str]:
     """Return the interfaces that cloudvip starts to configure in this run, on a node that is already set up."""
-    macs = _configured(model, node, vnic) if vnic.get("site") else set()
-    return [each["interface"] for each in vnic["vnics"] if each["mac"] in macs and not each["owned"]]
+    macs = _configured(model, node, fact) if fact.get("site") else set()
+    return [each["interface"] for each in fact["vnics"] if each["mac"] in macs and not each["owned"]]
 
 
-def former_groups(model: Model, vnic: Mapping[str, Any]) -> dict[str, list[str]]:
+def former_groups(model: Model, fact: Mapping[str, Any]) -> dict[str, list[str]]:
     """Return, for each VIP group on the node, the addresses that the inventory has removed from that group.
 
     For a renamed group, these are all of its addresses.
@@ -40,42 +40,44 @@ def former_groups(model: Model, vnic: Mapping[str, Any]) -> dict[str, list[str]]
     wanted = {group["name"]: {vip["address"] for vip in group["vips"]} for group in model["groups"]}
     return {
         name: left
-        for name, had in vnic.get("site", {}).get("groups", {}).items()
+        for name, had in fact.get("site", {}).get("groups", {}).items()
         if (left := [address for address in had if address not in wanted.get(name, ())])
     }
 
 
-def until_released(config: Mapping[str, Any], model: Model, node: str, vnic: Mapping[str, Any]) -> dict[str, Any]:
+def until_released(config: Mapping[str, Any], model: Model, node: str, fact: Mapping[str, Any]) -> dict[str, Any]:
     """Return a transitional config.json that keeps the removed groups and interfaces until the engine is updated.
 
     Until then, keepalived tracks the interface of a removed VIP. If a reboot left that interface down, keepalived would
     stay in the state FAULT.
     """
-    interfaces = configured_interfaces(model, node, vnic["vnics"], retired(model, node, vnic))
-    return with_former_groups({**config, **interfaces}, former_groups(model, vnic))
+    interfaces = configured_interfaces(model, node, fact["vnics"], retired(model, node, fact))
+    return with_former_groups({**config, **interfaces}, former_groups(model, fact))
 
 
-def has_leftovers(model: Model, node: str, vnic: Mapping[str, Any]) -> bool:
+def has_leftovers(model: Model, node: str, fact: Mapping[str, Any]) -> bool:
     """Return whether the node needs a cleanup, because the inventory has removed VIPs, groups or interfaces."""
     wanted = {vip["address"] for group in model["groups"] for vip in group["vips"]}
-    dropped = set(vnic.get("vips", ())) - wanted
-    return bool(dropped or model["absent"] or former_groups(model, vnic) or retired(model, node, vnic))
+    dropped = set(fact.get("vips", ())) - wanted
+    return bool(dropped or model["absent"] or former_groups(model, fact) or retired(model, node, fact))
 
 
-def plan(model: Model, node: str, vnic: Mapping[str, Any], keep_retired: bool) -> dict[str, Any]:
+def plan(model: Model, node: str, fact: Mapping[str, Any], keep_retired: bool) -> dict[str, Any]:
     """Return the interfaces that network managers must ignore, and the drop-ins that protect VIPs on the others.
 
     :param keep_retired: whether interfaces of removed VIPs stay unmanaged, because the engine still serves those VIPs
     """
-    unneeded = retired(model, node, vnic)
-    unmanaged = _configured(model, node, vnic) | (unneeded if keep_retired else set())
-    ours = [interface for interface in vnic["vnics"] if interface["mac"] in unmanaged]
-    theirs = [interface["network_file"] for interface in vnic["vnics"] if interface["mac"] not in unmanaged]
+    unneeded = retired(model, node, fact)
+    unmanaged = _configured(model, node, fact) | (unneeded if keep_retired else set())
+    ours = [interface for interface in fact["vnics"] if interface["mac"] in unmanaged]
+    foreign_files = [interface["network_file"] for interface in fact["vnics"] if interface["mac"] not in unmanaged]
     return {
         "unmanaged": sorted(unmanaged),
         # NetworkManager matches only the permanent MAC address, so list interfaces with another MAC by name.
         "unmanaged_names": [own["interface"] for own in ours if own["interface"] and not own["permanent"]],
-        "managers": list(vnic["network_managers"]) if unmanaged else [],
-        "drop_ins": [f"/etc/systemd/network/{posixpath.basename(file)}.d/90-cloudvip.conf" for file in theirs if file],
+        "managers": list(fact["network_managers"]) if unmanaged else [],
+        "drop_ins": [
+            f"/etc/systemd/network/{posixpath.basename(file)}.d/90-cloudvip.conf" for file in foreign_files if file
+        ],
         "has_retired": bool(unneeded),
     }

@@ -10,26 +10,26 @@ from typing import Any
 
 from .._base.types import Model
 from .._clouds import cloud_name, cloud_of
-from .._clouds.record import Inputs
+from .._clouds.record import VariableLookup
 from .._engines import engine_of
-from .._engines.systemd import of_services
+from .._engines.systemd import service_units
 from .._model.devices import DEVICES
 from .check_trial import SERVICE_CHECK, new_checks
 
 _DROP_IN = "/etc/systemd/system/{}.service.d/50-cloudvip.conf"
 
 
-def features(model: Model, vnic: Mapping[str, Any], inputs: Inputs) -> dict[str, Any]:
+def features(model: Model, fact: Mapping[str, Any], inputs: VariableLookup) -> dict[str, Any]:
     """Return the flags and values by which the role picks its files for the cloud, fencing, checks and hooks.
 
-    :param vnic: the node's ``cloudvip_vnic`` fact
+    :param fact: the node's ``cloudvip_vnic`` fact
     """
-    cloud, kinds, site = cloud_of(model), model.get("notify", []), vnic.get("site", {})
+    cloud, kinds, site = cloud_of(model), model.get("notify", []), fact.get("site", {})
     topic = {}
     if "topic" in kinds and cloud.topic_settings:
-        topic = {cloud_name(model.get("cloud")): {**cloud.node_settings(inputs, vnic), **cloud.topic_settings(inputs)}}
+        topic = {cloud_name(model.get("cloud")): {**cloud.node_settings(inputs, fact), **cloud.topic_settings(inputs)}}
     return {
-        "cloud_files": cloud.node_files(vnic),
+        "cloud_files": cloud.node_files(fact),
         "cloud_units": list(cloud.units),
         "can_fence": cloud.fences or "fence_agents" in model,
         "has_credential": cloud.fencing_credential and model.get("fencing", "none") not in ("none", DEVICES),
@@ -38,7 +38,7 @@ def features(model: Model, vnic: Mapping[str, Any], inputs: Inputs) -> dict[str,
         "has_elector": bool(model.get("elector")),
         "checks": {"user": engine_of(model).check_user, "checks": list(model.get("checks", []))},
         "has_checks": bool(model.get("checks")),
-        "has_new_checks": bool(new_checks(model, vnic.get("health_checks", {}))),
+        "has_new_checks": bool(new_checks(model, fact.get("health_checks", {}))),
         "has_hooks": bool(kinds),
         # When the last hook is removed, write an empty list, so that the agent discards its queued events.
         "writes_hooks": bool(kinds or site.get("notify")),
@@ -46,11 +46,11 @@ def features(model: Model, vnic: Mapping[str, Any], inputs: Inputs) -> dict[str,
     }
 
 
-def services(model: Model, vnic: Mapping[str, Any]) -> dict[str, Any]:
+def services(model: Model, fact: Mapping[str, Any]) -> dict[str, Any]:
     """Return the services' units with their drop-ins, and the obsolete files of removed services and checks."""
     following = [service for service in model.get("services", []) if service["unit"]]
-    units = of_services(following)
-    retired = [unit for unit in vnic.get("site", {}).get("units", []) if unit not in units]
+    units = service_units(following)
+    retired = [unit for unit in fact.get("site", {}).get("units", []) if unit not in units]
     checked = [service["unit"] for service in following if "check" in service]
     return {
         "following": [

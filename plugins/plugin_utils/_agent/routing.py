@@ -11,9 +11,9 @@ from typing import Any
 
 from ...module_utils._peers import CONNTRACKD_PORTS, COROSYNC, PCS
 from .._base.types import Model
-from .bindings import bound
+from .bindings import bound_vips
 
-Vnics = Sequence[Mapping[str, Any]]
+InterfaceFacts = Sequence[Mapping[str, Any]]
 # VRRP by its protocol number, because nft can resolve the name only if /etc/protocols exists.
 _VRRP = {"protocol": "112"}
 
@@ -30,10 +30,10 @@ def peers(model: Model, node: str) -> list[dict[str, Any]]:
     ]
 
 
-def _subnets(model: Model, node: str, vnics: Vnics) -> Iterator[tuple[dict[str, Any], str]]:
+def _subnets(model: Model, node: str, ports: InterfaceFacts) -> Iterator[tuple[dict[str, Any], str]]:
     """Yield (subnet, the node's interface in it). A network without `via` gets the subnet's gateway as next hop."""
-    gateways = {(vnic["vnic_id"], vnic["interface"]): vnic["virtual_router_ip"] for vnic in vnics}
-    bindings = {vip["address"]: binding for group in model["groups"] for vip, binding in bound(group, node)}
+    gateways = {(port["vnic_id"], port["interface"]): port["virtual_router_ip"] for port in ports}
+    bindings = {vip["address"]: binding for group in model["groups"] for vip, binding in bound_vips(group, node)}
     for subnet in model["routing"]["subnets"]:
         # In check mode, a new POD has no interface.
         if binding := bindings.get(subnet["vip"]):
@@ -41,7 +41,7 @@ def _subnets(model: Model, node: str, vnics: Vnics) -> Iterator[tuple[dict[str, 
             yield {**subnet, "networks": [{"via": via, **each} for each in subnet["networks"]]}, binding["interface"]
 
 
-def of_node(model: Model, node: str, vnics: Vnics) -> dict[str, Any]:
+def node_routing(model: Model, node: str, ports: InterfaceFacts) -> dict[str, Any]:
     """Return the section `routing` of a node's config.json."""
     sync = {
         "group": model["routing"]["synced_group"],
@@ -50,7 +50,7 @@ def of_node(model: Model, node: str, vnics: Vnics) -> dict[str, Any]:
         "port": CONNTRACKD_PORTS[0],
         "last_port": CONNTRACKD_PORTS[-1],
     }
-    subnets = [subnet for subnet, _interface in _subnets(model, node, vnics)]
+    subnets = [subnet for subnet, _interface in _subnets(model, node, ports)]
     aliases = [
         {"vip": alias["vip"], "address": alias["addresses"][node], "inside": alias["inside"]}
         for alias in model["routing"].get("aliases", ())
@@ -70,14 +70,16 @@ def of_node(model: Model, node: str, vnics: Vnics) -> dict[str, Any]:
     }
 
 
-def cut_off(model: Model, node: str, vnics: Vnics, needed: Iterable[Mapping[str, Any]]) -> list[str]:
+def diverted_route_problems(
+    model: Model, node: str, ports: InterfaceFacts, needed: Iterable[Mapping[str, Any]]
+) -> list[str]:
     """Return an error for each network whose route would divert the node's traffic to an address that it needs.
 
     :param needed: the current routes to the controller, the name servers and the cloud's API, from `path_info`
     """
-    ways = {
+    interface_by_network = {
         (subnet["vip"], each["destination"]): (each["via"], interface)
-        for subnet, interface in _subnets(model, node, vnics)
+        for subnet, interface in _subnets(model, node, ports)
         for each in subnet["networks"]
     }
     return [
@@ -88,5 +90,5 @@ def cut_off(model: Model, node: str, vnics: Vnics, needed: Iterable[Mapping[str,
         for destination in [IPv4Network(each["destination"])]
         for path in needed
         if IPv4Address(path["address"]) in destination
-        and ways.get((subnet["vip"], each["destination"])) != (path["via"], path["interface"])
+        and interface_by_network.get((subnet["vip"], each["destination"])) != (path["via"], path["interface"])
     ]

@@ -18,7 +18,7 @@ from .bindings import vip_interfaces
 
 # The model's keys that `site_changes` does not compare as settings. Every other key can be applied only by site.yml, so
 # vips.yml refuses to change a new setting until it is listed here.
-_NOT_OF_SITE = (
+_NOT_SITE_SETTINGS = (
     # vips.yml can apply changes of these keys.
     *("groups", "absent", "router", "routing", "services", "notify", "members", "lingering", "strict_arp"),
     # These keys are compared separately, or are derived from other keys.
@@ -27,16 +27,16 @@ _NOT_OF_SITE = (
     "interfaces",
 )
 # The keys that the section `site` stores in addition to the settings.
-_NOTED = ("program", "units", "behind", "agents", "generations")
+_EXTRA_KEYS = ("program", "units", "behind", "agents", "generations")
 
 
-def _of_site(values: Mapping[str, Any]) -> dict[str, Any]:
+def _site_settings(values: Mapping[str, Any]) -> dict[str, Any]:
     """Return the settings that only site.yml can apply, from a model or from a node's stored section `site`."""
-    return {key: value for key, value in values.items() if key not in (*_NOT_OF_SITE, *_NOTED)}
+    return {key: value for key, value in values.items() if key not in (*_NOT_SITE_SETTINGS, *_EXTRA_KEYS)}
 
 
 @functools.cache
-def program() -> str:
+def agent_fingerprint() -> str:
     """Return a fingerprint of the agent's sources and templates, which identifies the agent's version."""
     role = ROLES / "vip_agent"
     digest = hashlib.sha256()
@@ -50,8 +50,8 @@ def program() -> str:
 def site(model: Model, node: str) -> dict[str, Any]:
     """Return the section `site` of a node's config.json: the applied settings, which later runs compare."""
     return {
-        "program": program(),
-        **_of_site(model),
+        "program": agent_fingerprint(),
+        **_site_settings(model),
         "router": model["router"],
         "routing": "routing" in model,
         "addresses": dict(model.get("addresses", {})),
@@ -60,18 +60,18 @@ def site(model: Model, node: str) -> dict[str, Any]:
         "members": dict(model.get("members", {})),
         "notify": bool(model.get("notify")),
         "units": [service["unit"] for service in model.get("services", ()) if service["unit"]],
-        **({"agents": agents(model)} if agents(model) else {}),
+        **({"agents": ocf_services(model)} if ocf_services(model) else {}),
         **({"has_routes": True} if model.get("has_routes") else {}),
-        **({"behind": behind(model)} if "routing" in model else {}),
+        **({"behind": routing_summary(model)} if "routing" in model else {}),
     }
 
 
-def agents(model: Model) -> list[str]:
+def ocf_services(model: Model) -> list[str]:
     """Return the names of the services that use an OCF resource agent instead of a systemd unit."""
     return [service["name"] for service in model.get("services", ()) if not service["unit"]]
 
 
-def behind(model: Model) -> dict[str, list[str]]:
+def routing_summary(model: Model) -> dict[str, list[str]]:
     """Summarize the routing for later comparison: the routed networks, and the VIPs with SNAT or isolation."""
     subnets = model.get("routing", {}).get("subnets", ())
     return {
@@ -90,13 +90,16 @@ def site_changes(model: Model, nodes: Mapping[str, Mapping[str, Any]]) -> list[s
             changes.append(f"{name} is new, or an earlier version of the playbook has configured it")
             continue
         # Ignore keys that another version of the agent did not store. The version itself is reported below.
-        keys = {**_of_site(known), **(_of_site(model) if known.get("program") == program() else {})}
+        keys = {
+            **_site_settings(known),
+            **(_site_settings(model) if known.get("program") == agent_fingerprint() else {}),
+        }
         changes += [
             _change(name, key, model.get(key), known.get(key)) for key in keys if known.get(key) != model.get(key)
         ]
         if known["addresses"] != model["addresses"]:
             changes.append(f"the nodes are {_named(model['addresses'])}, and {name} knows {_named(known['addresses'])}")
-        if known.get("program") != program():
+        if known.get("program") != agent_fingerprint():
             changes.append(f"{name} has the program of another version of this playbook")
         if model["checks"] != nodes[name].get("health_checks", {}).get("checks", []):
             changes.append(f"cloudvip_checks differs from the checks of {name}")

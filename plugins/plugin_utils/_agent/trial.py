@@ -14,11 +14,11 @@ from typing import Any
 # The staging directory is in memory and readable only by root, because the files include the fencing credential.
 DIRECTORY = "/run/cloudvip/trial"
 ARCHIVE = f"{DIRECTORY}/cloudvip.zip"
-CONFIG_IN_FORCE = "/etc/cloudvip/config.json"
+ACTIVE_CONFIG = "/etc/cloudvip/config.json"
 # A valid interpreter path for a shebang line: absolute, short, and without spaces.
 INTERPRETER = re.compile(r"/\S{1,120}")
-_ARCHIVE_IN_FORCE = "/usr/lib/cloudvip/cloudvip.zip"
-_AUTHORITY_IN_FORCE = "/etc/cloudvip/fencing-ca.pem"
+_ACTIVE_ARCHIVE = "/usr/lib/cloudvip/cloudvip.zip"
+_ACTIVE_CA_FILE = "/etc/cloudvip/fencing-ca.pem"
 
 
 def candidate(files: Iterable[Mapping[str, Any]], has_program: bool = True) -> list[dict[str, str]]:
@@ -26,21 +26,21 @@ def candidate(files: Iterable[Mapping[str, Any]], has_program: bool = True) -> l
 
     :param has_program: whether a new archive of the agent is staged too; otherwise the installed one is used
     """
-    replaced = [_AUTHORITY_IN_FORCE, *([_ARCHIVE_IN_FORCE] if has_program else [])]
+    replaced = [_ACTIVE_CA_FILE, *([_ACTIVE_ARCHIVE] if has_program else [])]
     staged = []
     for file in files:
         content = str(file["content"])
         for path in replaced:
-            content = content.replace(f'"{path}"', f'"{_beside(path)}"')
-        staged.append({"path": _beside(file["path"]), "content": content, "mode": "0600"})
+            content = content.replace(f'"{path}"', f'"{_staged_path(path)}"')
+        staged.append({"path": _staged_path(file["path"]), "content": content, "mode": "0600"})
     return staged
 
 
-def _beside(path: str) -> str:
+def _staged_path(path: str) -> str:
     return f"{DIRECTORY}/{PurePosixPath(path).name}"
 
 
-def broken(reason: str) -> dict[str, Any]:
+def startup_failure(reason: str) -> dict[str, Any]:
     """Return a failure in the format of `cloudvip trial`, for an agent that cannot even start."""
     remedy = "check vip_agent_python, and whether this version of cloudvip was changed or copied only in part"
     text = reason.strip()
@@ -62,5 +62,5 @@ def failures(answer: Mapping[str, Any]) -> list[dict[str, Any]]:
         found = None
     if isinstance(found, list) and answer["rc"] == (1 if found else 0):
         return found
-    said = answer["stderr"].strip().splitlines()
-    return [broken(said[-1] if said else f"it ended with status {answer['rc']} and gave no answer")]
+    stderr = answer["stderr"].strip().splitlines()
+    return [startup_failure(stderr[-1] if stderr else f"it ended with status {answer['rc']} and gave no answer")]

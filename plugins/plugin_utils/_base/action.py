@@ -191,7 +191,7 @@ class Action(ActionBase):
         """Set a variable for the rest of this task, as `register` does for the next ones."""
         self._use({**self.variables, name: wrap_var(value) if _TRUSTS_ALL else value})
 
-    def enter(self, role: str) -> None:
+    def load_role(self, role: str) -> None:
         """Load a role's defaults, variables and template path for the rest of this task, as if the task were in it."""
         path, own = ROLES / role, {}
         for file in (path / "defaults/main.yml", path / "vars/main.yml"):
@@ -202,7 +202,7 @@ class Action(ActionBase):
     def _use(self, variables: dict[str, Any]) -> None:
         self.variables = self._templar.available_variables = variables
 
-    def platform(self) -> dict[str, Any]:
+    def gather_platform_facts(self) -> dict[str, Any]:
         """Gather the distribution and package manager facts if they are missing.
 
         The caller must merge the returned dictionary into the task's result, so that Ansible stores the facts.
@@ -211,7 +211,7 @@ class Action(ActionBase):
         if "pkg_mgr" in known and "os_family" in known:
             return {}
         subsets = ["!all", "!min", "distribution", "pkg_mgr"]
-        facts = self.ask("ansible.builtin.setup", {"gather_subset": subsets})["ansible_facts"]
+        facts = self.module_or_refuse("ansible.builtin.setup", {"gather_subset": subsets})["ansible_facts"]
         self.register("ansible_facts", {**known, **{name.removeprefix("ansible_"): facts[name] for name in facts}})
         return {"ansible_facts": facts}
 
@@ -259,7 +259,9 @@ class Action(ActionBase):
             result["msg"] = self._redacted(result["msg"])
         return result
 
-    def ask(self, name: str, arguments: Mapping[str, Any], check_mode: bool | None = None) -> dict[str, Any]:
+    def module_or_refuse(
+        self, name: str, arguments: Mapping[str, Any], check_mode: bool | None = None
+    ) -> dict[str, Any]:
         """Run a module on the node, and return its result. Raises RefusalError if it has failed."""
         result = self.module(name, arguments, check_mode)
         if result.get("failed"):
@@ -306,9 +308,9 @@ class Action(ActionBase):
 
         `awaited` returns the reason for waiting, which is printed as progress. A timeout raises no error.
         """
-        began, told = time.monotonic(), -_PROGRESS_INTERVAL
+        began, last_progress = time.monotonic(), -_PROGRESS_INTERVAL
         while (reason := awaited()) and (waited := int(time.monotonic() - began)) < timeout:
-            if waited - told >= _PROGRESS_INTERVAL:
+            if waited - last_progress >= _PROGRESS_INTERVAL:
                 self.progress(f"waiting, {waited} of at most {timeout:g} s: {reason}"[:300])
-                told = waited
+                last_progress = waited
             time.sleep(pause)

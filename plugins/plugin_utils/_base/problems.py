@@ -11,7 +11,7 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from typing import Any
 
 from ...module_utils._secrets import masked, masked_key, may_be_secret
-from .values import one_of, quoted, shown, structure, text
+from .values import format_value, one_of, parse_collection, quoted, text
 
 # These names become part of cluster resource ids (NCName) and of file names in /run.
 NAME = re.compile(r"[a-z][a-z0-9-]{0,31}")
@@ -19,7 +19,7 @@ NAME_EXPECTED = "a lower-case letter, then up to 31 lower-case letters, digits o
 PLACEHOLDER = re.compile(r"(?<![a-z])(change|replace)[_-]?me(?![a-z])|^<[^<>]+>$", re.IGNORECASE)
 
 # The maximum number of entries in each list of a cluster. See docs/inventory.md, 'Limits'.
-MOST_ENTRIES = {
+MAX_ENTRIES = {
     "cloudvip_vips": 1000,
     "cloudvip_pods": 256,
     "cloudvip_services": 64,
@@ -42,9 +42,11 @@ class Problems:
     def add(self, variable: str, value: object, expectation: str) -> None:
         """Add the error "VARIABLE = VALUE: expected EXPECTATION", with secrets in the value masked."""
         value = masked(variable, value)
-        self.say(f"{variable} {'is not set' if value is None else f'= {shown(value)}'}: expected {expectation}")
+        self.add_message(
+            f"{variable} {'is not set' if value is None else f'= {format_value(value)}'}: expected {expectation}"
+        )
 
-    def say(self, message: str) -> None:
+    def add_message(self, message: str) -> None:
         """Add a free-form error message, unless it is already in the list."""
         if message not in self.messages:
             self.messages.append(message)
@@ -113,9 +115,9 @@ def read_entries(variable: str, value: object, keys: Iterable[str], expectation:
     The user may also write a mapping by name, or one entry without a list. A list that is too long adds a problem and
     returns no entries.
     """
-    value = structure(value)
-    if isinstance(value, (list, Mapping)) and (found := too_long(variable, len(value))):
-        problems.say(*found)
+    value = parse_collection(value)
+    if isinstance(value, (list, Mapping)) and (found := length_problems(variable, len(value))):
+        problems.add_message(*found)
         return []
     # Before ansible-core 2.19, a template turns null into an empty string.
     if value in (None, ""):
@@ -137,10 +139,10 @@ def read_entries(variable: str, value: object, keys: Iterable[str], expectation:
     ]
 
 
-def too_long(variable: str, count: int) -> list[str]:
-    """Return an error message in a list if `count` exceeds the variable's limit in `MOST_ENTRIES`, otherwise []."""
-    most = MOST_ENTRIES.get(variable.rpartition(".")[2], count)
-    return [f"{variable} has {count} entries: expected at most {most}"] if count > most else []
+def length_problems(variable: str, count: int) -> list[str]:
+    """Return an error message in a list if `count` exceeds the variable's limit in `MAX_ENTRIES`, otherwise []."""
+    limit = MAX_ENTRIES.get(variable.rpartition(".")[2], count)
+    return [f"{variable} has {count} entries: expected at most {limit}"] if count > limit else []
 
 
 def check_placeholders(values: object, problems: Problems, path: str = "") -> None:
@@ -162,21 +164,21 @@ def check_keys(
 
     :param required: required key -> the expected value, for messages
     """
-    meant = set()
+    suggested = set()
     for key in entry:
         if key not in keys:
-            meant.update(_close(key, keys))
+            suggested.update(_close(key, keys))
             known = suggest(key, keys) or f"; known are {', '.join(keys)}"
             name = f"{label}.{masked_key(label, key)}"
             harmless = not may_be_secret(label) or (_close(key, keys) and isinstance(entry[key], int))
-            value = f" = {shown(masked(name, entry[key]))}" if harmless else ""
-            problems.say(f"{name}{value}: there is no such key{known}")
+            value = f" = {format_value(masked(name, entry[key]))}" if harmless else ""
+            problems.add_message(f"{name}{value}: there is no such key{known}")
     for key, expectation in required.items():
-        if entry.get(key) is None and key not in meant:
+        if entry.get(key) is None and key not in suggested:
             problems.add(f"{label}.{key}", None, expectation)
 
 
-def given_values(
+def checked_entry(
     entry: Mapping[Any, Any], label: str, keys: Sequence[str], required: Mapping[str, str], problems: Problems
 ) -> tuple[str, dict[str, Any]]:
     """Check an entry's keys, and return its label extended by its name, and its values that remain to be validated.

@@ -11,7 +11,7 @@ from collections.abc import Mapping
 
 from ...module_utils._redaction import SECRET_NAME
 from ...module_utils._secrets import may_be_secret, secrets_in
-from .values import structure
+from .values import parse_collection
 
 # More names of secret variables: Ansible's `*_pass`, keys, and the usual prefix `vault_`.
 _MORE_NAMES = re.compile(r"_(pass|authkey|private_key)$|^vault_")
@@ -24,6 +24,6 @@ def secret_values(variables: Mapping[str, object]) -> set[str]:
         if SECRET_NAME.search(name) or _MORE_NAMES.search(name) or may_be_secret(name):
             # Reading a variable evaluates the user's template, which may raise anything. Skip such a variable.
             with contextlib.suppress(Exception):
-                value = structure(variables[name]) if may_be_secret(name) else variables[name]
+                value = parse_collection(variables[name]) if may_be_secret(name) else variables[name]
                 found.update(secrets_in("password" if _MORE_NAMES.search(name) else name, value))
     return found

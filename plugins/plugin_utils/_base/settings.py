@@ -44,7 +44,7 @@ def setting(
 class Settings:
     """The inputs of a cluster besides ``cloudvip_vips``.
 
-    :param vnics: node -> ``cloudvip_vnic`` fact; None checks only what can be checked without connecting to a node.
+    :param facts: node -> ``cloudvip_vnic`` fact; None checks only what can be checked without connecting to a node.
     :param predicted: whether a POD's interface may not exist yet, as in check mode. A POD with none is left out
     :param settings: further variables, by name, that are searched for placeholders
     :param differing: for each setting in which the nodes differ, the value of each node
@@ -52,7 +52,7 @@ class Settings:
 
     cluster: str
     nodes: Sequence[str]
-    vnics: Mapping[str, Mapping[str, Any] | None] | None = None
+    facts: Mapping[str, Mapping[str, Any] | None] | None = None
     predicted: bool = False
     settings: Mapping[str, Any] = field(default_factory=dict)
     differing: Mapping[str, Mapping[str, Any]] = field(default_factory=dict)

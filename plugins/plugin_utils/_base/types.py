@@ -21,7 +21,7 @@ class Binding(TypedDict):
     primary: str
 
 
-class Route(TypedDict):
+class ModelRoute(TypedDict):
     """A route of the cloud that leads to a VIP."""
 
     route_table_id: str
@@ -42,7 +42,7 @@ class ModelVip(TypedDict, total=False):
     defined_tags: dict[str, dict[str, str]]
     public_ip: bool | None
     subnet_id: str | None
-    routes: list[Route]
+    routes: list[ModelRoute]
     # The VIP's interface on each node, by node name.
     bindings: dict[str, Binding]
     # The interface of a VIP that is outside all of the nodes' subnets. Other VIPs lack this key.
@@ -51,7 +51,7 @@ class ModelVip(TypedDict, total=False):
     cloud: dict[str, Any]
 
 
-class Group(TypedDict, total=False):
+class ModelGroup(TypedDict, total=False):
     """A VIP group: VIPs that are always on the same node and fail over together."""
 
     name: str
@@ -62,7 +62,7 @@ class Group(TypedDict, total=False):
     revision: str
 
 
-class Subnet(TypedDict):
+class ModelSubnet(TypedDict):
     """A router's settings for the subnet of one VIP: SNAT, isolation, and the networks behind that subnet."""
 
     vip: str
@@ -72,10 +72,10 @@ class Subnet(TypedDict):
     networks: list[dict[str, str]]
 
 
-class Routing(TypedDict, total=False):
+class ModelRouting(TypedDict, total=False):
     """The routers' configuration beyond plain forwarding: routes, SNAT, isolation and connection sync."""
 
-    subnets: list[Subnet]
+    subnets: list[ModelSubnet]
     # The VIP group whose holder replicates its connections with conntrackd. Empty without connection sync.
     synced_group: str
     # For each routed VIP with a public IP, the nodes' private addresses to which the cloud maps that public IP.
@@ -101,7 +101,7 @@ class Model(TypedDict, total=False):
     # The facts about each node that all nodes store, so that a run can go on while some nodes are down.
     members: dict[str, dict[str, Any]]
 
-    groups: list[Group]
+    groups: list[ModelGroup]
     absent: list[ModelVip]
     # PODs in whose subnet no node has an interface yet. Their addresses may already exist in the cloud.
     unattached: list[ModelVip]
@@ -120,7 +120,7 @@ class Model(TypedDict, total=False):
     routed_groups: list[str]
     has_routes: bool
     sync_connections: bool
-    routing: Routing
+    routing: ModelRouting
 
     fencing: str
     fence_agents: dict[str, str]

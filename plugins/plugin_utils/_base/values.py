@@ -21,28 +21,28 @@ _INVISIBLE = r"[\s\u200b-\u200f\u2060\ufeff]+"
 _AROUND = re.compile(rf"\A{_INVISIBLE}|{_INVISIBLE}\Z")
 
 
-def tidy(value: object) -> Any:
+def strip_strings(value: object) -> Any:
     """Strip whitespace and invisible characters from both ends of every string in a nested value."""
     # Before ansible-core 2.19, a vault-encrypted value is not a `str` until it is converted.
     if isinstance(value, str) or getattr(value, "__ENCRYPTED__", False):
         return _AROUND.sub("", str(value))
     if isinstance(value, Mapping):
-        return {tidy(key): tidy(part) for key, part in value.items()}
+        return {strip_strings(key): strip_strings(part) for key, part in value.items()}
     if isinstance(value, (list, tuple)):
-        return [tidy(part) for part in value]
+        return [strip_strings(part) for part in value]
     return value
 
 
-def structure(value: object) -> Any:
-    """Return a value after `tidy`. A string that contains a YAML or JSON list or mapping is parsed.
+def parse_collection(value: object) -> Any:
+    """Return a value after `strip_strings`. A string that contains a YAML or JSON list or mapping is parsed.
 
     INI inventories and ``-e name=value`` pass a list or mapping as a string, unless it is a Python literal.
     """
-    value = tidy(value)
+    value = strip_strings(value)
     if not isinstance(value, str):
         return value
     try:
-        read = tidy(yaml.safe_load(value))
+        read = strip_strings(yaml.safe_load(value))
     # PyYAML raises many error types for a value that does not fit its tag, and an anchor may be recursive.
     except (yaml.YAMLError, ValueError, LookupError, AttributeError, RecursionError):
         return value
@@ -63,7 +63,7 @@ def text(value: object) -> str | None:
     return None
 
 
-def whole(value: object, low: int, high: int) -> int | None:
+def parse_int(value: object, low: int, high: int) -> int | None:
     """Return a number or numeric string as an integer from `low` to `high`, or None if it is not such an integer."""
     written = str(int(value)) if isinstance(value, float) and value.is_integer() else str(value)
     # Python's `int` raises an error for a string with thousands of digits.
@@ -86,7 +86,7 @@ def one_of(value: object, known: Iterable[str]) -> str | None:
     return words.get(value.lower()) if isinstance(value, str) else None
 
 
-def node(value: object, nodes: Iterable[str]) -> str | None:
+def match_node(value: object, nodes: Iterable[str]) -> str | None:
     """Return the node whose full or short host name matches the value, ignoring case. None unless exactly one does."""
     nodes, wanted = list(nodes), text(value)
     if wanted is None or wanted in nodes:
@@ -102,19 +102,19 @@ def node(value: object, nodes: Iterable[str]) -> str | None:
     return None
 
 
-def shown(value: object) -> str:
+def format_value(value: object) -> str:
     """Format a value for an error message, in the YAML syntax of an inventory."""
     if value is None or isinstance(value, bool):
         return {None: "null", True: "true", False: "false"}[value]
     if isinstance(value, str):
         return repr(str(value))
     if isinstance(value, Mapping):
-        return f"{{{', '.join(f'{key}: {shown(part)}' for key, part in value.items())}}}"
+        return f"{{{', '.join(f'{key}: {format_value(part)}' for key, part in value.items())}}}"
     if isinstance(value, (list, tuple)):
-        return f"[{', '.join(map(shown, value))}]"
+        return f"[{', '.join(map(format_value, value))}]"
     return str(value)
 
 
 def quoted(value: object) -> str:
     """Format a value in quotes, to show the user how to keep YAML from parsing it as another type."""
-    return repr("" if value is None else str(value) if text(value) else shown(value))
+    return repr("" if value is None else str(value) if text(value) else format_value(value))

@@ -15,8 +15,9 @@ from typing import Any
 import yaml
 
 from ...module_utils._unexpected import describe
-from .._inventory.clusters import why_silent
-from .._reports import answers, history, verdict
+from .._inventory.clusters import failure_reason
+from .._reports import history, verdict
+from .._reports.statuses import ClusterStatuses
 from .document import Section
 from .sources import AGENT_VERSION, CALLS, DOCTOR, HISTORY, SOURCES, VERDICT, Source
 
@@ -25,11 +26,11 @@ from .sources import AGENT_VERSION, CALLS, DOCTOR, HISTORY, SOURCES, VERDICT, So
 _FAILED_CALL = re.compile(r": [45]\d\d\b|no answer|timed out|\[Errno (10[1-9]|11[0-3])\]|CERTIFICATE_VERIFY")
 # Excludes hooks, health checks and electors, whose errors look the same but are not cloud API calls.
 _OTHER_CALL = re.compile(r"\b(notify|hook|check|elector)\b")
-_MOST_CALLS = 50
+_MAX_CALLS = 50
 
 
 @dataclass
-class Node:
+class NodeReport:
     """The data collected on one node for the bug report.
 
     :param problem: why nothing could be collected there
@@ -53,7 +54,7 @@ class Node:
 
 
 @dataclass
-class Cluster:
+class ClusterReport:
     """The data collected for one cluster for the bug report.
 
     :param refusal: why site.yml would refuse its inventory
@@ -62,13 +63,13 @@ class Cluster:
     """
 
     name: str
-    nodes: list[Node] = field(default_factory=list)
+    nodes: list[NodeReport] = field(default_factory=list)
     refusal: str = ""
     cloud: Mapping[str, Any] = field(default_factory=dict)
     gaps: list[str] = field(default_factory=list)
 
 
-def sections(controller: Mapping[str, str], refusal: str, clusters: Sequence[Cluster]) -> list[Section]:
+def sections(controller: Mapping[str, str], refusal: str, clusters: Sequence[ClusterReport]) -> list[Section]:
     """Return the report's sections: the overview, then each node's details.
 
     :param refusal: why site.yml would refuse the inventory as a whole; empty if it would not
@@ -89,10 +90,10 @@ def sections(controller: Mapping[str, str], refusal: str, clusters: Sequence[Clu
             except Exception as error:
                 text = describe(error)
             found.append(Section(f"Cluster {cluster.name}: {title}", text))
-    return [*found, *(section for node in nodes for section in _of_node(node))]
+    return [*found, *(section for node in nodes for section in _node_sections(node))]
 
 
-def gaps(clusters: Sequence[Cluster]) -> list[str]:
+def gaps(clusters: Sequence[ClusterReport]) -> list[str]:
     """Return a line for each part that could not be collected, with the reason."""
     lines = []
     for cluster in clusters:
@@ -104,33 +105,35 @@ def gaps(clusters: Sequence[Cluster]) -> list[str]:
     return lines
 
 
-def _gaps_of(node: Node) -> list[str]:
+def _gaps_of(node: NodeReport) -> list[str]:
     by_reason: dict[str, list[str]] = {}
     for source in SOURCES:
         answer = node.answer(source)
         if answer.get("rc") != 0 and not answer.get("stdout") and not (source.is_optional and answer.get("missing")):
-            by_reason.setdefault(why_silent(answer), []).append(source.name)
+            by_reason.setdefault(failure_reason(answer), []).append(source.name)
     return [f"{', '.join(names)} of {node.name}: {reason}" for reason, names in by_reason.items()]
 
 
-def _versions(node: Node) -> dict[str, str]:
+def _versions(node: NodeReport) -> dict[str, str]:
     return {"agent": node.text(AGENT_VERSION).strip() or "none", **node.versions}
 
 
-def _verdict(cluster: Cluster) -> list[str]:
-    lacks, unexamined = cluster.cloud.get("lacks", ()), cluster.cloud.get("unexamined", "")
-    asked = answers.Cluster(cluster.name, [node.name for node in cluster.nodes], lacks=lacks, unexamined=unexamined)
+def _verdict(cluster: ClusterReport) -> list[str]:
+    cloud_problems, unexamined = cluster.cloud.get("lacks", ()), cluster.cloud.get("unexamined", "")
+    statuses = ClusterStatuses(
+        cluster.name, [node.name for node in cluster.nodes], cloud_problems=cloud_problems, unexamined=unexamined
+    )
     for node in cluster.nodes:
-        asked.take(node.name, node.answer(VERDICT))
-    judged = verdict.judge(asked)
+        statuses.add_result(node.name, node.answer(VERDICT))
+    judged = verdict.judge(statuses)
     # If no node runs the agent yet, the verdict omits the cloud's problems. Add them: they show how far the first run
     # got.
-    in_cloud = [] if asked.statuses else [f"in the cloud: {text}" for text in lacks]
+    in_cloud = [] if statuses.statuses else [f"in the cloud: {text}" for text in cloud_problems]
     problems = [*judged.lines(), *in_cloud, judged.result] if judged.fails(strict=True) else []
     return [*verdict.report([judged], strict=True), *problems]
 
 
-def _failed_calls(cluster: Cluster) -> Iterator[str]:
+def _failed_calls(cluster: ClusterReport) -> Iterator[str]:
     for call in cluster.cloud.get("failed_calls", ()):
         answer = f"{call['status'] or 'no answer:'} {call['code']}"
         yield f"controller: {call['operation']}: {answer} (request-id {call['request_id'] or 'unknown'})"
@@ -139,23 +142,23 @@ def _failed_calls(cluster: Cluster) -> Iterator[str]:
             yield f"{node.name}: [not collected]"
         lines = [*node.text(CALLS).splitlines(), *node.text(DOCTOR).splitlines()]
         failed = [line for line in lines if _is_failed_call(line)]
-        if len(failed) > _MOST_CALLS:
-            yield f"{node.name}: [{len(failed) - _MOST_CALLS} earlier lines left out]"
-        yield from (f"{node.name}: {line}" for line in failed[-_MOST_CALLS:])
+        if len(failed) > _MAX_CALLS:
+            yield f"{node.name}: [{len(failed) - _MAX_CALLS} earlier lines left out]"
+        yield from (f"{node.name}: {line}" for line in failed[-_MAX_CALLS:])
 
 
 def _is_failed_call(line: str) -> bool:
     return "request-id " in line or bool(_FAILED_CALL.search(line) and not _OTHER_CALL.search(line))
 
 
-def _history(cluster: Cluster) -> list[str]:
+def _history(cluster: ClusterReport) -> list[str]:
     if not any(node.text(HISTORY) for node in cluster.nodes):
         return []
     known = {node.name: {"cloudvip_cluster": cluster.name, "answer": node.answer(HISTORY)} for node in cluster.nodes}
     return history.cluster_history(known, known, "answer")
 
 
-def _inventory(cluster: Cluster) -> Iterator[str]:
+def _inventory(cluster: ClusterReport) -> Iterator[str]:
     """Yield the cluster's inventory as YAML: the variables that all nodes share, then each node's own."""
     shared = {
         name: value
@@ -170,7 +173,7 @@ def _inventory(cluster: Cluster) -> Iterator[str]:
     yield _as_yaml({"vars": shared, "hosts": own})
 
 
-def _of_node(node: Node) -> Iterator[Section]:
+def _node_sections(node: NodeReport) -> Iterator[Section]:
     for source in SOURCES:
         answer = node.answer(source)
         if source.is_shown and (answer.get("stdout") or answer.get("rc") == 0):

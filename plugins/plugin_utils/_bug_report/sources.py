@@ -52,7 +52,7 @@ DOCTOR = Source("doctor", (_AGENT, "doctor", "--verbose"))
 CALLS = Source("failed calls", (*_JOURNAL, "--identifier=cloudvip", "--lines=3000"), is_shown=False)
 
 
-def _of_engines() -> Iterator[Source]:
+def _engine_sources() -> Iterator[Source]:
     """Yield the state commands and configuration files of all engines: a node may not run the inventory's engine."""
     for engine in ENGINES.values():
         yield from (Source(argv[0], argv, is_optional=True) for argv in engine.state_commands)
@@ -67,7 +67,7 @@ SOURCES = (
     DOCTOR,
     Source("status", (_AGENT, "status")),
     Source("/etc/cloudvip/config.json"),
-    *_of_engines(),
+    *_engine_sources(),
     Source(
         "units", ("systemctl", "list-units", "--all", "--full", "--plain", "--no-legend", _OWN_UNITS, *_ENGINE_UNITS)
     ),

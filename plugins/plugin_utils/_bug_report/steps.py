@@ -20,14 +20,14 @@ from typing import Any
 import yaml
 
 from ...module_utils._unexpected import describe
-from .._agent.site import program
+from .._agent.site import agent_fingerprint
 from .._base.action import Action
 from .._base.paths import ROLES
 from .._base.problems import ModelError, RefusalError
 from .._base.secret_values import secret_values
 from .._clouds import cloud_named
 from .._engines import ENGINES
-from .._inventory.clusters import nodes_of, why_silent
+from .._inventory.clusters import failure_reason, nodes_of
 from .._run.cluster import ClusterInputs, check_inventory
 from . import contents, variables
 from .document import render
@@ -68,7 +68,7 @@ def connect_for_report(task: Action) -> Result:
         answer = task.command(["true"])
     except Exception as error:
         answer = {"msg": _reason(error)}
-    return {"is_reachable": True} if answer.get("rc") == 0 else {"problem": why_silent(answer)}
+    return {"is_reachable": True} if answer.get("rc") == 0 else {"problem": failure_reason(answer)}
 
 
 def collect_for_report(task: Action) -> Result:
@@ -76,14 +76,14 @@ def collect_for_report(task: Action) -> Result:
     options = {"packages": PACKAGES, "public_words": _public_words(task)}
     sources = {source.name: source.as_option() for source in SOURCES}
     try:
-        found = task.ask("cloudvip.ha.node_report", {"sources": sources, **options})
+        found = task.module_or_refuse("cloudvip.ha.node_report", {"sources": sources, **options})
     except Exception as error:
         return {"problem": _reason(error)}
     result = {key: found[key] for key in ("outputs", "versions")}
     try:
-        task.enter("node")
+        task.load_role("node")
         if (cloud := cloud_named(task.variable("node_cloud"))).role:
-            result["ansible_facts"] = task.ask(*cloud.identity(task.variable))["ansible_facts"]
+            result["ansible_facts"] = task.module_or_refuse(*cloud.identity(task.variable))["ansible_facts"]
             result["is_identified"] = True
     except Exception as error:
         result["unidentified"] = _reason(error)
@@ -96,7 +96,7 @@ def review_for_report(task: Action) -> Result:
         return {}
     result: Result = {}
     try:
-        task.enter("node")
+        task.load_role("node")
         cluster, nodes = ClusterInputs(task, _absent_nodes(task)), task.variable("node_nodes")
         if task.in_play(nodes)[:1] != [task.node]:
             return {}
@@ -139,7 +139,7 @@ def write_report(task: Action, *, path: str, keep_addresses: bool) -> Result:
     return {"summary": "\n".join(lines)}
 
 
-def _clusters(task: Action) -> list[contents.Cluster]:
+def _clusters(task: Action) -> list[contents.ClusterReport]:
     """Return the clusters that have a node in the run, each with all of its nodes."""
     groups, hosts = task.variables["groups"], task.variables["ansible_play_hosts_all"]
     members: dict[str, list[str]] = {}
@@ -156,15 +156,15 @@ def _clusters(task: Action) -> list[contents.Cluster]:
     ]
 
 
-def _cluster(name: str, hostvars: Mapping[str, Mapping[str, Any]]) -> contents.Cluster:
-    cluster = contents.Cluster(name)
+def _cluster(name: str, hostvars: Mapping[str, Mapping[str, Any]]) -> contents.ClusterReport:
+    cluster = contents.ClusterReport(name)
     for host, own in hostvars.items():
         connection = own.get("report_connection", {"problem": "is not part of this run"})
         collected, reviewed = own.get("report_node", {}), own.get("report_review", {})
         problem = "" if "outputs" in collected else _problem(connection) or _problem(collected) or "no answer"
         shown = dict(_variables(host, own, cluster.gaps))
         outputs, versions = collected.get("outputs", {}), collected.get("versions", {})
-        cluster.nodes.append(contents.Node(host, problem, outputs, versions, shown))
+        cluster.nodes.append(contents.NodeReport(host, problem, outputs, versions, shown))
         if "unidentified" in collected:
             cluster.gaps.append(f"the identity of {host} in its cloud: {collected['unidentified']}")
         cluster.refusal = reviewed.get("refusal", cluster.refusal)
@@ -183,7 +183,7 @@ def _problem(result: Mapping[str, Any]) -> str:
 def _variables(host: str, own: Mapping[str, Any], gaps: list[str]) -> Iterator[tuple[str, Any]]:
     for name in variables.relevant(own):
         try:
-            yield name, variables.shown(name, own)
+            yield name, variables.redacted(name, own)
         except Exception as error:
             gaps.append(f"{name} of {host}: {_reason(error)}")
 
@@ -196,7 +196,7 @@ def _controller(task: Action) -> dict[str, str]:
     else:
         collection = yaml.safe_load((_COLLECTION / "galaxy.yml").read_text(encoding="utf-8"))
     found = {
-        "collection": f"{collection['version']} (program {program()})",
+        "collection": f"{collection['version']} (program {agent_fingerprint()})",
         "ansible-core": str(task.variables["ansible_version"]["full"]),
         "Python": platform.python_version(),
         "system": platform.platform(),

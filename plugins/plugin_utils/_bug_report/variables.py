@@ -13,11 +13,11 @@ from typing import Any
 from ...module_utils._redaction import HIDDEN
 from ...module_utils._secrets import without_secrets
 from .._base.paths import ROLES
-from .._base.values import structure
+from .._base.values import parse_collection
 from .._inventory.role_inputs import declared_inputs
 from .._model.settings import VARIABLES
 
-_OF_ANSIBLE = ("ansible_become", "ansible_become_method", "ansible_connection", "ansible_python_interpreter")
+_ANSIBLE_VARIABLES = ("ansible_become", "ansible_become_method", "ansible_connection", "ansible_python_interpreter")
 # The cloudvip_* variables that the playbooks set themselves. They are not user input, so the report omits them.
 _DERIVED = ("cluster", "nodes", "present_nodes", "wanted_nodes", "model", "newest_model", "vnic")
 
@@ -26,7 +26,7 @@ _DERIVED = ("cluster", "nodes", "present_nodes", "wanted_nodes", "model", "newes
 def _known() -> frozenset[str]:
     inputs = declared_inputs(path.name for path in ROLES.iterdir())
     plain_inputs = [name for name in inputs if not name.endswith("_model")]
-    return frozenset([*_OF_ANSIBLE, *plain_inputs, *(f"cloudvip_{name}" for name in VARIABLES)])
+    return frozenset([*_ANSIBLE_VARIABLES, *plain_inputs, *(f"cloudvip_{name}" for name in VARIABLES)])
 
 
 def relevant(names: Iterable[str]) -> list[str]:
@@ -35,8 +35,8 @@ def relevant(names: Iterable[str]) -> list[str]:
     return sorted(name for name in names if (name in _known() or name.startswith("cloudvip_")) and name not in derived)
 
 
-def shown(name: str, variables: Mapping[str, Any]) -> Any:
+def redacted(name: str, variables: Mapping[str, Any]) -> Any:
     """Return a variable as plain data without secrets. Raises whatever the evaluation of its template raises."""
     if name not in _known():
         return HIDDEN
-    return json.loads(json.dumps(without_secrets(name, structure(variables[name])), default=str))
+    return json.loads(json.dumps(without_secrets(name, parse_collection(variables[name])), default=str))

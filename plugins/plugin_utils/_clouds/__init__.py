@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""The registry of clouds. Only `_clouds` may compare a cloud's name; other code reads its `Cloud` record."""
+"""The registry of clouds. Only `_clouds` may compare a cloud's name; other code reads its `CloudRecord`."""
 
 from __future__ import annotations
 
@@ -10,14 +10,14 @@ from collections.abc import Mapping
 from .._base.settings import TABLE
 from .._base.types import Model
 from . import aws, oci, openstack
-from .record import Cloud
+from .record import CloudRecord
 
-CLOUDS: Mapping[str, Cloud] = {
+CLOUDS: Mapping[str, CloudRecord] = {
     "oci": oci.CLOUD,
     "openstack": openstack.CLOUD,
     "aws": aws.CLOUD,
     # A plain network has no API: its switches and routers deliver an address to the node that announced it last.
-    "none": Cloud("a plain network"),
+    "none": CloudRecord("a plain network"),
 }
 
 
@@ -26,11 +26,11 @@ def cloud_name(written: object) -> str:
     return str(written or TABLE["cloud"].default).strip().lower()
 
 
-def cloud_named(written: object) -> Cloud:
+def cloud_named(written: object) -> CloudRecord:
     """Return a cloud's record. An unknown name, which the model refuses later, gets the record of a plain network."""
     return CLOUDS.get(cloud_name(written), CLOUDS["none"])
 
 
-def cloud_of(model: Model) -> Cloud:
+def cloud_of(model: Model) -> CloudRecord:
     """Return the record of a cluster's cloud."""
     return cloud_named(model.get("cloud"))

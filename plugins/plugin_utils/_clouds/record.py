@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""The dataclass `Cloud`, through which code that is not cloud-specific learns a cloud's properties."""
+"""The dataclass `CloudRecord`, through which code that is not cloud-specific learns a cloud's properties."""
 
 from __future__ import annotations
 
@@ -14,14 +14,14 @@ from .._base.settings import Settings
 from .._base.types import Model
 
 # A function that returns the value of an Ansible variable, given its name.
-Inputs = Callable[[str], Any]
+VariableLookup = Callable[[str], Any]
 Data = Mapping[str, Any]
 # The tags of each VIP that is present, by the VIP's name.
 Tags = Mapping[str, Mapping[str, str]]
 
 
 @dataclass(frozen=True)
-class Cloud:
+class CloudRecord:
     """The properties and hooks of one cloud. The defaults describe a plain network without an API.
 
     :param title: the cloud's name in messages
@@ -68,11 +68,14 @@ class Cloud:
     pods: bool = False
     most_vips: Mapping[int, int] = field(default_factory=dict)
     check: Callable[[Settings, Tags, Problems], None] = lambda _settings, _tags, _problems: None
-    identity: Callable[[Inputs], tuple[str, dict[str, Any]]] = lambda _: ("cloudvip.ha.vnic_facts", {"cloud": "none"})
+    identity: Callable[[VariableLookup], tuple[str, dict[str, Any]]] = lambda _: (
+        "cloudvip.ha.vnic_facts",
+        {"cloud": "none"},
+    )
     on_node: Callable[[Mapping[str, Any], Mapping[str, Any]], dict[str, Any]] | None = None
-    node_settings: Callable[[Inputs, Mapping[str, Any]], dict[str, Any]] = lambda _inputs, _vnic: {}
-    topic_settings: Callable[[Inputs], dict[str, Any]] | None = None
-    node_files: Callable[[Mapping[str, Any]], list[dict[str, Any]]] = lambda _vnic: []
+    node_settings: Callable[[VariableLookup, Mapping[str, Any]], dict[str, Any]] = lambda _inputs, _fact: {}
+    topic_settings: Callable[[VariableLookup], dict[str, Any]] | None = None
+    node_files: Callable[[Mapping[str, Any]], list[dict[str, Any]]] = lambda _fact: []
     units: tuple[str, ...] = ()
     time_server: str = ""
     fences: bool = False

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""The registry of engines. Only `_engines` may compare an engine's name; other code reads its `Engine` record."""
+"""The registry of engines. Only `_engines` may compare an engine's name; other code reads its `EngineRecord`."""
 
 from __future__ import annotations
 
@@ -12,9 +12,9 @@ from ...module_utils._peers import CONNTRACKD, Traffic
 from .._base.settings import TABLE
 from .._base.types import Model
 from . import external, keepalived, pacemaker
-from .record import Engine
+from .record import EngineRecord
 
-ENGINES: Mapping[str, Engine] = {
+ENGINES: Mapping[str, EngineRecord] = {
     "pacemaker": pacemaker.ENGINE,
     "keepalived": keepalived.ENGINE,
     "external": external.ENGINE,
@@ -26,12 +26,12 @@ def engine_name(written: object) -> str:
     return str(written or TABLE["engine"].default).strip().lower()
 
 
-def engine_named(name: object) -> Engine:
+def engine_named(name: object) -> EngineRecord:
     """Return an engine's record. An unknown name, such as `none` during a teardown, gets an empty record."""
-    return ENGINES.get(str(name), Engine())
+    return ENGINES.get(str(name), EngineRecord())
 
 
-def engine_of(values: Mapping[str, Any]) -> Engine:
+def engine_of(values: Mapping[str, Any]) -> EngineRecord:
     """Return the record of the engine that a model or a node's status names."""
     return engine_named(values.get("engine"))
 

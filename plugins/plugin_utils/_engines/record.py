@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""The dataclass `Engine`, through which code that is not engine-specific learns an engine's properties."""
+"""The dataclass `EngineRecord`, through which code that is not engine-specific learns an engine's properties."""
 
 from __future__ import annotations
 
@@ -28,22 +28,22 @@ class Control:
     :param leave: takes the node out of service, so that others take over its groups
     :param resume: puts it back into service
     :param daemons: the units that may still run on a node that is out of service
-    :param drilled: the units that a drill stops or freezes
+    :param drill_units: the units that a drill stops or freezes
     :param move: moves the group off a node whose agent is too old for `cloudvip move`
     :param unpin: removes the constraint that `move` has left; empty if `move` leaves none
     :param joined: succeeds once a restarted node has rejoined and may `resume`; empty if it need not wait
-    :param steers: whether `cloudvip move --to` can choose the target node
+    :param can_choose_target: whether `cloudvip move --to` can choose the target node
     :param has_cib: whether pending starts and stops and their timeouts are read from the CIB, and not from systemd
     """
 
     leave: tuple[str, ...]
     resume: tuple[str, ...]
     daemons: tuple[str, ...]
-    drilled: tuple[str, ...]
+    drill_units: tuple[str, ...]
     move: tuple[str, ...]
     unpin: tuple[str, ...] = ()
     joined: tuple[str, ...] = ()
-    steers: bool = False
+    can_choose_target: bool = False
     has_cib: bool = False
 
 
@@ -53,7 +53,7 @@ def filled(command: tuple[str, ...], **names: str) -> list[str]:
 
 
 @dataclass(frozen=True)
-class Engine:
+class EngineRecord:
     """The properties of a cluster manager that decides which node serves a VIP group. Its role has the same name.
 
     :param units: the engine's systemd units. The first one exchanges the heartbeats with the other nodes

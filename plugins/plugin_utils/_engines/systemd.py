@@ -8,12 +8,12 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Mapping
 
-# In seconds: MARGIN is added to a unit's own timeouts, and ENDLESS replaces an infinite or longer timeout.
+# In seconds: MARGIN is added to a unit's own timeouts, and MAX_TIMEOUT replaces an infinite or longer timeout.
 MARGIN = 10
-ENDLESS = 3600
+MAX_TIMEOUT = 3600
 _SECONDS = {"us": 1e-6, "ms": 1e-3, "s": 1, "min": 60, "h": 3600, "d": 86400, "w": 604800}
 # Matches the ExecStart of a wrapper unit, which runs no program and only starts and stops other units.
-_NOTHING = re.compile(r"(/usr)?/bin/true|true")
+_NO_PROGRAM = re.compile(r"(/usr)?/bin/true|true")
 
 Units = dict[str, dict[str, str]]
 
@@ -38,10 +38,10 @@ def parse(shown: str) -> Units:
 
 
 def seconds(span: str) -> int:
-    """Convert a systemd time span such as ``1min 30s`` to seconds, at most ENDLESS. Zero and infinity give ENDLESS."""
+    """Convert a systemd time span such as ``1min 30s`` to seconds. Zero and anything too long give MAX_TIMEOUT."""
     parts = re.findall(r"([0-9]{1,20}(?:\.[0-9]+)?)\s*([a-z]+)", span)
     total = sum(float(number) * _SECONDS.get(unit, 0) for number, unit in parts)
-    return min(ENDLESS, int(total) if parts and total else ENDLESS)
+    return min(MAX_TIMEOUT, int(total) if parts and total else MAX_TIMEOUT)
 
 
 def problems(node: str, wanted: Iterable[str], units: Units) -> list[str]:
@@ -64,7 +64,7 @@ def problems(node: str, wanted: Iterable[str], units: Units) -> list[str]:
                 "takes for a failure: expected RemainAfterExit=yes in it. To run a command after each move, use "
                 "cloudvip_notify"
             )
-        elif unit.get("Type") == "oneshot" and all(map(_NOTHING.fullmatch, unit.get("ExecStart", "").splitlines())):
+        elif unit.get("Type") == "oneshot" and all(map(_NO_PROGRAM.fullmatch, unit.get("ExecStart", "").splitlines())):
             example = "; on Debian, write unit: postgresql@VERSION-main" if name == "postgresql" else ""
             found.append(
                 f"cloudvip_services: on {node}, the unit {name} runs no program, and only stands for other units: "
@@ -73,7 +73,7 @@ def problems(node: str, wanted: Iterable[str], units: Units) -> list[str]:
     return found
 
 
-def unwatched(services: Iterable[Mapping[str, object]], units: Units) -> list[str]:
+def unmonitored_warnings(services: Iterable[Mapping[str, object]], units: Units) -> list[str]:
     """Return a warning for each service with Type=oneshot and no check, because nothing would detect its failure."""
     return [
         f"cloudvip_services: {service['name']} follows its VIPs, but systemd cannot watch {service['unit']}: it counts "
@@ -94,6 +94,6 @@ def timeouts(nodes: Iterable[Units]) -> dict[str, dict[str, int]]:
     return found
 
 
-def of_services(services: Iterable[Mapping[str, object]]) -> list[str]:
+def service_units(services: Iterable[Mapping[str, object]]) -> list[str]:
     """Return the systemd unit names of the model's services, skipping services that use an OCF agent."""
     return [str(service["unit"]) for service in services if service["unit"]]

@@ -41,8 +41,8 @@ def cluster_of(
     :raises ModelError: if there is no such group, or more than one
     """
     members = set(groups.get(root, ()))
-    mine = set(group_names) - {"all", "ungrouped", root} - MADE_BY_PLAYBOOKS
-    candidates = sorted(name for name in mine if set(groups[name]) <= members)
+    own_groups = set(group_names) - {"all", "ungrouped", root} - MADE_BY_PLAYBOOKS
+    candidates = sorted(name for name in own_groups if set(groups[name]) <= members)
     if len(candidates) > 1:
         candidates = _innermost(candidates, root, hostvars)
     if len(candidates) == 1:
@@ -126,10 +126,10 @@ def differences(nodes: Sequence[str], hostvars: Mapping[str, Mapping[str, Any]],
     return problems.messages
 
 
-def conflicts(own: Mapping[str, Any], others: Iterable[Mapping[str, Any]]) -> list[str]:
+def router_id_conflicts(own: Mapping[str, Any], others: Iterable[Mapping[str, Any]]) -> list[str]:
     """Return a message for each VRRP router id that another cluster in the same subnet uses too.
 
-    :param own: the result of ``_model.routers_of`` for the cluster
+    :param own: the result of ``_model.vrrp_routers_of`` for the cluster
     :param others: the results for all clusters, which may include this one
     """
     problems = Problems()
@@ -149,26 +149,26 @@ def conflicts(own: Mapping[str, Any], others: Iterable[Mapping[str, Any]]) -> li
     return problems.messages
 
 
-def why_silent(answer: Mapping[str, Any]) -> str:
+def failure_reason(answer: Mapping[str, Any]) -> str:
     """Return a readable reason why a task failed on a node, from the task's result."""
-    said = str(answer.get("stderr") or answer.get("msg") or "no answer").strip()
+    message = str(answer.get("stderr") or answer.get("msg") or "no answer").strip()
     # If a node dies behind a persistent SSH connection, Ansible misreports that as a timeout of the sudo prompt.
-    is_dead = "waiting for privilege escalation prompt" in said
+    is_dead = "waiting for privilege escalation prompt" in message
     if is_dead:
         return "its SSH connection has timed out. Is it down?"
-    return f"{said.rstrip('.')}. {_BECOME_ROOT}" if _cannot_become_root(answer) else said
+    return f"{message.rstrip('.')}. {_BECOME_ROOT}" if _cannot_become_root(answer) else message
 
 
 def _cannot_become_root(answer: Mapping[str, Any]) -> bool:
     return any(_NOT_ROOT.search(str(answer.get(key))) for key in ("msg", "stderr", "module_stderr", "module_stdout"))
 
 
-def silent(nodes: Sequence[str], hostvars: Mapping[str, Mapping[str, Any]]) -> list[str]:
+def unreachable_nodes(nodes: Sequence[str], hostvars: Mapping[str, Mapping[str, Any]]) -> list[str]:
     """Return a message for each node on which gathering the interface facts failed, followed by advice."""
-    answers = {node: hostvars[node].get("__node_asked") or {} for node in nodes}
+    answers = {node: hostvars[node].get("__node_identity") or {} for node in nodes}
     # Ansible has already printed why a node failed.
     problems = [
-        f"{node} does not answer: {why_silent(answer)}" if answer.get("unreachable") else f"{node} failed"
+        f"{node} does not answer: {failure_reason(answer)}" if answer.get("unreachable") else f"{node} failed"
         for node, answer in answers.items()
         if answer.get("unreachable") or answer.get("failed")
     ]
@@ -221,14 +221,19 @@ def _shared_subnet(own: Iterable[Mapping[str, str]], others: Iterable[Mapping[st
 
     Two VCNs may use the same CIDR. If both clusters have a node with the same address, they are in different VCNs.
     """
-    mine, theirs = _addresses(own), _addresses(others)
-    return next((key[-1] for key in mine if key in theirs and not mine[key] & theirs[key]), None)
+    own_addresses, other_addresses = _addresses(own), _addresses(others)
+    return next(
+        (key[-1] for key in own_addresses if key in other_addresses and not own_addresses[key] & other_addresses[key]),
+        None,
+    )
 
 
-def _addresses(vnics: Iterable[Mapping[str, str]]) -> dict[tuple[str, str, str], set[str]]:
+def _addresses(interfaces: Iterable[Mapping[str, str]]) -> dict[tuple[str, str, str], set[str]]:
     found: dict[tuple[str, str, str], set[str]] = {}
-    for vnic in vnics:
-        found.setdefault((vnic["tenancy_id"], vnic["region"], vnic["subnet_cidr"]), set()).add(vnic["private_ip"])
+    for interface in interfaces:
+        found.setdefault((interface["tenancy_id"], interface["region"], interface["subnet_cidr"]), set()).add(
+            interface["private_ip"]
+        )
     return found
 
 

@@ -16,12 +16,12 @@ from pathlib import Path
 import yaml
 
 from ...module_utils._secrets import without_lines
-from .._base.problems import too_long
+from .._base.problems import length_problems
 
 # Subdirectories of an inventory that contain variables, not hosts.
-NO_INVENTORY = ("group_vars", "host_vars")
+VARIABLE_DIRECTORIES = ("group_vars", "host_vars")
 # Ansible reads a file as YAML only if its name has one of these endings, in lower case, or none.
-ENDINGS = (".yml", ".yaml", ".json")
+EXTENSIONS = (".yml", ".yaml", ".json")
 _FENCE = re.compile(r"^```", re.MULTILINE)
 
 
@@ -35,7 +35,7 @@ def problems(sources: Iterable[str], groups: Mapping[str, Sequence[str]], root: 
     paths = [source for source in sources if "," not in source]
     found = [problem for path in paths for problem in _unreadable(path, hosts=True)]
     if not found and not groups.get(root):
-        found = [problem for path in paths for problem in _passed_over(path)]
+        found = [problem for path in paths for problem in _skipped_files(path)]
     if found or groups.get(root):
         return found
     if root in groups:
@@ -51,7 +51,7 @@ def unreadable_variables(sources: Iterable[str], groups: Mapping[str, Sequence[s
     paths = [
         os.path.join(folder, kind, name + ending)
         for folder in sorted(folders)
-        for kind in NO_INVENTORY
+        for kind in VARIABLE_DIRECTORIES
         for name in names[kind]
         for ending in ("", ".yml", ".yaml", ".json")
     ]
@@ -62,15 +62,15 @@ def _names(sources: Iterable[str]) -> str:
     return ", ".join(sources) or "inventory"
 
 
-def _passed_over(path: str) -> Iterator[str]:
+def _skipped_files(path: str) -> Iterator[str]:
     """Yield errors for YAML inventory files that Ansible skips: a wrong extension, or none and invalid YAML."""
     for file in sorted(Path(path).iterdir()) if os.path.isdir(path) else [Path(path)]:
-        meant = re.fullmatch(r"(.+\.)(ya?ml|json)(\.txt)?", file.name, re.IGNORECASE)
-        if meant and not file.name.endswith(ENDINGS):
-            name = meant[1] + meant[2].lower()
+        intended = re.fullmatch(r"(.+\.)(ya?ml|json)(\.txt)?", file.name, re.IGNORECASE)
+        if intended and not file.name.endswith(EXTENSIONS):
+            name = intended[1] + intended[2].lower()
             yield f"{file}: expected a name that ends in .yml, .yaml or .json in lower case; rename it to {name}"
         elif not file.suffix and _looks_like_yaml(file):
-            yield from _no_yaml(str(file), hosts=True)
+            yield from _yaml_errors(str(file), hosts=True)
 
 
 def _looks_like_yaml(file: Path) -> bool:
@@ -84,19 +84,19 @@ def _unreadable(path: str, hosts: bool = False) -> Iterator[str]:
     if os.path.isdir(path):
         for name in sorted(os.listdir(path)):
             # Check only files with a YAML or JSON extension, because other files may be in any format.
-            if not name.startswith(".") and name not in NO_INVENTORY:
+            if not name.startswith(".") and name not in VARIABLE_DIRECTORIES:
                 inside = os.path.join(path, name)
-                if os.path.isdir(inside) or name.endswith(ENDINGS):
+                if os.path.isdir(inside) or name.endswith(EXTENSIONS):
                     yield from _unreadable(inside, hosts)
     elif not os.path.exists(path):
         yield f"{path}: expected an inventory; there is no such file"
     elif not os.access(path, os.R_OK):
         yield f"{path}: expected a file that you may read"
-    elif path.endswith(ENDINGS):
-        yield from _no_yaml(path, hosts)
+    elif path.endswith(EXTENSIONS):
+        yield from _yaml_errors(path, hosts)
 
 
-def _no_yaml(path: str, hosts: bool) -> Iterator[str]:
+def _yaml_errors(path: str, hosts: bool) -> Iterator[str]:
     with open(path, encoding="utf-8", errors="replace") as file:
         text = file.read()
     # Ansible also reads a file in the INI format whose name ends in .yml.
@@ -123,7 +123,7 @@ def _no_yaml(path: str, hosts: bool) -> Iterator[str]:
     # Refuse overlong lists here, because Ansible would take a minute to load them.
     for variable, entries in _pairs(tree):
         if str(variable.value).startswith("cloudvip_") and not isinstance(entries, yaml.ScalarNode):
-            yield from (f"{path}: {problem}" for problem in too_long(variable.value, len(entries.value)))
+            yield from (f"{path}: {problem}" for problem in length_problems(variable.value, len(entries.value)))
     for name in _host_names(tree) if hosts else ():
         if name.tag.rpartition(":")[2] in ("int", "float", "bool", "timestamp"):
             where = f"{path}, line {name.start_mark.line + 1}"

@@ -10,7 +10,7 @@ from typing import Any
 
 from .._base.problems import RefusalError
 from .._base.settings import TABLE, Settings
-from .._clouds.record import Inputs
+from .._clouds.record import VariableLookup
 
 HostVars = Mapping[str, Mapping[str, Any]]
 
@@ -27,7 +27,9 @@ def refuse(problems: Iterable[str]) -> None:
         raise RefusalError("\n- ".join(["The inventory cannot be used; nothing was touched.", *found]))
 
 
-def settings_of(inputs: Inputs, cluster: str, nodes: Sequence[str], hostvars: HostVars, **more: Any) -> Settings:
+def settings_of(
+    inputs: VariableLookup, cluster: str, nodes: Sequence[str], hostvars: HostVars, **more: Any
+) -> Settings:
     """Build a cluster's Settings from the `node_*` role inputs, one for each row of the settings TABLE."""
     variables = {node: hostvars[node] for node in nodes if node in hostvars}
     differing = {}
@@ -39,7 +41,9 @@ def settings_of(inputs: Inputs, cluster: str, nodes: Sequence[str], hostvars: Ho
     return Settings(cluster=cluster, nodes=nodes, differing=differing, **shared, **more)
 
 
-def other_variables(names: Iterable[str], inputs: Inputs, nodes: Sequence[str], hostvars: HostVars) -> dict[str, Any]:
+def other_variables(
+    names: Iterable[str], inputs: VariableLookup, nodes: Sequence[str], hostvars: HostVars
+) -> dict[str, Any]:
     """Return the variables to check for misspelt names, and for placeholders left over from the example inventory."""
     skipped = {f"cloudvip_{name}" for name in _NO_PLACEHOLDERS}
     chosen = [

@@ -12,12 +12,12 @@ from typing import Any
 from .._base.problems import ModelError, Problems
 from .._base.settings import Settings
 from .._base.types import Model
-from .._model import absence, build, present_vips, routers_of
+from .._model import absence, build, present_vips, vrrp_routers_of
 from .._model.vips import parse_vips
-from . import clusters, files, rivals
+from . import clusters, conflicts, files
 
 # The settings that determine the cloud's security rules and permissions.
-_SEEN_IN_THE_CLOUD = ("engine", "sync_connections", "fencing", "fencing_tag")
+_VISIBLE_IN_CLOUD = ("engine", "sync_connections", "fencing", "fencing_tag")
 
 
 def review(vips: object, settings: Settings) -> dict[str, Any]:
@@ -28,13 +28,13 @@ def review(vips: object, settings: Settings) -> dict[str, Any]:
         return {"model": {}, "problems": error.problems}
 
 
-def running(vips: object, settings: Settings) -> dict[str, Any]:
+def deployed_model(vips: object, settings: Settings) -> dict[str, Any]:
     """Return the `model` of the cluster as deployed, without inventory changes not yet applied; or else a `problem`."""
-    facts = {node: fact or {} for node, fact in (settings.vnics or {}).items()}
+    facts = {node: fact or {} for node, fact in (settings.facts or {}).items()}
     if unknown := [node for node, fact in facts.items() if not fact.get("site")]:
         return {"problem": f"The interfaces of {', '.join(unknown)} are not known."}
     fact = facts[settings.nodes[0]]
-    applied = {name: fact["site"][name] for name in _SEEN_IN_THE_CLOUD if name in fact["site"]}
+    applied = {name: fact["site"][name] for name in _VISIBLE_IN_CLOUD if name in fact["site"]}
     try:
         model = build(vips, replace(settings, predicted=True, **applied))
     except ModelError as error:
@@ -49,22 +49,23 @@ def running(vips: object, settings: Settings) -> dict[str, Any]:
 def all_entries(vips: object, settings: Settings) -> tuple[list[object], list[object]]:
     """Return the valid entries of the VIPs and of the PODs, the generated ones included."""
     parsed = parse_vips(vips, settings, Problems())
-    return [vip.written for vip in parsed if not vip.subnet_id], [vip.written for vip in parsed if vip.subnet_id]
+    return [vip.raw for vip in parsed if not vip.subnet_id], [vip.raw for vip in parsed if vip.subnet_id]
 
 
-def _of_filter(inputs: Mapping[str, Any]) -> Settings:
-    """Build Settings from a filter's arguments, in which `elector` defaults to empty."""
-    return Settings(**{"elector": "", **inputs})
+def _filter_settings(inputs: Mapping[str, Any]) -> Settings:
+    """Build Settings from a filter's arguments, in which `facts` is called `vnics` and `elector` defaults to empty."""
+    fields = {"facts" if name == "vnics" else name: value for name, value in inputs.items()}
+    return Settings(**{"elector": "", **fields})
 
 
 def vip_model(vips: object, **inputs: Any) -> Model:
     """Check ``cloudvip_vips`` and the PODs, and complete them with the nodes' interfaces. Raises ModelError."""
-    return build(vips, _of_filter(inputs))
+    return build(vips, _filter_settings(inputs))
 
 
 def vip_review(vips: object, **inputs: Any) -> dict[str, Any]:
     """Return the `model`, or else the `problems` of the input. The other key is empty."""
-    return review(vips, _of_filter(inputs))
+    return review(vips, _filter_settings(inputs))
 
 
 def vip_problems(vips: object, **inputs: Any) -> list[str]:
@@ -85,7 +86,7 @@ def inventory_problems(
 
 def silent_nodes(nodes: Sequence[str], hostvars: Mapping[str, Mapping[str, Any]]) -> list[str]:
     """Return a message for each node of a cluster that did not answer, followed by advice."""
-    return clusters.silent(nodes, hostvars)
+    return clusters.unreachable_nodes(nodes, hostvars)
 
 
 def absent_problems(
@@ -105,7 +106,7 @@ def absent_nodes(
     """Return the absent nodes' `facts` as stored on their peers, and the `problems` that forbid a run without them."""
     present = present_vips({"cloudvip_pods": pods}, "", nodes)
     new = [(pod.name, pod.address) for pod in present if pod.address.version == 4]
-    facts, problems = absence.recall(nodes, absent, hostvars, new, engine)
+    facts, problems = absence.stored_facts(nodes, absent, hostvars, new, engine)
     return {"facts": facts, "problems": problems}
 
 
@@ -113,7 +114,7 @@ def former_nodes(
     present: Sequence[str], hostvars: Mapping[str, Mapping[str, Any]], known: Iterable[str] = ()
 ) -> dict[str, str]:
     """Return name -> address of the keepalived peers that are still configured, but no longer in the inventory."""
-    return absence.former(present, hostvars, known)
+    return absence.dropped_peers(present, hostvars, known)
 
 
 def cluster_conflicts(
@@ -123,7 +124,7 @@ def cluster_conflicts(
     hosts: Sequence[str],
 ) -> list[str]:
     """Return the conflicts of the nodes' clusters with the clusters before them in the inventory."""
-    return rivals.conflicts(nodes, hostvars, groups, hosts)
+    return conflicts.between_clusters(nodes, hostvars, groups, hosts)
 
 
 def cluster_differences(
@@ -142,11 +143,11 @@ def virtual_routers(
 ) -> dict[str, Any]:
     """Return a cluster's VRRP router ids and the interfaces that carry its VRRP traffic."""
     settings = Settings(
-        cluster=cluster, nodes=list(vnics), vnics=vnics, pods=pods, virtual_router_ids=virtual_router_ids
+        cluster=cluster, nodes=list(vnics), facts=vnics, pods=pods, virtual_router_ids=virtual_router_ids
     )
-    return routers_of(vips, settings)
+    return vrrp_routers_of(vips, settings)
 
 
 def virtual_router_conflicts(own: Mapping[str, Any], others: Iterable[Mapping[str, Any]]) -> list[str]:
     """Return a message for each VRRP router id that another cluster in the same subnet uses too."""
-    return clusters.conflicts(own, others)
+    return clusters.router_id_conflicts(own, others)

@@ -63,7 +63,7 @@ def problems(given: Sequence[Mapping[str, Any]], roles: Iterable[str], failure: 
                 shape = _shape(value)
             except (failure, UndefinedError):
                 continue
-            if not _fits(name, option, shape):
+            if not _is_valid(name, option, shape):
                 found.add(_source(name, value, variables), value, _expectation(option, value))
     return found.messages
 
@@ -93,7 +93,7 @@ def _shape(value: object) -> object:
     return [_shape(entry) for entry in value] if isinstance(value, list) else value
 
 
-def _fits(name: str, option: Mapping[str, Any], value: object) -> bool:
+def _is_valid(name: str, option: Mapping[str, Any], value: object) -> bool:
     # Skip a value that depends on an undefined variable: it is Undefined, or before ansible-core 2.19 the raw template.
     unknown = isinstance(value, Undefined) or (isinstance(value, str) and "{{" in value)
     if value is None or unknown:

@@ -12,9 +12,9 @@ from typing import Any, cast
 
 from .._base.problems import ModelError, Problems, check_placeholders
 from .._base.settings import Settings
-from .._base.types import Group, Model, ModelVip
+from .._base.types import Model, ModelGroup, ModelVip
 from .._clouds import CLOUDS, cloud_named
-from .absence import memory
+from .absence import member_facts
 from .checks import parse_checks
 from .elector import parse_elector
 from .fencing import parse_fencing
@@ -28,7 +28,7 @@ from .settings import check_names, check_switches, plain_settings, read_settings
 from .vips import (
     POD_KEYS,
     POD_REQUIRED_KEYS,
-    Vip,
+    VipEntry,
     check_duplicates,
     parse_vip,
     parse_vips,
@@ -51,19 +51,19 @@ def build(raw: object, settings: Settings) -> Model:
     check_quorum_device(settings, problems)
     before = len(problems.messages)
     vips = parse_vips(raw, settings, problems)
-    all_read = len(problems.messages) == before
+    all_valid = len(problems.messages) == before
     check_duplicates(vips, problems)
     fencing = parse_fencing(settings, vips, problems)
     preferred = preferred_nodes(vips, settings.nodes, problems)
     checks = parse_checks(settings.checks, problems)
     hooks = parse_hooks(settings.notify, settings.cloud, problems)
-    names = list(dict.fromkeys(vip.group for vip in vips if vip.state == "present")) if all_read else []
+    names = list(dict.fromkeys(vip.group for vip in vips if vip.state == "present")) if all_valid else []
     services = parse_services(
         settings.services, names, checks, settings.engine, settings.fencing, settings.cloud, problems
     )
     elector = parse_elector(settings, checks, services, problems)
     # Include PODs that have no interfaces yet, so that a duplicate id is refused before their interfaces are attached.
-    router_ids = virtual_router_ids(vips, all_read, settings, problems)
+    router_ids = virtual_router_ids(vips, all_valid, settings, problems)
     ports = read_ports(settings, problems)
     unattached = [vip for vip in vips if is_unattached(vip, ports, settings.predicted)]
     vips = [vip for vip in vips if vip not in unattached]
@@ -72,7 +72,7 @@ def build(raw: object, settings: Settings) -> Model:
     check_capacity(vips, bindings, settings, problems)
     check_ipv6(vips, bindings, settings, problems)
     present = [vip for vip in vips if vip.state == "present"]
-    routing = routing_of(present, bindings, ports, settings, all_read, problems)
+    routing = routing_of(present, bindings, ports, settings, all_valid, problems)
     if problems.messages:
         raise ModelError(problems.messages)
 
@@ -92,7 +92,7 @@ def build(raw: object, settings: Settings) -> Model:
         "addresses": {node: str(own[0].address) for node, own in ports.items()},
         "interfaces": {node: _name(own[0]) for node, own in ports.items()},
         # Every node stores all members' interface facts, so that a later run can proceed while some nodes are down.
-        "members": memory(settings.vnics, only_of_absent_pods(vips, bindings, ports)),
+        "members": member_facts(settings.facts, only_of_absent_pods(vips, bindings, ports)),
         "checks": checks,
         "services": services,
         # Only the kinds of hooks: a webhook's URL is often a secret, and the model appears in Ansible's output.
@@ -123,7 +123,7 @@ def complete(model: Model, objects: Mapping[str, Mapping[str, str | None]]) -> M
     :param objects: VIP address -> the attributes of its cloud object. Common code reads only the `id`, so that a
         replaced object gives its group a new revision.
     """
-    groups: list[Group] = []
+    groups: list[ModelGroup] = []
     for group in model["groups"]:
         vips: list[ModelVip] = [{**vip, "cloud": dict(objects.get(vip["address"], {}))} for vip in group["vips"]]
         groups.append({**group, "vips": vips, "revision": _revision(vips)})
@@ -133,19 +133,19 @@ def complete(model: Model, objects: Mapping[str, Mapping[str, str | None]]) -> M
 def _revision(vips: Sequence[Mapping[str, Any]]) -> str:
     """Return a fingerprint of a group's addresses and objects. When it changes, the holder applies the group again."""
     # Include the interface only for routed VIPs (`routed_to`): for all others, the address determines the interface.
-    places = sorted([vip["address"], vip["cloud"].get("id", vip.get("routed_to", ""))] for vip in vips)
-    text = json.dumps(places, separators=(",", ":"))
+    locations = sorted([vip["address"], vip["cloud"].get("id", vip.get("routed_to", ""))] for vip in vips)
+    text = json.dumps(locations, separators=(",", ":"))
     return hashlib.sha256(text.encode()).hexdigest()[:12]
 
 
-def routers_of(raw: object, settings: Settings) -> dict[str, Any]:
+def vrrp_routers_of(raw: object, settings: Settings) -> dict[str, Any]:
     """Return a cluster's VRRP router ids and the subnets that carry its VRRP traffic, to find conflicts.
 
     Bad input is ignored here; ``build`` reports it.
     """
     problems = Problems()
     ids = virtual_router_ids(parse_vips(raw, settings, problems), False, settings, problems)
-    facts = [fact for fact in (settings.vnics or {}).values() if fact and fact["vnics"]]
+    facts = [fact for fact in (settings.facts or {}).values() if fact and fact["vnics"]]
     return {
         "cluster": str(settings.cluster),
         "ids": ids,
@@ -161,7 +161,7 @@ def routers_of(raw: object, settings: Settings) -> dict[str, Any]:
     }
 
 
-def present_vips(variables: Mapping[str, Any], cluster: str, nodes: Sequence[str]) -> list[Vip]:
+def present_vips(variables: Mapping[str, Any], cluster: str, nodes: Sequence[str]) -> list[VipEntry]:
     """Return the valid VIPs and PODs with state `present` in a node's variables. `build` reports invalid ones."""
     names = ("pods", "generated_vips", "generated_pods")
     lists: dict[str, Any] = {name: variables.get(f"cloudvip_{name}") or [] for name in names}
@@ -169,7 +169,7 @@ def present_vips(variables: Mapping[str, Any], cluster: str, nodes: Sequence[str
     return [vip for vip in vips if vip.state == "present"]
 
 
-def build_part(raw: object, settings: Settings) -> Model:
+def build_bindings_only(raw: object, settings: Settings) -> Model:
     """Return a partial model with only the present VIPs and their interfaces. Works even if some nodes are down.
 
     Bad input is ignored here; ``build`` reports it.
@@ -188,7 +188,7 @@ def build_part(raw: object, settings: Settings) -> Model:
     }
 
 
-def new_pods(raw: object, cluster: str, nodes: Sequence[str], generated: object = None) -> list[Vip]:
+def new_pods(raw: object, cluster: str, nodes: Sequence[str], generated: object = None) -> list[VipEntry]:
     """Return the present PODs, the user's and the generated ones. `prefix` is optional: no interface exists yet.
 
     :raises ModelError: listing every problem found
@@ -210,7 +210,7 @@ def _name(port: Port) -> str:
     return cast("str", port.interface)
 
 
-def _as_data(vip: Vip, bindings: Mapping[str, Port]) -> ModelVip:
+def _as_data(vip: VipEntry, bindings: Mapping[str, Port]) -> ModelVip:
     routed: ModelVip = {"routed_to": _name(next(iter(bindings.values())))} if is_routed(vip, bindings) else {}
     return {
         "name": vip.name,

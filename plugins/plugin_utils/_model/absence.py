@@ -14,8 +14,8 @@ from .._base.problems import Problems, RefusalError, suggest
 from .._engines import engine_of
 
 # The keys of a node's `cloudvip_vnic` fact that are stored on its peers. Only stable ones, to keep runs idempotent.
-_OF_NODE = ("instance_id", "tenancy_id", "compartment_id", "region", "realm_domain", "availability_domain")
-_OF_VNIC = (
+_NODE_KEYS = ("instance_id", "tenancy_id", "compartment_id", "region", "realm_domain", "availability_domain")
+_INTERFACE_KEYS = (
     *("vnic_id", "mac", "private_ip", "subnet_cidr", "ipv6_subnet_cidr", "virtual_router_ip", "ipv6_virtual_router_ip"),
     "interface",
 )
@@ -33,26 +33,26 @@ _UNKNOWN = {
 VARIABLE = "cloudvip_absent_nodes"
 
 
-def memory(
-    vnics: Mapping[str, Mapping[str, Any] | None] | None, leaving: Container[str] = ()
+def member_facts(
+    facts: Mapping[str, Mapping[str, Any] | None] | None, leaving: Container[str] = ()
 ) -> dict[str, dict[str, Any]]:
     """Return the facts about all cluster members that each node stores, for runs in which a member is down.
 
-    :param vnics: node -> its ``cloudvip_vnic`` fact
+    :param facts: node -> its ``cloudvip_vnic`` fact
     :param leaving: the VNICs that this run may detach, after it has written the nodes' configuration
     """
     return {
         str(node): {
-            **{key: fact[key] for key in _OF_NODE if key in fact},
-            "vnics": [_remembered(vnic) for vnic in fact["vnics"] if vnic["vnic_id"] not in leaving],
+            **{key: fact[key] for key in _NODE_KEYS if key in fact},
+            "vnics": [_remembered(interface) for interface in fact["vnics"] if interface["vnic_id"] not in leaving],
         }
-        for node, fact in (vnics or {}).items()
+        for node, fact in (facts or {}).items()
         if fact
     }
 
 
-def _remembered(vnic: Mapping[str, Any]) -> dict[str, Any]:
-    return {key: vnic.get(key) for key in (*_OF_VNIC, *vnic.keys() & {"other_addresses"})}
+def _remembered(interface: Mapping[str, Any]) -> dict[str, Any]:
+    return {key: interface.get(key) for key in (*_INTERFACE_KEYS, *interface.keys() & {"other_addresses"})}
 
 
 def list_problems(nodes: Sequence[str], absent: Sequence[str], known: Iterable[str]) -> list[str]:
@@ -72,7 +72,7 @@ def list_problems(nodes: Sequence[str], absent: Sequence[str], known: Iterable[s
     return problems.messages
 
 
-def recall(
+def stored_facts(
     nodes: Sequence[str],
     absent: Sequence[str],
     hostvars: Mapping[str, Mapping[str, Any]],
@@ -87,7 +87,7 @@ def recall(
     present = {node: _fact(hostvars[node]) for node in nodes if node not in absent}
     facts: dict[str, dict[str, Any]] = {}
     for node in (node for node in nodes if node in absent):
-        units = (hostvars[node].get("__node_asked") or {}).get("engines", "")
+        units = (hostvars[node].get("__node_identity") or {}).get("engines", "")
         if running := re.findall(r"^([\w-]+)\.service", units, re.MULTILINE):
             problems.add(
                 VARIABLE,
@@ -97,8 +97,8 @@ def recall(
                 f"systemctl disable --now {' '.join(running)}",
             )
             continue
-        witness = next((fact for fact in present.values() if node in fact.get("site", {}).get("members", {})), None)
-        if witness is None:
+        peer_fact = next((fact for fact in present.values() if node in fact.get("site", {}).get("members", {})), None)
+        if peer_fact is None:
             problems.add(
                 VARIABLE,
                 node,
@@ -106,16 +106,16 @@ def recall(
                 "hosts.yml until it is up; if an older version of the playbook has set the cluster up, bring it back",
             )
             continue
-        kept = witness["site"]["members"][node]
+        kept = peer_fact["site"]["members"][node]
         facts[node] = {
             **kept,
-            "vnics": [{**vnic, **_UNKNOWN} for vnic in kept["vnics"]],
+            "vnics": [{**interface, **_UNKNOWN} for interface in kept["vnics"]],
             "network_managers": [],
-            "health_checks": witness.get("health_checks", {}),
-            "site": witness["site"],
+            "health_checks": peer_fact.get("health_checks", {}),
+            "site": peer_fact["site"],
         }
         for name, address in pods:
-            if not any(address in ip_network(vnic["subnet_cidr"]) for vnic in kept["vnics"]):
+            if not any(address in ip_network(interface["subnet_cidr"]) for interface in kept["vnics"]):
                 problems.add(
                     f"cloudvip_pods ({name})",
                     str(address),
@@ -132,7 +132,9 @@ def recall(
     return facts, problems.messages
 
 
-def former(present: Sequence[str], hostvars: Mapping[str, Mapping[str, Any]], known: Iterable[str]) -> dict[str, str]:
+def dropped_peers(
+    present: Sequence[str], hostvars: Mapping[str, Mapping[str, Any]], known: Iterable[str]
+) -> dict[str, str]:
     """Return name -> address of the keepalived peers that the nodes still have configured, but the inventory has lost.
 
     :param known: nodes to ignore, because they are missing for a known reason
@@ -160,7 +162,7 @@ def is_same_machine(node: str, fact: Mapping[str, Any], site: Mapping[str, Any])
 def check_former(cluster: str, nodes: Mapping[str, str], running: Sequence[str]) -> None:
     """Refuse to drop a node that still runs keepalived: without its peers' advertisements it would become master.
 
-    :param nodes: the result of `former`
+    :param nodes: the result of `dropped_peers`
     :param running: the addresses at which keepalived runs
     """
     refusals = [

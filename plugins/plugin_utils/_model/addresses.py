@@ -11,7 +11,7 @@ from ipaddress import IPv4Address, IPv4Network, IPv6Address, IPv6Network, ip_add
 from typing import Any
 
 from .._base.problems import Problems
-from .._base.values import whole
+from .._base.values import parse_int
 
 Address = IPv4Address | IPv6Address
 Network = IPv4Network | IPv6Network
@@ -77,7 +77,7 @@ def _parse_prefix(value: object, version: int, longest: int) -> int | None:
                 value = IPv4Network(f"0.0.0.0/{value}").prefixlen
             except ValueError:
                 return None
-    return whole(value, 1, longest)
+    return parse_int(value, 1, longest)
 
 
 def octal(value: object, wanted: object) -> str:

@@ -13,8 +13,8 @@ from dataclasses import dataclass
 from typing import Any
 from urllib.parse import urlsplit
 
-from .._base.problems import Problems, given_values, read_choice, read_entries, read_name
-from .._base.values import text, whole
+from .._base.problems import Problems, checked_entry, read_choice, read_entries, read_name
+from .._base.values import parse_int, text
 
 HOST = re.compile(r"[A-Za-z0-9.:_-]+")
 # Allow only safe characters, because the process name is written to keepalived.conf without quotes.
@@ -22,7 +22,7 @@ PROGRAM = re.compile(r"[A-Za-z0-9._+-]+")
 
 
 @dataclass(frozen=True)
-class _Key:
+class _Option:
     """The parser and default of one option of a health check.
 
     :param parse: returns the parsed value, or None if it is invalid
@@ -34,8 +34,8 @@ class _Key:
     default: int | str | None = None
 
 
-def _number(low: int, high: int, default: int | None = None) -> _Key:
-    return _Key(lambda value: whole(value, low, high), f"a whole number from {low} to {high}", default)
+def _number(low: int, high: int, default: int | None = None) -> _Option:
+    return _Option(lambda value: parse_int(value, low, high), f"a whole number from {low} to {high}", default)
 
 
 def _matching(pattern: re.Pattern[str]) -> Callable[[object], str | None]:
@@ -65,27 +65,27 @@ def _command(value: object) -> str | None:
 
 
 # The options of every health check. Times are whole seconds, because keepalived supports no fractions.
-OF_ALL = {
+COMMON_OPTIONS = {
     "interval": _number(1, 3600, 2),
     "timeout": _number(1, 3600, 1),
     "fall": _number(1, 255, 2),
     "rise": _number(1, 255, 2),
 }
-OF_TYPE: Mapping[str, Mapping[str, _Key]] = {
+TYPE_OPTIONS: Mapping[str, Mapping[str, _Option]] = {
     "tcp": {
         "port": _number(1, 65535),
-        "host": _Key(_matching(HOST), "a host name or an IP address", "127.0.0.1"),
+        "host": _Option(_matching(HOST), "a host name or an IP address", "127.0.0.1"),
     },
     "http": {
-        "url": _Key(http_url, "a URL that begins with http://, such as http://127.0.0.1:8080/health"),
+        "url": _Option(http_url, "a URL that begins with http://, such as http://127.0.0.1:8080/health"),
         "status": _number(100, 599, 200),
     },
-    "process": {"process": _Key(_matching(PROGRAM), "the name of an executable, without its path")},
-    "script": {"command": _Key(_command, "the absolute path of a program, with its arguments in the same text")},
+    "process": {"process": _Option(_matching(PROGRAM), "the name of an executable, without its path")},
+    "script": {"command": _Option(_command, "the absolute path of a program, with its arguments in the same text")},
 }
 # The options of a service's check. The engine runs it in each monitor operation, so its timeout must fit into
 # Pacemaker's monitor timeout.
-OF_SERVICE = {"timeout": _number(1, 20, 5), "fall": _number(1, 255, 2), "start_period": _number(1, 3600, 60)}
+SERVICE_OPTIONS = {"timeout": _number(1, 20, 5), "fall": _number(1, 255, 2), "start_period": _number(1, 3600, 60)}
 KEYS = ("name", "type")
 _EXAMPLE = "{name: web, type: tcp, port: 80}"
 
@@ -110,13 +110,13 @@ def _parse_check(entry: object, label: str, problems: Problems) -> dict[str, Any
         problems.add(label, entry, f"a mapping with the keys name and type, such as {_EXAMPLE}")
         return None
     before = len(problems.messages)
-    kind = read_choice(f"{label}.type", entry.get("type"), OF_TYPE, problems)
+    kind = read_choice(f"{label}.type", entry.get("type"), TYPE_OPTIONS, problems)
     if kind is None:
         return None
-    known = {**OF_ALL, **OF_TYPE[kind]}
+    known = {**COMMON_OPTIONS, **TYPE_OPTIONS[kind]}
     required = {"name": "a name of its own, such as name: web"}
     required.update({key: option.expectation for key, option in known.items() if option.default is None})
-    label, given = given_values(entry, label, ("name", "type", *known), required, problems)
+    label, given = checked_entry(entry, label, ("name", "type", *known), required, problems)
     check: dict[str, Any] = {"name": None, "type": kind}
     if "name" in given:
         check["name"] = read_name(f"{label}.name", given["name"], problems)
@@ -133,17 +133,17 @@ def parse_service_check(entry: object, label: str, problems: Problems) -> dict[s
         problems.add(label, entry, "one check, such as check: {type: tcp, port: 80}")
         return None
     before = len(problems.messages)
-    kind = read_choice(f"{label}.type", entry.get("type"), OF_TYPE, problems)
+    kind = read_choice(f"{label}.type", entry.get("type"), TYPE_OPTIONS, problems)
     if kind is None:
         return None
-    known = {**OF_SERVICE, **OF_TYPE[kind]}
+    known = {**SERVICE_OPTIONS, **TYPE_OPTIONS[kind]}
     required = {key: option.expectation for key, option in known.items() if option.default is None}
-    label, given = given_values(entry, label, ("type", *known), required, problems)
+    label, given = checked_entry(entry, label, ("type", *known), required, problems)
     check = {"type": kind, **_values(label, given, known, problems)}
     return check if len(problems.messages) == before else None
 
 
-def _values(label: str, given: Mapping[str, Any], known: Mapping[str, _Key], problems: Problems) -> dict[str, Any]:
+def _values(label: str, given: Mapping[str, Any], known: Mapping[str, _Option], problems: Problems) -> dict[str, Any]:
     values = {}
     for key, option in known.items():
         value = given.get(key, option.default)
@@ -155,7 +155,7 @@ def _values(label: str, given: Mapping[str, Any], known: Mapping[str, _Key], pro
 
 def as_service_check(check: Mapping[str, Any], service: Mapping[str, Any] | None) -> str:
     """Return a ``cloudvip_services`` entry to suggest to the user, with a cluster-wide check moved into a service."""
-    options = OF_TYPE[check["type"]]
+    options = TYPE_OPTIONS[check["type"]]
     values = {key: check[key] for key in options if check[key] != options[key].default}
     if "url" in values:
         # Hide the URL's query, which may contain a secret.

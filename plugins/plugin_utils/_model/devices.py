@@ -12,7 +12,7 @@ from typing import Any
 from ...module_utils._secrets import masked_key
 from .._base.problems import Problems, check_keys
 from .._base.settings import Settings
-from .._base.values import structure, text
+from .._base.values import parse_collection, text
 from .device_targets import have_one_target
 
 # The value of cloudvip_fencing that selects fencing through these devices.
@@ -33,16 +33,19 @@ def parse_devices(settings: Settings, problems: Problems) -> dict[str, dict[str,
     given = settings.of_nodes("fence_device")
     if settings.fencing != DEVICES:
         if any(given.values()):
-            problems.say(f"cloudvip_fence_device: expected cloudvip_fencing: {DEVICES} beside it, or no such variable")
+            problems.add_message(
+                f"cloudvip_fence_device: expected cloudvip_fencing: {DEVICES} beside it, or no such variable"
+            )
         return {}
     devices: dict[str, dict[str, Any]] = {}
     for node, raw in given.items():
         device = _parse(raw, settings.label("fence_device", node), problems)
-        twin = next((other for other, known in devices.items() if device and have_one_target(known, device)), None)
-        if twin:
-            problems.say(
-                f"cloudvip_fence_device is the same for {twin} and {node}: expected each node's own `ip`, or with a "
-                "hypervisor or a power switch its own `plug`. Otherwise the cluster would switch off the wrong machine"
+        duplicate = next((other for other, known in devices.items() if device and have_one_target(known, device)), None)
+        if duplicate:
+            problems.add_message(
+                f"cloudvip_fence_device is the same for {duplicate} and {node}: expected each node's own `ip`, or with "
+                "a hypervisor or a power switch its own `plug`. Otherwise the cluster would switch off the wrong "
+                "machine"
             )
         elif device:
             devices[node] = device
@@ -56,7 +59,7 @@ def fence_devices(nodes: Sequence[str], hostvars: Mapping[str, Mapping[str, Any]
 
 
 def _parse(raw: object, label: str, problems: Problems) -> dict[str, Any] | None:
-    entry = structure(raw)
+    entry = parse_collection(raw)
     if not isinstance(entry, Mapping) or not entry:
         problems.add(label, entry or None, f"the node's fence device, such as {_EXAMPLE}")
         return None
@@ -73,8 +76,8 @@ def _parse(raw: object, label: str, problems: Problems) -> dict[str, Any] | None
     device = {"agent": agent, "options": options, "secrets": secrets}
     # The options set to false, of which the device test omits the flags that are off by default. If a node's file lacks
     # this list, the device was last tested with those flags.
-    if switched_off := sorted(name for name, value in options.items() if value.strip('" ').lower() in _FALSE):
-        device["switched_off"] = switched_off
+    if false_options := sorted(name for name, value in options.items() if value.strip('" ').lower() in _FALSE):
+        device["switched_off"] = false_options
     return device if len(problems.messages) == before else None
 
 
@@ -87,12 +90,14 @@ def _options(given: object, label: str, problems: Problems) -> dict[str, str]:
         variable = f"{label}.{masked_key(label, name)}"
         written = str(int(value)) if isinstance(value, bool) else text(value)
         if not _OPTION.fullmatch(str(name)):
-            problems.say(f"{variable}: expected the name of an option; is a space missing after the colon?")
+            problems.add_message(f"{variable}: expected the name of an option; is a space missing after the colon?")
         elif re.match(r"action$|pcmk[_-]", str(name)):
-            problems.say(f"{variable}: expected no such option, because the playbook and the cluster set it")
+            problems.add_message(f"{variable}: expected no such option, because the playbook and the cluster set it")
         # An agent reads one option from each line.
         elif written is None or not written.isprintable():
-            problems.say(f"{variable}: expected one line of text, a whole number, true or false; put it in quotes")
+            problems.add_message(
+                f"{variable}: expected one line of text, a whole number, true or false; put it in quotes"
+            )
         else:
             options[str(name)] = written
     return options

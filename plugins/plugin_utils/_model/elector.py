@@ -12,7 +12,7 @@ from typing import Any
 from .._base.problems import Problems, check_keys
 from .._base.settings import Settings
 from .._base.types import Model
-from .._base.values import structure, text
+from .._base.values import parse_collection, text
 from .._engines import engine_named
 from .checks import HOST, http_url
 
@@ -27,7 +27,7 @@ def parse_elector(
     """Return the model's elector keys, and refuse health checks and services that the external engine would not run."""
     if not engine_named(settings.engine).has_elector:
         return {}
-    urls = {node: _with_small_scheme(url or "") for node, url in settings.of_nodes("elector").items()}
+    urls = {node: _lowercase_scheme(url or "") for node, url in settings.of_nodes("elector").items()}
     tls = {}
     for node, given in settings.of_nodes("elector_tls").items():
         if any(urls.values()) and not http_url(urls[node], ("http", "https")):
@@ -39,9 +39,13 @@ def parse_elector(
         elif given:
             tls[node] = _tls(given, settings.label("elector_tls", node), urls[node], problems)
     if checks:
-        problems.say("cloudvip_checks: expected none, as cloudvip_engine is external: health is the elector's job")
+        problems.add_message(
+            "cloudvip_checks: expected none, as cloudvip_engine is external: health is the elector's job"
+        )
     if services and not any(urls.values()):
-        problems.say("cloudvip_services: expected none, as cloudvip_elector is empty: nothing would start the services")
+        problems.add_message(
+            "cloudvip_services: expected none, as cloudvip_elector is empty: nothing would start the services"
+        )
     found: Model = {"elector": next(iter(urls.values()), "")}
     if "elector" in settings.differing:
         found["electors"] = urls
@@ -50,17 +54,17 @@ def parse_elector(
     return found
 
 
-def _with_small_scheme(url: Any) -> Any:
+def _lowercase_scheme(url: Any) -> Any:
     return re.sub(r"^\w+://", lambda scheme: scheme[0].lower(), url) if isinstance(url, str) else url
 
 
 def _tls(given: object, label: str, url: str, problems: Problems) -> dict[str, str]:
-    entry = structure(given)
+    entry = parse_collection(given)
     if not isinstance(entry, Mapping):
         problems.add(label, entry, "a mapping, such as {cafile: /etc/patroni/ca.pem}")
         return {}
     if not url.startswith("https://"):
-        problems.say(f"{label}: expected nothing, as cloudvip_elector does not begin with https://")
+        problems.add_message(f"{label}: expected nothing, as cloudvip_elector does not begin with https://")
     check_keys(entry, label, list(_TLS), {}, problems)
     found = {key: text(entry[key]) or "" for key in _TLS if entry.get(key) is not None}
     for key, value in found.items():
@@ -71,7 +75,7 @@ def _tls(given: object, label: str, url: str, problems: Problems) -> dict[str, s
     return found
 
 
-def of_node(model: Model, node: str) -> dict[str, Any]:
+def node_settings(model: Model, node: str) -> dict[str, Any]:
     """Return the elector's URL and TLS settings for one node's configuration; {} if there is no elector."""
     if "elector" not in model:
         return {}

@@ -14,10 +14,10 @@ from .._base.types import Model
 from .._clouds import CLOUDS
 from .._engines import engine_named
 from .devices import DEVICES, parse_devices
-from .vips import Vip
+from .vips import VipEntry
 
 
-def parse_fencing(settings: Settings, vips: Sequence[Vip], problems: Problems) -> Model:
+def parse_fencing(settings: Settings, vips: Sequence[VipEntry], problems: Problems) -> Model:
     """Return the model's fencing keys, and refuse a fencing method that the cloud or the engine does not support.
 
     With fence devices, the keys name each node's fence agent. With cloud fencing, they hold each node's instance ID and
@@ -38,6 +38,6 @@ def parse_fencing(settings: Settings, vips: Sequence[Vip], problems: Problems) -
         return {"fencing": wanted, "fence_agents": {node: device["agent"] for node, device in devices.items()}}
     if not by_cloud:
         return {"fencing": "none"}
-    facts: Mapping[str, Any] = settings.vnics or {}
+    facts: Mapping[str, Any] = settings.facts or {}
     instances = {node: (facts.get(node) or {}).get("instance_id", "") for node in settings.nodes}
     return {"fencing": settings.fencing, "instances": instances, "fencing_tag": str(settings.fencing_tag or "")}

@@ -31,16 +31,16 @@ def own_interfaces(ports: Sequence[Mapping[str, Any]]) -> list[Mapping[str, Any]
     return [port for port in ports[1:] if port["owned"] or not port["addressed"]]
 
 
-def _with_a_way_out(ports: Sequence[Mapping[str, Any]]) -> list[Mapping[str, Any]]:
+def _needing_routing_table(ports: Sequence[Mapping[str, Any]]) -> list[Mapping[str, Any]]:
     """Return the interfaces that need a routing table, so that replies from a VIP leave through its interface."""
     macs = [port["mac"] for port in ports]
     # In a plain network, a subnet may have no gateway, and a server may have only a /32.
     routed = [port for port in ports if port["virtual_router_ip"] and not port["subnet_cidr"].endswith("/32")]
     # A VLAN or its parent needs no table as long as it is the only interface with a gateway.
-    able = [port for port in routed if len(routed) > 1 or macs.count(port["mac"]) == 1]
+    candidates = [port for port in routed if len(routed) > 1 or macs.count(port["mac"]) == 1]
     # Even a single interface needs a table if a VPN has taken the default route, and keeps it while the VPN is off.
     elsewhere = len(ports) > 1 or not ports[0].get("way_out", True) or ports[0]["table"] is not None
-    return able if elsewhere else []
+    return candidates if elsewhere else []
 
 
 def interfaces(
@@ -57,7 +57,7 @@ def interfaces(
     # Routers get no tables: the cloud accepts their replies from any interface, and with a table, a reply could follow
     # a route back to the VIP itself. Interfaces without VIPs are included, so that replies from the other interfaces'
     # VIPs do not leave through them.
-    shared = [port for port in _with_a_way_out(ports) if port not in own] if vips and not router else []
+    shared = [port for port in _needing_routing_table(ports) if port not in own] if vips and not router else []
     # An interface keeps its table number when other interfaces are added or removed.
     taken = {port["table"] for port in ports}
     free = (table for table in _TABLES if table not in taken)

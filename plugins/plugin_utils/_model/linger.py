@@ -20,15 +20,17 @@ def linger_of(model: Model, settings: Settings) -> Model:
     retry. Nor does any group if the engine cannot be told to move, since it cannot tell a planned stop from a lost
     election.
     """
-    busy = {service["group"] for service in model["services"]}
-    can = settings.linger and engine_named(settings.engine).control
-    lingering = [group for group in model["groups"] if can and group["name"] not in busy]
+    with_services = {service["group"] for service in model["services"]}
+    is_possible = settings.linger and engine_named(settings.engine).control
+    lingering = [group for group in model["groups"] if is_possible and group["name"] not in with_services]
     vips = [vip for group in lingering for vip in group["vips"] if not model["exclusive"] and ":" not in vip["address"]]
-    strict_arp = {node: _interfaces(vips, node, (settings.vnics or {}).get(node) or {}) for node in settings.nodes}
+    strict_arp = {node: _interfaces(vips, node, (settings.facts or {}).get(node) or {}) for node in settings.nodes}
     return {"lingering": [group["name"] for group in lingering], "strict_arp": strict_arp}
 
 
 def _interfaces(vips: Sequence[Mapping[str, Any]], node: str, fact: Mapping[str, Any]) -> list[str]:
     """Return the node's interfaces with these VIPs, except those that may have to answer ARP for other addresses."""
     needed = {vip["bindings"][node]["interface"] for vip in vips if node in vip["bindings"]}
-    return sorted(needed - {vnic["interface"] for vnic in fact.get("vnics", ()) if vnic.get("answers_for_others")})
+    return sorted(
+        needed - {interface["interface"] for interface in fact.get("vnics", ()) if interface.get("answers_for_others")}
+    )

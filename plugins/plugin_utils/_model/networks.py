@@ -9,7 +9,7 @@ from collections.abc import Mapping
 from ipaddress import IPv4Address, IPv4Network
 from typing import Any, NamedTuple
 
-from .._base.problems import Problems, given_values, read_entries, read_text
+from .._base.problems import Problems, checked_entry, read_entries, read_text
 from .._base.values import switch
 from .routes import parse_destination
 
@@ -24,7 +24,7 @@ _SPECIAL = {
 }
 
 
-class Network(NamedTuple):
+class StaticNetwork(NamedTuple):
     """A network that is reached through the subnet of a VIP.
 
     :param label: the entry's name in error messages
@@ -37,15 +37,15 @@ class Network(NamedTuple):
     via: IPv4Address | None
 
 
-class Behind(NamedTuple):
+class RouterSettings(NamedTuple):
     """A VIP's router settings: the networks reached through its subnet, SNAT, and isolation."""
 
-    networks: tuple[Network, ...] = ()
+    networks: tuple[StaticNetwork, ...] = ()
     snat: bool = False
     isolated: bool = False
 
 
-def parse_behind(given: Mapping[str, Any], label: str, version: int, problems: Problems) -> Behind:
+def parse_router_settings(given: Mapping[str, Any], label: str, version: int, problems: Problems) -> RouterSettings:
     """Parse a VIP's keys ``networks``, ``snat`` and ``isolated``. Invalid values are reported and left out."""
     switches = {key: switch(given.get(key, False)) for key in ("snat", "isolated")}
     for key in (key for key, value in switches.items() if value is None):
@@ -53,18 +53,18 @@ def parse_behind(given: Mapping[str, Any], label: str, version: int, problems: P
     expectation = f"a list of networks, such as [{_EXAMPLE}]"
     entries = read_entries(f"{label}.networks", given.get("networks"), KEYS, expectation, problems)
     networks = tuple(filter(None, (_network(entry, where, problems) for where, entry in entries)))
-    behind = Behind(networks, bool(switches["snat"]), bool(switches["isolated"]))
-    for key in (key for key in ROUTER_KEYS if version == 6 and getattr(behind, key)):
+    settings = RouterSettings(networks, bool(switches["snat"]), bool(switches["isolated"]))
+    for key in (key for key in ROUTER_KEYS if version == 6 and getattr(settings, key)):
         problems.add(f"{label}.{key}", given[key], "that key on an IPv4 VIP: routers forward only IPv4")
-    return behind
+    return settings
 
 
-def _network(entry: object, label: str, problems: Problems) -> Network | None:
+def _network(entry: object, label: str, problems: Problems) -> StaticNetwork | None:
     if not isinstance(entry, Mapping):
         problems.add(label, entry, f"a mapping, such as {_EXAMPLE}")
         return None
     before = len(problems.messages)
-    label, given = given_values(entry, label, KEYS, _REQUIRED, problems)
+    label, given = checked_entry(entry, label, KEYS, _REQUIRED, problems)
     name = read_text(f"{label}.name", given["name"], problems) if "name" in given else None
     destination = via = None
     if "destination" in given:
@@ -80,4 +80,4 @@ def _network(entry: object, label: str, problems: Problems) -> Network | None:
             problems.add(f"{label}.via", given["via"], "the IPv4 address of a router in the VIP's subnet")
     if len(problems.messages) > before or not name or not destination:
         return None
-    return Network(label, name, destination, via)
+    return StaticNetwork(label, name, destination, via)

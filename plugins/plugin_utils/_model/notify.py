@@ -11,8 +11,8 @@ from collections.abc import Mapping
 from typing import Any
 from urllib.parse import urlsplit
 
-from .._base.problems import Problems, given_values, read_entries, suggest
-from .._base.values import one_of, structure
+from .._base.problems import Problems, checked_entry, read_entries, suggest
+from .._base.values import one_of, parse_collection
 from .._clouds import cloud_named
 
 EVENTS = (
@@ -49,14 +49,16 @@ def parse_hooks(raw: object, cloud: str | None, problems: Problems) -> list[dict
     """
     hooks: list[dict[str, Any]] = []
     for label, entry in read_entries(
-        "cloudvip_notify", _with_on(structure(raw)), KEYS, f"a list of hooks, such as [{_EXAMPLE}]", problems
+        "cloudvip_notify", _with_on(parse_collection(raw)), KEYS, f"a list of hooks, such as [{_EXAMPLE}]", problems
     ):
         before = len(problems.messages)
         hook = _parse_hook(entry, label, cloud, problems)
         if len(problems.messages) > before or hook is None:
             continue
         if any((hook["kind"], hook["target"]) == (other["kind"], other["target"]) for other in hooks):
-            problems.say(f"{label}.{hook['kind']}: another entry has the same; write it once, with all events in `on`")
+            problems.add_message(
+                f"{label}.{hook['kind']}: another entry has the same; write it once, with all events in `on`"
+            )
         hooks.append(hook)
     return hooks
 
@@ -74,18 +76,20 @@ def _parse_hook(entry: object, label: str, cloud: str | None, problems: Problems
     if not isinstance(entry, Mapping):
         problems.add(label, entry, f"a mapping with one of the keys command, url and topic, such as {_EXAMPLE}")
         return None
-    label, given = given_values(entry, label, KEYS, {}, problems)
+    label, given = checked_entry(entry, label, KEYS, {}, problems)
     kinds = [kind for kind in _EXPECTED if entry.get(kind) is not None]
     if len(kinds) != 1:
         found = " and ".join(kinds) or "none of them"
-        problems.say(f"{label} has {found}: expected one of the keys command, url and topic, such as {_EXAMPLE}")
+        problems.add_message(
+            f"{label} has {found}: expected one of the keys command, url and topic, such as {_EXAMPLE}"
+        )
         return None
     kind = kinds[0]
     target = given.get(kind)
     if target is not None and not _is_usable(kind, target):
         problems.add(f"{label}.{kind}", target, _EXPECTED[kind])
     if kind == "topic" and cloud is not None and not cloud_named(cloud).topic_settings:
-        problems.say(
+        problems.add_message(
             f"{label}.topic: a cluster with cloudvip_cloud: {cloud} cannot reach topics of Oracle Cloud; expected a "
             "url or a command"
         )

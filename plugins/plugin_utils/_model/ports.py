@@ -12,14 +12,14 @@ from typing import TYPE_CHECKING, Any
 
 from .._base.problems import Problems
 from .._clouds import CLOUDS
-from .._clouds.record import Cloud
+from .._clouds.record import CloudRecord
 from .._engines import engine_named
 from .addresses import Address, Network, octal
 from .interfaces import own_interfaces
 
 if TYPE_CHECKING:
     from .._base.settings import Settings
-    from .vips import Vip
+    from .vips import VipEntry
 
 
 @dataclass(frozen=True)
@@ -46,8 +46,8 @@ class Port:
 
     def network_of(self, address: Address) -> Network | None:
         """Return the port's smallest network that contains the address, if there is one."""
-        around = (network for network in self.networks(address.version) if address in network)
-        return max(around, key=lambda network: network.prefixlen, default=None)
+        containing = (network for network in self.networks(address.version) if address in network)
+        return max(containing, key=lambda network: network.prefixlen, default=None)
 
     @classmethod
     def from_fact(cls, fact: Mapping[str, Any]) -> Port:
@@ -66,25 +66,27 @@ class Port:
 
 def read_ports(settings: Settings, problems: Problems) -> dict[str, list[Port]]:
     """Return each node's ports from its ``cloudvip_vnic`` fact, and report nodes without a usable fact."""
-    if settings.vnics is None:
+    if settings.facts is None:
         return {}
     found: dict[str, list[Port]] = {}
     for node in settings.nodes:
-        fact = settings.vnics.get(node)
+        fact = settings.facts.get(node)
         if not fact or not fact["vnics"]:
-            problems.say(f"The node {node} was not asked for its interfaces: run without --limit, with all nodes up")
+            problems.add_message(
+                f"The node {node} was not asked for its interfaces: run without --limit, with all nodes up"
+            )
             continue
         try:
             found[node] = [Port.from_fact(entry) for entry in fact["vnics"]]
         except ValueError as error:
-            problems.say(f"The node {node} has reported an interface that is not understood: {error}")
+            problems.add_message(f"The node {node} has reported an interface that is not understood: {error}")
             continue
         if engine_named(settings.engine).has_virtual_routers:
             _check_interface(node, found[node][0], "keepalived, which talks to the other nodes there", problems)
     return found
 
 
-def is_unattached(vip: Vip, ports: Mapping[str, Sequence[Port]], predicted: bool) -> bool:
+def is_unattached(vip: VipEntry, ports: Mapping[str, Sequence[Port]], predicted: bool) -> bool:
     """Return whether to leave a POD out of the model, because check mode has not attached its interfaces.
 
     An absent POD is never left out, because its address may still exist in the cloud.
@@ -94,7 +96,7 @@ def is_unattached(vip: Vip, ports: Mapping[str, Sequence[Port]], predicted: bool
 
 
 def only_of_absent_pods(
-    vips: Sequence[Vip], bindings: Mapping[str, Mapping[str, Port]], ports: Mapping[str, Sequence[Port]]
+    vips: Sequence[VipEntry], bindings: Mapping[str, Mapping[str, Port]], ports: Mapping[str, Sequence[Port]]
 ) -> set[str]:
     """Return the cloud IDs of the secondary interfaces that only absent PODs use, and that may be detached."""
     needed = {port.id for vip in vips if vip.state == "present" for port in bindings[vip.name].values()}
@@ -102,7 +104,7 @@ def only_of_absent_pods(
     return of_pods - needed - {own[0].id for own in ports.values()}
 
 
-def _may_lack_ports(vip: Vip, predicted: bool) -> bool:
+def _may_lack_ports(vip: VipEntry, predicted: bool) -> bool:
     """Return whether a POD's interfaces may be missing: an absent POD loses them, and check mode attaches none.
 
     Only IPv4 PODs can get new ports, see `check_ipv6`.
@@ -110,13 +112,13 @@ def _may_lack_ports(vip: Vip, predicted: bool) -> bool:
     return vip.subnet_id is not None and (vip.state == "absent" or (predicted and vip.address.version == 4))
 
 
-def is_routed(vip: Vip, bindings: Mapping[str, Port]) -> bool:
+def is_routed(vip: VipEntry, bindings: Mapping[str, Port]) -> bool:
     """Return whether a VIP lies outside of its interface's subnets, so that the network has to route it to the node."""
     return any(port.network_of(vip.address) is None for port in bindings.values())
 
 
 def bind(
-    vip: Vip, ports: Mapping[str, Sequence[Port]], predicted: bool, cloud: Cloud, problems: Problems
+    vip: VipEntry, ports: Mapping[str, Sequence[Port]], predicted: bool, cloud: CloudRecord, problems: Problems
 ) -> dict[str, Port]:
     """Return the port that serves a VIP on each node: the one whose subnet contains the address.
 
@@ -171,12 +173,12 @@ def bind(
             expectation += str(ports[nodes[0]][0].interface)
         if key == "address" and vip.subnet_id is not None and vip.address.version == 6:
             expectation += "; cloudvip attaches and configures interfaces for IPv4 only"
-        problems.add(f"{vip.label}.{key}", vip.written.get(key), expectation)
+        problems.add(f"{vip.label}.{key}", vip.raw.get(key), expectation)
     for node, own in ports.items():
         further = [other.ip for port in own for other in port.others if other.version == 4]
         if vip.address in (*(port.address for port in own), *further):
             expectation = f"an address that no node has for itself: this one is {node}'s"
-            problems.add(f"{vip.label}.address", vip.written["address"], expectation)
+            problems.add(f"{vip.label}.address", vip.raw["address"], expectation)
     return bindings
 
 
@@ -187,33 +189,33 @@ def _subnets(own: Sequence[Port], version: int) -> str:
 
 def _check_interface(node: str, port: Port, user: str, problems: Problems) -> None:
     if port.interface is None:
-        problems.say(
+        problems.add_message(
             f"The node {node} has no interface with the MAC address {port.mac} of {port.id}: expected one for {user}"
         )
 
 
-def _check_address(vip: Vip, node: str, port: Port, problems: Problems) -> None:
+def _check_address(vip: VipEntry, node: str, port: Port, problems: Problems) -> None:
     subnet = port.network_of(vip.address)
     if subnet is None:
         return
     right = subnet.prefixlen
-    if vip.prefix != right and "prefix" in vip.written:
+    if vip.prefix != right and "prefix" in vip.raw:
         expectation = f"{right}, the prefix length of {subnet}{octal(vip.prefix, right)}; write prefix: {right}"
-        problems.add(f"{vip.label}.prefix", vip.written["prefix"], expectation)
+        problems.add(f"{vip.label}.prefix", vip.raw["prefix"], expectation)
     elif vip.prefix != right:
         expectation = f"the prefix length of its subnet {subnet}; write address: {vip.address}/{right}"
-        problems.add(f"{vip.label}.address", vip.written["address"], expectation)
+        problems.add(f"{vip.label}.address", vip.raw["address"], expectation)
     reserved: dict[Address | None, str] = {port.gateway: "the gateway", subnet.network_address: "the network address"}
     if subnet.version == 4:
         reserved[subnet.broadcast_address] = "the broadcast address"
     if vip.address in reserved:
         expectation = f"a free host address of {subnet}: this one is {reserved[vip.address]}"
-        problems.add(f"{vip.label}.address", vip.written["address"], expectation)
+        problems.add(f"{vip.label}.address", vip.raw["address"], expectation)
     _check_interface(node, port, vip.label, problems)
 
 
 def check_capacity(
-    vips: Sequence[Vip], bindings: Mapping[str, Mapping[str, Port]], settings: Settings, problems: Problems
+    vips: Sequence[VipEntry], bindings: Mapping[str, Mapping[str, Port]], settings: Settings, problems: Problems
 ) -> None:
     """Refuse more VIPs on an interface than the cloud allows."""
     cloud = CLOUDS.get(settings.cloud)
@@ -224,16 +226,16 @@ def check_capacity(
                 key = node, port, vip.address.version
                 held[key] = held.get(key, 0) + 1
     for (_node, port, version), count in held.items():
-        most = cloud.most_vips.get(version, count) if cloud else count
-        if count > most:
+        limit = cloud.most_vips.get(version, count) if cloud else count
+        if count > limit:
             subnet = port.subnet if version == 4 else port.ipv6_subnet
-            problems.say(
-                f"The cluster has {count} VIPs in {subnet}: expected at most {most}, all that one interface can hold"
+            problems.add_message(
+                f"The cluster has {count} VIPs in {subnet}: expected at most {limit}, all that one interface can hold"
             )
 
 
 def check_ipv6(
-    vips: Sequence[Vip], bindings: Mapping[str, Mapping[str, Port]], settings: Settings, problems: Problems
+    vips: Sequence[VipEntry], bindings: Mapping[str, Mapping[str, Port]], settings: Settings, problems: Problems
 ) -> None:
     """Refuse IPv6 VIPs on interfaces that only cloudvip configures."""
     for vip in vips:
@@ -241,7 +243,7 @@ def check_ipv6(
             continue
         ours: dict[str, list[str]] = {}
         for node, port in bindings[vip.name].items():
-            fact = (settings.vnics or {})[node]
+            fact = (settings.facts or {})[node]
             if fact and port.id in [own["vnic_id"] for own in own_interfaces(fact["vnics"])]:
                 ours.setdefault(port.interface or port.mac, []).append(node)
         for interface, nodes in ours.items():
@@ -249,4 +251,4 @@ def check_ipv6(
                 f"an interface that something else configures: cloudvip configures {interface} of {', '.join(nodes)} "
                 "itself, which it can for IPv4 only"
             )
-            problems.add(f"{vip.label}.address", vip.written["address"], expectation)
+            problems.add(f"{vip.label}.address", vip.raw["address"], expectation)

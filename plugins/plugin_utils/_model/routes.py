@@ -11,13 +11,13 @@ from dataclasses import dataclass
 from ipaddress import IPv4Network
 
 from .._base.problems import Problems, check_keys, read_entries
-from .._base.values import quoted, shown, structure, text
+from .._base.values import format_value, parse_collection, quoted, text
 
 ROUTE_KEYS = {"route_table_id": "the ID of a route table", "destination": "an IPv4 network, such as 192.0.2.0/24"}
 
 
 @dataclass(frozen=True)
-class Route:
+class CloudRoute:
     """A rule of a VCN's route table whose next hop is a VIP."""
 
     route_table_id: str
@@ -32,7 +32,7 @@ def check_ocid(variable: str, value: object, kind: str, expectation: str, proble
 
 def read_defined_tags(value: object, label: str, problems: Problems) -> dict[str, dict[str, str]]:
     """Parse a VIP's Oracle Cloud defined tags into namespace -> tags. Terraform's NAMESPACE.KEY is accepted too."""
-    value = structure(value)
+    value = parse_collection(value)
     if not isinstance(value, Mapping):
         problems.add(label, value, "a mapping, such as {Operations: {CostCenter: web}}")
         return {}
@@ -46,7 +46,7 @@ def read_defined_tags(value: object, label: str, problems: Problems) -> dict[str
 
 def read_tags(value: object, label: str, problems: Problems) -> dict[str, str]:
     """Parse the free-form tags for a VIP's cloud objects."""
-    value = structure(value)
+    value = parse_collection(value)
     if not isinstance(value, Mapping):
         problems.add(label, value, "a mapping, such as {team: network}")
         return {}
@@ -55,7 +55,9 @@ def read_tags(value: object, label: str, problems: Problems) -> dict[str, str]:
         name, read = text(key), text(tag)
         if name is None or read is None:
             example = f"{quoted(key) if name is None else name}: {quoted(tag)}"
-            problems.add(f"{label}.{shown(key) if name is None else name}", tag, f"a text in quotes, such as {example}")
+            problems.add(
+                f"{label}.{format_value(key) if name is None else name}", tag, f"a text in quotes, such as {example}"
+            )
         elif re.search(r"[.\s]", name):
             problems.add(f"{label}.{name}", tag, "a key without dots and blanks, which the cloud refuses")
         else:
@@ -63,34 +65,34 @@ def read_tags(value: object, label: str, problems: Problems) -> dict[str, str]:
     return tags
 
 
-def parse_routes(value: object, label: str, beginning: str, problems: Problems) -> tuple[Route, ...]:
+def parse_routes(value: object, label: str, id_prefix: str, problems: Problems) -> tuple[CloudRoute, ...]:
     """Return the route rules whose next hop is a VIP.
 
-    :param beginning: the prefix that a route table's ID has in this cloud
+    :param id_prefix: the prefix that a route table's ID has in this cloud
     """
     expectation = f"a list of rules, each with {' and '.join(ROUTE_KEYS)}"
     routes = [
-        _parse_route(entry, where, beginning, problems)
+        _parse_route(entry, where, id_prefix, problems)
         for where, entry in read_entries(label, value, ROUTE_KEYS, expectation, problems)
     ]
     return tuple(route for route in routes if route)
 
 
-def _parse_route(entry: object, label: str, beginning: str, problems: Problems) -> Route | None:
+def _parse_route(entry: object, label: str, id_prefix: str, problems: Problems) -> CloudRoute | None:
     if not isinstance(entry, Mapping):
         problems.add(label, entry, f"a mapping with the keys {' and '.join(ROUTE_KEYS)}")
         return None
     before = len(problems.messages)
     check_keys(entry, label, list(ROUTE_KEYS), ROUTE_KEYS, problems)
     table, destination = entry.get("route_table_id"), entry.get("destination")
-    if table is not None and not re.fullmatch(rf"{re.escape(beginning)}\S+", str(table)):
-        problems.add(f"{label}.route_table_id", table, f"{ROUTE_KEYS['route_table_id']}, which begins with {beginning}")
+    if table is not None and not re.fullmatch(rf"{re.escape(id_prefix)}\S+", str(table)):
+        problems.add(f"{label}.route_table_id", table, f"{ROUTE_KEYS['route_table_id']}, which begins with {id_prefix}")
     network = None
     if destination is not None:
         network = parse_destination(destination, f"{label}.destination", problems)
     if len(problems.messages) > before or network is None:
         return None
-    return Route(str(table), network)
+    return CloudRoute(str(table), network)
 
 
 def parse_destination(value: object, variable: str, problems: Problems) -> IPv4Network | None:

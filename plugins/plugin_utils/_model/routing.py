@@ -11,49 +11,49 @@ from itertools import pairwise
 
 from .._base.problems import Problems
 from .._base.settings import Settings
-from .._base.types import Model, Routing, Subnet
+from .._base.types import Model, ModelRouting, ModelSubnet
 from .addresses import Network
 from .ports import Port
-from .vips import Vip
+from .vips import VipEntry
 
 Bindings = Mapping[str, Mapping[str, Port]]
 Ports = Mapping[str, Sequence[Port]]
 
 
 def routing_of(
-    vips: Sequence[Vip], bindings: Bindings, ports: Ports, settings: Settings, all_read: bool, problems: Problems
+    vips: Sequence[VipEntry], bindings: Bindings, ports: Ports, settings: Settings, all_valid: bool, problems: Problems
 ) -> Model:
     """Return the model's keys for routers. `routing` is set only for networks, SNAT, isolation or connection sync.
 
     :param vips: the VIPs with state `present`
-    :param all_read: whether all VIPs of the inventory were valid, so that `vips` is complete
+    :param all_valid: whether all VIPs of the inventory were valid, so that `vips` is complete
     """
     groups = _routed_groups(vips, bindings)
-    special = [vip for vip in vips if any(vip.behind)]
+    configured = [vip for vip in vips if any(vip.router_settings)]
     _check_overlaps(vips, ports, problems)
-    for vip in special:
-        _check_routers(vip, vips, bindings[vip.name], ports, problems)
+    for vip in configured:
+        _check_next_hops(vip, vips, bindings[vip.name], ports, problems)
         _check_interface(vip, vips, bindings, ports, problems)
     is_shared = settings.sync_connections is True
     # In check mode a new POD has no interfaces and is not in `vips` yet, so do not refuse a lack of routed groups.
-    if is_shared and all_read and (groups or not (settings.pods and settings.predicted)):
+    if is_shared and all_valid and (groups or not (settings.pods and settings.predicted)):
         _check_sync(groups, ports, problems)
     router: Model = {"router": True, "routed_groups": groups, "has_routes": any(vip.routes for vip in vips)}
-    if not special and not (is_shared and groups):
+    if not configured and not (is_shared and groups):
         return router if groups else {"router": False}
-    subnets: list[Subnet] = [
+    subnets: list[ModelSubnet] = [
         {
             "vip": str(vip.address),
-            "snat": vip.behind.snat,
-            "isolated": vip.behind.isolated,
+            "snat": vip.router_settings.snat,
+            "isolated": vip.router_settings.isolated,
             "networks": [
                 {"name": name, "destination": str(destination), **({"via": str(via)} if via else {})}
-                for _label, name, destination, via in vip.behind.networks
+                for _label, name, destination, via in vip.router_settings.networks
             ],
         }
-        for vip in special
+        for vip in configured
     ]
-    routing: Routing = {"subnets": subnets, "synced_group": groups[0] if is_shared else ""}
+    routing: ModelRouting = {"subnets": subnets, "synced_group": groups[0] if is_shared else ""}
     return {**router, "routing": routing}
 
 
@@ -61,13 +61,15 @@ def forwarding_of(settings: Settings) -> str:
     """Return the forwarding mode. `auto` becomes `kept` for existing routers that forward everything, else `routed`."""
     if settings.forwarding != "auto":
         return settings.forwarding
-    sites = [fact.get("site") or {} for fact in (settings.vnics or {}).values() if fact and fact.get("vips")]
+    sites = [fact.get("site") or {} for fact in (settings.facts or {}).values() if fact and fact.get("vips")]
     # The first version did not store `router` in `site`, so assume that such nodes forward everything.
-    is_wide = any(site.get("forwarding", "all" if site.get("router", True) else "routed") != "routed" for site in sites)
-    return "kept" if is_wide else "routed"
+    forwards_everything = any(
+        site.get("forwarding", "all" if site.get("router", True) else "routed") != "routed" for site in sites
+    )
+    return "kept" if forwards_everything else "routed"
 
 
-def _routed_groups(vips: Sequence[Vip], bindings: Bindings) -> list[str]:
+def _routed_groups(vips: Sequence[VipEntry], bindings: Bindings) -> list[str]:
     """Return the VIP groups through which packets are routed."""
     links: dict[str, set[Network]] = {}
     # Only IPv4 counts, because a cloud route cannot have an IPv6 VIP as its next hop.
@@ -75,11 +77,15 @@ def _routed_groups(vips: Sequence[Vip], bindings: Bindings) -> list[str]:
         port = next(iter(bindings[vip.name].values()), None)
         subnet = port.subnet if port else ip_network((vip.address, vip.prefix), strict=False)
         links.setdefault(vip.group, set()).add(subnet)
-    return list(dict.fromkeys(v.group for v in vips if v.routes or any(v.behind) or len(links.get(v.group, ())) > 1))
+    return list(
+        dict.fromkeys(v.group for v in vips if v.routes or any(v.router_settings) or len(links.get(v.group, ())) > 1)
+    )
 
 
-def _check_overlaps(vips: Sequence[Vip], ports: Ports, problems: Problems) -> None:
-    networks = sorted((each for vip in vips for each in vip.behind.networks), key=lambda each: each.destination)
+def _check_overlaps(vips: Sequence[VipEntry], ports: Ports, problems: Problems) -> None:
+    networks = sorted(
+        (each for vip in vips for each in vip.router_settings.networks), key=lambda each: each.destination
+    )
     for outer, inner in pairwise(networks):
         if outer.destination.overlaps(inner.destination):
             expectation = f"a network apart from {outer.destination} of {outer.name}: a router cannot tell them apart"
@@ -93,11 +99,13 @@ def _check_overlaps(vips: Sequence[Vip], ports: Ports, problems: Problems) -> No
             problems.add(f"{network.label}.destination", str(network.destination), expectation)
 
 
-def _check_routers(vip: Vip, vips: Sequence[Vip], bound: Mapping[str, Port], ports: Ports, problems: Problems) -> None:
+def _check_next_hops(
+    vip: VipEntry, vips: Sequence[VipEntry], bound: Mapping[str, Port], ports: Ports, problems: Problems
+) -> None:
     """Refuse a VIP's networks whose next hop is missing, outside of the VIP's subnet, or an address of this cluster."""
     own = {other.address for other in vips} | {port.address for each in ports.values() for port in each}
     for node, port in bound.items():
-        for network in vip.behind.networks:
+        for network in vip.router_settings.networks:
             if network.via is None and port.gateway is None:
                 expectation = f"the router that leads there: {node} knows no gateway on {port.interface}"
             elif network.via and not port.network_of(network.via):
@@ -109,21 +117,25 @@ def _check_routers(vip: Vip, vips: Sequence[Vip], bound: Mapping[str, Port], por
             problems.add(f"{network.label}.via", network.via and str(network.via), expectation)
 
 
-def _check_interface(vip: Vip, vips: Sequence[Vip], bindings: Bindings, ports: Ports, problems: Problems) -> None:
+def _check_interface(
+    vip: VipEntry, vips: Sequence[VipEntry], bindings: Bindings, ports: Ports, problems: Problems
+) -> None:
     """Refuse `snat` and `isolated` if they conflict with other uses of the interface: they affect all its traffic."""
     for node, port in bindings[vip.name].items():
-        beside = [other for other in vips if other.address.version == 4 and bindings[other.name].get(node) == port]
-        first = next((other for other in beside if other.behind.snat), vip)
-        if vip.behind.snat and first is not vip:
+        same_interface = [
+            other for other in vips if other.address.version == 4 and bindings[other.name].get(node) == port
+        ]
+        first = next((other for other in same_interface if other.router_settings.snat), vip)
+        if vip.router_settings.snat and first is not vip:
             expectation = f"false: {first.name} is already the SNAT address of {port.interface}"
             problems.add(f"{vip.label}.snat", True, expectation)
-        if not vip.behind.isolated:
+        if not vip.router_settings.isolated:
             continue
         if port == ports[node][0]:
             expectation = f"false: {port.interface} is the nodes' primary interface, and all of it would be isolated"
             problems.add(f"{vip.label}.isolated", True, expectation)
-        for other in beside:
-            if not other.behind.isolated and port.network_of(other.address) != port.network_of(vip.address):
+        for other in same_interface:
+            if not other.router_settings.isolated and port.network_of(other.address) != port.network_of(vip.address):
                 expectation = f"the same for {other.name}: all subnets of {port.interface} would be isolated"
                 problems.add(f"{vip.label}.isolated", True, expectation)
 

@@ -9,8 +9,8 @@ import re
 from collections.abc import Collection, Iterable, Mapping
 from typing import Any
 
-from .._base.problems import Problems, given_values, read_entries, read_name, suggest
-from .._base.values import shown, switch, text
+from .._base.problems import Problems, checked_entry, read_entries, read_name, suggest
+from .._base.values import format_value, switch, text
 from .._clouds import cloud_named
 from .._engines import engine_named
 from .checks import as_service_check, parse_service_check
@@ -50,7 +50,7 @@ def parse_services(
             continue
         before = len(problems.messages)
         required = {"name": "a name of its own, such as name: web"}
-        label, given = given_values(entry, label, KEYS, required, problems)
+        label, given = checked_entry(entry, label, KEYS, required, problems)
         service = {
             "name": read_name(f"{label}.name", given["name"], problems) if "name" in given else None,
             "group": _group(label, given.get("group"), groups, problems),
@@ -61,7 +61,7 @@ def parse_services(
             **_check(label, given, problems),
         }
         if (entry.get("unit") is None) is (entry.get("agent") is None):
-            problems.say(
+            problems.add_message(
                 f"{label} has {'both' if entry.get('unit') else 'neither'} unit and agent: expected one of them"
             )
         if len(problems.messages) == before:
@@ -74,7 +74,7 @@ def parse_services(
 def _group(label: str, value: object, groups: Collection[str], problems: Problems) -> str | None:
     name = text(value if value is not None else "main" if "main" in groups or not groups else next(iter(groups)))
     if value is None and len(groups) > 1 and "main" not in groups:
-        problems.say(f"{label}.group is not set: expected the VIP group that it follows, {' or '.join(groups)}")
+        problems.add_message(f"{label}.group is not set: expected the VIP group that it follows, {' or '.join(groups)}")
     elif groups and name not in groups:
         problems.add(f"{label}.group", value, f"a group of cloudvip_vips, {' or '.join(groups)}{suggest(name, groups)}")
     return name
@@ -126,14 +126,14 @@ def _options(label: str, given: Mapping[str, Any], problems: Problems) -> dict[s
     found = {}
     for name, value in options.items():
         if _SECRET.search(str(name)):
-            problems.say(
+            problems.add_message(
                 f"{label}.options.{name}: expected no secret, because anyone who may query the cluster can read it. "
                 "Write it into a file on the nodes that only the service can read"
             )
         elif text(value) is None and not isinstance(value, (bool, float)):
             problems.add(f"{label}.options.{name}", value, "a text or a number")
         else:
-            found[str(name)] = shown(value) if isinstance(value, bool) else str(value)
+            found[str(name)] = format_value(value) if isinstance(value, bool) else str(value)
     return found
 
 
@@ -170,7 +170,7 @@ def _refuse_deadlocks(
     for check in checks:
         if check["type"] == "process" and check["process"] in units:
             service = units[check["process"]]
-            problems.say(
+            problems.add_message(
                 f"cloudvip_checks: {check['name']} looks for the process {check['process']}, which cloudvip_services "
                 f"starts after the VIPs ({service['name']}): expected no such check, because no node without "
                 "the VIPs could pass it and take over. The cluster watches its services itself; remove the check, or "

@@ -15,7 +15,7 @@ from typing import Any
 from ...module_utils._secrets import masked
 from .._base.problems import Problems, read_choice
 from .._base.settings import TABLE, Settings
-from .._base.values import shown, switch, text, whole
+from .._base.values import format_value, parse_int, switch, text
 from .._clouds import CLOUDS
 from .._engines import ENGINES
 from .devices import DEVICES
@@ -42,7 +42,7 @@ MAX_NODES = 16
 
 _TYPES: Mapping[type, tuple[Callable[[object], object], str]] = {
     bool: (switch, "true or false"),
-    int: (lambda value: whole(value, 0, sys.maxsize), "a whole number"),
+    int: (lambda value: parse_int(value, 0, sys.maxsize), "a whole number"),
     str: (text, "a text"),
 }
 
@@ -58,10 +58,10 @@ def check_names(vips: object, settings: Settings, problems: Problems) -> None:
     missing = [name for name in VARIABLES if name not in given and not known.get(name)]
     for name, value in given.items():
         if name not in VARIABLES:
-            for meant in difflib.get_close_matches(name.lower(), missing, n=1, cutoff=0.8):
-                written = shown(masked(f"cloudvip_{name}", value))
-                problems.say(
-                    f"cloudvip_{name} = {written}: there is no such variable (did you mean 'cloudvip_{meant}'?)"
+            for intended in difflib.get_close_matches(name.lower(), missing, n=1, cutoff=0.8):
+                written = format_value(masked(f"cloudvip_{name}", value))
+                problems.add_message(
+                    f"cloudvip_{name} = {written}: there is no such variable (did you mean 'cloudvip_{intended}'?)"
                 )
 
 
@@ -78,9 +78,9 @@ def read_settings(settings: Settings, problems: Problems) -> Settings:
     names = [name for name, row in TABLE.items() if name in CHOICES or not row.has_parser]
     chosen = {name: _read(name, getattr(settings, name), problems) for name in names}
     if not CLUSTER.fullmatch(str(settings.cluster)):
-        problems.say(
-            f"The cluster is called {shown(settings.cluster)}, by its group in the inventory or by cloudvip_cluster: "
-            "expected a letter, then up to 31 letters, digits, '_' or '-'"
+        problems.add_message(
+            f"The cluster is called {format_value(settings.cluster)}, by its group in the inventory or by "
+            "cloudvip_cluster: expected a letter, then up to 31 letters, digits, '_' or '-'"
         )
     nodes = settings.nodes
     if isinstance(nodes, str):
@@ -90,17 +90,21 @@ def read_settings(settings: Settings, problems: Problems) -> Settings:
         problems.add("cloudvip_nodes", nodes, "a list of hosts")
         nodes = []
     elif len(nodes) > MAX_NODES:
-        problems.say(f"Cluster '{settings.cluster}' has {len(nodes)} nodes: expected {MIN_NODES} to {MAX_NODES} nodes")
+        problems.add_message(
+            f"Cluster '{settings.cluster}' has {len(nodes)} nodes: expected {MIN_NODES} to {MAX_NODES} nodes"
+        )
     elif len(nodes) < MIN_NODES:
         found = f"one node, {next(iter(nodes))}" if nodes else "no node"
-        problems.say(
+        problems.add_message(
             f"Cluster '{settings.cluster}' has {found}: expected {MIN_NODES} "
             f"to {MAX_NODES} hosts in its group of the inventory. If the other one is down, leave it there, "
             "and add -e cloudvip_absent_nodes=ITS-NAME"
         )
     for node in nodes:
         if not NODE.fullmatch(str(node)):
-            problems.say(f"The host {shown(node)} is a node: expected a name of letters, digits, '.', '_' or '-'")
+            problems.add_message(
+                f"The host {format_value(node)} is a node: expected a name of letters, digits, '.', '_' or '-'"
+            )
     return replace(settings, nodes=[str(node) for node in nodes], **chosen)
 
 
@@ -112,7 +116,7 @@ def _read(name: str, value: object, problems: Problems) -> Any:
         return default
     if name in CHOICES:
         # Keep an invalid choice hashable, because later checks use it as a dictionary key.
-        wrong = value if isinstance(value, Hashable) else shown(value)
+        wrong = value if isinstance(value, Hashable) else format_value(value)
         return read_choice(f"cloudvip_{name}", value, CHOICES[name], problems) or wrong
     parse, expected = _TYPES[type(default)]
     if parse(value) is None:

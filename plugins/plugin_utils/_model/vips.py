@@ -9,15 +9,15 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
-from .._base.problems import Entries, Problems, given_values, read_choice, read_entries, read_name, read_text, suggest
+from .._base.problems import Entries, Problems, checked_entry, read_choice, read_entries, read_name, read_text, suggest
 from .._base.settings import Settings
-from .._base.values import node as meant_node
+from .._base.values import match_node as meant_node
 from .._base.values import switch
 from .._clouds import CLOUDS, cloud_named
 from .addresses import Address, read_address
 from .generated import combine
-from .networks import ROUTER_KEYS, Behind, parse_behind
-from .routes import Route, check_ocid, parse_routes, read_defined_tags, read_tags
+from .networks import ROUTER_KEYS, RouterSettings, parse_router_settings
+from .routes import CloudRoute, check_ocid, parse_routes, read_defined_tags, read_tags
 
 STATES = ("present", "absent")
 VIP_KEYS = (
@@ -51,11 +51,11 @@ DEFAULT_GROUP = "main"
 
 
 @dataclass(frozen=True)
-class Vip:
+class VipEntry:
     """A parsed entry of ``cloudvip_vips`` or ``cloudvip_pods``, with defaults.
 
     :param prefix: the prefix length; 0 if it was optional and not given
-    :param written: the raw values from the inventory, by key, for error messages
+    :param raw: the raw values from the inventory, by key, for error messages
     """
 
     label: str
@@ -70,13 +70,13 @@ class Vip:
     tags: Mapping[str, str]
     defined_tags: Mapping[str, dict[str, str]]
     public_ip: bool | None
-    routes: tuple[Route, ...]
-    behind: Behind
+    routes: tuple[CloudRoute, ...]
+    router_settings: RouterSettings
     subnet_id: str | None
-    written: Mapping[str, Any]
+    raw: Mapping[str, Any]
 
 
-def parse_vips(raw: object, settings: Settings, problems: Problems) -> list[Vip]:
+def parse_vips(raw: object, settings: Settings, problems: Problems) -> list[VipEntry]:
     """Return the valid VIPs and PODs, and add the errors of the others to `problems`."""
     before = len(problems.messages)
     vips = _entries("vips", raw, settings.generated_vips, VIP_KEYS, f"a list of VIPs, such as [{EXAMPLE}]", problems)
@@ -115,7 +115,7 @@ def parse_vip(
     required: Mapping[str, str],
     settings: Settings,
     problems: Problems,
-) -> Vip | None:
+) -> VipEntry | None:
     """Parse one VIP or POD entry. If it is invalid, add the errors to `problems` and return None.
 
     :param label: the entry's name in error messages
@@ -128,7 +128,7 @@ def parse_vip(
     before = len(problems.messages)
     if "/" in str(entry.get("address")):
         required = {key: expectation for key, expectation in required.items() if key != "prefix"}
-    label, given = given_values(entry, label, keys, required, problems)
+    label, given = checked_entry(entry, label, keys, required, problems)
     names = {key: read_name(f"{label}.{key}", given[key], problems) for key in ("name", "group") if key in given}
     texts = {
         key: read_text(f"{label}.{key}", given[key], problems) for key in ("interface", "display_name") if key in given
@@ -137,7 +137,7 @@ def parse_vip(
     cloud = cloud_named(settings.cloud)
     address, prefix = read_address(given, label, problems, cloud.routes_addresses or not cloud.has_ports)
     version = 4 if address is None else address.version
-    routes: tuple[Route, ...] = ()
+    routes: tuple[CloudRoute, ...] = ()
     if given.get("routes") and version == 6:
         expectation = "[]: a route for IPv6 cannot lead to an address"
         problems.add(f"{label}.routes", given["routes"], expectation)
@@ -157,10 +157,10 @@ def parse_vip(
         problems.add(f"{label}.preferred_node", given["preferred_node"], expectation)
     tags = read_tags(given.get("tags", {}), f"{label}.tags", problems)
     defined_tags = read_defined_tags(given.get("defined_tags", {}), f"{label}.defined_tags", problems)
-    behind = parse_behind(given, label, version, problems)
+    router_settings = parse_router_settings(given, label, version, problems)
     if len(problems.messages) > before or address is None:
         return None
-    return Vip(
+    return VipEntry(
         label=label,
         name=str(names["name"]),
         address=address,
@@ -174,9 +174,9 @@ def parse_vip(
         defined_tags=defined_tags,
         public_ip=public_ip,
         routes=routes,
-        behind=behind,
+        router_settings=router_settings,
         subnet_id=given.get("subnet_id"),
-        written=given,
+        raw=given,
     )
 
 
@@ -191,13 +191,13 @@ def _check_cloud_keys(given: Mapping[str, Any], label: str, settings: Settings, 
             )
 
 
-def check_duplicates(vips: Sequence[Vip], problems: Problems) -> None:
+def check_duplicates(vips: Sequence[VipEntry], problems: Problems) -> None:
     """Refuse two VIPs of a cluster with the same name, address or other unique value."""
     owners: dict[tuple[str, object], str] = {}
     for vip in vips:
         unique: list[tuple[str, object, object, str]] = [
-            ("name", vip.name, vip.written["name"], "a name of its own"),
-            ("address", vip.address, vip.written["address"], "an address of its own"),
+            ("name", vip.name, vip.raw["name"], "a name of its own"),
+            ("address", vip.address, vip.raw["address"], "an address of its own"),
         ]
         if vip.public_ip is not None:
             expectation = "a name of its own, by which its public IP is found"
@@ -212,7 +212,7 @@ def check_duplicates(vips: Sequence[Vip], problems: Problems) -> None:
             owners.setdefault((key, value), vip.label)
 
 
-def preferred_nodes(vips: Sequence[Vip], nodes: Sequence[str], problems: Problems) -> dict[str, str]:
+def preferred_nodes(vips: Sequence[VipEntry], nodes: Sequence[str], problems: Problems) -> dict[str, str]:
     """Return the preferred node of each VIP group that has one."""
     preferred: dict[str, str] = {}
     for vip in vips:

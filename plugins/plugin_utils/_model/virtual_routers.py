@@ -10,20 +10,22 @@ from collections.abc import Mapping, Sequence
 
 from .._base.problems import Problems, suggest
 from .._base.settings import Settings
-from .._base.values import structure, whole
+from .._base.values import parse_collection, parse_int
 from .._engines import engine_named
-from .vips import Vip
+from .vips import VipEntry
 
 VIRTUAL_ROUTER_IDS = 255
 
 
-def virtual_router_ids(vips: Sequence[Vip], complete: bool, settings: Settings, problems: Problems) -> dict[str, int]:
+def virtual_router_ids(
+    vips: Sequence[VipEntry], complete: bool, settings: Settings, problems: Problems
+) -> dict[str, int]:
     """Return each group's VRRP router id: the configured one, or a hash of the cluster's and the group's name.
 
     :param complete: whether all VIPs were valid, so that the list of groups is complete
     """
     ids = {vip.group: _derived_id(settings.cluster, vip.group) for vip in vips if vip.state == "present"}
-    given = structure(settings.virtual_router_ids) or {}
+    given = parse_collection(settings.virtual_router_ids) or {}
     if not isinstance(given, Mapping):
         expectation = "a mapping of VIP groups to whole numbers, such as {main: 51}"
         problems.add("cloudvip_virtual_router_ids", given, expectation)
@@ -31,7 +33,7 @@ def virtual_router_ids(vips: Sequence[Vip], complete: bool, settings: Settings, 
     known = list(dict.fromkeys(vip.group for vip in vips))
     for written, value in given.items():
         variable, group = f"cloudvip_virtual_router_ids.{written}", str(written).lower()
-        number = whole(value, 1, VIRTUAL_ROUTER_IDS)
+        number = parse_int(value, 1, VIRTUAL_ROUTER_IDS)
         if number is None:
             problems.add(variable, value, f"a whole number from 1 to {VIRTUAL_ROUTER_IDS}")
         elif group in ids:

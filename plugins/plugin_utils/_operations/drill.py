@@ -15,15 +15,15 @@ from .._clouds import CLOUDS, cloud_named
 from .._engines import engine_of
 from .._engines.record import Control, filled
 from .._reports import page as pages
-from .._reports.answers import Cluster
-from .._reports.takeover import Occasion, fit, is_electable, is_excused, refusals
-from .._reports.verdict import of_node
+from .._reports.statuses import ClusterStatuses
+from .._reports.takeover import Occasion, is_electable, is_withdrawn, ready_nodes, refusals
+from .._reports.verdict import node_problems
 from .move import PROGRAM, can_move
 
 Answers = Mapping[str, Mapping[str, Any]]
 
 # The kinds of drill, each with its description for the report.
-_WHAT = {
+_DESCRIPTIONS = {
     "move": "group {group} moved off {holder}",
     "stop": "{engine} stopped on {holder}",
     "freeze": "{engine} stood still on {holder}",
@@ -33,7 +33,7 @@ _WHAT = {
 _MOVES = ("move", "assumptions")
 # Seconds until a timer on the holder undoes a move or a fault. The profile `tolerant` detects a dead node after 22.
 _MOVED, _BROKEN = 10, 30
-_MOST_CONNECTIONS = 10_000
+_MAX_CONNECTIONS = 10_000
 
 
 def drill_plan(
@@ -52,8 +52,8 @@ def drill_plan(
     if len(clusters) > 1:
         return {"problems": [f"expected one cluster, not {', '.join(clusters)}: choose with --limit {clusters[0]}"]}
     problems = []
-    if kind not in _WHAT:
-        problems.append(f"drill_kind = {kind!r}: expected {', '.join(_WHAT)}")
+    if kind not in _DESCRIPTIONS:
+        problems.append(f"drill_kind = {kind!r}: expected {', '.join(_DESCRIPTIONS)}")
     if prober in hosts:
         problems.append(f"drill_prober = {prober!r}: expected a host outside the cluster, as clients are")
     flows = flows.replace(",", " ").split() if isinstance(flows, str) else list(flows)
@@ -61,7 +61,7 @@ def drill_plan(
     problems += _connection_problems(connections, server, flows, [*hosts, prober])
     cluster = _cluster(hosts, hostvars, answers)
     statuses = cluster.statuses
-    problems += refusals(cluster, cluster.silent)
+    problems += refusals(cluster, cluster.errors)
     held = {name: node for node in statuses for name in cluster.held_by(node)}
     if group and group not in held:
         problems.append(f"drill_group = {group!r}: expected a group that a node holds ({', '.join(held) or 'none'})")
@@ -71,8 +71,8 @@ def drill_plan(
         return {"problems": problems}
     group = group or min(held)
     holder = held[group]
-    if unfit := _unfit(cluster, kind, group, holder):
-        return {"problems": unfit}
+    if obstacles := _takeover_problems(cluster, kind, group, holder):
+        return {"problems": obstacles}
     cloud = cloud_named(hostvars[holder].get("cloudvip_cloud"))
     if kind == "assumptions" and not (cloud.tries_assumptions and "instance_id" in statuses[holder]):
         titles = " or ".join(known.title for known in CLOUDS.values() if known.tries_assumptions)
@@ -87,7 +87,7 @@ def drill_plan(
         "group": group,
         "holder": holder,
         "engine": engine,
-        "what": _WHAT[kind].format(group=group, holder=holder, engine=engine),
+        "what": _DESCRIPTIONS[kind].format(group=group, holder=holder, engine=engine),
         "pinged": {
             **{vip["address"]: vip["name"] for vip in statuses[holder]["groups"][group]["vips"] if _is_served(vip)},
             **dict.fromkeys(flows, f"{prober} →"),
@@ -98,12 +98,12 @@ def drill_plan(
     }
 
 
-def _unfit(cluster: Cluster, kind: str, group: str, holder: str) -> list[str]:
+def _takeover_problems(cluster: ClusterStatuses, kind: str, group: str, holder: str) -> list[str]:
     """Return the reasons to refuse the drill because no node, or a node that cannot serve, might get the group."""
     others = [node for node in cluster.nodes if node != holder]
     # The other kinds of drill stop the engine, which moves all of the holder's groups.
     moved, occasion = (group, Occasion.MOVE) if kind in _MOVES else ("", Occasion.DEPARTURE)
-    if not fit(cluster, others, moved, occasion):
+    if not ready_nodes(cluster, others, moved, occasion):
         heading = f"no node could take group {group} over from {holder}"
         return [". ".join([heading, *refusals(cluster, others, moved, occasion)])]
     if kind in _MOVES and can_move(cluster.statuses[holder]):
@@ -113,8 +113,8 @@ def _unfit(cluster: Cluster, kind: str, group: str, holder: str) -> list[str]:
 
 
 def _connection_problems(count: int, server: str, flows: Sequence[str], others: Sequence[str]) -> Iterator[str]:
-    if not 0 <= count <= _MOST_CONNECTIONS:
-        yield f"drill_connections = {count}: expected at most {_MOST_CONNECTIONS}"
+    if not 0 <= count <= _MAX_CONNECTIONS:
+        yield f"drill_connections = {count}: expected at most {_MAX_CONNECTIONS}"
     if count and (not server or server in others):
         yield f"drill_server = {server!r}: expected the host of the inventory beyond the routers, for drill_connections"
     if count and (not flows or ":" in flows[0]):
@@ -133,8 +133,8 @@ def _is_address(text: str) -> bool:
     return True
 
 
-def _cluster(hosts: Sequence[str], hostvars: Answers, answers: str) -> Cluster:
-    return Cluster.of({host: hostvars[host].get(answers) or {} for host in hosts})
+def _cluster(hosts: Sequence[str], hostvars: Answers, answers: str) -> ClusterStatuses:
+    return ClusterStatuses.of({host: hostvars[host].get(answers) or {} for host in hosts})
 
 
 def _command(kind: str, control: Control, group: str, has_move: bool) -> str:
@@ -146,7 +146,7 @@ def _command(kind: str, control: Control, group: str, has_move: bool) -> str:
     def later(seconds: int, command: str) -> str:
         return f"systemd-run --quiet --on-active={seconds} --timer-property=AccuracySec=10ms {command}"
 
-    units, now = " ".join(control.drilled), "date +%s.%N"
+    units, now = " ".join(control.drill_units), "date +%s.%N"
     if kind == "stop":
         return f"{later(_BROKEN, f'systemctl start {units}')} && {now} && systemctl stop {units}"
     if kind == "freeze":
@@ -189,11 +189,14 @@ def drill_result(
         *((ms(taken(at)), host) for at, host, _source, text in lines if claimed.match(text)),
     ]
     ends = [*(at for at, _host in holders[1:]), end]
-    held = tuple(pages.Held(host, start, until) for (start, host), until in zip(holders, ends, strict=True))
+    held = tuple(pages.HolderPeriod(host, start, until) for (start, host), until in zip(holders, ends, strict=True))
     cluster = _cluster(hosts, hostvars, answers)
-    problems = [f"{host} does not answer" for host in cluster.silent]
-    for host in (host for host in cluster.statuses if not is_excused(cluster, host)):
-        texts = [*(problem.text for problem in of_node(cluster, host)), cluster.statuses[host].get("quorum_problem")]
+    problems = [f"{host} does not answer" for host in cluster.errors]
+    for host in (host for host in cluster.statuses if not is_withdrawn(cluster, host)):
+        texts = [
+            *(problem.text for problem in node_problems(cluster, host)),
+            cluster.statuses[host].get("quorum_problem"),
+        ]
         problems += [f"{host}: {text}" for text in texts if text]
     if plan["kind"] in _MOVES and holders[-1][1] == plan["holder"]:
         problems.append(f"group {group} is on {plan['holder']}, where it was")
@@ -214,7 +217,7 @@ def drill_result(
             for address, outages in measured["outages"].items()
         ),
         journal=tuple(
-            pages.Line(ms(at), host, program, text)
+            pages.JournalLine(ms(at), host, program, text)
             for at, host, program, text in lines
             if pages.is_decision(program, text)
         ),

@@ -12,21 +12,21 @@ from .._base.problems import RefusalError
 from .._base.rounds import pause, rounds
 from .._engines import engine_of
 from .._engines.record import Control, filled
-from .._engines.systemd import ENDLESS, seconds
+from .._engines.systemd import MAX_TIMEOUT, seconds
 from . import maintenance
 from .move import PROGRAM, can_move
 
 Groups = Mapping[str, Mapping[str, Any]]
-Seen = Mapping[str, Mapping[str, Any]]
+Polls = Mapping[str, Mapping[str, Any]]
 
 # Timeout of a handover without progress, in seconds. A start or stop within its own timeout counts as progress.
-PATIENCE = 60
+STALL_TIMEOUT = 60
 # Overall timeout of a handover, in seconds: enough to stop and start units that have no timeout of their own.
-LONGEST = 3 * ENDLESS
+OVERALL_TIMEOUT = 3 * MAX_TIMEOUT
 _SHORTEST_PAUSE = 1
 # Seconds to wait for `cloudvip move`. After that, the polling rounds report which service is slow.
 _MOVE_SECONDS = 15
-ROUNDS = rounds(LONGEST, _SHORTEST_PAUSE)
+ROUNDS = rounds(OVERALL_TIMEOUT, _SHORTEST_PAUSE)
 _VERBS = {"start": "starting", "stop": "stopping", "promote": "being promoted", "demote": "being demoted"}
 _BY_HAND = "Remove the cause. Then run this playbook again, or return the node to service: cloudvip maintenance off"
 _RUNNING = ("active", "reloading")
@@ -68,7 +68,7 @@ def plan(
     if reason == maintenance.UPDATE and maintenance.reason_of(status) not in (None, reason):
         raise RefusalError(f"Somebody has put {node} into maintenance meanwhile, so it was not updated.")
     # Prefer the first node, which is already done. Otherwise the group might land on a node that leaves later.
-    target = order[0] if control.steers and node not in (order[0], order[-1]) else ""
+    target = order[0] if control.can_choose_target and node not in (order[0], order[-1]) else ""
     running = [unit for unit, state in units["states"].items() if state == "active"]
     enabled = list(units["started"])
     held = any(group["claimed"] for group in status["groups"].values())
@@ -106,18 +106,18 @@ def _systemctl(**verbs: Sequence[str]) -> list[list[str]]:
     return [["systemctl", verb, *units] for verb, units in verbs.items() if units]
 
 
-def judge(node: str, before: Groups, seen: Seen, clock: Mapping[str, Any], now: float) -> Round:
+def evaluate(node: str, before: Groups, polls: Polls, clock: Mapping[str, Any], now: float) -> Round:
     """Evaluate one polling round of a node's handover. Each start and stop may take as long as its own timeout.
 
     :param before: the groups in the node's status from before it left service
-    :param seen: node -> the result of ``handover_info``, which may be a failure
+    :param polls: node -> the result of ``handover_info``, which may be a failure
     :param clock: the `clock` of the previous round; empty in the first round
     """
     began, moved = clock.get("began", now), clock.get("moved", now)
     since = dict(clock.get("since", {}))
     awaited = []
-    for name, look in seen.items():
-        for busy in look.get("busy", ()):
+    for name, poll in polls.items():
+        for busy in poll.get("busy", ()):
             what = f"{busy['name']} is {_VERBS[busy['operation']]} on {name}"
             # Pacemaker's timeouts without a unit are in seconds.
             limit = seconds(busy["timeout"] + ("s" if busy["timeout"].isdigit() else ""))
@@ -125,31 +125,31 @@ def judge(node: str, before: Groups, seen: Seen, clock: Mapping[str, Any], now: 
             awaited.append(f"{what} ({spent:.0f} s of at most {limit} s)")
             if spent <= limit:
                 moved = now
-    awaited = awaited or list(_missing(node, before, seen))
+    awaited = awaited or list(_missing(node, before, polls))
     if not awaited:
         return Round([], "", {}, 0)
     overdue = ""
-    if now - moved > PATIENCE or now - began >= LONGEST:
+    if now - moved > STALL_TIMEOUT or now - began >= OVERALL_TIMEOUT:
         overdue = f"The other nodes have not taken over from {node} after {now - began:.0f} s: {'; '.join(awaited)}"
     return Round(
         awaited, overdue, {"began": began, "moved": moved, "since": since}, pause(now - began, _SHORTEST_PAUSE)
     )
 
 
-def _missing(node: str, before: Groups, seen: Seen) -> Iterator[str]:
+def _missing(node: str, before: Groups, polls: Polls) -> Iterator[str]:
     """Yield the unmet conditions of a handover: unreachable nodes, unserved groups, and services on the wrong node."""
-    for name, look in seen.items():
-        if "groups" not in look:
-            yield f"{name} does not answer ({look.get('msg', 'no reason given')})"
+    for name, poll in polls.items():
+        if "groups" not in poll:
+            yield f"{name} does not answer ({poll.get('msg', 'no reason given')})"
     for group, was in before.items():
-        states = {name: look["groups"][group] for name, look in seen.items() if group in look.get("groups", {})}
+        states = {name: poll["groups"][group] for name, poll in polls.items() if group in poll.get("groups", {})}
         holder = next((name for name, state in states.items() if state["claimed"] and name != node), None)
         if holder is None:
             yield f"no other node serves group {group}"
             continue
         for unit, state in was.get("services", {}).items():
-            here, there = (states.get(name, {}).get("services", {}).get(unit) for name in (node, holder))
-            if was["claimed"] and state in _RUNNING and here in _RUNNING:
+            on_node, on_holder = (states.get(name, {}).get("services", {}).get(unit) for name in (node, holder))
+            if was["claimed"] and state in _RUNNING and on_node in _RUNNING:
                 yield f"service {unit} still runs on {node}"
-            elif was["claimed"] and state in _RUNNING and there not in _RUNNING:
-                yield f"service {unit} does not run on {holder} ({there})"
+            elif was["claimed"] and state in _RUNNING and on_holder not in _RUNNING:
+                yield f"service {unit} does not run on {holder} ({on_holder})"

@@ -10,8 +10,8 @@ from typing import Any
 
 from .._base.problems import RefusalError
 from .._base.values import switch
-from .._reports.answers import Cluster, Status
-from .._reports.takeover import Occasion, fit, is_excused, refusals
+from .._reports.statuses import ClusterStatuses, Status
+from .._reports.takeover import Occasion, is_withdrawn, ready_nodes, refusals
 from .move import PROGRAM
 
 OFF = (PROGRAM, "maintenance", "off")
@@ -54,18 +54,18 @@ def request(variables: Mapping[str, Any], nodes: Sequence[str], check_mode: bool
     return {"node": node, "is_on": is_on, "command": [*(on(reason) if is_on else OFF), *["--check"] * check_mode]}
 
 
-def check(cluster: Cluster, node: str, is_on: bool) -> None:
+def check(cluster: ClusterStatuses, node: str, is_on: bool) -> None:
     """Raise RefusalError if the node is unreachable or too old, or is the last one that could serve a VIP group."""
     if node not in cluster.statuses:
         raise RefusalError(
-            f"{node} does not answer: {cluster.silent[node]}. A node stores its maintenance state itself; to work "
+            f"{node} does not answer: {cluster.errors[node]}. A node stores its maintenance state itself; to work "
             "without one that is down, see cloudvip_absent_nodes. Nothing was touched."
         )
     if not has_command(cluster.statuses[node]):
         raise RefusalError(f"{node} has a cloudvip without maintenance. Run site.yml first. Nothing was touched.")
     others = [name for name in cluster.nodes if name != node]
     # The node's own command makes all other checks, and also this one if --limit leaves no other node in the run.
-    for group in cluster.statuses[node]["groups"] if is_on and others and not is_excused(cluster, node) else ():
-        if not fit(cluster, others, group, Occasion.FAILOVER):
+    for group in cluster.statuses[node]["groups"] if is_on and others and not is_withdrawn(cluster, node) else ():
+        if not ready_nodes(cluster, others, group, Occasion.FAILOVER):
             heading = f"No other node than {node} could serve group {group}. Nothing was touched."
             raise RefusalError("\n- ".join([heading, *refusals(cluster, others, group, Occasion.FAILOVER)]))

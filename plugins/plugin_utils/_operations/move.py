@@ -10,8 +10,8 @@ from typing import Any
 
 from .._base.problems import RefusalError
 from .._engines import engine_of
-from .._reports.answers import Cluster
-from .._reports.takeover import Occasion, fit, is_electable, refusals
+from .._reports.statuses import ClusterStatuses
+from .._reports.takeover import Occasion, is_electable, ready_nodes, refusals
 
 Answers = Mapping[str, Mapping[str, Any]]
 PROGRAM = "/usr/sbin/cloudvip"
@@ -32,7 +32,7 @@ def plan(answers: Answers, group: str, target: str, check_mode: bool = False, fo
     """
     if target and target not in answers:
         raise RefusalError(f"move_to = {target!r}: expected a node of the cluster: {', '.join(answers)}")
-    cluster = Cluster.of(answers)
+    cluster = ClusterStatuses.of(answers)
     names = sorted({name for status in cluster.statuses.values() for name in status["groups"]})
     if not names:
         raise RefusalError("No node says what it serves; see playbooks/status.yml")
@@ -51,7 +51,7 @@ def plan(answers: Answers, group: str, target: str, check_mode: bool = False, fo
     return {"moves": moves, "summary": summary}
 
 
-def _holder(cluster: Cluster, group: str) -> str:
+def _holder(cluster: ClusterStatuses, group: str) -> str:
     holders = cluster.holders(group)
     if len(holders) != 1:
         found = " and ".join(holders) or "no node that answers"
@@ -59,16 +59,19 @@ def _holder(cluster: Cluster, group: str) -> str:
     return holders[0]
 
 
-def _target(cluster: Cluster, group: str, holder: str, wanted: str, force: bool) -> str:
+def _target(cluster: ClusterStatuses, group: str, holder: str, wanted: str, force: bool) -> str:
     nodes = [wanted] if wanted else [node for node in cluster.nodes if node != holder]
-    ready, able = fit(cluster, nodes, group), fit(cluster, nodes, group, Occasion.FAILOVER)
-    if ready or (force and able):
-        return (ready or able)[0]
+    ready, ready_for_failover = (
+        ready_nodes(cluster, nodes, group),
+        ready_nodes(cluster, nodes, group, Occasion.FAILOVER),
+    )
+    if ready or (force and ready_for_failover):
+        return (ready or ready_for_failover)[0]
     reasons = ". ".join(refusals(cluster, nodes, group)) or f"The cluster has no other node than {holder}"
-    raise RefusalError(reasons + (". To insist, add -e move_force=true" if able else ""))
+    raise RefusalError(reasons + (". To insist, add -e move_force=true" if ready_for_failover else ""))
 
 
-def _move(cluster: Cluster, group: str, holder: str, target: str, force: bool) -> dict[str, Any]:
+def _move(cluster: ClusterStatuses, group: str, holder: str, target: str, force: bool) -> dict[str, Any]:
     """Return one move: its command, and in `aside` the nodes that must not take the group if the engine chooses."""
     statuses = cluster.statuses
     control = engine_of(statuses[holder]).control
@@ -76,17 +79,17 @@ def _move(cluster: Cluster, group: str, holder: str, target: str, force: bool) -
         raise RefusalError("Another program decides where the VIPs are: have it choose another node")
     if old := [node for node, status in statuses.items() if not can_move(status)]:
         raise RefusalError(f"{', '.join(old)}: expected the program of this version; run site.yml first")
-    rivals = [node for node in statuses if group in statuses[node]["groups"] and is_electable(cluster, node)]
+    electable = [node for node in statuses if group in statuses[node]["groups"] and is_electable(cluster, node)]
     return {
         "group": group,
         "holder": holder,
         "target": target,
-        "aside": [] if control.steers else [node for node in rivals if node not in (holder, target)],
+        "aside": [] if control.can_choose_target else [node for node in electable if node not in (holder, target)],
         "argv": [
             PROGRAM,
             "move",
             group,
-            *(["--to", target] if control.steers else []),
+            *(["--to", target] if control.can_choose_target else []),
             *(["--force"] if force else []),
         ],
     }

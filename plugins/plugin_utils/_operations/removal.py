@@ -15,7 +15,7 @@ from .._engines import engine_of
 from .._model import complete, present_vips
 from .._model.settings import MIN_NODES
 from .._reports import takeover
-from .._reports.answers import Cluster
+from .._reports.statuses import ClusterStatuses
 from .._reports.takeover import Occasion
 
 
@@ -72,11 +72,11 @@ def teardown_summary(
     if model.get("quorum_device"):
         lines.append(f"- the quorum device on {model['quorum_device']}, which other clusters may use")
     everything = ["everything, because the node was absent. It must not start again as it is"]
-    places: dict[str, list[str]] = {}
-    for node, its in left.items():
-        for what in everything if its is None else its:
-            places.setdefault(what, []).append(node)
-    return lines + [f"- {', '.join(nodes)}: {what}" for what, nodes in places.items()]
+    nodes_by_leftover: dict[str, list[str]] = {}
+    for node, leftovers in left.items():
+        for what in everything if leftovers is None else leftovers:
+            nodes_by_leftover.setdefault(what, []).append(node)
+    return lines + [f"- {', '.join(nodes)}: {what}" for what, nodes in nodes_by_leftover.items()]
 
 
 def removal_summary(cluster: str, node: str, remaining: Sequence[str], answers: bool, check_mode: bool) -> str:
@@ -103,8 +103,8 @@ def removal_plan(
     """
     problems = Problems()
     answers = {name: hostvars[name][register] for name in nodes}
-    silent = [name for name in nodes if name not in present or answers[name].get("unreachable")]
-    cluster = Cluster.of(answers)
+    unreachable = [name for name in nodes if name not in present or answers[name].get("unreachable")]
+    cluster = ClusterStatuses.of(answers)
     others = [name for name in cluster.statuses if name != node]
     if len(nodes) <= MIN_NODES:
         problems.add(
@@ -113,31 +113,31 @@ def removal_plan(
             f"a node of a cluster that has {MIN_NODES} without it. If another machine is to replace it, add that to "
             "hosts.yml first, under a name of its own. To remove the cluster, run playbooks/teardown.yml",
         )
-    elif lost := [name for name in silent if name != node]:
+    elif lost := [name for name in unreachable if name != node]:
         advice = "Bring it back first" if len(lost) == 1 else "Bring them back first"
-        if node in silent:
+        if node in unreachable:
             advice = (
                 f"If they are dead as {node} is, delete them all from hosts.yml and run site.yml with "
-                f"-e cloudvip_former_nodes={','.join(silent)}"
+                f"-e cloudvip_former_nodes={','.join(unreachable)}"
             )
-        problems.say(f"{', '.join(lost)}: expected all other nodes of the cluster to answer. {advice}")
+        problems.add_message(f"{', '.join(lost)}: expected all other nodes of the cluster to answer. {advice}")
     elif not others:
-        problems.say(f"{node}: expected another node that serves the cluster's VIPs without it")
+        problems.add_message(f"{node}: expected another node that serves the cluster's VIPs without it")
     else:
-        for refusal in _unfit(cluster, node, others):
-            problems.say(refusal)
+        for refusal in _takeover_problems(cluster, node, others):
+            problems.add_message(refusal)
     serves = bool(cluster.held_by(node))
     if serves and engine_of(cluster.statuses[node]).has_elector:
-        problems.say(f"{node} serves VIPs: have whoever elects the leader choose another node first")
-    return {"problems": problems.messages, "answers": node not in silent, "serves": serves, "others": others}
+        problems.add_message(f"{node} serves VIPs: have whoever elects the leader choose another node first")
+    return {"problems": problems.messages, "answers": node not in unreachable, "serves": serves, "others": others}
 
 
-def _unfit(cluster: Cluster, node: str, others: Sequence[str]) -> list[str]:
+def _takeover_problems(cluster: ClusterStatuses, node: str, others: Sequence[str]) -> list[str]:
     """Return why the remaining nodes cannot take the groups of `node`, or would fail the run of site.yml."""
     for group in cluster.held_by(node):
-        if not takeover.fit(cluster, others, group):
+        if not takeover.ready_nodes(cluster, others, group):
             return takeover.refusals(cluster, others, group)
-    in_service = (name for name in others if not takeover.is_excused(cluster, name))
+    in_service = (name for name in others if not takeover.is_withdrawn(cluster, name))
     # A stale configuration is no obstacle: the removal ends with site.yml, which updates it.
-    broken = (name for name in in_service if takeover.kinds(cluster, name) - {takeover.OUT_OF_DATE})
+    broken = (name for name in in_service if takeover.objection_kinds(cluster, name) - {takeover.OUT_OF_DATE})
     return takeover.refusals(cluster, broken, occasion=Occasion.FAILOVER)

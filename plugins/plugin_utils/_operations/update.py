@@ -10,9 +10,9 @@ from typing import Any
 
 from .._base.problems import RefusalError
 from .._engines import engine_of
-from .._reports.answers import Cluster
 from .._reports.nodes import least_serving_first
-from .._reports.takeover import NO_MEMBER, Occasion, kinds, refusals
+from .._reports.statuses import ClusterStatuses
+from .._reports.takeover import NO_MEMBER, Occasion, objection_kinds, refusals
 from .handover import control_of
 from .maintenance import UPDATE, reason_of
 
@@ -22,8 +22,8 @@ def plan(cluster: str, node: str, answers: Mapping[str, Mapping[str, Any]]) -> d
 
     :param answers: node -> the result of ``cloudvip status --json``, for all nodes of the cluster
     """
-    asked = Cluster.of(answers)
-    statuses = asked.statuses
+    cluster_statuses = ClusterStatuses.of(answers)
+    statuses = cluster_statuses.statuses
     for status in statuses.values():
         if engine_of(status).has_elector:
             raise RefusalError(
@@ -32,12 +32,12 @@ def plan(cluster: str, node: str, answers: Mapping[str, Mapping[str, Any]]) -> d
             )
     interrupted = [name for name, status in statuses.items() if reason_of(status) == UPDATE][:1]
     # If the interrupted node's engine is already stopped, updating that node costs the quorum no further vote.
-    has_left = any(NO_MEMBER in kinds(asked, name) for name in interrupted)
+    has_left = any(NO_MEMBER in objection_kinds(cluster_statuses, name) for name in interrupted)
     # Every other node must be able to take over, because each has to serve while another one is updated.
-    others = [name for name in asked.nodes if name not in interrupted]
-    if unfit := refusals(asked, others, occasion=Occasion.MOVE if has_left else Occasion.DEPARTURE):
+    others = [name for name in cluster_statuses.nodes if name not in interrupted]
+    if obstacles := refusals(cluster_statuses, others, occasion=Occasion.MOVE if has_left else Occasion.DEPARTURE):
         heading = f"Cluster '{cluster}' cannot spare a node for an update. Nothing was touched."
-        raise RefusalError("\n- ".join([heading, *unfit]))
+        raise RefusalError("\n- ".join([heading, *obstacles]))
     for name, status in statuses.items():
         control_of(name, status)
     order = sorted(least_serving_first(statuses), key=lambda name: name not in interrupted)

@@ -21,16 +21,16 @@ from .._model import complete
 
 Result = dict[str, Any]
 # Runs a module: (name, options, read_only) -> result. Raises RefusalError if the module fails.
-Run = Callable[[str, Data, bool], Result]
+RunModule = Callable[[str, Data, bool], Result]
 
 # The keys of the previous step's result that a step without work returns unchanged.
-_KEPT = ("pending", "vips", "fingerprint", "found", "completed_model", "new", "brought", "said")
+_KEPT = ("pending", "vips", "fingerprint", "found", "completed_model", "new", "brought", "messages")
 # The result keys that all clouds' modules share. The other keys go into `found`.
 _OF_MODULE = ("changed", "diff", "cloud_changes", "pending", "notes", "new", "brought", "invocation", "warnings")
 
 
 @dataclass(frozen=True)
-class Request:
+class CloudRequest:
     """The desired state of a cluster in its cloud.
 
     :param facts: the fact ``cloudvip_vnic`` of each node
@@ -90,8 +90,8 @@ class CloudObjects:
     :param assume_drift: whether to call the module even if the previous step found no work for this one
     """
 
-    request: Request
-    run: Run
+    request: CloudRequest
+    run: RunModule
     earlier: Data = field(default_factory=dict)
     assume_drift: bool = False
 
@@ -143,8 +143,8 @@ class CloudObjects:
         return {**_outcome(self.request, self._call(phase, read_only, is_removed=True), {}), "fingerprint": ""}
 
 
-def _outcome(request: Request, result: Result, earlier: Data) -> Result:
-    """Return a step's result: the module's result, the completed model, and in `said` the notes for the user."""
+def _outcome(request: CloudRequest, result: Result, earlier: Data) -> Result:
+    """Return a step's result: the module's result, the completed model, and in `messages` the notes for the user."""
     new = [*result["new"], *earlier.get("new", ())]
     # Carry `brought` (objects that the user created) forward: once a step has tagged one, later plans omit it.
     brought = list(dict.fromkeys([*earlier.get("brought", ()), *result["brought"]]))
@@ -157,7 +157,7 @@ def _outcome(request: Request, result: Result, earlier: Data) -> Result:
         "completed_model": complete(*CLOUDS[request.cloud].of_vips(request.model, found)),
         "new": new,
         "brought": brought,
-        "said": [
+        "messages": [
             *_public(request.model, result["public"], new),
             *_brought(brought),
             *result["notes"],

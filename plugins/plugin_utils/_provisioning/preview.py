@@ -27,7 +27,7 @@ class Preview:
     assume_drift: bool = False
     problems: list[str] = field(default_factory=list)
 
-    def ask(self, module: str, **options: Any) -> Result:
+    def require(self, module: str, **options: Any) -> Result:
         """Run a module in check mode, and return its result. Raises RefusalError if the module fails."""
         return succeeded(self.run(module, options))
 

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""The functions that the roles of all clouds call. Each role's `tasks/step.yml` passes the same arguments."""
+"""The functions that the roles of all clouds call. Each role's `tasks/call_cloud.yml` passes the same arguments."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from .._base.problems import RefusalError
 from .._base.types import Model
 from .._inventory.clusters import shared_addresses
 from .client import CloudClient, node_facts
-from .objects import CloudObjects, Request, Result
+from .objects import CloudObjects, CloudRequest, Result
 
 # Seconds. During an outage of the cloud, status.yml must not wait for the outage to end.
 _EXAMINE_TIMEOUT = 5
@@ -33,7 +33,7 @@ def _task_function(method: Callable[[CloudObjects], Result]) -> Callable[..., Re
         former: Sequence[str] = (),
         earlier: Mapping[str, Any] | None = None,
     ) -> Result:
-        request = Request(cloud, model, node_facts(task, nodes), settings, former)
+        request = CloudRequest(cloud, model, node_facts(task, nodes), settings, former)
         assume_drift = bool(task.variable("__cloudvip_assume_drift"))
         return method(CloudObjects(request, CloudClient(task, connection).run, earlier or {}, assume_drift))
 
@@ -54,7 +54,7 @@ def examine_cloud(
 ) -> Result:
     """Return in `examined` what the cloud `lacks`, or why it stays `unexamined`, and the API's `failed_calls`."""
     client = CloudClient(task, {**connection, "timeout": min(int(connection["timeout"]), _EXAMINE_TIMEOUT)})
-    request = Request(cloud, model, node_facts(task, nodes), settings, former)
+    request = CloudRequest(cloud, model, node_facts(task, nodes), settings, former)
     try:
         found = CloudObjects(request, client.run, earlier or {}).examine()
     except RefusalError as refusal:

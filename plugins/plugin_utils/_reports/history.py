@@ -10,15 +10,15 @@ from collections.abc import Iterable, Mapping
 from time import gmtime, strftime
 from typing import Any
 
-from .._inventory.clusters import why_silent
+from .._inventory.clusters import failure_reason
 
 SHOWN = 100
 # Seconds within which events on different nodes count as one incident. A release may be logged after the move that it
 # belongs to: with keepalived the new holder may be faster than the old one, and clocks differ.
-TOGETHER = 10.0
-WORDS = {"moved": "moved to", "released": "released by", "let_go": "let go by", "stayed": "stays on"}
-OF_VIPS = {"taken": "taken by somebody from", "missing": "cannot be served in full by", "restored": "is back on"}
-OF_NODE = {"maintenance_on": "has entered maintenance", "maintenance_off": "has left maintenance"}
+SAME_INCIDENT_SECONDS = 10.0
+GROUP_PHRASES = {"moved": "moved to", "released": "released by", "let_go": "let go by", "stayed": "stays on"}
+VIP_PHRASES = {"taken": "taken by somebody from", "missing": "cannot be served in full by", "restored": "is back on"}
+NODE_PHRASES = {"maintenance_on": "has entered maintenance", "maintenance_off": "has left maintenance"}
 CLAIM = "CLAIM is the time in which a node took the addresses. Clients also waited for failure detection and services."
 
 
@@ -32,7 +32,7 @@ def cluster_history(hosts: Iterable[str], hostvars: Mapping[str, Mapping[str, An
         if answer.get("rc") == 0:
             known += [{**event, "node": host} for event in json.loads(answer["stdout"])]
         else:
-            problems.append(f"{host}: {why_silent(answer)}")
+            problems.append(f"{host}: {failure_reason(answer)}")
     found = sorted(
         (
             (event["at"], cluster, event)
@@ -42,7 +42,10 @@ def cluster_history(hosts: Iterable[str], hostvars: Mapping[str, Mapping[str, An
         key=lambda row: row[:2],
     )
     rows = [("TIME (UTC)", "CLUSTER", "WHAT", "CLAIM", "REASON")]
-    rows += [(_time(at), cluster, _what(event), _claim(event), str(event["reason"])) for at, cluster, event in found]
+    rows += [
+        (_time(at), cluster, _describe_event(event), _claim(event), str(event["reason"]))
+        for at, cluster, event in found
+    ]
     rows[1:] = rows[1:][-SHOWN:]
     widths = [max(map(len, column)) for column in zip(*rows, strict=True)]
     lines = ["  ".join(map(str.ljust, row, widths)).rstrip() for row in rows]
@@ -57,8 +60,8 @@ def _merged(events: Iterable[dict[str, Any]]) -> list[dict[str, Any]]:
     for event in events:
         if _peer(event):
             key = (_peer(event), event["event"])
-            before, seen[key] = seen.get(key, -TOGETHER), event["at"]
-            if event["at"] - before < TOGETHER:
+            before, seen[key] = seen.get(key, -SAME_INCIDENT_SECONDS), event["at"]
+            if event["at"] - before < SAME_INCIDENT_SECONDS:
                 continue
         merged.append(event)
     return merged
@@ -76,7 +79,7 @@ def _explained(events: list[dict[str, Any]]) -> list[dict[str, Any]]:
             if before not in (None, node) and not any(
                 other["event"] in ("released", "let_go")
                 and (other.get("group"), other["node"]) == (group, before)
-                and abs(other["at"] - event["at"]) < TOGETHER
+                and abs(other["at"] - event["at"]) < SAME_INCIDENT_SECONDS
                 for other in events
             ):
                 event = {**event, "reason": f"{event['reason']}; {before} had not released it"}
@@ -94,14 +97,14 @@ def _peer(event: Mapping[str, Any]) -> str:
     return str(event.get("peer") or event.get("lost") or "")
 
 
-def _what(event: Mapping[str, Any]) -> str:
+def _describe_event(event: Mapping[str, Any]) -> str:
     if _peer(event):
         return f"{_peer(event)} {event['event']}"
-    if event["event"] in OF_NODE:
-        return f"{event['node']} {OF_NODE[event['event']]}"
-    if event["event"] in OF_VIPS:
-        return f"{event['addresses']} of {event['group']} {OF_VIPS[event['event']]} {event['node']}"
-    return f"{event['group']} {WORDS[event['event']]} {event['node']}"
+    if event["event"] in NODE_PHRASES:
+        return f"{event['node']} {NODE_PHRASES[event['event']]}"
+    if event["event"] in VIP_PHRASES:
+        return f"{event['addresses']} of {event['group']} {VIP_PHRASES[event['event']]} {event['node']}"
+    return f"{event['group']} {GROUP_PHRASES[event['event']]} {event['node']}"
 
 
 def _claim(event: Mapping[str, Any]) -> str:

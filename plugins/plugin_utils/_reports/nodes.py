@@ -15,28 +15,28 @@ from .verdict import split_groups
 
 
 def _vip_problems(
-    vip: Mapping[str, Any], seen: Mapping[str, Any], group: Mapping[str, Any], node: str, engine: str
+    vip: Mapping[str, Any], reported: Mapping[str, Any], group: Mapping[str, Any], node: str, engine: str
 ) -> list[str]:
     """Return the problems of one configured VIP, according to one node's status."""
-    address, interface = vip["address"], seen["interface"]
-    if seen["cloud"] == "unknown":
-        return [f"{node}: where the cloud delivers {address} is unknown: {seen['detail']}"]
-    if seen["pending"]:
-        return [f"{node}: {address} is not claimed yet: {seen['pending']}"]
-    if engine_named(engine).has_elector and not seen["claimed"] and seen["local"] != "here":
+    address, interface = vip["address"], reported["interface"]
+    if reported["cloud"] == "unknown":
+        return [f"{node}: where the cloud delivers {address} is unknown: {reported['detail']}"]
+    if reported["pending"]:
+        return [f"{node}: {address} is not claimed yet: {reported['pending']}"]
+    if engine_named(engine).has_elector and not reported["claimed"] and reported["local"] != "here":
         # The external elector may not have chosen a leader yet.
         return []
     owners = {binding["vnic_id"]: name for name, binding in vip["bindings"].items()}
-    owner = owners.get(seen["cloud_vnic_id"])
+    owner = owners.get(reported["cloud_vnic_id"])
     if owner is None:
-        found = f", but {seen['cloud_vnic_id']} has it" if seen["cloud_vnic_id"] else ""
+        found = f", but {reported['cloud_vnic_id']} has it" if reported["cloud_vnic_id"] else ""
         return [f"{node}: no node of the cluster has {address}{found}"]
     if owner != node:
-        return [f"{node}: {interface} has {address}, which {owner} serves"] if seen["local"] == "here" else []
+        return [f"{node}: {interface} has {address}, which {owner} serves"] if reported["local"] == "here" else []
     problems = []
-    if seen["local"] != "here":
+    if reported["local"] != "here":
         problems.append(f"{node}: this node must serve {address}, but {interface} does not have it")
-    if not seen["claimed"]:
+    if not reported["claimed"]:
         problems.append(f"{node}: this node has {address}, but has not claimed it")
     elif group["claimed_revision"] != group["revision"]:
         problems.append(f"{node}: serves {address} with an older configuration of the group")
@@ -70,20 +70,20 @@ def vip_unsettled(status: Mapping[str, Any], model: Model, node: str) -> list[st
         if (name, address) not in may_linger
     ]
     for group in model["groups"]:
-        seen_group = status["groups"].get(group["name"])
-        if seen_group is None:
+        reported_group = status["groups"].get(group["name"])
+        if reported_group is None:
             problems.append(f"{node}: group {group['name']} is not configured")
             continue
         wanted = {vip["address"]: vip for vip in group["vips"]}
-        seen = {entry["address"]: entry for entry in seen_group["vips"] if entry["wanted"]}
+        reported = {entry["address"]: entry for entry in reported_group["vips"] if entry["wanted"]}
         for address, vip in wanted.items():
-            if address in seen:
-                problems += _vip_problems(vip, seen[address], seen_group, node, model.get("engine", ""))
+            if address in reported:
+                problems += _vip_problems(vip, reported[address], reported_group, node, model.get("engine", ""))
             else:
                 problems.append(f"{node}: {address} is not configured")
         problems += [
             f"{node}: {entry['interface']} has {entry['address']}, which is no longer configured"
-            for entry in seen_group["vips"]
+            for entry in reported_group["vips"]
             if not entry["wanted"] and entry["local"] == "here"
         ]
     return problems
@@ -119,7 +119,7 @@ def doctor_report(failures: Iterable[Mapping[str, Any]], missing: Iterable[str] 
     return "\n".join(lines)
 
 
-def _awaited(findings: Sequence[Mapping[str, Any]]) -> str:
+def _waiting_text(findings: Sequence[Mapping[str, Any]]) -> str:
     """Describe the failures that a node is waiting out, as the end of a sentence that begins with its name."""
     refused = dict.fromkeys(finding["operation"] for finding in findings if finding["operation"])
     if refused:
@@ -138,13 +138,13 @@ def doctor_awaited(failures: Mapping[str, Sequence[Mapping[str, Any]]]) -> str:
     nodes: dict[str, list[str]] = {}
     for node, findings in failures.items():
         if findings:
-            nodes.setdefault(_awaited(findings), []).append(node)
+            nodes.setdefault(_waiting_text(findings), []).append(node)
     return "; ".join(f"{', '.join(names)}{lacking}" for lacking, names in nodes.items())
 
 
-def _holder(places: Mapping[str, str]) -> str:
-    nobody = "nobody" if places and set(places.values()) == {"elsewhere"} else "unknown"
-    return next((node for node, place in places.items() if place == "here"), nobody)
+def _holder(locations: Mapping[str, str]) -> str:
+    nobody = "nobody" if locations and set(locations.values()) == {"elsewhere"} else "unknown"
+    return next((node for node, location in locations.items() if location == "here"), nobody)
 
 
 def vip_holders(hosts: Iterable[str], hostvars: Mapping[str, Mapping[str, Any]]) -> list[str]:
@@ -158,14 +158,14 @@ def vip_holders(hosts: Iterable[str], hostvars: Mapping[str, Mapping[str, Any]])
         if not model:
             continue
         # Address -> node -> that node's view of where the cloud delivers the address: here, elsewhere or unknown.
-        places: dict[str, dict[str, str]] = {}
+        locations: dict[str, dict[str, str]] = {}
         for node in model["nodes"]:
             answer = hostvars[node].get("__vip_agent_status") or {}
             groups = json.loads(answer.get("stdout") or "{}").get("groups", {})
             for vip in (vip for group in groups.values() for vip in group["vips"]):
-                places.setdefault(vip["address"], {})[node] = vip["cloud"]
+                locations.setdefault(vip["address"], {})[node] = vip["cloud"]
         rows += [
-            (model["cluster"], vip["name"], vip["address"], _holder(places.get(vip["address"], {})))
+            (model["cluster"], vip["name"], vip["address"], _holder(locations.get(vip["address"], {})))
             for group in model["groups"]
             for vip in group["vips"]
         ]

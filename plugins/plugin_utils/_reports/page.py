@@ -25,7 +25,7 @@ class Outage:
 
 
 @dataclass(frozen=True)
-class Held:
+class HolderPeriod:
     """An interval in which a node held a VIP."""
 
     node: str
@@ -40,11 +40,11 @@ class Lane:
     name: str
     address: str
     outages: tuple[Outage, ...]
-    held: tuple[Held, ...] = ()
+    held: tuple[HolderPeriod, ...] = ()
 
 
 @dataclass(frozen=True)
-class Line:
+class JournalLine:
     """A line of a node's journal."""
 
     at: float
@@ -68,7 +68,7 @@ class Failover:
     what: str
     at: float
     lanes: tuple[Lane, ...]
-    journal: tuple[Line, ...]
+    journal: tuple[JournalLine, ...]
     end: float
     healed: float | None = None
     resolution: float = 0.0
@@ -89,7 +89,7 @@ _DECISIONS = (
     (re.compile(r"pacemaker-schedulerd"), re.compile(r"Actions?:|\* (Move|Recover|Start|Stop)")),
     (re.compile(r"Keepalived"), re.compile(r"Entering \w+ STATE", re.IGNORECASE)),
 )
-_MOST_LINES = 200
+_MAX_LINES = 200
 # Gap between two probes, in milliseconds, above which a measurement may have missed an outage that clients notice.
 _COARSE = 100.0
 
@@ -114,24 +114,24 @@ def verdict(failover: Failover) -> str:
     """Summarize in one sentence where the VIPs moved and how long the outage was."""
     worst = longest(failover)
     if worst is None:
-        silent = [lane.name for lane in failover.lanes if any(o.end is None for o in lane.outages)]
-        return f"Not everything came back: no answer from {_listed(silent)}."
+        unanswered = [lane.name for lane in failover.lanes if any(o.end is None for o in lane.outages)]
+        return f"Not everything came back: no answer from {_listed(unanswered)}."
     if failover.resolution > max(_COARSE, worst / 2):
         # The probes were too far apart to measure the outage.
         apart = _duration(failover.resolution)
-        seen = f"how long clients got no answer is unknown: packets were up to {apart} apart"
+        client_view = f"how long clients got no answer is unknown: packets were up to {apart} apart"
     else:
-        seen = f"clients got no answer for {_duration(worst)} at most" if worst else "every packet was answered"
+        client_view = f"clients got no answer for {_duration(worst)} at most" if worst else "every packet was answered"
     moves = {(lane.held[0].node, lane.held[-1].node) for lane in failover.lanes if lane.held}
     moved = {(before, after) for before, after in moves if before != after}
     if len(moved) == 1:
         ((before, after),) = moved
-        return f"The VIPs moved from {before} to {after}, and {seen}."
+        return f"The VIPs moved from {before} to {after}, and {client_view}."
     if moved:
-        return f"The VIPs moved, and {seen}."
+        return f"The VIPs moved, and {client_view}."
     # The first and last holder are the same, but a frozen node may have lost the VIPs and got them back.
     wandered = any(held.node != lane.held[0].node for lane in failover.lanes for held in lane.held)
-    return f"{'The VIPs moved and came back' if wandered else 'No VIP moved'}, and {seen}."
+    return f"{'The VIPs moved and came back' if wandered else 'No VIP moved'}, and {client_view}."
 
 
 def _listed(names: Sequence[str]) -> str:
@@ -195,12 +195,12 @@ def page(title: str, failovers: Sequence[Failover]) -> str:
     )
 
 
-def _is_well(failover: Failover) -> bool:
+def _is_success(failover: Failover) -> bool:
     return not failover.problems and longest(failover) is not None
 
 
 def _head(failover: Failover) -> str:
-    kind, mark = ("well", "All is well") if _is_well(failover) else ("bad", "Not all is well")
+    kind, mark = ("well", "All is well") if _is_success(failover) else ("bad", "Not all is well")
     facts = " · ".join(escape(fact) for fact in (failover.what, *failover.facts, _date(failover)))
     return (
         f'<header class="{kind}"><p class="mark">{mark}</p>\n'
@@ -213,26 +213,26 @@ def _date(failover: Failover) -> str:
 
 
 def _summary(title: str, failovers: Sequence[Failover]) -> str:
-    bad = sum(not _is_well(failover) for failover in failovers)
+    bad = sum(not _is_success(failover) for failover in failovers)
     times = [longest(failover) for failover in failovers]
     worst = max((time for time in times if time is not None), default=0.0)
-    said = f"{bad} of {len(failovers)} ended badly" if bad else f"All {len(failovers)} ended well"
+    text = f"{bad} of {len(failovers)} ended badly" if bad else f"All {len(failovers)} ended well"
     return (
         f'<header class="{"bad" if bad else "well"}"><p class="mark">{escape(title)}</p>\n'
-        f"<h1>{said}. The longest outage that ended took {_duration(worst)}.</h1></header>\n"
+        f"<h1>{text}. The longest outage that ended took {_duration(worst)}.</h1></header>\n"
     )
 
 
 def _series(failovers: Sequence[Failover]) -> str:
     """Return a collapsible row for each failover, which expands to its timeline."""
     times = [longest(failover) for failover in failovers]
-    most = max((time for time in times if time is not None), default=0.0) or 1.0
+    longest_time = max((time for time in times if time is not None), default=0.0) or 1.0
     parts = []
     for number, (failover, time) in enumerate(zip(failovers, times, strict=True), 1):
-        well = _is_well(failover)
-        width = 100 if time is None else round(100 * time / most, 2)
+        is_success = _is_success(failover)
+        width = 100 if time is None else round(100 * time / longest_time, 2)
         parts.append(
-            f'<details class="{"well" if well else "bad"}"{"" if well else " open"}>\n<summary>'
+            f'<details class="{"well" if is_success else "bad"}"{"" if is_success else " open"}>\n<summary>'
             f'<span class="what"><b>{number}</b> {escape(failover.what)}</span>'
             f'<span class="bar"><i style="width:{width}%"></i></span>'
             f"<strong>{'not over' if time is None else _duration(time)}</strong></summary>\n"
@@ -249,13 +249,13 @@ def _figure(failover: Failover, number: int) -> str:
     colours = {node: index % _COLOURS for index, node in enumerate(sorted(nodes))}
     problems = "".join(f"<li>{escape(problem)}</li>" for problem in failover.problems)
     lines = sorted(failover.journal, key=lambda line: line.at)
-    shown = lines[:_MOST_LINES]
+    shown = lines[:_MAX_LINES]
     return (
         (f'<ul class="problems">{problems}</ul>\n' if problems else "")
         + '<section class="lanes" aria-label="What clients saw">\n'
         + _axis(scale)
         + "".join(_lane(lane, failover, scale, colours) for lane in failover.lanes)
-        + "".join(_noted(node, shown, scale, number, colours) for node in sorted({line.node for line in shown}))
+        + "".join(_journal_row(node, shown, scale, number, colours) for node in sorted({line.node for line in shown}))
         + "</section>\n"
         + _legend(failover, scale)
         + _journal(shown, len(lines) - len(shown), number, colours)
@@ -289,12 +289,12 @@ def _lane(lane: Lane, failover: Failover, scale: _Scale, colours: dict[str, int]
     bars = "".join(_bar(outage, failover, scale) for outage in lane.outages)
     ended = [o.end - o.start for o in lane.outages if o.end is not None]
     total = "not over" if len(ended) < len(lane.outages) else _duration(max(ended, default=0.0))
-    said = "; ".join(f"no answer from {o.start:.0f} ms {_until(o)}" for o in lane.outages) or "every packet answered"
+    text = "; ".join(f"no answer from {o.start:.0f} ms {_until(o)}" for o in lane.outages) or "every packet answered"
     holders = ", then ".join(h.node for h in lane.held)
     return (
         f'<div class="row"><div class="name"><b>{escape(lane.name)}</b> <span>{escape(lane.address)}</span></div>'
         f'<strong class="{"lost" if lane.outages else "none"}">{total}</strong>'
-        f'<div class="track" role="img" aria-label="{escape(said + (f"; held by {holders}" if holders else ""))}">'
+        f'<div class="track" role="img" aria-label="{escape(text + (f"; held by {holders}" if holders else ""))}">'
         f"{held}{bars}{_marks(failover, scale)}</div></div>\n"
     )
 
@@ -305,17 +305,17 @@ def _until(outage: Outage) -> str:
 
 def _bar(outage: Outage, failover: Failover, scale: _Scale) -> str:
     end = failover.end if outage.end is None else outage.end
-    wide = scale.at(end) - scale.at(outage.start) > _ROOM
+    wide = scale.at(end) - scale.at(outage.start) > _MIN_LABEL_WIDTH
     text = "not over" if outage.end is None else _duration(end - outage.start)
     return f'<span class="outage" style="{scale.place(outage.start, end)}">{f"<b>{text}</b>" if wide else ""}</span>'
 
 
-def _noted(node: str, lines: Sequence[Line], scale: _Scale, number: int, colours: dict[str, int]) -> str:
+def _journal_row(node: str, lines: Sequence[JournalLine], scale: _Scale, number: int, colours: dict[str, int]) -> str:
     """Return a timeline row with a dot for each of a node's journal lines. Lines that are too close share one dot."""
-    links, last = [], -_APART
+    links, last = [], -_MIN_DOT_DISTANCE
     for index, line in enumerate(lines):
         at = scale.at(line.at)
-        if line.node == node and scale.start <= line.at <= scale.end and at - last >= _APART:
+        if line.node == node and scale.start <= line.at <= scale.end and at - last >= _MIN_DOT_DISTANCE:
             text = escape(f"{node}, {line.at:.0f} ms: {line.text}")
             links.append(f'<a href="#l{number}-{index}" title="{text}" aria-label="{text}" style="left:{at}%"></a>')
             last = at
@@ -334,7 +334,7 @@ def _legend(failover: Failover, scale: _Scale) -> str:
     )
 
 
-def _journal(lines: Sequence[Line], more: int, number: int, colours: dict[str, int]) -> str:
+def _journal(lines: Sequence[JournalLine], more: int, number: int, colours: dict[str, int]) -> str:
     if not lines:
         return ""
     items = "".join(
@@ -349,7 +349,7 @@ def _journal(lines: Sequence[Line], more: int, number: int, colours: dict[str, i
 # Number of distinct node colours. With more nodes, the colours repeat.
 _COLOURS = 6
 # In percent of the timeline's width: the narrowest outage bar that gets a label, and the minimum distance of two dots.
-_ROOM, _APART = 14.0, 2.0
+_MIN_LABEL_WIDTH, _MIN_DOT_DISTANCE = 14.0, 2.0
 
 _STYLE = """
 :root { color-scheme: light dark; --page: #fff; --text: #1b2129; --soft: #5a6573; --line: #dde2e8; --track: #f1f4f7;

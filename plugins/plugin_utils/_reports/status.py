@@ -11,8 +11,8 @@ from collections.abc import Iterable, Mapping
 from typing import Any
 
 from .._base.problems import RefusalError
-from .._inventory.clusters import nodes_of, why_silent
-from .answers import Cluster
+from .._inventory.clusters import failure_reason, nodes_of
+from .statuses import ClusterStatuses
 from .verdict import ALL_IS_WELL, judge, tables
 
 STATUS = ("/usr/sbin/cloudvip", "status", "--json")
@@ -21,12 +21,12 @@ DOCTOR = ("/usr/sbin/cloudvip", "doctor", "--json")
 
 def cluster_status(hosts: Iterable[str], hostvars: Mapping[str, Mapping[str, Any]], answers: str) -> list[str]:
     """Return the lines of a table of all VIPs, followed by the clusters' problems."""
-    clusters: dict[str, Cluster] = {}
+    clusters: dict[str, ClusterStatuses] = {}
     for host in hosts:
         name, _nodes = nodes_of(host, hostvars, hostvars[host].get("groups", {}))
-        cluster = clusters.setdefault(name, Cluster(name, []))
+        cluster = clusters.setdefault(name, ClusterStatuses(name, []))
         cluster.nodes.append(host)
-        cluster.take(host, hostvars[host].get(answers) or {})
+        cluster.add_result(host, hostvars[host].get(answers) or {})
     problems = [line for cluster in clusters.values() for line in judge(cluster).lines()]
     return [*tables(list(clusters.values())), *(problems or [ALL_IS_WELL])]
 
@@ -34,7 +34,7 @@ def cluster_status(hosts: Iterable[str], hostvars: Mapping[str, Mapping[str, Any
 def status_of(node: str, answer: Mapping[str, Any]) -> dict[str, Any]:
     """Parse a node's task result of ``cloudvip status --json``. Raises RefusalError if the command failed."""
     if answer.get("rc") != 0:
-        raise RefusalError(f"{node} has not reported its status: {why_silent(answer)}")
+        raise RefusalError(f"{node} has not reported its status: {failure_reason(answer)}")
     return dict(json.loads(answer["stdout"]))
 
 

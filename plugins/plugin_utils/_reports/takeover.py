@@ -14,8 +14,8 @@ from collections.abc import Iterable, Iterator, Mapping
 from typing import Any, NamedTuple
 
 from .._engines import engine_of
-from .answers import Cluster, Status
 from .generations import outdated_nodes
+from .statuses import ClusterStatuses, Status
 
 # Kinds of objections that the nodes report. OUT_OF_SERVICE has the kinds that an operator causes on purpose.
 OUT_OF_SERVICE = ("standby", "maintenance")
@@ -23,7 +23,7 @@ OUT_OF_DATE, NO_MEMBER, NO_ENGINE = "out of date", "no member", "no engine"
 NO_ELECTOR, NOT_FORWARDING = "silent", "not forwarding"
 # Kinds of objections that the controller adds.
 ABSENT, NOT_ASKED, NO_ANSWER = "absent", "not asked", "no answer"
-UNHEARD, CONNECTIONS, QUORUM = "unheard", "connections", "quorum"
+NO_HEARTBEAT, CONNECTIONS, QUORUM = "unheard", "connections", "quorum"
 
 _SITE, _LEAVE = "run site.yml", "cloudvip maintenance off"
 
@@ -55,20 +55,22 @@ class Objection(NamedTuple):
         return f"{self.text} ({'; '.join(self.remedy.splitlines())})" if self.remedy else self.text
 
 
-def objections(cluster: Cluster, node: str, group: str = "", occasion: Occasion = Occasion.MOVE) -> list[Objection]:
+def objections(
+    cluster: ClusterStatuses, node: str, group: str = "", occasion: Occasion = Occasion.MOVE
+) -> list[Objection]:
     """Return why a node cannot take over `group` (all groups if it is empty). An empty list means that it can."""
     if node in cluster.absent:
         return [Objection(ABSENT, "is listed in cloudvip_absent_nodes")]
-    if node in cluster.silent:
-        return [Objection(NO_ANSWER, cluster.silent[node], _SITE if node in cluster.broken else "", True)]
+    if node in cluster.errors:
+        return [Objection(NO_ANSWER, cluster.errors[node], _SITE if node in cluster.broken else "", True)]
     if node not in cluster.statuses:
         return [Objection(NOT_ASKED, "is not part of this run")]
     status = cluster.statuses[node]
-    found = list(_own(status, group))
+    found = list(_reported_objections(status, group))
     holders = [holder for holder in cluster.holders(group) if holder != node]
-    if unheard_holders := [holder for holder in holders if holder in unheard(cluster, node)]:
-        text = f"it does not hear {' and '.join(unheard_holders)}"
-        found.append(Objection(UNHEARD, text, status.get("hearing_remedy", ""), True))
+    if holders_without_heartbeat := [holder for holder in holders if holder in peers_without_heartbeat(cluster, node)]:
+        text = f"it does not hear {' and '.join(holders_without_heartbeat)}"
+        found.append(Objection(NO_HEARTBEAT, text, status.get("hearing_remedy", ""), True))
     # A node cannot detect a missed change itself while its engine is stopped, or if its agent is an older version.
     if not _reports(status, OUT_OF_DATE) and (missed := _missed_change(cluster, node)):
         found.append(Objection(OUT_OF_DATE, missed, _SITE))
@@ -82,17 +84,21 @@ def objections(cluster: Cluster, node: str, group: str = "", occasion: Occasion 
     return list(dict.fromkeys(found))
 
 
-def fit(cluster: Cluster, nodes: Iterable[str], group: str = "", occasion: Occasion = Occasion.MOVE) -> list[str]:
+def ready_nodes(
+    cluster: ClusterStatuses, nodes: Iterable[str], group: str = "", occasion: Occasion = Occasion.MOVE
+) -> list[str]:
     """Filter `nodes` down to the ones that can take over the group."""
     return [node for node in nodes if not objections(cluster, node, group, occasion)]
 
 
-def refusals(cluster: Cluster, nodes: Iterable[str], group: str = "", occasion: Occasion = Occasion.MOVE) -> list[str]:
+def refusals(
+    cluster: ClusterStatuses, nodes: Iterable[str], group: str = "", occasion: Occasion = Occasion.MOVE
+) -> list[str]:
     """Return a message, with causes and remedies, for each of `nodes` that cannot take over the group."""
     sentences = []
     for node in nodes:
         found = objections(cluster, node, group, occasion)
-        if node in cluster.silent:
+        if node in cluster.errors:
             remedy = found[0].remedy or "start it, or restore the controller's access to it"
             found = [found[0]._replace(text=f"it does not answer: {found[0].text}", remedy=remedy)]
         if found:
@@ -100,22 +106,24 @@ def refusals(cluster: Cluster, nodes: Iterable[str], group: str = "", occasion: 
     return sentences
 
 
-def kinds(cluster: Cluster, node: str) -> set[str]:
+def objection_kinds(cluster: ClusterStatuses, node: str) -> set[str]:
     """Return the kinds of all reasons why a node could not take over in a failover."""
     return {objection.kind for objection in objections(cluster, node, occasion=Occasion.FAILOVER)}
 
 
-def is_excused(cluster: Cluster, node: str) -> bool:
+def is_withdrawn(cluster: ClusterStatuses, node: str) -> bool:
     """Return whether an operator has taken the node out of service: standby, maintenance, or listed as absent."""
-    return not kinds(cluster, node).isdisjoint((ABSENT, *OUT_OF_SERVICE))
+    return not objection_kinds(cluster, node).isdisjoint((ABSENT, *OUT_OF_SERVICE))
 
 
-def is_electable(cluster: Cluster, node: str) -> bool:
+def is_electable(cluster: ClusterStatuses, node: str) -> bool:
     """Return whether the engine might elect the node, even if the node then could not serve the group."""
-    return kinds(cluster, node).isdisjoint((ABSENT, NOT_ASKED, NO_ANSWER, NO_ENGINE, NO_MEMBER, *OUT_OF_SERVICE))
+    return objection_kinds(cluster, node).isdisjoint(
+        (ABSENT, NOT_ASKED, NO_ANSWER, NO_ENGINE, NO_MEMBER, *OUT_OF_SERVICE)
+    )
 
 
-def unheard(cluster: Cluster, node: str) -> list[str]:
+def peers_without_heartbeat(cluster: ClusterStatuses, node: str) -> list[str]:
     """Return the peers whose engine runs, but whose heartbeats `node` does not receive."""
     own = cluster.statuses[node]
     # Two VRRP masters of one group cannot be receiving each other's advertisements, or one would have stepped down.
@@ -142,7 +150,7 @@ def is_out_of_service(findings: Iterable[Mapping[str, Any]]) -> bool:
     return any(finding.get("kind") in OUT_OF_SERVICE and _LEAVE in finding["remedy"] for finding in findings)
 
 
-def _missed_change(cluster: Cluster, node: str) -> str:
+def _missed_change(cluster: ClusterStatuses, node: str) -> str:
     """Describe the configuration change that a node has missed, or return "".
 
     Configurations without a generation number cannot be ordered, so among those the holder's counts as current.
@@ -157,10 +165,10 @@ def _missed_change(cluster: Cluster, node: str) -> str:
 
 
 def _reports(status: Status, kind: str) -> bool:
-    return any(objection.kind == kind for objection in _own(status, ""))
+    return any(objection.kind == kind for objection in _reported_objections(status, ""))
 
 
-def _own(status: Status, group: str) -> Iterator[Objection]:
+def _reported_objections(status: Status, group: str) -> Iterator[Objection]:
     """Yield the objections that a node reports in its own status, as far as they concern the group."""
     reported = status["reasons"] if "reasons" in status else list(_older_reasons(status))
     for reason in reported:

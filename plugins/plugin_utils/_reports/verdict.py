@@ -13,14 +13,14 @@ from typing import Any, NamedTuple
 
 from .._engines import engine_of
 from . import takeover
-from .answers import Cluster, Status
-from .takeover import Occasion, is_excused, kinds
+from .statuses import ClusterStatuses, Status
+from .takeover import Occasion, is_withdrawn, objection_kinds
 
 ALL_IS_WELL = "All is well: each node would take over."
 _NOBODY = "nobody"
 _RESET = "if it lasts, run site.yml, which puts back the settings of the engine"
 # Kinds of objections that are printed without the prefix "would not take over:".
-_OF_PRESENCE = (takeover.ABSENT, takeover.NOT_ASKED, takeover.NO_ANSWER, takeover.NO_ENGINE)
+_PRESENCE_KINDS = (takeover.ABSENT, takeover.NOT_ASKED, takeover.NO_ANSWER, takeover.NO_ENGINE)
 _RUNNING = ("active", "reloading", "Started")
 # Seconds to wait for problems that would not fail the run: just long enough for a node or a service to start.
 _SETTLING = 15
@@ -39,27 +39,27 @@ class Problem(NamedTuple):
     remedy: str = ""
 
 
-class Verdict(NamedTuple):
+class ClusterVerdict(NamedTuple):
     """The result of judging a cluster.
 
-    :param is_harmed: whether VIPs are not served or a failover would fail, other than by an operator's choice
+    :param is_critical: whether VIPs are not served or a failover would fail, other than by an operator's choice
     :param result: the summary sentence for the user
     """
 
-    cluster: Cluster
+    cluster: ClusterStatuses
     problems: list[Problem]
-    is_harmed: bool
+    is_critical: bool
     result: str
 
     def fails(self, strict: bool) -> bool:
         """Return whether a playbook must fail for this cluster. With `strict`, any problem is enough."""
-        return self.is_harmed or (strict and bool(self.problems))
+        return self.is_critical or (strict and bool(self.problems))
 
-    def may_heal(self, waited: float, timeout: float) -> bool:
+    def should_poll_again(self, waited: float, timeout: float) -> bool:
         """Return whether to poll the nodes again after `waited` seconds, because the problems may still go away."""
-        limit = timeout if self.is_harmed else min(timeout, _SETTLING)
+        limit = timeout if self.is_critical else min(timeout, _SETTLING)
         if not any(problem.is_temporary for problem in self.problems):
-            limit = min(limit, _CONFIRMING) if self.is_harmed else 0
+            limit = min(limit, _CONFIRMING) if self.is_critical else 0
         return waited < limit
 
     def lines(self) -> list[str]:
@@ -71,54 +71,58 @@ class Verdict(NamedTuple):
         ]
 
 
-def judge(cluster: Cluster) -> Verdict:
+def judge(cluster: ClusterStatuses) -> ClusterVerdict:
     """Return the verdict on whether a cluster serves its VIPs, and whether another node would take them over."""
     if not cluster.statuses:
         result = f"No node of cluster '{cluster.name}' has reported where the VIPs are."
-        return Verdict(cluster, list(_of_nodes(cluster)), True, result)
+        return ClusterVerdict(cluster, list(_all_node_problems(cluster)), True, result)
     if _has_no_leader(cluster):
         addresses = ", ".join(_holders(cluster))
         problem = Problem(f"nobody serves {addresses}: the elector has chosen no node", False)
         result = f"No node of cluster '{cluster.name}' has the VIPs yet. This is expected until a leader is elected."
-        others = dict.fromkeys(p._replace(is_temporary=False) for p in (*_of_cloud(cluster), *_of_nodes(cluster)))
-        return Verdict(cluster, [problem, *others], False, result)
-    serving = [*_of_serving(cluster), *map(Problem, split_groups(cluster.statuses))]
-    problems = [*serving, *_of_cloud(cluster), *_of_hearing(cluster)]
-    problems += [*_of_nodes(cluster), *_of_services(cluster), *_of_defects(cluster)]
-    harm = ["does not have exactly one holder for each VIP"] if serving else []
+        others = dict.fromkeys(
+            p._replace(is_temporary=False) for p in (*_cloud_problems(cluster), *_all_node_problems(cluster))
+        )
+        return ClusterVerdict(cluster, [problem, *others], False, result)
+    serving = [*_serving_problems(cluster), *map(Problem, split_groups(cluster.statuses))]
+    problems = [*serving, *_cloud_problems(cluster), *_heartbeat_problems(cluster)]
+    problems += [*_all_node_problems(cluster), *_service_problems(cluster), *_defect_problems(cluster)]
+    critical = ["does not have exactly one holder for each VIP"] if serving else []
     lacking = {vip["address"] for status in cluster.statuses.values() for vip in _vips(status) if vip.get("missing")}
     if lacking:
-        harm.append(f"cannot serve all clients of {', '.join(sorted(lacking))}")
-    elif cluster.lacks:
-        harm.append("lacks something in the cloud that its clients or a failover need")
+        critical.append(f"cannot serve all clients of {', '.join(sorted(lacking))}")
+    elif cluster.cloud_problems:
+        critical.append("lacks something in the cloud that its clients or a failover need")
     holders = [node for node in cluster.nodes if any(node in nodes for nodes in _holders(cluster).values())]
-    if idle := [h for h in holders if takeover.NOT_FORWARDING in kinds(cluster, h)]:
-        harm.append(f"does not route everything: {idle[0]} has the VIPs and does not forward")
-    if deaf := [node for node, status in cluster.statuses.items() if not _shares_connections(cluster, node, status)]:
-        harm.append(f"would lose its connections in a failover: they are not shared on {', '.join(deaf)}")
+    if not_forwarding := [h for h in holders if takeover.NOT_FORWARDING in objection_kinds(cluster, h)]:
+        critical.append(f"does not route everything: {not_forwarding[0]} has the VIPs and does not forward")
+    if unsynced := [
+        node for node, status in cluster.statuses.items() if not _shares_connections(cluster, node, status)
+    ]:
+        critical.append(f"would lose its connections in a failover: they are not shared on {', '.join(unsynced)}")
     alone = [holder for holder in holders if not _successors(cluster, holder)]
-    excused = [node for node in cluster.nodes if is_excused(cluster, node)]
-    if stuck := [holder for holder in alone if set(cluster.nodes) - {holder, *excused}]:
-        harm.append(f"cannot fail over: no other node would take over from {' or '.join(stuck)}")
+    withdrawn = [node for node in cluster.nodes if is_withdrawn(cluster, node)]
+    if stuck := [holder for holder in alone if set(cluster.nodes) - {holder, *withdrawn}]:
+        critical.append(f"cannot fail over: no other node would take over from {' or '.join(stuck)}")
     has_no_spare_vote = any(status.get("quorum_survives_loss") is False for status in cluster.statuses.values())
-    if has_no_spare_vote and not stuck and len(cluster.nodes) > 1 and not excused:
-        harm.append("cannot fail over: it would lose its quorum with the next node")
-    if harm:
-        result = " and ".join(harm)
-    elif excused and (alone or has_no_spare_vote):
-        result = f"serves its VIPs, but cannot fail over without {' and '.join(excused)}"
+    if has_no_spare_vote and not stuck and len(cluster.nodes) > 1 and not withdrawn:
+        critical.append("cannot fail over: it would lose its quorum with the next node")
+    if critical:
+        result = " and ".join(critical)
+    elif withdrawn and (alone or has_no_spare_vote):
+        result = f"serves its VIPs, but cannot fail over without {' and '.join(withdrawn)}"
     elif problems:
         result = "serves its VIPs" + (" and would fail over" if not alone else "") + ", but not all is well"
     else:
         result = "is well"
-    return Verdict(cluster, list(dict.fromkeys(problems)), bool(harm), f"Cluster '{cluster.name}' {result}.")
+    return ClusterVerdict(cluster, list(dict.fromkeys(problems)), bool(critical), f"Cluster '{cluster.name}' {result}.")
 
 
 def _vips(status: Status) -> Iterator[Mapping[str, Any]]:
     return (vip for group in status["groups"].values() for vip in group["vips"])
 
 
-def _holders(cluster: Cluster) -> dict[str, list[str]]:
+def _holders(cluster: ClusterStatuses) -> dict[str, list[str]]:
     """Return the nodes that have claimed each address."""
     found: dict[str, list[str]] = {}
     for node, status in cluster.statuses.items():
@@ -127,27 +131,27 @@ def _holders(cluster: Cluster) -> dict[str, list[str]]:
     return found
 
 
-def _shares_connections(cluster: Cluster, node: str, status: Status) -> bool:
+def _shares_connections(cluster: ClusterStatuses, node: str, status: Status) -> bool:
     """Return whether connection sync runs on a node, or need not: it is off, or the node is out of service."""
-    return bool(status.get("connections", {}).get("running", True)) or is_excused(cluster, node)
+    return bool(status.get("connections", {}).get("running", True)) or is_withdrawn(cluster, node)
 
 
-def _has_no_leader(cluster: Cluster) -> bool:
+def _has_no_leader(cluster: ClusterStatuses) -> bool:
     """Return whether the only problem is that the external elector, which may be set up later, has chosen no leader."""
     holders = _holders(cluster)
     return (
         bool(holders)
         and not any(holders.values())
-        and not cluster.silent
+        and not cluster.errors
         and all(engine_of(status).has_elector for status in cluster.statuses.values())
         and not any(status.get("master_of") for status in cluster.statuses.values())
-        and all(kinds(cluster, node) <= {takeover.NO_ELECTOR} for node in cluster.statuses)
+        and all(objection_kinds(cluster, node) <= {takeover.NO_ELECTOR} for node in cluster.statuses)
     )
 
 
-def _successors(cluster: Cluster, holder: str) -> list[str]:
+def _successors(cluster: ClusterStatuses, holder: str) -> list[str]:
     """Return the nodes that would take over from a holder."""
-    return takeover.fit(cluster, (node for node in cluster.nodes if node != holder), occasion=Occasion.FAILOVER)
+    return takeover.ready_nodes(cluster, (node for node in cluster.nodes if node != holder), occasion=Occasion.FAILOVER)
 
 
 def split_groups(statuses: Mapping[str, Status]) -> Iterator[str]:
@@ -164,15 +168,15 @@ def split_groups(statuses: Mapping[str, Status]) -> Iterator[str]:
             yield f"group {name} is on more than one node: {parts}"
 
 
-def _of_serving(cluster: Cluster) -> Iterator[Problem]:
+def _serving_problems(cluster: ClusterStatuses) -> Iterator[Problem]:
     vips = [vip for status in cluster.statuses.values() for vip in _vips(status)]
     for address, holders in _holders(cluster).items():
-        seen = {vip.get("cloud_node") for vip in vips if vip["address"] == address}
-        unasked = [node for node in cluster.nodes if node in seen and node not in cluster.statuses]
+        cloud_holders = {vip.get("cloud_node") for vip in vips if vip["address"] == address}
+        without_status = [node for node in cluster.nodes if node in cloud_holders and node not in cluster.statuses]
         if len(holders) > 1:
             yield Problem(f"split brain: {' and '.join(holders)} serve {address}")
-        elif not holders and unasked:
-            yield Problem(f"{address} is on {unasked[0]}, which has not reported its status")
+        elif not holders and without_status:
+            yield Problem(f"{address} is on {without_status[0]}, which has not reported its status")
         elif not holders and (outdated := _outdated_holder(cluster, address)):
             text = f"nobody serves {address}: {outdated} holds its group, but its configuration lacks this VIP"
             yield Problem(text, False, "run site.yml")
@@ -180,64 +184,69 @@ def _of_serving(cluster: Cluster) -> Iterator[Problem]:
             yield Problem(f"nobody serves {address}", True, _remedy_for_nobody(cluster))
 
 
-def _outdated_holder(cluster: Cluster, address: str) -> str:
+def _outdated_holder(cluster: ClusterStatuses, address: str) -> str:
     """Return the node that holds an address's group but lacks the address in its configuration, or ""."""
     groups = [(node, *each) for node, status in cluster.statuses.items() for each in status["groups"].items()]
-    knowing = {(node, name) for node, name, group in groups if any(v["address"] == address for v in group["vips"])}
-    names = {name for _node, name in knowing}
+    configured = {(node, name) for node, name, group in groups if any(v["address"] == address for v in group["vips"])}
+    names = {name for _node, name in configured}
     holders = (node for node, name, group in groups if name in names and group.get("claimed"))
-    return next((node for node in holders if node not in {other for other, _name in knowing}), "")
+    return next((node for node in holders if node not in {other for other, _name in configured}), "")
 
 
-def _remedy_for_nobody(cluster: Cluster) -> str:
+def _remedy_for_nobody(cluster: ClusterStatuses) -> str:
     """Return the remedy for a VIP or service that runs nowhere; "" if a node's own problem explains it."""
-    return "" if cluster.silent or any(kinds(cluster, node) for node in cluster.statuses) else _RESET
+    return "" if cluster.errors or any(objection_kinds(cluster, node) for node in cluster.statuses) else _RESET
 
 
-def _of_cloud(cluster: Cluster) -> Iterator[Problem]:
+def _cloud_problems(cluster: ClusterStatuses) -> Iterator[Problem]:
     """Yield the problems of missing or misconfigured cloud objects, which affect all nodes alike."""
     for status in cluster.statuses.values():
         yield from (Problem(each["text"], False, each["remedy"]) for each in status.get("missing", ()))
     yield from (
-        Problem(f"the cloud is not as the inventory says: {text}", False, "run site.yml") for text in cluster.lacks
+        Problem(f"the cloud is not as the inventory says: {text}", False, "run site.yml")
+        for text in cluster.cloud_problems
     )
 
 
-def _of_defects(cluster: Cluster) -> Iterator[Problem]:
+def _defect_problems(cluster: ClusterStatuses) -> Iterator[Problem]:
     for node, status in cluster.statuses.items():
-        may_heal = not is_excused(cluster, node)
+        may_heal = not is_withdrawn(cluster, node)
         yield from (Problem(f"{node}: {each['text']}", may_heal, each["remedy"]) for each in status.get("defects", ()))
 
 
-def _of_hearing(cluster: Cluster) -> Iterator[Problem]:
+def _heartbeat_problems(cluster: ClusterStatuses) -> Iterator[Problem]:
     for node, status in cluster.statuses.items():
-        if others := takeover.unheard(cluster, node):
+        if others := takeover.peers_without_heartbeat(cluster, node):
             text = f"{node} does not hear {' and '.join(others)}, although the engine runs there"
             yield Problem(text, True, status.get("hearing_remedy", ""))
 
 
-def _of_nodes(cluster: Cluster) -> Iterator[Problem]:
+def _all_node_problems(cluster: ClusterStatuses) -> Iterator[Problem]:
     for node in cluster.nodes:
-        may_heal = not is_excused(cluster, node)
-        for text, is_temporary, remedy in of_node(cluster, node):
+        may_heal = not is_withdrawn(cluster, node)
+        for text, is_temporary, remedy in node_problems(cluster, node):
             yield Problem(f"{node}: {text}", is_temporary and may_heal, remedy)
     for node, status in cluster.statuses.items() if len(cluster.nodes) > 1 else ():
         if status.get("quorum_problem"):
-            yield Problem(f"{node}: {status['quorum_problem']}", not any(is_excused(cluster, n) for n in cluster.nodes))
+            yield Problem(
+                f"{node}: {status['quorum_problem']}", not any(is_withdrawn(cluster, n) for n in cluster.nodes)
+            )
 
 
-def of_node(cluster: Cluster, node: str) -> Iterator[Problem]:
+def node_problems(cluster: ClusterStatuses, node: str) -> Iterator[Problem]:
     """Yield the reasons why a node would not take over, and the problems of the VIPs on it."""
-    # Leave out missing heartbeats, which _of_hearing reports.
-    found = [o for o in takeover.objections(cluster, node, occasion=Occasion.FAILOVER) if o.kind != takeover.UNHEARD]
+    # Leave out missing heartbeats, which _heartbeat_problems reports.
+    found = [
+        o for o in takeover.objections(cluster, node, occasion=Occasion.FAILOVER) if o.kind != takeover.NO_HEARTBEAT
+    ]
     for kind, text, remedy, is_temporary in found:
-        yield Problem(text if kind in _OF_PRESENCE else f"would not take over: {text}", is_temporary, remedy)
+        yield Problem(text if kind in _PRESENCE_KINDS else f"would not take over: {text}", is_temporary, remedy)
     for vip in _vips(cluster.statuses[node]) if node in cluster.statuses else ():
         if vip["cloud"] == "unknown":
             if not found:
                 yield Problem(f"who has {vip['address']} is unknown: {vip['detail']}")
         elif vip.get("missing"):
-            # A missing cloud object is not this node's problem: _of_cloud reports it.
+            # A missing cloud object is not this node's problem: _cloud_problems reports it.
             continue
         elif vip["pending"]:
             yield Problem(f"{vip['address']} is not served yet: {vip['pending']}")
@@ -247,7 +256,7 @@ def of_node(cluster: Cluster, node: str) -> Iterator[Problem]:
             yield Problem(f"{vip['address']}: {vip['rival']}")
 
 
-def _services(cluster: Cluster) -> dict[str, tuple[str, str]]:
+def _services(cluster: ClusterStatuses) -> dict[str, tuple[str, str]]:
     """Return service -> (the node that should run it, its state there)."""
     found: dict[str, tuple[str, str]] = {}
     for node, status in cluster.statuses.items():
@@ -262,7 +271,7 @@ def _services(cluster: Cluster) -> dict[str, tuple[str, str]]:
     return found
 
 
-def _of_services(cluster: Cluster) -> Iterator[Problem]:
+def _service_problems(cluster: ClusterStatuses) -> Iterator[Problem]:
     for name, (node, state) in _services(cluster).items():
         if node == _NOBODY:
             yield Problem(f"service {name} does not run", True, _remedy_for_nobody(cluster))
@@ -270,7 +279,7 @@ def _of_services(cluster: Cluster) -> Iterator[Problem]:
             yield Problem(f"service {name} does not run on {node}: {state}")
 
 
-def tables(clusters: Sequence[Cluster]) -> list[str]:
+def tables(clusters: Sequence[ClusterStatuses]) -> list[str]:
     """Return the lines of a table of all VIPs, and of one of all services if there are any."""
     vips = [(cluster.name, *row) for cluster in clusters for row in _vip_rows(cluster)]
     lines = _table([("CLUSTER", "VIP", "ADDRESS", "NODE", "SINCE"), *vips])
@@ -278,7 +287,7 @@ def tables(clusters: Sequence[Cluster]) -> list[str]:
     return [*lines, "", *_table([("CLUSTER", "SERVICE", "NODE", "STATE"), *services])] if services else lines
 
 
-def _vip_rows(cluster: Cluster) -> list[tuple[str, ...]]:
+def _vip_rows(cluster: ClusterStatuses) -> list[tuple[str, ...]]:
     found: dict[str, tuple[str, ...]] = {}
     holders = _holders(cluster)
     for status in cluster.statuses.values():
@@ -287,8 +296,8 @@ def _vip_rows(cluster: Cluster) -> list[tuple[str, ...]]:
             if vip["claimed"] and not vip.get("gone"):
                 found[address] = (name, address, ", ".join(holders[address]), _duration(vip["claimed_seconds_ago"]))
             else:
-                is_unasked = vip.get("cloud_node") in set(cluster.nodes) - set(cluster.statuses)
-                found.setdefault(address, (name, address, "unknown" if is_unasked else _NOBODY, ""))
+                has_no_status = vip.get("cloud_node") in set(cluster.nodes) - set(cluster.statuses)
+                found.setdefault(address, (name, address, "unknown" if has_no_status else _NOBODY, ""))
     return list(found.values())
 
 
@@ -307,7 +316,7 @@ def _duration(seconds: float | None) -> str:
     return f"{seconds:.0f} s"
 
 
-def report(verdicts: Sequence[Verdict], strict: bool, unfinished: Sequence[str] = ()) -> list[str]:
+def report(verdicts: Sequence[ClusterVerdict], strict: bool, unfinished: Sequence[str] = ()) -> list[str]:
     """Return a playbook's final report. A failing cluster's problems are left out: its failure message has them.
 
     :param unfinished: the clusters for which the run has already failed in an earlier task
@@ -326,19 +335,19 @@ def report(verdicts: Sequence[Verdict], strict: bool, unfinished: Sequence[str] 
         for cluster in clusters
         if cluster.unexamined
     ]
-    if not unfinished and not any(verdict.problems or verdict.is_harmed for verdict in verdicts):
+    if not unfinished and not any(verdict.problems or verdict.is_critical for verdict in verdicts):
         single = [cluster.name for cluster in clusters if len(cluster.nodes) == 1]
         if single:
             return [*lines, f"All is well, but a single node has no failover: {', '.join(single)}."]
         return [*lines, ALL_IS_WELL]
     passed = [verdict for verdict in verdicts if not verdict.fails(strict)]
-    if well := [verdict.cluster.name for verdict in passed if not verdict.problems]:
-        lines.append(f"These clusters are well: {', '.join(well)}.")
+    if healthy := [verdict.cluster.name for verdict in passed if not verdict.problems]:
+        lines.append(f"These clusters are well: {', '.join(healthy)}.")
     lines += [line for verdict in passed if verdict.problems for line in (*verdict.lines(), verdict.result)]
     return lines + [f"The run has failed for cluster '{name}'." for name in unfinished]
 
 
-def _versions(clusters: Sequence[Cluster]) -> list[str]:
+def _versions(clusters: Sequence[ClusterStatuses]) -> list[str]:
     """Return lines with the agent's version, and with the names of the nodes if their versions differ."""
     nodes: dict[str, list[str]] = {}
     for node, status in (each for cluster in clusters for each in cluster.statuses.items()):
@@ -349,7 +358,7 @@ def _versions(clusters: Sequence[Cluster]) -> list[str]:
     return [f"cloudvip {version} runs on {', '.join(names)}." for version, names in sorted(nodes.items())]
 
 
-def left_out(clusters: Sequence[Cluster], expected: Sequence[str]) -> list[str]:
+def left_out(clusters: Sequence[ClusterStatuses], expected: Sequence[str]) -> list[str]:
     """Return a reminder for each cluster that a run has changed without some of its nodes.
 
     :param expected: the nodes with which the run began

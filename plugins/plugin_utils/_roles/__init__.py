@@ -5,15 +5,24 @@
 
 from __future__ import annotations
 
-from .agent import Agent
-from .external import External
-from .firewall import Firewall
-from .keepalived import Keepalived
-from .node import Node
-from .pacemaker import Pacemaker
-from .role import Role
-from .router import Router
+from .agent import AgentPlanner
+from .external import ExternalPlanner
+from .firewall import FirewallPlanner
+from .keepalived import KeepalivedPlanner
+from .node import NodePlanner
+from .pacemaker import PacemakerPlanner
+from .role import RolePlanner
+from .router import RouterPlanner
 
-PLANNERS: dict[str, type[Role]] = {
-    role.name: role for role in (Node, Firewall, Agent, Router, Pacemaker, Keepalived, External)
+PLANNERS: dict[str, type[RolePlanner]] = {
+    role.name: role
+    for role in (
+        NodePlanner,
+        FirewallPlanner,
+        AgentPlanner,
+        RouterPlanner,
+        PacemakerPlanner,
+        KeepalivedPlanner,
+        ExternalPlanner,
+    )
 }

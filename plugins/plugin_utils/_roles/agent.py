@@ -11,18 +11,18 @@ from typing import Any
 from .._agent import network, plan
 from .._agent.config import agent_config
 from .._agent.generation import known_generations
-from .._agent.trial import CONFIG_IN_FORCE
+from .._agent.trial import ACTIVE_CONFIG
 from .._base.action import Action
 from .._clouds import cloud_of
 from .._inventory.inputs import facts_of
-from .role import Result, Role, file_differs
+from .role import Result, RolePlanner, file_differs
 
 
-class Agent(Role):
+class AgentPlanner(RolePlanner):
     """Plans the agent's configuration. Removed groups and interfaces stay in it until the engine has released them."""
 
     name = "vip_agent"
-    short_path_reasons = (file_differs(CONFIG_IN_FORCE),)
+    short_path_reasons = (file_differs(ACTIVE_CONFIG),)
 
     def plan(self) -> dict[str, Any]:
         """Return the node's configuration, and what its network managers and services need."""
@@ -34,22 +34,22 @@ class Agent(Role):
         return self._plan(is_released=True)
 
     def _plan(self, is_released: bool) -> dict[str, Any]:
-        task, model, node, vnic = self.task, self.model, self.input("node"), self.input("vnic")
-        settings = cloud_of(model).node_settings(task.variable, vnic)
+        task, model, node, fact = self.task, self.model, self.input("node"), self.input("vnic")
+        settings = cloud_of(model).node_settings(task.variable, fact)
         # With the role used alone, the model may name nodes that are no hosts of the inventory.
         peers = [name for name in model["nodes"] if name != node and name in task.variables["groups"]["all"]]
-        known = known_generations([vnic, *facts_of(peers, task.hostvars, {}).values()])
+        known = known_generations([fact, *facts_of(peers, task.hostvars, {}).values()])
         private_ips = self.input("private_ips") or None
-        config = agent_config(model, node, vnic["vnics"], private_ips, settings, task.check_mode, known=known)
+        config = agent_config(model, node, fact["vnics"], private_ips, settings, task.check_mode, known=known)
         if not is_released:
-            config = network.until_released(config, model, node, vnic)
+            config = network.until_released(config, model, node, fact)
         return {
-            **plan.features(model, vnic, task.variable),
+            **plan.features(model, fact, task.variable),
             "config": config,
             "needs_timer": bool(config["interfaces"] or config["shared_interfaces"]),
-            "network": network.plan(model, node, vnic, keep_retired=not is_released),
-            "new_interfaces": network.new_interfaces(model, node, vnic),
-            "services": plan.services(model, vnic),
+            "network": network.plan(model, node, fact, keep_retired=not is_released),
+            "new_interfaces": network.new_interfaces(model, node, fact),
+            "services": plan.services(model, fact),
         }
 
     def other_work(self) -> Iterator[str]:
@@ -66,24 +66,24 @@ class Agent(Role):
 
 def plan_agent(task: Action) -> Result:
     """Return the plan of the role `vip_agent`, with the node's drift."""
-    role = Agent(task)
-    return {**task.platform(), **role.with_drift(role.plan())}
+    role = AgentPlanner(task)
+    return {**task.gather_platform_facts(), **role.with_drift(role.plan())}
 
 
 def plan_agent_config(task: Action) -> Result:
     """Return the plan without comparing the node. The key `config` is the content of config.json."""
-    return {**task.platform(), **Agent(task).plan()}
+    return {**task.gather_platform_facts(), **AgentPlanner(task).plan()}
 
 
 def plan_agent_cleanup(task: Action) -> Result:
     """Return the plan for the time after the engine has released the removed VIPs, with the node's drift."""
-    role = Agent(task)
-    return {**task.platform(), **role.with_drift(role.final_plan())}
+    role = AgentPlanner(task)
+    return {**task.gather_platform_facts(), **role.with_drift(role.final_plan())}
 
 
 def plan_agent_removal(task: Action) -> Result:
     """Return the plan for a node that has released all VIPs, without comparing the node."""
-    return {**task.platform(), **Agent(task).final_plan()}
+    return {**task.gather_platform_facts(), **AgentPlanner(task).final_plan()}
 
 
 def run_agent_command(task: Action, *, argv: list[str]) -> Result:

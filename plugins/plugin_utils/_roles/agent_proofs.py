@@ -42,7 +42,7 @@ def try_program(
     is_new = program["path"] in drift["paths"]
     differs = is_new or any(file["path"] in drift["paths"] for file in files)
     # In check mode, the cloud may not have the objects that the configuration names.
-    if task.check_mode or not differs or trial.CONFIG_IN_FORCE in drift["missing"]:
+    if task.check_mode or not differs or trial.ACTIVE_CONFIG in drift["missing"]:
         return {"tried": False}
     _run_trial(task, files, program if is_new else None, program["python"], timeout)
     return {"tried": True}
@@ -73,7 +73,7 @@ def _stage(task: Action, files: list[dict[str, str]], program: dict[str, str] | 
     programs = [{**program, "path": trial.ARCHIVE, "sources": sources(program["sources"])}] if program else []
     candidate = trial.candidate(files, has_program=bool(program))
     staged = task.module("cloudvip.ha.files", {"files": candidate, "programs": programs, "exact": [trial.DIRECTORY]})
-    return [trial.broken(staged["msg"])] if staged.get("failed") else []
+    return [trial.startup_failure(staged["msg"])] if staged.get("failed") else []
 
 
 def _examine(task: Action, python: str, timeout: int) -> list[dict[str, Any]]:
@@ -95,7 +95,7 @@ def review_checks_before_run(task: Action, *, model: Model, registered: str, nod
     Return the `notes` for the user, whether a service check is `pending`, and the files of `outdated` service checks.
     """
     reports = _check_reports(task, model, registered, node)
-    review = check_trial.before(model, reports)
+    review = check_trial.review_before_run(model, reports)
     if review.refusals:
         raise RefusalError("\n".join(review.refusals))
     is_first = node == next(iter(reports), None)
@@ -105,7 +105,7 @@ def review_checks_before_run(task: Action, *, model: Model, registered: str, nod
 def review_checks_without_services(task: Action, *, model: Model, registered: str) -> Result:
     """Refuse health checks that fail without the services which the trial has stopped, and restart those services."""
     reports = _check_reports(task, model, registered, task.node)
-    if refusals := check_trial.without_services(model, reports).refusals:
+    if refusals := check_trial.review_without_services(model, reports).refusals:
         if stopped := reports.get(task.node, {}).get("stopped"):
             started = task.command(["systemctl", "start", *(f"{unit}.service" for unit in stopped)])
             refusals += [f"But on {task.node}: {started['stderr']}"] if started["rc"] else []
@@ -115,7 +115,7 @@ def review_checks_without_services(task: Action, *, model: Model, registered: st
 
 def review_service_checks(task: Action, *, model: Model, registered: str) -> Result:
     """Refuse service checks that failed when the engine ran them. Return the `files` that put the checks into force."""
-    review = check_trial.by_engine(model, _check_reports(task, model, registered, task.node))
+    review = check_trial.review_by_engine(model, _check_reports(task, model, registered, task.node))
     # In check mode, no engine has tried anything, and the files are a prediction.
     if review.refusals and not task.check_mode:
         raise RefusalError("\n".join(review.refusals))
@@ -152,7 +152,7 @@ def run_doctor(task: Action, *, cluster: bool, timeout: int) -> Result:
     return {"failures": failures}
 
 
-def verify_node(task: Action, *, model: Model, node: str, vnic: dict[str, Any], timeout: int) -> Result:
+def verify_node(task: Action, *, model: Model, node: str, fact: dict[str, Any], timeout: int) -> Result:
     """Return the node's status once it agrees with the model."""
     if task.check_mode:
         return {"stdout": "", "has_leftovers": False}
@@ -178,7 +178,7 @@ def verify_node(task: Action, *, model: Model, node: str, vnic: dict[str, Any], 
         task.wait(awaited, timeout)
     if problems:
         raise RefusalError("\n".join(problems))
-    return {"changed": changed, "stdout": answer["stdout"], "has_leftovers": has_leftovers(model, node, vnic)}
+    return {"changed": changed, "stdout": answer["stdout"], "has_leftovers": has_leftovers(model, node, fact)}
 
 
 def compare_statuses(task: Action, *, model: Model, registered: str) -> Result:

@@ -8,26 +8,26 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from .._base.action import Action
-from .keepalived import Keepalived
-from .pacemaker import Pacemaker
-from .role import Result, Role
+from .keepalived import KeepalivedPlanner
+from .pacemaker import PacemakerPlanner
+from .role import Result, RolePlanner
 
 
-class External(Role):
+class ExternalPlanner(RolePlanner):
     """It has no `converge.yml`, because it has so few tasks."""
 
     name = "external"
 
     def other_work(self) -> Iterator[str]:
         """Yield a reason if Pacemaker or keepalived still has to be stopped."""
-        if Pacemaker(self.task).is_in_charge() or Keepalived(self.task).is_in_charge():
+        if PacemakerPlanner(self.task).is_in_charge() or KeepalivedPlanner(self.task).is_in_charge():
             yield "another engine is in charge"
 
 
 def plan_external(task: Action) -> Result:
     """Return the node's drift from the role `external`."""
-    role = External(task)
-    return {**task.platform(), **role.with_drift(role.plan())}
+    role = ExternalPlanner(task)
+    return {**task.gather_platform_facts(), **role.with_drift(role.plan())}
 
 
 FUNCTIONS = (plan_external,)

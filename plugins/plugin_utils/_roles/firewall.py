@@ -13,12 +13,12 @@ from .._base.problems import RefusalError
 from .._base.values import switch
 from .._engines import ENGINES
 from . import firewall_opening
-from .role import Result, Role
+from .role import Result, RolePlanner
 
 _FIREWALLD = "firewalld.service"
 
 
-class Firewall(Role):
+class FirewallPlanner(RolePlanner):
     """Most of its rules are in no file of its own, so its modules predict their changes."""
 
     name = "firewall"
@@ -51,9 +51,9 @@ class Firewall(Role):
 
     def _opening(self, keeps: bool) -> dict[str, Any]:
         """Return what the firewall has to let through, with `keeps` in addition to what it lets through now."""
-        task, (states, stored) = self.task, self._look()
+        task, (states, stored) = self.task, self._read_state()
         fact = task.variables["ansible_facts"].get("cloudvip_vnic", {})
-        kept = firewall_opening.in_force(stored, fact, task.node) if keeps else None
+        kept = firewall_opening.active_opening(stored, fact, task.node) if keeps else None
         plan = firewall_opening.plan(self.model, task.node, states, bool(switch(self.input("pcs"))), kept)
         return {**plan, "firewalld_runs": states[_FIREWALLD] == "active"}
 
@@ -62,14 +62,14 @@ class Firewall(Role):
         if self.planned["lacks_rules"] or self.planned["has_previous_engine"]:
             yield "the firewall has other rules"
         elif self.planned["provider"] == "firewalld":
-            asked = {"policies": self.internal("policies"), "interfaces": self.planned["interfaces"]}
-            if self._predict("firewalld_policies", **asked)["changed"]:
+            arguments = {"policies": self.internal("policies"), "interfaces": self.planned["interfaces"]}
+            if self._predict("firewalld_policies", **arguments)["changed"]:
                 yield "firewalld has other policies"
 
     def _predict(self, module: str, **options: Any) -> dict[str, Any]:
-        return self.task.ask(f"cloudvip.ha.{module}", options, check_mode=True)
+        return self.task.module_or_refuse(f"cloudvip.ha.{module}", options, check_mode=True)
 
-    def _look(self) -> tuple[dict[str, str], str]:
+    def _read_state(self) -> tuple[dict[str, str], str]:
         """Return the states of the engines and of firewalld, and the opening that the role has stored."""
         units = [*(engine.units[0] for engine in ENGINES.values() if engine.traffic), _FIREWALLD]
         script = 'systemctl is-active "$@"; echo; test ! -e "$0" || cat "$0"'
@@ -82,8 +82,8 @@ class Firewall(Role):
 
 def plan_firewall(task: Action) -> Result:
     """Return the plan of the role `firewall`, with the node's drift."""
-    role = Firewall(task)
-    return {**task.platform(), **role.with_drift(role.plan())}
+    role = FirewallPlanner(task)
+    return {**task.gather_platform_facts(), **role.with_drift(role.plan())}
 
 
 FUNCTIONS = (plan_firewall,)

@@ -71,7 +71,7 @@ def plan(model: Model, node: str, states: Mapping[str, str], pcs: bool, kept: Op
     }
 
 
-def in_force(stored: str, fact: Mapping[str, Any], node: str) -> Opening:
+def active_opening(stored: str, fact: Mapping[str, Any], node: str) -> Opening:
     """Return the `Opening` that a node's firewall has now.
 
     :param stored: the JSON of the node's `Opening`. Older versions stored none, so it is then derived from `fact`

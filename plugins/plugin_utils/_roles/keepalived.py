@@ -15,10 +15,10 @@ from .._base.action import Action
 from .._base.problems import RefusalError
 from .._engines.keepalived import owner
 from .._engines.keepalived.instances import keepalived_first_groups, keepalived_instances
-from .role import Result, Role
+from .role import Result, RolePlanner
 
 
-class Keepalived(Role):
+class KeepalivedPlanner(RolePlanner):
     """Plans the VRRP instances, and finds out who has written the node's keepalived.conf."""
 
     name = "keepalived"
@@ -33,7 +33,9 @@ class Keepalived(Role):
     def final_plan(self) -> dict[str, Any]:
         """Return the VRRP instances for the keywords that this node's keepalived supports."""
         # If another node knows fewer keywords, one of the two finds that its file differs.
-        features = self.task.ask("cloudvip.ha.keepalived_features", {"keywords": self.internal("keywords")})
+        features = self.task.module_or_refuse(
+            "cloudvip.ha.keepalived_features", {"keywords": self.internal("keywords")}
+        )
         return self._plan([features], {})
 
     def _plan(self, features: list[dict[str, Any]], statuses: dict[str, Any]) -> dict[str, Any]:
@@ -59,7 +61,7 @@ class Keepalived(Role):
 
     def is_in_charge(self) -> bool:
         """Return whether this role has set keepalived up on the node. Another role's class may call it."""
-        self.task.enter(self.name)
+        self.task.load_role(self.name)
         return bool(self.task.command(["test", "-e", self.internal("consumer_unit")])["rc"] == 0)
 
     @cached_property
@@ -79,30 +81,30 @@ class Keepalived(Role):
         """Refuse to replace a keepalived that somebody else has set up."""
         if not owner.is_marked(self.conf):
             paths = {"conf": self.internal("conf")["dest"], "consumer": self.internal("consumer_unit")}
-            owner.check_foreign(self.task.ask("cloudvip.ha.keepalived_info", paths))
+            owner.check_foreign(self.task.module_or_refuse("cloudvip.ha.keepalived_info", paths))
 
 
 def plan_keepalived(task: Action) -> Result:
     """Return the plan of the role `keepalived`, with the node's drift."""
-    role = Keepalived(task)
-    return {**task.platform(), **role.with_drift(role.plan())}
+    role = KeepalivedPlanner(task)
+    return {**task.gather_platform_facts(), **role.with_drift(role.plan())}
 
 
 def find_keepalived_owner(task: Action) -> Result:
     """Return in `is_foreign` whether somebody else has written the node's keepalived.conf."""
-    return Keepalived(task).ownership()
+    return KeepalivedPlanner(task).ownership()
 
 
 def refuse_foreign_keepalived(task: Action) -> Result:
     """Refuse a keepalived that somebody else has set up. Return the same as `find_keepalived_owner`."""
-    role = Keepalived(task)
+    role = KeepalivedPlanner(task)
     role.refuse_foreign()
     return role.ownership()
 
 
 def preflight_keepalived(task: Action) -> Result:
     """Do as `refuse_foreign_keepalived`, and also refuse to drop lines that a person has added to keepalived.conf."""
-    role = Keepalived(task)
+    role = KeepalivedPlanner(task)
     role.refuse_foreign()
     template = Path(task.variables["role_path"], "templates", "keepalived.conf.j2")
     owner.check_added_lines(task.node, role.conf, template.read_text(encoding="utf-8"))

@@ -11,32 +11,32 @@ from typing import Any
 from .._agent.bindings import vip_interfaces
 from .._base.action import Action
 from .._clouds import cloud_of
-from .role import Result, Role
+from .role import Result, RolePlanner
 
 _CHRONY, _SOURCES, _OCID = "/usr/sbin/chronyd", "/etc/chrony/sources.d/cloudvip.sources", "/etc/oci-utils.conf.d"
 _SYNCHRONISED = "NTPSynchronized=yes"
 # The kernel calls its clock synchronised for hours after a time service has stopped.
-_LOOK = f"""
+_PROBE_SCRIPT = f"""
 ls -d {_CHRONY} {_SOURCES} {_OCID} /usr/lib/python3*/*-packages/dnf
 systemctl is-active --quiet systemd-timesyncd ntp ntpd ntpsec openntpd && timedatectl show --property=NTPSynchronized
 """
 
 
-class Node(Role):
+class NodePlanner(RolePlanner):
     """See `plan_for`."""
 
     name = "node"
 
     def plan(self) -> dict[str, Any]:
         """Look at the image."""
-        found = self.task.command(["sh", "-c", _LOOK])["stdout"].split()
-        vnics = self.task.variables["ansible_facts"].get("cloudvip_vnic", {}).get("vnics", ())
+        found = self.task.command(["sh", "-c", _PROBE_SCRIPT])["stdout"].split()
+        interfaces = self.task.variables["ansible_facts"].get("cloudvip_vnic", {}).get("vnics", ())
         serving = vip_interfaces(self.model, self.task.node) if _OCID in found else []
-        return plan_for(found, vnics, serving, cloud_of(self.model).time_server)
+        return plan_for(found, interfaces, serving, cloud_of(self.model).time_server)
 
 
 def plan_for(
-    found: Collection[str], vnics: Iterable[Mapping[str, Any]], serving: Collection[str], time_server: str
+    found: Collection[str], interfaces: Iterable[Mapping[str, Any]], serving: Collection[str], time_server: str
 ) -> dict[str, Any]:
     """Decide about the time service, dnf and Oracle's daemon `ocid`.
 
@@ -44,21 +44,21 @@ def plan_for(
     :param serving: the interfaces that get VIPs. cloudvip configures those that do not count as addressed
     """
     installs_chrony = _CHRONY not in found and _SYNCHRONISED not in found
-    of_ocid = [vnic for vnic in vnics if vnic.get("needs_ocid") and not vnic["owned"]]
-    needs_ocid = any(vnic["addressed"] or vnic["interface"] not in serving for vnic in of_ocid)
+    left_to_ocid = [interface for interface in interfaces if interface.get("needs_ocid") and not interface["owned"]]
+    needs_ocid = any(interface["addressed"] or interface["interface"] not in serving for interface in left_to_ocid)
     return {
         "uses_chrony": installs_chrony or _CHRONY in found,
         # A chrony that was there before has the servers that somebody has chosen.
         "time_server": time_server if installs_chrony or _SOURCES in found else "",
         "dnf_plugins": [f"{path}-plugins/cloudvip.py" for path in found if path.endswith("/dnf")],
-        "restrains_ocid": _OCID in found and not needs_ocid,
+        "disables_ocid_vnic": _OCID in found and not needs_ocid,
     }
 
 
 def plan_node(task: Action) -> Result:
     """Return the plan of the role `node`, with the node's drift."""
-    role = Node(task)
-    return {**task.platform(), **role.with_drift(role.plan())}
+    role = NodePlanner(task)
+    return {**task.gather_platform_facts(), **role.with_drift(role.plan())}
 
 
 FUNCTIONS = (plan_node,)

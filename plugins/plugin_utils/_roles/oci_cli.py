@@ -19,7 +19,7 @@ _DEFAULT_PYTHON = "/usr/bin/python3"
 # The marker in a CLI defaults file that shows that this role has written the file.
 _MARK = b"oci_cli of cloudvip"
 # A Python script that prints the node's interpreter version, CPU architecture, and free MiB in /opt.
-QUESTION = """\
+PROBE_SCRIPT = """\
 import os, sys
 disk = os.statvfs("/opt")
 print(sys.implementation.name, "%d.%d" % sys.version_info[:2])
@@ -79,7 +79,7 @@ def node_problems(given: Options, link: Mapping[str, Any], answer: str) -> list[
     """Return the reasons why the wheels cannot be installed on a node.
 
     :param link: the result of the module `stat` for the path of the command `oci`
-    :param answer: the output of the script `QUESTION`
+    :param answer: the output of the script `PROBE_SCRIPT`
     """
     python, machine, free = answer.splitlines()
     problems = []
@@ -104,7 +104,7 @@ def plan_oci_cli(
     given = {**options, "has_index": has_index, "megabytes": megabytes}
     plan, problems, outdated = installation(given), input_problems(given), False
     if state == "present" and _stat(task, given["defaults"])["exists"]:
-        content = task.ask("ansible.builtin.slurp", {"src": given["defaults"]})["content"]
+        content = task.module_or_refuse("ansible.builtin.slurp", {"src": given["defaults"]})["content"]
         problems += defaults_problems(given, base64.b64decode(content))
     if state == "present" and plan["provider"] == "wheels":
         link = _stat(task, given["link"])
@@ -120,11 +120,11 @@ def plan_oci_cli(
 
 def _stat(task: Action, path: str) -> dict[str, Any]:
     options = {"path": path, "get_checksum": False, "get_mime": False, "get_attributes": False}
-    return dict(task.ask("ansible.builtin.stat", options)["stat"])
+    return dict(task.module_or_refuse("ansible.builtin.stat", options)["stat"])
 
 
 def _probe_node(task: Action, given: Options, link: Mapping[str, Any]) -> list[str]:
-    answer = task.command([given["python"], "-ISc", QUESTION])
+    answer = task.command([given["python"], "-ISc", PROBE_SCRIPT])
     if answer["rc"] != 0:
         return [f"oci_cli_python = '{given['python']}': expected an interpreter that runs: {answer['stderr']}"]
     return node_problems(given, link, answer["stdout"])

@@ -15,17 +15,17 @@ from .._base.problems import RefusalError
 from .._base.types import Model
 from .._engines import systemd
 from .._engines.pacemaker import agents, devices, plan, repositories
-from .._engines.pacemaker.plan import Cluster
+from .._engines.pacemaker.plan import PacemakerCluster
 from .._engines.pacemaker.resources import AGENT, pacemaker_resources
 from .._model.devices import fence_devices
-from .role import Result, Role
+from .role import Result, RolePlanner
 
 _CIB_DIFFERS = "the CIB differs"
 # A module prints nothing while it runs, so it returns after so many seconds if it still waits for nodes.
-_PATIENCE = 10
+_CIB_TIMEOUT = 10
 
 
-class Pacemaker(Role):
+class PacemakerPlanner(RolePlanner):
     """Plans from the result of the module `pacemaker_info`, which each node has in `__pacemaker_state`."""
 
     name = "pacemaker"
@@ -50,27 +50,27 @@ class Pacemaker(Role):
         result["reasons"] += ["an agent is missing"] if result["lacks_agents"] else []
         return result
 
-    def cluster(self, model: Model, nodes: list[str], device: str = "") -> Cluster:
+    def cluster(self, model: Model, nodes: list[str], device: str = "") -> PacemakerCluster:
         """Compare the state of the nodes with a model. `device` is the address of the quorum device."""
         states = {node: self.task.variable_of(node, "__pacemaker_state") for node in nodes}
-        return Cluster(model, states, self.internal("mark"), self.input("leaving_node") or "", device)
+        return PacemakerCluster(model, states, self.internal("mark"), self.input("leaving_node") or "", device)
 
-    def wanted_cluster(self) -> Cluster:
+    def wanted_cluster(self) -> PacemakerCluster:
         """Refuse wrong options of the role, and compare the present nodes with the role's model."""
         self._check_options()
         device = str(self.input("quorum_address")) if self.model.get("quorum_device") else ""
         return self.cluster(self.model, self.nodes, device)
 
-    def membership(self, cluster: Cluster) -> dict[str, Any]:
+    def membership(self, cluster: PacemakerCluster) -> dict[str, Any]:
         """Refuse a change that would harm the cluster. Return the members, and what this node needs to be one."""
         if cluster.problems:
             raise RefusalError("\n".join(cluster.problems))
         if absent := [node for node in self.model["nodes"] if node not in self.nodes]:
             # The command fails if Pacemaker does not run.
             plan.check_absent(absent, self.task.command(["crm_node", "--list"])["stdout"])
-        return cluster.place_of(self.task.node)
+        return cluster.membership_of(self.task.node)
 
-    def corosync_changes(self, cluster: Cluster) -> dict[str, Any]:
+    def corosync_changes(self, cluster: PacemakerCluster) -> dict[str, Any]:
         """Return the node `ids` for corosync.conf, and the work that the new file causes on this node."""
         ids = cluster.node_ids()
         conf = self.task.render("corosync.conf.j2", {"__pacemaker_ids": ids})
@@ -78,7 +78,7 @@ class Pacemaker(Role):
 
     def services(self) -> dict[str, Any]:
         """Refuse services that cannot run here. Return the state of their `units`, and if the node `lacks_agents`."""
-        units = self._units(systemd.of_services(self.model.get("services", [])))
+        units = self._units(systemd.service_units(self.model.get("services", [])))
         missing, packages = self.missing_agents()
         has_packages = not missing or set(self.internal("agent_packages")) <= set(packages)
         return {"units": units, "lacks_agents": agents.need_packages(self.task.node, missing, has_packages)}
@@ -166,51 +166,51 @@ class Pacemaker(Role):
         """Return the paths of the services' resource agents that the node lacks, and its installed packages."""
         if not (paths := agents.paths(self.model.get("services", []))):
             return [], []
-        found = self.task.ask("cloudvip.ha.node_info", {"package_manager": "auto", "checksums": paths})
+        found = self.task.module_or_refuse("cloudvip.ha.node_info", {"package_manager": "auto", "checksums": paths})
         return [path for path in paths if found["checksums"][path] is None], found["packages"]
 
 
 def preflight_pacemaker(task: Action) -> Result:
     """Refuse changes that would harm the cluster, and services or packages that the node cannot get or run."""
-    platform, role = task.platform(), Pacemaker(task)
+    platform, role = task.gather_platform_facts(), PacemakerPlanner(task)
     result = {**role.membership(role.wanted_cluster()), "repositories": role.disabled_repositories()}
     # The preflight comes before the cloud's objects. A member has its packages, so an idle run asks nothing more.
     if role.uses_dnf and task.node not in result["members"]:
         repositories.check_offered(role.system, role.internal("packages"), result["repositories"], task.command)
     result |= role.services()
-    if unwatched := systemd.unwatched(role.model.get("services", []), systemd.parse(result["units"])):
+    if unwatched := systemd.unmonitored_warnings(role.model.get("services", []), systemd.parse(result["units"])):
         result["warnings"] = unwatched
     return {**platform, **result}
 
 
 def plan_pacemaker(task: Action) -> Result:
     """Return the plan of the role `pacemaker`, with the node's drift."""
-    role = Pacemaker(task)
-    return {**task.platform(), **role.with_drift(role.plan())}
+    role = PacemakerPlanner(task)
+    return {**task.gather_platform_facts(), **role.with_drift(role.plan())}
 
 
 def refuse_missing_agents(task: Action) -> Result:
     """Refuse resource agents that the node still lacks after the installation of the usual packages."""
-    missing, _packages = Pacemaker(task).missing_agents()
+    missing, _packages = PacemakerPlanner(task).missing_agents()
     agents.need_packages(task.node, missing, has_packages=True)
     return {}
 
 
 def plan_pacemaker_stop(task: Action) -> Result:
     """Refuse to stop a Pacemaker that runs other people's resources. Return the node's membership."""
-    platform, role = task.platform(), Pacemaker(task)
+    platform, role = task.gather_platform_facts(), PacemakerPlanner(task)
     return {**platform, **role.membership(role.cluster(plan.without_pacemaker(role.model), role.nodes))}
 
 
 def find_pacemaker_owner(task: Action) -> Result:
     """Return in `is_own` whether this role has built the node's cluster. Reads no other node, and refuses nothing."""
-    role = Pacemaker(task)
-    return role.cluster(plan.without_pacemaker(role.model), [task.node]).place_of(task.node)
+    role = PacemakerPlanner(task)
+    return role.cluster(plan.without_pacemaker(role.model), [task.node]).membership_of(task.node)
 
 
 def plan_forgetting_node(task: Action) -> Result:
     """Return the plan for a corosync.conf without the leaving node. Refuse if that node is still online."""
-    platform, role = task.platform(), Pacemaker(task)
+    platform, role = task.gather_platform_facts(), PacemakerPlanner(task)
     cluster = role.wanted_cluster()
     if not task.check_mode:
         cluster.check_left()
@@ -221,7 +221,7 @@ def try_fence_devices(task: Action, *, model: Model, nodes: list[str], may_insta
     """Have the node read the power of the others. With `may_install`, return the agents that it lacks for that."""
     others = [node for node in nodes if node != task.node]
     given = json.dumps(fence_devices(model["nodes"], task.hostvars))
-    answers = task.ask("cloudvip.ha.fence_device_info", {"devices": given, "nodes": others})["answers"]
+    answers = task.module_or_refuse("cloudvip.ha.fence_device_info", {"devices": given, "nodes": others})["answers"]
     missing = sorted({answer["missing"] for answer in answers.values()} - {""})
     if missing and may_install:
         return {"missing": missing}
@@ -232,8 +232,8 @@ def try_fence_devices(task: Action, *, model: Model, nodes: list[str], may_insta
 
 def apply_cib(task: Action) -> Result:
     """Apply the model in one transaction, and return the result of the module `pacemaker_cib`."""
-    options = Pacemaker(task).cib()
-    options["patience"] = min(_PATIENCE, options["wait_timeout"])
+    options = PacemakerPlanner(task).cib()
+    options["patience"] = min(_CIB_TIMEOUT, options["wait_timeout"])
     result: dict[str, Any] = {}
 
     def awaited() -> str:

@@ -34,7 +34,7 @@ class Declaration:
     :param settings: those of the kernel, each as `NAME = VALUE`
     :param package_lists_age: how many seconds old the lists of apt may be
     :param reasons: differences that the role's plan has found by itself
-    :param leaves_units: whether the role's plan has found the node out of service; `units` may then be in any state
+    :param is_out_of_service: whether the role's plan found the node out of service; `units` may then be in any state
     :param switch: an engine's unit. The node is out of service in maintenance, or if a person has disabled the unit
     """
 
@@ -49,7 +49,7 @@ class Declaration:
     settings: Sequence[str] = ()
     package_lists_age: int | None = None
     reasons: Sequence[str] = ()
-    leaves_units: bool = False
+    is_out_of_service: bool = False
     switch: str = ""
 
 
@@ -61,9 +61,9 @@ class Drift(TypedDict):
     :param others: those of packages, units, users and kernel settings
     :param paths: the files that differ, of which some may be `missing`
     :param unloaded: those that a run may have written without living to run their handlers
-    :param writing: what the role is to note before it writes, so that the next run knows of these
+    :param pending_files: the files to record before the role writes them, so that the next run runs their handlers
     :param declared: what the role is to note in the node's record, with its `version`
-    :param leaves_units: whether the node is out of service, so that the role neither starts nor enables its units
+    :param is_out_of_service: whether the node is out of service, so that the role neither starts nor enables its units
     """
 
     found: bool
@@ -72,15 +72,15 @@ class Drift(TypedDict):
     paths: list[str]
     missing: list[str]
     unloaded: list[str]
-    writing: list[str]
+    pending_files: list[str]
     has_package_lists: bool
     version: str
     declared: dict[str, list[str]]
-    declares_anew: bool
-    leaves_units: bool
+    declaration_changed: bool
+    is_out_of_service: bool
 
 
-class Role:
+class RolePlanner:
     """A role on one node. Its own tasks and the survey of a run both ask it. Each method may raise RefusalError."""
 
     name: ClassVar[str]
@@ -137,7 +137,7 @@ class Role:
 
 def compare(task: Action, declarations: Sequence[Declaration]) -> list[Drift]:
     """Ask the node about all of the declarations in one call. Raises RefusalError."""
-    found = task.ask(
+    found = task.module_or_refuse(
         "cloudvip.ha.node_info",
         {
             "roles": [each.role for each in declarations],
@@ -166,17 +166,17 @@ def _drift(wanted: Declaration, found: Mapping[str, Any], is_assumed: bool) -> D
         files.append(program["path"])
         if found["programs"][program["path"]] != fingerprint(sources(program["sources"])):
             paths.append(program["path"])
-    noted = found["converged"][wanted.role]
+    recorded = found["converged"][wanted.role]
     is_switching = _is_switching(wanted, found)
-    leaves_units = wanted.leaves_units or _is_switched_off(wanted.switch, found, is_switching)
-    others = list(differences({**vars(wanted), "units": () if leaves_units else wanted.units}, found))
+    is_out_of_service = wanted.is_out_of_service or _is_switched_off(wanted.switch, found, is_switching)
+    others = list(differences({**vars(wanted), "units": () if is_out_of_service else wanted.units}, found))
     reasons = [*wanted.reasons, *map(file_differs, paths), *others]
     declared = {"files": files, "units": list(wanted.units), "users": list(wanted.users)}
-    is_new = noted.get("declared") != declared
+    is_new = recorded.get("declared") != declared
     # A new or changed task has to run once, also on a node whose files are right.
-    if noted.get("version") != wanted.version or is_new or is_assumed:
+    if recorded.get("version") != wanted.version or is_new or is_assumed:
         reasons.append("this version of the role has not run here")
-    if unloaded := noted.get("writing", []):
+    if unloaded := recorded.get("writing", []):
         reasons.append("a run has broken off")
     links = [_WANTS + wanted.switch] if is_switching else []
     return Drift(
@@ -187,12 +187,12 @@ def _drift(wanted: Declaration, found: Mapping[str, Any], is_assumed: bool) -> D
         missing=[path for path in paths if found["checksums"].get(path, {}) is None],
         unloaded=unloaded,
         # The agent reads its JSON files whenever it needs them.
-        writing=sorted({*unloaded, *links, *(path for path in paths if not path.endswith(".json"))}),
+        pending_files=sorted({*unloaded, *links, *(path for path in paths if not path.endswith(".json"))}),
         has_package_lists=found["lists_age"] is not None,
         version=wanted.version,
         declared=declared,
-        declares_anew=is_new,
-        leaves_units=leaves_units,
+        declaration_changed=is_new,
+        is_out_of_service=is_out_of_service,
     )
 
 
@@ -201,9 +201,9 @@ def _is_switching(wanted: Declaration, found: Mapping[str, Any]) -> bool:
 
     Such a run notes the unit's link among the files that it is writing, until the role has converged.
     """
-    noted = found["converged"][wanted.role]
-    is_set_up = noted.get("version") and all(found["file_states"].get(unit) for unit in wanted.units)
-    return bool(wanted.switch) and (not is_set_up or _WANTS + wanted.switch in noted.get("writing", ()))
+    recorded = found["converged"][wanted.role]
+    is_set_up = recorded.get("version") and all(found["file_states"].get(unit) for unit in wanted.units)
+    return bool(wanted.switch) and (not is_set_up or _WANTS + wanted.switch in recorded.get("writing", ()))
 
 
 def _is_switched_off(unit: str, found: Mapping[str, Any], is_switching: bool) -> bool:

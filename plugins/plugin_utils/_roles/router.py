@@ -9,10 +9,10 @@ from typing import Any
 
 from .._base.action import Action
 from . import conntrackd
-from .role import Result, Role
+from .role import Result, RolePlanner
 
 
-class Router(Role):
+class RouterPlanner(RolePlanner):
     """Its service repairs the routes and the table by itself."""
 
     name = "router"
@@ -30,13 +30,13 @@ class Router(Role):
 
 def plan_router(task: Action) -> Result:
     """Return the plan of the role `router`, with the node's drift."""
-    role = Router(task)
-    return {**task.platform(), **role.with_drift(role.plan())}
+    role = RouterPlanner(task)
+    return {**task.gather_platform_facts(), **role.with_drift(role.plan())}
 
 
 def plan_router_packages(task: Action) -> Result:
     """Return the plan from which the router's packages follow, without comparing the node."""
-    return {**task.platform(), **Router(task).plan()}
+    return {**task.gather_platform_facts(), **RouterPlanner(task).plan()}
 
 
 FUNCTIONS = (plan_router, plan_router_packages)

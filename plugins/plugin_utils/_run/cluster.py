@@ -9,12 +9,12 @@ from typing import Any
 
 from .._agent.site import site_changes
 from .._base.action import Action
-from .._base.problems import RefusalError, too_long
+from .._base.problems import RefusalError, length_problems
 from .._base.settings import TABLE, Settings
 from .._base.types import Model
 from .._clouds import cloud_named
 from .._engines import ENGINES, engine_name, engine_named
-from .._inventory import clusters, inputs, review, rivals
+from .._inventory import clusters, conflicts, inputs, review
 from .._inventory.role_inputs import role_input_problems
 from .._model import absence
 
@@ -32,7 +32,7 @@ def check_inventory(task: Action) -> Result:
         for name, value in task.variables.items()
         if name.startswith("cloudvip_") and isinstance(value, list)
     }
-    inputs.refuse(problem for name, value in lists.items() for problem in too_long(name, len(value)))
+    inputs.refuse(problem for name, value in lists.items() for problem in length_problems(name, len(value)))
     sources = task.variables["ansible_inventory_sources"]
     inputs.refuse(review.inventory_problems(sources, task.variables["groups"], task.hostvars))
     return {}
@@ -75,7 +75,7 @@ class ClusterInputs:
     def running(self) -> Result:
         """Return the model of what the nodes have been given, or why there is none."""
         facts = inputs.facts_of(self.nodes, self._task.hostvars, {})
-        return review.running(self._task.variable("node_vips"), self.settings(vnics=facts))
+        return review.deployed_model(self._task.variable("node_vips"), self.settings(facts=facts))
 
     def intended(self) -> Model:
         """Return the model that a run would build from the inventory. Raises RefusalError."""
@@ -95,7 +95,7 @@ class ClusterInputs:
         """Return the `model` with its `site_changes`, and the problems. `predicted` assumes new interfaces."""
         remembered = (self._task.variable(_COMPARED) or {}).get("remembered", {})
         facts = inputs.facts_of(self.nodes, self._task.hostvars, remembered)
-        reviewed = self._review(self.settings(vnics=facts, predicted=predicted))
+        reviewed = self._review(self.settings(facts=facts, predicted=predicted))
         if reviewed["problems"]:
             return {}, reviewed["problems"]
         return {"model": reviewed["model"], "site_changes": site_changes(reviewed["model"], facts)}, []
@@ -134,10 +134,10 @@ def compare_nodes(task: Action) -> Result:
         facts, ids = inputs.facts_of(nodes, hostvars, {}), task.variable("node_virtual_router_ids")
         result["virtual_routers"] = review.virtual_routers(vips, cluster.name, facts, pods, ids)
     try:
-        if silent := clusters.silent(present, hostvars):
-            raise RefusalError("\n- ".join([f"Nothing was touched in cluster {cluster.name}.", *silent]))
-        if former := absence.former(present, hostvars, [*cluster.absent, task.variable("node_leaving_node")]):
-            running = task.ask("cloudvip.ha.vrrp_info", {"addresses": list(former.values())})["running"]
+        if unreachable := clusters.unreachable_nodes(present, hostvars):
+            raise RefusalError("\n- ".join([f"Nothing was touched in cluster {cluster.name}.", *unreachable]))
+        if former := absence.dropped_peers(present, hostvars, [*cluster.absent, task.variable("node_leaving_node")]):
+            running = task.module_or_refuse("cloudvip.ha.vrrp_info", {"addresses": list(former.values())})["running"]
             absence.check_former(cluster.name, former, running)
         recalled = review.absent_nodes(nodes, cluster.absent, hostvars, pods, engine)
         inputs.refuse(recalled["problems"])
@@ -174,14 +174,16 @@ def _conflicts(task: Action, nodes: list[str]) -> list[str]:
     hosts = variables["ansible_play_hosts"]
     if hosts[0] not in nodes:
         return []
-    return rivals.conflicts(hosts, task.hostvars, variables["groups"], variables["ansible_play_hosts_all"])
+    return conflicts.between_clusters(hosts, task.hostvars, variables["groups"], variables["ansible_play_hosts_all"])
 
 
 def _router_conflicts(task: Action) -> list[str]:
     if not (own := (task.variable(_COMPARED) or {}).get("virtual_routers")):
         return []
     results = [task.variable_of(host, _COMPARED, {}) for host in task.variables["ansible_play_hosts_all"]]
-    return clusters.conflicts(own, [result["virtual_routers"] for result in results if "virtual_routers" in result])
+    return clusters.router_id_conflicts(
+        own, [result["virtual_routers"] for result in results if "virtual_routers" in result]
+    )
 
 
 FUNCTIONS = (

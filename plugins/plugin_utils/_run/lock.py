@@ -61,11 +61,11 @@ fi
 Command = Callable[[Sequence[str]], Mapping[str, Any]]
 
 
-class NodeError(RefusalError):
+class LockFileError(RefusalError):
     """A node could not read or write the file."""
 
 
-class Run(NamedTuple):
+class PlaybookRun(NamedTuple):
     """A process of ansible-playbook.
 
     :param controller: the same for all processes that see each other
@@ -76,7 +76,7 @@ class Run(NamedTuple):
     user: str
 
     @classmethod
-    def of(cls, pid: int) -> Run:
+    def of(cls, pid: int) -> PlaybookRun:
         """Return a run on this controller."""
         host, namespace, user = socket.gethostname(), "", str(os.getuid())
         # Only Linux has these.
@@ -93,11 +93,11 @@ class Run(NamedTuple):
         return f"{self.pid}@{self.controller[:6]}"
 
 
-class _Answer(NamedTuple):
+class _SwapResult(NamedTuple):
     """The result of a swap: the node's boot ID if it has succeeded, otherwise the holder, if there is one."""
 
     boot: str = ""
-    holder: Run | None = None
+    holder: PlaybookRun | None = None
     is_expired: bool = False
     is_connected: bool = False
 
@@ -105,7 +105,7 @@ class _Answer(NamedTuple):
 class Lease:
     """The lease of a run on one node. Its methods raise RefusalError."""
 
-    def __init__(self, command: Command, own: Run, receipt: Path) -> None:
+    def __init__(self, command: Command, own: PlaybookRun, receipt: Path) -> None:
         """Use `command` to reach the node.
 
         :param receipt: a file on the controller, which the processes of the run share. It exists while the run has
@@ -149,7 +149,7 @@ class Lease:
         self._receipt.unlink()
         self._swap(self._own, None)
 
-    def _is_alive(self, other: Run, answer: _Answer) -> bool:
+    def _is_alive(self, other: PlaybookRun, answer: _SwapResult) -> bool:
         is_local = other.controller == self._own.controller
         return not answer.is_expired and (is_running(int(other.pid)) if is_local else answer.is_connected)
 
@@ -160,15 +160,15 @@ class Lease:
             file.truncate()
         os.utime(self._receipt, (time.time(),) * 2)
 
-    def _swap(self, old: Run | None, new: Run | None, boot: str = "") -> _Answer:
+    def _swap(self, old: PlaybookRun | None, new: PlaybookRun | None, boot: str = "") -> _SwapResult:
         result = self._command(
             ["sh", "-c", _SCRIPT, "sh", FILE, " ".join(old or ()), " ".join(new or ()), str(TERM), boot]
         )
         match result["stdout"].split(maxsplit=5):
             case ["swapped", current_boot]:
-                return _Answer(current_boot)
+                return _SwapResult(current_boot)
             case ["free"]:
-                return _Answer()
+                return _SwapResult()
             case ["held", left, connection, controller, pid, user]:
-                return _Answer("", Run(controller, pid, user), int(left) <= 0, connection == "open")
-        raise NodeError(f"{FILE} cannot be used: {result['stderr'] or result['stdout']}")
+                return _SwapResult("", PlaybookRun(controller, pid, user), int(left) <= 0, connection == "open")
+        raise LockFileError(f"{FILE} cannot be used: {result['stderr'] or result['stdout']}")

@@ -18,8 +18,8 @@ from .._base.types import Model
 from .._operations import handover, maintenance, move, removal, update
 from .._operations.drill import drill_plan, drill_result
 from .._reports import history
-from .._reports.answers import Cluster
 from .._reports.status import STATUS, status_of
+from .._reports.statuses import ClusterStatuses
 
 Result = dict[str, Any]
 
@@ -53,14 +53,16 @@ def read_maintenance(task: Action, *, nodes: list[str]) -> Result:
 
 def plan_maintenance(task: Action, *, nodes: list[str], answers: str, is_on: bool) -> Result:
     """Refuse a change of the node's maintenance state that cannot work."""
-    maintenance.check(Cluster.of(_answers(task, nodes, answers)), task.node, is_on)
+    maintenance.check(ClusterStatuses.of(_answers(task, nodes, answers)), task.node, is_on)
     return {}
 
 
 def plan_handover(task: Action, *, order: list[str], reason: str) -> Result:
     """Return the commands with which the node leaves service and returns."""
     status = status_of(task.node, task.command(STATUS))
-    units = task.ask("cloudvip.ha.node_info", {"units": list(handover.control_of(task.node, status).daemons)})
+    units = task.module_or_refuse(
+        "cloudvip.ha.node_info", {"units": list(handover.control_of(task.node, status).daemons)}
+    )
     return handover.plan(task.node, order, status, units, reason)
 
 
@@ -68,8 +70,8 @@ def await_handover(
     task: Action, *, before: dict[str, Any], seen: list[dict[str, Any]], clock: dict[str, Any]
 ) -> Result:
     """Say what the hand-over still needs, and pause if it needs anything. `clock` is that of the round before."""
-    looks = {look[look["ansible_loop_var"]]: look for look in seen}
-    found = handover.judge(task.node, before, looks, clock, time.monotonic())
+    polls = {poll[poll["ansible_loop_var"]]: poll for poll in seen}
+    found = handover.evaluate(task.node, before, polls, clock, time.monotonic())
     if found.overdue:
         raise RefusalError(found.overdue)
     if found.awaited:
@@ -82,8 +84,8 @@ def plan_removal(
     task: Action, *, node: str, cluster: str, nodes: list[str], present: list[str], answers: str
 ) -> Result:
     """Return how a node is removed, and which ones remain."""
-    asked = {name: task.variable_of(name, answers) for name in nodes}
-    plan = removal.removal_plan(nodes, node, present, asked, "answer")
+    results = {name: task.variable_of(name, answers) for name in nodes}
+    plan = removal.removal_plan(nodes, node, present, results, "answer")
     if problems := plan.pop("problems"):
         raise RefusalError("\n- ".join(["No node was removed, and nothing was touched.", *problems]))
     remaining = [name for name in nodes if name != node]

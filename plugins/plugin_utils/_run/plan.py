@@ -8,12 +8,12 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
-from .._agent.site import program, site_changes
+from .._agent.site import agent_fingerprint, site_changes
 from .._base.action import Action
 from .._base.types import Model
 from .._inventory.inputs import facts_of
-from .._reports.answers import Cluster
 from .._reports.nodes import vip_unsettled
+from .._reports.statuses import ClusterStatuses
 from .._reports.verdict import judge
 from .changes import changes
 from .survey import PREPARING, Survey, roles_of
@@ -39,7 +39,7 @@ def plan_run(task: Action) -> dict[str, Any]:
         surveys = {node: own["run_survey"] for node, own in nodes.items()}
         if roles := roles_with_work(model, surveys):
             work.update(dict.fromkeys(nodes, roles))
-            lines += changes(model, facts, program())
+            lines += changes(model, facts, agent_fingerprint())
             if only_vips_differ(model, surveys, facts_of(model["nodes"], task.hostvars, {})):
                 short_path += nodes
     plan = {"roles": work, "short_path": short_path, "cluster_changes": lines}
@@ -61,15 +61,15 @@ def only_vips_differ(model: Model, surveys: Mapping[str, Survey], facts: Mapping
 def roles_with_work(model: Model, surveys: Mapping[str, Survey]) -> list[str]:
     """Return the roles to play: none for a cluster that is as the inventory says, and well."""
     if not any(survey["work"] for survey in surveys.values()):
-        return [] if _is_well(model, surveys) else roles_of(model)
+        return [] if _is_healthy(model, surveys) else roles_of(model)
     busy = {role for survey in surveys.values() for role in (*survey["work"], *survey["outdated"])}
     return [role for role in roles_of(model) if role in busy or role not in PREPARING]
 
 
-def _is_well(model: Model, surveys: Mapping[str, Survey]) -> bool:
-    cluster = Cluster(model["cluster"], list(model["nodes"]))
+def _is_healthy(model: Model, surveys: Mapping[str, Survey]) -> bool:
+    cluster = ClusterStatuses(model["cluster"], list(model["nodes"]))
     for node, survey in surveys.items():
-        cluster.take(node, survey["answer"])
+        cluster.add_result(node, survey["answer"])
     has_warnings = any(status.get("warnings") for status in cluster.statuses.values())
     differences = (vip_unsettled(status, model, node) for node, status in cluster.statuses.items())
     return not (judge(cluster).fails(strict=True) or has_warnings or any(differences))
@@ -77,12 +77,12 @@ def _is_well(model: Model, surveys: Mapping[str, Survey]) -> bool:
 
 def placement_warnings(cluster: str, facts: Mapping[str, Mapping[str, object]]) -> list[str]:
     """Warn of nodes that may all be on one machine of the cloud. `facts` has the fact `cloudvip_vnic` of each."""
-    places = {(fact.get("availability_domain"), fact.get("fault_domain")) for fact in facts.values()}
+    domains = {(fact.get("availability_domain"), fact.get("fault_domain")) for fact in facts.values()}
     return [
         f"All nodes of cluster {cluster} are in {domain} of {zone}, so one failure of hardware can stop them all. "
         "Move a standby to another fault domain."
-        for zone, domain in places
-        if domain and len(places) == 1
+        for zone, domain in domains
+        if domain and len(domains) == 1
     ]
 
 

@@ -11,7 +11,7 @@ from urllib.parse import urlsplit
 
 from ...module_utils._maintenance import MAINTENANCE_FILE
 from .._agent import hooks, kernel_modules
-from .._agent.routing import cut_off
+from .._agent.routing import diverted_route_problems
 from .._base.action import Action
 from .._base.problems import RefusalError
 from .._base.types import Model
@@ -35,17 +35,19 @@ def _elector(task: Action, model: Model) -> None:
     """Refuse an elector that is not on the node itself."""
     if model.get("elector"):
         url = model.get("electors", {}).get(task.node, model["elector"])
-        task.ask("cloudvip.ha.elector_info", {"host": urlsplit(url).hostname})
+        task.module_or_refuse("cloudvip.ha.elector_info", {"host": urlsplit(url).hostname})
 
 
 def refuse_blocking_routes(task: Action, *, model: Model) -> dict[str, Any]:
     """Refuse networks whose routes would cut the node off."""
     if any(subnet["networks"] for subnet in model.get("routing", {}).get("subnets", ())):
-        vnic = task.variable("vip_agent_vnic")
-        settings = cloud_of(model).node_settings(task.variable, vnic).values()
+        fact = task.variable("vip_agent_vnic")
+        settings = cloud_of(model).node_settings(task.variable, fact).values()
         hosts = [urlsplit(value).hostname for value in settings if isinstance(value, str) and "://" in value]
-        needed = task.ask("cloudvip.ha.path_info", {"api_hosts": [host for host in hosts if host]})["paths"]
-        refuse(cut_off(model, task.node, vnic["vnics"], needed))
+        needed = task.module_or_refuse("cloudvip.ha.path_info", {"api_hosts": [host for host in hosts if host]})[
+            "paths"
+        ]
+        refuse(diverted_route_problems(model, task.node, fact["vnics"], needed))
     return {}
 
 
@@ -75,8 +77,10 @@ def refuse_used_addresses(task: Action, *, model: Model) -> dict[str, Any]:
     vips = [vip for group in model["groups"] for vip in group["vips"]]
     names = {vip["address"]: vip["name"] for vip in vips}
     routed = {vip["address"]: vip["routed_to"] for vip in vips if "routed_to" in vip}
-    ours = [vnic["mac"] for member in model["members"].values() for vnic in member["vnics"]]
-    found = task.ask("cloudvip.ha.neighbour_info", {"addresses": list(names), "interfaces": routed, "expected": ours})
+    ours = [interface["mac"] for member in model["members"].values() for interface in member["vnics"]]
+    found = task.module_or_refuse(
+        "cloudvip.ha.neighbour_info", {"addresses": list(names), "interfaces": routed, "expected": ours}
+    )
     refusals = [
         f"cloudvip_vips ({names[address]}).address = '{address}': expected one that nobody has, but "
         f"{' and '.join(devices)} answers for it and is no node of this cluster. Choose another address, or give "
@@ -96,7 +100,7 @@ def check_model_on_node(task: Action, *, model: Model, probes_neighbours: bool) 
 
     :param probes_neighbours: whether to refuse VIPs for which a device outside of the model answers
     """
-    task.enter("vip_agent")
+    task.load_role("vip_agent")
     _hooks(task, model)
     _elector(task, model)
     refuse_blocking_routes(task, model=model)

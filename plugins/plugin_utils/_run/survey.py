@@ -12,7 +12,7 @@ from .._base.action import Action
 from .._base.types import Model
 from .._reports.status import STATUS
 from .._roles import PLANNERS
-from .._roles.role import Drift, Role, compare
+from .._roles.role import Drift, RolePlanner, compare
 
 # These only prepare a node. The other roles switch together, so they all play if one of them has work.
 PREPARING = ("node", "firewall")
@@ -42,7 +42,7 @@ def roles_of(model: Model) -> list[str]:
 
 def survey_node(task: Action, *, model: Model) -> dict[str, Any]:
     """Return the node's `Survey`. Call it as root. Raises RefusalError if the engine would do harm with the model."""
-    platform = task.platform()
+    platform = task.gather_platform_facts()
     roles = [PLANNERS[name](task) for name in roles_of(model)]
     _entered(roles[-1]).prove()
     if not task.variables["ansible_facts"]["cloudvip_vnic"].get("site"):
@@ -55,7 +55,7 @@ def survey_node(task: Action, *, model: Model) -> dict[str, Any]:
     return {**platform, **found}
 
 
-def find_work(compared: Iterable[tuple[Role, Drift]]) -> Survey:
+def find_work(compared: Iterable[tuple[RolePlanner, Drift]]) -> Survey:
     """Return the survey of a configured node, without the node's status."""
     found = Survey(work={}, outdated=[], needs_full_path=False, answer={})
     for role, drift in compared:
@@ -72,8 +72,8 @@ def find_work(compared: Iterable[tuple[Role, Drift]]) -> Survey:
     return found
 
 
-def _entered(role: Role) -> Role:
-    role.task.enter(role.name)
+def _entered(role: RolePlanner) -> RolePlanner:
+    role.task.load_role(role.name)
     return role
 
 

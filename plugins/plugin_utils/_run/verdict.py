@@ -12,9 +12,9 @@ from typing import Any
 from .._base.action import Action
 from .._base.rounds import pause, rounds
 from .._inventory.clusters import nodes_of
-from .._reports.answers import Cluster
 from .._reports.status import DOCTOR, STATUS, may_change
-from .._reports.takeover import Occasion, is_excused, objections
+from .._reports.statuses import ClusterStatuses
+from .._reports.takeover import Occasion, is_withdrawn, objections
 from .._reports.verdict import judge, left_out, report
 
 # A node that has just left standby may report it for a few more polls, until the engine has applied the change.
@@ -56,10 +56,10 @@ def read_node_status(
     def awaited() -> str:
         nonlocal standby_polls
         result["answer"] = task.try_command(STATUS)
-        alone = Cluster.of({task.node: result["answer"]})
+        alone = ClusterStatuses.of({task.node: result["answer"]})
         found = objections(alone, task.node, occasion=occasion)
         result["obstacle"] = "; ".join(map(str, found))
-        standby_polls = standby_polls + 1 if is_excused(alone, task.node) else 0
+        standby_polls = standby_polls + 1 if is_withdrawn(alone, task.node) else 0
         is_final = fresh and not all(objection.is_temporary for objection in found)
         may_heal = may_change(result["answer"]) and standby_polls < _STANDBY_POLLS and not is_final
         return str(result["obstacle"]) if may_heal else ""
@@ -108,7 +108,7 @@ def judge_clusters(
         return {**undecided, "report": reminders, "passed": hosts}
     waited = time.monotonic() - began
     verdicts = [judge(cluster) for cluster in clusters]
-    if healing := [verdict for verdict in verdicts if verdict.may_heal(waited, timeout)]:
+    if healing := [verdict for verdict in verdicts if verdict.should_poll_again(waited, timeout)]:
         awaited = "; ".join(problem.text for verdict in healing for problem in verdict.problems)
         task.display(f"Waiting, {waited:.0f} of at most {timeout} s: {awaited[:300]}")
         time.sleep(min(pause(waited, _SHORTEST_PAUSE), timeout - waited))
@@ -130,18 +130,18 @@ def judge_clusters(
     }
 
 
-def _clusters(task: Action, hosts: list[str], answers: str, cloud: str) -> list[Cluster]:
-    clusters: dict[str, Cluster] = {}
+def _clusters(task: Action, hosts: list[str], answers: str, cloud: str) -> list[ClusterStatuses]:
+    clusters: dict[str, ClusterStatuses] = {}
     for host in hosts:
-        asked = task.variable_of(host, answers)
-        name, nodes = str(asked["cluster"]), list(asked["nodes"])
-        absent = [node for node in nodes if node not in asked["present"]]
-        cluster = clusters.setdefault(name, Cluster(name, nodes, absent))
-        if cloud and task.in_play(asked["present"])[:1] == [host]:
+        registered = task.variable_of(host, answers)
+        name, nodes = str(registered["cluster"]), list(registered["nodes"])
+        absent = [node for node in nodes if node not in registered["present"]]
+        cluster = clusters.setdefault(name, ClusterStatuses(name, nodes, absent))
+        if cloud and task.in_play(registered["present"])[:1] == [host]:
             examined = task.variable_of(host, cloud, {})
-            cluster.lacks, cluster.unexamined = examined.get("lacks", ()), examined.get("unexamined", "")
-        if asked["ask"]:
-            cluster.take(host, asked["answer"])
+            cluster.cloud_problems, cluster.unexamined = examined.get("lacks", ()), examined.get("unexamined", "")
+        if registered["ask"]:
+            cluster.add_result(host, registered["answer"])
     return list(clusters.values())
 
 

@@ -1,12 +1,12 @@
 ---
 # Run this after the cluster has released the absent VIPs.
 - name: Absent | Delete the cloud objects that the inventory no longer wants
-  ansible.builtin.import_tasks: step.yml
+  ansible.builtin.import_tasks: call_cloud.yml
   vars:
     __aws_title: Delete the cloud objects that the inventory no longer wants
     __aws_function: delete_absent_cloud_objects
 
 - name: Absent | Show the VIPs' public addresses, and any objects left in the cloud
   ansible.builtin.debug:
-    msg: "{{ __aws_done.said }}"
-  when: inventory_hostname == __aws_first_node and __aws_done.said | length > 0
+    msg: "{{ __aws_result.messages }}"
+  when: inventory_hostname == __aws_first_node and __aws_result.messages | length > 0

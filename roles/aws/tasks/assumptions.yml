@@ -13,10 +13,10 @@
       cloudvip.ha.aws_assumptions:
         interfaces: "{{ aws_nodes[:2] | map('extract', hostvars, ['ansible_facts', 'cloudvip_vnic', 'vnics', 0, 'vnic_id']) | list }}"
         address: "{{ aws_free_address }}"
-      register: __aws_tried
+      register: __aws_assumptions
 
     - name: Assumptions | Report whether the cloud API behaves as cloudvip assumes
       ansible.builtin.assert:
-        that: __aws_tried.facts.values() is all
-        success_msg: "{{ __aws_tried.facts | list + ['The move took ' ~ __aws_tried.move_ms ~ ' ms.'] }}"
-        fail_msg: "Not all assumptions hold in this region: {{ __aws_tried.facts }}"
+        that: __aws_assumptions.facts.values() is all
+        success_msg: "{{ __aws_assumptions.facts | list + ['The move took ' ~ __aws_assumptions.move_ms ~ ' ms.'] }}"
+        fail_msg: "Not all assumptions hold in this region: {{ __aws_assumptions.facts }}"

@@ -1,7 +1,7 @@
 ---
 # The entry point `main` has already created the routes and new Elastic IPs, because the nodes move them with the VIPs.
 - name: References | Associate the Elastic IPs with the VIPs
-  ansible.builtin.import_tasks: step.yml
+  ansible.builtin.import_tasks: call_cloud.yml
   vars:
     __aws_title: Associate the Elastic IPs with the VIPs
     __aws_function: create_cloud_references

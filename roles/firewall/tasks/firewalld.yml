@@ -7,7 +7,7 @@
 - name: Firewalld | Record the state of firewalld before changing it
   cloudvip.ha.record:
     role: firewall
-    lasting_units: "{{ __firewall_units }}"
+    report_only_units: "{{ __firewall_units }}"
     watched: "{{ __firewall_zones if firewall_model.router else {} }}"
   vars:
     __firewall_zones: {/etc/firewalld/zones: the interfaces of the VIPs stay in the default zone}

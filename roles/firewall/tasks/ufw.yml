@@ -2,8 +2,8 @@
 - name: Ufw | Record which files will change, so that the next run reloads them if this run is interrupted
   cloudvip.ha.record:
     role: firewall
-    writing: "{{ __firewall_plan.drift.writing }}"
-  when: __firewall_plan.drift.writing is truthy
+    pending_files: "{{ __firewall_plan.drift.pending_files }}"
+  when: __firewall_plan.drift.pending_files is truthy
 
 - name: Ufw | Write the unit that accepts the cluster's traffic ahead of ufw's chains
   cloudvip.ha.templates:

@@ -24,7 +24,7 @@
   ansible.builtin.import_tasks: plan.yml
 
 - name: First_masters | Start keepalived on the nodes that should become the first master of a group
-  when: __keepalived_plan.first_instances | length > 0 and not __keepalived_plan.drift.leaves_units
+  when: __keepalived_plan.first_instances | length > 0 and not __keepalived_plan.drift.is_out_of_service
   vars:
     __keepalived_instances: "{{ __keepalived_plan.first_instances }}"
   block:

@@ -2,8 +2,8 @@
 - name: Groups | Record which files will change, so that the next run reloads them if this run is interrupted
   cloudvip.ha.record:
     role: keepalived
-    writing: "{{ __keepalived_plan.drift.writing }}"
-  when: __keepalived_plan.drift.writing is truthy
+    pending_files: "{{ __keepalived_plan.drift.pending_files }}"
+  when: __keepalived_plan.drift.pending_files is truthy
 
 - name: Groups | Write the systemd units, and the conf.d directories for user configuration
   cloudvip.ha.templates:

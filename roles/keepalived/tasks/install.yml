@@ -3,7 +3,7 @@
   cloudvip.ha.record:
     role: keepalived
     units: "{{ __keepalived_units }}"
-    writing: "{{ __keepalived_plan.drift.writing }}"
+    pending_files: "{{ __keepalived_plan.drift.pending_files }}"
 
 - name: Install | Install keepalived
   ansible.builtin.package:
@@ -27,7 +27,7 @@
       - /etc/keepalived/keepalived.conf
       - /etc/keepalived/keepalived.conf.dist
     users: ["{{ __keepalived_user }}"]
-  register: __keepalived_noted
+  register: __keepalived_recorded
 
 # The health checks run unprivileged. This user owns no file, because only root may be able to change the scripts that keepalived runs.
 - name: Install | Create the user that runs the health checks
@@ -38,7 +38,7 @@
     create_home: false
     home: /nonexistent
     shell: /usr/sbin/nologin
-  when: __keepalived_noted.missing_users | length > 0
+  when: __keepalived_recorded.missing_users | length > 0
 
 - name: Install | Write the systemd units, and the conf.d directories for user configuration
   cloudvip.ha.templates:

@@ -12,7 +12,7 @@
     name: "{{ __keepalived_consumer }}"
     state: started
   when:
-    - not __keepalived_plan.drift.leaves_units
+    - not __keepalived_plan.drift.is_out_of_service
     - not (ansible_check_mode and __keepalived_installed | default({}) is changed)
 
 - name: Start | Start keepalived, unless the node is out of service
@@ -24,5 +24,5 @@
   loop_control:
     loop_var: __keepalived_unit
   when:
-    - not __keepalived_plan.drift.leaves_units
+    - not __keepalived_plan.drift.is_out_of_service
     - not (ansible_check_mode and __keepalived_installed | default({}) is changed)

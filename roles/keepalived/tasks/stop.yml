@@ -19,7 +19,7 @@
 - name: Stop | Record that the playbook, and not an operator, disables keepalived
   cloudvip.ha.record:
     role: keepalived
-    writing: [/etc/systemd/system/multi-user.target.wants/keepalived.service]
+    pending_files: [/etc/systemd/system/multi-user.target.wants/keepalived.service]
 
 - name: Stop | Stop and disable keepalived
   ansible.builtin.systemd_service:

@@ -37,7 +37,7 @@ node_model: "{{ cloudvip_model }}"
 node_metadata_url: "{{ cloudvip_oci_metadata_url | default('http://169.254.169.254/opc/v2') }}"
 node_openstack_metadata_url: "{{ cloudvip_openstack_metadata_url | default('http://169.254.169.254/openstack/latest') }}"
 
-node_packages: "{{ __node_base_packages_of | cloudvip.ha.for_platform(ansible_facts) }}"
+node_packages: "{{ __node_base_packages_by_platform | cloudvip.ha.for_platform(ansible_facts) }}"
 
 node_keep_settings: false
 

@@ -3,7 +3,7 @@
 - name: Converge | Record the state of the time service before changing it
   cloudvip.ha.record:
     role: node
-    lasting_units: "{{ __node_units }}"
+    report_only_units: "{{ __node_units }}"
   when: __node_units | length > 0
 
 # Configure before installing, because Debian starts chrony as soon as it is installed.

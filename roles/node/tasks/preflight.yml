@@ -8,7 +8,7 @@
 - name: Preflight | Gather the node's identity and network interfaces
   cloudvip.ha.call:
     function: identify_node
-  register: __node_asked
+  register: __node_identity
   # The entry point `fit` reports unreachable nodes.
   any_errors_fatal: false
   ignore_unreachable: true

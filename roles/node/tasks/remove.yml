@@ -2,7 +2,7 @@
 - name: Remove | Check whether the role has written a configuration file for Oracle's ocid daemon
   ansible.builtin.stat:
     path: "{{ __node_ocid_file }}"
-  register: __node_of_ocid
+  register: __node_ocid_file_stat
 
 - name: Remove | Delete the role's configuration files for sysctls and automatic updates
   cloudvip.ha.record:
@@ -12,4 +12,4 @@
 
 - name: Remove | Restart ocid so that it configures the interfaces again
   ansible.builtin.include_tasks: ocid.yml
-  when: __node_of_ocid.stat.exists
+  when: __node_ocid_file_stat.stat.exists

@@ -1,7 +1,7 @@
 ---
 # The packages, files and units that the role installs. Both drift detection and the tasks read these lists.
 
-__node_base_packages_of:
+__node_base_packages_by_platform:
   default: [ca-certificates, iproute2, openssl, procps]
   RedHat: [ca-certificates, iproute, openssl, procps-ng]
 __node_uses_chrony: "{{ node_time_sync | bool and __node_plan.uses_chrony }}"
@@ -11,7 +11,7 @@ __node_package_lists_age: &lists_age 86400
 
 __node_ocid_file: &ocid_file /etc/oci-utils.conf.d/zz-cloudvip.conf
 __node_files:
-  - {src: oci-utils.conf.j2, dest: *ocid_file, when: "{{ __node_plan.restrains_ocid }}"}
+  - {src: oci-utils.conf.j2, dest: *ocid_file, when: "{{ __node_plan.disables_ocid_vnic }}"}
   # Only Debian's chrony reads this directory. Enterprise Linux images come with chrony already configured.
   - src: chrony.sources.j2
     dest: /etc/chrony/sources.d/cloudvip.sources
@@ -31,10 +31,10 @@ __node_kernel_names: "{{ __node_kernel_settings | map('split', ' = ') | map('fir
 # With `node_keep_settings`: the settings in the node's sysctl file that the model no longer needs. They stay until `prune` runs.
 __node_kept_settings: "{{ __node_saved_settings.stdout_lines | default([]) | select('match', 'net[.]') | reject('in', __node_kernel_settings) | list }}"
 
-__node_time_service_of:
+__node_time_service_by_platform:
   default: chrony.service
   RedHat: chronyd.service
-__node_units: "{{ [__node_time_service_of | cloudvip.ha.for_platform(ansible_facts)] if __node_uses_chrony else [] }}"
+__node_units: "{{ [__node_time_service_by_platform | cloudvip.ha.for_platform(ansible_facts)] if __node_uses_chrony else [] }}"
 
 # The nodes that are not listed as absent. The first of them runs the cluster-wide checks.
 __node_present_nodes: "{{ node_nodes | reject('in', node_absent_nodes) | list }}"

@@ -1,11 +1,11 @@
 ---
 - name: Absent | Delete the cloud objects that the inventory no longer wants
-  ansible.builtin.import_tasks: step.yml
+  ansible.builtin.import_tasks: call_cloud.yml
   vars:
     __oci_function: delete_absent_cloud_objects
     __oci_title: Delete the cloud objects that the inventory no longer wants, or untag adopted ones
 
 - name: Absent | Show the VIPs' public addresses, and any objects left in the cloud
   ansible.builtin.debug:
-    msg: "{{ __oci_done.said }}"
-  when: __oci_done.said | default([]) | length > 0
+    msg: "{{ __oci_result.messages }}"
+  when: __oci_result.messages | default([]) | length > 0

@@ -13,16 +13,16 @@
       cloudvip.ha.oci_assumptions:
         vnic_ids: "{{ oci_nodes[:2] | map('extract', hostvars, ['ansible_facts', 'cloudvip_vnic', 'vnics', 0, 'vnic_id']) | list }}"
         address: "{{ oci_free_address }}"
-      register: __oci_tried
+      register: __oci_assumptions
       # The module deletes its test address, so nothing has changed afterwards.
       changed_when: false
 
     - name: Assumptions | Report whether the cloud API behaves as cloudvip assumes
       ansible.builtin.assert:
-        that: __oci_wrong | length == 0
-        success_msg: "{{ __oci_said }}"
-        fail_msg: "{{ ['These assumptions do not hold in this region:'] + __oci_wrong + __oci_said }}"
+        that: __oci_failed_assumptions | length == 0
+        success_msg: "{{ __oci_report }}"
+        fail_msg: "{{ ['These assumptions do not hold in this region:'] + __oci_failed_assumptions + __oci_report }}"
       vars:
-        __oci_wrong: "{{ __oci_tried.facts | dict2items | rejectattr('value') | map(attribute='key') | list }}"
-        __oci_said: "{{ __oci_tried.facts | list + ['Moves took ' ~ __oci_tried.move_ms | join(', ') ~ ' ms.'] }}"
+        __oci_failed_assumptions: "{{ __oci_assumptions.facts | dict2items | rejectattr('value') | map(attribute='key') | list }}"
+        __oci_report: "{{ __oci_assumptions.facts | list + ['Moves took ' ~ __oci_assumptions.move_ms | join(', ') ~ ' ms.'] }}"
       when: not ansible_check_mode

@@ -1,6 +1,6 @@
 ---
 - name: Plan the cloud changes
-  ansible.builtin.import_tasks: step.yml
+  ansible.builtin.import_tasks: call_cloud.yml
   vars:
     __oci_function: plan_cloud_objects
     __oci_title: Plan the cloud changes, and refuse to change objects that the cluster does not own
@@ -8,12 +8,12 @@
 - name: Refuse a VIP address that two clusters of this run both use
   cloudvip.ha.call:
     function: refuse_shared_addresses
-    plan: __oci_done
+    plan: __oci_result
     objects: vips
   run_once: true
 
 - name: Create the missing cloud objects
-  ansible.builtin.import_tasks: step.yml
+  ansible.builtin.import_tasks: call_cloud.yml
   vars:
     __oci_function: create_cloud_objects
     __oci_title: Reserve the addresses, and permit the nodes to move them and to reach each other
@@ -25,6 +25,6 @@
 
 - name: Store the private IPs, and the model with the cloud's IDs
   ansible.builtin.set_fact:
-    oci_private_ips: "{{ __oci_done.vips }}"
-    oci_completed_model: "{{ __oci_done.completed_model }}"
+    oci_private_ips: "{{ __oci_result.vips }}"
+    oci_completed_model: "{{ __oci_result.completed_model }}"
   when: inventory_hostname == __oci_present_nodes | first

@@ -1,6 +1,6 @@
 ---
 - name: Members | Check that the nodes are the cluster's members as recorded in the cloud
-  ansible.builtin.import_tasks: step.yml
+  ansible.builtin.import_tasks: call_cloud.yml
   vars:
     __oci_function: check_cloud_members
     __oci_title: Check that the nodes are the cluster's members as recorded in the cloud

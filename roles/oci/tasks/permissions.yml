@@ -18,7 +18,7 @@
         compartment_id: "{{ oci_compartment_id }}"
         dynamic_group: "{{ oci_dynamic_group }}"
         domain: "{{ oci_domain | default(omit, true) }}"
-        private_ips: "{{ __oci_done.vips | default(omit) }}"
+        private_ips: "{{ __oci_result.vips | default(omit) }}"
       register: __oci_permissions
 
     - name: Permissions | Store the missing permissions

@@ -1,6 +1,6 @@
 ---
 - name: Removable | Refuse a teardown that would delete cloud objects that others still use
-  ansible.builtin.import_tasks: step.yml
+  ansible.builtin.import_tasks: call_cloud.yml
   vars:
     __oci_function: check_cloud_teardown
     __oci_title: Refuse a teardown that would delete cloud objects that others still use

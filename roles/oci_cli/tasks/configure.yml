@@ -2,11 +2,11 @@
 - name: Configure | Record root's oci_cli_rc and its directory for teardown
   cloudvip.ha.record:
     role: oci_cli
-    files: ["{{ __oci_cli_defaults }}"]
+    files: ["{{ __oci_cli_rc_file }}"]
 
 - name: Configure | Create the directory of root's oci_cli_rc
   ansible.builtin.file:
-    path: "{{ __oci_cli_defaults | dirname }}"
+    path: "{{ __oci_cli_rc_file | dirname }}"
     state: directory
     owner: root
     group: root
@@ -17,6 +17,6 @@
     record: oci_cli
     files:
       - src: oci_cli_rc.j2
-        dest: "{{ __oci_cli_defaults }}"
+        dest: "{{ __oci_cli_rc_file }}"
         mode: "0600"
   register: __oci_cli_configured

@@ -21,5 +21,5 @@
       machines: "{{ __oci_cli_machines }}"
       home: "{{ __oci_cli_home }}"
       link: "{{ __oci_cli_link }}"
-      defaults: "{{ __oci_cli_defaults }}"
+      defaults: "{{ __oci_cli_rc_file }}"
   register: __oci_cli_planned

@@ -16,9 +16,9 @@ __oci_cli_ca_bundle_by_platform:
   Debian: /etc/ssl/certs/ca-certificates.crt
   RedHat: /etc/pki/ca-trust/extracted/pem/tls-ca-bundle.pem
   default: ""
-__oci_cli_trusted: "{{ oci_cli_ca_bundle or __oci_cli_ca_bundle_by_platform | cloudvip.ha.for_platform(ansible_facts) }}"
+__oci_cli_ca_bundle: "{{ oci_cli_ca_bundle or __oci_cli_ca_bundle_by_platform | cloudvip.ha.for_platform(ansible_facts) }}"
 
-__oci_cli_defaults: /root/.oci/oci_cli_rc
+__oci_cli_rc_file: /root/.oci/oci_cli_rc
 
 # The wheels go into a virtual environment, and the command is a link into it.
 __oci_cli_wheels: "{{ lookup('ansible.builtin.file', role_path ~ '/files/requirements.txt') }}"

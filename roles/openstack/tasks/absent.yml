@@ -1,11 +1,11 @@
 ---
 - name: Absent | Delete the cloud objects that the cluster no longer needs
-  ansible.builtin.import_tasks: step.yml
+  ansible.builtin.import_tasks: call_cloud.yml
   vars:
     __openstack_function: delete_absent_cloud_objects
     __openstack_title: Delete the cloud objects that the cluster no longer needs
 
 - name: Absent | Show the VIPs' public addresses, and any objects left in the cloud
   ansible.builtin.debug:
-    msg: "{{ __openstack_done.said }}"
-  when: __openstack_done.said | default([]) | length > 0
+    msg: "{{ __openstack_result.messages }}"
+  when: __openstack_result.messages | default([]) | length > 0

@@ -27,7 +27,7 @@
   when: __openstack_credential.msg is defined and __openstack_credential.problems is undefined
 
 - name: Plan the cloud changes, and refuse changes that the cloud would reject
-  ansible.builtin.import_tasks: step.yml
+  ansible.builtin.import_tasks: call_cloud.yml
   vars:
     __openstack_function: plan_cloud_objects
     __openstack_title: Plan the cloud changes, and refuse changes that the cloud would reject
@@ -35,26 +35,26 @@
 - name: Refuse a VIP address that two clusters of this run both use
   cloudvip.ha.call:
     function: refuse_shared_addresses
-    plan: __openstack_done
+    plan: __openstack_result
     objects: vips
   run_once: true
 
 - name: Warn of distributed routers
   ansible.builtin.debug:
-    msg: "{{ __openstack_done.found.notices }}"
-  when: __openstack_done.found.notices | default([]) | length > 0
+    msg: "{{ __openstack_result.found.notices }}"
+  when: __openstack_result.found.notices | default([]) | length > 0
 
 - name: Create the missing cloud objects
-  ansible.builtin.import_tasks: step.yml
+  ansible.builtin.import_tasks: call_cloud.yml
   vars:
     __openstack_function: create_cloud_objects
     __openstack_title: Create the missing cloud objects
 
 - name: Store the VIPs' Neutron ports, and the model with the cloud's IDs
   ansible.builtin.set_fact:
-    openstack_ports: "{{ __openstack_done.vips }}"
-    openstack_completed_model: "{{ __openstack_done.completed_model }}"
-  when: __openstack_done is not skipped
+    openstack_ports: "{{ __openstack_result.vips }}"
+    openstack_completed_model: "{{ __openstack_result.completed_model }}"
+  when: __openstack_result is not skipped
 
 - name: Store the fencing credential
   ansible.builtin.set_fact:

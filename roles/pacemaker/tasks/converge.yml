@@ -34,8 +34,8 @@
 - name: Converge | Record which files will change, so that the next run reloads them if this run is interrupted
   cloudvip.ha.record:
     role: pacemaker
-    writing: "{{ __pacemaker_plan.drift.writing }}"
-  when: __pacemaker_plan.drift.writing is truthy
+    pending_files: "{{ __pacemaker_plan.drift.pending_files }}"
+  when: __pacemaker_plan.drift.pending_files is truthy
 
 # Configure before installing the packages: if corosync started with the distribution's file, each node would form its own cluster.
 - name: Converge | Configure the nodes that are not running cluster members
@@ -57,7 +57,7 @@
 # Start corosync-qdevice right after the reload. Until it runs, the quorum device has no vote, and losing one node would stop the cluster.
 - name: Converge | Start or stop corosync-qdevice on the running members
   ansible.builtin.include_tasks: quorum_daemon.yml
-  when: __pacemaker_plan.asks_device and __pacemaker_state.services['corosync'].state == 'active'
+  when: __pacemaker_plan.needs_qdevice and __pacemaker_state.services['corosync'].state == 'active'
 
 - name: Converge | Skip clusters with a failed node
   ansible.builtin.meta: end_host

@@ -17,7 +17,7 @@
 
     - name: Devices | Install the packages with the fence agents
       ansible.builtin.package:
-        name: "{{ __pacemaker_fence_packages_of | cloudvip.ha.for_platform(ansible_facts) }}"
+        name: "{{ __pacemaker_fence_packages_by_platform | cloudvip.ha.for_platform(ansible_facts) }}"
       module_defaults:
         ansible.builtin.apt:
           cache_valid_time: 86400

@@ -17,7 +17,7 @@
 
     - name: Forget | Write corosync.conf without the node
       ansible.builtin.import_tasks: corosync.yml
-      when: __pacemaker_plan.only_forgets
+      when: __pacemaker_plan.only_removes_node
 
 - name: Forget | Reload corosync
   ansible.builtin.meta: flush_handlers

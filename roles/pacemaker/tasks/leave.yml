@@ -8,7 +8,7 @@
 - name: Leave | Check whether this role has built the node's cluster
   cloudvip.ha.call:
     function: find_pacemaker_owner
-  register: __pacemaker_left
+  register: __pacemaker_owner
 
 - name: Leave | Stop the cluster's daemons for good
   ansible.builtin.systemd_service:
@@ -19,5 +19,5 @@
   loop_control:
     loop_var: __pacemaker_daemon
   when:
-    - __pacemaker_left.is_own
+    - __pacemaker_owner.is_own
     - __pacemaker_state.services[__pacemaker_daemon].installed

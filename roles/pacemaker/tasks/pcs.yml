@@ -38,7 +38,7 @@
 - name: Pcs | Check whether pcs is already authenticated to the other nodes
   ansible.builtin.command:
     argv: [pcs, status, pcsd]
-  register: __pacemaker_commands
+  register: __pacemaker_pcsd_status
   changed_when: false
   failed_when: false
   check_mode: false
@@ -50,20 +50,20 @@
     stdin: "{{ __pacemaker_pcs_password }}"
     # With `removes`, check mode reports this command as a change instead of skipping it.
     removes: /etc
-  register: __pacemaker_accepted
+  register: __pacemaker_pcs_auth
   changed_when: true
   # `no_log` would hide the error, so the next task reports it, without the password.
   failed_when: false
   no_log: "{{ pacemaker_secure_logging | bool }}"
   when:
     - inventory_hostname == __pacemaker_first_node
-    - __pacemaker_present_nodes | map('extract', hostvars) | map(attribute='__pacemaker_commands.rc', default=1) | select | length > 0
+    - __pacemaker_present_nodes | map('extract', hostvars) | map(attribute='__pacemaker_pcsd_status.rc', default=1) | select | length > 0
 
 - name: Pcs | Fail if pcs host auth has failed
   ansible.builtin.assert:
-    that: __pacemaker_accepted.rc | default(0) == 0
+    that: __pacemaker_pcs_auth.rc | default(0) == 0
     fail_msg: >-
-      {{ __pacemaker_accepted.stderr }}: expected pcs on {{ inventory_hostname }} to reach TCP port 2224 of every node. The VIPs are served all the
+      {{ __pacemaker_pcs_auth.stderr }}: expected pcs on {{ inventory_hostname }} to reach TCP port 2224 of every node. The VIPs are served all the
       same. Open the port between the nodes, also in the cloud's security groups, and run the playbook again.
     quiet: true
-  when: __pacemaker_accepted is not skipped
+  when: __pacemaker_pcs_auth is not skipped

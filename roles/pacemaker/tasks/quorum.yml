@@ -6,7 +6,7 @@
     src: /etc/corosync/qnetd/nssdb/qnetd-cacert.crt
   delegate_to: "{{ __pacemaker_quorum_device }}"
   become: true
-  register: __pacemaker_authority
+  register: __pacemaker_qnetd_ca
   # corosync-qnetd may not be installed yet.
   failed_when: false
   ignore_unreachable: true
@@ -15,10 +15,10 @@
 # A cluster that already uses the quorum device can be reconfigured while the server is unreachable.
 - name: Quorum | Refuse to add a quorum device whose server is unreachable
   ansible.builtin.assert:
-    that: __pacemaker_authority.unreachable is not defined or 'quorum.device.' in __pacemaker_state.running
+    that: __pacemaker_qnetd_ca.unreachable is not defined or 'quorum.device.' in __pacemaker_state.running
     fail_msg: >-
       cloudvip_quorum_device = '{{ __pacemaker_quorum_device }}': expected a host to which Ansible can connect.
-      {{ __pacemaker_authority.msg | default('') }}. The cluster was not changed.
+      {{ __pacemaker_qnetd_ca.msg | default('') }}. The cluster was not changed.
     quiet: true
   when: inventory_hostname == __pacemaker_first_node
 
@@ -28,19 +28,19 @@
     argv: [corosync-qnetd-tool, -l, -c, "{{ pacemaker_model.cluster }}"]
   delegate_to: "{{ __pacemaker_quorum_device }}"
   become: true
-  register: __pacemaker_namesake
+  register: __pacemaker_qnetd_clients
   changed_when: false
   check_mode: false
   # corosync-qnetd may not be running yet.
   failed_when: false
   when:
     - inventory_hostname == __pacemaker_first_node
-    - __pacemaker_authority.content is defined
+    - __pacemaker_qnetd_ca.content is defined
     - not __pacemaker_plan.uses_device
 
 - name: Quorum | Refuse a quorum server that another cluster with the same name uses
   ansible.builtin.assert:
-    that: "'Node ID' not in __pacemaker_namesake.stdout | default('')"
+    that: "'Node ID' not in __pacemaker_qnetd_clients.stdout | default('')"
     fail_msg: >-
       cloudvip_quorum_device = '{{ __pacemaker_quorum_device }}': expected a host that no other cluster named '{{ pacemaker_model.cluster }}' uses.
       Name another host, or give a new cluster another name with cloudvip_cluster. The cluster was not changed.
@@ -53,4 +53,4 @@
 
 - name: Quorum | Set up the quorum server and the nodes' certificates
   ansible.builtin.include_tasks: quorum_server.yml
-  when: hostvars[__pacemaker_first_node].__pacemaker_authority.unreachable is not defined
+  when: hostvars[__pacemaker_first_node].__pacemaker_qnetd_ca.unreachable is not defined

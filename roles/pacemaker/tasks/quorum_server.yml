@@ -10,7 +10,7 @@
       ansible.builtin.setup:
         gather_subset: ["!all", "!min", distribution, pkg_mgr]
       delegate_facts: true
-      when: __pacemaker_authority.content is not defined
+      when: __pacemaker_qnetd_ca.content is not defined
 
     - name: Quorum server | Install the package corosync-qnetd
       ansible.builtin.package:
@@ -26,7 +26,7 @@
           lock_timeout: 300
       vars:
         __pacemaker_platform: "{{ hostvars[__pacemaker_quorum_device].ansible_facts }}"
-      when: __pacemaker_authority.content is not defined
+      when: __pacemaker_qnetd_ca.content is not defined
 
     # Debian's package creates the CA itself, so this task changes nothing there.
     - name: Quorum server | Create the server's CA and keys
@@ -39,13 +39,13 @@
         name: corosync-qnetd.service
         enabled: true
         state: started
-      when: not ansible_check_mode or __pacemaker_authority.content is defined
+      when: not ansible_check_mode or __pacemaker_qnetd_ca.content is defined
 
     - name: Quorum server | Read the server's CA certificate
       ansible.builtin.slurp:
         src: /etc/corosync/qnetd/nssdb/qnetd-cacert.crt
-      register: __pacemaker_authority
-      when: not ansible_check_mode or __pacemaker_authority.content is defined
+      register: __pacemaker_qnetd_ca
+      when: not ansible_check_mode or __pacemaker_qnetd_ca.content is defined
 
 - name: Quorum server | Install corosync-qdevice on the nodes
   ansible.builtin.package:
@@ -81,8 +81,8 @@
       corosync-qdevice-net-certutil -i -c authority.crt >&2
       corosync-qdevice-net-certutil -r -n {{ pacemaker_model.cluster }} >&2
       base64 --wrap=0 nssdb/qdevice-net-node.crq
-    creates: "{{ __pacemaker_certified }}"
-    stdin: "{{ hostvars[__pacemaker_first_node].__pacemaker_authority.content | default('') }}"
+    creates: "{{ __pacemaker_certificate_marker }}"
+    stdin: "{{ hostvars[__pacemaker_first_node].__pacemaker_qnetd_ca.content | default('') }}"
   register: __pacemaker_request
 
 # corosync-qnetd-certutil writes all certificates of a cluster to the same file, so the nodes take a lock while theirs is signed and read.
@@ -115,7 +115,7 @@
       base64 --decode >node.crt
       corosync-qdevice-net-certutil -M -c node.crt
       rm -f nssdb/qdevice-net-node.p12
-      touch {{ __pacemaker_certified }}
-    creates: "{{ __pacemaker_certified }}"
+      touch {{ __pacemaker_certificate_marker }}
+    creates: "{{ __pacemaker_certificate_marker }}"
     stdin: "{{ __pacemaker_signed.stdout | default('') }}"
   notify: Pacemaker | Restart the daemon of the quorum device

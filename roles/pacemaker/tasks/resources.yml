@@ -19,9 +19,9 @@
       done
   vars:
     __pacemaker_departed: "{{ hostvars[__pacemaker_first_node].__pacemaker_applied.departed | default([]) }}"
-  register: __pacemaker_forgotten
+  register: __pacemaker_purged
   changed_when: true
-  until: __pacemaker_forgotten.rc == 0
+  until: __pacemaker_purged.rc == 0
   retries: 10
   delay: 1
   when:

@@ -32,4 +32,4 @@
   ansible.builtin.include_tasks: quorum_daemon.yml
   when:
     - not __pacemaker_plan.is_out_of_service
-    - __pacemaker_plan.asks_device and __pacemaker_state.services['corosync'].state != 'active'
+    - __pacemaker_plan.needs_qdevice and __pacemaker_state.services['corosync'].state != 'active'

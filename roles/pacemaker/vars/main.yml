@@ -4,13 +4,14 @@
 # corosync-qdevice and a certificate (quorum_server.yml).
 
 # resource-agents and the cluster shell are for operators; the VIPs need neither. Both shells need pacemaker-cli-utils.
-__pacemaker_packages_of:
+__pacemaker_packages_by_platform:
   default: [corosync, pacemaker, pacemaker-cli-utils, resource-agents]
   # Since Ubuntu 24.04, no single package has all resource agents.
   Ubuntu: [corosync, pacemaker, pacemaker-cli-utils, resource-agents-base]
   RedHat: [corosync, pacemaker, resource-agents]
 __pacemaker_packages: >-
-  {{ __pacemaker_packages_of | cloudvip.ha.for_platform(ansible_facts) + [pacemaker_shell] + (['dnf-plugins-core'] if __pacemaker_repositories else []) }}
+  {{ __pacemaker_packages_by_platform | cloudvip.ha.for_platform(ansible_facts) + [pacemaker_shell]
+  + (['dnf-plugins-core'] if __pacemaker_repositories else []) }}
 
 __pacemaker_corosync_conf: {src: corosync.conf.j2, dest: /etc/corosync/corosync.conf}
 
@@ -26,24 +27,24 @@ __pacemaker_units: [pacemaker.service, corosync.service]
 # Other differences between platforms.
 
 # The packages with all ocf:heartbeat:* agents. They are installed only if a service needs such an agent.
-__pacemaker_agent_packages_of:
+__pacemaker_agent_packages_by_platform:
   default: [resource-agents]
   Ubuntu: [resource-agents-base, resource-agents-extra]
-__pacemaker_agent_packages: "{{ __pacemaker_agent_packages_of | cloudvip.ha.for_platform(ansible_facts) }}"
+__pacemaker_agent_packages: "{{ __pacemaker_agent_packages_by_platform | cloudvip.ha.for_platform(ansible_facts) }}"
 
 # The packages with the fence agents. They are installed if a node lacks the agent for another node's fence device.
-__pacemaker_fence_packages_of:
+__pacemaker_fence_packages_by_platform:
   default: [fence-agents, ipmitool]
   # Each fence agent has its own package, which dnf finds by the path of the agent.
   RedHat: "{{ __pacemaker_devices.missing | default([]) }}"
 
-__pacemaker_shells_of:
+__pacemaker_shells_by_platform:
   default: [pcs, crmsh]
   RedHat: [pcs]
-__pacemaker_shells: "{{ __pacemaker_shells_of | cloudvip.ha.for_platform(ansible_facts) }}"
+__pacemaker_shells: "{{ __pacemaker_shells_by_platform | cloudvip.ha.for_platform(ansible_facts) }}"
 
 # The repositories with Pacemaker's packages, on platforms that do not enable them by default.
-__pacemaker_repositories_of:
+__pacemaker_repositories_by_platform:
   default: []
   AlmaLinux: [highavailability]
   AlmaLinux 8: [ha]
@@ -52,7 +53,7 @@ __pacemaker_repositories_of:
   OracleLinux: ["ol{{ __pacemaker_platform['distribution_major_version'] }}_addons"]
   Rocky: [highavailability]
   Rocky 8: [ha]
-__pacemaker_usual_repositories: "{{ __pacemaker_repositories_of | cloudvip.ha.for_platform(__pacemaker_platform) }}"
+__pacemaker_usual_repositories: "{{ __pacemaker_repositories_by_platform | cloudvip.ha.for_platform(__pacemaker_platform) }}"
 # The repositories that are still disabled on this node, under the IDs that the node uses.
 __pacemaker_repositories: "{{ __pacemaker_plan.repositories | default(__pacemaker_usual_repositories) }}"
 # The facts of the host on which a package is installed. The quorum server may run another distribution than the nodes.
@@ -90,8 +91,8 @@ __pacemaker_ids: "{{ __pacemaker_plan.ids }}"
 # The inventory name of the quorum server, or empty if the cluster has no quorum device.
 __pacemaker_quorum_device: "{{ pacemaker_model.quorum_device | default('') }}"
 # This marker file exists once the node has a certificate for this cluster from the current quorum server.
-__pacemaker_certified: >-
-  /etc/corosync/qdevice/net/cloudvip-{{ (pacemaker_model.cluster ~ hostvars[__pacemaker_first_node].__pacemaker_authority.content | default(''))
+__pacemaker_certificate_marker: >-
+  /etc/corosync/qdevice/net/cloudvip-{{ (pacemaker_model.cluster ~ hostvars[__pacemaker_first_node].__pacemaker_qnetd_ca.content | default(''))
   | hash('sha256') | truncate(16, true, '') }}
 # The password as a string, even if the inventory has a number or null.
 __pacemaker_pcs_password: "{{ pacemaker_pcs_password | default('', true) | string }}"
@@ -101,5 +102,5 @@ __pacemaker_declared:
   packages: "{{ __pacemaker_packages }}"
   files: "{{ [__pacemaker_corosync_conf] + __pacemaker_files }}"
   units: "{{ __pacemaker_units + (['corosync-qdevice.service'] if __pacemaker_quorum_device else []) }}"
-  leaves_units: "{{ __pacemaker_plan.is_out_of_service }}"
+  is_out_of_service: "{{ __pacemaker_plan.is_out_of_service }}"
   reasons: "{{ __pacemaker_plan.reasons }}"

@@ -14,8 +14,8 @@
 - name: Converge | Record which files will change, so that the next run reloads them if this run is interrupted
   cloudvip.ha.record:
     role: router
-    writing: "{{ __router_plan.drift.writing }}"
-  when: __router_plan.drift.writing is truthy
+    pending_files: "{{ __router_plan.drift.pending_files }}"
+  when: __router_plan.drift.pending_files is truthy
 
 - name: Converge | Write the router's units and the conntrackd configuration
   cloudvip.ha.templates:

@@ -2,7 +2,7 @@
 - name: Install | Check whether conntrackd is already installed
   ansible.builtin.stat:
     path: /usr/sbin/conntrackd
-  register: __router_had
+  register: __router_conntrackd_stat
 
 - name: Install | Install the packages
   ansible.builtin.package:
@@ -22,4 +22,4 @@
   ansible.builtin.systemd_service:
     name: conntrackd.service
     enabled: false
-  when: __router_shares and not __router_had.stat.exists and not ansible_check_mode
+  when: __router_syncs_connections and not __router_conntrackd_stat.stat.exists and not ansible_check_mode

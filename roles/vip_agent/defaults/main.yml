@@ -25,7 +25,7 @@ vip_agent_metrics: "{{ cloudvip_metrics | default(cloudvip_metrics_directory is 
 vip_agent_metrics_directory: "{{ cloudvip_metrics_directory | default('/var/lib/prometheus/node-exporter') }}"
 
 # The Python interpreter of the agent, 3.6 or newer. The default is the distribution's own, which still works after an OS upgrade.
-vip_agent_python: "{{ __vip_agent_python_of | cloudvip.ha.for_platform(ansible_facts) }}"
+vip_agent_python: "{{ __vip_agent_python_by_platform | cloudvip.ha.for_platform(ansible_facts) }}"
 
 # The notification hooks that the node calls when VIPs have moved.
 vip_agent_notify: "{{ cloudvip_notify | default([]) }}"

@@ -7,7 +7,7 @@
   notify:
     - Vip_agent | Reload NetworkManager
     - Vip_agent | Restart systemd-networkd
-  when: __vip_agent_plan.drift.writing is truthy
+  when: __vip_agent_plan.drift.pending_files is truthy
 
 - name: Interfaces | Reload the network managers if their files have changed
   ansible.builtin.meta: flush_handlers

@@ -17,4 +17,4 @@
   cloudvip.ha.record:
     role: vip_agent
     declared: "{{ __vip_agent_plan.drift.declared }}"
-  when: __vip_agent_plan.drift.declares_anew
+  when: __vip_agent_plan.drift.declaration_changed

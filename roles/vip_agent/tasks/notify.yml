@@ -3,7 +3,7 @@
   cloudvip.ha.record:
     role: vip_agent
     users: "{{ __vip_agent_users }}"
-  register: __vip_agent_noted
+  register: __vip_agent_recorded
 
 # Hooks run unprivileged. Operators can grant this user the permissions that their commands need.
 - name: Notify | Create the user that runs the hooks
@@ -14,7 +14,7 @@
     create_home: false
     home: /var/lib/cloudvip-notify
     shell: /usr/sbin/nologin
-  when: __vip_agent_noted.missing_users | length > 0
+  when: __vip_agent_recorded.missing_users | length > 0
 
 # With an empty list of hooks, the notifier discards its queued events.
 - name: Notify | Write the notification hooks to notify.json

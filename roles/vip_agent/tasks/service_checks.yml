@@ -4,13 +4,13 @@
   cloudvip.ha.check_trial:
     stage: by_engine
     model: "{{ vip_agent_model }}"
-  register: __vip_agent_offered
+  register: __vip_agent_engine_trial
 
 - name: Service_checks | Refuse new service checks that fail
   cloudvip.ha.call:
     function: review_service_checks
     model: "{{ vip_agent_model }}"
-    registered: __vip_agent_offered
+    registered: __vip_agent_engine_trial
   register: __vip_agent_accepted
 
 - name: Service_checks | Enable the service checks that have passed

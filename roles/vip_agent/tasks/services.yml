@@ -3,7 +3,7 @@
 - name: Services | Record the state of the services before the cluster takes control of them
   cloudvip.ha.record:
     role: vip_agent
-    lasting_units: "{{ __vip_agent_plan.services.following | map(attribute='unit') | list }}"
+    report_only_units: "{{ __vip_agent_plan.services.following | map(attribute='unit') | list }}"
 
 # A script check may depend on a service that will now run only on the holder. So test that the standbys pass the checks without these services.
 - name: Services | Test that the standbys pass the health checks without the new services

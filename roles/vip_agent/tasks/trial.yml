@@ -14,5 +14,5 @@
 - name: Trial | Record which files will change, so that the next run reloads them if this run is interrupted
   cloudvip.ha.record:
     role: vip_agent
-    writing: "{{ __vip_agent_plan.drift.writing }}"
-  when: __vip_agent_plan.drift.writing is truthy
+    pending_files: "{{ __vip_agent_plan.drift.pending_files }}"
+  when: __vip_agent_plan.drift.pending_files is truthy

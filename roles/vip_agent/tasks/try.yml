@@ -5,15 +5,15 @@
   cloudvip.ha.check_trial:
     stage: before
     model: "{{ vip_agent_model }}"
-    in_force: "{{ vip_agent_vnic.health_checks | default({}) }}"
-  register: __vip_agent_tried
+    installed: "{{ vip_agent_vnic.health_checks | default({}) }}"
+  register: __vip_agent_check_trial
 
 - name: Try | Refuse health checks that fail on a holder or on all standbys
   cloudvip.ha.call:
     function: review_checks_before_run
     model: "{{ vip_agent_model }}"
     node: "{{ vip_agent_node }}"
-    registered: __vip_agent_tried
+    registered: __vip_agent_check_trial
   register: __vip_agent_reviewed
 
 - name: Try | Report checks that fail on a node without VIPs

@@ -4,7 +4,7 @@
     function: verify_node
     model: "{{ vip_agent_model }}"
     node: "{{ vip_agent_node }}"
-    vnic: "{{ vip_agent_vnic }}"
+    fact: "{{ vip_agent_vnic }}"
     timeout: "{{ vip_agent_verify_timeout }}"
   register: __vip_agent_status
 

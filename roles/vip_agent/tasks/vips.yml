@@ -12,4 +12,4 @@
   cloudvip.ha.record:
     role: vip_agent
     declared: "{{ __vip_agent_plan.drift.declared }}"
-  when: __vip_agent_plan.drift.declares_anew or __vip_agent_plan.drift.writing is truthy
+  when: __vip_agent_plan.drift.declaration_changed or __vip_agent_plan.drift.pending_files is truthy

@@ -87,7 +87,7 @@ __vip_agent_optional_units:
   - {name: cloudvip-interfaces.timer, runs: "{{ __vip_agent_plan.needs_timer }}"}
   - {name: cloudvip-health.service, runs: "{{ 'watches_health' in __vip_agent_plan.config }}"}
 
-__vip_agent_python_of:
+__vip_agent_python_by_platform:
   default: /usr/bin/python3
   # On Enterprise Linux 8, /usr/bin/python3 may be missing, or be any version that an administrator has chosen.
   RedHat 8: /usr/libexec/platform-python

@@ -1,11 +1,11 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The sweep's tap for the clouds whose readers get a `Response`."""
+"""The sweep's tap for the clouds whose readers get a `ApiResponse`."""
 
 import abc
 import contextlib
 
 import pytest
-from ansible_collections.cloudvip.ha.plugins.module_utils._response import Response
+from ansible_collections.cloudvip.ha.plugins.module_utils._response import ApiResponse
 
 from tests.unit.contract.replay import Replay
 from tests.unit.contract.sweep import Subject, instant_patience
@@ -38,7 +38,7 @@ class Parsed(Subject):
 
     @contextlib.contextmanager
     def tapped(self, tap):
-        wrap = Response.of
+        wrap = ApiResponse.of
 
         def recording(method):
             def read(response, key, *default):
@@ -50,9 +50,9 @@ class Parsed(Subject):
             return read
 
         with pytest.MonkeyPatch.context() as patch:
-            patch.setattr(Response, "of", lambda call, body, ids: wrap(call, tap.edit(call, body), ids))
+            patch.setattr(ApiResponse, "of", lambda call, body, ids: wrap(call, tap.edit(call, body), ids))
             for name in ("get", "__contains__"):
-                patch.setattr(Response, name, recording(getattr(dict, name)))
+                patch.setattr(ApiResponse, name, recording(getattr(dict, name)))
             patch.setattr(self.session, "RetryPolicy", instant_patience)
             try:
                 yield

@@ -9,7 +9,7 @@ from typing import Any, NamedTuple
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._clouds import CLOUDS
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._inventory.review import vip_model
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._operations.removal import without_vips
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._provisioning.objects import CloudObjects, Request
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._provisioning.objects import CloudObjects, CloudRequest
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._provisioning.preview import succeeded
 
 from tests.unit.plugins.plugin_utils._provisioning.running import STEPS, run_module
@@ -168,7 +168,7 @@ class Site:
         def run(module, options, reads):
             return succeeded(run_module(module, {**self.cloud.connection, **options}, check or reads))
 
-        request = Request(
+        request = CloudRequest(
             self.cloud.name, model, self.facts, {**self.cloud.settings(self), **self.settings}, self.former
         )
         return STEPS[step](CloudObjects(request, run, dict(earlier)))
@@ -187,7 +187,7 @@ class Site:
                 self.cloud.memory.update(dict.fromkeys(self.nodes.values(), model["members"]))
                 if claims:
                     self.cloud.claim(model, next(iter(self.nodes)))
-        return Outcome(changes, "\n".join(done["said"]))
+        return Outcome(changes, "\n".join(done["messages"]))
 
     def lacks(self):
         """What status.yml finds in the cloud."""
@@ -200,4 +200,4 @@ class Site:
         for machine in () if check else self.nodes.values():
             self.cloud.memory.pop(machine, None)
         done = self.step("remove", model, check=check)
-        return Outcome(done["cloud_changes"], "\n".join(done["said"]))
+        return Outcome(done["cloud_changes"], "\n".join(done["messages"]))

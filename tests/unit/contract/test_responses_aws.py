@@ -7,7 +7,7 @@ from dataclasses import replace
 
 import pytest
 from ansible_collections.cloudvip.ha.plugins.module_utils._aws import session
-from ansible_collections.cloudvip.ha.plugins.module_utils._cloud_errors import CloudError
+from ansible_collections.cloudvip.ha.plugins.module_utils._cloud_errors import ApiError
 
 from lab.aws.account import OWNER, VPC, History, stable_id
 from lab.topology import REGION
@@ -46,12 +46,12 @@ class Account(Parsed):
             def send():
                 try:
                     return fetch(aws, action, parameters)
-                except CloudError as error:
+                except ApiError as error:
                     return error
 
             is_read = re.match(r"\w+:(Describe|Get|List)", action)
             response = self.replay.call((action, repr(parameters)), send, lambda _: not is_read)
-            if isinstance(response, CloudError):
+            if isinstance(response, ApiError):
                 raise replace(response)
             return copy.deepcopy(response)
 

@@ -9,9 +9,9 @@ from html.parser import HTMLParser
 import pytest
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._reports.page import (
     Failover,
-    Held,
+    HolderPeriod,
+    JournalLine,
     Lane,
-    Line,
     is_decision,
     page,
     verdict,
@@ -53,13 +53,20 @@ class Parsed(HTMLParser):
         (
             replace(
                 failover(),
-                lanes=(Lane("web", "10.0.0.4", (), (Held("vr1", -9, 9), Held("vr2", 9, 50), Held("vr1", 50, 90))),),
+                lanes=(
+                    Lane(
+                        "web",
+                        "10.0.0.4",
+                        (),
+                        (HolderPeriod("vr1", -9, 9), HolderPeriod("vr2", 9, 50), HolderPeriod("vr1", 50, 90)),
+                    ),
+                ),
             ),
             "The VIPs moved and came back, and every packet was answered.",
         ),
         (failover(ends=False), "Not everything came back: no answer from web."),
         (
-            replace(failover(), lanes=(Lane("web", "10.0.0.4", (), (Held("vr1", -2000, 9000),)),)),
+            replace(failover(), lanes=(Lane("web", "10.0.0.4", (), (HolderPeriod("vr1", -2000, 9000),)),)),
             "No VIP moved, and every packet was answered.",
         ),
     ],
@@ -85,8 +92,8 @@ def test_text_from_inventories_and_journals_stays_text() -> None:
         seen,
         what=HOSTILE,
         facts=(HOSTILE,),
-        journal=(Line(5, HOSTILE, HOSTILE, HOSTILE),),
-        lanes=(*seen.lanes, Lane("x", HOSTILE, (), (Held(HOSTILE, 0, 9000),))),
+        journal=(JournalLine(5, HOSTILE, HOSTILE, HOSTILE),),
+        lanes=(*seen.lanes, Lane("x", HOSTILE, (), (HolderPeriod(HOSTILE, 0, 9000),))),
     )
 
     for failovers in ([seen], [seen, seen]):

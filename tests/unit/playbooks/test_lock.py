@@ -16,7 +16,7 @@ from tests.unit.interpreter import ROOT
 from tests.unit.lock_nodes import Node
 from tests.unit.playing import play
 
-COLLEAGUE = lock.Run("elsewhere", "7", "colleague@laptop")
+COLLEAGUE = lock.PlaybookRun("elsewhere", "7", "colleague@laptop")
 # Ansible imports the callbacks beside a playbook. This one makes the run renew its lease four times a second.
 SHORT_TERM = """
 from ansible.plugins.callback import CallbackBase as CallbackModule
@@ -61,7 +61,7 @@ class Cluster:
             try:
                 wait_until(lambda: busy.exists() or run.done())
                 assert busy.exists(), run.result().output
-                yield lock.Run(*self.a.file.read_text().split()[2:5])
+                yield lock.PlaybookRun(*self.a.file.read_text().split()[2:5])
             finally:
                 busy.unlink(missing_ok=True)
         self.played = run.result()

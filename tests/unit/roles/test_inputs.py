@@ -16,7 +16,7 @@ from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.settings import 
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._clouds import CLOUDS
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines import ENGINES
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._model.settings import CHOICES
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._roles import PLANNERS, Role
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._roles import PLANNERS, RolePlanner
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._run.refusals import entry_points
 from jinja2 import Environment, StrictUndefined, TemplateError, nodes
 from jinja2.nativetypes import NativeEnvironment
@@ -119,7 +119,7 @@ def used(role: str, entry: str, *, optional: bool) -> set[str]:
     queue: list[str | Path] = [folder / "tasks" / f"{entry}.yml"]
     if optional and entry == "main" and role in PLANNERS:
         for kind, name in re.findall(
-            r'(input|internal)\("(\w+)"', inspect.getsource(PLANNERS[role]) + inspect.getsource(Role)
+            r'(input|internal)\("(\w+)"', inspect.getsource(PLANNERS[role]) + inspect.getsource(RolePlanner)
         ):
             queue.append(f"{role}_{name}" if kind == "input" else f"__{role}_{name}")
     while queue:
@@ -198,7 +198,7 @@ def meant(name: str, entry: str) -> Iterable[str]:
     """The roles that a playbook plays by this name, which may be a template for that of the cloud or the engine."""
     if name.isidentifier():
         return [name]
-    if "refusing" in name:
+    if "preflight_entry" in name:
         return []
     if "engine" in name:
         return CHOICES["engine"]

@@ -16,7 +16,7 @@ def called(role, table, platform):
     facts = dict(zip(("os_family", "distribution", "distribution_major_version"), platform, strict=True))
     text = (ROOT / f"roles/{role}/vars/main.yml").read_text()
     text = text.replace("{{ __pacemaker_platform['distribution_major_version'] }}", platform[2])
-    return for_platform(parse_yaml(text)[f"__{role}_{table}_of"], facts)
+    return for_platform(parse_yaml(text)[f"__{role}_{table}_by_platform"], facts)
 
 
 def test_debian_has_its_own_names():

@@ -29,7 +29,7 @@ LEAVES = {
     "command": ("creates", PATHS),
     "shell": ("creates", PATHS),
     "user": ("name", ("users",)),
-    "systemd_service": ("name", ("units", "lasting_units")),
+    "systemd_service": ("name", ("units", "report_only_units")),
 }
 # A command that writes a file names it in `creates`, or in its text.
 WRITTEN = re.compile(
@@ -77,7 +77,7 @@ def expanded(role: str, text: str) -> PurePosixPath:
 def is_in_a_noted_list(role: str, name: str, notes: list[dict[str, Any]]) -> bool:
     """Whether a note names a unit or a user, or a variable of the role that does."""
     variables = parse_yaml((ROOT / f"roles/{role}/vars/main.yml").read_text())
-    noted = str([note.get(kind) for note in notes for kind in ("units", "lasting_units", "users")])
+    noted = str([note.get(kind) for note in notes for kind in ("units", "report_only_units", "users")])
     return name.strip("{ }") in noted + str([value for variable, value in variables.items() if variable in noted])
 
 

@@ -11,7 +11,7 @@ from functools import partial
 from ..._cloud.ownership import Mark, plan_removal
 from ..._cloud.security_group import SecurityGroupRequest, choose, plan_group
 from ..._cloud.steps import Plan, Step
-from ..._fields import MissingFieldError
+from ..._fields import ResponseFieldError
 from ..._security_rules import parse
 from ..marks import MAX_TAGS, mark_of
 from ..name_clashes import security_problems
@@ -51,7 +51,7 @@ def _security_group(snapshot: TenancySnapshot) -> Plan:
     if present and cluster.is_removed and any(group.mark and not group.mark.is_made for group in found):
         # The user's group is kept, and without the missing field the cluster's rules look like the user's own.
         field = next(iter(present.values()))
-        error = MissingFieldError("ListNetworkSecurityGroupSecurityRules", field, f"a rule of {found[0].name}")
+        error = ResponseFieldError("ListNetworkSecurityGroupSecurityRules", field, f"a rule of {found[0].name}")
         return Plan(problems=[f"{error} If the rule is yours, give it a description of your own."])
     request = replace(request, rules=[rule for rule in request.rules if rule not in present])
     todo = plan_group(

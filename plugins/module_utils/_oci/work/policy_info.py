@@ -29,7 +29,7 @@ def missing(
 ) -> list[str]:
     """Return the `needed` permissions that no policy in the compartment or its ancestors grants the dynamic group.
 
-    Raises CloudError.
+    Raises ApiError.
     """
     ancestors = identity.ancestors(compartment_id)
     statements = [s for c in ancestors for p in identity.policies(c.id).all() for s in p.statements]

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""The `Cloud` record of AWS: its variables, its capabilities, and the settings and files for its nodes."""
+"""The `CloudRecord` of AWS: its variables, its capabilities, and the settings and files for its nodes."""
 
 from __future__ import annotations
 
@@ -9,19 +9,19 @@ import posixpath
 from collections.abc import Mapping
 from typing import Any
 
-from ..record import Cloud, Inputs
+from ..record import CloudRecord, VariableLookup
 from .objects import of_vips
 
 
-def _metadata_url(inputs: Inputs) -> str:
+def _metadata_url(inputs: VariableLookup) -> str:
     return str(inputs("cloudvip_aws_metadata_url") or "http://169.254.169.254/latest")
 
 
-def _node_settings(inputs: Inputs, vnic: Mapping[str, Any]) -> dict[str, Any]:
+def _node_settings(inputs: VariableLookup, fact: Mapping[str, Any]) -> dict[str, Any]:
     return {
-        "instance_id": vnic["instance_id"],
-        "region": vnic["region"],
-        "endpoint": inputs("cloudvip_aws_node_endpoint") or f"https://ec2.{vnic['region']}.{vnic['realm_domain']}",
+        "instance_id": fact["instance_id"],
+        "region": fact["region"],
+        "endpoint": inputs("cloudvip_aws_node_endpoint") or f"https://ec2.{fact['region']}.{fact['realm_domain']}",
         "metadata_url": _metadata_url(inputs),
     }
 
@@ -41,14 +41,14 @@ def _on_node(vip: Mapping[str, Any], binding: Mapping[str, Any]) -> dict[str, An
     }
 
 
-def _node_files(vnic: Mapping[str, Any]) -> list[dict[str, Any]]:
+def _node_files(fact: Mapping[str, Any]) -> list[dict[str, Any]]:
     """Return the drop-ins that keep the network tools of AWS images from re-adding a released VIP.
 
     A released VIP stays assigned to the network interface in AWS until another node claims it.
     """
-    names = [each["interface"] for each in vnic["vnics"] if each["interface"]]
+    names = [each["interface"] for each in fact["vnics"] if each["interface"]]
     # The numeric prefix of the .network file that amazon-ec2-net-utils writes depends on the distribution.
-    used = {posixpath.basename(each.get("network_file") or "") for each in vnic["vnics"]}
+    used = {posixpath.basename(each.get("network_file") or "") for each in fact["vnics"]}
     files = {f"70-{name}.network" for name in names} | {
         file for file in used if file.partition("-")[2].removesuffix(".network") in names
     }
@@ -63,7 +63,7 @@ def _node_files(vnic: Mapping[str, Any]) -> list[dict[str, Any]]:
     ]
 
 
-CLOUD = Cloud(
+CLOUD = CloudRecord(
     title="AWS",
     role="aws",
     variables=(

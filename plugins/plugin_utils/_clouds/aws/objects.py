@@ -10,7 +10,7 @@ import json
 from collections.abc import Mapping
 from ipaddress import IPv4Network, collapse_addresses
 
-from ..._base.types import Model, Routing
+from ..._base.types import Model, ModelRouting
 from ..record import Data
 
 # The private address ranges, which a VPC reaches without its internet gateway.
@@ -35,7 +35,7 @@ def of_vips(model: Model, result: Data) -> tuple[Model, Mapping[str, Data]]:
         for vip in group["vips"]
         if (anchors := objects.get(vip["address"], {}).get("anchors"))
     ]
-    routing: Routing = {"subnets": [], "synced_group": "", **model.get("routing", {}), "aliases": aliases}
+    routing: ModelRouting = {"subnets": [], "synced_group": "", **model.get("routing", {}), "aliases": aliases}
     return {**model, "routing": routing} if aliases else model, objects
 
 

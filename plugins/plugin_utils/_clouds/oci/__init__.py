@@ -1,18 +1,18 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""The `Cloud` record of Oracle Cloud: its variables, its capabilities, and the settings for its nodes."""
+"""The `CloudRecord` of Oracle Cloud: its variables, its capabilities, and the settings for its nodes."""
 
 from __future__ import annotations
 
 from collections.abc import Mapping
 from typing import Any
 
-from ..record import Cloud, Inputs
+from ..record import CloudRecord, VariableLookup
 from . import fencing, private_ips
 
 
-def _node_settings(inputs: Inputs, vnic: Mapping[str, Any]) -> dict[str, Any]:
+def _node_settings(inputs: VariableLookup, vnic: Mapping[str, Any]) -> dict[str, Any]:
     return {
         "tenancy_id": vnic["tenancy_id"],
         "instance_id": vnic["instance_id"],
@@ -23,7 +23,7 @@ def _node_settings(inputs: Inputs, vnic: Mapping[str, Any]) -> dict[str, Any]:
     }
 
 
-CLOUD = Cloud(
+CLOUD = CloudRecord(
     title="Oracle Cloud",
     role="oci",
     variables=(

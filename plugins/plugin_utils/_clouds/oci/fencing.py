@@ -30,7 +30,7 @@ def check(settings: Settings, tags: Tags, problems: Problems) -> None:
     needs_tie_break = len(settings.nodes) == 2 and not settings.quorum_device
     if needs_tie_break and tags and all(len(own) > _OWN_TAGS for own in tags.values()):
         name, own = next(iter(tags.items()))
-        problems.say(
+        problems.add_message(
             f"cloudvip_fencing = 'oci': expected a VIP with at most {_OWN_TAGS} tags, as two nodes use a tag of a VIP "
             f"to decide which one fences the other, and the cloud permits 10. {name} has "
             f"{len(own)}: remove some, in the inventory and in the cloud"

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""The `Cloud` record of OpenStack. Neutron reserves the VIPs, and a node takes one over with gratuitous ARP."""
+"""The `CloudRecord` of OpenStack. Neutron reserves the VIPs, and a node takes one over with gratuitous ARP."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from ....module_utils._openstack.access_rules import CREATE
 from ..._base.problems import Problems
 from ..._base.settings import Settings
 from ..._base.types import Model
-from ..record import Cloud, Data, Inputs, Tags
+from ..record import CloudRecord, Data, Tags, VariableLookup
 
 
 def _check_fencing(settings: Settings, _tags: Tags, problems: Problems) -> None:
@@ -23,15 +23,15 @@ def _check_fencing(settings: Settings, _tags: Tags, problems: Problems) -> None:
     if not cloud:
         expected = "the cloud of clouds.yaml with the credential that the nodes get for fencing"
         problems.add("cloudvip_fencing_cloud", None, f"{expected}. {CREATE}")
-    for node, fact in (settings.vnics or {}).items():
+    for node, fact in (settings.facts or {}).items():
         if fact and not fact.get("instance_id"):
-            problems.say(
+            problems.add_message(
                 f"cloudvip_fencing = 'openstack': expected {node} to know which server it is, from the metadata "
                 "service, a config drive or its firmware"
             )
 
 
-def _identity(inputs: Inputs) -> tuple[str, dict[str, Any]]:
+def _identity(inputs: VariableLookup) -> tuple[str, dict[str, Any]]:
     return "cloudvip.ha.vnic_facts", {"cloud": "openstack", "metadata_url": inputs("node_openstack_metadata_url")}
 
 
@@ -40,7 +40,7 @@ def _of_vips(model: Model, found: Data) -> tuple[Model, dict[str, Data]]:
     return model, {address: {"id": port["id"]} for address, port in found["vips"].items() if port["id"]}
 
 
-CLOUD = Cloud(
+CLOUD = CloudRecord(
     title="OpenStack",
     role="openstack",
     variables=("openstack_cloud", "openstack_config_file", "openstack_metadata_url", "openstack_region"),

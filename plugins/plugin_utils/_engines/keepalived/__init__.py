@@ -1,12 +1,12 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""The `Engine` record of keepalived."""
+"""The `EngineRecord` of keepalived."""
 
 from ....module_utils._peers import VRRP
-from ..record import Control, Engine, Range
+from ..record import Control, EngineRecord, Range
 
-ENGINE = Engine(
+ENGINE = EngineRecord(
     units=("keepalived.service",),
     traffic=(VRRP,),
     preflights=("keepalived", "pacemaker"),
@@ -23,7 +23,7 @@ ENGINE = Engine(
         daemons=("cloudvip-vrrp.service",),
         # A drill spares cloudvip-vrrp.service, which reads keepalived's state changes: systemd would restart it, and it
         # would claim the group back.
-        drilled=("keepalived",),
+        drill_units=("keepalived",),
         move=("systemctl", "restart", "keepalived"),
     ),
     check_user="keepalived_script",

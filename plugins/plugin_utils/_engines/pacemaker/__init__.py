@@ -1,15 +1,15 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""The `Engine` record of Pacemaker."""
+"""The `EngineRecord` of Pacemaker."""
 
 from ....module_utils._peers import COROSYNC
-from ..record import Control, Engine, Range
+from ..record import Control, EngineRecord, Range
 from .resources import object_ids
 
 _RESOURCE = ("crm_resource", "--resource", "cloudvip-{group}")
 
-ENGINE = Engine(
+ENGINE = EngineRecord(
     units=("corosync.service", "pacemaker.service"),
     traffic=(COROSYNC,),
     preflights=("pacemaker",),
@@ -23,12 +23,12 @@ ENGINE = Engine(
         leave=("crm_standby", "--node", "{node}", "--update", "on"),
         resume=("crm_standby", "--node", "{node}", "--delete"),
         daemons=("pacemaker.service", "corosync-qdevice.service", "corosync.service"),
-        drilled=("corosync", "pacemaker"),
+        drill_units=("corosync", "pacemaker"),
         move=(*_RESOURCE, "--move", "--lifetime=PT10M"),
         unpin=(*_RESOURCE, "--clear"),
         # Until a node has joined, it changes only its local copy of the CIB, which the cluster's copy then overwrites.
         joined=("cibadmin", "--query", "--xpath", "//node_state[@uname='{node}'][@join='member']"),
-        steers=True,
+        can_choose_target=True,
         has_cib=True,
     ),
     objects=object_ids,

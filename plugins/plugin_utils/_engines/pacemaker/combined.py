@@ -25,7 +25,7 @@ def refusals(running: Collection[str], addresses: Mapping[str, str], device: str
     :param addresses: node -> its address, for the nodes that the cluster is to have
     :param device: the address of the wanted quorum device, if any
     """
-    members = {node for text in running for node in corosync.in_force(text)}
+    members = {node for text in running for node in corosync.running_members(text)}
     online = {number for text in running for number in corosync.online(text)}
     known, up = {node.name for node in members}, {node.name for node in members if node.number in online}
     # Allow it if at most half of the nodes are up: such a cluster cannot fail over anyway, and the state between two

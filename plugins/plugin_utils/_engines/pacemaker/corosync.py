@@ -10,7 +10,7 @@ from collections.abc import Collection, Mapping, Sequence
 from typing import NamedTuple
 
 from ..._base.problems import RefusalError
-from ..._base.values import whole
+from ..._base.values import parse_int
 
 
 class Member(NamedTuple):
@@ -23,13 +23,13 @@ class Member(NamedTuple):
 
 def _member(source: str, node: Mapping[str, str]) -> Member:
     name, written = node.get("name", ""), node.get("nodeid", "0")
-    number = whole(written, 0, 2**32 - 1)
+    number = parse_int(written, 0, 2**32 - 1)
     if number is None:
         raise RefusalError(f"{source} has nodeid {written!r} for {name}: expected a whole number of 32 bits")
     return Member(name, number, node.get("ring0_addr", ""))
 
 
-def in_file(text: str) -> list[Member]:
+def configured_members(text: str) -> list[Member]:
     """Return the nodes that a ``corosync.conf`` names."""
     nodes = [
         dict(re.findall(r"^\s*(\w+):\s*(\S+)", node, re.MULTILINE)) for node in re.findall(r"node\s*{([^}]*)}", text)
@@ -42,7 +42,7 @@ def in_file(text: str) -> list[Member]:
     ]
 
 
-def in_force(text: str) -> list[Member]:
+def running_members(text: str) -> list[Member]:
     """Return the node list that a running corosync uses.
 
     :param text: the output of ``corosync-cmapctl nodelist.``
@@ -79,19 +79,19 @@ def outdated(views: Mapping[str, Sequence[Member]], addresses: Mapping[str, str]
     :param addresses: node -> its address, which identifies it, because names change
     """
     known = {node: {member.address for member in view} for node, view in views.items()}
-    knows = {one: {other for other in views if addresses[other] in known[one]} for one in views}
+    known_peers = {one: {other for other in views if addresses[other] in known[one]} for one in views}
     left: set[str] = set()
     for node in views:
-        part = _part(node, knows)
-        if any(one not in knows[other] for one in part for other in knows[one] - part):
+        part = _partition(node, known_peers)
+        if any(one not in known_peers[other] for one in part for other in known_peers[one] - part):
             left |= part
     return [node for node in views if node in left] if len(left) < len(views) else []
 
 
-def _part(node: str, knows: Mapping[str, Collection[str]]) -> set[str]:
+def _partition(node: str, known_peers: Mapping[str, Collection[str]]) -> set[str]:
     """Return the node's partition: the nodes that it is connected to by mutual listing, directly or transitively."""
     part, new = {node}, {node}
     while new:
-        new = {other for one in new for other in knows[one] if one in knows[other]} - part
+        new = {other for one in new for other in known_peers[one] if one in known_peers[other]} - part
         part |= new
     return part

@@ -27,4 +27,4 @@ def problems(node: str, agents: Mapping[str, str], answers: Mapping[str, Mapping
             yield f"{label}: the device says that its machine is off, but {other} runs. Is it another machine's?"
         elif answer["power"] == "unknown":
             advice = "Check the address, the user and the password: agents often report all of them alike"
-            yield f"{label}: {node} cannot read its power. {agent} says: {answer['said']}. {advice}"
+            yield f"{label}: {node} cannot read its power. {agent} says: {answer['output']}. {advice}"

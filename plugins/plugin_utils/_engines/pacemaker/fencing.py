@@ -16,14 +16,14 @@ TIMEOUT = "180s"
 DELAY = "10s"
 # `load-threshold`, set so high that no node reaches it. Above the threshold, Pacemaker runs one action at a time, and a
 # VIP would wait until the fencing has finished.
-LOAD = "10000%"
+LOAD_THRESHOLD = "10000%"
 # `stonith-max-attempts`: after this many failures, Pacemaker retries only every 15 minutes. An attempt takes 150 s
 # while the API is down, so the attempts last four hours. They are limited because the agent refuses at once to fence a
 # node in maintenance.
 ATTEMPTS = "100"
-# Resource priorities: the first VIP group gets WORTH, and each of the first RANKS groups half of the previous one, so
-# two nodes that hold groups never tie. Pacemaker's scores end at a million, so all further groups get 1.
-WORTH, RANKS = 262144, 10
+# Resource priorities: the first VIP group gets TOP_PRIORITY, and each of the first RANKS groups half of the previous
+# one, so two nodes that hold groups never tie. Pacemaker's scores end at a million, so all further groups get 1.
+TOP_PRIORITY, RANKS = 262144, 10
 
 
 def device(model: Model) -> dict[str, Any]:
@@ -33,7 +33,7 @@ def device(model: Model) -> dict[str, Any]:
     instances = model.get("instances") or {node: node for node in model["nodes"]}
     # If no VIP group runs, the device's priority breaks the tie between two nodes. Cloud fencing needs none, because
     # the cloud orders the requests.
-    worth = {"priority": "1"} if "fence_agents" in model else {}
+    priority = {"priority": "1"} if "fence_agents" in model else {}
     return {
         "state": "present",
         "agent": AGENT,
@@ -44,7 +44,7 @@ def device(model: Model) -> dict[str, Any]:
         },
         # Expire failures: after a cloud outage the device may have failed on all nodes, and Pacemaker would not retry
         # it. The stickiness keeps the device from moving whenever a node returns.
-        "meta": {"failure-timeout": "60s", "resource-stickiness": "100", **worth},
+        "meta": {"failure-timeout": "60s", "resource-stickiness": "100", **priority},
         "operations": [_operation("start", "0s"), _operation("monitor", "600s")],
     }
 
@@ -62,7 +62,7 @@ def meta(model: Model, index: int) -> dict[str, str]:
         return {}
     # `requires=quorum` lets VIPs start before the old holder is fenced. Oracle Cloud delivers a VIP to one node only.
     # In OpenStack, both nodes may answer for it until then, as they would without fencing.
-    return {"requires": "quorum", "priority": str(WORTH >> index if index < RANKS else 1)}
+    return {"requires": "quorum", "priority": str(TOP_PRIORITY >> index if index < RANKS else 1)}
 
 
 def properties(model: Model) -> dict[str, str]:
@@ -72,7 +72,7 @@ def properties(model: Model) -> dict[str, str]:
     # The delay matters only for two nodes without a quorum device. With a device, only one of the two can fence. With
     # three or more nodes, only the majority can, and Pacemaker ignores the delay.
     delay = "0s" if model.get("quorum_device") else DELAY
-    return {"priority-fencing-delay": delay, "load-threshold": LOAD, "stonith-max-attempts": ATTEMPTS}
+    return {"priority-fencing-delay": delay, "load-threshold": LOAD_THRESHOLD, "stonith-max-attempts": ATTEMPTS}
 
 
 def is_on(model: Model) -> bool:

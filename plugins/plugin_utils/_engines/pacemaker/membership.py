@@ -15,11 +15,11 @@ from .node_ids import corosync_ids
 from .resources import AGENT, FENCE
 from .services import PREFIX
 
-Look = Mapping[str, Any]
+NodeState = Mapping[str, Any]
 
 
 def pacemaker_membership(
-    looks: Mapping[str, Look], model: Model, mark: str, leaving: str = "", device: str = ""
+    looks: Mapping[str, NodeState], model: Model, mark: str, leaving: str = "", device: str = ""
 ) -> dict[str, Any]:
     """Classify the nodes, and return the `problems` for which to refuse the run.
 
@@ -31,29 +31,29 @@ def pacemaker_membership(
     :param leaving: a node that the same run removes
     :param device: the address of the model's quorum device
     """
-    own = [node for node, look in looks.items() if owner.is_own(look, mark, model.get("cluster", ""))]
-    deciding = {node: looks[node] for node in own if _decides(looks[node])}
-    keyed = {node: look for node, look in looks.items() if look["key"]}
+    own = [node for node, state in looks.items() if owner.is_own(state, mark, model.get("cluster", ""))]
+    deciding = {node: looks[node] for node in own if _manages_vips(looks[node])}
+    keyed = {node: state for node, state in looks.items() if state["key"]}
     if model["engine"] != "pacemaker":
-        return _answer(keyed, [], own, deciding, _without_keeper(deciding, model["engine"]))
+        return _answer(keyed, [], own, deciding, _unsupervised_resources(deciding, model["engine"]))
     # Report a foreign cluster and nothing else, because the advice for the other problems would destroy that cluster.
     if foreign := list(owner.refusals(looks, mark, model["cluster"])):
         return _answer({}, [], own, deciding, foreign)
-    views = {node: _view(look) for node, look in keyed.items()}
+    views = {node: _view(state) for node, state in keyed.items()}
     outdated = corosync.outdated(
         {node: view for node, view in views.items() if view}, {node: model["addresses"][node] for node in looks}
     )
-    members = {node: look for node, look in keyed.items() if node not in outdated}
+    members = {node: state for node, state in keyed.items() if node not in outdated}
     problems = [
         *_different_keys(keyed),
-        *_of_somebody_else(looks, mark),
+        *_foreign_cluster_problems(looks, mark),
         *_new_names(members, model, mark),
         *_new_addresses(members, model["addresses"]),
         *_forgotten(members, model["addresses"], leaving),
         *_lost_references(members, model),
     ]
     if not problems:
-        problems += combined.refusals([look["running"] for look in members.values()], model["addresses"], device)
+        problems += combined.refusals([state["running"] for state in members.values()], model["addresses"], device)
     if not problems:
         try:
             corosync_ids(
@@ -65,7 +65,11 @@ def pacemaker_membership(
 
 
 def _answer(
-    members: Mapping[str, Look], outdated: list[str], own: list[str], deciding: Iterable[str], problems: Iterable[str]
+    members: Mapping[str, NodeState],
+    outdated: list[str],
+    own: list[str],
+    deciding: Iterable[str],
+    problems: Iterable[str],
 ) -> dict[str, Any]:
     return {
         "members": list(members),
@@ -77,49 +81,49 @@ def _answer(
     }
 
 
-def _settings(members: Mapping[str, Look]) -> dict[str, dict[str, str]]:
+def _settings(members: Mapping[str, NodeState]) -> dict[str, dict[str, str]]:
     """Return the arguments `files` and `running` of ``corosync_ids``, for the members with a ``corosync.conf``."""
-    files = {node: look["conf"] for node, look in members.items() if look["conf"]}
+    files = {node: state["conf"] for node, state in members.items() if state["conf"]}
     return {"files": files, "running": {node: members[node]["running"] for node in files}}
 
 
-def _view(look: Look) -> list[corosync.Member]:
+def _view(state: NodeState) -> list[corosync.Member]:
     """Return a node's corosync node list: the running one, or else the one in its ``corosync.conf``."""
-    return corosync.in_force(look["running"]) or corosync.in_file(look["conf"])
+    return corosync.running_members(state["running"]) or corosync.configured_members(state["conf"])
 
 
-def _ours(look: Look) -> list[str]:
-    return [resource["id"] for resource in look["resources"] if resource["agent"].startswith("ocf:cloudvip:")]
+def _own_resources(state: NodeState) -> list[str]:
+    return [resource["id"] for resource in state["resources"] if resource["agent"].startswith("ocf:cloudvip:")]
 
 
-def _others(look: Look) -> list[str]:
-    return [resource["id"] for resource in look["resources"] if resource["id"] not in (*_ours(look), FENCE)]
+def _foreign_resources(state: NodeState) -> list[str]:
+    return [resource["id"] for resource in state["resources"] if resource["id"] not in (*_own_resources(state), FENCE)]
 
 
-def _decides(look: Look) -> bool:
+def _manages_vips(state: NodeState) -> bool:
     """Return whether the node's CIB has cloudvip's resources, and any unit in `services` is running or enabled."""
-    states = look["services"].values()
-    return bool(_ours(look)) and any(s["enabled"] or s["state"] in ("active", "activating") for s in states)
+    states = state["services"].values()
+    return bool(_own_resources(state)) and any(s["enabled"] or s["state"] in ("active", "activating") for s in states)
 
 
-def _without_keeper(deciding: Mapping[str, Look], engine: str) -> Iterator[str]:
+def _unsupervised_resources(deciding: Mapping[str, NodeState], engine: str) -> Iterator[str]:
     """Yield a refusal if Pacemaker is to stop but has resources of the user, which nothing would manage any more."""
-    lost = {name: None for look in deciding.values() for name in _others(look)}
+    lost = {name: None for state in deciding.values() for name in _foreign_resources(state)}
     if engine == "none":
         # In a teardown, the resources of `cloudvip_services` are meant to be removed with the cluster.
         lost = {name: None for name in lost if not name.startswith(PREFIX)}
     if lost:
-        wish = f"cloudvip_engine = '{engine}': expected 'pacemaker', as " if engine != "none" else ""
+        expectation = f"cloudvip_engine = '{engine}': expected 'pacemaker', as " if engine != "none" else ""
         yield (
-            f"{wish}Pacemaker has resources of yours, which nothing would watch any more: {', '.join(lost)}. Delete "
-            "them first."
+            f"{expectation}Pacemaker has resources of yours, which nothing would watch any more: {', '.join(lost)}. "
+            "Delete them first."
         )
 
 
-def _different_keys(members: Mapping[str, Look]) -> Iterator[str]:
+def _different_keys(members: Mapping[str, NodeState]) -> Iterator[str]:
     by_key: dict[str, list[str]] = {}
-    for node, look in members.items():
-        by_key.setdefault(look["key"], []).append(node)
+    for node, state in members.items():
+        by_key.setdefault(state["key"], []).append(node)
     if len(by_key) > 1:
         yield (
             "/etc/corosync/authkey: expected the same key on all nodes that have one; the keys of "
@@ -129,7 +133,7 @@ def _different_keys(members: Mapping[str, Look]) -> Iterator[str]:
         )
 
 
-def _of_somebody_else(looks: Mapping[str, Look], mark: str) -> Iterator[str]:
+def _foreign_cluster_problems(states: Mapping[str, NodeState], mark: str) -> Iterator[str]:
     """Yield a refusal if a node's CIB has resources and belongs to a cluster that this role did not build.
 
     pcs also creates an authkey, and removes the role's marker from a file that it edits. So an unmarked cluster with a
@@ -137,9 +141,9 @@ def _of_somebody_else(looks: Mapping[str, Look], mark: str) -> Iterator[str]:
     """
     found = {
         name: None
-        for look in looks.values()
-        if look["conf"] and not owner.is_marked(look, mark) and not (look["key"] and _ours(look))
-        for name in _others(look)
+        for state in states.values()
+        if state["conf"] and not owner.is_marked(state, mark) and not (state["key"] and _own_resources(state))
+        for name in _foreign_resources(state)
     }
     if found:
         yield (
@@ -149,9 +153,9 @@ def _of_somebody_else(looks: Mapping[str, Look], mark: str) -> Iterator[str]:
         )
 
 
-def _new_names(current: Mapping[str, Look], model: Model, mark: str) -> Iterator[str]:
+def _new_names(current: Mapping[str, NodeState], model: Model, mark: str) -> Iterator[str]:
     """Yield a refusal for each rename of the cluster or of a member, which a run cannot apply."""
-    marked = [look["conf"] for look in current.values() if owner.is_marked(look, mark)]
+    marked = [state["conf"] for state in current.values() if owner.is_marked(state, mark)]
     for name in dict.fromkeys(map(corosync.cluster_name, marked)):
         if name != model["cluster"]:
             yield (
@@ -159,7 +163,7 @@ def _new_names(current: Mapping[str, Look], model: Model, mark: str) -> Iterator
                 "cannot change. To rename only its group in the inventory, write in "
                 f"group_vars/{model['cluster']}.yml: cloudvip_cluster: {name}"
             )
-    known = {(node.address, node.name): None for look in current.values() for node in _view(look)}
+    known = {(node.address, node.name): None for state in current.values() for node in _view(state)}
     for node in current:
         address = model["addresses"][node]
         for name in [name for at, name in known if at == address and name != node]:
@@ -169,16 +173,16 @@ def _new_names(current: Mapping[str, Look], model: Model, mark: str) -> Iterator
             )
 
 
-def _new_addresses(current: Mapping[str, Look], addresses: Mapping[str, str]) -> Iterator[str]:
+def _new_addresses(current: Mapping[str, NodeState], addresses: Mapping[str, str]) -> Iterator[str]:
     """Yield a refusal for each changed node address that a reload of corosync could not apply.
 
     corosync cannot change the address of a node id. A node with a new address is outdated, and joins with a new id
     like a machine that replaces a dead one. That needs a member which has kept its address.
     """
-    running = {node.name: node for look in current.values() for node in corosync.in_force(look["running"])}
-    online = {number for look in current.values() for number in corosync.online(look["running"])}
+    running = {node.name: node for state in current.values() for node in corosync.running_members(state["running"])}
+    online = {number for state in current.values() for number in corosync.online(state["running"])}
     for node, address in addresses.items():
-        own = corosync.in_force(current[node]["running"]) if node in current else []
+        own = corosync.running_members(current[node]["running"]) if node in current else []
         member = running.get(node)
         if old := next((each.address for each in own if each.name == node and each.address != address), ""):
             yield (
@@ -194,10 +198,10 @@ def _new_addresses(current: Mapping[str, Look], addresses: Mapping[str, str]) ->
             )
 
 
-def _forgotten(current: Mapping[str, Look], addresses: Mapping[str, str], leaving: str) -> Iterator[str]:
+def _forgotten(current: Mapping[str, NodeState], addresses: Mapping[str, str], leaving: str) -> Iterator[str]:
     """Yield a refusal for each running member that the inventory omits. It would go on as a cluster of its own."""
-    running = {node.number: node for look in current.values() for node in corosync.in_force(look["running"])}
-    online = {number for look in current.values() for number in corosync.online(look["running"])}
+    running = {node.number: node for state in current.values() for node in corosync.running_members(state["running"])}
+    online = {number for state in current.values() for number in corosync.online(state["running"])}
     for number, node in sorted(running.items()):
         # A member whose address is still in the inventory is being renamed, which `_new_names` refuses.
         if number in online and node.name not in (*addresses, leaving) and node.address not in addresses.values():
@@ -208,16 +212,16 @@ def _forgotten(current: Mapping[str, Look], addresses: Mapping[str, str], leavin
             )
 
 
-def _lost_references(current: Mapping[str, Look], model: Model) -> Iterator[str]:
+def _lost_references(current: Mapping[str, NodeState], model: Model) -> Iterator[str]:
     """Yield a refusal if removing a VIP group would delete constraints of the user that refer to it."""
     staying = {f"cloudvip-{group['name']}" for group in model["groups"]}
     for resource in dict.fromkeys(
-        resource["id"] for look in current.values() for resource in look["resources"] if resource["agent"] == AGENT
+        resource["id"] for state in current.values() for resource in state["resources"] if resource["agent"] == AGENT
     ):
         lost = {
             reference["id"]: None
-            for look in current.values()
-            for reference in look["references"]
+            for state in current.values()
+            for reference in state["references"]
             if resource in reference["resources"]
             # Ignore the constraints of commands such as `crm_resource --move`, and this collection's own.
             and not reference["id"].startswith(("cli-", PREFIX))

@@ -11,7 +11,7 @@ from ..._base.problems import RefusalError
 from . import corosync
 
 # The advice for a former member of a cluster that must join as a new node.
-RESIGN = "Stop pacemaker and corosync and remove /etc/corosync/authkey and /etc/corosync/corosync.conf"
+REJOIN_ADVICE = "Stop pacemaker and corosync and remove /etc/corosync/authkey and /etc/corosync/corosync.conf"
 
 
 def corosync_ids(
@@ -31,13 +31,13 @@ def corosync_ids(
     names: dict[int, str] = {}
     ids: dict[str, int] = {}
     wanted = addresses or {}
-    listed = {member: {node.name: node for node in corosync.in_file(text)} for member, text in files.items()}
+    listed = {member: {node.name: node for node in corosync.configured_members(text)} for member, text in files.items()}
     own = {member: known[member].address for member, known in listed.items() if member in known}
     for member, known in listed.items():
         if known and member not in known:
             raise RefusalError(
                 f"corosync.conf of {member} has the nodes {sorted(known)}: expected {member} among them. "
-                f"If it has been renamed, give it its name back. {RESIGN} if it is the copy of another node"
+                f"If it has been renamed, give it its name back. {REJOIN_ADVICE} if it is the copy of another node"
             )
         for name, (_name, number, address) in known.items():
             if address != wanted.get(name, address) == own.get(name, wanted.get(name)):
@@ -50,9 +50,9 @@ def corosync_ids(
                 raise RefusalError(
                     f"corosync.conf of {member} has nodeid {number} for {name}, that of another member {other}: "
                     "expected the same id for a node in all files, and a different one for each node. "
-                    f"{RESIGN} on the node whose corosync does not run with the others"
+                    f"{REJOIN_ADVICE} on the node whose corosync does not run with the others"
                 )
-    counted = {member: [node.name for node in corosync.in_force(text)] for member, text in running.items()}
+    counted = {member: [node.name for node in corosync.running_members(text)] for member, text in running.items()}
     # A new quorum device has no vote until its daemons have started.
     voteless = device and not any("quorum.device." in text for text in running.values())
     _check_quorum(nodes, counted, voteless)

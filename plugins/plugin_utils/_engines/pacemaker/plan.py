@@ -12,17 +12,17 @@ from typing import Any
 from ..._base.problems import RefusalError
 from ..._base.types import Model
 from . import corosync, out_of_service
-from .membership import Look, pacemaker_membership
+from .membership import NodeState, pacemaker_membership
 from .node_ids import corosync_ids
 
 # Extract the same settings from corosync-cmapctl and from corosync.conf, to detect a missed reload.
-_IN_FORCE = re.compile(r"(?:totem.token|totem.consensus|ring0_addr|quorum.device.net.host) .* = (.+)")
+_RUNNING_KEYS = re.compile(r"(?:totem.token|totem.consensus|ring0_addr|quorum.device.net.host) .* = (.+)")
 _IN_FILE = re.compile(r"^ +(?:token|consensus|ring0_addr|host): (.+)", re.MULTILINE)
 # Extracts the addresses of the nodes and the quorum device, from corosync.conf or from corosync-cmapctl.
 _PEERS = re.compile(r"\b(?:ring0_addr|host)(?::| \(str\) =) (.+)")
 
 
-class Cluster:
+class PacemakerCluster:
     """The Pacemaker and corosync state of a cluster's reachable nodes, from which each node's work is planned.
 
     :param states: node -> the result of ``pacemaker_info``
@@ -32,7 +32,7 @@ class Cluster:
     """
 
     def __init__(
-        self, model: Model, states: Mapping[str, Look], mark: str, leaving: str = "", device: str = ""
+        self, model: Model, states: Mapping[str, NodeState], mark: str, leaving: str = "", device: str = ""
     ) -> None:
         """Determine the membership, and collect in `problems` the reasons to refuse the run."""
         self._model, self._states, self._leaving = model, states, leaving
@@ -44,7 +44,7 @@ class Cluster:
         if model["engine"] == "pacemaker":
             self.problems += out_of_service.problems(members, self._stopped, model)
 
-    def place_of(self, node: str) -> dict[str, Any]:
+    def membership_of(self, node: str) -> dict[str, Any]:
         """Return a node's membership state: who owns its cluster, and whether the authkey must be distributed."""
         members, own = self._membership["members"], node in self._membership["own"]
         return {
@@ -65,7 +65,7 @@ class Cluster:
         """Raise RefusalError if the leaving node is still online, because it would go on as a separate cluster."""
         for running in (state["running"] for state in self._states.values()):
             online = corosync.online(running)
-            if any(node.name == self._leaving and node.number in online for node in corosync.in_force(running)):
+            if any(node.name == self._leaving and node.number in online for node in corosync.running_members(running)):
                 raise RefusalError(
                     f"pacemaker_leaving_node = '{self._leaving}': expected a node whose corosync has stopped. "
                     "Run the entry point leave there first. Nothing was touched."
@@ -82,28 +82,28 @@ class Cluster:
         state = self._states[node]
         # An earlier run may have been interrupted after writing corosync.conf and before reloading corosync.
         missed_reload = state["running"] != "" and (
-            set(_IN_FORCE.findall(state["running"])) != set(_IN_FILE.findall(state["conf"]))
+            set(_RUNNING_KEYS.findall(state["running"])) != set(_IN_FILE.findall(state["conf"]))
         )
-        asks_device = bool(self._model.get("quorum_device")) or state["services"]["corosync-qdevice"]["enabled"]
+        needs_qdevice = bool(self._model.get("quorum_device")) or state["services"]["corosync-qdevice"]["enabled"]
         reasons = {
             "the node is no member": node not in self._membership["members"],
             "corosync has not read its file": missed_reload,
-            "the cluster has or had a quorum device": asks_device,
+            "the cluster has or had a quorum device": needs_qdevice,
             "keepalived is in charge": state["services"]["cloudvip-vrrp"]["installed"],
         }
         return {
             "missed_reload": missed_reload,
             # Ignore changed comments, because a reload also restarts corosync-qdevice.
             "needs_reload": missed_reload or _settings(conf) != _settings(state["conf"]),
-            "only_forgets": all(self._only_forgets(each["running"], conf) for each in self._states.values()),
-            "asks_device": asks_device,
+            "only_removes_node": all(self._only_removes_node(each["running"], conf) for each in self._states.values()),
+            "needs_qdevice": needs_qdevice,
             "pcs_hosts": [word for name in self._states for word in (name, f"addr={self._model['addresses'][name]}")],
             "reasons": [reason for reason, holds in reasons.items() if holds],
         }
 
-    def _only_forgets(self, running: str, conf: str) -> bool:
+    def _only_removes_node(self, running: str, conf: str) -> bool:
         """Return whether the new `conf` only removes the leaving node. A new peer would need keys and ports first."""
-        leaving = {node.address for node in corosync.in_force(running) if node.name == self._leaving}
+        leaving = {node.address for node in corosync.running_members(running) if node.name == self._leaving}
         return bool(leaving) and set(_PEERS.findall(running)) - leaving == set(_PEERS.findall(conf))
 
 
@@ -136,9 +136,9 @@ def check_absent(absent: Sequence[str], listed: str) -> None:
     """
     online = [node for node in re.findall(r"^\d+ (\S+) member", listed, re.MULTILINE) if node in absent]
     if online:
-        them = "it" if len(online) == 1 else "them"
+        pronoun = "it" if len(online) == 1 else "them"
         raise RefusalError(
-            f"cloudvip_absent_nodes = {', '.join(online)}: expected nodes that are down. This run cannot reach {them}, "
-            f"but the cluster can, and may have VIPs there. Power {them} off, or see why SSH fails. "
+            f"cloudvip_absent_nodes = {', '.join(online)}: expected nodes that are down. This run cannot reach "
+            f"{pronoun}, but the cluster can, and may have VIPs there. Power {pronoun} off, or see why SSH fails. "
             "Nothing was touched."
         )

@@ -72,7 +72,7 @@ def object_ids(model: Model) -> list[str]:
 
 def unit_problems(shown: str, node: str, model: Model) -> list[str]:
     """Return the errors of the services' units on a node, given its output of ``systemctl show``."""
-    return systemd.problems(node, systemd.of_services(model.get("services", ())), systemd.parse(shown))
+    return systemd.problems(node, systemd.service_units(model.get("services", ())), systemd.parse(shown))
 
 
 def _resource_id(group: str) -> str:

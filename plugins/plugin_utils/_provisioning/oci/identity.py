@@ -10,26 +10,26 @@ from typing import Any
 
 from ....module_utils._oci.permissions import features_of
 from ..preview import Preview, Result
-from .inputs import Inputs
+from .inputs import OciInputs
 
 
-def plan_permissions(given: Inputs, cloud: Preview) -> Result:
+def plan_permissions(given: OciInputs, cloud: Preview) -> Result:
     """Return the permissions that the nodes' denied calls need and no policy grants. Oracle's errors omit them."""
     needed = sorted({permission for failure in given.failures for permission in failure["permissions"]})
     if not needed:
         return {}
     group = {"name": given.dynamic_group, "compartment_id": given.tenancy_id, "domain": given.domain}
-    groups = cloud.ask("oci_dynamic_group_info", **group)["dynamic_groups"]
+    groups = cloud.require("oci_dynamic_group_info", **group)["dynamic_groups"]
     if not groups:
         return {"missing_permissions": needed}
     found = given.private_ips
     if found is None:
         vnics = given.vnics[given.node]["vnics"]
         vnic_ids, addresses = ([vnic[key] for vnic in vnics] for key in ("vnic_id", "private_ip"))
-        found = cloud.ask("oci_private_ip_info", vnic_ids=vnic_ids, addresses=addresses)["private_ips"]
+        found = cloud.require("oci_private_ip_info", vnic_ids=vnic_ids, addresses=addresses)["private_ips"]
     missing = []
     for compartment_id in dict.fromkeys([given.compartment_id, *(each["compartment_id"] for each in found.values())]):
-        missing += cloud.ask(
+        missing += cloud.require(
             "oci_policy_info",
             compartment_id=compartment_id,
             needed_permissions=needed,
@@ -39,7 +39,7 @@ def plan_permissions(given: Inputs, cloud: Preview) -> Result:
     return {"missing_permissions": list(dict.fromkeys(missing))}
 
 
-def plan_administrator(given: Inputs) -> Result:
+def plan_administrator(given: OciInputs) -> Result:
     """Return in `is_needed` whether to show the IAM statements: a node was denied, or needs new permissions."""
     is_refused = any(failure["permissions"] for failure in given.failures)
     sites = (fact.get("site") for fact in given.vnics.values())
@@ -47,7 +47,7 @@ def plan_administrator(given: Inputs) -> Result:
     return {"is_needed": is_refused or is_new}
 
 
-def _needs_more(given: Inputs, model: Mapping[str, Any], site: Mapping[str, Any]) -> bool:
+def _needs_more(given: OciInputs, model: Mapping[str, Any], site: Mapping[str, Any]) -> bool:
     """Return whether the model needs a permission that the node's installed configuration, `site`, did not need."""
     addresses = [address for group in site.get("groups", {}).values() for address in group]
     installed = {

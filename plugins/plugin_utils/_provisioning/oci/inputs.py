@@ -11,7 +11,7 @@ from typing import Any
 
 
 @dataclass(frozen=True)
-class Inputs:
+class OciInputs:
     """The inputs of the role `oci`, and what is known about the nodes. Each plan gets only the fields that it needs.
 
     :param node: the node on whose behalf the controller works

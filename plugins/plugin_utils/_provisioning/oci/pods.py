@@ -13,17 +13,19 @@ from ..._base.problems import ModelError, RefusalError
 from ..._base.types import Model
 from ..._model import new_pods
 from ..._model.ports import Port
-from ..._model.vips import Vip
+from ..._model.vips import VipEntry
 from ..preview import Preview, Result
-from .inputs import Inputs
+from .inputs import OciInputs
 from .requests import vips_of
 
 
-def plan_pods(given: Inputs, cloud: Preview) -> Result:
+def plan_pods(given: OciInputs, cloud: Preview) -> Result:
     """Return the addresses to reserve and the VNICs to attach for the PODs for which a node has no VNIC."""
-    pods = [pod.written for pod in _new_pods(given.pods, given.cluster, given.vnics, given.generated_pods)]
+    pods = [pod.raw for pod in _new_pods(given.pods, given.cluster, given.vnics, given.generated_pods)]
     wanted = oci_new_addresses(pods, given.cluster, given.vnics)
-    planned = cloud.ask("oci_private_ip", cluster=given.cluster, private_ips=wanted)["private_ips"] if wanted else {}
+    planned = (
+        cloud.require("oci_private_ip", cluster=given.cluster, private_ips=wanted)["private_ips"] if wanted else {}
+    )
     return {
         # Do not rename an existing private IP here: only the cluster's plan knows whether the user created it.
         "private_ips": [{**each, "display_name": None} if planned[each["address"]]["id"] else each for each in wanted],
@@ -68,7 +70,7 @@ def oci_new_addresses(pods: object, cluster: str, vnics: Mapping[str, Mapping[st
     ]
 
 
-def _new_pods(pods: object, cluster: str, nodes: Iterable[str], generated: object = None) -> list[Vip]:
+def _new_pods(pods: object, cluster: str, nodes: Iterable[str], generated: object = None) -> list[VipEntry]:
     try:
         return new_pods(pods, cluster, list(nodes), generated)
     except ModelError as error:

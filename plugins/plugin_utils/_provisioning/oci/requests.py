@@ -135,8 +135,8 @@ def vips_of(model: Model, state: str | None = None) -> list[Mapping[str, Any]]:
 def _object_id(vip: Mapping[str, Any], private_ips: Mapping[str, Mapping[str, Any]]) -> str | None:
     """Return the OCID of the VIP's private IP, or None if it does not exist (yet) or belongs to somebody else."""
     found = private_ips.get(vip["address"]) or {}
-    mine = [None, *(binding["vnic_id"] for binding in vip["bindings"].values())]
-    return found.get("id") if found.get("vnic_id") in mine else None
+    own_vnic_ids = [None, *(binding["vnic_id"] for binding in vip["bindings"].values())]
+    return found.get("id") if found.get("vnic_id") in own_vnic_ids else None
 
 
 def oci_forwarding_vnics(model: Model) -> list[str]:

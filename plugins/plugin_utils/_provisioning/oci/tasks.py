@@ -12,7 +12,7 @@ from ..._base.action import Action
 from ..client import CloudClient, node_facts
 from ..preview import Result, succeeded
 from .identity import plan_administrator, plan_permissions
-from .inputs import Inputs
+from .inputs import OciInputs
 from .pods import plan_pods
 
 
@@ -20,7 +20,7 @@ def plan_oci_pods(
     task: Action, *, connection: dict[str, Any], nodes: list[str], cluster: str, pods: Any, generated_pods: Any
 ) -> Result:
     """Return the `private_ips` to reserve and the VNIC `attachments` to create for new PODs."""
-    given = Inputs(task.node, node_facts(task, nodes), cluster=cluster, pods=pods, generated_pods=generated_pods)
+    given = OciInputs(task.node, node_facts(task, nodes), cluster=cluster, pods=pods, generated_pods=generated_pods)
     return CloudClient(task, connection).plan(partial(plan_pods, given))
 
 
@@ -51,7 +51,7 @@ def find_missing_oci_permissions(
     private_ips: dict[str, Any] | None = None,
 ) -> Result:
     """Return the `missing_permissions`: those that the nodes' denied API calls need and no policy grants."""
-    given = Inputs(
+    given = OciInputs(
         task.node,
         node_facts(task, nodes),
         _failures(task, nodes),
@@ -75,7 +75,7 @@ def needs_oci_administrator(
     """Return in `is_needed` whether an administrator has to grant the nodes permissions. Makes no API call."""
     facts, failures = node_facts(task, nodes), _failures(task, nodes)
     return plan_administrator(
-        Inputs(task.node, facts, failures, compartment_id=compartment_id, model=model, private_ips=private_ips)
+        OciInputs(task.node, facts, failures, compartment_id=compartment_id, model=model, private_ips=private_ips)
     )
 
 

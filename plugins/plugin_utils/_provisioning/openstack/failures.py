@@ -10,18 +10,20 @@ from typing import Any
 
 from ..._base.settings import Settings
 from ..._base.types import Model
-from ..._model import build_part
+from ..._model import build_bindings_only
 
-Vnics = Mapping[str, Mapping[str, Any]]
+NodeFacts = Mapping[str, Mapping[str, Any]]
 
 
-def partial_model(vips: object, cluster: str, engine: str, vnics: Vnics) -> Model:
+def partial_model(vips: object, cluster: str, engine: str, facts: NodeFacts) -> Model:
     """Build a partial model from the facts of the reachable nodes only."""
-    return build_part(vips, Settings(cluster=cluster, nodes=list(vnics), engine=engine, cloud="openstack", vnics=vnics))
+    return build_bindings_only(
+        vips, Settings(cluster=cluster, nodes=list(facts), engine=engine, cloud="openstack", facts=facts)
+    )
 
 
 def openstack_failures(
-    pairs: Mapping[str, Any], security: Mapping[str, Any], vnics: Vnics
+    pairs: Mapping[str, Any], security: Mapping[str, Any], vnics: NodeFacts
 ) -> dict[str, list[dict[str, Any]]]:
     """Return each node's missing address pairs and security group, as failures in the format of `cloudvip doctor`."""
     failures: dict[str, list[dict[str, Any]]] = {node: [] for node in vnics}
@@ -44,7 +46,7 @@ def openstack_failures(
 
 def _is_of(port: Mapping[str, Any], fact: Mapping[str, Any]) -> bool:
     """Return whether a Neutron port belongs to a node. Without the node's instance ID, only addresses are compared."""
-    own = {vnic["private_ip"] for vnic in fact.get("vnics", [])}
+    own = {interface["private_ip"] for interface in fact.get("vnics", [])}
     return fact.get("instance_id") in ("", port["instance_id"]) and not own.isdisjoint(port["addresses"])
 
 

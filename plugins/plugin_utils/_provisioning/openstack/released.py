@@ -16,7 +16,7 @@ from ..._clouds.openstack import CLOUD
 from ..._engines import ENGINES, traffic_of
 from ..._inventory.clusters import shared_addresses
 from ..._model import complete
-from .failures import Vnics, partial_model
+from .failures import NodeFacts, partial_model
 
 
 def openstack_old_rules(rules: Iterable[Mapping[str, Any]], engine: str) -> list[dict[str, Any]]:
@@ -36,7 +36,7 @@ def openstack_model(model: Model, ports: Mapping[str, Mapping[str, Any]]) -> Mod
 
 def openstack_requests(
     model: Model,
-    vnics: Vnics,
+    vnics: NodeFacts,
     state: str | None = None,
     ports: Mapping[str, Mapping[str, Any]] | None = None,
 ) -> dict[str, Any]:
@@ -55,27 +55,27 @@ def openstack_requests(
     }
 
 
-def openstack_needed(vips: object, cluster: str, engine: str, vnics: Vnics) -> dict[str, Any]:
+def openstack_needed(vips: object, cluster: str, engine: str, vnics: NodeFacts) -> dict[str, Any]:
     """Return `openstack_requests` for the reachable nodes only, when the full model cannot be built."""
     return openstack_requests(partial_model(vips, cluster, engine, vnics), vnics)
 
 
-def _vip(model: Model, vip: Mapping[str, Any], vnics: Vnics) -> dict[str, Any]:
+def _vip(model: Model, vip: Mapping[str, Any], facts: NodeFacts) -> dict[str, Any]:
     # A port that the user created keeps its name, unless the inventory sets a `display_name`.
     named = vip["display_name"] != f"{model['cluster']}-{vip['name']}"
     return {
-        **_pair(vip, vnics),
+        **_pair(vip, facts),
         "name": vip["name"],
         "display_name": vip["display_name"] if named else None,
         "tags": [f"{key}={value}" for key, value in vip["tags"].items()],
     }
 
 
-def _pair(vip: Mapping[str, Any], vnics: Vnics) -> dict[str, Any]:
+def _pair(vip: Mapping[str, Any], facts: NodeFacts) -> dict[str, Any]:
     return {
         "address": vip["address"],
         "ports": [
-            _port(vnics[node], {"private_ip": binding["primary"], "mac": binding["mac"]})
+            _port(facts[node], {"private_ip": binding["primary"], "mac": binding["mac"]})
             for node, binding in vip["bindings"].items()
         ],
         "state": vip["state"],
@@ -95,9 +95,9 @@ def _floating_ip(vip: Mapping[str, Any], ports: Mapping[str, Mapping[str, Any]])
     }
 
 
-def _port(fact: Mapping[str, Any], vnic: Mapping[str, Any]) -> dict[str, Any]:
+def _port(fact: Mapping[str, Any], interface: Mapping[str, Any]) -> dict[str, Any]:
     """Return the instance ID, address and MAC address by which a module finds the Neutron port of an interface."""
-    return {"instance_id": fact["instance_id"], "address": vnic["private_ip"], "mac_address": vnic["mac"]}
+    return {"instance_id": fact["instance_id"], "address": interface["private_ip"], "mac_address": interface["mac"]}
 
 
 def openstack_unlisted_vips(ports: Mapping[str, Mapping[str, Any]]) -> list[str]:

@@ -9,7 +9,7 @@ from typing import Any
 
 from ..._base.action import Action
 from ..client import CloudClient, explicit, node_facts
-from ..objects import Request, Result
+from ..objects import CloudRequest, Result
 from .failures import openstack_failures, partial_model
 
 
@@ -22,11 +22,11 @@ def find_openstack_failures(
     """
     facts = node_facts(task, nodes)
     model = partial_model(vips, settings["cluster"], engine, facts)
-    request = Request("openstack", model, {node: facts[node] for node in model["nodes"]}, settings)
+    request = CloudRequest("openstack", model, {node: facts[node] for node in model["nodes"]}, settings)
     options = {"step": "plan", "diagnose": True, "cluster": request.cluster(is_removed=False)}
     client = CloudClient(task, {**task.module_defaults("openstack"), **explicit(connection)})
-    lacks = client.attempts("openstack_cluster", options, check_mode=True)[-1]
-    return {"failures": openstack_failures(lacks, lacks, facts), "notices": lacks.get("notices", [])}
+    examined = client.attempts("openstack_cluster", options, check_mode=True)[-1]
+    return {"failures": openstack_failures(examined, examined, facts), "notices": examined.get("notices", [])}
 
 
 FUNCTIONS = (find_openstack_failures,)

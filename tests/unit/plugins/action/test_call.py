@@ -23,7 +23,7 @@ def values_of(key, value=TASKS):
 
 
 def calls():
-    """Yield the function and the argument names of each call. A cloud's step.yml gets the function in a variable."""
+    """Yield the function and the argument names of each call. call_cloud.yml gets the function in a variable."""
     for call in values_of("cloudvip.ha.call"):
         variable = re.fullmatch(r"{{ (\w+) }}", call["function"])
         for name in values_of(variable[1]) if variable else [call["function"]]:

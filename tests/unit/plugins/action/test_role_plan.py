@@ -18,7 +18,7 @@ MAIN = [
     {"include_tasks": "converge.yml", "when": "drift.found"},
 ]
 CONVERGE = [
-    {"cloudvip.ha.record": {"role": "node", "writing": "{{ drift.writing }}"}},
+    {"cloudvip.ha.record": {"role": "node", "pending_files": "{{ drift.pending_files }}"}},
     {"cloudvip.ha.templates": {"record": "node", "files": FILES}},
     {"meta": "end_play", "when": "breaks_off"},
     {"cloudvip.ha.record": {"role": "node", "converged": "{{ drift.version }}", "declared": "{{ drift.declared }}"}},

@@ -81,7 +81,7 @@ class Node:
 
     def note(self, role: str, **given: Any) -> None:
         paths = {k: [str(self.at(p)) for p in given.get(k, [])] for k in ("files", "written", "trees", "contents")}
-        names = {kind: given.get(kind, []) for kind in ("units", "lasting_units", "users", "settings")}
+        names = {kind: given.get(kind, []) for kind in ("units", "report_only_units", "users", "settings")}
         watched = {str(self.at(path)): what for path, what in given.get("watched", {}).items()}
         record.add_entries(Record(check_mode=False), {"role": role, **paths, **names, "watched": watched})
 
@@ -163,7 +163,9 @@ def test_a_file_that_a_role_no_longer_needs_makes_room_for_what_it_replaced(node
 
 def test_what_stays_is_reported(node: Node) -> None:
     node.kernel.write_text("1\n")
-    node.note("node", settings=["net.ipv4.conf.all.rp_filter"], lasting_units=["chrony.service"], watched={"/w": "why"})
+    node.note(
+        "node", settings=["net.ipv4.conf.all.rp_filter"], report_only_units=["chrony.service"], watched={"/w": "why"}
+    )
     node.write("node", {"/etc/a/ours": "", "/etc/b": "ours", "/etc/packaged/ours": ""})
     node.kernel.write_text("2\n")
     node.unit("chrony.service", "active")

@@ -134,4 +134,4 @@ def test_a_node_id_that_is_no_number_is_refused() -> None:
 
 
 def test_a_time_that_is_no_number_counts_as_endless() -> None:
-    assert systemd.seconds("..s") == systemd.seconds("9" * 400 + "s") == systemd.ENDLESS
+    assert systemd.seconds("..s") == systemd.seconds("9" * 400 + "s") == systemd.MAX_TIMEOUT

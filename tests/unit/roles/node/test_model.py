@@ -7,7 +7,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent.site import program
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent.site import agent_fingerprint
 
 from tests.unit.playing import Played, play
 
@@ -116,7 +116,9 @@ def test_more_than_vips_is_refused_before_pods_get_interfaces(tmp_path: Path) ->
     site |= {"router": False, "linger": True, "give_way": True, "sync_connections": False, "forwarding": "routed"}
     addresses = {name: node["test_vnic"]["vnics"][0]["private_ip"] for name, node in web["hosts"].items()}
     for node in web["hosts"].values():
-        node["test_vnic"] |= {"site": {**site, "program": program(), "addresses": addresses, "interfaces": ["ens3"]}}
+        node["test_vnic"] |= {
+            "site": {**site, "program": agent_fingerprint(), "addresses": addresses, "interfaces": ["ens3"]}
+        }
 
     refused = play_role(tmp_path, web, entries=("fit", "only_vips"))
     web["vars"]["cloudvip_profile"] = "fast"
@@ -131,7 +133,7 @@ def test_more_than_vips_is_refused_before_pods_get_interfaces(tmp_path: Path) ->
 @pytest.mark.parametrize(("engine", "silent"), [("keepalived", "a1"), ("pacemaker", "a2")])
 def test_a_silent_node_stops_its_own_cluster_with_the_way_out(tmp_path: Path, engine: str, silent: str) -> None:
     broken = cluster("a", engine, 1, {})
-    broken["hosts"][silent] = {"test_vnic": {}, "__node_asked": {"unreachable": True, "msg": "No route to host"}}
+    broken["hosts"][silent] = {"test_vnic": {}, "__node_identity": {"unreachable": True, "msg": "No route to host"}}
 
     played = play_role(tmp_path, broken, cluster("c", engine, 17, {}), any_errors_fatal=False)
 

@@ -7,7 +7,7 @@ from dataclasses import dataclass, replace
 from typing import Any
 
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.problems import RefusalError
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._provisioning.objects import CloudObjects, Request
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._provisioning.objects import CloudObjects, CloudRequest
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._provisioning.preview import succeeded
 
 from lab.cloud.names import COMPARTMENT_ID, FURTHER_COMPARTMENT_ID, TENANCY_ID
@@ -106,7 +106,7 @@ class Cluster:
             "security": True,
             **dict.fromkeys(("dynamic_group", "policy", "network_security_group"), f"cloudvip-{model['cluster']}"),
         }
-        request = Request("oci", model, facts, {**defaults, **settings})
+        request = CloudRequest("oci", model, facts, {**defaults, **settings})
         objects = CloudObjects(request, lambda name, options, reads: succeeded(self.run(name, options, check or reads)))
         try:
             done = STEPS[step](objects)

@@ -89,7 +89,7 @@ class Node:
             "oci_cli_python": str(self.python),
             "__oci_cli_home": str(self.home),
             "__oci_cli_link": str(self.program),
-            "__oci_cli_defaults": str(self.defaults),
+            "__oci_cli_rc_file": str(self.defaults),
             "__oci_cli_packages": [],
             "__oci_cli_pythons": [f"cpython {sys.version_info.major}.{sys.version_info.minor}"],
             "__oci_cli_megabytes": 0,

@@ -73,7 +73,7 @@ def test_the_host_of_the_quorum_device_gets_its_own_repositories(tmp_path):
     found = played(
         *(tmp_path, copy, ("RedHat", "OracleLinux", "9", "dnf"), ["quorum_server"]),
         cloudvip_model={"nodes": ["n1"], "quorum_device": "witness"},
-        __pacemaker_authority={},
+        __pacemaker_qnetd_ca={},
     )
 
     assert "from ol8_addons." in found.output

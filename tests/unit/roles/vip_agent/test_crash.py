@@ -11,9 +11,9 @@ from types import SimpleNamespace
 import pytest
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent import trial
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.problems import RefusalError
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._reports.answers import Cluster
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._reports.history import cluster_history
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._roles import steps
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._reports.statuses import ClusterStatuses
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._roles import agent_proofs
 from cloudvip import cli
 from cloudvip.base import crash, process
 from cloudvip.base.model import Outcome
@@ -86,13 +86,13 @@ def test_the_controller_passes_the_report_on(monkeypatch):
     answer = crashed(monkeypatch, ["status", "--json"])
     task = SimpleNamespace(command=lambda _: answer, check_mode=False, wait=lambda awaited, *_: awaited(), node="n1")
 
-    assert REPORT.search(Cluster.of({"n1": answer}).silent["n1"])
+    assert REPORT.search(ClusterStatuses.of({"n1": answer}).errors["n1"])
     assert REPORT.search(trial.failures(answer)[0]["text"])
     assert REPORT.search(cluster_history(["n1"], {"n1": {"cloudvip_cluster": "c", "asked": answer}}, "asked")[-1])
     with pytest.raises(RefusalError, match=REPORT):
-        steps.examine(task, cluster=True, timeout=0)
+        agent_proofs.run_doctor(task, cluster=True, timeout=0)
     with pytest.raises(RefusalError, match=REPORT):
-        steps.verify(task, model={}, node="n1", vnic={}, timeout=0)
+        agent_proofs.verify_node(task, model={}, node="n1", fact={}, timeout=0)
 
 
 def test_threads_and_child_processes_start_only_where_their_exceptions_are_reported():

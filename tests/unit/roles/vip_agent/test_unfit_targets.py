@@ -8,7 +8,7 @@ from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.problems import 
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._operations import maintenance, move, update
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._operations.drill import drill_plan
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._operations.removal import removal_plan
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._reports import answers
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._reports.statuses import ClusterStatuses
 from cloudvip.base.findings import failure
 from cloudvip.engines.steering import MoveError
 from cloudvip.report.verdict import ENGINE, NOT_FORWARDING, NodeVerdict
@@ -78,7 +78,7 @@ class Operations:
             raise RefusalError(problems)
 
     def maintenance(self):
-        maintenance.check(answers.Cluster.of(self.answers), "n1", is_on=True)
+        maintenance.check(ClusterStatuses.of(self.answers), "n1", is_on=True)
 
     def cloudvip_move(self):
         return self.cluster.targets().steering("main", "")

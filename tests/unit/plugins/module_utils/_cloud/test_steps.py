@@ -5,7 +5,7 @@ import itertools
 
 import pytest
 from ansible_collections.cloudvip.ha.plugins.module_utils._cloud.steps import Plan, Step, converge
-from ansible_collections.cloudvip.ha.plugins.module_utils._cloud_errors import CloudError, PlanError, WaitError
+from ansible_collections.cloudvip.ha.plugins.module_utils._cloud_errors import ApiError, PlanError, WaitError
 from ansible_collections.cloudvip.ha.plugins.module_utils._retry import RetryPolicy
 
 
@@ -17,7 +17,7 @@ def settled(plans, check_mode=False, **options):
 
 def failing(kind):
     def take():
-        raise CloudError("Create", kind, 409, "Conflict", "no")
+        raise ApiError("Create", kind, 409, "Conflict", "no")
 
     return Plan([Step("the address", None, "new", take)])
 

@@ -8,7 +8,7 @@ from types import SimpleNamespace
 from typing import Any
 
 import pytest
-from ansible_collections.cloudvip.ha.plugins.module_utils._fields import MissingFieldError
+from ansible_collections.cloudvip.ha.plugins.module_utils._fields import ResponseFieldError
 from ansible_collections.cloudvip.ha.plugins.module_utils._openstack.neutron import Neutron
 from ansible_collections.cloudvip.ha.plugins.module_utils._openstack.resources import NeutronPort, Pair
 from ansible_collections.cloudvip.ha.plugins.module_utils._retry import RetryPolicy
@@ -98,7 +98,7 @@ def test_the_field_of_an_extension_may_be_missing_only_if_neutron_lacks_the_exte
     pages = [{"ports": [{key: value for key, value in PORT.items() if key != field}]}]
 
     (port,) = neutron(Network("router", pages=pages)).ports()
-    with pytest.raises(MissingFieldError, match=f"List ports has no ports.{field} for p,"):
+    with pytest.raises(ResponseFieldError, match=f"List ports has no ports.{field} for p,"):
         neutron(Network(extension, pages=pages)).ports()
 
     assert getattr(port, attribute) == default

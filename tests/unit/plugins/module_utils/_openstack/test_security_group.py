@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 from ansible_collections.cloudvip.ha.plugins.module_utils._openstack.resources import read_rule
-from ansible_collections.cloudvip.ha.plugins.module_utils._response import Response
+from ansible_collections.cloudvip.ha.plugins.module_utils._response import ApiResponse
 from ansible_collections.cloudvip.ha.plugins.module_utils._security_rules import SecurityRule
 
 RULE = {
@@ -24,7 +24,7 @@ RULE = {
 
 
 def stored(**changes: Any) -> SecurityRule:
-    return read_rule(Response.of("List security groups", {**RULE, **changes}, ()), lambda _alias: True)
+    return read_rule(ApiResponse.of("List security groups", {**RULE, **changes}, ()), lambda _alias: True)
 
 
 def written(**changes: Any) -> SecurityRule:

@@ -13,11 +13,11 @@ import pytest
 import yaml
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent.check_trial import (
     archive,
-    before,
-    by_engine,
     new_checks,
     request,
-    without_services,
+    review_before_run,
+    review_by_engine,
+    review_without_services,
 )
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.problems import Problems
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._model.services import parse_services
@@ -61,7 +61,7 @@ def reports(*nodes: dict[str, Any], **all_nodes: Any) -> dict[str, Any]:
     ],
 )
 def test_a_check_that_needs_a_service_is_refused_with_an_entry_that_works(nodes, all_nodes, why) -> None:
-    (refusal,) = before(model(WEB), reports(*nodes, **all_nodes)).refusals
+    (refusal,) = review_before_run(model(WEB), reports(*nodes, **all_nodes)).refusals
 
     assert why in refusal
     problems = Problems()
@@ -86,7 +86,7 @@ def test_a_check_that_needs_a_service_is_refused_with_an_entry_that_works(nodes,
     ],
 )
 def test_honest_checks_are_accepted(services, nodes, all_nodes) -> None:
-    assert before(model(*services), reports(*nodes, **all_nodes)).refusals == []
+    assert review_before_run(model(*services), reports(*nodes, **all_nodes)).refusals == []
 
 
 def test_a_check_is_new_if_it_has_changed_or_another_user_runs_it() -> None:
@@ -98,13 +98,13 @@ def test_a_check_is_new_if_it_has_changed_or_another_user_runs_it() -> None:
 def test_a_refusal_does_not_show_the_query_of_a_url() -> None:
     wanted = model(WEB, checks=(http("page", "http://127.0.0.1/health?key=canary"),))
 
-    (refusal,) = before(wanted, reports(HOLDS, SICK)).refusals
+    (refusal,) = review_before_run(wanted, reports(HOLDS, SICK)).refusals
 
     assert "canary" not in refusal
 
 
 def test_a_sick_standby_beside_a_healthy_one_is_named() -> None:
-    (warning,) = before(model(), reports(HOLDS, {}, SICK)).warnings
+    (warning,) = review_before_run(model(), reports(HOLDS, {}, SICK)).warnings
 
     assert "n3 cannot hold a group" in warning
 
@@ -112,7 +112,7 @@ def test_a_sick_standby_beside_a_healthy_one_is_named() -> None:
 def test_two_checks_that_each_cost_one_standby_are_refused() -> None:
     found = reports(HOLDS, SICK, {"failing": {"disk": "status 1"}}, new_checks=["page", "disk"])
 
-    assert len(before(model(checks=(PAGE, script("disk", "/bin/true"))), found).refusals) == 2
+    assert len(review_before_run(model(checks=(PAGE, script("disk", "/bin/true"))), found).refusals) == 2
 
 
 @pytest.mark.parametrize(
@@ -125,7 +125,7 @@ def test_two_checks_that_each_cost_one_standby_are_refused() -> None:
     ],
 )
 def test_what_one_node_finds_is_enough(found, why) -> None:
-    (refusal,) = before(model(WEB), reports(HOLDS, found, {})).refusals
+    (refusal,) = review_before_run(model(WEB), reports(HOLDS, found, {})).refusals
 
     assert why in refusal
 
@@ -133,23 +133,23 @@ def test_what_one_node_finds_is_enough(found, why) -> None:
 def test_a_script_that_fails_once_the_service_has_stopped_is_refused() -> None:
     found = {"n1": {"stopped": [], "broken": {}}, "n2": {"stopped": ["nginx"], "broken": {"page": "status 7"}}}
 
-    (refusal,) = without_services(model(WEB), found).refusals
+    (refusal,) = review_without_services(model(WEB), found).refusals
 
     assert "page fails on n2 without nginx" in refusal
-    assert without_services(model(WEB), {"n2": {"stopped": ["nginx"], "broken": {}}}).refusals == []
+    assert review_without_services(model(WEB), {"n2": {"stopped": ["nginx"], "broken": {}}}).refusals == []
 
 
 def test_the_check_of_a_running_service_is_refused_at_once_and_the_old_one_stays() -> None:
     found = reports({**HOLDS, "tried": {"nginx": "timed out"}}, {}, pending=["nginx"])
 
-    review = before(model({**WEB, "check": OWN}, checks=()), found)
+    review = review_before_run(model({**WEB, "check": OWN}, checks=()), found)
 
     assert "the check of web fails on n1: timed out" in review.refusals[0]
     assert review.outdated == []
 
 
 def test_a_replaced_check_cannot_keep_its_service_from_starting() -> None:
-    review = before(model({**WEB, "check": OWN}, checks=()), reports(HOLDS, {}, pending=["nginx"]))
+    review = review_before_run(model({**WEB, "check": OWN}, checks=()), reports(HOLDS, {}, pending=["nginx"]))
 
     assert (review.refusals, review.pending, review.outdated) == ([], True, [FILE])
 
@@ -157,14 +157,14 @@ def test_a_replaced_check_cannot_keep_its_service_from_starting() -> None:
 def test_another_engine_has_to_prove_the_check_of_a_service_again() -> None:
     found = reports({**HOLDS, "tried": {"nginx": ""}}, {}, pending=["nginx"], of_other_engine=["nginx"])
 
-    assert before(model({**WEB, "check": OWN}, checks=()), found).outdated == [FILE]
+    assert review_before_run(model({**WEB, "check": OWN}, checks=()), found).outdated == [FILE]
 
 
 @pytest.mark.parametrize(("tried", "accepted"), [({"nginx": ""}, True), ({"nginx": "timed out"}, False), ({}, False)])
 def test_the_check_of_a_service_comes_into_force_only_after_it_has_passed(tried, accepted) -> None:
     wanted = model({**WEB, "check": OWN})
 
-    review = by_engine(wanted, {"n1": {"tried": tried}, "n2": {"tried": {}}})
+    review = review_by_engine(wanted, {"n1": {"tried": tried}, "n2": {"tried": {}}})
 
     assert (not review.refusals) is accepted
     assert json.loads(review.files[0]["content"]) == request(wanted)["services"][0]["check"]

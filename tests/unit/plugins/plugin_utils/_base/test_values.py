@@ -8,13 +8,13 @@ from datetime import date, datetime
 import pytest
 import yaml
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.values import (
-    node,
+    format_value,
+    match_node,
+    parse_collection,
+    parse_int,
     quoted,
-    shown,
-    structure,
+    strip_strings,
     text,
-    tidy,
-    whole,
 )
 
 pytestmark = pytest.mark.ansible
@@ -25,7 +25,7 @@ VIPS = [{"name": "shop", "public_ip": True}]
 def test_what_nobody_sees_around_a_text_goes() -> None:
     pasted = {"\ufeffaddress ": ["\u00a010.0.0.4\t", "\u200b10.0.0.5"], "note": "a\u00a0b", "prefix": 24}
 
-    assert tidy(pasted) == {"address": ["10.0.0.4", "10.0.0.5"], "note": "a\u00a0b", "prefix": 24}
+    assert strip_strings(pasted) == {"address": ["10.0.0.4", "10.0.0.5"], "note": "a\u00a0b", "prefix": 24}
 
 
 @pytest.mark.parametrize(
@@ -40,12 +40,12 @@ def test_what_nobody_sees_around_a_text_goes() -> None:
     ids=["JSON", "Python", "YAML on one line", "YAML", "a list"],
 )
 def test_a_list_that_has_become_a_text_is_a_list(written: object) -> None:
-    assert structure(written) == VIPS
+    assert parse_collection(written) == VIPS
 
 
 @pytest.mark.parametrize("written", ["shop", "[shop", "2026-13-45", "!!bool x", "&a [*a]", "", None])
 def test_any_other_text_stays_one(written: object) -> None:
-    assert structure(written) == written
+    assert parse_collection(written) == written
 
 
 @pytest.mark.parametrize(
@@ -68,7 +68,7 @@ def test_a_text_is_taken_where_yaml_has_left_it_as_it_was(written: str, meant: s
     ("value", "number"), [(24, 24), ("24", 24), (24.0, 24), (0.5, None), (True, None), ("-1", None), (256, None)]
 )
 def test_a_number_may_be_a_text(value: object, number: int | None) -> None:
-    assert whole(value, 1, 255) == number
+    assert parse_int(value, 1, 255) == number
 
 
 @pytest.mark.parametrize(
@@ -86,13 +86,13 @@ def test_a_number_may_be_a_text(value: object, number: int | None) -> None:
 def test_a_node_is_known_by_its_short_and_by_its_full_name(
     written: object, nodes: list[str], meant: str | None
 ) -> None:
-    assert node(written, nodes) == meant
+    assert match_node(written, nodes) == meant
 
 
 def test_a_value_is_shown_as_one_writes_it() -> None:
     value = {"a": [None, True, 1.5], "b": "x", "c": date(2026, 1, 31)}
 
-    assert shown(value) == "{a: [null, true, 1.5], b: 'x', c: 2026-01-31}"
+    assert format_value(value) == "{a: [null, true, 1.5], b: 'x', c: 2026-01-31}"
 
 
 @pytest.mark.parametrize(
@@ -104,4 +104,4 @@ def test_quotes_are_put_around_what_yaml_would_change(value: object, written: st
 
 
 def test_a_number_that_is_too_long_for_python_is_out_of_bounds() -> None:
-    assert whole("9" * 5000, 1, 255) is None
+    assert parse_int("9" * 5000, 1, 255) is None

@@ -8,10 +8,10 @@ from ansible_collections.cloudvip.ha.plugins.plugin_utils._bug_report.sources im
 
 
 def section(title, outputs, cloud=None):
-    node = contents.Node(
+    node = contents.NodeReport(
         "n1", outputs={source.name: {"rc": 0, "stdout": text, "stderr": ""} for source, text in outputs}
     )
-    return dict(contents.sections({}, "", [contents.Cluster("web", [node], cloud=cloud or {})]))[title]
+    return dict(contents.sections({}, "", [contents.ClusterReport("web", [node], cloud=cloud or {})]))[title]
 
 
 def test_a_report_has_a_bounded_size_and_keeps_both_ends_of_each_section(monkeypatch):

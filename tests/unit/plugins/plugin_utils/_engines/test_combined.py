@@ -2,7 +2,7 @@
 """Which changes of a Pacemaker cluster's members and quorum device one run may make."""
 
 import pytest
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines.pacemaker.plan import Cluster
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines.pacemaker.plan import PacemakerCluster
 
 from tests.unit.plugins.plugin_utils._engines.test_membership import ADDRESSES, MARK, fresh, look
 
@@ -20,7 +20,7 @@ def problems(before, after, dead="", devices=("", ""), leaving=""):
     looks = {node: member if node in before and node not in dead else fresh() for node in addresses}
     model = {"engine": "pacemaker", "cluster": "web", "addresses": addresses, "groups": [{"name": "main"}]}
     model |= {"quorum_device": "witness"} if devices[1] else {}
-    return Cluster(model, looks, MARK, leaving, devices[1]).problems
+    return PacemakerCluster(model, looks, MARK, leaving, devices[1]).problems
 
 
 @pytest.mark.parametrize(

@@ -8,7 +8,7 @@ from typing import Any
 import pytest
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.problems import RefusalError
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines.pacemaker.membership import pacemaker_membership
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines.pacemaker.plan import Cluster
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines.pacemaker.plan import PacemakerCluster
 
 MARK = "given up after token"
 ADDRESSES = {f"n{number}": f"192.0.2.1{number}" for number in range(1, 7)}
@@ -148,9 +148,9 @@ def test_a_member_with_a_new_address_joins_under_a_new_id_and_the_others_keep_th
     member = look("n1", "n2@192.0.2.19", "n3")
     model = {"engine": "pacemaker", "cluster": "web", "nodes": ["n1", "n2", "n3"], "groups": [{"name": "main"}]}
 
-    cluster = Cluster({**model, "addresses": ADDRESSES}, dict.fromkeys(model["nodes"], member), MARK)
+    cluster = PacemakerCluster({**model, "addresses": ADDRESSES}, dict.fromkeys(model["nodes"], member), MARK)
 
-    assert (cluster.problems, cluster.place_of("n2")["outdated"]) == ([], ["n2"])
+    assert (cluster.problems, cluster.membership_of("n2")["outdated"]) == ([], ["n2"])
     assert cluster.node_ids() == {"n1": 1, "n2": 10, "n3": 3}
 
 
@@ -321,16 +321,18 @@ def test_a_leaving_node_is_forgotten_at_once_unless_corosync_needs_more(before, 
     member = look(*before.split())
     member["services"] |= {"corosync-qdevice": {"enabled": False}, "cloudvip-vrrp": {"installed": False}}
 
-    work = Cluster(MODEL, {"n1": member, "n2": member}, MARK, "n3").work_on("n1", look(*after.split())["conf"] + more)
+    work = PacemakerCluster(MODEL, {"n1": member, "n2": member}, MARK, "n3").work_on(
+        "n1", look(*after.split())["conf"] + more
+    )
 
-    assert work["only_forgets"] is at_once
+    assert work["only_removes_node"] is at_once
 
 
 def test_a_leaving_node_is_forgotten_only_when_it_has_stopped():
     def cluster(status):
         member = look("n1", "n2", "n3")
         member["running"] += f"runtime.members.3.status (str) = {status}\n"
-        return Cluster(MODEL, {"n1": member, "n2": member}, MARK, "n3")
+        return PacemakerCluster(MODEL, {"n1": member, "n2": member}, MARK, "n3")
 
     cluster("left").check_left()
     with pytest.raises(RefusalError, match="'n3': expected a node whose corosync has stopped"):

@@ -6,7 +6,7 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._inventory.clusters import conflicts, differences
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._inventory.clusters import differences, router_id_conflicts
 
 POD1 = {"name": "pod1", "address": "10.0.0.4", "prefix": 28}
 POD2 = {"name": "pod2", "address": "10.0.0.36", "prefix": 28}
@@ -89,7 +89,7 @@ def test_an_id_of_another_cluster_in_the_subnet_is_named_with_both_groups() -> N
     other = routers("b", "10.0.0.0/28", "4", main=9, mail=7)
     other["vnics"] += routers("b", "10.9.9.0/28", "2")["vnics"]
 
-    assert conflicts(A, [A, other]) == [
+    assert router_id_conflicts(A, [A, other]) == [
         "cloudvip_virtual_router_ids.main of cluster 'a' = 7: expected an id of its own in the subnet 10.0.0.0/28: "
         "group 'mail' of cluster 'b' has this one; set another in cloudvip_virtual_router_ids of one of the clusters"
     ]
@@ -108,4 +108,4 @@ def test_an_id_of_another_cluster_in_the_subnet_is_named_with_both_groups() -> N
     ids=["another id", "another network", "a wider network", "the same address", "another region"],
 )
 def test_other_ids_and_other_subnets_do_not_matter(other: dict[str, Any]) -> None:
-    assert conflicts(A, [A, other]) == []
+    assert router_id_conflicts(A, [A, other]) == []

@@ -2,7 +2,7 @@
 """While a node is removed, it has the variables of its cluster and is not among its nodes."""
 
 import pytest
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._inventory.rivals import conflicts
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._inventory.conflicts import between_clusters
 
 
 @pytest.mark.parametrize("leaving", ["n1", "n3"])
@@ -14,4 +14,4 @@ def test_the_cluster_is_not_its_own_rival(leaving):
         "cloudvip_vips": [{"name": "shop", "address": "192.0.2.50/24", "public_ip": True}],
     }
 
-    assert conflicts(hosts, dict.fromkeys(hosts, variables), {}, hosts) == []
+    assert between_clusters(hosts, dict.fromkeys(hosts, variables), {}, hosts) == []

@@ -7,8 +7,13 @@ from ipaddress import ip_address
 from typing import Any
 
 import pytest
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._inventory.clusters import silent
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._model.absence import former, list_problems, memory, recall
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._inventory.clusters import unreachable_nodes
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._model.absence import (
+    dropped_peers,
+    list_problems,
+    member_facts,
+    stored_facts,
+)
 
 NODES = ["n1", "n2", "n3"]
 
@@ -33,24 +38,24 @@ def fact(number: int, **more: Any) -> dict[str, Any]:
 
 def cluster(**others: dict[str, Any]) -> dict[str, Any]:
     """The variables of three nodes that an earlier run has set up; `n2` does not answer unless `others` has it."""
-    members = memory({node: fact(number) for number, node in enumerate(NODES, 1)})
+    members = member_facts({node: fact(number) for number, node in enumerate(NODES, 1)})
     site = {"engine": "keepalived", "members": members}
     found: dict[str, Any] = {
         node: {"ansible_facts": {"cloudvip_vnic": fact(number, site=site, health_checks={"user": "root"})}}
         for number, node in enumerate(NODES, 1)
     }
-    return {**found, "n2": {"__node_asked": {"unreachable": True}}, **others}
+    return {**found, "n2": {"__node_identity": {"unreachable": True}}, **others}
 
 
 def test_the_others_remember_a_node_that_is_down() -> None:
-    facts, problems = recall(NODES, ["n2"], cluster(), [], "keepalived")
+    facts, problems = stored_facts(NODES, ["n2"], cluster(), [], "keepalived")
 
     assert problems == []
     assert list(facts) == ["n2"]
     assert facts["n2"]["instance_id"] == "vm2"
     assert facts["n2"]["vnics"][0]["private_ip"] == "192.0.2.2"
     # So the next run changes no file for it.
-    assert memory(facts)["n2"] == memory({"n2": fact(2)})["n2"]
+    assert member_facts(facts)["n2"] == member_facts({"n2": fact(2)})["n2"]
 
 
 @pytest.mark.parametrize(
@@ -72,9 +77,9 @@ def test_a_list_may_name_nodes_of_another_cluster() -> None:
 
 @pytest.mark.parametrize("unit", ["keepalived", "cloudvip-elector"])
 def test_a_listed_node_that_runs_its_engine_is_refused(unit: str) -> None:
-    alive = {"__node_asked": {"engines": f"{unit}.service loaded active running What it is\n"}}
+    alive = {"__node_identity": {"engines": f"{unit}.service loaded active running What it is\n"}}
 
-    _, (found,) = recall(NODES, ["n2"], cluster(n2=alive), [], "keepalived")
+    _, (found,) = stored_facts(NODES, ["n2"], cluster(n2=alive), [], "keepalived")
 
     assert f"n2 answers and runs {unit}," in found
     assert f"systemctl disable --now {unit}" in found
@@ -83,7 +88,7 @@ def test_a_listed_node_that_runs_its_engine_is_refused(unit: str) -> None:
 def test_a_node_that_nobody_remembers_is_refused() -> None:
     hosts = {node: {"ansible_facts": {"cloudvip_vnic": fact(1, site={})}} for node in NODES}
 
-    _, (found,) = recall(NODES, ["n2"], hosts, [], "keepalived")
+    _, (found,) = stored_facts(NODES, ["n2"], hosts, [], "keepalived")
 
     assert "take it out of hosts.yml until it is up" in found
 
@@ -91,20 +96,20 @@ def test_a_node_that_nobody_remembers_is_refused() -> None:
 def test_what_needs_all_nodes_is_refused() -> None:
     pods = [("old", ip_address("192.0.2.50")), ("new", ip_address("198.51.100.5"))]
 
-    _, (pod, engine) = recall(NODES, ["n2"], cluster(), pods, "pacemaker")
+    _, (pod, engine) = stored_facts(NODES, ["n2"], cluster(), pods, "pacemaker")
 
     assert pod.startswith("cloudvip_pods (new) = '198.51.100.5': expected no new POD while n2 is absent")
     assert engine.startswith("cloudvip_engine = 'pacemaker': expected 'keepalived', as the cluster has")
 
 
 def test_a_silent_node_is_told_with_the_option_that_leaves_it_out() -> None:
-    hosts = cluster(n2={"__node_asked": {"unreachable": True, "msg": "timed out"}})
+    hosts = cluster(n2={"__node_identity": {"unreachable": True, "msg": "timed out"}})
 
-    assert silent(NODES, hosts) == [
+    assert unreachable_nodes(NODES, hosts) == [
         "n2 does not answer: timed out",
         "The cluster goes on serving. To change it without n2, add -e cloudvip_absent_nodes=n2",
     ]
-    assert "nothing can be changed" in silent(["n2"], hosts)[-1]
+    assert "nothing can be changed" in unreachable_nodes(["n2"], hosts)[-1]
 
 
 def test_nodes_that_have_left_the_inventory_are_remembered_where_they_were() -> None:
@@ -114,10 +119,10 @@ def test_nodes_that_have_left_the_inventory_are_remembered_where_they_were() -> 
         facts = {"n1": fact(1, site=site), "n2": fact(9, site={})}
         return {node: {"ansible_facts": {"cloudvip_vnic": found}} for node, found in facts.items()}
 
-    assert former(["n1", "n2"], known("keepalived"), []) == {"n2": "192.0.2.2", "n3": "192.0.2.3"}
-    assert former(["n1", "n2"], known("keepalived"), ["n3"]) == {"n2": "192.0.2.2"}
+    assert dropped_peers(["n1", "n2"], known("keepalived"), []) == {"n2": "192.0.2.2", "n3": "192.0.2.3"}
+    assert dropped_peers(["n1", "n2"], known("keepalived"), ["n3"]) == {"n2": "192.0.2.2"}
     # Its nodes know themselves who is a member.
-    assert former(["n1", "n2"], known("pacemaker"), []) == {}
+    assert dropped_peers(["n1", "n2"], known("pacemaker"), []) == {}
 
 
 @pytest.mark.parametrize(
@@ -129,7 +134,7 @@ def test_nodes_that_have_left_the_inventory_are_remembered_where_they_were() -> 
     ],
 )
 def test_a_user_who_cannot_become_root_is_not_told_to_leave_the_node_out(answer) -> None:
-    advice = silent(NODES, cluster(n2={"__node_asked": {"failed": True, **answer}}))[-1]
+    advice = unreachable_nodes(NODES, cluster(n2={"__node_identity": {"failed": True, **answer}}))[-1]
 
     assert "--ask-become-pass" in advice
     assert "cloudvip_absent_nodes" not in advice

@@ -5,7 +5,7 @@ import pytest
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.settings import TABLE
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._inventory.inputs import settings_of
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._inventory.review import review
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._model.elector import of_node
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._model.elector import node_settings
 
 HTTPS = "https://localhost:8008/primary"
 
@@ -23,8 +23,8 @@ def test_each_node_gets_its_own_url_and_certificates():
 
     model = reviewed({}, own, engine="external")["model"]
 
-    assert of_node(model, "n1") == {"elector": "http://127.0.0.1:8008/primary"}
-    assert of_node(model, "n2") == own
+    assert node_settings(model, "n1") == {"elector": "http://127.0.0.1:8008/primary"}
+    assert node_settings(model, "n2") == own
 
 
 def test_the_scheme_may_be_in_capitals():

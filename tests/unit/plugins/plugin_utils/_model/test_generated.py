@@ -8,7 +8,7 @@ import pytest
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.settings import Settings
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._inventory.review import review
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._operations.removal import belongings
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._provisioning.oci.inputs import Inputs
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._provisioning.oci.inputs import OciInputs
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._provisioning.oci.pods import plan_pods
 
 NODES = ["first1", "first2"]
@@ -65,10 +65,10 @@ def test_a_teardown_names_the_generated_vips_before_it_asks():
 
 
 def test_a_generated_pod_is_attached_beside_the_users():
-    given = Inputs(
+    given = OciInputs(
         "first1", {"first1": {"instance_id": "i", "vnics": []}}, cluster="first", pods=[OWN_POD], generated_pods=[POD]
     )
-    empty_cloud = SimpleNamespace(ask=lambda *_, **__: {"private_ips": defaultdict(lambda: {"id": None})})
+    empty_cloud = SimpleNamespace(require=lambda *_, **__: {"private_ips": defaultdict(lambda: {"id": None})})
 
     attachments = plan_pods(given, empty_cloud)["attachments"]
 

@@ -50,8 +50,8 @@ def test_a_router_without_the_keys_gets_nothing_new():
     [[CUSTOMER], CUSTOMER, {"one": {"destination": "172.16.1.0/24"}}, [{**CUSTOMER, "destination": " 172.16.1.0/24 "}]],
 )
 def test_a_network_is_behind_the_gateway_unless_it_names_a_router(written):
-    (subnet,) = routing.of_node(model({"networks": written}), "n0", vnics(0))["subnets"]
-    (other,) = routing.of_node(model({"networks": [{**CUSTOMER, "via": "10.1.0.9"}]}), "n0", vnics(0))["subnets"]
+    (subnet,) = routing.node_routing(model({"networks": written}), "n0", vnics(0))["subnets"]
+    (other,) = routing.node_routing(model({"networks": [{**CUSTOMER, "via": "10.1.0.9"}]}), "n0", vnics(0))["subnets"]
 
     assert subnet["networks"] == [{**CUSTOMER, "via": "10.1.0.1"}]
     assert other["networks"] == [{**CUSTOMER, "via": "10.1.0.9"}]
@@ -150,7 +150,7 @@ def test_the_daemon_of_a_node_that_has_left_goes():
 def test_a_network_may_contain_the_controller_only_if_its_way_stays_the_same(address, interface, via, is_refused):
     path = {"address": address, "what": "a name server", "interface": interface, "via": via}
 
-    assert bool(routing.cut_off(model({"networks": [CUSTOMER]}), "n0", vnics(0), [path])) is is_refused
+    assert bool(routing.diverted_route_problems(model({"networks": [CUSTOMER]}), "n0", vnics(0), [path])) is is_refused
 
 
 @pytest.mark.parametrize(

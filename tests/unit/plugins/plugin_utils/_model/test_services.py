@@ -119,9 +119,9 @@ def test_a_unit_that_systemd_cannot_watch_is_accepted_with_a_warning_unless_it_h
     units, service = oneshot(*programs), {"name": "office", "unit": "vpn"}
 
     assert systemd.problems("vr1", ["vpn"], units) == []
-    (warning,) = systemd.unwatched([service], units)
+    (warning,) = systemd.unmonitored_warnings([service], units)
     assert "systemd cannot watch vpn" in warning
-    assert systemd.unwatched([{**service, "check": {"type": "tcp", "port": 80}}], units) == []
+    assert systemd.unmonitored_warnings([{**service, "check": {"type": "tcp", "port": 80}}], units) == []
 
 
 @pytest.mark.parametrize(

@@ -8,7 +8,12 @@ import xml.etree.ElementTree as ET
 import pytest
 from ansible_collections.cloudvip.ha.plugins.modules.handover_info import busy_resources, busy_units
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.problems import RefusalError
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._operations.handover import LONGEST, ROUNDS, judge, plan
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._operations.handover import (
+    OVERALL_TIMEOUT,
+    ROUNDS,
+    evaluate,
+    plan,
+)
 
 BEFORE = {"main": {"claimed": True, "services": {"slow": "active"}}}
 
@@ -22,7 +27,7 @@ def wait(seen_at):
     """Play the rounds; when they end, how many there were, and the last one."""
     now, clock = 0.0, {}
     for rounds in (1, *ROUNDS):
-        found = judge("n1", BEFORE, seen_at(now), clock, now)
+        found = evaluate("n1", BEFORE, seen_at(now), clock, now)
         if found.overdue or not found.awaited:
             return now, rounds, found
         now, clock = now + found.pause, found.clock
@@ -72,7 +77,7 @@ def test_the_rounds_do_not_run_out_while_one_thing_stops_after_the_other():
 
     ended, _, last = wait(seen_at)
 
-    assert ended >= LONGEST
+    assert ended >= OVERALL_TIMEOUT
     assert last.overdue
 
 

@@ -9,7 +9,7 @@ from ansible_collections.cloudvip.ha.plugins.module_utils._maintenance import MA
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.problems import RefusalError
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines.pacemaker import out_of_service
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._operations import maintenance, update
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._reports.answers import Cluster
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._reports.statuses import ClusterStatuses
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._roles import role
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._roles.drift import Files
 
@@ -44,10 +44,10 @@ def answer(reason=None, *, holds=False, kinds=(), **more):
 
 
 def test_the_standby_of_a_pair_may_enter_but_not_the_last_node_that_serves():
-    maintenance.check(Cluster.of({"a": answer(holds=True), "b": answer()}), "b", is_on=True)
+    maintenance.check(ClusterStatuses.of({"a": answer(holds=True), "b": answer()}), "b", is_on=True)
 
     with pytest.raises(RefusalError, match="No other node than a"):
-        maintenance.check(Cluster.of({"a": answer(holds=True), "b": answer("disk")}), "a", is_on=True)
+        maintenance.check(ClusterStatuses.of({"a": answer(holds=True), "b": answer("disk")}), "a", is_on=True)
 
 
 def test_an_update_goes_on_with_the_node_that_an_interrupted_one_has_left_without_its_vote():
@@ -95,9 +95,11 @@ def test_a_run_leaves_keepalived_stopped_only_if_a_person_has_decided_that(chang
         "lists_age": None,
     }
 
-    (drift,) = role.compare(SimpleNamespace(ask=lambda *_: {**found, **change}, variable=lambda _: None), [wanted])
+    (drift,) = role.compare(
+        SimpleNamespace(module_or_refuse=lambda *_: {**found, **change}, variable=lambda _: None), [wanted]
+    )
 
-    assert (drift["leaves_units"], not drift["others"]) == (is_left, is_left)
+    assert (drift["is_out_of_service"], not drift["others"]) == (is_left, is_left)
 
 
 def look(state="active", *, enabled=True, agents=("ocf:cloudvip:vips",), **more):

@@ -3,7 +3,7 @@
 
 import pytest
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._provisioning.oci.identity import plan_administrator
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._provisioning.oci.inputs import Inputs
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._provisioning.oci.inputs import OciInputs
 
 INSTALLED = {"groups": {"web": ["192.0.2.5"]}, "notify": False}
 FENCING = {"fencing": "oci"}
@@ -27,7 +27,7 @@ FENCING = {"fencing": "oci"}
 )
 def test_the_statements_are_needed_for_a_new_node_or_a_new_permission(site, settings, more_vips, is_needed):
     vips = {"192.0.2.5": "own", **more_vips}
-    given = Inputs(
+    given = OciInputs(
         "n1",
         {"n1": {"site": INSTALLED | FENCING}, "n2": {"site": site}},
         compartment_id="own",

@@ -13,7 +13,7 @@ from typing import Any
 
 import pytest
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._provisioning.oci.identity import plan_permissions
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._provisioning.oci.inputs import Inputs
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._provisioning.oci.inputs import OciInputs
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._provisioning.oci.pods import plan_pods
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._provisioning.preview import Preview
 
@@ -180,10 +180,10 @@ def test_what_an_older_version_has_made_goes_except_for_its_public_ip(cluster: C
     cloud, model = cluster.lab.cloud, web(cluster, public_ip=True, routes=ROUTES)
     if is_upgraded:
         cluster.build(model)
-        assert "The inventory lacks the rule for 198.18.113.0/24" in str(cluster.step(model)["said"])
+        assert "The inventory lacks the rule for 198.18.113.0/24" in str(cluster.step(model)["messages"])
         assert len(cloud.route_tables[TABLE].rules) == 2
 
-    said = cluster.step(model, "remove")["said"]
+    said = cluster.step(model, "remove")["messages"]
 
     assert not any((cluster.addresses(), cloud.route_tables[TABLE].rules, cloud.network_security_groups))
     assert [(p.private_ip_id, p.freeform_tags) for p in cloud.public_ips.values()] == [(None, {})]
@@ -314,12 +314,14 @@ def test_the_vnics_that_an_older_version_has_attached_go_with_their_pod_or_are_n
     done = cluster.step(cluster.model(pod2) if is_absent else cluster.model(), "absent")
 
     assert {vr1, vr2, vr3} - set(cloud.vnics) == ({vr1, vr2} if is_absent else set())
-    assert (subnet_id in str(done["said"])) != is_absent
+    assert (subnet_id in str(done["messages"])) != is_absent
 
 
 def planned(cluster: Cluster, step: Any, /, **options: Any) -> dict[str, Any]:
     place = {"tenancy_id": TENANCY_ID, "compartment_id": COMPARTMENT_ID, "dynamic_group": NAME}
-    return step(Inputs("vr1", {node: cluster.facts(node) for node in NODES}, **place, **options), Preview(cluster.run))
+    return step(
+        OciInputs("vr1", {node: cluster.facts(node) for node in NODES}, **place, **options), Preview(cluster.run)
+    )
 
 
 def test_nodes_that_have_the_vnics_of_a_pod_get_no_others(cluster: Cluster) -> None:

@@ -24,7 +24,7 @@ def of_first_release(**values):
         (node(kind="a cause of a later version"), "a cause of a later version"),
         (node(engine="", would_take_over=None), takeover.NO_ENGINE),
         (node(would_take_over=None), ""),
-        (node(unheard=["n1"]), takeover.UNHEARD),
+        (node(unheard=["n1"]), takeover.NO_HEARTBEAT),
         (with_revision(node(), "r0"), takeover.OUT_OF_DATE),
         (of_first_release(failing_checks={"web": "no"}), ""),
         (of_first_release(obstacles=["in standby"]), ""),
@@ -35,7 +35,7 @@ def test_a_node_that_no_move_goes_to_is_no_failover_either(target, kind):
 
     assert [objection.kind for objection in objections(pair, "n2", "a")] == [kind]
     assert "would fail over" not in judge(pair).result
-    assert judge(pair).is_harmed
+    assert judge(pair).is_critical
 
 
 @pytest.mark.parametrize(

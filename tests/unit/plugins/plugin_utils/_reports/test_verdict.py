@@ -9,7 +9,7 @@ from typing import Any
 import pytest
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._reports.verdict import (
     ALL_IS_WELL,
-    Cluster,
+    ClusterStatuses,
     judge,
     left_out,
     report,
@@ -28,11 +28,13 @@ def node(holds: bool = False, kind: str | None = None, temporary: bool = True, *
     return {"engine": "pacemaker", "would_take_over": not reasons, "reasons": reasons, "groups": {"a": group}, **values}
 
 
-def cluster(*statuses: dict[str, Any] | None, absent: tuple[str, ...] = (), name: str = "web") -> Cluster:
+def cluster(*statuses: dict[str, Any] | None, absent: tuple[str, ...] = (), name: str = "web") -> ClusterStatuses:
     """The nodes n1, n2 and so on. Those without a status are dead."""
     named = {f"n{number}": status for number, status in enumerate(statuses, 1)}
     silent = {host: "No route to host" for host, status in named.items() if not status and host not in absent}
-    return Cluster(name, list(named), absent, {host: status for host, status in named.items() if status}, silent)
+    return ClusterStatuses(
+        name, list(named), absent, {host: status for host, status in named.items() if status}, silent
+    )
 
 
 HOLDER = node(holds=True)
@@ -53,7 +55,7 @@ HARMED = {
     "conntrackd does not answer": cluster(
         HOLDER, node(connections={"running": False}, defects=[{"text": "why", "remedy": "how"}])
     ),
-    "the cloud lacks a route": replace(cluster(HOLDER, node()), lacks=["a run would add the route"]),
+    "the cloud lacks a route": replace(cluster(HOLDER, node()), cloud_problems=["a run would add the route"]),
     "two serve": cluster(HOLDER, HOLDER),
     "the other one is broken": cluster(HOLDER, node(kind="")),
     "the other one is dead": cluster(HOLDER, None),
@@ -89,7 +91,7 @@ def test_a_holder_that_forwards_nothing_is_not_said_to_serve() -> None:
     verdict = judge(HARMED["the holder forwards nothing"])
 
     assert verdict.result == "Cluster 'web' does not route everything: n1 has the VIPs and does not forward."
-    assert not judge(cluster(HOLDER, node(kind="not forwarding"), node())).is_harmed
+    assert not judge(cluster(HOLDER, node(kind="not forwarding"), node())).is_critical
 
 
 def test_a_run_says_that_a_standby_leaves_no_failover() -> None:
@@ -102,7 +104,7 @@ def test_a_run_says_that_nobody_serves_until_there_is_a_leader() -> None:
     verdict = judge(TOLERATED["no elector"])
 
     assert report([verdict], strict=False)[-1].endswith("This is expected until a leader is elected.")
-    assert not verdict.may_heal(0, 120)
+    assert not verdict.should_poll_again(0, 120)
 
 
 def test_two_masters_do_not_hear_each_other() -> None:
@@ -139,16 +141,16 @@ def test_not_all_is_well_if_the_run_has_failed_for_another_cluster() -> None:
 def test_only_what_may_heal_is_waited_for_and_by_the_clock() -> None:
     starting, lasting = (judge(cluster(HOLDER, node(kind="", temporary=flag))) for flag in (True, False))
 
-    assert [starting.may_heal(waited, 120) for waited in (0, 119, 120)] == [True, True, False]
-    assert [lasting.may_heal(waited, 120) for waited in (0, 5)] == [True, False]
-    assert not judge(TOLERATED["standby"]).may_heal(0, 120)
-    assert not judge(TOLERATED["a service is down"]).may_heal(20, 120)
+    assert [starting.should_poll_again(waited, 120) for waited in (0, 119, 120)] == [True, True, False]
+    assert [lasting.should_poll_again(waited, 120) for waited in (0, 5)] == [True, False]
+    assert not judge(TOLERATED["standby"]).should_poll_again(0, 120)
+    assert not judge(TOLERATED["a service is down"]).should_poll_again(20, 120)
 
 
 def test_a_dead_node_is_not_shown_as_a_problem_of_sudo() -> None:
-    pair = Cluster("web", ["n1", "n2"], statuses={"n1": node(cloud_node="n2")})
+    pair = ClusterStatuses("web", ["n1", "n2"], statuses={"n1": node(cloud_node="n2")})
 
-    pair.take("n2", {"msg": "Timeout (12s) waiting for privilege escalation prompt: "})
+    pair.add_result("n2", {"msg": "Timeout (12s) waiting for privilege escalation prompt: "})
 
     assert judge(pair).lines() == [
         "192.0.2.50 is on n2, which has not reported its status",
@@ -209,7 +211,7 @@ def test_a_run_does_not_wait_for_a_vip_that_the_holder_does_not_know() -> None:
 
     verdict = judge(cluster(HOLDER, standby))
 
-    assert verdict.is_harmed
+    assert verdict.is_critical
     assert verdict.lines()[0].startswith("nobody serves 192.0.2.51: n1 holds its group")
-    assert not verdict.may_heal(waited=5, timeout=120)
-    assert judge(HARMED["nobody serves"]).may_heal(waited=5, timeout=120)
+    assert not verdict.should_poll_again(waited=5, timeout=120)
+    assert judge(HARMED["nobody serves"]).should_poll_again(waited=5, timeout=120)

@@ -85,7 +85,7 @@ def test_a_time_source_that_works_is_kept(found, uses_chrony, server):
 def test_ocid_is_restrained_only_if_no_interface_loses_its_address_by_that(serving, is_restrained):
     vnic = {"interface": "ens5", "needs_ocid": True, "addressed": False, "owned": False}
 
-    assert plan_for(["/etc/oci-utils.conf.d"], [vnic], serving, "")["restrains_ocid"] is is_restrained
+    assert plan_for(["/etc/oci-utils.conf.d"], [vnic], serving, "")["disables_ocid_vnic"] is is_restrained
 
 
 def test_what_networkmanager_does_not_configure_is_left_to_ocid(tmp_path):

@@ -6,7 +6,7 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent.site import program, site
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent.site import agent_fingerprint, site
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._run.changes import changes
 
 
@@ -30,7 +30,7 @@ BUILT = {"site": site(MODEL, "a"), "vips": ["192.0.2.50"], "health_checks": {"ch
 
 
 def test_a_first_run_names_the_cluster_and_what_it_has() -> None:
-    assert changes({**MODEL, "fencing": "oci"}, {"a": {}, "b": {}}, program()) == [
+    assert changes({**MODEL, "fencing": "oci"}, {"a": {}, "b": {}}, agent_fingerprint()) == [
         "web: new cluster of a, b with the engine pacemaker",
         "web: VIP 192.0.2.50 added",
         "web: health check page added",
@@ -53,7 +53,9 @@ def test_a_first_run_names_the_cluster_and_what_it_has() -> None:
     ],
 )
 def test_a_later_run_names_what_differs_once(wanted: dict[str, Any], said: list[str]) -> None:
-    assert changes({**MODEL, **wanted}, {"a": BUILT, "b": BUILT}, program()) == [f"web: {line}" for line in said]
+    assert changes({**MODEL, **wanted}, {"a": BUILT, "b": BUILT}, agent_fingerprint()) == [
+        f"web: {line}" for line in said
+    ]
 
 
 def routers(*networks: tuple[str, str], snat: bool = False, isolated: bool = False) -> dict[str, Any]:
@@ -66,29 +68,29 @@ def test_the_networks_of_routers_are_named_with_their_customers() -> None:
     before = routers(("one", "172.16.1.0/24"), ("two", "172.16.2.0/24"), isolated=True)
     after = routers(("one", "172.16.1.0/24"), ("three", "172.16.3.0/24"), snat=True)
 
-    assert changes(after, {name: {**BUILT, "site": site(before, "a")} for name in "ab"}, program()) == [
+    assert changes(after, {name: {**BUILT, "site": site(before, "a")} for name in "ab"}, agent_fingerprint()) == [
         "web: network 172.16.3.0/24 of three added",
         "web: network 172.16.2.0/24 of two removed",
         "web: SNAT of VIP 192.0.2.50 switched on",
         "web: isolation of VIP 192.0.2.50 switched off",
     ]
-    assert changes(after, {name: {**BUILT, "site": site(after, "a")} for name in "ab"}, program()) == []
+    assert changes(after, {name: {**BUILT, "site": site(after, "a")} for name in "ab"}, agent_fingerprint()) == []
 
 
 def test_a_node_that_replaces_another_is_named() -> None:
-    said = changes({**MODEL, "nodes": ["a", "c"]}, {"a": BUILT, "c": {}}, program())
+    said = changes({**MODEL, "nodes": ["a", "c"]}, {"a": BUILT, "c": {}}, agent_fingerprint())
 
     assert said == ["web: node c added", "web: node b removed"]
 
 
 def test_a_cluster_of_an_old_version_is_not_called_new() -> None:
-    assert changes(MODEL, {"a": {"vips": ["192.0.2.50"]}}, program()) == ["web: cloudvip updated"]
+    assert changes(MODEL, {"a": {"vips": ["192.0.2.50"]}}, agent_fingerprint()) == ["web: cloudvip updated"]
 
 
 def test_the_clone_of_a_node_is_a_new_node_whatever_it_remembers():
     clone = {**BUILT, "vips": ["192.0.2.49"]}
 
-    said = changes({**MODEL, "nodes": ["a", "b", "c"]}, {"a": BUILT, "b": BUILT, "c": clone}, program())
+    said = changes({**MODEL, "nodes": ["a", "b", "c"]}, {"a": BUILT, "b": BUILT, "c": clone}, agent_fingerprint())
 
     assert said == ["web: node c added"]
 
@@ -96,7 +98,7 @@ def test_the_clone_of_a_node_is_a_new_node_whatever_it_remembers():
 def test_renamed_nodes_are_no_new_cluster() -> None:
     model = {**MODEL, "nodes": ["c", "d"], "addresses": {"c": "192.0.2.1", "d": "192.0.2.2"}}
 
-    assert changes(model, {"c": BUILT, "d": BUILT}, program()) == [
+    assert changes(model, {"c": BUILT, "d": BUILT}, agent_fingerprint()) == [
         "web: node a renamed to c",
         "web: node b renamed to d",
     ]

@@ -13,7 +13,7 @@ from ansible_collections.cloudvip.ha.plugins.plugin_utils._run import lock
 
 from tests.unit.lock_nodes import Node
 
-OWN, COLLEAGUE = lock.Run.of(os.getpid()), lock.Run("elsewhere", "7", "colleague@laptop")
+OWN, COLLEAGUE = lock.PlaybookRun.of(os.getpid()), lock.PlaybookRun("elsewhere", "7", "colleague@laptop")
 # Above the highest pid of Linux.
 GONE = 2**22 + 1
 
@@ -59,7 +59,7 @@ def test_it_expires_by_the_uptime_of_the_node_unless_it_is_renewed(node):
 
 def test_a_run_of_the_same_controller_frees_it_when_it_exits(node):
     with subprocess.Popen(["sleep", "600"]) as process:
-        node.lease(lock.Run.of(process.pid)).take()
+        node.lease(lock.PlaybookRun.of(process.pid)).take()
         is_refused = not gets_it(node.lease(OWN))
         process.kill()
         os.waitid(os.P_PID, process.pid, os.WEXITED | os.WNOWAIT)

@@ -5,7 +5,7 @@ from types import SimpleNamespace
 
 import pytest
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.problems import RefusalError
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._model.absence import former
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._model.absence import dropped_peers
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._run.new_address import units_to_stop
 
 from tests.unit.plugins.action.acting import said
@@ -66,4 +66,4 @@ def test_the_address_of_another_node_is_refused_unless_it_comes_with_that_node_s
 def test_the_old_address_is_searched_for_keepalived_only_if_the_machine_is_another_one(machine, looked_for):
     facts = {"n1": fact("n1", KNOWN["n1"]), "n2": fact(machine, NEW)}
 
-    assert former(list(facts), {node: {"ansible_facts": each} for node, each in facts.items()}, []) == looked_for
+    assert dropped_peers(list(facts), {node: {"ansible_facts": each} for node, each in facts.items()}, []) == looked_for

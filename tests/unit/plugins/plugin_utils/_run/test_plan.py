@@ -50,7 +50,7 @@ def survey(drift=None, other=None, old_lists=False):
     """Return the survey of a node. `drift` and `other` map roles to the reasons of their files and other checks."""
     compared = []
     for name in ALL:
-        role = PLANNERS[name](SimpleNamespace(enter=lambda _role: None))
+        role = PLANNERS[name](SimpleNamespace(load_role=lambda _role: None))
         role.other_work = lambda name=name: (other or {}).get(name, [])
         reasons = (drift or {}).get(name, [])
         compared.append((role, {"reasons": reasons, "found": bool(reasons) or old_lists}))

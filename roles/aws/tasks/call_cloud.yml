@@ -1,6 +1,6 @@
 ---
 # Calls the cloud API from the controller, once per cluster.
-- name: "Step | {{ __aws_title }}"
+- name: "Call cloud | {{ __aws_title }}"
   cloudvip.ha.call:
     function: "{{ __aws_function }}"
     cloud: aws
@@ -9,8 +9,8 @@
     former: "{{ aws_former_nodes }}"
     connection: "{{ __aws_connection }}"
     settings: "{{ __aws_settings }}"
-    earlier: "{{ __aws_done | default({}) }}"
-  register: __aws_done
+    earlier: "{{ __aws_result | default({}) }}"
+  register: __aws_result
   when: inventory_hostname == __aws_first_node
   delegate_to: localhost
   vars:

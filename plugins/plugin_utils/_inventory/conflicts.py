@@ -11,31 +11,31 @@ from typing import Any
 
 from .._base.problems import Problems
 from .._model import present_vips
-from .._model.vips import Vip
+from .._model.vips import VipEntry
 from .clusters import nodes_of
 
 
 @dataclass(frozen=True)
-class Cluster:
+class ClusterResources:
     """A cluster's name, VIPs and machines, which no other cluster may use.
 
     :param facts: the ``cloudvip_vnic`` fact of each node that has one
     """
 
     name: str
-    vips: Sequence[Vip]
+    vips: Sequence[VipEntry]
     facts: Mapping[str, Mapping[str, Any]]
 
     @classmethod
-    def of(cls, name: str, nodes: Sequence[str], hostvars: Mapping[str, Mapping[str, Any]]) -> Cluster:
-        """Build a Cluster from its nodes' variables. The VIPs are taken from the first node."""
+    def of(cls, name: str, nodes: Sequence[str], hostvars: Mapping[str, Mapping[str, Any]]) -> ClusterResources:
+        """Read a cluster's resources from its nodes' variables. The VIPs are taken from the first node."""
         variables = {node: hostvars[node] for node in nodes}
         vips = present_vips(variables[nodes[0]], name, nodes)
         facts = {node: (own.get("ansible_facts") or {}).get("cloudvip_vnic") for node, own in variables.items()}
         return cls(name, vips, {node: fact for node, fact in facts.items() if fact})
 
 
-def conflicts(
+def between_clusters(
     nodes: Sequence[str],
     hostvars: Mapping[str, Mapping[str, Any]],
     groups: Mapping[str, Sequence[str]],
@@ -46,7 +46,7 @@ def conflicts(
     :param hosts: the hosts of all clusters, in a fixed order
     """
     problems: list[str] = []
-    earlier: list[Cluster] = []
+    earlier: list[ClusterResources] = []
     seen: set[str] = set()
     for host in hosts:
         if host in seen:
@@ -56,29 +56,29 @@ def conflicts(
         if host not in members and seen.issuperset(members):
             continue
         seen.update([host, *members])
-        cluster = Cluster.of(name, members, hostvars)
+        cluster = ClusterResources.of(name, members, hostvars)
         if any(member in nodes for member in (host, *members)):
-            problems += rivals(cluster, earlier)
+            problems += conflicts_with(cluster, earlier)
         earlier.append(cluster)
     return problems
 
 
-def rivals(own: Cluster, earlier: Sequence[Cluster]) -> list[str]:
+def conflicts_with(own: ClusterResources, earlier: Sequence[ClusterResources]) -> list[str]:
     """Return a message for each machine, name, address or route of `own` that is already in use elsewhere."""
     problems = Problems()
     instances = {_machine(fact): node for other in earlier for node, fact in other.facts.items()}
     for node, fact in own.facts.items():
-        twin = instances.setdefault(_machine(fact), node)
-        if twin != node:
-            expectation = f"a machine of its own; it is the same instance as {twin}: check ansible_host of both"
+        first_node = instances.setdefault(_machine(fact), node)
+        if first_node != node:
+            expectation = f"a machine of its own; it is the same instance as {first_node}: check ansible_host of both"
             problems.add(f"instance of {node}", _machine(fact), expectation)
     for other in earlier:
         if other.name != own.name and other.name.lower() == own.name.lower():
             expectation = f"a name that differs from '{other.name}' in more than its case, which the cloud ignores"
             problems.add("name of a cluster", own.name, expectation)
         for vip in own.vips:
-            for rival in other.vips:
-                _compare(own, vip, other, rival, problems)
+            for other_vip in other.vips:
+                _compare(own, vip, other, other_vip, problems)
     return problems.messages
 
 
@@ -87,16 +87,18 @@ def _machine(fact: Mapping[str, Any]) -> str:
     return str(fact["instance_id"] or fact["vnics"][0]["mac"])
 
 
-def _compare(own: Cluster, vip: Vip, other: Cluster, rival: Vip, problems: Problems) -> None:
-    label, owner = f"VIP '{vip.name}' of cluster '{own.name}'", f"'{rival.name}' of cluster '{other.name}'"
+def _compare(
+    own: ClusterResources, vip: VipEntry, other: ClusterResources, other_vip: VipEntry, problems: Problems
+) -> None:
+    label, owner = f"VIP '{vip.name}' of cluster '{own.name}'", f"'{other_vip.name}' of cluster '{other.name}'"
     # Compare addresses only for PODs, which have a subnet ID. For other VIPs only the cloud knows whether the subnets
     # are the same, because two VCNs may use the same CIDR.
-    if vip.address == rival.address and vip.subnet_id and vip.subnet_id == rival.subnet_id:
+    if vip.address == other_vip.address and vip.subnet_id and vip.subnet_id == other_vip.subnet_id:
         expectation = f"an address of its own; {owner} has it too, and each would take it from the other"
         problems.add(f"address of {label}", str(vip.address), expectation)
-    if vip.public_ip and rival.public_ip and vip.display_name == rival.display_name:
+    if vip.public_ip and other_vip.public_ip and vip.display_name == other_vip.display_name:
         expectation = f"a name of its own, by which its public IP is found; {owner} has it too"
         problems.add(f"display_name of {label}", vip.display_name, expectation)
-    for route in set(vip.routes) & set(rival.routes):
+    for route in set(vip.routes) & set(other_vip.routes):
         expectation = f"one VIP per table and destination; {owner} has it too"
         problems.add(f"routes of {label}", f"{route.destination} in {route.route_table_id}", expectation)

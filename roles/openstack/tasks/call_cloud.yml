@@ -7,15 +7,15 @@
     nodes: "{{ openstack_nodes }}"
     former: "{{ openstack_former_nodes }}"
     connection: "{{ __openstack_connection }}"
-    settings: "{{ __openstack_settings | combine(__openstack_more) }}"
-    earlier: "{{ __openstack_done | default({}) }}"
-  register: __openstack_done
+    settings: "{{ __openstack_settings | combine(__openstack_extra_settings) }}"
+    earlier: "{{ __openstack_result | default({}) }}"
+  register: __openstack_result
   when: inventory_hostname == __openstack_present_nodes | first
   delegate_to: localhost
   vars:
     # Set the variable, because an `ansible_become` in the inventory would override the keyword `become`.
     ansible_become: false
     ansible_python_interpreter: "{{ ansible_playbook_python }}"
-    __openstack_more:
+    __openstack_extra_settings:
       external_network: "{{ openstack_external_network }}"
       problems: "{{ __openstack_credential.problems | default([]) }}"

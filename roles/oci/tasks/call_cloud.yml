@@ -1,5 +1,5 @@
 ---
-- name: Step | {{ __oci_title }}
+- name: Call cloud | {{ __oci_title }}
   cloudvip.ha.call:
     function: "{{ __oci_function }}"
     cloud: oci
@@ -8,8 +8,8 @@
     former: "{{ oci_former_nodes }}"
     connection: "{{ __oci_connection }}"
     settings: "{{ __oci_settings }}"
-    earlier: "{{ __oci_done | default({}) }}"
-  register: __oci_done
+    earlier: "{{ __oci_result | default({}) }}"
+  register: __oci_result
   when: inventory_hostname == __oci_present_nodes | first
   delegate_to: localhost
   vars:

@@ -10,19 +10,19 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
-from .._inventory.clusters import why_silent
+from .._inventory.clusters import failure_reason
 
 Status = Mapping[str, Any]
 
 
 @dataclass
-class Cluster:
+class ClusterStatuses:
     """The results of ``cloudvip status --json`` on the nodes of one cluster.
 
     :param absent: the nodes in ``cloudvip_absent_nodes``
-    :param silent: node -> the reason why it returned no status
+    :param errors: node -> the reason why it returned no status
     :param broken: the silent nodes that are reachable, but on which the command failed
-    :param lacks: the problems that the controller has found in the cloud
+    :param cloud_problems: the problems that the controller has found in the cloud
     :param unexamined: why the controller could not examine the cloud
     """
 
@@ -30,30 +30,30 @@ class Cluster:
     nodes: list[str]
     absent: Sequence[str] = ()
     statuses: dict[str, Status] = field(default_factory=dict)
-    silent: dict[str, str] = field(default_factory=dict)
+    errors: dict[str, str] = field(default_factory=dict)
     broken: set[str] = field(default_factory=set)
-    lacks: Sequence[str] = ()
+    cloud_problems: Sequence[str] = ()
     unexamined: str = ""
 
     @classmethod
-    def of(cls, answers: Mapping[str, Mapping[str, Any]], name: str = "") -> Cluster:
+    def of(cls, answers: Mapping[str, Mapping[str, Any]], name: str = "") -> ClusterStatuses:
         """Build a cluster from each node's task result of ``cloudvip status --json``."""
         cluster = cls(name, list(answers))
         for node, answer in answers.items():
-            cluster.take(node, answer)
+            cluster.add_result(node, answer)
         return cluster
 
-    def take(self, node: str, answer: Mapping[str, Any]) -> None:
+    def add_result(self, node: str, answer: Mapping[str, Any]) -> None:
         """Parse a node's task result of ``cloudvip status --json``, and store its status or why it has none."""
         if answer.get("rc") != 0:
-            self.silent[node] = why_silent(answer)
+            self.errors[node] = failure_reason(answer)
             if "rc" in answer and not answer.get("unreachable"):
                 self.broken.add(node)
         else:
             try:
                 self.statuses[node] = json.loads(answer["stdout"])
             except ValueError:
-                self.silent[node] = f"cloudvip status has printed no JSON: {answer['stdout'][:200]}"
+                self.errors[node] = f"cloudvip status has printed no JSON: {answer['stdout'][:200]}"
 
     def held_by(self, node: str) -> list[str]:
         """Return the groups that a node has claimed."""
