@@ -1,25 +1,25 @@
 ---
-# Tell whether every node could take the VIPs over, and what to do if not. Changes nothing.
-- name: Learn the nodes' interfaces
+# Check whether every node could take over the VIPs, and report the remedy for each problem. Changes nothing.
+- name: Gather the nodes' network interfaces
   hosts: "{{ groups | cloudvip.ha.cluster_hosts(sources=ansible_inventory_sources) }}"
   strategy: ansible.builtin.linear
   gather_facts: false
   tasks:
-    - name: Check the inventory as a whole
+    - name: Validate the inventory's structure
       ansible.builtin.import_tasks: tasks/inventory.yml
 
-    - name: Check the input
+    - name: Validate the cluster's variables, and gather the nodes' interfaces
       ansible.builtin.import_role:
         name: cloudvip.ha.node
         tasks_from: preflight
 
-- name: Prove that a takeover would work
+- name: Check that every node could take over the VIPs
   hosts: cloudvip
   strategy: ansible.builtin.linear
   gather_facts: false
   become: true
   tasks:
-    - name: Examine the nodes
+    - name: Run cloudvip doctor on the nodes
       ansible.builtin.import_role:
         name: cloudvip.ha.vip_agent
         tasks_from: examine
@@ -27,22 +27,22 @@
         vip_agent_prove_timeout: 0
         vip_agent_examine_cluster: true
 
-    - name: Report what is wrong
+    - name: Report the problems that would prevent a takeover
       ansible.builtin.include_tasks: tasks/report_failures.yml
-      # In some clouds, only the controller can see what a standby lacks.
+      # In some clouds, a standby cannot detect its own missing permissions, so the controller always has to check them.
       when: >-
         __cloudvip_cloud.standby_is_blind
         or cloudvip_nodes | select('in', ansible_play_hosts) | map('extract', hostvars, 'vip_agent_failures') | flatten | length > 0
 
-- name: Ask the cloud
+- name: Check the cloud resources
   hosts: cloudvip
   strategy: ansible.builtin.linear
   gather_facts: false
   tasks:
-    - name: Look for all that clients and a failover need
+    - name: Check the cloud resources and permissions that the VIPs and a failover need
       ansible.builtin.import_tasks: tasks/examine_cloud.yml
 
-- name: Compare the answers of the nodes
+- name: Report the status of each cluster
   hosts: cloudvip
   strategy: ansible.builtin.linear
   gather_facts: false
@@ -50,7 +50,7 @@
     - name: Skip clusters with a failed node
       ansible.builtin.import_tasks: tasks/skip_failed_clusters.yml
 
-    - name: Say whether all is well
+    - name: Show each cluster's status, and fail for any problem
       ansible.builtin.import_tasks: tasks/verdict.yml
       vars:
         verdict_strict: true

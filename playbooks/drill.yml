@@ -1,6 +1,7 @@
 ---
-# Make a VIP group fail over, measure what clients see of it, and draw that as a page. docs/operations.md has the variables.
-- name: Drill
+# Run a failover drill: make a VIP group fail over, measure the outage with pings from a host outside the cluster (the prober), and write an HTML
+# report. docs/operations.md lists the variables.
+- name: Run a failover drill
   hosts: "{{ groups | cloudvip.ha.cluster_hosts(sources=ansible_inventory_sources) }}"
   strategy: ansible.builtin.linear
   gather_facts: false
@@ -10,11 +11,11 @@
     drill_report: "{{ lookup('ansible.builtin.env', 'PWD') }}/drill.html"
     drill_advice: Nothing was moved. Name another host that may ping the VIPs with --extra-vars drill_prober=HOST
     drill_unseen: "{{ drill_planned.pinged | difference(drill_captured.seen) }}"
-    # Whether the prober and the server use sudo; the controller never does. A delegated task evaluates ansible_become
-    # with the variables of its delegate, hence hostvars.
+    # Maps the prober and the TCP server to whether they use sudo; the controller never does. A delegated task evaluates ansible_become with the
+    # variables of its delegate, hence hostvars.
     drill_become: "{{ hostvars[ansible_play_hosts_all | first].drill_planned.become }}"
   tasks:
-    - name: Check the inventory as a whole
+    - name: Validate the inventory's structure
       ansible.builtin.import_tasks: tasks/inventory.yml
 
     - name: Lock the cluster
@@ -24,14 +25,14 @@
         lock_despite_dead_nodes: true
       any_errors_fatal: true
 
-    - name: Ask the nodes
+    - name: Read the nodes' status
       cloudvip.ha.call:
         function: read_node_status
         fresh: true
       register: drill_before
       become: true
 
-    - name: Plan the drill, or refuse one that would do harm
+    - name: Plan the drill, and refuse an unsafe one
       cloudvip.ha.call:
         function: plan_drill
         nodes: "{{ ansible_play_hosts_all }}"
@@ -45,7 +46,7 @@
       register: drill_planned
       run_once: true
 
-    - name: Make sure that the prober can ping
+    - name: Check that the probing host is able to send pings
       cloudvip.ha.probe:
         addresses: "{{ drill_planned.pinged | list }}"
         token: "{{ drill_planned.token }}"
@@ -55,54 +56,54 @@
         ansible_become: "{{ drill_become[drill_prober] }}"
       run_once: true
 
-    - name: Move nothing in check mode
+    - name: End the drill here in check mode
       ansible.builtin.meta: end_play
       when: ansible_check_mode
 
-    - name: Test the assumptions about the cloud's API
+    - name: Test cloudvip's assumptions about the cloud's API
       when: drill_planned.kind == 'assumptions'
       block:
-        - name: Learn the nodes' interfaces
+        - name: Gather the nodes' network interfaces
           ansible.builtin.include_role:
             name: cloudvip.ha.node
             tasks_from: preflight
 
-        - name: Try the API
+        - name: Run the cloud role's tests of the API
           ansible.builtin.include_role:
             name: cloudvip.ha.{{ __cloudvip_cloud.role }}
             tasks_from: assumptions
 
-    - name: Drill
+    - name: Cause the failover, and measure the outage
       block:
-        - name: Ping the VIPs
+        - name: Start pinging the VIPs
           ansible.builtin.import_tasks: tasks/drill_ping.yml
 
-        - name: Ping their public addresses if the prober is outside of their network
+        - name: Ping the VIPs' public addresses if no ping reaches the private ones
           ansible.builtin.include_tasks: tasks/drill_public.yml
           when: drill_captured.seen is falsy and __cloudvip_cloud.role is truthy and drill_flows | default([]) is falsy
 
-        - name: Prove that the pings arrive, and disturb the holder
+        - name: Check that the pings are answered, and trigger the failover
           run_once: true
           block:
-            - name: Ask the prober why its pings do not arrive
+            - name: Read the probe job's error if its pings do not reach the holder
               ansible.builtin.async_status:
                 jid: "{{ drill_probing.ansible_job_id }}"
               register: drill_prevented
-              # It has nothing to say unless it could not ping.
+              # The job has an error message only if it could not send pings. The next task fails in either case.
               failed_when: false
               when: drill_unseen | length > 0
               delegate_to: "{{ drill_prober }}"
               vars:
                 ansible_become: "{{ drill_become[drill_prober] }}"
 
-            - name: Refuse to ping what may be somebody else's
+            - name: Abort if the pings do not reach the holder, as they may be reaching a foreign host
               ansible.builtin.fail:
                 msg: >-
                   {{ drill_planned.holder }} has seen no ping from {{ drill_prober }} to {{ drill_unseen | join(', ') }}:
                   {{ drill_prevented.msg | default('it was not let in, or went another way', true) }}. {{ drill_advice }}
               when: drill_unseen | length > 0
 
-            - name: Tell the prober that it reaches the holder
+            - name: Signal the probe job to start measuring
               ansible.builtin.copy:
                 content: seen
                 dest: "{{ drill_file.path }}"
@@ -112,7 +113,7 @@
               vars:
                 ansible_become: "{{ drill_become[drill_prober] }}"
 
-            - name: Wait until everything answers
+            - name: Wait until all pinged addresses reply
               ansible.builtin.wait_for:
                 path: "{{ drill_file.path }}"
                 search_regex: well
@@ -122,7 +123,7 @@
               vars:
                 ansible_become: "{{ drill_become[drill_prober] }}"
 
-            - name: Make sure that the report can be written
+            - name: Check that the report file is writable
               ansible.builtin.file:
                 path: "{{ drill_report }}"
                 state: touch
@@ -132,20 +133,20 @@
               vars:
                 ansible_become: false
 
-            - name: Start the server of the TCP connections
+            - name: Start the server for the TCP test connections
               ansible.builtin.include_tasks: tasks/drill_tcp_end.yml
               vars:
                 tcp_host: "{{ drill_server }}"
               when: drill_planned.connections is defined
 
-            - name: Open the TCP connections
+            - name: Open the TCP test connections from the probing host
               ansible.builtin.include_tasks: tasks/drill_tcp_end.yml
               vars:
                 tcp_host: "{{ drill_prober }}"
                 tcp_count: "{{ drill_planned.connections.count }}"
               when: drill_planned.connections is defined
 
-            - name: Disturb the holder
+            - name: Trigger the move or fault on the VIP group's holder
               ansible.builtin.command:
                 argv: [sh, -c, "{{ drill_planned.command }}"]
               register: drill_disturbed
@@ -153,48 +154,48 @@
               delegate_to: "{{ drill_planned.holder }}"
               become: true
 
-            - name: Wait until the holder is back
+            - name: Wait until the former holder is reachable again
               ansible.builtin.wait_for_connection:
                 delay: "{{ drill_planned.seconds + 5 }}"
                 timeout: 600
               delegate_to: "{{ drill_planned.holder }}"
-              # The report says what is not as it should be.
+              # Continue if the node stays unreachable: the drill's report lists that as a problem.
               failed_when: false
               ignore_unreachable: true
 
-        - name: Wait until every node would take over
+        - name: Wait until every node is ready for a takeover again
           cloudvip.ha.call:
             function: read_node_status
             wait: 180
           register: drill_after
           become: true
 
-        - name: Wait until everything answers again
+        - name: Wait until all pinged addresses reply again
           ansible.builtin.wait_for:
             path: "{{ drill_file.path }}"
             search_regex: well
             timeout: 60
-          # The report says what does not.
+          # Continue after a timeout: the drill's report shows the addresses that do not reply.
           failed_when: false
           delegate_to: "{{ drill_prober }}"
           vars:
             ansible_become: "{{ drill_become[drill_prober] }}"
           run_once: true
 
-        - name: Count the TCP connections that have survived
+        - name: Count the TCP connections that have survived the failover
           when: drill_planned.connections is defined
           delegate_to: "{{ drill_prober }}"
           vars:
             ansible_become: "{{ drill_become[drill_prober] }}"
           run_once: true
           block:
-            - name: Tell the prober to count
+            - name: Signal the TCP client to count its live connections, by deleting its control file
               ansible.builtin.file:
                 path: "{{ drill_ends[0].file }}"
                 state: absent
               changed_when: false
 
-            - name: Collect its count
+            - name: Collect the number of surviving connections from the TCP client
               ansible.builtin.async_status:
                 jid: "{{ drill_ends[0].job }}"
               register: drill_survival
@@ -202,13 +203,13 @@
               retries: 90
               delay: 1
       always:
-        - name: End the TCP connections
+        - name: Stop the TCP test client and server
           ansible.builtin.include_tasks: tasks/drill_tcp_stop.yml
           loop: "{{ drill_ends | default([]) }}"
           loop_control:
             loop_var: drill_end
 
-        - name: Stop the prober
+        - name: Stop the probe job by deleting its control file
           ansible.builtin.file:
             path: "{{ drill_file.path }}"
             state: absent
@@ -219,7 +220,7 @@
             ansible_become: "{{ drill_become[drill_prober] }}"
           run_once: true
 
-    - name: Collect the prober's measurements
+    - name: Collect the probe job's measurements
       ansible.builtin.async_status:
         jid: "{{ drill_probing.ansible_job_id }}"
       register: drill_measured
@@ -231,7 +232,7 @@
         ansible_become: "{{ drill_become[drill_prober] }}"
       run_once: true
 
-    - name: Read the journals
+    - name: Read each node's journal since the start of the failover
       ansible.builtin.command:
         argv: [journalctl, --no-pager, --output=json, "--since=@{{ drill_disturbed.stdout_lines | first | int }}"]
       register: drill_journal
@@ -245,7 +246,7 @@
       vars:
         lock_state: released
 
-    - name: Judge the drill
+    - name: Evaluate the drill's measurements, and render the report
       cloudvip.ha.call:
         function: judge_drill
         nodes: "{{ ansible_play_hosts_all }}"
@@ -259,7 +260,7 @@
       register: drill_judged
       run_once: true
 
-    - name: Write the report
+    - name: Write the drill's HTML report
       ansible.builtin.copy:
         content: "{{ drill_judged.page }}"
         dest: "{{ drill_report }}"
@@ -276,10 +277,10 @@
       when: not drill_judged.well
       run_once: true
 
-    - name: Say how it went
+    - name: Show the drill's summary
       ansible.builtin.debug:
         msg: "{{ drill_judged.summary }}"
       run_once: true
 
-    - name: Say where the VIPs are, and whether the cluster would fail over again
+    - name: Report the VIPs' holders and the failover readiness
       ansible.builtin.import_tasks: tasks/verdict.yml

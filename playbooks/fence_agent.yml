@@ -1,5 +1,5 @@
 ---
-# Install the fence agent for Oracle Cloud in a cluster that another program has built: docs/fencing.md says how to use it there.
+# Install the fence agent for Oracle Cloud in a Pacemaker cluster that cloudvip has not built. docs/fencing.md describes its use there.
 
 - name: Install the fence agent
   hosts: all
@@ -7,7 +7,7 @@
   gather_facts: false
   become: true
   tasks:
-    - name: Install the agent and nothing else
+    - name: Install only the fence agent, without a cluster configuration
       ansible.builtin.import_role:
         name: cloudvip.ha.vip_agent
         tasks_from: fence

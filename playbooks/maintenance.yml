@@ -1,15 +1,15 @@
 ---
-# Take a node out of service, or put it back: -e maintenance_node=NAME -e maintenance_state=on|off, and perhaps -e maintenance_reason=TEXT.
+# Take a node out of service, or return it: -e maintenance_node=NAME -e maintenance_state=on|off, optionally with -e maintenance_reason=TEXT.
 - name: Change the maintenance state of a node
   hosts: "{{ groups | cloudvip.ha.cluster_hosts(sources=ansible_inventory_sources) }}"
   strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
   tasks:
-    - name: Check the inventory as a whole
+    - name: Validate the inventory's structure
       ansible.builtin.import_tasks: tasks/inventory.yml
 
-    - name: Check the input
+    - name: Validate the maintenance variables
       cloudvip.ha.call:
         function: read_maintenance
         nodes: "{{ ansible_play_hosts_all }}"
@@ -26,15 +26,15 @@
         lock_state: taken
         lock_despite_dead_nodes: true
 
-    - name: Change the node
+    - name: Switch the node's maintenance on or off
       block:
-        - name: Ask the nodes
+        - name: Read the nodes' status
           cloudvip.ha.call:
             function: read_node_status
           register: maintenance_status
           become: true
 
-        - name: Refuse a node that the cluster cannot spare, or that lacks the command
+        - name: Refuse a node that the cluster cannot spare, or whose agent is too old
           cloudvip.ha.call:
             function: plan_maintenance
             nodes: "{{ cloudvip_nodes | intersect(ansible_play_hosts) }}"
@@ -42,7 +42,7 @@
             is_on: "{{ maintenance_request.is_on }}"
           when: inventory_hostname == maintenance_request.node
 
-        # In check mode, the command has --check.
+        # This task also runs in check mode, because the command then includes --check and changes nothing.
         - name: Run cloudvip maintenance
           ansible.builtin.command:
             argv: "{{ maintenance_request.command }}"
@@ -58,10 +58,10 @@
           vars:
             lock_state: released
 
-    - name: Say the result
+    - name: Show the output of cloudvip maintenance
       ansible.builtin.debug:
         msg: "{{ maintenance_done.stdout }}"
       when: inventory_hostname == maintenance_request.node
 
-    - name: Say where the VIPs are, and whether the cluster would fail over
+    - name: Report the VIPs' holders and the failover readiness
       ansible.builtin.import_tasks: tasks/verdict.yml

@@ -1,11 +1,11 @@
 ---
-# Move a VIP group to another node, where it stays: -e move_group=NAME -e move_to=NODE. Both may be left out; see docs/moves.md.
+# Move a VIP group to another node, where it stays: -e move_group=NAME -e move_to=NODE. Both variables are optional; see docs/moves.md.
 - name: Move VIP groups
   hosts: "{{ groups | cloudvip.ha.cluster_hosts(sources=ansible_inventory_sources) }}"
   strategy: ansible.builtin.linear
   gather_facts: false
   tasks:
-    - name: Check the inventory as a whole
+    - name: Validate the inventory's structure
       ansible.builtin.import_tasks: tasks/inventory.yml
 
     - name: Lock the cluster
@@ -15,17 +15,17 @@
         lock_despite_dead_nodes: true
       any_errors_fatal: true
 
-    - name: Ask the nodes
+    - name: Read the nodes' status
       cloudvip.ha.call:
         function: read_node_status
         fresh: true
       register: move_status
       become: true
 
-    - name: Move the groups
+    - name: Plan and perform the moves
       run_once: true
       block:
-        - name: Plan the move, or refuse one that would do harm
+        - name: Plan the move, and refuse an unsafe one
           cloudvip.ha.call:
             function: plan_move
             nodes: "{{ ansible_play_hosts_all }}"
@@ -35,11 +35,11 @@
             force: "{{ move_force | default(false) }}"
           register: move_planned
 
-        - name: Say what moves
+        - name: Show the planned moves
           ansible.builtin.debug:
             msg: "{{ move_planned.summary }}"
 
-        - name: Move one group after the other
+        - name: Move the VIP groups one at a time
           ansible.builtin.include_tasks: tasks/move_group.yml
           loop: "{{ move_planned.moves }}"
           loop_control:
@@ -51,5 +51,5 @@
       vars:
         lock_state: released
 
-    - name: Say where the VIPs are, and whether the cluster would fail over again
+    - name: Report the VIPs' holders and the failover readiness
       ansible.builtin.import_tasks: tasks/verdict.yml

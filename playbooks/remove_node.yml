@@ -1,22 +1,22 @@
 ---
-# Remove a node from its cluster for good: -e cloudvip_removed_node=NAME. It may be dead. Its VIP groups move to other nodes, it loses all that
-# site.yml has made on it, and site.yml then runs without it, so that the others forget it.
+# Permanently remove a node, which may be dead, from its cluster: -e cloudvip_removed_node=NAME. Its VIP groups move to other nodes, and cloudvip is
+# uninstalled from it. Then site.yml runs without the node, which deletes it from the other nodes' configuration.
 
-- name: Find out whether the cluster can do without the node
+- name: Check that the node can be removed safely
   hosts: "{{ groups | cloudvip.ha.cluster_hosts(sources=ansible_inventory_sources) }}"
   strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
   vars:
-    # The node answers for the VIPs as long as it serves them.
+    # Skip the check for duplicate addresses: the leaving node is not in the new model, but still replies for the VIPs that it serves.
     preflight_probes_neighbours: false
     node_leaving_node: "{{ cloudvip_removed_node | default('') }}"
     pacemaker_leaving_node: "{{ cloudvip_removed_node | default('') }}"
   tasks:
-    - name: Check the inventory as a whole
+    - name: Validate the inventory's structure
       ansible.builtin.import_tasks: tasks/inventory.yml
 
-    - name: Refuse anything but a node
+    - name: Fail unless cloudvip_removed_node names a cluster node
       ansible.builtin.fail:
         msg: >-
           cloudvip_removed_node = '{{ cloudvip_removed_node | default('') }}': expected the node to remove, one of {{ groups.cloudvip | join(', ') }}.
@@ -34,17 +34,17 @@
         lock_state: taken
         lock_despite_dead_nodes: true
 
-    # A new node does not have the program, and the one to remove may be dead.
-    - name: Ask which node serves what
+    # This task tolerates errors: a new node has no agent yet, and the node to remove may be dead.
+    - name: Read the nodes' status
       cloudvip.ha.call:
         function: read_node_status
         fresh: true
-        # A node whose claim has just failed would take over again within a minute. After that, the plan says what is wrong with it.
+        # A node whose claim has just failed is ready for a takeover again within a minute. If it is not, `plan_removal` reports why.
         wait: "{{ 0 if inventory_hostname == cloudvip_removed_node else 70 }}"
       register: remove_status
       become: true
 
-    - name: Plan the removal, or refuse one that would do harm
+    - name: Plan the removal, and refuse an unsafe one
       cloudvip.ha.call:
         function: plan_removal
         node: "{{ cloudvip_removed_node }}"
@@ -55,35 +55,35 @@
       register: remove_plan
       run_once: true
 
-    - name: Take the node off the list of the cluster's nodes
+    - name: Drop the leaving node from cloudvip_nodes
       ansible.builtin.set_fact:
         cloudvip_nodes: "{{ remove_plan.remaining }}"
         # site.yml releases the lock, also on the removed node.
         lock_nodes: "{{ cloudvip_nodes }}"
-        # The last play must not see the verdict of an earlier playbook of the same command.
+        # Clear the status left by an earlier playbook of the same command: the last play uses it to detect that site.yml got to its end.
         verdict_status: {}
 
-    # site.yml checks the rest, and nothing is to be done before.
-    - name: Skip to site.yml if the node does not answer
+    # An unreachable node cannot be uninstalled, and site.yml runs the remaining checks itself.
+    - name: Skip to site.yml if the leaving node is unreachable
       ansible.builtin.meta: end_play
       when: not remove_plan.answers
 
-    - name: Learn the interfaces of the node
+    - name: Gather the leaving node's network interfaces
       ansible.builtin.import_role:
         name: cloudvip.ha.node
         tasks_from: preflight
       when: inventory_hostname == cloudvip_removed_node
 
-    - name: Check the input
+    - name: Validate the input, and build the model of the remaining cluster
       ansible.builtin.import_tasks: tasks/input.yml
 
-    - name: Build the model
+    - name: Run the preflight checks for the remaining cluster
       ansible.builtin.import_tasks: tasks/preflight.yml
 
     - name: Stop if a node of the cluster has failed
       ansible.builtin.import_tasks: tasks/skip_failed_clusters.yml
 
-    - name: Group the node
+    - name: Add the node to the host group cloudvip_leaving
       ansible.builtin.add_host:
         name: "{{ cloudvip_removed_node }}"
         groups: cloudvip_leaving
@@ -105,24 +105,24 @@
         model: "{{ hostvars[cloudvip_nodes | first].node_built_model }}"
       register: remove_leaving
 
-    # Facts, because site.yml may have set them earlier in this run.
-    - name: Give the roles that model
+    # Use facts instead of play variables, to override the facts that site.yml may have set earlier in this run.
+    - name: Store the single-node model for the roles
       ansible.builtin.set_fact:
         cloudvip_present_nodes: ["{{ inventory_hostname }}"]
         cloudvip_model: "{{ remove_leaving.model }}"
 
-    - name: Hand over what it serves
+    - name: Hand over the node's VIP groups and services to other nodes
       ansible.builtin.include_tasks: tasks/hand_over.yml
       when: remove_plan.serves
 
-    # The entry point `remove` would leave the VIPs on a node whose Pacemaker still runs.
-    - name: Stop Pacemaker for good
+    # Use the entry point `leave`: `remove` would keep the VIPs on the node if its Pacemaker were still running.
+    - name: Stop Pacemaker permanently on the leaving node
       ansible.builtin.import_role:
         name: cloudvip.ha.pacemaker
         tasks_from: leave
 
-# At once: while corosync counts the node as down, neither of two remaining nodes has a majority alone.
-- name: Take the node's vote out of the quorum
+# Do this right after the node has stopped: while corosync still counts its vote, neither of two remaining nodes has quorum alone.
+- name: Remove the leaving node's vote from the quorum
   hosts: "{{ 'cloudvip:!cloudvip_leaving' if 'cloudvip_leaving' in groups else '!all' }}"
   strategy: ansible.builtin.linear
   gather_facts: false
@@ -131,14 +131,14 @@
   vars:
     pacemaker_leaving_node: "{{ cloudvip_removed_node }}"
   tasks:
-    - name: Let corosync forget the node
+    - name: Remove the leaving node from corosync on the remaining nodes
       ansible.builtin.include_role:
         name: cloudvip.ha.pacemaker
         tasks_from: forget
         rolespec_validate: false
       when: inventory_hostname in hostvars[cloudvip_removed_node].remove_plan.remaining
 
-- name: Remove the cluster from the node
+- name: Uninstall the leaving node
   hosts: "{{ groups.cloudvip_leaving | default('!all') }}"
   strategy: ansible.builtin.linear
   gather_facts: false
@@ -148,30 +148,30 @@
   vars:
     keepalived_nodes: "{{ cloudvip_present_nodes }}"
   tasks:
-    - name: Remove all that site.yml has made there
+    - name: Remove everything that site.yml has set up on the node
       ansible.builtin.import_tasks: tasks/uninstall.yml
 
-    - name: Say what stays on the node
+    - name: List the items that remain on the node
       ansible.builtin.debug:
         msg: "{{ (['These stay on ' ~ inventory_hostname ~ ':', 'the packages'] + strip_left) | join('\n- ') }}"
 
-- name: Let the others forget the node
+- name: Reconfigure the remaining nodes without the removed node
   ansible.builtin.import_playbook: site.yml
   vars:
     node_leaving_node: "{{ cloudvip_removed_node }}"
     pacemaker_leaving_node: "{{ cloudvip_removed_node }}"
 
-- name: Say the result
+- name: Report the result of the removal
   hosts: cloudvip
   strategy: ansible.builtin.linear
   gather_facts: false
   tasks:
-    # The other nodes may have failed the verdict, which comes after they have forgotten this one.
+    # Report from the removed node: the others may have failed site.yml's final status check, although the removal is complete by then.
     - name: Skip all but the removed node
       ansible.builtin.meta: end_host
       when: inventory_hostname != cloudvip_removed_node
 
-    - name: Say what became of the node, and what is left to do
+    - name: Show the summary of the removal, and the remaining manual steps
       ansible.builtin.debug:
         msg: "{{ remove_plan.summary }}"
       when: hostvars[remove_plan.remaining | first].verdict_status | length > 0

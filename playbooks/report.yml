@@ -6,7 +6,7 @@
   strategy: ansible.builtin.linear
   gather_facts: false
   tasks:
-    # A task of its own, because no_log makes the SSH plugin hide why a connection has failed.
+    # Connect in a separate task, because no_log makes the SSH plugin hide why a connection has failed.
     - name: Connect to the node
       cloudvip.ha.call:
         function: connect_for_report
@@ -15,7 +15,7 @@
       ignore_errors: true
 
     # With -vvv, Ansible would print the node's health checks and the cluster's model, which may contain secrets.
-    - name: Collect without logging
+    - name: Collect the report's data with no_log
       no_log: true
       block:
         - name: Read the node's state, configuration and journal
@@ -31,7 +31,7 @@
             function: review_for_report
           register: report_review
           ignore_errors: true
-          # Ansible evaluates these for every task, also for one that never connects. They may be in a locked vault.
+          # Override the connection variables: they may be in a locked vault, and Ansible evaluates them even for a task that never connects.
           vars: &without_connection
             ansible_connection: local
             ansible_become: false
@@ -52,11 +52,11 @@
               vars:
                 cloudvip_model: "{{ report_review.model }}"
           rescue:
-            - name: Keep the error for the report
+            - name: Store the cloud's error for the report
               ansible.builtin.set_fact:
                 report_cloud_error: "{{ ansible_failed_result.msg }}"
 
-    - name: Write the report
+    - name: Write the bug report file
       cloudvip.ha.call:
         function: write_report
         path: "{{ report_file | default('cloudvip-report.txt') }}"
@@ -65,7 +65,7 @@
       run_once: true
       vars: *without_connection
 
-    - name: Say where the report is
+    - name: Show the path of the bug report
       ansible.builtin.debug:
         msg: "{{ report_written.summary }}"
       run_once: true

@@ -1,15 +1,14 @@
 ---
-# Build or extend every cluster of the inventory. A second run changes nothing, and no run moves a VIP.
-# If a cluster fails, the others go on. Only mistakes in the inventory stop all of them.
-# The nodes of a cluster take each step together, so every play names its strategy, whatever ansible.cfg says.
-# The first play checks the inputs of all roles, so those on the nodes need not do it again (`rolespec_validate`).
+# Build or extend every cluster of the inventory. The playbook is idempotent, and never moves a VIP. If one cluster fails, the others continue; only
+# errors in the inventory stop all clusters. The nodes of a cluster must run each task in lockstep, so every play sets the linear strategy, overriding
+# ansible.cfg. The first play validates the inputs of all roles, so later plays set `rolespec_validate: false`.
 
-- name: Validate the inventory and learn the nodes' interfaces
+- name: Validate the inventory, and run the preflight checks
   hosts: "{{ groups | cloudvip.ha.cluster_hosts(sources=ansible_inventory_sources) }}"
   strategy: ansible.builtin.linear
   gather_facts: false
   tasks:
-    - name: Check the input
+    - name: Validate the input, and build the cluster's model
       ansible.builtin.import_tasks: tasks/input.yml
 
     - name: In a run of vips.yml, refuse changes that are not about VIPs
@@ -26,11 +25,11 @@
       ansible.builtin.meta: end_host
       when: cloudvip_pods | default([]) is falsy and cloudvip_generated_pods | default([]) is falsy
 
-    # Last, because it changes the cloud. Until here, the model predicts these interfaces.
-    - name: Give new PODs their interfaces
+    # This task comes after all checks, because it changes the cloud. Until here, the model contains predicted interfaces for new PODs.
+    - name: Attach network interfaces for new PODs
       ansible.builtin.include_tasks: tasks/pods.yml
 
-- name: Create what the cloud lacks
+- name: Create the missing cloud resources
   hosts: cloudvip
   strategy: ansible.builtin.linear
   gather_facts: false
@@ -38,17 +37,17 @@
     - name: Use only the first node of each cluster
       ansible.builtin.import_tasks: tasks/first_node_only.yml
 
-    - name: Skip clusters in a plain network
+    - name: Skip clusters that use no cloud API
       ansible.builtin.meta: end_host
       when: not __cloudvip_cloud.role
 
-    # The role first checks the cloud. If something else uses an address, it refuses the cluster before it creates anything.
-    - name: Reserve the addresses and permit the nodes to move them
+    # The role checks the cloud first, and fails before creating anything if another resource uses a VIP's address.
+    - name: Reserve the VIPs in the cloud, and permit the nodes to move them
       ansible.builtin.include_role:
         name: cloudvip.ha.{{ __cloudvip_cloud.role }}
         rolespec_validate: false
 
-    - name: Keep the completed model on each node
+    - name: Store the model, now with the cloud's IDs, on each node
       ansible.builtin.set_fact:
         cloudvip_model: "{{ cloudvip_newest_model }}"
       delegate_to: "{{ cloud_node }}"
@@ -57,14 +56,14 @@
       loop_control:
         loop_var: cloud_node
 
-- name: Change the nodes of the clusters that have work
+- name: Configure the nodes of the clusters that need changes
   hosts: cloudvip
   strategy: ansible.builtin.linear
   gather_facts: false
   # Run the handlers even if a later task fails: the next run would find the files unchanged and notify no handler.
   force_handlers: true
   become: true
-  # Until tasks/clean_up.yml, the roles only add.
+  # Keep the old configuration's kernel settings and open ports until tasks/clean_up.yml removes them.
   vars:
     node_keep_settings: true
     firewall_keep_open: true
@@ -72,7 +71,7 @@
     - name: Skip clusters with a failed node
       ansible.builtin.import_tasks: tasks/skip_failed_clusters.yml
 
-    - name: Find out which roles have work
+    - name: Detect each role's drift on the node
       cloudvip.ha.call:
         function: survey_node
         model: "{{ cloudvip_model }}"
@@ -81,17 +80,17 @@
     - name: Skip clusters with a failed node
       ansible.builtin.import_tasks: tasks/skip_failed_clusters.yml
 
-    - name: Plan the run
+    - name: Choose the roles to run for each cluster
       cloudvip.ha.call:
         function: plan_run
       register: run_plan
       run_once: true
 
-    - name: Skip clusters without work
+    - name: Skip clusters that need no changes
       ansible.builtin.meta: end_host
       when: inventory_hostname not in run_plan.roles
 
-    - name: Add, prove, switch, and take away
+    - name: Apply the new configuration, verify it, and clean up the old one
       ansible.builtin.include_tasks: tasks/change.yml
 
 - name: Update public IPs and routes, and delete absent VIPs
@@ -102,16 +101,16 @@
     - name: Use only the first node of each cluster
       ansible.builtin.import_tasks: tasks/first_node_only.yml
 
-    # The cloud accepts both only for addresses that are on an interface, which they are by this point.
-    - name: Give the VIPs public IPs and routes
+    # The cloud accepts public IPs and routes only for addresses that are assigned to an interface, so this comes after the engine has started.
+    - name: Create the VIPs' public IPs and routes
       ansible.builtin.include_role:
         name: cloudvip.ha.{{ __cloudvip_cloud.role }}
         tasks_from: references
         rolespec_validate: false
       when: __cloudvip_cloud.role is truthy
 
-    # The cluster has released them.
-    - name: Remove absent VIPs
+    # The previous play has released the absent VIPs on the nodes, so deleting them is safe.
+    - name: Delete absent VIPs from the cloud
       ansible.builtin.include_role:
         name: cloudvip.ha.{{ __cloudvip_cloud.role }}
         tasks_from: absent
@@ -123,8 +122,8 @@
       vars:
         lock_state: released
 
-# For operators: nothing that moves a VIP waits for it.
-- name: Install Oracle's CLI where the inventory asks for it
+# The CLI is only a convenience for operators. Failover does not depend on it, so it is installed last.
+- name: Install Oracle's CLI on nodes with cloudvip_oci_cli
   hosts: cloudvip
   strategy: ansible.builtin.linear
   gather_facts: false
@@ -141,7 +140,7 @@
       ansible.builtin.include_role:
         name: cloudvip.ha.oci_cli
 
-- name: Say where the VIPs are, and whether they would fail over
+- name: Report the VIPs' holders and the failover readiness
   hosts: cloudvip
   strategy: ansible.builtin.linear
   gather_facts: false
@@ -149,7 +148,7 @@
     - name: Skip clusters with a failed node
       ansible.builtin.import_tasks: tasks/skip_failed_clusters.yml
 
-    - name: Give the verdict
+    - name: Show each cluster's status, and fail if it does not serve its VIPs or could not fail over
       ansible.builtin.import_tasks: tasks/verdict.yml
       vars:
         verdict_expected: "{{ ansible_play_hosts_all }}"

@@ -1,14 +1,14 @@
 ---
-# Show where the VIPs and services are, and what is not well. It ends with 0 exactly when its last line begins with "All is well".
-- name: Ask the cloud
+# Show which nodes run the VIPs and services, and list all problems. The exit status is 0 exactly when the last line begins with "All is well".
+- name: Check the cloud resources
   hosts: "{{ groups | cloudvip.ha.cluster_hosts(sources=ansible_inventory_sources) }}"
   strategy: ansible.builtin.linear
   gather_facts: false
   tasks:
-    - name: Check the inventory as a whole
+    - name: Validate the inventory's structure
       ansible.builtin.import_tasks: tasks/inventory.yml
 
-    - name: Look for all that clients and a failover need
+    - name: Check the cloud resources and permissions that the VIPs and a failover need
       ansible.builtin.import_tasks: tasks/examine_cloud.yml
 
 - name: Show where the VIPs are
@@ -16,7 +16,7 @@
   strategy: ansible.builtin.linear
   gather_facts: false
   tasks:
-    - name: Say whether all is well
+    - name: Show each cluster's status, and fail for any problem
       ansible.builtin.import_tasks: tasks/verdict.yml
       vars:
         verdict_strict: true

@@ -1,7 +1,7 @@
 ---
-# Remove a cluster: all that site.yml has made on its nodes and in the cloud. Says what, and asks for the cluster's name.
+# Remove a cluster: everything that site.yml has created on its nodes and in the cloud. Lists these items first, and prompts for the cluster's name.
 
-- name: Ask which cluster to remove
+- name: Confirm which cluster to remove, and run the preflight checks
   hosts: "{{ groups | cloudvip.ha.cluster_hosts(sources=ansible_inventory_sources) }}"
   strategy: ansible.builtin.linear
   gather_facts: false
@@ -9,17 +9,17 @@
     teardown_name: "{{ cloudvip_teardown | default(teardown_prompt.user_input | default('')) | trim }}"
     teardown_names: "{{ ansible_play_hosts_all | map('extract', hostvars, 'cloudvip_cluster') | unique | list }}"
   tasks:
-    - name: Check the inventory as a whole
+    - name: Validate the inventory's structure
       ansible.builtin.import_tasks: tasks/inventory.yml
 
-    - name: List what belongs to each cluster
+    - name: List each cluster's VIPs, nodes and cloud resources
       cloudvip.ha.call:
         function: list_belongings
         nodes: "{{ ansible_play_hosts_all }}"
       register: teardown_clusters
       run_once: true
 
-    - name: Ask for its name
+    - name: Prompt for the name of the cluster to remove
       ansible.builtin.pause:
         prompt: |-
           {{ teardown_clusters.text }}
@@ -29,7 +29,7 @@
       run_once: true
       when: cloudvip_teardown is undefined
 
-    - name: Refuse anything but the name of a cluster
+    - name: Fail unless the given name is a cluster's
       ansible.builtin.fail:
         msg: |-
           {{ teardown_clusters.text }}
@@ -42,18 +42,18 @@
       ansible.builtin.meta: end_host
       when: cloudvip_cluster != teardown_name
 
-    - name: Check the input
+    - name: Validate the cluster's variables, and gather the nodes' interfaces
       ansible.builtin.import_role:
         name: cloudvip.ha.node
         tasks_from: preflight
 
-    - name: Check the VIPs against the nodes' interfaces
+    - name: Match the VIPs to the nodes' interfaces, and build the model
       ansible.builtin.import_role:
         name: cloudvip.ha.node
         tasks_from: fit
         rolespec_validate: false
 
-    - name: Give absent nodes the facts that the others remember
+    - name: Set the facts of absent nodes from the copies stored on the other nodes
       ansible.builtin.import_tasks: tasks/absent_node_facts.yml
 
     - name: Build a model without VIPs
@@ -70,17 +70,17 @@
     - name: Stop if a node of the cluster has failed
       ansible.builtin.import_tasks: tasks/skip_failed_clusters.yml
 
-    - name: Keep that model
+    - name: Store the new model on each node
       ansible.builtin.import_tasks: tasks/store_model.yml
 
-    - name: Refuse to stop a Pacemaker that has other work
+    - name: Refuse to stop a Pacemaker that runs foreign resources
       ansible.builtin.import_role:
         name: cloudvip.ha.pacemaker
         tasks_from: preflight
       vars:
         pacemaker_model: "{{ cloudvip_model | combine({'engine': 'none'}) }}"
 
-    - name: Refuse to delete what something else in the cloud needs
+    - name: Refuse to delete cloud resources that other resources depend on
       ansible.builtin.include_role:
         name: cloudvip.ha.{{ __cloudvip_cloud.role }}
         tasks_from: removable
@@ -89,22 +89,22 @@
     - name: Stop if a node of the cluster has failed
       ansible.builtin.import_tasks: tasks/skip_failed_clusters.yml
 
-    - name: Group its nodes
+    - name: Add the cluster's nodes to the host group cloudvip_leaving
       ansible.builtin.group_by:
         key: cloudvip_leaving
       changed_when: false
 
-- name: Remove the cluster from its nodes
+- name: Uninstall the cluster's nodes
   hosts: "{{ groups.cloudvip_leaving | default('!all') }}"
   strategy: ansible.builtin.linear
   gather_facts: false
   force_handlers: true
   become: true
   tasks:
-    - name: Go on if the run still has the lock
+    - name: Renew the lock, and stop if the run has lost it
       ansible.builtin.import_tasks: tasks/next_phase.yml
 
-    - name: Remove all that site.yml has made there
+    - name: Remove everything that site.yml has set up on the node
       ansible.builtin.import_tasks: tasks/uninstall.yml
 
 - name: Remove the cluster from the cloud
@@ -121,16 +121,16 @@
       vars:
         lock_state: released
 
-    - name: Delete its objects
+    - name: Delete the cluster's cloud resources
       ansible.builtin.include_role:
         name: cloudvip.ha.{{ __cloudvip_cloud.role }}
         tasks_from: remove
       when: __cloudvip_cloud.role | length > 0
 
-    - name: Stop if the cloud has kept something
+    - name: Stop if deleting the cloud resources has failed
       ansible.builtin.import_tasks: tasks/skip_failed_clusters.yml
 
-    - name: Sum up what stays
+    - name: Summarize the items that remain after the teardown
       cloudvip.ha.call:
         function: summarise_teardown
         nodes: "{{ cloudvip_nodes }}"
@@ -138,7 +138,7 @@
       register: teardown_report
       run_once: true
 
-    - name: Say what is left
+    - name: Show the teardown's summary
       ansible.builtin.debug:
         msg: "{{ teardown_report.text }}"
       run_once: true

@@ -1,22 +1,22 @@
 ---
-# Update the packages of all nodes, one node of each cluster after the other, while the cluster serves. A node reboots if it has to.
-# Nodes that serve least come first, and no group moves back, so a group moves once. A cluster that is not well is left as it is.
-# Each node is in maintenance during its update. The next run goes on with a node that an interrupted one has left there.
+# Rolling update: update the packages of one node of each cluster at a time, and reboot the node if needed, while the VIPs stay served. The nodes that
+# serve least go first and there is no failback, so each VIP group moves once. An unhealthy cluster is not updated. Each node is in maintenance during
+# its update. After an interruption, the next run resumes with the node that was left in maintenance.
 
-- name: Learn the nodes' interfaces
+- name: Gather the nodes' network interfaces
   hosts: "{{ groups | cloudvip.ha.cluster_hosts(sources=ansible_inventory_sources) }}"
   strategy: ansible.builtin.linear
   gather_facts: false
   tasks:
-    - name: Check the inventory as a whole
+    - name: Validate the inventory's structure
       ansible.builtin.import_tasks: tasks/inventory.yml
 
-    - name: Check the input
+    - name: Validate the cluster's variables, and gather the nodes' interfaces
       ansible.builtin.import_role:
         name: cloudvip.ha.node
         tasks_from: preflight
 
-- name: Find out whether the clusters are well
+- name: Check the clusters' health, and plan the update
   hosts: cloudvip
   strategy: ansible.builtin.linear
   gather_facts: false
@@ -25,7 +25,7 @@
     - name: Skip clusters with a failed node
       ansible.builtin.import_tasks: tasks/skip_failed_clusters.yml
 
-    # A group that moved to an absent node would not be served.
+    # The update moves VIP groups between all nodes, and an absent node could not serve them.
     - name: Refuse a cluster with an absent node
       ansible.builtin.fail:
         msg: >-
@@ -36,17 +36,17 @@
       ansible.builtin.import_tasks: tasks/lock.yml
       vars:
         lock_state: taken
-        # The plan refuses a dead node, with the remedy.
+        # Do not fail here for a dead node: `plan_update` refuses it with a message that names the remedy.
         lock_despite_dead_nodes: true
 
     - name: Skip clusters with a failed node
       ansible.builtin.import_tasks: tasks/skip_failed_clusters.yml
 
-    - name: Ask which node serves what, and whether it would take over
+    - name: Read the nodes' status and takeover readiness
       cloudvip.ha.call:
         function: read_node_status
         fresh: true
-        # One call of the cloud that fails for a moment should not cost a cluster its update.
+        # Retry for a minute, so that a transient error of the cloud's API does not cancel the cluster's update.
         wait: 60
       register: update_status
 
@@ -58,19 +58,19 @@
         answers: update_status
       register: update_planned
 
-    - name: Group the nodes by their turns
+    - name: Group the nodes by their position in the update order
       ansible.builtin.group_by:
         key: "{{ update_planned.turn }}"
       changed_when: false
 
-- name: Update one node of each cluster after the other
+- name: Update one node of each cluster at a time
   hosts: "{{ groups | select('match', 'cloudvip_turn_') | sort | join(':') or 'cloudvip_turn_00' }}"
   strategy: ansible.builtin.linear
   serial: "{{ groups | select('match', 'cloudvip_turn_') | sort | map('extract', groups) | map('length') | list or [1] }}"
   gather_facts: false
   become: true
   tasks:
-    - name: Skip the node if the one before it is not back in service
+    - name: Skip the node if the previous node is not back in service
       ansible.builtin.meta: end_host
       when:
         - update_planned.previous | length > 0
@@ -81,20 +81,20 @@
       vars:
         lock_state: renewed
 
-    - name: Find out whether there is anything to do
+    - name: Check whether the node needs package updates or a reboot
       ansible.builtin.import_tasks: tasks/update_needed.yml
 
     - name: Update the node
       ansible.builtin.include_tasks: tasks/update_node.yml
       when: update_planned.resumes or update_apt is changed or update_dnf is changed or update_reboot.stdout | default('') | length > 0
 
-    - name: Let the next node have its turn
+    - name: Record the node's update as done, which allows the next node to start
       ansible.builtin.set_fact:
         update_done:
           new_packages: "{{ update_apt is changed or update_dnf is changed }}"
           reboot_reason: "{{ update_reboot.stdout | default('') }}"
 
-- name: Say what became of the clusters
+- name: Report the result of the update
   hosts: cloudvip
   strategy: ansible.builtin.linear
   gather_facts: false
@@ -112,7 +112,7 @@
       vars:
         lock_state: released
 
-    - name: Sum up the update
+    - name: Summarize the update
       cloudvip.ha.call:
         function: summarise_update
         nodes: "{{ update_planned.order }}"
@@ -120,10 +120,10 @@
       register: update_report
       when: inventory_hostname == cloudvip_present_nodes | first
 
-    - name: Say the result
+    - name: Show the update's summary
       ansible.builtin.debug:
         msg: "{{ update_report.text }}"
       when: inventory_hostname == cloudvip_present_nodes | first
 
-    - name: Say where the VIPs are, and whether the clusters would fail over
+    - name: Report the VIPs' holders and the failover readiness
       ansible.builtin.import_tasks: tasks/verdict.yml

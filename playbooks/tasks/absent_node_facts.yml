@@ -1,6 +1,6 @@
 ---
-# So the roles that come next forget nothing about them.
-- name: Give absent nodes the facts that the others remember
+# Absent nodes cannot be queried. With these facts, the following roles keep the absent nodes in the cluster's configuration.
+- name: Set the facts of absent nodes from the copies stored on the other nodes
   ansible.builtin.set_fact:
     cloudvip_vnic: "{{ node_remembered[absent_node] }}"
     cacheable: true

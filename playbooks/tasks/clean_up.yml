@@ -1,8 +1,8 @@
 ---
-# The last phase of the full path: take away the open ports, kernel settings and services that only the old configuration needed.
+# The last phase of a full run: remove the open ports, kernel settings and services that only the old configuration needed.
 
-# Before a router loses its isolation.
-- name: Close what only the old configuration needed in the firewall
+# Close the firewall first, so that a former router stops forwarding before its isolation rules are removed.
+- name: Remove the firewall rules that only the old configuration needed
   ansible.builtin.include_role:
     name: cloudvip.ha.firewall
     tasks_from: close

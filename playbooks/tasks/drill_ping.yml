@@ -1,5 +1,5 @@
 ---
-- name: Make the prober's file
+- name: Create the probe job's control file
   ansible.builtin.tempfile:
     prefix: cloudvip-drill-
   register: drill_file
@@ -9,8 +9,9 @@
     ansible_become: "{{ drill_become[drill_prober] }}"
   run_once: true
 
-# It only sends a few pings until the file says that the holder has seen them: elsewhere, somebody else may have the addresses.
-- name: Start the prober
+# The job sends only a few pings until its control file confirms that the holder has received them. In the probing host's network, the same addresses
+# may belong to other machines.
+- name: Start the probe job that pings the VIPs
   cloudvip.ha.probe:
     addresses: "{{ drill_planned.pinged | list }}"
     token: "{{ drill_planned.token }}"
@@ -24,7 +25,7 @@
     ansible_become: "{{ drill_become[drill_prober] }}"
   run_once: true
 
-- name: Ask the holder whether it sees the pings
+- name: Capture the pings on the holder to confirm that they arrive
   cloudvip.ha.probe:
     addresses: "{{ drill_planned.pinged | list }}"
     token: "{{ drill_planned.token }}"

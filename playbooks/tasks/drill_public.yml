@@ -1,8 +1,8 @@
 ---
-- name: Ask the cloud for the public addresses
+- name: Read the VIPs' public addresses from the cloud
   ansible.builtin.import_tasks: examine_cloud.yml
 
-- name: Plan the drill with these
+- name: Replan the drill with the public addresses
   cloudvip.ha.call:
     function: plan_public_drill
     plan: "{{ drill_planned }}"
@@ -10,10 +10,10 @@
   register: drill_planned
   run_once: true
 
-- name: Begin again if a VIP has a public address
+- name: Restart the probe job if a VIP has a public address
   when: drill_planned.unpinged is defined
   block:
-    - name: Stop the prober of the private addresses
+    - name: Stop the probe job that pings the private addresses
       ansible.builtin.file:
         path: "{{ drill_file.path }}"
         state: absent

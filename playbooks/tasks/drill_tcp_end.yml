@@ -1,6 +1,6 @@
 ---
-# Starts one end of the connections that a drill holds open, on `tcp_host`. With `tcp_count`, that is the client.
-- name: Make a file for {{ tcp_host }}
+# Start one endpoint of the drill's TCP test connections on `tcp_host`: the client if `tcp_count` is set, otherwise the server.
+- name: Create the TCP endpoint's control file on {{ tcp_host }}
   ansible.builtin.tempfile:
     prefix: cloudvip-drill-
   register: tcp_file
@@ -10,7 +10,7 @@
     ansible_become: "{{ drill_become[tcp_host] }}"
   run_once: true
 
-- name: Start the TCP connections' end on {{ tcp_host }}
+- name: Start the TCP test endpoint on {{ tcp_host }}
   cloudvip.ha.tcp_probe:
     address: "{{ drill_planned.connections.address }}"
     port: "{{ drill_port }}"
@@ -25,12 +25,12 @@
     ansible_become: "{{ drill_become[tcp_host] }}"
   run_once: true
 
-- name: Remember it
+- name: Record the TCP endpoint, so that the drill can stop it later
   ansible.builtin.set_fact:
     drill_ends: "{{ [{'host': tcp_host, 'file': tcp_file.path, 'job': tcp_job.ansible_job_id}] + drill_ends | default([]) }}"
   run_once: true
 
-- name: Wait until it is ready
+- name: Wait until the TCP endpoint is ready or has failed
   ansible.builtin.wait_for:
     path: "{{ tcp_file.path }}"
     search_regex: (open|failed)
@@ -41,7 +41,7 @@
     ansible_become: "{{ drill_become[tcp_host] }}"
   run_once: true
 
-- name: Say why it is not; nothing was moved
+- name: Fail with the TCP endpoint's error, before any VIP has moved
   ansible.builtin.async_status:
     jid: "{{ tcp_job.ansible_job_id }}"
   register: tcp_failure

@@ -1,6 +1,6 @@
 ---
-# Stops one end of the connections, `drill_end`. On a looped task, ansible_become could not depend on the item.
-- name: Stop the TCP connections' end on {{ drill_end.host }}
+# Stop the TCP test endpoint `drill_end`. This is a separate file because, on a looped task, ansible_become could not depend on the item.
+- name: Stop the TCP test endpoint on {{ drill_end.host }}
   ansible.builtin.file:
     path: "{{ drill_end.file }}"
     state: absent

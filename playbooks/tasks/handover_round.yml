@@ -1,9 +1,9 @@
 ---
-- name: Ask all nodes what they serve
+- name: Read the state of the VIP groups and services on all nodes
   cloudvip.ha.handover_info:
     has_cib: "{{ handover_planned.has_cib }}"
   register: handover_polls
-  # The next task names a node that does not answer, and this node then returns to service.
+  # The next task reports unreachable nodes. If it fails, hand_over.yml returns the leaving node to service.
   failed_when: false
   ignore_unreachable: true
   delegate_to: "{{ handover_node }}"
@@ -11,7 +11,7 @@
   loop_control:
     loop_var: handover_node
 
-- name: Wait as long as the cluster gives its services
+- name: Check the handover's progress, and pause or time out if it is incomplete
   cloudvip.ha.call:
     function: await_handover
     before: "{{ handover_planned.groups }}"

@@ -1,9 +1,9 @@
 ---
-- name: Check the inventory as a whole
+- name: Validate the inventory's structure
   ansible.builtin.import_tasks: inventory.yml
 
-# Ansible would skip every task, and call that a success.
-- name: Refuse tags that choose nothing
+# With an unknown tag, Ansible would skip every task and report success.
+- name: Refuse --tags that select no task
   ansible.builtin.fail:
     msg: >-
       --tags = {{ ansible_run_tags | join(',') }}: expected none, or vips for the site.yml at the top of a clone. The playbook cloudvip.ha.vips
@@ -12,28 +12,28 @@
   run_once: true
   tags: [always]
 
-# Ansible would search the groups of the inventory again whenever a task reads one of these.
-- name: Keep the cluster of each node
+# Without these facts, Ansible would search the inventory's groups again whenever a task reads one of the variables.
+- name: Cache each node's cluster name and node lists as facts
   ansible.builtin.set_fact:
     cloudvip_cluster: "{{ cloudvip_cluster }}"
     cloudvip_nodes: "{{ cloudvip_nodes }}"
     cloudvip_present_nodes: "{{ cloudvip_wanted_nodes }}"
 
-- name: Leave out a node that the run removes
+- name: Skip the node that remove_node.yml is removing
   ansible.builtin.meta: end_host
   when: inventory_hostname not in cloudvip_nodes
 
-- name: Check the input, that of single roles too
+- name: Validate the cluster's and the roles' variables, and gather the nodes' interfaces
   ansible.builtin.import_role:
     name: cloudvip.ha.node
     tasks_from: preflight
     rolespec_validate: false
 
-- name: Check the VIPs against the nodes' interfaces
+- name: Match the VIPs to the nodes' interfaces, and build the model
   ansible.builtin.import_role:
     name: cloudvip.ha.node
     tasks_from: fit
     rolespec_validate: false
 
-- name: Give absent nodes the facts that the others remember
+- name: Set the facts of absent nodes from the copies stored on the other nodes
   ansible.builtin.import_tasks: absent_node_facts.yml

@@ -1,5 +1,5 @@
 ---
-# Ansible only warns of an inventory that it cannot read. If no host would play, `cluster_hosts` selects localhost for this task.
+# Ansible only warns about an unreadable inventory. If no host matches, the filter `cluster_hosts` selects localhost, so that this check still runs.
 - name: Refuse an inventory in which no cluster can be found
   cloudvip.ha.call:
     function: check_inventory

@@ -1,10 +1,11 @@
 ---
 # Take, renew or release the lock on all nodes of the cluster. Only the cluster's first host in the batch acts, so only that host can fail.
 #   lock_state               taken; renewed, which fails if the run has lost the lock; or released
-#   lock_nodes               the nodes, if they are not those of `cloudvip_nodes`
-#   lock_despite_dead_nodes  take the lock without the nodes that do not answer, also if they are not listed as absent
-# Absent nodes are tried too, so that runs with different absent nodes meet. All runs use the order of the names, whatever their inventories say.
-- name: Let one run at a time change the cluster
+#   lock_nodes               the nodes to lock; `cloudvip_nodes` by default
+#   lock_despite_dead_nodes  skip unreachable nodes, even if they are not listed as absent
+# Absent nodes are locked too if they are reachable, so that two runs with different absent nodes still exclude each other. Every run locks the nodes
+# in the order of their names, regardless of the inventory's order.
+- name: Take, renew or release the lock against concurrent runs
   cloudvip.ha.run_lock:
     state: "{{ lock_state }}"
     cluster: "{{ cloudvip_cluster }}"

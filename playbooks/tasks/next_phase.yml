@@ -1,5 +1,5 @@
 ---
-- name: Run the handlers of the roles so far
+- name: Run the pending handlers
   ansible.builtin.meta: flush_handlers
 
 - name: Renew the lock

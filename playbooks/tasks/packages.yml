@@ -13,5 +13,3 @@
     lock_timeout: 300
   register: update_dnf
   when: ansible_facts['pkg_mgr'] != 'apt'
-
-# Minimal images lack it.

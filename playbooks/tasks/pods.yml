@@ -10,7 +10,7 @@
 - name: Skip clusters with a failed node
   ansible.builtin.import_tasks: skip_failed_clusters.yml
 
-- name: Build the model with these interfaces
+- name: Rebuild the model with the attached interfaces
   ansible.builtin.import_role:
     name: cloudvip.ha.node
     tasks_from: model
@@ -19,5 +19,5 @@
 - name: Skip clusters with a failed node
   ansible.builtin.import_tasks: skip_failed_clusters.yml
 
-- name: Keep that model
+- name: Store the new model on each node
   ansible.builtin.import_tasks: store_model.yml

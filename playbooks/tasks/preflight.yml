@@ -2,7 +2,7 @@
 - name: Skip clusters with a failed node
   ansible.builtin.import_tasks: skip_failed_clusters.yml
 
-- name: Keep the model
+- name: Store the model on each node
   ansible.builtin.import_tasks: store_model.yml
 
 - name: Lock the cluster
@@ -10,7 +10,7 @@
   vars:
     lock_state: taken
 
-- name: Refuse hooks, electors, networks, kernels and addresses that cannot work here
+- name: Check that the configured hooks, elector, routes, kernel modules and addresses can work on the node
   cloudvip.ha.call:
     function: check_model_on_node
     model: "{{ cloudvip_model }}"
@@ -21,7 +21,7 @@
 - name: Skip clusters with a failed node
   ansible.builtin.import_tasks: skip_failed_clusters.yml
 
-- name: Refuse other machines, harm to an engine, and health checks or fence devices that fail
+- name: Run the roles' preflight checks
   ansible.builtin.include_role:
     name: cloudvip.ha.{{ preflight_entry.role }}
     tasks_from: "{{ preflight_entry.entry }}"

@@ -1,6 +1,6 @@
 ---
-# dnf ends with 1 both if it asks for a reboot and if it fails, so only its text tells them apart.
-- name: Look for a reason to reboot
+# dnf exits with 1 both if a reboot is required and if it fails, so the script has to check its output too.
+- name: Check whether the node needs a reboot
   ansible.builtin.shell:
     cmd: |
       if command -v dnf >/dev/null; then

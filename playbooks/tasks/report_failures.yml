@@ -1,12 +1,12 @@
 ---
-# The cloud does not tell a node what it lacks there, so the controller looks.
-- name: Find out which permissions the nodes lack
+# The cloud's errors do not show a node which permissions it lacks, so the controller checks them.
+- name: Check which cloud permissions the nodes lack
   ansible.builtin.include_role:
     name: cloudvip.ha.{{ __cloudvip_cloud.role }}
     tasks_from: permissions
   when: __cloudvip_cloud.role | length > 0
 
-- name: Fail with what would prevent a takeover
+- name: Fail with the problems that would prevent a takeover
   ansible.builtin.include_role:
     name: cloudvip.ha.vip_agent
     tasks_from: prove

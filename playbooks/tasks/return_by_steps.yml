@@ -1,6 +1,6 @@
 ---
-# Return a node to service whose program lacks `cloudvip maintenance off`.
-- name: Examine the node before its engine starts
+# Return a node to service if its agent is too old to have `cloudvip maintenance off`.
+- name: Run cloudvip doctor before the node's engine starts
   ansible.builtin.include_role:
     name: cloudvip.ha.vip_agent
     tasks_from: examine

@@ -1,5 +1,5 @@
 ---
-# Both leave the VIPs where they are, so no node takes over what another one lets go.
+# Removing either engine leaves the VIPs in place, so the uninstallation triggers no failover between the nodes.
 - name: Remove Pacemaker's configuration
   ansible.builtin.import_role:
     name: cloudvip.ha.pacemaker
@@ -13,12 +13,12 @@
 - name: Stop if a node of the cluster has failed
   ansible.builtin.import_tasks: skip_failed_clusters.yml
 
-- name: Stop forwarding between customers, before their isolation goes
+- name: Stop forwarding between customer networks before their isolation is removed
   ansible.builtin.import_role:
     name: cloudvip.ha.router
     tasks_from: close
 
-- name: Remove the rules from the firewall
+- name: Remove cloudvip's firewall rules
   ansible.builtin.import_role:
     name: cloudvip.ha.firewall
     tasks_from: remove
@@ -28,23 +28,23 @@
     name: cloudvip.ha.router
     tasks_from: remove
 
-- name: Take the VIPs off the interfaces and remove the mover
+- name: Remove the VIPs from the interfaces, and uninstall the agent
   ansible.builtin.import_role:
     name: cloudvip.ha.vip_agent
     tasks_from: remove
 
-- name: Remove the settings of the system
+- name: Remove cloudvip's system settings
   ansible.builtin.import_role:
     name: cloudvip.ha.node
     tasks_from: remove
 
-- name: Remove Oracle's CLI, unless a package has brought it
+- name: Remove Oracle's CLI, unless it was installed as a distribution package
   cloudvip.ha.record:
     role: oci_cli
     state: absent
   register: strip_oci_cli
 
-- name: Collect what stays on the node
+- name: Collect the items that the roles have left on the node
   ansible.builtin.set_fact:
     strip_left: >-
       {{ [pacemaker_removed, keepalived_removed, firewall_removed, firewall_unloaded, router_removed, vip_agent_guard_removed, vip_agent_removed,

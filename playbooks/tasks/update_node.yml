@@ -1,14 +1,14 @@
 ---
-- name: Hand over what the node serves
+- name: Hand over the node's VIP groups and services to other nodes
   ansible.builtin.import_tasks: hand_over.yml
   vars:
     handover_order: "{{ update_planned.order }}"
     handover_reason: "{{ update_planned.reason }}"
 
-- name: Update the node, and put it back into service
+- name: Update the node, and return it to service
   block:
-    # The scripts of packages start enabled services, and so would a reboot, before anybody knows whether the node still works.
-    # A member whose packages change may stall and be fenced, and a daemon that runs on keeps its old libraries.
+    # Disable the engine, or package scripts or a reboot would start it before the updated node has been checked. Stop it, because a cluster member
+    # may stall during the update and be fenced, and a running daemon would keep its old libraries.
     - name: Disable and stop the engine
       ansible.builtin.command:
         argv: "{{ update_command }}"
@@ -20,12 +20,12 @@
     - name: Update the packages
       ansible.builtin.include_tasks: packages.yml
 
-    - name: Look for a reason to reboot
+    - name: Check whether the node needs a reboot
       ansible.builtin.import_tasks: reboot_reason.yml
 
-    - name: Reboot
+    - name: Reboot the node if required
       ansible.builtin.reboot:
-        # The second one is for containers, which have the boot id of their machine.
+        # The start time of process 1 detects the reboot of a container, which shares the boot ID of its host.
         boot_time_command: cat /proc/sys/kernel/random/boot_id; cut -d' ' -f22 /proc/1/stat
       when: update_reboot.stdout | default('') | length > 0
 
@@ -34,32 +34,32 @@
       vars:
         lock_state: renewed
 
-    - name: Put the node back into service
+    - name: Return the node to service
       when: not ansible_check_mode
       block:
-        - name: Prove and start a node with an older program
+        - name: Check the node and start its engine, if its agent is too old to do so itself
           ansible.builtin.include_tasks: return_by_steps.yml
           when: handover_planned.by_steps
 
-        - name: Prove that a takeover would work, and let the node serve again
+        - name: End the node's maintenance, if it passes the takeover checks
           ansible.builtin.command:
             argv: "{{ handover_planned.resume }}"
           changed_when: true
 
-        # The next node may only stop its engine when this one and the quorum device have their votes again.
-        - name: Wait until the cluster would choose it
+        # The next node may stop its engine only when this node and the quorum device have their votes again.
+        - name: Wait until the node is ready for a takeover
           cloudvip.ha.call:
             function: read_node_status
             wait: 120
             quorum: true
           register: update_back
 
-        - name: Fail if it would not
+        - name: Fail if the node is not ready for a takeover
           ansible.builtin.fail:
             msg: "No takeover to {{ inventory_hostname }} would work: {{ update_back.obstacle }}"
           when: update_back.obstacle | length > 0
   rescue:
-    - name: Say that the node stays out of service
+    - name: Fail, and report that the node stays out of service
       ansible.builtin.fail:
         msg: >-
           {{ update_cause | default('No takeover to ' ~ inventory_hostname ~ ' would work', true) | trim('.') }}.

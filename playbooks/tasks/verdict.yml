@@ -1,15 +1,15 @@
 ---
-# Show where the VIPs are, and fail for each cluster that does not serve them or would not fail over.
-# It ends its play, so import it last. The play has all nodes of the clusters to judge, and no `serial`. It may be given:
+# The final status check (the verdict): show the VIPs' holders, and fail for each cluster that does not serve its VIPs or could not fail over.
+# This file ends the play, so import it last. The play must have all nodes of the clusters, and no `serial`. Optional variables:
 #   verdict_strict    fail for every problem, also for a node in standby
-#   verdict_timeout   seconds to wait for what heals by itself
-#   verdict_expected  the nodes with which the run began, so that it names the nodes that were left out and the clusters that have failed
-- name: Judge the clusters
+#   verdict_timeout   seconds to wait for transient problems to clear
+#   verdict_expected  the nodes with which the run began, so that the report can name skipped nodes and failed clusters
+- name: Check the clusters' status
   ansible.builtin.import_tasks: verdict_round.yml
   vars:
     verdict_began: 0
 
-- name: Wait for what may heal by itself
+- name: Repeat the status check until transient problems have cleared
   ansible.builtin.include_tasks: verdict_round.yml
   vars:
     verdict_began: "{{ verdict_found.began }}"

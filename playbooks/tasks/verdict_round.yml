@@ -1,16 +1,16 @@
 ---
-- name: Ask each node whether it would take over
+- name: Read each node's status and takeover readiness
   cloudvip.ha.call:
     function: read_node_status
     cluster: "{{ cloudvip_cluster }}"
     nodes: "{{ cloudvip_nodes }}"
     present: "{{ cloudvip_present_nodes }}"
-    # In check mode, a run has not made the changes that it would be judged by.
+    # Skip the query in check mode, unless the check is strict: the run has not applied its changes, so the status would be misleading.
     ask: "{{ inventory_hostname in cloudvip_present_nodes and (verdict_strict | default(false) or not ansible_check_mode) }}"
   register: verdict_status
   become: true
 
-- name: Compare the answers
+- name: Evaluate each cluster from its nodes' statuses
   cloudvip.ha.call:
     function: judge_clusters
     hosts: "{{ ansible_play_hosts }}"
@@ -23,7 +23,7 @@
   register: verdict_found
   run_once: true
 
-- name: Show the result
+- name: Show the status report
   ansible.builtin.debug:
     msg: "{{ verdict_found.report }}"
   when: verdict_found.report | length > 0
@@ -33,7 +33,7 @@
   ansible.builtin.meta: end_host
   when: inventory_hostname in verdict_found.passed
 
-- name: Fail for a cluster that is not well
+- name: Fail for each unhealthy cluster
   ansible.builtin.fail:
     msg: "{{ verdict_found.failures[inventory_hostname] }}"
   when: inventory_hostname in verdict_found.failures

@@ -18,7 +18,7 @@ pytestmark = [pytest.mark.thorough, pytest.mark.parametrize("engine", ENGINES), 
 def test_a_run_with_nothing_to_do_ends_after_the_survey(lab, tmp_path, engine):
     idle = restored(lab, tmp_path, engine, spoil=False).run("site.yml", "-v")
 
-    assert "cloudvip.ha.vip_agent :" not in idle.output, idle.output.partition("which roles have work")[2][:9000]
+    assert "cloudvip.ha.vip_agent :" not in idle.output, idle.output.partition("drift on the node")[2][:9000]
 
 
 def test_a_failed_trial_is_not_waited_for_and_keeps_the_customers_isolated(lab, tmp_path, engine):

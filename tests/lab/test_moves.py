@@ -118,7 +118,7 @@ def test_the_playbook_says_why_the_target_could_not_claim_the_group(pair):
         clients.wait_for(holder)
 
     assert failed.returncode == 2
-    said = " ".join(failed.output.rpartition("Say why the group has not moved")[2].split())
+    said = " ".join(failed.output.rpartition("Fail with the reason why the group has not moved")[2].split())
     assert f"the move of main has failed, and {holder} serves it" in said
     assert "412" in said
 

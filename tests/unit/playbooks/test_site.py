@@ -186,14 +186,14 @@ def test_a_tag_that_chooses_nothing_is_refused(tmp_path: Path, playbook: str, ta
 def test_new_pods_get_their_interfaces_after_all_refusals_of_the_first_play(tmp_path: Path) -> None:
     listed = play(tmp_path, ROOT / "playbooks/site.yml", inventory(tmp_path), "--list-tasks").output
 
-    before, step, after = listed.partition("play #2")[0].partition("Give new PODs their interfaces")
+    before, step, after = listed.partition("play #2")[0].partition("Attach network interfaces for new PODs")
 
     assert step
-    assert "harm to an engine" in before
+    assert "Run the roles' preflight checks" in before
     assert "Refuse" not in after
 
 
-@pytest.mark.parametrize("task", ["Plan the run", "cloudvip.ha.node : Model | Store the model", "Keep the *"])
+@pytest.mark.parametrize("task", ["Choose the roles *", "cloudvip.ha.node : Model | Store the model", "Store the *"])
 def test_a_start_in_the_middle_is_refused(tmp_path: Path, task: str) -> None:
     played = play(tmp_path, ROOT / "site.yml", inventory(tmp_path), "--start-at-task", task)
 
