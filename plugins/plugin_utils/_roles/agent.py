@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""The role `vip_agent`."""
+"""Plan the role `vip_agent`: the agent's configuration, network files and service drop-ins."""
 
 from __future__ import annotations
 
@@ -25,8 +25,8 @@ class AgentPlanner(RolePlanner):
     short_path_reasons = (file_differs(ACTIVE_CONFIG),)
 
     def plan(self) -> dict[str, Any]:
-        """Return the node's configuration, and what its network managers and services need."""
-        # Check mode shows the files as the end of the run would leave them.
+        """Return the agent's configuration, and the settings for network managers and services."""
+        # In check mode, plan the final state, so that the diff shows the files as a real run would leave them.
         return self._plan(is_released=self.task.check_mode)
 
     def final_plan(self) -> dict[str, Any]:
@@ -36,7 +36,7 @@ class AgentPlanner(RolePlanner):
     def _plan(self, is_released: bool) -> dict[str, Any]:
         task, model, node, fact = self.task, self.model, self.input("node"), self.input("vnic")
         settings = cloud_of(model).node_settings(task.variable, fact)
-        # With the role used alone, the model may name nodes that are no hosts of the inventory.
+        # If the role is used without the playbooks, the model may name nodes that are not in the inventory.
         peers = [name for name in model["nodes"] if name != node and name in task.variables["groups"]["all"]]
         known = known_generations([fact, *facts_of(peers, task.hostvars, {}).values()])
         private_ips = self.input("private_ips") or None
@@ -53,7 +53,7 @@ class AgentPlanner(RolePlanner):
         }
 
     def other_work(self) -> Iterator[str]:
-        """Yield the changes of services, interfaces and routing that no file of the role shows."""
+        """Yield the pending changes of services, interfaces and routing that the role's files do not show."""
         if self.planned["services"]["have_checks"] and self.internal("reviewed")["pending"]:
             yield "the check of a service is not in force"
         if self.planned["new_interfaces"]:
@@ -71,7 +71,7 @@ def plan_agent(task: Action) -> Result:
 
 
 def plan_agent_config(task: Action) -> Result:
-    """Return the plan without comparing the node. The key `config` is the content of config.json."""
+    """Return the agent's plan without detecting drift. The key `config` is the content of config.json."""
     return {**task.gather_platform_facts(), **AgentPlanner(task).plan()}
 
 
@@ -82,7 +82,7 @@ def plan_agent_cleanup(task: Action) -> Result:
 
 
 def plan_agent_removal(task: Action) -> Result:
-    """Return the plan for a node that has released all VIPs, without comparing the node."""
+    """Return the agent's plan for a node that has released all VIPs, without detecting drift."""
     return {**task.gather_platform_facts(), **AgentPlanner(task).final_plan()}
 
 

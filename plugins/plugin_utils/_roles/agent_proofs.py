@@ -1,9 +1,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""The functions with which the role `vip_agent` proves a change on a node. Each may raise RefusalError.
+"""The checks with which the role `vip_agent` tests a change before and after applying it. Each may raise RefusalError.
 
-`registered` is always the variable in which each node has the result of the step before.
+The parameter `registered` is the name of the variable in which each node has registered the previous task's result.
 """
 
 from __future__ import annotations
@@ -25,14 +25,14 @@ from .files import sources
 from .role import Result
 
 _PROGRAM = "/usr/sbin/cloudvip"
-# Seconds between two looks.
+# The polling interval, in seconds.
 _PAUSE = 2
 
 
 def try_program(
     task: Action, *, program: dict[str, str], files: list[dict[str, Any]], drift: dict[str, Any], timeout: int
 ) -> Result:
-    """Fail unless a new program and configuration work beside those in force."""
+    """Test a new agent and configuration in a temporary directory, beside the active ones. Fail if they do not work."""
     if not trial.INTERPRETER.fullmatch(program["python"]):
         raise RefusalError(
             f"vip_agent_python = {program['python']!r}: expected an absolute path without spaces, such as "
@@ -41,7 +41,7 @@ def try_program(
     files = rendered(files, task.render).files
     is_new = program["path"] in drift["paths"]
     differs = is_new or any(file["path"] in drift["paths"] for file in files)
-    # In check mode, the cloud may not have the objects that the configuration names.
+    # Skip the test in check mode, because the cloud resources in the new configuration may not exist yet.
     if task.check_mode or not differs or trial.ACTIVE_CONFIG in drift["missing"]:
         return {"tried": False}
     _run_trial(task, files, program if is_new else None, program["python"], timeout)
@@ -49,7 +49,7 @@ def try_program(
 
 
 def try_configuration(task: Action, *, python: str, files: list[dict[str, Any]], timeout: int) -> Result:
-    """Fail unless a new configuration works with the installed program. Check mode tries nothing."""
+    """Test a new configuration with the installed agent, and fail if it does not work. Does nothing in check mode."""
     if not task.check_mode:
         _run_trial(task, rendered(files, task.render).files, None, python, timeout)
     return {}
@@ -90,7 +90,7 @@ def _examine(task: Action, python: str, timeout: int) -> list[dict[str, Any]]:
 
 
 def review_checks_before_run(task: Action, *, model: Model, registered: str, node: str) -> Result:
-    """Refuse health checks that would take a VIP away or leave no standby.
+    """Refuse health checks whose trial run shows that they would take a VIP down or leave no healthy standby.
 
     Return the `notes` for the user, whether a service check is `pending`, and the files of `outdated` service checks.
     """
@@ -103,7 +103,7 @@ def review_checks_before_run(task: Action, *, model: Model, registered: str, nod
 
 
 def review_checks_without_services(task: Action, *, model: Model, registered: str) -> Result:
-    """Refuse health checks that fail without the services which the trial has stopped, and restart those services."""
+    """Refuse health checks that fail while the trial has the services stopped. Restart the services before refusing."""
     reports = _check_reports(task, model, registered, task.node)
     if refusals := check_trial.review_without_services(model, reports).refusals:
         if stopped := reports.get(task.node, {}).get("stopped"):
@@ -114,16 +114,16 @@ def review_checks_without_services(task: Action, *, model: Model, registered: st
 
 
 def review_service_checks(task: Action, *, model: Model, registered: str) -> Result:
-    """Refuse service checks that failed when the engine ran them. Return the `files` that put the checks into force."""
+    """Refuse service checks that failed when the engine ran them. Return the `files` that activate the checks."""
     review = check_trial.review_by_engine(model, _check_reports(task, model, registered, task.node))
-    # In check mode, no engine has tried anything, and the files are a prediction.
+    # In check mode, the engine has not run the checks, so refuse nothing and only predict the files.
     if review.refusals and not task.check_mode:
         raise RefusalError("\n".join(review.refusals))
     return {"files": review.files}
 
 
 def _check_reports(task: Action, model: Model, registered: str, node: str) -> dict[str, Any]:
-    """Return each node's report of a trial of health checks. All nodes judge the same reports, so all stop or none.
+    """Return each node's health check trial report. Every node evaluates all reports, so all nodes fail or none.
 
     :param node: the name that the task's host has in the model
     """
@@ -134,7 +134,10 @@ def _check_reports(task: Action, model: Model, registered: str, node: str) -> di
 
 
 def run_doctor(task: Action, *, cluster: bool, timeout: int) -> Result:
-    """Return the failures of `cloudvip doctor` that remain. Those of the engine count only with `cluster`."""
+    """Run `cloudvip doctor`, retry temporary failures for up to `timeout` seconds, and return the remaining `failures`.
+
+    Failures of the engine are included only if `cluster` is true.
+    """
     failures: list[dict[str, Any]] = []
 
     def awaited() -> str:
@@ -142,7 +145,7 @@ def run_doctor(task: Action, *, cluster: bool, timeout: int) -> Result:
         if answer["rc"] not in (0, 1) or not answer["stdout"]:
             raise RefusalError(f"cloudvip doctor has ended with status {answer['rc']}: {answer['stderr']}")
         findings = json.loads(answer["stdout"])
-        # Such a node proves itself when it returns to service.
+        # Ignore the failures of a node that is out of service: it is checked when it returns to service.
         is_exempt = not cluster and takeover.is_out_of_service(findings)
         failures[:] = [] if is_exempt else takeover.failures(findings, with_engine=cluster)
         return doctor_awaited({task.node: failures})
@@ -153,7 +156,7 @@ def run_doctor(task: Action, *, cluster: bool, timeout: int) -> Result:
 
 
 def verify_node(task: Action, *, model: Model, node: str, fact: dict[str, Any], timeout: int) -> Result:
-    """Return the node's status once it agrees with the model."""
+    """Wait up to `timeout` seconds until the node's VIPs match the model, and return its status. Fail on timeout."""
     if task.check_mode:
         return {"stdout": "", "has_leftovers": False}
     answer: Result = {}
@@ -169,7 +172,7 @@ def verify_node(task: Action, *, model: Model, node: str, fact: dict[str, Any], 
 
     changed = False
     if awaited() and answer["rc"] == 0:
-        # Pacemaker tells a holder of a change only once. A node that was down then would never apply it.
+        # Pacemaker notifies a holder of a change only once, so a node that missed the notification needs this call.
         applied = task.command([_PROGRAM, "apply"])
         if applied["rc"] != 0:
             raise RefusalError(f"cloudvip apply: {applied['stderr']}")
@@ -182,7 +185,10 @@ def verify_node(task: Action, *, model: Model, node: str, fact: dict[str, Any], 
 
 
 def compare_statuses(task: Action, *, model: Model, registered: str) -> Result:
-    """Fail on the first node if a group is on several nodes. `verify_node` has compared each node with the model."""
+    """Fail on the cluster's first node if a VIP group is on several nodes (split brain).
+
+    This is the only check across nodes: `verify_node` has already compared each node with the model.
+    """
     nodes = task.in_play(model["nodes"])
     if nodes[:1] == [task.node] and not task.check_mode:
         statuses = {node: json.loads(task.variable_of(node, registered)["stdout"]) for node in nodes}

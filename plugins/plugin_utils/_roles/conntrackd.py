@@ -16,7 +16,7 @@ _FILE = "/etc/cloudvip/conntrackd/{}.conf"
 
 
 def plan(model: Model, node: str, configured: Iterable[str]) -> dict[str, Any]:
-    """Return a conntrackd unit and file for each peer, those of former peers to remove, and the nodes' IPv4 addresses.
+    """Return each peer's conntrackd unit and file, the former peers' units and files, and the nodes' IPv4 addresses.
 
     :param configured: the names of the conntrackd configuration files that the node has now
     """

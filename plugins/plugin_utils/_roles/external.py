@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""The role `external`."""
+"""Plan the role `external`, the engine for clusters in which another program elects the VIPs' holder."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from .role import Result, RolePlanner
 
 
 class ExternalPlanner(RolePlanner):
-    """It has no `converge.yml`, because it has so few tasks."""
+    """Detects the drift of the role `external`. That role has so few tasks that it needs no `converge.yml`."""
 
     name = "external"
 

@@ -31,7 +31,7 @@ def file_tree(directory: str, to: str, comments: bool = True) -> list[dict[str, 
 
 
 def _uncommented(source: str) -> str:
-    """Return a Python source without its comments, its docstrings and the types of its functions."""
+    """Return a Python source without its comments, docstrings and function annotations."""
     tree = ast.parse(source)
     for node in ast.walk(tree):
         if isinstance(node, (ast.Module, ast.ClassDef, ast.FunctionDef)) and ast.get_docstring(node) is not None:
@@ -49,7 +49,7 @@ def sources(package: str) -> dict[str, str]:
 
 
 def is_written(files: Iterable[Mapping[str, Any]], found: Mapping[str, Any], absent: Iterable[str] = ()) -> bool:
-    """Return whether `node_info` has found the `files` up to date and the `absent` paths gone."""
+    """Return whether `found`, a result of `node_info`, shows all `files` up to date and all `absent` paths deleted."""
     texts = found.get("files", {})
     return all(path in texts and texts[path] is None for path in absent) and all(
         file.get("mode", "0644") == "0644" and texts.get(file["path"]) == file["content"] for file in files

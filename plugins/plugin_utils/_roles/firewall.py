@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""The role `firewall`."""
+"""Plan the role `firewall`: detect the node's firewall, and the rules that it lacks."""
 
 from __future__ import annotations
 
@@ -19,18 +19,18 @@ _FIREWALLD = "firewalld.service"
 
 
 class FirewallPlanner(RolePlanner):
-    """Most of its rules are in no file of its own, so its modules predict their changes."""
+    """Plans the firewall rules. Most rules are not in files, so their modules run in check mode to detect drift."""
 
     name = "firewall"
 
     def plan(self) -> dict[str, Any]:
-        """Return which firewall the node has, what the nodes send to each other, and what they forward."""
-        # Check mode compares the node with the end of the run.
+        """Return the node's firewall provider, the traffic to allow between the nodes, and the forwarding to allow."""
+        # In check mode, plan the final state, in which the old configuration's ports are closed.
         is_final = self.task.check_mode or self.internal("is_closing")
         return self._plan(keeps=bool(switch(self.input("keep_open"))) and not is_final)
 
     def final_plan(self) -> dict[str, Any]:
-        """Return the plan that keeps nothing open for the previous configuration."""
+        """Return the final plan, in which the ports that only the previous configuration needed are closed."""
         return self._plan(keeps=False)
 
     def _plan(self, keeps: bool) -> dict[str, Any]:
@@ -40,7 +40,8 @@ class FirewallPlanner(RolePlanner):
         if plan["firewalld_runs"] and provider in ("auto", "firewalld") and routed:
             plan["closed_zones"] = self._predict("firewalld_policies", policies={}, interfaces=routed)["closed_zones"]
         if provider == "firewalld" and routed and not (plan["firewalld_runs"] or task.check_mode):
-            # Its start must not cut off what the node forwards now. The role plans again when it knows the zones.
+            # Allow all forwarding, so that starting firewalld does not cut off the traffic that the node forwards now.
+            # The role plans again once firewalld runs and its zones are known.
             plan["forwards_all"] = True
         if provider in ("firewalld", "none"):
             return {**plan, "provider": provider, "has_ufw": False, "lacks_rules": False}
@@ -50,7 +51,7 @@ class FirewallPlanner(RolePlanner):
         return {**plan, "provider": found["provider"], "has_ufw": has_ufw, "lacks_rules": found["changed"]}
 
     def _opening(self, keeps: bool) -> dict[str, Any]:
-        """Return what the firewall has to let through, with `keeps` in addition to what it lets through now."""
+        """Return the traffic that the firewall must allow. With `keeps`, include the traffic that it allows now."""
         task, (states, stored) = self.task, self._read_state()
         fact = task.variables["ansible_facts"].get("cloudvip_vnic", {})
         kept = firewall_opening.active_opening(stored, fact, task.node) if keeps else None
@@ -58,7 +59,7 @@ class FirewallPlanner(RolePlanner):
         return {**plan, "firewalld_runs": states[_FIREWALLD] == "active"}
 
     def other_work(self) -> Iterator[str]:
-        """Compare the rules that are in force."""
+        """Yield a reason to run the role if the active firewall rules or firewalld policies differ from the plan."""
         if self.planned["lacks_rules"] or self.planned["has_previous_engine"]:
             yield "the firewall has other rules"
         elif self.planned["provider"] == "firewalld":
@@ -70,7 +71,7 @@ class FirewallPlanner(RolePlanner):
         return self.task.module_or_refuse(f"cloudvip.ha.{module}", options, check_mode=True)
 
     def _read_state(self) -> tuple[dict[str, str], str]:
-        """Return the states of the engines and of firewalld, and the opening that the role has stored."""
+        """Return the systemd states of the engines and firewalld, and the JSON of the `Opening` stored on the node."""
         units = [*(engine.units[0] for engine in ENGINES.values() if engine.traffic), _FIREWALLD]
         script = 'systemctl is-active "$@"; echo; test ! -e "$0" || cat "$0"'
         answer = self.task.command(["sh", "-c", script, self.internal("opening_path"), *units])

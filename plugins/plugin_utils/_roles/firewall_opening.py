@@ -42,11 +42,13 @@ class Opening(NamedTuple):
 
 
 def plan(model: Model, node: str, states: Mapping[str, str], pcs: bool, kept: Opening | None = None) -> dict[str, Any]:
-    """Return the node's `Opening`, both flat and as `opening`. `closes_later` is true if it must be narrowed later.
+    """Return the traffic to allow: the fields of an `Opening`, both as top-level keys and under `opening`.
+
+    `closes_later` is true if the result includes traffic that the cleanup at the end of the run has to block again.
 
     :param states: the state of each engine's units on the node
     :param pcs: whether to open the port of pcsd, so that pcs can administer the other nodes
-    :param kept: an opening to keep for now, even if the model no longer needs it
+    :param kept: previously allowed traffic that stays allowed for now, even if the model no longer needs it
     """
     # Keep the ports of a previous engine open while it still runs, because its nodes need their heartbeats.
     engines = [

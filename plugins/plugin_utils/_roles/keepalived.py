@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""The role `keepalived`."""
+"""Plan the role `keepalived`, and refuse to overwrite a foreign keepalived configuration."""
 
 from __future__ import annotations
 
@@ -19,12 +19,12 @@ from .role import Result, RolePlanner
 
 
 class KeepalivedPlanner(RolePlanner):
-    """Plans the VRRP instances, and finds out who has written the node's keepalived.conf."""
+    """Plans the VRRP instances, and detects whether this role has written the node's keepalived.conf."""
 
     name = "keepalived"
 
     def plan(self) -> dict[str, Any]:
-        """Return the VRRP instances, from what all nodes have registered."""
+        """Return the VRRP instances, based on the keepalived features and the status that every node has registered."""
         nodes = {node: self.task.hostvars[node] for node in self.internal("present_nodes")}
         answers = {node: variables.get("__keepalived_status", {}).get("stdout") for node, variables in nodes.items()}
         statuses = {node: json.loads(answer) for node, answer in answers.items() if answer}
@@ -32,7 +32,8 @@ class KeepalivedPlanner(RolePlanner):
 
     def final_plan(self) -> dict[str, Any]:
         """Return the VRRP instances for the keywords that this node's keepalived supports."""
-        # If another node knows fewer keywords, one of the two finds that its file differs.
+        # Querying only this node is enough to detect drift: if another node supports fewer keywords, one of the two
+        # nodes finds that its keepalived.conf differs.
         features = self.task.module_or_refuse(
             "cloudvip.ha.keepalived_features", {"keywords": self.internal("keywords")}
         )
@@ -41,7 +42,7 @@ class KeepalivedPlanner(RolePlanner):
     def _plan(self, features: list[dict[str, Any]], statuses: dict[str, Any]) -> dict[str, Any]:
         task, model = self.task, self.model
         interval, adverts = float(self.input("advert_int")), int(self.input("down_timer_adverts"))
-        # In check mode, a new node has no keepalived.
+        # Ignore nodes without a keepalived version: in check mode, keepalived is not yet installed on a new node.
         known = [found["keywords"] for found in features if found["version"]]
         delay = self.input("preempt_delay")
         instances = keepalived_instances(model, task.node, interval, adverts, None if delay == "" else delay, known)
@@ -55,18 +56,18 @@ class KeepalivedPlanner(RolePlanner):
         }
 
     def other_work(self) -> Iterator[str]:
-        """Look for the module of SELinux."""
+        """Yield a reason to run the role if the node has SELinux but lacks the role's SELinux policy module."""
         if self.task.command(["sh", "-c", f"test ! -e /etc/selinux/config || ls -d {self.internal('selinux')}"])["rc"]:
             yield "SELinux confines keepalived"
 
     def is_in_charge(self) -> bool:
-        """Return whether this role has set keepalived up on the node. Another role's class may call it."""
+        """Return whether this role has set up keepalived on the node. Other roles' planners may call this method."""
         self.task.load_role(self.name)
         return bool(self.task.command(["test", "-e", self.internal("consumer_unit")])["rc"] == 0)
 
     @cached_property
     def conf(self) -> str:
-        """The text of the node's keepalived.conf, or an empty text if there is none."""
+        """The content of the node's keepalived.conf, or an empty string if the file is missing."""
         path = self.internal("conf")["dest"]
         read = self.task.command(["sh", "-c", 'test ! -e "$1" || cat "$1"', "sh", path])
         if read["rc"] != 0:
@@ -103,7 +104,7 @@ def refuse_foreign_keepalived(task: Action) -> Result:
 
 
 def preflight_keepalived(task: Action) -> Result:
-    """Do as `refuse_foreign_keepalived`, and also refuse to drop lines that a person has added to keepalived.conf."""
+    """Refuse a foreign keepalived, and refuse to overwrite lines that were added to keepalived.conf by hand."""
     role = KeepalivedPlanner(task)
     role.refuse_foreign()
     template = Path(task.variables["role_path"], "templates", "keepalived.conf.j2")

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""The role `node`, which fits itself to what the node's image brings."""
+"""Plan the role `node`, whose files depend on the software that the node's OS image already has."""
 
 from __future__ import annotations
 
@@ -15,7 +15,8 @@ from .role import Result, RolePlanner
 
 _CHRONY, _SOURCES, _OCID = "/usr/sbin/chronyd", "/etc/chrony/sources.d/cloudvip.sources", "/etc/oci-utils.conf.d"
 _SYNCHRONISED = "NTPSynchronized=yes"
-# The kernel calls its clock synchronised for hours after a time service has stopped.
+# Prints the relevant paths that exist, and whether a time service other than chrony keeps the clock synchronised. The
+# script checks that the service is active, because the kernel reports a synchronised clock for hours after it stops.
 _PROBE_SCRIPT = f"""
 ls -d {_CHRONY} {_SOURCES} {_OCID} /usr/lib/python3*/*-packages/dnf
 systemctl is-active --quiet systemd-timesyncd ntp ntpd ntpsec openntpd && timedatectl show --property=NTPSynchronized
@@ -23,12 +24,12 @@ systemctl is-active --quiet systemd-timesyncd ntp ntpd ntpsec openntpd && timeda
 
 
 class NodePlanner(RolePlanner):
-    """See `plan_for`."""
+    """Plans the node's time service, dnf plugin and settings for Oracle's daemon `ocid`."""
 
     name = "node"
 
     def plan(self) -> dict[str, Any]:
-        """Look at the image."""
+        """Detect the node's time service, dnf and `ocid`, and return the result of `plan_for`."""
         found = self.task.command(["sh", "-c", _PROBE_SCRIPT])["stdout"].split()
         interfaces = self.task.variables["ansible_facts"].get("cloudvip_vnic", {}).get("vnics", ())
         serving = vip_interfaces(self.model, self.task.node) if _OCID in found else []
@@ -38,17 +39,19 @@ class NodePlanner(RolePlanner):
 def plan_for(
     found: Collection[str], interfaces: Iterable[Mapping[str, Any]], serving: Collection[str], time_server: str
 ) -> dict[str, Any]:
-    """Decide about the time service, dnf and Oracle's daemon `ocid`.
+    """Decide whether to use chrony, where to install the dnf plugin, and whether to keep `ocid` off the interfaces.
 
-    :param found: the paths that the node has, and whether another service than chrony keeps its clock right
-    :param serving: the interfaces that get VIPs. cloudvip configures those that do not count as addressed
+    :param found: the relevant paths that exist on the node, and `NTPSynchronized=yes` if a service other than chrony
+        synchronises its clock
+    :param serving: the interfaces that get VIPs. cloudvip configures any of them that is not `addressed`, so it does
+        not need Oracle's daemon `ocid`
     """
     installs_chrony = _CHRONY not in found and _SYNCHRONISED not in found
     left_to_ocid = [interface for interface in interfaces if interface.get("needs_ocid") and not interface["owned"]]
     needs_ocid = any(interface["addressed"] or interface["interface"] not in serving for interface in left_to_ocid)
     return {
         "uses_chrony": installs_chrony or _CHRONY in found,
-        # A chrony that was there before has the servers that somebody has chosen.
+        # Set a time server only for a chrony that this role installs. An existing chrony keeps its configured servers.
         "time_server": time_server if installs_chrony or _SOURCES in found else "",
         "dnf_plugins": [f"{path}-plugins/cloudvip.py" for path in found if path.endswith("/dnf")],
         "disables_ocid_vnic": _OCID in found and not needs_ocid,

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""The role `pacemaker`."""
+"""Plan the role `pacemaker`, run its preflight checks, and apply the CIB."""
 
 from __future__ import annotations
 
@@ -21,12 +21,13 @@ from .._model.devices import fence_devices
 from .role import Result, RolePlanner
 
 _CIB_DIFFERS = "the CIB differs"
-# A module prints nothing while it runs, so it returns after so many seconds if it still waits for nodes.
+# Seconds that one call of the module `pacemaker_cib` waits for nodes. A running module cannot print progress, so
+# `apply_cib` calls it repeatedly.
 _CIB_TIMEOUT = 10
 
 
 class PacemakerPlanner(RolePlanner):
-    """Plans from the result of the module `pacemaker_info`, which each node has in `__pacemaker_state`."""
+    """Plans corosync and the CIB from each node's `pacemaker_info` result, registered as `__pacemaker_state`."""
 
     name = "pacemaker"
     short_path_reasons = (_CIB_DIFFERS,)
@@ -37,11 +38,11 @@ class PacemakerPlanner(RolePlanner):
         return list(self.internal("present_nodes"))
 
     def plan(self) -> dict[str, Any]:
-        """Return the node's membership, its changes of corosync, and the repositories and agents that it lacks."""
+        """Return the node's membership, corosync changes, and missing repositories and resource agents."""
         return {**self._plan(), "repositories": self.disabled_repositories()}
 
     def final_plan(self) -> dict[str, Any]:
-        """Return the same as `plan`, but reuse the repositories that the preflight has got from dnf."""
+        """Return the same as `plan`, but reuse the disabled repositories that the preflight has found."""
         return {**self._plan(), "repositories": list(self.internal("repositories")) if self.uses_dnf else []}
 
     def _plan(self) -> dict[str, Any]:
@@ -56,35 +57,35 @@ class PacemakerPlanner(RolePlanner):
         return PacemakerCluster(model, states, self.internal("mark"), self.input("leaving_node") or "", device)
 
     def wanted_cluster(self) -> PacemakerCluster:
-        """Refuse wrong options of the role, and compare the present nodes with the role's model."""
+        """Validate the role's options, and return the comparison of the present nodes with the role's model."""
         self._check_options()
         device = str(self.input("quorum_address")) if self.model.get("quorum_device") else ""
         return self.cluster(self.model, self.nodes, device)
 
     def membership(self, cluster: PacemakerCluster) -> dict[str, Any]:
-        """Refuse a change that would harm the cluster. Return the members, and what this node needs to be one."""
+        """Refuse a change that would harm the cluster. Return the members, and this node's steps to join."""
         if cluster.problems:
             raise RefusalError("\n".join(cluster.problems))
         if absent := [node for node in self.model["nodes"] if node not in self.nodes]:
-            # The command fails if Pacemaker does not run.
+            # Ignore the exit status: crm_node fails and lists no node if Pacemaker is not running.
             plan.check_absent(absent, self.task.command(["crm_node", "--list"])["stdout"])
         return cluster.membership_of(self.task.node)
 
     def corosync_changes(self, cluster: PacemakerCluster) -> dict[str, Any]:
-        """Return the node `ids` for corosync.conf, and the work that the new file causes on this node."""
+        """Return the node `ids` for corosync.conf, and the actions that the new file requires on this node."""
         ids = cluster.node_ids()
         conf = self.task.render("corosync.conf.j2", {"__pacemaker_ids": ids})
         return {"ids": ids, **cluster.work_on(self.task.node, conf)}
 
     def services(self) -> dict[str, Any]:
-        """Refuse services that cannot run here. Return the state of their `units`, and if the node `lacks_agents`."""
+        """Refuse services that cannot run here. Return their `units`' state, and if resource agents are missing."""
         units = self._units(systemd.service_units(self.model.get("services", [])))
         missing, packages = self.missing_agents()
         has_packages = not missing or set(self.internal("agent_packages")) <= set(packages)
         return {"units": units, "lacks_agents": agents.need_packages(self.task.node, missing, has_packages)}
 
     def is_in_charge(self) -> bool:
-        """Return whether the preflight has found Pacemaker in charge of the VIPs. Another role's class may call it."""
+        """Return whether the preflight found that Pacemaker manages the VIPs. Other roles' planners may call this."""
         return bool(self.internal("plan")["is_in_charge"])
 
     def cib(self) -> dict[str, Any]:
@@ -96,31 +97,35 @@ class PacemakerPlanner(RolePlanner):
         return {
             **planned,
             "nodes": serving,
-            # Absent and stopped nodes stay members. Those that have left the inventory are deleted when all are back.
+            # Absent and stopped nodes stay members. Nodes that were dropped from the inventory are purged from the CIB
+            # only when all remaining nodes are in service.
             "purge_nodes": len(serving) == len(self.input("nodes")),
             "resource_defaults": self.input("resource_defaults"),
             "properties": {**self.internal("properties"), **planned["properties"], **self.input("properties")},
             "protected_agent": AGENT,
-            # An interrupted change of the engine may have left the nodes in maintenance.
+            # An interrupted switch to another engine may have left the nodes in Pacemaker's maintenance mode.
             "end_maintenance": True,
             "wait_timeout": int(self.input("wait_timeout")),
         }
 
     @cached_property
     def _prediction(self) -> dict[str, Any]:
-        """What the role would do to the CIB. One member finds that out for all."""
+        """The check mode result of `pacemaker_cib`. Only the first serving member runs it; other nodes get `{}`."""
         planned = self.internal("plan")
         if [node for node in planned["members"] if node in planned["serving"]][:1] != [self.task.node]:
             return {}
         return self.task.module("cloudvip.ha.pacemaker_cib", self.cib(), check_mode=True)
 
     def prove(self) -> None:
-        """Let the scheduler simulate the new CIB. Other failures may pass when the nodes have their new files."""
+        """Refuse the new CIB if Pacemaker's scheduler simulates it as harmful.
+
+        Other failures of the simulation are ignored, because they may disappear once the nodes have their new files.
+        """
         if self._prediction.get("harmful"):
             raise RefusalError(self._prediction["msg"])
 
     def other_work(self) -> Iterator[str]:
-        """Compare the CIB and the repositories."""
+        """Yield reasons to run the role: a differing CIB, a pcs password to verify, or disabled repositories."""
         if self._prediction.get("failed"):
             yield "the CIB could not be compared"
         elif self._prediction.get("changed"):
@@ -174,7 +179,8 @@ def preflight_pacemaker(task: Action) -> Result:
     """Refuse changes that would harm the cluster, and services or packages that the node cannot get or run."""
     platform, role = task.gather_platform_facts(), PacemakerPlanner(task)
     result = {**role.membership(role.wanted_cluster()), "repositories": role.disabled_repositories()}
-    # The preflight comes before the cloud's objects. A member has its packages, so an idle run asks nothing more.
+    # Check that dnf offers the packages now, before any cloud resource is created. Cluster members already have the
+    # packages, so an idle run skips this query.
     if role.uses_dnf and task.node not in result["members"]:
         repositories.check_offered(role.system, role.internal("packages"), result["repositories"], task.command)
     result |= role.services()
@@ -203,7 +209,7 @@ def plan_pacemaker_stop(task: Action) -> Result:
 
 
 def find_pacemaker_owner(task: Action) -> Result:
-    """Return in `is_own` whether this role has built the node's cluster. Reads no other node, and refuses nothing."""
+    """Return in `is_own` whether this role has built the node's cluster. Reads only this node, and never refuses."""
     role = PacemakerPlanner(task)
     return role.cluster(plan.without_pacemaker(role.model), [task.node]).membership_of(task.node)
 
@@ -218,7 +224,10 @@ def plan_forgetting_node(task: Action) -> Result:
 
 
 def try_fence_devices(task: Action, *, model: Model, nodes: list[str], may_install: bool = False) -> Result:
-    """Have the node read the power of the others. With `may_install`, return the agents that it lacks for that."""
+    """Test fencing: query the other nodes' power state from this node, and refuse if that fails.
+
+    With `may_install`, return uninstalled fence agents in `missing` instead of refusing.
+    """
     others = [node for node in nodes if node != task.node]
     given = json.dumps(fence_devices(model["nodes"], task.hostvars))
     answers = task.module_or_refuse("cloudvip.ha.fence_device_info", {"devices": given, "nodes": others})["answers"]
@@ -231,7 +240,7 @@ def try_fence_devices(task: Action, *, model: Model, nodes: list[str], may_insta
 
 
 def apply_cib(task: Action) -> Result:
-    """Apply the model in one transaction, and return the result of the module `pacemaker_cib`."""
+    """Write the model's resources to the CIB in one transaction, and return the result of `pacemaker_cib`."""
     options = PacemakerPlanner(task).cib()
     options["patience"] = min(_CIB_TIMEOUT, options["wait_timeout"])
     result: dict[str, Any] = {}

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""What the controller works out for a role on a node, and how the node differs from what roles declare."""
+"""The base class of the roles' planners, and the detection of drift between a role's declaration and a node."""
 
 from __future__ import annotations
 
@@ -25,17 +25,18 @@ _WANTS = "/etc/systemd/system/multi-user.target.wants/"
 
 @dataclass(frozen=True)
 class Declaration:
-    """The variable `__ROLE_declared`, with its files rendered.
+    """The state that a role wants on a node: the role's variable `__ROLE_declared`, with its files rendered.
 
     :param version: a fingerprint of the role's tasks
     :param program: a Python program: the `path` of its archive, its `python`, and the directory of its `sources`
-    :param units: those that are to run, and to be enabled if they can be
-    :param stopped_units: those that are neither to run nor to be enabled
-    :param settings: those of the kernel, each as `NAME = VALUE`
-    :param package_lists_age: how many seconds old the lists of apt may be
-    :param reasons: differences that the role's plan has found by itself
-    :param is_out_of_service: whether the role's plan found the node out of service; `units` may then be in any state
-    :param switch: an engine's unit. The node is out of service in maintenance, or if a person has disabled the unit
+    :param units: the systemd units that must be running, and enabled unless they are static
+    :param stopped_units: the systemd units that must be stopped and not enabled
+    :param settings: the sysctl settings, each as `NAME = VALUE`
+    :param package_lists_age: the maximum age of apt's package lists, in seconds
+    :param reasons: further differences, which the role's planner has detected itself
+    :param is_out_of_service: whether the planner has found the node out of service; `units` may then be in any state
+    :param switch: the engine's main unit. If it is set, the node counts as out of service while it is in maintenance,
+        or if an administrator has disabled this unit
     """
 
     role: str
@@ -54,15 +55,16 @@ class Declaration:
 
 
 class Drift(TypedDict):
-    """How a node differs from a declaration.
+    """The differences between a node and a role's declaration.
 
-    :param found: whether the role has to play its `converge.yml`
-    :param reasons: each difference, for people. Old package lists are none
-    :param others: those of packages, units, users and kernel settings
-    :param paths: the files that differ, of which some may be `missing`
-    :param unloaded: those that a run may have written without living to run their handlers
-    :param pending_files: the files to record before the role writes them, so that the next run runs their handlers
-    :param declared: what the role is to note in the node's record, with its `version`
+    :param found: whether there is drift, so that the role has to run its `converge.yml`
+    :param reasons: a readable description of each difference. Stale package lists set `found`, but are not listed here
+    :param others: the subset of `reasons` that concerns packages, units, users and kernel settings
+    :param paths: the paths of the files that differ. `missing` lists the paths among them that do not exist
+    :param unloaded: the files that an interrupted run may have written without running their handlers
+    :param pending_files: the paths that the role stores in the node's record before it writes the files. If this run is
+        interrupted, the next run gets them as `unloaded`
+    :param declared: the files, units and users that the role stores in the node's record, together with `version`
     :param is_out_of_service: whether the node is out of service, so that the role neither starts nor enables its units
     """
 
@@ -81,14 +83,15 @@ class Drift(TypedDict):
 
 
 class RolePlanner:
-    """A role on one node. Its own tasks and the survey of a run both ask it. Each method may raise RefusalError."""
+    """Plans one role on one node, for the role's own tasks and for `survey_node`. Methods may raise RefusalError."""
 
     name: ClassVar[str]
-    # The reasons for work that the short path of a run handles. Any other reason takes the full path.
+    # The kinds of drift that a run's short path (for changes of VIPs only) repairs. Any other drift needs the full
+    # path.
     short_path_reasons: ClassVar[tuple[str, ...]] = ()
 
     def __init__(self, task: Action) -> None:
-        """Work with the variables and the node of a task."""
+        """Use the variables of `task`, and its connection to the node."""
         self.task = task
         self.planned: dict[str, Any] = {}
 
@@ -99,27 +102,30 @@ class RolePlanner:
         return model
 
     def input(self, name: str) -> Any:
-        """Return the variable `ROLE_NAME`."""
+        """Return the role's input variable `<role>_<name>`."""
         return self.task.variable(f"{self.name}_{name}")
 
     def internal(self, name: str) -> Any:
-        """Return the variable `__ROLE_NAME`."""
+        """Return the role's internal variable `__<role>_<name>`."""
         return self.task.variable(f"__{self.name}_{name}")
 
     def plan(self) -> dict[str, Any]:
-        """Return what the role's tasks and templates read as `__ROLE_plan`."""
+        """Return the values that the role's tasks and templates read as `__ROLE_plan`."""
         return {}
 
     def final_plan(self) -> dict[str, Any]:
-        """Return the plan for the end of the run. The survey calls this before any of the role's tasks has run."""
+        """Return the plan for the state at the end of the run. `survey_node` calls this before the role's tasks run."""
         return self.plan()
 
     def other_work(self) -> Iterable[str]:
-        """Name what those tasks would change that the role also plays on a node that has not drifted."""
+        """Return reasons to run the role that its declared files, packages and units do not show, such as the CIB.
+
+        These are the changes that the role's tasks outside of `converge.yml` would make.
+        """
         return ()
 
     def prove(self) -> None:
-        """Refuse a change that would harm what is served, before any role has switched to it."""
+        """Refuse a change that would disrupt running VIPs or services. Called before any role applies the change."""
 
     def with_drift(self, plan: dict[str, Any]) -> Result:
         """Compare the node with the role's declaration for a plan. Return the plan with the additional key `drift`."""
@@ -136,7 +142,7 @@ class RolePlanner:
 
 
 def compare(task: Action, declarations: Sequence[Declaration]) -> list[Drift]:
-    """Ask the node about all of the declarations in one call. Raises RefusalError."""
+    """Return the node's drift from each declaration, using one call of `node_info`. Raises RefusalError."""
     found = task.module_or_refuse(
         "cloudvip.ha.node_info",
         {
@@ -154,7 +160,7 @@ def compare(task: Action, declarations: Sequence[Declaration]) -> list[Drift]:
 
 
 def file_differs(path: str) -> str:
-    """Return the reason for work that says that a file is not as declared."""
+    """Return the drift reason for a file that differs from its declaration."""
     return f"{path} differs"
 
 
@@ -173,7 +179,7 @@ def _drift(wanted: Declaration, found: Mapping[str, Any], is_assumed: bool) -> D
     reasons = [*wanted.reasons, *map(file_differs, paths), *others]
     declared = {"files": files, "units": list(wanted.units), "users": list(wanted.users)}
     is_new = recorded.get("declared") != declared
-    # A new or changed task has to run once, also on a node whose files are right.
+    # A new or changed task has to run once, even on a node whose files are up to date.
     if recorded.get("version") != wanted.version or is_new or is_assumed:
         reasons.append("this version of the role has not run here")
     if unloaded := recorded.get("writing", []):
@@ -186,7 +192,7 @@ def _drift(wanted: Declaration, found: Mapping[str, Any], is_assumed: bool) -> D
         paths=paths,
         missing=[path for path in paths if found["checksums"].get(path, {}) is None],
         unloaded=unloaded,
-        # The agent reads its JSON files whenever it needs them.
+        # JSON files need no handler, because the agent rereads them on each use.
         pending_files=sorted({*unloaded, *links, *(path for path in paths if not path.endswith(".json"))}),
         has_package_lists=found["lists_age"] is not None,
         version=wanted.version,
@@ -197,9 +203,10 @@ def _drift(wanted: Declaration, found: Mapping[str, Any], is_assumed: bool) -> D
 
 
 def _is_switching(wanted: Declaration, found: Mapping[str, Any]) -> bool:
-    """Tell whether the engine is disabled because a run has yet to enable it, or has disabled it itself.
+    """Return whether a run, rather than an administrator, is responsible if the engine's unit is disabled.
 
-    Such a run notes the unit's link among the files that it is writing, until the role has converged.
+    That is so if the role has not been set up yet, or if a run has disabled the unit. Such a run lists the unit's
+    symlink among the pending files in the node's record until the role has converged.
     """
     recorded = found["converged"][wanted.role]
     is_set_up = recorded.get("version") and all(found["file_states"].get(unit) for unit in wanted.units)

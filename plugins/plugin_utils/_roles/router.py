@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""The role `router`."""
+"""Plan the role `router`."""
 
 from __future__ import annotations
 
@@ -13,12 +13,12 @@ from .role import Result, RolePlanner
 
 
 class RouterPlanner(RolePlanner):
-    """Its service repairs the routes and the table by itself."""
+    """Plans a router's conntrackd instances. The router's service repairs drift of routes and nftables by itself."""
 
     name = "router"
 
     def plan(self) -> dict[str, Any]:
-        """Return the plan, with the file of each conntrackd."""
+        """Return the conntrackd plan, with a configuration file and a unit for each peer."""
         configured = self.task.command(["ls", "/etc/cloudvip/conntrackd"])["stdout"].split()
         planned = conntrackd.plan(self.model, self.task.node, configured)
         files = [
@@ -35,7 +35,7 @@ def plan_router(task: Action) -> Result:
 
 
 def plan_router_packages(task: Action) -> Result:
-    """Return the plan from which the router's packages follow, without comparing the node."""
+    """Return the router's plan, which determines the packages to install, without detecting drift."""
     return {**task.gather_platform_facts(), **RouterPlanner(task).plan()}
 
 
