@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""Repeat calls in the background while a run lives. Ansible itself runs none of our code during a long task."""
+"""Repeat calls in a background process during a run, because Ansible runs no plugin code during a long task."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from pathlib import Path
 
 def is_running(pid: int) -> bool:
     """Return whether a process exists and has not exited."""
-    # Only Linux shows a process that has exited and that its parent has not reaped yet.
+    # os.kill() succeeds for a zombie process, so check /proc first. Only Linux has it.
     with suppress(OSError):
         if Path(f"/proc/{pid}/stat").read_bytes().rpartition(b") ")[2].startswith(b"Z"):
             return False
@@ -31,13 +31,16 @@ def is_running(pid: int) -> bool:
 def repeat(
     calls: Iterable[Callable[[], object]], interval: float, prepare: Callable[[], object], is_wanted: Callable[[], bool]
 ) -> None:
-    """Fork a process that repeats each call, sooner after an exception. It exits a second after it is last wanted."""
+    """Fork a process that runs each call every `interval` seconds, and retries sooner after an exception.
+
+    The process calls `prepare` first, and exits within a second after `is_wanted` becomes false.
+    """
     if os.fork():
         return
     try:
         _detach()
         prepare()
-        # A call that hangs must delay neither the others nor the exit.
+        # Use a daemon thread for each call, so that a hanging call delays neither the other calls nor the exit.
         for call in calls:
             threading.Thread(target=_call_for_ever, args=(call, interval), daemon=True).start()
         while is_wanted():
@@ -47,13 +50,13 @@ def repeat(
 
 
 def _detach() -> None:
-    # A collection would touch all objects, and so copy the memory that is shared with the run.
+    # Garbage collection would touch all objects, and so copy the memory pages that are shared with the parent process.
     gc.freeze()
     os.setsid()
     for number in (signal.SIGINT, signal.SIGTERM):
         signal.signal(number, signal.SIG_DFL)
-    # A reader of the run's output waits until all copies of the pipe are closed. The numbers stay in use, because
-    # inherited objects may still write to them.
+    # Detach from inherited pipes, or a reader of Ansible's output would wait for this process too. Redirect the
+    # descriptors instead of closing them, because inherited objects may still write to them.
     null = os.open(os.devnull, os.O_RDWR)
     for descriptor in Path("/dev/fd").iterdir():
         os.dup2(null, int(descriptor.name))

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""Say in the words of the inventory how a run changes a cluster, by comparing its model with what its nodes have."""
+"""Describe a run's changes to a cluster for the summary, by comparing the model with the nodes' configuration."""
 
 from __future__ import annotations
 
@@ -23,10 +23,10 @@ _SWITCHES = {
 
 
 def changes(model: Model, nodes: Mapping[str, Data], program: str) -> list[str]:
-    """Return a line for each difference.
+    """Return one summary line for each difference between the model and the nodes' current configuration.
 
     :param nodes: the fact ``cloudvip_vnic`` of each node in the run, from before any change
-    :param program: the fingerprint of the program that the run installs
+    :param program: the fingerprint of the agent that the run installs
     """
     renamed = {old: name for name, facts in nodes.items() if (old := _former_name(name, facts, model))}
     built = {name: facts for name, facts in nodes.items() if _is_built(name, facts) or name in renamed.values()}
@@ -44,7 +44,7 @@ def changes(model: Model, nodes: Mapping[str, Data], program: str) -> list[str]:
         for facts in built.values():
             site = facts.get("site") or {}
             lines += [f"node {name} removed" for name in site.get("addresses", ()) if name not in staying]
-            # The oldest versions kept only the VIPs on a node.
+            # The oldest releases stored only the VIPs on a node, and no settings to compare.
             lines += _settings(model, facts) if site else _vips(model, facts)
             if site.get("program") != program:
                 lines.append("cloudvip updated")
@@ -52,13 +52,13 @@ def changes(model: Model, nodes: Mapping[str, Data], program: str) -> list[str]:
 
 
 def _is_built(node: str, facts: Data) -> bool:
-    """Tell whether a run has configured the node. The clone of a node has a configuration that does not name it."""
+    """Return whether a run has configured the node. A cloned machine, whose configuration lacks its name, is new."""
     site = facts.get("site")
     return node in site.get("addresses", [node]) if site else bool(facts.get("vips"))
 
 
 def _former_name(node: str, facts: Data, model: Model) -> str:
-    """Return the name that the node's own configuration has for its address, if the inventory has dropped that name."""
+    """Return a renamed node's old name, or "": the name stored for its address, if the inventory has dropped it."""
     known = (facts.get("site") or {}).get("addresses", {})
     names = (name for name, address in known.items() if address == model["addresses"].get(node))
     return "" if node in known else next((name for name in names if name not in model["nodes"]), "")
@@ -112,7 +112,7 @@ def _by_name(entries: Iterable[Data]) -> dict[str, Data]:
 def _listed(
     what: str, before: Iterable[str], after: Iterable[str], added: str = "added", removed: str = "removed"
 ) -> Iterator[str]:
-    """Yield one line for all that is added, and one for all that is removed."""
+    """Yield one line for the added names, and one for the removed names. More than 8 names are only counted."""
     old, new = dict.fromkeys(before), dict.fromkeys(after)
     for verb, these, others in ((added, new, old), (removed, old, new)):
         names = [name for name in these if name not in others]

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""The steps from an inventory to the model of a cluster, by the inputs of the role `node`."""
+"""Validate a cluster's input and build its model, from the input variables of the role `node`."""
 
 from __future__ import annotations
 
@@ -20,13 +20,13 @@ from .._model import absence
 
 Result = dict[str, Any]
 
-# The variable in which the first node of each cluster has the result of `compare_nodes`.
+# The variable in which the first node of each cluster has registered the result of `compare_nodes`.
 _COMPARED = "__node_cluster_nodes"
 
 
 def check_inventory(task: Action) -> Result:
-    """Raise RefusalError unless every host has a cluster."""
-    # Before anything works them out, which takes minutes for a huge list.
+    """Raise RefusalError if a list variable is too long, the inventory has no cluster, or a host belongs to none."""
+    # Check the lists' lengths before anything templates them, which takes minutes for a huge list.
     lists = {
         name: value
         for name, value in task.variables.items()
@@ -39,7 +39,7 @@ def check_inventory(task: Action) -> Result:
 
 
 class ClusterInputs:
-    """The inputs of the role `node` for the cluster of a task's node. Methods raise RefusalError."""
+    """Reads the input variables of the role `node` for the task's cluster. Methods raise RefusalError."""
 
     def __init__(self, task: Action, absent: list[str] | None = None) -> None:
         """Read the cluster's name and nodes. `absent` replaces the input `node_absent_nodes`."""
@@ -48,17 +48,18 @@ class ClusterInputs:
         self.name, self.nodes = str(task.variable("node_cluster")), task.variable("node_nodes")
 
     def check(self) -> None:
-        """Check the input before any connection. The first node does it for all."""
+        """Validate the input without connecting to a node. Only the first node does so, for the whole cluster."""
         task, nodes, hosts = self._task, self.nodes, self._task.variables["ansible_play_hosts_all"]
         if isinstance(nodes, str):
-            # The model says how to write a list.
+            # The node list is a string. The model's validation refuses that, with a message that shows the list syntax.
             inputs.refuse(self._review(inputs.settings_of(task.variable, self.name, nodes, {}))["problems"])
         if task.node != next((node for node in nodes if node in hosts), None):
             return
         inputs.refuse(review.absent_problems(nodes, self.absent, task.variables["groups"]))
         inputs.refuse(inputs.partial_run(self.name, nodes, self.absent, hosts))
         shared = ["cloudvip_vips", *(f"cloudvip_{name}" for name, row in TABLE.items() if not row.per_node)]
-        # This fails for one that uses an undefined variable. The role's default would silently take its place.
+        # Evaluate each setting, to fail if it refers to an undefined variable. Otherwise the role's default would
+        # silently replace the setting.
         for name in ("vips", *TABLE):
             task.variable(f"cloudvip_{name}")
         others = inputs.other_variables(task.variables, task.variable, nodes, task.hostvars)
@@ -73,7 +74,7 @@ class ClusterInputs:
         )
 
     def running(self) -> Result:
-        """Return the model of what the nodes have been given, or why there is none."""
+        """Return the `model` of the configuration deployed on the nodes, or the `problem` that prevents building it."""
         facts = inputs.facts_of(self.nodes, self._task.hostvars, {})
         return review.deployed_model(self._task.variable("node_vips"), self.settings(facts=facts))
 
@@ -85,14 +86,17 @@ class ClusterInputs:
         return model
 
     def settings(self, **more: Any) -> Settings:
-        """Return the cluster's settings. `more` has further fields of `Settings`."""
+        """Return the cluster's settings. The keyword arguments set further fields of `Settings`."""
         return inputs.settings_of(self._task.variable, self.name, self.nodes, self._task.hostvars, **more)
 
     def _review(self, settings: Settings) -> Result:
         return review.review(self._task.variable("node_vips"), settings)
 
     def build(self, predicted: bool) -> tuple[Result, list[str]]:
-        """Return the `model` with its `site_changes`, and the problems. `predicted` assumes new interfaces."""
+        """Return the `model` with its `site_changes`, and the validation errors.
+
+        With `predicted`, assume the interfaces of new PODs that are not attached yet.
+        """
         remembered = (self._task.variable(_COMPARED) or {}).get("remembered", {})
         facts = inputs.facts_of(self.nodes, self._task.hostvars, remembered)
         reviewed = self._review(self.settings(facts=facts, predicted=predicted))
@@ -102,7 +106,7 @@ class ClusterInputs:
 
 
 def check_cluster_input(task: Action) -> Result:
-    """Refuse a wrong play or wrong input, before any connection to a node."""
+    """Refuse unsuitable play settings, such as `serial`, and invalid variables, before connecting to any node."""
     hosts, batch = (task.variables[name] for name in ("ansible_play_hosts", "ansible_play_batch"))
     inputs.refuse(inputs.play_problems(task.variable("node_nodes"), hosts, batch, task.strategy))
     ClusterInputs(task).check()
@@ -110,10 +114,11 @@ def check_cluster_input(task: Action) -> Result:
 
 
 def identify_node(task: Action) -> Result:
-    """Gather the fact `cloudvip_vnic` in the way of the cluster's cloud."""
+    """Gather the fact `cloudvip_vnic` (the node's identity and interfaces) with the module of the cluster's cloud."""
     result = task.module(*cloud_named(task.variable("node_cloud")).identity(task.variable))
     if task.node in task.list_variable("node_absent_nodes"):
-        # A node may answer although a person has listed it: one that is back already, or a mistaken name.
+        # A node that is listed as absent may be reachable, because it is already back or was listed by mistake. Report
+        # which engines run on it.
         units = [unit for engine in ENGINES.values() for unit in engine.units]
         listing = ["systemctl", "list-units", "--no-legend", "--plain", "--state=active", *units]
         result["engines"] = task.command(listing)["stdout"]
@@ -121,7 +126,10 @@ def identify_node(task: Action) -> Result:
 
 
 def compare_nodes(task: Action) -> Result:
-    """Refuse unreachable or forgotten nodes, and return what the others have stored about absent nodes."""
+    """Refuse unreachable nodes, and nodes dropped from the inventory without remove_node.yml.
+
+    Return in `remembered` the facts that the other nodes have stored about absent nodes. Only the first node does this.
+    """
     cluster, hostvars = ClusterInputs(task), task.hostvars
     nodes = cluster.nodes
     present = [node for node in nodes if node not in cluster.absent]
@@ -142,7 +150,7 @@ def compare_nodes(task: Action) -> Result:
         recalled = review.absent_nodes(nodes, cluster.absent, hostvars, pods, engine)
         inputs.refuse(recalled["problems"])
     except RefusalError as refusal:
-        # The routers of a cluster that is refused still run.
+        # Still return `virtual_routers`: a refused cluster keeps running, so its VRRP IDs can conflict with others.
         return {**result, "failed": True, "msg": str(refusal)}
     return {**result, "remembered": recalled["facts"]}
 
@@ -156,7 +164,7 @@ def predict_model(task: Action) -> Result:
 
 
 def build_model(task: Action) -> Result:
-    """Return the model, once new PODs have their interfaces."""
+    """Return the model with the real interfaces, after those of new PODs have been attached."""
     result, problems = ClusterInputs(task).build(predicted=task.check_mode)
     if problems:
         raise RefusalError("\n".join(problems))
@@ -169,7 +177,7 @@ def build_running_model(task: Action) -> Result:
 
 
 def _conflicts(task: Action, nodes: list[str]) -> list[str]:
-    # That takes the variables of every host, so only the first cluster compares all of them.
+    # Finding conflicts reads the variables of every host, which is slow, so only the play's first cluster does it.
     variables = task.variables
     hosts = variables["ansible_play_hosts"]
     if hosts[0] not in nodes:

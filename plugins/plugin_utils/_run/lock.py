@@ -1,13 +1,13 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""Let one run at a time change a cluster.
+"""Lock a cluster, so that only one playbook run changes it at a time.
 
 The lock is a lease: a file on every node, which names the run and expires by the node's uptime unless the run renews
-it. Runs take the nodes in the same order, so one of two simultaneous runs gets them all.
+it. All runs lock the nodes in the same order, so one of two simultaneous runs gets all nodes.
 
 The file is lost in a reboot. The run restores it if its lease is still valid on some node, because no other run can
-have got the cluster meanwhile. A file that is missing for any other reason means that the run has lost the lock.
+have locked the cluster since. A file that is missing for any other reason means that the run has lost the lock.
 """
 
 from __future__ import annotations
@@ -62,13 +62,14 @@ Command = Callable[[Sequence[str]], Mapping[str, Any]]
 
 
 class LockFileError(RefusalError):
-    """A node could not read or write the file."""
+    """A node could not read or write the lock file."""
 
 
 class PlaybookRun(NamedTuple):
-    """A process of ansible-playbook.
+    """Identifies a playbook run: one ansible-playbook process.
 
-    :param controller: the same for all processes that see each other
+    :param controller: a hash of the host name, boot ID and PID namespace. Runs with the same hash can check each
+        other's PIDs
     """
 
     controller: str
@@ -77,9 +78,9 @@ class PlaybookRun(NamedTuple):
 
     @classmethod
     def of(cls, pid: int) -> PlaybookRun:
-        """Return a run on this controller."""
+        """Return the run that has the process ID `pid` on this controller."""
         host, namespace, user = socket.gethostname(), "", str(os.getuid())
-        # Only Linux has these.
+        # Only Linux has a boot ID and PID namespaces.
         with suppress(OSError):
             namespace = Path("/proc/sys/kernel/random/boot_id").read_text() + os.readlink("/proc/self/ns/pid")
         # In a container, the user may have no name.
@@ -94,7 +95,7 @@ class PlaybookRun(NamedTuple):
 
 
 class _SwapResult(NamedTuple):
-    """The result of a swap: the node's boot ID if it has succeeded, otherwise the holder, if there is one."""
+    """The result of the lock file's compare-and-swap: the node's boot ID on success, otherwise any holder."""
 
     boot: str = ""
     holder: PlaybookRun | None = None
@@ -108,8 +109,9 @@ class Lease:
     def __init__(self, command: Command, own: PlaybookRun, receipt: Path) -> None:
         """Use `command` to reach the node.
 
-        :param receipt: a file on the controller, which the processes of the run share. It exists while the run has
-            the lease, contains the node's boot ID, and has the time of the last renewal. Its directory is the cluster's
+        :param receipt: a file on the controller, shared by the run's processes. It exists while the run has the lease
+            and contains the node's boot ID; its mtime is the last renewal. All receipts of a cluster are in one
+            directory
         """
         self._command, self._own, self._receipt = command, own, receipt
 
@@ -118,7 +120,7 @@ class Lease:
         return self._receipt.exists()
 
     def take(self, breaking: str = "") -> None:
-        """Take the lease, unless a live run has it whose label is not `breaking`."""
+        """Take the lease. Refuse if another live run holds it, unless `breaking` is that run's label."""
         expected = None
         while not (answer := self._swap(expected, self._own)).boot:
             expected = other = answer.holder
@@ -133,7 +135,7 @@ class Lease:
         self._record(answer.boot)
 
     def renew(self) -> None:
-        """Extend the lease, also an expired one that no other run has taken."""
+        """Extend the lease, even after it has expired, provided that no other run has taken it."""
         is_valid = any(time.time() - each.stat().st_mtime < TERM for each in self._receipt.parent.iterdir())
         answer = self._swap(self._own, self._own, self._receipt.read_text(encoding="utf-8") if is_valid else "")
         if not answer.boot:

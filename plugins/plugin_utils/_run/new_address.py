@@ -4,7 +4,7 @@
 """Plan the run for a node that has kept its name and has a new address.
 
 The node's engine stops before anything else changes, and later joins like the engine of a new node. Until then the
-engine would take the silent peers for dead.
+engine would receive no heartbeats, and consider its peers dead.
 """
 
 from __future__ import annotations
@@ -23,13 +23,13 @@ _PROCEDURE = "See docs/operations.md, 'Change the address of a node'. Nothing wa
 
 
 def old_address(node: str, fact: Mapping[str, Any], model: Model) -> str:
-    """Return the address for which the node is configured, if the node has another one now. Otherwise empty."""
+    """Return the node's previously configured address if its address has changed, otherwise an empty string."""
     site = fact.get("site") or {}
     known, address = site.get("addresses", {}), model["addresses"].get(node)
     # A node that the run removes has no address in the model.
     if not address or known.get(node, address) == address:
         return ""
-    # Another member's machine at that member's address has a new name instead.
+    # If the address belongs to another member and the machine is not this node's, then that member was renamed.
     return known[node] if address not in known.values() or is_same_machine(node, fact, site) else ""
 
 
@@ -63,5 +63,5 @@ def units_to_stop(task: Action, model: Model) -> list[dict[str, Any]]:
                 f"of its address would interrupt. Give it {old} back and put it into maintenance first. Or accept a "
                 f"failover: run 'systemctl stop {' '.join(units)}' on {node}, and this playbook again. {_PROCEDURE}"
             )
-    # The engine's role enables the first unit again. Until then, a reboot must not start it.
+    # Disable the first unit, so that a reboot does not start the engine. The engine's role enables it again.
     return [{"name": unit, **({"enabled": False} if unit == units[0] else {})} for unit in units]

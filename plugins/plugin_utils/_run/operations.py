@@ -1,9 +1,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""The steps of the playbooks that move, update, drill and remove. Each may raise RefusalError.
+"""The functions behind the playbooks for moves, maintenance, updates, drills and removals. Each may raise RefusalError.
 
-`answers` is always the variable in which each node has the result of `read_node_status`.
+The parameter `answers` is the name of the variable in which each node has registered the result of `read_node_status`.
 """
 
 from __future__ import annotations
@@ -31,7 +31,7 @@ def _answers(task: Action, nodes: list[str], variable: str) -> dict[str, Any]:
 def plan_move(
     task: Action, *, nodes: list[str], answers: str, group: str = "", target: str = "", force: bool = False
 ) -> Result:
-    """Return the moves of a cluster's VIP groups."""
+    """Return the planned `moves` of a cluster's VIP groups, and a `summary`. Refuse nodes of several clusters."""
     clusters = sorted({str(task.variable_of(node, "cloudvip_cluster")) for node in nodes})
     try:
         if len(clusters) > 1:
@@ -42,12 +42,12 @@ def plan_move(
 
 
 def plan_update(task: Action, *, cluster: str, nodes: list[str], answers: str) -> Result:
-    """Return the node's turn in the update of its cluster."""
+    """Return the order of the cluster's rolling update, and this node's position in it."""
     return update.plan(cluster, task.node, _answers(task, nodes, answers))
 
 
 def read_maintenance(task: Action, *, nodes: list[str]) -> Result:
-    """Return what the variables `maintenance_*` ask for."""
+    """Validate the `maintenance_*` variables, and return the requested `node`, state (`is_on`) and `command`."""
     return maintenance.request(task.values, nodes, task.check_mode)
 
 
@@ -58,7 +58,7 @@ def plan_maintenance(task: Action, *, nodes: list[str], answers: str, is_on: boo
 
 
 def plan_handover(task: Action, *, order: list[str], reason: str) -> Result:
-    """Return the commands with which the node leaves service and returns."""
+    """Return the commands that take the node out of service and return it to service."""
     status = status_of(task.node, task.command(STATUS))
     units = task.module_or_refuse(
         "cloudvip.ha.node_info", {"units": list(handover.control_of(task.node, status).daemons)}
@@ -69,7 +69,10 @@ def plan_handover(task: Action, *, order: list[str], reason: str) -> Result:
 def await_handover(
     task: Action, *, before: dict[str, Any], seen: list[dict[str, Any]], clock: dict[str, Any]
 ) -> Result:
-    """Say what the hand-over still needs, and pause if it needs anything. `clock` is that of the round before."""
+    """Evaluate one polling round of a handover: return the `awaited` conditions, and pause if there are any.
+
+    Raises RefusalError on timeout. `clock` has the timestamps that the previous round returned.
+    """
     polls = {poll[poll["ansible_loop_var"]]: poll for poll in seen}
     found = handover.evaluate(task.node, before, polls, clock, time.monotonic())
     if found.overdue:
@@ -83,7 +86,7 @@ def await_handover(
 def plan_removal(
     task: Action, *, node: str, cluster: str, nodes: list[str], present: list[str], answers: str
 ) -> Result:
-    """Return how a node is removed, and which ones remain."""
+    """Return the plan for removing a node, with the `remaining` nodes and a `summary`. Refuse an unsafe removal."""
     results = {name: task.variable_of(name, answers) for name in nodes}
     plan = removal.removal_plan(nodes, node, present, results, "answer")
     if problems := plan.pop("problems"):
@@ -94,7 +97,7 @@ def plan_removal(
 
 
 def model_of_leaving(task: Action, *, model: Model) -> Result:
-    """Return the model with which the roles remove themselves from the node."""
+    """Return the model for uninstalling a leaving node: only this node, without an engine or VIPs."""
     return {"model": removal.without_vips(model, task.node)}
 
 
@@ -110,7 +113,7 @@ def plan_drill(
     connections: int = 0,
     server: str = "",
 ) -> Result:
-    """Return what a drill will do."""
+    """Return the plan of a failover drill, with a random `token` that identifies its pings. Refuse an unsafe drill."""
     known = {
         node: {
             **{name: task.variable_of(node, name) for name in ("cloudvip_cluster", "cloudvip_cloud")},
@@ -126,7 +129,7 @@ def plan_drill(
 
 
 def plan_public_drill(_task: Action, *, plan: dict[str, Any], public: dict[str, Any]) -> Result:
-    """Return the plan for a prober in the internet, or the same one if no VIP has a public address."""
+    """Return the drill's plan changed to ping the VIPs' public addresses, or unchanged if no VIP has one."""
     pinged = {public[address]: name for address, name in plan["pinged"].items() if public.get(address)}
     unpinged = [name for address, name in plan["pinged"].items() if not public.get(address)]
     return {**plan, "pinged": pinged, "unpinged": unpinged, "token": secrets.token_hex(8)} if pinged else plan
@@ -144,7 +147,7 @@ def judge_drill(
     began: float,
     path: str,
 ) -> Result:
-    """Return the verdict of a drill, and its page."""
+    """Return whether a drill has succeeded (`well`), its `summary`, and its HTML report (`page`)."""
     known = {
         node: {
             "answer": task.variable_of(node, answers)["answer"],
@@ -167,19 +170,19 @@ def list_belongings(task: Action, *, nodes: list[str]) -> Result:
 
 
 def merge_histories(task: Action, *, nodes: list[str], results: str) -> Result:
-    """Return the `lines` of one history, from the history that each node has in the variable `results`."""
+    """Merge the move histories that the nodes have registered in the variable `results`, and return the `lines`."""
     return {"lines": history.cluster_history(nodes, task.hostvars, results)}
 
 
 def summarise_teardown(task: Action, *, nodes: list[str], results: str) -> Result:
-    """Return a `text` about what a teardown has left, from the list that each node has in the variable `results`."""
+    """Return the summary `text` of a teardown. The variable `results` lists the items that remain on each node."""
     cluster, model = task.variable("cloudvip_cluster"), task.variable("cloudvip_model")
     left = {node: task.variable_of(node, results) for node in nodes}
     return {"text": "\n".join(removal.teardown_summary(cluster, model, left, task.check_mode))}
 
 
 def summarise_update(task: Action, *, nodes: list[str], results: str) -> Result:
-    """Return a `text` about an update, from the outcome that each node has in the variable `results`."""
+    """Return the summary `text` of an update. The variable `results` has each node's outcome."""
     outcomes = {node: task.variable_of(node, results) for node in nodes}
     return {"text": "\n".join(update.summary(task.variable("cloudvip_cluster"), outcomes, task.check_mode))}
 

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""Decide from the surveys of a cluster's nodes which roles a run plays, and whether it takes the short path."""
+"""Decide from the nodes' drift which roles to run, and whether the short path for changes of VIPs is enough."""
 
 from __future__ import annotations
 
@@ -22,8 +22,8 @@ from .survey import PREPARING, Survey, roles_of
 def plan_run(task: Action) -> dict[str, Any]:
     """Plan the run for all clusters. Call it once, when each node has the result of `survey_node` in `run_survey`.
 
-    Return the `roles` to play on each node of a cluster that has work, the nodes that take the `short_path`, and the
-    `cluster_changes` for the summary.
+    Return the `roles` to run on each node of a cluster that needs changes, the nodes that take the `short_path`
+    because only VIPs differ, and the `cluster_changes` for the summary.
     """
     short_path: list[str] = []
     work, lines, warnings, seen = {}, [], [], set[str]()
@@ -47,19 +47,19 @@ def plan_run(task: Action) -> dict[str, Any]:
 
 
 def only_vips_differ(model: Model, surveys: Mapping[str, Survey], facts: Mapping[str, Mapping[str, Any]]) -> bool:
-    """Return whether writing config.json and giving the engine the VIP groups is all the work that a cluster has.
+    """Return whether the cluster only needs a new config.json and an update of the engine's VIP groups.
 
     :param facts: the fact `cloudvip_vnic` of each node, including absent nodes
     """
-    # A cluster without any difference is only played because it is not well, and then gets all roles.
+    # A cluster without drift gets here only because it is unhealthy. It then needs all roles.
     if not any(survey["work"] for survey in surveys.values()):
         return False
-    # Settings such as cloudvip_fencing may show only in config.json and the CIB too, but need further tasks.
+    # A changed setting such as cloudvip_fencing may also affect only config.json and the CIB, but needs further tasks.
     return not (any(survey["needs_full_path"] for survey in surveys.values()) or site_changes(model, facts))
 
 
 def roles_with_work(model: Model, surveys: Mapping[str, Survey]) -> list[str]:
-    """Return the roles to play: none for a cluster that is as the inventory says, and well."""
+    """Return the roles to run: none for a healthy cluster without drift, and all for an unhealthy one without drift."""
     if not any(survey["work"] for survey in surveys.values()):
         return [] if _is_healthy(model, surveys) else roles_of(model)
     busy = {role for survey in surveys.values() for role in (*survey["work"], *survey["outdated"])}
@@ -76,7 +76,7 @@ def _is_healthy(model: Model, surveys: Mapping[str, Survey]) -> bool:
 
 
 def placement_warnings(cluster: str, facts: Mapping[str, Mapping[str, object]]) -> list[str]:
-    """Warn of nodes that may all be on one machine of the cloud. `facts` has the fact `cloudvip_vnic` of each."""
+    """Return a warning if all nodes are in one fault domain. `facts` has each node's fact `cloudvip_vnic`."""
     domains = {(fact.get("availability_domain"), fact.get("fault_domain")) for fact in facts.values()}
     return [
         f"All nodes of cluster {cluster} are in {domain} of {zone}, so one failure of hardware can stop them all. "

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""What a node has to be asked before a run changes anything. Each function that asks raises RefusalError."""
+"""Preflight checks that query a node before a run changes anything. A failed check raises RefusalError."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ from .new_address import units_to_stop
 
 
 def _hooks(task: Action, model: Model) -> None:
-    """Refuse hooks whose programs the node could not run."""
+    """Refuse notification hooks whose programs the node could not run."""
     if model.get("notify") and (programs := hooks.programs(task.variable("vip_agent_notify"))):
         answer = task.command(hooks.command(programs))
         if answer["rc"] != 0:
@@ -32,14 +32,14 @@ def _hooks(task: Action, model: Model) -> None:
 
 
 def _elector(task: Action, model: Model) -> None:
-    """Refuse an elector that is not on the node itself."""
+    """Refuse an elector (the external service that elects the holder) whose URL does not point to this node."""
     if model.get("elector"):
         url = model.get("electors", {}).get(task.node, model["elector"])
         task.module_or_refuse("cloudvip.ha.elector_info", {"host": urlsplit(url).hostname})
 
 
 def refuse_blocking_routes(task: Action, *, model: Model) -> dict[str, Any]:
-    """Refuse networks whose routes would cut the node off."""
+    """Refuse routed networks whose routes would divert the node's own traffic, such as its calls to the cloud's API."""
     if any(subnet["networks"] for subnet in model.get("routing", {}).get("subnets", ())):
         fact = task.variable("vip_agent_vnic")
         settings = cloud_of(model).node_settings(task.variable, fact).values()
@@ -52,7 +52,7 @@ def refuse_blocking_routes(task: Action, *, model: Model) -> dict[str, Any]:
 
 
 def _kernel(task: Action, model: Model) -> None:
-    """Refuse a router whose kernel could not load its rules."""
+    """Refuse a router whose kernel lacks modules that its rules need."""
     if "routing" in model:
         answer = task.command(kernel_modules.command(kernel_modules.needed(model["routing"])))
         if problem := kernel_modules.problem(task.node, answer["stdout"]):
@@ -71,7 +71,7 @@ def _maintenance(task: Action, model: Model) -> None:
 
 
 def refuse_used_addresses(task: Action, *, model: Model) -> dict[str, Any]:
-    """Refuse addresses for which another device answers. One node asks for all."""
+    """Refuse VIPs that a device outside the cluster already uses. Only the cluster's first node probes for them."""
     if model["exclusive"] or task.in_play(model["nodes"])[:1] != [task.node]:
         return {}
     vips = [vip for group in model["groups"] for vip in group["vips"]]
@@ -98,7 +98,7 @@ def check_model_on_node(task: Action, *, model: Model, probes_neighbours: bool) 
     Return the roles' `entry_points` with more preflight checks, and in `stopping` the engine's units that have to stop
     because the node has a new address.
 
-    :param probes_neighbours: whether to refuse VIPs for which a device outside of the model answers
+    :param probes_neighbours: whether to probe the network, and refuse VIPs that a device outside the model already uses
     """
     task.load_role("vip_agent")
     _hooks(task, model)
@@ -114,21 +114,23 @@ def check_model_on_node(task: Action, *, model: Model, probes_neighbours: bool) 
 
 
 def entry_points(model: Model, known: Mapping[str, str]) -> list[dict[str, Any]]:
-    """Return the entry points of roles that may refuse the model, in their order.
+    """Return the roles' entry points that run preflight checks for this model, in the order in which they run.
 
-    :param known: the address of each node, as the cluster's first node remembers them
+    :param known: each node's address, as stored on the cluster's first node by the previous run
     """
     cloud, found = cloud_of(model), []
     if cloud.checks_removal and model["addresses"] != known:
-        # The role checks this in every run, but only after fence agents, new PODs and the removal of a node.
+        # The nodes have changed, so check early that they are the cluster's machines. The cloud's role does so in every
+        # run, but only after fence agents are installed, new PODs attached and a leaving node removed.
         found.append((cloud.role, "members"))
     found += [(role, "preflight") for role in engine_of(model).preflights]
     if model.get("checks") or any("check" in service for service in model.get("services", ())):
         found.append(("vip_agent", "try"))
     if "fence_agents" in model:
-        # Last, because it may have to install the agents.
+        # Test the fence devices last, because that may have to install fence agents.
         found.append(("pacemaker", "devices"))
-    # Ansible plays equal items of several clusters together. With `after`, that keeps the order of each cluster.
+    # Ansible merges the includes of equal loop items across clusters, which could reorder them. `after` makes items
+    # equal only if their predecessors are equal too.
     return [{"role": role, "entry": entry, "after": str(found[:n])} for n, (role, entry) in enumerate(found)]
 
 

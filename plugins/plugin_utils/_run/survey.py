@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""Find out which roles have work on a node. Changes nothing."""
+"""Survey a node: detect which roles have drift or other changes to apply there. Changes nothing."""
 
 from __future__ import annotations
 
@@ -14,19 +14,20 @@ from .._reports.status import STATUS
 from .._roles import PLANNERS
 from .._roles.role import Drift, RolePlanner, compare
 
-# These only prepare a node. The other roles switch together, so they all play if one of them has work.
+# Roles that only prepare a node, and run only if they have drift. The other roles switch to a new configuration
+# together, so they all run if any role has changes.
 PREPARING = ("node", "firewall")
-# The status takes some answers of the cloud from a cache, which `doctor` empties if they are wrong.
+# `cloudvip status` caches some cloud responses. Run `cloudvip doctor` first, which clears the cache if it is wrong.
 _FRESH_STATUS = ("sh", "-c", '"$0" doctor > /dev/null; exec "$0" "$@"', *STATUS)
 
 
 class Survey(TypedDict):
-    """What a node needs.
+    """The result of a survey: the changes that the roles have to make on one node.
 
-    :param work: why each role has work; those without any are left out
-    :param outdated: the roles that have work once another one has, such as to fetch package lists
-    :param needs_full_path: whether a role has work that the short path of a run would not do
-    :param answer: that of `cloudvip status`; empty if the node has work anyway
+    :param work: role -> the reasons to run it; roles without changes are omitted
+    :param outdated: the roles that run only if another role has changes, for example to refresh stale package lists
+    :param needs_full_path: whether a role has changes that the short path (for changes of VIPs only) would not apply
+    :param answer: the result of `cloudvip status`; empty if the node needs changes anyway
     """
 
     work: dict[str, list[str]]
@@ -36,12 +37,12 @@ class Survey(TypedDict):
 
 
 def roles_of(model: Model) -> list[str]:
-    """Return the roles that the nodes of a cluster get, in their order."""
+    """Return the roles that apply to a cluster's nodes, in the order in which they run."""
     return [*PREPARING, "vip_agent", *(["router"] if "routing" in model else []), model["engine"]]
 
 
 def survey_node(task: Action, *, model: Model) -> dict[str, Any]:
-    """Return the node's `Survey`. Call it as root. Raises RefusalError if the engine would do harm with the model."""
+    """Return the node's `Survey`. Needs root. Raises RefusalError if the new engine configuration is harmful."""
     platform = task.gather_platform_facts()
     roles = [PLANNERS[name](task) for name in roles_of(model)]
     _entered(roles[-1]).prove()
@@ -56,7 +57,7 @@ def survey_node(task: Action, *, model: Model) -> dict[str, Any]:
 
 
 def find_work(compared: Iterable[tuple[RolePlanner, Drift]]) -> Survey:
-    """Return the survey of a configured node, without the node's status."""
+    """Build an already configured node's `Survey` from each role's drift. Leaves `answer` empty."""
     found = Survey(work={}, outdated=[], needs_full_path=False, answer={})
     for role, drift in compared:
         reasons = drift["reasons"]

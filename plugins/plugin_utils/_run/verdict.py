@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""Read the nodes' statuses, and judge whether their clusters serve their VIPs and would fail over."""
+"""Read the nodes' statuses, and evaluate whether each cluster serves its VIPs and could fail over (the verdict)."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ from .._reports.verdict import judge, left_out, report
 
 # A node that has just left standby may report it for a few more polls, until the engine has applied the change.
 _STANDBY_POLLS = 8
-# Seconds between two rounds of the verdict.
+# The minimum pause between two polling rounds of `judge_clusters`, in seconds.
 _SHORTEST_PAUSE = 2
 
 
@@ -38,8 +38,8 @@ def read_node_status(
 
     :param ask: whether to connect to the node at all
     :param fresh: whether to bypass the node's cache of the cloud and the fence devices, as a planned move requires
-    :param wait: for how many seconds to poll while the node would not take over. `obstacle` then has the reason.
-        With `fresh`, the wait ends at once for a permanent cause
+    :param wait: for how many seconds to poll while the node is not ready for a takeover. The result's `obstacle` then
+        has the reason. With `fresh`, a permanent cause ends the wait at once
     :param quorum: whether to wait also until the cluster would keep its quorum without one more node
     :param cluster: the node's cluster. It is returned for `judge_clusters`, as are its `nodes` and the `present` ones
     """
@@ -66,8 +66,8 @@ def read_node_status(
 
     if not ask:
         return result
-    # The status reuses the answers of the cloud and of fence devices for minutes. A failure that doctor finds
-    # empties that cache, in every version of the program.
+    # `cloudvip status` caches the responses of the cloud and of fence devices for minutes. In every version of the
+    # agent, `cloudvip doctor` clears that cache if it finds a failure.
     if fresh and (examined := task.try_command(DOCTOR)).get("unreachable"):
         return {**result, "answer": examined}
     if wait:
@@ -90,14 +90,14 @@ def judge_clusters(
 ) -> dict[str, Any]:
     """Return the `report` for the user, the `failures` by node, and the nodes that `passed`. Call it once for the play.
 
-    While a problem may heal, pause instead and return the `rounds` in which to read the statuses again. In check mode,
-    only a strict verdict judges.
+    While a problem may be transient, pause instead and return the polling `rounds` in which to read the statuses again.
+    In check mode, all hosts pass unless `strict` is set.
 
-    :param answers: the variable in which each of the `hosts` has the result of `read_node_status`
-    :param cloud: the variable in which the first node of a cluster may have `examined` of `examine_cloud`
+    :param answers: the variable in which each of the `hosts` has registered the result of `read_node_status`
+    :param cloud: the variable in which a cluster's first node may have the cloud's problems, from `examine_cloud.yml`
     :param expected: the nodes with which the run began. A cluster with none of them among `hosts` has failed
     :param strict: whether every problem is a failure, and not only VIPs that are not served or would not fail over
-    :param timeout: for how many seconds to wait for problems that may heal
+    :param timeout: for how many seconds to wait for transient problems to clear
     :param began: the monotonic time of the first round, as the previous round returned it; 0 in the first round
     """
     clusters = _clusters(task, hosts, answers, cloud)
