@@ -31,7 +31,8 @@ _DESCRIPTIONS = {
     "assumptions": "group {group} moved off {holder}",
 }
 _MOVES = ("move", "assumptions")
-# Seconds until a timer on the holder undoes a move or a fault. The profile `tolerant` detects a dead node after 22.
+# Seconds until a timer on the holder undoes a move or a fault. A fault must last longer than the 22 s in which the
+# profile `tolerant` detects a dead node.
 _MOVED, _BROKEN = 10, 30
 _MAX_CONNECTIONS = 10_000
 
@@ -99,7 +100,7 @@ def drill_plan(
 
 
 def _takeover_problems(cluster: ClusterStatuses, kind: str, group: str, holder: str) -> list[str]:
-    """Return the reasons to refuse the drill because no node, or a node that cannot serve, might get the group."""
+    """Return reasons to refuse the drill: no node could take the group, or the engine might pick one that cannot."""
     others = [node for node in cluster.nodes if node != holder]
     # The other kinds of drill stop the engine, which moves all of the holder's groups.
     moved, occasion = (group, Occasion.MOVE) if kind in _MOVES else ("", Occasion.DEPARTURE)
@@ -171,13 +172,13 @@ def drill_result(
     began: float,
     survival: Mapping[str, Any] | None = None,
 ) -> dict[str, Any]:
-    """Return a drill's `verdict`, its `problems`, whether all went `well`, and the HTML `page`."""
+    """Return a drill's `verdict`, its `problems`, whether it has succeeded (`well`), and the HTML report (`page`)."""
 
     def ms(at: float) -> float:
         return (at - began) * 1000
 
     def taken(at: float) -> float:
-        """Return the real takeover time for a claim logged at `at`: the end of an outage up to a second earlier."""
+        """Return the time of the takeover that was logged at `at`: the end of an outage up to a second earlier."""
         ends = [stop for outages in measured["outages"].values() for _start, stop in outages if stop is not None]
         return max((stop for stop in ends if at - 1 < stop <= at), default=at)
 

@@ -67,7 +67,7 @@ def plan(
     control = control_of(node, status)
     if reason == maintenance.UPDATE and maintenance.reason_of(status) not in (None, reason):
         raise RefusalError(f"Somebody has put {node} into maintenance meanwhile, so it was not updated.")
-    # Prefer the first node, which is already done. Otherwise the group might land on a node that leaves later.
+    # Prefer the first node, which has already been updated. Otherwise the group might move to a node that leaves later.
     target = order[0] if control.can_choose_target and node not in (order[0], order[-1]) else ""
     running = [unit for unit, state in units["states"].items() if state == "active"]
     enabled = list(units["started"])

@@ -15,7 +15,7 @@ from .._reports.takeover import Occasion, is_withdrawn, ready_nodes, refusals
 from .move import PROGRAM
 
 OFF = (PROGRAM, "maintenance", "off")
-# The maintenance reason that update.yml sets. By it, update.yml recognises a node that an interrupted update left.
+# The maintenance reason that update.yml sets, and by which it recognises a node that an interrupted update left behind.
 UPDATE = "update.yml"
 # The longest reason that `cloudvip maintenance on` accepts, in characters.
 _LONGEST_REASON = 200
@@ -64,7 +64,7 @@ def check(cluster: ClusterStatuses, node: str, is_on: bool) -> None:
     if not has_command(cluster.statuses[node]):
         raise RefusalError(f"{node} has a cloudvip without maintenance. Run site.yml first. Nothing was touched.")
     others = [name for name in cluster.nodes if name != node]
-    # The node's own command makes all other checks, and also this one if --limit leaves no other node in the run.
+    # `cloudvip maintenance` on the node runs all other checks, and this one too if --limit excludes the other nodes.
     for group in cluster.statuses[node]["groups"] if is_on and others and not is_withdrawn(cluster, node) else ():
         if not ready_nodes(cluster, others, group, Occasion.FAILOVER):
             heading = f"No other node than {node} could serve group {group}. Nothing was touched."

@@ -26,9 +26,11 @@ def plan(answers: Answers, group: str, target: str, check_mode: bool = False, fo
     """Return the `moves` and a `summary`. Raises RefusalError.
 
     :param answers: node -> the result of ``cloudvip status --json``, for all nodes of a cluster
-    :param group: empty for the only group or, with a target, for all
-    :param target: empty for any node that would take over
-    :param force: whether the target may lack the connections
+    :param group: the VIP group to move. If empty, all groups move to `target`; without a target, the cluster must have
+        only one group
+    :param target: the node to move to; if empty, any node that is ready for a takeover
+    :param force: whether to accept a target that is ready for a failover but has not synchronised the tracked
+        connections
     """
     if target and target not in answers:
         raise RefusalError(f"move_to = {target!r}: expected a node of the cluster: {', '.join(answers)}")

@@ -20,7 +20,7 @@ from .._reports.takeover import Occasion
 
 
 def without_vips(model: Model, node: str = "") -> Model:
-    """Return the model of a cluster that is to be removed, in which every VIP is absent.
+    """Return the model for the teardown of a cluster, in which every VIP is absent.
 
     :param node: a node that leaves the cluster. The model then has only this node, no engine and no VIPs
     """

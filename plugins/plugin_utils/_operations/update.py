@@ -33,7 +33,7 @@ def plan(cluster: str, node: str, answers: Mapping[str, Mapping[str, Any]]) -> d
     interrupted = [name for name, status in statuses.items() if reason_of(status) == UPDATE][:1]
     # If the interrupted node's engine is already stopped, updating that node costs the quorum no further vote.
     has_left = any(NO_MEMBER in objection_kinds(cluster_statuses, name) for name in interrupted)
-    # Every other node must be able to take over, because each has to serve while another one is updated.
+    # Every other node must be ready for a takeover, because each has to serve while another node is updated.
     others = [name for name in cluster_statuses.nodes if name not in interrupted]
     if obstacles := refusals(cluster_statuses, others, occasion=Occasion.MOVE if has_left else Occasion.DEPARTURE):
         heading = f"Cluster '{cluster}' cannot spare a node for an update. Nothing was touched."
