@@ -100,7 +100,7 @@
               ansible.builtin.fail:
                 msg: >-
                   {{ drill_planned.holder }} has seen no ping from {{ drill_prober }} to {{ drill_unseen | join(', ') }}:
-                  {{ drill_prevented.msg | default('it was not let in, or went another way', true) }}. {{ drill_advice }}
+                  {{ drill_prevented.msg | default('the pings were blocked, or took another route', true) }}. {{ drill_advice }}
               when: drill_unseen | length > 0
 
             - name: Signal the probe job to start measuring

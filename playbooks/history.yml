@@ -35,5 +35,5 @@
     - name: Fail for the nodes whose history could not be read
       ansible.builtin.assert:
         that: history_of_node.rc | default(1) == 0
-        fail_msg: This node did not say what has moved. The table above has the reason.
+        fail_msg: The history of this node could not be read. The table above has the reason.
         quiet: true

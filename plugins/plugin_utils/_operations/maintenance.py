@@ -62,7 +62,7 @@ def check(cluster: ClusterStatuses, node: str, is_on: bool) -> None:
             "without one that is down, see cloudvip_absent_nodes. Nothing was touched."
         )
     if not has_command(cluster.statuses[node]):
-        raise RefusalError(f"{node} has a cloudvip without maintenance. Run site.yml first. Nothing was touched.")
+        raise RefusalError(f"{node} has a cloudvip too old for maintenance. Run site.yml first. Nothing was touched.")
     others = [name for name in cluster.nodes if name != node]
     # `cloudvip maintenance` on the node runs all other checks, and this one too if --limit excludes the other nodes.
     for group in cluster.statuses[node]["groups"] if is_on and others and not is_withdrawn(cluster, node) else ():

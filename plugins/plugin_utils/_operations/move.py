@@ -37,7 +37,7 @@ def plan(answers: Answers, group: str, target: str, check_mode: bool = False, fo
     cluster = ClusterStatuses.of(answers)
     names = sorted({name for status in cluster.statuses.values() for name in status["groups"]})
     if not names:
-        raise RefusalError("No node says what it serves; see playbooks/status.yml")
+        raise RefusalError("No node reports any VIP group; see playbooks/status.yml")
     if not group and not target and len(names) > 1:
         raise RefusalError(f"The cluster has the groups {', '.join(names)}: set move_group, move_to or both")
     if group and group not in names:

@@ -77,7 +77,7 @@ class FirewallPlanner(RolePlanner):
         answer = self.task.command(["sh", "-c", script, self.internal("opening_path"), *units])
         states, _blank_line, stored = answer["stdout"].partition("\n\n")
         if len(states.split()) != len(units):
-            raise RefusalError(f"systemctl does not say whether the engines run: {answer['stderr']}")
+            raise RefusalError(f"systemctl did not report the state of the engines: {answer['stderr']}")
         return dict(zip(units, states.split(), strict=True)), stored
 
 

@@ -84,7 +84,7 @@ def node_problems(given: Options, link: Mapping[str, Any], answer: str) -> list[
     python, machine, free = answer.splitlines()
     problems = []
     if link["exists"] and not link["islnk"]:
-        problems.append(f"{given['link']}: expected nothing, or a link; it is not of this role, move it away")
+        problems.append(f"{given['link']}: expected nothing, or a link; this role did not create it, move it away")
     if python not in given["pythons"]:
         problems.append(f"oci_cli_python = '{given['python']}': expected {', '.join(given['pythons'])}; it is {python}")
     if machine not in given["machines"]:
