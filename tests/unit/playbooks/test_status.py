@@ -62,10 +62,9 @@ def test_the_exit_status_says_what_the_last_line_says(tmp_path: Path, is_served:
     assert played.output.splitlines()[-1].startswith(last), played.output
 
 
-@pytest.mark.parametrize("playbook", ["site", "vips"])
-def test_a_run_fails_if_it_leaves_no_node_to_take_over(tmp_path: Path, playbook: str) -> None:
+def test_a_run_fails_if_it_leaves_no_node_to_take_over(tmp_path: Path) -> None:
     local = answering(tmp_path, a=node(holds=True), b=node(kind="", temporary=False))
-    last_play = yaml.safe_load((ROOT / f"playbooks/{playbook}.yml").read_text())[-1:]
+    last_play = yaml.safe_load((ROOT / "playbooks/site.yml").read_text())[-1:]
     (tmp_path / "tasks").symlink_to(ROOT / "playbooks/tasks")
 
     played = play(tmp_path, last_play, PAIR, "--connection=local", **CLUSTER, **local)

@@ -450,7 +450,7 @@ def test_a_secondary_address_that_a_node_would_lose_is_named(plan, cloud, on_sec
     if outcome == "refused":
         assert "n2 would lose its address 10.10.1.77" in said.problems
     else:
-        assert (said.problems, "no VIPs: 10.10.1.77." in said.warnings) == ("", outcome == "warned")
+        assert (said.problems, "not VIPs: 10.10.1.77." in said.warnings) == ("", outcome == "warned")
 
 
 def test_the_list_of_secondary_addresses_is_hidden_also_in_amazons_own_package():
