@@ -134,13 +134,13 @@
                 ansible_become: false
 
             - name: Start the server for the TCP test connections
-              ansible.builtin.include_tasks: tasks/drill_tcp_end.yml
+              ansible.builtin.include_tasks: tasks/drill_tcp_start.yml
               vars:
                 tcp_host: "{{ drill_server }}"
               when: drill_planned.connections is defined
 
             - name: Open the TCP test connections from the probing host
-              ansible.builtin.include_tasks: tasks/drill_tcp_end.yml
+              ansible.builtin.include_tasks: tasks/drill_tcp_start.yml
               vars:
                 tcp_host: "{{ drill_prober }}"
                 tcp_count: "{{ drill_planned.connections.count }}"

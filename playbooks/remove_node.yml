@@ -153,7 +153,7 @@
 
     - name: List the items that remain on the node
       ansible.builtin.debug:
-        msg: "{{ (['These stay on ' ~ inventory_hostname ~ ':', 'the packages'] + strip_left) | join('\n- ') }}"
+        msg: "{{ (['These stay on ' ~ inventory_hostname ~ ':', 'the packages'] + uninstall_leftovers) | join('\n- ') }}"
 
 - name: Reconfigure the remaining nodes without the removed node
   ansible.builtin.import_playbook: site.yml

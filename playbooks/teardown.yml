@@ -14,7 +14,7 @@
 
     - name: List each cluster's VIPs, nodes and cloud resources
       cloudvip.ha.call:
-        function: list_belongings
+        function: list_cluster_resources
         nodes: "{{ ansible_play_hosts_all }}"
       register: teardown_clusters
       run_once: true
@@ -134,7 +134,7 @@
       cloudvip.ha.call:
         function: summarise_teardown
         nodes: "{{ cloudvip_nodes }}"
-        results: strip_left
+        results: uninstall_leftovers
       register: teardown_report
       run_once: true
 

@@ -46,6 +46,6 @@
 
 - name: Collect the items that the roles have left on the node
   ansible.builtin.set_fact:
-    strip_left: >-
+    uninstall_leftovers: >-
       {{ [pacemaker_removed, keepalived_removed, firewall_removed, firewall_unloaded, router_removed, vip_agent_guard_removed, vip_agent_removed,
           node_removed, strip_oci_cli] | map(attribute='left', default=[]) | flatten }}

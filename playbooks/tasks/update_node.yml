@@ -38,7 +38,7 @@
       when: not ansible_check_mode
       block:
         - name: Check the node and start its engine, if its agent is too old to do so itself
-          ansible.builtin.include_tasks: return_by_steps.yml
+          ansible.builtin.include_tasks: return_old_agent.yml
           when: handover_planned.by_steps
 
         - name: End the node's maintenance, if it passes the takeover checks

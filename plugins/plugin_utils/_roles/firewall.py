@@ -27,14 +27,14 @@ class FirewallPlanner(RolePlanner):
         """Return the node's firewall provider, the traffic to allow between the nodes, and the forwarding to allow."""
         # In check mode, plan the final state, in which the old configuration's ports are closed.
         is_final = self.task.check_mode or self.internal("is_closing")
-        return self._plan(keeps=bool(switch(self.input("keep_open"))) and not is_final)
+        return self._plan(keep_open=bool(switch(self.input("keep_open"))) and not is_final)
 
     def final_plan(self) -> dict[str, Any]:
         """Return the final plan, in which the ports that only the previous configuration needed are closed."""
-        return self._plan(keeps=False)
+        return self._plan(keep_open=False)
 
-    def _plan(self, keeps: bool) -> dict[str, Any]:
-        task, provider, plan = self.task, self.input("provider"), self._opening(keeps)
+    def _plan(self, keep_open: bool) -> dict[str, Any]:
+        task, provider, plan = self.task, self.input("provider"), self._opening(keep_open)
         routed = [] if plan["forwards_all"] else plan["interfaces"]
         plan |= {"closed_zones": [], "routed": routed}
         if plan["firewalld_runs"] and provider in ("auto", "firewalld") and routed:
@@ -50,11 +50,11 @@ class FirewallPlanner(RolePlanner):
         has_ufw = provider in ("auto", "ufw") and found["has_ufw"]
         return {**plan, "provider": found["provider"], "has_ufw": has_ufw, "lacks_rules": found["changed"]}
 
-    def _opening(self, keeps: bool) -> dict[str, Any]:
-        """Return the traffic that the firewall must allow. With `keeps`, include the traffic that it allows now."""
+    def _opening(self, keep_open: bool) -> dict[str, Any]:
+        """Return the traffic that the firewall must allow. With `keep_open`, include the traffic that it allows now."""
         task, (states, stored) = self.task, self._read_state()
         fact = task.variables["ansible_facts"].get("cloudvip_vnic", {})
-        kept = firewall_opening.active_opening(stored, fact, task.node) if keeps else None
+        kept = firewall_opening.active_opening(stored, fact, task.node) if keep_open else None
         plan = firewall_opening.plan(self.model, task.node, states, bool(switch(self.input("pcs"))), kept)
         return {**plan, "firewalld_runs": states[_FIREWALLD] == "active"}
 

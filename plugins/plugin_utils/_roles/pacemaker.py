@@ -116,7 +116,7 @@ class PacemakerPlanner(RolePlanner):
             return {}
         return self.task.module("cloudvip.ha.pacemaker_cib", self.cib(), check_mode=True)
 
-    def prove(self) -> None:
+    def refuse_harmful_change(self) -> None:
         """Refuse the new CIB if Pacemaker's scheduler simulates it as harmful.
 
         Other failures of the simulation are ignored, because they may disappear once the nodes have their new files.

@@ -124,7 +124,7 @@ class RolePlanner:
         """
         return ()
 
-    def prove(self) -> None:
+    def refuse_harmful_change(self) -> None:
         """Refuse a change that would disrupt running VIPs or services. Called before any role applies the change."""
 
     def with_drift(self, plan: dict[str, Any]) -> Result:

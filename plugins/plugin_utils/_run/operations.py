@@ -164,7 +164,7 @@ def judge_drill(
     return {"well": result["well"], "summary": summary, "page": result["page"]}
 
 
-def list_belongings(task: Action, *, nodes: list[str]) -> Result:
+def list_cluster_resources(task: Action, *, nodes: list[str]) -> Result:
     """Return a `text` that lists the nodes and cloud objects of each cluster."""
     return {"text": "\n".join(removal.belongings(nodes, task.hostvars).splitlines())}
 
@@ -199,7 +199,7 @@ FUNCTIONS = (
     plan_drill,
     plan_public_drill,
     judge_drill,
-    list_belongings,
+    list_cluster_resources,
     merge_histories,
     summarise_teardown,
     summarise_update,

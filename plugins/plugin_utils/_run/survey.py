@@ -45,11 +45,11 @@ def survey_node(task: Action, *, model: Model) -> dict[str, Any]:
     """Return the node's `Survey`. Needs root. Raises RefusalError if the new engine configuration is harmful."""
     platform = task.gather_platform_facts()
     roles = [PLANNERS[name](task) for name in roles_of(model)]
-    _entered(roles[-1]).prove()
+    _with_role_loaded(roles[-1]).refuse_harmful_change()
     if not task.variables["ansible_facts"]["cloudvip_vnic"].get("site"):
         work = {role.name: ["the node is new"] for role in roles}
         return {**platform, **Survey(work=work, outdated=[], needs_full_path=True, answer={})}
-    drifts = compare(task, [_entered(role).declaration(role.final_plan()) for role in roles])
+    drifts = compare(task, [_with_role_loaded(role).declaration(role.final_plan()) for role in roles])
     found = find_work(zip(roles, drifts, strict=True))
     if not found["work"]:
         found["answer"] = task.command(_FRESH_STATUS)
@@ -63,7 +63,7 @@ def find_work(compared: Iterable[tuple[RolePlanner, Drift]]) -> Survey:
         reasons = drift["reasons"]
         # `other_work` may have to call the node, so skip it if the role needs the full path anyway.
         if set(reasons).issubset(role.short_path_reasons):
-            reasons = [*reasons, *_entered(role).other_work()]
+            reasons = [*reasons, *_with_role_loaded(role).other_work()]
         if reasons:
             found["work"][role.name] = reasons
         elif drift["found"]:
@@ -73,7 +73,7 @@ def find_work(compared: Iterable[tuple[RolePlanner, Drift]]) -> Survey:
     return found
 
 
-def _entered(role: RolePlanner) -> RolePlanner:
+def _with_role_loaded(role: RolePlanner) -> RolePlanner:
     role.task.load_role(role.name)
     return role
 
