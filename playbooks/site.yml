@@ -47,7 +47,7 @@
         name: cloudvip.ha.{{ __cloudvip_cloud.role }}
         rolespec_validate: false
 
-    - name: Store the model, now with the cloud's IDs, on each node
+    - name: Store the model, now with the cloud's IDs, as a fact of each node
       ansible.builtin.set_fact:
         cloudvip_model: "{{ cloudvip_newest_model }}"
       delegate_to: "{{ cloud_node }}"

@@ -70,7 +70,7 @@
     - name: Stop if a node of the cluster has failed
       ansible.builtin.import_tasks: tasks/skip_failed_clusters.yml
 
-    - name: Store the new model on each node
+    - name: Store the model without VIPs as a fact of each node
       ansible.builtin.import_tasks: tasks/store_model.yml
 
     - name: Refuse to stop a Pacemaker that runs foreign resources

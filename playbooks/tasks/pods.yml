@@ -19,5 +19,5 @@
 - name: Skip clusters with a failed node
   ansible.builtin.import_tasks: skip_failed_clusters.yml
 
-- name: Store the new model on each node
+- name: Store the model with the new PODs as a fact of each node
   ansible.builtin.import_tasks: store_model.yml

@@ -2,7 +2,7 @@
 - name: Skip clusters with a failed node
   ansible.builtin.import_tasks: skip_failed_clusters.yml
 
-- name: Store the model on each node
+- name: Store the model as a fact of each node
   ansible.builtin.import_tasks: store_model.yml
 
 - name: Lock the cluster

@@ -99,7 +99,7 @@ def read_name(variable: str, value: object, problems: Problems) -> str | None:
 
 
 def read_text(variable: str, value: object, problems: Problems) -> str | None:
-    """Return `value` as a string. Add a problem and return None if it is empty, or YAML parsed it as another type."""
+    """Return `value` as a string. Add a problem and return None if it is empty, or `text` cannot convert it."""
     read = text(value)
     if read:
         return read

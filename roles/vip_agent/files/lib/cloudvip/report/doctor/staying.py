@@ -9,6 +9,7 @@ from cloudvip.core.mover import Mover
 from cloudvip.report.doctor.node import ExaminedNode
 
 # Why a group stays: the limit of automatic moves is reached, giving way is off, or a playbook run is unfinished here.
+# The budget of voluntary moves is used up, giving way is switched off, or a playbook run is unfinished on this node.
 LIMIT, OFF, RUN = "limit", "off", "run"
 _FILE = "stays-"
 
