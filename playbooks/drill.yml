@@ -1,6 +1,6 @@
 ---
-# Run a failover drill: make a VIP group fail over, measure the outage with pings from a host outside the cluster (the prober), and write an HTML
-# report. docs/operations.md lists the variables.
+# Make a VIP group fail over, measure the outage, and write an HTML report. A host outside the cluster (the prober) sends the pings.
+# docs/operations.md lists the variables.
 - name: Run a failover drill
   hosts: "{{ groups | cloudvip.ha.cluster_hosts(sources=ansible_inventory_sources) }}"
   strategy: ansible.builtin.linear

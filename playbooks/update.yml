@@ -1,5 +1,5 @@
 ---
-# Rolling update: update the packages of one node of each cluster at a time, and reboot the node if needed, while the VIPs stay served. The nodes that
+# Update the packages of one node of each cluster at a time, and reboot the node if needed, while the VIPs stay served. The nodes that
 # serve least go first and there is no failback, so each VIP group moves once. An unhealthy cluster is not updated. Each node is in maintenance during
 # its update. After an interruption, the next run resumes with the node that was left in maintenance.
 
