@@ -97,7 +97,7 @@ def test_every_action_shows_the_type_the_message_and_the_location(collection):
 
 def test_the_end_of_the_run_has_the_exception_of_a_module_that_an_action_has_called(collection):
     place = collection.break_module("oci_cluster", LEAK)
-    collection.replace_act("call", "return self.ask('cloudvip.ha.oci_cluster', {})")
+    collection.replace_act("call", "return self.module_or_refuse('cloudvip.ha.oci_cluster', {})")
 
     end = collection.play([{"cloudvip.ha.call": {}}]).partition("PLAY RECAP")[2]
 
@@ -108,13 +108,15 @@ def test_the_end_of_the_run_has_the_exception_of_a_module_that_an_action_has_cal
 @pytest.mark.parametrize("task", ["oci_cluster", "call"])
 def test_a_module_that_crashes_while_it_is_imported_has_a_reason(collection, task):
     collection.add("plugins/modules/oci_cluster.py", "raise LookupError('a broken import')")
-    collection.replace_act("call", "return self.ask('cloudvip.ha.oci_cluster', {})")
+    collection.replace_act("call", "return self.module_or_refuse('cloudvip.ha.oci_cluster', {})")
 
     assert "a broken import" in collection.play([{f"cloudvip.ha.{task}": {}}]).partition("PLAY RECAP")[2]
 
 
 def test_secrets_are_masked_with_every_verbosity_and_no_log_hides_no_reason(collection):
-    in_module = collection.add("plugins/modules/fence_device_info.py", "def ask(device):\n    raise ValueError(device)")
+    in_module = collection.add(
+        "plugins/modules/fence_device_info.py", "def query(device):\n    raise ValueError(device)"
+    )
     in_action = collection.replace_act("call", f"raise LookupError({LEAK!r})")
     devices = json.dumps({"n1": {"agent": "fence_absent", "options": {"key": DEVICE_PASSWORD}}})
     (collection.folder / "devices").write_text(f" {devices}")
@@ -126,6 +128,6 @@ def test_secrets_are_masked_with_every_verbosity_and_no_log_hides_no_reason(coll
 
     output = collection.play(tasks, "-vvv")
 
-    assert re.search(rf"Unexpected ValueError: .*options.* \(in {in_module}, ask\)", output)
+    assert re.search(rf"Unexpected ValueError: .*options.* \(in {in_module}, query\)", output)
     assert re.search(rf"Unexpected\s+LookupError:[^(]+\(in\s+{in_action},", output)
     assert "canary" not in output

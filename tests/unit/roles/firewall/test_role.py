@@ -62,7 +62,7 @@ if (home / "broken").exists():
 if arguments[0] == "--reload":
     # This import takes longer than all other commands together.
     sys.path.insert(0, {collections!r})
-    from ansible_collections.cloudvip.ha.plugins.plugin_utils._firewall import rich_rules
+    from ansible_collections.cloudvip.ha.plugins.plugin_utils._roles.firewall_opening import rich_rules
     (home / "allow-host-ipv6").write_text({ipv6!r})
     for policy in home.glob("cloudvip-*"):
         policy.unlink()
