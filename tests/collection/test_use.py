@@ -33,7 +33,7 @@ def test_the_playbooks_are_found_by_their_names(installed: Package) -> None:
 
     assert [said.count(f"playbook: {installed.root}/playbooks/{path.name}\n") for path in FILES] == [1] * len(FILES)
     assert "cloudvip.ha.node : " in said
-    assert "cloudvip.ha.vip_agent : Plan | " in said
+    assert "cloudvip.ha.vip_agent : Examine | " in said
 
 
 def test_ansible_runner_says_what_was_refused(installed: Package, tmp_path: Path) -> None:
