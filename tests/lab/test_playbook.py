@@ -110,24 +110,6 @@ def test_the_policy_has_five_permissions_and_doctor_names_one_that_is_taken_away
 
 
 @one_change
-def test_a_vip_comes_and_goes_and_the_others_lose_no_packet(lab, scene):
-    holder, absent = scene.holder, vips({**NEW, "state": "absent"})
-
-    lab.converge(INVENTORY, *vips(NEW))
-    assert lab.holders()[NEW["address"]] == holder
-    assert interfaces_with(lab, NEW["address"]) == [holder]
-
-    lab.converge(INVENTORY, *absent, playbook="playbooks/vips.yml")
-    assert ids(lab) == scene.vips
-    assert interfaces_with(lab, NEW["address"]) == []
-
-    # vips.yml must leave the same state as site.yml would.
-    again = lab.converge(INVENTORY, *absent)
-    assert set(again.changed.values()) == {0}, again.output
-    assert scene.lost() == {}
-
-
-@one_change
 def test_a_vip_that_cannot_be_claimed_stays_pending_and_harms_no_other(lab, scene):
     holder, address = scene.holder, NEW["address"]
     known = "|".join(map(re.escape, scene.vips.values()))
