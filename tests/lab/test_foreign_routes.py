@@ -9,7 +9,7 @@ from tests.lab.conftest import wait_until
 from tests.lab.inventories import extra
 from tests.lab.routers import EVERYTHING, with_the_vendor
 
-pytestmark = [pytest.mark.thorough, pytest.mark.rotate("engine")]
+pytestmark = [pytest.mark.thorough, pytest.mark.rotate(pool="cases"), pytest.mark.rotate("engine")]
 
 # customer3 is the only customer behind its interface.
 ROUTE = "ip route {} blackhole 172.16.3.0/24"

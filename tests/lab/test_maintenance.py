@@ -27,6 +27,7 @@ def playbook(two, node, state, *options):
     return two.run("playbooks/maintenance.yml", *extra(maintenance_node=node, maintenance_state=state), *options)
 
 
+@pytest.mark.rotate(pool="returns")
 def test_a_disabled_engine_is_not_well_and_the_site_playbook_leaves_its_node_out_of_service(two):
     node, unit = two.standby, two.units.split()[-1]
     two.lab.sh(node, f"systemctl disable {unit}")
@@ -47,6 +48,7 @@ def test_a_disabled_engine_is_not_well_and_the_site_playbook_leaves_its_node_out
     assert two.status(node)["would_take_over"]
 
 
+@pytest.mark.rotate(pool="returns")
 @pytest.mark.rotate("remedy")
 @pytest.mark.parametrize("remedy", ["one command", "the next update"])
 def test_a_node_returns_to_service_after_ctrl_c_in_its_update(two, remedy):

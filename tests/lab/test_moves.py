@@ -57,10 +57,11 @@ def pair(lab, engine):
 
 
 def in_turn(test):
-    """Run two of these tests under a seed, each with one engine."""
-    return pytest.mark.rotate(pool="moves", keep=2)(pytest.mark.rotate("engine")(test))
+    """Run one of these tests under a seed, with one engine."""
+    return pytest.mark.rotate(pool="moves")(pytest.mark.rotate("engine")(test))
 
 
+@pytest.mark.rotate("engine")
 def test_moves_in_a_row_lose_no_packet(pair):
     holder, standby = pair.roles()
 

@@ -92,6 +92,7 @@ def pair(lab, engine, tmp_path, request):
     yield from lend(Pair(lab, tmp_path, engine), request)
 
 
+@variant
 @pytest.mark.rotate("engine")
 def test_a_standby_with_another_address_takes_nothing_says_why_and_the_playbook_adopts_the_address(pair):
     with without_loss(pair.lab):

@@ -19,6 +19,7 @@ NODES = ("vr1", "vr2", "vr3")
 VIPS = yaml.safe_load((ROOT / INVENTORY / "group_vars/vrouters.yml").read_text())["cloudvip_vips"]
 NEW = {"name": "pod1b", "address": "10.0.0.12", "prefix": 28}
 PERMISSIONS = ["PRIVATE_IP_READ", "PRIVATE_IP_UPDATE", "VNIC_READ", "VNIC_ASSIGN", "VNIC_UNASSIGN"]
+# test_short_path.py adds a VIP and repairs drift under every seed.
 one_change = pytest.mark.rotate(pool="changes")
 
 
@@ -55,6 +56,7 @@ def scene(lab):
         yield scene
 
 
+@one_change
 def test_a_run_repairs_manual_changes_on_the_nodes_and_check_mode_then_predicts_nothing(cluster):
     one, other = sorted(set(NODES) - set(cluster.holders().values()))
     units = "pacemaker firewalld cloudvip-token.timer cloudvip-interfaces.timer cloudvip-history.path"

@@ -49,6 +49,7 @@ def test_a_node_in_maintenance_repairs_nothing_and_stays_there_if_its_proof_fail
     three.lab.sh(node, "cloudvip maintenance off")
 
 
+@variant
 def test_a_deleted_route_rule_and_a_stricter_zone_are_not_well_and_the_playbook_repairs_both(three):
     three.spoil()
     node = three.standby

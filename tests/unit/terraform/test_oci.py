@@ -11,7 +11,7 @@ from lab.cloud.state import RouteRule
 from lab.topology import ocid
 from tests.collection import package
 
-pytestmark = [pytest.mark.thorough, pytest.mark.integration]
+pytestmark = [pytest.mark.thorough, pytest.mark.integration, pytest.mark.rotate(pool="applies", keep=2)]
 
 RELEASED = "41aa3d85"
 A1, A2, X86 = (f"VM.Standard.{name}.Flex" for name in ("A1", "A2", "E4"))
