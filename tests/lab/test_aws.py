@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""AWS: a NAT pair in two zones with keepalived, and a pair with an address in one zone with Pacemaker and fencing."""
+"""AWS: a NAT pair in two zones, and a pair with an address in one zone. With Pacemaker, the latter has fencing."""
 
 import subprocess
 import time
@@ -14,7 +14,7 @@ from lab.connections import held
 from lab.fabric.plan import port_name
 from lab.probe import Probe, client_socket, plan_targets
 from tests.lab import sites
-from tests.lab.conftest import other, wait_until
+from tests.lab.conftest import ENGINES, other, wait_until
 from tests.lab.inventories import as_host, extra
 from tests.lab.sites import NODES, ask
 
@@ -40,9 +40,16 @@ def nat(lab, tmp_path):
 
 
 @pytest.fixture
-def address(lab, tmp_path):
-    pair = Pair(lab, tmp_path, "address", "pacemaker")
-    pair.settings["cloudvip_fencing"] = "aws"
+def engine():
+    """The engine of the fixture `address`, unless a test has this parameter."""
+    return "pacemaker"
+
+
+@pytest.fixture
+def address(lab, tmp_path, engine):
+    pair = Pair(lab, tmp_path, "address", engine)
+    if engine == "pacemaker":
+        pair.settings["cloudvip_fencing"] = "aws"
     return pair.restore()
 
 
@@ -108,7 +115,10 @@ def test_a_planned_move_of_a_nat_pair_loses_no_probe_to_its_vip(nat):
 
 @pytest.mark.thorough
 @pytest.mark.rotate(turn=0, of=4)
-def test_a_nat_pair_needs_no_second_run_passes_the_drill_and_leaves_nothing(nat, tmp_path):
+@pytest.mark.rotate("engine")
+@pytest.mark.parametrize("engine", ENGINES)
+def test_a_nat_pair_needs_no_second_run_passes_the_drill_and_leaves_nothing(lab, engine, tmp_path):
+    nat = Pair(lab, tmp_path, "nat", engine).restore()
     assert set(nat.run("site.yml").changed.values()) == {0}
     assert_assumptions_hold(nat, "10.99.0.99", tmp_path)
     assert_teardown_leaves_nothing(nat)
@@ -116,7 +126,9 @@ def test_a_nat_pair_needs_no_second_run_passes_the_drill_and_leaves_nothing(nat,
 
 @pytest.mark.thorough
 @pytest.mark.rotate(turn=1, of=4)
+@pytest.mark.rotate("engine")
 class TestAnAddressInOneZone:
+    @pytest.mark.parametrize("engine", ENGINES)
     def test_a_vip_with_an_elastic_ip_and_a_routed_one_come_and_go_and_the_first_loses_nothing(self, address):
         pair = address
         # The playbook creates addresses on the first node, so the holder has to fetch them.
@@ -139,6 +151,7 @@ class TestAnAddressInOneZone:
         assert probe.measure(probe.targets[0]).lost == 0
         assert pair.everything() == before
 
+    @pytest.mark.parametrize("engine", ["pacemaker"])
     @pytest.mark.rotate("fault")
     @pytest.mark.parametrize("fault", ["partition", "hang"])
     def test_one_node_of_a_split_pair_stops_the_other(self, address, fault):
@@ -147,6 +160,7 @@ class TestAnAddressInOneZone:
         assert report["ok"], report["problems"]
         assert report["fenced"]
 
+    @pytest.mark.parametrize("engine", ENGINES)
     def test_the_drill_tries_the_assumptions_and_teardown_leaves_nothing(self, address, tmp_path):
         assert_assumptions_hold(address, "10.10.1.99", tmp_path)
         assert_teardown_leaves_nothing(address)
