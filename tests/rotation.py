@@ -78,7 +78,8 @@ def _choices(items):
             if bool(names) == bool(pool) or (node is item and not set(names) <= set(parameters)):
                 raise pytest.UsageError(f"{item.nodeid}: rotate needs a pool, or some of {sorted(parameters)}")
             if pool:
-                variant, scope, depth = (None, scope), item.nodeid.partition("::")[0], 0
+                variant = None, item.nodeid.partition("[")[0]
+                scope, depth = item.nodeid.partition("::")[0], 0
             elif set(names) <= set(parameters):
                 # A mark on a class or a module makes one choice for all its tests, so that they share a cluster.
                 others = [value for name, value in parameters.items() if name not in names and node is item]

@@ -51,6 +51,12 @@ def test_consecutive_seeds_cover_all_cases_of_combined_marks(pytester):
     assert len(set().union(*runs)) == 16
 
 
+def test_a_pool_on_a_module_chooses_among_its_tests(pytester):
+    text = "pytestmark += [mark.rotate(pool='p')]\ndef test_a(): pass\ndef test_b(): pass"
+
+    assert sorted(map(sorted, by_seed(pytester, text, (1, 2)))) == [["test_a"], ["test_b"]]
+
+
 def test_a_test_with_a_turn_runs_only_then_and_with_each_engine_in_time(pytester):
     text = "@mark.rotate(turn=1, of=2)\n@mark.rotate('engine')\n@engines\ndef test_a(engine): pass"
     runs = by_seed(pytester, text, range(4))
