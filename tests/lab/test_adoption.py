@@ -11,6 +11,7 @@ from lab.probe import Probe, plan_targets
 from tests.lab.conftest import ENGINES, Lab
 from tests.lab.inventories import extra
 from tests.lab.test_playbook import INVENTORY, NODES, VIPS, ids, interfaces_with
+from tests.lab.turns import turn
 from tests.lab.web import WANTED, install_service, pid
 
 pytestmark = pytest.mark.thorough
@@ -65,6 +66,7 @@ def test_check_mode_changes_nothing_and_shows_the_configuration_but_not_the_prog
     assert "+import " not in play.output
 
 
+@turn("adoption")
 def test_a_cluster_of_the_tutorials_make_is_adopted_without_the_loss_of_a_packet(served: Lab) -> None:
     before = ids(served)
     targets = plan_targets(served.control.status())

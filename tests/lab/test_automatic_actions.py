@@ -7,8 +7,9 @@ import time
 import pytest
 
 from tests.lab.conftest import wait_until
+from tests.lab.turns import turn
 
-pytestmark = pytest.mark.thorough
+pytestmark = [pytest.mark.thorough, turn("automatic actions")]
 OVERLOADED, BROKEN = "/run/overloaded", "/run/broken"
 # While its file exists, the check fails on the node that has the VIP.
 CHECK = f"""/bin/sh -c '! test -e {OVERLOADED} || ! ip -oneline address show to 10.10.1.50 | grep -qv " lo "'"""

@@ -17,6 +17,7 @@ from tests.lab import sites
 from tests.lab.conftest import ENGINES, other, wait_until
 from tests.lab.inventories import as_host, extra
 from tests.lab.sites import NODES, ask
+from tests.lab.turns import turn
 
 ELASTIC_IP = "198.51.100.129"
 
@@ -114,7 +115,7 @@ def test_a_planned_move_of_a_nat_pair_loses_no_probe_to_its_vip(nat):
 
 
 @pytest.mark.thorough
-@pytest.mark.rotate(turn=0, of=4)
+@turn("AWS NAT pair's drill and teardown")
 @pytest.mark.rotate("engine")
 @pytest.mark.parametrize("engine", ENGINES)
 def test_a_nat_pair_needs_no_second_run_passes_the_drill_and_leaves_nothing(lab, engine, tmp_path):
@@ -125,10 +126,10 @@ def test_a_nat_pair_needs_no_second_run_passes_the_drill_and_leaves_nothing(lab,
 
 
 @pytest.mark.thorough
-@pytest.mark.rotate(turn=1, of=4)
+@turn("AWS address pair")
 @pytest.mark.rotate("engine")
 class TestAnAddressInOneZone:
-    @pytest.mark.parametrize("engine", ENGINES)
+    @pytest.mark.parametrize("engine", sorted(ENGINES))
     def test_a_vip_with_an_elastic_ip_and_a_routed_one_come_and_go_and_the_first_loses_nothing(self, address):
         pair = address
         # The playbook creates addresses on the first node, so the holder has to fetch them.
@@ -160,7 +161,7 @@ class TestAnAddressInOneZone:
         assert report["ok"], report["problems"]
         assert report["fenced"]
 
-    @pytest.mark.parametrize("engine", ENGINES)
+    @pytest.mark.parametrize("engine", sorted(ENGINES))
     def test_the_drill_tries_the_assumptions_and_teardown_leaves_nothing(self, address, tmp_path):
         assert_assumptions_hold(address, "10.10.1.99", tmp_path)
         assert_teardown_leaves_nothing(address)

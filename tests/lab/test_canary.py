@@ -65,6 +65,7 @@ def let_pcs_through(lab):
     network.update_security_list(security_list, models.UpdateSecurityListDetails(ingress_security_rules=rules))
 
 
+@turn("secrets of hooks and pcs")
 def test_hooks_and_the_password_of_pcs(lab, tmp_path):
     inventory, file = "inventory/lab-pair", tmp_path / "secrets.json"
     changed = {**secrets(1), "cloudvip_notify": secrets(2)["cloudvip_notify"]}

@@ -8,8 +8,9 @@ import pytest
 
 from tests.collection import package
 from tests.lab.conftest import ENGINES, ROOT
+from tests.lab.turns import turn
 
-pytestmark = [pytest.mark.thorough, pytest.mark.rotate(turn=3, of=4)]
+pytestmark = [pytest.mark.thorough, turn("installed collection")]
 
 
 @pytest.fixture(params=["package", "git"])

@@ -14,6 +14,7 @@ from lab import paths
 from tests.lab.conftest import Lab, Play
 from tests.lab.inventories import as_host
 from tests.lab.scene import Scene
+from tests.lab.turns import turn
 
 pytestmark = pytest.mark.thorough
 INVENTORY = "inventory/lab-pair"
@@ -45,6 +46,7 @@ def test_nothing_is_moved_for_a_prober_that_reaches_somebody_else(pair: Lab, tmp
     assert pair.holders() == before
 
 
+@turn("drill's measurement")
 @pytest.mark.timed
 def test_the_drill_reports_the_outage_that_the_lab_measures(pair: Lab, tmp_path: Path) -> None:
     report = tmp_path / "drill.html"

@@ -7,8 +7,9 @@ import pytest
 
 from tests.lab.inventories import extra
 from tests.lab.scene import Scene
+from tests.lab.turns import turn
 
-pytestmark = [pytest.mark.thorough, pytest.mark.timed]
+pytestmark = [pytest.mark.thorough, pytest.mark.timed, turn("engine switch")]
 INVENTORY = "inventory/lab-pair"
 LONGEST_MS = 2_000
 

@@ -9,8 +9,9 @@ import pytest
 
 from tests.lab.inventories import copy_of_checkout, extra
 from tests.lab.scene import Scene
+from tests.lab.turns import turn
 
-pytestmark = [pytest.mark.thorough, pytest.mark.rotate(turn=0, of=4)]
+pytestmark = [pytest.mark.thorough, turn("extending the collection")]
 INVENTORY = "inventory/lab-l2"
 TOY = {"cloudvip_cloud": "toy", "cloudvip_profile": "balanced", "firewall_provider": "none"}
 RECORD = """from ..record import CloudRecord

@@ -15,7 +15,7 @@ from tests.lab.test_fence_devices import ended
 from tests.lab.test_fencing import SLOW
 from tests.lab.turns import turn
 
-pytestmark = [pytest.mark.thorough, turn("other uses of fencing")]
+pytestmark = [pytest.mark.thorough, turn("fence agent alone")]
 NODES = {"n1": "10.10.1.11", "n2": "10.10.1.12"}
 PACKAGES = "corosync pacemaker pacemaker-cli-utils pcs resource-agents"
 

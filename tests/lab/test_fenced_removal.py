@@ -7,7 +7,7 @@ from tests.lab.changes import leaving, restored
 from tests.lab.interruptions import KILLED, interrupting
 from tests.lab.turns import turn
 
-pytestmark = [pytest.mark.thorough, turn("other uses of fencing")]
+pytestmark = [pytest.mark.thorough, turn("node removal with fencing")]
 
 
 def test_a_failover_in_the_middle_of_a_removal_does_not_fence_the_leaving_node(lab, tmp_path):

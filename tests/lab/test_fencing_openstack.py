@@ -5,8 +5,9 @@ import pytest
 
 from tests.lab.inventories import extra
 from tests.lab.test_fencing import SERVICES, SLOW, split
+from tests.lab.turns import turn
 
-pytestmark = [pytest.mark.thorough, pytest.mark.rotate(turn=2, of=4)]
+pytestmark = [pytest.mark.thorough, turn("fencing in OpenStack")]
 CLUSTER = ("inventory/lab-openstack", "--diff", *extra(cloudvip_profile="balanced"))
 FENCING = extra(cloudvip_fencing="openstack", cloudvip_fencing_cloud="power", cloudvip_services=SERVICES)
 CREDENTIAL = "/etc/cloudvip/fencing.json"

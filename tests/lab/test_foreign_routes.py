@@ -8,8 +8,14 @@ import pytest
 from tests.lab.conftest import wait_until
 from tests.lab.inventories import extra
 from tests.lab.routers import EVERYTHING, with_the_vendor
+from tests.lab.turns import turn
 
-pytestmark = [pytest.mark.thorough, pytest.mark.rotate(pool="cases"), pytest.mark.rotate("engine")]
+pytestmark = [
+    pytest.mark.thorough,
+    pytest.mark.rotate(pool="cases"),
+    pytest.mark.rotate("engine"),
+    turn("foreign routes"),
+]
 
 # customer3 is the only customer behind its interface.
 ROUTE = "ip route {} blackhole 172.16.3.0/24"

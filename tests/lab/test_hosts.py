@@ -8,8 +8,9 @@ import pytest
 from tests.lab.conftest import ENGINES, other, wait_until
 from tests.lab.inventories import extra
 from tests.lab.sites import NODES, ask
+from tests.lab.turns import turn
 
-pytestmark = [pytest.mark.thorough, pytest.mark.rotate(turn=3, of=4), pytest.mark.rotate("engine")]
+pytestmark = [pytest.mark.thorough, turn("shared MAC addresses"), pytest.mark.rotate("engine")]
 INSIDE, DMZ = "10.20.1.50", "10.20.3.50"
 VIPS = [{"name": "inside", "address": f"{INSIDE}/24"}, {"name": "dmz", "address": f"{DMZ}/24"}]
 # Less than a client needs to find out by itself that its neighbour has gone.

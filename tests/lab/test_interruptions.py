@@ -11,8 +11,14 @@ from tests.lab.conftest import ENGINES
 from tests.lab.interruptions import interrupting
 from tests.lab.inventories import extra
 from tests.lab.routers import EVERYTHING
+from tests.lab.turns import turn
 
-pytestmark = [pytest.mark.thorough, pytest.mark.parametrize("engine", ENGINES), pytest.mark.rotate("engine")]
+pytestmark = [
+    pytest.mark.thorough,
+    pytest.mark.parametrize("engine", ENGINES),
+    pytest.mark.rotate("engine"),
+    turn("paused runs"),
+]
 
 
 def test_a_run_with_nothing_to_do_ends_after_the_survey(lab, tmp_path, engine):

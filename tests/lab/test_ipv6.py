@@ -5,8 +5,9 @@ import pytest
 
 from tests.lab.conftest import ENGINES, ROOT
 from tests.lab.inventories import extra
+from tests.lab.turns import turn
 
-pytestmark = [pytest.mark.thorough, pytest.mark.rotate(turn=1, of=4), pytest.mark.rotate("engine")]
+pytestmark = [pytest.mark.thorough, turn("IPv6"), pytest.mark.rotate("engine")]
 TOPOLOGY = ROOT / "lab/topologies/vrouters.yml"
 VIPS = [
     {"name": "transit6", "address": "2001:db8:0:a01::50/64"},

@@ -13,6 +13,7 @@ from tests.lab.conftest import KEEPALIVED, wait_until
 from tests.lab.inventories import extra
 from tests.lab.scene import Scene, Watch
 from tests.lab.test_failover import KEEPALIVED_TAKEOVER_MS
+from tests.lab.turns import turn
 
 pytestmark = pytest.mark.thorough
 INVENTORY = "inventory/lab-pair"
@@ -106,6 +107,7 @@ def test_an_address_that_is_moved_away_in_the_cloud_comes_back_to_the_master(lab
     assert scene.moves() == [f"cv-{thief}-ens3", f"cv-{holder}-ens3"]
 
 
+@turn("new VRRP router id")
 def test_a_group_gets_another_name_and_router_id_in_a_run_that_upgrades_the_program(lab, scene):
     lab.standing = ""
     # With this profile, a new VRRP instance takes longest to elect a master.

@@ -23,8 +23,9 @@ from lab.nodes import image
 from tests.lab.conftest import KEEPALIVED, Lab
 from tests.lab.inventories import extra
 from tests.lab.scene import Scene, Watch
+from tests.lab.turns import turn
 
-pytestmark = pytest.mark.timed
+pytestmark = [pytest.mark.timed, turn("VRRP flaps")]
 INVENTORY = "inventory/lab-pair"
 DEFAULT_RELEASE, *OTHER_RELEASES = image.DEBIAN
 # Half of the groups prefer the one node, half the other.

@@ -8,6 +8,7 @@ import pytest
 from tests.lab.changes import CHANGES, restored
 from tests.lab.conftest import ENGINES
 from tests.lab.interruptions import KILLED, interrupting, killing
+from tests.lab.turns import turn
 
 # The phases of playbooks/tasks/change.yml.
 PHASES = ("prepared", "configured", "switched")
@@ -16,6 +17,7 @@ RUNS = list(itertools.product(sorted(ENGINES), CHANGES))
 CASES = [(*run, phase) for run, phase in zip(RUNS * len(PHASES), itertools.cycle(PHASES))]
 
 
+@turn("killed runs")
 @pytest.mark.thorough
 @pytest.mark.rotate("engine", "change", "phase")
 @pytest.mark.parametrize(("engine", "change", "phase"), CASES)

@@ -10,8 +10,9 @@ import pytest
 import yaml
 
 from tests.lab.conftest import BIN, ENVIRONMENT, wait_until
+from tests.lab.turns import turn
 
-pytestmark = [pytest.mark.thorough, pytest.mark.parametrize("engine", ["keepalived"])]
+pytestmark = [pytest.mark.thorough, pytest.mark.parametrize("engine", ["keepalived"]), turn("lock over SSH")]
 
 FILE, BUSY = "/run/cloudvip-run.lock", "/run/long-task"
 

@@ -13,8 +13,9 @@ import pytest
 from lab import paths
 from tests.lab.conftest import ROOT, wait_until
 from tests.lab.sites import ask
+from tests.lab.turns import turn
 
-pytestmark = [pytest.mark.thorough, pytest.mark.rotate(turn=1, of=4), pytest.mark.rotate("cloud")]
+pytestmark = [pytest.mark.thorough, turn("cluster with the same name"), pytest.mark.rotate("cloud")]
 INVENTORIES = {"aws": "lab-aws", "oci": "lab-pair", "openstack": "lab-openstack"}
 OPENSTACK = {
     "cloudvip_openstack_cloud": "controller",

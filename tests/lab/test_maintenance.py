@@ -11,6 +11,7 @@ import pytest
 from tests.lab.conftest import BIN, ENVIRONMENT, ROOT, wait_until
 from tests.lab.inventories import extra
 from tests.lab.moves import without_a_gap
+from tests.lab.turns import turn
 
 pytestmark = [pytest.mark.thorough, pytest.mark.rotate("engine")]
 
@@ -74,6 +75,7 @@ def test_a_node_returns_to_service_after_ctrl_c_in_its_update(two, remedy):
     assert (states(two, node), status["would_take_over"], status["maintenance"]) == ({"active", "enabled"}, True, None)
 
 
+@turn("holder's maintenance")
 @pytest.mark.timed
 def test_a_holder_enters_reboots_gets_a_run_and_leaves_without_a_lost_packet(two, tmp_path):
     lab, node, successor = two.lab, two.holder, two.standby

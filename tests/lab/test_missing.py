@@ -10,8 +10,9 @@ import pytest
 from tests.lab.conftest import ENGINES, other, wait_until
 from tests.lab.inventories import extra
 from tests.lab.sites import ask
+from tests.lab.turns import turn
 
-pytestmark = [pytest.mark.thorough, pytest.mark.rotate(turn=3, of=4), pytest.mark.rotate("engine")]
+pytestmark = [pytest.mark.thorough, turn("deleted VIP"), pytest.mark.rotate("engine")]
 INVENTORY, HEALTHY, DELETED = "inventory/lab-pair", "10.10.1.50", "10.10.1.51"
 VIPS = [{"name": "app", "address": HEALTHY, "prefix": 24}, {"name": "lost", "address": DELETED, "prefix": 24}]
 

@@ -24,9 +24,10 @@ from tests.lab.scene import Scene
 from tests.lab.sites import NODES, ask
 from tests.lab.test_playbook import INVENTORY, VIPS
 from tests.lab.test_pods import POD3, SUBNET, attach, configured
+from tests.lab.turns import turn
 
 pytestmark = pytest.mark.thorough
-on_the_routers = pytest.mark.rotate(turn=0, of=4)
+on_the_routers = turn("network managers")
 # Two servers that have a VIP on their second VNIC, and a client in neither of their subnets.
 SERVERS, PAIR = str(Path(__file__).with_name("servers.yml")), "inventory/lab-pair"
 SHOP: dict[str, Any] = {"name": "shop", "address": "10.10.2.50", "prefix": 24}
@@ -270,7 +271,7 @@ def served_by(lab: Lab) -> str | None:
     return holder if ask("client", SHOP["address"]) == holder else None
 
 
-@pytest.mark.rotate(turn=3, of=4)
+@turn("VIP on a second VNIC")
 @pytest.mark.rotate("names")
 @pytest.mark.parametrize("names", [(), ("vr1", "vr2"), ("vr3", "vr3")], ids=["none", "NM-netplan", "ifupdown"])
 def test_a_vip_on_the_second_vnic_serves_another_subnet_after_reboots_too(lab: Lab, names: tuple[str, ...]) -> None:

@@ -13,8 +13,9 @@ from tests.lab.conftest import other, wait_until
 from tests.lab.interruptions import KILLED, interrupting
 from tests.lab.standing import lend
 from tests.lab.testbed import Cluster
+from tests.lab.turns import turn
 
-pytestmark = pytest.mark.thorough
+pytestmark = [pytest.mark.thorough, turn("node's new address")]
 # The unit tests of a node's own address guard the logic of these.
 variant = pytest.mark.rotate(pool="variants")
 

@@ -9,6 +9,7 @@ from tests.lab.conftest import wait_until
 from tests.lab.sites import NODES, Pair, ask
 from tests.lab.test_failover import check
 from tests.lab.test_l2 import announce
+from tests.lab.turns import turn
 
 VIP, MORE = "10.30.1.50", "10.30.1.52"
 
@@ -49,7 +50,7 @@ def test_a_planned_move_loses_no_packet(pair):
 
 
 @pytest.mark.thorough
-@pytest.mark.rotate(turn=0, of=4)
+@turn("OpenStack's ports and teardown")
 def test_a_second_run_changes_nothing_a_vip_is_added_and_teardown_leaves_nothing(pair):
     lab, project = pair.lab, Project()
     before = project.revisions()
@@ -74,7 +75,7 @@ def test_a_second_run_changes_nothing_a_vip_is_added_and_teardown_leaves_nothing
 
 
 @pytest.mark.thorough
-@pytest.mark.rotate(turn=0, of=4)
+@turn("OpenStack's ports and teardown")
 def test_the_lab_enforces_address_pairs_and_security_groups(lab):
     def reply():
         """curl's error for a port of n1 where nobody listens."""

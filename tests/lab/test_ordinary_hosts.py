@@ -14,8 +14,9 @@ from lab import paths
 from tests.lab.conftest import ENGINES, other, wait_until
 from tests.lab.inventories import extra
 from tests.lab.sites import NODES, ask
+from tests.lab.turns import turn
 
-pytestmark = [pytest.mark.thorough, pytest.mark.rotate(turn=2, of=4), pytest.mark.rotate("engine")]
+pytestmark = [pytest.mark.thorough, turn("ordinary hosts"), pytest.mark.rotate("engine")]
 # The second one is the beginning of each node's own address in that subnet.
 WEB, SECOND, ROUTED = "10.20.1.50", "10.20.9.1", "10.20.8.50"
 VIPS = [

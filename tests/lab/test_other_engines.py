@@ -11,7 +11,7 @@ import pytest
 from tests.lab.conftest import ENGINES, KEEPALIVED, Lab, wait_until
 from tests.lab.turns import turn
 
-pytestmark = [pytest.mark.thorough, turn("other people's programs")]
+pytestmark = [pytest.mark.thorough, turn("foreign corosync and keepalived")]
 INVENTORY = "inventory/lab-l2"
 NODES = {"n1": "10.20.1.11", "n2": "10.20.1.12"}
 RESOLVER = "10.20.1.53"

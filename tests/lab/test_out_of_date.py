@@ -8,8 +8,9 @@ import pytest
 
 from tests.lab.conftest import wait_until
 from tests.lab.inventories import extra
+from tests.lab.turns import turn
 
-pytestmark = [pytest.mark.thorough, pytest.mark.rotate("engine")]
+pytestmark = [pytest.mark.thorough, pytest.mark.rotate("engine"), turn("out-of-date standby")]
 
 ADDED, SPLIT, RENAMED = "10.10.1.51", "10.10.1.52", "10.10.1.53"
 BEFORE = [{"name": "split", "address": f"{SPLIT}/24"}, {"name": "renamed", "address": f"{RENAMED}/24", "group": "old"}]

@@ -18,8 +18,9 @@ from lab.topology import load, ocid
 from tests.lab.conftest import Asker, Lab, wait_until
 from tests.lab.scene import Scene
 from tests.lab.test_playbook import VIPS, probed
+from tests.lab.turns import turn
 
-pytestmark = pytest.mark.thorough
+pytestmark = [pytest.mark.thorough, turn("PODs")]
 INVENTORY = "inventory/lab"
 SUBNET_ID, SUBNET = load("vrouters").subnet("pod3").id, "10.0.0.64/28"
 POD3: dict[str, Any] = {

@@ -5,8 +5,9 @@ import pytest
 
 from tests.lab.conftest import wait_until
 from tests.lab.inventories import extra
+from tests.lab.turns import turn
 
-pytestmark = [pytest.mark.thorough, pytest.mark.rotate(turn=2, of=4)]
+pytestmark = [pytest.mark.thorough, turn("recipes")]
 INVENTORY, ALONE = "inventory/lab", extra(pacemaker_properties={"no-quorum-policy": "ignore"})
 
 

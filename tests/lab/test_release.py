@@ -18,14 +18,18 @@ from tests.lab.conftest import ENGINES, ROOT, Lab, other, wait_until
 from tests.lab.inventories import extra
 from tests.lab.routers import OURS, Routers, with_the_vendor
 from tests.lab.test_aws import Pair, ask
+from tests.lab.turns import turn
 from tests.lab.web import WANTED, install_service, listening, pid
 from tests.unit.test_released import paths
 
 NODES = ("n1", "n2")
 # The VIP with which the service runs.
 SERVED = "10.10.1.50"
-# One upgrade a seed, because each builds a cluster.
-in_rotation = pytest.mark.rotate(pool="releases")
+
+
+def in_rotation(test):
+    """Run at most one thorough upgrade under a seed, because each builds a cluster."""
+    return turn("upgrades other than CI's")(pytest.mark.rotate(pool="releases")(test))
 
 
 def unpack(commit: str, checkout: Path) -> None:

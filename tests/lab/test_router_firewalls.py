@@ -6,8 +6,9 @@ import pytest
 from tests.lab.conftest import wait_until
 from tests.lab.leaks import watched
 from tests.lab.routers import EVERYTHING
+from tests.lab.turns import turn
 
-pytestmark = [pytest.mark.thorough, pytest.mark.parametrize("engine", ["keepalived"])]
+pytestmark = [pytest.mark.thorough, pytest.mark.parametrize("engine", ["keepalived"]), turn("routers' firewalls")]
 
 INSTALL = "DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends"
 LOAD_SAVED = "(echo flush ruleset; nft list ruleset) > /tmp/saved.nft; nft flush ruleset; nft --file /tmp/saved.nft"

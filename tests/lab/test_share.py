@@ -13,7 +13,7 @@ from tests.lab.conftest import Lab, example, wait_until
 from tests.lab.scene import Scene
 from tests.lab.turns import turn
 
-pytestmark = [pytest.mark.thorough, turn("other people's programs")]
+pytestmark = [pytest.mark.thorough, turn("file share")]
 DISK = Path("/var/tmp/cloudvip-disk")
 
 

@@ -12,8 +12,9 @@ import pytest
 
 from tests.collection import package
 from tests.lab.conftest import ENVIRONMENT, ROOT, wait_until
+from tests.lab.turns import turn
 
-pytestmark = pytest.mark.thorough
+pytestmark = [pytest.mark.thorough, turn("Terraform's cluster")]
 in_turn = pytest.mark.rotate(pool="sections")
 
 PAGE = (ROOT / "docs/terraform.md").read_text(encoding="utf-8")

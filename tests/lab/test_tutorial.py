@@ -12,8 +12,9 @@ from collections.abc import Iterator
 import pytest
 
 from tests.lab.conftest import ENVIRONMENT, ROOT, Lab
+from tests.lab.turns import turn
 
-pytestmark = pytest.mark.thorough
+pytestmark = [pytest.mark.thorough, turn("tutorial")]
 
 INVENTORY = ROOT / "inventory/tutorial"
 # For each section of the page, patterns for what its reader is to see.

@@ -8,9 +8,10 @@ import pytest
 
 from tests.lab.conftest import ENGINES
 from tests.lab.inventories import extra
+from tests.lab.turns import turn
 from tests.unfit_targets import OPERATIONS, UNFIT
 
-pytestmark = pytest.mark.thorough
+pytestmark = [pytest.mark.thorough, turn("unfit targets")]
 
 REFUSED = 4
 HEARD = "/var/lib/cloudvip/generation.json"

@@ -1,21 +1,48 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Tests of special set-ups that each take about five minutes, mostly for their build. A seed runs one of them."""
+"""The features whose lab tests are too slow for every run of `make test-all`, and the seeds that run them."""
 
 import pytest
 
-_TURNS = (
-    "several clusters",
-    "quorum device",
-    "Patroni",
-    "fence devices",
-    "other uses of fencing",
-    "other people's programs",
-    "replaced node",
-    "OpenStack's credential",
-    "limits",
+# In a cycle of N turns, a seed runs the turn with the index `seed % N`. Keep the seeds about equally long.
+_CYCLES = (
+    (
+        (
+            "killed runs",
+            "upgrades other than CI's",
+            "engine switch",
+            "automatic actions",
+            "routers' firewalls",
+            "tutorial",
+            "secrets of hooks and pcs",
+            "PODs",
+        ),
+        ("paused runs", "VRRP flaps", "holder's maintenance", "foreign routes", "unfit targets", "adoption"),
+    ),
+    (
+        (),
+        ("Terraform's cluster",),
+        (),
+        ("out-of-date standby", "node's new address", "drill's measurement", "lock over SSH", "new VRRP router id"),
+    ),
+    (
+        ("network managers", "AWS NAT pair's drill and teardown", "file share"),
+        ("AWS address pair", "quorum device", "cluster with the same name"),
+        ("Patroni", "ordinary hosts"),
+        ("fence devices", "shared MAC addresses", "installed collection", "fence agent alone"),
+        ("replaced node", "VIP on a second VNIC", "foreign corosync and keepalived"),
+        ("several clusters", "fencing in OpenStack", "IPv6"),
+        ("limits", "node removal with fencing", "extending the collection"),
+        ("OpenStack's credential", "OpenStack's ports and teardown", "recipes", "deleted VIP"),
+    ),
 )
+_MARKS = {
+    feature: pytest.mark.rotate(turn=index, of=len(cycle))
+    for cycle in _CYCLES
+    for index, features in enumerate(cycle)
+    for feature in features
+}
 
 
-def turn(name):
-    """Return the marker that runs a thorough test only when a seed has this turn."""
-    return pytest.mark.rotate(turn=_TURNS.index(name), of=len(_TURNS))
+def turn(feature):
+    """Return the marker that runs a thorough test only under the seeds that have this feature's turn."""
+    return _MARKS[feature]
