@@ -216,7 +216,8 @@ def test_routers_with_customers_routes_and_a_public_ip_are_taken_over(lab, tmp_p
     left = public_ips()
     expected = [] if commit == "41aa3d85" else [(True, None)]
     assert [(address in teardown.output, assigned) for _, address, assigned in left] == expected
-    assert objects(lab) == at_first | {COMPARTMENT_ID, *(ocid for ocid, _, _ in left)}
+    # The compartment's OCID appears only in the listing of such a public IP.
+    assert objects(lab) == at_first.union(*({ocid, COMPARTMENT_ID} for ocid, _, _ in left))
     assert (routes(), lab.holders(), leftovers(lab, routers.nodes)) == (set(), {}, "")
 
 
