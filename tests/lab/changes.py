@@ -63,13 +63,16 @@ class Cluster(Routers):
         return self.lab.sh(self.holder, "crm_attribute --name stonith-enabled --query --quiet", check=False) == "true\n"
 
     def objections(self, node, seconds):
-        """Return why a node would not take over. `doctor` gives the verdict of `status` without its cloud cache."""
+        """Return why a node would not take over. `doctor` runs first, because `status` caches the cloud's answers."""
         findings = json.loads(self.lab.sh(node, f"cloudvip doctor --json --wait {seconds}", check=False))
-        return [
-            f"{node}: {each['subject']}: {each['text']}"
+        found = [
+            f"{each['subject']}: {each['text']}"
             for each in findings
             if each["level"] == "failure" or each["kind"] in ("missing", "no engine")
         ]
+        if not found and not (status := self.status(node))["would_take_over"]:
+            found.append(f"the node would not take over: {status['reasons']}")
+        return [f"{node}: {each}" for each in found]
 
     def outages(self, step):
         """Yield what is wrong with the VIPs, the customers' routes and isolation, and the quorum."""

@@ -19,7 +19,6 @@ NODES = ("vr1", "vr2", "vr3")
 VIPS = yaml.safe_load((ROOT / INVENTORY / "group_vars/vrouters.yml").read_text())["cloudvip_vips"]
 NEW = {"name": "pod1b", "address": "10.0.0.12", "prefix": 28}
 PERMISSIONS = ["PRIVATE_IP_READ", "PRIVATE_IP_UPDATE", "VNIC_READ", "VNIC_ASSIGN", "VNIC_UNASSIGN"]
-# test_short_path.py adds a VIP and repairs drift under every seed.
 one_change = pytest.mark.rotate(pool="changes")
 
 
@@ -56,7 +55,6 @@ def scene(lab):
         yield scene
 
 
-@one_change
 def test_a_run_repairs_manual_changes_on_the_nodes_and_check_mode_then_predicts_nothing(cluster):
     one, other = sorted(set(NODES) - set(cluster.holders().values()))
     units = "pacemaker firewalld cloudvip-token.timer cloudvip-interfaces.timer cloudvip-history.path"
@@ -109,6 +107,24 @@ def test_the_policy_has_five_permissions_and_doctor_names_one_that_is_taken_away
 
     assert play.returncode != 0
     assert f"dynamic group {permission}; nothing else is lacking" in play.output
+
+
+@one_change
+def test_a_vip_comes_and_goes_and_the_others_lose_no_packet(lab, scene):
+    holder, absent = scene.holder, vips({**NEW, "state": "absent"})
+
+    lab.converge(INVENTORY, *vips(NEW))
+    assert lab.holders()[NEW["address"]] == holder
+    assert interfaces_with(lab, NEW["address"]) == [holder]
+
+    lab.converge(INVENTORY, *absent, playbook="playbooks/vips.yml")
+    assert ids(lab) == scene.vips
+    assert interfaces_with(lab, NEW["address"]) == []
+
+    # vips.yml must leave the same state as site.yml would.
+    again = lab.converge(INVENTORY, *absent)
+    assert set(again.changed.values()) == {0}, again.output
+    assert scene.lost() == {}
 
 
 @one_change
