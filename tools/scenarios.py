@@ -117,21 +117,23 @@ def read(rows: str) -> dict[Run, str]:
     """The results in the rows of the table."""
     found = {}
     for line in rows.splitlines():
-        scenario, *cells = line.strip("| ").split(" | ")
-        found.update({Run(scenario, release): text for release, text in zip(RELEASES, cells, strict=True)})
+        names, *cells = line.strip("| ").split(" | ")
+        for name in names.split(", "):
+            found.update({Run(name, release): text for release, text in zip(RELEASES, cells, strict=True)})
     return found
 
 
 def table(page: str, results: dict[Run, str]) -> str:
-    """The page with these results in its table, which has a row for each scenario; what was not run again stays."""
+    """Return the page with these results merged into its table. Scenarios with the same results share a row."""
     before, head, rest = page.partition(HEAD)
     rows = _ROWS.match(rest)
     assert rows
     merged = {**read(rows[0]), **results}
-    lines = (
-        f"| {name} | {' | '.join(merged.get(Run(name, release), NOT_RUN) for release in RELEASES)} |\n"
-        for name in sorted({run.scenario for run in merged})
-    )
+    names_by_cells: dict[str, list[str]] = {}
+    for name in sorted({run.scenario for run in merged}):
+        cells = " | ".join(merged.get(Run(name, release), NOT_RUN) for release in RELEASES)
+        names_by_cells.setdefault(cells, []).append(name)
+    lines = (f"| {', '.join(names)} | {cells} |\n" for cells, names in names_by_cells.items())
     return f"{before}{head}{''.join(lines)}{rest[rows.end() :]}"
 
 

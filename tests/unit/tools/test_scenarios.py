@@ -6,7 +6,20 @@ from __future__ import annotations
 import pytest
 
 from lab.nodes.image import DEBIAN, RELEASES
-from tools.scenarios import HEAD, NOT_RUN, PAGE, Run, choose, default_plan, judge, plan, rotation, scenarios, table
+from tools.scenarios import (
+    HEAD,
+    NOT_RUN,
+    PAGE,
+    Run,
+    choose,
+    default_plan,
+    judge,
+    plan,
+    read,
+    rotation,
+    scenarios,
+    table,
+)
 
 
 def test_by_default_all_run_on_one_release_and_the_engines_on_every_debian() -> None:
@@ -84,8 +97,18 @@ def test_the_table_has_the_latest_outcome_of_each_and_keeps_the_others() -> None
     )
 
 
-def test_the_page_has_the_table_and_of_each_scenario_the_default_release() -> None:
-    page = PAGE.read_text(encoding="utf-8")
+def test_scenarios_share_a_row_while_their_results_are_the_same() -> None:
+    first, *others = RELEASES
+    unknown = f" | {NOT_RUN}" * len(others)
 
-    assert HEAD in page
-    assert [name for name in scenarios() if f"| {name} | passed |" not in page] == []
+    shared = table(HEAD, {Run("node", first): "passed", Run("aws", first): "passed"})
+    split = table(shared, {Run("node", first): "failed"})
+
+    assert shared == f"{HEAD}| aws, node | passed{unknown} |\n"
+    assert split == f"{HEAD}| aws | passed{unknown} |\n| node | failed{unknown} |\n"
+
+
+def test_the_page_has_the_table_and_of_each_scenario_the_default_release() -> None:
+    results = read(PAGE.read_text(encoding="utf-8").partition(HEAD)[2].partition("\n\n")[0])
+
+    assert [name for name in scenarios() if results.get(Run(name, DEBIAN[0])) != "passed"] == []
