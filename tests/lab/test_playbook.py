@@ -131,13 +131,14 @@ def test_a_vip_comes_and_goes_and_the_others_lose_no_packet(lab, scene):
 def test_a_vip_that_cannot_be_claimed_stays_pending_and_harms_no_other(lab, scene):
     holder, address = scene.holder, NEW["address"]
     known = "|".join(map(re.escape, scene.vips.values()))
-    scene.fault("status", service="api", method="PUT", path=f"/privateIps/(?!{known})", status=404, node=holder)
+    # The trial would take a 404 for a missing permission, and end the run before the first claim.
+    scene.fault("status", service="api", method="PUT", path=f"/privateIps/(?!{known})", status=400, node=holder)
 
     play = lab.play(INVENTORY, *extra(vip_agent_verify_timeout=6), *vips(NEW))
 
     assert address in play.output.rpartition("fatal")[2]
     status = scene.status(holder)
-    assert "404" in status[address]["pending"]
+    assert "400 InvalidParameter" in status[address]["pending"]
     assert {(status[vip]["pending"], status[vip]["cloud"]) for vip in scene.vips} == {(None, "here")}
     assert address not in scene.configured(holder)
     scene.control.clear_faults()
