@@ -48,7 +48,8 @@ def test_one_quorum_device_decides_the_splits_of_both(lab):
 def test_a_cluster_whose_node_cannot_be_updated_stops_and_the_other_one_moves_its_vip_once(lab, options):
     before, nodes = lab.holders(), (*PAIR, *MAIL)
     (broken,) = set(MAIL) - {before[MAIL_VIP]}
-    lab.sh(broken, "echo 'deb http://127.0.0.1:1 none main' > /etc/apt/sources.list.d/broken.list")
+    # After an interrupted dpkg, apt still simulates an upgrade. So the node fails only when it is out of service.
+    lab.sh(broken, "touch /var/lib/dpkg/updates/0000")
     for node in nodes:
         lab.sh(node, f"touch {REASON}")
 
