@@ -39,9 +39,7 @@ def test_the_group_has_the_nodes_and_no_other_instance(lab: Lab, cloud: Status) 
 def test_the_policy_grants_what_the_documentation_says_and_nothing_else(lab: Lab) -> None:
     (group,) = lab.identity().list_dynamic_groups(TENANCY_ID).data
     (policy,) = lab.identity().list_policies(COMPARTMENT_ID).data
-    promised = re.search(
-        r"^`move`:\n\n<!--.*\n\n((?:    .+\n)+)", PERMISSIONS.read_text(encoding="utf-8"), re.MULTILINE
-    )
+    promised = re.search(r"begin of the statements for move,.*\n\n((?:    .+\n)+)", PERMISSIONS.read_text("utf-8"))
     assert promised
     statements = re.sub(r"\bCOMPARTMENT\b", COMPARTMENT_ID, re.sub(r"\bGROUP\b", group.id, promised[1])).splitlines()
     assert sorted(policy.statements) == sorted(statement.strip() for statement in statements)
