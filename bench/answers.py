@@ -4,7 +4,7 @@
 
 A run with nothing to do asks every node the same things in the same order, so the answers are played back by their
 number. What makes one cluster differ from another is replaced: names, networks, MAC addresses, the revisions of
-groups, and the checksums of the files that contain any of these.
+groups, the digests of configurations, and the checksums of the files that contain any of these.
 
 Its own time counts as the controller's, so it imports next to nothing, and takes little longer than ssh would.
 """
@@ -41,7 +41,7 @@ def name(cluster: int) -> str:
 
 
 def revisions_file(folder: str, cluster: int) -> str:
-    """The file in which each line has a revision of cluster 1, and what it is in that cluster."""
+    """The file in which each line has a revision or a digest of cluster 1, and what it is in that cluster."""
     return f"{folder}/revisions-{cluster}"
 
 

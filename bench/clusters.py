@@ -15,16 +15,19 @@ import sys
 import threading
 import time
 from collections import Counter, defaultdict
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from pathlib import Path
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 from bench import answers
 from bench.rig import CACHE, ROOT, BenchError, host
 from bench.stats import Measure, Series
 
 sys.path.insert(0, str(ROOT / "collections"))
-_MODEL = importlib.import_module("ansible_collections.cloudvip.ha.plugins.plugin_utils._model")
+_MODEL, _SETTINGS, _GENERATION = (
+    importlib.import_module(f"ansible_collections.cloudvip.ha.plugins.plugin_utils.{name}")
+    for name in ("_model", "_base.settings", "_agent.generation")
+)
 
 _ANSWERS = CACHE / "answers"
 _INVENTORY = CACHE / "clusters"
@@ -55,7 +58,7 @@ class Took(NamedTuple):
     tasks: dict[str, Counter[str]]
 
 
-def _cluster(number: int, vips: Iterable[int]) -> dict[str, object]:
+def _cluster(number: int, vips: Iterable[int]) -> dict[str, Any]:
     name, subnet = answers.name(number), f"{answers.network(number)}136"
     return {
         "hosts": {f"{name}n{node}": {"ansible_host": f"{subnet}.{130 + node}"} for node in (1, 2, 3)},
@@ -68,10 +71,31 @@ def _cluster(number: int, vips: Iterable[int]) -> dict[str, object]:
     }
 
 
-def _revision(number: int, job: Job) -> str:
-    """The revision of that cluster's group after the job."""
-    vips = [{"address": f"{answers.network(number)}136.{last}"} for last in job.value[1]]
-    return str(_MODEL.complete({"groups": [{"vips": vips}]}, {})["groups"][0]["revision"])
+def model(number: int, job: Job) -> Any:
+    """Return the model of a cluster after the job. Its nodes have only the interface of the VIPs."""
+    cluster, facts = _cluster(number, job.value[1]), {}
+    for index, (node, variables) in enumerate(cluster["hosts"].items()):
+        mac = f"02:{number - 1:02x}:17:00:00:{index:02x}"
+        subnet = {"subnet_cidr": f"{answers.network(number)}136.128/28", "virtual_router_ip": None}
+        interface = {"interface": "ens3", "vnic_id": mac, "mac": mac, "private_ip": variables["ansible_host"]}
+        facts[node] = {"vnics": [interface | subnet]}
+    given = {name.removeprefix("cloudvip_"): value for name, value in cluster["vars"].items()}
+    vips = given.pop("vips")
+    return _MODEL.build(vips, _SETTINGS.Settings(answers.name(number), list(facts), facts, **given))
+
+
+def _revisions(number: int) -> Iterator[str]:
+    """Yield the revision of a cluster's group and the digest of its configuration, after each job."""
+    for job in Job:
+        built = model(number, job)
+        yield built["groups"][0]["revision"]
+        yield _GENERATION.next_generation(built, ())["digest"]
+
+
+def write_revisions(folder: Path, number: int) -> None:
+    """Write the file from which `answers.as_of` reads a cluster's revisions and digests."""
+    lines = (f"{first} {own}\n" for first, own in zip(_revisions(1), _revisions(number), strict=True))
+    Path(answers.revisions_file(str(folder), number)).write_text("".join(lines), encoding="utf-8")
 
 
 def _tasks(log: str) -> dict[str, Counter[str]]:
@@ -100,8 +124,7 @@ def _play(clusters: Sequence[int], job: Job, mode: str) -> Took:
     for count in folder.glob("*.count"):
         count.unlink()
     for number in clusters:
-        lines = (f"{_revision(1, each)} {_revision(number, each)}\n" for each in Job)
-        Path(answers.revisions_file(str(folder), number)).write_text("".join(lines), encoding="utf-8")
+        write_revisions(folder, number)
     playbook, vips = job.value
     children = {answers.name(number): _cluster(number, vips) for number in clusters}
     (_INVENTORY / "hosts.json").write_text(json.dumps({"cloudvip": {"children": children}}), encoding="utf-8")
