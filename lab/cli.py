@@ -33,9 +33,15 @@ _BOOT_SECONDS = 60.0
 # Keystone and Neutron start first, and create what the topology has.
 _OPENSTACK_SECONDS = 180.0
 Power = Literal["on", "off", "cut"]
-Cloud = Literal["oci", "openstack", "aws", "none"]
+Cloud = Literal["oci", "openstack", "aws", "hetzner", "none"]
 # The topology of a lab unless another one is asked for.
-_SHAPES: Mapping[Cloud, str] = {"oci": "vrouters", "openstack": "tenancy", "aws": "pair", "none": "lan"}
+_SHAPES: Mapping[Cloud, str] = {
+    "oci": "vrouters",
+    "openstack": "tenancy",
+    "aws": "pair",
+    "hetzner": "hetzner",
+    "none": "lan",
+}
 
 
 class _Lab(TyperGroup):
@@ -178,14 +184,14 @@ def _power_on(nodes: Sequence[str]) -> None:
 def up(
     cloud: Annotated[
         Cloud,
-        typer.Option(help="oci, aws: an emulated region. openstack: real Keystone and Neutron. none: a plain network."),
+        typer.Option(help="oci, aws, hetzner: emulated. openstack: real Keystone and Neutron. none: a plain network."),
     ] = "oci",
     shape: Annotated[
         str | None,
         typer.Option(
             "--topology",
             help="A shipped topology's name or a .yml file.",
-            show_default="by the cloud: vrouters, tenancy, pair, lan",
+            show_default="by the cloud: vrouters, tenancy, pair, hetzner, lan",
         ),
     ] = None,
     nodes: Annotated[int | None, typer.Option(min=1, help="How many nodes (default: the topology's).")] = None,

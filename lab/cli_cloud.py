@@ -16,6 +16,7 @@ from lab import paths
 from lab.cloud.names import COMPARTMENT_ID
 from lab.control import Control
 from lab.fabric.links import UPLINK_HOST_ADDRESS
+from lab.hetzner.api import TOKEN
 from lab.openstack import installation
 from lab.topology import API_ADDRESS
 
@@ -67,6 +68,8 @@ def _variables(cloud: str) -> dict[str, object]:
         case "aws":
             authority = paths.STATE / "pki/ca.pem"
             return {"AWS_CONFIG_FILE": paths.STATE / "aws/config", "AWS_PROFILE": "lab", "AWS_CA_BUNDLE": authority}
+        case "hetzner":
+            return {"HCLOUD_ENDPOINT": f"http://{API_ADDRESS}/v1", "HCLOUD_TOKEN": TOKEN}
         case "openstack":
             return {"OS_CLIENT_CONFIG_FILE": installation.home() / "clouds.yaml", "OS_CLOUD": "controller"}
     return {}

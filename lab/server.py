@@ -30,6 +30,7 @@ from lab.cloud import gateway
 from lab.cloud.faults import Fault, Faults
 from lab.cloud.http import server
 from lab.control import LabError
+from lab.hetzner.site import Hetzner
 from lab.host import HostError
 from lab.lan import Lan
 from lab.nodes import disk, podman
@@ -58,6 +59,7 @@ SITES: Mapping[str, Callable[[topology.Topology, Faults, Host], Site]] = {
     "oci": Region,
     "openstack": _tenancy,
     "aws": _vpc,
+    "hetzner": Hetzner,
     "none": Lan,
 }
 """By the name of the cloud that a lab has."""

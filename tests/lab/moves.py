@@ -44,8 +44,8 @@ class Clients:
 
 
 def dropped_for_their_source(lab):
-    """How many packets the source check of Oracle's cloud or of AWS has dropped."""
-    if lab.control.status().cloud not in ("oci", "aws"):
+    """How many packets the source check of an emulated cloud has dropped."""
+    if lab.control.status().cloud not in ("oci", "aws", "hetzner"):
         return 0
     argv = ["ip", "netns", "exec", paths.VCN_NETNS, "nft", "--json", "list", "counter", "inet", "cvl", "spoofed"]
     return json.loads(subprocess.run(argv, capture_output=True, check=True).stdout)["nftables"][-1]["counter"][

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The pairs of the lab's inventories for a plain network, OpenStack and AWS, with settings that a test can change."""
+"""The pairs of the lab's inventories for all but Oracle Cloud, with settings that a test can change."""
 
 import contextlib
 import json
@@ -18,6 +18,7 @@ SITES = {
     "openstack": ("openstack", "tenancy", "lab-openstack", "tenancy"),
     "address": ("aws", "pair", "lab-aws", "web"),
     "nat": ("aws", "nat", "lab-aws-nat", "nat"),
+    "hetzner": ("hetzner", "hetzner", "lab-hetzner", "web"),
 }
 
 
