@@ -77,15 +77,15 @@ lint:
 	antsibull-changelog lint
 	tools/reference.py --check
 	pre-commit validate-config
-	shellcheck tools/bootstrap tools/opentofu tools/picture .ci/run lab/nodes/rootfs/*.sh lab/nodes/enterprise/*.sh
+	shellcheck tools/bootstrap tools/opentofu tools/picture .ci/run playbooks/files/hetzner-floating-ip lab/nodes/rootfs/*.sh lab/nodes/enterprise/*.sh
 	codespell
 
 unit: test-tools
 	pytest --numprocesses $(PROCESSES) --dist worksteal --durations 20 -m '$(SELECT)' tests/unit tests/collection
 
-# Some integration tests need a browser or promtool.
+# Some integration tests need a browser, hcloud or promtool.
 test-tools: $(if $(shell command -v promtool),,.cache/prometheus)
-	@tools/bootstrap --browser
+	@tools/bootstrap --tests
 
 # The tests of the alerts need promtool. Its package is only unpacked: installed, it would start a server.
 .cache/prometheus:

@@ -13,7 +13,7 @@ from tests.collection.conftest import Package
 
 pytestmark = pytest.mark.ansible
 
-EXAMPLES = (("inventory", "prod"), ("inventory", "prod-aws"), ("inventory", "prod-openstack"))
+EXAMPLES = {("inventory", name) for name in ("prod", "prod-aws", "prod-hetzner", "prod-openstack")}
 WHOLE = {"terraform", "changelogs", "docs", "meta", "playbooks", "plugins", "roles", "templates"}
 PAGES = {"CHANGELOG.md", "CONTRIBUTING.md", "LICENSE", "README.md"}
 NEEDS = {"bindep.txt", "requirements.txt", "requirements.yml"}
