@@ -72,6 +72,7 @@ Output = Dict[str, Any]
 # is never returned.
 SECRET_FILES = {
     "/etc/cloudvip/check*.json": "cloudvip_checks",
+    "/etc/cloudvip/command-secrets.json": "cloudvip_command_secrets",
     "/etc/cloudvip/fence-devices.json": "cloudvip_fence_device",
     "/etc/cloudvip/fencing.json": "fencing",
     "/etc/cloudvip/notify.json": "cloudvip_notify",

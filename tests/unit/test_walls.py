@@ -22,8 +22,8 @@ TEXTS = {
     for pattern in ("roles/*/[dhtv]*/*.yml", "templates/*/*.j2", "playbooks/**/*.yml")
     for path in sorted(ROOT.glob(pattern))
 }
-# `none` is also a value of cloudvip_fencing and of firewall_provider.
-NAMES = (set(CLOUDS) | set(ENGINES)) - {"none"}
+# `none` is also a value of cloudvip_fencing and of firewall_provider. `command` is also a key of hooks and checks.
+NAMES = (set(CLOUDS) | set(ENGINES)) - {"none", "command"}
 
 
 def test_the_controller_s_reasoning_does_not_use_ansible():

@@ -14,6 +14,7 @@ from .._clouds import CLOUDS, cloud_name
 from .._engines import engine_of, traffic_of
 from .._model import elector
 from .._model.notify import parse_hooks
+from .._model.owners import owner_names
 from .._provisioning.oci.requests import oci_model
 from . import routing
 from .bindings import bound_vips, configured_interfaces, neighbours
@@ -65,9 +66,10 @@ def agent_config(
         "generation": next_generation(model, known),
         "cloud": cloud,
         # The settings that the node needs to reach the cloud, if there is one.
-        **({cloud: settings} if (settings := {**(oci or {}), **_fencing(model)}) else {}),
+        **({cloud: settings} if (settings := {**(oci or {}), **_cloud_settings(model)}) else {}),
         **configured_interfaces(model, node, vnics),
         "groups": groups,
+        **({"pace": model["pace"]} if "pace" in model else {}),
         **({"routing": routing.node_routing(model, node, vnics)} if "routing" in model else {}),
         **({"routed_groups": model["routed_groups"]} if "routed_groups" in model else {}),
         # With an external elector, the nodes cannot exchange their health or move a group because of it.
@@ -81,13 +83,7 @@ def agent_config(
         "site": site(model, node),
         # Write the VRRP IDs with every engine: during an engine change, keepalived still runs with the new file.
         "vrrp": {group["name"]: group["virtual_router_id"] for group in model["groups"]},
-        # Node names by interface ID, for messages. The cloud identifies a VIP's holder only by its interface.
-        "nodes": {
-            binding["vnic_id"]: name
-            for group in model["groups"]
-            for vip in group["vips"]
-            for name, binding in vip["bindings"].items()
-        },
+        "nodes": owner_names(model, (vip for group in model["groups"] for vip in group["vips"])),
         # On a plain network MAC addresses may change, so the agent resolves its peers' current ones from their
         # addresses.
         **({} if CLOUDS[cloud].has_ports else {"neighbours": neighbours(model, node)}),
@@ -136,9 +132,9 @@ def notify_hooks(value: object) -> list[dict[str, Any]]:
     return parse_hooks(value, None, Problems())
 
 
-def _fencing(model: Model) -> dict[str, Any]:
-    """Return the cloud settings for fencing: each node's instance ID. Empty if the model has none."""
-    return {"instances": model["instances"]} if "instances" in model else {}
+def _cloud_settings(model: Model) -> dict[str, Any]:
+    """Return the model's settings for the cloud's driver, and for fencing each node's instance ID."""
+    return {**model.get("cloud_settings", {}), **({"instances": model["instances"]} if "instances" in model else {})}
 
 
 def _groups(model: Model, node: str, cloud: str) -> dict[str, Any]:

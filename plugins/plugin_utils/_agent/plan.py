@@ -31,6 +31,7 @@ def features(model: Model, fact: Mapping[str, Any], inputs: VariableLookup) -> d
     return {
         "cloud_files": cloud.node_files(fact),
         "cloud_units": list(cloud.units),
+        "has_script": cloud.runs_script,
         "can_fence": cloud.fences or "fence_agents" in model,
         "has_credential": cloud.fencing_credential and model.get("fencing", "none") not in ("none", DEVICES),
         "ends_fencing": model.get("fencing", "none") == "none" and site.get("fencing", "none") != "none",

@@ -22,7 +22,7 @@ _NOT_SITE_SETTINGS = (
     # vips.yml can apply changes of these keys.
     *("groups", "absent", "router", "routing", "services", "notify", "members", "lingering", "strict_arp"),
     # These keys are compared separately, or are derived from other keys.
-    *("nodes", "addresses", "checks", "exclusive", "routed_groups", "has_routes"),
+    *("nodes", "addresses", "checks", "exclusive", "routed_groups", "has_routes", "pace"),
     # Interface names are facts of the nodes, and may change at a reboot.
     "interfaces",
 )

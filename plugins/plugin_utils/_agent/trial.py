@@ -11,6 +11,8 @@ from collections.abc import Iterable, Mapping
 from pathlib import PurePosixPath
 from typing import Any
 
+from .._clouds.command import SCRIPT, SECRETS
+
 # The staging directory is in memory and readable only by root, because the files include the fencing credential.
 DIRECTORY = "/run/cloudvip/trial"
 ARCHIVE = f"{DIRECTORY}/cloudvip.zip"
@@ -26,7 +28,7 @@ def candidate(files: Iterable[Mapping[str, Any]], has_program: bool = True) -> l
 
     :param has_program: whether a new archive of the agent is staged too; otherwise the installed one is used
     """
-    replaced = [_ACTIVE_CA_FILE, *([_ACTIVE_ARCHIVE] if has_program else [])]
+    replaced = [_ACTIVE_CA_FILE, SCRIPT, SECRETS, *([_ACTIVE_ARCHIVE] if has_program else [])]
     staged = []
     for file in files:
         content = str(file["content"])

@@ -49,6 +49,8 @@ class ModelVip(TypedDict, total=False):
     routed_to: str
     # The VIP's cloud objects, which `complete` adds. Code that is not cloud-specific reads only `id`.
     cloud: dict[str, Any]
+    # The hoster's ID of the address, for the user's script. The key is missing if the inventory has none.
+    id: str
 
 
 class ModelGroup(TypedDict, total=False):
@@ -100,6 +102,13 @@ class Model(TypedDict, total=False):
     interfaces: dict[str, str]
     # The facts about each node that all nodes store, so that a run can go on while some nodes are down.
     members: dict[str, dict[str, Any]]
+
+    # Only with the user's script: the hoster's ID of each node, the script's packages, and the driver's settings.
+    node_ids: dict[str, str]
+    packages: list[str]
+    cloud_settings: dict[str, int]
+    # The `claim_timeout` and the `audit_interval` that a slow or rate-limited cloud needs, in seconds.
+    pace: dict[str, int]
 
     groups: list[ModelGroup]
     absent: list[ModelVip]

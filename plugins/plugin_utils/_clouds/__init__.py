@@ -9,13 +9,14 @@ from collections.abc import Mapping
 
 from .._base.settings import TABLE
 from .._base.types import Model
-from . import aws, oci, openstack
+from . import aws, command, oci, openstack
 from .record import CloudRecord
 
 CLOUDS: Mapping[str, CloudRecord] = {
     "oci": oci.CLOUD,
     "openstack": openstack.CLOUD,
     "aws": aws.CLOUD,
+    "command": command.CLOUD,
     # A plain network has no API: its switches and routers deliver an address to the node that announced it last.
     "none": CloudRecord("a plain network"),
 }

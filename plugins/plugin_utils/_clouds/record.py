@@ -37,6 +37,8 @@ class CloudRecord:
     :param pods: whether the playbook can attach interfaces for ``cloudvip_pods``
     :param most_vips: how many VIPs an interface can hold, by the version of IP
     :param check: validates the cloud's settings. It is also called for clusters in other clouds
+    :param model_keys: given the number of VIPs, validates the cloud's settings and returns its keys of the model
+    :param runs_script: whether the nodes get the user's script and its secrets, which the trial tests on new nodes too
     :param identity: returns the module that gathers the fact ``cloudvip_vnic``, and the module's arguments
     :param on_node: returns a VIP's cloud-specific keys for config.json; None if VIPs have no cloud objects
     :param node_settings: returns a node's API settings, from the inputs and its ``cloudvip_vnic`` fact
@@ -68,6 +70,8 @@ class CloudRecord:
     pods: bool = False
     most_vips: Mapping[int, int] = field(default_factory=dict)
     check: Callable[[Settings, Tags, Problems], None] = lambda _settings, _tags, _problems: None
+    model_keys: Callable[[Settings, int, Problems], Model] = lambda _settings, _vips, _problems: {}
+    runs_script: bool = False
     identity: Callable[[VariableLookup], tuple[str, dict[str, Any]]] = lambda _: (
         "cloudvip.ha.vnic_facts",
         {"cloud": "none"},

@@ -73,6 +73,7 @@ def build(raw: object, settings: Settings) -> Model:
     check_ipv6(vips, bindings, settings, problems)
     present = [vip for vip in vips if vip.state == "present"]
     routing = routing_of(present, bindings, ports, settings, all_valid, problems)
+    cloud_keys = network.model_keys(settings, len(present), problems)
     if problems.messages:
         raise ModelError(problems.messages)
 
@@ -85,6 +86,7 @@ def build(raw: object, settings: Settings) -> Model:
         "exclusive": bool(cloud and cloud.exclusive),
         **cast("Model", plain_settings(settings)),
         "forwarding": forwarding_of(settings),
+        **cloud_keys,
         **fencing,
         **elector,
         **routing,
@@ -114,7 +116,7 @@ def build(raw: object, settings: Settings) -> Model:
         model["quorum_device"] = str(settings.quorum_device)
     model |= linger_of(model, settings)
     # In clouds where VIPs are objects, the cloud's role completes the model.
-    return model if cloud and cloud.on_node else complete(model, {})
+    return model if cloud and cloud.role and cloud.on_node else complete(model, {})
 
 
 def complete(model: Model, objects: Mapping[str, Mapping[str, str | None]]) -> Model:
@@ -134,6 +136,7 @@ def _revision(vips: Sequence[Mapping[str, Any]]) -> str:
     """Return a fingerprint of a group's addresses and objects. When it changes, the holder applies the group again."""
     # Include the interface only for routed VIPs (`routed_to`): for all others, the address determines the interface.
     locations = sorted([vip["address"], vip["cloud"].get("id", vip.get("routed_to", ""))] for vip in vips)
+    locations += sorted([vip["address"], vip["id"]] for vip in vips if "id" in vip)
     text = json.dumps(locations, separators=(",", ":"))
     return hashlib.sha256(text.encode()).hexdigest()[:12]
 
@@ -217,6 +220,7 @@ def _as_data(vip: VipEntry, bindings: Mapping[str, Port]) -> ModelVip:
         "address": str(vip.address),
         "prefix": vip.prefix,
         "state": vip.state,
+        **({"id": vip.id} if vip.id else {}),
         "display_name": vip.display_name,
         "tags": dict(vip.tags),
         **({"defined_tags": dict(vip.defined_tags)} if vip.defined_tags else {}),

@@ -28,6 +28,7 @@ VIP_KEYS = (
     "preferred_node",
     "interface",
     "state",
+    "id",
     "display_name",
     "tags",
     "defined_tags",
@@ -42,7 +43,7 @@ REQUIRED_KEYS = {
 }
 EXAMPLE = "{name: shop, address: 192.0.2.50, prefix: 24}"
 # The keys of a VIP that only some clouds support.
-CLOUD_KEYS = ("display_name", "tags", "defined_tags", "public_ip", "routes")
+CLOUD_KEYS = ("id", "display_name", "tags", "defined_tags", "public_ip", "routes")
 # A POD is a VIP in a subnet of its own, for which each node gets a dedicated interface.
 POD_KEYS = (*VIP_KEYS, "subnet_id")
 POD_REQUIRED_KEYS = {**REQUIRED_KEYS, "subnet_id": "the OCID of the POD's subnet"}
@@ -66,6 +67,7 @@ class VipEntry:
     preferred_node: str | None
     interface: str | None
     state: str
+    id: str | None
     display_name: str
     tags: Mapping[str, str]
     defined_tags: Mapping[str, dict[str, str]]
@@ -130,9 +132,8 @@ def parse_vip(
         required = {key: expectation for key, expectation in required.items() if key != "prefix"}
     label, given = checked_entry(entry, label, keys, required, problems)
     names = {key: read_name(f"{label}.{key}", given[key], problems) for key in ("name", "group") if key in given}
-    texts = {
-        key: read_text(f"{label}.{key}", given[key], problems) for key in ("interface", "display_name") if key in given
-    }
+    text_keys = ("interface", "id", "display_name")
+    texts = {key: read_text(f"{label}.{key}", given[key], problems) for key in text_keys if key in given}
     _check_cloud_keys(given, label, settings, problems)
     cloud = cloud_named(settings.cloud)
     address, prefix = read_address(given, label, problems, cloud.routes_addresses or not cloud.has_ports)
@@ -169,6 +170,7 @@ def parse_vip(
         preferred_node=preferred,
         interface=texts.get("interface"),
         state=str(state),
+        id=texts.get("id"),
         display_name=texts.get("display_name") or f"{settings.cluster}-{names['name']}",
         tags=tags,
         defined_tags=defined_tags,
@@ -199,6 +201,8 @@ def check_duplicates(vips: Sequence[VipEntry], problems: Problems) -> None:
             ("name", vip.name, vip.raw["name"], "a name of its own"),
             ("address", vip.address, vip.raw["address"], "an address of its own"),
         ]
+        if vip.id:
+            unique.append(("id", vip.id, vip.raw["id"], "an ID of its own"))
         if vip.public_ip is not None:
             expectation = "a name of its own, by which its public IP is found"
             unique.append(("display_name", vip.display_name, vip.display_name, expectation))

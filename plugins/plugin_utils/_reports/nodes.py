@@ -11,11 +11,12 @@ from typing import Any
 
 from .._base.types import Model
 from .._engines import engine_named
+from .._model.owners import owner_names
 from .verdict import split_groups
 
 
 def _vip_problems(
-    vip: Mapping[str, Any], reported: Mapping[str, Any], group: Mapping[str, Any], node: str, engine: str
+    vip: Mapping[str, Any], reported: Mapping[str, Any], group: Mapping[str, Any], node: str, model: Model
 ) -> list[str]:
     """Return the problems of one configured VIP, according to one node's status."""
     address, interface = vip["address"], reported["interface"]
@@ -23,11 +24,10 @@ def _vip_problems(
         return [f"{node}: where the cloud delivers {address} is unknown: {reported['detail']}"]
     if reported["pending"]:
         return [f"{node}: {address} is not claimed yet: {reported['pending']}"]
-    if engine_named(engine).has_elector and not reported["claimed"] and reported["local"] != "here":
+    if engine_named(model.get("engine", "")).has_elector and not reported["claimed"] and reported["local"] != "here":
         # The external elector may not have chosen a leader yet.
         return []
-    owners = {binding["vnic_id"]: name for name, binding in vip["bindings"].items()}
-    owner = owners.get(reported["cloud_vnic_id"])
+    owner = owner_names(model, [vip]).get(reported["cloud_vnic_id"])
     if owner is None:
         found = f", but {reported['cloud_vnic_id']} has it" if reported["cloud_vnic_id"] else ""
         return [f"{node}: no node of the cluster has {address}{found}"]
@@ -78,7 +78,7 @@ def vip_unsettled(status: Mapping[str, Any], model: Model, node: str) -> list[st
         reported = {entry["address"]: entry for entry in reported_group["vips"] if entry["wanted"]}
         for address, vip in wanted.items():
             if address in reported:
-                problems += _vip_problems(vip, reported[address], reported_group, node, model.get("engine", ""))
+                problems += _vip_problems(vip, reported[address], reported_group, node, model)
             else:
                 problems.append(f"{node}: {address} is not configured")
         problems += [

@@ -16,6 +16,7 @@ from .._agent.network import has_leftovers
 from .._base.action import Action
 from .._base.problems import RefusalError
 from .._base.types import Model
+from .._clouds.command import SCRIPT
 from .._reports import takeover
 from .._reports.nodes import doctor_awaited, doctor_report, vip_unsettled
 from .._reports.status import DOCTOR, STATUS
@@ -41,8 +42,10 @@ def try_program(
     files = rendered(files, task.render).files
     is_new = program["path"] in drift["paths"]
     differs = is_new or any(file["path"] in drift["paths"] for file in files)
+    # On a new node, doctor finds the same failures before the engine starts, but cannot test the user's script.
+    is_left_to_doctor = trial.ACTIVE_CONFIG in drift["missing"] and not any(file["path"] == SCRIPT for file in files)
     # Skip the test in check mode, because the cloud resources in the new configuration may not exist yet.
-    if task.check_mode or not differs or trial.ACTIVE_CONFIG in drift["missing"]:
+    if task.check_mode or not differs or is_left_to_doctor:
         return {"tried": False}
     _run_trial(task, files, program if is_new else None, program["python"], timeout)
     return {"tried": True}

@@ -10,6 +10,12 @@ node_vips: "{{ cloudvip_vips | default([] if cloudvip_pods is defined else none)
 # begin of what `make reference` writes from plugins/plugin_utils/_base/settings.py
 node_engine: "{{ cloudvip_engine | default('pacemaker') }}"
 node_cloud: "{{ cloudvip_cloud | default('oci') }}"
+node_command: "{{ cloudvip_command | default('') }}"
+node_command_secrets: "{{ cloudvip_command_secrets | default({}) }}"
+node_command_node_id: "{{ cloudvip_command_node_id | default('') }}"
+node_command_packages: "{{ cloudvip_command_packages | default([]) }}"
+node_command_timeout: "{{ cloudvip_command_timeout | default(20) }}"
+node_command_rate_limit: "{{ cloudvip_command_rate_limit | default(3600) }}"
 node_profile: "{{ cloudvip_profile | default('balanced') }}"
 node_linger: "{{ cloudvip_linger | default(true) }}"
 node_give_way: "{{ cloudvip_give_way | default(true) }}"

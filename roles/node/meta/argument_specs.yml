@@ -31,9 +31,39 @@ argument_specs:
           default: "pacemaker"
         node_cloud:
           description: >-
-            The cloud in which the cluster runs, or V(none) for a plain network.
+            The cloud in which the cluster runs, V(command) for any other hoster, or V(none) for a plain network.
           type: str
           default: "oci"
+        node_command:
+          description: >-
+            The absolute path on the controller of the script that moves VIPs.
+          type: str
+          default: ""
+        node_command_secrets:
+          description: >-
+            The script's environment variables.
+          type: raw
+          default: {}
+        node_command_node_id:
+          description: >-
+            The hoster's ID of this node, or its name.
+          type: str
+          default: ""
+        node_command_packages:
+          description: >-
+            The packages that the script needs.
+          type: raw
+          default: []
+        node_command_timeout:
+          description: >-
+            The seconds that the script may take to claim one VIP.
+          type: int
+          default: 20
+        node_command_rate_limit:
+          description: >-
+            The requests that the hoster's API allows in an hour.
+          type: int
+          default: 3600
         node_profile:
           description: >-
             How quickly the cluster fails over when a node stops responding. One of V(fast), V(balanced), V(tolerant).

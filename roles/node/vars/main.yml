@@ -5,7 +5,7 @@ __node_base_packages_by_platform:
   default: [ca-certificates, iproute2, openssl, procps]
   RedHat: [ca-certificates, iproute, openssl, procps-ng]
 __node_uses_chrony: "{{ node_time_sync | bool and __node_plan.uses_chrony }}"
-__node_packages: "{{ node_packages + (['chrony'] if __node_uses_chrony else []) }}"
+__node_packages: "{{ node_packages + node_model.packages | default([]) + (['chrony'] if __node_uses_chrony else []) }}"
 # Maximum age of apt's package lists, in seconds. This role updates older lists, because the other roles install packages too.
 __node_package_lists_age: &lists_age 86400
 

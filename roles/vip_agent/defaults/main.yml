@@ -30,6 +30,10 @@ vip_agent_python: "{{ __vip_agent_python_by_platform | cloudvip.ha.for_platform(
 # The notification hooks that the node calls when VIPs have moved.
 vip_agent_notify: "{{ cloudvip_notify | default([]) }}"
 
+# With `cloudvip_cloud: command`: the path on the controller of the script that moves VIPs, and its environment variables.
+vip_agent_command: "{{ cloudvip_command | default('') }}"
+vip_agent_command_secrets: "{{ cloudvip_command_secrets | default({}) }}"
+
 # The OpenStack credential with which the nodes fence each other. The cloud's role stores it as a fact of the first node.
 vip_agent_fencing_credential: >-
   {{ vip_agent_model.nodes | default([]) | map('extract', hostvars, vip_agent_model.cloud | default('') ~ '_fencing_credential')

@@ -64,6 +64,16 @@ argument_specs:
         description: The notification hooks that the node calls when VIPs have moved, see C(node_notify) of the role C(node).
         type: raw
         default: []
+      vip_agent_command: &command
+        description: With C(cloudvip_cloud=command), the absolute path on the controller of the script that moves VIPs.
+        type: str
+        default: ""
+        version_added: "0.4.0"
+      vip_agent_command_secrets: &command_secrets
+        description: The environment variables of that script. Only root can read them on the node.
+        type: raw
+        default: {}
+        version_added: "0.4.0"
       vip_agent_fencing_credential: &fencing_credential
         description: The OpenStack credential with which the nodes fence each other, see M(cloudvip.ha.openstack_credential_info).
         type: dict
@@ -100,6 +110,8 @@ argument_specs:
       vip_agent_oci_ca_bundle: *ca_bundle
       vip_agent_oci_metadata_url: *metadata_url
       vip_agent_notify: *notify
+      vip_agent_command: *command
+      vip_agent_command_secrets: *command_secrets
       vip_agent_fencing_credential: *fencing_credential
       vip_agent_secure_logging: *secure_logging
       vip_agent_private_ips: *private_ips

@@ -20,10 +20,10 @@
   when: __vip_agent_plan.new_interfaces is truthy and not ansible_check_mode
 
 # Every node gets its configuration before the engine is updated. That update then makes the holder apply the change.
-- name: Configure | Write config.json, the health checks and the fencing credential
+- name: Configure | Write config.json, the health checks, the fencing credential and the user's script
   cloudvip.ha.templates:
     record: vip_agent
-    files: "{{ __vip_agent_fencing_files + __vip_agent_config_files }}"
+    files: "{{ __vip_agent_fencing_files + __vip_agent_script_files + __vip_agent_config_files }}"
 
 - name: Configure | Configure the interfaces
   ansible.builtin.import_tasks: interfaces.yml

@@ -56,8 +56,13 @@ __vip_agent_fencing_files:
     mode: "0600"
     wanted: "{{ __vip_agent_plan.has_credential and vip_agent_fencing_credential.ca is truthy }}"
 
+# With `cloudvip_cloud: command`: the user's script and its secrets. The mode also keeps both out of diffs.
+__vip_agent_script_files:
+  - {src: command.j2, dest: /etc/cloudvip/command, mode: "0700", wanted: "{{ __vip_agent_plan.has_script }}"}
+  - {src: command-secrets.json.j2, dest: /etc/cloudvip/command-secrets.json, mode: "0600", wanted: "{{ __vip_agent_plan.has_script }}"}
+
 # The files that the trial installs in a temporary place, to test them before they replace the active files.
-__vip_agent_trial_files: "{{ __vip_agent_entry_points + __vip_agent_config_files + __vip_agent_fencing_files }}"
+__vip_agent_trial_files: "{{ __vip_agent_entry_points + __vip_agent_config_files + __vip_agent_fencing_files + __vip_agent_script_files }}"
 
 __vip_agent_notify_files:
   - {src: notify.json.j2, dest: /etc/cloudvip/notify.json, mode: "0600", when: "{{ __vip_agent_plan.writes_hooks }}"}
@@ -100,7 +105,7 @@ __vip_agent_declared:
   program: "{{ __vip_agent_program }}"
   files: >-
     {{ __vip_agent_entry_points + __vip_agent_system_files + __vip_agent_plan.cloud_files + __vip_agent_config_files
-       + __vip_agent_fencing_files + __vip_agent_notify_files + __vip_agent_service_files + __vip_agent_network_files }}
+       + __vip_agent_fencing_files + __vip_agent_script_files + __vip_agent_notify_files + __vip_agent_service_files + __vip_agent_network_files }}
   users: "{{ __vip_agent_users }}"
   units: "{{ __vip_agent_units + __vip_agent_optional_units | selectattr('runs') | map(attribute='name') | list }}"
   stopped_units: "{{ __vip_agent_optional_units | rejectattr('runs') | map(attribute='name') | list }}"

@@ -82,7 +82,8 @@ def test_a_cloud_that_does_not_exist_is_refused(tmp_path: Path) -> None:
     output = refusal(tmp_path, inventory(tmp_path), cloudvip_cloud="openstock")
 
     assert (
-        "cloudvip_cloud = 'openstock': expected oci or openstack or aws or none (did you mean 'openstack'?)" in output
+        "cloudvip_cloud = 'openstock': expected oci or openstack or aws or command or none (did you mean 'openstack'?)"
+        in output
     )
 
 

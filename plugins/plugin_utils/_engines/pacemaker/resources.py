@@ -28,6 +28,8 @@ FAILURE_TIMEOUT = "5s"
 MULTIPLE_ACTIVE = "stop_start"
 # The Pacemaker alert that triggers notifications when a node is lost, is fenced, or returns.
 ALERT = {"id": "cloudvip.lost", "path": "/usr/lib/cloudvip/alert", "events": ["nodes", "fencing"]}
+# The timeout of the operations that claim VIPs, unless the cloud needs a longer one.
+_CLAIM_SECONDS = 60
 
 
 def pacemaker_resources(model: Model, revisions: Mapping[str, str], units: Sequence[str] = ()) -> dict[str, Any]:
@@ -46,8 +48,9 @@ def pacemaker_resources(model: Model, revisions: Mapping[str, str], units: Seque
         model.get("services", ()), systemd.timeouts(map(systemd.parse, units)), fencing.is_on(model)
     )
     fences = [{"id": FENCE, **fencing.device(model)}] if "fencing" in model else []
+    claim_timeout = f"{max(_CLAIM_SECONDS, model.get('pace', {}).get('claim_timeout', 0))}s"
     vips = [
-        {"id": _resource_id(name), **_present(name, revisions[name], fencing.meta(model, index))}
+        {"id": _resource_id(name), **_present(name, revisions[name], fencing.meta(model, index), claim_timeout)}
         for index, name in enumerate(groups)
     ]
     return {
@@ -79,7 +82,7 @@ def _resource_id(group: str) -> str:
     return f"cloudvip-{group}"
 
 
-def _present(group: str, revision: str, meta: Mapping[str, str]) -> dict[str, Any]:
+def _present(group: str, revision: str, meta: Mapping[str, str], claim_timeout: str) -> dict[str, Any]:
     return {
         "state": "present",
         "agent": AGENT,
@@ -92,9 +95,9 @@ def _present(group: str, revision: str, meta: Mapping[str, str]) -> dict[str, An
             **meta,
         },
         "operations": [
-            _operation("start", "0s", "60s"),
+            _operation("start", "0s", claim_timeout),
             _operation("stop", "0s", "20s"),
-            _operation("reload-agent", "0s", "60s"),
+            _operation("reload-agent", "0s", claim_timeout),
             # The frequent monitor checks the interfaces and their carrier, and makes no cloud API call.
             _operation("monitor", "5s", "20s"),
             # The rare, deep monitor calls the cloud's API to check that the VIPs are still assigned to this node.

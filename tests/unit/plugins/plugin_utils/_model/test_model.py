@@ -501,7 +501,7 @@ def test_a_group_cannot_prefer_two_nodes() -> None:
     ("inputs", "expected"),
     [
         ({"engine": "pacemakr"}, "cloudvip_engine = 'pacemakr': expected pacemaker or keepalived or external"),
-        ({"cloud": "gcp"}, "cloudvip_cloud = 'gcp': expected oci or openstack or aws or none"),
+        ({"cloud": "gcp"}, "cloudvip_cloud = 'gcp': expected oci or openstack or aws or command or none"),
         ({"profile": "quick"}, "cloudvip_profile = 'quick': expected fast or balanced or tolerant"),
         ({"fencing": "ipmi"}, "cloudvip_fencing = 'ipmi': expected none or oci or openstack"),
         (

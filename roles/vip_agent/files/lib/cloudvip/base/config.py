@@ -160,6 +160,10 @@ class Config(NamedTuple):
         """The cluster-wide settings that the playbook has recorded on this node, such as the engine and the members."""
         return dict(self.file.values().get("site") or {})
 
+    def pace(self, name: str, least: float = 0.0) -> float:
+        """Return the `claim_timeout` or `audit_interval` of a slow or rate-limited cloud, at least `least` seconds."""
+        return max(least, float((self.file.values().get("pace") or {}).get(name, 0)))
+
     def node_name(self, owner: Optional[str]) -> str:
         """Return the name of the node that has the interface `owner`; `owner` itself if unknown, "nobody" if None."""
         return self.nodes.get(owner, owner) if owner else "nobody"

@@ -43,14 +43,18 @@ def register_secrets(*secrets: str) -> None:
         _secrets.update((secret, repr(secret)[1:-1], json.dumps(secret)[1:-1]))
 
 
+def mask(text: str) -> str:
+    """Return a text without the registered secrets, and without anything that has the usual form of a secret."""
+    for secret in sorted(_secrets, key=len, reverse=True):
+        text = text.replace(secret, _HIDDEN)
+    for pattern in _PATTERNS:
+        text = re.sub(pattern, r"\1" + _HIDDEN, text)
+    return text
+
+
 def describe(error: BaseException) -> str:
     """Format an exception as one line with secrets masked, followed by its frames, innermost first."""
-    message = str(error)
-    for secret in sorted(_secrets, key=len, reverse=True):
-        message = message.replace(secret, _HIDDEN)
-    for pattern in _PATTERNS:
-        message = re.sub(pattern, r"\1" + _HIDDEN, message)
-    message = " ".join(message.split())[:_MAX_CHARACTERS]
+    message = " ".join(mask(str(error)).split())[:_MAX_CHARACTERS]
     return f"unexpected {type(error).__name__}{message and ': ' + message} (at {', from '.join(_frames(error))})"
 
 

@@ -203,7 +203,10 @@ COMMANDS = (
         "trial",
         handlers.run_trial,
         "try a new program and configuration before they take effect; the playbook does this",
-        [_argument("directory", metavar="DIRECTORY")],
+        [
+            _argument("directory", metavar="DIRECTORY"),
+            _argument("--in-sandbox", action="store_true", help="try only the user's script; the trial does this"),
+        ],
     ),
     Command(
         "adopt", handlers.run_adopt, "claim every group that this node serves already without a claim; moves nothing"

@@ -52,7 +52,7 @@ def run_claim(call: Invocation) -> int:
         _warn(call, _TAKEN_BACK)
         return 1
     _warn(call, _AFTER_CLAIM)
-    return _finish(call.mover.claim(group, _CLAIM_SECONDS), call.errors)
+    return _finish(call.mover.claim(group, call.mover.pace("claim_timeout", _CLAIM_SECONDS)), call.errors)
 
 
 def run_release(call: Invocation) -> int:
@@ -102,7 +102,7 @@ def run_apply(call: Invocation) -> int:
     for name in [options.group] if options.group else sorted(config.groups):
         claim = mover.state.claim(name)
         if claim and claim.complete and (claim.pending or claim.revision != config.groups[name].revision):
-            codes.append(_finish(mover.apply(name, _CLAIM_SECONDS), call.errors))
+            codes.append(_finish(mover.apply(name, config.pace("claim_timeout", _CLAIM_SECONDS)), call.errors))
             output.write(f"{name}: taken up\n")
     return max(codes)
 
@@ -272,8 +272,11 @@ def run_notify(call: Invocation) -> int:
 
 def run_trial(call: Invocation) -> int:
     """Test a staged agent and configuration before they take effect, and print the failures as JSON."""
-    from cloudvip.report.trial import trial
+    from cloudvip.report.trial import trial, trial_in_sandbox
 
+    if call.options.in_sandbox:
+        trial_in_sandbox(call.options.directory)
+        return 0
     failures = trial(call.options.directory)
     call.output.write(json.dumps([dict(f._asdict(), level=f.level.value) for f in failures]) + "\n")
     return 1 if failures else 0

@@ -4,7 +4,7 @@
 from cloudvip.base.clock import Clock
 from cloudvip.base.config import Config
 from cloudvip.base.state import State
-from cloudvip.clouds import aws, l2, oci, openstack
+from cloudvip.clouds import aws, command, l2, oci, openstack
 from cloudvip.clouds.driver import Driver
 
 # Keyed by the value of "cloud" in the node's configuration.
@@ -12,6 +12,7 @@ CLOUDS = {
     "oci": oci.CLOUD,
     "openstack": openstack.CLOUD,
     "aws": aws.CLOUD,
+    "command": command.CLOUD,
     "none": l2.CLOUD,
 }
 

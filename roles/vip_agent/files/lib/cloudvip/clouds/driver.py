@@ -196,6 +196,8 @@ class Cloud(NamedTuple):
     fences_without_config: fencing also works where only the fence agent is installed; the Config is then None.
     publisher: creates a Publish function from the cloud's section of notify.json. None if the cloud has no topics.
     topic_advice: a hint that `cloudvip doctor` adds when publishing to a topic has failed.
+    sandboxed_trial: yields the failures of a staged configuration, given the active configuration and state. It runs in
+        the engines' sandbox. None if the cloud runs no code of the user.
     """
 
     driver: Callable[[Config, State, Clock], Driver]
@@ -205,3 +207,4 @@ class Cloud(NamedTuple):
     fences_without_config: bool = False
     publisher: Optional[Callable[[Mapping[str, Any], State, Clock], Publish]] = None
     topic_advice: str = ""
+    sandboxed_trial: Optional[Callable[[NodeView, Optional[Config], State, Clock], "Iterator[Finding]"]] = None

@@ -63,7 +63,7 @@ def audit(
         return Result(decision.outcome, decision.reason)
     last = mover.state.read(AUDITED + name)
     if last:
-        if 0 <= mover.clock.now() - last.get("at", 0.0) < _MIN_INTERVAL:
+        if 0 <= mover.clock.now() - last.get("at", 0.0) < mover.pace("audit_interval", _MIN_INTERVAL):
             return local
         # The jitter keeps clusters that were started together from calling the API at once. The first audit after a
         # claim is not delayed, because the cluster starts nothing else until that audit has ended.

@@ -113,6 +113,13 @@ class Mover:
         """Read the configuration file, without caching. Raises ConfigError."""
         return load(self.config_file)
 
+    def pace(self, name: str, least: float) -> float:
+        """Return Config.pace(), or `least` if the configuration cannot be read."""
+        try:
+            return self.config().pace(name, least)
+        except ConfigError:
+            return least
+
     def cloud(self, config: Config) -> Driver:
         """Create the driver for the configured cloud. Raises ConfigError."""
         return self._connect(config, self.state, self.clock)

@@ -54,7 +54,8 @@ class PlannedMove:
     def __init__(self, mover: Mover, config: Config, group: str, steering: Steering) -> None:
         self._mover, self._config, self._group, self._steering = mover, config, group, steering
         self._began = mover.clock.monotonic()
-        self._deadline = Deadline(mover.clock, _IDLE_TIMEOUT)
+        self._timeout = config.pace("claim_timeout", _IDLE_TIMEOUT)
+        self._deadline = Deadline(mover.clock, self._timeout)
         self.result = self.failure = ""
 
     def step(self) -> None:
@@ -62,12 +63,12 @@ class PlannedMove:
         group, steering, clock = self._group, self._steering, self._mover.clock
         progress = steering.progress()
         if progress.busy:
-            self._deadline = Deadline(clock, _IDLE_TIMEOUT)
+            self._deadline = Deadline(clock, self._timeout)
         overdue = self._deadline.remaining() < 0
         if not self.failure and (progress.failure or overdue):
             self.failure = progress.failure or f"it has not arrived within {clock.monotonic() - self._began:.0f} s"
             steering.end()
-            self._deadline, overdue = Deadline(clock, _IDLE_TIMEOUT), False
+            self._deadline, overdue = Deadline(clock, self._timeout), False
         holder = progress.holder
         is_wanted = holder != steering.source and steering.target in ("", holder)
         if holder and (is_wanted or self.failure) and _is_served_by(self._mover, self._config, group, holder):

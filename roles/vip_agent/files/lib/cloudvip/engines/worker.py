@@ -130,7 +130,8 @@ class GroupWorker:
             def superseded() -> str:
                 return "" if self.schedule.generation == generation else "the election has changed meanwhile"
 
-            result = mover.claim(name, _CLAIM_SECONDS, superseded=superseded, engine_knows=self._engine_knows)
+            seconds = mover.pace("claim_timeout", _CLAIM_SECONDS)
+            result = mover.claim(name, seconds, superseded=superseded, engine_knows=self._engine_knows)
             success = result.outcome is Outcome.SUCCESS
             if success or superseded():
                 return success

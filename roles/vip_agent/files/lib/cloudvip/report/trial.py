@@ -12,15 +12,16 @@ import shutil
 import subprocess
 import sys
 import zipfile
-from typing import Iterator, List
+from typing import Iterator, List, Optional
 
 from cloudvip.base import crash, process
 from cloudvip.base.clock import Deadline
-from cloudvip.base.config import CONFIG_FILE, ConfigError, read
+from cloudvip.base.config import CONFIG_FILE, Config, ConfigError, read
 from cloudvip.base.findings import Finding, Level, failure
 from cloudvip.base.model import Presence
 from cloudvip.base.netdev import NetdevError, find
 from cloudvip.base.state import State
+from cloudvip.clouds import CLOUDS
 from cloudvip.core import checks
 from cloudvip.core.config_file import load
 from cloudvip.core.mover import Mover
@@ -33,17 +34,53 @@ from cloudvip.report.doctor.router import probe_failure
 
 _SECONDS = 60.0
 _PYTHON = "set vip_agent_python to a Python that all users can run, such as the distribution's"
+# The restrictions of cloudvip-vrrp.service, the strictest of the units that call the cloud.
+SANDBOX = (
+    *("CapabilityBoundingSet=CAP_NET_ADMIN", "NoNewPrivileges=yes", "PrivateTmp=yes"),
+    *("ProtectHome=yes", "ProtectSystem=strict", "ReadWritePaths=/run/cloudvip"),
+)
+# The state file in which the sandboxed process returns its failures.
+_SANDBOX_RESULT = "sandboxed"
 
 
 def trial(directory: str) -> List[Finding]:
     """Test the agent and the configuration that are staged in a directory, and return the failures."""
-    mover = Mover(f"{directory}/config.json", State(f"{directory}/run"), checks_file=f"{directory}/checks.json")
+    mover = _staged_mover(directory)
     archive = f"{directory}/cloudvip.zip"
     # The directory has no archive if the agent is unchanged. The installed one is tested then.
     broken = [*_modules(archive if os.path.exists(archive) else PROGRAM), *_agents(directory)]
     # A node in maintenance may be broken on purpose, and must not block a run. It is checked when it leaves
     # maintenance.
-    return broken or ([] if mover.maintenance.read() else configuration(mover))
+    return broken or ([] if mover.maintenance.read() else configuration(mover) or _sandboxed(mover, directory))
+
+
+def _staged_mover(directory: str) -> Mover:
+    return Mover(f"{directory}/config.json", State(f"{directory}/run"), checks_file=f"{directory}/checks.json")
+
+
+def _sandboxed(mover: Mover, directory: str) -> List[Finding]:
+    """Run trial_in_sandbox() in a transient unit if the cloud needs that, and return its failures."""
+    config = mover.config()
+    if not CLOUDS[config.cloud].sandboxed_trial:
+        return []
+    # systemd-run waits for a oneshot service without D-Bus, which its options --wait and --pipe need.
+    unit = ["systemd-run", "--quiet", "--collect", "--service-type=oneshot", *(f"--property={p}" for p in SANDBOX)]
+    command = [sys.executable, "-IS", f"{directory}/cloudvip", "trial", "--in-sandbox", directory]
+    try:
+        process.run([*unit, *command], timeout=_SECONDS + 2 * config.pace("claim_timeout"))
+        found = read(mover.state.path(_SANDBOX_RESULT))
+    except (ConfigError, process.ProcessError) as error:
+        return [failure("sandbox", str(error), "see journalctl -e on the node")]
+    return [failure(*each) for each in found]
+
+
+def trial_in_sandbox(directory: str) -> None:
+    """Run the cloud's own trial of a staged configuration, and store its failures. Raises ConfigError and OSError."""
+    mover = _staged_mover(directory)
+    node = ExaminedNode(mover, mover.config(), Deadline(mover.clock, _SECONDS))
+    run = CLOUDS[node.config.cloud].sandboxed_trial
+    found = run(node, _active(CONFIG_FILE), State(), mover.clock) if run else ()
+    mover.state.write(_SANDBOX_RESULT, [(each.subject, each.text, each.remedy) for each in found])
 
 
 def configuration(mover: Mover, active_file: str = CONFIG_FILE) -> List[Finding]:
@@ -126,14 +163,19 @@ def _nftables(node: ExaminedNode) -> Iterator[Finding]:
         yield failure(subject, ": ".join(line.strip() for line in str(error).splitlines()[:2])[:300], remedy)
 
 
-def _engines(node: ExaminedNode, active_file: str) -> Iterator[Finding]:
+def _active(file: str) -> Optional[Config]:
+    """Return the active configuration; None if it is missing or broken, so that there is nothing to compare."""
     try:
-        before = load(active_file)
+        return load(file)
     except ConfigError:
-        # The active configuration is missing or broken, so there is nothing to compare. The run is about to rewrite it.
-        return
-    for engine in ENGINES.values():
-        yield from engine.examine_change(node, before)
+        return None
+
+
+def _engines(node: ExaminedNode, active_file: str) -> Iterator[Finding]:
+    before = _active(active_file)
+    if before:
+        for engine in ENGINES.values():
+            yield from engine.examine_change(node, before)
 
 
 def _objects(node: ExaminedNode) -> Iterator[Finding]:

@@ -290,8 +290,8 @@ def _stale(node: ExaminedNode) -> Iterator[Finding]:
     lingering = (node.mover.lingering.get(name, lately) for name in config.groups)
     on_loopback = {vip.address for linger in lingering if linger for vip in linger.vips}
     configured = {vip.address: name for name, group in config.groups.items() for vip in group.vips}
-    # The mover adds VIPs as /32. In a cloud nothing else does on these interfaces, so an unknown /32 is a leftover VIP.
-    vips = node.by_interface.values() if config.exclusive else ()
+    # The mover adds VIPs as /32. On a cloud's interfaces nothing else does, so an unknown /32 is a leftover VIP.
+    vips = [vip for vip in node.by_interface.values() if config.exclusive and vip.by_mac]
     ours = {interface.name for interface in interfaces if any(find([interface], vip) for vip in vips)}
     found = False
     for interface in interfaces:

@@ -1,0 +1,94 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The rate limit and the back-off of the script's calls, which all processes of a node share through a state file.
+
+The rate limit is a token bucket of API requests. After a failure, only one of the failed VIPs is retried at a time, so
+that an outage of the API costs fewer requests than the bucket gains. The first claim of a VIP is never delayed.
+"""
+
+import contextlib
+from typing import Any, Dict, Iterator, List, Optional, Sequence, Tuple
+
+from cloudvip.base.clock import Clock
+from cloudvip.base.config import Reader
+from cloudvip.base.state import State
+from cloudvip.clouds.command.script import CLAIM, LOCATE
+
+_FILE = "script-calls"
+# The assumed number of API requests of a call. Hetzner's CLI makes four for a claim, and polls once more.
+_REQUESTS = {CLAIM: 5, LOCATE: 1}
+# Seconds: the range of the back-off while the bucket is at least half full, and the age at which failures expire.
+_SHORTEST_PAUSE, _LONGEST_PAUSE, _EXPIRY = 1.0, 10.0, 120.0
+
+
+class CallLedger:
+    """The node's recent calls of the script. The constructor raises ConfigError, and writing methods raise OSError."""
+
+    def __init__(self, settings: Reader, state: State, clock: Clock) -> None:
+        self._state, self._clock = state, clock
+        self._capacity = settings.number("burst", 1, 10**9)
+        self._per_second = settings.number("per_hour", 1, 10**9) / 3600
+
+    def fill_level(self) -> float:
+        """Return how full the bucket is, from 0 to 1."""
+        return float(self._load()["tokens"] / self._capacity)
+
+    def due(self, verb: str, addresses: Sequence[str]) -> List[str]:
+        """Return the VIPs for which the script may be called now: those that have not failed, and at most one retry."""
+        data = self._load()
+        failures = data[verb]
+        due = [address for address in addresses if address not in failures["errors"]]
+        if verb == LOCATE and data["tokens"] < len(due):
+            due = []
+        # Waiting as long as the failures have lasted doubles the pause with each attempt.
+        pause = min(max(failures["last"] - failures["first"], _SHORTEST_PAUSE), _LONGEST_PAUSE)
+        if data["tokens"] < self._capacity / 2:
+            pause = max(pause, 2 * _REQUESTS[verb] / self._per_second)
+        retries = [address for address in failures["errors"] if address in addresses]
+        return due + (retries[:1] if data["at"] >= failures["last"] + pause else [])
+
+    def last_error(self, verb: str, address: str) -> str:
+        """Return the error for which a VIP is in back-off; empty if there is none."""
+        return str(self._load()[verb]["errors"].get(address, ""))
+
+    def answers(self) -> Dict[str, Tuple[float, str]]:
+        """Return the age in seconds and the text of each VIP's last answer of `locate`, by address."""
+        data = self._load()
+        return {address: (data["at"] - at, answer) for address, (at, answer) in data["answers"].items()}
+
+    def spend(self, verb: str) -> None:
+        """Take the requests of one call from the bucket."""
+        with self._update() as data:
+            data["tokens"] = max(0.0, data["tokens"] - _REQUESTS[verb])
+
+    def record_success(self, verb: str, address: str, answer: Optional[str] = None) -> None:
+        """Store the answer of a `locate`. A successful retry ends the back-off of all VIPs, because the API is back."""
+        with self._update() as data:
+            if address in data[verb]["errors"]:
+                del data[verb]
+            if answer:
+                data["answers"][address] = (data["at"], answer)
+
+    def record_failure(self, verb: str, address: str, error: str) -> None:
+        """Extend the back-off, and move the VIP to the end of the queue of retries."""
+        with self._update() as data:
+            data["answers"].pop(address, None)
+            data[verb]["errors"].pop(address, None)
+            data[verb]["errors"][address] = error
+            data[verb]["last"] = data["at"]
+
+    def _load(self) -> Dict[str, Any]:
+        """Return the stored ledger, brought up to the present."""
+        now = self._clock.uptime()
+        data = self._state.read(_FILE) or {"at": now, "tokens": self._capacity, "answers": {}}
+        data.update(at=now, tokens=min(self._capacity, data["tokens"] + (now - data["at"]) * self._per_second))
+        for verb in _REQUESTS:
+            if not data.get(verb, {}).get("errors") or now - data[verb]["last"] > _EXPIRY:
+                data[verb] = {"first": now, "last": now, "errors": {}}
+        return data
+
+    @contextlib.contextmanager
+    def _update(self) -> Iterator[Dict[str, Any]]:
+        with self._state.lock(_FILE + ".", wait=True):
+            data = self._load()
+            yield data
+            self._state.write(_FILE, data)

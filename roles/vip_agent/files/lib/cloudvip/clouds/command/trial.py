@@ -1,0 +1,78 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Test a staged script, its secrets and its VIPs on this node, before they replace the working ones."""
+
+import contextlib
+from typing import Iterator, Optional
+
+from cloudvip.base.clock import Clock
+from cloudvip.base.config import Config
+from cloudvip.base.errors import CloudError
+from cloudvip.base.findings import Finding, failure
+from cloudvip.base.model import Presence, Vip
+from cloudvip.base.state import State
+from cloudvip.clouds.command.driver import CLAIM_LOCK, claimed_addresses
+from cloudvip.clouds.command.script import REMEDY, Script
+from cloudvip.clouds.driver import Location, NodeView
+
+
+class ScriptTrial:
+    """The trial of the script in `node.config`. active, active_state: the node's present configuration and state."""
+
+    def __init__(self, node: NodeView, active: Optional[Config], active_state: State, clock: Clock) -> None:
+        self._node, self._active_state = node, active_state
+        self._script = Script(node.config, node.state, clock)
+        self._installed = Script(active, active_state, clock) if active and active.cloud == node.config.cloud else None
+        self._known = {vip.address: vip for group in (active.groups if active else {}).values() for vip in group.vips}
+
+    def run(self) -> Iterator[Finding]:
+        """Yield the first failure. None is temporary, because polling a wrong secret would use up the rate limit."""
+        held = claimed_addresses(self._active_state)
+        served = None
+        for vip in self._node.vips:
+            place = self._script.locate(vip)
+            problem = self._examine(vip, place, vip.address in held)
+            if problem:
+                yield problem
+                return
+            if vip.address in held and place.presence is Presence.HERE:
+                served = vip
+        if served and self._has_changed():
+            yield from self._claim_again(served)
+
+    def _examine(self, vip: Vip, place: Location, is_held: bool) -> Optional[Finding]:
+        """Return a failure if the answer is unknown, would take a stranger's address, or contradicts the old script."""
+        config, known = self._node.config, self._known.get(vip.address)
+        if place.presence is Presence.UNKNOWN:
+            return failure(vip.address, place.detail, REMEDY)
+        if place.owner and place.owner not in config.nodes and not vip.is_same(known):
+            remedy = "check its id and cloudvip_command_node_id; to take it over, assign it to a node or to nobody"
+            return failure(vip.address, "is assigned to a server outside of the cluster", remedy)
+        if known and self._installed and (place.presence is Presence.HERE) != is_held:
+            before = self._installed.locate(known).presence
+            # If the old script has stopped working, the address may have stayed on a node that has released it.
+            if before is not place.presence and (is_held or before is not Presence.UNKNOWN):
+                text = f"{'is' if is_held else 'is not'} served here, but the script's locate names"
+                return failure(vip.address, f"{text} {config.node_name(place.owner)}", REMEDY)
+        return None
+
+    def _has_changed(self) -> bool:
+        with contextlib.suppress(CloudError):
+            return self._installed is None or self._installed.inputs() != self._script.inputs()
+        return True
+
+    def _claim_again(self, vip: Vip) -> Iterator[Finding]:
+        """Claim a VIP that this node has already. That moves nothing, and shows whether the secret may write."""
+
+        def released() -> str:
+            return "" if vip.address in claimed_addresses(self._active_state) else "the VIP was released meanwhile"
+
+        try:
+            with self._active_state.lock(CLAIM_LOCK, wait=True):
+                self._script.claim(vip, self._script.timeout, released)
+        except CloudError as error:
+            yield failure(vip.address, str(error), REMEDY)
+            return
+        place = self._script.locate(vip)
+        if place.presence is not Presence.HERE:
+            found = place.detail or f"{self._node.config.node_name(place.owner)} has it"
+            yield failure(vip.address, f"after the script's claim on its holder, {found}", REMEDY)

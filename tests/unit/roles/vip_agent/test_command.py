@@ -1,0 +1,339 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The driver for the user's script, with real scripts that work, hang, lie or print their secret."""
+
+import os
+import re
+import subprocess
+import sys
+import threading
+import time
+from pathlib import Path
+
+import pytest
+from cloudvip.base.clock import Clock, Deadline
+from cloudvip.base.model import Outcome, Presence
+from cloudvip.clouds import CLOUDS
+from cloudvip.clouds.driver import NodeView
+from cloudvip.core.audit import audit
+from cloudvip.report.trial import SANDBOX
+
+from tests.unit.interpreter import ROOT
+from tests.unit.roles.vip_agent.scripted import CLAIM, LOCATE, SECRET, ScriptedNode
+
+HANG = 'sleep 600 & echo $! > "$HOSTER/pid"; wait'
+BAD_LOCATES = {
+    "hangs": (HANG, "did not finish within"),
+    "prints nothing": ("true", "printed nothing: expected n1, n2, nobody or other"),
+    "prints null": ("echo null", "printed 'null'"),
+    "prints garbage": (r"printf '<html>\377\033\0'", "printed '<html>???'"),
+    "prints two answers": ("echo n2; echo n2", "printed 'n2 n2'"),
+    "prints a stranger's ID": ("echo 4711", "printed '4711'"),
+    "never stops printing": ("yes n2", "did not finish within"),
+    "answers and fails": ("echo n2; exit 1", "ended with status 1: n2"),
+    "is killed": ("echo n2; kill -KILL $$", "ended with status -9"),
+    "prints its secret": ('echo "is $KEY"', "printed 'is ...'"),
+    "traces its secret": ('set -x; test "$KEY" = right', "ended with status 1: + test ... = right"),
+}
+
+
+@pytest.fixture(autouse=True)
+def short_locate(monkeypatch, request):
+    """Shorten the wait for a script that is meant to time out."""
+    if re.search("hangs|never stops", request.node.name):
+        monkeypatch.setattr("cloudvip.clouds.command.script.LOCATE_SECONDS", 0.5)
+
+
+@pytest.fixture
+def make(tmp_path):
+    return lambda name="n1", count=1, **settings: ScriptedNode(tmp_path / name, tmp_path, count, **settings)
+
+
+@pytest.fixture
+def holder(make):
+    node = make()
+    assert node.mover.claim("main", 60).outcome is Outcome.SUCCESS
+    assert node.calls() == ["claim vip1", "locate vip1"]
+    return node
+
+
+def wait_until(condition):
+    end = time.monotonic() + 20
+    while not condition():
+        assert time.monotonic() < end
+        time.sleep(0.01)
+
+
+def wait_for_hang(node):
+    file = node.hoster / "pid"
+    wait_until(lambda: file.exists() and file.read_text())
+    return int(file.read_text())
+
+
+def is_dead(pid):
+    try:
+        return Path(f"/proc/{pid}/stat").read_text().split()[2] == "Z"
+    except OSError:
+        return True
+
+
+def trial(new, old=None):
+    """Return the failures of the trial of `new` on a node that runs `old`."""
+    view = NodeView(new.config, new.mover.config_file, new.state, Deadline(new.clock, 60))
+    found = CLOUDS["command"].sandboxed_trial(view, old and old.config, (old or new).state, new.clock)
+    return " ".join(finding.text for finding in found)
+
+
+def test_the_script_gets_the_documented_environment_and_nothing_else(make, monkeypatch):
+    monkeypatch.setenv("OCF_RESKEY_group", "main")
+    node = make()
+    node.install(claim=f'env > "$HOSTER/env"; touch "$HOME/cache"; {CLAIM}')
+
+    assert node.mover.claim("main", 60).outcome is Outcome.SUCCESS
+
+    found = dict(line.split("=", 1) for line in (node.hoster / "env").read_text().splitlines())
+    own = {name.removeprefix("CLOUDVIP_"): found.pop(name) for name in list(found) if name.startswith("CLOUDVIP_")}
+    assert own == {
+        "ADDRESS": "203.0.113.1",
+        "VIP": "vip1",
+        "VIP_ID": "",
+        "GROUP": "main",
+        "INTERFACE": "ens3",
+        "NODE_ID": "n1",
+        "NODE_IDS": "n1 n2",
+        "SECONDS": "20",
+    }
+    assert found.keys() - {"PWD", "SHLVL", "_"} == {"PATH", "HOME", "LC_ALL", "HOSTER", "KEY"}
+    assert found["KEY"] == SECRET
+
+
+@pytest.mark.parametrize(("locate", "message"), BAD_LOCATES.values(), ids=BAD_LOCATES)
+def test_a_bad_locate_is_unknown_and_moves_nothing(holder, locate, message):
+    holder.install(locate=locate)
+
+    assert audit(holder.mover, "main", 20, repair=True).outcome is Outcome.SUCCESS
+
+    assert (holder.addresses(), holder.calls()) == (["203.0.113.1"], ["locate vip1"])
+    assert message in holder.state.read("audit-main")["problem"]
+    assert "s3cr3t" not in holder.everything_written()
+
+
+@pytest.mark.parametrize(("locate", "message"), BAD_LOCATES.values(), ids=BAD_LOCATES)
+def test_a_bad_locate_fails_the_trial_before_any_claim(make, holder, locate, message):
+    new = make("new")
+    new.install(locate=locate)
+
+    assert message in trial(new, holder)
+    assert holder.calls() == ["locate vip1"]
+
+
+@pytest.mark.parametrize(("answer", "addresses", "owner"), [("n2", 0, "n2"), ("nobody", 1, "n1"), ("other", 1, "n1")])
+def test_an_audit_yields_to_a_peer_and_takes_back_from_others(holder, answer, addresses, owner):
+    holder.assign("vip1", answer)
+
+    audit(holder.mover, "main", 20, repair=True)
+
+    assert (len(holder.addresses()), holder.owner()) == (addresses, owner)
+
+
+def test_a_claim_that_exits_0_without_moving_anything_fails(make):
+    node = make()
+    node.assign("vip1", "n2")
+    node.install(claim="true")
+
+    result = node.mover.claim("main", 60)
+
+    assert "the script's claim ended with status 0, but n2 still has it" in result.reason
+    assert (result.outcome, node.addresses()) == (Outcome.FAILED, [])
+    assert len(node.calls()) <= 20
+
+
+def test_a_claim_that_returns_before_the_move_is_awaited_and_not_repeated(make):
+    node = make()
+    node.install(claim="true", locate=f'test $(wc -l < "$HOSTER/calls") -lt 4 || {CLAIM}; {LOCATE}')
+
+    assert node.mover.claim("main", 60).outcome is Outcome.SUCCESS
+    assert node.calls() == ["claim vip1", *["locate vip1"] * 3]
+
+
+def test_a_claim_stands_if_its_confirmation_is_unknown(make):
+    node = make()
+    node.install(locate="exit 1")
+
+    assert node.mover.claim("main", 60).outcome is Outcome.SUCCESS
+    assert "is not confirmed" in node.log.lines[-1]
+
+
+@pytest.mark.parametrize(("status", "attempts"), [(1, range(5, 9)), (78, [1])])
+def test_a_failed_claim_is_retried_unless_it_is_final_and_shows_no_secret(make, status, attempts):
+    node = make()
+    node.install(claim=f'echo "refused $KEY, s3cr3t%2Fof%20the%2Bhoster" >&2; exit {status}')
+
+    result = node.mover.claim("main", 60)
+
+    assert result.reason.endswith(f"ended with status {status}: refused ..., ...")
+    assert len(node.calls()) in attempts
+    assert "s3cr3t" not in node.everything_written()
+
+
+def test_a_vip_that_the_hoster_has_lost_does_not_cost_the_others(make):
+    node = make(count=3)
+    (node.hoster / "vip1").unlink()
+    node.install(claim=f"{LOCATE}; {CLAIM}")
+
+    assert node.mover.claim("main", 80).outcome is Outcome.SUCCESS
+    assert (node.owner("vip2"), node.owner("vip3")) == ("n1", "n1")
+    assert list(node.state.claim("main").pending) == ["203.0.113.1"]
+
+    node.assign("vip1", "nobody")
+    node.clock.sleep(60)
+    audit(node.mover, "main", 20, repair=True)
+    assert (node.owner("vip1"), node.state.claim("main").pending) == ("n1", {})
+
+
+def test_a_vip_that_exists_and_cannot_be_claimed_leaves_the_group_to_another_node(make):
+    node = make(count=2)
+    node.install(claim=f'test "$CLOUDVIP_VIP" = vip2; {CLAIM}')
+
+    assert node.mover.claim("main", 60).outcome is Outcome.FAILED
+
+
+@pytest.mark.parametrize("cause", ["time limit", "release", "stall"])
+def test_a_hanging_claim_is_killed_with_its_children(make, cause):
+    node = make()
+    node.install(claim=HANG)
+    node.mover.stall_limit = 10.0 if cause == "stall" else 1000.0
+    results = []
+    claim = threading.Thread(target=lambda: results.append(node.mover.claim("main", 15)))
+    claim.start()
+    child = wait_for_hang(node)
+
+    if cause == "release":
+        node.mover.release("main")
+    else:
+        node.clock.sleep(11 if cause == "stall" else 15)
+    claim.join(3)
+
+    assert {"time limit": "did not finish", "release": "released meanwhile", "stall": "stalled"}[cause] in (
+        results[0].reason
+    )
+    assert node.addresses() == []
+    wait_until(lambda: is_dead(child))
+
+
+def test_a_claim_does_not_outlive_an_agent_that_is_killed(make):
+    node = make()
+    node.install(claim=HANG)
+    code = (
+        "import sys; from cloudvip.core.mover import *; mover = Mover(sys.argv[1], State(sys.argv[2]));"
+        "config = mover.config();"
+        "mover.cloud(config).assign(config.groups['main'].vips, Deadline(mover.clock, 60), print, str)"
+    )
+    environment = {**os.environ, "PYTHONPATH": str(ROOT / "roles/vip_agent/files/lib")}
+    argv = [sys.executable, "-c", code, node.mover.config_file, node.hoster / "run"]
+    with subprocess.Popen(argv, env=environment) as agent:
+        child = wait_for_hang(node)
+        agent.kill()
+
+    wait_until(lambda: is_dead(child))
+
+
+def test_a_background_process_of_the_script_is_neither_awaited_nor_left_behind(holder):
+    holder.install(locate=f'sleep 600 & echo $! > "$HOSTER/pid"; {LOCATE}')
+
+    assert holder.mover.cloud(holder.config).holders(holder.vips, 5)["203.0.113.1"].presence is Presence.HERE
+    wait_until(lambda: is_dead(wait_for_hang(holder)))
+
+
+def test_claims_of_several_groups_never_overlap(make):
+    node = make(count=4)
+    node.install(claim=f'mkdir "$HOSTER/busy"; sleep 0.05; {CLAIM}; rmdir "$HOSTER/busy"')
+    results = []
+
+    def assign(vips):
+        CLOUDS["command"].driver(node.config, node.state, Clock()).assign(
+            vips, Deadline(Clock(), 60), results.append, str
+        )
+
+    threads = [threading.Thread(target=assign, args=[vips]) for vips in (node.vips[:2], node.vips[2:])]
+    for thread in threads:
+        thread.start()
+    for thread in threads:
+        thread.join()
+
+    assert [(result.error, result.attempts) for result in results] == [(None, 1)] * 4
+
+
+@pytest.mark.parametrize("file", ["command", "secrets.json", "."])
+def test_a_script_that_others_may_change_is_not_run(holder, file):
+    (holder.script.parent / file).chmod(0o720)
+
+    assert "others than root may change" in holder.mover.claim("main", 60).reason
+    assert (holder.calls(), holder.addresses()) == ([], ["203.0.113.1"])
+
+
+@pytest.mark.parametrize(
+    ("owner", "expected"), [("nobody", ""), ("n1", ""), ("n2", ""), ("other", "is assigned to a server outside")]
+)
+def test_the_first_trial_refuses_only_a_stranger_s_address_and_claims_nothing(make, owner, expected):
+    node = make()
+    node.assign("vip1", owner)
+
+    assert trial(node).partition(" of the cluster")[0] == expected
+    assert node.calls() == ["locate vip1"]
+
+
+def test_a_new_vip_is_not_taken_from_a_stranger_but_a_stolen_one_blocks_no_run(make, holder):
+    new = make("new", count=2)
+    holder.assign("vip1", "other")
+    assert trial(new, holder) == ""
+
+    holder.assign("vip2", "other")
+    assert "outside of the cluster" in trial(new, holder)
+
+
+@pytest.mark.parametrize(
+    ("change", "expected"),
+    [
+        ({"locate": "echo n2"}, "is served here, but the script's locate names n2"),
+        ({"locate": "echo nobody"}, "is served here, but the script's locate names nobody"),
+        ({"claim": 'echo "$KEY is read-only" >&2; exit 1'}, "claim ended with status 1: ... is read-only"),
+        ({"claim": HANG}, "claim did not finish within 1 s"),
+    ],
+)
+def test_a_changed_script_that_would_harm_the_holder_fails_its_trial(make, holder, change, expected):
+    new = make("new", command_timeout=1)
+    new.install(**change)
+
+    assert expected in trial(new, holder)
+    assert (holder.owner(), holder.addresses()) == ("n1", ["203.0.113.1"])
+
+
+def test_a_script_that_names_every_node_as_the_owner_fails_on_the_standby(make):
+    standby, new = make(), make("new")
+    standby.assign("vip1", "n2")
+    new.install(locate='echo "$CLOUDVIP_NODE_ID"')
+
+    assert trial(new, standby) == "is not served here, but the script's locate names n1"
+
+
+@pytest.mark.parametrize("is_held", [True, False])
+def test_a_new_secret_replaces_a_revoked_one_and_only_the_holder_tries_a_claim(make, holder, is_held):
+    new = make("new")
+    new.install(key="rotated")
+    holder.install(locate="exit 1")
+    if not is_held:
+        holder.mover.release("main")
+
+    assert trial(new, holder) == ""
+    assert ("claim vip1" in holder.calls()) is is_held
+
+
+def test_an_unchanged_script_makes_no_claim_in_its_trial(make, holder):
+    assert trial(make("new"), holder) == ""
+    assert holder.calls() == ["locate vip1"]
+
+
+def test_the_trial_has_the_sandbox_of_keepalived_s_service():
+    unit = (ROOT / "templates/keepalived/cloudvip-vrrp.service.j2").read_text()
+
+    assert set(re.findall(r"(?m)^(?:Capab|NoNew|Private|Protect|Read|Restrict)\w+=[\w/]+", unit)) == set(SANDBOX)

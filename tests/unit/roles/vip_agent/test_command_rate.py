@@ -1,0 +1,143 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A simulated hour of a node with five VIPs uses less than its share of the hoster's rate limit, whoever asks."""
+
+import pytest
+from cloudvip.base.clock import Deadline
+from cloudvip.base.errors import CloudError, ErrorKind
+from cloudvip.base.model import Outcome, Presence
+from cloudvip.core.audit import audit
+
+from tests.unit.roles.vip_agent.scripted import ScriptedNode
+
+# Half of Hetzner's 3600 requests an hour, for one node of a pair.
+SHARE = 900
+
+
+class CountingHoster:
+    """Replaces the script, and counts every call as if it had made all its requests."""
+
+    def __init__(self):
+        self.owners, self.requests, self.failing = {}, 0, ()
+
+    def run(self, verb, vip, *_limits):
+        self.requests += 5 if verb == "claim" else 1
+        if verb in self.failing:
+            raise CloudError(ErrorKind.RETRYABLE, "503")
+        if verb == "claim":
+            self.owners[vip.name] = "n1"
+        return self.owners.get(vip.name, "n2")
+
+
+@pytest.fixture
+def hoster(monkeypatch):
+    hoster = CountingHoster()
+    monkeypatch.setattr("cloudvip.clouds.command.script.Script._run", hoster.run)
+    # Fewer, longer sleeps make the simulation fast.
+    monkeypatch.setattr("cloudvip.clouds.command.driver.TICK", 1.0)
+    return hoster
+
+
+@pytest.fixture
+def node(tmp_path, hoster):
+    del hoster
+    return ScriptedNode(tmp_path / "n1", tmp_path, 5)
+
+
+def ticks(node, seconds, pause):
+    end = node.clock.monotonic() + seconds
+    while node.clock.monotonic() < end:
+        yield
+        node.clock.sleep(pause)
+
+
+def report(node):
+    """Ask as `cloudvip status` does. Like each process of the agent, each call has a new driver."""
+    return {place.presence for place in node.mover.cloud(node.config).holders(node.vips, 5).values()}
+
+
+def decide(node):
+    """Ask as doctor, the metrics and the engines do."""
+    places = node.mover.cloud(node.config).locate(node.vips, Deadline(node.clock, 5))
+    return {place.presence for place in places.values()}
+
+
+def claim(node):
+    return node.mover.claim("main", 120).outcome
+
+
+def test_audits_use_a_third_of_the_share(node, hoster):
+    claim(node)
+    hoster.requests = 0
+
+    for _ in ticks(node, 3600, 30):
+        audit(node.mover, "main", 20, repair=True)
+
+    assert 250 <= hoster.requests <= SHARE / 3
+
+
+@pytest.mark.parametrize("ask", [report, decide])
+def test_a_caller_that_polls_keeps_getting_answers_within_the_share(node, hoster, ask):
+    claim(node)
+
+    for _ in ticks(node, 3600, 5):
+        audit(node.mover, "main", 20, repair=True)
+        assert ask(node) == {Presence.HERE}
+
+    assert hoster.requests < SHARE
+
+
+def test_polling_a_state_that_never_settles_keeps_within_the_share_and_delays_no_failover(node, hoster):
+    claim(node)
+    node.mover.release("main")
+
+    for _ in ticks(node, 3600, 5):
+        decide(node)
+    assert hoster.requests < SHARE
+
+    before = node.clock.skipped
+    assert claim(node) is Outcome.SUCCESS
+    assert node.clock.skipped == before
+
+
+def test_reports_leave_the_audit_a_fresh_answer(node, hoster):
+    claim(node)
+    for _ in ticks(node, 300, 1):
+        report(node)
+    hoster.owners.clear()
+
+    assert audit(node.mover, "main", 20, repair=True).outcome is Outcome.NOT_RUNNING
+
+
+@pytest.mark.parametrize("failing", [("claim", "locate"), ("claim",)])
+def test_an_engine_that_retries_through_an_outage_keeps_within_the_share(node, hoster, failing):
+    hoster.failing = failing
+
+    for _ in ticks(node, 3600, 0):
+        assert claim(node) is Outcome.FAILED
+        for _ in ticks(node, 6, 2):
+            decide(node)
+
+    assert hoster.requests < SHARE
+
+
+def test_a_holder_is_polled_through_an_outage_and_answers_soon_after_it(node, hoster):
+    claim(node)
+    hoster.failing = ("locate",)
+
+    for _ in ticks(node, 3600, 5):
+        assert report(node) == {Presence.UNKNOWN}
+    assert hoster.requests < SHARE / 2
+
+    hoster.failing = ()
+    node.clock.sleep(10)
+    assert report(node) == {Presence.HERE}
+
+
+def test_a_failover_succeeds_within_ten_seconds_of_the_end_of_a_short_outage(node, hoster):
+    hoster.failing = ("claim", "locate")
+    for _ in ticks(node, 120, 5):
+        claim(node)
+    hoster.failing, before = (), node.clock.skipped
+
+    assert claim(node) is Outcome.SUCCESS
+    assert node.clock.skipped - before <= 10
