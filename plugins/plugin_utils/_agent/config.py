@@ -10,11 +10,10 @@ from typing import Any
 
 from .._base.problems import Problems, RefusalError
 from .._base.types import Model
-from .._clouds import CLOUDS, cloud_name
+from .._clouds import CLOUDS, cloud_name, owner_names
 from .._engines import engine_of, traffic_of
 from .._model import elector
 from .._model.notify import parse_hooks
-from .._model.owners import owner_names
 from .._provisioning.oci.requests import oci_model
 from . import routing
 from .bindings import bound_vips, configured_interfaces, neighbours

@@ -5,7 +5,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
+from typing import Any
 
 from .._base.settings import TABLE
 from .._base.types import Model
@@ -35,3 +36,10 @@ def cloud_named(written: object) -> CloudRecord:
 def cloud_of(model: Model) -> CloudRecord:
     """Return the record of a cluster's cloud."""
     return cloud_named(model.get("cloud"))
+
+
+def owner_names(model: Model, vips: Iterable[Mapping[str, Any]]) -> dict[str, str]:
+    """Map the IDs by which the cloud reports the holders of `vips`, those of nodes or of interfaces, to node names."""
+    if "node_ids" in model:
+        return {node_id: name for name, node_id in model["node_ids"].items()}
+    return {binding["vnic_id"]: name for vip in vips for name, binding in vip["bindings"].items()}

@@ -32,11 +32,6 @@ def _refuse_elsewhere(settings: Settings, _tags: Tags, problems: Problems) -> No
         problems.add("cloudvip_command", settings.command, "cloudvip_cloud: command beside it, or no such line")
 
 
-def _check_script(written: object, problems: Problems) -> None:
-    if expectation := _script_expectation(Path(text(written) or "")):
-        problems.add("cloudvip_command", written or None, expectation)
-
-
 def _script_expectation(path: Path) -> str:
     """Return what is expected of the script and not met; empty if the nodes can run it."""
     if not path.is_absolute():
@@ -83,7 +78,8 @@ def _number(settings: Settings, name: str, high: int, problems: Problems) -> int
 
 
 def _model_keys(settings: Settings, vips: int, problems: Problems) -> Model:
-    _check_script(settings.command, problems)
+    if expectation := _script_expectation(Path(text(settings.command) or "")):
+        problems.add("cloudvip_command", settings.command or None, expectation)
     for node, secrets in settings.of_nodes("command_secrets").items():
         _check_secrets(secrets, settings.label("command_secrets", node), problems)
     packages = parse_collection(settings.command_packages or [])

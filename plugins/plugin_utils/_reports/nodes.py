@@ -10,8 +10,8 @@ from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
 from .._base.types import Model
+from .._clouds import owner_names
 from .._engines import engine_named
-from .._model.owners import owner_names
 from .verdict import split_groups
 
 

@@ -23,7 +23,7 @@ from tests.unit.roles.vip_agent.scripted import CLAIM, LOCATE, SECRET, ScriptedN
 HANG = 'sleep 600 & echo $! > "$HOSTER/pid"; wait'
 BAD_LOCATES = {
     "hangs": (HANG, "did not finish within"),
-    "prints nothing": ("true", "printed nothing: expected n1, n2, nobody or other"),
+    "prints nothing": ("true", "printed nothing: expected one of n1, n2, nobody, other"),
     "prints null": ("echo null", "printed 'null'"),
     "prints garbage": (r"printf '<html>\377\033\0'", "printed '<html>???'"),
     "prints two answers": ("echo n2; echo n2", "printed 'n2 n2'"),

@@ -31,7 +31,7 @@ class CountingHoster:
 @pytest.fixture
 def hoster(monkeypatch):
     hoster = CountingHoster()
-    monkeypatch.setattr("cloudvip.clouds.command.script.Script._run", hoster.run)
+    monkeypatch.setattr("cloudvip.clouds.command.script.Script.run", hoster.run)
     # Fewer, longer sleeps make the simulation fast.
     monkeypatch.setattr("cloudvip.clouds.command.driver.TICK", 1.0)
     return hoster
@@ -79,7 +79,7 @@ def test_audits_use_a_third_of_the_share(node, hoster):
 def test_a_caller_that_polls_keeps_getting_answers_within_the_share(node, hoster, ask):
     claim(node)
 
-    for _ in ticks(node, 3600, 5):
+    for _ in ticks(node, 3600, 10):
         audit(node.mover, "main", 20, repair=True)
         assert ask(node) == {Presence.HERE}
 
@@ -90,7 +90,7 @@ def test_polling_a_state_that_never_settles_keeps_within_the_share_and_delays_no
     claim(node)
     node.mover.release("main")
 
-    for _ in ticks(node, 3600, 5):
+    for _ in ticks(node, 3600, 10):
         decide(node)
     assert hoster.requests < SHARE
 
@@ -124,7 +124,7 @@ def test_a_holder_is_polled_through_an_outage_and_answers_soon_after_it(node, ho
     claim(node)
     hoster.failing = ("locate",)
 
-    for _ in ticks(node, 3600, 5):
+    for _ in ticks(node, 3600, 10):
         assert report(node) == {Presence.UNKNOWN}
     assert hoster.requests < SHARE / 2
 

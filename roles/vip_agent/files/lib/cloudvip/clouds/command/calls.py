@@ -50,23 +50,23 @@ class CallLedger:
         """Return the error for which a VIP is in back-off; empty if there is none."""
         return str(self._load()[verb]["errors"].get(address, ""))
 
-    def answers(self) -> Dict[str, Tuple[float, str]]:
-        """Return the age in seconds and the text of each VIP's last answer of `locate`, by address."""
+    def answers(self) -> Dict[str, Tuple[float, Optional[str]]]:
+        """Return the age in seconds and the owner of each VIP's last answer of `locate`, by address."""
         data = self._load()
-        return {address: (data["at"] - at, answer) for address, (at, answer) in data["answers"].items()}
+        return {address: (data["at"] - at, owner) for address, (at, owner) in data["answers"].items()}
 
     def spend(self, verb: str) -> None:
         """Take the requests of one call from the bucket."""
         with self._update() as data:
             data["tokens"] = max(0.0, data["tokens"] - _REQUESTS[verb])
 
-    def record_success(self, verb: str, address: str, answer: Optional[str] = None) -> None:
-        """Store the answer of a `locate`. A successful retry ends the back-off of all VIPs, because the API is back."""
+    def record_success(self, verb: str, address: str, owner: Optional[str]) -> None:
+        """Store a VIP's owner. A successful retry ends the back-off of all VIPs, because the API is back."""
         with self._update() as data:
             if address in data[verb]["errors"]:
                 del data[verb]
-            if answer:
-                data["answers"][address] = (data["at"], answer)
+            if verb == LOCATE:
+                data["answers"][address] = (data["at"], owner)
 
     def record_failure(self, verb: str, address: str, error: str) -> None:
         """Extend the back-off, and move the VIP to the end of the queue of retries."""

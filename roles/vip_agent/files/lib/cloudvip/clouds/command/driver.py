@@ -11,7 +11,7 @@ from cloudvip.base.model import Presence, Vip
 from cloudvip.base.retry import in_parallel
 from cloudvip.base.state import BusyError, State
 from cloudvip.clouds.command.calls import CallLedger
-from cloudvip.clouds.command.script import CLAIM, LOCATE, LOCATE_SECONDS, TICK, Script, answer_of, unknown
+from cloudvip.clouds.command.script import CLAIM, LOCATE, LOCATE_SECONDS, TICK, Script, unknown
 from cloudvip.clouds.driver import AssignResult, Driver, Location, NodeView
 
 if TYPE_CHECKING:
@@ -84,7 +84,7 @@ class CommandDriver(Driver):
         """Claim a VIP, wait until `locate` confirms that, and return a note for the log. Raises CloudError."""
         limit = Deadline(self._clock, min(self._script.timeout, deadline.remaining()))
         self._ledger.spend(CLAIM)
-        self._script.claim(vip, limit.remaining(), abort_reason)
+        self._script.run(CLAIM, vip, limit.remaining(), abort_reason)
         place, pause = self._ask(vip, deadline, abort_reason), _FIRST_PAUSE
         # Without an answer, trust the exit status: failing the claim would move the group because of an unknown.
         note = f"{vip.address} is not confirmed: {place.detail}" if place.presence is Presence.UNKNOWN else ""
@@ -97,7 +97,7 @@ class CommandDriver(Driver):
             while next_call.remaining() > 0 and not abort_reason():
                 self._clock.sleep(TICK)
             place, pause = self._ask(vip, deadline, abort_reason), min(2 * pause, _LONGEST_PAUSE)
-        self._ledger.record_success(CLAIM, vip.address)
+        self._ledger.record_success(CLAIM, vip.address, place.owner)
         return note
 
     def _is_missing(self, vip: Vip, claimed: Vip, deadline: Deadline) -> bool:
@@ -125,8 +125,8 @@ class CommandDriver(Driver):
         if self._ledger.fill_level() >= level:
             return {}
         held, found = claimed_addresses(self._state), {}
-        for address, (age, answer) in self._ledger.answers().items():
-            place = self._script.location(answer)
+        for address, (age, owner) in self._ledger.answers().items():
+            place = self._script.location(owner)
             is_settled = (place.presence is Presence.HERE) == (address in held)
             if age < (self._config.pace("audit_interval") if is_settled else unsettled_age):
                 found[address] = place
@@ -161,7 +161,7 @@ class CommandDriver(Driver):
         if place.presence is Presence.UNKNOWN:
             self._ledger.record_failure(LOCATE, vip.address, place.detail)
         else:
-            self._ledger.record_success(LOCATE, vip.address, answer_of(place))
+            self._ledger.record_success(LOCATE, vip.address, place.owner)
         return place
 
 

@@ -5,7 +5,7 @@ import contextlib
 import os
 import stat
 import subprocess
-from typing import IO, Callable, Dict, List, Tuple, cast
+from typing import IO, Callable, Dict, List, Optional, Tuple, cast
 from urllib.parse import quote
 
 from cloudvip.base import crash
@@ -22,7 +22,7 @@ LOCATE_SECONDS = 5.0
 # Seconds between two checks of whether to abort a call.
 TICK = 0.05
 REMEDY = "check the hoster's API, cloudvip_command and its secrets: see docs/command.md#the-contract"
-_NOBODY, _OTHER = "nobody", "other"
+STRANGER = "a server outside of the cluster"
 # The exit status of a claim that must not be retried: EX_CONFIG of sysexits.h.
 _FINAL = 78
 _PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
@@ -43,29 +43,23 @@ class Script:
         self._path, self._secrets_file = (config.settings.text(key, bool, "a path") for key in ("script", "secrets"))
         self._home = os.path.join(os.path.dirname(state.path("any")), "home")
         self.timeout = config.settings.number("timeout", 1, 3600)
-        self.node_id = next((node_id for node_id, name in config.nodes.items() if name == config.node), "")
-
-    def claim(self, vip: Vip, seconds: float, abort_reason: Callable[[], str]) -> None:
-        """Run `claim` for a VIP. Raises CloudError unless the script exits with 0."""
-        self._run(CLAIM, vip, seconds, abort_reason)
+        self._node_id = next((node_id for node_id, name in config.nodes.items() if name == config.node), "")
 
     def locate(self, vip: Vip, seconds: float = LOCATE_SECONDS, abort_reason: Callable[[], str] = str) -> Location:
         """Run `locate` for a VIP, and return its location. Any unexpected result is UNKNOWN."""
         try:
-            output = self._run(LOCATE, vip, min(seconds, LOCATE_SECONDS), abort_reason)
+            output = self.run(LOCATE, vip, min(seconds, LOCATE_SECONDS), abort_reason)
         except CloudError as error:
             return unknown(str(error))
-        if output.strip() in (*self._config.nodes, _NOBODY, _OTHER):
-            return self.location(output.strip())
+        owners = {**{node_id: node_id for node_id in self._config.nodes}, "nobody": None, "other": STRANGER}
+        if output.strip() in owners:
+            return self.location(owners[output.strip()])
         printed = repr(_excerpt(output)) if output.strip() else "nothing"
-        expected = f"{', '.join(self._config.nodes)}, {_NOBODY} or {_OTHER}"
-        return unknown(f"the script's locate printed {printed}: expected {expected}")
+        return unknown(f"the script's locate printed {printed}: expected one of {', '.join(owners)}")
 
-    def location(self, answer: str) -> Location:
-        """Convert a valid answer of `locate` to a Location."""
-        if answer == _NOBODY:
-            return Location(Presence.ELSEWHERE, free=True)
-        return Location(Presence.HERE if answer == self.node_id else Presence.ELSEWHERE, owner=answer)
+    def location(self, owner: Optional[str]) -> Location:
+        """Return the location of a VIP that a node's ID, STRANGER or nobody has."""
+        return Location(Presence.HERE if owner == self._node_id else Presence.ELSEWHERE, owner=owner, free=not owner)
 
     def inputs(self) -> Tuple[bytes, Dict[str, str]]:
         """Return the script's text and its secrets. Raises CloudError."""
@@ -104,12 +98,12 @@ class Script:
             "CLOUDVIP_VIP_ID": vip.cloud.get("id", ""),
             "CLOUDVIP_GROUP": next((group.name for group in groups), ""),
             "CLOUDVIP_INTERFACE": vip.interface,
-            "CLOUDVIP_NODE_ID": self.node_id,
+            "CLOUDVIP_NODE_ID": self._node_id,
             "CLOUDVIP_NODE_IDS": " ".join(self._config.nodes),
             "CLOUDVIP_SECONDS": str(max(1, round(seconds))),
         }
 
-    def _run(self, verb: str, vip: Vip, seconds: float, abort_reason: Callable[[], str]) -> str:
+    def run(self, verb: str, vip: Vip, seconds: float, abort_reason: Callable[[], str]) -> str:
         """Run the script, and return its stdout, which is not masked. Raises CloudError unless it exits with 0."""
         text, secrets = self.inputs()
         try:
@@ -136,11 +130,6 @@ class Script:
 def unknown(reason: str) -> Location:
     """Return the location of a VIP for which the script has given no valid answer."""
     return Location(Presence.UNKNOWN, reason, remedy=REMEDY)
-
-
-def answer_of(place: Location) -> str:
-    """Return the answer of `locate` that Script.location() has converted to a known location."""
-    return place.owner or _NOBODY
 
 
 def _communicate(child: "subprocess.Popen[bytes]", must_stop: Callable[[], bool]) -> Tuple[str, str]:

@@ -11,7 +11,7 @@ from cloudvip.base.findings import Finding, failure
 from cloudvip.base.model import Presence, Vip
 from cloudvip.base.state import State
 from cloudvip.clouds.command.driver import CLAIM_LOCK, claimed_addresses
-from cloudvip.clouds.command.script import REMEDY, Script
+from cloudvip.clouds.command.script import CLAIM, REMEDY, STRANGER, Script
 from cloudvip.clouds.driver import Location, NodeView
 
 
@@ -44,9 +44,9 @@ class ScriptTrial:
         config, known = self._node.config, self._known.get(vip.address)
         if place.presence is Presence.UNKNOWN:
             return failure(vip.address, place.detail, REMEDY)
-        if place.owner and place.owner not in config.nodes and not vip.is_same(known):
+        if place.owner == STRANGER and not vip.is_same(known):
             remedy = "check its id and cloudvip_command_node_id; to take it over, assign it to a node or to nobody"
-            return failure(vip.address, "is assigned to a server outside of the cluster", remedy)
+            return failure(vip.address, f"is assigned to {STRANGER}", remedy)
         if known and self._installed and (place.presence is Presence.HERE) != is_held:
             before = self._installed.locate(known).presence
             # If the old script has stopped working, the address may have stayed on a node that has released it.
@@ -68,7 +68,7 @@ class ScriptTrial:
 
         try:
             with self._active_state.lock(CLAIM_LOCK, wait=True):
-                self._script.claim(vip, self._script.timeout, released)
+                self._script.run(CLAIM, vip, self._script.timeout, released)
         except CloudError as error:
             yield failure(vip.address, str(error), REMEDY)
             return
