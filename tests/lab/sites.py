@@ -84,10 +84,10 @@ class Pair:
             self.lab.sh(old, "cloudvip move")
             clients.wait_for(other(old))
 
-    def add(self, vip):
-        """Add a VIP, and insist that the others lose no packet. Returns the run."""
+    def add(self, *vips):
+        """Add VIPs, and insist that the others lose no packet. Returns the run."""
         self.lab.standing = ""
-        self.vips.append(vip)
+        self.vips.extend(vips)
         with Probe(plan_targets(self.lab.control.status())) as probe:
             play = self.run("site.yml")
         assert {target.name: lost for target in probe.targets if (lost := probe.measure(target).lost)} == {}

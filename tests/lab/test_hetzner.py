@@ -1,0 +1,155 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Hetzner: a pair moves floating IPs with the example script and the real `hcloud`, within the API's rate limit."""
+
+import contextlib
+import sys
+import time
+
+import pytest
+
+from lab.hetzner.api import HOURLY_LIMIT, TOKEN
+from lab.probe import NS_PER_S, Probe, plan_targets
+from tests.lab.conftest import ENGINES, other, wait_until
+from tests.lab.sites import NODES, Pair, ask
+from tests.lab.standing import JOURNAL
+from tests.lab.test_failover import check, fails_over
+from tests.lab.test_outages import STORM
+
+pytestmark = [pytest.mark.thorough, pytest.mark.rotate("engine")]
+# With an odd number of tests in this pool, each of them meets each engine.
+slow = pytest.mark.rotate(pool="two minutes")
+VIPS = [f"198.18.113.{host}" for host in range(11, 16)]
+# The script finds a floating IP by its ID, or else by its name.
+MORE = [
+    {"name": "shop", "address": f"{VIPS[1]}/32", "id": 72000002},
+    *({"name": f"vip{number}", "address": f"{VIPS[number - 1]}/32"} for number in (3, 4, 5)),
+]
+SECONDS = 120
+
+
+def answers():
+    """Return the node that answers the client at each VIP."""
+    return [ask("client", vip) for vip in VIPS]
+
+
+@pytest.fixture(scope="module", params=ENGINES)
+def engine(request):
+    return request.param
+
+
+@pytest.fixture
+def pair(lab, engine, tmp_path, request):
+    """The pair's inventory. If the test fails, print the nodes' journals and spoil the cluster."""
+    failures = request.session.testsfailed
+    yield Pair(lab, tmp_path, "hetzner", engine)
+    lab.control.clear_faults()
+    if request.session.testsfailed > failures:
+        lab.standing = ""
+        sys.stdout.writelines(f"{node}:\n{lab.sh(node, JOURNAL, check=False)}" for node in NODES)
+
+
+@pytest.fixture
+def five(lab, pair):
+    """The pair, after four VIPs were added to it without a loss on the first one."""
+    name = f"five floating IPs with {pair.engine}"
+    if lab.standing == name:
+        pair.vips += MORE
+    else:
+        pair.restore().add(*MORE)
+        lab.standing = name
+    pair.wait_until_well()
+    return pair
+
+
+@pytest.fixture
+def within_half_of_the_limit(lab, engine, tell):
+    """A context manager that asserts the rate of requests that reach the API during its block."""
+
+    @contextlib.contextmanager
+    def measure(situation):
+        began = time.monotonic_ns()
+        yield
+        requests = [event for event in lab.control.events(began) if event["kind"] == "api"]
+        seconds = (time.monotonic_ns() - began) / NS_PER_S
+        hourly = len(requests) * 3600 / seconds
+        tell(f"{engine}, five VIPs, {situation}: {len(requests)} requests in {seconds:.0f} s, {hourly:.0f} an hour")
+        assert 0 < hourly < HOURLY_LIMIT / 2
+
+    return measure
+
+
+def test_a_first_run_serves_the_floating_ip_and_a_second_run_changes_nothing(pair):
+    holder = pair.restore().holder
+
+    assert pair.run("site.yml").changed == dict.fromkeys(NODES, 0)
+    assert ask("client", VIPS[0]) == pair.holder == holder
+
+
+def test_added_vips_are_served_by_the_holder(five):
+    assert answers() == [five.holder] * 5
+
+
+def test_a_planned_move_has_no_gap(five):
+    five.move()
+
+
+def test_all_vips_survive_a_power_cut(five, tell):
+    tell(f"{five.engine}, five VIPs, a power cut: the longest outage was {fails_over(five.lab, 'kill'):.0f} ms")
+
+
+def test_one_node_has_the_addresses_after_a_split_has_healed(five):
+    check(five.lab.drill("partition"))
+
+    assert answers() == [five.holder] * 5
+
+
+@slow
+@pytest.mark.usefixtures("five")
+def test_an_idle_pair_stays_within_the_rate_limit(within_half_of_the_limit):
+    with within_half_of_the_limit("idle"):
+        time.sleep(SECONDS)
+
+
+@slow
+def test_an_outage_of_the_api_moves_nothing(five, within_half_of_the_limit):
+    control, began = five.lab.control, time.monotonic_ns()
+
+    with Probe(plan_targets(control.status()), interval_ms=100) as probe:
+        with within_half_of_the_limit("the API is down"):
+            for fault in STORM:
+                control.add_fault(fault)
+            time.sleep(SECONDS)
+        control.clear_faults()
+        five.wait_until_well()
+
+    assert [event for event in control.events(began) if event["kind"] == "moved"] == []
+    assert [probe.measure(target).lost for target in probe.targets] == [0] * 5
+
+
+@slow
+def test_a_standby_claims_sparingly_during_an_outage_and_takes_over_after_it(five, within_half_of_the_limit):
+    control, old = five.lab.control, five.holder
+    # This outage costs the most: hcloud reads the floating IP and the server before each assignment that fails.
+    control.add_fault({"effect": "status", "service": "api", "method": "POST", "status": 503})
+
+    with within_half_of_the_limit("the holder is dead and assignments fail"):
+        control.nemesis("kill", old)
+        time.sleep(SECONDS)
+    control.clear_faults()
+
+    wait_until("a takeover", lambda: five.holder == other(old), 60)
+    assert answers() == [other(old)] * 5
+    control.nemesis("start", old)
+
+
+def test_a_teardown_leaves_neither_an_address_nor_the_token_on_the_nodes(five):
+    lab, assigned = five.lab, five.lab.holders()
+    copies = f"grep -rlsF -D skip {TOKEN} /etc /home /root /run /tmp /var/lib /var/log /var/tmp"
+    assert all(lab.sh(node, copies, check=False) for node in NODES)
+
+    five.tear_down()
+
+    assert [lab.sh(node, copies, check=False) for node in NODES] == ["", ""]
+    assert [lab.addresses(node) & set(VIPS) for node in NODES] == [set(), set()]
+    # The floating IPs belong to the user.
+    assert lab.holders() == assigned
