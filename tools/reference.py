@@ -65,7 +65,7 @@ VIP = {
     "address": "str | *required* | An IPv4 or IPv6 address, with or without `/PREFIX`.",
     "prefix": "int | that of `address` | The prefix length of its subnet.",
     "group": "str | `main` | The VIPs of one group are always on the same node.",
-    "preferred_node": "str | | Where the group starts. It does not move back there by itself.",
+    "preferred_node": "str | | Where the group starts, and where it [fails back](moves.md#failback) to.",
     "interface": "str | | Needed only if a node has several interfaces in the subnet, or none.",
     "state": "str | `present` | `absent` removes the VIP and its objects in the cloud.",
     "id": "str | | The hoster's ID, for [your script](command.md).",

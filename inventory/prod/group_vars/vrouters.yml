@@ -22,6 +22,10 @@ cloudvip_profile: balanced
 # After a planned move, the old holder goes on answering for 30 s, so that clients see no gap.
 # cloudvip_linger: true
 
+# A group moves back to its `preferred_node` when that node has been healthy for so many seconds.
+# By default, and after you have moved it yourself, a group stays where it is.
+# cloudvip_failback_delay: 300
+
 # How the cluster makes sure that a silent node is off. `none` is sound for a cluster that only
 # serves VIPs, not for one that writes to a shared disk: that needs `oci` (docs/fencing.md).
 cloudvip_fencing: none
@@ -43,7 +47,7 @@ cloudvip_vips:
     prefix: 28
     # Everything else is optional:
     # group: main                 # VIPs of one group are always on the same node
-    # preferred_node: vr1         # where the group starts; it does not move back there by itself
+    # preferred_node: vr1         # where the group starts; see cloudvip_failback_delay
     # interface: ens6             # only if a node has several VNICs in the subnet
     # display_name: vrouters-pod2 # in the cloud's console
     # tags: {team: network}       # free-form tags in the cloud

@@ -77,6 +77,7 @@ def agent_config(
         **({"engine_objects": objects} if (objects := engine_of(model).objects(model)) else {}),
         **({"services": services} if (services := _services(model)) else {}),
         "lingering": [name for name in model.get("lingering", ()) if name in groups],
+        **({"preferred_nodes": _preferred_nodes(model)} if "failback_delay" in model else {}),
         **elector.node_settings(model, node),
         **({"fence_agents": model["fence_agents"]} if "fence_agents" in model else {}),
         "site": site(model, node),
@@ -107,6 +108,11 @@ def with_former_groups(config: Mapping[str, Any], former: Mapping[str, Sequence[
         if successor in services and set(addresses) == {each for each in owners if owners[each] == successor}:
             services[name] = services[successor]
     return {**config, "former_groups": kept, "services": services}
+
+
+def _preferred_nodes(model: Model) -> dict[str, str]:
+    """Return the preferred node of each VIP group that has one."""
+    return {group["name"]: node for group in model["groups"] if (node := group["preferred_node"])}
 
 
 def _peer_traffic(model: Model) -> list[dict[str, Any]]:

@@ -88,6 +88,12 @@ class Settings:
         "Whether a holder that cannot serve all of a VIP group moves it to a healthier node, at most three times an "
         "hour. A holder that dies fails over in any case.",
     )
+    failback_delay: object = setting(
+        0,
+        "Seconds for which a group's C(preferred_node) has to be healthy before the group moves back there. V(0) turns "
+        "failback off.",
+        has_parser=True,
+    )
     sync_connections: bool = setting(
         False,
         "Whether routers synchronise their connection tracking with conntrackd, so that connections through SNAT or a "

@@ -120,6 +120,7 @@ class Model(TypedDict, total=False):
     notify: list[str]
 
     give_way: bool
+    failback_delay: int
     linger: bool
     lingering: list[str]
     strict_arp: dict[str, list[str]]

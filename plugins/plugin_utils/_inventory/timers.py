@@ -15,7 +15,7 @@ from .._engines import engine_named
 def names(engine: str) -> list[str]:
     """Return the names of the engine's role inputs that `problems` checks."""
     timers = engine_named(engine).timers
-    return [*timers, f"{engine}_nodes"] if timers else []
+    return [*timers, f"{engine}_nodes", "cloudvip_failback_delay"] if timers else []
 
 
 def problems(engine: str, nodes: Sequence[str], given: Mapping[str, Any]) -> list[str]:
@@ -31,6 +31,9 @@ def problems(engine: str, nodes: Sequence[str], given: Mapping[str, Any]) -> lis
     if len(nodes) > 2 and token and consensus and consensus <= token:
         expected = f"more than pacemaker_token, {token:g}: with less, three or more nodes may evict a healthy one"
         found.add("pacemaker_consensus", given["pacemaker_consensus"], expected)
+    if "keepalived_preempt_delay" in timers and _number(given.get("cloudvip_failback_delay")):
+        expected = "no value beside cloudvip_failback_delay: keepalived would undo your own moves. Remove one of them"
+        found.add("keepalived_preempt_delay", given["keepalived_preempt_delay"], expected)
     members = given.get(f"{engine}_nodes")
     if isinstance(members, list) and set(map(str, members)) != set(nodes):
         found.add(f"{engine}_nodes", members, f"the nodes of the cluster, {', '.join(nodes)}; remove it")

@@ -17,6 +17,7 @@ from .._clouds import CLOUDS, cloud_named
 from .absence import member_facts
 from .checks import parse_checks
 from .elector import parse_elector
+from .failback import parse_failback
 from .fencing import parse_fencing
 from .linger import linger_of
 from .notify import parse_hooks
@@ -55,6 +56,7 @@ def build(raw: object, settings: Settings) -> Model:
     check_duplicates(vips, problems)
     fencing = parse_fencing(settings, vips, problems)
     preferred = preferred_nodes(vips, settings.nodes, problems)
+    failback = parse_failback(settings, all_valid and not preferred, problems)
     checks = parse_checks(settings.checks, problems)
     hooks = parse_hooks(settings.notify, settings.cloud, problems)
     names = list(dict.fromkeys(vip.group for vip in vips if vip.state == "present")) if all_valid else []
@@ -87,6 +89,7 @@ def build(raw: object, settings: Settings) -> Model:
         **cast("Model", plain_settings(settings)),
         "forwarding": forwarding_of(settings),
         **cloud_keys,
+        **failback,
         **fencing,
         **elector,
         **routing,

@@ -94,7 +94,7 @@ def drill_plan(
             **dict.fromkeys(flows, f"{prober} →"),
         },
         **({"connections": {"count": connections, "address": flows[0]}} if connections else {}),
-        "command": _command(kind, control, group, can_move(statuses[holder])),
+        "command": _command(kind, control, group, statuses[holder]),
         "seconds": _BROKEN if kind not in _MOVES else 0 if can_move(statuses[holder]) else _MOVED,
     }
 
@@ -138,7 +138,7 @@ def _cluster(hosts: Sequence[str], hostvars: Answers, answers: str) -> ClusterSt
     return ClusterStatuses.of({host: hostvars[host].get(answers) or {} for host in hosts})
 
 
-def _command(kind: str, control: Control, group: str, has_move: bool) -> str:
+def _command(kind: str, control: Control, group: str, status: Mapping[str, Any]) -> str:
     """Return the shell command that prints a timestamp and then causes the drill's move or fault on the holder.
 
     The command first starts a systemd timer that undoes the fault, because the node may be unreachable afterwards.
@@ -156,8 +156,9 @@ def _command(kind: str, control: Control, group: str, has_move: bool) -> str:
     if kind == "reboot":
         # Delay the reboot by a second, so that the command's output reaches the controller.
         return f"{later(1, 'systemctl reboot')} && {now} --date='1 second'"
-    if has_move:
-        return f"{now} && {PROGRAM} move {group}"
+    if can_move(status):
+        # A drill must not end the group's failback. The option came with the status key `failback`.
+        return f"{now} && {PROGRAM} move {group}" + (" --temporary" if "failback" in status["groups"][group] else "")
     move, unpin = (" ".join(filled(command, group=group)) for command in (control.move, control.unpin))
     return f"{later(_MOVED, unpin)} && {now} && {move}" if unpin else f"{now} && {move}"
 

@@ -324,6 +324,13 @@ def report(verdicts: Sequence[ClusterVerdict], strict: bool, unfinished: Sequenc
     clusters = [verdict.cluster for verdict in verdicts]
     lines = tables(clusters) + (_versions(clusters) if strict else [])
     lines += [
+        f"{node}: {group['failback']['text']}"
+        for cluster in clusters
+        for node, status in cluster.statuses.items()
+        for group in status["groups"].values()
+        if group.get("failback")
+    ]
+    lines += [
         f"{node}: warning: {text}"
         for cluster in clusters
         for node, status in cluster.statuses.items()

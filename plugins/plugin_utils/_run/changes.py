@@ -72,6 +72,8 @@ def _settings(model: Model, facts: Data) -> Iterator[str]:
     for key, words in (("linger", "lingering"), ("give_way", "giving way")):
         if site and site.get(key, True) != model.get(key, True):
             yield f"{words} switched {'on' if model.get(key) else 'off'}"
+    if site.get("failback_delay") != (delay := model.get("failback_delay")):
+        yield f"failback after {delay} s" if delay else "failback switched off"
     yield from _vips(model, facts)
     if "groups" in site:
         yield from _listed("VIP group", site["groups"], (group["name"] for group in model["groups"]))

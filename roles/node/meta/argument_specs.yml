@@ -81,6 +81,11 @@ argument_specs:
             dies fails over in any case.
           type: bool
           default: true
+        node_failback_delay:
+          description: >-
+            Seconds for which a group's C(preferred_node) has to be healthy before the group moves back there. V(0) turns failback off.
+          type: int
+          default: 0
         node_sync_connections:
           description: >-
             Whether routers synchronise their connection tracking with conntrackd, so that connections through SNAT or a stateful firewall

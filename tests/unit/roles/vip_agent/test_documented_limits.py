@@ -39,6 +39,7 @@ def setting(unit, name):
 
 FIGURES = {
     "give way": [budget.LIMIT],
+    "fail back": [budget.LIMIT - 1, budget.LIMIT],
     "move for a service": [SERVICE_MINUTES],
     "restart a service": [SERVICE_MINUTES, schedule.MONITOR_EVERY],
     "move before a shutdown": [setting("cloudvip-shutdown.service", "TimeoutStopSec")],

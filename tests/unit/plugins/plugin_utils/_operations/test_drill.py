@@ -57,6 +57,12 @@ def test_a_node_that_has_the_command_for_it_moves_the_group_itself() -> None:
     assert planned["command"].endswith("&& /usr/sbin/cloudvip move main")
 
 
+def test_a_drills_move_lets_the_group_fail_back() -> None:
+    groups = {"main": {"claimed": True, "lingering": None, "failback": None, "vips": []}}
+
+    assert plan({"a": node(groups=groups), "b": node()})["command"].endswith("cloudvip move main --temporary")
+
+
 def test_hosts_behind_the_cluster_are_pinged_too() -> None:
     for flows in ("10.0.0.44, 2001:db8::44", ["10.0.0.44", "2001:db8::44"]):
         assert plan(PAIR, group="main", prober="office", flows=flows)["pinged"] == {

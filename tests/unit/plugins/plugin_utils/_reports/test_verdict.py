@@ -215,3 +215,10 @@ def test_a_run_does_not_wait_for_a_vip_that_the_holder_does_not_know() -> None:
     assert verdict.lines()[0].startswith("nobody serves 192.0.2.51: n1 holds its group")
     assert not verdict.should_poll_again(waited=5, timeout=120)
     assert judge(HARMED["nobody serves"]).should_poll_again(waited=5, timeout=120)
+
+
+def test_a_pending_failback_is_shown_and_is_no_problem() -> None:
+    holder = node(holds=True)
+    holder["groups"]["a"]["failback"] = {"text": "a fails back to n2 in 40 s"}
+
+    assert report([judge(cluster(holder, node()))], True)[-2:] == ["n1: a fails back to n2 in 40 s", ALL_IS_WELL]

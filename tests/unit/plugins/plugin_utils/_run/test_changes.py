@@ -44,6 +44,7 @@ def test_a_first_run_names_the_cluster_and_what_it_has() -> None:
         ({}, []),
         ({"fencing": "oci"}, ["fencing switched on"]),
         ({"give_way": False}, ["giving way switched off"]),
+        ({"failback_delay": 300}, ["failback after 300 s"]),
         ({"engine": "keepalived"}, ["engine changed from pacemaker to keepalived"]),
         ({"groups": vips(51, 52)}, ["VIPs 192.0.2.51, 192.0.2.52 added", "VIP 192.0.2.50 removed"]),
         ({"groups": vips(*range(50, 70))}, ["19 VIPs added"]),

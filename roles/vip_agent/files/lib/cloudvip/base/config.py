@@ -151,6 +151,16 @@ class Config(NamedTuple):
         return dict(self.file.values().get("former_groups") or {})
 
     @property
+    def failback_delay(self) -> int:
+        """The seconds for which a preferred node has to be healthy before its groups fail back; 0 for no failback."""
+        return int(self.site.get("failback_delay") or 0)
+
+    @property
+    def preferred_nodes(self) -> Dict[str, str]:
+        """The node to which each group fails back, by group; empty if failback is off."""
+        return dict(self.file.values().get("preferred_nodes") or {})
+
+    @property
     def watches_health(self) -> bool:
         """True if the health service runs, by which the nodes report to each other the VIPs they could not serve."""
         return self.file.values().get("watches_health") is True

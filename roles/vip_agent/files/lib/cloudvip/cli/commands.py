@@ -74,11 +74,17 @@ def _run_maintenance(call: handlers.Invocation) -> int:
 
 
 def _run_health(call: handlers.Invocation) -> int:
+    from cloudvip.cli import failback
     from cloudvip.report.health import compare_once, watch
+    from cloudvip.report.readiness import write_readiness
     from cloudvip.report.responder import write_verdict
 
     if call.options.verdict:
         write_verdict(call.mover, call.options.verdict)
+    elif call.options.readiness:
+        write_readiness(call.mover)
+    elif call.options.fail_back:
+        failback.run(call.mover, call.options.fail_back)
     elif call.options.compare:
         compare_once(call.mover)
     else:
@@ -147,6 +153,7 @@ COMMANDS = (
                 help="exit with status 3 after SECONDS, and let the move continue in the background",
             ),
             _flag("--force", "move even if the target lacks the connections or cannot serve the group"),
+            _flag("--temporary", "let the group fail back afterwards, if cloudvip_failback_delay is set"),
             _flag("--stand-aside", "only keep this node from getting the group in its next move; move.yml does this"),
             _flag("--at-shutdown", "only if the node shuts down, and wait for the last packets; a service does this"),
         ],
@@ -246,6 +253,8 @@ COMMANDS = (
             _argument(
                 "--verdict", nargs="+", metavar="TOKEN", help="only examine this node for the peers that have asked"
             ),
+            _flag("--readiness", "only examine this node for a failback, without calling the cloud"),
+            _argument("--fail-back", nargs="+", metavar="GROUP", help="only make the failbacks that are due"),
             _flag("--compare", "only ask the peers whether this node is out of date"),
         ],
     ),

@@ -12,6 +12,7 @@ from cloudvip.cli import background
 from cloudvip.cli.handlers import Invocation
 from cloudvip.cli.targets import MoveTargets
 from cloudvip.core.mover import MOVING, Mover
+from cloudvip.core.pins import pin_group
 from cloudvip.engines.move import PlannedMove, delivered_to, move, wait_for_packets
 from cloudvip.engines.peers import peers
 from cloudvip.engines.registry import active_engine
@@ -113,6 +114,8 @@ def _move(call: Invocation, config: Config, steerings: Dict[str, Steering]) -> i
 
         def ended(each: PlannedMove) -> None:
             failures.append(each.failure)
+            if each.new_holder and not (call.options.temporary or call.options.at_shutdown):
+                pin_group(call.mover, each.group, each.new_holder)
             text = each.result or f"a move has failed: {each.failure}"
             (call.mover.log.warning if each.failure else call.mover.log.info)("move: " + text)
             foreground.print_line(text, bool(each.failure))

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Rate limit and back-off for voluntary moves, in which a live but unhealthy holder hands a group to another node.
+"""Rate limit and back-off for voluntary moves, in which a live holder gives way or fails a group back.
 
 Each node stores the cluster's latest moves on disk, and the health service exchanges them with the peers. A move has an
 age instead of a timestamp, so no wall clock is involved. Delayed messages and reboots can only make an age too small,
@@ -27,7 +27,7 @@ _FILE, _LOCK = "moves", "moves."
 
 
 class VoluntaryMove(NamedTuple):
-    """One automatic move of a group away from the unhealthy holder `node`.
+    """One automatic move of a group away from the live holder `node`.
 
     serial: the move's number within the group. age: in seconds. forgiven: the move no longer counts for the back-off.
     """
@@ -70,6 +70,10 @@ class MoveBudget:
     def is_exhausted(self, group: str) -> bool:
         """Return whether the group's remaining back-off is longer than the short pauses between its first moves."""
         return self.backoff_left(group) > _BACKOFFS[LIMIT - 1]
+
+    def can_spare(self, group: str) -> bool:
+        """Return whether a failback would leave the group a move without a long back-off, for giving way."""
+        return sum(move.group == group and not move.forgiven for move in self._load()[0]) < LIMIT - 1
 
     def refusal(self, group: str) -> str:
         """Return why the group may not make a voluntary move now; empty if it may."""

@@ -20,7 +20,7 @@ SHORT_PAUSE = 300.0
 CHECK, SERVICE, CLAIM = CAUSES = ("check", "service", "claim")
 _FAILURES = {CHECK: "a health check", SERVICE: "an essential service", CLAIM: "the claim"}
 # Prefix of the counters' state files, and the state file that lists the groups with a healthy, non-flapping standby.
-_COUNTER, _HAS_STANDBY = "damping-", "stable-standbys"
+COUNTER, _HAS_STANDBY = "damping-", "stable-standbys"
 
 
 class Damping:
@@ -51,7 +51,7 @@ class GroupDamping(Damping):
     """Flap damping of one group's failures on this node for one cause. A reboot resets the count."""
 
     def __init__(self, mover: Mover, group: str, cause: str) -> None:
-        super().__init__(mover, mover.state, f"{_COUNTER}{cause}-{group}")
+        super().__init__(mover, mover.state, f"{COUNTER}{cause}-{group}")
         self._group, self._cause = group, cause
 
     def record(self) -> None:
@@ -94,5 +94,5 @@ def store_stable_standbys(mover: Mover, groups: Sequence[str]) -> None:
 def reset_failures(state: State) -> None:
     """Reset flap damping by deleting the failure counters of all groups. Raises OSError."""
     for name in state.names():
-        if name.startswith(_COUNTER):
+        if name.startswith(COUNTER):
             state.remove(name)

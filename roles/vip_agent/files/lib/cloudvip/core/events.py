@@ -15,7 +15,7 @@ from cloudvip.base.state import FAILURE_REASON, LOSSES, State
 QUEUE = "events"
 
 MOVED, RELEASED, GAVE_UP = "moved", "released", "let_go"
-# Event: the holder keeps a group that it cannot fully serve, although another node could.
+# Event: the holder keeps a group although a healthier node could serve it, or although its failback is due.
 STAYED = "stayed"
 # Events of single VIPs in a held group: moved to another machine, missing in the cloud, and served again.
 TAKEN, MISSING, RESTORED = "taken", "missing", "restored"

@@ -44,8 +44,8 @@ APPLY_LATER = "due-"
 _MACS = "macs-"
 # Prefix of the lock that is held during a planned move of a group.
 MOVING = "move."
-# Prefix of the state file with the reason why this node hands over a group that it cannot serve.
-GIVING_WAY = "giving-way-"
+# Prefixes of the state files with the reason why this node hands a group over of its own accord, and gets one back.
+GIVING_WAY, FAILING_BACK = "giving-way-", "failing-back-"
 # Seconds: how long a claim keeps announcing the VIPs to the neighbours, and the timeout of a probe for other holders.
 _ANNOUNCE_SECONDS = 5.0
 _PROBE_SECONDS = 10.0
@@ -152,12 +152,13 @@ class Mover:
                 return self.log_result(Operation.CLAIM, name, Result(Outcome.FAILED, reason), began, {})
         self.log.decision(Operation.CLAIM.value, name, "started")
         before = self.state.claim(name)
+        cause = self.reason or (self.state.read(FAILING_BACK + name) or {}).get("reason", "")
         left = seconds - (self.clock.monotonic() - began)
         result = self._with_lock(Operation.CLAIM, name, left, partial(self._claim, engine_knows), superseded)
         claim = self.state.claim(name)
         if result.outcome is Outcome.SUCCESS and not (before and before.complete):
             count = len(claim.vips) if claim else 0
-            record_event(self.state, self.clock, MOVED, name, count, self.reason, self.clock.monotonic() - began)
+            record_event(self.state, self.clock, MOVED, name, count, cause, self.clock.monotonic() - began)
         if result.outcome is Outcome.SUCCESS and claim:
             self._record_vip_events(name, claim.vips, ClaimFailures({}, claim.pending))
         return result

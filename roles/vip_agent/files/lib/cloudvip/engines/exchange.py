@@ -2,12 +2,13 @@
 """The health messages that the nodes exchange. Each engine sends them over its own channel, so no extra port opens."""
 
 import json
-from typing import Any, Collection, Dict, List, NamedTuple, Optional, Sequence, Set
+from typing import Any, Collection, Dict, List, Mapping, NamedTuple, Optional, Sequence, Set
 
 from cloudvip.base.config import Config
 from cloudvip.base.generation import Generation, decode_generation
 from cloudvip.core.budget import VoluntaryMove, parse_moves
 from cloudvip.core.mover import Mover
+from cloudvip.core.pins import Pin, parse_pins
 from cloudvip.engines.reply import VerdictChannel
 
 
@@ -21,7 +22,9 @@ class HealthMessage(NamedTuple):
     unknown: a probe gave no result, so `unserved` may be incomplete. in_run: a playbook is running on the node.
     moves: the recent voluntary moves that the node knows. generation: the version of its configuration.
     groups: the addresses of each group in that configuration; None if omitted. held: the groups that it has claimed.
-    flapping: the groups that have recently failed often on the node.
+    flapping: the groups that have recently failed often on the node. pins: the pins that the node knows, by group.
+    ready_since: by group that waits to fail back to the node, the time since which the node has been ready. Peers use
+    it only to detect an interruption, so the clocks may differ. failing_back: the groups that the node is handing back.
     """
 
     revision: str
@@ -36,6 +39,9 @@ class HealthMessage(NamedTuple):
     groups: Optional[Dict[str, List[str]]] = None
     held: Sequence[str] = ()
     flapping: Sequence[str] = ()
+    pins: Mapping[str, Pin] = {}
+    ready_since: Mapping[str, int] = {}
+    failing_back: Sequence[str] = ()
 
     def serves(self, group: str) -> bool:
         """Return whether the node is known to be able to serve every VIP of a group."""
@@ -74,6 +80,9 @@ def decode(message: bytes) -> Optional[HealthMessage]:
             groups=None if fields.get("groups") is None else _by_group(fields["groups"]),
             held=tuple(map(str, fields.get("held", ()))),
             flapping=tuple(map(str, fields.get("flapping", ()))),
+            pins=parse_pins(fields.get("pins", {})),
+            ready_since={group: int(at) for group, at in fields.get("ready_since", {}).items()},
+            failing_back=tuple(map(str, fields.get("failing_back", ()))),
         )
     except (ValueError, KeyError, TypeError, AttributeError, OverflowError, RecursionError):
         return None

@@ -49,18 +49,21 @@ def _is_served_by(mover: Mover, config: Config, group: str, node: str) -> bool:
 
 
 class PlannedMove:
-    """Tracks the planned move of one group. result: a message on how the move ended; empty while it is running."""
+    """Tracks the planned move of one group.
+
+    result: a message on how the move ended; empty while it is running. new_holder: empty unless the move has succeeded.
+    """
 
     def __init__(self, mover: Mover, config: Config, group: str, steering: Steering) -> None:
-        self._mover, self._config, self._group, self._steering = mover, config, group, steering
+        self._mover, self._config, self.group, self._steering = mover, config, group, steering
         self._began = mover.clock.monotonic()
         self._timeout = config.pace("claim_timeout", _IDLE_TIMEOUT)
         self._deadline = Deadline(mover.clock, self._timeout)
-        self.result = self.failure = ""
+        self.result = self.failure = self.new_holder = ""
 
     def step(self) -> None:
         """Poll the move's progress once. A failed move ends only when a node serves the group again, or on timeout."""
-        group, steering, clock = self._group, self._steering, self._mover.clock
+        group, steering, clock = self.group, self._steering, self._mover.clock
         progress = steering.progress()
         if progress.busy:
             self._deadline = Deadline(clock, self._timeout)
@@ -75,6 +78,7 @@ class PlannedMove:
             took = clock.monotonic() - self._began
             if is_wanted:
                 self.failure, self.result = "", f"{group} has moved from {steering.source} to {holder} in {took:.1f} s"
+                self.new_holder = holder
             else:
                 self.result = f"the move of {group} has failed, and {holder} serves it: {self.failure}"
         elif overdue:
@@ -84,7 +88,7 @@ class PlannedMove:
 
     def _extend_lingering(self) -> None:
         """Extend the lingering of the VIPs during a slow move, because packets may still arrive at this node."""
-        mover, group = self._mover, self._group
+        mover, group = self._mover, self.group
         found = mover.lingering.get(group)
         if found and found.seconds < LINGER - _CLOUD_TIMEOUT:
             with contextlib.suppress(BusyError, NetdevError, OSError), mover.state.lock(group) as lock:

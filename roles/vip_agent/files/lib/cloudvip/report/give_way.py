@@ -27,7 +27,7 @@ from cloudvip.report.inquiry import ready_first
 # Seconds for which another node must stay healthier before a move. Outlasts a firewall or network manager reload.
 _GRACE_SECONDS = 10.0
 # Seconds within which a peer has to confirm a recorded move.
-_CONFIRMATION = 30.0
+CONFIRMATION = 30.0
 # Name of the state file that stores, for each group, the digest of the last configuration with which this node either
 # served the whole group or was its standby.
 _PROVEN = "proven"
@@ -146,7 +146,7 @@ class GiveWay:
         with self._attempt(group), self._mover.state.lock(MOVING + group):
             self._steering(group, nodes)
             recorded = self._budget.spend(group, self._config.node)
-            self._recorded[group] = recorded, self._mover.clock.monotonic() + _CONFIRMATION
+            self._recorded[group] = recorded, self._mover.clock.monotonic() + CONFIRMATION
 
     def _move(self, group: str, own: HealthMessage, healthier: Dict[str, HealthMessage]) -> None:
         mover = self._mover

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The health service: check this node, publish its health to the peers and the engine, and run give_way.py.
+"""The health service: check this node, publish its health to the peers and the engine, give way, and fail back.
 
 A standby that could claim a group but not serve it is marked, so that the engine picks it last for that group.
 """
@@ -21,6 +21,7 @@ from cloudvip.base.netlink import NetlinkWatcher
 from cloudvip.core.budget import MoveBudget
 from cloudvip.core.damping import damped_groups, flapping_groups, store_stable_standbys
 from cloudvip.core.mover import Mover
+from cloudvip.core.pins import merge_pins
 from cloudvip.core.router.settings import routing_of
 from cloudvip.core.run_lease import is_playbook_running
 from cloudvip.engines.engine import Engine
@@ -30,9 +31,11 @@ from cloudvip.engines.steering import MoveError
 from cloudvip.report.connections import connections
 from cloudvip.report.doctor import SERVING
 from cloudvip.report.doctor.node import ExaminedNode
+from cloudvip.report.failback import Failback
 from cloudvip.report.give_way import GiveWay
 from cloudvip.report.inquiry import store_responders
 from cloudvip.report.outdated import GenerationCheck, addresses_of
+from cloudvip.report.readiness import Readiness
 from cloudvip.report.responder import Responder
 from cloudvip.report.verdict import UNKNOWN, NodeVerdict
 
@@ -89,11 +92,12 @@ class HealthLoop:
         self._due = 0.0
         self._generation_check = GenerationCheck(mover, config)
         self._give_way = GiveWay(mover, config, engine)
+        self._failback, self._readiness = Failback(mover, config), Readiness(mover, config)
         self._peers_trouble: object = None
         self._responder = Responder(mover, config, exchange.verdict_channel())
 
     def step(self, has_changed: bool) -> None:
-        """Run one round: read the peers' health, update this node's, give way if due, and publish the result.
+        """Run one round: read the peers' health, update this node's, move groups if due, and publish the result.
 
         has_changed: a netlink event has arrived since the last round. Raises ConfigError and OSError.
         """
@@ -127,6 +131,10 @@ class HealthLoop:
             connections=sync["problem"], moves=MoveBudget(mover).moves(), flapping=flapping_groups(mover, config)
         )
         own = own._replace(groups=addresses_of(config), held=mover.state.claimed_groups())
+        own = own._replace(pins=merge_pins(mover, config.node, (health.pins for health in others.values())))
+        own = own._replace(
+            ready_since=self._readiness.step(own, others, avoided), failing_back=self._failback.step(own, others)
+        )
         self._exchange.publish(own, last_choice, _SHORT_ROUND if self._responder.is_busy else _ROUND)
         self._responder.publish()
 

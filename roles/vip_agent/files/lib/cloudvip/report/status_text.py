@@ -75,6 +75,8 @@ def table(data: Dict[str, Any], verdict: NodeVerdict) -> str:
         if group["lingering"]:
             left = duration(group["lingering"]["seconds_left"])
             lines.append(f"{name} lingers for another {left}: this node answers the packets that still arrive")
+        if group["failback"]:
+            lines.append(group["failback"]["text"])
         # On a standby the services should be inactive, so list only the ones that are not.
         shown = [(unit, state) for unit, state in group["services"].items() if group["claimed"] or state != "inactive"]
         lines += [f"service {unit} of {name}: {state}" for unit, state in shown]

@@ -4,7 +4,7 @@
 import errno
 import math
 import os
-from typing import Callable, Dict, Iterator, List, Optional, Tuple
+from typing import Callable, Dict, Iterator, List, Optional, Sequence, Tuple
 
 from cloudvip.base import crash
 from cloudvip.base.clock import Deadline
@@ -90,10 +90,15 @@ def _examine(mover: Mover, deadline: Deadline) -> List[Finding]:
     return examine(node).findings
 
 
-def examine(node: ExaminedNode) -> NodeVerdict:
-    """Run every check in _STEPS and return the verdict. An exception in a step becomes a failure finding."""
+def local_verdict(mover: Mover, config: Config) -> NodeVerdict:
+    """Return the verdict of the checks that make no call to the cloud. Raises ConfigError."""
+    return examine(ExaminedNode(mover, config, Deadline(mover.clock, _CACHED_SECONDS)), (_cloud, _election))
+
+
+def examine(node: ExaminedNode, skipped: Sequence[object] = ()) -> NodeVerdict:
+    """Run the checks in _STEPS and return the verdict. An exception in a step becomes a failure finding."""
     findings: List[Finding] = []
-    for step in _STEPS:
+    for step in (step for step in _STEPS if step not in skipped):
         try:
             findings += step(node)
         except ConfigError as error:

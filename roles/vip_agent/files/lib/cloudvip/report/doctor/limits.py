@@ -9,6 +9,7 @@ from cloudvip.base.state import FAILURE_REASON
 from cloudvip.base.systemd import RUNNING
 from cloudvip.core.audit import given_up
 from cloudvip.core.damping import CAUSES, CHECK, SERVICE, GroupDamping
+from cloudvip.core.failback import AT_LIMIT, pending_failback
 from cloudvip.core.restart_limit import restarted_nodes
 from cloudvip.core.services import service_states
 from cloudvip.report.doctor.node import ExaminedNode
@@ -28,6 +29,9 @@ def examine(node: ExaminedNode) -> Iterator[Finding]:
             if damping.until():
                 finding = defect if _suppresses_failover(node, name, cause) else warning
                 yield finding(subject, damping.reason(), f"repair the cause (journalctl -t cloudvip); {_RESET}")
+        failback = pending_failback(node.mover, node.config, name)
+        if failback and failback.obstacle == AT_LIMIT:
+            yield warning("failback of " + name, AT_LIMIT, f"wait, or move the group yourself: cloudvip move {name}")
     for peer in restarted_nodes(node.mover):
         if peer.refusal():
             yield warning("fencing of " + peer.node, peer.refusal(), f"start it if it is off, and repair it; {_RESET}")
