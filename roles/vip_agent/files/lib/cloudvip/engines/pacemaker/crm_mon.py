@@ -18,6 +18,8 @@ DEVICE = "cloudvip-fence"
 # The node attribute that `cloudvip maintenance on` sets.
 MAINTENANCE_ATTRIBUTE = "cloudvip-maintenance"
 _SECONDS = 5.0
+# crm_mon shows a running start or stop in the resource's `role`. Its attribute `pending` is only set for a monitor.
+_BUSY_ROLES = ("Starting", "Stopping", "Migrating", "Promoting", "Demoting")
 
 
 def query() -> ElementTree.Element:
@@ -108,6 +110,12 @@ def _agent_of(resource: ElementTree.Element) -> str:
 def vip_resources(status: ElementTree.Element) -> List[ElementTree.Element]:
     """Return the resources of the VIP groups from crm_mon's output."""
     return [resource for resource in status.iter("resource") if _agent_of(resource) == _AGENT]
+
+
+def busy_resources(status: ElementTree.Element) -> List[str]:
+    """Return the IDs of the resources with a running operation, which Pacemaker ends at the operation's timeout."""
+    resources = status.iter("resource")
+    return [each.get("id", "") for each in resources if each.get("role") in _BUSY_ROLES or each.get("pending")]
 
 
 def agents(status: ElementTree.Element) -> Iterator[AgentResource]:

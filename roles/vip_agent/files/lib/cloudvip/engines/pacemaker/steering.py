@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A planned move with Pacemaker, by a temporary location constraint."""
 
+import math
 import time
 from typing import Dict, List, Set, Tuple
 from xml.etree import ElementTree
@@ -26,6 +27,7 @@ class PacemakerSteering(Steering):
             raise MoveError(f"no node holds group {group} at present; cloudvip status says why")
         services = status.findall(f"resources/group[@id='cloudvip.services.{group}']/resource")
         self._moving = [self._resource, *(s.get("id", "") for s in services if _node_of(status, s.get("id", "")))]
+        self._renew_at = math.inf
         self._failed_before = set(_failures(status))
         self.target = target if target == self.source else self._choose(status, target)
 
@@ -53,10 +55,14 @@ class PacemakerSteering(Steering):
     def begin(self) -> None:
         """Pin the group to the target. Unlike `crm_resource --move`, this leaves the users' own constraints alone."""
         constraints.put(self._constraint, self._resource, self.target, "INFINITY", time.time() + _LIFETIME)
+        self._renew_at = time.time() + _LIFETIME / 2
 
     def progress(self) -> MoveProgress:
         """Return the move's progress from crm_mon: where the resources run, and new failures on the target."""
         try:
+            # If the constraint expired during a slow stop, the services would start again on the old holder.
+            if time.time() >= self._renew_at:
+                self.begin()
             status = crm_mon.query()
         except ProcessError:
             return MoveProgress()
@@ -67,11 +73,12 @@ class PacemakerSteering(Steering):
             for key, failure in _failures(status).items()
             if key not in self._failed_before and key[0] == self.target and key[1].rsplit("_", 2)[0] in self._moving
         ]
-        busy = any(resource.get("pending") for resource in status.iter("resource"))
+        busy = bool(crm_mon.busy_resources(status))
         return MoveProgress(places.pop() if len(places) == 1 else "", _listed(failures), busy)
 
     def end(self) -> None:
         """Delete the move's constraint. Resource stickiness then keeps the group where it is."""
+        self._renew_at = math.inf
         constraints.delete(self._constraint)
 
 

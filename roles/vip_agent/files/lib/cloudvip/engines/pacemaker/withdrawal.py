@@ -91,7 +91,7 @@ class PacemakerWithdrawal(Withdrawal):
         if not self.is_running():
             return PendingHandover()
         status = crm_mon.query()
-        busy = [resource.get("id") for resource in status.iter("resource") if resource.get("pending")]
+        busy = crm_mon.busy_resources(status)
         if busy:
             return PendingHandover(f"{busy[0]} is starting or stopping", True)
         for resource in status.iter("resource"):

@@ -1,0 +1,57 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Planned moves and maintenance with Pacemaker wait for a service that takes long to stop or start."""
+
+from types import SimpleNamespace
+from xml.etree import ElementTree
+
+import pytest
+from cloudvip.engines.pacemaker import constraints, crm_mon, steering
+from cloudvip.engines.pacemaker.withdrawal import PacemakerWithdrawal
+
+from tests.unit.roles.vip_agent.test_engine import WELL
+
+SERVICE = """<group id="cloudvip.services.main">
+  <resource id="cloudvip.service.data" resource_agent="ocf:heartbeat:Filesystem" role="{}"><node name="n1"/></resource>
+</group></resources>"""
+
+
+@pytest.fixture
+def cluster(monkeypatch):
+    """A pair whose service has the state `role`. `expiry` is the end of the move's constraint, or None."""
+    state = SimpleNamespace(role="Started", now=0.0, expiry=None)
+
+    def query():
+        return ElementTree.fromstring(WELL.replace("</resources>", SERVICE.format(state.role)))
+
+    monkeypatch.setattr(crm_mon, "query", query)
+    monkeypatch.setattr(constraints, "cibadmin", lambda *_: b"<constraints/>")
+    monkeypatch.setattr(constraints, "put", lambda *given: setattr(state, "expiry", given[-1]))
+    monkeypatch.setattr(constraints, "delete", lambda _: setattr(state, "expiry", None))
+    monkeypatch.setattr(steering, "time", SimpleNamespace(time=lambda: state.now))
+    monkeypatch.setattr(PacemakerWithdrawal, "is_running", lambda _: True)
+    return state
+
+
+@pytest.mark.parametrize(("role", "is_busy"), [("Stopping", True), ("Starting", True), ("Started", False)])
+def test_a_start_or_stop_counts_as_progress(cluster, role, is_busy):
+    move = steering.PacemakerSteering("main", "n2")
+    maintenance = PacemakerWithdrawal(None, SimpleNamespace(node="n1", site={}))
+
+    cluster.role = role
+
+    assert (move.progress().busy, maintenance.remaining().busy) == (is_busy, is_busy)
+
+
+def test_the_constraint_of_a_move_lasts_until_the_move_ends(cluster):
+    move = steering.PacemakerSteering("main", "n2")
+    move.begin()
+    cluster.role = "Stopping"
+
+    for cluster.now in range(0, 3600, 100):
+        move.progress()
+        assert cluster.now + 100 < cluster.expiry <= cluster.now + 600
+
+    move.end()
+    cluster.now += 600
+    move.progress()
+    assert cluster.expiry is None
