@@ -6,6 +6,7 @@
 This runs on the nodes: Python 3.6 and the standard library only.
 """
 
+import copy
 import xml.etree.ElementTree as ET
 from typing import Any, Dict, Iterator, List, Mapping, NamedTuple, Set, Tuple
 
@@ -124,6 +125,38 @@ def put(
             remove_references(configuration, name)
     _put_constraints(constraints, extras)
     _put_alerts(configuration, extras)
+
+
+def with_stopped(current: ET.Element, names: Set[str], prefix: str) -> ET.Element:
+    """Return a copy of the CIB in which these resources stop, in reverse order and without affecting the others.
+
+    They move into a group that is banned from all nodes. Its id has the purge prefix, so the next change removes it.
+    """
+    root, name = copy.deepcopy(current), f"{prefix}leaving"
+    (configuration,) = root.findall("configuration")
+    (resources,), (constraints,) = configuration.findall("resources"), configuration.findall("constraints")
+    members = tuple(str(found.get("id")) for found in resources.iter("primitive") if found.get("id") in names)
+    _put_group(resources, ResourceGroup(name, members), set(members))
+    emptied = [group for group in resources.findall("group") if group.find("primitive") is None]
+    for group in emptied:
+        resources.remove(group)
+    for each in (name, *members, *(str(group.get("id")) for group in emptied)):
+        remove_references(configuration, each)
+    test = Constraint("expression", {"id": f"{name}.test", "attribute": "#uname", "operation": "defined"})
+    rule = Constraint("rule", {"id": f"{name}.rule", "score": "-INFINITY"}, (test,))
+    constraints.append(Constraint("rsc_location", {"id": f"{name}.ban", "rsc": name}, (rule,)).element())
+    return root
+
+
+def restart_seconds(root: ET.Element, prefix: str) -> int:
+    """Return the sum of the start and stop timeouts of the resources whose id begins with `prefix`, in seconds."""
+    timeouts = (
+        operation.get("timeout", "").rstrip("s")
+        for primitive in root.iter("primitive")
+        for operation in primitive.iterfind("operations/op")
+        if prefix and primitive.get("id", "").startswith(prefix) and operation.get("name") in ("start", "stop")
+    )
+    return sum(int(timeout) for timeout in timeouts if timeout.isdecimal())
 
 
 def _put_group(resources: ET.Element, wanted: ResourceGroup, requested: Set[str]) -> None:

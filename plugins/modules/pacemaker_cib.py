@@ -213,6 +213,7 @@ options:
     description:
       - The module removes every resource, group, constraint and alert whose id begins with this text, except those that
         the options name.
+      - A patch of its own first stops these resources, so that their stop timeouts apply.
     type: str
     version_added: "0.2.0"
   purge_agent:
@@ -249,6 +250,7 @@ options:
   wait_timeout:
     description:
       - How many seconds to wait until the cluster is ready, and again until it has applied the change.
+      - The second wait is longer by the start and stop timeouts of the resources with O(purge_prefix).
     type: int
     default: 120
   patience:
@@ -624,9 +626,19 @@ def run(module: AnsibleModule, cluster: PacemakerClient) -> Dict[str, Any]:
         if result["interrupted"]:
             module.warn(f"this change interrupts running resources: {'; '.join(result['interrupted'])}")
         if not module.check_mode:
+            prefix = request.extras.prefix
+            timeout = params["wait_timeout"] + max(_cib_groups.restart_seconds(cib, prefix) for cib in (before, after))
+            leaving = {name for name in removed if prefix and name.startswith(prefix)}
+            if leaving:
+                # Pacemaker would stop a deleted resource with the default timeout of 20 s, and fence a slower node.
+                banned = _cib_groups.with_stopped(before, leaving, prefix)
+                stopped = write(module, "stopped.xml", _cib.serialise(banned))
+                cluster.patch(cluster.difference(old, stopped))
+                cluster.settle(timeout)
+                old = stopped
             result["patch"] = cluster.difference(old, new)
             cluster.patch(result["patch"])
-            cluster.settle(params["wait_timeout"])
+            cluster.settle(timeout)
             kept = _cib.parse(cluster.configuration())
             if _cib.serialise(_cib.apply(kept, request)) != _cib.serialise(kept):
                 raise _cib.CibError("the cluster took the patch, but its configuration is not the wanted one")

@@ -106,7 +106,7 @@ argument_specs:
           type: dict
           default: {}
         pacemaker_wait_timeout:
-          description: Longest time to wait for the cluster to form, and again for its resources to start, in seconds.
+          description: Longest time to wait for the cluster to form, and again for its resources to start, in seconds. The services' timeouts are added.
           type: int
           default: 120
   vips:

@@ -8,7 +8,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.cloudvip.ha.plugins.module_utils import _cib
+from ansible_collections.cloudvip.ha.plugins.module_utils import _cib, _cib_groups
 from ansible_collections.cloudvip.ha.plugins.module_utils._cib_groups import interrupted
 
 CONVERGED = (Path(__file__).parents[1] / "cluster" / "converged.xml").read_text()
@@ -136,3 +136,22 @@ def test_a_change_says_what_it_interrupts_but_not_what_it_was_to_remove(text: st
 
     assert len(found) == count
     assert all(line.startswith("Restart cloudvip.service.db ( vr1 )") for line in found)
+
+
+@pytest.mark.parametrize("kept", [(), ("db",)])
+def test_removed_services_stop_in_their_order_and_apart_from_the_others(kept):
+    everything, wanted = request("data", "db", "web"), request(*kept)
+    before = after(CONVERGED, everything)
+    removed = [name for name in ("data", "db", "web") if name not in kept]
+
+    stopping = _cib_groups.with_stopped(before, _cib.ids(before) - _cib.ids(after(before, wanted)), "cloudvip.")
+
+    assert members(stopping) == {"cloudvip.leaving": removed, **({SERVICES: list(kept)} if kept else {})}
+    assert stopping.find(".//rsc_location[@rsc='cloudvip.leaving']/rule").get("score") == "-INFINITY"
+    assert (stopping.find(f".//rsc_order[@then='{SERVICES}']") is not None) == bool(kept)
+    # After an interruption, the next run finishes the removal or undoes it.
+    repeated = _cib_groups.with_stopped(stopping, {f"cloudvip.service.{name}" for name in removed}, "cloudvip.")
+    assert _cib.serialise(repeated) == _cib.serialise(stopping)
+    for then in (wanted, everything):
+        assert members(after(stopping, then)) == members(after(before, then))
+        assert "leaving" not in _cib.serialise(after(stopping, then))

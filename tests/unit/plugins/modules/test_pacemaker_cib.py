@@ -13,6 +13,7 @@ from types import SimpleNamespace
 from typing import Any
 
 import pytest
+from ansible_collections.cloudvip.ha.plugins.module_utils import _cib
 from ansible_collections.cloudvip.ha.plugins.modules import pacemaker_cib
 
 from tests.unit.plugins.modules.conftest import Run
@@ -450,3 +451,22 @@ def test_a_simulation_that_fails_is_not_taken_for_a_cluster_that_is_done(run: Ru
     push(run, wait_timeout=60)
 
     assert cluster.calls()[-5:] == [PATCH, LOOK, SETTLE, QUERY, READY]
+
+
+def test_a_slow_service_gets_its_own_timeouts_when_it_is_added_and_when_it_is_removed(run, cluster, monkeypatch):
+    operations = [{"name": name, "interval": "0s", "attributes": {"timeout": "600s"}} for name in ("start", "stop")]
+    service = {"id": "cloudvip.service.data", "agent": "ocf:heartbeat:Dummy", "operations": operations}
+    waits = []
+
+    def settle(_client, timeout):
+        root = ET.parse(cluster.cib)
+        waits.append((timeout, root.find(".//op[@timeout='600s']") is not None, "-INFINITY" in cluster.cib.read_text()))
+
+    monkeypatch.setattr(pacemaker_cib.PacemakerClient, "settle", settle)
+    monkeypatch.setattr(_cib, "resource_problems", lambda *_: [])
+
+    push(run, resources=[RESOURCE, service], purge_prefix="cloudvip.", wait_timeout=7)
+    push(run, purge_prefix="cloudvip.", wait_timeout=7)
+
+    # The wait, whether the CIB has the service's timeouts, and whether the service is banned.
+    assert waits == [(1207, True, False), (1207, True, True), (1207, False, False)]
