@@ -25,7 +25,10 @@ _WORD = re.compile(r"[\w. -]*")
 _PROGRAM = re.compile(r"[\w./+-]+")
 _OCID = re.compile(r"ocid1\.[\w.-]*")
 _SERVICE = re.compile(r"\w+_services\b(?:\[\d+\])?(.*)", re.S)
-_PLAIN_OF_SERVICE = (".name", ".unit", ".agent", ".group", ".essential")
+_PLAIN_OF_SERVICE = (
+    *(".name", ".unit", ".agent", ".group", ".essential"),
+    *(".timeouts.start", ".timeouts.stop", ".timeouts.monitor"),
+)
 # A message may quote a single argument of a command, or a single part of a URL.
 _SEPARATORS = re.compile(r"""[\s/?#&=:@'",;]+""")
 # Shorter parts of a secret are not masked on their own, because they are mostly option names and ordinary words.

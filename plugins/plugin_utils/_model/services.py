@@ -10,9 +10,10 @@ from collections.abc import Collection, Iterable, Mapping
 from typing import Any
 
 from .._base.problems import Problems, checked_entry, read_entries, read_name, suggest
-from .._base.values import format_value, switch, text
+from .._base.values import format_value, parse_int, switch, text
 from .._clouds import cloud_named
 from .._engines import engine_named
+from .._engines.systemd import MAX_TIMEOUT
 from .checks import as_service_check, parse_service_check
 from .devices import DEVICES
 
@@ -21,7 +22,10 @@ AGENT = re.compile(r"ocf:[A-Za-z0-9_-]+:[A-Za-z0-9_.-]+")
 # Units that must run on every node. As a group's service, they would be stopped on the standbys.
 _CLUSTER = ("corosync", "pacemaker", "pcsd", "keepalived", "sshd", "ssh")
 _SECRET = re.compile(r"passw|secret|token|private_?key", re.IGNORECASE)
-KEYS = ("name", "unit", "agent", "options", "group", "essential", "check")
+KEYS = ("name", "unit", "agent", "options", "group", "essential", "check", "timeouts")
+_OPERATIONS = ("start", "stop", "monitor")
+# A smaller number probably means minutes, and a stop that times out gets the node fenced.
+_MIN_TIMEOUT = 10
 _EXAMPLE = "{name: web, unit: nginx}"
 _UNIT_EXPECTED = "the name of a systemd service, such as unit: nginx"
 _AGENT_EXPECTED = 'an OCF agent, such as agent: "ocf:heartbeat:Filesystem"'
@@ -59,6 +63,7 @@ def parse_services(
             "options": _options(label, given, problems),
             "essential": _essential(label, given.get("essential"), problems),
             **_check(label, given, problems),
+            **_timeouts(label, given, problems),
         }
         if (entry.get("unit") is None) is (entry.get("agent") is None):
             problems.add_message(
@@ -151,6 +156,25 @@ def _check(label: str, given: Mapping[str, Any], problems: Problems) -> dict[str
         problems.add(f"{label}.check", given["check"], "none, as only a unit has a check; an agent has its own monitor")
         return {}
     return {"check": parse_service_check(given["check"], f"{label}.check", problems)}
+
+
+def _timeouts(label: str, given: Mapping[str, Any], problems: Problems) -> dict[str, Any]:
+    """Return the key `timeouts` with the seconds of the operations that the inventory names, if it names any."""
+    if "timeouts" not in given:
+        return {}
+    label, raw = f"{label}.timeouts", given["timeouts"]
+    if "agent" not in given:
+        way_out = "set TimeoutStartSec and TimeoutStopSec in the unit on every node, and run the playbook"
+        problems.add(label, raw, f"none, as the cluster uses a unit's own timeouts: {way_out}")
+        return {}
+    if not isinstance(raw, Mapping):
+        problems.add(label, raw, "a mapping, such as timeouts: {stop: 300}")
+        return {}
+    _label, written = checked_entry(raw, label, _OPERATIONS, {}, problems)
+    found = {name: parse_int(value, _MIN_TIMEOUT, MAX_TIMEOUT) for name, value in written.items()}
+    for name in (name for name, seconds in found.items() if seconds is None):
+        problems.add(f"{label}.{name}", written[name], f"whole seconds from {_MIN_TIMEOUT} to {MAX_TIMEOUT}")
+    return {"timeouts": found}
 
 
 def _compare(label: str, service: Mapping[str, Any], others: Iterable[Mapping[str, Any]], problems: Problems) -> None:

@@ -14,7 +14,8 @@ UNIT_AGENT = "ocf:cloudvip:unit"
 # Restart a failed service once in place, then fail over. If it is broken on all nodes, the VIPs move twice in ten
 # minutes.
 META = {"migration-threshold": "2", "failure-timeout": "10min"}
-_AGENT_SECONDS = {"start": 120, "stop": 120}
+# The timeouts of an OCF agent, unless the service has its own `timeouts`.
+_AGENT_SECONDS = {"start": 120, "stop": 120, "monitor": 60}
 # Timeouts for a unit whose own are unknown, as in check mode on a new node: systemd's default plus a margin.
 _UNIT_SECONDS = {"start": 100, "stop": 100}
 
@@ -69,7 +70,7 @@ def _resource(
     service: Mapping[str, Any], timeouts: Mapping[str, Mapping[str, int]], requires: Mapping[str, str]
 ) -> dict[str, Any]:
     unit = service["unit"]
-    times = timeouts.get(unit, _UNIT_SECONDS) if unit else _AGENT_SECONDS
+    times = timeouts.get(unit, _UNIT_SECONDS) if unit else {**_AGENT_SECONDS, **service.get("timeouts", {})}
     # A start is complete only when the service's check passes, so add the check's time to the start timeout.
     check = service.get("check")
     waiting = check["start_period"] + 2 * check["timeout"] if check else 0
@@ -84,7 +85,7 @@ def _resource(
         "operations": [
             _operation("start", "0s", times["start"] + waiting),
             _operation("stop", "0s", times["stop"]),
-            _operation("monitor", "10s" if unit else "20s", 30 if unit else 60),
+            _operation("monitor", "10s" if unit else "20s", 30 if unit else times["monitor"]),
         ],
     }
 

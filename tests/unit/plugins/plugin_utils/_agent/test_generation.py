@@ -105,3 +105,10 @@ def test_the_nodes_and_the_controller_agree_who_is_out_of_date(a, b, outdated):
 
     assert [node for node in own if any(map(own[node].has_missed, own.values()))] == outdated
     assert list(outdated_nodes({"a": a, "b": b})) == outdated
+
+
+def test_a_node_that_misses_a_change_of_an_agents_timeouts_is_not_out_of_date():
+    disk = {"name": "data", "group": "main", "unit": None, "agent": "ocf:heartbeat:Dummy", "essential": True}
+    before = run({**MODEL, "services": [disk]})
+
+    assert run({**MODEL, "services": [{**disk, "timeouts": {"stop": 600}}]}, before) == before

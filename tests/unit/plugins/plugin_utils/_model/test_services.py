@@ -60,6 +60,14 @@ def test_services_keep_their_order_and_get_their_defaults() -> None:
         ({**WEB, "check": {"type": "tcp"}}, {}, "check.port"),
         ({**WEB, "check": {"type": "tcp", "port": 80, "rise": 2}}, {}, "check.rise: there is no such key"),
         ({**DISK, "check": {"type": "tcp", "port": 80}}, {}, "an agent has its own monitor"),
+        ({**DISK, "timeouts": 300}, {}, "timeouts = 300: expected a mapping, such as timeouts: {stop: 300}"),
+        ({**DISK, "timeouts": {"stp": 300}}, {}, "did you mean 'stop'?"),
+        ({**DISK, "timeouts": {"stop": "5min"}}, {}, "timeouts.stop = '5min': expected whole seconds from 10 to 3600"),
+        ({**DISK, "timeouts": {"stop": 5}}, {}, "timeouts.stop = 5: expected whole seconds"),
+        ({**DISK, "timeouts": {"start": 300000}}, {}, "timeouts.start = 300000: expected whole seconds"),
+        ({**DISK, "timeouts": {"monitor": True}}, {}, "timeouts.monitor = true: expected whole seconds"),
+        ({**WEB, "timeouts": {"stop": 300}}, {}, "TimeoutStopSec"),
+        ({**WEB, "timeouts": {"stop": 300}}, {"engine": "keepalived"}, "TimeoutStopSec"),
     ],
 )
 def test_what_cannot_work_is_refused(entry: dict[str, Any], given: dict[str, Any], message: str) -> None:
@@ -174,3 +182,20 @@ def test_a_check_changes_only_the_time_for_a_start_so_pacemaker_restarts_nothing
 
     assert starts == ["100s", "410s"]
     assert plain == checked
+
+
+@pytest.mark.parametrize(
+    ("timeouts", "expected"),
+    [
+        (None, ["120s", "120s", "60s"]),
+        ({"stop": "600"}, ["120s", "600s", "60s"]),
+        ({"start": 300, "stop": 3600, "monitor": 10}, ["300s", "3600s", "10s"]),
+    ],
+)
+def test_the_timeouts_of_an_agent_change_nothing_else_so_pacemaker_restarts_nothing(timeouts, expected):
+    plain, timed = (_service_plan.plan(parsed([entry])[0], {}) for entry in (DISK, {**DISK, "timeouts": timeouts}))
+
+    found = [[op["attributes"].pop("timeout") for op in plan["resources"][0]["operations"]] for plan in (plain, timed)]
+
+    assert found[1] == expected
+    assert plain == timed
