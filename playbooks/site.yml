@@ -122,7 +122,7 @@
       vars:
         lock_state: released
 
-# The CLI is only a convenience for operators. Failover does not depend on it, so it is installed last.
+# Only the emergency procedure needs the CLI. So it is installed last, and a failure neither fails the run nor suppresses the verdict.
 - name: Install Oracle's CLI on nodes with cloudvip_oci_cli
   hosts: cloudvip
   strategy: ansible.builtin.linear
@@ -132,13 +132,12 @@
     - name: Skip clusters with a failed node
       ansible.builtin.import_tasks: tasks/skip_failed_clusters.yml
 
-    - name: Skip nodes without cloudvip_oci_cli
+    - name: Skip nodes without cloudvip_oci_cli, and nodes in other clouds
       ansible.builtin.meta: end_host
-      when: not cloudvip_oci_cli | default(false) | bool
+      when: not cloudvip_oci_cli | default(false) | bool or 'oci_cli' not in __cloudvip_cloud.switches
 
-    - name: Install the CLI
-      ansible.builtin.include_role:
-        name: cloudvip.ha.oci_cli
+    - name: Install the CLI, or warn of the failure
+      ansible.builtin.include_tasks: tasks/oci_cli.yml
 
 - name: Report the VIPs' holders and the failover readiness
   hosts: cloudvip

@@ -6,6 +6,7 @@ from __future__ import annotations
 import hashlib
 import json
 import os
+import socket
 import subprocess
 import sys
 import zipfile
@@ -15,7 +16,9 @@ from typing import Any
 
 import pip
 import pytest
+import yaml
 
+from tests.unit.interpreter import ROOT
 from tests.unit.playing import Played, play
 
 PROGRAM = """
@@ -36,6 +39,7 @@ PYTHON = """#!/bin/sh
 if [ "$1 $2" = "-m venv" ]; then exec cp --archive {environment} "$3"; fi
 exec {python} "$@"
 """
+ROLE_ALONE = [{"hosts": "all", "gather_facts": False, "roles": ["cloudvip.ha.oci_cli"]}]
 
 
 @dataclass
@@ -82,7 +86,7 @@ class Node:
         digest = hashlib.sha256(wheel.read_bytes()).hexdigest()
         self.pins = [f"oci-cli=={version} \\", f"    --hash=sha256:{digest}"]
 
-    def play(self, *arguments: str, **variables: Any) -> Played:
+    def play(self, *arguments: str, playbook: Any = ROLE_ALONE, **variables: Any) -> Played:
         """Play the role with these arguments of ansible-playbook, and with more variables."""
         settings = {
             "oci_cli_wheel_dir": str(self.directory / "wheels"),
@@ -96,7 +100,6 @@ class Node:
             "__oci_cli_wheels": "\n".join(self.pins),
             **variables,
         }
-        playbook = [{"hosts": "all", "gather_facts": False, "roles": ["cloudvip.ha.oci_cli"]}]
         return play(self.directory, playbook, "vr1,", "--connection=local", *arguments, **settings)
 
 
@@ -211,3 +214,38 @@ def test_a_node_that_cannot_take_it_is_told_all_reasons_before_anything_is_touch
 
     assert node.play(oci_cli_state="absent").good
     assert node.defaults.exists()
+
+
+def play_in_site(node, **variables):
+    """Play the CLI's part of site.yml with the settings of inventory/prod, and then a stand-in for the verdict."""
+    (own,) = (each for each in yaml.safe_load((ROOT / "playbooks/site.yml").read_text()) if "CLI" in each["name"])
+    verdict = {"hosts": "all", "gather_facts": False, "tasks": [{"debug": {"msg": "the verdict"}}]}
+    for name in ("tasks", "group_vars"):
+        (node.directory / name).symlink_to(ROOT / "playbooks" / name)
+    wanted = yaml.safe_load((ROOT / "inventory/prod/group_vars/all.yml").read_text()).get("cloudvip_oci_cli")
+    plays = [{**own, "hosts": "all", "become": False, "environment": {"PIP_RETRIES": "0"}}, verdict]
+    return node.play(playbook=plays, cloudvip_oci_cli=wanted, cloudvip_present_nodes=["vr1"], **variables)
+
+
+@pytest.mark.parametrize("has_own_index", [False, True])
+def test_a_node_without_a_package_source_gets_the_way_out_and_the_run_goes_on(node, has_own_index):
+    with socket.socket() as closed:
+        closed.bind(("127.0.0.1", 0))
+        index = f"http://me:hush@127.0.0.1:{closed.getsockname()[1]}/simple"
+        sources = {"oci_cli_index_url": index, "oci_cli_wheel_dir": ""} if has_own_index else {}
+        next(node.directory.glob("wheels/*")).unlink()
+        played = play_in_site(node, cloudvip_cloud="oci", **sources)
+
+    assert played.good, played.output
+    warning = played.output.partition("PLAY RECAP")[2]
+    for part in ("WARNING: Oracle's CLI", "oci_cli_wheel_dir", "cloudvip_oci_cli: false", "the verdict"):
+        assert part in warning, played.output
+    assert ("No matching distribution" in warning) != has_own_index
+    assert "hush" not in played.output
+    assert list(node.home.iterdir()) == []
+
+
+def test_a_cluster_outside_of_oracle_cloud_gets_no_cli(node):
+    played = play_in_site(node, cloudvip_cloud="none")
+
+    assert (played.good, played.changes) == (True, 0), played.output
