@@ -54,7 +54,8 @@ def _check_secrets(given: object, label: str, problems: Problems) -> None:
     if not isinstance(secrets, Mapping) or not all(_SECRET_NAME.fullmatch(str(name)) for name in secrets):
         expectation = "a mapping of environment variables, such as {API_TOKEN: …}, without PATH, HOME and CLOUDVIP_*"
         problems.add_message(f"{label}: expected {expectation}")
-    elif not all(text(value) for value in secrets.values()):
+    # A number is refused too, because YAML has dropped its leading zeros, or read it as octal.
+    elif not all(isinstance(value, str) and value for value in secrets.values()):
         problems.add_message(f"{label}: expected a text that is not empty for each variable; put it in quotes")
 
 

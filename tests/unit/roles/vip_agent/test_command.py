@@ -14,8 +14,10 @@ from cloudvip.base.clock import Clock, Deadline
 from cloudvip.base.model import Outcome, Presence
 from cloudvip.clouds import CLOUDS
 from cloudvip.clouds.driver import NodeView
+from cloudvip.core.adopt import adopt
 from cloudvip.core.audit import audit
 from cloudvip.report.trial import SANDBOX
+from jinja2 import Environment, FileSystemLoader
 
 from tests.unit.interpreter import ROOT
 from tests.unit.roles.vip_agent.scripted import CLAIM, LOCATE, SECRET, ScriptedNode
@@ -282,6 +284,15 @@ def test_the_first_trial_refuses_only_a_stranger_s_address_and_claims_nothing(ma
     assert node.calls() == ["locate vip1"]
 
 
+def test_a_first_run_adopts_an_address_that_the_node_serves_already(make):
+    node = make()
+    node.assign("vip1", "n1")
+    node.ip.addresses["ens3"]["203.0.113.1"] = 32
+
+    assert adopt(node.mover, "main", 20)
+    assert node.calls() == ["locate vip1"]
+
+
 def test_a_new_vip_is_not_taken_from_a_stranger_but_a_stolen_one_blocks_no_run(make, holder):
     new = make("new", count=2)
     holder.assign("vip1", "other")
@@ -334,6 +345,8 @@ def test_an_unchanged_script_makes_no_claim_in_its_trial(make, holder):
 
 
 def test_the_trial_has_the_sandbox_of_keepalived_s_service():
-    unit = (ROOT / "templates/keepalived/cloudvip-vrrp.service.j2").read_text()
+    templates = Environment(loader=FileSystemLoader(ROOT / "templates/keepalived"))
+    templates.filters["comment"] = str
+    unit = templates.get_template("cloudvip-vrrp.service.j2").render(keepalived_model={"node_ids": {}})
 
     assert set(re.findall(r"(?m)^(?:Capab|NoNew|Private|Protect|Read|Restrict)\w+=[\w/]+", unit)) == set(SANDBOX)

@@ -86,6 +86,7 @@ def test_pacemaker_waits_for_a_slow_hoster(given, timeout, count, expected):
         ([WEB], {"command_secrets": SECRET}, "cloudvip_command_secrets: expected a mapping"),
         ([WEB], {"command_secrets": {f"KEY:{SECRET}": None}}, "cloudvip_command_secrets: expected a mapping"),
         ([WEB], {"command_secrets": {"CLOUDVIP_NODE_ID": SECRET}}, "without PATH, HOME and CLOUDVIP_*"),
+        ([WEB], {"command_secrets": {"PIN": 0o123}}, "put it in quotes"),
         ([WEB], {"command_secrets": {"KEY": [SECRET]}}, "expected a text that is not empty"),
         ([WEB], {"cloud": "none"}, "expected cloudvip_cloud: command beside it"),
         ([WEB], {"cloud": "none"}, "id = 123: expected nothing, as this key is not supported"),

@@ -37,7 +37,7 @@ _PYTHON = "set vip_agent_python to a Python that all users can run, such as the 
 # The restrictions of cloudvip-vrrp.service, the strictest of the units that call the cloud.
 SANDBOX = (
     *("CapabilityBoundingSet=CAP_NET_ADMIN", "NoNewPrivileges=yes", "PrivateTmp=yes"),
-    *("ProtectHome=yes", "ProtectSystem=strict", "ReadWritePaths=/run/cloudvip"),
+    *("ProtectHome=tmpfs", "ProtectSystem=strict", "ReadWritePaths=/run/cloudvip"),
 )
 # The state file in which the sandboxed process returns its failures.
 _SANDBOX_RESULT = "sandboxed"
@@ -65,6 +65,9 @@ def _sandboxed(mover: Mover, directory: str) -> List[Finding]:
         return []
     # systemd-run waits for a oneshot service without D-Bus, which its options --wait and --pipe need.
     unit = ["systemd-run", "--quiet", "--collect", "--service-type=oneshot", *(f"--property={p}" for p in SANDBOX)]
+    if (_active(CONFIG_FILE) or config).cloud != config.cloud:
+        # The running service keeps the sandbox of the other cloud, because a run does not restart it.
+        unit.append("--property=ProtectHome=yes")
     command = [sys.executable, "-IS", f"{directory}/cloudvip", "trial", "--in-sandbox", directory]
     try:
         process.run([*unit, *command], timeout=_SECONDS + 2 * config.pace("claim_timeout"))

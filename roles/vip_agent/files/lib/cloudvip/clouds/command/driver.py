@@ -2,20 +2,18 @@
 """The driver for the user's script: claim one VIP at a time, confirm each claim, and keep within the rate limit."""
 
 import collections
-from typing import TYPE_CHECKING, Callable, Dict, Iterator, Optional, Sequence, Set
+from typing import Callable, Dict, Iterator, Optional, Sequence, Set
 
 from cloudvip.base.clock import Clock, Deadline
 from cloudvip.base.config import Config
 from cloudvip.base.errors import CloudError, ErrorKind
+from cloudvip.base.findings import Finding
 from cloudvip.base.model import Presence, Vip
 from cloudvip.base.retry import in_parallel
 from cloudvip.base.state import BusyError, State
 from cloudvip.clouds.command.calls import CallLedger
 from cloudvip.clouds.command.script import CLAIM, LOCATE, LOCATE_SECONDS, TICK, Script, unknown
 from cloudvip.clouds.driver import AssignResult, Driver, Location, NodeView
-
-if TYPE_CHECKING:
-    from cloudvip.base.findings import Finding
 
 # The lock that serialises the claims of all groups: many hosters lock a server while one of its addresses changes.
 CLAIM_LOCK = "script-claim."
@@ -115,7 +113,7 @@ class CommandDriver(Driver):
         """Return each VIP's location by address, leaving enough of the rate limit to the audits."""
         return self._locate(vips, Deadline(self._clock, seconds), self._reusable(_REPORT_LEVEL, _UNSETTLED_AGE))
 
-    def examine(self, node: NodeView) -> "Iterator[Finding]":
+    def examine(self, node: NodeView) -> Iterator[Finding]:
         """Look the VIPs up for doctor, which reports the unknown locations."""
         node.locations = self.locate(node.vips, Deadline(self._clock, node.at_most(2 * LOCATE_SECONDS)))
         return iter(())

@@ -21,7 +21,8 @@ class ScriptTrial:
     def __init__(self, node: NodeView, active: Optional[Config], active_state: State, clock: Clock) -> None:
         self._node, self._active_state = node, active_state
         self._script = Script(node.config, node.state, clock)
-        self._installed = Script(active, active_state, clock) if active and active.cloud == node.config.cloud else None
+        active = active if active and active.cloud == node.config.cloud else None
+        self._installed = Script(active, active_state, clock) if active else None
         self._known = {vip.address: vip for group in (active.groups if active else {}).values() for vip in group.vips}
 
     def run(self) -> Iterator[Finding]:
