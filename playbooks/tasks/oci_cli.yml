@@ -9,13 +9,7 @@
       ansible.builtin.debug:
         msg:
           - "WARNING: Oracle's CLI is not ready for an emergency. The cluster does not need it to fail over."
-          - "The task '{{ ansible_failed_task.name }}' has failed: {{ cli_cause }}"
+          - "The task '{{ ansible_failed_task.name }}' has failed: its error is above."
           - >-
             A node without a route to the package source needs oci_cli_index_url (a package index that it reaches) or oci_cli_wheel_dir (wheels on the
             controller): see roles/oci_cli/README.md. To do without the CLI, set cloudvip_oci_cli: false.
-      vars:
-        cli_output: "{{ ansible_failed_result.stderr | default('') or ansible_failed_result.msg | default('') }}"
-        # The output of pip may quote the index URL, which may contain a password.
-        cli_cause: >-
-          {{ 'cloudvip_secure_logging hides its output' if 'censored' in ansible_failed_result or ansible_failed_result._ansible_no_log | default(false)
-             else (cli_output | trim)[-600:] }}

@@ -240,7 +240,7 @@ def test_a_node_without_a_package_source_gets_the_way_out_and_the_run_goes_on(no
     warning = played.output.partition("PLAY RECAP")[2]
     for part in ("WARNING: Oracle's CLI", "oci_cli_wheel_dir", "cloudvip_oci_cli: false", "the verdict"):
         assert part in warning, played.output
-    assert ("No matching distribution" in warning) != has_own_index
+    assert ("No matching distribution" in played.output) != has_own_index
     assert "hush" not in played.output
     assert list(node.home.iterdir()) == []
 
