@@ -209,7 +209,8 @@ def shared(roles: list[Path]) -> list[str]:
     for play in yaml.safe_load((ROOT / "playbooks" / "site.yml").read_text(encoding="utf-8")):
         # A task that ends the play for some nodes decides about the role after it.
         for before, task in itertools.pairwise(play.get("tasks", [])):
-            role = task.get("ansible.builtin.include_role", {}).get("name", "").rpartition(".")[2]
+            first = task.get("block", [task])[0]
+            role = first.get("ansible.builtin.include_role", {}).get("name", "").rpartition(".")[2]
             # That of the engine is played in any case.
             found.update(SHARED.findall(str(before.get("when"))) if role.isidentifier() else ())
     for record in ROOT.glob("plugins/plugin_utils/_clouds/*/__init__.py"):
