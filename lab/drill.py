@@ -43,7 +43,7 @@ HEAL: Mapping[Act, Act] = {
 STEADY_NS = NS_PER_S
 """How long everything must answer before it counts as well."""
 AFTERWARDS_NS = 5 * NS_PER_S
-"""How long everything must go on answering after the healed node is back."""
+"""How long everything must go on answering after the healed node is back, and after the last move."""
 _POLL_SECONDS = 0.2
 
 
@@ -228,7 +228,13 @@ class _Drill:
             return False
         back = self._clock.now()
         self._progress(f"{node} is back; watching a little longer")
-        return self._wait(lambda: self._steady(probe, targets, back - IN_FLIGHT_NS, AFTERWARDS_NS))
+
+        def at_rest() -> bool:
+            # A cloud that moves one address after the other may still be busy, although the old holder answers.
+            moves = [int(event["t"]) for event in self._control.events(back) if event["kind"] == "moved"]
+            return self._steady(probe, targets, max([back, *moves]) - IN_FLIGHT_NS, AFTERWARDS_NS)
+
+        return self._wait(at_rest)
 
     # -- what breaks and mends -----------------------------------------------------------------------------------------
 

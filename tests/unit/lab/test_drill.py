@@ -58,6 +58,8 @@ class World:
     refuses: bool = False
     rejoin_after: float = 4.0
     blip_after_heal: float | None = None
+    # The seconds after the healing at which the cloud moves one more address.
+    moves_after_heal: tuple[float, ...] = ()
     stale_address: bool = False
     # The nodes whose power goes off 3 s after the fault.
     off: tuple[str, ...] = ()
@@ -111,6 +113,11 @@ class World:
             happened += [
                 {"t": self.fault + 3 * NS_PER_S, "kind": "power", "node": n, "state": "STOPPED"} for n in self.off
             ]
+        happened += [
+            {**happened[1], "t": (self.healed or 0) + round(seconds * NS_PER_S)}
+            for seconds in self.moves_after_heal
+            if self._since_heal() >= seconds
+        ]
         return [event for event in happened if event["t"] >= since]
 
     def nemesis(self, act: Act, node: str, *, interface: str | None = None, direction: Direction = "both") -> None:
@@ -208,6 +215,13 @@ def test_a_kill() -> None:
     assert result.vips[0].breakdown == Breakdown(1000.0, 950.0, 50.0, 100.0, f"vr2 corosync: {MEMBERSHIP}")
     assert result.vips[0].configured_on == ("vr2",)
     assert not world.probing
+
+
+def test_a_drill_ends_only_when_the_cloud_has_stopped_moving_addresses() -> None:
+    world = World(moves_after_heal=(6.0, 9.0, 12.0))
+
+    assert world.drill("partition").ok
+    assert world.now_ns - world.healed >= 17 * NS_PER_S
 
 
 @pytest.mark.parametrize(
