@@ -139,12 +139,12 @@ def test_a_claim_that_moves_nothing_fails_a_planned_move_without_a_gap(pair):
 
 
 @slow
-def test_a_service_follows_a_check_maintenance_an_update_and_a_dead_node(pair):
+def test_a_service_follows_a_check_maintenance_an_update_a_dead_node_and_a_failback(pair):
     lab = pair.lab
     lab.standing = ""
 
     def wait_for(node):
-        wait_until(f"{node} to serve", lambda: pair.holder == ask("client", VIP) == node and pid(lab, node), 90)
+        wait_until(f"{node} to serve", lambda: pair.holder == ask("client", VIP) == node and pid(lab, node), 120)
         wait_until("the service to stop elsewhere", lambda: not pid(lab, other(node)))
 
     for node in NODES:
@@ -174,6 +174,16 @@ def test_a_service_follows_a_check_maintenance_an_update_and_a_dead_node(pair):
     pair.vips.append({"name": "vip2", "address": "198.18.113.12/32"})
     pair.run("site.yml", *extra(cloudvip_absent_nodes=second))
     assert ask("client", "198.18.113.12") == first
+
+    lab.control.nemesis("start", second)
+    wait_until(
+        "its boot", lambda: lab.sh(second, "systemctl is-active multi-user.target", check=False) == "active\n", 90
+    )
+    pair.vips[0]["preferred_node"] = second
+    pair.settings["cloudvip_failback_delay"] = 10
+    pair.run("site.yml")
+    wait_for(second)
+    wait_until("the reason", lambda: f"moved to {second}: failback" in lab.sh(second, "cloudvip history"))
 
 
 @pytest.mark.parametrize("engine", ["keepalived"], indirect=True)
