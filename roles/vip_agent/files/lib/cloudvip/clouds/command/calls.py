@@ -50,6 +50,10 @@ class CallLedger:
         """Return the error for which a VIP is in back-off; empty if there is none."""
         return str(self._load()[verb]["errors"].get(address, ""))
 
+    def failed_claim(self) -> str:
+        """Return the error of this node's latest claim, however old; empty if that claim has succeeded."""
+        return str(self._load().get("failed " + CLAIM, ""))
+
     def answers(self) -> Dict[str, Tuple[float, Optional[str]]]:
         """Return the age in seconds and the owner of each VIP's last answer of `locate`, by address."""
         data = self._load()
@@ -67,13 +71,14 @@ class CallLedger:
                 del data[verb]
             if verb == LOCATE:
                 data["answers"][address] = (data["at"], owner)
+            data.pop("failed " + verb, None)
 
     def record_failure(self, verb: str, address: str, error: str) -> None:
         """Extend the back-off, and move the VIP to the end of the queue of retries."""
         with self._update() as data:
             data["answers"].pop(address, None)
             data[verb]["errors"].pop(address, None)
-            data[verb]["errors"][address] = error
+            data[verb]["errors"][address] = data["failed " + verb] = error
             data[verb]["last"] = data["at"]
 
     def _load(self) -> Dict[str, Any]:

@@ -2,7 +2,7 @@
 """The driver for the user's script: claim one VIP at a time, confirm each claim, and keep within the rate limit."""
 
 import collections
-from typing import Callable, Dict, Iterator, Optional, Sequence, Set
+from typing import Any, Callable, Dict, Iterator, Optional, Sequence, Set
 
 from cloudvip.base.clock import Clock, Deadline
 from cloudvip.base.config import Config
@@ -112,6 +112,10 @@ class CommandDriver(Driver):
     def holders(self, vips: Sequence[Vip], seconds: float) -> Dict[str, Location]:
         """Return each VIP's location by address, leaving enough of the rate limit to the audits."""
         return self._locate(vips, Deadline(self._clock, seconds), self._reusable(_REPORT_LEVEL, _UNSETTLED_AGE))
+
+    def facts(self) -> Dict[str, Any]:
+        """Return the error of the latest claim. Only a real claim can show a wrong node ID, so doctor reports it."""
+        return {"failed_claim": self._ledger.failed_claim()}
 
     def examine(self, node: NodeView) -> Iterator[Finding]:
         """Look the VIPs up for doctor, which reports the unknown locations."""

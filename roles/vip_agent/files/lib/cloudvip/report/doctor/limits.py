@@ -18,7 +18,7 @@ _RESET = "then, on each node: cloudvip reset-damping"
 
 
 def examine(node: ExaminedNode) -> Iterator[Finding]:
-    """Report exhausted retry limits and active flap damping. Must run after the health check and cloud steps."""
+    """Report exhausted retries and active flap damping. Must run after the health check and cloud steps."""
     for name, group in node.config.groups.items():
         subject, reason = "group " + name, given_up(node.mover, name)
         places = (node.locations.get(vip.address) for vip in group.vips)
@@ -32,6 +32,10 @@ def examine(node: ExaminedNode) -> Iterator[Finding]:
         failback = pending_failback(node.mover, node.config, name)
         if failback and failback.obstacle == AT_LIMIT:
             yield warning("failback of " + name, AT_LIMIT, f"wait, or move the group yourself: cloudvip move {name}")
+    failed_claim = node.driver.facts().get("failed_claim")
+    if failed_claim:
+        # Only a warning, because a failure would forbid the move that proves the repair.
+        yield warning("last claim", failed_claim, "check cloudvip_command_node_id and the script; then run drill.yml")
     for peer in restarted_nodes(node.mover):
         if peer.refusal():
             yield warning("fencing of " + peer.node, peer.refusal(), f"start it if it is off, and repair it; {_RESET}")
