@@ -53,13 +53,16 @@ def journal(monkeypatch, tmp_path):
     return file
 
 
+def required(arguments):
+    return ["1" for name, more in arguments if name[0] != "-" and "nargs" not in more]
+
+
 def command_lines():
     yield from (["check"], ["check", "--json"])
     for command in commands.COMMANDS:
-        required = ["1" for name, more in command.arguments if name[0] != "-" and "nargs" not in more]
-        yield from ([command.name, name] for name, *_ in command.subcommands)
+        yield from ([command.name, name, *required(arguments)] for name, _, arguments in command.subcommands)
         if not command.subcommands:
-            yield [command.name, *required]
+            yield [command.name, *required(command.arguments)]
         if "--json" in dict(command.arguments):
             yield [command.name, "--json"]
 

@@ -73,6 +73,12 @@ def _run_maintenance(call: handlers.Invocation) -> int:
     return maintenance.run(call)
 
 
+def _run_link_drill(call: handlers.Invocation) -> int:
+    from cloudvip.cli import link_drill
+
+    return link_drill.run(call)
+
+
 def _run_health(call: handlers.Invocation) -> int:
     from cloudvip.cli import failback
     from cloudvip.report.health import compare_once, watch
@@ -213,6 +219,27 @@ COMMANDS = (
         [
             _argument("directory", metavar="DIRECTORY"),
             _argument("--in-sandbox", action="store_true", help="try only the user's script; the trial does this"),
+        ],
+    ),
+    Command(
+        "link-drill",
+        _run_link_drill,
+        "take a link down for a while, and restore it; drill.yml does this",
+        subcommands=[
+            (
+                "start",
+                "arm the restoration, and print the time at which the link goes down",
+                [
+                    _argument("interface", metavar="INTERFACE"),
+                    _argument("seconds", type=_seconds, metavar="SECONDS"),
+                    _CHECK_ONLY,
+                ],
+            ),
+            (
+                "restore",
+                "bring the link up with its addresses and routes; a service does this",
+                [_flag("--rehearse", "only prove that this would work")],
+            ),
         ],
     ),
     Command(

@@ -12,7 +12,7 @@ EXIT = """exit status:
   2  wrong usage
   3  audit: the cloud could not be asked, so nothing is known to be wrong
      move and maintenance: the work goes on in the background
-  4  move and maintenance: the command was refused, and nothing was changed
+  4  move, maintenance and link-drill: the command was refused, and nothing was changed
 
 The cluster decides where a group is. `claim` and `release` bypass it, for when it cannot decide or is down.
 """

@@ -7,6 +7,7 @@ from typing import Callable, Dict, Iterator, List, NamedTuple, Optional, Tuple
 from cloudvip.base import process
 from cloudvip.base.config import Config
 from cloudvip.base.findings import Finding
+from cloudvip.base.link_loss import LinkLoss
 from cloudvip.base.process import ProcessError
 from cloudvip.clouds.driver import NodeView
 from cloudvip.core.maintenance import LEAVE_COMMAND
@@ -132,6 +133,11 @@ class Engine(abc.ABC):
         """Return the cluster's quorum status; an empty QuorumStatus for an engine without quorum."""
         del config
         return QuorumStatus()
+
+    def isolation_risks(self, config: Config, loss: LinkLoss) -> Iterator[str]:
+        """Yield the reasons why a drill must not cut this node's heartbeat. Raises ProcessError."""
+        del config, loss
+        return iter(())
 
     def examine(self, node: NodeView) -> Iterator[Finding]:
         """Yield the engine-specific findings of `cloudvip doctor`. It is called after the VIPs have been located."""

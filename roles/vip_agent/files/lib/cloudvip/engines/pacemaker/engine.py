@@ -3,15 +3,18 @@
 
 import os
 import re
+from typing import Iterator
 
 from cloudvip.base import process
 from cloudvip.base.config import Config
 from cloudvip.base.findings import PLAYBOOK, defect
+from cloudvip.base.link_loss import LinkLoss
 from cloudvip.base.process import ProcessError
 from cloudvip.core.mover import Mover
 from cloudvip.engines.engine import Engine, EngineStatus, Obstacle, QuorumStatus, disabled_by_hand, stopped_units
 from cloudvip.engines.exchange import HealthExchange
 from cloudvip.engines.pacemaker.exchange import AttributeHealthExchange
+from cloudvip.engines.pacemaker.isolation import isolation_risks
 from cloudvip.engines.pacemaker.quorum import quorum
 from cloudvip.engines.peers import firewall_remedy
 from cloudvip.engines.regrouping import former_groups_of, regrouping_defects
@@ -109,6 +112,9 @@ class PacemakerEngine(Engine):
 
     def votes(self, config: Config) -> QuorumStatus:
         return quorum(config)
+
+    def isolation_risks(self, config: Config, loss: LinkLoss) -> Iterator[str]:
+        return isolation_risks(config, loss)
 
     def apply_damping(self, mover: Mover, config: Config) -> None:
         """Apply flap damping to the services only. The resource agent damps failures of health checks itself."""
