@@ -43,7 +43,17 @@
         flows: "{{ drill_flows | default([]) }}"
         connections: "{{ drill_connections | default(0) }}"
         server: "{{ drill_server | default('') }}"
+        interface: "{{ drill_interface | default('') }}"
       register: drill_planned
+      run_once: true
+
+    - name: Read the services' timeouts on the holder, and refuse a link that it might not restore
+      cloudvip.ha.call:
+        function: examine_drilled_holder
+        plan: "{{ drill_planned }}"
+      register: drill_holder
+      delegate_to: "{{ drill_planned.holder }}"
+      become: true
       run_once: true
 
     - name: Check that the probing host is able to send pings
@@ -157,11 +167,29 @@
             - name: Wait until the former holder is reachable again
               ansible.builtin.wait_for_connection:
                 delay: "{{ drill_planned.seconds + 5 }}"
-                timeout: 600
+                timeout: "{{ 600 + drill_holder.service_seconds }}"
               delegate_to: "{{ drill_planned.holder }}"
               # Continue if the node stays unreachable: the drill's report lists that as a problem.
               failed_when: false
               ignore_unreachable: true
+
+        - name: Wait until the former holder has stopped its services, and has undone the fault
+          cloudvip.ha.call:
+            function: await_drilled_node
+            plan: "{{ drill_planned }}"
+            service_seconds: "{{ drill_holder.service_seconds }}"
+          when: inventory_hostname == drill_planned.holder
+          ignore_unreachable: true
+          become: true
+
+        - name: Wait until the new holder has started the services
+          cloudvip.ha.call:
+            function: await_drilled_node
+            plan: "{{ drill_planned }}"
+            service_seconds: "{{ drill_holder.service_seconds }}"
+          when: drill_holder.service_seconds > 0
+          ignore_unreachable: true
+          become: true
 
         - name: Wait until every node is ready for a takeover again
           cloudvip.ha.call:

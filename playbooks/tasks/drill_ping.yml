@@ -16,7 +16,7 @@
     addresses: "{{ drill_planned.pinged | list }}"
     token: "{{ drill_planned.token }}"
     file: "{{ drill_file.path }}"
-  async: 1200
+  async: "{{ 1200 + drill_holder.service_seconds }}"
   poll: 0
   register: drill_probing
   changed_when: false

@@ -16,7 +16,7 @@
     port: "{{ drill_port }}"
     count: "{{ tcp_count | default(omit) }}"
     file: "{{ tcp_file.path }}"
-  async: 1200
+  async: "{{ 1200 + drill_holder.service_seconds }}"
   poll: 0
   register: tcp_job
   changed_when: false

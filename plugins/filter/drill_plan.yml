@@ -22,10 +22,10 @@ DOCUMENTATION:
     kind:
       description:
         - What happens to the holder. C(move) has the engine move the group, C(stop) stops the engine, C(freeze) makes its programs
-          stand still, and C(reboot) reboots the node.
+          stand still, C(reboot) reboots the node, and C(link) takes an interface down.
         - C(assumptions) is C(move) in a cluster in Oracle Cloud or AWS.
       type: str
-      choices: [move, stop, freeze, reboot, assumptions]
+      choices: [move, stop, freeze, reboot, assumptions, link]
       default: move
     group:
       description: The VIP group. By default the first one that a node holds.
@@ -50,3 +50,8 @@ DOCUMENTATION:
       type: str
       default: ""
       version_added: "0.2.0"
+    interface:
+      description: The interface that C(link) takes down. By default the interface of the group's first VIP.
+      type: str
+      default: ""
+      version_added: "0.4.0"

@@ -8,6 +8,7 @@ from __future__ import annotations
 import ipaddress
 import json
 import re
+import shlex
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
@@ -18,6 +19,7 @@ from .._reports import page as pages
 from .._reports.statuses import ClusterStatuses
 from .._reports.takeover import Occasion, is_electable, is_withdrawn, ready_nodes, refusals
 from .._reports.verdict import node_problems
+from . import link_drill
 from .move import PROGRAM, can_move
 
 Answers = Mapping[str, Mapping[str, Any]]
@@ -29,7 +31,9 @@ _DESCRIPTIONS = {
     "freeze": "{engine} stood still on {holder}",
     "reboot": "{holder} rebooted",
     "assumptions": "group {group} moved off {holder}",
+    "link": "{interface} of {holder} went down",
 }
+REFUSED = "There can be no drill. Nothing was moved."
 _MOVES = ("move", "assumptions")
 # Seconds until a timer on the holder undoes a move or a fault. A fault must last longer than the 22 s in which the
 # profile `tolerant` detects a dead node.
@@ -47,6 +51,7 @@ def drill_plan(
     flows: Sequence[str] | str = (),
     connections: int = 0,
     server: str = "",
+    interface: str = "",
 ) -> dict[str, Any]:
     """Return the plan of a drill, or only `problems` if the drill is refused."""
     clusters = sorted({str(hostvars[host]["cloudvip_cluster"]) for host in hosts})
@@ -55,6 +60,8 @@ def drill_plan(
     problems = []
     if kind not in _DESCRIPTIONS:
         problems.append(f"drill_kind = {kind!r}: expected {', '.join(_DESCRIPTIONS)}")
+    if interface and kind != "link":
+        problems.append(f"drill_interface = {interface!r}: expected none, or drill_kind=link")
     if prober in hosts:
         problems.append(f"drill_prober = {prober!r}: expected a host outside the cluster, as clients are")
     flows = flows.replace(",", " ").split() if isinstance(flows, str) else list(flows)
@@ -72,7 +79,9 @@ def drill_plan(
         return {"problems": problems}
     group = group or min(held)
     holder = held[group]
-    if obstacles := _takeover_problems(cluster, kind, group, holder):
+    obstacles = _takeover_problems(cluster, kind, group, holder)
+    obstacles += link_drill.problems(cluster, group, holder, interface) if kind == "link" else ()
+    if obstacles:
         return {"problems": obstacles}
     cloud = cloud_named(hostvars[holder].get("cloudvip_cloud"))
     if kind == "assumptions" and not (cloud.tries_assumptions and "instance_id" in statuses[holder]):
@@ -81,6 +90,8 @@ def drill_plan(
     engine, control = statuses[holder]["engine"], engine_of(statuses[holder]).control
     if control is None:
         return {"problems": ["somebody else's election decides where the VIPs are: have it choose another node"]}
+    if kind == "link":
+        interface = interface or link_drill.interfaces_of(statuses[holder], group)[0]
     return {
         "problems": [],
         "cluster": clusters[0],
@@ -88,21 +99,41 @@ def drill_plan(
         "group": group,
         "holder": holder,
         "engine": engine,
-        "what": _DESCRIPTIONS[kind].format(group=group, holder=holder, engine=engine),
+        "what": _DESCRIPTIONS[kind].format(group=group, holder=holder, engine=engine, interface=interface),
         "pinged": {
             **{vip["address"]: vip["name"] for vip in statuses[holder]["groups"][group]["vips"] if _is_served(vip)},
             **dict.fromkeys(flows, f"{prober} →"),
         },
         **({"connections": {"count": connections, "address": flows[0]}} if connections else {}),
-        "command": _command(kind, control, group, statuses[holder]),
-        "seconds": _BROKEN if kind not in _MOVES else 0 if can_move(statuses[holder]) else _MOVED,
+        "services": _services(statuses[holder]),
+        "has_cib": control.has_cib,
+        **(_link_fault(interface) if kind == "link" else _fault(kind, control, group, statuses[holder])),
     }
+
+
+def _fault(kind: str, control: Control, group: str, status: Mapping[str, Any]) -> dict[str, Any]:
+    """Return the `command` that causes a move or a fault, and the `seconds` until the holder undoes it."""
+    return {
+        "command": _command(kind, control, group, status),
+        "seconds": _BROKEN if kind not in _MOVES else 0 if can_move(status) else _MOVED,
+    }
+
+
+def _link_fault(interface: str) -> dict[str, Any]:
+    command = shlex.join(link_drill.command(interface, _BROKEN))
+    return {"interface": interface, "command": command, "seconds": link_drill.DELAY + _BROKEN}
+
+
+def _services(status: Mapping[str, Any]) -> list[str]:
+    """Return the cluster's units, and the names of its services with an OCF agent."""
+    units = (unit for group in status["groups"].values() for unit in group.get("services", ()))
+    return [*units, *status.get("agents", ())]
 
 
 def _takeover_problems(cluster: ClusterStatuses, kind: str, group: str, holder: str) -> list[str]:
     """Return reasons to refuse the drill: no node could take the group, or the engine might pick one that cannot."""
     others = [node for node in cluster.nodes if node != holder]
-    # The other kinds of drill stop the engine, which moves all of the holder's groups.
+    # The other kinds of drill stop the engine or may cut its heartbeat, which moves all of the holder's groups.
     moved, occasion = (group, Occasion.MOVE) if kind in _MOVES else ("", Occasion.DEPARTURE)
     if not ready_nodes(cluster, others, moved, occasion):
         heading = f"no node could take group {group} over from {holder}"
@@ -149,7 +180,9 @@ def _command(kind: str, control: Control, group: str, status: Mapping[str, Any])
 
     units, now = " ".join(control.drill_units), "date +%s.%N"
     if kind == "stop":
-        return f"{later(_BROKEN, f'systemctl start {units}')} && {now} && systemctl stop {units}"
+        # A start would cancel the stop while a slow service holds that up, so the timer first waits for the stop.
+        start = later(_BROKEN, f"/bin/sh -c 'systemctl stop {units}; systemctl start {units}'")
+        return f"{start} && {now} && systemctl stop {units}"
     if kind == "freeze":
         thaw = later(_BROKEN, f"systemctl kill --signal=CONT {units}")
         return f"{thaw} && {now} && systemctl kill --signal=STOP {units}"
@@ -202,6 +235,10 @@ def drill_result(
         problems += [f"{host}: {text}" for text in texts if text]
     if plan["kind"] in _MOVES and holders[-1][1] == plan["holder"]:
         problems.append(f"group {group} is on {plan['holder']}, where it was")
+    if plan["kind"] == "link":
+        problems += link_drill.restoration_problems(plan, (text for _at, _host, _program, text in lines))
+        if all(host == plan["holder"] for _at, host in holders):
+            problems.append(f"no other node has claimed group {group} while the link was down")
     counted = []
     if survival and "opened" in survival:
         counted = [f"{survival['survived']} of {survival['opened']} TCP connections survived"]

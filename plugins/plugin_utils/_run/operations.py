@@ -16,7 +16,7 @@ from .._base.action import Action
 from .._base.problems import RefusalError
 from .._base.types import Model
 from .._operations import handover, maintenance, move, removal, update
-from .._operations.drill import drill_plan, drill_result
+from .._operations.drill import REFUSED, drill_plan, drill_result
 from .._reports import history
 from .._reports.status import STATUS, status_of
 from .._reports.statuses import ClusterStatuses
@@ -112,6 +112,7 @@ def plan_drill(
     flows: Any = "",
     connections: int = 0,
     server: str = "",
+    interface: str = "",
 ) -> Result:
     """Return the plan of a failover drill, with a random `token` that identifies its pings. Refuse an unsafe drill."""
     known = {
@@ -121,9 +122,9 @@ def plan_drill(
         }
         for node in nodes
     }
-    plan = drill_plan(nodes, known, "answer", kind, group, prober, flows, connections, server)
+    plan = drill_plan(nodes, known, "answer", kind, group, prober, flows, connections, server, interface)
     if problems := plan.pop("problems"):
-        raise RefusalError("\n- ".join(["There can be no drill. Nothing was moved.", *problems]))
+        raise RefusalError("\n- ".join([REFUSED, *problems]))
     become = {host: task.becomes_on(host) for host in (prober, server) if host}
     return {**plan, "token": secrets.token_hex(8), "become": become}
 

@@ -76,7 +76,7 @@ def test_hosts_behind_the_cluster_are_pinged_too() -> None:
     ("kind", "mended"),
     [
         ("move", "--clear"),
-        ("stop", "systemctl start corosync pacemaker"),
+        ("stop", "systemctl stop corosync pacemaker; systemctl start corosync pacemaker'"),
         ("freeze", "--signal=CONT corosync pacemaker"),
     ],
 )
