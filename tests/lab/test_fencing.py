@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import functools
+import re
 import time
 from collections.abc import Callable
 
@@ -12,6 +13,7 @@ import pytest
 from tests.lab.conftest import Lab, wait_until
 from tests.lab.inventories import extra
 from tests.lab.scene import Scene
+from tests.lab.turns import turn
 
 INVENTORY = "inventory/lab-pair"
 # Seconds from an accepted STOP to the end of a node. Longer than the loser of a split waits before it does the same.
@@ -159,3 +161,39 @@ def test_an_api_that_finds_no_instance_has_switched_off_none_and_the_cluster_tri
         scene.heal()
         scene.well()
         assert len(ended(scene)) == 1
+
+
+@pytest.mark.thorough
+@turn("link drill")
+def test_a_link_drill_ends_well_although_the_holder_is_fenced(fenced: Lab, tmp_path) -> None:
+    with Scene(fenced) as scene:
+        old, new = scene.holder, scene.others[0]
+        options = extra(drill_kind="link", drill_report=str(tmp_path / "drill.html"))
+
+        play = fenced.converge(INVENTORY, *options, playbook="playbooks/drill.yml")
+
+        assert "All is well" in play.output
+        assert (ended(scene), scene.holder, running(scene)) == ([old], new, [new])
+
+
+# This test removes the service, so it is the last one.
+@pytest.mark.thorough
+@turn("slow services")
+def test_a_stop_may_take_as_long_as_its_timeout_in_a_move_and_in_a_removal(fenced: Lab) -> None:
+    with Scene(fenced) as scene:
+        old, new = scene.holder, scene.others[0]
+        started = scene.sh(old, f"stat --format=%y {RUNS}")
+        patient = [{**SERVICES[0], "timeouts": {"start": 30, "stop": 200, "monitor": 30}}]
+        fenced.converge(INVENTORY, *extra(cloudvip_fencing="oci", cloudvip_services=patient))
+        assert (scene.sh(old, f"stat --format=%y {RUNS}"), scene.moves()) == (started, [])
+
+        # Longer than the default timeout of an agent, and than Pacemaker's default for a deleted resource.
+        for node, seconds in ((old, 125), (new, 25)):
+            scene.sh(node, f"sed -i '/^dummy_stop() {{/a sleep {seconds}' /usr/lib/ocf/resource.d/heartbeat/Dummy")
+        took = re.search(rf"moved from {old} to {new} in (\d+)", scene.sh(old, "cloudvip move"))
+        assert int(took[1]) >= 125
+        assert running(scene) == [new]
+
+        fenced.converge(INVENTORY, *extra(cloudvip_fencing="oci"))
+        assert (ended(scene), running(scene), scene.holder) == ([], [], new)
+        assert "leaving" not in scene.sh(new, "cibadmin --query --scope configuration")
