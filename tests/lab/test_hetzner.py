@@ -63,16 +63,21 @@ def five(lab, pair):
 
 @pytest.fixture
 def within_half_of_the_limit(lab, engine, tell):
-    """A context manager that asserts the rate of requests that reach the API during its block."""
+    """A context manager that projects the API's requests during its block to an hour, and asserts that number.
+
+    The first minute counts once, because a back-off begins with short pauses. The rest repeats until the hour ends.
+    """
 
     @contextlib.contextmanager
     def measure(situation):
         began = time.monotonic_ns()
         yield
-        requests = [event for event in lab.control.events(began) if event["kind"] == "api"]
+        times = [(event["t"] - began) / NS_PER_S for event in lab.control.events(began) if event["kind"] == "api"]
         seconds = (time.monotonic_ns() - began) / NS_PER_S
-        hourly = len(requests) * 3600 / seconds
-        tell(f"{engine}, five VIPs, {situation}: {len(requests)} requests in {seconds:.0f} s, {hourly:.0f} an hour")
+        first = sum(at < 60 for at in times)
+        hourly = first + (len(times) - first) * (3600 - 60) / (seconds - 60)
+        counted = f"{len(times)} requests in {seconds:.0f} s, {first} of them in the first minute"
+        tell(f"{engine}, five VIPs, {situation}: {counted}, {hourly:.0f} an hour")
         assert 0 < hourly < HOURLY_LIMIT / 2
 
     return measure
