@@ -9,7 +9,7 @@ version_added: "0.1.0"
 author: The cloudvip authors (!UNKNOWN)
 description:
   - Reads the cluster's configuration (CIB), changes it, lets Pacemaker check it, and writes the difference as one
-    patch. The cluster sees either all changes or none.
+    patch. The cluster sees either all changes or none, except that O(purge_prefix) stops its resources first.
   - Changes only what the options name, and writes nothing if nothing differs.
   - Runs on one node of the cluster, as root.
   - Then waits until the cluster has applied the change, and fails if a resource has failed.
@@ -633,7 +633,10 @@ def run(module: AnsibleModule, cluster: PacemakerClient) -> Dict[str, Any]:
                 # Pacemaker would stop a deleted resource with the default timeout of 20 s, and fence a slower node.
                 banned = _cib_groups.with_stopped(before, leaving, prefix)
                 stopped = write(module, "stopped.xml", _cib.serialise(banned))
-                cluster.patch(cluster.difference(old, stopped))
+                ban = cluster.difference(old, stopped)
+                # An interrupted run may have written the ban already, and cibadmin rejects an empty patch.
+                if ban:
+                    cluster.patch(ban)
                 cluster.settle(timeout)
                 old = stopped
             result["patch"] = cluster.difference(old, new)

@@ -48,7 +48,8 @@ if tool in there:
 if tool == "cibadmin" and args[0] == "--query":
     print(read("cib.xml"))
 elif tool == "cibadmin":
-    "forgetful" in there or write("cib.xml", sys.stdin.read())
+    patch = sys.stdin.read() or sys.exit("Couldn't parse input from STDIN.")
+    "forgetful" in there or write("cib.xml", patch)
 elif tool == "crm_node":
     root = ET.fromstring(read("cib.xml"))
     nodes = root.find("configuration/nodes")
@@ -82,7 +83,7 @@ elif tool == "crm_diff":
     # The cluster writes it all the time.
     if old.partition("<status")[2] != new.partition("<status")[2]:
         sys.exit(2)
-    print(new)
+    old == new or print(new)
     sys.exit(old != new)
 """
 
@@ -470,3 +471,17 @@ def test_a_slow_service_gets_its_own_timeouts_when_it_is_added_and_when_it_is_re
 
     # The wait, whether the CIB has the service's timeouts, and whether the service is banned.
     assert waits == [(1207, True, False), (1207, True, True), (1207, False, False)]
+
+
+def test_the_next_run_finishes_a_removal_that_has_only_stopped_the_service(run, cluster):
+    service = {"id": "cloudvip.service.data", "agent": "ocf:heartbeat:Dummy"}
+    push(run, resources=[RESOURCE, service], purge_prefix="cloudvip.")
+    cluster.breaks("crm_resource", "Timed out")
+    assert "Timed out" in push(run, purge_prefix="cloudvip.")["msg"]
+    assert "cloudvip.leaving" in cluster.cib.read_text()
+    (cluster.state / "crm_resource").unlink()
+
+    answer = push(run, purge_prefix="cloudvip.")
+
+    assert not answer.get("failed"), answer
+    assert "cloudvip." not in cluster.cib.read_text()
