@@ -42,6 +42,21 @@ def test_a_start_or_stop_counts_as_progress(cluster, role, is_busy):
     assert (move.progress().busy, maintenance.remaining().busy) == (is_busy, is_busy)
 
 
+@pytest.mark.usefixtures("cluster")
+@pytest.mark.parametrize(
+    "resource",
+    ['id="cloudvip-db" resource_agent="ocf:cloudvip:vips"', 'id="cloudvip-fence" resource_agent="stonith:fence_x"'],
+)
+def test_the_endless_retries_in_a_cloud_outage_are_no_progress(monkeypatch, resource):
+    status = WELL.replace("</resources>", f'<resource {resource} role="Starting"/></resources>')
+    move = steering.PacemakerSteering("main", "n2")
+    maintenance = PacemakerWithdrawal(None, SimpleNamespace(node="n2", site={}))
+
+    monkeypatch.setattr(crm_mon, "query", lambda: ElementTree.fromstring(status))
+
+    assert (move.progress().busy, maintenance.remaining().busy) == (False, False)
+
+
 def test_the_constraint_of_a_move_lasts_until_the_move_ends(cluster):
     move = steering.PacemakerSteering("main", "n2")
     move.begin()

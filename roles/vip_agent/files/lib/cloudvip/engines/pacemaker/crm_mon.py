@@ -113,8 +113,10 @@ def vip_resources(status: ElementTree.Element) -> List[ElementTree.Element]:
 
 
 def busy_resources(status: ElementTree.Element) -> List[str]:
-    """Return the IDs of the resources with a running operation, which Pacemaker ends at the operation's timeout."""
-    resources = status.iter("resource")
+    """Return the IDs of the resources with a running operation, except for the VIP groups and the fence device."""
+    # In a cloud outage, Pacemaker retries the VIPs and the fence device for ever, so a wait for them would never end.
+    retried = {DEVICE, *(each.get("id") for each in vip_resources(status))}
+    resources = (each for each in status.iter("resource") if each.get("id") not in retried)
     return [each.get("id", "") for each in resources if each.get("role") in _BUSY_ROLES or each.get("pending")]
 
 
