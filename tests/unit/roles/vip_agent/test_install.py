@@ -34,7 +34,8 @@ def node(tmp_path_factory: pytest.TempPathFactory) -> Path:
     environment = Environment(loader=FileSystemLoader(TEMPLATES), undefined=StrictUndefined, keep_trailing_newline=True)
     environment.filters["comment"] = lambda text: f"# {text}"
     for template in TEMPLATES.glob("*.j2"):
-        if not template.name.endswith((".json.j2", ".pem.j2")):
+        # The inventory gives the content of these files.
+        if not template.name.endswith((".json.j2", ".pem.j2", "command.j2")):
             text = environment.get_template(template.name).render(
                 ansible_managed="managed",
                 vip_agent_python=sys.executable,
