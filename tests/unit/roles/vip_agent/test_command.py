@@ -139,6 +139,17 @@ def test_an_audit_yields_to_a_peer_and_takes_back_from_others(holder, answer, ad
     assert (len(holder.addresses()), holder.owner()) == (addresses, owner)
 
 
+def test_an_audit_locates_a_renamed_vip_by_its_new_name(holder):
+    config = Path(holder.mover.config_file)
+    config.write_text(config.read_text().replace('"vip1"', '"shop"'))
+    (holder.hoster / "vip1").unlink()
+    holder.assign("shop", "n2")
+
+    audit(holder.mover, "main", 20, repair=True)
+
+    assert (holder.calls(), holder.addresses()) == (["locate shop"], [])
+
+
 def test_a_claim_that_exits_0_without_moving_anything_fails(make):
     node = make()
     node.assign("vip1", "n2")

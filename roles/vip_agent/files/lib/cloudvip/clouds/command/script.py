@@ -88,7 +88,9 @@ class Script:
         return [*interpreter, self._path]
 
     def _environment(self, vip: Vip, seconds: float) -> Dict[str, str]:
-        groups = (group for group in self._config.groups.values() if any(map(vip.is_same, group.vips)))
+        # A stored claim keeps the name of a VIP that has been renamed since, so prefer the configured VIP.
+        same = ((name, each) for name, group in self._config.groups.items() for each in filter(vip.is_same, group.vips))
+        group_name, vip = next(same, ("", vip))
         return {
             "PATH": _PATH,
             "HOME": self._home,
@@ -96,7 +98,7 @@ class Script:
             "CLOUDVIP_ADDRESS": vip.address,
             "CLOUDVIP_VIP": vip.name,
             "CLOUDVIP_VIP_ID": vip.cloud.get("id", ""),
-            "CLOUDVIP_GROUP": next((group.name for group in groups), ""),
+            "CLOUDVIP_GROUP": group_name,
             "CLOUDVIP_INTERFACE": vip.interface,
             "CLOUDVIP_NODE_ID": self._node_id,
             "CLOUDVIP_NODE_IDS": " ".join(self._config.nodes),
