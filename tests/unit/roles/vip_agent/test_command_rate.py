@@ -120,6 +120,16 @@ def test_an_engine_that_retries_through_an_outage_keeps_within_the_share(node, h
     assert hoster.requests < SHARE
 
 
+def test_retries_keep_within_the_share_of_a_low_rate_limit(tmp_path, hoster):
+    node = ScriptedNode(tmp_path / "n1", tmp_path, 3, command_rate_limit=720)
+    hoster.failing = ("claim",)
+
+    for _ in ticks(node, 3600, 5):
+        assert claim(node) is Outcome.FAILED
+
+    assert hoster.requests < 720 / 4
+
+
 def test_a_holder_is_polled_through_an_outage_and_answers_soon_after_it(node, hoster):
     claim(node)
     hoster.failing = ("locate",)

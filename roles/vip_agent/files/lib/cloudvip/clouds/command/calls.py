@@ -87,7 +87,9 @@ class CallLedger:
         data = self._state.read(_FILE) or {"at": now, "tokens": self._capacity, "answers": {}}
         data.update(at=now, tokens=min(self._capacity, data["tokens"] + (now - data["at"]) * self._per_second))
         for verb in _REQUESTS:
-            if not data.get(verb, {}).get("errors") or now - data[verb]["last"] > _EXPIRY:
+            # With a low rate limit, the failures have to outlast the longer pause.
+            expiry = max(_EXPIRY, 4 * _REQUESTS[verb] / self._per_second)
+            if not data.get(verb, {}).get("errors") or now - data[verb]["last"] > expiry:
                 data[verb] = {"first": now, "last": now, "errors": {}}
         return data
 
