@@ -135,6 +135,10 @@ def test_a_wrong_setting_is_no_answer(cloud, mistake):
     assert cloud.locate(**mistake) is None
 
 
+def test_a_server_s_name_as_the_node_id_is_no_answer(cloud):
+    assert cloud.locate(CLOUDVIP_NODE_ID="n1", CLOUDVIP_NODE_IDS=f"n1 {N2}") is None
+
+
 def test_a_running_action_locks_its_address_and_its_server(cloud, monkeypatch):
     monkeypatch.setattr(project, "ACTION_SECONDS", 60)
     assert cloud.assign(VIP1, N1).json()["action"]["status"] == "running"
