@@ -40,9 +40,10 @@ def _script_expectation(path: Path) -> str:
         first_line = path.read_bytes().decode().partition("\n")[0]
         modes = path.stat().st_mode, path.resolve().parent.stat().st_mode
     except (OSError, ValueError) as error:
-        return f"a script that the controller can read as text: {getattr(error, 'strerror', 'it is binary')}"
+        advice = "to use a binary, install it on the nodes, and call it from a script"
+        return f"a script in UTF-8 that the controller can read: {getattr(error, 'strerror', advice)}"
     if not re.fullmatch(r"#![ \t]*/[^\r]+", first_line):
-        return "a script with Unix line ends, whose first line names its interpreter, such as #!/bin/sh"
+        return "a script with Unix line ends and no byte order mark, whose first line names its interpreter: #!/bin/sh"
     if any(mode & stat.S_IWOTH and not mode & stat.S_ISVTX for mode in modes):
         return "a script that not everybody may change, because root runs it: use chmod o-w on it and its directory"
     return ""
@@ -61,7 +62,7 @@ def _check_secrets(given: object, label: str, problems: Problems) -> None:
 
 def _node_ids(settings: Settings, problems: Problems) -> dict[str, str]:
     ids: dict[str, str] = {}
-    for node, given in settings.of_nodes("command_node_id").items():
+    for node, given in strip_strings(settings.of_nodes("command_node_id")).items():
         label, node_id = f"cloudvip_command_node_id of {node}", text(node if given in (None, "") else given) or ""
         if not _NODE_ID.fullmatch(node_id):
             problems.add(label, given or node, "the hoster's ID of the server: one word, and not nobody, other or null")

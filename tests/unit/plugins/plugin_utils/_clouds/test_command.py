@@ -43,6 +43,12 @@ def test_a_vip_outside_of_the_subnets_needs_no_interface_and_the_secret_stays_ou
     assert SECRET not in json.dumps([model, config])
 
 
+def test_a_node_id_may_be_pasted_with_invisible_characters(given):
+    model = vip_model([WEB], **given, differing={"command_node_id": {"n1": "4711\u200b", "n2": "4712\n"}})
+
+    assert model["node_ids"] == {"n1": "4711", "n2": "4712"}
+
+
 def test_another_id_makes_the_holder_claim_again(given):
     assert vip_revisions(vip_model([WEB], **given)) != vip_revisions(vip_model([{**WEB, "id": 124}], **given))
 
@@ -104,7 +110,9 @@ def test_an_inventory_that_cannot_work_is_refused_by_name(given, entries, settin
     [
         (b"echo nobody\n", 0o755, "whose first line names its interpreter"),
         (b"#!/bin/sh\r\n", 0o755, "Unix line ends"),
-        (b"\x7fELF\xff", 0o755, "it is binary"),
+        (b"\xef\xbb\xbf#!/bin/sh\n", 0o755, "no byte order mark"),
+        (b"#!/bin/sh\n# \xe9\n", 0o755, "a script in UTF-8"),
+        (b"\x7fELF\xff", 0o755, "install it on the nodes, and call it from a script"),
         (b"#!/bin/sh\n", 0o757, "not everybody may change"),
     ],
 )
