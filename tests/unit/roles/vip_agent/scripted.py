@@ -44,11 +44,12 @@ class SkippingClock(Clock):
 class ScriptedNode:
     """The node n1 of a pair. Its VIPs are vip1, vip2 and so on, and `hoster` has a file with the owner of each."""
 
-    def __init__(self, directory, hoster, count=1, **settings):
+    def __init__(self, directory, hoster, count=1, vip_id=None, **settings):
         directory.mkdir()
         self.hoster, self.script, self.secrets = hoster, directory / "command", directory / "secrets.json"
         self.install()
         vips = [{"name": f"vip{n}", "address": f"203.0.113.{n}/32"} for n in range(1, count + 1)]
+        vips[0] |= {"id": vip_id} if vip_id else {}
         for vip in vips:
             if not (hoster / vip["name"]).exists():
                 self.assign(vip["name"], "nobody")

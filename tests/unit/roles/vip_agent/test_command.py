@@ -368,6 +368,17 @@ def test_a_new_secret_replaces_a_revoked_one_and_only_the_holder_tries_a_claim(m
     assert ("claim vip1" in holder.calls()) is is_held
 
 
+@pytest.mark.parametrize(
+    ("old_answer", "expected"), [("exit 1", ""), ("echo n1", "is served here, but the script's locate names nobody")]
+)
+def test_a_served_vip_may_get_a_free_object_only_if_its_old_one_is_gone(make, holder, old_answer, expected):
+    new = make("new", vip_id=7)
+    new.install(locate="echo nobody")
+    holder.install(locate=old_answer)
+
+    assert trial(new, holder) == expected
+
+
 def test_an_unchanged_script_makes_no_claim_in_its_trial(make, holder):
     assert trial(make("new"), holder) == ""
     assert holder.calls() == ["locate vip1"]

@@ -50,8 +50,9 @@ class ScriptTrial:
             return failure(vip.address, f"is assigned to {STRANGER}", remedy)
         if known and self._installed and (place.presence is Presence.HERE) != is_held:
             before = self._installed.locate(known).presence
-            # If the old script has stopped working, the address may have stayed on a node that has released it.
-            if before is not place.presence and (is_held or before is not Presence.UNKNOWN):
+            # If the old script has stopped working, the address may have stayed on a node that has released it, or
+            # have been recreated with a new ID.
+            if before is not place.presence and ((is_held and vip.is_same(known)) or before is not Presence.UNKNOWN):
                 text = f"{'is' if is_held else 'is not'} served here, but the script's locate names"
                 return failure(vip.address, f"{text} {config.node_name(place.owner)}", REMEDY)
         return None
