@@ -127,3 +127,17 @@ def test_the_link_comes_back_without_the_controller(routed, tmp_path):
     assert lab.sh(old, ROUTES) == routes
     routed.wait_until_well()
     wait_until("an answer", lambda: ask("client", "10.10.1.50") == routed.holder)
+
+
+@turn("drills of faults")
+@pytest.mark.rotate("engine", "kind")
+@pytest.mark.parametrize("kind", ["stop", "freeze", "reboot"])
+def test_the_cluster_fails_over_in_a_drill_and_is_well_afterwards(two, kind, tmp_path):
+    old = two.holder
+
+    play = two.run("playbooks/drill.yml", "-e", f"drill_kind={kind} drill_report={tmp_path}/drill.html")
+
+    assert "All is well" in play.output
+    # After a thaw, both nodes run the group for a moment, and the engine may keep it on either one.
+    headline = "The VIPs moved" if kind == "freeze" else f"The VIPs moved from {old} to "
+    assert headline in (tmp_path / "drill.html").read_text()

@@ -19,7 +19,7 @@ _CYCLES = (
         ("paused runs", "VRRP flaps", "holder's maintenance", "foreign routes", "unfit targets", "adoption"),
     ),
     (
-        ("link drill",),
+        ("link drill", "drills of faults"),
         ("Terraform's cluster",),
         ("slow services",),
         ("out-of-date standby", "node's new address", "drill's measurement", "lock over SSH", "new VRRP router id"),
