@@ -5,7 +5,7 @@ import contextlib
 import os
 import stat
 import subprocess
-from typing import IO, Callable, Dict, List, Optional, Tuple, cast
+from typing import Callable, Dict, List, Optional, Tuple
 from urllib.parse import quote
 
 from cloudvip.base import crash
@@ -139,7 +139,7 @@ def _communicate(child: "subprocess.Popen[bytes]", must_stop: Callable[[], bool]
 
     The end of the output is not awaited, because a background process of the script may keep the pipes open.
     """
-    stdin, stdout, stderr = (cast("IO[bytes]", pipe) for pipe in (child.stdin, child.stdout, child.stderr))
+    stdin, stdout, stderr = filter(None, (child.stdin, child.stdout, child.stderr))
     received = {stdout: b"", stderr: b""}
     with stdin, stdout, stderr:
         for stream in received:
