@@ -44,7 +44,9 @@ def _reason(error: Exception) -> str:
     """Return an exception's text for the report. Ansible's errors (dead node, locked vault) have it in `message`."""
     if isinstance(error, RefusalError):
         return str(error)
-    return str(getattr(error, "message", "") or describe(error))
+    lines = str(getattr(error, "message", "") or describe(error)).splitlines()
+    # With -vvv, some releases of ansible-core include ssh's debug log, which names the controller's files.
+    return " ".join(line for line in lines if not re.match(r"debug\d: ", line))
 
 
 def _absent_nodes(task: Action) -> list[str]:
