@@ -693,3 +693,313 @@ releases:
     - survey.yml
     - verdict.yml
     release_date: '2026-12-28'
+  0.4.0:
+    changes:
+      bugfixes:
+      - A VIP that moves to a new group fails over with its old one until the engine
+        knows the new one. After an interrupted run, no node took it over.
+      - A call that the controller may not make names the missing policy statement
+        in Oracle Cloud, and the missing access rule in OpenStack.
+      - A defect that followed the VIP moved a group for ever. A group now gives way
+        at most three times in an hour, and then with pauses of up to four hours.
+        The count holds for the whole cluster and survives reboots.
+      - A holder no longer fights for ever with a person or a program that moves a
+        whole VIP group, or a route in AWS, out of the cluster. It takes them back
+        three times without a failover, and then reports a defect.
+      - A holder no longer gives way because a run has reached a standby first, or
+        to a standby whose probes time out.
+      - A missing sudo password gets a fitting remedy.
+      - A node configures the interface of a new POD, and the rule of a new VIP, as
+        soon as it has the new ``config.json``. After an interrupted run, it was unfit
+        for up to 30 s.
+      - A node that had missed the split, the renaming or the removal of a VIP group
+        took VIPs that another node served.
+      - A run does not wait for a node in standby, or for a VIP that its holder does
+        not know.
+      - A run removes peers, ports and interfaces from the firewall, kernel settings
+        from their file, and statements from a policy in Oracle Cloud only when the
+        cluster has switched. A run whose trial failed had closed the interface of
+        an absent POD while its VIP was served.
+      - A run that has lost the lock stops, also if the run that took it has ended.
+      - A run waits for a slow service that it starts or restarts, also beyond ``pacemaker_wait_timeout``.
+      - A standby whose own address has changed or is missing takes no VIP from a
+        healthy holder and fences no node. ``cloudvip doctor`` names both addresses.
+      - A teardown deletes the private IP of a POD also if no node has a VNIC in its
+        subnet.
+      - AWS - an IPv6-only or EFA-only network interface, in the VPC or on a node,
+        no longer ends a run.
+      - AWS and OpenStack - a response that lacks a needed field is refused with the
+        call and the field named.
+      - All playbooks judge a node in the same way, and their refusals name the cause
+        and the remedy. ``move``, ``drill``, ``update`` and ``remove_node`` handed
+        groups to a node that had missed a change, and ``status`` said that such a
+        cluster would fail over.
+      - An unexpected exception in a module or an action shows its type, message and
+        location. With ansible-core 2.19 and newer, a run could fail without any reason.
+      - An unexpected exception on a node is reported with its type, message and location,
+        and without secrets. One in a thread no longer looks like a timeout, and one
+        in an audit causes no failover.
+      - In Oracle Cloud, a field that a listing lacks is read from the object itself.
+        If it is still missing and a step needs it, the run names the call and the
+        field. Missing tags no longer turn the cluster's objects into brought ones.
+      - In Oracle Cloud, a teardown deletes an assigned VIP although its detach answers
+        404.
+      - In Oracle Cloud, runs work in tenancies whose listing of dynamic groups has
+        no matching rules, as with identity domains.
+      - In Oracle Cloud, the errors for throttling, service limits and quotas say
+        what to do.
+      - OpenStack - a run that is interrupted right after it has created the security
+        group no longer leaves Neutron's default rules in it.
+      - Routers - SSH and heartbeats arrive on nodes whose local routing table does
+        not have priority 0.
+      - Routers - a probe that times out makes the verdict unknown, and no longer
+        counts as a missing table or a stopped conntrackd.
+      - Routers - nftables rules that were saved to any file load again, and nftables
+        1.0 lists the tables as valid JSON.
+      - Routers - somebody else's route, routing rule or firewall rule for some networks
+        is a warning. It no longer moves the VIPs or blocks a run, and the repair
+        no longer overwrites a route that has the metric 7000.
+      - Routers go on sharing their connections when their VIP group is renamed. They
+        stopped until ``cloudvip-sync`` was restarted.
+      - Terraform - ``cloudvip_vips`` and ``cloudvip_pods`` in ``group_vars`` add
+        to the generated lists, which are now also in ``cloudvip_generated_vips``
+        and ``cloudvip_generated_pods``. If you have dropped the VIP ``service`` on
+        purpose, list it with the state ``absent`` before the next run.
+      - Terraform - a change that would restart or replace both nodes at once is refused,
+        and so is a shape of another architecture.
+      - Terraform - a lower ``pods`` has the playbook remove the POD before its subnet
+        is deleted, and a failed ``apply`` leaves the inventory.
+      - Terraform - an ``apply`` keeps the routes of VIPs in the nodes' route table.
+      - The column ``SINCE`` of ``status.yml`` no longer restarts when a held VIP
+        gets a route or is claimed again.
+      - The documented access rules for OpenStack did not permit creating a security
+        group, its rules or a floating IP, and matched nothing where Neutron is served
+        below a path such as ``/networking``.
+      - The documented permissions for AWS lacked ``ec2:ReplaceRoute``, without which
+        teardown stops at a brought route.
+      - The documented permissions for Oracle Cloud lacked the statements for Terraform,
+        for defined tags, and for reading the policies above the compartment.
+      - The interface of a removed POD stays configured until the engine has let go
+        of it. After an interrupted run and a reboot, keepalived stayed in FAULT.
+      - The interface of the default route stays with NetworkManager, also if NetworkManager
+        has generated its profile.
+      - The line that a run offers for deleting a leftover VIP is accepted also if
+        a node has no interface in its subnet, or has several.
+      - The lock of a cluster is a lease on all nodes, which the run renews. It lapsed
+        during a long task on another node and in a reboot, and with a long ``ControlPersist``
+        a failed run blocked other controllers for half an hour.
+      - The nodes take a missing field or a new power state in a cloud's response
+        for unknown, and name the call and the field.
+      - The playbook ``drill`` does not use sudo on the controller if the inventory
+        sets ``ansible_become`` for all hosts.
+      - The playbook ``drill`` works for an ordinary user, on macOS, and with round
+        trips of more than 0.2 s. If the prober cannot ping, it fails at once.
+      - The playbook ``update.yml`` no longer returns a node to service whose ``cloudvip
+        doctor`` has crashed.
+      - The playbook ``vips`` stops before it switches the engine if another run has
+        taken the cluster's lock.
+      - The playbooks work with ``strategy = free`` in ``ansible.cfg``. ``--start-at-task``
+        and ``serial`` are refused by name.
+      - The remedies of ``cloudvip doctor`` name throttling and a full disk, and no
+        longer guess the name of the dynamic group.
+      - The routing rules and tables that a removed VIP or POD leaves behind for a
+        moment are a warning of ``cloudvip doctor``, and no failure.
+      - The summary of a run names renamed nodes, lists changes of tags last, and
+        mentions a missing firewall once.
+      - While the engine does not know a split or renamed VIP group yet, ``cloudvip
+        doctor`` and ``status`` report an unfinished run, and no longer that the node
+        would not take over. Planned moves are refused until a run has finished the
+        change.
+      - With Pacemaker, a service that leaves the inventory is stopped with its own
+        timeout. After 20 seconds, its node was fenced or the service blocked.
+      - With Pacemaker, planned moves, maintenance and updates wait for a service
+        as long as its timeouts allow. They failed after a minute.
+      - With Pacemaker, the nodes see each other's health also when their clocks differ.
+      - With ``cloudvip_oci_iam`` set to false, a run prints the IAM statements only
+        when the nodes may lack them.
+      - With ``keepalived_preempt_delay``, a preferred node that cannot claim a group
+        no longer takes it back after every delay.
+      - With keepalived and three nodes, ``cloudvip move`` no longer hands a group
+        to an unfit node while there is a fit one.
+      - Without ``read instances`` in Oracle Cloud, a run now says that it cannot
+        read a former node. It used to claim that a terminated node still existed,
+        and left the source/destination check of a leaving node off without a word.
+      - '``cloudvip doctor`` no longer takes a neighbour''s ARP request for an answer.
+        It could miss a missing allowed address pair, or blame one although the network
+        dropped all packets of the node.'
+      - '``drill.yml`` waits for slow services as long as their timeouts allow. The
+        drill ``stop`` failed if they took over 30 seconds to stop, and ``reboot``
+        could end before the reboot.'
+      - cloudvip doctor - reports a disabled ``corosync.service`` or ``corosync-qdevice.service``.
+      - pacemaker role - a run refuses to remove a node and add another, or to change
+        the quorum device together with the nodes, and names the runs to make instead.
+        The cluster could not fail over for minutes.
+      - pacemaker role - the entry point ``forget`` refuses a node whose corosync
+        still runs.
+      - pacemaker role - the members learn of a new node only when it has its packages.
+        A pair could not fail over while a third node installed them.
+      - pacemaker_cib - with Pacemaker 3.0.2 or newer, a change that brings the first
+        warning of ``crm_verify`` is no longer refused.
+      - site.yml, vips.yml - no longer start an engine that a person has stopped and
+        disabled on a node.
+      deprecated_features:
+      - The 65 filters that the playbooks and roles no longer use, such as ``vip_model``
+        and ``cluster_status``, will be removed in 1.0.0. Until then they work as
+        before, and print a deprecation warning. ``meta/runtime.yml`` lists them.
+      major_changes:
+      - '``cloudvip_cloud: command`` moves VIPs at any hoster through a script of
+        your own with ``claim`` and ``locate``, with every engine. The playbook installs
+        the script and its secrets after a trial on every node. See ``docs/command.md``.'
+      minor_changes:
+      - A failed call of OCI, AWS or OpenStack ends with ``(request-id ID)`` in the
+        journal, which replaces ``(opc-request-id ID)``. A claim that succeeds after
+        retries logs one of the errors as ``retried``.
+      - A first ``--check --diff`` shows ``config.json`` and a checksum of the agent
+        in place of its source. A change that is the same on several nodes is shown
+        once.
+      - A node can get a new address and keep its name. Put the address into the inventory
+        and run ``site.yml``, which refuses the holder of a VIP group.
+      - A node that has missed a change learns it from its peers. Its ``doctor`` and
+        ``status`` fail until ``site.yml`` has updated it, it is the engine's last
+        choice, and the metric ``cloudvip_out_of_date`` is 1. ``config.json`` and
+        ``status --json`` have the new key ``generation``.
+      - A run names the objects that it finds without the cluster's tags. They count
+        as brought, and a teardown does not delete them.
+      - A run refuses a router whose kernel lacks a netfilter module, and the trial
+        has the kernel check a new nftables table.
+      - A service with an OCF agent takes ``timeouts`` for ``start``, ``stop`` and
+        ``monitor``. Changing them restarts nothing.
+      - AWS and OpenStack - an expired or refused login and a throttled call now come
+        with a remedy.
+      - Fencing restarts a node three times within a day, and after that at most once
+        an hour. A node in maintenance stays off.
+      - Flap damping. A node gives a group up for a failing health check or service
+        three times within a day, and after that at most once an hour. It is the last
+        choice meanwhile, and ``cloudvip doctor`` and the journal say why. ``cloudvip
+        reset-damping`` forgets the failures.
+      - If Oracle's CLI cannot be installed, ``site.yml`` warns, names the way out,
+        and still ends with the cluster's verdict. ``cloudvip_oci_cli`` has no effect
+        outside of Oracle Cloud.
+      - In Oracle Cloud, the proof of a takeover also tries the permission to give
+        an unassigned VIP its first VNIC.
+      - In ``cloudvip status --json`` and ``doctor --json``, a failure that concerns
+        only some VIP groups names them in ``groups``.
+      - Most tasks have plainer names, and so do many messages and the descriptions
+        of the agent's units. Adapt scripts that use ``--start-at-task`` or search
+        the output for a text. The keys of the commands' JSON are unchanged.
+      - Routers - XFRM policies keep a router closed while its nftables table is missing.
+        They replace the table's undeletable copy and the routing rules of priority
+        1, and need the kernel module ``xfrm_user``. After ``nft flush ruleset``,
+        forwarding pauses until the service has loaded the table again.
+      - Terraform - Oracle chooses the fault domains of new nodes, unless ``fault_domains``
+        is set. Existing nodes stay where they are.
+      - Terraform - ``availability_domain = [1, 2]`` puts the nodes into two availability
+        domains, and ``shape`` takes a value for each node.
+      - Terraform - version 1 of the metadata service is disabled, which some tenancies
+        demand. The next ``apply`` disables it on existing nodes too, without a restart.
+      - The command ``cloudvip move`` has the target examine itself first, which takes
+        a few seconds. It refuses a node with a failing health check, a refused permission,
+        broken fencing or an old configuration, and a dead one. ``--force`` skips
+        that.
+      - The lab's controller is a user with exactly the documented permissions in
+        each cloud. The administrator is the profile ``admin``, and the OpenStack
+        inventory uses the new cloud ``controller``.
+      - The manual lists each action that the controller needs in AWS, and ``docs/aws-controller.json``
+        has them as a policy.
+      - The new event ``stayed``, the metric ``cloudvip_group_stuck`` and the alert
+        ``CloudvipGroupStuck`` report a holder that cannot serve a group and does
+        not give way. Hooks without ``on`` get the event.
+      - The new playbook ``report`` writes one file to attach to a bug report. It
+        has no secrets, and addresses and cloud IDs are replaced.
+      - The new setting ``cloudvip_give_way`` switches off that a holder which cannot
+        serve a VIP group moves it to a healthier node.
+      - The page ``docs/automatic-actions.md`` lists everything that a cluster does
+        on its own, with its limit and its off switch.
+      - The playbook ``remove_node`` works while another node is in maintenance or
+        out of date, if a fit node remains for each group.
+      - The playbooks ``move`` and ``drill`` lock the cluster too. ``-e cloudvip_break_lock``
+        takes the lock of a run that hangs.
+      - The service ``cloudvip-health`` runs on every node with keepalived or Pacemaker,
+        not only on routers.
+      - Web hooks and hook commands use the node's proxy, from ``http_proxy``, ``https_proxy``,
+        ``all_proxy`` and ``no_proxy`` in ``/etc/environment``. If a node sets a proxy
+        there and has to reach a hook directly, add the hook's host to ``no_proxy``.
+      - With the new setting ``cloudvip_failback_delay``, a VIP group moves back to
+        its ``preferred_node`` after that node has been healthy for so many seconds.
+        This works with Pacemaker and keepalived, is a planned move, and counts against
+        the limit of voluntary moves. A group that you have moved stays where it is,
+        unless you pass ``cloudvip move --temporary``. ``keepalived_preempt_delay``
+        works as before, but cannot be combined with the new setting.
+      - '``ansible-doc -l`` no longer lists the collection''s internal actions. Most
+        of them have been replaced by one internal action.'
+      - '``drill.yml`` takes the holder''s link down with ``drill_kind=link`` and
+        ``drill_interface``. The node restores the link with its addresses and routes,
+        even if the controller is lost.'
+      - '``inventory/prod`` installs Oracle''s CLI, with which root on a node moves
+        a VIP in an emergency.'
+      - alerts - a node in maintenance raises only ``CloudvipMaintenanceForgotten``.
+        The rules now need Prometheus 2.26 or newer.
+      - cloudvip maintenance - the new command and the playbook ``maintenance.yml``
+        take a node out of service without loss, with a reason, and put it back once
+        a takeover has proved to work. The state survives a reboot, and shows in the
+        status, the history and the metrics.
+      - files - ``hidden_keys`` shows a private JSON file in the diff, without these
+        keys.
+      - inventory - ``inventory/prod-hetzner`` and the script ``playbooks/files/hetzner-floating-ip``
+        move floating IPs in Hetzner Cloud. They have run only against the emulation
+        of ``lab up --cloud hetzner``.
+      - lab - ``lab save NAME`` saves the nodes' disks and the cloud while the cluster
+        runs, and ``lab restore NAME`` boots them again in any lab. ``lab saved``
+        lists the saved labs, and ``lab forget NAME`` deletes one.
+      - molecule - a bare ``molecule test`` builds a pair and fails it over.
+      - pacemaker role - with dnf, packages that no repository has for a new node
+        are refused before anything is created in the cloud.
+      - probe - runs the program ``ping`` for a user who may open no ICMP socket,
+        and returns it as ``program``. ``dry_run`` only checks that it can ping.
+      - site.yml - takes a short path if only the VIPs of a cluster differ.
+      - update.yml - a node is in maintenance during its update. After an interruption,
+        run the playbook again or ``cloudvip maintenance off``.
+      - vip_agent - the help of ``cloudvip`` and some of its messages are plainer.
+        In the journal, "this node stood still" is now "this node stalled", and "has
+        to let go" is now "must release it".
+      - vip_agent role - the new entry point ``config`` tries and writes ``config.json``
+        alone.
+      - vips.yml - is now ``site.yml`` with a refusal in front. It refuses the same
+        changes as before, but also proves that a takeover would work before it switches
+        the engine, repairs drift, and applies the variables of single roles.
+      release_summary: A script of your own moves VIPs at any hoster, and groups can
+        fail back. Every automatic action has a limit, nodes have a maintenance mode,
+        and every operation asks the verdict before it moves a group. Run ``site.yml``
+        to upgrade.
+    fragments:
+    - agent-first-contact.yml
+    - arp-requests.yml
+    - automatic-actions.yml
+    - aws-openstack-readers.yml
+    - command.yml
+    - controller-permissions.yml
+    - deprecated-filters.yml
+    - failback.yml
+    - giving-way.yml
+    - hetzner.yml
+    - internal-actions.yml
+    - interruptions.yml
+    - lease.yml
+    - link-drill.yml
+    - maintenance.yml
+    - new-address.yml
+    - oci-cli.yml
+    - oci-readers.yml
+    - one-pipeline.yml
+    - one-verdict.yml
+    - ordinary-controller.yml
+    - out-of-date.yml
+    - output.yml
+    - report.yml
+    - routers.yml
+    - saved-labs.yml
+    - service-timeouts.yml
+    - summary.yml
+    - terraform.yml
+    - wording.yml
+    release_date: '2026-12-30'
