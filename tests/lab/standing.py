@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Fixtures for the saved clusters that many files share. A test undoes its changes, or calls `spoil()`."""
 
+import contextlib
 import sys
 
 import pytest
@@ -31,6 +32,16 @@ def two(lab, engine, tmp_path_factory, request):
     """The pair of inventory/lab-pair, well."""
     lab.cluster("pair", "inventory/lab-pair", engine)
     yield from lend(Cluster(lab, tmp_path_factory.mktemp("two"), "inventory/lab-pair", engine), request)
+
+
+@contextlib.contextmanager
+def spoiled_on_failure(lab, nodes, request):
+    """If the test fails during the block, print the nodes' journals, and have the next test restore the cluster."""
+    failures = request.session.testsfailed
+    yield
+    if request.session.testsfailed > failures:
+        lab.standing = ""
+        sys.stdout.writelines(f"{node}:\n{lab.sh(node, JOURNAL, check=False)}" for node in nodes)
 
 
 def lend(cluster, request):

@@ -2,7 +2,6 @@
 """The user's script: bad ones leave a running cluster as it was, and a good one works with the other features."""
 
 import contextlib
-import sys
 import time
 
 import pytest
@@ -10,11 +9,11 @@ import yaml
 
 from lab.hetzner.api import TOKEN
 from lab.probe import Probe, plan_targets
-from tests.lab.conftest import ENGINES, ROOT, other, wait_until
+from tests.lab.conftest import ROOT, other, wait_until
 from tests.lab.inventories import extra
 from tests.lab.moves import without_a_gap
 from tests.lab.sites import NODES, Pair, ask
-from tests.lab.standing import JOURNAL
+from tests.lab.standing import JOURNAL, spoiled_on_failure
 from tests.lab.web import install_service, pid
 
 pytestmark = [pytest.mark.thorough, pytest.mark.rotate("engine")]
@@ -41,19 +40,11 @@ def spoiled(line):
     return EXAMPLE.replace("\ncase ", f"\n{line}\ncase ", 1)
 
 
-@pytest.fixture(scope="module", params=ENGINES)
-def engine(request):
-    return request.param
-
-
 @pytest.fixture
 def pair(lab, engine, tmp_path, request):
     """The running pair. If the test fails, print the nodes' journals and spoil the cluster."""
-    failures = request.session.testsfailed
-    yield Pair(lab, tmp_path, "hetzner", engine).restore()
-    if request.session.testsfailed > failures:
-        lab.standing = ""
-        sys.stdout.writelines(f"{node}:\n{lab.sh(node, JOURNAL, check=False)}" for node in NODES)
+    with spoiled_on_failure(lab, NODES, request):
+        yield Pair(lab, tmp_path, "hetzner", engine).restore()
 
 
 @contextlib.contextmanager

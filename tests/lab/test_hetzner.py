@@ -2,16 +2,15 @@
 """Hetzner: a pair moves floating IPs with the example script and the real `hcloud`, within the API's rate limit."""
 
 import contextlib
-import sys
 import time
 
 import pytest
 
 from lab.hetzner.api import HOURLY_LIMIT, TOKEN
 from lab.probe import NS_PER_S, Probe, plan_targets
-from tests.lab.conftest import ENGINES, other, wait_until
+from tests.lab.conftest import other, wait_until
 from tests.lab.sites import NODES, Pair, ask
-from tests.lab.standing import JOURNAL
+from tests.lab.standing import spoiled_on_failure
 from tests.lab.test_failover import check, fails_over
 from tests.lab.test_outages import STORM
 
@@ -32,20 +31,12 @@ def answers():
     return [ask("client", vip) for vip in VIPS]
 
 
-@pytest.fixture(scope="module", params=ENGINES)
-def engine(request):
-    return request.param
-
-
 @pytest.fixture
 def pair(lab, engine, tmp_path, request):
     """The pair's inventory. If the test fails, print the nodes' journals and spoil the cluster."""
-    failures = request.session.testsfailed
-    yield Pair(lab, tmp_path, "hetzner", engine)
-    lab.control.clear_faults()
-    if request.session.testsfailed > failures:
-        lab.standing = ""
-        sys.stdout.writelines(f"{node}:\n{lab.sh(node, JOURNAL, check=False)}" for node in NODES)
+    with spoiled_on_failure(lab, NODES, request):
+        yield Pair(lab, tmp_path, "hetzner", engine)
+        lab.control.clear_faults()
 
 
 @pytest.fixture
