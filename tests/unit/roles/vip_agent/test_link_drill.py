@@ -121,7 +121,7 @@ checked = cloudvip("link-drill", "start", "ens3", "30", "--check"), list(armed)
 started = cloudvip("link-drill", "start", "ens3", "30")[0], cloudvip("link-drill", "start", "ens5", "30")
 untouched = sh(STATE)
 fault()
-down = sh("ip route show table all; {manager}; ip address delete {VIP}/32 dev ens3 || true")
+down = sh("ip route show table all; {manager}; ip address flush dev ens3 to {VIP}/32")
 unit("ExecStopPost")
 result = before, checked, started, untouched, down, sh(STATE), logged
 """
