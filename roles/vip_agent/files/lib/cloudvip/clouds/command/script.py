@@ -17,7 +17,7 @@ from cloudvip.base.state import State
 from cloudvip.clouds.driver import Location
 
 CLAIM, LOCATE = "claim", "locate"
-# The time limit of `locate`. The engines and `cloudvip status` wait no longer.
+# The time limit of `locate`, which has to fit into the timeouts of the engines and of `cloudvip status`.
 LOCATE_SECONDS = 5.0
 # Seconds between two checks of whether to abort a call.
 TICK = 0.05
