@@ -16,12 +16,11 @@ def cloud(request):
 
 
 @pytest.fixture(params=[pytest.param(8, marks=pytest.mark.thorough), pytest.param(None, marks=pytest.mark.long)])
-def swept(request, record_property):
+def swept(request):
     """Run the sweep of responses: all cases, or a few that the seed of the rotation draws."""
 
     def run(subject, stage):
         result = sweep(subject, stage, request.param, request.config.getoption("--rotation") or 0)
-        record_property("sweep", str(result))
         assert not result.failures, str(result)
 
     return run
