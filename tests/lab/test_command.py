@@ -15,6 +15,7 @@ from tests.lab.moves import without_a_gap
 from tests.lab.sites import NODES, Pair, ask
 from tests.lab.standing import JOURNAL, spoiled_on_failure
 from tests.lab.web import install_service, pid
+from tests.lab.wrong_inputs import WRONG_WITH_SCRIPT
 
 pytestmark = [pytest.mark.thorough, pytest.mark.rotate("engine")]
 # With an odd number of tests in this pool, each of them meets each engine.
@@ -71,7 +72,7 @@ def refusal(pair, *arguments):
     before = [lab.sh(node, INSTALLED, check=False) for node in NODES]
     with undisturbed(lab):
         play = lab.play(str(pair.inventory), "--diff", "-vvv", *arguments)
-    assert "Nothing was switched" in play.output, play.story
+    assert play.returncode != 0, play.story
     assert [lab.sh(node, INSTALLED, check=False) for node in NODES] == before
     assert TOKEN not in play.output
     return play.output
@@ -82,7 +83,10 @@ def refusal(pair, *arguments):
 def test_the_trial_refuses_a_script_that(pair, case):
     line, message = REFUSED[case]
 
-    assert message in refusal(pair, *script(pair, line))
+    output = refusal(pair, *script(pair, line))
+
+    assert "Nothing was switched" in output
+    assert message in output
 
 
 def test_the_trial_refuses_a_wrong_secret(pair):
@@ -91,8 +95,15 @@ def test_the_trial_refuses_a_wrong_secret(pair):
 
     output = refusal(pair)
 
+    assert "Nothing was switched" in output
     assert "unauthorized" in output
     assert wrong not in output
+
+
+@pytest.mark.rotate("name", "value", "message")
+@pytest.mark.parametrize(("name", "value", "message"), WRONG_WITH_SCRIPT, ids=[row[0] for row in WRONG_WITH_SCRIPT])
+def test_a_wrong_input_of_the_role_is_refused(pair, name, value, message):
+    assert message in refusal(pair, *extra(**{name: value}))
 
 
 @slow

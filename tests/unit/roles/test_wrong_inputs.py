@@ -1,0 +1,22 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A new input of the agent or an engine needs a wrong value, which the lab tries on a running cluster."""
+
+import pytest
+import yaml
+
+from tests.lab.wrong_inputs import WRONG, WRONG_WITH_SCRIPT
+from tests.unit.interpreter import ROOT
+
+
+@pytest.mark.parametrize("role", ["vip_agent", "pacemaker", "keepalived"])
+def test_every_input_whose_type_does_not_limit_it_has_a_wrong_value(role):
+    """tests/unit/plugins/plugin_utils/_inventory/test_role_inputs.py tests the refusal of types, choices and ranges."""
+    specs = yaml.safe_load((ROOT / f"roles/{role}/meta/argument_specs.yml").read_text())["argument_specs"]
+    options = {name: option for spec in specs.values() for name, option in spec.get("options", {}).items()}
+    unlimited = {
+        name
+        for name in yaml.safe_load((ROOT / f"roles/{role}/defaults/main.yml").read_text())
+        if options[name]["type"] not in ("bool", "int", "float") and "choices" not in options[name]
+    }
+
+    assert unlimited - {name for name, _value, _message in (*WRONG, *WRONG_WITH_SCRIPT)} == set()
