@@ -14,12 +14,21 @@ _VRRP = 112
 _PATIENCE_SECONDS = 20.0
 
 
+def _next_advert(channel: socket.socket) -> int:
+    """Wait for an advert, and return its time. cloudvip's health messages are VRRP too, for the virtual router 0."""
+    deadline = time.monotonic() + _PATIENCE_SECONDS
+    while time.monotonic() < deadline:
+        packet = channel.recv(65535)
+        header_length = (packet[0] & 0x0F) * 4
+        if packet[header_length + 1] != 0:
+            return time.monotonic_ns()
+    raise TimeoutError("only health messages arrive")
+
+
 def listen(channel: socket.socket) -> dict[str, int]:
     """When the second of two adverts came (monotonic ns), and how long after the first. Raises TimeoutError."""
-    channel.recv(1)
-    first = time.monotonic_ns()
-    channel.recv(1)
-    at = time.monotonic_ns()
+    first = _next_advert(channel)
+    at = _next_advert(channel)
     return {"at": at, "interval": at - first}
 
 
