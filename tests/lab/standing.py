@@ -46,13 +46,9 @@ def spoiled_on_failure(lab, nodes, request):
 
 def lend(cluster, request):
     """Yield the cluster when it is well. If the test fails, print the nodes' journals and spoil the cluster."""
-    failures = request.session.testsfailed
     cluster.save()
     for node in cluster.nodes:
         cluster.lab.sh(node, FORGET_FAILURES, check=False)
     cluster.wait_until_well()
-    yield cluster
-    if request.session.testsfailed > failures:
-        cluster.spoil()
-        for node in cluster.nodes:
-            sys.stdout.write(cluster.lab.sh(node, JOURNAL, check=False))
+    with spoiled_on_failure(cluster.lab, cluster.nodes, request):
+        yield cluster

@@ -124,7 +124,7 @@ def test_the_contenders_run_one_at_a_time_and_are_ready_before_each_failover():
     assert list(map(int, re.findall(ours, text))) == [*COUNTS] * 2 * len(TIMERS)
 
 
-def test_the_interval_of_a_master_takes_two_adverts_and_a_health_message_is_none():
+def test_the_advert_interval_is_timed_between_two_adverts_and_ignores_health_messages():
     header = b"\x45" + bytes(19)
     advert, health = header + b"\x31\x33", header + b"\x30\x00cloudvip!{}"
     here, there = socket.socketpair(socket.AF_UNIX, socket.SOCK_DGRAM)
