@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A node that a person has taken out of service stays out, and one command brings it back."""
 
+import contextlib
 import json
 import shlex
 import signal
@@ -26,6 +27,15 @@ def states(two, node):
 
 def playbook(two, node, state, *options):
     return two.run("playbooks/maintenance.yml", *extra(maintenance_node=node, maintenance_state=state), *options)
+
+
+def press_ctrl_c(run):
+    """Interrupt Ansible, twice if necessary: Python ignores a KeyboardInterrupt that is raised in a fork handler."""
+    run.send_signal(signal.SIGINT)
+    with contextlib.suppress(subprocess.TimeoutExpired):
+        run.wait(1)
+    # Ansible has restored the default action by now, so this signal cannot be lost.
+    run.send_signal(signal.SIGINT)
 
 
 @pytest.mark.rotate(pool="returns")
@@ -61,7 +71,7 @@ def test_a_node_returns_to_service_after_ctrl_c_in_its_update(two, remedy):
             wait_until("a stopped engine", lambda: run.poll() or states(two, node) == {"inactive", "disabled"}, 200)
             assert run.poll() is None
         finally:
-            run.send_signal(signal.SIGINT)
+            press_ctrl_c(run)
     assert OFF in two.command(node, "cloudvip doctor")[1]
     assert OFF in two.command(node, "cloudvip status")[1]
 
