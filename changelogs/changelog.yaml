@@ -714,6 +714,10 @@ releases:
         for up to 30 s.
       - A node that had missed the split, the renaming or the removal of a VIP group
         took VIPs that another node served.
+      - A planned move judges the target by its health after the examination, not
+        before it. With a slow cloud, ``cloudvip move`` could refuse a router that
+        had caught up with the holder's connections, or accept one that had just lost
+        them.
       - A run does not wait for a node in standby, or for a VIP that its holder does
         not know.
       - A run removes peers, ports and interfaces from the firewall, kernel settings
@@ -980,6 +984,7 @@ releases:
     - controller-permissions.yml
     - deprecated-filters.yml
     - failback.yml
+    - fresh-health.yml
     - giving-way.yml
     - hetzner.yml
     - internal-actions.yml

@@ -100,6 +100,22 @@ def test_only_a_routed_group_needs_the_connections(pair):
         pair.targets().steering("main", "")
 
 
+def test_a_standby_that_catches_up_during_a_slow_examination_gets_the_group(pair):
+    peer, soon = pair.peers["n2"], pair.clock.monotonic() + 4
+    peer.seconds = 25
+    pair.told = lambda: {"n2": WELL._replace(connections="behind" if pair.clock.monotonic() < soon else "")}
+
+    assert pair.targets().steering("main", "").target == "n2"
+
+
+def test_a_standby_that_loses_the_connections_during_its_examination_is_refused(pair):
+    soon = pair.clock.monotonic() + 1
+    pair.told = lambda: {"n2": WELL._replace(connections="" if pair.clock.monotonic() < soon else "behind")}
+
+    with pytest.raises(MoveError, match="lose the connections"):
+        pair.targets().steering("main", "")
+
+
 @pytest.mark.parametrize("health", [OLDER, None], ids=["a router", "without a health service"])
 def test_a_node_of_an_older_version_still_gets_a_group(pair, health):
     pair.own = WELL._replace(generation=Generation(1, "one", "r1"))

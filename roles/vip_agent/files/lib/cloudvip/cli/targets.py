@@ -98,13 +98,18 @@ class MoveTargets:
 
     def _query(self, nodes: Sequence[str]) -> None:
         mover, config = self._mover, self._config
-        with contextlib.closing(self._engine.exchange(mover, config)) as exchange:
-            self._health = exchange.query()
+        self._health = self._peer_health()
         others = [node for node in nodes if node != config.node]
         self._verdicts = inquire(self._engine, mover, config, others, self._health, self._seconds)
+        # With a slow cloud, the examination can take a minute, and a peer's health may have changed meanwhile.
+        self._health.update(self._peer_health())
         sync = connections(mover, config)
         self._health[config.node] = health_of(mover, config)._replace(connections=sync["problem"] if sync else "")
         self._queried = set(nodes)
+
+    def _peer_health(self) -> Dict[str, HealthMessage]:
+        with contextlib.closing(self._engine.exchange(self._mover, self._config)) as exchange:
+            return exchange.query()
 
 
 def _refusal(found: Dict[str, List[VerdictReason]]) -> str:
