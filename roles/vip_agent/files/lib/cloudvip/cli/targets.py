@@ -101,7 +101,8 @@ class MoveTargets:
         self._health = self._peer_health()
         others = [node for node in nodes if node != config.node]
         self._verdicts = inquire(self._engine, mover, config, others, self._health, self._seconds)
-        # With a slow cloud, the examination can take a minute, and a peer's health may have changed meanwhile.
+        # With a slow cloud, a peer can take a minute to reach its verdict, and its health may change meanwhile. A peer
+        # that misses this second query keeps its earlier health, so a lost packet cannot clear an objection.
         self._health.update(self._peer_health())
         sync = connections(mover, config)
         self._health[config.node] = health_of(mover, config)._replace(connections=sync["problem"] if sync else "")
