@@ -38,7 +38,8 @@ def test_bare_nodes_become_a_cluster_and_a_second_run_changes_nothing(lab, colle
         assert done.status == "successful", done.stdout.read()[-6000:]
         return done
 
-    for name in [name for name in os.environ if name.startswith(package.SETTINGS)]:
+    # All labs have the same addresses. In Ansible's default directory, another lab's SSH connection would be reused.
+    for name in {name for name in os.environ if name.startswith(package.SETTINGS)} - {"ANSIBLE_SSH_CONTROL_PATH_DIR"}:
         monkeypatch.delenv(name)
     monkeypatch.setenv("PATH", f"{package.BIN}:{os.environ['PATH']}")
     lab.up("pair")
