@@ -13,7 +13,7 @@ from starlette.requests import ClientDisconnect, Request
 from starlette.responses import JSONResponse, Response
 from starlette.types import ASGIApp, Receive, Scope, Send
 
-from lab.aws import addresses, iam, instances, reads, wire
+from lab.aws import addresses, bystanders, iam, instances, reads, wire
 from lab.aws.account import Account, History
 from lab.aws.keys import CONTROLLER, Keys
 from lab.aws.wire import AwsError, Object
@@ -109,7 +109,8 @@ class Ec2:
         if asked.get("DryRun"):
             raise AwsError("DryRunOperation", "Request would have succeeded, but DryRun flag is set.", 412)
         if action in reads.READS:
-            return act(self.history.ago(max(self._stale, self._faults.read_delay())), asked)
+            answer = act(self.history.ago(max(self._stale, self._faults.read_delay())), asked)
+            return bystanders.omitted_from(answer) if self._faults.hides_bystanders() else answer
         if action.startswith(("Get", "List")):
             return act(self.history.now, asked)
         try:

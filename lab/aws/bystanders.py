@@ -54,3 +54,14 @@ GROUPS = [
 ELASTIC_IPS = [{"AllocationId": stable_id("eipalloc", "bystander"), "CarrierIp": "192.0.2.250", "Domain": "vpc"}]
 # An endpoint for a resource has no ServiceName.
 ENDPOINTS = [{"VpcEndpointId": stable_id("vpce", "resource"), "VpcEndpointType": "Resource", **_OWNED}]
+_ALL = (*SUBNETS, *INTERFACES, *ROUTES, *GROUPS, *ELASTIC_IPS, *ENDPOINTS)
+
+
+def omitted_from(answer: Object) -> Object:
+    """Return an answer of EC2 without these objects."""
+
+    def kept(listed: list[object]) -> list[object]:
+        own = (e for e in listed if not (isinstance(e, dict) and any(other.items() <= e.items() for other in _ALL)))
+        return [omitted_from(each) if isinstance(each, dict) else each for each in own]
+
+    return {key: kept(value) if isinstance(value, list) else value for key, value in answer.items()}

@@ -42,6 +42,10 @@ is none either, and only for AWS: every read of EC2 describes the account as it 
     {"effect": "listed_rules"}
 
 makes ListDynamicGroups return each group's rule, as some tenancies do. Releases up to 0.3.0 work only in those.
+
+    {"effect": "no_bystanders"}
+
+hides other people's objects in an AWS account. Earlier releases fail on the fields that these objects lack.
 """
 
 from __future__ import annotations
@@ -64,7 +68,7 @@ from lab.cloud.iam import MAX_LAG
 
 Effect = Literal[
     "latency", "status", "drop", "hang", "apply_then_fail", "clock", "iam_lag", "slow_power", "slow_turn",
-    "stale_reads", "listed_rules",
+    "stale_reads", "listed_rules", "no_bystanders",
 ]  # fmt: skip
 Service = Literal["api", "imds", "federation", "dns"]
 
@@ -79,6 +83,7 @@ _LASTING = {
     "slow_turn": ("delay_s",),
     "stale_reads": ("delay_s",),
     "listed_rules": (),
+    "no_bystanders": (),
 }
 _CODES = {
     400: "InvalidParameter",
@@ -212,6 +217,10 @@ class Faults:
     def lists_rules(self) -> bool:
         """Whether a listing of dynamic groups has their rules."""
         return any(f.effect == "listed_rules" for f in self.items())
+
+    def hides_bystanders(self) -> bool:
+        """Whether EC2 omits other people's objects."""
+        return any(f.effect == "no_bystanders" for f in self.items())
 
     def power_delay(self, instance: str) -> float:
         """For how many seconds a power action of this instance is only accepted."""

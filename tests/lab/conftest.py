@@ -222,9 +222,9 @@ class Lab:
             self.standing = wanted
 
     def suit_old_releases(self) -> None:
-        """Emulate the kind of tenancy in which the releases up to 0.3.0 work, until the faults are cleared."""
-        if not any(fault["effect"] == "listed_rules" for fault in self.control.faults()):
-            self.control.add_fault({"effect": "listed_rules"})
+        """Emulate the kind of tenancy or account in which earlier releases work, until the faults are cleared."""
+        for effect in {"listed_rules", "no_bystanders"} - {fault["effect"] for fault in self.control.faults()}:
+            self.control.add_fault({"effect": effect})
 
     def netns(self, node: str) -> Path:
         """The network namespace of a node, until its power goes: a way to look into it without asking it."""

@@ -12,6 +12,7 @@ from pathlib import Path
 
 import pytest
 
+from lab.aws import bystanders
 from lab.cloud.names import COMPARTMENT_ID, TENANCY_ID
 from lab.probe import Probe, plan_targets
 from tests.lab.conftest import ENGINES, ROOT, Lab, other, wait_until
@@ -234,7 +235,7 @@ def test_a_pair_in_aws_with_fencing_an_elastic_ip_and_a_routed_vip_is_taken_over
         return set(re.findall(r"\b[a-z-]+-[0-9a-f]{17}\b", str(pair.everything())))
 
     def elastic_ips():
-        addresses = pair.everything()[0]["Addresses"]
+        addresses = [each for each in pair.everything()[0]["Addresses"] if each not in bystanders.ELASTIC_IPS]
         return [(each["AllocationId"], each.get("PrivateIpAddress")) for each in addresses]
 
     def answering():
@@ -243,6 +244,7 @@ def test_a_pair_in_aws_with_fencing_an_elastic_ip_and_a_routed_vip_is_taken_over
     lab.down()
     lab.run("up", "--cloud", "aws", "--topology", pair.topology)
     at_first = pair.everything()
+    lab.suit_old_releases()
     pair.run("site.yml", checkout=tmp_path)
     pair.wait_until_well()
     old, made, elastic = pair.holder, ids(), elastic_ips()
