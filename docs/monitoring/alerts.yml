@@ -72,6 +72,15 @@ groups:
           description: >-
             `cloudvip doctor` on the node names the defect, and says why the group stays. `cloudvip move` on the node moves it anyway.
 
+      - alert: CloudvipGroupFlapping
+        expr: cloudvip_group_flapping == 1 unless on (job, instance) cloudvip_maintenance == 1
+        labels:
+          severity: critical
+        annotations:
+          summary: "Group {{ $labels.group }} keeps failing on {{ $labels.instance }} right after its claim"
+          description: >-
+            `journalctl -t cloudvip` on the node names the check or the service.
+
       # The time of the claim counts until the first audit.
       - alert: CloudvipAuditTooOld
         expr: time() - (cloudvip_audit_timestamp_seconds or cloudvip_group_claimed_timestamp_seconds) > 600

@@ -216,11 +216,12 @@ def _generations(config: Mapping[str, Any]) -> List[Dict[str, Any]]:
     """Return the generation of the node's configuration, and the newest generation that its peers have reported.
 
     A run must reach the peers' generation even if the peer that had it is gone, or the node would stay out of date.
+    No series of runs reaches a number near the agent's limit of 2**53, so such a report is false.
     """
     return [
         {"number": each["number"], "digest": each["digest"]}
         for each in (config.get("generation", {}), _json_object(_PEER_GENERATION_FILE))
-        if isinstance(each.get("number"), int) and isinstance(each.get("digest"), str)
+        if isinstance(each.get("number"), int) and each["number"] < 2**52 and isinstance(each.get("digest"), str)
     ]
 
 

@@ -28,7 +28,7 @@ GROUP = "main"
 RESOURCE = f"cloudvip-{GROUP}"
 CONFIG = "/etc/cloudvip/config.json"
 AUDIT = f"/run/cloudvip/audit-{GROUP}.json"
-# Flap damping would count the failures of earlier tests. Older releases lack the command.
+# The failures of earlier tests would make a node the last choice. Older releases lack the command.
 FORGET_FAILURES = "cloudvip reset-damping"
 AGENT = "/usr/lib/ocf/resource.d/cloudvip/vips"
 

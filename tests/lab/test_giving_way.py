@@ -102,3 +102,32 @@ def test_switching_it_off_restarts_nothing_and_a_sick_holder_keeps_its_group(thr
     lab.sh(holder, DROP)
     wait_until("the reason", lambda: "cloudvip_give_way is false" in str(three.status(holder)["defects"]), 60)
     assert three.holder == holder
+
+
+@variant
+def test_a_sick_holder_keeps_its_group_while_no_standby_could_claim_it(three):
+    three.spoil()
+    lab, holder = three.lab, three.holder
+    before = lab.sh(holder, "cloudvip history")
+    for node in three.standbys:
+        lab.control.add_fault({"effect": "status", "status": 404, "node": node, "method": "PUT"})
+
+    lab.sh(holder, DROP)
+
+    event = wait_until("an event", lambda: lab.sh(holder, "cloudvip history").removeprefix(before), 90)
+    assert f"main stays on {holder}" in event
+    assert "would not take over" in event
+    lab.control.clear_faults()
+    three.wait_for_move(holder, 100)
+
+
+@variant
+def test_a_run_that_never_ends_delays_giving_way_by_a_minute(three):
+    three.spoil()
+    holder = three.holder
+    three.everywhere("printf 'a suspended run\\n99999999999\\n' >/run/cloudvip-run.lock")
+
+    three.lab.sh(holder, DROP)
+
+    assert three.stays(30)
+    three.wait_for_move(holder)

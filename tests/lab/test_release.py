@@ -26,6 +26,7 @@ from tests.unit.test_released import paths
 NODES = ("n1", "n2")
 # The VIP with which the service runs.
 SERVED = "10.10.1.50"
+DAMPING = "ls /run/cloudvip-health; cibadmin --query --scope constraints | grep cloudvip-damping"
 
 
 def in_rotation(test):
@@ -98,6 +99,16 @@ def take_over(lab: Lab, inventory: str, in_cloud: bool = True, vips: int = 3) ->
     assert "Converge |" not in again.output, "a gate stays open"
 
 
+def start_damping(lab: Lab, holder: str) -> None:
+    """Bring version 0.4.0 to its limit of failures, at which it mutes keepalived's checks or bans the services."""
+    times = json.dumps({"times": [time.time()] * 3})
+    for node in NODES:
+        for counter in ("check-main", "check-db", "service-main"):
+            lab.sh(node, f"echo '{times}' >/run/cloudvip/damping-{counter}.json")
+        lab.sh(node, "rm -f /run/cloudvip/service-failures-main.json")
+    wait_until("the damping", lambda: lab.sh(holder, DAMPING, check=False), 60)
+
+
 def history(lab: Lab, node: str) -> list[dict]:
     return json.loads(lab.sh(node, "cloudvip history --json"))
 
@@ -120,9 +131,9 @@ def test_a_pair_of_an_early_release_is_taken_over(lab, tmp_path, commit, cloud, 
 @pytest.mark.parametrize(
     ("commit", "engine"),
     [
-        ("41aa3d85", "pacemaker"),
-        pytest.param("41aa3d85", "keepalived", marks=pytest.mark.thorough),
-        *(pytest.param("766c948", engine, marks=pytest.mark.thorough) for engine in ENGINES),
+        ("9108459b", "pacemaker"),
+        pytest.param("9108459b", "keepalived", marks=pytest.mark.thorough),
+        *(pytest.param(commit, e, marks=pytest.mark.thorough) for commit in ("41aa3d85", "766c948") for e in ENGINES),
     ],
 )
 def test_a_pair_with_a_service_a_hook_fencing_and_a_history_is_taken_over(lab, tmp_path, commit, engine):
@@ -139,9 +150,12 @@ def test_a_pair_with_a_service_a_hook_fencing_and_a_history_is_taken_over(lab, t
         events = {node: history(lab, node) for node in NODES}
         assert [node for node in NODES if processes[node]] == [old]
         assert events[old]
+        if commit == "9108459b":
+            start_damping(lab, old)
 
         take_over(lab, inventory)
 
+        assert lab.sh(old, DAMPING, check=False) == ""
         assert {node: pid(lab, node) for node in NODES} == processes
         assert {node: history(lab, node) for node in NODES} == events
         assert not fencing or "allowed" in lab.sh("n1", "cloudvip doctor --verbose | grep 'fencing of n2'")

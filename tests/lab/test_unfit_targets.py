@@ -43,7 +43,7 @@ def refused_by_the_cloud(three, node, **call):
 
 
 def out_of_date(three, node):
-    heard = json.dumps({"number": 999999, "digest": "newer", "vips": "newer", "node": three.holder})
+    heard = json.dumps({"number": 999999, "digest": "newer", "vips": "newer", "node": "silent"})
     return three.damaged(node, f"echo '{heard}' > {HEARD}", f"rm {HEARD}")
 
 

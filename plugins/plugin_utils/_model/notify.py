@@ -20,6 +20,7 @@ EVENTS = (
     "released",
     "let_go",
     "stayed",
+    "flapping",
     "taken",
     "missing",
     "restored",
@@ -30,7 +31,7 @@ EVENTS = (
     "maintenance_on",
     "maintenance_off",
 )
-DEFAULT = ["moved", "stayed", "taken", "missing", "restored", "lost", "left", "fenced", "returned"]
+DEFAULT = ["moved", "stayed", "flapping", "taken", "missing", "restored", "lost", "left", "fenced", "returned"]
 TOPIC = re.compile(r"ocid1\.onstopic\.\S+")
 _EXPECTED = {
     "command": "the absolute path of a program, with its arguments in the same text",

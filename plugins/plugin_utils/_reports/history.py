@@ -16,7 +16,13 @@ SHOWN = 100
 # Seconds within which events on different nodes count as one incident. A release may be logged after the move that it
 # belongs to: with keepalived the new holder may be faster than the old one, and clocks differ.
 SAME_INCIDENT_SECONDS = 10.0
-GROUP_PHRASES = {"moved": "moved to", "released": "released by", "let_go": "let go by", "stayed": "stays on"}
+GROUP_PHRASES = {
+    "moved": "moved to",
+    "released": "released by",
+    "let_go": "let go by",
+    "stayed": "stays on",
+    "flapping": "is flapping on",
+}
 VIP_PHRASES = {"taken": "taken by somebody from", "missing": "cannot be served in full by", "restored": "is back on"}
 NODE_PHRASES = {"maintenance_on": "has entered maintenance", "maintenance_off": "has left maintenance"}
 CLAIM = "CLAIM is the time in which a node took the addresses. Clients also waited for failure detection and services."

@@ -150,6 +150,7 @@ CAUSES: dict[str, tuple[dict[str, str | None], set[tuple[str, str]]]] = {
         {series("cloudvip_group_stuck", "n1", group="main"): always(1)},
         {("CloudvipGroupStuck", "n1")},
     ),
+    "flapping": ({series("cloudvip_group_flapping", "n1", group="main"): always(1)}, {("CloudvipGroupFlapping", "n1")}),
     "a full table": (
         {series("cloudvip_connection_table_usage_ratio", "n1"): always(1)},
         {("CloudvipConnectionTableFull", "n1")},

@@ -58,7 +58,7 @@ def pacemaker_resources(model: Model, revisions: Mapping[str, str], units: Seque
         "properties": fencing.properties(model),
         "resources": [*fences, *vips, *following["resources"]],
         "alerts": [ALERT] if model.get("notify") else [],
-        "locations": [_location(name, groups[name]["preferred_node"]) for name in groups],
+        "locations": [_location(name, groups[name]["preferred_node"]) for name in groups] + _obsolete_bans(model),
         "last_choices": [_last_choice(name) for name in groups],
         # Delete the resources of removed groups. The nodes have no configuration for them, so they would fail for ever,
         # or keep addresses that now belong to another group.
@@ -115,6 +115,14 @@ def _location(group: str, node: str | None) -> dict[str, Any]:
     if node is None:
         return location
     return {**location, "state": "present", "resource": _resource_id(group), "node": node, "score": PREFERENCE}
+
+
+def _obsolete_bans(model: Model) -> list[dict[str, Any]]:
+    """Return the removal of the bans that the agent of version 0.4.0 creates, which would block a failover."""
+    groups = dict.fromkeys(service["group"] for service in model.get("services", ()))
+    return [
+        {"id": f"cloudvip-damping.{group}.{node}", "state": "absent"} for group in groups for node in model["nodes"]
+    ]
 
 
 def _last_choice(group: str) -> dict[str, str]:

@@ -11,9 +11,9 @@ from typing import Any
 # The ID prefix of the services' objects. It cannot collide with a VIP group's ID, which never contains a dot.
 PREFIX = "cloudvip."
 UNIT_AGENT = "ocf:cloudvip:unit"
-# Restart a failed service once in place, then fail over. If it is broken on all nodes, the VIPs move twice in ten
-# minutes.
-META = {"migration-threshold": "2", "failure-timeout": "10min"}
+# Restart a failed service once in place, then fail over. Until a failure expires, its node cannot run the service even
+# after a repair. The timeout also paces the moves of a service that is broken on all nodes.
+META = {"migration-threshold": "2", "failure-timeout": "45s"}
 # The timeouts of an OCF agent, unless the service has its own `timeouts`.
 _AGENT_SECONDS = {"start": 120, "stop": 120, "monitor": 60}
 # Timeouts for a unit whose own are unknown, as in check mode on a new node: systemd's default plus a margin.

@@ -25,6 +25,7 @@ from lab.cloud.testing import Running, running
 from lab.topology import Topology
 from tests.unit.roles.vip_agent.emulated import Node, allow, reserve
 from tests.unit.roles.vip_agent.fakes import OTHER_VNIC, POD1, TRANSIT, FakeClock, FakeDriver, FakeIp, FakeLog
+from tests.unit.roles.vip_agent.simulation import Cluster
 from tests.unit.roles.vip_agent.tapped import TappedCloud
 
 
@@ -148,6 +149,16 @@ def cloud(reachable: Running, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -
     yield tapped
     # Without it, the threads that the test leaves behind cannot reach the cloud of the next one.
     tapped.ca_file.unlink()
+
+
+@pytest.fixture
+def pair(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Cluster:
+    return Cluster(tmp_path, monkeypatch, 2)
+
+
+@pytest.fixture
+def trio(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Cluster:
+    return Cluster(tmp_path, monkeypatch, 3)
 
 
 @pytest.fixture

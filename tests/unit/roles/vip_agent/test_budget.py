@@ -5,7 +5,7 @@ import shutil
 
 import pytest
 from cloudvip.base.state import State
-from cloudvip.core.budget import MoveBudget, VoluntaryMove
+from cloudvip.core.budget import MoveBudget
 from cloudvip.core.mover import Mover
 
 from tests.unit.roles.vip_agent.fakes import FakeClock, FakeLog
@@ -20,73 +20,47 @@ def boot(directory):
     return MoveBudget(mover), mover.clock
 
 
-def spend(budget, clock, count):
-    """Move as soon as allowed, and return the waits."""
-    waits = []
-    for _ in range(count):
-        waits.append(budget.backoff_left("main"))
-        clock.sleep(waits[-1])
-        budget.spend("main", "n1")
-    return waits
-
-
-def test_the_pauses_grow_to_four_hours_and_each_group_has_its_own(tmp_path):
-    budget, clock = boot(tmp_path)
-
-    assert spend(budget, clock, 14) == [0, 30, 60, HOUR + 60, 2 * HOUR, *[4 * HOUR] * 9]
-    assert "4 h" in budget.refusal("main")
-    assert budget.refusal("other") == ""
-
-
-def test_a_reset_forgives_only_old_moves(tmp_path):
-    budget, clock = boot(tmp_path)
-    spend(budget, clock, 3)
-    budget.reset("main")
-    assert budget.is_exhausted("main")
-
-    clock.sleep(2 * HOUR)
-    budget.reset("main")
-    assert spend(budget, clock, 3) == [0, 30, 60]
+def ages(budget):
+    return [move.age for move in budget.recent()]
 
 
 @pytest.mark.parametrize("uptime", [0, 600])
-def test_a_reboot_neither_shortens_the_wait_nor_starts_it_again(tmp_path, uptime):
+def test_a_reboot_neither_ages_a_move_nor_renews_it(tmp_path, uptime):
     budget, clock = boot(tmp_path)
-    spend(budget, clock, 3)
+    budget.spend("main", "n1")
     clock.sleep(1800)
     budget.merge([])
-    before = budget.backoff_left("main")
 
     budget, clock = boot(tmp_path)
     clock.sleep(uptime)
 
-    assert budget.backoff_left("main") == before - uptime
+    assert ages(budget) == [1800 + uptime]
 
 
 def test_a_node_that_was_switched_off_for_long_does_not_bring_old_moves_back(tmp_path):
     budget, clock = boot(tmp_path)
-    spend(budget, clock, 3)
+    budget.spend("main", "n1")
     remembered = budget.moves()
     clock.sleep(100 * HOUR)
 
     budget.merge(remembered)
 
-    assert budget.backoff_left("main") == 0
+    assert budget.moves() == ()
 
 
-def test_the_moves_of_all_nodes_count(tmp_path):
-    budget, _ = boot(tmp_path)
-    budget.merge(VoluntaryMove("main", serial, f"n{serial}", 600, forgiven=True) for serial in (1, 2, 3))
+def test_the_recent_moves_in_a_file_of_version_0_4_count(tmp_path):
+    moves = [["main", 1, "n1", 14400, True], ["main", 2, "n2", 600, False]]
+    State(str(tmp_path / "disk")).write("moves", {"at": 9999, "moves": moves})
 
-    assert budget.is_exhausted("main")
+    assert ages(boot(tmp_path)[0]) == [600]
 
 
 def test_it_holds_without_a_disk(tmp_path):
     (tmp_path / "disk").write_text("not a directory")
-    budget, clock = boot(tmp_path)
-    spend(budget, clock, 3)
+    budget, _ = boot(tmp_path)
+    budget.spend("main", "n1")
 
-    assert budget.is_exhausted("main")
+    assert ages(budget) == [0]
 
 
 @pytest.mark.parametrize("content", ["", "[]", '{"at": 1}', '{"at": 1, "moves": [["main", 1e999, "n1", 0, false]]}'])
@@ -95,4 +69,7 @@ def test_a_damaged_file_is_replaced(tmp_path, content):
     (tmp_path / "disk").mkdir()
     (tmp_path / "disk/moves.json").write_text(content)
 
-    assert spend(budget, clock, 2) == [0, 30]
+    budget.spend("main", "n1")
+    clock.sleep(30)
+
+    assert ages(budget) == [30]

@@ -10,9 +10,10 @@ from unittest.mock import Mock
 import pytest
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines.pacemaker import fencing
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines.pacemaker.services import META
-from cloudvip.base.model import HOLD_DOWN, LINGER, RECLAIMS
+from cloudvip.base.model import HOLD_DOWN, LINGER
 from cloudvip.base.process import ProcessError
 from cloudvip.core import budget
+from cloudvip.core.failures import PACE
 from cloudvip.core.router import watch
 from cloudvip.engines import schedule
 from cloudvip.engines.keepalived import consumer
@@ -24,12 +25,11 @@ __all__ = ["left", "rig"]
 
 ROOT = Path(__file__).parents[4]
 ROWS = re.sub(r"\[(.*?)\]\(.*?\)", r"\1", (ROOT / "docs/automatic-actions.md").read_text())
-LIMITS = {cells[1].strip(): cells[3] for cells in (line.split("|") for line in ROWS.splitlines()) if cells[4:]}
-SERVICE_MINUTES = int(META["failure-timeout"].removesuffix("min"))
+LIMITS = {cells[1].strip(): cells[2:4] for cells in (line.split("|") for line in ROWS.splitlines()) if cells[4:]}
 
 
 def figures(action):
-    (limit,) = (text for name, text in LIMITS.items() if name.startswith(action))
+    (limit,) = ("".join(cells) for name, cells in LIMITS.items() if name.startswith(action))
     return [float(figure) for figure in re.findall(r"\d+(?:\.\d+)?", limit)]
 
 
@@ -39,11 +39,9 @@ def setting(unit, name):
 
 FIGURES = {
     "give way": [budget.LIMIT],
-    "fail back": [budget.LIMIT - 1, budget.LIMIT],
-    "move for a service": [SERVICE_MINUTES],
-    "restart a service": [SERVICE_MINUTES, schedule.MONITOR_EVERY],
-    "move before a shutdown": [setting("cloudvip-shutdown.service", "TimeoutStopSec")],
-    "take a VIP or its route back": [RECLAIMS, HOLD_DOWN / 60],
+    "fail back": [budget.LIMIT],
+    "power a node on": [budget.LIMIT],
+    "take a VIP or its route back": [HOLD_DOWN / 60],
     "claim a pending": [schedule.AUDIT_EVERY, 60],
     "claim again": [HOLD_DOWN / 60],
     "put an address back": [schedule.MONITOR_EVERY],
@@ -56,6 +54,10 @@ FIGURES = {
 @pytest.mark.parametrize("action", FIGURES)
 def test_the_table_has_the_figures_of_the_code(action):
     assert figures(action) == FIGURES[action]
+
+
+def test_no_failed_service_waits_for_a_minute():
+    assert int(META["failure-timeout"].removesuffix("s")) == PACE < 60
 
 
 class StopError(Exception):
@@ -111,4 +113,4 @@ def test_a_hook_is_retried_for_the_documented_time(bench):
 
     Notifier([Hook("command", "/bin/false", ("moved",))], spool, bench.clock, bench.log, send, bench.state).run()
 
-    assert [math.ceil(times[-1] / 60), max(b - a for a, b in pairwise(times))] == figures("retry a hook")
+    assert [math.ceil(times[-1] / 60), max(b - a for a, b in pairwise(times))] == [15, 60]

@@ -79,7 +79,7 @@ def test_a_service_that_is_no_longer_listed_stops(bench: Bench, systemd: Systemd
     assert systemd.done[2:] == ["stop db"]
 
 
-def test_a_broken_service_gives_another_node_its_turn_once_in_ten_minutes(bench: Bench, systemd: Systemd) -> None:
+def test_a_broken_service_gives_another_node_its_turn(bench: Bench, systemd: Systemd) -> None:
     configure(bench, "db", "web")
     systemd.broken.add("db")
     follower = ServiceRunner(bench.mover, "main", systemd)
@@ -92,14 +92,6 @@ def test_a_broken_service_gives_another_node_its_turn_once_in_ten_minutes(bench:
     # Nobody has taken over, or the group is back.
     follower.converge(True)
     assert systemd.done == ["start db", "start db"]
-    assert follower.failed() == ""
-    # The program was upgraded.
-    follower = ServiceRunner(bench.mover, "main", systemd)
-    follower.converge(True)
-    assert follower.failed() == ""
-    bench.clock.sleep(601)
-    follower.converge(True)
-
     assert follower.failed() == "db"
 
 

@@ -5,159 +5,122 @@ import json
 from unittest.mock import Mock
 
 import pytest
-from cloudvip.base.model import Claim
+from cloudvip.base.findings import failure
+from cloudvip.base.fitness import UNCERTAIN, Fitness
 from cloudvip.base.netdev import Netdev
 from cloudvip.base.process import TimedOutError
-from cloudvip.base.state import State
 from cloudvip.core.budget import VoluntaryMove
-from cloudvip.core.events import QUEUE
-from cloudvip.core.mover import Mover
-from cloudvip.engines.exchange import HealthExchange, HealthMessage, decode
+from cloudvip.core.maintenance import MaintenancePeriod
+from cloudvip.core.run_lease import is_playbook_running
+from cloudvip.engines.exchange import HealthMessage, decode
 from cloudvip.engines.pacemaker import exchange
 from cloudvip.engines.steering import MoveError
-from cloudvip.report import give_way, health
+from cloudvip.policy import fitness, health
 from cloudvip.report.doctor import staying
-from cloudvip.report.history import sentence
 from cloudvip.report.metrics import metrics
 from cloudvip.report.status import status
 from hypothesis import given
 from hypothesis import strategies as st
 
-from tests.unit.roles.vip_agent.fakes import POD1, FakeClock, FakeLog
+from tests.unit.roles.vip_agent.fakes import POD1, TRANSIT, vip
+from tests.unit.roles.vip_agent.simulation import GROUPS, HOUR
 
-WELL = HealthMessage("r1", {}, "", "")
-
-
-def lacking(*vips):
-    return WELL._replace(unserved={"main": list(vips)}, why="it drops them")
-
-
-class Holder(HealthExchange):
-    def __init__(self, directory, monkeypatch):
-        self._file = directory / "config.json"
-        self.mover = Mover(str(self._file), State(str(directory)), log=FakeLog(), clock=FakeClock())
-        self.mover.state.write_claim(Claim("main", "r1", True, (), {}, {}))
-        self.own, self.others, self.engine, self.move, self.cloud = WELL, {}, Mock(), Mock(), Mock()
-        monkeypatch.setattr(health, "health_of", lambda *_: self.own)
-        monkeypatch.setattr(give_way, "move", self.move)
-        monkeypatch.setattr(give_way, "delivered_to", self.cloud)
-        self.lease = directory / "lease"
-        monkeypatch.setattr("cloudvip.core.run_lease.FILE", str(self.lease))
-        self.told, self.peers_confirm = WELL, True
-        self.configure()
-        self.run(2)
-        self.own = lacking("a", "b")
-
-    def configure(self, **keys):
-        groups = {"main": {"revision": "r1", "vips": []}}
-        self._file.write_text(json.dumps({"version": 1, "cloud": "none", "groups": groups, **keys}))
-        self.restart()
-
-    def restart(self):
-        self._watcher = health.HealthLoop(self.mover, self.mover.config(), self.engine, self)
-
-    def findings(self):
-        return list(staying.examine(Mock(mover=self.mover, config=self.mover.config())))
-
-    def publish(self, health, last_choice, seconds):
-        self.told, self.last_choice = health, last_choice
-        self.mover.clock.sleep(seconds)
-
-    def query(self):
-        moves = self.told.moves if self.peers_confirm else ()
-        return {name: other._replace(moves=moves) for name, other in self.others.items()}
-
-    def run(self, seconds, **others):
-        """Return how many moves it has begun so far."""
-        self.others = others
-        for _ in range(seconds // 2):
-            self._watcher.step(has_changed=True)
-        return self.move.call_count
-
-
-@pytest.fixture
-def holder(tmp_path, monkeypatch):
-    return Holder(tmp_path, monkeypatch)
-
-
-def test_it_gives_way_to_the_node_that_serves_most(holder):
-    assert holder.run(14, n2=lacking("a"), n3=WELL._replace(connections="none"), n4=WELL) == 1
-    assert holder.engine.steering.call_args.args[-1] == "n4"
+WELL = HealthMessage("r1", {"main": Fitness()})
+A, B = TRANSIT["address"], POD1["address"]
+MASKED = failure("service web", "cannot run here: masked", "install it")
 
 
 @pytest.mark.parametrize(
-    "other",
-    [
-        lacking("a", "b"),
-        lacking("c"),
-        WELL._replace(revision="r0"),
-        WELL._replace(ineligible=["main"]),
-        WELL._replace(unknown=True),
-        WELL._replace(in_run=True),
-        None,
-    ],
-    ids=["the same defect", "another defect", "other VIPs", "in FAULT", "unknown", "in a run", "silent"],
+    "worse", [{"unserved": {A}}, {"sync": {"problem": "none", "running": True}}, {"findings": [MASKED]}]
 )
-def test_it_keeps_the_group_unless_another_node_is_known_to_do_better(holder, other):
-    assert holder.run(120, **({"n2": other} if other else {})) == 0
+def test_it_gives_way_to_the_fittest_node(trio, worse):
+    trio.n1.unserved = {A, B}
+    vars(trio.n2).update(worse)
+
+    assert (trio.run(30), len(trio.moves["main"]), trio.moves["other"]) == ("n3", 1, [])
 
 
-def test_a_repair_that_reaches_the_standby_some_seconds_earlier_moves_nothing(holder):
-    holder.run(60, n2=holder.own)
-    holder.run(8, n2=WELL)
-    holder.own = WELL
-
-    assert holder.run(60, n2=WELL) == 0
-
-
-def test_it_keeps_what_it_still_serves_while_the_cloud_does_not_answer(holder):
-    holder.cloud.side_effect = MoveError("the cloud does not say")
-
-    assert holder.run(120, n2=WELL) == 0
-
-
-def test_it_does_not_move_before_a_peer_has_stored_the_move(holder):
-    holder.peers_confirm = False
-
-    assert holder.run(120, n2=WELL) == 0
+NO_BETTER = {
+    "the same defect": lambda node: node.unserved.add(A),
+    "another defect": lambda node: node.unserved.add(B),
+    "another program": lambda node: node.configure(site={"program": "new"}),
+    "a masked service": lambda node: node.findings.append(MASKED),
+    "no permission": lambda node: node.cloud_findings.append(failure("cloud", "404", "", temporary=True)),
+    "in maintenance": lambda node: node.mover.maintenance.enter(MaintenancePeriod("", 0)),
+    "unknown": lambda node: setattr(node, "is_unknown", True),
+    "silent": lambda node: setattr(node, "is_alive", False),
+    "has not stored the move": lambda node: setattr(node, "query", dict),
+}
 
 
-def test_it_waits_for_the_end_of_a_run_but_not_for_a_controller_that_has_died(holder):
-    holder.lease.write_text("a run\n60\n")
-    assert holder.run(120, n2=WELL) == 0
-    assert holder.told.in_run
+@pytest.mark.parametrize("cause", NO_BETTER)
+def test_it_keeps_the_group_unless_another_node_is_known_to_do_better(pair, cause):
+    pair.n1.unserved = {A}
+    NO_BETTER[cause](pair.n2)
 
-    holder.mover.clock.frozen = 61
-    assert holder.run(14, n2=WELL) == 1
-
-
-def test_a_configuration_that_it_has_never_served_moves_nothing_however_long_ago_the_run_broke_off(holder):
-    holder.configure(routed_groups=["main"])
-    holder.run(120, n2=WELL)
-    holder.restart()
-    assert holder.run(120, n2=WELL) == 0
-    assert holder.findings()[0].remedy.startswith("run the playbook again")
-
-    sick, holder.own = holder.own, WELL
-    holder.run(2)
-    holder.own = sick
-    assert holder.run(14, n2=WELL) == 1
+    assert (pair.run(300), pair.moves["main"]) == ("n1", [])
 
 
-def test_it_gives_way_after_an_upgrade_only_if_it_has_been_healthy_since(holder):
-    holder.mover.durable.remove("proven")
-    holder.restart()
+def test_refusals_spend_no_move_and_the_repaired_standby_gets_the_group(pair):
+    pair.n1.unserved, pair.n2.findings = {A}, [MASKED]
+    pair.run(600)
+    (event,) = pair.n1.events("stayed")
+    assert "n2 would not take over: service web" in event
 
-    assert holder.run(120, n2=WELL) == 0
+    pair.n2.findings = []
+    assert pair.run(110) == "n2"
 
 
-def test_a_standby_that_was_sick_during_a_run_gives_way_after_a_failover(holder):
-    holder.mover.state.remove_claim("main")
-    holder.configure(routed_groups=["main"])
-    holder.run(2)
-    holder.mover.state.write_claim(Claim("main", "r1", True, (), {}, {}))
+def test_a_repair_that_reaches_the_standby_some_seconds_earlier_moves_nothing(pair):
+    pair.n1.unserved, pair.n2.unserved = {A}, {A}
+    pair.run(60)
+    pair.n2.unserved.clear()
+    pair.run(8)
+    pair.n1.unserved.clear()
 
-    assert holder.run(14, n2=WELL) == 1
+    assert pair.run(60) == "n1"
+
+
+def test_it_keeps_what_it_still_serves_while_the_cloud_does_not_answer(pair):
+    pair.n1.unserved, pair.cloud.side_effect = {A}, MoveError("the cloud does not say")
+
+    assert pair.run(120) == "n1"
+
+
+def test_a_run_delays_it_by_a_minute_at_most(pair):
+    pair.n1.unserved, pair.in_run = {A}, True
+
+    assert (pair.run(58), pair.run(20)) == ("n1", "n2")
+
+
+def test_the_lease_of_a_dead_controller_is_no_run(bench, tmp_path, monkeypatch):
+    monkeypatch.setattr("cloudvip.core.run_lease.FILE", str(tmp_path / "lease"))
+    (tmp_path / "lease").write_text("a run\n60\n")
+    assert is_playbook_running(bench.clock)
+
+    bench.clock.frozen = 61
+    assert not is_playbook_running(bench.clock)
+
+
+@pytest.mark.parametrize(("added", "holder"), [([vip("new", "10.0.0.7", "ens5")], "n2"), ([], "n1")])
+def test_a_stale_holder_hands_over_for_a_new_vip_without_a_budget_or_an_off_switch(pair, added, holder):
+    pair.configure(site={"give_way": False}, generation={"number": 1, "digest": "old"})
+    pair.n2.configure({**GROUPS, "main": [*GROUPS["main"], *added]}, generation={"number": 2, "digest": "new"})
+
+    for _ in range(5):
+        pair.elect("main", [pair.n1])
+        assert pair.run(30) == holder
+    assert pair.moves["other"] == []
+
+
+def test_old_moves_leave_the_health_message(pair):
+    pair.follows_after = 6
+    pair.run(300)
+    pair.follows_after = None
+    assert len(decode(pair.n1.message).moves) >= 3
+
+    pair.run(HOUR + 300)
+    assert [decode(node.message).moves for node in pair.nodes] == [(), ()]
 
 
 def test_nodes_with_other_routing_or_another_program_have_another_revision(bench):
@@ -181,29 +144,27 @@ def test_nodes_with_other_routing_or_another_program_have_another_revision(bench
     ("site", "moves", "cause"),
     [({}, 3, "too often"), ({"give_way": False}, 0, "cloudvip_give_way is false")],
 )
-def test_a_group_that_has_to_stay_is_reported_once_and_until_the_holder_is_well(holder, site, moves, cause):
-    holder.configure(site=site)
-    sick, holder.own = holder.own, WELL
-    holder.run(2)
-    holder.own = sick
-    holder.run(300, n2=WELL)
-    holder.restart()
-    assert holder.run(60, n2=WELL) == moves
+def test_a_group_that_has_to_stay_is_reported_once_and_until_the_holder_is_well(pair, site, moves, cause):
+    pair.configure(site=site)
+    pair.n1.unserved, pair.failing_moves = {A}, 1
+    pair.run(300)
+    pair.n1.restart()
+    pair.run(60)
+    assert len(pair.moves["main"]) == moves
 
-    (finding,) = holder.findings()
-    box = holder.mover.state.subdirectory(QUEUE)
-    (event,) = map(box.read, box.names())
-    for said in (f"{finding.text}; {finding.remedy}", sentence({**event, "node": "n1"})):
-        assert all(words in said for words in ("main stays on", cause, "cloudvip move main"))
+    (finding,) = staying.examine(pair.n1)
+    (event,) = (event for event in pair.n1.events("stayed") if "503" not in event)
+    for said in (f"{finding.text}; {finding.remedy}", event):
+        assert all(words in said for words in (cause, "cloudvip move main"))
 
-    holder.own = WELL
-    holder.run(2)
-    assert holder.findings() == []
+    pair.n1.unserved.clear()
+    pair.run(2)
+    assert not staying.is_stuck(pair.n1.mover, "main")
 
 
 def test_the_verdict_and_the_metrics_show_a_group_that_has_to_stay(bench):
     bench.mover.claim("main", 50)
-    staying.store_cause(bench.mover, "main", staying.LIMIT)
+    bench.state.write("decision-main", {"kind": staying.GIVING_WAY, "reason": "too often", "is_stuck": True})
     assert status(bench.mover)["defects"] == []
 
     bench.ip.no_carrier.add("ens5")
@@ -213,17 +174,16 @@ def test_the_verdict_and_the_metrics_show_a_group_that_has_to_stay(bench):
 
 def test_interfaces_that_cannot_be_read_in_time_are_unknown(bench):
     bench.mover.netdev = Netdev(Mock(side_effect=TimedOutError("ip did not finish within 10 s")))
-    found = health.health_of(bench.mover, bench.mover.config())
+    mover, config = bench.mover, bench.mover.config()
+    found = fitness.fitness_of(mover, config, Mock(), fitness.probe(mover, config))["main"]
 
-    assert (found.unknown, found.unserved) == (True, {})
+    assert (found.flaws, found.unserved) == ((UNCERTAIN,), ())
     assert [r["kind"] for r in status(bench.mover)["reasons"] if r["text"].startswith("interfaces")] == ["unknown"]
 
 
 @pytest.mark.parametrize("offset", [0, 3600, -3600])
-def test_with_pacemaker_a_peer_counts_while_it_renews_its_attribute_whatever_its_clock_says(
-    holder, monkeypatch, offset
-):
-    clock, attributes = holder.mover.clock, exchange.AttributeHealthExchange(holder.mover, holder.mover.config())
+def test_with_pacemaker_a_peer_counts_while_it_renews_its_attribute_whatever_its_clock_says(bench, monkeypatch, offset):
+    clock, attributes = bench.mover.clock, exchange.AttributeHealthExchange(bench.mover, bench.mover.config())
     query = Mock()
     monkeypatch.setattr("cloudvip.base.process.run", query)
     for _ in range(2):
@@ -239,32 +199,32 @@ def test_with_pacemaker_a_peer_counts_while_it_renews_its_attribute_whatever_its
 def test_the_message_of_an_earlier_version_is_understood():
     message = b'{"connections": "", "ineligible": [], "revision": "r1", "unserved": {}, "why": ""}'
 
-    assert decode(message)._replace(generation=WELL.generation) == WELL
+    assert "another version" in decode(message).fitness_for("main", WELL.generation).reason
+    assert json.loads(message).keys() <= json.loads(WELL.encode()).keys()
 
 
-def test_only_a_standby_is_the_last_choice(holder):
-    holder.run(2)
-    assert holder.last_choice == set()
+def test_only_a_standby_is_the_last_choice(pair):
+    pair.n1.unserved = pair.n2.unserved = {A}
+    pair.run(2)
 
-    holder.mover.state.remove_claim("main")
-    holder.run(2)
-    assert holder.last_choice == {"main"}
+    assert [node.last_choice for node in pair.nodes] == [set(), {"main"}]
 
 
-def test_a_probe_that_times_out_neither_makes_a_standby_the_last_choice_nor_clears_it(holder):
-    holder.mover.state.remove_claim("main")
-    unknown, marks = WELL._replace(unknown=True), []
-    for each in (unknown, lacking("a"), unknown, WELL):
-        holder.own = each
-        holder.run(2)
-        marks.append(bool(holder.last_choice))
+def test_a_probe_that_times_out_neither_makes_a_standby_the_last_choice_nor_clears_it(pair):
+    marks = []
+    for is_unknown, unserved in ((True, ()), (False, {A}), (True, ()), (False, ())):
+        pair.n2.is_unknown, pair.n2.unserved = is_unknown, unserved
+        pair.run(2)
+        marks.append(bool(pair.n2.last_choice))
 
     assert marks == [False, True, True, False]
 
 
-@given(st.integers(0, 300), st.integers(0, 9), st.binary(max_size=9))
+@given(st.integers(0, 400), st.integers(0, 9), st.binary(max_size=9))
 def test_a_damaged_message_is_a_health_or_nothing(at, length, instead):
-    said = lacking("a")._replace(moves=(VoluntaryMove("main", 1, "n1", 60),))
+    said = WELL._replace(
+        fitness={"main": Fitness(("degraded",), "why", (A,))}, moves=(VoluntaryMove("main", 1, "n1", 60),)
+    )
     message = said.encode()
 
     assert decode(message) == said

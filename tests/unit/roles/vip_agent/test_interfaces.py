@@ -34,7 +34,7 @@ from cloudvip.base.netdev import NetdevError
 from cloudvip.cli import main
 from cloudvip.clouds.oci.examine import ocid
 from cloudvip.core.maintenance import MaintenancePeriod
-from cloudvip.report import health
+from cloudvip.policy import health
 from cloudvip.report.doctor import doctor
 from cloudvip.report.doctor.node import ExaminedNode
 
@@ -393,7 +393,7 @@ def test_the_health_service_configures_a_new_interface_before_it_checks_the_node
         configure(bench, POD2)
         os.utime(bench.config_file, (1, 1))
 
-    for name in ("signal", "NetlinkWatcher", "active_engine"):
+    for name in ("NetlinkWatcher", "active_engine"):
         monkeypatch.setattr(health, name, Mock())
     monkeypatch.setattr(health, "HealthLoop", lambda *_: Mock(step=step))
     if in_maintenance:

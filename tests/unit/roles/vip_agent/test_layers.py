@@ -14,7 +14,7 @@ from cloudvip.engines.registry import ENGINES
 from tests.unit.layers import ImportGraph
 from tests.unit.roles.vip_agent.alone import PACKAGE, run_alone
 
-LAYERS = ("base", "clouds", "core", "engines", "report", "cli")
+LAYERS = ("base", "clouds", "core", "engines", "report", "policy", "cli")
 GRAPH = ImportGraph(PACKAGE)
 TREES, EDGES = GRAPH.trees, GRAPH.edges
 

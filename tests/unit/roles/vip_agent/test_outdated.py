@@ -5,10 +5,11 @@ import json
 from unittest.mock import Mock
 
 import pytest
+from cloudvip.base.fitness import UNFIT, Fitness
 from cloudvip.base.generation import Generation, generation_of
 from cloudvip.base.model import Outcome
 from cloudvip.engines.exchange import HealthExchange, HealthMessage, decode
-from cloudvip.report import health
+from cloudvip.policy import health
 from cloudvip.report.doctor import doctor
 from cloudvip.report.metrics import metrics
 
@@ -18,8 +19,9 @@ STAYING, LEAVING = TRANSIT["address"], POD1["address"]
 SPLIT = {"main": [STAYING], "apart": [LEAVING]}
 
 
-def peer(number=2, digest="new", groups=SPLIT, held=()):
-    sent = HealthMessage("", {}, "", "", generation=Generation(number, digest, "vips"), groups=groups, held=held)
+def peer(number=2, digest="new", groups=SPLIT, held=(), flaws=(), router=1):
+    generation = Generation(number, digest, "vips")
+    sent = HealthMessage("", {"main": Fitness(flaws)}, (), generation, groups, {"main": router}, held)
     return decode(sent.encode())
 
 
@@ -27,7 +29,7 @@ class Node(HealthExchange):
     """A node of generation 1, whose group `main` has both VIPs."""
 
     def __init__(self, bench):
-        self.bench, self.mover, self.others = bench, bench.mover, {}
+        self.bench, self.mover, self.others, self.router = bench, bench.mover, {}, 1
         self.update(1, "old", TRANSIT, POD1)
 
     def update(self, number, digest, *vips, former=None, **groups):
@@ -40,6 +42,9 @@ class Node(HealthExchange):
 
     def query(self):
         return self.others
+
+    def routers(self):
+        return {"main": self.router}
 
     def publish(self, own, last_choice, seconds):
         self.told, self.last_choice = own, set(last_choice)
@@ -185,3 +190,41 @@ def test_it_asks_before_its_engine_starts(stale, monkeypatch):
 
     assert stale.last_choice == {"main"}
     assert stale.claim() is Outcome.FAILED
+
+
+def test_it_forgets_a_generation_that_the_peer_no_longer_reports(stale):
+    stale.hear(vr2=peer(2**53))
+    stale.hear(vr2=peer(1, "old"))
+
+    assert stale.failures == []
+
+
+def test_it_leaves_no_vip_to_a_peer_that_is_out_of_service(stale):
+    stale.hear(vr2=peer(flaws=(UNFIT,)))
+    stale.claim()
+
+    assert stale.served == {STAYING, LEAVING}
+
+
+def test_with_an_old_router_id_it_leaves_the_group_to_the_holder_until_the_engine_has_the_new_one(stale):
+    holder = peer(groups={"main": [STAYING, LEAVING]}, held=["main"], router=2)
+    stale.claim()
+    stale.hear(vr2=holder)
+    assert (stale.claim(), stale.served) == (Outcome.FAILED, set())
+
+    stale.update(2, "new", TRANSIT, POD1)
+    stale.hear(60, vr2=holder)
+    assert stale.claim() is Outcome.FAILED
+
+    stale.router = 2
+    stale.hear(12, vr2=holder)
+    assert stale.claim() is Outcome.SUCCESS
+
+
+@pytest.mark.parametrize(("holder", "outcome"), [("10.0.1.3", Outcome.SUCCESS), ("10.0.1.4", Outcome.FAILED)])
+def test_it_leaves_the_group_to_a_new_node_whose_adverts_its_engine_ignores(stale, holder, outcome):
+    stale.bench.amend(site={"addresses": {"vr2": "10.0.1.2", "vr3": "10.0.1.3"}})
+    stale.restart()
+    stale.hear(vr2=peer()._replace(holders={"main": holder}))
+
+    assert stale.claim() is outcome

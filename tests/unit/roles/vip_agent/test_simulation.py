@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Giving way, through generated hours of defects and mishaps. A test's id has its seed and its number of nodes."""
+"""Voluntary moves, through generated hours of defects and mishaps. A test's id has its seed and its number of nodes."""
 
 import sys
 
@@ -87,6 +87,7 @@ def failing_moves(cluster, _node):
 
 
 MISHAPS = [restart, power_cut, blackout, lost_messages, clock_step, failing_moves]
+EVERYTHING = [*[lasting, intermittent, following] * 2, shared, unknown, *MISHAPS]
 
 
 def suffer(cluster, hours, troubles):
@@ -100,7 +101,8 @@ def suffer(cluster, hours, troubles):
 
 
 def test_no_group_moves_more_than_three_times_an_hour_and_a_lasting_defect_ends_with_a_healthy_holder(cluster):
-    suffer(cluster, 4, [*[lasting, intermittent, following] * 2, shared, unknown, *MISHAPS])
+    cluster.configure(site={"failback_delay": 60}, preferred_nodes={"other": "n1"})
+    suffer(cluster, 4, EVERYTHING)
     cluster.cancel_events()
     cluster.follows_after, cluster.failing_moves = None, 0
     for node in cluster.nodes:
@@ -110,7 +112,7 @@ def test_no_group_moves_more_than_three_times_an_hour_and_a_lasting_defect_ends_
     cluster.run(60)
     sick = cluster.holders["main"]
     sick.defects.add("lasting")
-    cluster.run(4 * HOUR + 600)
+    cluster.run(HOUR + 600)
 
     assert cluster.most_moves_in_an_hour() <= 3
     assert sick not in cluster.holders.values()
@@ -129,15 +131,8 @@ def test_shared_defects_and_probes_without_an_answer_move_nothing(cluster):
     assert cluster.most_moves_in_an_hour() == 0
 
 
-@pytest.mark.parametrize("count", [2, pytest.param(3, marks=pytest.mark.thorough)])
-def test_a_defect_that_follows_the_vip_for_a_day_moves_it_rarely_until_long_health(tmp_path, monkeypatch, count):
-    cluster = Cluster(tmp_path, monkeypatch, count, 0)
-    cluster.follows_after, moves = 6, cluster.moves["main"]
-    cluster.run(24 * HOUR)
-    assert [int(at // HOUR) for at in moves] == [0, 0, 0, 1, 3, 7, 11, 15, 19, 23]
+def test_without_giving_way_and_failback_a_cluster_makes_no_voluntary_move(cluster):
+    cluster.configure(site={"give_way": False})
+    suffer(cluster, 2, EVERYTHING)
 
-    cluster.follows_after = None
-    cluster.run(2 * HOUR + 300)
-    cluster.follows_after = 6
-    cluster.run(300)
-    assert len(moves) == 10 + 3
+    assert cluster.most_moves_in_an_hour() == 0

@@ -62,9 +62,9 @@ def test_the_constraint_of_a_move_lasts_until_the_move_ends(cluster):
     move.begin()
     cluster.role = "Stopping"
 
-    for cluster.now in range(0, 3600, 100):
+    for cluster.now in range(0, 3600, 10):
         move.progress()
-        assert cluster.now + 100 < cluster.expiry <= cluster.now + 600
+        assert cluster.now + 30 < cluster.expiry <= cluster.now + 60
 
     move.end()
     cluster.now += 600

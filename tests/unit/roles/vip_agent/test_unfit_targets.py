@@ -15,7 +15,7 @@ from cloudvip.report.verdict import ENGINE, NOT_FORWARDING, NodeVerdict
 
 from tests.unfit_targets import OPERATIONS, UNFIT
 from tests.unit.plugins.plugin_utils._reports.test_verdict import node
-from tests.unit.roles.vip_agent.asking import Cluster
+from tests.unit.roles.vip_agent.simulation import Cluster
 
 # What `cloudvip doctor` finds after each damage of the lab's test.
 FINDINGS = {
@@ -48,12 +48,15 @@ class Operations:
         self.answers = {"n1": answer("well", engine, holds=True)}
         self.answers.update((name, answer(state, engine)) for name, state in states.items())
         self.variables = {name: {"cloudvip_cluster": "web", "answer": said} for name, said in self.answers.items()}
-        self.cluster = Cluster(directory, monkeypatch, list(states), chooses_target=engine == "pacemaker")
-        self.cluster.run_health_service()
+        self.cluster = Cluster(directory, monkeypatch, 3)
+        self.cluster.chooses_target = engine == "pacemaker"
+        self.cluster.configure(generation={"number": 2, "digest": "new"})
         for name, state in states.items():
-            self.cluster.peers[name].findings = FINDINGS[state]
-            if state == "dead":
-                self.cluster.peers[name].die()
+            peer = getattr(self.cluster, name)
+            peer.findings, peer.is_alive = FINDINGS[state], state != "dead"
+            peer.unserved = {"10.0.0.4"} if state == "sick" else set()
+            if state == "out of date":
+                peer.configure(generation={"number": 1, "digest": "old"})
 
     def refusal(self, operation):
         try:
@@ -81,7 +84,7 @@ class Operations:
         maintenance.check(ClusterStatuses.of(self.answers), "n1", is_on=True)
 
     def cloudvip_move(self):
-        return self.cluster.targets().steering("main", "")
+        return self.cluster.n1.targets().steering("main", "")
 
 
 @pytest.fixture(params=["pacemaker", "keepalived"])

@@ -12,6 +12,7 @@ from pathlib import Path
 import pytest
 from cloudvip.base.model import Outcome
 from cloudvip.core.mover import Result
+from cloudvip.engines.keepalived import fault
 from cloudvip.engines.keepalived.adverts import Adverts
 from cloudvip.engines.keepalived.config import name_interfaces
 from cloudvip.engines.keepalived.consumer import Consumer, VrrpEvent, latest_events
@@ -410,6 +411,29 @@ def test_a_node_that_has_just_started_takes_the_group_that_a_holder_moves_to_it(
 
     assert bench.has(POD1["address"])
     assert not (bench.run / "weight-main.json").exists()
+
+
+def test_a_node_that_has_just_started_does_not_defer_to_an_out_of_date_holder(bench, monkeypatch):
+    bench.share()
+    answers = iter(["n2"] * 20)
+    monkeypatch.setattr(bench.mover, "taken_by", lambda _: next(answers, ""))
+    bench.state.write("outdated-peers", {"n2": True})
+    worker = VrrpWorker(bench.mover, "main")
+    worker.promote(alone=True)
+
+    worker.step()
+
+    assert bench.has(POD1["address"])
+
+
+def test_a_fault_lasts_until_each_owner_has_withdrawn_it_or_it_has_expired(bench):
+    for owner, seconds in ((fault.MOVE, 10), (fault.WORKER, 99), (fault.WORKER, 0)):
+        fault.set_fault(bench.mover, "main", owner, seconds)
+    assert fault.has_stepped_down(bench.mover, "main")
+
+    bench.clock.sleep(10)
+    fault.set_fault(bench.mover, "main")
+    assert not fault.has_stepped_down(bench.mover, "main")
 
 
 def test_the_first_master_of_all_claims_at_once(bench: Bench) -> None:

@@ -4,6 +4,7 @@
 It needs only Python 3.6 or newer, `openssl` and iproute2. Each of its packages imports only those below it:
 
 cli      the command `cloudvip`
+policy   the health service, and the decision to move a group away from a live holder
 report   status, doctor, metrics, history, notifications
 engines  the adapters for the program that elects a group's holder: Pacemaker, keepalived, or an external election
 core     the mover, audits, health checks, fencing

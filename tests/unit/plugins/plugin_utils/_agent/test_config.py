@@ -404,4 +404,4 @@ def test_a_node_gets_the_units_of_each_group_in_their_order() -> None:
 def test_nodes_that_are_no_routers_exchange_their_health_too(engine):
     model = {**MODEL, "engine": engine, "router": False}
 
-    assert parse(agent_config(model, "vr1", VNICS, PRIVATE_IPS, OCI), "config.json").watches_health
+    assert agent_config(model, "vr1", VNICS, PRIVATE_IPS, OCI)["watches_health"]

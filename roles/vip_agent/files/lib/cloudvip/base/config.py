@@ -10,9 +10,6 @@ from cloudvip.base.model import Group
 
 CONFIG_FILE = "/etc/cloudvip/config.json"
 CHECKS_FILE = "/etc/cloudvip/checks.json"
-# While this file exists, all health checks pass for keepalived. It is outside of /run/cloudvip, which the user of
-# keepalived's scripts cannot read.
-CHECKS_MUTED = "/run/cloudvip-health/checks-muted"
 _GROUP_NAME = re.compile(r"[A-Za-z0-9][A-Za-z0-9_.-]*\Z")
 _MAC = re.compile(r"[0-9a-f]{2}(:[0-9a-f]{2}){5}\Z")
 
@@ -159,11 +156,6 @@ class Config(NamedTuple):
     def preferred_nodes(self) -> Dict[str, str]:
         """The node to which each group fails back, by group; empty if failback is off."""
         return dict(self.file.values().get("preferred_nodes") or {})
-
-    @property
-    def watches_health(self) -> bool:
-        """True if the health service runs, by which the nodes report to each other the VIPs they could not serve."""
-        return self.file.values().get("watches_health") is True
 
     @property
     def site(self) -> Dict[str, Any]:

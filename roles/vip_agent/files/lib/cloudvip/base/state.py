@@ -78,6 +78,13 @@ class State:
             raise
         self._sync()
 
+    def update(self, name: str, data: Dict[str, Any]) -> None:
+        """Write a state file only if its content changes, and remove it if `data` is empty. Raises OSError."""
+        if not data:
+            self.remove(name)
+        elif self.read(name) != data:
+            self.write(name, data)
+
     def _sync(self) -> None:
         if self._durable:
             directory = os.open(self._directory, os.O_RDONLY)

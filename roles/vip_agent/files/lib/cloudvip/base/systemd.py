@@ -33,12 +33,6 @@ def systemctl(arguments: Sequence[str], seconds: float) -> bytes:
     return process.run(["systemctl", *arguments], timeout=seconds)
 
 
-def start_transient(name: str, argv: Sequence[str], seconds: int = 0) -> None:
-    """Start a command as a transient service, with a time limit unless `seconds` is 0. Raises ProcessError."""
-    limit = [f"--property=RuntimeMaxSec={seconds}"] if seconds else []
-    process.run(["systemd-run", "--quiet", "--collect", f"--unit={name}", *limit, *argv])
-
-
 def is_shutting_down(run: Systemctl = systemctl, seconds: float = 10.0) -> bool:
     """Return whether the node is shutting down. Raises ProcessError."""
     return run(["show", "--property=SystemState", "--value"], seconds).strip() == b"stopping"

@@ -3,10 +3,9 @@
 
 import argparse
 import json
-import os
 from typing import Sequence, TextIO
 
-from cloudvip.base.config import CHECKS_MUTED, ConfigError
+from cloudvip.base.config import ConfigError
 from cloudvip.cli.usage import CHECK, EXIT, NO_CONFIG, check_options
 from cloudvip.core.checks import load, run_checks_as_user
 
@@ -29,8 +28,6 @@ def run(arguments: Sequence[str], output: TextIO, errors: TextIO) -> int:
         expected = ", ".join(checks) or "none is configured"
         errors.write(f"cloudvip: check {name!r} is not configured on this node; expected one of: {expected}\n")
         return 2
-    if options.optional and os.path.exists(CHECKS_MUTED):
-        return 0
     reasons = run_checks_as_user([checks[name]] if name else list(checks.values()))
     if options.json:
         from cloudvip.base.state import State

@@ -80,20 +80,14 @@ def _run_link_drill(call: handlers.Invocation) -> int:
 
 
 def _run_health(call: handlers.Invocation) -> int:
-    from cloudvip.cli import failback
-    from cloudvip.report.health import compare_once, watch
-    from cloudvip.report.readiness import write_readiness
-    from cloudvip.report.responder import write_verdict
+    from cloudvip.policy.examiner import write_verdict
+    from cloudvip.policy.health import compare_once, watch
 
     if call.options.verdict:
-        write_verdict(call.mover, call.options.verdict)
-    elif call.options.readiness:
-        write_readiness(call.mover)
-    elif call.options.fail_back:
-        failback.run(call.mover, call.options.fail_back)
+        write_verdict(call.mover, call.options.verdict, call.options.readiness)
     elif call.options.compare:
         compare_once(call.mover)
-    else:
+    elif not call.options.readiness:
         watch(call.mover)
     return 0
 
@@ -277,11 +271,8 @@ COMMANDS = (
         _run_health,
         "give groups that this node cannot serve to one that can; a service does this",
         [
-            _argument(
-                "--verdict", nargs="+", metavar="TOKEN", help="only examine this node for the peers that have asked"
-            ),
-            _flag("--readiness", "only examine this node for a failback, without calling the cloud"),
-            _argument("--fail-back", nargs="+", metavar="GROUP", help="only make the failbacks that are due"),
+            _argument("--verdict", metavar="TOKEN", help="only examine this node, and store the result"),
+            _flag("--readiness", "with --verdict: do not call the cloud"),
             _flag("--compare", "only ask the peers whether this node is out of date"),
         ],
     ),

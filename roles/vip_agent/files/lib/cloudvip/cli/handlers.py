@@ -140,11 +140,11 @@ def run_audit(call: Invocation) -> int:
 
 
 def run_reset_damping(call: Invocation) -> int:
-    """Reset this node's flap damping: its failure counts, and its counts of restarts of fenced nodes."""
-    from cloudvip.core.damping import reset_failures
+    """Reset this node's counts of failures, and of its restarts of fenced nodes."""
     from cloudvip.core.restart_limit import restarted_nodes
 
-    reset_failures(call.mover.state)
+    for group in call.mover.config().groups:
+        call.mover.failures(group).reset()
     for peer in restarted_nodes(call.mover):
         peer.reset()
     call.mover.log.info("damping: a person ran cloudvip reset-damping")

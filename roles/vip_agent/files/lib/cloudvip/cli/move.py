@@ -106,7 +106,8 @@ def _examine(mover: Mover, config: Config, steerings: Dict[str, Steering]) -> No
 def _move(call: Invocation, config: Config, steerings: Dict[str, Steering]) -> int:
     def work(foreground: background.Foreground) -> int:
         try:
-            _examine(call.mover, config, steerings)
+            if not call.options.force:
+                _examine(call.mover, config, steerings)
         except MoveError as error:
             foreground.print_line(f"{error}. Nothing was moved.", True)
             return _REFUSED

@@ -1,29 +1,33 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Choose the target of a planned move, by each node's own verdict on whether it could take over."""
+"""Choose the target of a planned move, by the fitness that each node publishes after a fresh run of doctor."""
 
 import contextlib
 from typing import Dict, List, Sequence, Set
 
 from cloudvip.base.clock import Deadline
 from cloudvip.base.config import Config
+from cloudvip.base.fitness import UNFIT, Fitness
+from cloudvip.base.generation import generation_of
 from cloudvip.core.mover import Mover
 from cloudvip.engines.engine import Engine
 from cloudvip.engines.exchange import HealthMessage
 from cloudvip.engines.move import steering_to
 from cloudvip.engines.peers import peers
-from cloudvip.engines.reply import VerdictReason
 from cloudvip.engines.steering import MoveError, Steering
-from cloudvip.report.connections import connections
-from cloudvip.report.health import health_of
-from cloudvip.report.inquiry import SHORT_VERDICT_TIMEOUT, SILENT, VERDICT_TIMEOUT, inquire, objections
+from cloudvip.policy.decision import accepts
+from cloudvip.policy.examiner import ANSWER_TIMEOUT, new_token
+from cloudvip.policy.fitness import fitness_of, probe
 
 # Seconds to wait for a temporary objection to clear. A standby needs a few to sync the connections of a new holder.
 _WAIT_SECONDS = 20.0
-_PAUSE = 0.5
+# Seconds between two polls for answers, and until a node that publishes nothing counts as down.
+_PAUSE, _SILENCE = 0.2, 8.0
+_SILENT = Fitness((UNFIT,), "it does not answer (start it; if it is up, run cloudvip doctor there)", temporary=False)
+_SLOW = Fitness((UNFIT,), "it has not finished examining itself (see cloudvip doctor there)", temporary=False)
 
 
 class MoveTargets:
-    """Evaluates the candidate targets of one command, and caches each node's verdict for all groups.
+    """Evaluates the candidate targets of one command, and caches each node's fitness for all groups.
 
     The methods raise ProcessError and OSError.
     """
@@ -31,10 +35,10 @@ class MoveTargets:
     def __init__(self, engine: Engine, mover: Mover, config: Config, at_shutdown: bool = False) -> None:
         self._engine, self._mover, self._config = engine, mover, config
         self._deadline = Deadline(mover.clock, _WAIT_SECONDS)
-        self._seconds = SHORT_VERDICT_TIMEOUT if at_shutdown else VERDICT_TIMEOUT
+        self._seconds = _WAIT_SECONDS if at_shutdown else ANSWER_TIMEOUT
         self._queried: Set[str] = set()
+        self._slow: Set[str] = set()
         self._health: Dict[str, HealthMessage] = {}
-        self._verdicts: Dict[str, Sequence[VerdictReason]] = {}
 
     def steering(self, group: str, wanted: str) -> Steering:
         """Return the Steering that moves a group to `wanted`, or to any able node if it is empty. Raises MoveError."""
@@ -44,8 +48,9 @@ class MoveTargets:
             steering = engine.steering(mover, config, group, wanted)
         except MoveError:
             # The engine sees only the symptom, such as a standby. Prefer the node's own report of cause and remedy.
-            found = self.objections(group, config.node, [wanted] if wanted else others) if engine.chooses_target else {}
-            if found and all(found.values()):
+            nodes = [wanted] if wanted else others
+            found = self._rejected(group, config.node, nodes) if engine.chooses_target else {}
+            if found and len(found) == len(nodes):
                 raise MoveError(_refusal(found)) from None
             raise
         nodes = [wanted] if wanted else [node for node in (*others, config.node) if node != steering.source]
@@ -70,48 +75,40 @@ class MoveTargets:
             if claim and any(vip.address in left for vip in claim.vips):
                 raise MoveError(f"a run has not finished moving VIPs out of group {name}: run site.yml")
         while True:
-            found = self.objections(group, source, nodes)
-            eligible = [node for node in nodes if not found[node]]
-            if eligible:
-                return sorted(eligible, key=lambda node: node not in self._health)
-            is_temporary = any(all(reason.temporary for reason in reasons) for reasons in found.values())
-            if not is_temporary or self._deadline.remaining() <= 0:
+            found = self._rejected(group, source, nodes)
+            if len(found) < len(nodes):
+                return [node for node in nodes if node not in found]
+            if not any(fitness.temporary for fitness in found.values()) or self._deadline.remaining() <= 0:
                 raise MoveError(_refusal(found) or "the cluster has no other node")
-            self._mover.clock.sleep(_PAUSE)
             self._queried.clear()
 
-    def objections(self, group: str, source: str, nodes: Sequence[str]) -> Dict[str, List[VerdictReason]]:
-        """Return, by node, the reasons why it cannot take the group from `source`; an empty list if it can."""
+    def _rejected(self, group: str, source: str, nodes: Sequence[str]) -> Dict[str, Fitness]:
+        """Return the fitness of those `nodes` that cannot take the group from `source`."""
         if not self._queried.issuperset(nodes):
             self._query(nodes)
-        health, verdicts = self._health, self._verdicts
-        found = {
-            node: objections(self._config, group, health.get(source), health.get(node), verdicts.get(node))
-            for node in nodes
-        }
-        # A node that has not replied either runs an older version or is down. If it is down, an engine that cannot be
-        # given a target would elect an unfit node instead, so treat the silence as an objection.
-        is_electable = (found[node] and group not in health[node].ineligible for node in nodes if node in health)
-        if not self._engine.chooses_target and any(is_electable):
-            found.update((node, [SILENT]) for node in nodes if node not in health and node not in verdicts)
-        return found
+        fitness = {node: each.fitness_for(group, generation_of(self._config)) for node, each in self._health.items()}
+        found = {node: _SLOW if node in self._slow else fitness.get(node, _SILENT) for node in nodes}
+        return {node: each for node, each in found.items() if not accepts(each, fitness.get(source, Fitness()))}
 
     def _query(self, nodes: Sequence[str]) -> None:
-        mover, config = self._mover, self._config
-        self._health = self._peer_health()
-        others = [node for node in nodes if node != config.node]
-        self._verdicts = inquire(self._engine, mover, config, others, self._health, self._seconds)
-        # With a slow cloud, a peer can take a minute to reach its verdict, and its health may change meanwhile. A peer
-        # that misses this second query keeps its earlier health, so a lost packet cannot clear an objection.
-        self._health.update(self._peer_health())
-        sync = connections(mover, config)
-        self._health[config.node] = health_of(mover, config)._replace(connections=sync["problem"] if sync else "")
+        """Have `nodes` run doctor, and wait until each has published the result or counts as down."""
+        mover, config, token, began = self._mover, self._config, new_token(), self._mover.clock.monotonic()
         self._queried = set(nodes)
+        awaited = others = self._queried - {config.node}
+        with contextlib.closing(self._engine.exchange(mover, config)) as exchange:
+            while True:
+                exchange.request(token, awaited)
+                self._health = exchange.listen(_PAUSE)
+                waited = mover.clock.monotonic() - began
+                busy = {node for node, h in self._health.items() if h.answered is not None and token not in h.answered}
+                self._slow = busy & others
+                awaited = self._slow.union(others.difference(self._health) if waited < _SILENCE else ())
+                if not awaited or waited >= self._seconds:
+                    break
+            exchange.request(token, ())
+        own = fitness_of(mover, config, self._engine, probe(mover, config))
+        self._health[config.node] = HealthMessage("", own, generation=generation_of(config))
 
-    def _peer_health(self) -> Dict[str, HealthMessage]:
-        with contextlib.closing(self._engine.exchange(self._mover, self._config)) as exchange:
-            return exchange.query()
 
-
-def _refusal(found: Dict[str, List[VerdictReason]]) -> str:
-    return ". ".join(f"{node} would not take over: {'; '.join(map(str, reasons))}" for node, reasons in found.items())
+def _refusal(found: Dict[str, Fitness]) -> str:
+    return ". ".join(f"{node} would not take over: {fitness.reason}" for node, fitness in found.items())

@@ -17,6 +17,8 @@ QUEUE = "events"
 MOVED, RELEASED, GAVE_UP = "moved", "released", "let_go"
 # Event: the holder keeps a group although a healthier node could serve it, or although its failback is due.
 STAYED = "stayed"
+# Event: the group keeps failing on this node right after its claim.
+FLAPPING = "flapping"
 # Events of single VIPs in a held group: moved to another machine, missing in the cloud, and served again.
 TAKEN, MISSING, RESTORED = "taken", "missing", "restored"
 # Events that Pacemaker reports about other nodes, and the event of `cloudvip notify --test`.

@@ -29,6 +29,7 @@ from cloudvip.core import linger
 from cloudvip.core.address import is_abandoned, is_taken_over, isolation_reason, lost_address
 from cloudvip.core.config_file import load
 from cloudvip.core.events import MISSING, MOVED, RELEASED, record_event, record_failure, record_loss, record_restored
+from cloudvip.core.failures import CHECK, CLAIM, PACE, Failures
 from cloudvip.core.maintenance import LEAVE_COMMAND, Maintenance
 from cloudvip.core.withheld import Withheld
 
@@ -124,6 +125,10 @@ class Mover:
         """Create the driver for the configured cloud. Raises ConfigError."""
         return self._connect(config, self.state, self.clock)
 
+    def failures(self, name: str) -> Failures:
+        """Return the recent failures of a group on this node."""
+        return Failures(self.state, self.clock, name)
+
     def claim(
         self,
         name: str,
@@ -141,15 +146,9 @@ class Mover:
         superseded: returns a reason to cancel the claim, or an empty string. engine_knows: see Config.group_to_start().
         """
         began = self.clock.monotonic()
-        period = self.maintenance.in_force()
-        # In maintenance, a node that is still handing the group over may claim it, in case the move fails.
-        if period and not (self.state.has_claim(name) or self.state.is_locked(MOVING + name)):
-            refusal = f"this node is {period}, and takes no group before: {LEAVE_COMMAND}"
+        refusal = self._refusal(name, split)
+        if refusal:
             return self.log_result(Operation.CLAIM, name, Result(Outcome.FAILED, refusal), began, {})
-        if self.state.read(YIELDED + name):
-            reason = self._hold_down(name, split)
-            if reason:
-                return self.log_result(Operation.CLAIM, name, Result(Outcome.FAILED, reason), began, {})
         self.log.decision(Operation.CLAIM.value, name, "started")
         before = self.state.claim(name)
         cause = self.reason or (self.state.read(FAILING_BACK + name) or {}).get("reason", "")
@@ -161,7 +160,20 @@ class Mover:
             record_event(self.state, self.clock, MOVED, name, count, cause, self.clock.monotonic() - began)
         if result.outcome is Outcome.SUCCESS and claim:
             self._record_vip_events(name, claim.vips, ClaimFailures({}, claim.pending))
+        if result.outcome is Outcome.FAILED and not claim and not superseded():
+            self.failures(name).count(CLAIM)
         return result
+
+    def _refusal(self, name: str, split: Callable[[], Dict[str, int]]) -> str:
+        """Return why this node must not claim a group now; empty if it may."""
+        period = self.maintenance.in_force()
+        # In maintenance, a node that is still handing the group over may claim it, in case the move fails.
+        if period and not (self.state.has_claim(name) or self.state.is_locked(MOVING + name)):
+            return f"this node is {period}, and takes no group before: {LEAVE_COMMAND}"
+        # A claim with a reason comes from a person or an external elector, and never waits.
+        if not self.reason and self.failures(name).is_paced(CHECK):
+            return f"the group is flapping on all nodes, so this node waits for {PACE} s after its last failure"
+        return self._hold_down(name, split) if self.state.read(YIELDED + name) else ""
 
     def _record_vip_events(self, name: str, vips: Sequence[Vip], failures: ClaimFailures) -> None:
         """Record in the history which of the requested VIPs are missing in the cloud, and which are served again."""

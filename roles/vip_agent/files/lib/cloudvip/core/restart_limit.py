@@ -1,34 +1,44 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Limit how often the cluster powers a fenced node on again."""
 
+import contextlib
 from typing import List
 
 from cloudvip.base.clock import duration
-from cloudvip.core.damping import Damping
+from cloudvip.core.budget import HOUR, LIMIT
 from cloudvip.core.mover import Mover
 
 # Prefix of the state file with a node's restarts. It is on disk, because two nodes may fence each other in turns.
 _RESTARTS = "restarts-"
 
 
-class RestartLimit(Damping):
+class RestartLimit:
     """Rate limit for restarting one peer after this node has fenced it."""
 
     def __init__(self, mover: Mover, node: str) -> None:
-        super().__init__(mover, mover.durable, _RESTARTS + node)
-        self.node = node
+        self._disk, self._clock, self.node = mover.durable, mover.clock, node
 
     def refusal(self) -> str:
         """Return why the fenced node must stay off; empty if it may be restarted."""
-        until = self.until()
-        if not until:
+        times = self._times()
+        if len(times) < LIMIT:
             return ""
-        count, left = len(self.times()), duration(until - self._mover.clock.now())
-        return f"it was fenced and restarted {count} times within a day; for {left}, it stays off after a fencing"
+        left = duration(times[-LIMIT] + HOUR - self._clock.now())
+        return f"it was fenced and restarted {LIMIT} times within an hour; for {left}, it stays off after a fencing"
+
+    def record(self) -> None:
+        """Count a restart. Write errors are ignored, because they must not fail the fencing."""
+        with contextlib.suppress(OSError):
+            self._disk.write(_RESTARTS + self.node, {"times": [*self._times(), self._clock.now()]})
 
     def reset(self) -> None:
         """Reset the count of restarts. Raises OSError."""
-        self._state.remove(self._name)
+        self._disk.remove(_RESTARTS + self.node)
+
+    def _times(self) -> List[float]:
+        stored = (self._disk.read(_RESTARTS + self.node) or {}).get("times")
+        times = stored if isinstance(stored, list) else []
+        return [at for at in times if isinstance(at, (int, float)) and abs(self._clock.now() - at) < HOUR]
 
 
 def restarted_nodes(mover: Mover) -> List[RestartLimit]:

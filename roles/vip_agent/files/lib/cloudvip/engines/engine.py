@@ -149,12 +149,9 @@ class Engine(abc.ABC):
         del node, before
         return iter(())
 
-    def apply_damping(self, mover: Mover, config: Config) -> None:
-        """Keep the engine from acting on the failures that core/damping.py suppresses. Raises OSError.
-
-        The health service calls this in every round.
-        """
-        del mover, config
+    def preempts(self) -> bool:
+        """Return whether the engine itself moves groups back to their preferred nodes. Raises OSError."""
+        return False
 
     def exchange(self, mover: Mover, config: Config) -> HealthExchange:
         """Return the transport for the nodes' health messages. The default sends and receives nothing."""

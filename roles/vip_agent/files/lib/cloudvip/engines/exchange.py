@@ -2,63 +2,58 @@
 """The health messages that the nodes exchange. Each engine sends them over its own channel, so no extra port opens."""
 
 import json
-from typing import Any, Collection, Dict, List, Mapping, NamedTuple, Optional, Sequence, Set
+from typing import Any, Collection, Dict, List, Mapping, NamedTuple, Optional, Sequence, Set, Tuple
 
 from cloudvip.base.config import Config
+from cloudvip.base.fitness import UNCERTAIN, UNFIT, Fitness
 from cloudvip.base.generation import Generation, decode_generation
 from cloudvip.core.budget import VoluntaryMove, parse_moves
 from cloudvip.core.mover import Mover
 from cloudvip.core.pins import Pin, parse_pins
-from cloudvip.engines.reply import VerdictChannel
+
+# Earlier versions reject a message without these fields, and could then not detect that they are out of date.
+_REQUIRED_BY_OLDER = {"unserved": {}, "why": "", "connections": "", "ineligible": ()}
+_NOT_REPORTED = Fitness((UNCERTAIN,), "it runs another version, or lacks the group (run site.yml)", temporary=False)
 
 
 class HealthMessage(NamedTuple):
-    """One node's health message to its peers. Earlier versions do not send the fields after `ineligible`.
+    """One node's health message to its peers. Earlier versions send only some of the fields.
 
-    revision: a fingerprint that is equal on nodes with the same VIPs, routing and program version.
-    unserved: by group, one VIP of each interface that the node cannot serve. why: the first reason for that.
-    connections: why the node lacks the holder's tracked connections; empty if it has them.
-    ineligible: the groups for which the engine would not elect the node, if the peers cannot see that themselves.
-    unknown: a probe gave no result, so `unserved` may be incomplete. in_run: a playbook is running on the node.
-    moves: the recent voluntary moves that the node knows. generation: the version of its configuration.
-    groups: the addresses of each group in that configuration; None if omitted. held: the groups that it has claimed.
-    flapping: the groups that have recently failed often on the node. pins: the pins that the node knows, by group.
-    ready_since: by group that waits to fail back to the node, the time since which the node has been ready. Peers use
-    it only to detect an interruption, so the clocks may differ. failing_back: the groups that the node is handing back.
+    revision: a fingerprint that is equal on nodes with the same VIPs, routing and program version. fitness: by group.
+    answered: the tokens of the latest requests for which the node has run doctor; None if it receives no requests.
+    generation: the version of its configuration. groups: the addresses of each group in it; None if omitted.
+    routers: see HealthExchange.routers(). held: the groups that it has claimed. in_run: a playbook is running there.
+    holders: by group, the address of the other node that holds it, which an out-of-date peer may not know.
+    moves, pins: the recent voluntary moves and the pins that it knows. failing_back: the groups that it hands back.
     """
 
     revision: str
-    unserved: Dict[str, List[str]]
-    why: str
-    connections: str
-    ineligible: Sequence[str] = ()
-    unknown: bool = False
-    in_run: bool = False
-    moves: Sequence[VoluntaryMove] = ()
+    fitness: Mapping[str, Fitness]
+    answered: Optional[Sequence[str]] = ()
     generation: Generation = Generation()
     groups: Optional[Dict[str, List[str]]] = None
+    routers: Mapping[str, int] = {}
     held: Sequence[str] = ()
-    flapping: Sequence[str] = ()
+    holders: Mapping[str, str] = {}
+    in_run: bool = False
+    moves: Sequence[VoluntaryMove] = ()
     pins: Mapping[str, Pin] = {}
-    ready_since: Mapping[str, int] = {}
     failing_back: Sequence[str] = ()
 
-    def serves(self, group: str) -> bool:
-        """Return whether the node is known to be able to serve every VIP of a group."""
-        return not self.unknown and group not in self.unserved
-
-    def is_stable(self, group: str) -> bool:
-        """Return whether the node could take a group over, and the group is not flapping there."""
-        return self.serves(group) and group not in (*self.ineligible, *self.flapping)
-
-    def unserved_vips(self, group: str) -> Set[str]:
-        """Return the group's VIPs that the node cannot serve, one for each affected interface."""
-        return set(self.unserved.get(group, ()))
+    def fitness_for(self, group: str, known: Generation) -> Fitness:
+        """Return the node's fitness for a group. known: the caller's generation, which the node may not have seen."""
+        fitness = self.fitness.get(group, _NOT_REPORTED)
+        if self.generation.has_missed(known) and not fitness.has(UNFIT):
+            return fitness.with_flaw(UNFIT, "out of date: it has missed a change (run site.yml)", temporary=False)
+        return fitness
 
     def encode(self) -> bytes:
-        """Serialize the message as JSON for the peers."""
-        fields = dict(self._asdict(), generation=self.generation._asdict())
-        return json.dumps(fields, sort_keys=True).encode("ascii")
+        """Serialize the message as JSON. Groups with the same fitness share it, so that the message fits a packet."""
+        shared: Dict[Fitness, List[str]] = {}
+        for group, fitness in self.fitness.items():
+            shared.setdefault(fitness, []).append(group)
+        fields = dict(self._asdict(), generation=self.generation._asdict(), fitness=list(shared.items()))
+        return json.dumps({**fields, **_REQUIRED_BY_OLDER}, sort_keys=True, separators=(",", ":")).encode("ascii")
 
 
 def decode(message: bytes) -> Optional[HealthMessage]:
@@ -69,23 +64,28 @@ def decode(message: bytes) -> Optional[HealthMessage]:
         generation = fields.get("generation") or Generation(vips=fields["revision"])._asdict()
         return HealthMessage(
             str(fields["revision"]),
-            _by_group(fields["unserved"]),
-            str(fields["why"]),
-            str(fields["connections"]),
-            tuple(fields["ineligible"]),
-            unknown=bool(fields.get("unknown")),
-            in_run=bool(fields.get("in_run")),
-            moves=parse_moves(fields.get("moves", ())),
+            {
+                str(group): Fitness(_texts(flaws), str(reason), _texts(unserved), bool(temporary))
+                for (flaws, reason, unserved, temporary), groups in fields.get("fitness", ())
+                for group in groups
+            },
+            answered=None if fields.get("answered") is None else _texts(fields["answered"]),
             generation=decode_generation(generation),
             groups=None if fields.get("groups") is None else _by_group(fields["groups"]),
-            held=tuple(map(str, fields.get("held", ()))),
-            flapping=tuple(map(str, fields.get("flapping", ()))),
+            routers=dict(fields.get("routers", {})),
+            held=_texts(fields.get("held", ())),
+            holders={group: str(address) for group, address in fields.get("holders", {}).items()},
+            in_run=bool(fields.get("in_run")),
+            moves=parse_moves(fields.get("moves", ())),
             pins=parse_pins(fields.get("pins", {})),
-            ready_since={group: int(at) for group, at in fields.get("ready_since", {}).items()},
-            failing_back=tuple(map(str, fields.get("failing_back", ()))),
+            failing_back=_texts(fields.get("failing_back", ())),
         )
     except (ValueError, KeyError, TypeError, AttributeError, OverflowError, RecursionError):
         return None
+
+
+def _texts(values: Any) -> Tuple[str, ...]:
+    return tuple(map(str, values))
 
 
 def _by_group(addresses: Any) -> Dict[str, List[str]]:
@@ -114,9 +114,21 @@ class HealthExchange:
         """Return the peers' health without waiting, possibly some seconds old. For callers that loop over publish()."""
         return self.query()
 
-    def verdict_channel(self) -> VerdictChannel:
-        """Return the channel for requesting the peers' verdicts before a planned move. The caller closes it."""
-        return VerdictChannel()
+    def listen(self, seconds: float) -> Dict[str, HealthMessage]:
+        """Wait for `seconds`, and return the peers' latest health. For callers that poll and do not publish."""
+        self._mover.clock.sleep(seconds)
+        return self.query()
+
+    def request(self, token: str, nodes: Collection[str]) -> None:
+        """Ask `nodes` to run doctor, and then to list the random `token` in `answered`. Repeat this until they do."""
+
+    def requests(self) -> Set[str]:
+        """Return the tokens of the peers' requests to this node. A token may be returned again."""
+        return set()
+
+    def routers(self) -> Dict[str, int]:
+        """Return the engine's virtual router ID of each group. Nodes with different IDs hold separate elections."""
+        return {}
 
     def close(self) -> None:
         """Stop publishing this node's health."""

@@ -11,7 +11,7 @@ from cloudvip.base import crash
 from cloudvip.base.config import ConfigError
 from cloudvip.base.process import ProcessError
 from cloudvip.base.systemd import RUNNING, Systemctl, Unit, systemctl
-from cloudvip.core.damping import SERVICE, GroupDamping
+from cloudvip.core.failures import SERVICE
 from cloudvip.core.mover import Mover
 from cloudvip.core.service_check import CHECK_PAUSE, HealthState, ServiceHealth
 from cloudvip.core.services import Service, configured_services
@@ -21,10 +21,6 @@ _TIMEOUT = 10.0
 _PAUSE = 0.2
 # Seconds before a start or stop that did not complete is retried.
 _RETRY = 5.0
-# Minimum seconds between two failovers from this node for a failed service. Without it, a service that is broken on all
-# nodes would keep the group moving. The state file stores the time of the last such failover.
-_HOLD_DOWN = 600.0
-_FAILED_OVER = "gave-away-"
 
 
 class ServiceRunner:
@@ -52,23 +48,17 @@ class ServiceRunner:
             self._changed.notify()
 
     def failed(self) -> str:
-        """Return the name of a failed essential service if the group should fail over; else empty. Raises OSError.
+        """Return the name of a failed essential service if the group should fail over; else empty.
 
         If the group stays on this node all the same, the failed service is restarted.
         """
         with self._changed:
             failed, self._failed = self._failed, ""
             self._to_restart = failed or self._to_restart
-        state, now = self._mover.state, self._mover.clock.monotonic()
-        before = state.read(_FAILED_OVER + self._group) if failed else None
-        if not failed or (before and now < before.get("at", 0.0) + _HOLD_DOWN):
-            return ""
-        damping = GroupDamping(self._mover, self._group, SERVICE)
-        if damping.keeps_group():
-            return ""
-        state.write(_FAILED_OVER + self._group, {"at": now})
-        damping.record()
-        return failed
+        failures = self._mover.failures(self._group)
+        if failed:
+            failures.count(SERVICE)
+        return "" if failures.is_paced(SERVICE) else failed
 
     def _services(self) -> List[Service]:
         try:

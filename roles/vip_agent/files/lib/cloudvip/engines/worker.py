@@ -139,7 +139,7 @@ class GroupWorker:
                 # Leave pending VIPs to the audits. Claiming all VIPs again and again would exhaust the API's rate
                 # limit.
                 return self._presences() == {Presence.HERE}
-            self._step_down_for_claim()
+            self._step_down()
             return False
         if task is GroupTask.CHECK:
             if not mover.exclusive():
@@ -188,9 +188,6 @@ class GroupWorker:
 
     def _step_down(self) -> None:
         """Trigger the election of another node, because this node cannot serve the group. The default does nothing."""
-
-    def _step_down_for_claim(self) -> None:
-        """Trigger the election of another node, because the claim has failed. The default does nothing."""
 
     def _step_down_for_service(self) -> None:
         """Trigger the election of another node, because an essential service has failed. The default does nothing."""

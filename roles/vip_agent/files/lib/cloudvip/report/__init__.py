@@ -1,2 +1,2 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Reports for people and monitoring (status, doctor, metrics, history, notifications), and the health service."""
+"""Reports for people and monitoring: status, doctor, metrics, history and notifications. They move nothing."""

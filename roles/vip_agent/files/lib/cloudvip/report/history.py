@@ -12,6 +12,7 @@ from cloudvip.base.config import Config, ConfigError, read
 from cloudvip.base.state import DURABLE_DIRECTORY, BusyError, State
 from cloudvip.core.events import (
     FENCED,
+    FLAPPING,
     GAVE_UP,
     LEFT,
     LOST,
@@ -39,7 +40,13 @@ SPOOL = "/var/lib/cloudvip-notify"
 USER = "cloudvip-notify"
 _FILE = "history"
 _KEPT = 1000
-_GROUP_PHRASES = {MOVED: "moved to", RELEASED: "released by", GAVE_UP: "let go by", STAYED: "stays on"}
+_GROUP_PHRASES = {
+    MOVED: "moved to",
+    RELEASED: "released by",
+    GAVE_UP: "let go by",
+    STAYED: "stays on",
+    FLAPPING: "is flapping on",
+}
 _VIP_PHRASES = {TAKEN: "taken by somebody from", MISSING: "cannot be served in full by", RESTORED: "is back on"}
 _NODE_PHRASES = {MAINTENANCE_ON: "has entered maintenance", MAINTENANCE_OFF: "has left maintenance"}
 _PEER_PHRASES = {LOST: "is lost", LEFT: "has left the cluster", FENCED: "was fenced", RETURNED: "is back"}

@@ -132,8 +132,11 @@ def _groups(mover: Mover, config: Config) -> Iterator[Family]:
     lingering = [Sample(int(bool(mover.lingering.get(n))), {"group": n}) for n in names]
     yield Family("cloudvip_group_lingering", "gauge", text, lingering)
     text = "Whether the VIP group stays on this node, although this node cannot serve it and another one could."
-    stuck = [Sample(int(bool(staying.cause(mover, n))), {"group": n}) for n in names]
+    stuck = [Sample(int(staying.is_stuck(mover, n)), {"group": n}) for n in names]
     yield Family("cloudvip_group_stuck", "gauge", text, stuck)
+    text = "Whether the VIP group keeps failing on this node right after its claim."
+    flapping = [Sample(int(bool(mover.failures(n).flapping())), {"group": n}) for n in names]
+    yield Family("cloudvip_group_flapping", "gauge", text, flapping)
     text = "When this node claimed the newest VIP of a group that it holds."
     since = [Sample(max(c.held_since().values()), {"group": n}) for n, c in held.items() if c.since]
     yield Family("cloudvip_group_claimed_timestamp_seconds", "gauge", text, since)

@@ -10,12 +10,11 @@ from cloudvip.base.generation import generation_of
 from cloudvip.base.model import Claim, Group, Observation, Presence
 from cloudvip.base.netdev import NetdevError
 from cloudvip.clouds.driver import Location
-from cloudvip.core.failback import pending_failback
 from cloudvip.core.mover import Mover, observations
 from cloudvip.core.services import service_states
 from cloudvip.engines.registry import quorum
 from cloudvip.report.connections import connections, describe_counts
-from cloudvip.report.doctor import cached_node, examine
+from cloudvip.report.doctor import cached_node, examine, staying
 from cloudvip.report.verdict import CHECK, ENGINE, UNKNOWN, NodeVerdict
 
 # Timeout, in seconds, for asking the cloud who has the VIPs. After it, their location is reported as "unknown".
@@ -86,7 +85,7 @@ def vip_locations(mover: Mover, config: Config) -> Tuple[Dict[str, Any], Dict[st
         name: {
             **_group(config.groups.get(name), claims[name]),
             "lingering": _lingering(mover, name),
-            "failback": _failback(mover, config, name),
+            "failback": staying.failback(mover, config, name),
             "audit": _audit(mover, name, now),
             "services": service_states(config.file, name),
             "vips": [_vip(s, claims[name], locations[s.vip.address], now, config) for s in group],
@@ -108,11 +107,6 @@ def _group(group: Optional[Group], claim: Optional[Claim]) -> Dict[str, Any]:
 def _lingering(mover: Mover, name: str) -> Optional[Dict[str, Any]]:
     found = mover.lingering.get(name)
     return {"addresses": [vip.address for vip in found.vips], "seconds_left": round(found.seconds)} if found else None
-
-
-def _failback(mover: Mover, config: Config, name: str) -> Optional[Dict[str, Any]]:
-    found = pending_failback(mover, config, name)
-    return found.summary() if found else None
 
 
 def _audit(mover: Mover, name: str, now: float) -> Optional[Dict[str, Any]]:

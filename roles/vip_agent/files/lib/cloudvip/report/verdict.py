@@ -1,10 +1,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Decide whether this node would take over. `cloudvip status`, `cloudvip doctor` and the metrics share this verdict."""
 
-from typing import Any, Dict, List, NamedTuple, Optional
+from typing import Any, Dict, List, NamedTuple, Optional, Tuple
 
 from cloudvip.base.findings import DEFECT, MISSING, Finding, Level
-from cloudvip.engines.reply import VerdictReason
 
 # The subject of findings about the engine. A run ignores them until it has installed and started the engine.
 ENGINE = "cluster"
@@ -13,6 +12,23 @@ WOULD_NOT = "this node would not take over: "
 NO_ENGINE, UNKNOWN, CHECK, NOT_FORWARDING = "no engine", "unknown", "check", "not forwarding"
 # The node could claim some VIPs, but not serve their clients. NOT_FORWARDING is a special case of this.
 UNSERVED = "unserved"
+
+
+class VerdictReason(NamedTuple):
+    """A reason why a node would not take over. groups: the affected VIP groups; empty for all."""
+
+    text: str
+    remedy: str = ""
+    temporary: bool = False
+    kind: str = ""
+    groups: Tuple[str, ...] = ()
+
+    def concerns(self, group: str) -> bool:
+        """Return whether the reason applies to a group."""
+        return not self.groups or group in self.groups
+
+    def __str__(self) -> str:
+        return f"{self.text} ({'; '.join(self.remedy.splitlines())})" if self.remedy else self.text
 
 
 class NodeVerdict(NamedTuple):

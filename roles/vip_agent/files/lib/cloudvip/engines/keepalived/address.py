@@ -12,7 +12,7 @@ from cloudvip.base.netdev import NetdevError
 from cloudvip.base.netlink import ADDRESSES, NetlinkWatcher
 from cloudvip.core.address import is_abandoned, lost_address
 from cloudvip.core.mover import Mover
-from cloudvip.engines.keepalived.worker import FAULT, NEUTRAL
+from cloudvip.engines.keepalived.fault import FAULT, NEUTRAL
 
 # Prefix of the track files, which keepalived.conf also refers to.
 _TRACKED = "address-"

@@ -3,6 +3,7 @@
 
 import contextlib
 import re
+from typing import Dict
 
 from cloudvip.base.netdev import find
 from cloudvip.core.mover import Mover
@@ -16,6 +17,7 @@ _INTERVAL = re.compile(r"advert_int (\d*\.?\d+)(?:\s+down_timer_adverts (\d+))?"
 _LATE = 1.0
 # Matches an interface variable in keepalived.conf: `$address_IP=NAME` or `$mac_MAC=NAME`.
 _DEFINITION = re.compile(r"^\$(address|mac)_(\w+)=(.+)$", re.MULTILINE)
+_ROUTER_ID = re.compile(r"^vrrp_instance (\S+).*?virtual_router_id (\d+)", re.MULTILINE | re.DOTALL)
 
 
 def name_interfaces(mover: Mover, keepalived: str = KEEPALIVED, target: str = INTERFACES) -> bool:
@@ -51,6 +53,13 @@ def preempts() -> bool:
     """Return whether keepalived is configured to preempt a master of lower priority. Raises OSError."""
     with open(KEEPALIVED, encoding="utf-8", errors="replace") as stream:
         return "preempt_delay " in stream.read()
+
+
+def router_ids() -> Dict[str, int]:
+    """Return the virtual router ID of each instance. During a run, config.json may already have newer ones."""
+    with contextlib.suppress(OSError), open(KEEPALIVED, encoding="utf-8", errors="replace") as stream:
+        return {name: int(number) for name, number in _ROUTER_ID.findall(stream.read())}
+    return {}
 
 
 def election_seconds(path: str = KEEPALIVED) -> float:

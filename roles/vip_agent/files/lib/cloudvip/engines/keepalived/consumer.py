@@ -16,14 +16,16 @@ import stat
 from typing import Callable, Dict, List, NamedTuple, NoReturn, Optional, Tuple
 
 from cloudvip.base import crash, systemd
+from cloudvip.base.config import ConfigError
 from cloudvip.base.model import HOLD_DOWN
 from cloudvip.base.netdev import LOOPBACK
 from cloudvip.base.process import leave
 from cloudvip.core.mover import Mover
 from cloudvip.engines.keepalived.address import AddressGuard
 from cloudvip.engines.keepalived.config import KEEPALIVED, election_seconds
+from cloudvip.engines.keepalived.fault import WORKER, has_stepped_down, set_fault
 from cloudvip.engines.keepalived.repair import repair
-from cloudvip.engines.keepalived.worker import NEUTRAL, WEIGHT, VrrpWorker, has_stepped_down, held_until
+from cloudvip.engines.keepalived.worker import VrrpWorker, held_until
 
 FIFO = "/run/cloudvip/vrrp.fifo"
 PROGRAM = "/usr/sbin/cloudvip"
@@ -116,6 +118,10 @@ class Consumer:
         now = self._mover.clock.monotonic()
         if self._present and now >= self._next_repair:
             self._next_repair = now + _REPAIR_EVERY
+            with contextlib.suppress(ConfigError, OSError):
+                for name in self._mover.config().vrrp:
+                    if has_stepped_down(self._mover, name):
+                        set_fault(self._mover, name)
             # A keepalived that is starting may have no socket yet.
             if now >= self._began + self._election_seconds():
                 repair(self._mover)
@@ -132,7 +138,7 @@ class Consumer:
         # Reset the weights: a consumer that died while stepping down has left its instance in FAULT.
         for name in self._mover.config().vrrp:
             with contextlib.suppress(OSError):
-                self._mover.state.write(WEIGHT + name, NEUTRAL)
+                set_fault(self._mover, name, WORKER)
         self._resume()
 
     def step(self) -> None:

@@ -19,12 +19,12 @@ from cloudvip.engines.engine import (
 )
 from cloudvip.engines.exchange import HealthExchange
 from cloudvip.engines.keepalived.adverts import Adverts, has_socket, listen
-from cloudvip.engines.keepalived.config import KEEPALIVED
-from cloudvip.engines.keepalived.damping import mute_checks
+from cloudvip.engines.keepalived.config import KEEPALIVED, preempts
 from cloudvip.engines.keepalived.exchange import VrrpHealthExchange
+from cloudvip.engines.keepalived.fault import has_stepped_down
 from cloudvip.engines.keepalived.steering import VrrpSteering, stand_aside
 from cloudvip.engines.keepalived.withdrawal import VrrpWithdrawal
-from cloudvip.engines.keepalived.worker import has_instance, has_stepped_down, last_state
+from cloudvip.engines.keepalived.worker import has_instance, last_state
 from cloudvip.engines.peers import firewall_remedy, peers
 from cloudvip.engines.regrouping import former_groups_of, regrouping_defects
 from cloudvip.engines.steering import Steering
@@ -70,10 +70,8 @@ class KeepalivedEngine(Engine):
     def stand_aside(self, mover: Mover, config: Config, group: str, ready: Callable[[], None]) -> None:
         stand_aside(mover, config, group, ready)
 
-    def apply_damping(self, mover: Mover, config: Config) -> None:
-        """Apply flap damping to the health checks only. The consumer damps failures of services itself."""
-        del config
-        mute_checks(mover)
+    def preempts(self) -> bool:
+        return preempts()
 
     def withdrawal(self, mover: Mover, config: Config) -> Withdrawal:
         return VrrpWithdrawal(mover, config)

@@ -13,14 +13,16 @@ from typing import Collection, Dict, Iterable, Iterator, Optional, Set, Tuple
 
 from cloudvip.base.clock import Deadline
 from cloudvip.base.config import Config
+from cloudvip.base.fitness import UNFIT
 from cloudvip.core.mover import Mover
 from cloudvip.engines.exchange import HealthExchange, HealthMessage, decode
 from cloudvip.engines.keepalived.adverts import connect, has_socket
-from cloudvip.engines.keepalived.verdicts import VerdictMessages
-from cloudvip.engines.keepalived.worker import NEUTRAL, last_state
+from cloudvip.engines.keepalived.config import router_ids
+from cloudvip.engines.keepalived.fault import NEUTRAL
+from cloudvip.engines.keepalived.worker import last_state
 from cloudvip.engines.peers import peers
-from cloudvip.engines.reply import VerdictChannel
 
+# A request that ends with a token asks for a run of doctor.
 _REQUEST, _REPLY = b"\x30\x00cloudvip?", b"\x30\x00cloudvip!"
 # Prefix of the track file whose number keepalived adds to an instance's priority, and the weight that makes this node
 # the last choice. The playbook assigns priorities from 40 to 240.
@@ -48,29 +50,35 @@ class VrrpHealthExchange(HealthExchange):
         self._channels: Dict[socket.socket, str] = {}
         self._last_choice: Optional[Set[str]] = None
         self._received: Dict[str, Tuple[float, HealthMessage]] = {}
+        self._lasting: Dict[str, object] = {}
+        self._tokens: Set[str] = set()
 
     def publish(self, health: HealthMessage, last_choice: Collection[str], seconds: float) -> None:
-        """Set the last-choice weights. If keepalived runs, send this node's health and reply for `seconds`."""
+        """Set the last-choice weights, and send this node's health. If keepalived runs, reply for `seconds`."""
         state = self._mover.state
         if self._last_choice != set(last_choice):
             for group in self._config.vrrp:
                 state.write(_WEIGHT + group, _LAST_CHOICE if group in last_choice else NEUTRAL)
             self._last_choice = set(last_choice)
-        if has_socket():
-            self._open()
-        else:
-            self.close()
-        faults = [group for group in self._config.vrrp if last_state(state, group) == "FAULT"]
-        health = health._replace(ineligible=[*health.ineligible, *faults])
+        is_running, fitness = has_socket(), dict(health.fitness)
+        for group, each in health.fitness.items():
+            if not each.has(UNFIT) and (not is_running or last_state(state, group) == "FAULT"):
+                fitness[group] = each.with_flaw(UNFIT, "keepalived is stopped or in FAULT (see cloudvip doctor there)")
+        health = health._replace(fitness=fitness, answered=health.answered if is_running else None)
+        self._open()
         reply = _REPLY + health.encode()
         # A long message may omit the groups' addresses, unless a peer has missed a configuration change and needs them.
         is_needed = any(peer.generation.has_missed(health.generation) for peer in self.cached().values())
         includes_groups = is_needed or len(reply) <= _ONE_PACKET
         _send(self._channels, reply if includes_groups else _REPLY + health._replace(groups=None).encode())
+        if not is_running:
+            self.close()
         for channel, message in self._receive(seconds):
             if message == _REQUEST:
                 _send([channel], reply)
-            self._store(channel, message)
+            elif message.startswith(_REQUEST):
+                self._tokens.add(message[len(_REQUEST) :].decode("ascii", "replace"))
+            self._store(channel, message, needs_repeat=True)
 
     def query(self) -> Dict[str, HealthMessage]:
         """Request the health of all peers at once, and wait up to _REPLY_TIMEOUT seconds for the replies."""
@@ -92,13 +100,33 @@ class VrrpHealthExchange(HealthExchange):
         now = self._mover.clock.monotonic()
         return {name: health for name, (at, health) in self._received.items() if now - at < _SILENCE}
 
-    def verdict_channel(self) -> VerdictChannel:
-        return VerdictMessages(self._config)
+    def listen(self, seconds: float) -> Dict[str, HealthMessage]:
+        for channel, message in self._receive(seconds):
+            self._store(channel, message)
+        return self.cached()
 
-    def _store(self, channel: socket.socket, message: bytes) -> Optional[HealthMessage]:
+    def request(self, token: str, nodes: Collection[str]) -> None:
+        self._open()
+        _send((channel for channel, name in self._channels.items() if name in nodes), _REQUEST + token.encode("ascii"))
+
+    def requests(self) -> Set[str]:
+        tokens, self._tokens = self._tokens, set()
+        return tokens
+
+    def routers(self) -> Dict[str, int]:
+        return router_ids()
+
+    def _store(self, channel: socket.socket, message: bytes, needs_repeat: bool = False) -> Optional[HealthMessage]:
+        """Keep a peer's health message. needs_repeat: skip it once if the fields that nodes save on disk have changed.
+
+        Like adverts, the messages are not authenticated, and a single stray or forged one must have no lasting effect.
+        """
         health = decode(message[len(_REPLY) :]) if message.startswith(_REPLY) else None
         if health:
-            self._received[self._channels[channel]] = self._mover.clock.monotonic(), health
+            name, lasting = self._channels[channel], (health.generation, health.pins, [m.key for m in health.moves])
+            if not needs_repeat or self._lasting.get(name) == lasting:
+                self._received[name] = self._mover.clock.monotonic(), health
+            self._lasting[name] = lasting
         return health
 
     def close(self) -> None:

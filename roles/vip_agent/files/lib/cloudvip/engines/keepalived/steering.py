@@ -7,7 +7,8 @@ from cloudvip.base.clock import Deadline
 from cloudvip.base.config import Config
 from cloudvip.core.mover import Mover
 from cloudvip.engines.keepalived.adverts import listen
-from cloudvip.engines.keepalived.worker import FAULT, NEUTRAL, WEIGHT, last_state
+from cloudvip.engines.keepalived.fault import MOVE, set_fault
+from cloudvip.engines.keepalived.worker import last_state
 from cloudvip.engines.peers import peers
 from cloudvip.engines.steering import MoveError, MoveProgress, Steering
 
@@ -18,6 +19,8 @@ _ELECTION = 4.0
 _LISTEN = 1.1
 # Maximum seconds for which stand_aside() keeps a backup in FAULT.
 _ASIDE = 60.0
+# Seconds after which the FAULT of a move ends unless the move renews it.
+_LIFETIME = 10.0
 _PLAYBOOK = "playbooks/move.yml"
 
 
@@ -47,7 +50,7 @@ class VrrpSteering(Steering):
     def begin(self) -> None:
         """Put the group's VRRP instance into FAULT, so that a backup becomes master."""
         self._began = self._mover.clock.monotonic()
-        self._mover.state.write(WEIGHT + self._group, FAULT)
+        set_fault(self._mover, self._group, MOVE, _LIFETIME)
 
     def progress(self) -> MoveProgress:
         """Return the move's progress from the VRRP adverts, which show the new master but not its claim's result."""
@@ -73,7 +76,7 @@ class VrrpSteering(Steering):
 
     def end(self) -> None:
         """Reset the weight, so that the group's VRRP instance leaves FAULT."""
-        self._mover.state.write(WEIGHT + self._group, NEUTRAL)
+        set_fault(self._mover, self._group, MOVE)
 
     def _master(self) -> str:
         """Return the name of the peer that advertises as the group's master; empty if no advert arrives."""
@@ -88,12 +91,13 @@ def stand_aside(mover: Mover, config: Config, group: str, ready: Callable[[], No
         raise MoveError(f"this node receives no VRRP adverts from a master of group {group}")
     deadline = Deadline(mover.clock, _ASIDE)
     try:
-        mover.state.write(WEIGHT + group, FAULT)
+        set_fault(mover, group, MOVE, _LIFETIME)
         while last_state(mover.state, group) != "FAULT" and deadline.remaining() > _ASIDE - _ELECTION:
             mover.clock.sleep(0.05)
         ready()
         # Leave FAULT as soon as the old master stops advertising, because this node may be needed to take over.
         while deadline.remaining() > 0 and listen([router], _LISTEN + 1.0).accepted.get(router) == master:
+            set_fault(mover, group, MOVE, _LIFETIME)
             mover.clock.sleep(0.1)
     finally:
-        mover.state.write(WEIGHT + group, NEUTRAL)
+        set_fault(mover, group, MOVE)

@@ -1,14 +1,18 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The group worker for keepalived. A master that cannot serve a group steps down by putting its instance into FAULT."""
 
+import math
+import os
 from typing import Dict
 
 from cloudvip.base.config import ConfigError
 from cloudvip.base.model import Group, Presence
 from cloudvip.base.state import State
+from cloudvip.core.failures import CHECK
 from cloudvip.core.mover import Mover
+from cloudvip.core.withheld import OUTDATED_PEERS
 from cloudvip.engines.keepalived import adverts
-from cloudvip.engines.keepalived.damping import count_failed_claim, count_fault
+from cloudvip.engines.keepalived.fault import WORKER, set_fault
 from cloudvip.engines.peers import peers
 from cloudvip.engines.worker import GroupWorker
 
@@ -18,10 +22,7 @@ _RELEASE_PROBES = 4
 _SILENT_PROBES, _PROBE_EVERY = 3, 5.0
 # Seconds to listen for an advert. With every profile, a master sends one within this time.
 _LISTEN = 1.1
-# Prefix of the track file whose number keepalived adds to an instance's priority. The weight FAULT forces that state.
-# It is kept for _FAULT_SECONDS: enough for a backup to become master, but short, because there may be no backup.
-WEIGHT = "weight-"
-FAULT, NEUTRAL = -254, 0
+# Seconds in FAULT after stepping down: enough for a backup to become master, but short, because there may be none.
 _FAULT_SECONDS = 2.0
 # Seconds until a node without a backup is master again after stepping down, with every profile but the slowest.
 _ALONE_SECONDS = 5.0
@@ -33,11 +34,10 @@ class VrrpWorker(GroupWorker):
     """A group worker that steps down by putting the group's VRRP instance into FAULT."""
 
     def demote(self, delay: float = 0.0, planned: bool = False) -> None:
-        """Release first, and then count an unplanned loss of the group for the flap damping."""
-        claim = self._mover.state.claim(self._name) if self.schedule.master and not planned else None
+        """Count an unplanned FAULT of a master as a failed health check: keepalived does not report the cause."""
+        if self.schedule.master and not planned and os.path.exists(self._mover.checks_file):
+            self._mover.failures(self._name).count(CHECK)
         super().demote(delay, planned)
-        if claim:
-            count_fault(self._mover, claim)
 
     def _engine_knows(self, _old: Group, new: Group) -> bool:
         return has_instance(self._mover.state, new.name)
@@ -53,9 +53,10 @@ class VrrpWorker(GroupWorker):
         # Probe twice: a holder that has just stepped down may answer once more. If this node went into FAULT for that,
         # the old holder would take the group back.
         others = mover.taken_by(name) and mover.taken_by(name)
-        if not others:
+        # An out-of-date holder may have an old virtual router ID. It releases the group once this node has claimed it.
+        if not others or others in (mover.state.read(OUTDATED_PEERS) or ()):
             return False
-        mover.state.write(WEIGHT + name, FAULT)
+        set_fault(mover, name, WORKER, math.inf)
         # A holder that is just releasing stops answering within a few probes, and this node then takes over.
         if all(mover.taken_by(name) for _probe in range(_RELEASE_PROBES)):
             mover.log.warning(
@@ -66,7 +67,7 @@ class VrrpWorker(GroupWorker):
             while silent < _SILENT_PROBES and not self._receives_adverts():
                 mover.clock.sleep(_PROBE_EVERY - _LISTEN)
                 silent = 0 if mover.taken_by(name) else silent + 1
-        mover.state.write(WEIGHT + name, NEUTRAL)
+        set_fault(mover, name, WORKER)
         return True
 
     def _receives_adverts(self) -> bool:
@@ -85,15 +86,11 @@ class VrrpWorker(GroupWorker):
         only to fail. Do not wait for the cloud while the claim still has to be released.
         """
         state, clock = self._mover.state, self._mover.clock
-        state.write(WEIGHT + self._name, FAULT)
+        set_fault(self._mover, self._name, WORKER, math.inf)
         clock.sleep(_FAULT_SECONDS)
         while not state.has_claim(self._name) and self._presences() <= {Presence.UNKNOWN}:
             clock.sleep(_FAULT_SECONDS)
-        state.write(WEIGHT + self._name, NEUTRAL)
-
-    def _step_down_for_claim(self) -> None:
-        count_failed_claim(self._mover, self._name)
-        self._step_down()
+        set_fault(self._mover, self._name, WORKER)
 
     def _step_down_for_service(self) -> None:
         if self._mover.exclusive():
@@ -110,15 +107,6 @@ def last_state(state: State, group: str) -> str:
 def has_instance(state: State, group: str) -> bool:
     """Return whether the running keepalived has reported an instance for a group. keepalived.conf may be newer."""
     return last_state(state, group) not in ("", "DELETED")
-
-
-def has_stepped_down(mover: Mover, group: str) -> bool:
-    """Return whether cloudvip itself has put the group's VRRP instance into FAULT, by writing a negative weight."""
-    try:
-        with open(mover.state.path(WEIGHT + group), encoding="ascii") as stream:
-            return stream.read().startswith("-")
-    except OSError:
-        return False
 
 
 def handover(mover: Mover, seconds: float) -> None:

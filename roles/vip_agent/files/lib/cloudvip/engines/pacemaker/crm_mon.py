@@ -131,13 +131,6 @@ def agents(status: ElementTree.Element) -> Iterator[AgentResource]:
             )
 
 
-def service_failures(status: ElementTree.Element, group: str, node: str) -> List[str]:
-    """Return the ID and last failure time of each essential service of a group that is at its fail limit on a node."""
-    members = {member.get("id") for member in status.findall(f"resources/group[@id='{SERVICES}{group}']/resource")}
-    history = status.findall(f"node_history/node[@name='{node}']/resource_history")
-    return [f"{e.get('id')} {e.get('last-failure')}" for e in history if e.get("id") in members and _has_failed(e)]
-
-
 def _has_failed(entry: ElementTree.Element) -> bool:
     """Return whether a resource's fail count on a node has reached its migration-threshold."""
     # Pacemaker's INFINITY is 1,000,000.

@@ -116,11 +116,5 @@ class PacemakerEngine(Engine):
     def isolation_risks(self, config: Config, loss: LinkLoss) -> Iterator[str]:
         return isolation_risks(config, loss)
 
-    def apply_damping(self, mover: Mover, config: Config) -> None:
-        """Apply flap damping to the services only. The resource agent damps failures of health checks itself."""
-        from cloudvip.engines.pacemaker.damping import damp_services
-
-        damp_services(mover, config)
-
     def exchange(self, mover: Mover, config: Config) -> HealthExchange:
         return AttributeHealthExchange(mover, config)

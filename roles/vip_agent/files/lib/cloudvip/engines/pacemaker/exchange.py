@@ -9,12 +9,11 @@ from cloudvip.base import process
 from cloudvip.base.config import Config
 from cloudvip.core.mover import Mover
 from cloudvip.engines.exchange import HealthExchange, HealthMessage, decode
-from cloudvip.engines.pacemaker.attrd import attribute
-from cloudvip.engines.pacemaker.verdicts import VerdictAttributes
-from cloudvip.engines.reply import VerdictChannel
 
 # The attribute with the health message. It is private, so that changing it does not run Pacemaker's scheduler.
 _HEALTH = "cloudvip-health"
+# The private attribute with a node's latest request: the token and the names of the nodes, separated by commas.
+_REQUEST = "cloudvip-examine"
 # Prefix of the attribute that makes a node the last choice for a group, through a location constraint.
 _UNHEALTHY = "cloudvip-unhealthy-"
 # Seconds: the interval at which the health attribute is renewed, and the age at which a peer's attribute is stale.
@@ -25,6 +24,17 @@ _IDLE = 4.0
 _HEALTH_VALUE = re.compile(r'host="([^"]+)" value="(\d+)-((?:[0-9a-f]{2})+)"')
 
 
+def _attribute(name: str, *arguments: str) -> str:
+    return process.run(["attrd_updater", "--name", name, *arguments], timeout=5.0).decode("utf-8", "replace")
+
+
+def _values(name: str) -> str:
+    # The command fails if no node has the attribute, or if Pacemaker is stopped.
+    with contextlib.suppress(process.ProcessError):
+        return _attribute(name, "--query", "--all")
+    return ""
+
+
 class AttributeHealthExchange(HealthExchange):
     """Exchanges the nodes' health through Pacemaker's node attributes."""
 
@@ -33,6 +43,7 @@ class AttributeHealthExchange(HealthExchange):
         self._published: Optional[Tuple[HealthMessage, Set[str]]] = None
         self._due = self._query_due = 0.0
         self._received: Dict[str, HealthMessage] = {}
+        self._tokens: Set[str] = set()
         # By node: the timestamp of its latest health message, and when that expires on this node's monotonic clock.
         self._stamps: Dict[str, Tuple[int, float]] = {}
 
@@ -43,32 +54,36 @@ class AttributeHealthExchange(HealthExchange):
             # attrd_updater fails while Pacemaker is stopped. The next round tries again.
             with contextlib.suppress(process.ProcessError):
                 for group in {*last_choice, *(self._published[1] if self._published else self._config.groups)}:
-                    attribute(_UNHEALTHY + group, "--update=1" if group in last_choice else "--delete")
-                attribute(_HEALTH, "--private", f"--update={clock.now():.0f}-{health.encode().hex()}")
+                    _attribute(_UNHEALTHY + group, "--update=1" if group in last_choice else "--delete")
+                _attribute(_HEALTH, "--private", f"--update={clock.now():.0f}-{health.encode().hex()}")
                 self._published, self._due = (health, set(last_choice)), clock.monotonic() + _RENEW_INTERVAL
         clock.sleep(seconds)
 
     def query(self) -> Dict[str, HealthMessage]:
         """Return the peers' health from their node attributes, without stale entries."""
         found = {}
-        # The command fails if no node has the attribute.
-        with contextlib.suppress(process.ProcessError):
-            for node, at, message in _HEALTH_VALUE.findall(attribute(_HEALTH, "--query", "--all")):
-                health = decode(bytes.fromhex(message))
-                if health and node != self._config.node and self._is_fresh(node, int(at)):
-                    found[node] = health
+        for node, at, message in _HEALTH_VALUE.findall(_values(_HEALTH)):
+            health = decode(bytes.fromhex(message))
+            if health and node != self._config.node and self._is_fresh(node, int(at)):
+                found[node] = health
         return found
 
     def cached(self) -> Dict[str, HealthMessage]:
         """Return the peers' health, cached for _IDLE seconds unless some node cannot serve a group."""
         now = self._mover.clock.monotonic()
         known = [*self._received.values(), *(self._published[:1] if self._published else ())]
-        if now >= self._query_due or any(health.unserved for health in known):
+        if now >= self._query_due or any(each.unserved for health in known for each in health.fitness.values()):
             self._received, self._query_due = self.query(), now + _IDLE
         return self._received
 
-    def verdict_channel(self) -> VerdictChannel:
-        return VerdictAttributes(self._config.node)
+    def request(self, token: str, nodes: Collection[str]) -> None:
+        _attribute(_REQUEST, "--private", "--update=" + ",".join([token, *nodes]))
+
+    def requests(self) -> Set[str]:
+        """Return the tokens that are new since the last call, because a request stays in its attribute."""
+        requests = (value.split(",") for value in re.findall('value="([^"]+)"', _values(_REQUEST)))
+        before, self._tokens = self._tokens, {token for token, *nodes in requests if self._config.node in nodes}
+        return self._tokens - before
 
     def _is_fresh(self, node: str, stamp: int) -> bool:
         """Return whether a peer still renews its health attribute. Clocks may differ, so compare them only at first."""

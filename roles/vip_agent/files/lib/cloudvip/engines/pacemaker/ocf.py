@@ -10,8 +10,9 @@ from cloudvip.base import crash, process
 from cloudvip.base.clock import StallGuard
 from cloudvip.base.config import ConfigError, EngineKnows, is_group_name
 from cloudvip.base.model import Operation, Outcome
-from cloudvip.base.state import FAILURE_REASON, FAILURES, State
+from cloudvip.base.state import FAILURES, State
 from cloudvip.core.events import record_failure
+from cloudvip.core.failures import CHECK
 from cloudvip.core.mover import Mover, Result
 
 OCF_SUCCESS = 0
@@ -132,7 +133,6 @@ def _monitor(mover: Mover, group: str, environment: Mapping[str, str]) -> Result
 def _run_health_checks(mover: Mover, group: str, seconds: float) -> Result:
     """Run the holder's health checks, and fail the monitor if a check has failed `fall` times in a row."""
     from cloudvip.core.checks import load, run_checks
-    from cloudvip.core.damping import CHECK, GroupDamping
 
     try:
         checks = load(mover.checks_file)
@@ -146,20 +146,12 @@ def _run_health_checks(mover: Mover, group: str, seconds: float) -> Result:
     problem = _describe_failures(
         {f"{name}, failure {counts[name]} in a row": reason for name, reason in reasons.items()}
     )
-    damping = GroupDamping(mover, group, CHECK)
-    # The monitor may run again before Pacemaker stops the group. It must then fail again without counting twice.
-    is_new = has_failed and mover.state.read(FAILURE_REASON + group) is None
-    if is_new and damping.keeps_group():
-        if any(counts.get(check.name, 0) == check.fall for check in checks):
-            mover.log.decision(Operation.MONITOR.value, group, "success", problem=f"{problem}; {damping.reason()}")
-        return Result(Outcome.SUCCESS, problem)
     outcome = Outcome.FAILED if has_failed else Outcome.SUCCESS
     if problem:
         mover.log.decision(Operation.MONITOR.value, group, outcome.name.lower(), problem=problem)
     if has_failed:
         record_failure(mover.state, group, problem)
-    if is_new:
-        damping.record()
+        mover.failures(group).count(CHECK)
     return Result(outcome, problem)
 
 

@@ -11,7 +11,7 @@ from cloudvip.engines.pacemaker import constraints, crm_mon
 from cloudvip.engines.steering import MoveError, MoveProgress, Steering
 
 # Seconds after which the move's constraint expires, in case this node dies before deleting it.
-_LIFETIME = 600
+_LIFETIME = 60
 _ALWAYS = ("INFINITY", "+INFINITY", "1000000")
 
 
@@ -55,7 +55,7 @@ class PacemakerSteering(Steering):
     def begin(self) -> None:
         """Pin the group to the target. Unlike `crm_resource --move`, this leaves the users' own constraints alone."""
         constraints.put(self._constraint, self._resource, self.target, "INFINITY", time.time() + _LIFETIME)
-        self._renew_at = time.time() + _LIFETIME / 2
+        self._renew_at = time.time() + _LIFETIME / 4
 
     def progress(self) -> MoveProgress:
         """Return the move's progress from crm_mon: where the resources run, and new failures on the target."""

@@ -76,7 +76,20 @@ def _run(argv: Sequence[str], environment: Mapping[str, str], output: TextIO, er
         code, reason = OCF_ERR_GENERIC, str(error)
     if reason:
         errors.write("ocf-exit-reason:{}\n".format(reason.replace("\n", " ")))
+        _count_failure(name)
     return code
+
+
+def _count_failure(unit: str) -> None:
+    """Record the failure of an essential service, so that flapping is reported. Pacemaker paces the moves itself."""
+    from cloudvip.core.failures import SERVICE
+    from cloudvip.core.mover import Mover
+    from cloudvip.core.services import Service, configured_services
+
+    mover = Mover()
+    for group in mover.state.claimed_groups():
+        if Service(unit, True) in configured_services(mover.config().file, group):
+            mover.failures(group).count(SERVICE)
 
 
 def _act(action: str, unit: Unit, resource: str, once: bool) -> Tuple[int, str]:

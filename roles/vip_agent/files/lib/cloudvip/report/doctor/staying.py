@@ -1,51 +1,52 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Report the groups that stay on this node although it cannot serve them and another node could."""
+"""Report why the health service keeps a group on this node, although another node is fitter or preferred."""
 
-from typing import Iterator, Tuple
+from typing import Any, Dict, Iterator, Optional
 
-from cloudvip.base.findings import PLAYBOOK, Finding, defect
-from cloudvip.core.budget import TOO_OFTEN, MoveBudget
+from cloudvip.base.clock import duration
+from cloudvip.base.config import Config
+from cloudvip.base.findings import Finding, defect, warning
 from cloudvip.core.mover import Mover
+from cloudvip.report.doctor.generation import missed_change
 from cloudvip.report.doctor.node import ExaminedNode
 
-# Why a group stays: the limit of automatic moves is reached, giving way is off, or a playbook run is unfinished here.
-# The budget of voluntary moves is used up, giving way is switched off, or a playbook run is unfinished on this node.
-LIMIT, OFF, RUN = "limit", "off", "run"
-_FILE = "stays-"
+# The kinds of moves that the health service makes.
+RECOVERY, GIVING_WAY, FAILBACK = "recovery", "giving way", "failback"
+# Prefix of the state file with the fields of a group's latest MoveDecision, and the `failure` of the last attempt.
+DECISION = "decision-"
+BY_HAND = "remove the cause, or move the group yourself: cloudvip move "
 
 
-def store_cause(mover: Mover, group: str, why: str) -> None:
-    """Store why the health service keeps a group on this node instead of giving way. Raises OSError."""
-    mover.state.write(_FILE + group, {"cause": why})
+def _decision(mover: Mover, group: str) -> Dict[str, Any]:
+    return (mover.state.read(DECISION + group) or {}) if mover.state.has_claim(group) else {}
 
 
-def clear_cause(mover: Mover, group: str) -> None:
-    """Delete the stored cause for which a group stays on this node. Raises OSError."""
-    mover.state.remove(_FILE + group)
+def is_stuck(mover: Mover, group: str) -> bool:
+    """Return whether this node keeps a group although another node has fewer defects."""
+    decision = _decision(mover, group)
+    return bool(decision.get("is_stuck")) and decision["kind"] != FAILBACK
 
 
-def cause(mover: Mover, group: str) -> str:
-    """Return why the health service keeps a group on this unhealthy holder (LIMIT, OFF or RUN), or ""."""
-    return str((mover.state.read(_FILE + group) or {}).get("cause", "")) if mover.state.has_claim(group) else ""
-
-
-def explanation(mover: Mover, group: str, why: str) -> Tuple[str, str]:
-    """Return the message and the remedy for a cause (LIMIT, OFF or RUN)."""
-    by_hand = f"or move the group yourself: cloudvip move {group}"
-    if why == RUN:
-        return (
-            "this node has not served the group in full since a run changed its configuration",
-            f"{PLAYBOOK}, {by_hand}",
-        )
-    text = "cloudvip_give_way is false" if why == OFF else MoveBudget(mover).refusal(group) or TOO_OFTEN
-    return text, f"repair this node, {by_hand}"
+def failback(mover: Mover, config: Config, group: str) -> Optional[Dict[str, Any]]:
+    """Return the `failback` of a group's status; None unless this node holds it in place of its preferred node."""
+    node, decision = config.preferred_nodes.get(group, config.node), _decision(mover, group)
+    if node == config.node or not mover.state.has_claim(group):
+        return None
+    wait = decision.get("wait")
+    if wait is None:
+        text = f"does not fail back to {node} yet: {decision.get('reason', 'the health service has not decided')}"
+    else:
+        text = f"fails back to {node} in {duration(wait)}" if wait else f"is failing back to {node}"
+    failure = f"; the last attempt has failed: {decision['failure']}" if decision.get("failure") else ""
+    return {"node": node, "seconds_left": None if wait is None else round(wait), "text": f"{group} {text}{failure}"}
 
 
 def examine(node: ExaminedNode) -> Iterator[Finding]:
-    """Report a defect for each group that stays on this node although another node is healthier."""
-    # Skip a node that is healthy again: the health service may take some seconds to delete the stored cause.
-    for group in node.config.groups if node.unserved else ():
-        why = cause(node.mover, group)
-        if why:
-            text, remedy = explanation(node.mover, group, why)
-            yield defect("giving way", f"{group} stays on this node, although another one is healthier: {text}", remedy)
+    """Report a defect for each group that is stuck on this node, and a warning for a failback at its limit."""
+    for group in node.config.groups:
+        decision = _decision(node.mover, group)
+        if decision.get("is_stuck") and decision["kind"] == FAILBACK:
+            yield warning("failback of " + group, decision["reason"], BY_HAND + group)
+        # Skip a node that is healthy again: the health service may take some seconds to notice.
+        elif decision.get("is_stuck") and (node.unserved or missed_change(node.mover, node.config)):
+            yield defect(decision["kind"], f"{group} stays on this node: {decision['reason']}", BY_HAND + group)

@@ -1,18 +1,15 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Detect that this node has missed a configuration change, and withhold the VIPs that have left its groups since.
+"""Detect that this node has missed a configuration change, and withhold the VIPs that up-to-date peers serve."""
 
-An out-of-date node never gives way to a peer. It cannot distinguish a missed change from a playbook run in progress,
-and the next run updates it without a move.
-"""
-
-from typing import List, Mapping, Sequence, Set, Tuple
+from typing import Iterable, Iterator, List, Mapping, Sequence, Set
 
 from cloudvip.base.config import Config
-from cloudvip.base.generation import generation_of
+from cloudvip.base.fitness import UNFIT
+from cloudvip.base.generation import Generation, generation_of
 from cloudvip.core.mover import Mover
-from cloudvip.core.withheld import Addresses
-from cloudvip.engines.exchange import HealthMessage
-from cloudvip.report.doctor.generation import PEER_GENERATION, missed_change, newest_peer_generation
+from cloudvip.core.withheld import OUTDATED_PEERS, Addresses
+from cloudvip.engines.exchange import HealthExchange, HealthMessage
+from cloudvip.report.doctor.generation import PEER_GENERATION, newest_peer_generation
 
 _APPLY_SECONDS = 30.0
 
@@ -25,35 +22,35 @@ def addresses_of(config: Config) -> Addresses:
     return found
 
 
+def _is_older(generation: Generation, other: Generation) -> bool:
+    return generation.has_missed(other) and generation.number < other.number
+
+
+def _addresses(peer: HealthMessage, groups: Iterable[str]) -> Set[str]:
+    return {address for name in groups for address in (peer.groups or {}).get(name, ())}
+
+
 class GenerationCheck:
     """Compares this node's configuration generation with the peers' generations, to detect a missed change."""
 
-    def __init__(self, mover: Mover, config: Config) -> None:
-        self._mover, self._config = mover, config
+    def __init__(self, mover: Mover, config: Config, exchange: HealthExchange) -> None:
+        self._mover, self._config, self._exchange = mover, config, exchange
         self._generation, self._addresses = generation_of(config), addresses_of(config)
 
-    def step(self, others: Mapping[str, HealthMessage]) -> bool:
-        """Call update(), adjust this node's claims to the withheld VIPs, and return whether this node is out of date.
-
-        Raises OSError.
-        """
-        is_out_of_date = self.update(others)
+    def step(self, others: Mapping[str, HealthMessage]) -> None:
+        """Call update(), and adjust this node's claims to the withheld VIPs. Raises OSError."""
+        self.update(others)
         for name in self._mover.state.claimed_groups():
             self._correct_claim(name)
-        return is_out_of_date
 
-    def update(self, others: Mapping[str, HealthMessage]) -> bool:
-        """Store the peers' newest generation and the VIPs to withhold, and return whether this node is out of date.
-
-        Changes no claim. Raises OSError.
-        """
+    def update(self, others: Mapping[str, HealthMessage]) -> None:
+        """Store which nodes are out of date, and the VIPs to withhold. Changes no claim. Raises OSError."""
         self._store_newest(others)
-        own = self._generation
-        newer = [
-            each for each in others.values() if own.has_missed(each.generation) and each.generation.number > own.number
-        ]
-        number = max((each.generation.number for each in newer), default=0)
-        newest = [(e.groups, e.held) for e in newer if e.generation.number == number and e.groups is not None]
+        # The health service receives nothing until keepalived runs, and must not erase the result of compare_once().
+        if others:
+            older = (name for name, each in others.items() if _is_older(each.generation, self._generation))
+            self._mover.state.update(OUTDATED_PEERS, dict.fromkeys(older, True))
+        newest = self._newest(others)
         gone = (
             {name: self._removed_addresses(name, newest) for name in self._addresses}
             if newest
@@ -62,10 +59,33 @@ class GenerationCheck:
         # A peer that is briefly silent may still be alive, so without its data let the list expire; do not clear it.
         if newest or any(gone.values()):
             self._mover.withheld.renew(gone)
-        return bool(missed_change(self._mover, self._config))
+
+    def incomplete(self, others: Mapping[str, HealthMessage]) -> Iterator[str]:
+        """Yield the groups that this node holds without a VIP that has been added or recreated since."""
+        for peer in self._newest(others)[:1]:
+            for name in self._config.groups:
+                claim = self._mover.state.claim(name)
+                if claim and claim.complete and _addresses(peer, [name]) - (self._claimed(name) - set(claim.pending)):
+                    yield name
+
+    def _newest(self, others: Mapping[str, HealthMessage]) -> List[HealthMessage]:
+        """Return the peers with the newest generation that this node has missed, unless they can serve nothing."""
+        able = (e for e in others.values() if e.held or not all(f.has(UNFIT) for f in e.fitness.values()))
+        newer = [each for each in able if _is_older(self._generation, each.generation)]
+        number = max((each.generation.number for each in newer), default=0)
+        return [each for each in newer if each.generation.number == number and each.groups is not None]
+
+    def _is_held_apart(self, name: str, peers: Iterable[HealthMessage]) -> bool:
+        """Return whether this node's engine ignores a group's holder, for its router ID or its unknown address."""
+        own, known = self._exchange.routers().get(name), [None, *self._config.site.get("addresses", {}).values()]
+        return bool(own) and any(
+            peer.routers.get(name, own) != own if name in peer.held else peer.holders.get(name) not in known
+            for peer in peers
+        )
 
     def _store_newest(self, others: Mapping[str, HealthMessage]) -> None:
         mover, own, peer = self._mover, self._generation, newest_peer_generation(self._mover)
+        is_retracted = peer and peer.node in others and others[peer.node].generation != peer.generation
         # A newer generation replaces the stored one even if this node lacks nothing: the change may have been reverted.
         newer = {
             name: each.generation
@@ -81,23 +101,24 @@ class GenerationCheck:
                 mover.state.remove(PEER_GENERATION)
             except OSError:
                 mover.state.write(PEER_GENERATION, stored)
-        elif peer and not own.has_missed(peer.generation):
+        elif is_retracted or (peer and not own.has_missed(peer.generation)):
             mover.state.remove(PEER_GENERATION)
             mover.durable.remove(PEER_GENERATION)
 
-    def _removed_addresses(self, name: str, newest: Sequence[Tuple[Addresses, Sequence[str]]]) -> List[str]:
+    def _removed_addresses(self, name: str, newest: Sequence[HealthMessage]) -> List[str]:
         """Return the addresses to withhold because the peers' newer configuration has removed them from group `name`.
 
-        An address that this node has claimed is not withheld until a peer serves it. newest: for each peer with the
-        newest generation, its addresses by group and the names of the groups that it holds.
+        An address that this node has claimed is not withheld until a peer serves it.
         """
-        staying = {address for groups, _held in newest for address in groups.get(name, ())}
-        served = {address for groups, held in newest for each in held for address in groups.get(each, ())}
+        if self._is_held_apart(name, newest):
+            return self._addresses[name]
+        staying = {address for peer in newest for address in _addresses(peer, [name])}
+        served = {address for peer in newest for address in _addresses(peer, peer.held)}
         kept = staying | (self._claimed(name) - served)
         return [address for address in self._addresses[name] if address not in kept]
 
     def _still_withheld(self, others: Mapping[str, HealthMessage]) -> Addresses:
-        """Return the withheld addresses that a peer still serves in another group.
+        """Return the withheld addresses that a peer still serves in another group, or with another router ID.
 
         They stay withheld after a run has updated this node's configuration, until the run has updated the engine too.
         """
@@ -106,7 +127,10 @@ class GenerationCheck:
         holders = {vip.address: name for name in held for vip in groups[name].vips}
         return {
             name: [
-                each for each in addresses if each in self._addresses.get(name, ()) and holders.get(each, name) != name
+                each
+                for each in addresses
+                if each in self._addresses.get(name, ())
+                and (holders.get(each, name) != name or self._is_held_apart(name, others.values()))
             ]
             for name, addresses in self._mover.withheld.read().items()
         }

@@ -1,0 +1,35 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A node's fitness for a VIP group: all that its peers need to know to decide whether the group should move there."""
+
+from typing import NamedTuple, Tuple
+
+# The node would not take over; a probe gave no result; the node could claim some VIPs, but not serve their clients.
+UNFIT, UNCERTAIN, DEGRADED = "unfit", "uncertain", "degraded"
+# The node holds the group, but is out of date and lacks one of its VIPs.
+INCOMPLETE = "incomplete"
+# The node lacks the holder's connections: it is catching up, or its connection sync does not run.
+BEHIND, UNSYNCED = "behind", "unsynced"
+# The group has recently failed on the node; it keeps failing there.
+FAILED, FLAPPING = "failed", "flapping"
+
+
+class Fitness(NamedTuple):
+    """How well one node could serve one group. The default is a fit node.
+
+    flaws: some of the constants above. reason: their causes and remedies, for people.
+    unserved: one VIP of each interface that the node cannot serve. temporary: all flaws may go away by themselves.
+    """
+
+    flaws: Tuple[str, ...] = ()
+    reason: str = ""
+    unserved: Tuple[str, ...] = ()
+    temporary: bool = True
+
+    def has(self, *flaws: str) -> bool:
+        """Return whether the node has any of these flaws."""
+        return any(flaw in self.flaws for flaw in flaws)
+
+    def with_flaw(self, flaw: str, reason: str = "", temporary: bool = True) -> "Fitness":
+        """Return this fitness with a further flaw."""
+        flaws, reasons = tuple(sorted({*self.flaws, flaw})), "; ".join(filter(None, (self.reason, reason)))
+        return Fitness(flaws, reasons, self.unserved, self.temporary and temporary)

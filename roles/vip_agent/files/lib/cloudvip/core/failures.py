@@ -1,0 +1,71 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A group's recent failures on this node. They detect flapping, and never hide a failure from the engine."""
+
+import contextlib
+import math
+from typing import Any, Dict, List
+
+from cloudvip.base.clock import Clock
+from cloudvip.base.state import State
+from cloudvip.core.events import FLAPPING, record_event
+
+CHECK, SERVICE, CLAIM = "a health check", "an essential service", "the claim"
+# A group is flapping on a node if it has failed there within _QUICK seconds of each of its last _STREAK claims. The
+# streak ends with a slower failure, or after _CALM seconds without one.
+_QUICK, _STREAK, _CALM = 20, 3, 300
+# Seconds for which a node delays a group that is flapping on all nodes. With the election, that stays below a minute.
+PACE = 45
+# The state file in which the health service lists the groups that no peer serves better, each with whether it is
+# flapping on a peer too.
+NO_STABLE_PEER = "no-stable-peer"
+
+
+class Failures:
+    """The failures of one group since this node's boot. Write errors are ignored: they must not prevent a failover."""
+
+    def __init__(self, state: State, clock: Clock, group: str) -> None:
+        self._state, self._clock, self._group, self._file = state, clock, group, "failures-" + group
+
+    def count(self, cause: str) -> None:
+        """Record a failure, before the group is released. The failures between two claims count as one."""
+        stored, claim, now = self._read(), self._state.claim(self._group), self._clock.monotonic()
+        claimed_at = max(claim.since.values(), default=0.0) if claim else 0.0
+        if claimed_at and claimed_at == stored.get("claimed_at"):
+            return
+        if claimed_at:
+            streak = self._streak() + 1 if self._clock.now() - claimed_at <= _QUICK else 0
+            stored.update(claimed_at=claimed_at, streak=streak, cause=cause, at=now)
+        with contextlib.suppress(OSError):
+            self._state.write(self._file, dict(stored, times=[*stored.get("times", ()), now][-_STREAK:]))
+        if claim and claimed_at and self._streak() == _STREAK:
+            record_event(self._state, self._clock, FLAPPING, self._group, len(claim.vips), self.flapping())
+
+    def ages(self) -> List[float]:
+        """Return the seconds since each of the last three failures."""
+        return [self._clock.monotonic() - at for at in self._read().get("times", ())]
+
+    def flapping(self) -> str:
+        """Describe how the group is flapping on this node; empty if it is not."""
+        streak, cause = self._streak(), self._read().get("cause")
+        return f"{cause} has failed within {_QUICK} s of each of the last {streak} claims" if streak >= _STREAK else ""
+
+    def is_paced(self, cause: str) -> bool:
+        """Return whether the next claim (after a CHECK) or the next failover (for a SERVICE) has to wait."""
+        if self._age() >= PACE or self._read().get("cause") != cause or not self.flapping():
+            return False
+        flaps_on_peer = (self._state.read(NO_STABLE_PEER) or {}).get(self._group)
+        # The only usable node moves nothing by claiming again, but interrupts its VIPs whenever it steps down.
+        return flaps_on_peer is not None if cause == SERVICE else bool(flaps_on_peer)
+
+    def reset(self) -> None:
+        """Forget the failures. Raises OSError."""
+        self._state.remove(self._file)
+
+    def _streak(self) -> int:
+        return int(self._read().get("streak", 0)) if self._age() < _CALM else 0
+
+    def _age(self) -> float:
+        return self._clock.monotonic() - float(self._read().get("at", -math.inf))
+
+    def _read(self) -> Dict[str, Any]:
+        return self._state.read(self._file) or {}

@@ -1,0 +1,28 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Put a VRRP instance into FAULT. Each request has an owner and a lifetime, so a killed move leaves nothing behind."""
+
+from cloudvip.core.mover import Mover
+
+# Prefix of the track file whose number keepalived adds to an instance's priority. The weight FAULT forces that state.
+_WEIGHT, FAULT, NEUTRAL = "weight-", -254, 0
+# The owners: the consumer's worker, whose requests end when the consumer restarts, and a planned move.
+WORKER, MOVE = "worker", "move"
+
+
+def set_fault(mover: Mover, group: str, owner: str = "", seconds: float = 0.0) -> None:
+    """Request FAULT for `seconds`, or with 0 withdraw the owner's request. Expired requests end. Raises OSError."""
+    state, name, now = mover.state, "fault." + group, mover.clock.monotonic()
+    with state.lock(name, wait=True):
+        requests = {**(state.read(name) or {}), owner: now + seconds}
+        valid = {each: until for each, until in requests.items() if until > now}
+        state.write(name, valid)
+        state.write(_WEIGHT + group, FAULT if valid else NEUTRAL)
+
+
+def has_stepped_down(mover: Mover, group: str) -> bool:
+    """Return whether cloudvip itself has put the group's VRRP instance into FAULT."""
+    try:
+        with open(mover.state.path(_WEIGHT + group), encoding="ascii") as stream:
+            return stream.read().startswith("-")
+    except OSError:
+        return False

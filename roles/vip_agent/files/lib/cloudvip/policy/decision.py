@@ -1,0 +1,130 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Decide from the nodes' fitness whether a group leaves its live holder. No input or output.
+
+The engine recovers from a dead holder or link, and from a failed check, service or claim, without this module.
+"""
+
+from typing import List, Mapping, NamedTuple, Optional, Sequence
+
+from cloudvip.base.clock import duration
+from cloudvip.base.fitness import BEHIND, DEGRADED, FAILED, INCOMPLETE, UNCERTAIN, UNFIT, UNSYNCED, Fitness
+from cloudvip.core.budget import LIMIT
+from cloudvip.report.doctor.staying import FAILBACK, GIVING_WAY, RECOVERY
+
+# Seconds for which another node must be fitter before a move. This outlasts a firewall or network manager reload.
+_GRACE = 10
+# The same during a playbook run, which changes the nodes one after the other. A failback also waits this long after a
+# run, because the playbook reads its final verdict after it has released its lock.
+_RUN_GRACE = 60
+# Seconds between two moves of a group, or two attempts.
+_PAUSE = 30
+_TOO_OFTEN = f"the group has moved or tried to move too often (at most {LIMIT} times an hour)"
+
+
+class Situation(NamedTuple):
+    """The facts about one group, as its holder sees them. All times are in seconds.
+
+    peers: the fitness of the peers that report one. steady: for how long each node's fitness has been unchanged.
+    moves: the ages of the moves in the budget. since_attempt: the time since the holder's last attempt failed.
+    since_run: the time since a playbook run, 0 during one. preferred: the node to fail back to after `delay`, if any.
+    pinned: why a person wants the group to stay.
+    """
+
+    holder: str
+    own: Fitness
+    peers: Mapping[str, Fitness]
+    steady: Mapping[str, float]
+    moves: Sequence[float]
+    since_attempt: float
+    since_run: float
+    gives_way: bool
+    preferred: str
+    delay: int
+    pinned: str
+
+
+class MoveDecision(NamedTuple):
+    """Move to the first of `targets` that the engine accepts, or stay if there are none, because of `reason`.
+
+    kind: the kind of move that was considered; empty if the group is where it belongs.
+    wait: the seconds until the move, if only time has to pass. is_stuck: a person should be notified.
+    """
+
+    kind: str = ""
+    reason: str = ""
+    targets: Sequence[str] = ()
+    wait: Optional[float] = None
+    is_stuck: bool = False
+
+
+def decide(situation: Situation) -> MoveDecision:
+    """Return whether the group moves now, and why. Of several reasons to stay, return the most important one."""
+    decisions = [each for each in (_recover(situation), _give_way(situation), _fail_back(situation)) if each.kind]
+    return min(decisions, key=lambda each: not each.targets, default=MoveDecision())
+
+
+def accepts(target: Fitness, holder: Fitness) -> bool:
+    """Return whether a planned move loses nothing. A defect that the holder has too makes nothing worse."""
+    return not target.has(UNFIT, UNCERTAIN, BEHIND, UNSYNCED) and set(target.unserved) <= set(holder.unserved)
+
+
+def is_last_choice(standby: Fitness, was_last_choice: bool) -> bool:
+    """Return whether the engine should elect a standby only if no other is left. A timed-out probe changes nothing."""
+    return standby.has(UNFIT, DEGRADED, UNSYNCED, FAILED) or (was_last_choice and standby.has(UNCERTAIN))
+
+
+def failback_reason(node: str, delay: int) -> str:
+    """Return the reason that the history records for the release and the claim of a failback."""
+    return f"failback: {node} has been healthy for {duration(delay)}"
+
+
+def _recover(situation: Situation) -> MoveDecision:
+    """Hand over a group with a VIP that nobody serves. A recovery has neither a budget nor an off switch."""
+    own, peers = situation.own, situation.peers
+    able = [node for node, peer in peers.items() if set(peer.unserved) <= set(own.unserved) and not peer.has(FAILED)]
+    return _to_fittest(situation, RECOVERY, able, ()) if own.has(INCOMPLETE) else MoveDecision()
+
+
+def _give_way(situation: Situation) -> MoveDecision:
+    healthier = [node for node, peer in situation.peers.items() if set(peer.unserved) < set(situation.own.unserved)]
+    decision = _to_fittest(situation, GIVING_WAY, healthier, situation.moves)
+    if decision.targets and not situation.gives_way:
+        return MoveDecision(GIVING_WAY, "cloudvip_give_way is false", is_stuck=True)
+    if decision.targets and len(situation.moves) >= LIMIT:
+        return MoveDecision(GIVING_WAY, _TOO_OFTEN, is_stuck=True)
+    return decision if situation.own.unserved else MoveDecision()
+
+
+def _to_fittest(situation: Situation, kind: str, nodes: List[str], moves: Sequence[float]) -> MoveDecision:
+    peers, grace = situation.peers, _GRACE if situation.since_run else _RUN_GRACE
+    if not nodes or situation.steady[situation.holder] < grace:
+        return MoveDecision(kind, f"no other node has been fitter for {grace} s")
+    fit = [node for node in nodes if not peers[node].has(UNFIT, UNCERTAIN)]
+    if not fit:
+        reasons = (f"{node} would not take over: {peers[node].reason}" for node in nodes)
+        return MoveDecision(kind, ". ".join(reasons), is_stuck=True)
+    targets = [node for node in fit if situation.steady[node] >= _GRACE]
+    if not targets or min([situation.since_attempt, *moves]) < _PAUSE:
+        return MoveDecision(kind, "it is about to move to a fitter node")
+    targets.sort(key=lambda node: (len(peers[node].unserved), len(peers[node].flaws), node))
+    return MoveDecision(kind, situation.own.reason, targets)
+
+
+def _fail_back(situation: Situation) -> MoveDecision:
+    node, delay = situation.preferred, situation.delay
+    if node in ("", situation.holder):
+        return MoveDecision()
+    if situation.pinned or node not in situation.peers:
+        return MoveDecision(FAILBACK, situation.pinned or f"{node} does not report its health")
+    if situation.peers[node].flaws:
+        return MoveDecision(FAILBACK, f"{node} is not ready: {situation.peers[node].reason}")
+    # The last move of the budget is reserved for giving way.
+    if len(situation.moves) >= LIMIT - 1:
+        return MoveDecision(FAILBACK, _TOO_OFTEN, is_stuck=True)
+    if not situation.since_run:
+        return MoveDecision(FAILBACK, "a playbook is running")
+    # A run only postpones the failback. If it restarted the delay, scheduled runs could prevent it for ever.
+    after_run = min(delay, _RUN_GRACE) - situation.since_run
+    pause = _PAUSE - min([situation.since_attempt, *situation.moves])
+    wait = max(0, delay - min(situation.steady[node], situation.since_attempt), after_run, pause)
+    return MoveDecision(FAILBACK, failback_reason(node, delay), () if wait else (node,), wait)

@@ -1,0 +1,100 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Run doctor for this node's fitness: in full before a planned move, and without the cloud while a failback waits.
+
+Doctor runs in a transient systemd unit, because the health service must stay responsive, and because its sandbox would
+hide files from health checks and fence agents.
+"""
+
+import os
+from typing import Collection, List, Set
+
+from cloudvip.base import process
+from cloudvip.base.clock import Deadline
+from cloudvip.core.checks import PROGRAM
+from cloudvip.core.mover import Mover
+from cloudvip.report.doctor import doctor, local_verdict
+from cloudvip.report.verdict import NodeVerdict, VerdictReason
+
+_FILE = "verdict"
+# Seconds: the time limit of doctor, which makes dozens of calls to a cloud that may be slow, and a peer's wait for it.
+_TIMEOUT, ANSWER_TIMEOUT = 60, 65
+# Seconds for which a requested verdict counts: until the slowest peer has answered, and the election is over.
+_VALID = ANSWER_TIMEOUT + 10
+# Seconds between two runs that no peer has requested.
+_PAUSE = 10
+# The length of a token, and how many answered tokens are published.
+_TOKEN, _ANSWERS = 8, 4
+
+
+def new_token() -> str:
+    """Return a random identifier for a request, or for a run of doctor."""
+    return os.urandom(_TOKEN // 2).hex()
+
+
+def write_verdict(mover: Mover, run: str, is_local: bool) -> None:
+    """Run doctor, and store its failures for the Examiner that has started `run`. Raises ConfigError and OSError."""
+    verdict = local_verdict(mover, mover.config()) if is_local else NodeVerdict(doctor(mover))
+    mover.state.write(_FILE, {run: verdict.objections()})
+
+
+class Examiner:
+    """Starts one run of doctor at a time. verdict: its failures, while they count. answered: see HealthMessage."""
+
+    def __init__(self, mover: Mover) -> None:
+        self._mover = mover
+        self.verdict: List[VerdictReason] = []
+        self.answered: List[str] = []
+        # The tokens that wait for the next run, and those that the current run answers.
+        self._waiting: Set[str] = set()
+        self._answering: Set[str] = set()
+        self._run = ""
+        self._limit = self._pause = self._validity = Deadline(mover.clock, 0.0)
+
+    @property
+    def is_busy(self) -> bool:
+        """True while a peer waits for an answer."""
+        return bool(self._waiting or self._answering)
+
+    @property
+    def is_asked(self) -> bool:
+        """True while the planned move for which a peer has asked may still be under way."""
+        return self._validity.remaining() > 0
+
+    def step(self, tokens: Collection[str], awaits_failback: bool) -> None:
+        """Collect a finished verdict, and start the next run if one is due. tokens: the peers' requests."""
+        self._waiting |= {token[:_TOKEN] for token in tokens}.difference(self._answering, self.answered)
+        if self._run:
+            self._collect()
+        elif self._waiting:
+            self._answering, self._waiting = self._waiting, set()
+            self._validity = Deadline(self._mover.clock, _VALID)
+            self._start()
+        elif not (self.is_asked or awaits_failback):
+            self.verdict = []
+        elif self._pause.remaining() > 0:
+            return
+        elif self.is_asked and self.verdict:
+            # The failure may be the cloud's, so only a full run can show that it has ended.
+            if all(reason.temporary for reason in self.verdict):
+                self._start()
+        elif awaits_failback:
+            self._start("--readiness")
+
+    def _start(self, *options: str) -> None:
+        self._run, self._limit = new_token(), Deadline(self._mover.clock, _TIMEOUT)
+        unit = ["systemd-run", "--quiet", "--collect", f"--property=RuntimeMaxSec={_TIMEOUT}"]
+        try:
+            process.run([*unit, PROGRAM, "health", "--verdict", self._run, *options])
+        except process.ProcessError as error:
+            self._finish([VerdictReason(f"it cannot examine itself: {error}")])
+
+    def _collect(self) -> None:
+        stored = (self._mover.state.read(_FILE) or {}).get(self._run)
+        if stored is not None:
+            self._finish([VerdictReason(*fields) for fields in stored])
+        elif self._limit.remaining() <= 0:
+            self._finish([VerdictReason(f"its examination takes over {_TIMEOUT} s", "see cloudvip doctor there")])
+
+    def _finish(self, verdict: List[VerdictReason]) -> None:
+        self.verdict, self.answered = verdict, [*self.answered, *self._answering][-_ANSWERS:]
+        self._run, self._answering, self._pause = "", set(), Deadline(self._mover.clock, _PAUSE)

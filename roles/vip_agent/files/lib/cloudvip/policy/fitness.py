@@ -1,0 +1,80 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Derive this node's fitness for each group from doctor's findings, maintenance, staleness and recent failures."""
+
+import math
+from typing import Dict, NamedTuple, Sequence, Set
+
+from cloudvip.base.clock import Deadline
+from cloudvip.base.config import Config
+from cloudvip.base.fitness import BEHIND, DEGRADED, FAILED, FLAPPING, UNCERTAIN, UNFIT, UNSYNCED, Fitness
+from cloudvip.core.budget import HOUR, LIMIT
+from cloudvip.core.maintenance import LEAVE_COMMAND
+from cloudvip.core.mover import Mover
+from cloudvip.engines.engine import MAINTENANCE, Engine
+from cloudvip.report.connections import connections
+from cloudvip.report.doctor import SERVING
+from cloudvip.report.doctor.generation import OUT_OF_DATE, missed_change
+from cloudvip.report.doctor.node import ExaminedNode
+from cloudvip.report.verdict import NOT_FORWARDING, UNKNOWN, UNSERVED, NodeVerdict, VerdictReason
+
+# The flaw for each kind of failure. All other kinds make the node UNFIT.
+_FLAWS = {UNSERVED: DEGRADED, NOT_FORWARDING: DEGRADED, UNKNOWN: UNCERTAIN}
+# Maximum total length of the texts and remedies in a fitness, which has to fit into a packet.
+_MAX_TEXT = 640
+# Seconds for which a node is the last choice after a failure, so that every other node gets a turn before it.
+_AFTER_FAILURE = 60
+
+
+class Probe(NamedTuple):
+    """The failures of doctor's quick steps, and the addresses of the VIPs that they keep this node from serving."""
+
+    reasons: Sequence[VerdictReason]
+    unserved: Set[str]
+
+
+def probe(mover: Mover, config: Config) -> Probe:
+    """Run the steps of doctor that only query the kernel. Raises ConfigError."""
+    node = ExaminedNode(mover, config, Deadline(mover.clock, math.inf))
+    reasons = NodeVerdict([finding for step in SERVING for finding in step(node)]).objections()
+    # If the interfaces could not be read, the later findings wrongly report them as missing.
+    return Probe(reasons, node.unserved) if node.interfaces else Probe(reasons[:1], set())
+
+
+def fitness_of(
+    mover: Mover, config: Config, engine: Engine, probed: Probe, verdict: Sequence[VerdictReason] = ()
+) -> Dict[str, Fitness]:
+    """Return this node's fitness by group. verdict: the failures of a recent run of doctor. Raises OSError."""
+    period, missed, sync = mover.maintenance.in_force(), missed_change(mover, config), connections(mover, config)
+    reasons = [VerdictReason(f"this node is {period}", LEAVE_COMMAND, kind=MAINTENANCE)] if period else []
+    if missed:
+        reasons.append(VerdictReason(f"{OUT_OF_DATE}: {missed}", "run site.yml", kind=OUT_OF_DATE))
+    # The verdict is older than the other sources, so skip the failures that they would report too.
+    reasons += [*probed.reasons, *(r for r in verdict if r.kind not in (UNSERVED, NOT_FORWARDING, OUT_OF_DATE))]
+    found = {}
+    for name, group in config.groups.items():
+        fitness = _summary([reason for reason in reasons if reason.concerns(name)])
+        if sync and sync["problem"] and name in config.routed:
+            text = f"it would lose the connections: {sync['problem']} (see cloudvip doctor there)"
+            fitness = fitness.with_flaw(BEHIND if sync["running"] else UNSYNCED, text)
+        ages = [age for age in mover.failures(name).ages() if age < HOUR]
+        # Preemption is a voluntary move that the engine makes itself. Only a lower priority can limit it.
+        if any(age < _AFTER_FAILURE for age in ages) or (len(ages) >= LIMIT and engine.preempts()):
+            fitness = fitness.with_flaw(FAILED, "the group has recently failed there")
+        if mover.failures(name).flapping():
+            fitness = fitness.with_flaw(FLAPPING, "the group is flapping there")
+        unserved = {vip.interface: vip.address for vip in group.vips if vip.address in probed.unserved}
+        found[name] = fitness._replace(unserved=tuple(sorted(unserved.values())))
+    return found
+
+
+def _summary(reasons: Sequence[VerdictReason]) -> Fitness:
+    """Return the fitness that follows from doctor's failures, with the first and most lasting one of each kind."""
+    by_kind: Dict[str, VerdictReason] = {}
+    for reason in sorted(reasons, key=lambda each: each.temporary):
+        by_kind.setdefault(reason.kind, reason)
+    fitness = Fitness()
+    for kind, reason in by_kind.items():
+        longest = _MAX_TEXT // (2 * len(by_kind))
+        text = str(reason._replace(text=reason.text[:longest], remedy=reason.remedy[:longest]))
+        fitness = fitness.with_flaw(_FLAWS.get(kind, UNFIT), text, reason.temporary)
+    return fitness

@@ -1,0 +1,185 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The health service: publish this node's fitness to the peers and the engine, and move the groups that are due."""
+
+import contextlib
+import hashlib
+import os
+from typing import Dict, Mapping, NoReturn, Optional, Set
+
+from cloudvip.base.config import Config
+from cloudvip.base.fitness import BEHIND, FLAPPING, INCOMPLETE, UNCERTAIN, UNFIT, Fitness
+from cloudvip.base.generation import generation_of
+from cloudvip.base.interfaces import InterfaceConfigurator, vip_interfaces
+from cloudvip.base.netdev import NetdevError
+from cloudvip.base.netlink import NetlinkWatcher
+from cloudvip.core.budget import MoveBudget
+from cloudvip.core.failures import NO_STABLE_PEER
+from cloudvip.core.mover import FAILING_BACK, MOVING, Mover
+from cloudvip.core.pins import Pin, merge_pins
+from cloudvip.core.router.settings import routing_of
+from cloudvip.core.run_lease import is_playbook_running
+from cloudvip.engines.engine import Engine
+from cloudvip.engines.exchange import HealthExchange, HealthMessage
+from cloudvip.engines.peers import peers
+from cloudvip.engines.registry import active_engine
+from cloudvip.engines.steering import MoveError
+from cloudvip.policy.decision import failback_reason, is_last_choice
+from cloudvip.policy.examiner import Examiner
+from cloudvip.policy.fitness import Probe, fitness_of, probe
+from cloudvip.policy.outdated import GenerationCheck, addresses_of
+from cloudvip.policy.placement import Placement
+from cloudvip.report.doctor.generation import missed_change
+
+# Seconds between two rounds of the service, and between two probes if no netlink event arrives.
+_ROUND, _PROBE_EVERY = 2.0, 30.0
+# Seconds between two rounds while a peer waits for this node's verdict.
+_SHORT_ROUND = 0.25
+
+
+def revision_of(config: Config) -> str:
+    """Return a digest of the VIP groups, routing, failback and agent version."""
+    routing = routing_of(config)
+    work = [
+        sorted((name, group.revision) for name, group in config.groups.items()),
+        sorted(config.routed),
+        [(s.vip.address, s.snat, s.isolated, [n.destination for n in s.networks]) for s in routing.subnets],
+        [(alias.vip.address, alias.inside) for alias in routing.aliases],
+        routing.sync and routing.sync.group,
+        sorted(config.preferred_nodes.items()),
+        config.site.get("program"),
+    ]
+    return hashlib.sha256(repr(work).encode("utf-8")).hexdigest()[:12]
+
+
+class HealthLoop:
+    """The state of the health service's loop. A new instance is made when the configuration or the engine changes."""
+
+    def __init__(self, mover: Mover, config: Config, engine: Engine, exchange: HealthExchange) -> None:
+        self._mover, self._config, self._engine, self._exchange = mover, config, engine, exchange
+        self._message = HealthMessage(revision_of(config), {}, (), generation_of(config), addresses_of(config))
+        self._probed, self._probed_at = Probe((), set()), -_PROBE_EVERY
+        self._last_choice: Set[str] = set()
+        self._preferring = [group for group, node in config.preferred_nodes.items() if node == config.node]
+        self._generation_check = GenerationCheck(mover, config, exchange)
+        self._examiner, self._placement = Examiner(mover), Placement(mover, config, engine, exchange)
+
+    def step(self, has_changed: bool) -> None:
+        """Run one round: read the peers' health, update this node's, move groups if due, and publish the result.
+
+        has_changed: a netlink event has arrived since the last round. Raises ConfigError and OSError.
+        """
+        mover, examiner, budget, others = self._mover, self._examiner, MoveBudget(self._mover), self._exchange.cached()
+        self._generation_check.step(others)
+        self._store_hints(others)
+        budget.merge(move for health in others.values() for move in health.moves)
+        pins = merge_pins(mover, self._config.node, (health.pins for health in others.values()))
+        away = {group for health in others.values() for group in health.held if not pins.get(group, Pin()).node}
+        was_busy = examiner.is_busy
+        examiner.step(self._exchange.requests(), awaits_failback=not away.isdisjoint(self._preferring))
+        if has_changed or (was_busy and not examiner.is_busy) or self._is_probe_due(others):
+            self._probe()
+        own = self._message._replace(
+            fitness=self._fitness(others),
+            answered=examiner.answered,
+            routers=self._exchange.routers(),
+            held=mover.state.claimed_groups(),
+            holders={g: at for at, node in peers(self._config).items() if node in others for g in others[node].held},
+            in_run=is_playbook_running(mover.clock),
+            pins=pins,
+        )
+        self._message = own._replace(failing_back=self._placement.step(own, others), moves=budget.moves())
+        # A holder is never the last choice: the engine might move its group to a node of unknown health.
+        self._last_choice = {g for g, each in own.fitness.items() if g not in own.held and self._is_last(g, each)}
+        self._exchange.publish(self._message, self._last_choice, _SHORT_ROUND if examiner.is_busy else _ROUND)
+
+    def _is_probe_due(self, others: Mapping[str, HealthMessage]) -> bool:
+        """Not every change causes a netlink event, so probe more often while a move may depend on the result."""
+        holders = (h.fitness.get(group, Fitness()) for h in (self._message, *others.values()) for group in h.held)
+        interval = 2 * _ROUND if any(holder.unserved for holder in holders) else _PROBE_EVERY
+        return self._mover.clock.monotonic() >= self._probed_at + interval
+
+    def _probe(self) -> None:
+        before, self._probed = self._probed, probe(self._mover, self._config)
+        self._probed_at = self._mover.clock.monotonic()
+        if self._probed.unserved and self._probed != before:
+            self._mover.log.warning(f"health: cannot serve all VIPs: {self._probed.reasons[0].text}")
+        elif before.unserved and not self._probed.reasons:
+            self._mover.log.info("health: can serve all groups again")
+
+    def _fitness(self, others: Mapping[str, HealthMessage]) -> Dict[str, Fitness]:
+        fitness = fitness_of(self._mover, self._config, self._engine, self._probed, self._examiner.verdict)
+        for group in self._generation_check.incomplete(others):
+            fitness[group] = fitness[group].with_flaw(INCOMPLETE)
+        for group in self._preferring:
+            # An administrator's move pins the group only at its end, and no failback may begin before that.
+            if not self._mover.state.has_claim(group) and self._mover.state.is_locked(MOVING + group):
+                fitness[group] = fitness[group].with_flaw(UNCERTAIN, "it is still moving the group")
+        return fitness
+
+    def _is_last(self, group: str, fitness: Fitness) -> bool:
+        # An engine that cannot be given a target must not elect a node that a planned move has just rejected.
+        is_rejected = self._examiner.is_asked and not self._engine.chooses_target and fitness.has(BEHIND, UNCERTAIN)
+        return is_rejected or is_last_choice(fitness, group in self._last_choice)
+
+    def _store_hints(self, others: Mapping[str, HealthMessage]) -> None:
+        """Store the peers' data that a claim needs: whether it is paced, and whether it is a failback."""
+        state, config, unstable = self._mover.state, self._config, {}
+        for group in config.groups:
+            fitness = [health.fitness.get(group, Fitness()) for health in others.values()]
+            if all(peer.has(FLAPPING, UNFIT) for peer in fitness):
+                unstable[group] = any(peer.has(FLAPPING) for peer in fitness)
+        state.update(NO_STABLE_PEER, unstable)
+        reason = {"reason": failback_reason(config.node, config.failback_delay)}
+        for group in self._preferring:
+            state.update(FAILING_BACK + group, reason if any(group in h.failing_back for h in others.values()) else {})
+
+
+def compare_once(mover: Mover) -> None:
+    """Check with the peers whether this node's configuration is out of date, before its engine can win an election.
+
+    Raises ConfigError, MoveError, ProcessError and OSError.
+    """
+    # Do not delay the start of the engine on a node that already holds a group.
+    if mover.state.claimed_groups():
+        return
+    config = mover.config()
+    with contextlib.closing(active_engine(config).exchange(mover, config)) as exchange:
+        GenerationCheck(mover, config, exchange).update(exchange.query())
+        if missed_change(mover, config):
+            exchange.publish(HealthMessage("", {}, generation=generation_of(config)), config.groups, 0.0)
+
+
+def watch(mover: Mover) -> NoReturn:
+    """Run the health service forever. Raises ConfigError and OSError, after which systemd restarts it."""
+    changes = NetlinkWatcher()
+    while True:
+        written, config = os.stat(mover.config_file).st_mtime_ns, mover.config()
+        engine = _engine(config)
+        if engine is None:
+            mover.clock.sleep(_ROUND)
+            continue
+        with contextlib.closing(engine.exchange(mover, config)) as exchange:
+            loop = HealthLoop(mover, config, engine, exchange)
+            while os.stat(mover.config_file).st_mtime_ns == written and _engine(config) is engine:
+                loop.step(changes.wait(0))
+        _configure_interfaces(mover)
+
+
+def _configure_interfaces(mover: Mover) -> None:
+    """Apply a new config.json to the interfaces before this node is checked against it. Raises ConfigError.
+
+    A run does the same one step later. If it ended in between, the node would be unfit until the next timer run.
+    """
+    if mover.maintenance.in_force():
+        return
+    try:
+        for line in InterfaceConfigurator(mover.clock).apply(vip_interfaces(mover.config().file), 0.0):
+            mover.log.info(f"health: ip {line}")
+    except NetdevError as error:
+        mover.log.warning(f"health: the interfaces are not as the new configuration says: {error}")
+
+
+def _engine(config: Config) -> Optional[Engine]:
+    with contextlib.suppress(MoveError):
+        return active_engine(config)
+    return None

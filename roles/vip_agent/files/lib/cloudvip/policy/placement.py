@@ -1,0 +1,99 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Collect the facts for decide() in each round of the health service, start the moves, and report why groups stay."""
+
+import math
+from typing import Dict, List, Mapping, Optional, Tuple
+
+from cloudvip.base.config import Config
+from cloudvip.base.fitness import DEGRADED, FAILED, INCOMPLETE, UNCERTAIN, UNFIT, Fitness
+from cloudvip.core.budget import MoveBudget
+from cloudvip.core.events import STAYED, record_event
+from cloudvip.core.mover import Mover
+from cloudvip.core.pins import Pin
+from cloudvip.engines.engine import Engine
+from cloudvip.engines.exchange import HealthExchange, HealthMessage
+from cloudvip.policy.attempt import Attempt
+from cloudvip.policy.decision import MoveDecision, Situation, decide
+from cloudvip.report.doctor.staying import BY_HAND, DECISION, FAILBACK
+
+
+class Placement:
+    """Decides about the groups that this node holds, and makes one attempt at a time to move those that are due."""
+
+    def __init__(self, mover: Mover, config: Config, engine: Engine, exchange: HealthExchange) -> None:
+        self._mover, self._config, self._engine, self._exchange = mover, config, engine, exchange
+        self._attempt: Optional[Attempt] = None
+        # By group: the condition of each node, and when this node first saw it; and when the last attempt failed.
+        self._since: Dict[str, Dict[Tuple[str, object], float]] = {}
+        self._failed_at: Dict[str, float] = {}
+        self._run_seen_at = -math.inf
+
+    def step(self, own: HealthMessage, others: Mapping[str, HealthMessage]) -> List[str]:
+        """Run one round, and return the groups that are failing back. Raises OSError."""
+        now, failures = self._mover.clock.monotonic(), {}
+        if any(health.in_run for health in (own, *others.values())):
+            self._run_seen_at = now
+        self._since = {group: self._since.get(group, {}) for group in own.held}
+        decisions = {
+            group: decide(self._situation(group, own, others, now)) if group in own.held else MoveDecision()
+            for group in self._config.groups
+        }
+        due = {group: decision for group, decision in decisions.items() if decision.targets}
+        if due and not self._attempt:
+            self._attempt = Attempt(self._mover, self._config, self._engine, self._exchange, due)
+        if self._attempt and not self._attempt.step(decisions, others):
+            failures, self._attempt = self._attempt.failures, None
+            self._failed_at.update(dict.fromkeys(failures, now))
+        for group, decision in decisions.items():
+            self._report(group, decision, own.fitness[group], failures.get(group, ""))
+        # Copy the dictionary, because the attempt's thread may change it.
+        moving = dict(self._attempt.due) if self._attempt else {}
+        return [group for group, decision in moving.items() if decision.kind == FAILBACK]
+
+    def _situation(self, group: str, own: HealthMessage, others: Mapping[str, HealthMessage], now: float) -> Situation:
+        config, fitness = self._config, own.fitness[group]
+        peers = {node: self._fitness(group, own, health) for node, health in others.items()}
+        # Only a change that matters restarts a node's timer. Every standby falls behind on connections now and then.
+        conditions: List[Tuple[str, object]] = [(config.node, fitness.has(DEGRADED, INCOMPLETE))]
+        conditions += [(node, (peer.unserved, peer.has(UNFIT, UNCERTAIN, FAILED))) for node, peer in peers.items()]
+        self._since[group] = {each: self._since[group].get(each, now) for each in conditions}
+        spent = self._attempt.spent.get(group) if self._attempt else None
+        pinned = f"{config.node} is in maintenance" if self._mover.maintenance.read() else ""
+        if own.pins.get(group, Pin()).node == config.node:
+            pinned = f"an administrator has moved it to {config.node}; move it back yourself"
+        return Situation(
+            config.node,
+            fitness,
+            peers,
+            steady={node: now - since for (node, _condition), since in self._since[group].items()},
+            moves=[move.age for move in MoveBudget(self._mover).recent() if move.group == group and move.key != spent],
+            since_attempt=now - self._failed_at.get(group, -math.inf),
+            since_run=now - self._run_seen_at,
+            gives_way=config.site.get("give_way") is not False,
+            preferred=config.preferred_nodes.get(group, ""),
+            delay=config.failback_delay,
+            pinned=pinned,
+        )
+
+    def _fitness(self, group: str, own: HealthMessage, peer: HealthMessage) -> Fitness:
+        """Return a peer's fitness. A peer with another program or configuration may only seem to be fitter."""
+        fitness = peer.fitness_for(group, own.generation)
+        is_comparable = peer.revision == own.revision or own.generation.has_missed(peer.generation)
+        if fitness.has(UNFIT, UNCERTAIN) or (is_comparable and not self._config.former_groups):
+            return fitness
+        return fitness.with_flaw(UNCERTAIN, "a change has not reached all nodes (run site.yml)")
+
+    def _report(self, group: str, decision: MoveDecision, own: Fitness, failure: str) -> None:
+        """Store the decision for the reports. Notify once of a failed attempt, and once of a stuck group."""
+        mover = self._mover
+        before = mover.state.read(DECISION + group) or {}
+        is_stuck = decision.is_stuck and not before.get("was_stuck")
+        reason = decision.reason if is_stuck else failure
+        if reason:
+            mover.log.warning(f"health: {group} stays on this node: {reason}")
+        if decision.kind and (is_stuck or (failure and not before.get("failure"))):
+            text = f"{'no failback' if decision.kind == FAILBACK else own.reason}; {reason}; {BY_HAND}{group}"
+            record_event(mover.state, mover.clock, STAYED, group, len(self._config.groups[group].vips), text)
+        stored = dict(decision._asdict(), targets=list(decision.targets), failure=failure or before.get("failure"))
+        stored["was_stuck"] = decision.is_stuck or before.get("was_stuck")
+        mover.state.update(DECISION + group, stored if decision.kind else {})
