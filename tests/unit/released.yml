@@ -1,7 +1,7 @@
 ---
-# What users can call in the released versions, commits d1d1889, 766c948, 00ddd675 and 41aa3d85. An input that is
-# `required` there may become optional, and not the reverse. NAME=VALUE is a value that an input may have. What is
-# documented as internal is not promised.
+# What users can call in the released versions, commits d1d1889, 766c948, 00ddd675, 41aa3d85 and 9108459b. An input that
+# is `required` there may become optional, and not the reverse. NAME=VALUE is a value that an input may have. What is
+# documented as internal is not promised, nor are the options of `cloudvip health` that only the agent itself passes.
 variables:
   [cloudvip_absent_nodes, cloudvip_aws_ca_bundle, cloudvip_aws_config_file, cloudvip_aws_iam,
    cloudvip_aws_metadata_url, cloudvip_aws_node_endpoint, cloudvip_aws_profile,
@@ -17,19 +17,26 @@ variables:
    cloudvip_openstack_security, cloudvip_pods, cloudvip_profile, cloudvip_quorum_device,
    cloudvip_secure_logging, cloudvip_services, cloudvip_sync_connections, cloudvip_vips,
    cloudvip_virtual_router_ids, cloudvip_aws_disposable_instance_store, cloudvip_former_nodes,
-   cloudvip_forwarding, cloudvip_oci_iam]
+   cloudvip_forwarding, cloudvip_oci_iam, cloudvip_command, cloudvip_command_node_id,
+   cloudvip_command_packages, cloudvip_command_rate_limit, cloudvip_command_secrets,
+   cloudvip_command_timeout, cloudvip_failback_delay, cloudvip_generated_pods,
+   cloudvip_generated_vips, cloudvip_give_way]
 playbooks:
   [site.yml, playbooks/doctor.yml, playbooks/drill.yml, playbooks/fence_agent.yml,
    playbooks/history.yml, playbooks/move.yml, playbooks/remove_node.yml, playbooks/site.yml,
-   playbooks/status.yml, playbooks/teardown.yml, playbooks/update.yml, playbooks/vips.yml]
+   playbooks/status.yml, playbooks/teardown.yml, playbooks/update.yml, playbooks/vips.yml,
+   playbooks/maintenance.yml, playbooks/report.yml, playbooks/files/hetzner-floating-ip]
 # What a playbook is told with -e.
 extra_variables:
   drill.yml:
     [drill_connections, drill_flows, drill_group, drill_kind, drill_port, drill_prober, drill_report,
-     drill_server]
+     drill_server, drill_interface]
   move.yml: [move_force, move_group, move_to]
   remove_node.yml: [cloudvip_removed_node]
   teardown.yml: [cloudvip_teardown]
+  maintenance.yml: [maintenance_node, maintenance_reason, maintenance_state]
+  report.yml: [report_file, report_keep_addresses]
+  site.yml: [cloudvip_break_lock]
 plugins: [callback/summary.py, lookup/template.py]
 roles:
   aws:
@@ -82,12 +89,12 @@ roles:
       optional:
         [firewall_model, firewall_provider, firewall_provider=auto, firewall_provider=firewalld,
          firewall_provider=nftables, firewall_provider=iptables, firewall_provider=none, firewall_pcs,
-         firewall_provider=ufw]
+         firewall_provider=ufw, firewall_keep_open]
     close:
       optional:
         [firewall_model, firewall_provider, firewall_provider=auto, firewall_provider=firewalld,
          firewall_provider=nftables, firewall_provider=iptables, firewall_provider=none, firewall_pcs,
-         firewall_provider=ufw]
+         firewall_provider=ufw, firewall_keep_open]
     remove: {}
   keepalived:
     main:
@@ -113,14 +120,18 @@ roles:
          node_profile, node_fencing, node_fencing_cloud, node_fencing_tag, node_quorum_device,
          node_elector, node_checks, node_notify, node_services, node_virtual_router_ids,
          node_metadata_url, node_openstack_metadata_url, node_linger, node_sync_connections,
-         node_fence_device, node_elector_tls, node_forwarding]
+         node_fence_device, node_elector_tls, node_forwarding, node_command, node_command_secrets,
+         node_command_node_id, node_command_packages, node_command_timeout, node_command_rate_limit,
+         node_give_way, node_failback_delay, node_generated_vips, node_generated_pods]
     fit:
       optional:
         [node_cluster, node_nodes, node_absent_nodes, node_vips, node_pods, node_engine, node_cloud,
          node_profile, node_fencing, node_fencing_cloud, node_fencing_tag, node_quorum_device,
          node_elector, node_checks, node_notify, node_services, node_virtual_router_ids,
          node_leaving_node, node_linger, node_sync_connections, node_fence_device, node_elector_tls,
-         node_forwarding]
+         node_forwarding, node_command, node_command_secrets, node_command_node_id,
+         node_command_packages, node_command_timeout, node_command_rate_limit, node_give_way,
+         node_failback_delay, node_generated_vips, node_generated_pods]
     only_vips:
       optional: [node_cluster, node_nodes, node_absent_nodes]
     model:
@@ -128,13 +139,16 @@ roles:
         [node_cluster, node_nodes, node_absent_nodes, node_vips, node_pods, node_engine, node_cloud,
          node_profile, node_fencing, node_fencing_cloud, node_fencing_tag, node_quorum_device,
          node_elector, node_checks, node_notify, node_services, node_virtual_router_ids, node_linger,
-         node_sync_connections, node_fence_device, node_elector_tls, node_forwarding]
+         node_sync_connections, node_fence_device, node_elector_tls, node_forwarding, node_command,
+         node_command_secrets, node_command_node_id, node_command_packages, node_command_timeout,
+         node_command_rate_limit, node_give_way, node_failback_delay, node_generated_vips,
+         node_generated_pods]
     neighbours:
       optional: [node_nodes, node_absent_nodes, node_model]
     forwarding:
-      optional: [node_model]
+      optional: [node_model, node_keep_settings]
     main:
-      optional: [node_model, node_packages, node_time_sync]
+      optional: [node_model, node_packages, node_time_sync, node_keep_settings]
     without_vips:
       optional: [node_nodes, node_absent_nodes]
     remove: {}
@@ -143,7 +157,12 @@ roles:
         [node_engine, node_cloud, node_profile, node_linger, node_sync_connections, node_forwarding,
          node_pods, node_fencing, node_fence_device, node_fencing_cloud, node_fencing_tag,
          node_quorum_device, node_elector, node_elector_tls, node_checks, node_notify, node_services,
-         node_virtual_router_ids, node_cluster, node_nodes, node_absent_nodes, node_vips]
+         node_virtual_router_ids, node_cluster, node_nodes, node_absent_nodes, node_vips,
+         node_command, node_command_secrets, node_command_node_id, node_command_packages,
+         node_command_timeout, node_command_rate_limit, node_give_way, node_failback_delay,
+         node_generated_vips, node_generated_pods]
+    prune:
+      optional: [node_model, node_keep_settings]
   oci:
     main:
       optional:
@@ -172,7 +191,7 @@ roles:
       optional:
         [oci_config_file, oci_config_profile, oci_auth_type, oci_region, oci_endpoint,
          oci_identity_endpoint, oci_ca_bundle, oci_timeout, oci_nodes, oci_absent_nodes, oci_pods,
-         oci_cluster, oci_compartment_id, oci_metadata_url]
+         oci_cluster, oci_compartment_id, oci_metadata_url, oci_generated_pods]
     permissions:
       optional:
         [oci_config_file, oci_config_profile, oci_auth_type, oci_region, oci_endpoint,
@@ -265,7 +284,7 @@ roles:
     preflight:
       optional:
         [pacemaker_model, pacemaker_absent_nodes, pacemaker_leaving_node, pacemaker_shell,
-         pacemaker_shell=pcs, pacemaker_shell=crmsh, pacemaker_pcs_password]
+         pacemaker_shell=pcs, pacemaker_shell=crmsh, pacemaker_pcs_password, pacemaker_quorum_address]
     main:
       optional:
         [pacemaker_model, pacemaker_nodes, pacemaker_absent_nodes, pacemaker_revisions,
@@ -307,6 +326,8 @@ roles:
       optional: [router_model]
     remove: {}
     close: {}
+    prepare:
+      optional: [router_model]
   vip_agent:
     main:
       optional:
@@ -315,7 +336,7 @@ roles:
          vip_agent_oci_ca_bundle, vip_agent_oci_metadata_url, vip_agent_python, vip_agent_metrics,
          vip_agent_metrics_directory, vip_agent_notify, vip_agent_fencing_credential,
          vip_agent_secure_logging, vip_agent_private_ips, vip_agent_absent_nodes,
-         vip_agent_prove_timeout]
+         vip_agent_prove_timeout, vip_agent_command, vip_agent_command_secrets]
     vips:
       optional:
         [vip_agent_model, vip_agent_node, vip_agent_vnic, vip_agent_oci_endpoint,
@@ -323,7 +344,7 @@ roles:
          vip_agent_oci_ca_bundle, vip_agent_oci_metadata_url, vip_agent_notify,
          vip_agent_fencing_credential, vip_agent_secure_logging, vip_agent_private_ips,
          vip_agent_absent_nodes, vip_agent_prove_timeout, vip_agent_python, vip_agent_metrics,
-         vip_agent_metrics_directory]
+         vip_agent_metrics_directory, vip_agent_command, vip_agent_command_secrets]
     fence:
       optional: [vip_agent_python]
     try:
@@ -345,6 +366,14 @@ roles:
          vip_agent_private_ips, vip_agent_vnic]
     networks:
       optional: [vip_agent_model, vip_agent_vnic]
+    config:
+      optional:
+        [vip_agent_model, vip_agent_node, vip_agent_absent_nodes, vip_agent_prove_timeout,
+         vip_agent_python, vip_agent_metrics, vip_agent_metrics_directory, vip_agent_vnic,
+         vip_agent_oci_endpoint, vip_agent_oci_federation_endpoint,
+         vip_agent_oci_notification_endpoint, vip_agent_oci_ca_bundle, vip_agent_oci_metadata_url,
+         vip_agent_notify, vip_agent_command, vip_agent_command_secrets, vip_agent_fencing_credential,
+         vip_agent_secure_logging, vip_agent_private_ips]
 modules:
   aws_assumptions:
     required: [address, interfaces]
@@ -386,7 +415,7 @@ modules:
     returns: [ansible_facts]
   files:
     required: [files, files.path, files.content, programs.path, programs.sources, programs.python]
-    optional: [files.mode, programs, programs.uncompiled, exact, absent, record]
+    optional: [files.mode, programs, programs.uncompiled, exact, absent, record, files.hidden_keys]
     returns: [files]
   firewalld_policies:
     required: [policies]
@@ -636,7 +665,7 @@ modules:
     optional: [corosync, cib]
     returns:
       [key, conf, running, services, resources, resources.id, resources.agent, references,
-       references.id, references.resources]
+       references.id, references.resources, maintenance]
   packet_filter:
     required: [services.protocol]
     optional:
@@ -646,8 +675,8 @@ modules:
     returns: [provider, has_ufw]
   probe:
     required: [addresses, token]
-    optional: [file, listen]
-    returns: [seen, outages, ended, resolution]
+    optional: [file, listen, dry_run]
+    returns: [seen, outages, ended, resolution, program]
   vnic_facts:
     optional: [cloud, cloud=oci, cloud=openstack, cloud=none, metadata_url, timeout, retries]
     returns:
@@ -682,7 +711,7 @@ filters:
     positional: [_input, absent, groups]
   agent_config:
     required: [_input, node, vnics]
-    optional: [oci, private_ips, predicted]
+    optional: [oci, private_ips, predicted, known]
     positional: [_input, node, vnics, private_ips, oci, predicted]
   belongings:
     required: [_input, hostvars]
@@ -725,7 +754,7 @@ filters:
     required: [_input, hostvars, answers]
     optional:
       [kind, kind=move, kind=stop, kind=freeze, kind=reboot, kind=assumptions, group, prober, flows,
-       connections, server]
+       connections, server, kind=link, interface]
     positional: [_input, hostvars, answers]
   drill_result:
     required: [_input, hostvars, answers, journals, plan, measured, began]
@@ -857,7 +886,7 @@ filters:
     positional: [_input]
   pacemaker_membership:
     required: [_input, model, mark]
-    optional: [leaving]
+    optional: [leaving, device]
     positional: [_input]
   pacemaker_resources:
     required: [_input, revisions]
@@ -970,6 +999,17 @@ commands:
     - cloudvip move main --to n2 --force
     - cloudvip health
     - cloudvip router close
+    - cloudvip move main --temporary
+    - cloudvip maintenance on --reason kernel --prefer n2 --check
+    - cloudvip maintenance on
+    - cloudvip maintenance off --force --check
+    - cloudvip maintenance off
+    - cloudvip reset-damping
+    - cloudvip trial /run/trial --in-sandbox
+    - cloudvip link-drill start ens3 10 --check
+    - cloudvip link-drill restore --rehearse
+    - cloudvip interfaces apply --periodic
+    - cloudvip health --compare
   lab:
     - lab up --topology pair --release bookworm
     - lab up --image debian:12
@@ -1025,6 +1065,13 @@ commands:
     - lab env
     - lab ids
     - lab sweep --play '-i inventory/lab' --only unit --count 6 --seed 1
+    - lab up --cloud hetzner --topology hetzner
+    - lab api add --effect listed_rules
+    - lab api add --effect no_bystanders
+    - lab save mine
+    - lab restore mine
+    - lab saved
+    - lab forget mine
 # The keys of what is printed with --json; [] stands for each entry of a list, * for each VIP group.
 # Those that need an engine or a router's kernel are compared on real nodes, by tests/lab/test_release.py.
 answers:
@@ -1040,33 +1087,36 @@ answers:
      'groups.*.vips[].cloud_node', 'groups.*.vips[].rival', agents, 'groups.*.lingering',
      hearing_remedy, master_of, program_version, quorum_survives_loss, reasons, 'reasons[].text',
      'reasons[].remedy', 'reasons[].temporary', 'reasons[].kind', unheard, warnings, fencing, defects,
-     missing, 'groups.*.vips[].gone', 'groups.*.vips[].missing']
+     missing, 'groups.*.vips[].gone', 'groups.*.vips[].missing', generation, generation.number,
+     generation.digest, maintenance, 'reasons[].groups', 'groups.*.failback']
   cloudvip doctor --json:
     ['[].level', '[].subject', '[].text', '[].remedy', '[].temporary', '[].operation',
-     '[].permissions', '[].kind']
+     '[].permissions', '[].kind', '[].groups']
   cloudvip history --json:
     ['[].at', '[].claim_seconds', '[].event', '[].group', '[].id', '[].node', '[].outage_seconds',
      '[].reason', '[].vips']
   cloudvip check --json --file {checks}: [failing, serves]
 metrics:
   [cloudvip_audit_success, cloudvip_audit_timestamp_seconds, cloudvip_build_info,
-   cloudvip_check_success, cloudvip_claim_duration_seconds,
-   cloudvip_group_claimed_timestamp_seconds, cloudvip_group_held, cloudvip_quorum,
-   cloudvip_quorum_device, cloudvip_standby, cloudvip_takeover_ready, cloudvip_vip_held,
-   cloudvip_connections_known, cloudvip_connections_synchronized, cloudvip_group_lingering,
-   cloudvip_connection_table_usage_ratio, cloudvip_defects, cloudvip_group_pending_vips]
+   cloudvip_check_success, cloudvip_claim_duration_seconds, cloudvip_group_claimed_timestamp_seconds,
+   cloudvip_group_held, cloudvip_quorum, cloudvip_quorum_device, cloudvip_standby,
+   cloudvip_takeover_ready, cloudvip_vip_held, cloudvip_connections_known,
+   cloudvip_connections_synchronized, cloudvip_group_lingering, cloudvip_connection_table_usage_ratio,
+   cloudvip_defects, cloudvip_group_pending_vips, cloudvip_out_of_date, cloudvip_maintenance,
+   cloudvip_maintenance_since_timestamp_seconds, cloudvip_cluster_nodes, cloudvip_group_stuck]
 # Those of a cloud that asks for a token.
 token_metrics: [cloudvip_token_issued_timestamp_seconds, cloudvip_token_expiry_timestamp_seconds]
 # Users route and silence alerts by these names.
 alerts:
   [CloudvipNoSecondNode, CloudvipStandby, CloudvipQuorumDeviceSilent, CloudvipVipPending,
    CloudvipAuditTooOld, CloudvipTokenTooOld, CloudvipStandbyCheckFails, CloudvipNotAllIsWell,
-   CloudvipConnectionTableFull, CloudvipMetricsTooOld]
+   CloudvipConnectionTableFull, CloudvipMetricsTooOld, CloudvipMaintenanceForgotten,
+   CloudvipGroupStuck]
 # tests/unit/terraform opens the state of 41aa3d85.
 terraform:
   variable:
     [compartment_id, ssh_sources, ssh_public_key_file, pods, name, region, availability_domain, shape,
-     ocpus]
+     ocpus, fault_domains]
   output: [next]
 # A cluster that uses every key there is.
 inventory:
@@ -1109,7 +1159,7 @@ clusters:
   - {cloud: none, engine: keepalived, services: [{name: web, unit: nginx}]}
   - {cloud: none, engine: external, elector: "http://127.0.0.1:8008/primary"}
   - {cloud: oci, engine: external, elector: ""}
-# Clusters with what 00ddd675 and 41aa3d85 have added: the variables of both nodes without `cloudvip_`, and those of each.
+# Clusters with what the later releases have added: the variables of both nodes without `cloudvip_`, and those of each.
 later_clusters:
   - cloud: aws
     fencing: aws
@@ -1152,6 +1202,22 @@ later_clusters:
   - cloud: none
     forwarding: all
     vips: [{name: transit, address: 192.0.2.50/24, snat: true}]
+  - cloud: oci
+    fencing: oci
+    give_way: false
+    failback_delay: 60
+    vips: [{name: web, address: 192.0.2.50/24, preferred_node: n1}]
+    services: [{name: app, agent: "ocf:heartbeat:Dummy", timeouts: {start: 300, stop: 600, monitor: 30}}]
+    notify: [{command: /usr/local/bin/page, "on": [stayed, left, fenced, returned, maintenance_on, maintenance_off]}]
+  - cloud: command
+    command: /usr/bin/ldd  # Any script that the controller has.
+    command_packages: [curl, jq]
+    command_secrets: {API_TOKEN: secret}
+    command_timeout: 60
+    command_rate_limit: 240
+    vips: [{name: web, address: 203.0.113.10/32, id: 123}]
+    n1: {command_node_id: 51000001}
+    n2: {command_node_id: 51000002}
 # What a node of d1d1889 has, here one with Pacemaker that serves a VIP.
 files:
   /etc/cloudvip/config.json:

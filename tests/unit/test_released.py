@@ -156,6 +156,9 @@ def test_a_released_playbook_reads_the_same_variables(name):
     files = [ROOT / "playbooks" / name, *ROOT.glob("playbooks/tasks/*.yml")]
     # Without the comments, which may name a variable that nothing reads.
     words = set(re.findall(r"\w+", str([parse_yaml(file.read_text(encoding="utf-8")) for file in files])))
+    # The playbook's functions on the controller read some variables themselves.
+    for file in ROOT.glob(f"plugins/plugin_utils/*/{Path(name).stem}.py"):
+        words |= set(re.findall(r'"(\w+)', file.read_text(encoding="utf-8")))
 
     assert [variable for variable in RELEASED["extra_variables"][name] if variable not in words] == []
 
