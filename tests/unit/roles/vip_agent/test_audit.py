@@ -100,8 +100,8 @@ def test_taking_back_cannot_become_a_fight(bench: Bench) -> None:
         if bench.cloud.vnic_of(POD1) != OTHER_VNIC:
             taken_back.append(round((bench.clock.now() - began) / 60))
 
-    assert taken_back == [1, 11, 21]
-    assert len([line for line in bench.log.lines if "operation=audit" in line]) < 10
+    assert taken_back == pytest.approx(list(range(1, 120, 10)), abs=4)
+    assert len([line for line in bench.log.lines if "operation=audit" in line]) <= 2 * len(taken_back)
 
 
 @pytest.mark.parametrize("reset", ["claim", "apply"])
@@ -130,7 +130,7 @@ def test_retrying_a_pending_address_does_not_allow_taking_back_again(bench: Benc
     assert bench.cloud.vnic_of(POD1) == OTHER_VNIC
 
 
-def test_audit_that_cannot_take_back_counts_it_and_fails_nothing(bench: Bench) -> None:
+def test_audit_that_cannot_take_back_fails_nothing_and_the_next_one_tries_again(bench: Bench) -> None:
     bench.mover.claim("main", 50)
     bench.lose(POD1)
     bench.cloud.faults.append(Fault("PUT", POD1_ID, 503, {"code": "X", "message": "y"}, count=1000))
@@ -140,7 +140,10 @@ def test_audit_that_cannot_take_back_counts_it_and_fails_nothing(bench: Bench) -
     assert state is not None
     assert state["cloud"][POD1["address"]] == "elsewhere"
     assert "10.0.0.4 not claimed after" in bench.log.lines[-1]
-    assert state["reclaims"][POD1["address"]][0] == 1
+
+    bench.cloud.faults.clear()
+    bench.audits(1)
+    assert bench.cloud.vnic_of(POD1) == VNICS["ens5"]
 
 
 def test_audit_lets_go_when_the_whole_group_is_elsewhere_and_never_takes_it_back(bench: Bench) -> None:

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A person or another program keeps moving VIPs or routes out of the cluster. The holder gives up, and says so."""
+"""A person or another program keeps moving VIPs or routes out of the cluster. The holder slows down, and says so."""
 
 import pytest
 from cloudvip.base.findings import DEFECT
@@ -41,16 +41,16 @@ def keepalived(bench):
 
 
 @pytest.mark.parametrize("engine", [pacemaker, keepalived])
-def test_a_whole_group_is_taken_back_three_times_and_the_verdict_says_why_not_again(holder, engine):
+def test_a_whole_group_is_taken_back_every_ten_minutes_and_the_verdict_says_why_not_sooner(holder, engine):
     minute, taken_back = engine(holder), 0
     for _ in range(35):
         holder.lose(TRANSIT, POD1)
         minute()
         taken_back += holder.cloud.vnic_of(POD1) != OTHER_VNIC
 
-    assert taken_back == 3
-    reason = "gave up taking back 10.0.0.4, 172.20.136.140 after 3 attempts"
-    assert len([line for line in holder.log.lines if reason in line]) == 1
+    assert taken_back == 4
+    reason = "another machine keeps taking 10.0.0.4, 172.20.136.140; taken back once in 10 min"
+    assert len([line for line in holder.log.lines if reason in line]) == taken_back
     assert [(f.kind, f.text) for f in doctor(holder.mover) if f.subject == "group main"] == [(DEFECT, reason)]
 
     holder.mover.claim("main", 50)
@@ -64,7 +64,7 @@ def test_a_holder_that_cannot_take_anything_back_lets_another_node_try(holder):
     assert holder.audits(1) == [Outcome.NOT_RUNNING]
 
 
-def test_a_route_that_somebody_leads_out_of_the_cluster_is_taken_back_three_times(pair, account):
+def test_a_route_that_somebody_leads_out_of_the_cluster_is_taken_back_every_ten_minutes(pair, account):
     pair.n2.claim("main", 30)
     # Until then, a read may be older than the claim.
     pair.clock.sleep(360)
@@ -76,4 +76,4 @@ def test_a_route_that_somebody_leads_out_of_the_cluster_is_taken_back_three_time
         pair.audits(1)
         taken_back += account.target(OWN_TABLE, DESTINATION) == N2
 
-    assert taken_back == 3
+    assert taken_back == 4

@@ -15,7 +15,6 @@ from cloudvip.base.model import (
     Presence,
     Vip,
     decide,
-    may_take_back,
 )
 
 A = Vip("a", "10.0.0.4", 28, "ens5", "02:00:17:00:00:05")
@@ -198,26 +197,6 @@ def test_audit_counts_what_is_claimed_and_not_what_is_configured() -> None:
     observations = [seen(A, cloud=ELSEWHERE), seen(B, claimed=False, local=ELSEWHERE, cloud=HERE)]
 
     assert decide(Operation.AUDIT, observations, repair=True).remove == (A,)
-
-
-@pytest.mark.parametrize(
-    ("count", "waited", "allowed"),
-    [
-        (0, 0, True),
-        (1, 0, False),
-        (1, 599, False),
-        (1, 600, True),
-        (2, 599, False),
-        (2, 600, True),
-        (3, 600, False),
-        (3, 1e9, False),
-        (1, -1e9, False),
-    ],
-)
-def test_an_address_is_taken_back_at_once_then_after_ten_minutes_and_three_times_at_most(
-    count: int, waited: float, allowed: bool
-) -> None:
-    assert may_take_back(count, 1e9, 1e9 + waited) is allowed
 
 
 @pytest.mark.parametrize(("cloud", "repair"), list(itertools.product(Presence, (True, False))))

@@ -5,14 +5,12 @@ import enum
 from types import MappingProxyType
 from typing import Any, Container, Dict, Iterable, Mapping, NamedTuple, Optional, Sequence, Tuple
 
-# Hold-down time, in seconds, before a node takes back VIPs that another node has also claimed. Long enough to prevent
+# Hold-down time, in seconds, before a node takes back VIPs that another machine keeps taking. Long enough to prevent
 # flapping, and short enough to recover if the other node has died unnoticed.
 HOLD_DOWN = 600.0
 # Seconds for which the old holder keeps answering for its VIPs after a planned stop. The new holder's claim usually
 # takes a second or two, and ten just after boot. Meanwhile, local connections to a VIP stay on the old holder.
 LINGER = 30
-# How many times the holder takes back an address that the cloud delivers elsewhere.
-RECLAIMS = 3
 
 
 class Presence(enum.Enum):
@@ -225,15 +223,6 @@ def _apply(observations: Sequence[Observation]) -> Decision:
         remove=tuple(s.vip for s in observations if not s.wanted),
         refused=tuple((s.vip, _link_fault(s)) for s in new if _link_fault(s)),
     )
-
-
-def may_take_back(count: int, last: float, now: float) -> bool:
-    """Return whether the holder may take back an address that the cloud delivers elsewhere.
-
-    count, last: how often it was taken back since its claim, and when most recently.
-    The first attempt is immediate. Later ones wait for HOLD_DOWN, so that the address cannot flap between two nodes.
-    """
-    return count == 0 or (count < RECLAIMS and now - last >= HOLD_DOWN)
 
 
 def _monitor(observations: Sequence[Observation], interrupted: bool, repair: bool, exclusive: bool) -> Decision:

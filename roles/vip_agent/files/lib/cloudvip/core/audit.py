@@ -7,18 +7,7 @@ from typing import Any, Callable, Dict, List, Optional, Sequence, Set, Tuple
 from cloudvip.base import crash
 from cloudvip.base.clock import Deadline, StallGuard
 from cloudvip.base.config import Config
-from cloudvip.base.model import (
-    HOLD_DOWN,
-    RECLAIMS,
-    Claim,
-    Decision,
-    Operation,
-    Outcome,
-    Presence,
-    Vip,
-    decide,
-    may_take_back,
-)
+from cloudvip.base.model import HOLD_DOWN, Claim, Decision, Operation, Outcome, Presence, Vip, decide
 from cloudvip.base.netdev import NetdevError
 from cloudvip.base.state import BusyError
 from cloudvip.clouds.driver import Location
@@ -35,8 +24,10 @@ _TIMEOUT = 10.0
 _CONTEST = 75.0
 # Key in the audit's state file: the time since which possibly stale reads have shown the group on another node.
 _DOUBTED = "doubted"
-# Key in the audit's state file: a message that names the VIPs which have reached the limit of reclaims.
+# Key in the audit's state file: a message that names the VIPs which are left to another machine for HOLD_DOWN.
 _GIVEN_UP = "given_up"
+# Key in the audit's state file: a take-back has failed, so the next audit does not wait for a slow cloud's interval.
+_RETRY = "retry"
 
 _Split = Callable[[], Dict[str, int]]
 
@@ -63,7 +54,8 @@ def audit(
         return Result(decision.outcome, decision.reason)
     last = mover.state.read(AUDITED + name)
     if last:
-        if 0 <= mover.clock.now() - last.get("at", 0.0) < mover.pace("audit_interval", _MIN_INTERVAL):
+        interval = _MIN_INTERVAL if last.get(_RETRY) else mover.pace("audit_interval", _MIN_INTERVAL)
+        if 0 <= mover.clock.now() - last.get("at", 0.0) < interval:
             return local
         # The jitter keeps clusters that were started together from calling the API at once. The first audit after a
         # claim is not delayed, because the cluster starts nothing else until that audit has ended.
@@ -115,7 +107,7 @@ class _RepairingAudit:
         # Keep the audit short: the cluster runs one operation of a group at a time, so a stop has to wait for it.
         self._deadline = Deadline(mover.clock, min(seconds, _TIMEOUT))
         self._before = mover.state.read(AUDITED + claim.group) or {}
-        # By address: how often the VIP was taken back, and the time of the last attempt.
+        # By address: how often the VIP was taken back, and when most recently.
         self._counts: Dict[str, Any] = self._before.get("reclaims", {})
         self._fields: Dict[str, Any] = {}
         self._is_new = False
@@ -131,8 +123,11 @@ class _RepairingAudit:
         is_waiting = locations.is_unconfirmed_takeover(claim) and (self._may_be_split or bool(self._unreachable()))
         no_reclaim = self._not_to_reclaim(locations)
         decision = _decide(mover, claim, locations, set(locations.places) if is_waiting else no_reclaim)
-        self._given_up = self._describe_given_up(locations, no_reclaim)
-        events.record_loss(mover.state, mover.clock, events.TAKEN, name, self._taken(locations))
+        taken = self._taken(locations)
+        contested = ", ".join(sorted(no_reclaim & taken.keys()))
+        if contested:
+            self._given_up = f"another machine keeps taking {contested}; taken back once in {HOLD_DOWN / 60:.0f} min"
+        events.record_loss(mover.state, mover.clock, events.TAKEN, name, taken)
         if decision.remove:
             return self._give_up_group(locations, decision.reason)
         unmoved = ClaimFailures({}, {})
@@ -167,9 +162,9 @@ class _RepairingAudit:
         return {} if 0 <= self._now - fenced < HOLD_DOWN else self._split()
 
     def _not_to_reclaim(self, locations: ClaimLocations) -> Set[str]:
-        """Return the addresses not to take back now: they are in back-off, at the retry limit, or in another group."""
-        found = {address for address, (n, last) in self._counts.items() if not may_take_back(n, last, self._now)}
-        # No retry limit applies after a stale read, where a claim is harmless, or to the part of a VIP that a peer has
+        """Return the addresses not to take back now: they were taken back recently, or are in another group."""
+        found = {address for address, (_count, last) in self._counts.items() if 0 <= self._now - last < HOLD_DOWN}
+        # No hold-down applies after a stale read, where a claim is harmless, or to the part of a VIP that a peer has
         # kept, which nothing else would bring back. A route that leads out of the cluster is deliberate.
         found -= {
             address
@@ -179,15 +174,6 @@ class _RepairingAudit:
         found -= locations.unclaimed(self._claim)
         # A VIP that is moving to another group belongs to that group, whose holder may apply the change first.
         return found | locations.of_other_groups(self._name)
-
-    def _describe_given_up(self, locations: ClaimLocations, no_reclaim: Set[str]) -> str:
-        """Return a message that names the VIPs that are elsewhere and have reached the retry limit; empty if none."""
-        addresses = [
-            address
-            for address, (count, _last) in sorted(self._counts.items())
-            if count >= RECLAIMS and address in no_reclaim and address in self._taken(locations)
-        ]
-        return f"gave up taking back {', '.join(addresses)} after {RECLAIMS} attempts" if addresses else ""
 
     def _taken(self, locations: ClaimLocations) -> Dict[str, str]:
         """Return, by address, a message that names the new owner of each VIP that was moved away from this node."""
@@ -214,14 +200,13 @@ class _RepairingAudit:
     def _count_reclaims(
         self, locations: ClaimLocations, reclaimed: Sequence[Vip], unmoved: ClaimFailures
     ) -> Dict[str, Location]:
-        """Count the attempts to take VIPs back, and return the location of every VIP after these attempts."""
+        """Count the successful take-backs, and return the location of every VIP after them."""
         places, free = dict(locations.places), locations.unclaimed(self._claim)
-        for address in (vip.address for vip in reclaimed):
-            # The retry limit ends a fight with another owner, so it does not apply to unassigned addresses.
+        for address in (vip.address for vip in reclaimed if vip.address not in unmoved.failed):
+            # The hold-down slows a fight with another owner, so it does not apply to unassigned addresses.
             if address not in free:
                 self._counts[address] = [self._counts.get(address, [0])[0] + 1, self._now]
-            if address not in unmoved.failed:
-                places[address] = Location(Presence.HERE, missing=unmoved.missing.get(address, ""))
+            places[address] = Location(Presence.HERE, missing=unmoved.missing.get(address, ""))
         return places
 
     def _record_pending(self, places: Dict[str, Location]) -> bool:
@@ -258,6 +243,8 @@ class _RepairingAudit:
             seen["rivals"] = rivals
         if self._given_up:
             seen[_GIVEN_UP] = self._given_up
+        if any(places[vip.address].presence is not Presence.HERE for vip in decision.assign):
+            seen[_RETRY] = True
         if is_waiting:
             seen[_DOUBTED] = before.get(_DOUBTED, self._now)
         try:
@@ -273,7 +260,7 @@ def is_in_doubt(mover: Mover, name: str) -> bool:
 
 
 def given_up(mover: Mover, name: str) -> str:
-    """Return a message that names the VIPs which the audit has stopped taking back; empty if there are none."""
+    """Return a message that names the VIPs which the audit leaves to another machine for now; empty if none."""
     return str((mover.state.read(AUDITED + name) or {}).get(_GIVEN_UP, ""))
 
 
