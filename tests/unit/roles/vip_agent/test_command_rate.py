@@ -1,6 +1,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A simulated hour of a node with five VIPs uses less than its share of the hoster's rate limit, whoever asks."""
 
+from itertools import pairwise
+from unittest.mock import Mock
+
 import pytest
 from cloudvip.base.clock import Deadline
 from cloudvip.base.errors import CloudError, ErrorKind
@@ -18,9 +21,12 @@ class CountingHoster:
 
     def __init__(self):
         self.owners, self.requests, self.failing = {}, 0, ()
+        self.on_claim = lambda: None
 
     def run(self, verb, vip, *_limits):
         self.requests += 5 if verb == "claim" else 1
+        if verb == "claim":
+            self.on_claim()
         if verb in self.failing:
             raise CloudError(ErrorKind.RETRYABLE, "503")
         if verb == "claim":
@@ -56,7 +62,7 @@ def report(node):
 
 
 def decide(node):
-    """Ask as doctor, the metrics and the engines do."""
+    """Ask as the engines do."""
     places = node.mover.cloud(node.config).locate(node.vips, Deadline(node.clock, 5))
     return {place.presence for place in places.values()}
 
@@ -120,14 +126,42 @@ def test_an_engine_that_retries_through_an_outage_keeps_within_the_share(node, h
     assert hoster.requests < SHARE
 
 
-def test_retries_keep_within_the_share_of_a_low_rate_limit(tmp_path, hoster):
+def test_retries_are_at_most_a_minute_apart_also_with_a_low_rate_limit(tmp_path, hoster):
     node = ScriptedNode(tmp_path / "n1", tmp_path, 3, command_rate_limit=720)
-    hoster.failing = ("claim",)
+    hoster.failing, times = ("claim",), []
+    hoster.on_claim = lambda: times.append(node.clock.monotonic())
 
     for _ in ticks(node, 3600, 5):
         assert claim(node) is Outcome.FAILED
 
-    assert hoster.requests < 720 / 4
+    assert max(later - earlier for earlier, later in pairwise(times)) <= 60
+    assert hoster.requests < 720
+
+
+@pytest.mark.parametrize("ask", [report, decide])
+def test_polling_does_not_delay_the_retry_of_a_claim(node, hoster, ask):
+    for _ in ticks(node, 120, 2):
+        ask(node)
+    hoster.on_claim = Mock(side_effect=[CloudError(ErrorKind.RETRYABLE, "503"), *[None] * 5])
+    before = node.clock.skipped
+
+    assert claim(node) is Outcome.SUCCESS
+    assert node.clock.skipped - before <= 1
+
+
+@pytest.mark.parametrize(("limit", "outage"), [(3600, 60), (3600, 900), (1200, 200)])
+def test_a_watched_holder_takes_vips_back_within_a_minute_of_the_end_of_an_outage(tmp_path, hoster, limit, outage):
+    node = ScriptedNode(tmp_path / "n1", tmp_path, 5, command_rate_limit=limit)
+    claim(node)
+    hoster.owners.update(vip1="other", vip2="other")
+
+    for failing, seconds in ((("claim",), outage), ((), 60)):
+        hoster.failing = failing
+        for _ in ticks(node, seconds, 3):
+            report(node)
+            audit(node.mover, "main", 20, repair=True)
+
+    assert set(hoster.owners.values()) == {"n1"}
 
 
 def test_a_holder_is_polled_through_an_outage_and_answers_soon_after_it(node, hoster):

@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The rate limit and the back-off of the script's calls, which all processes of a node share through a state file.
 
-The rate limit is a token bucket of API requests. After a failure, only one of the failed VIPs is retried at a time, so
-that an outage of the API costs fewer requests than the bucket gains. The first claim of a VIP is never delayed.
+The rate limit is a token bucket of API requests. Claims count against it, but never wait for it. After a failure, only
+one of the failed VIPs is retried at a time, so that an outage of the API costs few requests.
 """
 
 import contextlib
@@ -16,8 +16,12 @@ from cloudvip.clouds.command.script import CLAIM, LOCATE
 _FILE = "script-calls"
 # The assumed number of API requests of a call. Hetzner's CLI makes four for a claim, and polls once more.
 _REQUESTS = {CLAIM: 5, LOCATE: 1}
-# Seconds: the range of the back-off while the bucket is at least half full, and the age at which failures expire.
+# Seconds: the range of the back-off, and the age at which failures expire.
 _SHORTEST_PAUSE, _LONGEST_PAUSE, _EXPIRY = 1.0, 10.0, 120.0
+# Seconds after which failures are an outage, and the longest back-off in one. It ends before the next minute's audit.
+_OUTAGE, _OUTAGE_PAUSE = 150.0, 50.0
+# The part of the bucket that is kept for the engine's lookups, because they decide whether to claim.
+RESERVE = 0.1
 
 
 class CallLedger:
@@ -32,17 +36,17 @@ class CallLedger:
         """Return how full the bucket is, from 0 to 1."""
         return float(self._load()["tokens"] / self._capacity)
 
-    def due(self, verb: str, addresses: Sequence[str]) -> List[str]:
+    def due(self, verb: str, addresses: Sequence[str], reserve: float = 0.0) -> List[str]:
         """Return the VIPs for which the script may be called now: those that have not failed, and at most one retry."""
         data = self._load()
         failures = data[verb]
         due = [address for address in addresses if address not in failures["errors"]]
-        if verb == LOCATE and data["tokens"] < len(due):
+        if verb == LOCATE and data["tokens"] < len(due) + reserve * self._capacity:
             due = []
         # Waiting as long as the failures have lasted doubles the pause with each attempt.
         pause = min(max(failures["last"] - failures["first"], _SHORTEST_PAUSE), _LONGEST_PAUSE)
-        if data["tokens"] < self._capacity / 2:
-            pause = max(pause, 2 * _REQUESTS[verb] / self._per_second)
+        if failures["last"] - failures["first"] > _OUTAGE:
+            pause = max(pause, min(2 * _REQUESTS[verb] / self._per_second, _OUTAGE_PAUSE))
         retries = [address for address in failures["errors"] if address in addresses]
         return due + (retries[:1] if data["at"] >= failures["last"] + pause else [])
 
@@ -62,7 +66,8 @@ class CallLedger:
     def spend(self, verb: str) -> None:
         """Take the requests of one call from the bucket."""
         with self._update() as data:
-            data["tokens"] = max(0.0, data["tokens"] - _REQUESTS[verb])
+            floor = min(data["tokens"], RESERVE * self._capacity) if verb == CLAIM else 0.0
+            data["tokens"] = max(floor, data["tokens"] - _REQUESTS[verb])
 
     def record_success(self, verb: str, address: str, owner: Optional[str]) -> None:
         """Store a VIP's owner. A successful retry ends the back-off of all VIPs, because the API is back."""
@@ -77,7 +82,9 @@ class CallLedger:
         """Extend the back-off, and move the VIP to the end of the queue of retries."""
         with self._update() as data:
             data["answers"].pop(address, None)
-            data[verb]["errors"].pop(address, None)
+            if not data[verb]["errors"].pop(address, None):
+                # One VIP's lasting failure must not delay the first retry of another.
+                data[verb]["first"] = data["at"]
             data[verb]["errors"][address] = data["failed " + verb] = error
             data[verb]["last"] = data["at"]
 
@@ -87,9 +94,7 @@ class CallLedger:
         data = self._state.read(_FILE) or {"at": now, "tokens": self._capacity, "answers": {}}
         data.update(at=now, tokens=min(self._capacity, data["tokens"] + (now - data["at"]) * self._per_second))
         for verb in _REQUESTS:
-            # With a low rate limit, the failures have to outlast the longer pause.
-            expiry = max(_EXPIRY, 4 * _REQUESTS[verb] / self._per_second)
-            if not data.get(verb, {}).get("errors") or now - data[verb]["last"] > expiry:
+            if not data.get(verb, {}).get("errors") or now - data[verb]["last"] > _EXPIRY:
                 data[verb] = {"first": now, "last": now, "errors": {}}
         return data
 

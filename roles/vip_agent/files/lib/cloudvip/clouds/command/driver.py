@@ -11,7 +11,7 @@ from cloudvip.base.findings import Finding
 from cloudvip.base.model import Presence, Vip
 from cloudvip.base.retry import in_parallel
 from cloudvip.base.state import BusyError, State
-from cloudvip.clouds.command.calls import CallLedger
+from cloudvip.clouds.command.calls import RESERVE, CallLedger
 from cloudvip.clouds.command.script import CLAIM, LOCATE, LOCATE_SECONDS, TICK, Script, unknown
 from cloudvip.clouds.driver import AssignResult, Driver, Location, NodeView
 
@@ -111,7 +111,9 @@ class CommandDriver(Driver):
 
     def holders(self, vips: Sequence[Vip], seconds: float) -> Dict[str, Location]:
         """Return each VIP's location by address, leaving enough of the rate limit to the audits."""
-        return self._locate(vips, Deadline(self._clock, seconds), self._reusable(_REPORT_LEVEL, _UNSETTLED_AGE))
+        return self._locate(
+            vips, Deadline(self._clock, seconds), self._reusable(_REPORT_LEVEL, _UNSETTLED_AGE), RESERVE
+        )
 
     def facts(self) -> Dict[str, Any]:
         """Return the error of the latest claim. Only a real claim can show a wrong node ID, so doctor reports it."""
@@ -119,7 +121,8 @@ class CommandDriver(Driver):
 
     def examine(self, node: NodeView) -> Iterator[Finding]:
         """Look the VIPs up for doctor, which reports the unknown locations."""
-        node.locations = self.locate(node.vips, Deadline(self._clock, node.at_most(2 * LOCATE_SECONDS)))
+        deadline = Deadline(self._clock, node.at_most(2 * LOCATE_SECONDS))
+        node.locations = self._locate(node.vips, deadline, self._reusable(_DECISION_LEVEL, 0.0), RESERVE)
         return iter(())
 
     def _reusable(self, level: float, unsettled_age: float) -> Dict[str, Location]:
@@ -134,7 +137,9 @@ class CommandDriver(Driver):
                 found[address] = place
         return found
 
-    def _locate(self, vips: Sequence[Vip], deadline: Deadline, places: Dict[str, Location]) -> Dict[str, Location]:
+    def _locate(
+        self, vips: Sequence[Vip], deadline: Deadline, places: Dict[str, Location], reserve: float = 0.0
+    ) -> Dict[str, Location]:
         """Add to `places` the VIPs that are due, calling the script in parallel. The other VIPs are UNKNOWN."""
         half = deadline.remaining() / 2
 
@@ -146,7 +151,7 @@ class CommandDriver(Driver):
 
         # A retry that succeeds in the first round ends the back-off of the other VIPs.
         for least in (0.0, half):
-            due = self._ledger.due(LOCATE, [vip.address for vip in vips if vip.address not in places])
+            due = self._ledger.due(LOCATE, [vip.address for vip in vips if vip.address not in places], reserve)
             if deadline.remaining() > least:
                 # Wait a little longer than the calls, to get their own error messages.
                 in_parallel(ask, [v for v in vips if v.address in due], Deadline(self._clock, deadline.remaining() + 1))
