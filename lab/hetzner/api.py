@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The calls of Hetzner's API that `hcloud floating-ip describe`, `assign` and `unassign` make, and its rate limit."""
+"""Hetzner's API for `hcloud floating-ip describe`, `assign`, `unassign` and `delete`, and its rate limit."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from collections.abc import Callable, Mapping
 from typing import Any
 
 from starlette.requests import ClientDisconnect, Request
-from starlette.responses import JSONResponse
+from starlette.responses import JSONResponse, Response
 from starlette.types import ASGIApp, Receive, Scope, Send
 
 from lab.cloud.faults import FaultMiddleware, Faults
@@ -24,6 +24,7 @@ TOKEN = "LabTokenOfTheEmulatedHetznerCloudThatIsNoSecretAndOpensNoProject"
 HOURLY_LIMIT = 3600
 _READ = re.compile(r"/v1/(?P<kind>action|floating_ip|server)s(?:/(?P<id>\d+))?")
 _MOVE = re.compile(r"/v1/floating_ips/(?P<id>\d+)/actions/(?P<command>assign|unassign)")
+_DELETE = re.compile(r"/v1/floating_ips/(?P<id>\d+)")
 _CODES = {
     401: "unauthorized",
     403: "forbidden",
@@ -98,7 +99,7 @@ def _server(project: Project, body: bytes) -> int:
     return key
 
 
-def _answer(project: Project, request: Request, body: bytes) -> tuple[int, dict[str, Any]]:
+async def _answer(project: Project, request: Request, body: bytes) -> tuple[int, dict[str, Any]]:
     """Return the status and the body of the response. Raises HetznerError."""
     if request.method == "GET" and (call := _READ.fullmatch(request.url.path)):
         return 200, _read(project, call["kind"], call["id"], request)
@@ -106,6 +107,9 @@ def _answer(project: Project, request: Request, body: bytes) -> tuple[int, dict[
         floating_ip = _find(project.describe_floating_ips(), "floating_ip", int(call["id"]))
         server = _server(project, body) if call["command"] == "assign" else None
         return 201, {"action": project.assign(floating_ip["id"], server)}
+    if request.method == "DELETE" and (call := _DELETE.fullmatch(request.url.path)):
+        await project.delete(_find(project.describe_floating_ips(), "floating_ip", int(call["id"]))["id"])
+        return 204, {}
     raise HetznerError(404, _CODES[404], f"the lab does not emulate {request.method} {request.url.path}")
 
 
@@ -124,12 +128,14 @@ def create_api(
             if request.headers.get("authorization") != f"Bearer {TOKEN}":
                 raise HetznerError(401, _CODES[401], "unable to authenticate")
             limit.take()
-            status, content = _answer(project, request, await request.body())
+            status, content = await _answer(project, request, await request.body())
         except HetznerError as error:
             status, content = error.status, _error(error.code, error.message)
         except ClientDisconnect:
             return
-        await JSONResponse(content, status, limit.headers())(scope, receive, send)
+        headers = limit.headers()
+        response = JSONResponse(content, status, headers) if content else Response(None, status, headers)
+        await response(scope, receive, send)
 
     faulty = FaultMiddleware(serve, faults, lambda _: "api", error_body=_injected)
     return Events(faulty, report, lambda _: "api", caller_by_address(identify, USER))

@@ -45,15 +45,17 @@ class Project:
         self.addresses = dict(enumerate(addresses, _FIRST_FLOATING_IP))
         # The server's ID for each floating IP that has one.
         self.assigned: dict[int, int] = {}
+        self._deleted: set[int] = set()
         self.actions: dict[int, Resource] = {}
         self._on_change = on_change
         self._running: set[asyncio.Task[None]] = set()
 
     def load(self, assigned: Mapping[int, int]) -> None:
-        """Replace the assignments, and cancel the running actions."""
+        """Replace the assignments, restore the deleted floating IPs, and cancel the running actions."""
         for task in self._running:
             task.cancel()
         self.actions.clear()
+        self._deleted.clear()
         self.assigned = dict(assigned)
 
     def describe_servers(self) -> dict[int, Resource]:
@@ -69,7 +71,13 @@ class Project:
                 "server": self.assigned.get(key),
             }
             for key, address in self.addresses.items()
+            if key not in self._deleted
         }
+
+    async def delete(self, floating_ip: int) -> None:
+        self._deleted.add(floating_ip)
+        self.assigned.pop(floating_ip, None)
+        await self._on_change()
 
     def assign(self, floating_ip: int, server: int | None) -> Resource:
         """Start the action that assigns a floating IP, or unassigns it if `server` is None, and return the action.
@@ -100,7 +108,7 @@ class Project:
 
     async def _finish(self, action: Resource, floating_ip: int, server: int | None) -> None:
         await asyncio.sleep(ACTION_SECONDS)
-        if server is None:
+        if server is None or floating_ip in self._deleted:
             self.assigned.pop(floating_ip, None)
         else:
             self.assigned[floating_ip] = server
