@@ -9,8 +9,10 @@ import pytest
 from lab.hetzner.api import HOURLY_LIMIT, TOKEN
 from lab.probe import NS_PER_S, Probe, plan_targets
 from tests.lab.conftest import other, wait_until
+from tests.lab.inventories import extra
 from tests.lab.sites import NODES, Pair, ask
 from tests.lab.standing import spoiled_on_failure
+from tests.lab.test_command import EXAMPLE
 from tests.lab.test_failover import check, fails_over
 from tests.lab.test_outages import STORM
 
@@ -24,11 +26,18 @@ MORE = [
     *({"name": f"vip{number}", "address": f"{VIPS[number - 1]}/32"} for number in (3, 4, 5)),
 ]
 SECONDS = 120
+REFUSED_ASSIGNMENT = {"effect": "status", "service": "api", "method": "POST", "status": 503}
 
 
 def answers():
     """Return the node that answers the client at each VIP."""
     return [ask("client", vip) for vip in VIPS]
+
+
+def hcloud(pair, node, arguments):
+    """Change a floating IP behind the cluster's back."""
+    variables = " ".join(f"{name}={value}" for name, value in pair.settings["cloudvip_command_secrets"].items())
+    pair.lab.sh(node, f"{variables} hcloud floating-ip {arguments}")
 
 
 @pytest.fixture
@@ -126,7 +135,7 @@ def test_an_outage_of_the_api_moves_nothing(five, within_half_of_the_limit):
 def test_a_standby_claims_sparingly_during_an_outage_and_takes_over_after_it(five, within_half_of_the_limit):
     control, old = five.lab.control, five.holder
     # This outage costs the most: hcloud reads the floating IP and the server before each assignment that fails.
-    control.add_fault({"effect": "status", "service": "api", "method": "POST", "status": 503})
+    control.add_fault(REFUSED_ASSIGNMENT)
 
     with within_half_of_the_limit("the holder is dead and assignments fail"):
         control.nemesis("kill", old)
@@ -136,6 +145,53 @@ def test_a_standby_claims_sparingly_during_an_outage_and_takes_over_after_it(fiv
     wait_until("a takeover", lambda: five.holder == other(old), 60)
     assert answers() == [other(old)] * 5
     control.nemesis("start", old)
+
+
+@slow
+def test_a_refused_take_back_is_repeated_by_the_next_audit(five):
+    lab, holder = five.lab, five.holder
+    lab.control.add_fault({**REFUSED_ASSIGNMENT, "node": holder})
+    hcloud(five, other(holder), "assign vip3 client")
+    audit = "cat /run/cloudvip/audit-main.json"
+    wait_until("a refused take-back", lambda: "not claimed" in lab.sh(holder, audit, check=False), SECONDS)
+
+    lab.control.clear_faults()
+
+    wait_until("the next audit", lambda: ask("client", VIPS[2]) == holder, 80)
+
+
+@slow
+def test_a_standby_whose_status_is_watched_takes_over_despite_an_error(five):
+    lab, old = five.lab, five.holder
+    lab.sh(other(old), "for _ in $(seq 30); do cloudvip status; done", check=False)
+    lab.control.add_fault({**REFUSED_ASSIGNMENT, "count": 1})
+
+    lab.control.nemesis("kill", old)
+
+    wait_until("a takeover", lambda: five.holder == other(old), 40)
+    assert answers() == [other(old)] * 5
+    lab.control.nemesis("start", old)
+
+
+@pytest.mark.rotate("script")
+@pytest.mark.parametrize("script", ["prints gone", "fails"])
+def test_a_deleted_floating_ip_blocks_neither_maintenance_nor_a_move(five, script):
+    lab, old = five.lab, five.holder
+    lab.standing = ""
+    if script == "fails":
+        file = five.inventory.parent / "script"
+        file.write_text(EXAMPLE.replace("echo gone", "exit 1"))
+        five.run("site.yml", *extra(cloudvip_command=str(file)))
+    hcloud(five, old, "delete vip1")
+    wait_until("a report", lambda: "create the address" in lab.sh(old, "cloudvip doctor", check=False), 80)
+
+    lab.sh(old, "cloudvip maintenance on")
+    assert answers() == [None, *[other(old)] * 4]
+
+    lab.sh(old, "cloudvip maintenance off")
+    five.wait_until_well()
+    lab.sh(other(old), "cloudvip move")
+    assert answers() == [None, *[old] * 4]
 
 
 def test_a_teardown_leaves_neither_an_address_nor_the_token_on_the_nodes(five):

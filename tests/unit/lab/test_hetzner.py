@@ -85,6 +85,14 @@ def test_a_claim_returns_when_the_address_has_moved(cloud, vip):
         assert cloud.locate() == node
 
 
+def test_a_deleted_floating_ip_is_gone(cloud):
+    assert cloud.run("hcloud", "floating-ip", "delete", "vip1").returncode == 0
+
+    answers = [cloud.run(SCRIPT, "locate", CLOUDVIP_VIP_ID=vip_id) for vip_id in ("", VIP1)]
+
+    assert [(done.returncode, done.stdout) for done in answers] == [(0, "gone\n")] * 2
+
+
 def test_a_server_outside_of_the_cluster_is_other(cloud):
     cloud.project.assigned[int(VIP1)] = int(STRANGER)
 
@@ -128,8 +136,8 @@ def test_a_response_without_the_server_is_no_answer(cloud, monkeypatch):
 
 @pytest.mark.parametrize(
     "mistake",
-    [{"HCLOUD_TOKEN": "x" * 64}, {"CLOUDVIP_VIP": "shop"}, {"CLOUDVIP_VIP_ID": "7"}, {"CLOUDVIP_VIP_ID": VIP2}],
-    ids=["token", "name", "ID", "address"],
+    [{"HCLOUD_TOKEN": "x" * 64}, {"CLOUDVIP_VIP_ID": "7", "CLOUDVIP_NODE_ID": "8"}, {"CLOUDVIP_VIP_ID": VIP2}],
+    ids=["token", "project", "address"],
 )
 def test_a_wrong_setting_is_no_answer(cloud, mistake):
     assert cloud.locate(**mistake) is None

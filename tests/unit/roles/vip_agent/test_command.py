@@ -16,6 +16,7 @@ from cloudvip.clouds import CLOUDS
 from cloudvip.clouds.driver import NodeView
 from cloudvip.core.adopt import adopt
 from cloudvip.core.audit import audit
+from cloudvip.engines.move import delivered_to
 from cloudvip.report.doctor import limits
 from cloudvip.report.doctor.node import ExaminedNode
 from cloudvip.report.trial import SANDBOX
@@ -25,9 +26,10 @@ from tests.unit.interpreter import ROOT
 from tests.unit.roles.vip_agent.scripted import CLAIM, LOCATE, SECRET, ScriptedNode
 
 HANG = 'sleep 600 & echo $! > "$HOSTER/pid"; wait'
+LOCATE_OR_GONE = f"{LOCATE} || echo gone"
 BAD_LOCATES = {
     "hangs": (HANG, "did not finish within"),
-    "prints nothing": ("true", "printed nothing: expected one of n1, n2, nobody, other"),
+    "prints nothing": ("true", "printed nothing: expected one of nobody, other, gone, n1, n2"),
     "prints null": ("echo null", "printed 'null'"),
     "prints garbage": (r"printf '<html>\377\033\0'", "printed '<html>???'"),
     "prints two answers": ("echo n2; echo n2", "printed 'n2 n2'"),
@@ -159,7 +161,7 @@ def test_a_claim_that_exits_0_without_moving_anything_fails(make):
 
     assert "the script's claim ended with status 0, but n2 still has it" in result.reason
     assert (result.outcome, node.addresses()) == (Outcome.FAILED, [])
-    assert len(node.calls()) <= 20
+    assert len(node.calls()) <= 22
 
 
 def test_a_claim_that_returns_before_the_move_is_awaited_and_not_repeated(make):
@@ -186,7 +188,7 @@ def test_a_failed_claim_is_retried_unless_it_is_final_and_shows_no_secret(make, 
     result = node.mover.claim("main", 60)
 
     assert result.reason.endswith(f"ended with status {status}: refused ..., ...")
-    assert len(node.calls()) in attempts
+    assert node.calls().count("claim vip1") in attempts
     assert "s3cr3t" not in node.everything_written()
 
 
@@ -206,19 +208,60 @@ def test_doctor_reports_a_failed_claim_until_one_succeeds(make):
     assert warnings() == []
 
 
-def test_a_vip_that_the_hoster_has_lost_does_not_cost_the_others(make):
+@pytest.mark.parametrize("locate", [LOCATE, LOCATE_OR_GONE], ids=["fails", "prints gone"])
+@pytest.mark.parametrize("status", [1, 78])
+def test_a_vip_that_the_hoster_has_lost_does_not_cost_the_others(make, status, locate):
     node = make(count=3)
     (node.hoster / "vip1").unlink()
-    node.install(claim=f"{LOCATE}; {CLAIM}")
+    node.install(claim=f"{LOCATE} || exit {status}; {CLAIM}", locate=locate)
 
     assert node.mover.claim("main", 80).outcome is Outcome.SUCCESS
     assert (node.owner("vip2"), node.owner("vip3")) == ("n1", "n1")
     assert list(node.state.claim("main").pending) == ["203.0.113.1"]
 
+    assert delivered_to(node.mover, node.config, "main") == {"n1"}
+    assert trial(node)
+
+    for name in ("vip2", "vip3"):
+        node.assign(name, "nobody")
+    audit(node.mover, "main", 20, repair=True)
+    assert (node.owner("vip2"), node.owner("vip3")) == ("n1", "n1")
+
     node.assign("vip1", "nobody")
     node.clock.sleep(60)
     audit(node.mover, "main", 20, repair=True)
     assert (node.owner("vip1"), node.state.claim("main").pending) == ("n1", {})
+
+
+def test_a_standby_reports_deleted_vips_as_gone_but_as_unknown_in_an_outage(make):
+    def gone():
+        return [place.gone for place in node.mover.cloud(node.config).holders(node.vips, 5).values()]
+
+    node = make(count=3)
+    for name in ("vip1", "vip2"):
+        (node.hoster / name).unlink()
+    assert gone() == gone() == [True, True, False]
+
+    node.install(locate="exit 1")
+    assert gone() == [False] * 3
+
+
+def test_a_vip_whose_locate_fails_twice_is_not_gone(make):
+    node = make(count=2)
+    node.install(locate=f'test $CLOUDVIP_VIP = vip2 || test $(grep -c vip1 "$HOSTER/calls") -gt 2; {LOCATE}')
+
+    assert not node.mover.cloud(node.config).holders(node.vips, 5)["203.0.113.1"].gone
+
+
+@pytest.mark.parametrize("number", [1, 2])
+def test_a_vip_whose_claim_is_refused_for_good_stays_pending_beside_the_others(make, number):
+    node = make(count=2)
+    node.install(claim=f"test $CLOUDVIP_VIP != vip{number} || exit 78; {CLAIM}")
+
+    for _ in range(2):
+        assert node.mover.claim("main", 60).outcome is Outcome.SUCCESS
+        assert audit(node.mover, "main", 20, repair=True).outcome is Outcome.SUCCESS
+        assert list(node.state.claim("main").pending) == [f"203.0.113.{number}"]
 
 
 def test_a_vip_that_exists_and_cannot_be_claimed_leaves_the_group_to_another_node(make):

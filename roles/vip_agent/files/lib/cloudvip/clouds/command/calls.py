@@ -11,15 +11,15 @@ from typing import Any, Dict, Iterator, List, Optional, Sequence, Tuple
 from cloudvip.base.clock import Clock
 from cloudvip.base.config import Reader
 from cloudvip.base.state import State
-from cloudvip.clouds.command.script import CLAIM, LOCATE
+from cloudvip.clouds.command.script import CLAIM, GONE, LOCATE
 
 _FILE = "script-calls"
 # The assumed number of API requests of a call. Hetzner's CLI makes four for a claim, and polls once more.
 _REQUESTS = {CLAIM: 5, LOCATE: 1}
 # Seconds: the range of the back-off, and the age at which failures expire.
 _SHORTEST_PAUSE, _LONGEST_PAUSE, _EXPIRY = 1.0, 10.0, 120.0
-# Seconds after which failures are an outage, and the longest back-off in one. It ends before the next minute's audit.
-_OUTAGE, _OUTAGE_PAUSE = 150.0, 50.0
+# Seconds after which failures are an outage, and the longest back-off in one. It ends before the next audit.
+_OUTAGE, _OUTAGE_PAUSE = 150.0, 40.0
 # The part of the bucket that is kept for the engine's lookups, because they decide whether to claim.
 RESERVE = 0.1
 
@@ -63,10 +63,10 @@ class CallLedger:
         data = self._load()
         return {address: (data["at"] - at, owner) for address, (at, owner) in data["answers"].items()}
 
-    def spend(self, verb: str) -> None:
-        """Take the requests of one call from the bucket."""
+    def spend(self, verb: str, reserve: float = RESERVE) -> None:
+        """Take the requests of one call from the bucket, but none from its last part `reserve`."""
         with self._update() as data:
-            floor = min(data["tokens"], RESERVE * self._capacity) if verb == CLAIM else 0.0
+            floor = min(data["tokens"], reserve * self._capacity)
             data["tokens"] = max(floor, data["tokens"] - _REQUESTS[verb])
 
     def record_success(self, verb: str, address: str, owner: Optional[str]) -> None:
@@ -81,12 +81,18 @@ class CallLedger:
     def record_failure(self, verb: str, address: str, error: str) -> None:
         """Extend the back-off, and move the VIP to the end of the queue of retries."""
         with self._update() as data:
-            data["answers"].pop(address, None)
+            if GONE not in data["answers"].get(address, ()):
+                data["answers"].pop(address, None)
             if not data[verb]["errors"].pop(address, None):
                 # One VIP's lasting failure must not delay the first retry of another.
                 data[verb]["first"] = data["at"]
             data[verb]["errors"][address] = data["failed " + verb] = error
             data[verb]["last"] = data["at"]
+
+    def record_gone(self, address: str) -> None:
+        """Store that `locate` fails because the VIP is missing. Only an answer replaces that, not another failure."""
+        with self._update() as data:
+            data["answers"][address] = (data["at"], GONE)
 
     def _load(self) -> Dict[str, Any]:
         """Return the stored ledger, brought up to the present."""

@@ -2,6 +2,7 @@
 """The driver for the user's script: claim one VIP at a time, confirm each claim, and keep within the rate limit."""
 
 import collections
+import contextlib
 from typing import Any, Callable, Dict, Iterator, Optional, Sequence, Set
 
 from cloudvip.base.clock import Clock, Deadline
@@ -12,7 +13,7 @@ from cloudvip.base.model import Presence, Vip
 from cloudvip.base.retry import in_parallel
 from cloudvip.base.state import BusyError, State
 from cloudvip.clouds.command.calls import RESERVE, CallLedger
-from cloudvip.clouds.command.script import CLAIM, LOCATE, LOCATE_SECONDS, TICK, Script, unknown
+from cloudvip.clouds.command.script import CLAIM, GONE, LOCATE, LOCATE_SECONDS, TICK, Script, unknown
 from cloudvip.clouds.driver import AssignResult, Driver, Location, NodeView
 
 # The lock that serialises the claims of all groups: many hosters lock a server while one of its addresses changes.
@@ -44,14 +45,17 @@ class CommandDriver(Driver):
         began, wasted = self._clock.monotonic(), 0.0
         waiting = {vip.address: vip for vip in vips}
         attempts: Dict[str, int] = collections.Counter()
-        claimed: Optional[Vip] = None
+        refused: Dict[str, CloudError] = {}
+        has_claimed = False
 
         def finish(vip: Vip, error: Optional[CloudError], note: str = "", missing: str = "") -> None:
-            del waiting[vip.address]
+            waiting.pop(vip.address, None)
             done(AssignResult(vip, self._clock.monotonic() - began, attempts[vip.address], "", error, note, missing))
 
         while waiting and wasted < 2 * self._script.timeout and deadline.remaining() > 0 and not abort_reason():
             started, due = self._clock.monotonic(), self._ledger.due(CLAIM, list(waiting))
+            # After a success the API evidently works, so each VIP gets one attempt whatever its back-off.
+            due += [address for address in waiting if has_claimed and not attempts[address]]
             if not due:
                 self._clock.sleep(TICK)
                 wasted += self._clock.monotonic() - started
@@ -61,19 +65,23 @@ class CommandDriver(Driver):
                 with self._state.lock(CLAIM_LOCK):
                     attempts[vip.address] += 1
                     finish(vip, None, self._claim(vip, deadline, abort_reason))
-                claimed, wasted = vip, 0.0
+                has_claimed, wasted = True, 0.0
             except BusyError:
                 self._clock.sleep(TICK)
             except CloudError as error:
-                wasted += self._clock.monotonic() - started
                 if abort_reason():
                     break
+                recent = None if has_claimed else self._reusable(_DECISION_LEVEL, 0.0).get(vip.address)
+                if self._is_gone(vip, recent or self._ask(vip, deadline, abort_reason), deadline, abort_reason):
+                    finish(vip, None, missing=self._script.location(GONE).missing)
+                    continue
+                wasted += self._clock.monotonic() - started
                 self._ledger.record_failure(CLAIM, vip.address, str(error))
-                is_final = error.kind is ErrorKind.FATAL
-                if claimed and (is_final or attempts[vip.address] > 1) and self._is_missing(vip, claimed, deadline):
-                    finish(vip, None, missing=f"{vip.address} can neither be claimed nor located: {error}")
-                elif is_final:
-                    finish(vip, error)
+                if error.kind is ErrorKind.FATAL:
+                    refused[waiting.pop(vip.address).address] = error
+        for vip in (vip for vip in vips if vip.address in refused):
+            # A refused VIP stays pending beside claimed ones. If all are refused, the fault is probably this node's.
+            finish(vip, None if has_claimed else refused[vip.address], missing=str(refused[vip.address]))
         for vip in list(waiting.values()):
             reason = abort_reason() or self._ledger.last_error(CLAIM, vip.address) or "other claims took all the time"
             finish(vip, CloudError(ErrorKind.RETRYABLE, reason))
@@ -98,12 +106,26 @@ class CommandDriver(Driver):
         self._ledger.record_success(CLAIM, vip.address, place.owner)
         return note
 
-    def _is_missing(self, vip: Vip, claimed: Vip, deadline: Deadline) -> bool:
-        """Return whether the API works, but not for this VIP. Such a VIP must not keep its group from being served."""
-        return (
-            self._ask(vip, deadline).presence is Presence.UNKNOWN
-            and self._ask(claimed, deadline).presence is Presence.HERE
-        )
+    def _working_vip(self) -> Optional[Vip]:
+        """Return a VIP of any group whose latest `locate` has not failed, preferably one with a stored answer."""
+        vips = (vip for group in self._config.groups.values() for vip in group.vips)
+        working, answers = (v for v in vips if not self._ledger.last_error(LOCATE, v.address)), self._ledger.answers()
+        return min(working, key=lambda vip: answers.get(vip.address, (0, GONE))[1] == GONE, default=None)
+
+    def _is_gone(self, vip: Vip, place: Location, deadline: Deadline, abort_reason: Callable[[], str] = str) -> bool:
+        """Return whether the hoster has lost a VIP for which `locate` has returned `place`. Raises OSError.
+
+        A script may simply fail for a deleted address. In an outage, it would not answer for another VIP in between.
+        """
+        working = self._working_vip()
+        if place.presence is not Presence.UNKNOWN or working is None or deadline.remaining() <= 0:
+            return place.gone
+        for each in (working, vip, working, vip):
+            has_failed = self._ask(each, deadline, abort_reason).presence is Presence.UNKNOWN
+            if has_failed != (each is vip) or deadline.remaining() <= 0 or abort_reason():
+                return False
+        self._ledger.record_gone(vip.address)
+        return True
 
     def locate(self, vips: Sequence[Vip], deadline: Deadline) -> Dict[str, Location]:
         """Return each VIP's location by address. A reused answer agrees with this node's claims, so nothing moves."""
@@ -132,7 +154,7 @@ class CommandDriver(Driver):
         held, found = claimed_addresses(self._state), {}
         for address, (age, owner) in self._ledger.answers().items():
             place = self._script.location(owner)
-            is_settled = (place.presence is Presence.HERE) == (address in held)
+            is_settled = place.gone or (place.presence is Presence.HERE) == (address in held)
             if age < (self._config.pace("audit_interval") if is_settled else unsettled_age):
                 found[address] = place
         return found
@@ -145,7 +167,7 @@ class CommandDriver(Driver):
 
         def ask(vip: Vip) -> None:
             try:
-                places[vip.address] = self._ask(vip, deadline)
+                places[vip.address] = self._ask(vip, deadline, str, reserve)
             except OSError as error:
                 places[vip.address] = unknown(f"the calls of the script cannot be counted: {error}")
 
@@ -155,20 +177,27 @@ class CommandDriver(Driver):
             if deadline.remaining() > least:
                 # Wait a little longer than the calls, to get their own error messages.
                 in_parallel(ask, [v for v in vips if v.address in due], Deadline(self._clock, deadline.remaining() + 1))
-        limited = "not asked, to keep within cloudvip_command_rate_limit"
-        return {
-            vip.address: places.get(vip.address) or unknown(self._ledger.last_error(LOCATE, vip.address) or limited)
-            for vip in vips
-        }
+        return {vip.address: self._conclude(vip, places.get(vip.address), deadline) for vip in vips}
 
-    def _ask(self, vip: Vip, deadline: Deadline, abort_reason: Callable[[], str] = str) -> Location:
+    def _conclude(self, vip: Vip, place: Optional[Location], deadline: Deadline) -> Location:
+        """Return a VIP's location, given the result of `locate`, or None if the script was not called."""
+        if place and place.presence is not Presence.UNKNOWN:
+            return place
+        error, gone = self._ledger.last_error(LOCATE, vip.address), self._script.location(GONE)
+        is_still_gone = GONE in self._ledger.answers().get(vip.address, ()) and self._working_vip()
+        with contextlib.suppress(OSError):
+            if is_still_gone or (place and self._is_gone(vip, place, deadline)):
+                return gone._replace(detail=error or gone.detail)
+        return place or unknown(error or "not asked, to keep within cloudvip_command_rate_limit")
+
+    def _ask(self, vip: Vip, deadline: Deadline, abort_reason: Callable[[], str], reserve: float = RESERVE) -> Location:
         """Run `locate` regardless of the rate limit, and record the call. Raises OSError."""
-        self._ledger.spend(LOCATE)
+        self._ledger.spend(LOCATE, reserve)
         place = self._script.locate(vip, deadline.remaining(), abort_reason)
         if place.presence is Presence.UNKNOWN:
             self._ledger.record_failure(LOCATE, vip.address, place.detail)
         else:
-            self._ledger.record_success(LOCATE, vip.address, place.owner)
+            self._ledger.record_success(LOCATE, vip.address, GONE if place.gone else place.owner)
         return place
 
 

@@ -14,7 +14,7 @@ from cloudvip.base.config import Config, ConfigError, read
 from cloudvip.base.errors import CloudError, ErrorKind
 from cloudvip.base.model import Presence, Vip
 from cloudvip.base.state import State
-from cloudvip.clouds.driver import Location
+from cloudvip.clouds.driver import Location, gone_location
 
 CLAIM, LOCATE = "claim", "locate"
 # The time limit of `locate`, which has to fit into the timeouts of the engines and of `cloudvip status`.
@@ -23,6 +23,8 @@ LOCATE_SECONDS = 5.0
 TICK = 0.05
 REMEDY = "check the hoster's API, cloudvip_command and its secrets: see docs/command.md#the-contract"
 STRANGER = "a server outside of the cluster"
+GONE = "no such address"
+_RECREATE = "create the address at the hoster and check its name and id, or set the VIP absent; then run the playbook"
 # The exit status of a claim that must not be retried: EX_CONFIG of sysexits.h.
 _FINAL = 78
 _PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
@@ -51,14 +53,16 @@ class Script:
             output = self.run(LOCATE, vip, min(seconds, LOCATE_SECONDS), abort_reason)
         except CloudError as error:
             return unknown(str(error))
-        owners = {**{node_id: node_id for node_id in self._config.nodes}, "nobody": None, "other": STRANGER}
+        owners = {"nobody": None, "other": STRANGER, "gone": GONE, **{each: each for each in self._config.nodes}}
         if output.strip() in owners:
             return self.location(owners[output.strip()])
         printed = repr(_excerpt(output)) if output.strip() else "nothing"
         return unknown(f"the script's locate printed {printed}: expected one of {', '.join(owners)}")
 
     def location(self, owner: Optional[str]) -> Location:
-        """Return the location of a VIP that a node's ID, STRANGER or nobody has."""
+        """Return the location of a VIP that a node's ID, STRANGER or nobody has, or that is GONE."""
+        if owner == GONE:
+            return gone_location("the script does not find the address at the hoster")._replace(remedy=_RECREATE)
         return Location(Presence.HERE if owner == self._node_id else Presence.ELSEWHERE, owner=owner, free=not owner)
 
     def inputs(self) -> Tuple[bytes, Dict[str, str]]:

@@ -43,13 +43,14 @@ class ScriptTrial:
     def _examine(self, vip: Vip, place: Location, is_held: bool) -> Optional[Finding]:
         """Return a failure if the answer is unknown, would take a stranger's address, or contradicts the old script."""
         config, known = self._node.config, self._known.get(vip.address)
-        if place.presence is Presence.UNKNOWN:
-            return failure(vip.address, place.detail, REMEDY)
+        if place.presence is Presence.UNKNOWN or place.gone:
+            return failure(vip.address, place.detail, place.remedy)
         if place.owner == STRANGER and not vip.is_same(known):
             remedy = "check its id and cloudvip_command_node_id; to take it over, assign it to a node or to nobody"
             return failure(vip.address, f"is assigned to {STRANGER}", remedy)
         if known and self._installed and (place.presence is Presence.HERE) != is_held:
-            before = self._installed.locate(known).presence
+            old = self._installed.locate(known)
+            before = Presence.UNKNOWN if old.gone else old.presence
             # If the old script has stopped working, the address may have stayed on a node that has released it, or
             # have been recreated with a new ID.
             if before is not place.presence and ((is_held and vip.is_same(known)) or before is not Presence.UNKNOWN):

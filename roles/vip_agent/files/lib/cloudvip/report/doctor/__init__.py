@@ -248,7 +248,7 @@ def _holders(node: ExaminedNode) -> Iterator[Finding]:
                 text = f"cannot be read, so any other node or instance may have it: {holder.detail}"
                 yield warning(subject, text, "see the findings above")
             elif holder.detail:
-                yield Finding(Level.WARNING, subject, holder.detail, _RECREATE, kind=MISSING)
+                yield Finding(Level.WARNING, subject, holder.detail, holder.remedy or _RECREATE, kind=MISSING)
             elif holder.rival:
                 # A foreign device answers for the address. If no node has the VIP yet, a claim would create an address
                 # conflict, so that is a failure.
