@@ -187,7 +187,7 @@ def test_what_nobody_has_is_taken_back_every_time(bench):
 def test_a_vip_that_stays_away_is_reported_once_and_is_back_after_a_claim(bench, history):
     bench.mover.claim("main", 50)
     bench.lose(POD1)
-    bench.cloud.faults.append(Fault("PUT", "", 400, {"code": "X", "message": "y"}))
+    bench.cloud.faults.append(Fault("PUT", "", 400, {"code": "X", "message": "y"}, count=3))
     bench.audits(3)
     assert kinds(history) == ["taken"]
 
