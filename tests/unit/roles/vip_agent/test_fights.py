@@ -77,3 +77,20 @@ def test_a_route_that_somebody_leads_out_of_the_cluster_is_taken_back_every_ten_
         taken_back += account.target(OWN_TABLE, DESTINATION) == N2
 
     assert taken_back == 4
+
+
+@pytest.mark.parametrize("owner", [None, "ocid1.vnic.oc1..stranger"])
+def test_a_master_that_has_yielded_to_a_peer_claims_as_soon_as_no_peer_has_the_group(bench, owner):
+    bench.amend(nodes={**dict.fromkeys(VNICS.values(), "vr1"), OTHER_VNIC: "vr2"})
+    bench.mover.claim("main", 50)
+    minute = keepalived(bench)
+    for _ in range(3):
+        bench.lose(TRANSIT, POD1)
+        minute()
+    assert bench.cloud.vnic_of(POD1) == OTHER_VNIC
+
+    for vip in (TRANSIT, POD1):
+        bench.cloud.move(vip, owner)
+    minute()
+
+    assert bench.cloud.vnic_of(POD1) == VNICS["ens5"]

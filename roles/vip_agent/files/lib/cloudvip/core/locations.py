@@ -66,6 +66,11 @@ class ClaimLocations(NamedTuple):
             if place.presence is Presence.ELSEWHERE and not place.free and not self.is_with_peer(place)
         }
 
+    def has_no_holder(self) -> bool:
+        """Return whether the cloud is known to deliver none of the VIPs to a node of the cluster."""
+        places = self.existing().values()
+        return bool(places) and all(p.presence is Presence.ELSEWHERE and not self.is_with_peer(p) for p in places)
+
     def is_unconfirmed_takeover(self, claim: Claim) -> bool:
         """Return whether the cloud shows the whole group on another node, in reads that may be stale."""
         places = self.existing()

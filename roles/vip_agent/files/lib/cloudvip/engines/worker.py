@@ -11,6 +11,7 @@ from cloudvip.base.model import HOLD_DOWN, Group, Outcome, Presence
 from cloudvip.base.process import leave
 from cloudvip.core.audit import audit, is_in_doubt
 from cloudvip.core.events import record_failure
+from cloudvip.core.locations import ClaimLocations
 from cloudvip.core.mover import Mover
 from cloudvip.engines.schedule import GroupTask, Schedule
 from cloudvip.engines.services import ServiceRunner
@@ -163,10 +164,13 @@ class GroupWorker:
             if is_in_doubt(mover, name):
                 # False schedules a new claim, with a hold-down that keeps two masters from taking the group in turns.
                 return False
+            if not self._held() and self._locate().has_no_holder():
+                # The hold-down only slows a fight with another master.
+                self.contest()
         return self._held()
 
-    def _presences(self) -> Set[Presence]:
-        """Query the cloud, and return the distinct locations of the group's VIPs; an empty set on a local error."""
+    def _locate(self) -> ClaimLocations:
+        """Query the cloud for the locations of the group's VIPs. After a local error, there are none."""
         claim = self._mover.state.claim(self._name)
         try:
             config = self._mover.config()
@@ -174,9 +178,12 @@ class GroupWorker:
             vips = claim.vips if claim and claim.complete else exclude_from(config.group_to_start(self._name)).vips
             located = self._mover.cloud(config).locate(vips, Deadline(self._mover.clock, _CHECK_SECONDS))
         except (ConfigError, OSError):
-            return set()
+            return ClaimLocations(None, {})
+        return ClaimLocations(config, located)
+
+    def _presences(self) -> Set[Presence]:
         # Count a VIP that is deleted in the cloud as HERE, because no other node could serve it either.
-        return {Presence.HERE if place.gone else place.presence for place in located.values()}
+        return {Presence.HERE if place.gone else place.presence for place in self._locate().places.values()}
 
     def _engine_knows(self, _old: Group, _new: Group) -> bool:
         """Return whether the engine already elects a holder for `_new`, to which VIPs of `_old` have moved."""
