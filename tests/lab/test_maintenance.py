@@ -11,7 +11,9 @@ import pytest
 
 from tests.lab.conftest import BIN, ENVIRONMENT, ROOT, wait_until
 from tests.lab.inventories import extra
+from tests.lab.last_node import force_the_last_node
 from tests.lab.moves import without_a_gap
+from tests.lab.scene import Scene
 from tests.lab.turns import turn
 
 pytestmark = [pytest.mark.thorough, pytest.mark.rotate("engine")]
@@ -83,6 +85,19 @@ def test_a_node_returns_to_service_after_ctrl_c_in_its_update(two, remedy):
 
     status = two.status(node)
     assert (states(two, node), status["would_take_over"], status["maintenance"]) == ({"active", "enabled"}, True, None)
+
+
+def test_force_makes_the_last_node_of_a_pair_serve(two):
+    with Scene(two.lab) as scene:
+        force_the_last_node(scene, two.units)
+
+
+@pytest.mark.rotate(pool="returns")
+def test_force_makes_the_last_node_of_three_serve(lab, engine):
+    lab.cluster("vrouters", "inventory/lab", engine)
+    lab.standing = ""
+    with Scene(lab) as scene:
+        force_the_last_node(scene, "keepalived" if engine == "keepalived" else "pacemaker corosync")
 
 
 @turn("holder's maintenance")

@@ -13,6 +13,7 @@ import pytest
 
 from lab.control import Control, Status
 from tests.lab.conftest import Lab, wait_until
+from tests.lab.last_node import force_the_last_node
 from tests.lab.scene import Scene
 from tests.lab.turns import turn
 
@@ -127,6 +128,14 @@ def test_a_device_that_is_away_is_missed_but_the_vips_stay(pair: Lab) -> None:
         for node in PAIR:
             wait_until(f"{node} to see it", functools.partial(says, pair, node, "one more node can be lost"), 60)
         assert (scene.lost(), scene.moves()) == ({}, [])
+
+
+@pytest.mark.usefixtures("pair")
+@pytest.mark.rotate("also_dead")
+@pytest.mark.parametrize("also_dead", [(), (WITNESS,)], ids=["with the device", "without it"])
+def test_force_makes_the_last_node_serve(also_dead: Sequence[str]) -> None:
+    with scene_of(PAIR) as scene:
+        force_the_last_node(scene, also_dead=also_dead)
 
 
 @pytest.mark.rotate(pool="changes")

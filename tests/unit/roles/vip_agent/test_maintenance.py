@@ -52,7 +52,7 @@ class Scripted(Withdrawal):
     def is_restored(self):
         return True
 
-    def resume(self):
+    def resume(self, _force=False):
         self.out = False
 
 
@@ -141,6 +141,24 @@ def test_a_node_whose_proof_fails_stays_in_maintenance_unless_a_person_insists(p
     assert (person.runs("off"), person.state) == (1, ("disk", True))
     assert "the cause\n  -> the remedy" in person.saw
     assert (person.runs("off", "--force"), person.state) == (0, (None, False))
+
+
+def test_after_force_a_claim_works_even_if_the_engine_does_not_start(person, bench):
+    person.runs("on")
+    person.withdrawal.resume = Mock(side_effect=MoveError("corosync has failed"))
+
+    assert (person.runs("off", "--force"), "corosync has failed" in person.saw) == (1, True)
+    assert bench.mover.claim("main", 50).outcome is Outcome.SUCCESS
+
+
+def test_only_force_overrides_the_quorum_of_a_node_in_service_and_it_states_the_risk(person):
+    person.withdrawal.resume = Mock()
+    assert (person.runs("off", "--force"), "Nothing was changed" in person.saw) == (0, True)
+    person.withdrawal.lacks_quorum = lambda: True
+    assert (person.runs("off"), "Nothing was changed" in person.saw) == (0, True)
+
+    assert (person.runs("off", "--force"), "split brain" in person.saw) == (0, True)
+    person.withdrawal.resume.assert_called_once_with(True)
 
 
 def test_a_node_that_was_taken_out_by_hand_returns_too(person):

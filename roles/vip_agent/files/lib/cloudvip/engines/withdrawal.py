@@ -67,6 +67,11 @@ class Withdrawal(abc.ABC):
         shown = systemctl(["show", "--property=ActiveState,UnitFileState", "--value", *self.units], UNIT_SECONDS)
         return set(shown.decode("ascii", "replace").split()) <= {*RUNNING, "enabled", "static"}
 
-    def resume(self) -> None:
-        """Enable and start the engine, and let it give this node groups again."""
+    def lacks_quorum(self) -> bool:
+        """Return whether the running engine starts no group because too many nodes are missing."""
+        return False
+
+    def resume(self, force: bool = False) -> None:
+        """Enable and start the engine, and let it give this node groups again. force: also without quorum."""
+        del force
         systemctl(["enable", "--now", *self.units], UNIT_SECONDS)

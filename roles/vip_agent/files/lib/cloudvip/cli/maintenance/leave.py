@@ -20,30 +20,36 @@ from cloudvip.report.verdict import ENGINE, NodeVerdict
 # Seconds: how long to wait for temporary failures, such as Pacemaker's record of a failed start, and the poll interval.
 _WAIT_SECONDS, _PAUSE = 75.0, 1.0
 _BY_HAND = "taken out of service by hand"
+_RISK = (
+    "--force has skipped the proof (run cloudvip doctor) and needs no quorum. If a missing node is only cut off, both "
+    "serve (split brain) or one is fenced: make sure that it is off. A group with a disk still waits for fencing."
+)
 
 
 class LeaveMaintenance(MaintenanceTransition):
     """Returns this node to service. The maintenance state is deleted last, so after a crash it is still in force."""
 
     def run(self) -> int:
-        mover, withdrawal = self._mover, self._withdrawal
+        mover, withdrawal, force = self._mover, self._withdrawal, self._options.force
         is_withdrawn = self._before or withdrawal.is_withdrawn()
-        if not is_withdrawn and withdrawal.is_restored():
+        if not is_withdrawn and withdrawal.is_restored() and not (force and withdrawal.lacks_quorum()):
             return self._done(f"is in service. {UNCHANGED}")
         if self._options.check:
-            return self._done("would return to service, if a takeover proves to work")
+            return self._done("would return to service" + ("" if force else ", if a takeover proves to work"))
         period = self._before or MaintenancePeriod(_BY_HAND, int(mover.clock.now()))
         if is_withdrawn:
             mover.maintenance.enter(period)
         with mover.maintenance.suspended():
             try:
-                verdict = self._resume(bool(is_withdrawn) and not self._options.force)
+                verdict = self._resume(bool(is_withdrawn) and not force)
             except (MoveError, ProcessError) as error:
                 return self._stay_in_maintenance(str(error), period) if is_withdrawn else self._failed(str(error))
             mover.maintenance.leave()
         if is_withdrawn:
             self._record(MAINTENANCE_OFF, period.reason)
-        self._done("is back in service. No group has to move for that.")
+        self._done(
+            "is back in service, and takes any group that no other node serves." + (f"\n{_RISK}" if force else "")
+        )
         if verdict.findings:
             self._foreground.print_line("\n".join([*_lines(verdict.defects), verdict.summary()]), False)
         return 0
@@ -54,7 +60,7 @@ class LeaveMaintenance(MaintenanceTransition):
             self._repair()
         if must_prove:
             self._prove(with_engine=False)
-        self._withdrawal.resume()
+        self._withdrawal.resume(self._options.force)
         return self._prove(with_engine=True) if must_prove else NodeVerdict([])
 
     def _repair(self) -> None:
@@ -77,11 +83,12 @@ class LeaveMaintenance(MaintenanceTransition):
 
     def _stay_in_maintenance(self, cause: str, period: MaintenancePeriod) -> int:
         held = self._mover.state.claimed_groups()
-        if held and not self._withdrawal.is_withdrawn():
-            # The previous holder has failed meanwhile. Stay in service: a faulty holder is better than none.
+        if self._options.force or (held and not self._withdrawal.is_withdrawn()):
+            # A faulty holder is better than none. After --force, `cloudvip claim` must work even without an engine.
             self._mover.maintenance.leave()
             self._record(MAINTENANCE_OFF, period.reason)
-            return self._failed(f"{cause}\nThis node is in service all the same, because it holds {', '.join(held)}")
+            why = f"it holds {', '.join(held)}" if held else "of --force. The last resort is: cloudvip claim GROUP"
+            return self._failed(f"{cause}\nThis node has left maintenance all the same, because {why}")
         # Errors can be ignored: the stored maintenance state blocks claims, and doctor reports an engine that still has
         # this node in service.
         with contextlib.suppress(ProcessError):
@@ -90,7 +97,7 @@ class LeaveMaintenance(MaintenanceTransition):
             self._withdrawal.withdraw()
         return self._failed(
             f"{cause}\nThis node stays {period}. "
-            f"Remove the cause, and run {LEAVE_COMMAND} again; --force skips the proof"
+            f"Remove the cause, and run {LEAVE_COMMAND} again; --force skips the proof and needs no quorum"
         )
 
 

@@ -1,10 +1,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Determine from corosync's votes whether the cluster would keep its quorum after losing one more node."""
+"""Determine from corosync's votes whether the cluster could lose one more node, and force a quorum."""
 
 import re
 
 from cloudvip.base.config import Config
-from cloudvip.base.process import ProcessError, run
+from cloudvip.base.process import ProcessError, run, run_unchecked
 from cloudvip.engines.engine import NO_SPARE, QuorumStatus
 
 _SECONDS = 5.0
@@ -21,6 +21,19 @@ def quorum(config: Config) -> QuorumStatus:
     except ProcessError:
         return QuorumStatus()
     return read(shown, site.get("quorum_device") or "")
+
+
+def force_quorum() -> None:
+    """Lower corosync's expected votes to the present ones, which also ends `wait_for_all`. Raises ProcessError.
+
+    Nothing needs undoing: corosync keeps the number only in memory, and raises it with every vote that returns.
+    """
+    # Without quorum, the exit status is not 0.
+    shown = run_unchecked(["corosync-quorumtool", "-s"], b"", _SECONDS)[1]
+    votes = re.search(r"^Total votes:\s+(\d+)", shown, re.MULTILINE)
+    if not votes:
+        raise ProcessError(f"corosync-quorumtool shows no votes: {shown.strip()}")
+    run(["corosync-quorumtool", "-e", votes.group(1)], timeout=_SECONDS)
 
 
 def read(shown: str, device: str) -> QuorumStatus:

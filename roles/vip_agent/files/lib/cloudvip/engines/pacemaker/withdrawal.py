@@ -10,7 +10,7 @@ from cloudvip.base.systemd import systemctl
 from cloudvip.core.mover import Mover
 from cloudvip.engines.engine import NO_MEMBER, NO_QUORUM, STANDBY, is_active
 from cloudvip.engines.pacemaker import crm_mon
-from cloudvip.engines.pacemaker.quorum import quorum
+from cloudvip.engines.pacemaker.quorum import force_quorum, quorum
 from cloudvip.engines.steering import MoveError
 from cloudvip.engines.withdrawal import UNIT_SECONDS, PendingHandover, Withdrawal
 
@@ -104,7 +104,10 @@ class PacemakerWithdrawal(Withdrawal):
         """Return whether the units run and the maintenance attribute, which outlives a replaced machine, is gone."""
         return super().is_restored() and not crm_mon.is_in_maintenance(crm_mon.query(), self._node)
 
-    def resume(self) -> None:
+    def lacks_quorum(self) -> bool:
+        return any(obstacle.kind == NO_QUORUM for obstacle in crm_mon.find_obstacles(crm_mon.query(), self._node))
+
+    def resume(self, force: bool = False) -> None:
         """Start Pacemaker, wait until the node has joined the cluster, and then end its standby.
 
         Before it has joined, a node would change only its own copy of the CIB, which the cluster's copy then replaces.
@@ -112,7 +115,7 @@ class PacemakerWithdrawal(Withdrawal):
         super().resume()
         deadline = Deadline(self._mover.clock, _JOINING)
         while True:
-            problem = self._not_joined()
+            problem = self._not_joined(needs_quorum=not force)
             if not problem:
                 break
             if deadline.remaining() < 0:
@@ -123,12 +126,16 @@ class PacemakerWithdrawal(Withdrawal):
         if self.is_withdrawn():
             # The node is also in a transient standby, as set by `crm_standby --lifetime reboot`.
             self._set("standby", False, "reboot")
+        # Quorum comes last because it starts the fencing, and a later end of the standby would have to wait for that.
+        if force and self.lacks_quorum():
+            force_quorum()
+            self._mover.log.warning("maintenance off: the quorum is lowered until the missing nodes return")
 
-    def _not_joined(self) -> str:
+    def _not_joined(self, needs_quorum: bool) -> str:
         member = f"//node_state[@uname='{self._node}'][@join='member']"
         try:
             for obstacle in crm_mon.find_obstacles(crm_mon.query(), self._node):
-                if obstacle.kind in (NO_MEMBER, NO_QUORUM):
+                if obstacle.kind == NO_MEMBER or (needs_quorum and obstacle.kind == NO_QUORUM):
                     return f"{obstacle.text} ({obstacle.remedy})"
             process.run(["cibadmin", "--query", "--xpath", member], timeout=_SECONDS)
         except process.ProcessError as error:
