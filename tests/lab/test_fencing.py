@@ -12,6 +12,7 @@ import pytest
 
 from tests.lab.conftest import Lab, wait_until
 from tests.lab.inventories import extra
+from tests.lab.last_node import FORCE
 from tests.lab.scene import Scene
 from tests.lab.turns import turn
 
@@ -71,6 +72,27 @@ def split(lab: Lab, seconds: int) -> str:
 @pytest.mark.thorough
 def test_a_split_ends_with_the_holder_untouched_and_the_other_node_back(fenced: Lab) -> None:
     split(fenced, SLOW)
+
+
+@pytest.mark.thorough
+@pytest.mark.rotate("pacemaker")
+@pytest.mark.parametrize("pacemaker", ["running", "stopped"])
+def test_a_node_in_maintenance_fences_nobody_and_when_forced_its_disk_waits(fenced: Lab, pacemaker: str) -> None:
+    with Scene(fenced) as scene:
+        holder, last = scene.holder, scene.others[0]
+        scene.sh(last, "cloudvip maintenance on && stonith_admin --cleanup --history '*'")
+        if pacemaker == "stopped":
+            scene.sh(last, "systemctl stop pacemaker corosync")
+        scene.hit("freeze", holder)
+        if pacemaker == "running":
+            wait_until("an attempt to fence", lambda: ended(scene) or "Failed Fencing" in scene.sh(last, CRM_MON), 60)
+        assert ended(scene) == []
+        scene.fault("slow_power", delay_s=5)
+
+        scene.sh(last, FORCE)
+
+        wait_until("the service", lambda: scene.sh(last, f"ls {RUNS}", check=False), 60)
+        assert (ended(scene), scene.holder) == ([holder], last)
 
 
 @pytest.mark.long

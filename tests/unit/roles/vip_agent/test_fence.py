@@ -17,12 +17,13 @@ from xml.etree import ElementTree
 import pytest
 from ansible_collections.cloudvip.ha.plugins.module_utils._oci.permissions import statements
 from cloudvip.base.findings import Level
-from cloudvip.base.process import ProcessError
+from cloudvip.base.process import ProcessError, TimedOutError
 from cloudvip.base.transport import Endpoint, Response
 from cloudvip.clouds import CLOUDS
 from cloudvip.clouds.oci.fencing import OciFenceDriver
 from cloudvip.clouds.oci.signing import OciRequest, signed_call
 from cloudvip.core.fencing import Fencing, connect, optional_config
+from cloudvip.core.maintenance import MaintenancePeriod
 from cloudvip.core.mover import Mover
 from cloudvip.engines.pacemaker import fence
 from cloudvip.engines.pacemaker.crm_mon import MAINTENANCE_ATTRIBUTE, fencing_findings
@@ -165,6 +166,27 @@ def test_a_node_that_is_found_off_is_started_unless_it_is_in_maintenance(
 
     assert agent.victim == state
     assert ("it is in maintenance" in agent.node.log.lines[-1]) is is_marked
+
+
+@pytest.mark.parametrize(
+    ("slow", "code", "state"), [("maintenance", 1, "RUNNING"), (MAINTENANCE_ATTRIBUTE, 0, "STOPPED")]
+)
+def test_a_timeout_does_not_count_as_not_in_maintenance(
+    agent: Agent, monkeypatch: pytest.MonkeyPatch, slow: str, code: int, state: str
+) -> None:
+    def crm_attribute(argv: list[str], **_: object) -> bytes:
+        raise TimedOutError("no answer") if slow in argv else ProcessError("crm_attribute failed with status 105")
+
+    monkeypatch.setattr("cloudvip.engines.pacemaker.fence.run", crm_attribute)
+
+    assert (agent.run("reboot")[0], agent.victim) == (code, state)
+
+
+def test_after_maintenance_on_only_a_person_fences_from_this_node(agent: Agent) -> None:
+    agent.node.mover.maintenance.enter(MaintenancePeriod("", 0))
+
+    assert (agent.run("reboot")[0], agent.clock.actions) == (1, [])
+    assert (agent.run("", "-o", "off", "-n", VICTIM)[0], agent.victim) == (0, "STOPPED")
 
 
 def test_a_node_that_is_fenced_again_and_again_stays_off(agent: Agent) -> None:

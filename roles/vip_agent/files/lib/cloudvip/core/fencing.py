@@ -102,13 +102,16 @@ class Fencing:
             with contextlib.suppress(OSError):
                 detach(lambda: self._watch_boot(instance_id, name))
 
-    def allow_restart(self, name: str, in_maintenance: bool) -> bool:
-        """Decide whether the cluster restarts a node that it has fenced. Count the restart, or log the refusal."""
+    def allow_restart(self, name: str, veto: str) -> bool:
+        """Decide whether the cluster restarts a node that it has fenced. Count the restart, or log the refusal.
+
+        veto: the caller's reason to leave the node off, which may be empty.
+        """
         if self._config is None:
             # A cluster that cloudvip does not manage expects `reboot` to restart the node, as other fence agents do.
             return True
         limit = RestartLimit(self.mover, name)
-        refusal = "it is in maintenance" if in_maintenance else limit.refusal()
+        refusal = veto or limit.refusal()
         if refusal:
             self.mover.log.warning(f"fencing {name}: it is off and stays off, start it yourself: {refusal}")
         else:

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Callable, Dict, Sequence, TextIO
 
 from cloudvip.base import crash
 from cloudvip.base.errors import CloudError, ErrorKind
-from cloudvip.base.process import ProcessError, run
+from cloudvip.base.process import ProcessError, TimedOutError, run
 
 if TYPE_CHECKING:
     from cloudvip.core.fencing import Fencing
@@ -21,7 +21,8 @@ IS_OFF = 2
 
 _OPTIONS = {"-o": "action", "--action": "action", "-n": "plug", "--plug": "plug"}
 _POWER = ("on", "off", "reboot", "status")
-_CRM_SECONDS = 5.0
+# A query that times out fails the fencing, so a slow node gets as long as Pacemaker gives an operation by default.
+_CRM_SECONDS = 20.0
 # The values that Pacemaker accepts as true, case-insensitively. pcs writes `on`.
 _TRUE = (b"true", b"on", b"yes", b"y", b"1")
 _USAGE = """usage: fence_cloudvip -o ACTION [-n ID]
@@ -74,11 +75,11 @@ def _act(options: Dict[str, str], output: TextIO, errors: TextIO, connect: Calla
     try:
         fencing = connect()
         if action in ("off", "reboot"):
-            _refuse_in_maintenance(name, by_cluster="nodename" in options)
+            _refuse_in_maintenance(fencing, name, by_cluster="nodename" in options)
             if "nodename" in options:
                 fencing.refuse_without_address()
         return _run(fencing, action, plug, name, output, by_cluster="nodename" in options)
-    except (CloudError, ConfigError, OSError) as error:
+    except (CloudError, ConfigError, OSError, TimedOutError) as error:
         errors.write(f"fence_cloudvip: {action} {name}: {error}\n")
         return FAILED
 
@@ -97,28 +98,30 @@ def _run(fencing: "Fencing", action: str, plug: str, name: str, output: TextIO, 
             plug,
             name,
             action == "reboot",
-            lambda: not by_cluster or fencing.allow_restart(name, _in_cloudvip_maintenance(name)),
+            lambda: not by_cluster or fencing.allow_restart(name, _restart_veto(name)),
         )
     else:
         fencing.check_ready()
     return DONE
 
 
-def _in_cloudvip_maintenance(name: str) -> bool:
-    """Return whether `cloudvip maintenance on` has marked a node. crm_mon would omit an offline node's attributes."""
+def _restart_veto(name: str) -> str:
+    """Return why a node's maintenance forbids its restart, if it does. crm_mon omits an offline node's attributes."""
     from cloudvip.engines.pacemaker.crm_mon import MAINTENANCE_ATTRIBUTE
 
     try:
         run(["crm_attribute", "--node", name, "--name", MAINTENANCE_ATTRIBUTE, "--query"], timeout=_CRM_SECONDS)
+    except TimedOutError as error:
+        return f"it may be in maintenance: {error}"
     except ProcessError:
-        return False
-    return True
+        return ""
+    return "it is in maintenance"
 
 
 def _in_pacemaker_maintenance(name: str = "") -> bool:
     """Return whether a node, by default this one, is in Pacemaker's maintenance mode.
 
-    Pacemaker itself would still fence such a node.
+    Pacemaker itself would still fence such a node. Raises TimedOutError if the answer is unknown.
     """
     node = ["--node", name] if name else []
     # A transient attribute (lifetime `reboot`) overrides a permanent one, so query it first.
@@ -126,6 +129,8 @@ def _in_pacemaker_maintenance(name: str = "") -> bool:
         query = ["crm_attribute", *node, "--lifetime", lifetime, "--name", "maintenance", "--query", "--quiet"]
         try:
             value = run(query, timeout=_CRM_SECONDS).strip().lower()
+        except TimedOutError:
+            raise
         except ProcessError:
             # The attribute is not set, or `name` is an instance ID that a user has passed instead of a node name.
             continue
@@ -134,12 +139,12 @@ def _in_pacemaker_maintenance(name: str = "") -> bool:
     return False
 
 
-def _refuse_in_maintenance(name: str, by_cluster: bool) -> None:
+def _refuse_in_maintenance(fencing: "Fencing", name: str, by_cluster: bool) -> None:
     """Raise CloudError if the target is in maintenance, or if the cluster fences from a node in maintenance."""
     if _in_pacemaker_maintenance(name):
         raise CloudError(ErrorKind.FATAL, "it is in maintenance, so it must not be fenced")
     # A node in maintenance would fence the holder and then serve nothing itself. Only manual fencing is allowed.
-    if by_cluster and _in_pacemaker_maintenance():
+    if by_cluster and (fencing.mover.maintenance.in_force() or _in_pacemaker_maintenance()):
         raise CloudError(ErrorKind.FATAL, "this node is in maintenance, so it does not fence other nodes")
 
 
