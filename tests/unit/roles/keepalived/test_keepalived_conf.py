@@ -35,6 +35,7 @@ def template(name: str, **variables: Any) -> str:
     environment = Environment(loader=FileSystemLoader(ROLE / "templates"), trim_blocks=True, undefined=StrictUndefined)
     environment.filters["comment"] = lambda text: f"# {text}"
     environment.filters["combine"] = lambda dictionaries: dict(ChainMap(*dictionaries))
+    environment.globals["__keepalived_consumer_timeout"] = "30"
     return environment.get_template(name).render(ansible_managed="managed", **variables)
 
 
@@ -179,6 +180,13 @@ def test_a_node_without_the_consumer_holds_nothing() -> None:
 
     assert script == '"/usr/bin/env systemctl is-active --quiet cloudvip-vrrp.service"'
     assert list(main()["track_script"]) == ["cloudvip_consumer"]
+
+
+def test_a_slow_consumer_gets_the_time_of_the_profile() -> None:
+    check = conf(model())["vrrp_script cloudvip_consumer"]
+
+    assert int(check["timeout"]) == int(check["interval"]) * int(check["fall"]) == 30
+    assert settings("cloudvip-vrrp.service.j2")["WatchdogSec"] == ["30"]
 
 
 def test_checks_run_without_rights() -> None:
