@@ -18,6 +18,7 @@ from cloudvip.core.router import watch
 from cloudvip.engines import schedule
 from cloudvip.engines.keepalived import consumer
 from cloudvip.report.notify import Hook, Notifier
+from jinja2 import Template
 
 from tests.unit.roles.vip_agent.test_vrrp import left, rig
 
@@ -33,8 +34,15 @@ def figures(action):
     return [float(figure) for figure in re.findall(r"\d+(?:\.\d+)?", limit)]
 
 
-def setting(unit, name):
-    return int(re.search(rf"^{name}=(\d+)", (ROOT / f"templates/vip_agent/{unit}.j2").read_text(), re.M)[1])
+def setting(unit, name, **model):
+    value = re.search(rf"^{name}=(.+)", (ROOT / f"templates/vip_agent/{unit}.j2").read_text(), re.M)[1]
+    return int(re.match(r"\d+", Template(value).render(vip_agent_model=model))[0])
+
+
+def test_a_shutdown_waits_for_the_verdicts_and_the_slowest_claim():
+    limit = setting("cloudvip-shutdown.service", "TimeoutStopSec", pace={"claim_timeout": 240})
+
+    assert limit > 20 + 240
 
 
 FIGURES = {

@@ -1,0 +1,10 @@
+---
+bugfixes:
+  - >-
+    ``cloudvip maintenance off --force`` makes the last living node serve, also without quorum, and states the risk. A group with a disk still waits
+    for fencing.
+  - A node in maintenance fences nobody, and the fence agent no longer takes a query that has timed out for "not in maintenance".
+  - >-
+    keepalived - a node on which systemd answers slowly no longer goes into FAULT. The time limits of the check and of the watchdog of
+    ``cloudvip-vrrp.service`` follow the profile.
+  - A holder that shuts down waits for as long as the claims of a slow ``cloudvip_cloud=command`` may take, instead of 90 s.
