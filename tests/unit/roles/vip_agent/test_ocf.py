@@ -348,6 +348,19 @@ def test_checks_leave_an_operation_the_time_that_it_needs(
     assert mover.asked == [("claim", "main", 49.0), ("monitor", "main", True)]
 
 
+@pytest.mark.parametrize(("token", "limit"), [(1000, 1.0), (10000, 8.0)])
+def test_the_stall_limit_follows_the_token(
+    bench: Bench, monkeypatch: pytest.MonkeyPatch, tmp_path: Path, token: int, limit: float
+) -> None:
+    conf = tmp_path / "corosync.conf"
+    conf.write_text(f"totem {{\n    token: {token}\n    token_coefficient: 0\n}}\n")
+    monkeypatch.setattr("cloudvip.engines.pacemaker.ocf._COROSYNC", str(conf))
+
+    run("start", bench.mover)
+
+    assert bench.mover.stall_limit == limit
+
+
 def test_a_node_that_stood_still_while_its_checks_ran_claims_nothing(
     bench: Bench, monkeypatch: pytest.MonkeyPatch, tmp_path: Path
 ) -> None:

@@ -696,3 +696,13 @@ def test_only_a_node_that_is_well_lingers(rig, words, weight, lingers):
 
     assert not rig.held()
     assert (POD1["address"] in rig.bench.ip.addresses["lo"]) is lingers
+
+
+@pytest.mark.parametrize(("timers", "limit"), [("0.1\ndown_timer_adverts 5", 0.45), ("1\ndown_timer_adverts 20", 19)])
+def test_the_stall_limit_follows_the_timers(rig: Rig, tmp_path: Path, timers: str, limit: float) -> None:
+    conf = tmp_path / "keepalived.conf"
+    conf.write_text(f"advert_int {timers}\n")
+
+    Consumer(rig.bench.mover, str(rig.fifo), keepalived=str(conf)).open()
+
+    assert rig.bench.mover.stall_limit == limit

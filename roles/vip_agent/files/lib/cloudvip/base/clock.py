@@ -47,9 +47,8 @@ class Deadline:
 class StallGuard:
     """Context manager that detects whether this node was frozen for more than `limit` seconds.
 
-    A node that was frozen during a claim must not take the addresses from the node that took over meanwhile. A shorter
-    stall is safe, because even the shortest timers need longer to detect a silent node: Pacemaker's token and consensus
-    timeouts add up to 1.3 s, and keepalived declares a master dead after 0.5 s.
+    A node that was frozen during a claim must not take the addresses from the node that took over meanwhile. The limit
+    must therefore be shorter than the time that the engine needs to detect a silent node.
     """
 
     def __init__(self, clock: Clock, limit: float) -> None:

@@ -176,8 +176,8 @@ COMMANDS = (
             ),
             (
                 "off",
-                "start the engine and end a standby, if a takeover proves to work; moves nothing",
-                [_flag("--force", "skip the proof that a takeover would work"), _CHECK_ONLY],
+                "start the engine and end a standby, if a takeover proves to work",
+                [_flag("--force", "skip the proof, and serve even without quorum; risks a split brain"), _CHECK_ONLY],
             ),
         ],
     ),

@@ -69,3 +69,11 @@ def election_seconds(path: str = KEEPALIVED) -> float:
     # `down_timer_adverts` defaults to 3.
     silence = max((float(each) * int(count or 3) for each, count in _INTERVAL.findall(text)), default=0.0)
     return sum(map(float, _DELAY.findall(text))) + silence + _LATE
+
+
+def tolerated_silence(path: str) -> float:
+    """Return the seconds for which a master can freeze without being replaced. Raises OSError."""
+    with open(path, encoding="utf-8", errors="replace") as stream:
+        timers = _INTERVAL.findall(stream.read())
+    # The last advert may be one interval old when the freeze begins.
+    return min((float(each) * (int(count or 3) - 1) for each, count in timers), default=0.0)

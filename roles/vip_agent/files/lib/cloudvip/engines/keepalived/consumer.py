@@ -22,7 +22,7 @@ from cloudvip.base.netdev import LOOPBACK
 from cloudvip.base.process import leave
 from cloudvip.core.mover import Mover
 from cloudvip.engines.keepalived.address import AddressGuard
-from cloudvip.engines.keepalived.config import KEEPALIVED, election_seconds
+from cloudvip.engines.keepalived.config import KEEPALIVED, election_seconds, tolerated_silence
 from cloudvip.engines.keepalived.fault import WORKER, has_stepped_down, set_fault
 from cloudvip.engines.keepalived.repair import repair
 from cloudvip.engines.keepalived.worker import VrrpWorker, held_until
@@ -208,6 +208,9 @@ class Consumer:
 
     def _resume(self) -> None:
         """Promote or demote the groups by keepalived's marker addresses, when the FIFO has reported no state."""
+        # This runs after each start and reload of keepalived, which may have changed the timers.
+        with contextlib.suppress(OSError):
+            self._mover.stall_limit = max(_STALL_LIMIT, tolerated_silence(self._keepalived))
         interfaces = self._mover.netdev.read()
         own = {address for i in interfaces if i.name == LOOPBACK for address in i.addresses}
         config = self._mover.config()

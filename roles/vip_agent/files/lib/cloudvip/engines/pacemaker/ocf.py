@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The OCF resource agent ocf:cloudvip:vips. The only place where results become OCF return codes."""
 
+import contextlib
 import os
 import re
 from typing import Callable, Dict, Iterable, Mapping, Optional, Sequence, TextIO
@@ -31,6 +32,7 @@ _CODES = {
 
 # Seconds of Pacemaker's operation timeout that are reserved for cleaning up and reporting the result.
 _MARGIN = 4.0
+_COROSYNC = "/etc/corosync/corosync.conf"
 
 
 def main(
@@ -87,6 +89,10 @@ def _run(
 
 def _start(mover: Mover, group: str, environment: Mapping[str, str]) -> Result:
     seconds = _seconds(environment, 60)
+    # No peer takes over within the token timeout, of which up to a fifth may have passed when a freeze begins.
+    with contextlib.suppress(OSError), open(_COROSYNC, "rb") as stream:
+        for token in re.findall(rb"(?m)^\s*token: (\d+)", stream.read()):
+            mover.stall_limit = max(mover.stall_limit, 0.8 * int(token) / 1000)
     if os.path.exists(mover.checks_file):
         # Lazy import, so that a takeover on a node without health checks does not pay for it.
         from cloudvip.core.checks import load, run_checks
