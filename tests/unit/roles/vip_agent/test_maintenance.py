@@ -40,9 +40,6 @@ class Scripted(Withdrawal):
     def is_withdrawn(self):
         return self.out
 
-    def electable(self, _group, nodes):
-        return nodes
-
     def withdraw(self):
         self.out = True
 

@@ -2,7 +2,7 @@
 """The interface through which `cloudvip maintenance` has an engine take this node out of service and put it back."""
 
 import abc
-from typing import List, NamedTuple, Sequence
+from typing import NamedTuple, Sequence
 
 from cloudvip.base.systemd import RUNNING, systemctl
 
@@ -38,13 +38,6 @@ class Withdrawal(abc.ABC):
     @abc.abstractmethod
     def is_withdrawn(self) -> bool:
         """Return whether the engine gives this node no group, because it is stopped or has the node in standby."""
-
-    @abc.abstractmethod
-    def electable(self, group: str, nodes: Sequence[str]) -> List[str]:
-        """Return those of `nodes` that the engine could elect for the group. Raises MoveError if there is none.
-
-        The caller has accepted these nodes by their verdicts, but a node that reports no verdict may be down.
-        """
 
     def quorum_problem(self) -> str:
         """Return why the cluster would lose its quorum if this node were switched off; empty if it would keep it."""

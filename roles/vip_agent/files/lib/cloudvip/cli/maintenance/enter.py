@@ -88,7 +88,7 @@ class EnterMaintenance(MaintenanceTransition):
     def _eligible(self, targets: MoveTargets, group: str) -> List[str]:
         try:
             eligible = targets.eligible(group, self._config.node, sorted(peers(self._config).values()))
-            return sorted(self._withdrawal.electable(group, eligible), key=lambda node: node != self._options.prefer)
+            return sorted(eligible, key=lambda node: node != self._options.prefer)
         except MoveError as error:
             raise MoveError(f"no other node could serve group {group}: {error}") from None
 

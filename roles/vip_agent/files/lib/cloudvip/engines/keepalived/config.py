@@ -49,12 +49,6 @@ def name_interfaces(mover: Mover, keepalived: str = KEEPALIVED, target: str = IN
     return True
 
 
-def preempts() -> bool:
-    """Return whether keepalived is configured to preempt a master of lower priority. Raises OSError."""
-    with open(KEEPALIVED, encoding="utf-8", errors="replace") as stream:
-        return "preempt_delay " in stream.read()
-
-
 def router_ids() -> Dict[str, int]:
     """Return the virtual router ID of each instance. During a run, config.json may already have newer ones."""
     with contextlib.suppress(OSError), open(KEEPALIVED, encoding="utf-8", errors="replace") as stream:

@@ -19,7 +19,7 @@ from cloudvip.engines.engine import (
 )
 from cloudvip.engines.exchange import HealthExchange
 from cloudvip.engines.keepalived.adverts import Adverts, has_socket, listen
-from cloudvip.engines.keepalived.config import KEEPALIVED, preempts
+from cloudvip.engines.keepalived.config import KEEPALIVED
 from cloudvip.engines.keepalived.exchange import VrrpHealthExchange
 from cloudvip.engines.keepalived.fault import has_stepped_down
 from cloudvip.engines.keepalived.steering import VrrpSteering, stand_aside
@@ -71,7 +71,8 @@ class KeepalivedEngine(Engine):
         stand_aside(mover, config, group, ready)
 
     def preempts(self) -> bool:
-        return preempts()
+        with open(KEEPALIVED, encoding="utf-8", errors="replace") as stream:
+            return "preempt_delay " in stream.read()
 
     def withdrawal(self, mover: Mover, config: Config) -> Withdrawal:
         return VrrpWithdrawal(mover, config)

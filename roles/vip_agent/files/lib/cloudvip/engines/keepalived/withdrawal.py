@@ -1,16 +1,11 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Maintenance with keepalived, which has no standby mode and is therefore stopped and disabled."""
 
-from typing import List, Sequence
-
 from cloudvip.base.config import Config
 from cloudvip.base.systemd import RUNNING, systemctl
 from cloudvip.core.mover import Mover
 from cloudvip.core.services import service_states
 from cloudvip.engines.engine import unit_property
-from cloudvip.engines.keepalived.adverts import listen
-from cloudvip.engines.keepalived.config import election_seconds
-from cloudvip.engines.steering import MoveError
 from cloudvip.engines.withdrawal import UNIT_SECONDS, PendingHandover, Withdrawal
 
 _UNIT = "keepalived.service"
@@ -31,16 +26,6 @@ class VrrpWithdrawal(Withdrawal):
 
     def is_withdrawn(self) -> bool:
         return not self.is_running()
-
-    def electable(self, group: str, nodes: Sequence[str]) -> List[str]:
-        """Return all `nodes`, but raise MoveError on a backup that receives no master's adverts.
-
-        A master cannot see its backups. It learns only from the move itself whether one exists.
-        """
-        router = self._config.vrrp[group]
-        if not (self._mover.state.has_claim(group) or router in listen([router], election_seconds()).accepted):
-            raise MoveError("this node receives no VRRP adverts from a master")
-        return list(nodes)
 
     def withdraw(self) -> None:
         systemctl(["disable", "--now", _UNIT], UNIT_SECONDS)

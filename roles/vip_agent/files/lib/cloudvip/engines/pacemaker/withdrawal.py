@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Maintenance with Pacemaker: the node goes into standby and keeps its vote. A node attribute marks the maintenance."""
 
-from typing import List, Sequence
-
 from cloudvip.base import process
 from cloudvip.base.clock import Deadline
 from cloudvip.base.config import Config
@@ -40,18 +38,6 @@ class PacemakerWithdrawal(Withdrawal):
         return not self.is_running() or any(
             o.kind == STANDBY for o in crm_mon.find_obstacles(crm_mon.query(), self._node)
         )
-
-    def electable(self, group: str, nodes: Sequence[str]) -> List[str]:
-        """Return the nodes for which crm_mon shows no obstacle to a takeover. Raises MoveError if there is none."""
-        del group
-        status = crm_mon.query()
-        found = {
-            node: "; ".join(o.text.replace("this node", node) for o in crm_mon.find_obstacles(status, node))
-            for node in nodes
-        }
-        if all(found.values()):
-            raise MoveError("; ".join(found.values()))
-        return [node for node in nodes if not found[node]]
 
     def quorum_problem(self) -> str:
         """Return why the cluster would lose its quorum without this node; empty if it would keep it.
