@@ -14,9 +14,9 @@ from typing import Annotated
 import typer
 from rich.console import Console
 
-from lab import campaign as campaigns
 from lab import page
-from lab.campaign import Outcome
+from lab.campaign import strikes
+from lab.campaign.strikes import Outcome
 from lab.cli_drill import ReportFile, parse_seconds
 from lab.control import Control
 from lab.upkeep import Upkeep
@@ -55,7 +55,7 @@ def campaign(
     drawn: list[page.Failover] | None = [] if report_file else None
     with Control() as control:
         numbers = range(first, first + count)
-        for outcome in campaigns.run(
+        for outcome in strikes.run(
             seed, numbers, control=control, evidence=evidence, within=seconds, draw_in=drawn,
             upkeep=Upkeep(shlex.split(play)) if play else None,
         ):  # fmt: skip

@@ -16,7 +16,7 @@ from pyroute2 import IPRoute
 from pyroute2.netlink.rtnl.ifaddrmsg import IFA_F_PERMANENT
 
 from lab import engines
-from lab.campaign import Observer
+from lab.campaign.observer import Observer
 from lab.control import Act, Direction
 from lab.drill import HEAL
 from lab.fabric import ns
@@ -80,7 +80,7 @@ class Scene:
             self._probe.stop()
 
     def well(self, within: float = 90.0) -> None:
-        """Wait until all is as it must be: see lab.campaign.problems."""
+        """Wait until all is as it must be: see lab.campaign.observer.problems."""
         wrong = self._observer.wait(self._probe, within)
         if wrong:
             pytest.fail(f"not well after {within:.0f} s: " + "; ".join(wrong))

@@ -11,8 +11,8 @@ from typing import Any, get_args
 
 import pytest
 
-from lab import campaign
-from lab.campaign import Outcome, Sight, Strike, draw, problems
+from lab.campaign.observer import Sight, problems
+from lab.campaign.strikes import Outcome, Strike, draw, run
 from lab.cloud.faults import Effect, Fault, Service
 from lab.control import Act, Direction, FloatingIp, LabError, Machine, Status, Vnic
 from lab.engines import View
@@ -225,7 +225,7 @@ class World:
 
     def run(self, numbers: Sequence[int], evidence: Path, within: float = 20.0, **options: Any) -> list[Outcome]:
         return list(
-            campaign.run(
+            run(
                 7, numbers, control=self, evidence=evidence, within=within,
                 exec_on=self.exec_on, probe_of=self.probe, clock=self, **options,
             )
@@ -236,7 +236,7 @@ def strikes(monkeypatch: pytest.MonkeyPatch, *kinds: Kind | None, **changes: Any
     """Have the strikes 1, 2, … be of these kinds."""
     strike = Strike(0, None, "holder", 0, "out", 4.0, True, ({"effect": "drop"},))
     drawn = [replace(strike, number=n, kind=kind, **changes) for n, kind in enumerate(kinds, 1)]
-    monkeypatch.setattr(campaign, "draw", lambda seed, number, **_: drawn[number - 1] if seed == 7 else None)
+    monkeypatch.setattr("lab.campaign.strikes.draw", lambda seed, number, **_: drawn[number - 1] if seed == 7 else None)
 
 
 def test_faults_come_and_go_and_each_ends_well(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:

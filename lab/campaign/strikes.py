@@ -3,14 +3,12 @@
 
     draw a strike -> probe -> faults of the cloud and of a node -> a while -> heal -> wait until all is well -> next
 
-`problems` says what well means; a strike that does not end well ends the campaign, with all that can be known of it in
-a directory.
+`observer.problems` defines well. A strike that does not end well ends the campaign, and its evidence is saved.
 """
 
 from __future__ import annotations
 
 import contextlib
-import json
 import random
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import asdict, dataclass, replace
@@ -18,20 +16,20 @@ from pathlib import Path
 from typing import Any, Literal, Protocol, get_args
 
 from lab import engines
+from lab.campaign.evidence import save_evidence
+from lab.campaign.observer import Observer
 from lab.control import Direction, LabError, Status
 from lab.drill import HEAL, Clock, Controller, Prober, SystemClock, journals
-from lab.engines import Engine, View
+from lab.engines import Engine
 from lab.page import Failover
-from lab.probe import IN_FLIGHT_NS, NS_PER_S, Probe, Sample, Target, analyse, plan_targets
+from lab.probe import NS_PER_S, Probe, Target, analyse, plan_targets
 from lab.report import Kind
-from lab.shell import Exec, attempt, exec_in
+from lab.shell import Exec, exec_in
 from lab.timeline import failover
 from lab.upkeep import Upkeep, Work
 
 Victim = Literal["holder", "other"]
 
-_POLL_SECONDS = 0.5
-_STEADY_NS = NS_PER_S
 _KINDS: tuple[Kind, ...] = ("kill", "freeze", "hang", "partition", "linkdown", "stop", "move")
 # With playbooks, one strike in so many is work of people, which takes minutes.
 _WORK_EVERY = 50
@@ -97,14 +95,15 @@ def draw(seed: int, number: int, *, cloud: bool = True, work: bool = False) -> S
         # From a hiccup that must go unnoticed to an outage that outlasts the takeover.
         seconds=round(chance.choice([chance.uniform(0.2, 2), chance.uniform(2, 8), chance.uniform(8, 20)]), 1),
         cloud_heals_first=chance.random() < 0.5,
-        faults=() if sort == "node" else tuple(_fault(chance) for _ in range(chance.choice([1, 1, 2]))),
+        faults=() if sort == "node" else tuple(cloud_fault(chance) for _ in range(chance.choice([1, 1, 2]))),
     )
     if not work or number % _WORK_EVERY:
         return strike
     return replace(strike, kind=None, faults=(), work="leave" if number % (2 * _WORK_EVERY) else "rerun")
 
 
-def _fault(chance: random.Random) -> dict[str, Any]:
+def cloud_fault(chance: random.Random) -> dict[str, Any]:
+    """Draw a fault of the cloud's services, as `Control.add_fault` takes it."""
     service = chance.choice(["api", "api", "api", "imds", "federation", "dns", None])
     effect = chance.choice(["latency", "status", "drop", "hang", "apply_then_fail", "clock"])
     if effect == "clock":
@@ -123,129 +122,6 @@ def _fault(chance: random.Random) -> dict[str, Any]:
         fault["latency_ms"] = chance.choice([50, 150, 1000, 5000, 15000])
         fault["jitter_ms"] = chance.choice([0, 100, 2000])
     return {key: value for key, value in fault.items() if value is not None}
-
-
-# -- what well means ---------------------------------------------------------------------------------------------------
-
-
-@dataclass(frozen=True)
-class Sight:
-    """The cluster at one moment. `addresses` are by node, None for one that could not be asked; `samples` are the
-    probe's last ones."""
-
-    status: Status
-    engine: View
-    addresses: Mapping[str, frozenset[str] | None]
-    samples: Mapping[Target, Sequence[Sample]]
-
-
-def problems(sight: Sight, ids: Mapping[str, str]) -> list[str]:
-    """What is not as it must be; empty when all is well. `ids` are the OCIDs that the addresses had at the start.
-
-    - every node is up
-    - Pacemaker: every node sees all of them as full members of a cluster with quorum; every resource runs on exactly
-      one node, and neither it nor an operation of it is failed: no entry among the failed actions, no fail count. A
-      failure that is over has to expire; one that a person must clean up would keep the node from being used again,
-      which only shows at the next failure. No constraint is left that says where something must or must not run.
-    - keepalived: it runs on every node, every instance is MASTER on exactly one of them, and none is in state FAULT
-    - every address is delivered, under its OCID of old, to a node that serves by the engine's word
-    - the address is configured on that node and on no other, not on its loopback interface either
-    - every packet of the last second was answered, by that node alone
-    """
-    return [*_cluster(sight), *_addresses(sight, ids), *_reachability(sight)]
-
-
-def _cluster(sight: Sight) -> Iterator[str]:
-    for node in sight.status.nodes:
-        if node.state != "RUNNING":
-            yield f"{node.name} is {node.state}"
-    yield from sight.engine.problems
-
-
-def _addresses(sight: Sight, ids: Mapping[str, str]) -> Iterator[str]:
-    found = {ip.address: ip for ip in sight.status.floating}
-    for address, ocid in ids.items():
-        if address not in found:
-            yield f"{address} is gone"
-            continue
-        if found[address].id != ocid:
-            yield f"{address} was {ocid} and is {found[address].id}"
-        holder = sight.status.holder(found[address])
-        if holder is None:
-            yield f"{address} is delivered to nobody"
-        elif holder not in sight.engine.serving:
-            yield f"{address} is delivered to {holder}, which runs nothing"
-        configured = [name for name, addresses in sight.addresses.items() if addresses and address in addresses]
-        if configured != [holder]:
-            on = ", ".join(configured) or "no node"
-            yield f"{address} is delivered to {holder or 'nobody'}, configured on {on}"
-    for name, addresses in sight.addresses.items():
-        if addresses is None:
-            yield f"{name}: the interfaces cannot be looked at"
-
-
-def _reachability(sight: Sight) -> Iterator[str]:
-    holders = {ip.address: sight.status.holder(ip) for ip in sight.status.floating}
-    for target, samples in sight.samples.items():
-        silent = sum(not s.ok for s in samples)
-        if silent or not samples:
-            yield f"{target.name}: {silent} of the last {len(samples)} packets were not answered"
-        if any(s.others for s in samples):
-            yield f"{target.name}: packets were answered by two hosts"
-        hosts = sorted({s.by for s in samples if s.ok and s.by})
-        if target.kind == "vip" and samples and not silent and hosts != [holders.get(target.address)]:
-            yield f"{target.name}: answered by {', '.join(hosts)}, delivered to {holders.get(target.address)}"
-
-
-class Observer:
-    """Looks at the cluster until all is well.
-
-    ids: the OCIDs that the addresses must have. lingering: whether an old holder may still have them on lo.
-    """
-
-    def __init__(
-        self,
-        control: Controller,
-        ids: Mapping[str, str],
-        exec_on: Exec = exec_in,
-        clock: Clock | None = None,
-        *,
-        lingering: bool = False,
-    ) -> None:
-        self._control = control
-        self._ids = ids
-        self._ignored = ["lo"] if lingering else []
-        self._exec = exec_on
-        self._clock = clock or SystemClock()
-
-    def wait(self, prober: Prober, within: float) -> list[str]:
-        """Wait until all is well. Returns what is still wrong after `within` seconds."""
-        deadline = self._clock.now() + round(within * NS_PER_S)
-        while wrong := problems(self.look(prober), self._ids):
-            if self._clock.now() >= deadline:
-                break
-            self._clock.sleep(_POLL_SECONDS)
-        return wrong
-
-    def look(self, prober: Prober) -> Sight:
-        """The cluster as it is, and the last second of the probe."""
-        status = self._control.status()
-        names = [n.name for n in status.nodes]
-        view = engines.find(names, self._exec).view(names)
-        addresses = {n: self._addresses(n) for n in names}
-        end = self._clock.now() - IN_FLIGHT_NS
-        begin = end - _STEADY_NS
-        return Sight(
-            status, view, addresses,
-            {t: [s for s in prober.samples(t, begin) if s.sent <= end] for t in plan_targets(status)},
-        )  # fmt: skip
-
-    def _addresses(self, node: str) -> frozenset[str] | None:
-        text = attempt(self._exec, node, ["ip", "-json", "address"])
-        if text is None:
-            return None
-        links = (link for link in json.loads(text) if link.get("ifname") not in self._ignored)
-        return frozenset(address["local"] for link in links for address in link["addr_info"])
 
 
 # -- the campaign ------------------------------------------------------------------------------------------------------
@@ -353,7 +229,12 @@ class _Campaign:
             healed = self._clock.now()
             wrong = self._observer.wait(prober, self._within)
             if wrong:
-                self._keep(strike, engine, node, before, began, wall, wrong)
+                records = {
+                    "strike.json": {"strike": asdict(strike), "text": str(strike), "node": node, "problems": wrong},
+                    "before.json": asdict(before),
+                    "events.json": self._control.events(began),
+                }
+                save_evidence(self._evidence, records, self._control.status(), engine, wall, self._exec)
         # Only now: a packet that is on its way is none that was lost, and the probe's end waits for it.
         samples = {t: prober.samples(t, began) for t in targets}
         outages = [o for found in samples.values() for o in analyse(found).outages]
@@ -397,38 +278,6 @@ class _Campaign:
         if self._upkeep and strike.work:
             self._upkeep.build()
         self._control.clear_faults()
-
-    def _keep(
-        self,
-        strike: Strike,
-        engine: Engine,
-        node: str,
-        before: Status,
-        began: int,
-        wall: float,
-        wrong: Sequence[str],
-    ) -> None:
-        """Write down everything that may explain what went wrong."""
-        self._evidence.mkdir(parents=True, exist_ok=True)
-        journal = ["journalctl", "--no-pager", "--output=short-precise", f"--since=@{int(wall)}"]
-        written: dict[str, Any] = {
-            "strike.json": {"strike": asdict(strike), "text": str(strike), "node": node, "problems": wrong},
-            "before.json": asdict(before),
-            "after.json": asdict(self._control.status()),
-            "events.json": self._control.events(began),
-        }
-        commands: dict[str, Sequence[str]] = {
-            "journal": journal,
-            **engine.evidence,
-            "addresses": ["ip", "address"],
-            "routes": ["ip", "route", "show", "table", "all"],
-        }
-        for machine in before.nodes:
-            for name, argv in commands.items():
-                written[f"{machine.name}.{name}"] = attempt(self._exec, machine.name, argv) or "could not be read\n"
-        for name, content in written.items():
-            text = content if isinstance(content, str) else json.dumps(content, indent=2, default=str) + "\n"
-            (self._evidence / name).write_text(text, encoding="utf-8")
 
 
 @contextlib.contextmanager

@@ -1,0 +1,138 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The definition of a cluster that is well, and the wait for one."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass
+
+from lab import engines
+from lab.control import Status
+from lab.drill import Clock, Controller, Prober, SystemClock
+from lab.engines import View
+from lab.probe import IN_FLIGHT_NS, NS_PER_S, Sample, Target, plan_targets
+from lab.shell import Exec, attempt, exec_in
+
+_POLL_SECONDS = 0.5
+_STEADY_NS = NS_PER_S
+
+
+@dataclass(frozen=True)
+class Sight:
+    """The cluster at one moment. `addresses` are by node, None for one that could not be asked; `samples` are the
+    probe's last ones."""
+
+    status: Status
+    engine: View
+    addresses: Mapping[str, frozenset[str] | None]
+    samples: Mapping[Target, Sequence[Sample]]
+
+
+def problems(sight: Sight, ids: Mapping[str, str]) -> list[str]:
+    """What is not as it must be; empty when all is well. `ids` are the OCIDs that the addresses had at the start.
+
+    - every node is up
+    - Pacemaker: every node sees all of them as full members of a cluster with quorum; every resource runs on exactly
+      one node, and neither it nor an operation of it is failed: no entry among the failed actions, no fail count. A
+      failure that is over has to expire; one that a person must clean up would keep the node from being used again,
+      which only shows at the next failure. No constraint is left that says where something must or must not run.
+    - keepalived: it runs on every node, every instance is MASTER on exactly one of them, and none is in state FAULT
+    - every address is delivered, under its OCID of old, to a node that serves by the engine's word
+    - the address is configured on that node and on no other, not on its loopback interface either
+    - every packet of the last second was answered, by that node alone
+    """
+    return [*_cluster(sight), *_addresses(sight, ids), *_reachability(sight)]
+
+
+def _cluster(sight: Sight) -> Iterator[str]:
+    for node in sight.status.nodes:
+        if node.state != "RUNNING":
+            yield f"{node.name} is {node.state}"
+    yield from sight.engine.problems
+
+
+def _addresses(sight: Sight, ids: Mapping[str, str]) -> Iterator[str]:
+    found = {ip.address: ip for ip in sight.status.floating}
+    for address, ocid in ids.items():
+        if address not in found:
+            yield f"{address} is gone"
+            continue
+        if found[address].id != ocid:
+            yield f"{address} was {ocid} and is {found[address].id}"
+        holder = sight.status.holder(found[address])
+        if holder is None:
+            yield f"{address} is delivered to nobody"
+        elif holder not in sight.engine.serving:
+            yield f"{address} is delivered to {holder}, which runs nothing"
+        configured = [name for name, addresses in sight.addresses.items() if addresses and address in addresses]
+        if configured != [holder]:
+            on = ", ".join(configured) or "no node"
+            yield f"{address} is delivered to {holder or 'nobody'}, configured on {on}"
+    for name, addresses in sight.addresses.items():
+        if addresses is None:
+            yield f"{name}: the interfaces cannot be looked at"
+
+
+def _reachability(sight: Sight) -> Iterator[str]:
+    holders = {ip.address: sight.status.holder(ip) for ip in sight.status.floating}
+    for target, samples in sight.samples.items():
+        silent = sum(not s.ok for s in samples)
+        if silent or not samples:
+            yield f"{target.name}: {silent} of the last {len(samples)} packets were not answered"
+        if any(s.others for s in samples):
+            yield f"{target.name}: packets were answered by two hosts"
+        hosts = sorted({s.by for s in samples if s.ok and s.by})
+        if target.kind == "vip" and samples and not silent and hosts != [holders.get(target.address)]:
+            yield f"{target.name}: answered by {', '.join(hosts)}, delivered to {holders.get(target.address)}"
+
+
+class Observer:
+    """Looks at the cluster until all is well.
+
+    ids: the OCIDs that the addresses must have. lingering: whether an old holder may still have them on lo.
+    """
+
+    def __init__(
+        self,
+        control: Controller,
+        ids: Mapping[str, str],
+        exec_on: Exec = exec_in,
+        clock: Clock | None = None,
+        *,
+        lingering: bool = False,
+    ) -> None:
+        self._control = control
+        self._ids = ids
+        self._ignored = ["lo"] if lingering else []
+        self._exec = exec_on
+        self._clock = clock or SystemClock()
+
+    def wait(self, prober: Prober, within: float) -> list[str]:
+        """Wait until all is well. Returns what is still wrong after `within` seconds."""
+        deadline = self._clock.now() + round(within * NS_PER_S)
+        while wrong := problems(self.look(prober), self._ids):
+            if self._clock.now() >= deadline:
+                break
+            self._clock.sleep(_POLL_SECONDS)
+        return wrong
+
+    def look(self, prober: Prober) -> Sight:
+        """The cluster as it is, and the last second of the probe."""
+        status = self._control.status()
+        names = [n.name for n in status.nodes]
+        view = engines.find(names, self._exec).view(names)
+        addresses = {n: self._addresses(n) for n in names}
+        end = self._clock.now() - IN_FLIGHT_NS
+        begin = end - _STEADY_NS
+        return Sight(
+            status, view, addresses,
+            {t: [s for s in prober.samples(t, begin) if s.sent <= end] for t in plan_targets(status)},
+        )  # fmt: skip
+
+    def _addresses(self, node: str) -> frozenset[str] | None:
+        text = attempt(self._exec, node, ["ip", "-json", "address"])
+        if text is None:
+            return None
+        links = (link for link in json.loads(text) if link.get("ifname") not in self._ignored)
+        return frozenset(address["local"] for link in links for address in link["addr_info"])
