@@ -16,7 +16,7 @@ SELECT ?= not thorough and not long
 # How many processes share the unit tests; with 0, pytest runs them itself.
 PROCESSES = 2
 
-# How many random faults a campaign has. SEED, if set, says which.
+# How many random faults a campaign has, and how many steps each of its histories. SEED, if set, says which.
 COUNT ?= 200
 
 help:
@@ -26,7 +26,7 @@ help:
 	@echo 'make test-all  these, the thorough tests, some scenarios, and the checks of Ansible (two to three hours; resumes; SEED=7: other variants)'
 	@echo 'make molecule  the scenarios of the roles; SCENARIOS=--help for options'
 	@echo 'make bench     against the OCI CLI, ocivip and a tutorial, in the lab (most of an hour; BENCH=--help for options)'
-	@echo 'make campaign  the long tests, many flaps and freezes, then random faults (hours; COUNT=50: so many, SEED=7: the same again)'
+	@echo 'make campaign  the long tests, many flaps and freezes, then random faults and histories (hours; COUNT=50: so many, SEED=7: the same again)'
 	@echo 'make down      remove the lab'
 	@echo 'also: setup lint unit lab-test sanity matrix ee reference format'
 
@@ -112,6 +112,8 @@ campaign: setup
 	lab up
 	ansible-playbook site.yml -i inventory/lab
 	lab campaign --play '-i inventory/lab' --count $(COUNT) $(if $(SEED),--seed $(SEED))
+	lab campaign --engine keepalived --cloud oci --count $(COUNT) $(if $(SEED),--seed $(SEED))
+	lab campaign --engine pacemaker --cloud none --count $(COUNT) $(if $(SEED),--seed $(SEED))
 
 # ansible-test sanity, antsibull-docs and galaxy-importer, on the built package.
 sanity: setup

@@ -16,6 +16,10 @@ from rich.console import Console
 
 from lab import page
 from lab.campaign import strikes
+from lab.campaign.history import history
+from lab.campaign.model import EngineName
+from lab.campaign.pair import Cloud, Pair
+from lab.campaign.player import Player
 from lab.campaign.strikes import Outcome
 from lab.cli_drill import ReportFile, parse_seconds
 from lab.control import Control
@@ -30,7 +34,7 @@ def register(app: typer.Typer) -> None:
 
 
 def campaign(
-    count: Annotated[int, typer.Option(min=1, help="How many faults.")] = 20,
+    count: Annotated[int, typer.Option(min=1, help="How many faults, or steps of a history.")] = 20,
     seed: Annotated[int | None, typer.Option(help="Replay the campaign of this seed (default: a new one).")] = None,
     first: Annotated[int, typer.Option(min=1, help="Begin with the fault of this number.")] = 1,
     within: Annotated[str, typer.Option(help="How long it may take until all is well again after a fault.")] = "120s",
@@ -40,21 +44,39 @@ def campaign(
     play: Annotated[
         str, typer.Option(help="What ansible-playbook was told to build the cluster: it runs now and then, too.")
     ] = "",
+    engine: Annotated[
+        EngineName | None,
+        typer.Option(help="Replace the lab with a pair that has this engine, and play a history on it."),
+    ] = None,
+    cloud: Annotated[Cloud | None, typer.Option(help="The cloud of that pair.", show_default="oci")] = None,
+    keep_going: Annotated[
+        bool, typer.Option("--keep-going", help="After a failed step of a history, restart the pair and go on.")
+    ] = False,
 ) -> None:
     """Random faults of nodes and of the cloud, alone and together; after each the cluster must be well by itself.
 
     Well: every VIP is delivered to one node under its OCID, configured there and nowhere else, and answers; all nodes
     are online; no failed action is left that a person would have to clean.
+
+    With --engine, faults overlap with each other and with operators' actions. After each step of such a history,
+    clients must be served within the timers plus 60 s if any node could serve them.
     """
+    if engine and (play or report_file):
+        raise typer.BadParameter("--play and --report do not go with --engine")
+    if not engine and (cloud or keep_going):
+        raise typer.BadParameter("--cloud and --keep-going need --engine")
     seconds = parse_seconds(within)
     seed = secrets.randbelow(1_000_000) if seed is None else seed
     evidence = save or Path.cwd() / f"campaign-{seed}-{time.strftime('%Y%m%dT%H%M%S')}"
+    numbers = range(first, first + count)
+    if engine:
+        _play_history(seed, numbers, engine, cloud or "oci", evidence, seconds, keep_going=keep_going, as_json=as_json)
+        return
     replay = f"lab campaign --seed {seed}{play and f' --play {shlex.quote(play)}'}"
     _stderr.print(f"seed {seed}: `{replay} --first {first} --count {count}` replays it")
     outcomes: list[Outcome] = []
     drawn: list[page.Failover] | None = [] if report_file else None
     with Control() as control:
-        numbers = range(first, first + count)
         for outcome in strikes.run(
             seed, numbers, control=control, evidence=evidence, within=seconds, draw_in=drawn,
             upkeep=Upkeep(shlex.split(play)) if play else None,
@@ -75,6 +97,34 @@ def campaign(
         _stderr.print(f"[red]stopped:[/red] fault {number}; `{replay} --first {number} --count 1` repeats it")
         _stderr.print(f"what is known of it is in {evidence}")
         raise typer.Exit(1)
+
+
+def _play_history(
+    seed: int,
+    numbers: range,
+    engine: EngineName,
+    cloud: Cloud,
+    evidence: Path,
+    within: float,
+    *,
+    keep_going: bool,
+    as_json: bool,
+) -> None:
+    replay = f"lab campaign --engine {engine} --cloud {cloud} --seed {seed} --first {numbers[0]} --count {len(numbers)}"
+    _stderr.print(f"seed {seed}: `{replay}` replays it; building the pair", soft_wrap=True)
+    results = []
+    with Control() as control:
+        pair = Pair(control, engine, cloud)
+        pair.build()
+        episodes = history(seed, numbers, engine, cloud=cloud == "oci")
+        for result in Player(pair, evidence, within).play(episodes, keep_going=keep_going):
+            results.append(result)
+            typer.echo(json.dumps(result.to_json()) if as_json else f"{time.strftime('%T')} {result}")
+    if failed := [str(result.number) for result in results if result.problems]:
+        _stderr.print(f"[red]failed steps:[/red] {', '.join(failed)}; the journals are in {evidence}")
+        raise typer.Exit(1)
+    waits = [result.seconds for result in results if result.could_serve]
+    _stderr.print(f"{len(results)} steps passed; {len(waits)} required service, which took {max(waits):.0f} s at most")
 
 
 def _print(outcome: Outcome, last: int, as_json: bool) -> None:

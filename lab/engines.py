@@ -203,22 +203,22 @@ class NoEngine:
         return View((f"none of {', '.join(nodes)} runs a cluster engine",), frozenset())
 
     def move(self, node: str) -> None:
-        raise LabError(f"{node} runs no engine that the lab can ask for a move (looked for {', '.join(_ENGINES)})")
+        raise LabError(f"{node} runs no engine that the lab can ask for a move (looked for {', '.join(ENGINES)})")
 
     def settle(self, node: str) -> None:
         """Nothing: there was no move."""
 
 
-_ENGINES: Mapping[str, Callable[[Exec], Engine]] = {"pacemaker": Pacemaker, "keepalived": Keepalived}
+ENGINES: Mapping[str, Callable[[Exec], Engine]] = {"pacemaker": Pacemaker, "keepalived": Keepalived}
 
 
 def running(node: str, exec_on: Exec) -> str | None:
     """The name of the cluster engine that runs on a node; None also if the node cannot be asked."""
     # Fails when none of them is active.
-    states = attempt(exec_on, node, ["systemctl", "is-active", *_ENGINES]) or ""
-    return next((name for name, state in zip(_ENGINES, states.split(), strict=False) if state == "active"), None)
+    states = attempt(exec_on, node, ["systemctl", "is-active", *ENGINES]) or ""
+    return next((name for name, state in zip(ENGINES, states.split(), strict=False) if state == "active"), None)
 
 
 def find(nodes: Sequence[str], exec_on: Exec) -> Engine:
     """The engine of the first of these nodes that runs one."""
-    return next((_ENGINES[name](exec_on) for n in nodes if (name := running(n, exec_on))), NoEngine())
+    return next((ENGINES[name](exec_on) for n in nodes if (name := running(n, exec_on))), NoEngine())

@@ -15,7 +15,7 @@ Exec = Callable[[str, Sequence[str]], str]
 """Runs a command on a node and returns what it wrote to stdout. Raises LabError when it fails."""
 
 
-def exec_in(node: str, argv: Sequence[str]) -> str:
+def exec_in(node: str, argv: Sequence[str], seconds: float = _EXEC_SECONDS) -> str:
     """Run a command in a node's container as root. Raises LabError with what it wrote to stderr."""
     try:
         done = subprocess.run(
@@ -23,11 +23,11 @@ def exec_in(node: str, argv: Sequence[str]) -> str:
             capture_output=True,
             text=True,
             check=False,
-            timeout=_EXEC_SECONDS,
+            timeout=seconds,
             stdin=subprocess.DEVNULL,
         )
     except subprocess.TimeoutExpired as error:
-        raise LabError(f"{node}: {argv[0]} did not end within {_EXEC_SECONDS:.0f} s") from error
+        raise LabError(f"{node}: {argv[0]} did not end within {seconds:.0f} s") from error
     if done.returncode != 0:
         raise LabError(f"{node}: {' '.join(argv)}: {done.stderr.strip() or f'exit status {done.returncode}'}")
     return done.stdout

@@ -128,6 +128,8 @@ def test_a_fault_is_added_listed_and_cleared(faults, options, fault):
     [
         *((f"probe --for={text}", 2, "expected a duration") for text in ("", "s", "3h", "-1s", "3slater")),
         *((f"{name} --report missing/x.html", 2, "a directory that exists") for name in ("drill kill", "campaign")),
+        ("campaign --keep-going", 2, "need --engine"),
+        ("campaign --engine pacemaker --play=-v", 2, "do not go with --engine"),
         *((name, 1, "the lab is not up") for name in ("drill kill", "probe", "api list", "api add --status 500")),
     ],
 )

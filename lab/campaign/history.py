@@ -1,0 +1,118 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Draw a history from a seed: episodes of overlapping faults and operators' actions, each ended by a repair.
+
+An episode is a random walk that favours the few actions of one theme. A uniform walk would hardly ever repeat an action
+often enough to reach a limit, or line up the four steps that a stale holder needs.
+"""
+
+from __future__ import annotations
+
+import random
+from collections.abc import Iterator, Mapping
+from typing import NamedTuple, get_args
+
+from lab.campaign.model import Action, EngineName, Model, Step
+from lab.campaign.strikes import cloud_fault
+from lab.control import Direction
+
+Episode = dict[int, Step]
+"""Steps by their numbers in the history."""
+
+
+class _Theme(NamedTuple):
+    steps: int
+    weights: Mapping[Action, float]
+
+
+_THEMES = (
+    _Theme(18, {"stop proxy": 12, "start proxy": 60}),
+    _Theme(8, {"break service": 6, "mend service": 30, "stop proxy": 1, "poll status": 2}),
+    _Theme(8, {"maintenance on": 30, "stop engine": 60, "kill": 3, "maintenance off --force": 60}),
+    _Theme(8, {"kill": 4, "add VIP": 200, "change router ID": 200, "revive": 30, "stop proxy": 2, "start proxy": 30}),
+    _Theme(8, {"move": 3, "kill move": 10, "kill move --stand-aside": 10, "kill": 2, "stop proxy": 2}),
+    _Theme(18, {"kill": 1, "stop": 1, "freeze": 1, "hang": 1, "linkdown": 1, "partition": 4, "break cloud": 4}),
+)
+# The weights outside of a theme. Undoing is likely, so that some node can serve most of the time. Playbooks are slow.
+_RARE = 0.1
+_USUAL: Mapping[Action, float] = {
+    "revive": 12, "reconnect": 6, "mend cloud": 6, "start proxy": 12, "mend service": 12, "maintenance off": 4,
+    "maintenance off --force": 12, "poll status": 0.5, "add VIP": 0, "change router ID": 0,
+}  # fmt: skip
+_FAILURES: tuple[Action, ...] = ("kill", "stop", "freeze", "hang", "linkdown", "stop proxy", "break service")
+
+
+def history(seed: int, numbers: range, engine: EngineName, *, cloud: bool) -> Iterator[Episode]:
+    """Yield the episodes that have these steps. The first episode is whole, and the last step is a repair."""
+    chance, start = random.Random(seed), 1
+    while True:
+        for theme in chance.sample(_THEMES, len(_THEMES)):
+            steps = [*list(_walk(chance, theme, Model(engine), cloud))[: numbers[-1] - start], Step("repair")]
+            if start + len(steps) > numbers[0]:
+                yield dict(enumerate(steps, start))
+            start += len(steps)
+            if start > numbers[-1]:
+                return
+
+
+def _walk(chance: random.Random, theme: _Theme, model: Model, cloud: bool) -> Iterator[Step]:
+    # Only a guess, which aims the failures: the real holder depends on timing, and a seed must not.
+    holder = 0
+    usual = {**_USUAL, **theme.weights}
+    for _ in range(theme.steps):
+        choices = [(action, node) for node in (0, 1) for action in _possible(model, node, cloud)]
+        weights = [
+            usual.get(action, _RARE) * (_aim(model, node, holder) if action in _FAILURES else 1)
+            for action, node in choices
+        ]
+        ((action, node),) = chance.choices(choices, weights)
+        step = Step(
+            action,
+            node,
+            seconds=round(chance.uniform(0.2, 8), 1),
+            direction=chance.choice(get_args(Direction)) if action == "partition" else "both",
+            fault=cloud_fault(chance) if action == "break cloud" else {},
+        )
+        model.apply(step)
+        servers = model.servers()
+        if 1 - holder in servers and (holder not in servers or action in ("move", "kill move")):
+            holder = 1 - holder
+        yield step
+
+
+def _aim(model: Model, node: int, holder: int) -> float:
+    """Return the factor for a node's failures. Most are to hit a holder whose peer works, and so need a recovery."""
+    return 6 if node == holder and model.nodes[1 - node].works else 0.7
+
+
+def _possible(model: Model, index: int, cloud: bool) -> list[Action]:
+    """Return the actions that make sense on a node. Maintenance and playbooks are only drawn when they must succeed."""
+    node, peer = model.nodes[index], model.nodes[1 - index]
+    if node.fault:
+        return ["revive"]
+    is_calm = not (model.partitioned or model.cloud_fault)
+    is_whole = model.connected and len(model.servers()) == len(model.nodes)
+    may_change = is_calm and node.could_serve and peer.is_off and not (peer.maintenance or model.has_stale_node)
+    may_return = is_calm and node.maintenance and node.works
+    conditions: dict[Action, object] = {
+        **dict.fromkeys(_FAILURES, True),
+        "stop proxy": not node.proxy_stopped,
+        "start proxy": node.proxy_stopped,
+        "break service": not node.service_broken,
+        "mend service": node.service_broken,
+        "poll status": not node.polling,
+        # A stale or broken node that wins the VIPs in a split would leave the healthy one in its hold-down.
+        "partition": model.connected and not (model.has_stale_node or node.service_broken or peer.service_broken),
+        "reconnect": model.partitioned,
+        "break cloud": cloud and not model.cloud_fault,
+        "mend cloud": model.cloud_fault,
+        "maintenance on": is_calm and is_whole,
+        "stop engine": node.maintenance and not node.engine_stopped,
+        "maintenance off": may_return and not peer.fault,
+        "maintenance off --force": may_return and peer.is_off,
+        "add VIP": may_change,
+        "change router ID": may_change and model.engine == "keepalived",
+        "move": model.connected,
+        "kill move": is_whole,
+        "kill move --stand-aside": is_whole and model.engine == "keepalived",
+    }
+    return [action for action, holds in conditions.items() if holds]

@@ -1,0 +1,159 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What a history has done to a pair, and which nodes could therefore serve. Nothing here asks the cluster."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass, field
+from typing import Any, Literal
+
+from lab.control import Act, Direction
+
+EngineName = Literal["keepalived", "pacemaker"]
+Action = Literal[
+    "kill", "stop", "freeze", "hang", "linkdown", "revive", "partition", "reconnect", "break cloud", "mend cloud",
+    "stop proxy", "start proxy", "break service", "mend service", "poll status", "end polling",
+    "maintenance on", "stop engine", "maintenance off", "maintenance off --force",
+    "add VIP", "change router ID", "move", "kill move", "kill move --stand-aside", "repair",
+]  # fmt: skip
+
+
+@dataclass(frozen=True)
+class Step:
+    """One action. `node` is 0 for the node that held the group when the episode began, and 1 for its peer.
+
+    `seconds` is the pause after the action if no node could serve. `fault` belongs to `break cloud`.
+    """
+
+    action: Action
+    node: int = 0
+    seconds: float = 0.0
+    direction: Direction = "both"
+    fault: Mapping[str, Any] = field(default_factory=dict)
+
+    def __str__(self) -> str:
+        direction = [self.direction] if self.action == "partition" else []
+        return " ".join([self.action, *direction, *(f"{key}={value}" for key, value in self.fault.items())])
+
+
+@dataclass
+class Node:
+    """The injected state of one node. `missed` lists the changes of the cluster for which it was absent."""
+
+    fault: Act | None = None
+    proxy_stopped: bool = False
+    service_broken: bool = False
+    polling: bool = False
+    maintenance: bool = False
+    engine_stopped: bool = False
+    lacks_quorum: bool = False
+    may_hold_down: bool = False
+    missed: tuple[Action, ...] = ()
+
+    @property
+    def is_off(self) -> bool:
+        return self.fault in ("kill", "stop")
+
+    @property
+    def works(self) -> bool:
+        """Whether the machine, its link and both programs are intact."""
+        return not (self.fault or self.proxy_stopped or self.service_broken)
+
+    @property
+    def could_serve(self) -> bool:
+        return self.works and not (self.maintenance or self.lacks_quorum or self.may_hold_down)
+
+
+@dataclass
+class Model:
+    """The injected state of a pair."""
+
+    engine: EngineName
+    nodes: tuple[Node, Node] = field(default_factory=lambda: (Node(), Node()))
+    partitioned: bool = False
+    cloud_fault: Mapping[str, Any] = field(default_factory=dict)
+
+    @property
+    def connected(self) -> bool:
+        """Whether both engines run and can reach each other."""
+        return not self.partitioned and not any(node.fault or node.engine_stopped for node in self.nodes)
+
+    @property
+    def has_stale_node(self) -> bool:
+        return any(node.missed for node in self.nodes)
+
+    def servers(self) -> list[int]:
+        """Return the nodes of which one has to serve; none if an outage is excused.
+
+        A fault of the cloud is an excuse unless it ends after a request or two. An up-to-date node goes first.
+        """
+        if self.cloud_fault and self.cloud_fault.get("count") not in (1, 2):
+            return []
+        able = [index for index, node in enumerate(self.nodes) if node.could_serve]
+        return [index for index in able if not self.nodes[index].missed] or able
+
+    def apply(self, step: Step) -> None:
+        """Record a step. For `repair`, apply the steps of `repairs` first."""
+        if self.partitioned:
+            # Either node may have lost the VIPs to the other by now, and then refuses them until it sees its peer.
+            for node in self.nodes:
+                node.may_hold_down |= not node.is_off
+        self._record(step, self.nodes[step.node], self.nodes[1 - step.node])
+        if self.connected:
+            for node in self.nodes:
+                node.lacks_quorum = node.may_hold_down = False
+
+    def _record(self, step: Step, node: Node, peer: Node) -> None:
+        has_votes = self.engine == "pacemaker"
+        match step.action:
+            case "kill" | "stop":
+                node.fault = step.action
+                node.proxy_stopped = node.service_broken = node.polling = node.may_hold_down = False
+                # corosync's wait_for_all gives no quorum to a node that has not seen its peer since it started.
+                node.lacks_quorum = has_votes
+                node.engine_stopped = node.maintenance and not has_votes
+            case "freeze" | "hang":
+                # A holder that wakes up finds its VIPs taken, as after a split.
+                node.fault, node.may_hold_down = step.action, True
+            case "linkdown":
+                node.fault = step.action
+            case "revive":
+                node.fault = None
+            case "partition" | "reconnect":
+                self.partitioned = step.action == "partition"
+            case "break cloud" | "mend cloud":
+                self.cloud_fault = step.fault
+            case "stop proxy" | "start proxy":
+                node.proxy_stopped = step.action == "stop proxy"
+            case "break service" | "mend service":
+                node.service_broken = step.action == "break service"
+            case "poll status" | "end polling":
+                node.polling = step.action == "poll status"
+            case "maintenance on":
+                node.maintenance, node.engine_stopped = True, not has_votes
+            case "stop engine":
+                node.engine_stopped = node.lacks_quorum = True
+            case "maintenance off":
+                node.maintenance = node.engine_stopped = False
+            case "maintenance off --force":
+                node.maintenance = node.engine_stopped = node.lacks_quorum = node.may_hold_down = False
+            case "add VIP" | "change router ID":
+                peer.missed += (step.action,)
+            case "repair":
+                node.missed = peer.missed = ()
+
+    def repairs(self) -> Iterator[Step]:
+        """Yield the steps that undo everything except a missed change, in an order that works."""
+        if self.cloud_fault:
+            yield Step("mend cloud")
+        if self.partitioned:
+            yield Step("reconnect")
+        for index, node in enumerate(self.nodes):
+            needed: dict[Action, object] = {
+                "revive": node.fault,
+                "start proxy": node.proxy_stopped,
+                "mend service": node.service_broken,
+                "end polling": node.polling,
+            }
+            yield from (Step(action, index) for action, is_needed in needed.items() if is_needed)
+        yield from (Step("maintenance off", index) for index, node in enumerate(self.nodes) if node.maintenance)

@@ -1,0 +1,184 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The cluster of a history, and the commands behind its steps.
+
+`proxy` runs on both nodes under a health check, `app` is an essential service, and the group fails back to n1.
+"""
+
+from __future__ import annotations
+
+import json
+import subprocess
+import sys
+import time
+from collections.abc import Callable, Mapping
+from pathlib import Path
+from typing import Literal, NamedTuple
+
+from lab import engines
+from lab.campaign.model import Action, EngineName, Step
+from lab.control import Act, Control, LabError
+from lab.drill import HEAL
+from lab.shell import attempt, exec_in
+from lab.upkeep import Upkeep
+
+Cloud = Literal["oci", "none"]
+NODES = ("n1", "n2")
+
+
+class _Site(NamedTuple):
+    topology: str
+    inventory: str
+    network: str
+
+
+_SITES = {"oci": _Site("pair", "inventory/lab-pair", "10.10.1"), "none": _Site("lan", "inventory/lab-l2", "10.20.1")}
+_LAB = str(Path(sys.executable).with_name("lab"))
+# The added VIPs follow the first one. The nodes and the clients have lower addresses.
+_FIRST_VIP = 101
+# Seconds: the timeout of a command, the wait for a boot or a join, and the polling interval.
+_COMMAND_SECONDS, _WAIT_SECONDS, _POLL_SECONDS = 150.0, 90.0, 0.5
+_INSTALL = """
+cat >/etc/systemd/system/proxy.service <<END
+[Service]
+ExecStart=/usr/bin/sleep infinity
+RuntimeDirectory=proxy
+[Install]
+WantedBy=multi-user.target
+END
+cat >/etc/systemd/system/app.service <<END
+[Service]
+ExecStartPre=/usr/bin/test ! -e /run/app-broken
+ExecStart=/usr/bin/sleep infinity
+END
+systemctl enable --now proxy
+"""
+# A move forks into the background. Stopping this unit sends SIGKILL to all of its processes.
+_MOVE = "systemd-run --unit=move --collect --property=KillSignal=SIGKILL"
+_SCRIPTS: Mapping[Action, str] = {
+    "stop proxy": "systemctl stop proxy",
+    "start proxy": "systemctl start proxy",
+    "break service": "touch /run/app-broken; systemctl kill --signal=KILL app || ! systemctl is-active app",
+    "mend service": "rm /run/app-broken",
+    "poll status": "systemd-run --unit=poll --collect sh -c 'while sleep 2; do cloudvip status; done >/dev/null 2>&1'",
+    "end polling": "systemctl stop poll",
+    "stop engine": "systemctl stop pacemaker corosync",
+    "maintenance off --force": "cloudvip maintenance off --force",
+    "move": "cloudvip move main",
+    # The stop of the service shows that the engine has been told to move the group.
+    "kill move": f"""
+        {_MOVE} cloudvip move main
+        while systemctl is-active move && systemctl is-active app; do sleep 0.02; done
+        systemctl stop move
+    """,
+    "kill move --stand-aside": f"""
+        {_MOVE} --service-type=oneshot --remain-after-exit cloudvip move main --stand-aside
+        systemctl stop move
+    """,
+}
+
+
+def peer_of(node: str) -> str:
+    return NODES[1 - NODES.index(node)]
+
+
+class Pair:
+    """Builds and changes the pair with the playbooks of the working directory. The methods raise LabError."""
+
+    def __init__(self, control: Control, engine: EngineName, cloud: Cloud) -> None:
+        self.control, self.engine_name = control, engine
+        self.engine = engines.ENGINES[engine](exec_in)
+        self._cloud, self._site = cloud, _SITES[cloud]
+        self.vips = [f"{self._site.network}.{_FIRST_VIP}"]
+        self._router_id = 1
+        self._faults: dict[str, Act] = {}
+
+    def build(self) -> None:
+        """Replace the lab with bare nodes, and set the cluster up on them."""
+        if not Path(self._site.inventory).is_dir():
+            raise LabError(f"there is no {self._site.inventory} here: run this at the top of a checkout")
+        for arguments in (["down"], ["up", "--cloud", self._cloud, "--topology", self._site.topology]):
+            done = subprocess.run([_LAB, *arguments], capture_output=True, text=True, check=False)
+            if done.returncode != 0:
+                raise LabError(f"lab {' '.join(arguments)}: {done.stderr.strip()}")
+        for node in NODES:
+            _sh(node, _INSTALL)
+        self.converge()
+
+    def converge(self, absent: str = "") -> None:
+        """Run site.yml, without the node `absent`."""
+        variables: dict[str, object] = {
+            "cloudvip_engine": self.engine_name,
+            "cloudvip_vips": [
+                {"name": f"vip{vip.rpartition('.')[2]}", "address": f"{vip}/24", "preferred_node": NODES[0]}
+                for vip in self.vips
+            ],
+            "cloudvip_checks": [{"name": "proxy", "type": "script", "command": "/usr/bin/test -d /run/proxy"}],
+            "cloudvip_services": [{"name": "app", "unit": "app"}],
+            "cloudvip_failback_delay": 20,
+        }
+        if self.engine_name == "keepalived":
+            variables["cloudvip_virtual_router_ids"] = {"main": self._router_id}
+        if absent:
+            variables["cloudvip_absent_nodes"] = absent
+        Upkeep(["-i", self._site.inventory, "-e", json.dumps(variables)]).build()
+
+    def holder(self) -> str | None:
+        """Return the node to which the network delivers the first VIP."""
+        status = self.control.status()
+        return next((status.holder(ip) for ip in status.floating if ip.address == self.vips[0]), None)
+
+    def runs_programs(self, node: str) -> bool:
+        """Return whether both the proxy and the service run on a node."""
+        return attempt(exec_in, node, ["systemctl", "is-active", "proxy", "app"]) == "active\nactive\n"
+
+    def wait_for_members(self) -> None:
+        """Wait until Pacemaker has both nodes, and so each of them has quorum. keepalived has no membership."""
+        if self.engine_name == "pacemaker":
+            _wait("the nodes have not joined", lambda: self.engine.whole(NODES))
+
+    def perform(self, step: Step, node: str) -> None:
+        """Carry out any step but `repair`."""
+        match step.action:
+            case "kill" | "stop" | "freeze" | "hang" | "linkdown":
+                self._faults[node] = step.action
+                self.control.nemesis(step.action, node)
+            case "revive":
+                self.control.nemesis(HEAL[self._faults[node]], node)
+                booted = ["systemctl", "is-active", "multi-user.target"]
+                _wait(f"{node} has not booted", lambda: attempt(exec_in, node, booted))
+            case "partition":
+                self.control.nemesis("partition", node, direction=step.direction)
+            case "reconnect":
+                self.control.nemesis("heal", node)
+            case "break cloud":
+                self.control.add_fault(step.fault)
+            case "mend cloud":
+                self.control.clear_faults()
+            case "add VIP":
+                self.vips.append(f"{self._site.network}.{_FIRST_VIP + len(self.vips)}")
+                self.converge(absent=peer_of(node))
+            case "change router ID":
+                self._router_id += 1
+                self.converge(absent=peer_of(node))
+            case "maintenance on" | "maintenance off":
+                # Both are rightly refused during a failback, and until the engine has forgotten a recent failure.
+                _wait("still refused", lambda: _sh(node, f"cloudvip {step.action}"))
+            case _:
+                _sh(node, _SCRIPTS[step.action])
+
+
+def _sh(node: str, script: str) -> str:
+    return exec_in(node, ["sh", "-ec", script], _COMMAND_SECONDS)
+
+
+def _wait(failure: str, condition: Callable[[], object]) -> None:
+    """Wait until `condition` is true and raises no LabError. Raises LabError with `failure` and the last error."""
+    deadline, cause = time.monotonic() + _WAIT_SECONDS, ""
+    while time.monotonic() < deadline:
+        try:
+            if condition():
+                return
+        except LabError as error:
+            cause = f": {error}"
+        time.sleep(_POLL_SECONDS)
+    raise LabError(f"{failure} after {_WAIT_SECONDS:.0f} s{cause}")

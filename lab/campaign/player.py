@@ -1,0 +1,199 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Play a history on the pair under a probe, and judge each step."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+from dataclasses import asdict, dataclass, field
+from pathlib import Path
+from typing import Any
+
+from lab.campaign import oracle
+from lab.campaign.evidence import save_evidence
+from lab.campaign.history import Episode
+from lab.campaign.model import Model, Step
+from lab.campaign.observer import Observer
+from lab.campaign.pair import NODES, Pair, peer_of
+from lab.control import LabError
+from lab.drill import SystemClock
+from lab.probe import IN_FLIGHT_NS, NS_PER_S, Probe, Target, plan_targets
+from lab.shell import exec_in
+
+_PROBE_MS = 50.0
+_MOVES = ("move", "kill move", "kill move --stand-aside")
+
+
+@dataclass
+class Result:
+    """How a step has ended. `seconds` is the wait for service, and `refusal` the error of a planned move."""
+
+    number: int
+    step: Step
+    node: str
+    could_serve: list[str] = field(default_factory=list)
+    holder: str | None = None
+    seconds: float = 0.0
+    refusal: str = ""
+    problems: list[str] = field(default_factory=list)
+
+    def to_json(self) -> dict[str, Any]:
+        return {"ok": not self.problems, **asdict(self)}
+
+    def __str__(self) -> str:
+        if self.problems:
+            verdict = f"FAILED; could serve: {', '.join(self.could_serve) or 'nobody'}"
+        elif self.could_serve:
+            verdict = f"served by {self.holder or 'both'} after {self.seconds:.1f} s"
+        else:
+            verdict = "no node has to serve"
+        notes = [f"refused: {self.refusal}"] if self.refusal else []
+        notes += [f"problem: {problem}" for problem in self.problems]
+        return "\n  ".join([f"{self.number} {self.step} ({self.node}): {verdict}", *notes])
+
+
+class Player:
+    """`evidence` gets a directory for each failed step. After a repair, all has to be well `within` so many seconds."""
+
+    def __init__(self, pair: Pair, evidence: Path, within: float = 120.0) -> None:
+        self._pair, self._evidence, self._within = pair, evidence, within
+        self._clock = SystemClock()
+        self._model = Model(pair.engine_name)
+        self._names = NODES
+        self._targets: list[Target] = []
+        self._ids: dict[str, str] = {}
+
+    def play(self, episodes: Iterable[Episode], *, keep_going: bool = False) -> Iterator[Result]:
+        """Yield each step's result. Raises LabError if the cluster is not well at the start or after a restart.
+
+        A failed step ends the history and leaves the cluster as it is. With `keep_going`, it only ends its episode.
+        """
+        self._find_vips()
+        self._wait_until_well()
+        for episode in episodes:
+            holder = self._pair.holder() or NODES[0]
+            self._names = holder, peer_of(holder)
+            began, wall = self._clock.now(), self._clock.wall()
+            for number, step in episode.items():
+                result = self._play(number, step)
+                if result.problems:
+                    self._save(result, began, wall)
+                yield result
+                if result.problems:
+                    if not keep_going:
+                        return
+                    self._restart()
+                    break
+
+    def _play(self, number: int, step: Step) -> Result:
+        result = Result(number, step, self._names[step.node])
+        try:
+            if step.action == "repair":
+                self._repair(result)
+            elif step.action in _MOVES:
+                self._move(result)
+            else:
+                began = self._clock.now()
+                self._perform(step)
+                # Clients wait for the forced return itself. Boots and playbooks take their own time.
+                self._judge(result, began if step.action == "maintenance off --force" else self._clock.now())
+        except LabError as error:
+            result.problems.append(str(error))
+        result.could_serve = sorted(self._names[index] for index in self._model.servers())
+        result.holder = self._pair.holder()
+        return result
+
+    def _perform(self, step: Step) -> None:
+        was_connected = self._model.connected
+        self._model.apply(step)
+        self._pair.perform(step, self._names[step.node])
+        if self._model.connected and not was_connected:
+            self._pair.wait_for_members()
+        if step.action == "add VIP":
+            self._find_vips()
+
+    def _move(self, result: Result) -> None:
+        """Run a move on the actual holder, or `--stand-aside` on its peer. A voluntary move may be refused."""
+        holder = self._pair.holder() or result.node
+        result.node = peer_of(holder) if result.step.action == "kill move --stand-aside" else holder
+        try:
+            self._pair.perform(result.step, result.node)
+        except LabError as error:
+            result.refusal = " ".join(str(error).split())
+        self._judge(result, self._clock.now())
+
+    def _judge(self, result: Result, since: int) -> None:
+        servers = self._model.servers()
+        if not servers:
+            self._clock.sleep(result.step.seconds)
+            return
+        vips = oracle.owed_vips(self._model, self._pair.vips)
+        barred = [self._names[i] for i, node in enumerate(self._model.nodes) if node.missed and i not in servers]
+        with Probe([target for target in self._targets if target.address in vips], interval_ms=_PROBE_MS) as probe:
+
+            def look() -> list[str]:
+                end = self._clock.now() - IN_FLIGHT_NS
+                samples = {t: [s for s in probe.samples(t, end - NS_PER_S) if s.sent <= end] for t in probe.targets}
+                return list(oracle.unserved(samples, self._pair.runs_programs, barred))
+
+            result.seconds, result.problems = oracle.wait_for_service(result.step, since, look, self._clock)
+        is_stale_return = result.step.action == "revive" and result.node in barred and not self._model.partitioned
+        if is_stale_return and any(result.node in probe.measure(target).hosts for target in probe.targets):
+            result.problems.append(f"{result.node} is out of date, and has taken a VIP from a live holder")
+
+    def _repair(self, result: Result) -> None:
+        for step in list(self._model.repairs()):
+            self._perform(step)
+        self._judge(result, self._clock.now())
+        if result.problems:
+            return
+        if self._model.has_stale_node:
+            self._pair.converge()
+            self._model.apply(Step("repair"))
+            self._find_vips()
+        self._wait_until_well()
+
+    def _restart(self) -> None:
+        """Keep the cause of a failure from failing the next episode too."""
+        if self._model.has_stale_node:
+            # A missed change outlasts a reboot, and so would the failure.
+            self._pair.build()
+            self._model, self._ids = Model(self._pair.engine_name), {}
+            self._find_vips()
+        else:
+            self._reboot()
+        self._wait_until_well()
+
+    def _reboot(self) -> None:
+        """Cut the power of both nodes, and undo everything."""
+        for index, node in enumerate(self._model.nodes):
+            if node.fault and not node.is_off:
+                self._pair.perform(Step("revive"), self._names[index])
+            self._perform(Step("kill", index))
+        for node in self._model.nodes:
+            # A failed command may have left either node in maintenance, with its engine disabled.
+            node.maintenance = node.engine_stopped = True
+        for step in list(self._model.repairs()):
+            self._perform(step)
+
+    def _find_vips(self) -> None:
+        """Plan the probe while all VIPs are served: a plain network has no record of an address that nobody has."""
+        status = self._pair.control.status()
+        if missing := set(self._pair.vips) - {ip.address for ip in status.floating}:
+            raise LabError(f"after site.yml, nobody has {', '.join(sorted(missing))}")
+        self._targets = plan_targets(status)
+        self._ids = {ip.address: ip.id for ip in status.floating} | self._ids
+
+    def _wait_until_well(self) -> None:
+        with Probe(self._targets, interval_ms=_PROBE_MS) as probe:
+            wrong = Observer(self._pair.control, self._ids).wait(probe, self._within)
+        if wrong:
+            raise LabError(f"not well after {self._within:.0f} s without any fault: {'; '.join(wrong)}")
+
+    def _save(self, result: Result, began: int, wall: float) -> None:
+        control = self._pair.control
+        records = {
+            "step.json": {**result.to_json(), "nodes": self._names, "injected": asdict(self._model)},
+            "events.json": control.events(began),
+        }
+        directory = self._evidence / f"step-{result.number}"
+        save_evidence(directory, records, control.status(), self._pair.engine, wall, exec_in)

@@ -1,0 +1,114 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Histories: what a seed draws, which nodes have to serve, and when clients count as served."""
+
+from typing import get_args
+
+import pytest
+
+from lab.campaign import oracle
+from lab.campaign.history import history
+from lab.campaign.model import Action, EngineName, Model, Step
+from lab.probe import NS_PER_S
+from tests.unit.lab.test_campaign import TARGET, VIP, World, packets
+
+
+def steps(seed, numbers, engine="keepalived", cloud=True):
+    return {n: step for episode in history(seed, numbers, engine, cloud=cloud) for n, step in episode.items()}
+
+
+def after(engine, text):
+    model = Model(engine)
+    for action, _, node in (each.rpartition(" ") for each in text.split(", ")):
+        model.apply(Step(action, int(node)))
+    return model
+
+
+def test_a_part_of_a_history_has_the_same_steps_from_the_start_of_its_episode_and_ends_with_a_repair():
+    whole, part = steps(7, range(1, 151)), steps(7, range(42, 60))
+    assert list(whole) == list(range(1, 151))
+    assert whole != steps(8, range(1, 151))
+    assert part.pop(59) == whole[min(part) - 1] == Step("repair")
+    assert 42 in part
+    assert part.items() <= whole.items()
+
+
+@pytest.mark.parametrize(
+    ("engine", "cloud", "unused"),
+    [
+        ("keepalived", True, {"stop engine"}),
+        ("pacemaker", False, {"break cloud", "mend cloud", "change router ID", "kill move --stand-aside"}),
+    ],
+)
+def test_histories_have_every_action_that_applies(engine, cloud, unused):
+    drawn = {step.action for step in steps(1, range(1, 1001), engine, cloud).values()}
+    # Polling lasts until the repair.
+    assert drawn == {*get_args(Action)} - unused - {"end polling"}
+
+
+@pytest.mark.parametrize("engine", get_args(EngineName))
+def test_most_steps_require_service_and_a_repair_undoes_everything(engine):
+    model, required = Model(engine), 0
+    for step in steps(1, range(1, 1001), engine).values():
+        for each in [*model.repairs(), step] if step.action == "repair" else [step]:
+            model.apply(each)
+        assert step.action != "repair" or model == Model(engine)
+        required += bool(model.servers())
+    assert required > 750
+
+
+@pytest.mark.parametrize(
+    ("text", "keepalived", "pacemaker"),
+    [
+        ("stop proxy 0", [1], [1]),
+        ("stop proxy 0, break service 1", [], []),
+        ("stop proxy 0, kill 0, revive 0, kill 1", [0], [0]),
+        ("kill 0, kill 1, revive 1", [1], []),
+        ("maintenance on 1, kill 0", [], []),
+        ("maintenance on 1, kill 0, kill 1, revive 1, maintenance off --force 1", [1], [1]),
+        ("partition 0", [0, 1], [0, 1]),
+        ("partition 0, kill 1", [], []),
+        ("partition 0, reconnect 0, kill 1", [0], [0]),
+        ("freeze 0, kill 1, revive 0", [], []),
+        ("kill 0, add VIP 1, revive 0", [1], [1]),
+        ("kill 0, add VIP 1, revive 0, stop proxy 1", [0], [0]),
+    ],
+)
+def test_the_nodes_that_have_to_serve(text, keepalived, pacemaker):
+    assert (after("keepalived", text).servers(), after("pacemaker", text).servers()) == (keepalived, pacemaker)
+
+
+@pytest.mark.parametrize(("fault", "servers"), [({"effect": "drop"}, []), ({"effect": "drop", "count": 2}, [0, 1])])
+def test_only_a_lasting_fault_of_the_cloud_is_an_excuse(fault, servers):
+    assert Model("keepalived", cloud_fault=fault).servers() == servers
+
+
+@pytest.mark.parametrize(("more", "owed"), [("", ["old", "new"]), (", kill 1", ["old"])])
+def test_a_stale_node_owes_only_the_vips_that_it_knows(more, owed):
+    assert oracle.owed_vips(after("keepalived", f"kill 0, add VIP 1, revive 0{more}"), ["old", "new"]) == owed
+
+
+@pytest.mark.parametrize(
+    ("samples", "problems"),
+    [
+        (packets("vr1"), []),
+        ([], [f"{VIP} does not answer c1"]),
+        (packets("vr1") + packets(None), [f"{VIP} does not answer c1"]),
+        (packets("vr2"), ["clients reach vr2, where the proxy or the service is down"]),
+        (packets("vr3"), ["clients reach vr3, which is out of date"]),
+    ],
+)
+def test_an_answer_counts_only_from_a_node_that_can_serve(samples, problems):
+    assert list(oracle.unserved({TARGET: samples}, lambda node: node != "vr2", ["vr3"])) == problems
+
+
+@pytest.mark.parametrize(
+    ("action", "begin", "end", "passes"),
+    [("kill", 0, 61, True), ("kill", 0, 64, False), ("stop proxy", 0, 71, True), ("revive", 4, 64, False)],
+)
+def test_an_outage_may_last_for_the_timers_and_a_minute(action, begin, end, passes):
+    clock = World(now_ns=0)
+
+    def look():
+        return ["down"] if begin <= clock.now() / NS_PER_S <= end else []
+
+    assert oracle.wait_for_service(Step(action), 0, look, clock) == ((end, []) if passes else (62.5, ["down"]))
