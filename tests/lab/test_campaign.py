@@ -1,11 +1,28 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Random faults of the nodes and of the cloud with keepalived. `make campaign` runs those with Pacemaker by itself."""
+"""A short history of overlapping faults, and random faults with keepalived. `make campaign` runs further ones."""
 
 import json
 
 import pytest
 
+from lab.campaign.model import Step
+from lab.campaign.pair import Pair
+from lab.campaign.player import Player
+
 COUNT = 100
+# The steps are listed, because a seed's history changes with the generator's weights.
+HISTORY = (Step("kill", 0), Step("add VIP", 1), Step("revive", 0), Step("stop proxy", 1), Step("start proxy", 1))
+
+
+def test_a_node_that_has_missed_a_vip_serves_only_while_the_check_of_its_peer_fails(lab, tmp_path):
+    lab.standing = ""
+    pair = Pair(lab.control, "keepalived", "none")
+    pair.build()
+
+    results = list(Player(pair, tmp_path).play([dict(enumerate(HISTORY, 1))]))
+
+    assert [result.problems for result in results] == [[]] * len(HISTORY), "\n".join(map(str, results))
+    assert all(result.could_serve for result in results)
 
 
 @pytest.mark.long

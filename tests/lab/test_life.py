@@ -184,7 +184,7 @@ def test_the_fence_agent_alone_is_refused_for_a_node_of_the_cluster(life: Life) 
 
 
 @thorough_with("keepalived")
-def test_a_power_cut_is_survived_and_told_and_the_cluster_is_changed_without_the_dead_node(life: Life) -> None:
+def test_a_power_cut_is_survived_and_told(life: Life) -> None:
     lab, dead = life.lab, life.holder()
     with listening() as hook:
         lab.control.nemesis("kill", dead)
@@ -197,6 +197,23 @@ def test_a_power_cut_is_survived_and_told_and_the_cluster_is_changed_without_the
         status = life.play(playbook="playbooks/status.yml")
         assert (status.returncode != 0, "All is well" in status.output) == (True, False)
 
+        lab.control.nemesis("start", dead)
+        wait_until(f"{dead} to join", lambda: lab.sh(dead, "cloudvip doctor >/dev/null && echo yes", check=False), 120)
+    # Its unit is enabled, but systemd leaves it to the cluster.
+    assert not life.services or pid(lab, dead) == 0
+
+
+@pytest.mark.life
+@pytest.mark.thorough
+@pytest.mark.rotate(pool="steps")
+def test_the_cluster_is_changed_without_a_dead_node(life: Life) -> None:
+    """In CI, the history of test_campaign.py adds a VIP without a dead node."""
+    lab, dead = life.lab, life.holder()
+    lab.control.nemesis("kill", dead)
+    wait_until("a takeover", lambda: not {dead, None} & set(lab.holders().values()), 60)
+    wait_until("the service to follow", lambda: pid(lab, life.holder()))
+
+    with life.undisturbed():
         life.vips = (STAYING, COMING)
         life.run("-e", f"cloudvip_absent_nodes={dead}", absent=LEAVING, playbook="playbooks/vips.yml")
         assert set(lab.holders()) == {STAYING, COMING}
@@ -204,8 +221,6 @@ def test_a_power_cut_is_survived_and_told_and_the_cluster_is_changed_without_the
         lab.control.nemesis("start", dead)
         wait_until(f"{dead} to boot", lambda: lab.sh(dead, "systemctl is-active ssh", check=False) == "active\n", 60)
         life.run()
-    # Its unit is enabled, but systemd leaves it to the cluster.
-    assert not life.services or pid(lab, dead) == 0
 
 
 @with_engine("pacemaker")
