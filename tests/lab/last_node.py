@@ -13,12 +13,12 @@ def votes(scene, node):
     return re.findall(r"^(?:Expected votes|Quorum):.*", scene.sh(node, "corosync-quorumtool -s", check=False), re.M)
 
 
-def force_the_last_node(scene, units="pacemaker corosync", also_dead=()):
+def force_the_last_node(scene, units="pacemaker corosync"):
     """Insist that the node serves alone, and that it keeps the VIPs and has its usual quorum when the others return."""
     old, last = scene.holder, scene.others[0]
     before = votes(scene, last)
     scene.sh(last, f"cloudvip maintenance on && systemctl disable --now {units}")
-    for node in {*scene.nodes, *also_dead} - {last}:
+    for node in set(scene.nodes) - {last}:
         scene.hit("kill", node)
 
     output = scene.sh(last, FORCE)

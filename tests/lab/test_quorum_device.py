@@ -131,11 +131,9 @@ def test_a_device_that_is_away_is_missed_but_the_vips_stay(pair: Lab) -> None:
 
 
 @pytest.mark.usefixtures("pair")
-@pytest.mark.rotate("also_dead")
-@pytest.mark.parametrize("also_dead", [(), (WITNESS,)], ids=["with the device", "without it"])
-def test_force_makes_the_last_node_serve(also_dead: Sequence[str]) -> None:
+def test_force_makes_the_last_node_serve() -> None:
     with scene_of(PAIR) as scene:
-        force_the_last_node(scene, also_dead=also_dead)
+        force_the_last_node(scene)
 
 
 @pytest.mark.rotate(pool="changes")

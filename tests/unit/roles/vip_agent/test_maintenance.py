@@ -246,3 +246,19 @@ def test_the_quorum_must_survive_a_reboot_of_all_nodes_in_maintenance(
     withdrawal = pacemaker.PacemakerWithdrawal(None, SimpleNamespace(node="a", site={}))
 
     assert bool(withdrawal.quorum_problem()) == is_refused
+
+
+@pytest.mark.parametrize("is_granted", [True, False])
+def test_force_succeeds_only_if_corosync_grants_the_quorum(person, bench, monkeypatch, is_granted):
+    def seen():
+        dc = f'<current_dc with_quorum="{str(is_granted and pacemaker.force_quorum.called).lower()}"/>'
+        return ElementTree.fromstring(f'<r><summary>{dc}</summary><nodes><node name="vr1" online="true"/></nodes></r>')
+
+    person.runs("on")
+    monkeypatch.setattr(pacemaker, "force_quorum", Mock())
+    monkeypatch.setattr(pacemaker.process, "run", Mock(return_value=b""))
+    monkeypatch.setattr(pacemaker.crm_mon, "query", seen)
+    person.engine.withdrawal.return_value = pacemaker.PacemakerWithdrawal(bench.mover, bench.mover.config())
+
+    assert (person.runs("off", "--force") == 0, bench.mover.maintenance.read()) == (is_granted, None)
+    assert ("cloudvip claim" in person.saw) != is_granted

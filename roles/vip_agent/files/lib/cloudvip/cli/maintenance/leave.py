@@ -20,6 +20,7 @@ from cloudvip.report.verdict import ENGINE, NodeVerdict
 # Seconds: how long to wait for temporary failures, such as Pacemaker's record of a failed start, and the poll interval.
 _WAIT_SECONDS, _PAUSE = 75.0, 1.0
 _BY_HAND = "taken out of service by hand"
+_LAST_RESORT = "As a last resort, stop the engine and run: cloudvip claim GROUP"
 _RISK = (
     "--force has skipped the proof (run cloudvip doctor) and needs no quorum. If a missing node is only cut off, both "
     "serve (split brain) or one is fenced: make sure that it is off. A group with a disk still waits for fencing."
@@ -87,7 +88,7 @@ class LeaveMaintenance(MaintenanceTransition):
             # A faulty holder is better than none. After --force, `cloudvip claim` must work even without an engine.
             self._mover.maintenance.leave()
             self._record(MAINTENANCE_OFF, period.reason)
-            why = f"it holds {', '.join(held)}" if held else "of --force. The last resort is: cloudvip claim GROUP"
+            why = f"it holds {', '.join(held)}" if held else f"of --force. {_LAST_RESORT}"
             return self._failed(f"{cause}\nThis node has left maintenance all the same, because {why}")
         # Errors can be ignored: the stored maintenance state blocks claims, and doctor reports an engine that still has
         # this node in service.

@@ -114,8 +114,17 @@ class PacemakerWithdrawal(Withdrawal):
             self._set("standby", False, "reboot")
         # Quorum comes last because it starts the fencing, and a later end of the standby would have to wait for that.
         if force and self.lacks_quorum():
-            force_quorum()
-            self._mover.log.warning("maintenance off: the quorum is lowered until the missing nodes return")
+            self._force_quorum()
+
+    def _force_quorum(self) -> None:
+        force_quorum()
+        self._mover.log.warning("maintenance off: the quorum is lowered until the missing nodes return")
+        deadline = Deadline(self._mover.clock, 2 * _SECONDS)
+        while self.lacks_quorum():
+            # corosync always expects a quorum device's vote (get_total_votes in its votequorum.c).
+            if deadline.remaining() < 0:
+                raise MoveError("corosync still grants no quorum: bring the quorum device or a second node back")
+            self._mover.clock.sleep(_PAUSE)
 
     def _not_joined(self, needs_quorum: bool) -> str:
         member = f"//node_state[@uname='{self._node}'][@join='member']"
