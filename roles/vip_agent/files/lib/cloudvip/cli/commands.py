@@ -87,6 +87,7 @@ def _run_health(call: handlers.Invocation) -> int:
         write_verdict(call.mover, call.options.verdict, call.options.readiness)
     elif call.options.compare:
         compare_once(call.mover)
+    # During an upgrade, the service of version 0.4.0 may still start `health --readiness`.
     elif not call.options.readiness:
         watch(call.mover)
     return 0
