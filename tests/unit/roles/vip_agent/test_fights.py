@@ -94,3 +94,18 @@ def test_a_master_that_has_yielded_to_a_peer_claims_as_soon_as_no_peer_has_the_g
     minute()
 
     assert bench.cloud.vnic_of(POD1) == VNICS["ens5"]
+
+
+def test_a_stale_master_that_has_left_the_group_to_a_peer_claims_as_soon_as_the_peer_has_failed(bench, monkeypatch):
+    bench.amend(nodes={**dict.fromkeys(VNICS.values(), "vr1"), OTHER_VNIC: "vr2"})
+    bench.mover.claim("main", 50)
+    minute = keepalived(bench)
+    for _ in range(3):
+        bench.lose(TRANSIT, POD1)
+        minute()
+
+    monkeypatch.setattr(bench.clock, "uptime", bench.clock.monotonic)
+    bench.mover.withheld.renew({"main": [TRANSIT["address"], POD1["address"]]})
+    minute()
+
+    assert bench.cloud.vnic_of(POD1) == VNICS["ens5"]

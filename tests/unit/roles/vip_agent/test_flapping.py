@@ -142,7 +142,7 @@ def test_a_claim_waits_only_while_the_group_is_flapping_on_every_living_node(tri
     assert not failures.is_paced(CHECK)
 
 
-@pytest.mark.parametrize(("preempts", "count", "seconds"), [(True, 1, 60), (False, 3, 60), (True, 3, HOUR)])
+@pytest.mark.parametrize(("preempts", "count", "seconds"), [(True, 1, 45), (False, 3, 45), (True, 3, HOUR)])
 def test_after_a_failure_the_other_nodes_get_their_turn_and_preemption_has_a_budget(pair, preempts, count, seconds):
     pair.preempts = lambda: preempts
     for _ in range(count):

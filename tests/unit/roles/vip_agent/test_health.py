@@ -229,3 +229,14 @@ def test_a_damaged_message_is_a_health_or_nothing(at, length, instead):
 
     assert decode(message) == said
     assert isinstance(decode(message[:at] + instead + message[at + length :]), HealthMessage | None)
+
+
+def test_a_stale_holder_hands_back_within_a_minute_of_the_failure_that_gave_it_the_group(pair):
+    pair.configure(generation={"number": 1, "digest": "old"})
+    pair.n2.configure(
+        {"main": [*GROUPS["main"], vip("new", "10.0.0.7", "ens5")]}, generation={"number": 2, "digest": "new"}
+    )
+    pair.n2.mover.failures("main").count("a health check")
+
+    assert (pair.run(40), pair.run(16)) == ("n1", "n2")
+    assert pair.n2.mover.state.read("no-stable-peer") is None

@@ -5,8 +5,8 @@ from typing import NamedTuple, Tuple
 
 # The node would not take over; a probe gave no result; the node could claim some VIPs, but not serve their clients.
 UNFIT, UNCERTAIN, DEGRADED = "unfit", "uncertain", "degraded"
-# The node holds the group, but is out of date and lacks one of its VIPs.
-INCOMPLETE = "incomplete"
+# The node has missed a change; it holds the group without one of its VIPs for that reason.
+STALE, INCOMPLETE = "stale", "incomplete"
 # The node lacks the holder's connections: it is catching up, or its connection sync does not run.
 BEHIND, UNSYNCED = "behind", "unsynced"
 # The group has recently failed on the node; it keeps failing there.

@@ -5,7 +5,7 @@ import json
 from typing import Any, Collection, Dict, List, Mapping, NamedTuple, Optional, Sequence, Set, Tuple
 
 from cloudvip.base.config import Config
-from cloudvip.base.fitness import UNCERTAIN, UNFIT, Fitness
+from cloudvip.base.fitness import STALE, UNCERTAIN, Fitness
 from cloudvip.base.generation import Generation, decode_generation
 from cloudvip.core.budget import VoluntaryMove, parse_moves
 from cloudvip.core.mover import Mover
@@ -43,8 +43,8 @@ class HealthMessage(NamedTuple):
     def fitness_for(self, group: str, known: Generation) -> Fitness:
         """Return the node's fitness for a group. known: the caller's generation, which the node may not have seen."""
         fitness = self.fitness.get(group, _NOT_REPORTED)
-        if self.generation.has_missed(known) and not fitness.has(UNFIT):
-            return fitness.with_flaw(UNFIT, "out of date: it has missed a change (run site.yml)", temporary=False)
+        if self.generation.has_missed(known) and not fitness.has(STALE):
+            return fitness.with_flaw(STALE, "out of date: it has missed a change (run site.yml)", temporary=False)
         return fitness
 
     def encode(self) -> bytes:

@@ -155,6 +155,9 @@ class GroupWorker:
             elif self.services.failed():
                 record_failure(mover.state, name, "one of its services has failed")
                 self._step_down_for_service()
+            elif not self._held() and mover.withheld.read().get(name):
+                # This node has left the group to a newer peer. A hold-down would outlast the failure of that peer.
+                self.contest()
         else:
             audit(mover, name, _AUDIT_SECONDS, repair=True, may_be_split=True)
             if not self._held() and not mover.exclusive() and self.schedule.generation == generation:

@@ -7,7 +7,7 @@ The engine recovers from a dead holder or link, and from a failed check, service
 from typing import List, Mapping, NamedTuple, Optional, Sequence
 
 from cloudvip.base.clock import duration
-from cloudvip.base.fitness import BEHIND, DEGRADED, FAILED, INCOMPLETE, UNCERTAIN, UNFIT, UNSYNCED, Fitness
+from cloudvip.base.fitness import BEHIND, DEGRADED, FAILED, INCOMPLETE, STALE, UNCERTAIN, UNFIT, UNSYNCED, Fitness
 from cloudvip.core.budget import LIMIT
 from cloudvip.report.doctor.staying import FAILBACK, GIVING_WAY, RECOVERY
 
@@ -65,12 +65,12 @@ def decide(situation: Situation) -> MoveDecision:
 
 def accepts(target: Fitness, holder: Fitness) -> bool:
     """Return whether a planned move loses nothing. A defect that the holder has too makes nothing worse."""
-    return not target.has(UNFIT, UNCERTAIN, BEHIND, UNSYNCED) and set(target.unserved) <= set(holder.unserved)
+    return not target.has(UNFIT, STALE, UNCERTAIN, BEHIND, UNSYNCED) and set(target.unserved) <= set(holder.unserved)
 
 
 def is_last_choice(standby: Fitness, was_last_choice: bool) -> bool:
     """Return whether the engine should elect a standby only if no other is left. A timed-out probe changes nothing."""
-    return standby.has(UNFIT, DEGRADED, UNSYNCED, FAILED) or (was_last_choice and standby.has(UNCERTAIN))
+    return standby.has(UNFIT, STALE, DEGRADED, UNSYNCED, FAILED) or (was_last_choice and standby.has(UNCERTAIN))
 
 
 def failback_reason(node: str, delay: int) -> str:
@@ -99,7 +99,7 @@ def _to_fittest(situation: Situation, kind: str, nodes: List[str], moves: Sequen
     peers, grace = situation.peers, _GRACE if situation.since_run else _RUN_GRACE
     if not nodes or situation.steady[situation.holder] < grace:
         return MoveDecision(kind, f"no other node has been fitter for {grace} s")
-    fit = [node for node in nodes if not peers[node].has(UNFIT, UNCERTAIN)]
+    fit = [node for node in nodes if not peers[node].has(UNFIT, STALE, UNCERTAIN)]
     if not fit:
         reasons = (f"{node} would not take over: {peers[node].reason}" for node in nodes)
         return MoveDecision(kind, ". ".join(reasons), is_stuck=True)

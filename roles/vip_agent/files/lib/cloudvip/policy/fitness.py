@@ -6,8 +6,9 @@ from typing import Dict, NamedTuple, Sequence, Set
 
 from cloudvip.base.clock import Deadline
 from cloudvip.base.config import Config
-from cloudvip.base.fitness import BEHIND, DEGRADED, FAILED, FLAPPING, UNCERTAIN, UNFIT, UNSYNCED, Fitness
+from cloudvip.base.fitness import BEHIND, DEGRADED, FAILED, FLAPPING, STALE, UNCERTAIN, UNFIT, UNSYNCED, Fitness
 from cloudvip.core.budget import HOUR, LIMIT
+from cloudvip.core.failures import PACE
 from cloudvip.core.maintenance import LEAVE_COMMAND
 from cloudvip.core.mover import Mover
 from cloudvip.engines.engine import MAINTENANCE, Engine
@@ -18,11 +19,9 @@ from cloudvip.report.doctor.node import ExaminedNode
 from cloudvip.report.verdict import NOT_FORWARDING, UNKNOWN, UNSERVED, NodeVerdict, VerdictReason
 
 # The flaw for each kind of failure. All other kinds make the node UNFIT.
-_FLAWS = {UNSERVED: DEGRADED, NOT_FORWARDING: DEGRADED, UNKNOWN: UNCERTAIN}
+_FLAWS = {UNSERVED: DEGRADED, NOT_FORWARDING: DEGRADED, UNKNOWN: UNCERTAIN, OUT_OF_DATE: STALE}
 # Maximum total length of the texts and remedies in a fitness, which has to fit into a packet.
 _MAX_TEXT = 640
-# Seconds for which a node is the last choice after a failure, so that every other node gets a turn before it.
-_AFTER_FAILURE = 60
 
 
 class Probe(NamedTuple):
@@ -57,8 +56,8 @@ def fitness_of(
             text = f"it would lose the connections: {sync['problem']} (see cloudvip doctor there)"
             fitness = fitness.with_flaw(BEHIND if sync["running"] else UNSYNCED, text)
         ages = [age for age in mover.failures(name).ages() if age < HOUR]
-        # Preemption is a voluntary move that the engine makes itself. Only a lower priority can limit it.
-        if any(age < _AFTER_FAILURE for age in ages) or (len(ages) >= LIMIT and engine.preempts()):
+        # After a failure, every other node gets its turn first. A lower priority is also the only limit on preemption.
+        if any(age < PACE for age in ages) or (len(ages) >= LIMIT and engine.preempts()):
             fitness = fitness.with_flaw(FAILED, "the group has recently failed there")
         if mover.failures(name).flapping():
             fitness = fitness.with_flaw(FLAPPING, "the group is flapping there")

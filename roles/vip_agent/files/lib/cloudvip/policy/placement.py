@@ -5,7 +5,7 @@ import math
 from typing import Dict, List, Mapping, Optional, Tuple
 
 from cloudvip.base.config import Config
-from cloudvip.base.fitness import DEGRADED, FAILED, INCOMPLETE, UNCERTAIN, UNFIT, Fitness
+from cloudvip.base.fitness import DEGRADED, INCOMPLETE, STALE, UNCERTAIN, UNFIT, Fitness
 from cloudvip.core.budget import MoveBudget
 from cloudvip.core.events import STAYED, record_event
 from cloudvip.core.mover import Mover
@@ -55,7 +55,7 @@ class Placement:
         peers = {node: self._fitness(group, own, health) for node, health in others.items()}
         # Only a change that matters restarts a node's timer. Every standby falls behind on connections now and then.
         conditions: List[Tuple[str, object]] = [(config.node, fitness.has(DEGRADED, INCOMPLETE))]
-        conditions += [(node, (peer.unserved, peer.has(UNFIT, UNCERTAIN, FAILED))) for node, peer in peers.items()]
+        conditions += [(node, (peer.unserved, peer.has(UNFIT, STALE, UNCERTAIN))) for node, peer in peers.items()]
         self._since[group] = {each: self._since[group].get(each, now) for each in conditions}
         spent = self._attempt.spent.get(group) if self._attempt else None
         pinned = f"{config.node} is in maintenance" if self._mover.maintenance.read() else ""
@@ -79,7 +79,7 @@ class Placement:
         """Return a peer's fitness. A peer with another program or configuration may only seem to be fitter."""
         fitness = peer.fitness_for(group, own.generation)
         is_comparable = peer.revision == own.revision or own.generation.has_missed(peer.generation)
-        if fitness.has(UNFIT, UNCERTAIN) or (is_comparable and not self._config.former_groups):
+        if fitness.has(UNFIT, STALE, UNCERTAIN) or (is_comparable and not self._config.former_groups):
             return fitness
         return fitness.with_flaw(UNCERTAIN, "a change has not reached all nodes (run site.yml)")
 
