@@ -50,9 +50,9 @@ def test_a_defect_that_follows_the_vip_uses_up_the_three_moves_and_then_raises_a
         90,
     )
     three.everywhere("systemctl restart cloudvip-health")
-    said = three.verdict()
 
     assert three.stays(15)
+    said = three.verdict()
     assert three.holder == last
     assert "main stays on this node" in said
     assert "cloudvip move main" in said

@@ -59,6 +59,7 @@ OBSTACLES = {
     "sick": (lambda c: c.n1.defects.add("any"), "n1 is not ready: a defect"),
     "unknown": (lambda c: setattr(c.n1, "is_unknown", True), "n1 is not ready: a timeout"),
     "failing check": (lambda c: c.n1.findings.append(failure("check", "fails", "")), "n1 is not ready: check"),
+    "no conntrackd": (lambda c: setattr(c.n1, "sync", {"problem": "down", "running": False}), "the connections"),
     "other version": (lambda c: c.n1.configure(site={**SITE, "program": "new"}), "run site.yml"),
     "maintenance": (lambda c: c.n1.mover.maintenance.enter(MaintenancePeriod("", 0)), "is in maintenance since"),
 }
@@ -71,11 +72,21 @@ def test_an_obstacle_is_shown_and_restarts_the_delay(cluster, cause, text):
     assert cluster.run(ENOUGH) == "n2"
     assert text in cluster.n2.failback()["text"]
 
-    vars(cluster.n1).update(is_alive=True, defects=set(), is_unknown=False, findings=[])
+    vars(cluster.n1).update(is_alive=True, defects=set(), is_unknown=False, findings=[], sync=None)
     cluster.n1.mover.maintenance.leave()
     cluster.n1.configure(site=SITE)
     assert cluster.run(DELAY - 8) == "n2"
     assert cluster.run(40) == "n1"
+
+
+def test_the_attempt_waits_for_a_node_that_is_catching_up_on_connections(cluster):
+    cluster.n1.seconds = 10
+    cluster.run(DELAY + 8)
+    cluster.n1.sync = {"problem": "behind", "running": True}
+    assert cluster.run(30) == "n2"
+
+    cluster.n1.sync = None
+    assert (cluster.run(12), cluster.n2.events("stayed")) == ("n1", [])
 
 
 def test_a_holder_that_enters_maintenance_moves_the_group_itself(cluster):

@@ -3,7 +3,7 @@
 
 import pytest
 from cloudvip.core.events import QUEUE
-from cloudvip.core.failures import CHECK, CLAIM, NO_STABLE_PEER
+from cloudvip.core.failures import CHECK, CLAIM, NO_STABLE_PEER, SERVICE
 from cloudvip.engines.keepalived.worker import VrrpWorker
 from cloudvip.engines.services import ServiceRunner
 from cloudvip.report.doctor import doctor
@@ -159,7 +159,7 @@ def test_a_failed_claim_counts_as_a_failure(bench):
 
     bench.mover.claim("main", 30)
 
-    assert bench.mover.failures("main").ages() == [0]
+    assert bench.mover.failures("main").within(1) == [CLAIM]
 
 
 @pytest.mark.usefixtures("systemd")
@@ -170,4 +170,14 @@ def test_with_pacemaker_a_failed_start_of_an_essential_service_counts_as_a_failu
 
     assert test_unit.run("start", test_unit.Systemd("failed", broken=True))[0] == 1
 
-    assert bench.mover.failures("main").ages() == [0]
+    assert bench.mover.failures("main").within(1) == [SERVICE]
+
+
+def test_the_third_node_gets_its_turn_although_a_service_takes_minutes_to_fail(trio):
+    for _ in range(2):
+        trio.run(HOUR)
+        trio.n1.mover.failures("main").count(SERVICE)
+    trio.elect("main", [trio.n2])
+    trio.run(180)
+
+    assert ["main" in node.last_choice for node in trio.nodes] == [True, False, False]

@@ -27,6 +27,7 @@ from tests.unit.roles.vip_agent.simulation import GROUPS, HOUR
 
 WELL = HealthMessage("r1", {"main": Fitness()})
 A, B = TRANSIT["address"], POD1["address"]
+ADDED = {**GROUPS, "main": [*GROUPS["main"], vip("new", "10.0.0.7", "ens5")]}
 MASKED = failure("service web", "cannot run here: masked", "install it")
 
 
@@ -102,10 +103,10 @@ def test_the_lease_of_a_dead_controller_is_no_run(bench, tmp_path, monkeypatch):
     assert not is_playbook_running(bench.clock)
 
 
-@pytest.mark.parametrize(("added", "holder"), [([vip("new", "10.0.0.7", "ens5")], "n2"), ([], "n1")])
-def test_a_stale_holder_hands_over_for_a_new_vip_without_a_budget_or_an_off_switch(pair, added, holder):
+@pytest.mark.parametrize(("groups", "holder"), [(ADDED, "n2"), (GROUPS, "n1")])
+def test_a_stale_holder_hands_over_for_a_new_vip_without_a_budget_or_an_off_switch(pair, groups, holder):
     pair.configure(site={"give_way": False}, generation={"number": 1, "digest": "old"})
-    pair.n2.configure({**GROUPS, "main": [*GROUPS["main"], *added]}, generation={"number": 2, "digest": "new"})
+    pair.n2.configure(groups, generation={"number": 2, "digest": "new"})
 
     for _ in range(5):
         pair.elect("main", [pair.n1])
@@ -233,10 +234,32 @@ def test_a_damaged_message_is_a_health_or_nothing(at, length, instead):
 
 def test_a_stale_holder_hands_back_within_a_minute_of_the_failure_that_gave_it_the_group(pair):
     pair.configure(generation={"number": 1, "digest": "old"})
-    pair.n2.configure(
-        {"main": [*GROUPS["main"], vip("new", "10.0.0.7", "ens5")]}, generation={"number": 2, "digest": "new"}
-    )
+    pair.n2.configure(ADDED, generation={"number": 2, "digest": "new"})
     pair.n2.mover.failures("main").count("a health check")
 
     assert (pair.run(40), pair.run(16)) == ("n1", "n2")
     assert pair.n2.mover.state.read("no-stable-peer") is None
+
+
+def test_a_run_that_repairs_a_shared_defect_node_by_node_moves_nothing(pair):
+    pair.n1.unserved, pair.n2.unserved, pair.in_run = {A}, {A}, True
+    pair.run(120)
+    pair.n2.unserved.clear()
+
+    assert pair.run(58) == "n1"
+
+
+def test_a_peer_whose_probe_times_out_raises_no_alarm(pair):
+    pair.n1.unserved, pair.n2.is_unknown = {A}, True
+    pair.run(60)
+
+    assert pair.n1.events("stayed") == []
+
+
+def test_the_engine_prefers_an_up_to_date_node_without_connections_to_a_second_stale_one(trio):
+    trio.configure(generation={"number": 1, "digest": "old"})
+    trio.n3.configure(ADDED, generation={"number": 2, "digest": "new"})
+    trio.n3.sync = {"problem": "stopped", "running": False}
+    trio.run(8)
+
+    assert ["main" in node.last_choice for node in trio.nodes] == [False, True, False]

@@ -9,8 +9,8 @@ UNFIT, UNCERTAIN, DEGRADED = "unfit", "uncertain", "degraded"
 STALE, INCOMPLETE = "stale", "incomplete"
 # The node lacks the holder's connections: it is catching up, or its connection sync does not run.
 BEHIND, UNSYNCED = "behind", "unsynced"
-# The group has recently failed on the node; it keeps failing there.
-FAILED, FLAPPING = "failed", "flapping"
+# The group has just failed on the node; it would probably fail there again; it keeps failing right after its claim.
+FAILED, SUSPECT, FLAPPING = "failed", "suspect", "flapping"
 
 
 class Fitness(NamedTuple):

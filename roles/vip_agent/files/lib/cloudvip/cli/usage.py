@@ -26,7 +26,7 @@ def check_options() -> argparse.ArgumentParser:
     """Return a parent parser with the options of `cloudvip check`."""
     options = argparse.ArgumentParser(add_help=False)
     options.add_argument("name", metavar="NAME", nargs="?")
-    text = "for keepalived: also pass if there is no such check any more, or while flap damping keeps the groups here"
+    text = "for keepalived: also pass if there is no such check any more"
     options.add_argument("--optional", action="store_true", help=text)
     text = "try the checks of this file, in the form of checks.json, instead of those in effect"
     options.add_argument("--file", default=CHECKS_FILE, help=text)

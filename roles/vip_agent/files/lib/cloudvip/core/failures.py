@@ -9,7 +9,7 @@ from cloudvip.base.clock import Clock
 from cloudvip.base.state import State
 from cloudvip.core.events import FLAPPING, record_event
 
-CHECK, SERVICE, CLAIM = "a health check", "an essential service", "the claim"
+CHECK, SERVICE, CLAIM = "a health check or a link", "an essential service", "the claim"
 # A group is flapping on a node if it has failed there within _QUICK seconds of each of its last _STREAK claims. The
 # streak ends with a slower failure, or after _CALM seconds without one.
 _QUICK, _STREAK, _CALM = 20, 3, 300
@@ -30,19 +30,19 @@ class Failures:
         """Record a failure, before the group is released. The failures between two claims count as one."""
         stored, claim, now = self._read(), self._state.claim(self._group), self._clock.monotonic()
         claimed_at = max(claim.since.values(), default=0.0) if claim else 0.0
-        if claimed_at and claimed_at == stored.get("claimed_at"):
-            return
-        if claimed_at:
+        is_repeat = bool(claimed_at) and claimed_at == stored.get("claimed_at")
+        if claimed_at and not is_repeat:
             streak = self._streak() + 1 if self._clock.now() - claimed_at <= _QUICK else 0
             stored.update(claimed_at=claimed_at, streak=streak, cause=cause, at=now)
+        earlier = stored["latest"][:-1] if is_repeat else stored.get("latest", [])
         with contextlib.suppress(OSError):
-            self._state.write(self._file, dict(stored, times=[*stored.get("times", ()), now][-_STREAK:]))
-        if claim and claimed_at and self._streak() == _STREAK:
+            self._state.write(self._file, dict(stored, latest=[*earlier, (now, cause)][-_STREAK:]))
+        if claim and claimed_at and not is_repeat and self._streak() == _STREAK:
             record_event(self._state, self._clock, FLAPPING, self._group, len(claim.vips), self.flapping())
 
-    def ages(self) -> List[float]:
-        """Return the seconds since each of the last three failures."""
-        return [self._clock.monotonic() - at for at in self._read().get("times", ())]
+    def within(self, seconds: float) -> List[str]:
+        """Return the causes of the failures in the last `seconds`, three at most."""
+        return [cause for at, cause in self._read().get("latest", ()) if self._clock.monotonic() - at < seconds]
 
     def flapping(self) -> str:
         """Describe how the group is flapping on this node; empty if it is not."""

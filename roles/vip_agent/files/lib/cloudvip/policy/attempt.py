@@ -11,6 +11,7 @@ from typing import Callable, Dict, Iterator, Mapping, Tuple
 from cloudvip.base import crash
 from cloudvip.base.clock import Deadline
 from cloudvip.base.config import Config
+from cloudvip.base.fitness import BEHIND
 from cloudvip.base.process import ProcessError
 from cloudvip.base.state import BusyError
 from cloudvip.core.budget import MoveBudget
@@ -21,7 +22,7 @@ from cloudvip.engines.move import PlannedMove, delivered_to, move, steering_to
 from cloudvip.engines.steering import MoveError, Steering
 from cloudvip.policy.decision import MoveDecision
 from cloudvip.policy.examiner import ANSWER_TIMEOUT, new_token
-from cloudvip.report.doctor.staying import RECOVERY
+from cloudvip.report.doctor.staying import FAILBACK, RECOVERY
 
 # Seconds within which a target has to confirm a recorded move.
 _CONFIRMATION = 30.0
@@ -50,7 +51,7 @@ class Attempt:
 
     def _run(self) -> Iterator[bool]:
         """Make the attempt, and yield whenever it has to wait for the next round."""
-        yield from self._await(ANSWER_TIMEOUT, "answered", lambda _group, peer: self._token in (peer.answered or ()))
+        yield from self._await(ANSWER_TIMEOUT, "answered, or lacks the connections", self._is_ready)
         for group, decision in list(self.due.items()):
             with self._refusable(group):
                 self._steering(group)
@@ -62,6 +63,10 @@ class Attempt:
         thread = crash.start_thread(self._move)
         while thread.is_alive():
             yield True
+
+    def _is_ready(self, group: str, peer: HealthMessage) -> bool:
+        is_behind = self.due[group].kind == FAILBACK and peer.fitness[group].has(BEHIND)
+        return self._token in (peer.answered or ()) and not is_behind
 
     def _has_confirmed(self, group: str, peer: HealthMessage) -> bool:
         return group not in self.spent or self.spent[group] in (each.key for each in peer.moves)

@@ -7,7 +7,18 @@ The engine recovers from a dead holder or link, and from a failed check, service
 from typing import List, Mapping, NamedTuple, Optional, Sequence
 
 from cloudvip.base.clock import duration
-from cloudvip.base.fitness import BEHIND, DEGRADED, FAILED, INCOMPLETE, STALE, UNCERTAIN, UNFIT, UNSYNCED, Fitness
+from cloudvip.base.fitness import (
+    BEHIND,
+    DEGRADED,
+    FAILED,
+    INCOMPLETE,
+    STALE,
+    SUSPECT,
+    UNCERTAIN,
+    UNFIT,
+    UNSYNCED,
+    Fitness,
+)
 from cloudvip.core.budget import LIMIT
 from cloudvip.report.doctor.staying import FAILBACK, GIVING_WAY, RECOVERY
 
@@ -68,9 +79,13 @@ def accepts(target: Fitness, holder: Fitness) -> bool:
     return not target.has(UNFIT, STALE, UNCERTAIN, BEHIND, UNSYNCED) and set(target.unserved) <= set(holder.unserved)
 
 
-def is_last_choice(standby: Fitness, was_last_choice: bool) -> bool:
+def is_last_choice(standby: Fitness, holder: Fitness, was_last_choice: bool) -> bool:
     """Return whether the engine should elect a standby only if no other is left. A timed-out probe changes nothing."""
-    return standby.has(UNFIT, STALE, DEGRADED, UNSYNCED, FAILED) or (was_last_choice and standby.has(UNCERTAIN))
+    if holder.has(INCOMPLETE):
+        # Any node that knows all VIPs comes first, or two stale nodes would hand the group to each other.
+        return standby.has(UNFIT, STALE)
+    flaws = (UNFIT, STALE, DEGRADED, UNSYNCED, FAILED, SUSPECT)
+    return standby.has(*flaws) or (was_last_choice and standby.has(UNCERTAIN))
 
 
 def failback_reason(node: str, delay: int) -> str:
@@ -102,8 +117,8 @@ def _to_fittest(situation: Situation, kind: str, nodes: List[str], moves: Sequen
     fit = [node for node in nodes if not peers[node].has(UNFIT, STALE, UNCERTAIN)]
     if not fit:
         reasons = (f"{node} would not take over: {peers[node].reason}" for node in nodes)
-        return MoveDecision(kind, ". ".join(reasons), is_stuck=True)
-    targets = [node for node in fit if situation.steady[node] >= _GRACE]
+        return MoveDecision(kind, ". ".join(reasons), is_stuck=any(peers[node].has(UNFIT, STALE) for node in nodes))
+    targets = [node for node in fit if situation.steady[node] >= grace]
     if not targets or min([situation.since_attempt, *moves]) < _PAUSE:
         return MoveDecision(kind, "it is about to move to a fitter node")
     targets.sort(key=lambda node: (len(peers[node].unserved), len(peers[node].flaws), node))
@@ -116,7 +131,7 @@ def _fail_back(situation: Situation) -> MoveDecision:
         return MoveDecision()
     if situation.pinned or node not in situation.peers:
         return MoveDecision(FAILBACK, situation.pinned or f"{node} does not report its health")
-    if situation.peers[node].flaws:
+    if set(situation.peers[node].flaws) - {BEHIND}:
         return MoveDecision(FAILBACK, f"{node} is not ready: {situation.peers[node].reason}")
     # The last move of the budget is reserved for giving way.
     if len(situation.moves) >= LIMIT - 1:

@@ -6,12 +6,25 @@ from typing import Dict, NamedTuple, Sequence, Set
 
 from cloudvip.base.clock import Deadline
 from cloudvip.base.config import Config
-from cloudvip.base.fitness import BEHIND, DEGRADED, FAILED, FLAPPING, STALE, UNCERTAIN, UNFIT, UNSYNCED, Fitness
+from cloudvip.base.fitness import (
+    BEHIND,
+    DEGRADED,
+    FAILED,
+    FLAPPING,
+    STALE,
+    SUSPECT,
+    UNCERTAIN,
+    UNFIT,
+    UNSYNCED,
+    Fitness,
+)
+from cloudvip.base.model import HOLD_DOWN
 from cloudvip.core.budget import HOUR, LIMIT
-from cloudvip.core.failures import PACE
+from cloudvip.core.failures import PACE, SERVICE
 from cloudvip.core.maintenance import LEAVE_COMMAND
 from cloudvip.core.mover import Mover
 from cloudvip.engines.engine import MAINTENANCE, Engine
+from cloudvip.engines.peers import peers
 from cloudvip.report.connections import connections
 from cloudvip.report.doctor import SERVING
 from cloudvip.report.doctor.generation import OUT_OF_DATE, missed_change
@@ -55,11 +68,14 @@ def fitness_of(
         if sync and sync["problem"] and name in config.routed:
             text = f"it would lose the connections: {sync['problem']} (see cloudvip doctor there)"
             fitness = fitness.with_flaw(BEHIND if sync["running"] else UNSYNCED, text)
-        ages = [age for age in mover.failures(name).ages() if age < HOUR]
-        # After a failure, every other node gets its turn first. A lower priority is also the only limit on preemption.
-        if any(age < PACE for age in ages) or (len(ages) >= LIMIT and engine.preempts()):
-            fitness = fitness.with_flaw(FAILED, "the group has recently failed there")
-        if mover.failures(name).flapping():
+        failures = mover.failures(name)
+        if failures.within(PACE):
+            fitness = fitness.with_flaw(FAILED, "the group has just failed there")
+        # A third node must get its turn even if a service takes minutes to fail. Only the priority limits preemption.
+        has_had_turn = SERVICE in failures.within(HOLD_DOWN) and len(peers(config)) > 1
+        if has_had_turn or (len(failures.within(HOUR)) >= LIMIT and engine.preempts()):
+            fitness = fitness.with_flaw(SUSPECT, "the group has recently failed there (cloudvip reset-damping)")
+        if failures.flapping():
             fitness = fitness.with_flaw(FLAPPING, "the group is flapping there")
         unserved = {vip.interface: vip.address for vip in group.vips if vip.address in probed.unserved}
         found[name] = fitness._replace(unserved=tuple(sorted(unserved.values())))

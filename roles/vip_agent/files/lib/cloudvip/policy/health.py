@@ -14,7 +14,7 @@ from cloudvip.base.netdev import NetdevError
 from cloudvip.base.netlink import NetlinkWatcher
 from cloudvip.core.budget import MoveBudget
 from cloudvip.core.failures import NO_STABLE_PEER
-from cloudvip.core.mover import FAILING_BACK, MOVING, Mover
+from cloudvip.core.mover import FAILING_BACK, GIVING_WAY, MOVING, Mover
 from cloudvip.core.pins import Pin, merge_pins
 from cloudvip.core.router.settings import routing_of
 from cloudvip.core.run_lease import is_playbook_running
@@ -74,9 +74,12 @@ class HealthLoop:
         budget.merge(move for health in others.values() for move in health.moves)
         pins = merge_pins(mover, self._config.node, (health.pins for health in others.values()))
         away = {group for health in others.values() for group in health.held if not pins.get(group, Pin()).node}
+        holders = {g: h.fitness.get(g, Fitness()) for h in (self._message, *others.values()) for g in h.held}
         was_busy = examiner.is_busy
         examiner.step(self._exchange.requests(), awaits_failback=not away.isdisjoint(self._preferring))
-        if has_changed or (was_busy and not examiner.is_busy) or self._is_probe_due(others):
+        # Not every change causes a netlink event, so probe more often while a move may depend on the result.
+        interval = 2 * _ROUND if any(holder.unserved for holder in holders.values()) else _PROBE_EVERY
+        if has_changed or (was_busy and not examiner.is_busy) or mover.clock.monotonic() >= self._probed_at + interval:
             self._probe()
         own = self._message._replace(
             fitness=self._fitness(others),
@@ -89,14 +92,8 @@ class HealthLoop:
         )
         self._message = own._replace(failing_back=self._placement.step(own, others), moves=budget.moves())
         # A holder is never the last choice: the engine might move its group to a node of unknown health.
-        self._last_choice = {g for g, each in own.fitness.items() if g not in own.held and self._is_last(g, each)}
+        self._last_choice = {g for g in own.fitness if g not in own.held and self._is_last(g, holders)}
         self._exchange.publish(self._message, self._last_choice, _SHORT_ROUND if examiner.is_busy else _ROUND)
-
-    def _is_probe_due(self, others: Mapping[str, HealthMessage]) -> bool:
-        """Not every change causes a netlink event, so probe more often while a move may depend on the result."""
-        holders = (h.fitness.get(group, Fitness()) for h in (self._message, *others.values()) for group in h.held)
-        interval = 2 * _ROUND if any(holder.unserved for holder in holders) else _PROBE_EVERY
-        return self._mover.clock.monotonic() >= self._probed_at + interval
 
     def _probe(self) -> None:
         before, self._probed = self._probed, probe(self._mover, self._config)
@@ -116,10 +113,11 @@ class HealthLoop:
                 fitness[group] = fitness[group].with_flaw(UNCERTAIN, "it is still moving the group")
         return fitness
 
-    def _is_last(self, group: str, fitness: Fitness) -> bool:
+    def _is_last(self, group: str, holders: Mapping[str, Fitness]) -> bool:
+        fitness = self._message.fitness[group]
         # An engine that cannot be given a target must not elect a node that a planned move has just rejected.
         is_rejected = self._examiner.is_asked and not self._engine.chooses_target and fitness.has(BEHIND, UNCERTAIN)
-        return is_rejected or is_last_choice(fitness, group in self._last_choice)
+        return is_rejected or is_last_choice(fitness, holders.get(group, Fitness()), group in self._last_choice)
 
     def _store_hints(self, others: Mapping[str, HealthMessage]) -> None:
         """Store the peers' data that a claim needs: whether it is paced, and whether it is a failback."""
@@ -151,6 +149,8 @@ def compare_once(mover: Mover) -> None:
 
 def watch(mover: Mover) -> NoReturn:
     """Run the health service forever. Raises ConfigError and OSError, after which systemd restarts it."""
+    for group in mover.config().groups:
+        mover.state.remove(GIVING_WAY + group)
     changes = NetlinkWatcher()
     while True:
         written, config = os.stat(mover.config_file).st_mtime_ns, mover.config()

@@ -62,7 +62,7 @@ class GenerationCheck:
 
     def incomplete(self, others: Mapping[str, HealthMessage]) -> Iterator[str]:
         """Yield the groups that this node holds without a VIP that has been added or recreated since."""
-        for peer in self._newest(others)[:1]:
+        for peer in (each for each in self._newest(others) if each.generation.vips != self._generation.vips):
             for name in self._config.groups:
                 claim = self._mover.state.claim(name)
                 if claim and claim.complete and _addresses(peer, [name]) - (self._claimed(name) - set(claim.pending)):

@@ -5,7 +5,7 @@ import math
 from typing import Dict, List, Mapping, Optional, Tuple
 
 from cloudvip.base.config import Config
-from cloudvip.base.fitness import DEGRADED, INCOMPLETE, STALE, UNCERTAIN, UNFIT, Fitness
+from cloudvip.base.fitness import DEGRADED, INCOMPLETE, STALE, UNCERTAIN, UNFIT, UNSYNCED, Fitness
 from cloudvip.core.budget import MoveBudget
 from cloudvip.core.events import STAYED, record_event
 from cloudvip.core.mover import Mover
@@ -54,8 +54,8 @@ class Placement:
         config, fitness = self._config, own.fitness[group]
         peers = {node: self._fitness(group, own, health) for node, health in others.items()}
         # Only a change that matters restarts a node's timer. Every standby falls behind on connections now and then.
-        conditions: List[Tuple[str, object]] = [(config.node, fitness.has(DEGRADED, INCOMPLETE))]
-        conditions += [(node, (peer.unserved, peer.has(UNFIT, STALE, UNCERTAIN))) for node, peer in peers.items()]
+        conditions: List[Tuple[str, object]] = [(config.node, (fitness.has(DEGRADED), fitness.has(INCOMPLETE)))]
+        conditions += [(node, (f.unserved, f.has(UNFIT, STALE, UNCERTAIN, UNSYNCED))) for node, f in peers.items()]
         self._since[group] = {each: self._since[group].get(each, now) for each in conditions}
         spent = self._attempt.spent.get(group) if self._attempt else None
         pinned = f"{config.node} is in maintenance" if self._mover.maintenance.read() else ""

@@ -19,7 +19,7 @@ _ELECTION = 4.0
 _LISTEN = 1.1
 # Maximum seconds for which stand_aside() keeps a backup in FAULT.
 _ASIDE = 60.0
-# Seconds after which the FAULT of a move ends unless the move renews it.
+# Seconds after which the FAULT of a move ends by itself. It outlasts the election, and stand_aside() renews it.
 _LIFETIME = 10.0
 _PLAYBOOK = "playbooks/move.yml"
 
