@@ -6,7 +6,6 @@ age instead of a timestamp, so no wall clock is involved. Delayed messages and r
 which errs on the side of waiting; of two ages for one move, the larger one is therefore the better estimate.
 """
 
-import contextlib
 from typing import Any, Dict, Iterable, List, NamedTuple, Tuple
 
 from cloudvip.core.mover import Mover
@@ -49,7 +48,7 @@ class MoveBudget:
     """This node's copy of the recent voluntary moves. Writing methods raise OSError."""
 
     def __init__(self, mover: Mover) -> None:
-        self._state, self._disk, self._clock = mover.state, mover.durable, mover.clock
+        self._mover, self._clock = mover, mover.clock
 
     def spend(self, group: str, node: str) -> VoluntaryMove:
         """Record a voluntary move away from `node` before the move begins, so that a failed attempt counts too."""
@@ -63,7 +62,7 @@ class MoveBudget:
         known, is_due = self._load()
         merged = _merged([*known, *others])
         if is_due or merged != known:
-            self._save(merged)
+            self._mover.remember(_FILE, {"at": self._clock.monotonic(), "moves": merged})
 
     def recent(self) -> List[VoluntaryMove]:
         """Return the moves that count against the limit."""
@@ -75,7 +74,7 @@ class MoveBudget:
 
     def _load(self) -> Tuple[List[VoluntaryMove], bool]:
         """Return the stored moves with their current ages, and whether the ages are due to be saved again."""
-        stored, now = self._state.read(_FILE) or self._disk.read(_FILE) or {}, self._clock.monotonic()
+        stored, now = self._mover.state.read(_FILE) or self._mover.durable.read(_FILE) or {}, self._clock.monotonic()
         try:
             saved_at, moves = float(stored["at"]), parse_moves(stored["moves"])
         except (KeyError, TypeError, ValueError, OverflowError):
@@ -84,13 +83,6 @@ class MoveBudget:
         elapsed = now - saved_at if now >= saved_at else now
         is_due = (now < saved_at or elapsed >= _SAVE_INTERVAL) and any(move.age < WINDOW for move in moves)
         return [move._replace(age=min(move.age + elapsed, WINDOW)) for move in moves], is_due
-
-    def _save(self, moves: List[VoluntaryMove]) -> None:
-        stored = {"at": self._clock.monotonic(), "moves": moves}
-        self._state.write(_FILE, stored)
-        # If the disk is full or broken, the copy in /run lasts until the next boot, and the peers restore it then.
-        with contextlib.suppress(OSError):
-            self._disk.write(_FILE, stored)
 
 
 def _merged(moves: Iterable[VoluntaryMove]) -> List[VoluntaryMove]:

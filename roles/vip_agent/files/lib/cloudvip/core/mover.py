@@ -74,10 +74,6 @@ class ClaimFailures(NamedTuple):
 _Work = Callable[[str, Deadline, Callable[[], str], Dict[str, Any]], Result]
 
 
-def _nothing() -> str:
-    return ""
-
-
 class Mover:
     """Moves VIP groups to and from this node.
 
@@ -125,6 +121,12 @@ class Mover:
         """Create the driver for the configured cloud. Raises ConfigError."""
         return self._connect(config, self.state, self.clock)
 
+    def remember(self, name: str, data: Any) -> None:
+        """Write a state file to /run and to the disk. With a full disk, it lasts until a reboot. Raises OSError."""
+        self.state.write(name, data)
+        with contextlib.suppress(OSError):
+            self.durable.write(name, data)
+
     def failures(self, name: str) -> Failures:
         """Return the recent failures of a group on this node."""
         return Failures(self.state, self.clock, name)
@@ -134,7 +136,7 @@ class Mover:
         name: str,
         seconds: float,
         split: Callable[[], Dict[str, int]] = dict,
-        superseded: Callable[[], str] = _nothing,
+        superseded: Callable[[], str] = str,
         engine_knows: EngineKnows = engine_always_knows,
     ) -> Result:
         """Assign the group's VIPs to this node in the cloud, and add them to the interfaces, within `seconds`.
@@ -330,7 +332,7 @@ class Mover:
         return self._with_lock(Operation.APPLY, name, seconds, self.apply_changes)
 
     def _with_lock(
-        self, operation: Operation, name: str, seconds: float, work: _Work, superseded: Callable[[], str] = _nothing
+        self, operation: Operation, name: str, seconds: float, work: _Work, superseded: Callable[[], str] = str
     ) -> Result:
         """Run `work` under the group's lock and a StallGuard, and log the result."""
         began = self.clock.monotonic()

@@ -5,7 +5,6 @@ A pin affects only failback, and ends when another node claims the group. The he
 peers, and the pin with the higher serial number wins.
 """
 
-import contextlib
 from typing import Any, Dict, Iterable, Mapping, NamedTuple
 
 from cloudvip.core.mover import Mover
@@ -37,7 +36,7 @@ def pin_group(mover: Mover, group: str, node: str) -> None:
     """Pin a group to the node that has just got it. Raises OSError."""
     with mover.state.lock(_LOCK, wait=True):
         pins = load_pins(mover)
-        _save(mover, {**pins, group: Pin(pins.get(group, Pin()).serial + 1, node)})
+        mover.remember(_FILE, {**pins, group: Pin(pins.get(group, Pin()).serial + 1, node)})
 
 
 def merge_pins(mover: Mover, own_name: str, reported: Iterable[Mapping[str, Pin]]) -> Dict[str, Pin]:
@@ -52,12 +51,5 @@ def merge_pins(mover: Mover, own_name: str, reported: Iterable[Mapping[str, Pin]
             if pin.node not in ("", own_name) and claim and claim.complete:
                 pins[group] = Pin(pin.serial + 1)
         if pins != known:
-            _save(mover, pins)
+            mover.remember(_FILE, pins)
     return pins
-
-
-def _save(mover: Mover, pins: Dict[str, Pin]) -> None:
-    mover.state.write(_FILE, pins)
-    # If the disk is full or broken, the copy in /run lasts until the next boot, and the peers restore it then.
-    with contextlib.suppress(OSError):
-        mover.durable.write(_FILE, pins)

@@ -95,12 +95,7 @@ class GenerationCheck:
         if newer:
             name = max(newer, key=lambda each: newer[each].number)
             mover.log.info(f"health: {name} has generation {newer[name].number}, and this node has {own.number}")
-            stored = dict(newer[name]._asdict(), node=name)
-            try:
-                mover.durable.write(PEER_GENERATION, stored)
-                mover.state.remove(PEER_GENERATION)
-            except OSError:
-                mover.state.write(PEER_GENERATION, stored)
+            mover.remember(PEER_GENERATION, dict(newer[name]._asdict(), node=name))
         elif is_retracted or (peer and not own.has_missed(peer.generation)):
             mover.state.remove(PEER_GENERATION)
             mover.durable.remove(PEER_GENERATION)

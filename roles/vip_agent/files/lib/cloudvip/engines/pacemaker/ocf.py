@@ -165,10 +165,7 @@ def _count(state: State, group: str, names: Iterable[str]) -> Dict[str, int]:
     """Update and return the consecutive failures of the failing checks `names`; reset all others. Raises OSError."""
     before = state.read(FAILURES + group) or {}
     counts = {name: before.get(name, 0) + 1 for name in names}
-    if counts:
-        state.write(FAILURES + group, counts)
-    elif before:
-        state.remove(FAILURES + group)
+    state.update(FAILURES + group, counts)
     return counts
 
 

@@ -11,7 +11,6 @@ from cloudvip.report.doctor.node import ExaminedNode
 
 OUT_OF_DATE = "out of date"
 # Name of the persistent state file with the newest configuration generation seen on a peer. The playbook reads it too.
-# If the disk is full, a runtime file of the same name is used instead.
 PEER_GENERATION = "generation"
 
 
