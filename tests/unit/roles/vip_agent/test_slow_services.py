@@ -1,11 +1,13 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Planned moves and maintenance with Pacemaker wait for a service that takes long to stop or start."""
 
+import time
+from datetime import datetime
 from types import SimpleNamespace
 from xml.etree import ElementTree
 
 import pytest
-from cloudvip.engines.pacemaker import constraints, crm_mon, steering
+from cloudvip.engines.pacemaker import crm_mon, steering
 from cloudvip.engines.pacemaker.withdrawal import PacemakerWithdrawal
 
 from tests.unit.roles.vip_agent.test_engine import WELL
@@ -23,11 +25,14 @@ def cluster(monkeypatch):
     def query():
         return ElementTree.fromstring(WELL.replace("</resources>", SERVICE.format(state.role)))
 
+    def cibadmin(action, *arguments):
+        end = ElementTree.fromstring(arguments[-1]).find(".//*[@end]").get("end") if action == "--modify" else ""
+        state.expiry = datetime.fromisoformat(end).timestamp() if end else None
+        return b"<constraints/>"
+
     monkeypatch.setattr(crm_mon, "query", query)
-    monkeypatch.setattr(constraints, "cibadmin", lambda *_: b"<constraints/>")
-    monkeypatch.setattr(constraints, "put", lambda *given: setattr(state, "expiry", given[-1]))
-    monkeypatch.setattr(constraints, "delete", lambda _: setattr(state, "expiry", None))
-    monkeypatch.setattr(steering, "time", SimpleNamespace(time=lambda: state.now))
+    monkeypatch.setattr(steering, "_cibadmin", cibadmin)
+    monkeypatch.setattr(steering, "time", SimpleNamespace(**vars(time) | {"time": lambda: state.now}))
     monkeypatch.setattr(PacemakerWithdrawal, "is_running", lambda _: True)
     return state
 

@@ -6,8 +6,9 @@ import time
 from typing import Dict, List, Set, Tuple
 from xml.etree import ElementTree
 
+from cloudvip.base import process
 from cloudvip.base.process import ProcessError
-from cloudvip.engines.pacemaker import constraints, crm_mon
+from cloudvip.engines.pacemaker import crm_mon
 from cloudvip.engines.steering import MoveError, MoveProgress, Steering
 
 # Seconds after which the move's constraint expires, in case this node dies before deleting it.
@@ -33,7 +34,7 @@ class PacemakerSteering(Steering):
 
     def _choose(self, status: ElementTree.Element, wanted: str) -> str:
         """Return the target: `wanted`, or else the best other node. Raises MoveError if it cannot take over."""
-        section = ElementTree.fromstring(constraints.cibadmin("--query"))
+        section = ElementTree.fromstring(_cibadmin("--query"))
         locations = section.findall(f"rsc_location[@rsc='{self._resource}']")
         preferred = {c.get("node") for c in locations if c.get("id") == self._resource + "-prefers"}
         others = [name for name in (n.get("name", "") for n in status.findall("nodes/node")) if name != self.source]
@@ -54,7 +55,14 @@ class PacemakerSteering(Steering):
 
     def begin(self) -> None:
         """Pin the group to the target. Unlike `crm_resource --move`, this leaves the users' own constraints alone."""
-        constraints.put(self._constraint, self._resource, self.target, "INFINITY", time.time() + _LIFETIME)
+        name, end = self._constraint, time.strftime("%Y-%m-%d %H:%M:%SZ", time.gmtime(time.time() + _LIFETIME))
+        location = ElementTree.Element("rsc_location", id=name, rsc=self._resource)
+        rule = ElementTree.SubElement(location, "rule", id=name + ".rule", score="INFINITY")
+        ElementTree.SubElement(
+            rule, "expression", id=name + ".node", attribute="#uname", operation="eq", value=self.target
+        )
+        ElementTree.SubElement(rule, "date_expression", id=name + ".end", operation="lt", end=end)
+        _cibadmin("--modify", "--allow-create", "--xml-text", ElementTree.tostring(location, "unicode"))
         self._renew_at = time.time() + _LIFETIME / 4
 
     def progress(self) -> MoveProgress:
@@ -79,7 +87,11 @@ class PacemakerSteering(Steering):
     def end(self) -> None:
         """Delete the move's constraint. Resource stickiness then keeps the group where it is."""
         self._renew_at = math.inf
-        constraints.delete(self._constraint)
+        _cibadmin("--delete", "--xml-text", f'<rsc_location id="{self._constraint}"/>')
+
+
+def _cibadmin(*arguments: str) -> bytes:
+    return process.run(["cibadmin", *arguments, "--scope", "constraints"], timeout=10.0)
 
 
 def _listed(texts: List[str]) -> str:
