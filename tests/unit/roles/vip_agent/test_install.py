@@ -37,6 +37,7 @@ def node(tmp_path_factory: pytest.TempPathFactory) -> Path:
         # The inventory gives the content of these files.
         if not template.name.endswith((".json.j2", ".pem.j2", "command.j2")):
             text = environment.get_template(template.name).render(
+                vip_agent_model={},
                 ansible_managed="managed",
                 vip_agent_python=sys.executable,
                 vip_agent_metrics_directory="/var/lib/prometheus/node-exporter",
