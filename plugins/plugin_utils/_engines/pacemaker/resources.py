@@ -120,9 +120,8 @@ def _location(group: str, node: str | None) -> dict[str, Any]:
 def _obsolete_bans(model: Model) -> list[dict[str, Any]]:
     """Return the removal of the bans that the agent of version 0.4.0 creates, which would block a failover."""
     groups = dict.fromkeys(service["group"] for service in model.get("services", ()))
-    return [
-        {"id": f"cloudvip-damping.{group}.{node}", "state": "absent"} for group in groups for node in model["nodes"]
-    ]
+    nodes = model.get("nodes", ())
+    return [{"id": f"cloudvip-damping.{group}.{node}", "state": "absent"} for group in groups for node in nodes]
 
 
 def _last_choice(group: str) -> dict[str, str]:
