@@ -79,8 +79,8 @@ def test_a_route_that_somebody_leads_out_of_the_cluster_is_taken_back_every_ten_
     assert taken_back == 4
 
 
-@pytest.mark.parametrize("owner", [None, "ocid1.vnic.oc1..stranger"])
-def test_a_master_that_has_yielded_to_a_peer_claims_as_soon_as_no_peer_has_the_group(bench, owner):
+def in_hold_down(bench):
+    """Let a peer take the group until this master yields. Return the function that runs the master for a minute."""
     bench.amend(nodes={**dict.fromkeys(VNICS.values(), "vr1"), OTHER_VNIC: "vr2"})
     bench.mover.claim("main", 50)
     minute = keepalived(bench)
@@ -88,6 +88,12 @@ def test_a_master_that_has_yielded_to_a_peer_claims_as_soon_as_no_peer_has_the_g
         bench.lose(TRANSIT, POD1)
         minute()
     assert bench.cloud.vnic_of(POD1) == OTHER_VNIC
+    return minute
+
+
+@pytest.mark.parametrize("owner", [None, "ocid1.vnic.oc1..stranger"])
+def test_a_master_that_has_yielded_to_a_peer_claims_as_soon_as_no_peer_has_the_group(bench, owner):
+    minute = in_hold_down(bench)
 
     for vip in (TRANSIT, POD1):
         bench.cloud.move(vip, owner)
@@ -97,12 +103,7 @@ def test_a_master_that_has_yielded_to_a_peer_claims_as_soon_as_no_peer_has_the_g
 
 
 def test_a_stale_master_that_has_left_the_group_to_a_peer_claims_as_soon_as_the_peer_has_failed(bench, monkeypatch):
-    bench.amend(nodes={**dict.fromkeys(VNICS.values(), "vr1"), OTHER_VNIC: "vr2"})
-    bench.mover.claim("main", 50)
-    minute = keepalived(bench)
-    for _ in range(3):
-        bench.lose(TRANSIT, POD1)
-        minute()
+    minute = in_hold_down(bench)
 
     monkeypatch.setattr(bench.clock, "uptime", bench.clock.monotonic)
     bench.mover.withheld.renew({"main": [TRANSIT["address"], POD1["address"]]})
