@@ -48,7 +48,7 @@ class Recipe:
 
 @cache
 def _state() -> str:
-    return source_state.digest(source_state.PRODUCT)
+    return source_state.product()
 
 
 def _all() -> list[re.Match[str]]:

@@ -24,6 +24,8 @@ def collections(tmp_path_factory, request):
 
 
 @pytest.mark.rotate("collections", "engine")
+@pytest.mark.release(collections="package", engine="pacemaker")
+@pytest.mark.release(collections="git", engine="keepalived")
 @pytest.mark.parametrize("engine", ENGINES)
 def test_bare_nodes_become_a_cluster_and_a_second_run_changes_nothing(lab, collections, engine, tmp_path, monkeypatch):
     def play(playbook):

@@ -116,6 +116,7 @@ def history(lab: Lab, node: str) -> list[dict]:
 @pytest.mark.thorough
 @in_rotation
 @pytest.mark.rotate("commit", "cloud", "engine")
+@pytest.mark.release(commit="d1d1889", engine="keepalived")
 @pytest.mark.parametrize("engine", ENGINES)
 # In a plain network, the claims of 766c948 identify interfaces by their MAC address.
 @pytest.mark.parametrize(("commit", "cloud"), [("d1d1889", "oci"), ("766c948", "none")])
@@ -128,6 +129,7 @@ def test_a_pair_of_an_early_release_is_taken_over(lab, tmp_path, commit, cloud, 
 
 @in_rotation
 @pytest.mark.rotate("commit", "engine")
+@pytest.mark.release(commit="766c948", engine="pacemaker")
 @pytest.mark.parametrize(
     ("commit", "engine"),
     [
@@ -187,6 +189,8 @@ def leftovers(lab, nodes):
 @pytest.mark.thorough
 @in_rotation
 @pytest.mark.rotate("commit", "engine")
+@pytest.mark.release(commit="41aa3d85")
+@pytest.mark.release(commit="9108459b")
 @pytest.mark.parametrize(
     ("commit", "engine"), [("00ddd675", "keepalived"), ("9108459b", "keepalived"), ("41aa3d85", "pacemaker")]
 )

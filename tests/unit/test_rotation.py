@@ -3,7 +3,7 @@
 
 import pytest
 
-from tests.rotation import choose
+from tests.rotation import choose, choose_every
 
 pytest_plugins = ["pytester"]
 
@@ -19,7 +19,7 @@ OPTIONS = ("--disable-plugin-autoload", "-p", "tests.rotation")
 
 @pytest.fixture(autouse=True)
 def _markers(pytester):
-    pytester.makeini("[pytest]\nmarkers =\n thorough\n rotate")
+    pytester.makeini("[pytest]\nmarkers =\n thorough\n rotate\n release")
 
 
 def by_seed(pytester, text, seeds):
@@ -62,6 +62,27 @@ def test_a_test_with_a_turn_runs_only_then_and_with_each_engine_in_time(pytester
     runs = by_seed(pytester, text, range(4))
     assert list(map(len, runs)) == [0, 1, 0, 1]
     assert runs[1] != runs[3]
+
+
+def test_every_has_a_case_of_each_function_and_the_cases_that_are_marked_for_a_release(pytester):
+    text = """
+pytestmark += [mark.rotate("engine"), mark.rotate(pool="p"), mark.rotate(turn=1, of=8)]
+@engines
+def test_a(engine): pass
+@mark.parametrize("engine", ["pacemaker"])
+def test_b(engine): pass
+@mark.parametrize("engine", ["keepalived"])
+def test_c(engine): pass
+@mark.release(engine="keepalived", fault="kill")
+@mark.release(engine="pacemaker", fault="hang")
+@engines
+@faults
+def test_d(engine, fault): pass
+"""
+    items, _ = pytester.inline_genitems(pytester.makepyfile(HEAD + text), *OPTIONS)
+    names = sorted(item.name for item in choose_every(items))
+    assert [name[:6] for name in names[:3]] == ["test_a", "test_b", "test_c"]
+    assert names[3:] == ["test_d[hang-pacemaker]", "test_d[kill-keepalived]"]
 
 
 def test_the_option_drops_thorough_cases_but_none_of_ci(pytester):

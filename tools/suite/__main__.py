@@ -33,16 +33,25 @@ def _say(text: str) -> None:
     sys.stdout.flush()
 
 
-def run(planned: Sequence[jobs.Job], directory: Path) -> bool:
+def _states(planned: Sequence[jobs.Job], root: Path) -> dict[str, str]:
+    product = source_state.product(root)
+    return {job.name: job.state(product, root) for job in planned}
+
+
+def run(planned: Sequence[jobs.Job], directory: Path, root: Path = source_state.ROOT) -> bool:
     """Run the jobs that have not passed according to `directory`, and show the table. Returns whether all passed."""
     directory.mkdir(parents=True, exist_ok=True)
     file = directory / "results.json"
-    known = results.load(file)
+    states = _states(planned, root)
+    known = results.load(file, states)
     if known:
         _say(f"{len(known)} of {len(planned)} jobs have passed already")
 
     def report(job: jobs.Job, result: results.Result, log: Path) -> None:
-        known[job.name] = result
+        # A job that ran while its source was edited has tested no single state.
+        known[job.name] = result._replace(
+            state=states[job.name] if _states([job], root).items() <= states.items() else ""
+        )
         results.save(file, known)
         output = log.read_text(errors="replace")
         _say(f"[{len(known)}/{len(planned)}] {job.name}: {results.outcome(job, result)}, {result.seconds} s")
@@ -59,21 +68,32 @@ def run(planned: Sequence[jobs.Job], directory: Path) -> bool:
 
     asyncio.run(work())
     Console(width=110).print(results.table(planned, known))
-    return all(job.name in known and known[job.name].passed for job in planned)
+    outdated = [name for name, state in _states(planned, root).items() if name in known and known[name].state != state]
+    if outdated:
+        _say(f"The source of these jobs has changed during the run, so they have to run again: {', '.join(outdated)}")
+    return not outdated and all(job.name in known and known[job.name].passed for job in planned)
 
 
 def _excerpt(output: str, *, passed: bool) -> list[str]:
     return [match[0] for match in _WARNING.finditer(output)] if passed else output.splitlines()[-_LOG_LINES:]
 
 
+def _seed(text: str) -> str:
+    if text != jobs.EVERY and not text.isdecimal():
+        raise argparse.ArgumentTypeError(f"{text}: expected a number, or {jobs.EVERY}")
+    return text
+
+
 def main() -> None:
     parser = argparse.ArgumentParser(prog="python -m tools.suite", description=__doc__)
-    parser.add_argument("suite", choices=jobs.MARKERS, help="all resumes an earlier run on this state of the source")
-    parser.add_argument("--seed", type=int, help="chooses the variants in rotation (default: derived from the source)")
+    parser.add_argument("suite", choices=jobs.MARKERS, help="all skips the jobs whose results are still valid")
+    parser.add_argument(
+        "--seed", type=_seed, help="a number chooses the variants in rotation; every runs all functions"
+    )
     options = parser.parse_args()
     began = time.monotonic()
-    state = source_state.digest()
-    seed = int(state, 16) % 1000 if options.seed is None else options.seed
+    state = source_state.product()
+    seed = options.seed or str(int(state, 16) % 1000)
     paths.STATE.mkdir(mode=0o755, exist_ok=True)
     with (paths.STATE / "suite.lock").open("w") as lock:
         try:
@@ -81,8 +101,8 @@ def main() -> None:
         except BlockingIOError:
             sys.exit("Another suite is running on this machine, and the two would replace each other's labs.")
         if options.suite == "all":
-            directory = DIRECTORY / f"all-{state}-{seed}"
-            _say(f"source {state}, rotation seed {seed} (make test-all SEED={seed} runs the same variants)")
+            directory = DIRECTORY / f"all-{seed}"
+            _say(f"product {state}, rotation seed {seed} (make test-all SEED={seed} runs the same variants)")
         else:
             directory = DIRECTORY / options.suite
             shutil.rmtree(directory, ignore_errors=True)
@@ -92,9 +112,6 @@ def main() -> None:
         except jobs.CollectionError as error:
             sys.exit(str(error))
     _say(f"{'Passed' if passed else 'NOT PASSED'}. This run took {(time.monotonic() - began) / 60:.1f} minutes.")
-    if source_state.digest() != state:
-        _say("The source has changed during the run, so these results belong to no single state of the source.")
-        (directory / "results.json").unlink(missing_ok=True)
     sys.exit(not passed)
 
 

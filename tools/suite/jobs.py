@@ -4,17 +4,20 @@
 from __future__ import annotations
 
 import contextlib
+import hashlib
 import io
 from collections import defaultdict
 from dataclasses import dataclass
-from pathlib import PurePath
+from pathlib import Path, PurePath
 
 import pytest
 
 from lab.nodes.image import DEBIAN
-from tools import scenarios
+from tools import scenarios, source_state
 from tools.source_state import ROOT
+from tools.suite import inputs
 
+EVERY = "every"
 _CI = "not thorough and not long"
 # Suite -> the markers of its tests outside of the lab, and in the lab.
 MARKERS = {
@@ -33,41 +36,54 @@ _LONGEST = ("life", "release", "interruptions")
 
 @dataclass(frozen=True)
 class Job:
-    """`command` runs at the top of the checkout: in a lab's network if `lab`, and with no other job if `timed`."""
+    """`command` runs at the top of the checkout: in a lab's network if `lab`, and with no other job if `timed`.
+
+    Its result depends on the product, and on the paths in `inputs`.
+    """
 
     name: str
     command: tuple[str, ...]
     lab: bool = False
     timed: bool = False
+    inputs: tuple[str, ...] = (".",)
+
+    def state(self, product: str, root: Path = ROOT) -> str:
+        """A digest of all that the result depends on, given the digest of the product."""
+        return hashlib.sha256(repr((self, product, source_state.digest(self.inputs, root))).encode()).hexdigest()[:12]
 
 
 class CollectionError(Exception):
     """Pytest could not list the tests. The message is pytest's output."""
 
 
-def plan(suite: str, seed: int) -> list[Job]:
-    """The jobs of a suite. Only thorough tests and the scenarios of `all` depend on the seed."""
+def plan(suite: str, seed: str) -> list[Job]:
+    """The jobs of a suite. Only thorough tests and the scenarios of `all` depend on the seed: a number, or EVERY."""
     unit, lab = MARKERS[suite]
     jobs = [] if suite == "more" else [Job("lint", ("make", "--no-print-directory", "lint"))]
     jobs += _unit_jobs(unit, seed, with_neutron=suite != "quick") + _lab_jobs(_collect(lab, seed))
     if suite == "more":
         jobs.append(_scenario(scenarios.Run("node", DEBIAN[0])))
     if suite == "all":
-        jobs += [Job("sanity", ("make", "--no-print-directory", "sanity")), *map(_scenario, scenarios.rotation(seed))]
+        runs = scenarios.plan(scenarios.scenarios(), DEBIAN[:1]) if seed == EVERY else scenarios.rotation(int(seed))
+        package = "README.md", "changelogs", "tests/sanity", *inputs.of([ROOT / "tools/sanity.py"])
+        jobs += [Job("sanity", ("make", "--no-print-directory", "sanity"), inputs=package), *map(_scenario, runs)]
     return jobs
 
 
-def _unit_jobs(markers: str, seed: int, *, with_neutron: bool) -> list[Job]:
+def _unit_jobs(markers: str, seed: str, *, with_neutron: bool) -> list[Job]:
     """The tests outside of the lab that match the markers, each in exactly one job."""
     command: tuple[str, ...] = "pytest", "-m", markers, f"--rotation={seed}"
     jobs = []
     if with_neutron:
         # Neutron is slow to start, so the tests that may need it share a job.
-        jobs.append(Job("unit: OpenStack", (*command, "-k", "openstack")))
+        jobs.append(Job("unit: OpenStack", (*command, "-k", "openstack"), inputs=("tests/unit", "tests/collection")))
         command += "-k", "not openstack"
     for part in _UNIT_PARTS:
-        inner = [f"--ignore={other}" for other in _UNIT_PARTS if other.startswith(f"{part}/")]
-        jobs.append(Job(part.removeprefix("tests/"), (*command, *inner, part)))
+        inner = [other for other in _UNIT_PARTS if other.startswith(f"{part}/")]
+        files = [f for f in (ROOT / part).rglob("*.*") if not any(f.is_relative_to(ROOT / other) for other in inner)]
+        # The tests at the top check the whole checkout, as lint does.
+        own = (".",) if part == "tests/unit" else inputs.of(f for f in files if f.is_file())
+        jobs.append(Job(part.removeprefix("tests/"), (*command, *(f"--ignore={o}" for o in inner), part), inputs=own))
     return jobs
 
 
@@ -81,16 +97,23 @@ def _lab_jobs(items: list[pytest.Item]) -> list[Job]:
     jobs = []
     for file, engine, timed in sorted(groups, key=lambda key: (key[0] not in _LONGEST, key)):
         name = " ".join(filter(None, (f"lab/{file}", engine, "timed" * timed)))
-        jobs.append(Job(name, ("pytest", "--keep", *groups[file, engine, timed]), lab=True, timed=timed))
+        own = inputs.of([ROOT / f"tests/lab/test_{file}.py"])
+        jobs.append(Job(name, ("pytest", "--keep", *groups[file, engine, timed]), lab=True, timed=timed, inputs=own))
     return jobs
 
 
 def _scenario(run: scenarios.Run) -> Job:
     command = "tools/scenarios.py", "--release", run.release, run.scenario
-    return Job(f"molecule/{run.scenario} {run.release}", command, lab=True)
+    # A variant such as firewall-ufw uses the files of its role's scenario, and `default` makes the machines of all.
+    folders = sorted(
+        {f"molecule/{name}" for name in (run.scenario, run.scenario.partition("-")[0], "default", "shared")}
+    )
+    code = [file for folder in folders for file in (ROOT / folder).rglob("*.py")]
+    own = "extensions/molecule", *folders, *inputs.of([ROOT / "tools/scenarios.py", *code])
+    return Job(f"molecule/{run.scenario} {run.release}", command, lab=True, inputs=own)
 
 
-def _collect(markers: str, seed: int) -> list[pytest.Item]:
+def _collect(markers: str, seed: str) -> list[pytest.Item]:
     items: list[pytest.Item] = []
 
     class Collector:

@@ -35,20 +35,25 @@ class Tests(NamedTuple):
 
 
 class Result(NamedTuple):
-    """The outcome of a job that has run to its end."""
+    """The outcome of a job that has run to its end, and the `Job.state` for which it is valid."""
 
     passed: bool
     seconds: int
     tests: Tests = Tests()
+    state: str = ""
 
 
-def load(file: Path) -> dict[str, Result]:
-    """The jobs that an earlier run has passed, by name."""
+def load(file: Path, states: Mapping[str, str]) -> dict[str, Result]:
+    """The jobs that an earlier run has passed in these states, by name."""
     try:
         stored = json.loads(file.read_text(encoding="utf-8"))
     except FileNotFoundError:
         return {}
-    return {name: Result(True, seconds, Tests(*tests)) for name, (passed, seconds, tests) in stored.items() if passed}
+    return {
+        name: Result(passed, seconds, Tests(*tests), state)
+        for name, (passed, seconds, tests, state) in stored.items()
+        if passed and state == states.get(name)
+    }
 
 
 def save(file: Path, results: Mapping[str, Result]) -> None:

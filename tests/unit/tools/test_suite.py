@@ -7,8 +7,8 @@ import sys
 import pytest
 
 from tools.source_state import digest
-from tools.suite import workers
-from tools.suite.__main__ import run
+from tools.suite import __main__ as suite
+from tools.suite import inputs, workers
 from tools.suite.jobs import Job
 from tools.suite.results import Tests as Counts
 
@@ -17,6 +17,15 @@ from tools.suite.results import Tests as Counts
 def job(tmp_path):
     """Makes a job of a shell script, which runs in the temporary directory."""
     return lambda name, script, **how: Job(name, ("sh", "-c", f"cd {tmp_path} && {script}"), **how)
+
+
+def run(jobs, directory):
+    return suite.run(jobs, directory, root=directory / "checkout")
+
+
+def write(file, text):
+    file.parent.mkdir(parents=True, exist_ok=True)
+    file.write_text(text)
 
 
 def outcomes(capsys):
@@ -41,7 +50,38 @@ def test_an_interrupted_run_keeps_its_results_and_lists_the_rest_as_not_run(job,
     ]
     assert not run(jobs, tmp_path)
     assert outcomes(capsys) == {"good": "passed", "stopped": "not run", "late": "not run"}
-    assert run([job("good", "false")], tmp_path)
+    assert run(jobs[:1], tmp_path)
+    assert "1 of 1 jobs have passed already" in capsys.readouterr().out
+
+
+@pytest.mark.parametrize(
+    ("edited", "repeated"),
+    [
+        ("roles/node/tasks/main.yml", "ab"), ("tests/conftest.py", "ab"), ("tests/test_a.py", "a"),
+        ("tests/inner.py", "a"), ("docs/example.md", "b"), ("docs/other.md", ""), ("roles/node/README.md", ""),
+        ("bench/budgets.py", ""),
+    ],
+)  # fmt: skip
+def test_an_edit_repeats_only_the_jobs_that_depend_on_the_file(job, tmp_path, edited, repeated):
+    root = tmp_path / "checkout"
+    write(root / edited, "")
+    write(root / "tests/test_a.py", "from tests import helper")
+    write(root / "tests/helper.py", "from tests.inner import name")
+    write(root / "tests/test_b.py", "PAGE = 'docs/example.md'")
+    jobs = [job(n, f"printf {n} >> ran", inputs=inputs.of([root / f"tests/test_{n}.py"], root)) for n in "ab"]
+    assert run(jobs, tmp_path)
+    write(tmp_path / "ran", "")
+    write(root / edited, "# mended")
+    assert run(jobs, tmp_path)
+    assert sorted((tmp_path / "ran").read_text()) == list(repeated)
+
+
+def test_a_job_during_which_the_product_was_edited_has_to_run_again(job, tmp_path):
+    jobs = [job("edits", "test ! -e once && touch once checkout/site.yml")]
+    (tmp_path / "checkout").mkdir()
+    assert not run(jobs, tmp_path)
+    (tmp_path / "checkout/site.yml").unlink()
+    assert not run(jobs, tmp_path)
 
 
 def test_two_jobs_run_side_by_side_and_a_timed_one_after_them(job, tmp_path, monkeypatch):
