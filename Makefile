@@ -20,7 +20,7 @@ PROCESSES = 2
 COUNT ?= 200
 
 help:
-	@echo 'make demo      build a cluster on an emulated cloud, move its VIPs without a gap, and cut the power of their holder'
+	@echo 'make demo      build a cluster on an emulated cloud, move its VIPs, and cut the power of their holder'
 	@echo 'make test      lint, unit tests, and a cluster in the lab that survives a power cut'
 	@echo 'make test-more integration tests, the life of a cluster with each engine, an upgrade, the other clouds; CI runs both'
 	@echo 'make test-all  these, the thorough tests, some scenarios, and the checks of Ansible (three hours; resumes; SEED=7: other variants; SEED=every: each test function)'

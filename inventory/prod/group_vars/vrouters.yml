@@ -19,7 +19,7 @@ cloudvip_cloud: oci
 #   tolerant  in about 22 s (keepalived: 20 s): survives maintenance between availability domains
 cloudvip_profile: balanced
 
-# After a planned move, the old holder goes on answering for 30 s, so that clients see no gap.
+# After a planned move, the old holder goes on answering for 30 s, until the traffic has switched over.
 # cloudvip_linger: true
 
 # A group moves back to its `preferred_node` when that node has been healthy for so many seconds.

@@ -81,7 +81,7 @@ class Settings:
     linger: bool = setting(
         True,
         "Whether the old holder of a VIP group without services goes on answering for 30 seconds after a planned "
-        "stop, so that a planned move has no gap.",
+        "stop, which bridges a slow cloud in a planned move.",
     )
     give_way: bool = setting(
         True,

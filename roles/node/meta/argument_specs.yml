@@ -71,8 +71,8 @@ argument_specs:
           default: "balanced"
         node_linger:
           description: >-
-            Whether the old holder of a VIP group without services goes on answering for 30 seconds after a planned stop, so that a planned
-            move has no gap.
+            Whether the old holder of a VIP group without services goes on answering for 30 seconds after a planned stop, which bridges a slow
+            cloud in a planned move.
           type: bool
           default: true
         node_give_way:
