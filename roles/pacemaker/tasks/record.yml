@@ -13,5 +13,5 @@
       - /var/lib/pacemaker/pengine
     units: "{{ __pacemaker_units + ['corosync-qdevice.service', 'pcsd.service'] }}"
     watched:
-      /var/lib/pacemaker/outdated: the configuration and the key that the node had when the others removed it
+      /var/lib/pacemaker/outdated: the configuration and the key that the node had before it joined as a new node
   become: true

@@ -23,8 +23,9 @@ def pacemaker_membership(
 ) -> dict[str, Any]:
     """Classify the nodes, and return the `problems` for which to refuse the run.
 
-    `members` are the current members, and `outdated` the nodes that the members have removed. `own` are the nodes whose
-    cluster this role has built, and `deciding` those on which Pacemaker manages the VIPs.
+    `members` are the current members. `outdated` are the nodes that have to join as new ones, because the members have
+    removed them or the inventory has renamed them. `own` are the nodes whose cluster this role has built, and
+    `deciding` those on which Pacemaker manages the VIPs.
 
     :param looks: node -> the result of ``pacemaker_info``
     :param mark: a text in every ``corosync.conf`` that the role has written
@@ -43,6 +44,7 @@ def pacemaker_membership(
     outdated = corosync.outdated(
         {node: view for node, view in views.items() if view}, {node: model["addresses"][node] for node in looks}
     )
+    outdated += _renamed({node: state for node, state in keyed.items() if node not in outdated}, model["addresses"])
     members = {node: state for node, state in keyed.items() if node not in outdated}
     problems = [
         *_different_keys(keyed),
@@ -90,6 +92,17 @@ def _settings(members: Mapping[str, NodeState]) -> dict[str, dict[str, str]]:
 def _view(state: NodeState) -> list[corosync.Member]:
     """Return a node's corosync node list: the running one, or else the one in its ``corosync.conf``."""
     return corosync.running_members(state["running"]) or corosync.configured_members(state["conf"])
+
+
+def _renamed(members: Mapping[str, NodeState], addresses: Mapping[str, str]) -> list[str]:
+    """Return the stopped members whose names the inventory has replaced, if a running member has the cluster's CIB."""
+    if not any(state["running"] for state in members.values()):
+        return []
+    return [
+        node
+        for node, state in members.items()
+        if not state["running"] and any(m.address == addresses[node] and m.name not in addresses for m in _view(state))
+    ]
 
 
 def _own_resources(state: NodeState) -> list[str]:
@@ -154,7 +167,7 @@ def _foreign_cluster_problems(states: Mapping[str, NodeState], mark: str) -> Ite
 
 
 def _new_names(current: Mapping[str, NodeState], model: Model, mark: str) -> Iterator[str]:
-    """Yield a refusal for each rename of the cluster or of a member, which a run cannot apply."""
+    """Yield a refusal for each rename of the cluster, or of a member that cannot join as a new node."""
     marked = [state["conf"] for state in current.values() if owner.is_marked(state, mark)]
     for name in dict.fromkeys(map(corosync.cluster_name, marked)):
         if name != model["cluster"]:
@@ -203,7 +216,7 @@ def _forgotten(current: Mapping[str, NodeState], addresses: Mapping[str, str], l
     running = {node.number: node for state in current.values() for node in corosync.running_members(state["running"])}
     online = {number for state in current.values() for number in corosync.online(state["running"])}
     for number, node in sorted(running.items()):
-        # A member whose address is still in the inventory is being renamed, which `_new_names` refuses.
+        # A running member whose address is still in the inventory is being renamed, which `_new_names` refuses.
         if number in online and node.name not in (*addresses, leaving) and node.address not in addresses.values():
             yield (
                 f"node '{node.name}' at {node.address} is not in the inventory, but still runs in the cluster, and "
