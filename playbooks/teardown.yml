@@ -80,6 +80,11 @@
       vars:
         pacemaker_model: "{{ cloudvip_model | combine({'engine': 'none'}) }}"
 
+    - name: Refuse to stop a keepalived that runs the user's own instances
+      cloudvip.ha.call:
+        function: check_teardown_on_node
+      become: true
+
     - name: Refuse to delete cloud resources that other resources depend on
       ansible.builtin.include_role:
         name: cloudvip.ha.{{ __cloudvip_cloud.role }}

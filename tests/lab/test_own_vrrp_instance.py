@@ -22,13 +22,17 @@ sed -n 's/^# After a change://p' cloudvip.conf | sh"""
 
 
 @pytest.mark.parametrize("engine", ["keepalived"])
-def test_doctor_and_a_change_of_the_engine_leave_it_alone(two):
+def test_doctor_a_change_of_the_engine_and_a_teardown_leave_it_alone(two):
     two.spoil()
     lab, node = two.lab, two.standby
     lab.sh(node, ADD)
     wait_until("its address", lambda: OWN in lab.addresses(node))
 
     assert OWN not in lab.sh(node, "cloudvip doctor")
-    refused = two.play("site.yml", *extra(cloudvip_engine="pacemaker"))
-    assert f"would stop vrrp_instance own: {OWN}. " in refused.output
-    assert set(refused.changed.values()) == {0}
+    for playbook, variables in (
+        ("site.yml", extra(cloudvip_engine="pacemaker")),
+        ("playbooks/teardown.yml", extra(cloudvip_teardown="pair")),
+    ):
+        refused = two.play(playbook, *variables)
+        assert f"would stop vrrp_instance own: {OWN}. " in refused.output
+        assert set(refused.changed.values()) == {0}

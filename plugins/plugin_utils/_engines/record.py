@@ -60,7 +60,7 @@ class EngineRecord:
     :param units: the engine's systemd units. The first one exchanges the heartbeats with the other nodes
     :param traffic: the protocols and ports that the engine uses between nodes
     :param preflights: the roles whose entry point `preflight` must run: this engine's, and those it may replace
-    :param check_replaceable: refuses a change to another engine that would stop something of the user's on a node
+    :param check_stoppable: refuses to stop an engine that also runs something of the user's; the text names the cause
     :param timers: the valid range of each timer among the role's inputs
     :param control: how a playbook makes it move VIP groups; None if no playbook can
     :param objects: returns the IDs of the engine's objects for a model, so that nodes can detect missing ones
@@ -78,7 +78,7 @@ class EngineRecord:
     units: tuple[str, ...] = ()
     traffic: tuple[Traffic, ...] = ()
     preflights: tuple[str, ...] = ()
-    check_replaceable: Callable[[Action], None] | None = None
+    check_stoppable: Callable[[Action, str], None] = lambda _task, _cause: None
     timers: Mapping[str, Range] = field(default_factory=dict)
     control: Control | None = None
     objects: Callable[[Model], list[str]] = lambda _model: []

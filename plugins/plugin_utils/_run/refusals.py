@@ -17,6 +17,7 @@ from .._base.problems import RefusalError
 from .._base.types import Model
 from .._clouds import cloud_of
 from .._engines import engine_of
+from .._engines.record import EngineRecord
 from .._inventory.inputs import facts_of, refuse
 from .new_address import units_to_stop
 
@@ -110,10 +111,19 @@ def check_model_on_node(task: Action, *, model: Model, probes_neighbours: bool) 
         refuse_used_addresses(task, model=model)
     first = next(iter(task.in_play(model["nodes"])), task.node)
     site = facts_of([first], task.hostvars, {})[first].get("site", {})
-    before = engine_of(facts_of([task.node], task.hostvars, {})[task.node].get("site", {}))
-    if before.check_replaceable and before is not engine_of(model):
-        before.check_replaceable(task)
+    if (before := _installed_engine(task)) is not engine_of(model):
+        before.check_stoppable(task, f"cloudvip_engine = '{model['engine']}': expected the present engine. A change")
     return {"entry_points": entry_points(model, site.get("addresses", {})), "stopping": units_to_stop(task, model)}
+
+
+def check_teardown_on_node(task: Action) -> dict[str, Any]:
+    """Refuse a teardown that would stop something of the user's together with the engine. Call it as root."""
+    _installed_engine(task).check_stoppable(task, "The teardown")
+    return {}
+
+
+def _installed_engine(task: Action) -> EngineRecord:
+    return engine_of(facts_of([task.node], task.hostvars, {})[task.node].get("site", {}))
 
 
 def entry_points(model: Model, known: Mapping[str, str]) -> list[dict[str, Any]]:
@@ -137,4 +147,4 @@ def entry_points(model: Model, known: Mapping[str, str]) -> list[dict[str, Any]]
     return [{"role": role, "entry": entry, "after": str(found[:n])} for n, (role, entry) in enumerate(found)]
 
 
-FUNCTIONS = (check_model_on_node, refuse_blocking_routes, refuse_used_addresses)
+FUNCTIONS = (check_model_on_node, check_teardown_on_node, refuse_blocking_routes, refuse_used_addresses)

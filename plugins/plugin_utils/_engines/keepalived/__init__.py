@@ -5,13 +5,13 @@
 
 from ....module_utils._peers import VRRP
 from ..record import Control, EngineRecord, Range
-from .owner import check_replaceable
+from .owner import check_stoppable
 
 ENGINE = EngineRecord(
     units=("keepalived.service",),
     traffic=(VRRP,),
     preflights=("keepalived", "pacemaker"),
-    check_replaceable=check_replaceable,
+    check_stoppable=check_stoppable,
     timers={
         "keepalived_advert_int": Range(0.01, 40.95, "seconds"),
         # At least 2: with 1, every late advert would cause a split brain.

@@ -39,14 +39,14 @@ def check_foreign(found: Mapping[str, Any]) -> None:
     raise RefusalError("\n".join(lines))
 
 
-def check_replaceable(task: Action) -> None:
+def check_stoppable(task: Action, cause: str) -> None:
     """Raise RefusalError if the role's keepalived also runs instances or virtual servers from the user's files."""
     conf = task.command(["cat", _PATHS["conf"]])["stdout"]
     served = task.module_or_refuse("cloudvip.ha.keepalived_info", _PATHS)["serves"] if is_marked(conf) else []
     if theirs := [each for each in served if each.partition(": ")[0] + " {" not in conf.splitlines()]:
         raise RefusalError(
-            f"cloudvip_engine: expected keepalived, because another engine would stop {'; '.join(theirs)}. "
-            "Keep the engine, or remove that from /etc/keepalived/conf.d first. Nothing was touched."
+            f"{cause} would stop {'; '.join(theirs)}. Remove that from /etc/keepalived/conf.d first. "
+            "Nothing was touched."
         )
 
 
