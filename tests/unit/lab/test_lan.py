@@ -3,7 +3,6 @@
 
 from __future__ import annotations
 
-import asyncio
 from collections.abc import Sequence
 from ipaddress import IPv4Address
 from pathlib import Path
@@ -83,34 +82,28 @@ def world(monkeypatch: pytest.MonkeyPatch) -> World:
     ],
     ids=["all agree", "one has not heard of a move", "one gets no answer", "none does"],
 )
-def test_an_address_is_where_all_clients_find_it(world: World, hosts: dict[str, str], holder: str | None) -> None:
+async def test_an_address_is_where_all_clients_find_it(world: World, hosts: dict[str, str], holder: str | None) -> None:
     world.has["n1"].add(VIP)
     world.hosts = hosts
 
-    async def test() -> None:
-        assert await world.holders() == {}
-        await world.boot()
-        assert await world.holders() == {str(VIP): holder}
-        (found,) = await world.site.floating()
-        assert found["vnic_id"] == (MACS[holder] if holder else None)
-        assert found["answers"] == {"neighbour": None, "office": None, **hosts}
-
-    asyncio.run(test())
+    assert await world.holders() == {}
+    await world.boot()
+    assert await world.holders() == {str(VIP): holder}
+    (found,) = await world.site.floating()
+    assert found["vnic_id"] == (MACS[holder] if holder else None)
+    assert found["answers"] == {"neighbour": None, "office": None, **hosts}
 
 
-def test_an_address_is_missed_as_long_as_a_node_is_off_that_may_have_it(world: World) -> None:
+async def test_an_address_is_missed_as_long_as_a_node_is_off_that_may_have_it(world: World) -> None:
     world.has["n1"].add(VIP)
 
-    async def test() -> None:
-        await world.boot()
-        await world.holders()
-        world.site.set_state("n1", "STOPPED")
-        assert await world.holders() == {str(VIP): None}
-        world.has["n1"].remove(VIP)
-        await world.boot()
-        assert await world.holders() == {}
-
-    asyncio.run(test())
+    await world.boot()
+    await world.holders()
+    world.site.set_state("n1", "STOPPED")
+    assert await world.holders() == {str(VIP): None}
+    world.has["n1"].remove(VIP)
+    await world.boot()
+    assert await world.holders() == {}
 
 
 def test_an_address_has_moved_when_another_node_says_to_have_it(world: World) -> None:

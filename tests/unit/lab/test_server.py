@@ -14,7 +14,7 @@ from lab import server
 from lab.cloud.state import Action
 from lab.nodes import podman
 from lab.topology import load
-from tests.unit.lab.nodes.test_machine import run, world
+from tests.unit.lab.nodes.test_machine import world
 
 __all__ = ["world"]
 
@@ -26,39 +26,33 @@ async def started() -> server.Lab:
     return lab
 
 
-def test_a_vnic_that_a_node_cannot_get_is_in_the_fabric_no_more_than_in_the_cloud(world) -> None:
-    async def test() -> None:
-        lab = await started()
-        before = lab.site.cloud.view()
-        attach = (lab.topology.instance("n1").id, lab.topology.subnet("app").id)
-        world.refused = {"plug_bare"}
-        with pytest.raises(podman.NodeError, match="plug_bare refused"):
-            await lab.site.cloud.attach_vnic(*attach)
-        assert (lab.site.cloud.view(), world.view, set(world.plugged)) == (before, before, {"ens3"})
-        world.refused = set()
+async def test_a_vnic_that_a_node_cannot_get_is_in_the_fabric_no_more_than_in_the_cloud(world) -> None:
+    lab = await started()
+    before = lab.site.cloud.view()
+    attach = (lab.topology.instance("n1").id, lab.topology.subnet("app").id)
+    world.refused = {"plug_bare"}
+    with pytest.raises(podman.NodeError, match="plug_bare refused"):
         await lab.site.cloud.attach_vnic(*attach)
-        assert world.view == lab.site.cloud.view() != before
-        assert set(world.plugged) == {"ens3", "ens5"}
-
-    run(test())
+    assert (lab.site.cloud.view(), world.view, set(world.plugged)) == (before, before, {"ens3"})
+    world.refused = set()
+    await lab.site.cloud.attach_vnic(*attach)
+    assert world.view == lab.site.cloud.view() != before
+    assert set(world.plugged) == {"ens3", "ens5"}
 
 
 @pytest.mark.parametrize("action", ["STOP", "SOFTSTOP", "RESET"])
-def test_a_power_action_that_a_node_refuses_is_logged_and_the_lab_goes_on(
+async def test_a_power_action_that_a_node_refuses_is_logged_and_the_lab_goes_on(
     world, action: Action, caplog: pytest.LogCaptureFixture
 ) -> None:
-    async def test() -> None:
-        stop = asyncio.Event()
-        server.stop_on_failure(stop)
-        lab = await started()
-        world.refused = {"kill", "stop"}
-        await lab.site.cloud.instance_action(lab.topology.instance("n1").id, action)
-        while not re.search(rf"{action} of n1: \w+ refused", caplog.text):
-            await asyncio.sleep(0)
-        assert lab.site.cloud.instance_named("n1").lifecycle_state == "RUNNING"
-        assert not stop.is_set()
-
-    run(test())
+    stop = asyncio.Event()
+    server.stop_on_failure(stop)
+    lab = await started()
+    world.refused = {"kill", "stop"}
+    await lab.site.cloud.instance_action(lab.topology.instance("n1").id, action)
+    while not re.search(rf"{action} of n1: \w+ refused", caplog.text):
+        await asyncio.sleep(0)
+    assert lab.site.cloud.instance_named("n1").lifecycle_state == "RUNNING"
+    assert not stop.is_set()
 
 
 class Stop(asyncio.Event):
@@ -68,7 +62,7 @@ class Stop(asyncio.Event):
 
 
 @pytest.mark.parametrize("where", ["callback", "task", "thread"])
-def test_a_failure_that_nobody_waits_for_is_logged_and_ends_the_lab(
+async def test_a_failure_that_nobody_waits_for_is_logged_and_ends_the_lab(
     where: Literal["callback", "task", "thread"], caplog: pytest.LogCaptureFixture
 ) -> None:
     def fail() -> None:
@@ -78,21 +72,19 @@ def test_a_failure_that_nobody_waits_for_is_logged_and_ends_the_lab(
         await asyncio.sleep(0)
         fail()
 
-    async def test() -> None:
-        stop = Stop()
-        server.stop_on_failure(stop)
-        loop = asyncio.get_running_loop()
-        if where == "callback":
-            loop.call_soon(fail)
-        elif where == "task":
-            tasks = {loop.create_task(fail_later())}
-            tasks.clear()
-        else:
-            failure = {"message": "", "exception": OSError("the kernel said no")}
-            loop.call_soon(threading.Thread(target=loop.call_exception_handler, args=(failure,)).start)
-        await stop.wait()
+    stop = Stop()
+    server.stop_on_failure(stop)
+    loop = asyncio.get_running_loop()
+    if where == "callback":
+        loop.call_soon(fail)
+    elif where == "task":
+        tasks = {loop.create_task(fail_later())}
+        tasks.clear()
+    else:
+        failure = {"message": "", "exception": OSError("the kernel said no")}
+        loop.call_soon(threading.Thread(target=loop.call_exception_handler, args=(failure,)).start)
+    await stop.wait()
 
-    run(test())
     assert "the kernel said no" in caplog.text
     assert "the lab ends" in caplog.text
 
@@ -103,22 +95,20 @@ async def part(failure: str) -> None:
 
 
 @pytest.mark.parametrize("failure", ["the kernel said no", ""])
-def test_the_lab_ends_with_any_part_that_it_cannot_be_without(failure: str, caplog: pytest.LogCaptureFixture) -> None:
-    async def test() -> None:
-        stop = asyncio.Event()
-        await server.vital("DNS", part(failure), stop)
-        assert stop.is_set()
+async def test_the_lab_ends_with_any_part_that_it_cannot_be_without(
+    failure: str, caplog: pytest.LogCaptureFixture
+) -> None:
+    stop = asyncio.Event()
+    await server.vital("DNS", part(failure), stop)
+    assert stop.is_set()
 
-    run(test())
     assert "DNS ended" in caplog.text
     assert failure in caplog.text
 
 
-def test_the_parts_of_a_lab_that_is_ending_end_in_silence(caplog: pytest.LogCaptureFixture) -> None:
-    async def test() -> None:
-        stop = asyncio.Event()
-        stop.set()
-        await server.vital("DNS", part(""), stop)
+async def test_the_parts_of_a_lab_that_is_ending_end_in_silence(caplog: pytest.LogCaptureFixture) -> None:
+    stop = asyncio.Event()
+    stop.set()
+    await server.vital("DNS", part(""), stop)
 
-    run(test())
     assert not caplog.text

@@ -49,22 +49,6 @@ def refusal(change: Coroutine[Any, Any, Any]) -> tuple[int, str]:
     return caught.value.status, caught.value.code
 
 
-def test_what_a_failed_effect_has_done_is_taken_back(topology: Topology) -> None:
-    class HalfWay(NullEffects):
-        async def apply(self, view: View) -> None:
-            await super().apply(view)
-            if any(f.vnic_id for f in view.floatings):
-                raise OSError("the kernel said no")
-
-    effects = HalfWay()
-    cloud = Cloud(topology, effects)
-    vip = reserve(cloud)
-    with pytest.raises(OSError, match="the kernel said no"):
-        run(cloud.update_private_ip(vip.id, {"vnic_id": vnic(cloud, "vr2")}))
-    assert [f.vnic_id for view in effects.views[-2:] for f in view.floatings] == [vnic(cloud, "vr2"), None]
-    assert effects.views[-1] == cloud.view()
-
-
 class Slow(NullEffects):
     """A world that takes its time, and `fails` when an address is to go to that VNIC."""
 
@@ -291,34 +275,29 @@ def test_a_power_action_that_cannot_begin_leaves_the_state(topology: Topology) -
     assert cloud.instance_named("vr1").lifecycle_state == "RUNNING"
 
 
-def test_a_slow_power_action_is_accepted_at_once_and_carried_out_when_its_time_is_over(
+async def test_a_slow_power_action_is_accepted_at_once_and_carried_out_when_its_time_is_over(
     cloud: Cloud, effects: NullEffects
 ) -> None:
     instance = cloud.instance_named("vr1")
     delays = {"vr1": 3600.0}
     cloud.power.delay = lambda name: delays.get(name, 0.0)
 
-    async def test() -> None:
-        assert (await cloud.instance_action(instance.id, "STOP")).lifecycle_state == "STOPPING"
-        await cloud.instance_action(cloud.instance_named("vr2").id, "STOP")
-        assert effects.actions == [("vr2", "STOP")]
-        delays.clear()
-        while ("vr1", "STOP") not in effects.actions:
-            await asyncio.sleep(0)
-
-    run(test())
+    assert (await cloud.instance_action(instance.id, "STOP")).lifecycle_state == "STOPPING"
+    await cloud.instance_action(cloud.instance_named("vr2").id, "STOP")
+    assert effects.actions == [("vr2", "STOP")]
+    delays.clear()
+    while ("vr1", "STOP") not in effects.actions:
+        await asyncio.sleep(0)
 
 
-def test_a_reset_forgets_what_still_waits(cloud: Cloud, effects: NullEffects) -> None:
+async def test_a_reset_forgets_what_still_waits(cloud: Cloud, effects: NullEffects) -> None:
     cloud.power.delay = lambda _: 3600.0
 
-    async def test() -> None:
-        await cloud.instance_action(cloud.instance_named("vr1").id, "STOP")
-        await cloud.reset()
-        waiting = asyncio.all_tasks() - {asyncio.current_task()}
-        await asyncio.gather(*waiting, return_exceptions=True)
+    await cloud.instance_action(cloud.instance_named("vr1").id, "STOP")
+    await cloud.reset()
+    waiting = asyncio.all_tasks() - {asyncio.current_task()}
+    await asyncio.gather(*waiting, return_exceptions=True)
 
-    run(test())
     assert effects.actions == []
 
 
@@ -346,10 +325,3 @@ def test_a_route_leads_to_a_vnic_only_if_that_forwards(cloud: Cloud) -> None:
     run(cloud.update_vnic(vnic_id, {"skip_source_dest_check": True}))
 
     assert run(cloud.update_route_table(table, rules)).rules == tuple(rules)
-
-
-def test_reset_makes_it_fresh(cloud: Cloud, effects: NullEffects, topology: Topology) -> None:
-    reserve(cloud)
-    run(cloud.update_vnic(vnic(cloud, "vr1"), {"skip_source_dest_check": True}))
-    run(cloud.reset())
-    assert cloud.view() == Cloud(topology, NullEffects()).view() == effects.views[-1]

@@ -219,49 +219,41 @@ def attached(*places: str) -> View:
     return View((SubnetView("s", IPv4Network("10.0.0.0/28"), IPv4Address("10.0.0.1")),), ports, (), ())
 
 
-def test_a_silence_and_a_partition_hold_for_a_port_that_comes_and_leave_nothing_of_one_that_went() -> None:
+async def test_a_silence_and_a_partition_hold_for_a_port_that_comes_and_leave_nothing_of_one_that_went() -> None:
     fabric = Fabric(Steady())
 
-    async def test() -> None:
-        await fabric.apply(attached("vr1 ens3", "vr1 ens5", "vr2 ens3"))
-        await fabric.silence("vr1", silent=True)
-        await fabric.cut(["vr1", "gone"], ["vr2"], cut=True)
-        assert fabric.nft.members("silent") == {'"cv-vr1-ens3"', '"cv-vr1-ens5"'}
-        await fabric.apply(attached("vr1 ens3", "vr1 ens7", "vr2 ens3", "vr3 ens3"))
-        assert fabric.nft.members("silent") == {'"cv-vr1-ens3"', '"cv-vr1-ens7"'}
-        assert fabric.nft.members("cut") == {'"cv-vr1-ens3" . "cv-vr2-ens3"', '"cv-vr1-ens7" . "cv-vr2-ens3"'}
-        await fabric.silence("vr1", silent=False)
-        await fabric.cut(["vr1"], ["vr2"], cut=False)
-        await fabric.apply(attached("vr1 ens3", "vr1 ens5", "vr2 ens3"))
-        assert fabric.nft.members("silent") == fabric.nft.members("cut") == set()
-
-    asyncio.run(test())
+    await fabric.apply(attached("vr1 ens3", "vr1 ens5", "vr2 ens3"))
+    await fabric.silence("vr1", silent=True)
+    await fabric.cut(["vr1", "gone"], ["vr2"], cut=True)
+    assert fabric.nft.members("silent") == {'"cv-vr1-ens3"', '"cv-vr1-ens5"'}
+    await fabric.apply(attached("vr1 ens3", "vr1 ens7", "vr2 ens3", "vr3 ens3"))
+    assert fabric.nft.members("silent") == {'"cv-vr1-ens3"', '"cv-vr1-ens7"'}
+    assert fabric.nft.members("cut") == {'"cv-vr1-ens3" . "cv-vr2-ens3"', '"cv-vr1-ens7" . "cv-vr2-ens3"'}
+    await fabric.silence("vr1", silent=False)
+    await fabric.cut(["vr1"], ["vr2"], cut=False)
+    await fabric.apply(attached("vr1 ens3", "vr1 ens5", "vr2 ens3"))
+    assert fabric.nft.members("silent") == fabric.nft.members("cut") == set()
 
 
-def test_faults_that_are_there_or_not_there_already_change_nothing() -> None:
+async def test_faults_that_are_there_or_not_there_already_change_nothing() -> None:
     fabric = Fabric(Steady())
 
-    async def test() -> None:
-        await fabric.apply(attached("vr1 ens3", "vr2 ens3"))
-        for broken in (False, True, True, False, False):
-            await fabric.silence("vr1", silent=broken)
-            await fabric.cut(["vr2"], ["vr1"], cut=broken)
-            assert bool(fabric.nft.members("silent")) is bool(fabric.nft.members("cut")) is broken
-
-    asyncio.run(test())
+    await fabric.apply(attached("vr1 ens3", "vr2 ens3"))
+    for broken in (False, True, True, False, False):
+        await fabric.silence("vr1", silent=broken)
+        await fabric.cut(["vr2"], ["vr1"], cut=broken)
+        assert bool(fabric.nft.members("silent")) is bool(fabric.nft.members("cut")) is broken
 
 
-def test_a_port_is_cut_off_before_anything_is_routed_to_it() -> None:
+async def test_a_port_is_cut_off_before_anything_is_routed_to_it() -> None:
     fabric = Fabric(Steady(), "cv-vr1-ens3", "cv-vr2-ens3", "cv-vr1-ens7")
 
-    async def test() -> None:
-        await fabric.apply(attached("vr1 ens3", "vr2 ens3"))
-        await fabric.cut(["vr1"], ["vr2"], cut=True)
-        fabric.routes.refused = {(254, IPv4Network("10.0.0.4/32"))}
-        with pytest.raises(OSError, match="refused"):
-            await fabric.apply(attached("vr1 ens3", "vr2 ens3", "vr1 ens7"))
+    await fabric.apply(attached("vr1 ens3", "vr2 ens3"))
+    await fabric.cut(["vr1"], ["vr2"], cut=True)
+    fabric.routes.refused = {(254, IPv4Network("10.0.0.4/32"))}
+    with pytest.raises(OSError, match="refused"):
+        await fabric.apply(attached("vr1 ens3", "vr2 ens3", "vr1 ens7"))
 
-    asyncio.run(test())
     assert '"cv-vr1-ens7" . "cv-vr2-ens3"' in fabric.nft.members("cut")
 
 
@@ -290,7 +282,7 @@ OTHER = replace(
     ],
     ids=["the first step", "the second nexthop", "a route", "the last step"],
 )
-def test_after_a_refusal_what_was_in_force_before_can_be_put_in_force_again(
+async def test_after_a_refusal_what_was_in_force_before_can_be_put_in_force_again(
     before: View, after: View, words: str, keys: set[Any]
 ) -> None:
     ip = Steady()
@@ -300,27 +292,22 @@ def test_after_a_refusal_what_was_in_force_before_can_be_put_in_force_again(
         nft = fabric.nft
         return [dict(fabric.routes.kept), nft.members("owned"), nft.admitted("cv-vr1-ens3"), list(ip.rules)]
 
-    async def test() -> None:
-        await fabric.apply(before)
-        in_force = kernel_state()
-        fabric.nft.refused, fabric.routes.refused = words, keys
-        with pytest.raises((OSError, NftError)):
-            await fabric.apply(after)
-        fabric.nft.refused, fabric.routes.refused = "nothing", set()
-        await fabric.apply(before)
-        assert kernel_state() == in_force
-
-    asyncio.run(test())
+    await fabric.apply(before)
+    in_force = kernel_state()
+    fabric.nft.refused, fabric.routes.refused = words, keys
+    with pytest.raises((OSError, NftError)):
+        await fabric.apply(after)
+    fabric.nft.refused, fabric.routes.refused = "nothing", set()
+    await fabric.apply(before)
+    assert kernel_state() == in_force
 
 
 @pytest.mark.parametrize(("carriers", "failure"), [({9: True}, "refused"), (None, "lost")])
-def test_a_link_that_cannot_be_followed_is_reported(carriers: dict[int, bool] | None, failure: str) -> None:
+async def test_a_link_that_cannot_be_followed_is_reported(carriers: dict[int, bool] | None, failure: str) -> None:
     view = attached("vr1 ens3")
     fabric = Fabric(Steady())
     fabric.routes.refused = {(254, IPv4Network("10.0.0.2/32"))}
 
-    async def test() -> str:
-        await fabric.apply(view)
-        return await fabric.failure(view.ports[0], carriers)
+    await fabric.apply(view)
 
-    assert failure in asyncio.run(test())
+    assert failure in await fabric.failure(view.ports[0], carriers)

@@ -9,9 +9,8 @@ import os
 import socket
 import subprocess
 import threading
-from collections.abc import Callable, Coroutine, Iterator
+from collections.abc import Iterator
 from functools import partial
-from typing import Any
 
 import pytest
 
@@ -83,42 +82,32 @@ def network(monkeypatch: pytest.MonkeyPatch) -> Iterator[Network]:
             ns.delete(f"{prefix}-{name}")
 
 
-def run(test: Callable[[], Coroutine[Any, Any, None]]) -> None:
-    asyncio.run(asyncio.wait_for(test(), 60))
-
-
-def test_what_is_broken_is_lost_and_nothing_else(network: Network) -> None:
+async def test_what_is_broken_is_lost_and_nothing_else(network: Network) -> None:
     from_outside, from_beside, between = ("office", N1), ("neighbour", N1), ("n2", N1)
     everything = (from_outside, from_beside, between)
 
-    async def test() -> None:
-        await network.build()
-        fabric = network.fabric
-        assert await network.reached(*everything) == set(everything)
+    await network.build()
+    fabric = network.fabric
+    assert await network.reached(*everything) == set(everything)
 
-        await fabric.cut(["n1"], ["n2"], cut=True)
-        assert await network.lost(*everything) == {between}
-        await fabric.cut(["n1"], ["n2"], cut=False)
+    await fabric.cut(["n1"], ["n2"], cut=True)
+    assert await network.lost(*everything) == {between}
+    await fabric.cut(["n1"], ["n2"], cut=False)
 
-        await fabric.silence("n1", silent=True)
-        assert await network.lost(*everything, ("office", N2)) == set(everything)
-        await fabric.silence("n1", silent=False)
+    await fabric.silence("n1", silent=True)
+    assert await network.lost(*everything, ("office", N2)) == set(everything)
+    await fabric.silence("n1", silent=False)
 
-        await fabric.set_link("n1", "eth0", up=False)
-        assert await network.lost(*everything, ("office", N2)) == set(everything)
-        await fabric.set_link("n1", "eth0", up=True)
-        assert await network.reached(*everything) == set(everything)
-        fabric.close()
-
-    run(test)
+    await fabric.set_link("n1", "eth0", up=False)
+    assert await network.lost(*everything, ("office", N2)) == set(everything)
+    await fabric.set_link("n1", "eth0", up=True)
+    assert await network.reached(*everything) == set(everything)
+    fabric.close()
 
 
-def test_the_router_has_no_way_to_link_local_addresses(network: Network) -> None:
+async def test_the_router_has_no_way_to_link_local_addresses(network: Network) -> None:
     """The machine may be in a cloud whose metadata service is there. Nothing is sent: the table says it."""
+    await network.build()
+    network.fabric.close()
 
-    async def test() -> None:
-        await network.build()
-        network.fabric.close()
-
-    run(test)
     assert "169.254.0.0/16" in network.routes("unreachable")

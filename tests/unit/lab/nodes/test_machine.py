@@ -7,7 +7,6 @@ import asyncio
 import contextlib
 import itertools
 import os
-from collections.abc import Coroutine
 from pathlib import Path
 from typing import Any
 
@@ -146,11 +145,6 @@ def world(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> World:
     return World(monkeypatch)
 
 
-def run(test: Coroutine[Any, Any, None]) -> None:
-    """Run a test; one that would wait for ever fails."""
-    asyncio.run(asyncio.wait_for(test, 10))
-
-
 async def until_seen(world: World, step: str, times: int) -> None:
     while world.steps.count(step) < times:
         await asyncio.sleep(0)
@@ -163,175 +157,152 @@ async def reboot_until_init(world: World) -> None:
     await until_seen(world, "init", 2)
 
 
-def test_a_start_while_a_node_reboots_does_not_boot_it_twice(world: World) -> None:
-    async def test() -> None:
-        await reboot_until_init(world)
-        start = asyncio.create_task(world.machine.power_on())
-        await asyncio.sleep(0.01)
-        world.held["init"].set()
-        await start
+async def test_a_start_while_a_node_reboots_does_not_boot_it_twice(world: World) -> None:
+    await reboot_until_init(world)
+    start = asyncio.create_task(world.machine.power_on())
+    await asyncio.sleep(0.01)
+    world.held["init"].set()
+    await start
 
-    run(test())
     assert (world.boots, world.machine.state) == (2, "RUNNING")
 
 
 @pytest.mark.parametrize("how", ["power_off", "shut_down"])
-def test_power_goes_off_while_a_node_reboots(world: World, how: str) -> None:
-    async def test() -> None:
-        await reboot_until_init(world)
-        off = asyncio.create_task(getattr(world.machine, how)())
-        await asyncio.sleep(0.01)
-        world.held["init"].set()
-        await off
+async def test_power_goes_off_while_a_node_reboots(world: World, how: str) -> None:
+    await reboot_until_init(world)
+    off = asyncio.create_task(getattr(world.machine, how)())
+    await asyncio.sleep(0.01)
+    world.held["init"].set()
+    await off
 
-    run(test())
     assert (world.boots, world.machine.state) == (2, "STOPPED")
 
 
-def test_a_power_cut_at_the_moment_of_a_reboot_is_final(world: World) -> None:
+async def test_a_power_cut_at_the_moment_of_a_reboot_is_final(world: World) -> None:
     world.code_of_a_kill = podman.EXIT_REBOOT
 
-    async def test() -> None:
-        await world.machine.power_on()
-        await world.machine.power_off()
-        await asyncio.sleep(0.01)
-        assert (world.boots, world.machine.state) == (1, "STOPPED")
-        await world.machine.power_on()
+    await world.machine.power_on()
+    await world.machine.power_off()
+    await asyncio.sleep(0.01)
+    assert (world.boots, world.machine.state) == (1, "STOPPED")
+    await world.machine.power_on()
 
-    run(test())
     assert (world.boots, world.machine.state) == (2, "RUNNING")
 
 
 @pytest.mark.parametrize("step", ["init", "plug", "silence", "start"])
-def test_a_boot_that_fails_leaves_the_power_off_and_can_be_tried_again(world: World, step: str) -> None:
-    async def test() -> None:
-        world.refused = {step}
-        with pytest.raises(podman.NodeError, match=step):
-            await world.machine.power_on()
-        assert world.machine.state == "STOPPED"
-        await world.machine.power_off()
-        world.refused = set()
+async def test_a_boot_that_fails_leaves_the_power_off_and_can_be_tried_again(world: World, step: str) -> None:
+    world.refused = {step}
+    with pytest.raises(podman.NodeError, match=step):
         await world.machine.power_on()
+    assert world.machine.state == "STOPPED"
+    await world.machine.power_off()
+    world.refused = set()
+    await world.machine.power_on()
 
-    run(test())
     assert world.states == ["STARTING", "STOPPED", "STARTING", "RUNNING"]
 
 
-def test_a_reboot_that_fails_leaves_the_power_off_and_can_be_tried_again(
+async def test_a_reboot_that_fails_leaves_the_power_off_and_can_be_tried_again(
     world: World, caplog: pytest.LogCaptureFixture
 ) -> None:
-    async def test() -> None:
-        await world.machine.power_on()
-        world.refused = {"start"}
-        world.exit(podman.EXIT_REBOOT)
-        await until_seen(world, "exit_code", 2)
-        world.refused = set()
-        await world.machine.power_on()
+    await world.machine.power_on()
+    world.refused = {"start"}
+    world.exit(podman.EXIT_REBOOT)
+    await until_seen(world, "exit_code", 2)
+    world.refused = set()
+    await world.machine.power_on()
 
-    run(test())
     assert (world.boots, world.machine.state) == (3, "RUNNING")
     assert "n1 did not end or reboot as it should: start refused" in caplog.text
 
 
-def test_a_shutdown_that_is_refused_leaves_a_node_whose_power_can_be_cut(world: World) -> None:
+async def test_a_shutdown_that_is_refused_leaves_a_node_whose_power_can_be_cut(world: World) -> None:
     world.refused = {"stop"}
 
-    async def test() -> None:
-        await world.machine.power_on()
-        with pytest.raises(podman.NodeError, match="stop"):
-            await world.machine.shut_down()
-        assert world.machine.state == "RUNNING"
-        await world.machine.power_off()
+    await world.machine.power_on()
+    with pytest.raises(podman.NodeError, match="stop"):
+        await world.machine.shut_down()
+    assert world.machine.state == "RUNNING"
+    await world.machine.power_off()
 
-    run(test())
     assert world.machine.state == "STOPPED"
 
 
-def test_a_node_without_power_gets_its_new_vnic_bare_at_every_boot_until_it_is_detached(world: World) -> None:
-    async def test() -> None:
-        attachment_id = await world.attach()
-        await world.machine.follow()
-        assert world.plugged == {}
-        for _ in range(2):
-            await world.machine.power_on()
-            assert world.plugged == {"ens3": "addressed", "ens5": "bare"}
-            await world.machine.power_off()
-            assert world.plugged == {}
-        await world.cloud.detach_vnic(attachment_id)
+async def test_a_node_without_power_gets_its_new_vnic_bare_at_every_boot_until_it_is_detached(world: World) -> None:
+    attachment_id = await world.attach()
+    await world.machine.follow()
+    assert world.plugged == {}
+    for _ in range(2):
         await world.machine.power_on()
+        assert world.plugged == {"ens3": "addressed", "ens5": "bare"}
+        await world.machine.power_off()
+        assert world.plugged == {}
+    await world.cloud.detach_vnic(attachment_id)
+    await world.machine.power_on()
 
-    run(test())
     assert world.plugged == {"ens3": "addressed"}
 
 
-def test_a_node_that_dies_while_it_gets_a_vnic_gets_it_at_its_next_boot(world: World) -> None:
-    async def test() -> None:
-        await world.machine.power_on()
-        await world.attach()
-        world.held["plug_bare"] = asyncio.Event()
-        plugging = asyncio.create_task(world.machine.follow())
-        await until_seen(world, "plug_bare", 1)
-        world.exit(130)
-        world.refused = {"plug_bare"}
-        world.held["plug_bare"].set()
-        await plugging
-        world.refused = set()
-        await world.machine.power_off()
-        await world.machine.power_on()
+async def test_a_node_that_dies_while_it_gets_a_vnic_gets_it_at_its_next_boot(world: World) -> None:
+    await world.machine.power_on()
+    await world.attach()
+    world.held["plug_bare"] = asyncio.Event()
+    plugging = asyncio.create_task(world.machine.follow())
+    await until_seen(world, "plug_bare", 1)
+    world.exit(130)
+    world.refused = {"plug_bare"}
+    world.held["plug_bare"].set()
+    await plugging
+    world.refused = set()
+    await world.machine.power_off()
+    await world.machine.power_on()
 
-    run(test())
     assert world.plugged == {"ens3": "addressed", "ens5": "bare"}
 
 
-def test_a_vnic_that_the_kernel_refuses_can_be_tried_again_and_detached(world: World) -> None:
-    async def test() -> None:
-        await world.machine.power_on()
-        attachment_id = await world.attach()
-        world.refused = {"plug_bare"}
-        with pytest.raises(podman.NodeError):
-            await world.machine.follow()
-        world.refused = set()
+async def test_a_vnic_that_the_kernel_refuses_can_be_tried_again_and_detached(world: World) -> None:
+    await world.machine.power_on()
+    attachment_id = await world.attach()
+    world.refused = {"plug_bare"}
+    with pytest.raises(podman.NodeError):
         await world.machine.follow()
-        assert world.plugged == {"ens3": "addressed", "ens5": "bare"}
-        await world.cloud.detach_vnic(attachment_id)
-        await world.machine.follow()
+    world.refused = set()
+    await world.machine.follow()
+    assert world.plugged == {"ens3": "addressed", "ens5": "bare"}
+    await world.cloud.detach_vnic(attachment_id)
+    await world.machine.follow()
 
-    run(test())
     assert world.plugged == {"ens3": "addressed"}
 
 
-def test_a_vnic_is_attached_during_a_shutdown_that_takes_its_time(world: World) -> None:
+async def test_a_vnic_is_attached_during_a_shutdown_that_takes_its_time(world: World) -> None:
     world.held["stop"] = asyncio.Event()
 
-    async def test() -> None:
-        await world.machine.power_on()
-        off = asyncio.create_task(world.machine.shut_down())
-        await until_seen(world, "stop", 1)
-        await world.attach()
-        await world.machine.follow()
-        assert "ens5" in world.plugged
-        world.held["stop"].set()
-        await off
+    await world.machine.power_on()
+    off = asyncio.create_task(world.machine.shut_down())
+    await until_seen(world, "stop", 1)
+    await world.attach()
+    await world.machine.follow()
+    assert "ens5" in world.plugged
+    world.held["stop"].set()
+    await off
 
-    run(test())
     assert world.plugged == {}
 
 
-def test_commands_run_on_a_node_that_is_on_and_does_not_stand_still(world: World) -> None:
+async def test_commands_run_on_a_node_that_is_on_and_does_not_stand_still(world: World) -> None:
     def reachable() -> bool:
         with contextlib.suppress(LabError):
             return bool(inside.argv("n1", ["true"]))
         return False
 
-    async def test() -> None:
-        machine, seen = world.machine, [reachable()]
-        steps = (machine.power_on, machine.hang, machine.unhang, machine.freeze, machine.thaw, machine.power_off)
-        for step in (*steps, machine.unhang):
-            await step()
-            seen.append(reachable())
-        assert seen == [False, True, False, True, False, True, False, False]
-
-    run(test())
+    machine, seen = world.machine, [reachable()]
+    steps = (machine.power_on, machine.hang, machine.unhang, machine.freeze, machine.thaw, machine.power_off)
+    for step in (*steps, machine.unhang):
+        await step()
+        seen.append(reachable())
+    assert seen == [False, True, False, True, False, True, False, False]
 
 
 @pytest.mark.parametrize("text", ["{pid} 1", "{pid}", ""])
