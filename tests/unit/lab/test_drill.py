@@ -271,11 +271,14 @@ def test_what_never_answers_again_is_healed_and_reported() -> None:
     assert [a[0] for a in world.acts] == ["freeze", "thaw"]
 
 
-def test_the_node_is_back_only_when_all_others_see_it() -> None:
-    world = World(rejoin_after=8.0)
-    world.drill("hang")
-    assert world.healed is not None
-    assert world.now_ns - world.healed >= 13 * NS_PER_S, "did not wait for vr2 to see vr1, and 5 s more"
+@pytest.mark.parametrize(("engine", "kind"), [("pacemaker", "hang"), ("keepalived", "freeze")])
+def test_the_node_is_back_only_when_all_others_see_it_and_there_is_one_master(engine: str, kind: Kind) -> None:
+    world = World(rejoin_after=8.0, engine=engine)
+
+    result = world.drill(kind)
+
+    assert result.ok, result.problems
+    assert world.now_ns - world.healed >= 13 * NS_PER_S, "did not wait for vr1 to rejoin, and 5 s more"
 
 
 def drawn(world):
@@ -316,14 +319,6 @@ def test_a_drill_that_cannot_be_done_leaves_no_fault_and_no_probe(world, node, r
         world.drill("kill", node, within=5.0)
     assert [act[0] for act in world.acts] == acts
     assert not world.probing
-
-
-def test_a_node_with_keepalived_is_back_only_when_there_is_one_master() -> None:
-    world = World(rejoin_after=8.0, engine="keepalived")
-    result = world.drill("freeze")
-    assert result.ok, result.problems
-    assert world.healed is not None
-    assert world.now_ns - world.healed >= 13 * NS_PER_S, "did not wait for vr1 to yield, and 5 s more"
 
 
 @pytest.mark.parametrize(

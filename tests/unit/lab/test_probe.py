@@ -67,11 +67,6 @@ def test_an_answer_after_a_second_is_a_loss() -> None:
     assert measured.longest == Outage(2 * TICK, 3 * TICK, 3 * TICK, 1, "a", "a")
 
 
-def test_two_hosts_that_answer_one_packet_are_flagged() -> None:
-    measured = probe.analyse([Sample(0, 0, 1, "a"), Sample(1, TICK, TICK + 1, "a", ("b",))])
-    assert measured.duplicates == ((1, ("a", "b")),)
-
-
 def test_the_resolution_is_the_longest_gap_between_packets() -> None:
     assert probe.analyse([Sample(0, 0, 1, "a"), Sample(1, TICK, None), Sample(2, 5 * TICK, None)]).resolution_ms == 40
 

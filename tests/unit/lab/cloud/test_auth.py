@@ -7,6 +7,7 @@ import json
 from collections.abc import Callable
 from dataclasses import dataclass, replace
 from email.utils import formatdate
+from functools import partial
 from typing import Any
 
 import jwt
@@ -56,15 +57,15 @@ def session() -> rsa.RSAPrivateKey:
 
 
 @pytest.fixture
-def user_key(pki: Pki) -> rsa.RSAPrivateKey:
+def as_user(pki: Pki) -> Callable[..., Request]:
+    """`signed`, with the user's API key."""
     key = serialization.load_pem_private_key((pki.sdk_config_file.parent / "api_key.pem").read_bytes(), None)
-    assert isinstance(key, rsa.RSAPrivateKey)
-    return key
+    return partial(signed, key=key, key_id=f"{TENANCY_ID}/{USER_ID}/{pki.user_fingerprint}")
 
 
 @pytest.fixture
-def user_key_id(pki: Pki) -> str:
-    return f"{TENANCY_ID}/{USER_ID}/{pki.user_fingerprint}"
+def token(authenticator: Authenticator, pki: Pki, session: rsa.RSAPrivateKey) -> str:
+    return authenticator.federate(token_request(pki, session))[1]
 
 
 def leaf_key(pki: Pki, instance: str) -> rsa.RSAPrivateKey:
@@ -192,17 +193,13 @@ def test_a_shifted_clock_decides_which_signature_is_too_old_and_dates_the_token(
     assert refused(authenticator.authenticate, expired) == 401
 
 
-def test_a_token_is_worth_nothing_without_its_session_key(
-    authenticator: Authenticator, pki: Pki, session: rsa.RSAPrivateKey, user_key: rsa.RSAPrivateKey
-) -> None:
-    _, token = authenticator.federate(token_request(pki, session))
-    assert refused(authenticator.authenticate, signed(READ, user_key, f"ST${token}", NAMES)) == 401
+def test_a_token_is_worth_nothing_without_its_session_key(authenticator: Authenticator, pki: Pki, token: str) -> None:
+    assert refused(authenticator.authenticate, signed(READ, leaf_key(pki, "vr1"), f"ST${token}", NAMES)) == 401
 
 
 def test_a_token_from_another_issuer_is_refused(
-    authenticator: Authenticator, pki: Pki, session: rsa.RSAPrivateKey
+    authenticator: Authenticator, pki: Pki, session: rsa.RSAPrivateKey, token: str
 ) -> None:
-    _, token = authenticator.federate(token_request(pki, session))
     claims = jwt.decode(token, options={"verify_signature": False})
     forged = jwt.encode(claims, session, algorithm="RS256")
     assert refused(authenticator.authenticate, signed(READ, session, f"ST${forged}", NAMES)) == 401
@@ -216,10 +213,8 @@ def test_a_token_from_another_issuer_is_refused(
 @pytest.mark.parametrize(
     "header", ["date", "host", "content-length", "content-type", "x-content-sha256", "authorization"]
 )
-def test_a_changed_or_missing_header_is_refused(
-    authenticator: Authenticator, user_key: rsa.RSAPrivateKey, user_key_id: str, header: str
-) -> None:
-    good = signed(MOVE, user_key, user_key_id, NAMES_WITH_BODY)
+def test_a_changed_or_missing_header_is_refused(authenticator: Authenticator, as_user, header: str) -> None:
+    good = as_user(MOVE, names=NAMES_WITH_BODY)
     changed = {**good.headers, header: formatdate(NOW + 1, usegmt=True) if header == "date" else "other"}
     missing = {k: v for k, v in good.headers.items() if k != header}
     authenticator.authenticate(good)
@@ -239,10 +234,8 @@ def test_a_changed_or_missing_header_is_refused(
         {"body": b""},
     ],
 )
-def test_a_changed_request_is_refused(
-    authenticator: Authenticator, user_key: rsa.RSAPrivateKey, user_key_id: str, change: dict[str, Any]
-) -> None:
-    good = signed(MOVE, user_key, user_key_id, NAMES_WITH_BODY)
+def test_a_changed_request_is_refused(authenticator: Authenticator, as_user, change: dict[str, Any]) -> None:
+    good = as_user(MOVE, names=NAMES_WITH_BODY)
     assert refused(authenticator.authenticate, replace(good, **change)) == 401
 
 
@@ -260,19 +253,15 @@ def test_a_changed_request_is_refused(
         {"headers": "date host"},
     ],
 )
-def test_a_changed_authorization_is_refused(
-    authenticator: Authenticator, user_key: rsa.RSAPrivateKey, user_key_id: str, field: dict[str, str]
-) -> None:
-    bad = signed(READ, user_key, user_key_id, NAMES, field=field)
+def test_a_changed_authorization_is_refused(authenticator: Authenticator, as_user, field: dict[str, str]) -> None:
+    bad = as_user(READ, names=NAMES, field=field)
     assert refused(authenticator.authenticate, bad) == 401
 
 
 @pytest.mark.parametrize("left_out", NAMES_WITH_BODY.split())
-def test_every_header_that_matters_must_be_signed(
-    authenticator: Authenticator, user_key: rsa.RSAPrivateKey, user_key_id: str, left_out: str
-) -> None:
+def test_every_header_that_matters_must_be_signed(authenticator: Authenticator, as_user, left_out: str) -> None:
     names = " ".join(n for n in NAMES_WITH_BODY.split() if n != left_out)
-    assert refused(authenticator.authenticate, signed(MOVE, user_key, user_key_id, names)) == 401
+    assert refused(authenticator.authenticate, as_user(MOVE, names=names)) == 401
 
 
 def test_federation_wants_the_leaf_key_of_the_certificate_shown(
@@ -316,9 +305,7 @@ def test_a_certificate_that_is_not_valid_now_is_refused(
     authenticator: Authenticator, pki: Pki, session: rsa.RSAPrivateKey, clock: Clock
 ) -> None:
     clock.now = pki.instances["vr1"].certificate.not_valid_after_utc.timestamp() + 1
-    leaf = pki.instances["vr1"].certificate
-    key_id = f"{TENANCY_ID}/fed-x509/{fingerprint(leaf)}"
-    late = signed(token_request(pki, session), leaf_key(pki, "vr1"), key_id, NAMES_FOR_TOKEN, date=clock.now)
+    late = token_request(pki, session, date=clock.now)
     assert refused(authenticator.federate, late) == 401
 
 

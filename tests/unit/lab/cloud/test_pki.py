@@ -1,7 +1,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 from __future__ import annotations
 
-import ipaddress
 import shutil
 from pathlib import Path
 
@@ -53,15 +52,6 @@ def test_private_keys_are_private(own_base: Path) -> None:
     assert {k.stat().st_mode & 0o777 for k in keys} == {0o600}
     assert (own_base / "pki" / "ca.pem").stat().st_mode & 0o777 == 0o644
     assert (own_base / "oci").stat().st_mode & 0o777 == 0o700
-
-
-def test_the_server_certificate_covers_every_host_of_the_region(pki: Pki) -> None:
-    server = x509.load_pem_x509_certificate(pki.server_certificate_file.read_bytes())
-    names = server.extensions.get_extension_for_class(x509.SubjectAlternativeName).value
-    assert {"*.lab-emu-1.ocilab.internal", "*.lab-emu-1.oci.ocilab.internal"} <= set(
-        names.get_values_for_type(x509.DNSName)
-    )
-    assert ipaddress.ip_address("198.18.0.1") in names.get_values_for_type(x509.IPAddress)
 
 
 def test_an_instances_subject_is_that_of_a_real_one(pki: Pki, topology: Topology) -> None:

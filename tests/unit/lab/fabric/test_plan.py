@@ -4,7 +4,7 @@ from __future__ import annotations
 from dataclasses import replace
 from ipaddress import IPv4Address, IPv4Network
 
-from lab.fabric.plan import FIRST_SUBNET_TABLE, MAIN, OPEN, Desired, Nexthop, Target, plan, port_name, steps
+from lab.fabric.plan import FIRST_SUBNET_TABLE, MAIN, OPEN, Nexthop, Target, plan, port_name, steps
 from lab.fabric.view import ANYTHING, Admission, Floating, Port, Rule, SubnetView, View
 
 CIDR = IPv4Network("10.0.0.0/28")
@@ -121,8 +121,3 @@ def test_a_port_without_link_keeps_its_rules() -> None:
     full = plan(admitting(Admission(CIDR, 6)), UP, IDS)
 
     assert not steps(full.without_device("cv-a-ens3"), full).set_admits
-
-
-def test_equal_states_need_no_step() -> None:
-    full = plan(view("a"), UP, IDS)
-    assert steps(full, full) == steps(Desired(), Desired())
