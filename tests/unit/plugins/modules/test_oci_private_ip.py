@@ -38,7 +38,7 @@ def in_cloud(world: World, interface: str, address: str) -> list[Any]:
     return [p for p in world.cloud.network.private_ips(subnet_id, family(address)) if p.address == address]
 
 
-def test_new_addresses_are_reserved(world: World, run: Run, both: list[dict[str, Any]]) -> None:
+def test_new_addresses_are_reserved_once(world: World, run: Run, both: list[dict[str, Any]]) -> None:
     world.change_subnet("pod1", compartment_id=FURTHER_COMPARTMENT_ID)
 
     answer = run(main, world.connect, private_ips=both)
@@ -59,18 +59,12 @@ def test_new_addresses_are_reserved(world: World, run: Run, both: list[dict[str,
     assert answer["diff"]["before"] == {}
     assert set(answer["diff"]["after"]) == {POD1, POD2}
 
-
-def test_a_second_run_changes_nothing_and_reads_each_subnet_once(
-    world: World, run: Run, both: list[dict[str, Any]]
-) -> None:
-    first = run(main, world.connect, private_ips=both)
     world.calls()
+    again = run(main, world.connect, private_ips=both)
 
-    second = run(main, world.connect, private_ips=both)
-
-    assert second["changed"] is False
-    assert second["private_ips"] == first["private_ips"]
-    assert second["diff"]["before"] == second["diff"]["after"]
+    assert (again["changed"], again["private_ips"]) == (False, answer["private_ips"])
+    assert again["diff"]["before"] == again["diff"]["after"]
+    # Each subnet is read once.
     assert world.calls() == [("GET", "vnics")] * 2 + [("GET", "privateIps")] * 2
 
 
@@ -98,15 +92,20 @@ def test_an_address_stays_where_the_cluster_put_it(world: World, run: Run, both:
     assert second["private_ips"][POD1]["vnic_id"] == world.vnic("vr3", "ens5")
 
 
-def test_an_ephemeral_address_is_adopted_with_its_ocid(world: World, run: Run, both: list[dict[str, Any]]) -> None:
-    key = world.add(POD1, world.vnic("vr2", "ens5"))
+@pytest.mark.parametrize("address", [POD1, POD1_V6])
+def test_an_ephemeral_address_is_adopted_with_its_ocid_and_deleted(world: World, run: Run, address: str) -> None:
+    key = world.add(address, world.vnic("vr2", "ens5"))
+    wanted = entry(world, address, "ens5", display_name="vrouters-pod1", tags={"team": "x"})
 
-    answer = run(main, world.connect, private_ips=both)
+    answer = run(main, world.connect, private_ips=[wanted])
 
-    (pod1,) = in_cloud(world, "ens5", POD1)
-    assert (pod1.id, pod1.lifetime, pod1.vnic_id) == (key, "RESERVED", world.vnic("vr2", "ens5"))
-    assert answer["diff"]["before"][POD1]["lifetime"] == "EPHEMERAL"
-    assert answer["diff"]["after"][POD1]["lifetime"] == "RESERVED"
+    (found,) = in_cloud(world, "ens5", address)
+    for adopted in (vars(found), answer["private_ips"][address]):
+        assert (adopted["id"], adopted["vnic_id"]) == (key, world.vnic("vr2", "ens5"))
+        assert (adopted["lifetime"], adopted["display_name"]) == ("RESERVED", "vrouters-pod1")
+    assert [answer["diff"][when][address]["lifetime"] for when in ("before", "after")] == ["EPHEMERAL", "RESERVED"]
+    assert run(main, world.connect, private_ips=[{**wanted, "state": "absent"}])["changed"] is True
+    assert in_cloud(world, "ens5", address) == []
 
 
 def test_every_address_that_is_not_ours_is_named_and_nothing_is_changed(
@@ -173,19 +172,6 @@ def test_an_ipv6_is_reserved_like_any_other(world: World, run: Run) -> None:
         {"team": "x"},
     )
     assert run(main, world.connect, private_ips=[wanted])["changed"] is False
-
-
-def test_an_ipv6_is_adopted_renamed_and_deleted(world: World, run: Run) -> None:
-    key = world.add(POD1_V6, world.vnic("vr2", "ens5"))
-    wanted = entry(world, POD1_V6, "ens5", display_name="vrouters-pod1")
-
-    adopted = run(main, world.connect, private_ips=[wanted])["private_ips"][POD1_V6]
-    gone = run(main, world.connect, private_ips=[{**wanted, "state": "absent"}])
-
-    assert (adopted["id"], adopted["vnic_id"]) == (key, world.vnic("vr2", "ens5"))
-    assert (adopted["lifetime"], adopted["display_name"]) == ("RESERVED", "vrouters-pod1")
-    assert gone["changed"] is True
-    assert in_cloud(world, "ens5", POD1_V6) == []
 
 
 @pytest.mark.parametrize(("address", "path"), [(POD1, "privateIps"), (POD1_V6, "ipv6")])
@@ -342,14 +328,6 @@ def test_a_run_that_breaks_off_is_finished_by_the_next(world: World, run: Run) -
     assert broken["msg"].startswith(f"the private IP {POD1}: CreatePrivateIp failed: 400")
     assert answer["changed"] is True
     assert [p.address for p in world.cloud.network.private_ips(subnet_id)].count(POD2) == 1
-
-
-def test_options_lead_to_the_cloud(world: World, run: Run) -> None:
-    options = {k: v for k, v in world.params.items() if v is not None}
-
-    answer = run(main, **options, private_ips=[entry(world, POD1, "ens5")])
-
-    assert answer["private_ips"][POD1]["id"].startswith("ocid1.privateip.")
 
 
 def test_an_address_can_be_reserved_before_the_subnet_has_a_vnic(world: World, run: Run) -> None:

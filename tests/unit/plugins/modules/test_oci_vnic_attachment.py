@@ -74,14 +74,6 @@ def test_missing_vnics_are_attached(world: World, run: Run, attachments: list[di
     assert answer["diff"]["after"]["vr1 isv"] == {"display_name": "cloudvip-isv", "private_ip": "172.20.136.21"}
 
 
-def test_all_attachments_are_begun_before_one_is_waited_for(
-    world: World, run: Run, attachments: list[dict[str, Any]]
-) -> None:
-    run(main, world.connect, compartment_id=COMPARTMENT_ID, attachments=attachments)
-
-    assert world.calls()[:5] == [SUBNET, LIST, LIST, ATTACH, ATTACH]
-
-
 def test_an_instance_gets_one_vnic_after_the_other(world: World, run: Run) -> None:
     both = [entry(world, "vr1", subnet, label=subnet) for subnet in ("isv", "pod3")]
 
@@ -91,11 +83,11 @@ def test_an_instance_gets_one_vnic_after_the_other(world: World, run: Run) -> No
     assert [call for call in world.calls() if call in (ATTACH, VNIC)] == [ATTACH, VNIC, ATTACH, VNIC, VNIC]
 
 
-def test_a_second_run_changes_nothing_and_lists_each_instance_once(
+def test_all_attachments_are_begun_before_one_is_waited_for_and_a_second_run_lists_each_instance_once(
     world: World, run: Run, attachments: list[dict[str, Any]]
 ) -> None:
     first = run(main, world.connect, compartment_id=COMPARTMENT_ID, attachments=attachments)
-    world.calls()
+    assert world.calls()[:5] == [SUBNET, LIST, LIST, ATTACH, ATTACH]
 
     second = run(main, world.connect, compartment_id=COMPARTMENT_ID, attachments=attachments)
 

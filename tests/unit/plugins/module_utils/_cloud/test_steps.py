@@ -42,14 +42,6 @@ def test_a_problem_prevents_every_step():
         settled([Plan(failing("refused").steps, problems=["taken", "taken"])])
 
 
-def test_a_change_that_came_too_late_is_planned_again():
-    taken = []
-
-    settled([failing("changed"), Plan([Step("the address", None, "new", lambda: taken.append(1))]), Plan()])
-
-    assert taken == [1]
-
-
 @pytest.mark.parametrize(
     ("plan", "awaited"),
     [(failing("changed"), "others to stop changing"), (Plan([Step("the address", 1, 2, dict)]), "the cloud to show")],

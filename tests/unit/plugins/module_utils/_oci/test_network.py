@@ -150,18 +150,12 @@ def assigned(world: World) -> PrivateIpRecord:
     return world.cloud.network.update_private_ip(made, {"vnic_id": world.vnic("vr1", "ens5")})
 
 
-def test_a_detachment_that_has_happened_already_is_no_error(world: World) -> None:
+@pytest.mark.parametrize(
+    "fault", [{"effect": "status"}, {"effect": "apply_then_fail", "count": 1}], ids=["refused", "happened already"]
+)
+def test_an_assigned_private_ip_is_deleted_although_its_detachment_answers_404(world: World, fault: dict) -> None:
     found = assigned(world)
-    world.lab.fault(effect="apply_then_fail", status=404, path="/detach", count=1)
-
-    world.cloud.network.delete_private_ip(found)
-
-    assert POD1 not in {p.address for p in world.cloud.network.private_ips(found.subnet_id)}
-
-
-def test_an_assigned_private_ip_is_deleted_although_its_detachment_answers_404(world: World) -> None:
-    found = assigned(world)
-    world.lab.fault(effect="status", status=404, path="/detach")
+    world.lab.fault(**fault, status=404, path="/detach")
 
     world.cloud.network.delete_private_ip(found)
 

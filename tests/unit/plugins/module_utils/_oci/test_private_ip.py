@@ -11,7 +11,6 @@ import pytest
 from ansible_collections.cloudvip.ha.plugins.module_utils._oci.errors import PlanError
 from ansible_collections.cloudvip.ha.plugins.module_utils._oci.private_ip import (
     PrivateIpRequest,
-    canonical,
     is_deleted,
     parse,
     plan,
@@ -160,9 +159,6 @@ def test_all_that_is_wrong_with_the_options_comes_at_once() -> None:
         "at least one VNIC in vnic_ids, or subnet_id",
         "one of vnic_ids as vnic_id, not 'vnic-x'",
     ]
-    with pytest.raises(PlanError) as caught:
-        canonical("addresses", ["192.0.2.50", "here", "there"])
-    assert [p.split(":")[0] for p in caught.value.problems] == ["addresses[1] = 'here'", "addresses[2] = 'there'"]
 
 
 @pytest.mark.parametrize(

@@ -47,14 +47,8 @@ def test_a_group_in_no_vcn_is_refused_with_the_permissions(world: World) -> None
         world.cloud.security.create_group(COMPARTMENT_ID, "ocid1.vcn.oc99.lab.nowhere", "web")
 
 
-def test_rules_are_read_as_they_were_added(world: World, key: str) -> None:
-    world.cloud.security.add_rules(key, [PCSD, COROSYNC, PING, VRRP])
-
-    assert list(rules_of(world, key).values()) == [PCSD, COROSYNC, PING, VRRP]
-
-
-def test_a_hundred_rules_are_added_and_removed(world: World, key: str) -> None:
-    many = [rule("ingress", str(n), "10.0.0.0/8") for n in range(100)]
+def test_a_hundred_rules_are_read_as_they_were_added_and_are_removed(world: World, key: str) -> None:
+    many = [PCSD, COROSYNC, PING, VRRP, *(rule("ingress", str(n), "10.0.0.0/8") for n in range(96))]
 
     world.cloud.security.add_rules(key, many)
     assert list(rules_of(world, key).values()) == many

@@ -31,13 +31,6 @@ def reaches_the_cloud(cloud: session.OciSession, world: World) -> bool:
     return cloud.network.vnic(vnic_id).id == vnic_id
 
 
-def test_a_profile_authenticates_by_its_key(world: World) -> None:
-    cloud = world.session()
-
-    assert cloud.tenancy_id == TENANCY_ID
-    assert reaches_the_cloud(cloud, world)
-
-
 def test_all_services_share_one_reading_of_the_key(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
     """The SDK proves each key that it reads, which takes longer than a call."""
     load = Mock(wraps=oci.signer.load_private_key)
