@@ -174,11 +174,6 @@ VIPS = "ocf:cloudvip:vips"
 RENAMED = {**MAIN, "id": "cloudvip-web", "params": {"group": "web"}}
 
 
-def test_the_agent_to_be_purged_has_three_parts() -> None:
-    with pytest.raises(_cib.CibError, match="purge_agent = 'vips': expected class:provider:type"):
-        request(purge_agent="vips")
-
-
 def test_the_description_shows_what_is_purged() -> None:
     text = _cib.describe(_cib.parse(CONVERGED), request(resources=[RENAMED], purge_agent=VIPS))
 
@@ -203,10 +198,18 @@ def test_another_agent_under_the_same_id_is_refused() -> None:
 def test_an_agent_has_three_parts(agent: str) -> None:
     with pytest.raises(_cib.CibError, match=f"agent of resource 'cloudvip-main' = '{agent}'"):
         request(resources=[{**MAIN, "agent": agent}])
+    with pytest.raises(_cib.CibError, match=f"purge_agent = '{agent}': expected class:provider:type"):
+        request(purge_agent=agent)
 
 
 @pytest.mark.parametrize(
-    ("xml", "problem"), [("no", "is not XML"), ("<a/>", "starts with <a>"), ("<cib/>", "expected")]
+    ("xml", "problem"),
+    [
+        ("no", "is not XML"),
+        ("<a/>", "starts with <a>"),
+        ("<cib/>", "expected"),
+        pytest.param(FRESH.replace("vrouters", "\udcff"), "is not XML", id="not UTF-8"),
+    ],
 )
 def test_what_is_no_configuration_is_refused(xml: str, problem: str) -> None:
     with pytest.raises(_cib.CibError, match=problem):
@@ -342,11 +345,6 @@ def test_a_property_that_is_requested_by_its_new_name_keeps_that_value() -> None
     wanted: dict[str, object] = {"stonith-max-attempts": "100", "fencing-max-attempts": "5"}
 
     assert properties_after({"dc-version": "3.0.2"}, wanted) == wanted
-
-
-def test_bytes_that_are_not_utf_8_are_refused() -> None:
-    with pytest.raises(_cib.CibError, match="is not XML"):
-        _cib.parse(FRESH.replace("vrouters", "\udcff"))
 
 
 @pytest.mark.parametrize(

@@ -41,18 +41,14 @@ def client(service: Service, pauses: list[float] | None = None, retries: int = 3
     )
 
 
-def test_the_header_of_version_2_is_sent(service: Service) -> None:
-    service.bodies["/opc/v2/x"] = "answer"
-
-    assert client(service).get("x") == "answer"
-    assert service.asked == [("/opc/v2/x", "Bearer Oracle")]
-
-
-def test_the_proxy_of_the_environment_is_not_asked(service: Service, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_request_has_the_header_of_version_2_and_uses_no_proxy(
+    service: Service, monkeypatch: pytest.MonkeyPatch
+) -> None:
     monkeypatch.setenv("http_proxy", "http://127.0.0.1:9")
     service.bodies["/opc/v2/x"] = "answer"
 
     assert client(service).get("x") == "answer"
+    assert service.asked == [("/opc/v2/x", "Bearer Oracle")]
 
 
 @pytest.mark.parametrize("status", [404, 429, 500, 503])
@@ -240,16 +236,11 @@ def test_only_its_primary_address_on_its_interface_counts(addresses: dict[str, s
     assert vnic(host)["addressed"] is False
 
 
-def test_an_interface_that_cloudvip_configures_is_known_by_its_table() -> None:
-    found = vnic(HOST._replace(tables={MAC: 7004}))
+@pytest.mark.parametrize(("kind", "owned"), [("tables", True), ("shared", False)])
+def test_an_interface_with_a_table_is_owned_unless_the_table_is_only_for_its_vips(kind: str, owned: bool) -> None:
+    found = vnic(HOST._replace(**{kind: {MAC: 7004}}))
 
-    assert (found["owned"], found["table"]) == (True, 7004)
-
-
-def test_the_table_for_the_vips_on_an_interface_makes_it_nobody_elses() -> None:
-    found = vnic(HOST._replace(shared={MAC: 7004}))
-
-    assert (found["owned"], found["table"]) == (False, 7004)
+    assert (found["owned"], found["table"]) == (owned, 7004)
 
 
 @pytest.mark.parametrize(
@@ -282,12 +273,6 @@ def test_an_interface_that_a_broken_off_run_has_not_cleared_is_known_by_its_rule
     assert vnic(HOST._replace(rules=rules, tables={MAC: 7001}))["table"] == 7001
 
 
-@pytest.mark.parametrize("text", ["", "Object not found", '[{"src": "all"}]'])
-def test_rules_that_are_not_understood(text: str) -> None:
-    with pytest.raises(_host.NodeError, match="ip -json -4 rule show"):
-        _host.tables_by_source(text)
-
-
 # From iproute2 6.1, which leaves an empty object for a link without an address of the family.
 ADDRESSES = json.dumps(
     [
@@ -298,10 +283,13 @@ ADDRESSES = json.dumps(
 )
 
 
-@pytest.mark.parametrize("text", ["", "Object not found", '[{"addr_info": []}]'])
-def test_addresses_that_are_not_understood(text: str) -> None:
-    with pytest.raises(_host.NodeError, match="ip -json -4 address show"):
-        _host.addresses_by_interface(text)
+@pytest.mark.parametrize("text", ["", "Object not found", '[{"src": "all", "addr_info": []}]'])
+@pytest.mark.parametrize(
+    ("kind", "read"), [("rule", _host.tables_by_source), ("address", _host.addresses_by_interface)]
+)
+def test_output_of_ip_that_is_not_understood_names_the_command(kind: str, read: Any, text: str) -> None:
+    with pytest.raises(_host.NodeError, match=f"ip -json -4 {kind} show"):
+        read(text)
 
 
 def test_the_tables_are_those_of_the_configuration(tmp_path: Path) -> None:

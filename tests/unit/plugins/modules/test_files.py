@@ -150,10 +150,11 @@ def test_check_mode_predicts_the_same_and_does_nothing(tmp_path: Path) -> None:
     assert {"before": "x = 1\n", "after": "x = 9\n"}.items() <= predicted["diff"][0].items()
 
 
-def test_check_mode_on_a_bare_node(tmp_path: Path) -> None:
+def test_check_mode_on_a_bare_node_writes_and_packs_nothing(tmp_path: Path) -> None:
     target = tmp_path / "none"
 
     assert run(target, FILES, check=True)["changed"] is True
+    assert program(target, SOURCES, check=True)["changed"] is True
     assert not target.exists()
 
 
@@ -259,12 +260,7 @@ def test_a_program_becomes_one_file_that_runs_without_compiling(tmp_path: Path) 
     assert [p.name for p in tmp_path.iterdir()] == ["pkg.zip"]
     tag = sys.implementation.cache_tag
     assert answer(tmp_path, tag, "src") == f"42 {tmp_path}/pkg.zip/{tag}/pkg/main.pyc"
-
-
-def test_a_program_is_not_sent_back_to_the_controller(tmp_path: Path) -> None:
-    program(tmp_path, SOURCES)
-
-    assert "return 42" not in json.dumps(program(tmp_path, SOURCES))
+    assert "return 42" not in json.dumps(second), "the program is sent back to the controller"
 
 
 def test_a_source_that_is_not_to_be_compiled_stays_source(tmp_path: Path) -> None:
@@ -334,11 +330,6 @@ def test_an_interpreter_speaks_no_language_but_keeps_its_environment(
     monkeypatch.setenv("KEPT", "kept")
 
     assert "C-kept/" in interpreter(tmp_path / "python", 'echo "$LC_ALL-$KEPT"').parts()
-
-
-def test_check_mode_packs_nothing(tmp_path: Path) -> None:
-    assert program(tmp_path / "none", SOURCES, check=True)["changed"] is True
-    assert not (tmp_path / "none").exists()
 
 
 @pytest.mark.parametrize(
