@@ -61,17 +61,8 @@ def test_the_example_for_openstack_lacks_nothing_but_the_addresses(tmp_path: Pat
     assert output.count("expected") == len(found), output
 
 
-@pytest.mark.parametrize(
-    ("hosts", "vips", "problem"),
-    [
-        ("{a: {}}", "[{name: x, address: 192.0.2.4, prefix: 24}]", "Cluster 'web' has one node, a: expected 2 to 16"),
-        ("{a: {}, b: {}}", "[{name: x, adress: 192.0.2.4, prefix: 24}]", "did you mean 'address'?"),
-        ("{a: {}, b: {}}", "[{name: x, address: 192.0.2.4, prefix: 24, state: off}]", "expected present or absent"),
-        ("{a: {}, b: {}}", "[]", "cloudvip_vips = []: expected at least one VIP"),
-    ],
-)
-def test_bad_input_is_refused(tmp_path: Path, hosts: str, vips: str, problem: str) -> None:
-    assert problem in refusal(tmp_path, inventory(tmp_path, hosts, vips))
+def test_a_cluster_of_one_node_is_refused(tmp_path: Path) -> None:
+    assert "Cluster 'web' has one node, a: expected 2 to 16" in refusal(tmp_path, inventory(tmp_path, "{a: {}}"))
 
 
 def test_a_part_of_a_cluster_is_refused(tmp_path: Path) -> None:

@@ -56,6 +56,7 @@ def test_a_combined_change_is_refused_with_the_two_runs_to_make(change, first, s
             {"before": "n1 n2 n3 n4", "after": "n1 n2 n3 n4 n5 n6", "devices": (WITNESS, WITNESS)}, id="the same device"
         ),
         pytest.param({"before": "n1 n2 n3", "after": "n1 n2 n3@n4", "dead": "n3"}, id="a new machine or address"),
+        pytest.param({"before": "n1 n2 n3", "after": "n1 n2 n4@n3", "dead": "n3"}, id="a new name"),
         pytest.param({"before": "n1 n2", "after": "n1 n3", "dead": "n2"}, id="a pair cannot shrink or grow first"),
         pytest.param(
             {"before": "n1 n2 n3 n4", "after": "n1 n2", "dead": "n3 n4", "devices": (WITNESS, "")},
@@ -65,7 +66,3 @@ def test_a_combined_change_is_refused_with_the_two_runs_to_make(change, first, s
 )
 def test_other_changes_take_one_run(change):
     assert problems(**change) == []
-
-
-def test_a_new_name_is_no_removal_and_no_addition():
-    assert problems("n1 n2 n3", "n1 n2 n4@n3", dead="n3") == []

@@ -182,14 +182,6 @@ def test_a_node_begins_with_what_it_holds() -> None:
     assert found == {"vr1": [], "vr2": ["main"], "vr3": []}
 
 
-def test_a_claim_that_the_cloud_has_overtaken_counts_for_nothing() -> None:
-    wanted = model(main=None, other=None)
-
-    assert keepalived_first_groups(wanted, "vr1", {"vr1": status("main", cloud="elsewhere")}) == []
-    # Not knowing is no reason to move anything.
-    assert keepalived_first_groups(wanted, "vr1", {"vr1": status("main", cloud="unknown")}) == ["main"]
-
-
 def test_what_nobody_holds_begins_where_it_prefers_to_be() -> None:
     statuses = {"vr1": status("other"), "vr2": status(), "vr3": status()}
     wanted = model(main="vr2", other="vr2")
@@ -197,16 +189,23 @@ def test_what_nobody_holds_begins_where_it_prefers_to_be() -> None:
     assert [keepalived_first_groups(wanted, node, statuses) for node in statuses] == [["other"], ["main"], []]
 
 
-def test_a_preference_moves_nothing_in_a_cluster_that_runs() -> None:
-    assert keepalived_first_groups(model(main="vr2"), "vr2", {"vr2": status()}) == []
-
-
-def test_where_keepalived_runs_there_is_nothing_to_begin() -> None:
-    assert keepalived_first_groups(model(main="vr2"), "vr2", {}) == []
+@pytest.mark.parametrize(
+    ("preferred", "statuses", "groups"),
+    [
+        pytest.param(None, {"vr2": status("main", cloud="elsewhere")}, [], id="the cloud has overtaken the claim"),
+        pytest.param(None, {"vr2": status("main", cloud="unknown")}, ["main"], id="not knowing moves nothing"),
+        pytest.param("vr2", {"vr2": status()}, [], id="a preference moves nothing in a cluster that runs"),
+        pytest.param("vr2", {}, [], id="keepalived runs everywhere"),
+    ],
+)
+def test_the_groups_with_which_a_single_node_begins(preferred, statuses, groups):
+    assert keepalived_first_groups(model(main=preferred), "vr2", statuses) == groups
 
 
 def test_what_the_role_has_written_is_nobody_s_own_whatever_the_inventory_says_by_now() -> None:
     assert keepalived_own_lines({"n1": WRITTEN, "n2": ""}, TEMPLATE) == []
+    # Nor is a line that the template no longer has.
+    assert keepalived_own_lines({"n1": WRITTEN}, TEMPLATE.replace("    dynamic_interfaces\n", "")) == []
 
 
 @pytest.mark.parametrize(
@@ -233,12 +232,12 @@ def test_what_a_person_has_added_is_named(after: str, added: str, named: str) ->
     assert keepalived_own_lines({"n1": WRITTEN, "n2": edited}, TEMPLATE) == [f"n2: {named}"]
 
 
-def test_a_configuration_that_is_not_from_the_role_has_no_lines_of_it() -> None:
-    assert keepalived_own_lines({"n1": "vrrp_instance VI_1 {\n  notify_master /x\n}\n"}, TEMPLATE) == []
-
-
-def test_a_line_that_the_template_no_longer_has_is_not_a_person_s() -> None:
-    assert keepalived_own_lines({"n1": WRITTEN}, TEMPLATE.replace("    dynamic_interfaces\n", "")) == []
+@pytest.mark.parametrize(
+    "conf",
+    ["vrrp_instance VI_1 {\n  notify_master /x\n}\n", "# Not for cloudvip-vrrp\nvirtual_server 10.0.0.9 80 {\n}\n"],
+)
+def test_a_configuration_that_is_not_from_the_role_has_no_lines_of_it_whatever_its_comments_say(conf: str) -> None:
+    assert keepalived_own_lines({"n1": conf}, TEMPLATE) == []
 
 
 def test_each_line_of_the_template_is_recorded_for_later_versions() -> None:
@@ -247,7 +246,3 @@ def test_each_line_of_the_template_is_recorded_for_later_versions() -> None:
 
     assert "vrrp_script cloudvip_consumer {" in written.splitlines()
     assert keepalived_own_lines({"n1": written}, "") == []
-
-
-def test_a_comment_that_names_us_makes_no_configuration_ours() -> None:
-    assert keepalived_own_lines({"n1": "# Not for cloudvip-vrrp\nvirtual_server 10.0.0.9 80 {\n}\n"}, TEMPLATE) == []

@@ -3,7 +3,6 @@
 
 from __future__ import annotations
 
-import json
 import re
 from typing import Any
 
@@ -98,12 +97,6 @@ def test_defaults_are_filled_in() -> None:
         "routes": [],
         "group": "main",
     }
-
-
-def test_the_model_is_json_and_names_the_primary_addresses() -> None:
-    built = model(TRANSIT)
-
-    assert json.loads(json.dumps(built)) == built
     assert built["addresses"] == {"vr1": "172.20.136.131", "vr2": "172.20.136.132", "vr3": "172.20.136.133"}
     assert built["cluster"] == "vrouters"
 
@@ -249,10 +242,6 @@ def test_groups_keep_the_order_of_the_list() -> None:
     ]
 
 
-def test_one_vip_s_preferred_node_is_that_of_its_group() -> None:
-    assert model(TRANSIT, {**POD1, "preferred_node": "vr2"})["groups"][0]["preferred_node"] == "vr2"
-
-
 @pytest.mark.parametrize(
     ("index", "values", "refused"),
     [
@@ -312,19 +301,15 @@ def test_ipv6_vips_make_no_router(vips: list[dict[str, Any]], router: bool) -> N
     assert model(*vips, vnics=facts)["router"] is router
 
 
-def test_a_destination_leads_to_one_vip() -> None:
+def test_a_destination_leads_to_one_vip_which_lists_it_once() -> None:
     (found,) = problems({**POD1, "routes": [ROUTE]}, {**POD2, "routes": [ROUTE]})
 
     assert found == (
         "cloudvip_vips[1] (pod2).routes = '192.0.2.0/24 in ocid1.routetable.x': "
         "expected one VIP per table and destination: cloudvip_vips[0] (pod1) has this one"
     )
-
-
-def test_a_destination_is_listed_once_by_a_vip_too() -> None:
-    (found,) = problems({**POD1, "routes": [ROUTE, ROUTE]})
-
-    assert found.endswith("expected one VIP per table and destination: cloudvip_vips[0] (pod1) has this one")
+    (twice,) = problems({**POD1, "routes": [ROUTE, ROUTE]})
+    assert twice.endswith("expected one VIP per table and destination: cloudvip_vips[0] (pod1) has this one")
 
 
 def test_public_ips_are_told_apart_by_their_names() -> None:

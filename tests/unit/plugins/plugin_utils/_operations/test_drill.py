@@ -49,18 +49,13 @@ def test_the_group_is_moved_by_default() -> None:
     assert "crm_resource --resource cloudvip-main --move" in planned["command"]
 
 
-def test_a_node_that_has_the_command_for_it_moves_the_group_itself() -> None:
-    groups = {"main": {"claimed": True, "lingering": None, "vips": []}}
+@pytest.mark.parametrize(("more", "option"), [({}, ""), ({"failback": None}, " --temporary")])
+def test_a_node_that_has_the_command_for_it_moves_the_group_itself_and_lets_it_fail_back(more, option):
+    groups = {"main": {"claimed": True, "lingering": None, "vips": [], **more}}
 
     planned = plan({"a": node(groups=groups), "b": node()})
 
-    assert planned["command"].endswith("&& /usr/sbin/cloudvip move main")
-
-
-def test_a_drills_move_lets_the_group_fail_back() -> None:
-    groups = {"main": {"claimed": True, "lingering": None, "failback": None, "vips": []}}
-
-    assert plan({"a": node(groups=groups), "b": node()})["command"].endswith("cloudvip move main --temporary")
+    assert planned["command"].endswith(f"&& /usr/sbin/cloudvip move main{option}")
 
 
 def test_hosts_behind_the_cluster_are_pinged_too() -> None:

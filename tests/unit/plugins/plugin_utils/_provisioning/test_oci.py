@@ -270,11 +270,8 @@ def test_the_vnics_of_an_absent_pod_go_unless_another_vip_needs_them() -> None:
     assert oci_old_vnics({**MODEL, "absent": [shared]}, vnics) == []
 
 
-def test_a_router_forwards_on_the_vnics_of_its_vips() -> None:
+def test_only_a_router_forwards_on_the_vnics_of_its_vips() -> None:
     assert oci_forwarding_vnics(MODEL) == ["vnic-vr1-pod1", "vnic-vr1-pod2", "vnic-vr2-pod1", "vnic-vr2-pod2"]
-
-
-def test_what_is_no_router_forwards_nothing() -> None:
     assert oci_forwarding_vnics({**MODEL, "router": False}) == []
 
 

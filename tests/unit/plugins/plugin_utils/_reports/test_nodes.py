@@ -85,22 +85,13 @@ def test_whoever_elects_may_have_chosen_nobody_yet() -> None:
     assert vip_disagreements({node: status(node, None) for node in NODES}, external) == []
 
 
-def test_an_address_that_is_no_longer_configured_has_to_be_gone() -> None:
+@pytest.mark.parametrize(("group", "named"), [("main", "10.0.0.9"), ("old", "10.0.0.9 of group old")])
+def test_an_address_or_a_group_that_is_no_longer_configured_has_to_be_gone(group: str, named: str) -> None:
     data = status("vr1", "vr1")
     entry = {**data["groups"]["main"]["vips"][0], "address": "10.0.0.9", "wanted": False}
-    data["groups"]["main"]["vips"].append(entry)
-    assert vip_unsettled(data, MODEL, "vr1") == ["vr1: ens3 has 10.0.0.9, which is no longer configured"]
+    data["groups"].setdefault(group, {"vips": []})["vips"].append(entry)
 
-    entry["local"] = "elsewhere"
-    assert vip_unsettled(data, MODEL, "vr1") == []
-
-
-def test_a_group_that_is_no_longer_configured_has_to_be_gone() -> None:
-    data = status("vr1", "vr1")
-    entry = {**data["groups"]["main"]["vips"][0], "address": "10.0.0.8", "wanted": False}
-    data["groups"]["old"] = {"vips": [entry]}
-    assert vip_unsettled(data, MODEL, "vr1") == ["vr1: ens3 has 10.0.0.8 of group old, which is no longer configured"]
-
+    assert vip_unsettled(data, MODEL, "vr1") == [f"vr1: ens3 has {named}, which is no longer configured"]
     entry["local"] = "elsewhere"
     assert vip_unsettled(data, MODEL, "vr1") == []
 
