@@ -3,7 +3,9 @@
 
 from __future__ import annotations
 
+import io
 import json
+import os
 import socket
 from collections.abc import Callable, Iterator
 from functools import cache
@@ -16,6 +18,7 @@ from cloudvip.base.model import Outcome
 from cloudvip.base.netdev import Netdev
 from cloudvip.base.state import State
 from cloudvip.base.transport import Endpoint
+from cloudvip.cli import main
 from cloudvip.clouds.oci.signing import run_openssl
 from cloudvip.core.audit import audit
 from cloudvip.core.mover import Mover
@@ -104,12 +107,21 @@ class Bench:
 
     def share(self) -> FakeDriver:
         """Put the node on a network where two nodes can both answer for an address."""
-        driver = FakeDriver()
         self.amend(cloud="none", nodes={OTHER_VNIC: "vr2"})
+        return self.use(FakeDriver())
+
+    def use(self, driver: FakeDriver) -> FakeDriver:
+        """Replace the mover by one that calls this driver instead of the cloud."""
         self.mover = Mover(
             str(self.config_file), self.state, self.mover.netdev, self.log, self.clock, lambda *_: driver
         )
         return driver
+
+    def cloudvip(self, *arguments: str) -> tuple[int, str, str]:
+        """Run the command `cloudvip`, and return its exit status, its output and its errors."""
+        output, errors = io.StringIO(), io.StringIO()
+        code = main(["cloudvip", *arguments], output, errors, lambda: self.mover)
+        return code, output.getvalue(), errors.getvalue()
 
     def has(self, address: str) -> bool:
         """Whether an interface of the node has that address."""
@@ -177,6 +189,32 @@ def trio(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Cluster:
 @pytest.fixture
 def bench(tmp_path: Path, cloud: TappedCloud) -> Bench:
     return Bench(tmp_path, cloud)
+
+
+@pytest.fixture
+def holder(bench: Bench) -> Bench:
+    """A node that has claimed the group `main`. Its records of calls, changes and log lines begin after the claim."""
+    assert bench.mover.claim("main", 50).outcome is Outcome.SUCCESS
+    for record in (bench.cloud.calls, bench.cloud.metadata_calls, bench.ip.batches, bench.log.lines):
+        record.clear()
+    return bench
+
+
+@pytest.fixture
+def root(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Let the commands that need root run for any user."""
+    monkeypatch.setattr(os, "geteuid", lambda: 0)
+
+
+@pytest.fixture
+def clock(cloud: TappedCloud) -> FakeClock:
+    cloud.clock = FakeClock()
+    return cloud.clock
+
+
+@pytest.fixture
+def state(tmp_path: Path) -> State:
+    return State(str(tmp_path / "run"))
 
 
 @pytest.fixture(scope="session")

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Two VIPs, a clock that stands still, a scripted driver and interfaces in memory, for the tests of the mover."""
+"""VIPs, a clock that stands still, a scripted driver and interfaces in memory, for the tests of the mover."""
 
 from __future__ import annotations
 
@@ -7,6 +7,7 @@ import datetime
 import json
 import re
 import threading
+import time
 from collections.abc import Callable, Collection, Sequence
 from typing import Any
 
@@ -44,6 +45,15 @@ def vip(name: str, address: str, interface: str) -> dict[str, Any]:
 TRANSIT = vip("transit", "172.20.136.140", "ens3")
 POD1 = vip("pod1", "10.0.0.4", "ens5")
 POD1_V6 = vip("pod1-v6", "2001:db8::4", "ens5")
+ADDED = vip("pod9", "10.0.0.9", "ens5")
+
+
+def until(condition: Callable[[], object], seconds: float = 10) -> None:
+    """Wait in real time for another thread or process, and fail after `seconds`."""
+    end = time.monotonic() + seconds
+    while not condition():
+        assert time.monotonic() < end
+        time.sleep(0.005)
 
 
 class FakeClock(Clock):

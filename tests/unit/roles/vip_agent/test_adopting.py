@@ -14,7 +14,6 @@ from cloudvip.base.errors import CloudError
 from cloudvip.base.model import Outcome, Vip
 from cloudvip.clouds.driver import Location
 from cloudvip.core.adopt import adopt, adopt_services
-from cloudvip.core.mover import Mover
 from cloudvip.engines.keepalived.worker import VrrpWorker
 from cloudvip.engines.pacemaker import ocf
 
@@ -44,36 +43,34 @@ def test_adopting_takes_what_is_served_here_for_claimed_and_changes_nothing(benc
 
 
 @pytest.mark.parametrize("first", ["main", "edge"])
-def test_a_vip_that_changes_groups_never_leaves_its_interface(bench: Bench, first: str) -> None:
+def test_a_vip_that_changes_groups_never_leaves_its_interface(holder: Bench, first: str) -> None:
     """The cluster tells both groups at the same moment, in any order."""
-    bench.mover.claim("main", 20)
-    bench.ip.batches.clear()
+    holder.configure(TRANSIT, edge=[POD1])
+    assert adopt(holder.mover, "edge", 20)
+    assert holder.mover.apply("main", 20).outcome is Outcome.SUCCESS
+    assert holder.mover.monitor("edge", False).outcome is Outcome.SUCCESS
 
-    bench.configure(TRANSIT, edge=[POD1])
-    assert adopt(bench.mover, "edge", 20)
-    assert bench.mover.apply("main", 20).outcome is Outcome.SUCCESS
-    assert bench.mover.monitor("edge", False).outcome is Outcome.SUCCESS
-
-    bench.configure(TRANSIT, POD1)
+    holder.configure(TRANSIT, POD1)
     if first == "main":
-        bench.mover.apply("main", 20)
-    bench.mover.release("edge")
-    bench.mover.apply("main", 20)
-    assert bench.mover.monitor("main", False).outcome is Outcome.SUCCESS
-    assert not bench.state.has_claim("edge")
-    assert bench.ip.batches == []
+        holder.mover.apply("main", 20)
+    holder.mover.release("edge")
+    holder.mover.apply("main", 20)
+    assert holder.mover.monitor("main", False).outcome is Outcome.SUCCESS
+    assert not holder.state.has_claim("edge")
+    assert holder.ip.batches == []
 
 
 @pytest.mark.parametrize("order", [("main", "edge"), ("edge", "main")])
-def test_a_node_that_releases_all_groups_keeps_no_vip_that_changes_groups(bench: Bench, order: tuple[str, str]) -> None:
-    bench.mover.claim("main", 20)
-    bench.configure(TRANSIT, edge=[POD1])
-    adopt(bench.mover, "edge", 20)
+def test_a_node_that_releases_all_groups_keeps_no_vip_that_changes_groups(
+    holder: Bench, order: tuple[str, str]
+) -> None:
+    holder.configure(TRANSIT, edge=[POD1])
+    adopt(holder.mover, "edge", 20)
 
     for group in order:
-        bench.mover.release(group)
+        holder.mover.release(group)
 
-    assert not bench.has(POD1["address"])
+    assert not holder.has(POD1["address"])
 
 
 @pytest.mark.parametrize("lacking", ["interface", "cloud"])
@@ -110,9 +107,9 @@ def test_what_is_let_go_while_the_cloud_is_asked_is_not_adopted(bench: Bench, by
                 del bench.ip.addresses["ens5"][POD1["address"]]
             return super().locate(vips, deadline)
 
-    slow = Mover(str(bench.config_file), bench.state, bench.mover.netdev, bench.log, bench.clock, lambda *_: Slow())
+    bench.use(Slow())
 
-    assert not adopt(slow, "main", 20)
+    assert not adopt(bench.mover, "main", 20)
     assert bench.state.claim("main") is None
 
 

@@ -8,30 +8,25 @@ from cloudvip.base.model import Outcome
 from cloudvip.core.audit import audit
 
 from tests.unit.roles.vip_agent.conftest import Bench
-from tests.unit.roles.vip_agent.fakes import OTHER_VNIC, POD1, TRANSIT, VNICS, vip
+from tests.unit.roles.vip_agent.fakes import ADDED, OTHER_VNIC, POD1, TRANSIT, VNICS
 from tests.unit.roles.vip_agent.tapped import Fault
 
 POD1_ID = POD1["private_ip_id"]
-ADDED = vip("pod9", "10.0.0.9", "ens5")
 
 
-def test_audit_agrees_with_the_cloud_by_one_call_per_vnic(bench: Bench) -> None:
-    bench.mover.claim("main", 50)
-    bench.cloud.calls.clear()
-
-    assert audit(bench.mover, "main", 25, True).outcome is Outcome.SUCCESS
-    asked = [(c.method, c.query["vnicId"][0]) for c in bench.cloud.calls]
+def test_audit_agrees_with_the_cloud_by_one_call_per_vnic(holder: Bench) -> None:
+    assert audit(holder.mover, "main", 25, True).outcome is Outcome.SUCCESS
+    asked = [(c.method, c.query["vnicId"][0]) for c in holder.cloud.calls]
     assert sorted(asked) == [("GET", VNICS["ens3"]), ("GET", VNICS["ens5"])]
 
 
-def test_audit_reads_every_page(bench: Bench, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_audit_reads_every_page(holder: Bench, monkeypatch: pytest.MonkeyPatch) -> None:
     # The VNIC's own address is on the first page.
-    bench.mover.claim("main", 50)
     monkeypatch.setattr("cloudvip.clouds.oci.client._PAGE_SIZE", "1")
 
-    assert audit(bench.mover, "main", 25, True).outcome is Outcome.SUCCESS
-    assert bench.state.read("audit-main") == {
-        "at": bench.clock.now(),
+    assert audit(holder.mover, "main", 25, True).outcome is Outcome.SUCCESS
+    assert holder.state.read("audit-main") == {
+        "at": holder.clock.now(),
         "cloud": {TRANSIT["address"]: "here", POD1["address"]: "here"},
         "problem": "",
         "reclaims": {},
@@ -39,131 +34,110 @@ def test_audit_reads_every_page(bench: Bench, monkeypatch: pytest.MonkeyPatch) -
 
 
 @pytest.mark.parametrize("status", [401, 404, 429, 500])
-def test_audit_takes_a_refusing_cloud_for_unknown_and_logs_it_once(bench: Bench, status: int) -> None:
-    bench.mover.claim("main", 50)
-    bench.log.lines.clear()
-    bench.cloud.faults.append(Fault("GET", "/privateIps", status, {"code": "X", "message": "y"}, count=1000))
+def test_audit_takes_a_refusing_cloud_for_unknown_and_logs_it_once(holder: Bench, status: int) -> None:
+    holder.cloud.faults.append(Fault("GET", "/privateIps", status, {"code": "X", "message": "y"}, count=1000))
 
-    assert bench.audits(3) == [Outcome.SUCCESS] * 3
-    assert len(bench.log.lines) == 1
-    assert bench.log.lines[0].startswith("warning: operation=audit group=main outcome=success vips=2 ")
-    state = bench.state.read("audit-main")
-    assert state is not None
-    assert set(state["cloud"].values()) == {"unknown"}
+    assert holder.audits(3) == [Outcome.SUCCESS] * 3
+    assert len(holder.log.lines) == 1
+    assert holder.log.lines[0].startswith("warning: operation=audit group=main outcome=success vips=2 ")
+    assert set(holder.state.read("audit-main")["cloud"].values()) == {"unknown"}
 
 
-def test_an_outage_whose_errors_change_is_one_line_and_its_end_another(bench: Bench) -> None:
-    bench.mover.claim("main", 50)
-    bench.log.lines.clear()
+def test_an_outage_whose_errors_change_is_one_line_and_its_end_another(holder: Bench) -> None:
     for status in (429, 500, 404, 503):
-        bench.cloud.faults.append(Fault("GET", "/privateIps", status, {"code": f"X{status}", "message": "y"}, count=2))
-        bench.audits(1)
-    bench.cloud.faults.append(Fault("GET", "/privateIps", 500, {"code": "X", "message": "y"}))
-    bench.audits(1)
-    bench.audits(2)
+        holder.cloud.faults.append(Fault("GET", "/privateIps", status, {"code": f"X{status}", "message": "y"}, count=2))
+        holder.audits(1)
+    holder.cloud.faults.append(Fault("GET", "/privateIps", 500, {"code": "X", "message": "y"}))
+    holder.audits(1)
+    holder.audits(2)
 
-    assert [line.partition(" ")[0] for line in bench.log.lines] == ["warning:", "info:"]
-
-
-def test_audit_with_the_cloud_metadata_and_token_gone_is_no_failure(bench: Bench) -> None:
-    bench.mover.claim("main", 50)
-    bench.state.remove("token")
-    bench.cloud.down = True
-
-    assert audit(bench.mover, "main", 25, True).outcome is Outcome.SUCCESS
+    assert [line.partition(" ")[0] for line in holder.log.lines] == ["warning:", "info:"]
 
 
-def test_audit_takes_back_a_part_of_the_group_that_is_elsewhere(bench: Bench) -> None:
-    bench.mover.claim("main", 50)
-    bench.log.lines.clear()
-    bench.cloud.calls.clear()
-    bench.lose(POD1)
+def test_audit_with_the_cloud_metadata_and_token_gone_is_no_failure(holder: Bench) -> None:
+    holder.state.remove("token")
+    holder.cloud.down = True
 
-    assert bench.audits(1) == [Outcome.SUCCESS]
-    assert bench.cloud.vnic_of(POD1) == VNICS["ens5"]
-    assert [c.path for c in bench.cloud.calls if c.method == "PUT"] == [f"/20160918/privateIps/{POD1_ID}"]
-    assert len(bench.log.lines) == 1
-    assert "the cloud delivers elsewhere: 10.0.0.4 on ens5" in bench.log.lines[0]
-    assert f"requests={bench.cloud.of('PUT', '')[0].request.headers['opc-request-id']}/" in bench.log.lines[0]
-    state = bench.state.read("audit-main")
-    assert state is not None
-    assert state["cloud"] == {TRANSIT["address"]: "here", POD1["address"]: "here"}
+    assert audit(holder.mover, "main", 25, True).outcome is Outcome.SUCCESS
 
 
-def test_taking_back_cannot_become_a_fight(bench: Bench) -> None:
-    bench.mover.claim("main", 50)
-    began = bench.clock.now()
+def test_audit_takes_back_a_part_of_the_group_that_is_elsewhere(holder: Bench) -> None:
+    holder.lose(POD1)
+
+    assert holder.audits(1) == [Outcome.SUCCESS]
+    assert holder.cloud.vnic_of(POD1) == VNICS["ens5"]
+    assert [c.path for c in holder.cloud.calls if c.method == "PUT"] == [f"/20160918/privateIps/{POD1_ID}"]
+    assert len(holder.log.lines) == 1
+    assert "the cloud delivers elsewhere: 10.0.0.4 on ens5" in holder.log.lines[0]
+    assert f"requests={holder.cloud.of('PUT', '')[0].request.headers['opc-request-id']}/" in holder.log.lines[0]
+    assert holder.state.read("audit-main")["cloud"] == {TRANSIT["address"]: "here", POD1["address"]: "here"}
+
+
+def test_taking_back_cannot_become_a_fight(holder: Bench) -> None:
+    began = holder.clock.now()
     taken_back = []
     for _ in range(120):
-        bench.lose(POD1)
-        assert bench.audits(1) == [Outcome.SUCCESS]
-        if bench.cloud.vnic_of(POD1) != OTHER_VNIC:
-            taken_back.append(round((bench.clock.now() - began) / 60))
+        holder.lose(POD1)
+        assert holder.audits(1) == [Outcome.SUCCESS]
+        if holder.cloud.vnic_of(POD1) != OTHER_VNIC:
+            taken_back.append(round((holder.clock.now() - began) / 60))
 
     assert taken_back == pytest.approx(list(range(1, 120, 10)), abs=4)
-    assert len([line for line in bench.log.lines if "operation=audit" in line]) <= 2 * len(taken_back)
+    assert len([line for line in holder.log.lines if "operation=audit" in line]) <= 2 * len(taken_back)
 
 
 @pytest.mark.parametrize("reset", ["claim", "apply"])
-def test_a_claim_or_an_apply_allows_taking_back_again(bench: Bench, reset: str) -> None:
-    bench.mover.claim("main", 50)
-    bench.lose(POD1)
-    bench.audits(1)
-    getattr(bench.mover, reset)("main", 50)
-    bench.lose(POD1)
+def test_a_claim_or_an_apply_allows_taking_back_again(holder: Bench, reset: str) -> None:
+    holder.lose(POD1)
+    holder.audits(1)
+    getattr(holder.mover, reset)("main", 50)
+    holder.lose(POD1)
 
-    bench.audits(1)
+    holder.audits(1)
 
-    assert bench.cloud.vnic_of(POD1) == VNICS["ens5"]
-
-
-def test_retrying_a_pending_address_does_not_allow_taking_back_again(bench: Bench) -> None:
-    bench.mover.claim("main", 50)
-    bench.configure(TRANSIT, POD1, ADDED)
-    bench.mover.apply("main", 20)
-    bench.lose(POD1)
-    bench.audits(1)
-    bench.lose(POD1)
-
-    bench.audits(1)
-
-    assert bench.cloud.vnic_of(POD1) == OTHER_VNIC
+    assert holder.cloud.vnic_of(POD1) == VNICS["ens5"]
 
 
-def test_audit_that_cannot_take_back_fails_nothing_and_the_next_one_tries_again(bench: Bench) -> None:
-    bench.mover.claim("main", 50)
-    bench.lose(POD1)
-    bench.cloud.faults.append(Fault("PUT", POD1_ID, 503, {"code": "X", "message": "y"}, count=1000))
+def test_retrying_a_pending_address_does_not_allow_taking_back_again(holder: Bench) -> None:
+    holder.configure(TRANSIT, POD1, ADDED)
+    holder.mover.apply("main", 20)
+    holder.lose(POD1)
+    holder.audits(1)
+    holder.lose(POD1)
 
-    assert bench.audits(2) == [Outcome.SUCCESS] * 2
-    state = bench.state.read("audit-main")
-    assert state is not None
-    assert state["cloud"][POD1["address"]] == "elsewhere"
-    assert "10.0.0.4 not claimed after" in bench.log.lines[-1]
+    holder.audits(1)
 
-    bench.cloud.faults.clear()
-    bench.audits(1)
-    assert bench.cloud.vnic_of(POD1) == VNICS["ens5"]
+    assert holder.cloud.vnic_of(POD1) == OTHER_VNIC
 
 
-def test_audit_lets_go_when_the_whole_group_is_elsewhere_and_never_takes_it_back(bench: Bench) -> None:
-    bench.mover.claim("main", 50)
-    bench.log.lines.clear()
-    bench.cloud.calls.clear()
-    bench.lose(TRANSIT, POD1)
+def test_audit_that_cannot_take_back_fails_nothing_and_the_next_one_tries_again(holder: Bench) -> None:
+    holder.lose(POD1)
+    holder.cloud.faults.append(Fault("PUT", POD1_ID, 503, {"code": "X", "message": "y"}, count=1000))
 
-    result = audit(bench.mover, "main", 25, True)
+    assert holder.audits(2) == [Outcome.SUCCESS] * 2
+    assert holder.state.read("audit-main")["cloud"][POD1["address"]] == "elsewhere"
+    assert "10.0.0.4 not claimed after" in holder.log.lines[-1]
+
+    holder.cloud.faults.clear()
+    holder.audits(1)
+    assert holder.cloud.vnic_of(POD1) == VNICS["ens5"]
+
+
+def test_audit_lets_go_when_the_whole_group_is_elsewhere_and_never_takes_it_back(holder: Bench) -> None:
+    holder.lose(TRANSIT, POD1)
+
+    result = audit(holder.mover, "main", 25, True)
 
     assert result.outcome is Outcome.NOT_RUNNING
     assert "10.0.0.4 on ens5" in result.reason
-    assert not bench.has(TRANSIT["address"])
-    assert not bench.has(POD1["address"])
-    assert bench.cloud.of("PUT", "") == []
-    assert bench.state.claim("main") is None
-    assert [line.split(" total_ms")[0] for line in bench.log.lines] == [
+    assert not holder.has(TRANSIT["address"])
+    assert not holder.has(POD1["address"])
+    assert holder.cloud.of("PUT", "") == []
+    assert holder.state.claim("main") is None
+    assert [line.split(" total_ms")[0] for line in holder.log.lines] == [
         "warning: operation=audit group=main outcome=not_running vips=2"
     ]
-    assert bench.mover.monitor("main", True) == (Outcome.NOT_RUNNING, "")
+    assert holder.mover.monitor("main", True) == (Outcome.NOT_RUNNING, "")
 
 
 def yielded(bench: Bench, split: dict[str, int]) -> None:
@@ -211,15 +185,14 @@ def test_what_was_let_go_is_claimed_at_once_when_the_cluster_is_another(
     assert bench.mover.claim("main", 50, lambda: at_claim).outcome is Outcome.SUCCESS
 
 
-def test_what_is_with_nobody_is_no_matter_of_a_split(bench: Bench) -> None:
-    bench.mover.claim("main", 50)
+def test_what_is_with_nobody_is_no_matter_of_a_split(holder: Bench) -> None:
     for address in (TRANSIT, POD1):
-        bench.cloud.move(address, None)
+        holder.cloud.move(address, None)
     # It is let go only if this node cannot take it back.
-    bench.cloud.faults.append(Fault("PUT", "", 400, {"code": "X", "message": "y"}, count=2))
-    assert audit(bench.mover, "main", 25, True, lambda: {"vr2": 1}).outcome is Outcome.NOT_RUNNING
+    holder.cloud.faults.append(Fault("PUT", "", 400, {"code": "X", "message": "y"}, count=2))
+    assert audit(holder.mover, "main", 25, True, lambda: {"vr2": 1}).outcome is Outcome.NOT_RUNNING
 
-    assert bench.mover.claim("main", 50, lambda: {"vr2": 1}).outcome is Outcome.SUCCESS
+    assert holder.mover.claim("main", 50, lambda: {"vr2": 1}).outcome is Outcome.SUCCESS
 
 
 def test_a_person_takes_back_what_a_split_cluster_let_go(bench: Bench) -> None:
@@ -230,118 +203,104 @@ def test_a_person_takes_back_what_a_split_cluster_let_go(bench: Bench) -> None:
     assert bench.mover.claim("main", 50, lambda: {"vr2": 1}).outcome is Outcome.SUCCESS
 
 
-def test_audit_that_cannot_let_go_says_which_address_is_stuck(bench: Bench) -> None:
-    bench.mover.claim("main", 50)
-    bench.lose(TRANSIT, POD1)
-    bench.ip.stuck.add(POD1["address"])
+def test_audit_that_cannot_let_go_says_which_address_is_stuck(holder: Bench) -> None:
+    holder.lose(TRANSIT, POD1)
+    holder.ip.stuck.add(POD1["address"])
 
-    result = audit(bench.mover, "main", 25, True)
+    result = audit(holder.mover, "main", 25, True)
 
     assert result.outcome is Outcome.FAILED
     assert "still there: 10.0.0.4/32" in result.reason
 
 
-def test_one_list_that_lags_behind_lets_go_of_nothing(bench: Bench) -> None:
-    bench.mover.claim("main", 50)
-    bench.cloud.faults.append(Fault("GET", "/privateIps", 200, [], count=2))
+def test_one_list_that_lags_behind_lets_go_of_nothing(holder: Bench) -> None:
+    holder.cloud.faults.append(Fault("GET", "/privateIps", 200, [], count=2))
 
-    assert audit(bench.mover, "main", 25, True).outcome is Outcome.SUCCESS
-    assert bench.has(POD1["address"])
+    assert audit(holder.mover, "main", 25, True).outcome is Outcome.SUCCESS
+    assert holder.has(POD1["address"])
 
 
-def test_audit_for_a_probe_or_a_person_changes_nothing(bench: Bench) -> None:
-    bench.mover.claim("main", 50)
-
+def test_audit_for_a_probe_or_a_person_changes_nothing(holder: Bench) -> None:
     def files() -> dict[str, bytes]:
-        return {p.name: p.read_bytes() for p in bench.run.rglob("*.json") if p.name != "token.json"}
+        return {p.name: p.read_bytes() for p in holder.run.rglob("*.json") if p.name != "token.json"}
 
     before = files()
-    bench.lose(POD1)
-    assert audit(bench.mover, "main", 25, False).outcome is Outcome.SUCCESS
-    bench.lose(TRANSIT)
-    assert audit(bench.mover, "main", 25, False).outcome is Outcome.NOT_RUNNING
+    holder.lose(POD1)
+    assert audit(holder.mover, "main", 25, False).outcome is Outcome.SUCCESS
+    holder.lose(TRANSIT)
+    assert audit(holder.mover, "main", 25, False).outcome is Outcome.NOT_RUNNING
 
-    assert bench.has(POD1["address"])
-    assert len(bench.cloud.of("PUT", "")) == 2
+    assert holder.has(POD1["address"])
+    assert holder.cloud.of("PUT", "") == []
     assert files() == before
 
 
-def test_recurring_audits_wait_a_moment_and_answer_from_a_fresh_one(bench: Bench) -> None:
-    bench.mover.claim("main", 50)
-    bench.clock.sleeps.clear()
-    bench.cloud.calls.clear()
+def test_recurring_audits_wait_a_moment_and_answer_from_a_fresh_one(holder: Bench) -> None:
+    holder.clock.sleeps.clear()
 
     # The first one does not wait: the cluster may have to start something else when it has ended.
-    assert audit(bench.mover, "main", 25, True).outcome is Outcome.SUCCESS
-    assert bench.clock.sleeps == []
-    assert len(bench.cloud.calls) == 2
-    bench.clock.sleep(29)
-    assert audit(bench.mover, "main", 25, True).outcome is Outcome.SUCCESS
-    assert len(bench.cloud.calls) == 2
-    assert audit(bench.mover, "main", 25, False).outcome is Outcome.SUCCESS
-    assert bench.clock.sleeps == [29]
-    assert len(bench.cloud.calls) == 4
-    bench.clock.sleep(1)
-    assert audit(bench.mover, "main", 25, True).outcome is Outcome.SUCCESS
-    assert bench.clock.sleeps == [29, 1, 3.0]
-    assert len(bench.cloud.calls) == 6
+    assert audit(holder.mover, "main", 25, True).outcome is Outcome.SUCCESS
+    assert holder.clock.sleeps == []
+    assert len(holder.cloud.calls) == 2
+    holder.clock.sleep(29)
+    assert audit(holder.mover, "main", 25, True).outcome is Outcome.SUCCESS
+    assert len(holder.cloud.calls) == 2
+    assert audit(holder.mover, "main", 25, False).outcome is Outcome.SUCCESS
+    assert holder.clock.sleeps == [29]
+    assert len(holder.cloud.calls) == 4
+    holder.clock.sleep(1)
+    assert audit(holder.mover, "main", 25, True).outcome is Outcome.SUCCESS
+    assert holder.clock.sleeps == [29, 1, 3.0]
+    assert len(holder.cloud.calls) == 6
 
 
-def test_audit_that_cannot_be_stored_is_no_failure(bench: Bench, monkeypatch: pytest.MonkeyPatch) -> None:
-    bench.mover.claim("main", 50)
-
+def test_audit_that_cannot_be_stored_is_no_failure(holder: Bench, monkeypatch: pytest.MonkeyPatch) -> None:
     def full(*_: object) -> None:
         raise OSError("No space left on device")
 
-    monkeypatch.setattr(bench.state, "write", full)
+    monkeypatch.setattr(holder.state, "write", full)
 
-    assert audit(bench.mover, "main", 25, True).outcome is Outcome.SUCCESS
+    assert audit(holder.mover, "main", 25, True).outcome is Outcome.SUCCESS
 
 
-def test_audit_claims_a_pending_address_when_it_can(bench: Bench) -> None:
-    bench.mover.claim("main", 50)
-    bench.configure(TRANSIT, POD1, ADDED)
-    bench.mover.apply("main", 20)
-    bench.cloud.create(ADDED)
+def test_audit_claims_a_pending_address_when_it_can(holder: Bench) -> None:
+    holder.configure(TRANSIT, POD1, ADDED)
+    holder.mover.apply("main", 20)
+    holder.cloud.create(ADDED)
 
-    assert audit(bench.mover, "main", 25, True).outcome is Outcome.SUCCESS
-    assert bench.has(ADDED["address"])
-    claim = bench.state.claim("main")
-    assert claim is not None
-    assert claim.pending == {}
+    assert audit(holder.mover, "main", 25, True).outcome is Outcome.SUCCESS
+    assert holder.has(ADDED["address"])
+    assert holder.state.claim("main").pending == {}
 
 
 @pytest.mark.parametrize("pending", [False, True])
-def test_audit_drops_no_address_before_the_cluster_says_so(bench: Bench, pending: bool) -> None:
-    bench.mover.claim("main", 50)
+def test_audit_drops_no_address_before_the_cluster_says_so(holder: Bench, pending: bool) -> None:
     if pending:
-        bench.configure(TRANSIT, POD1, ADDED)
-        bench.mover.apply("main", 20)
+        holder.configure(TRANSIT, POD1, ADDED)
+        holder.mover.apply("main", 20)
     # POD1 moves to another group, which nobody serves yet.
-    bench.configure(TRANSIT)
+    holder.configure(TRANSIT)
 
-    assert bench.audits(2) == [Outcome.SUCCESS] * 2
-    assert bench.has(POD1["address"])
-
-
-def test_audit_leaves_a_vip_to_its_new_group_which_has_claimed_it_already(bench: Bench) -> None:
-    bench.mover.claim("main", 50)
-    bench.configure(TRANSIT, edge=[POD1])
-    bench.lose(POD1)
-
-    assert bench.audits(1) == [Outcome.SUCCESS]
-    assert bench.cloud.vnic_of(POD1) == OTHER_VNIC
+    assert holder.audits(2) == [Outcome.SUCCESS] * 2
+    assert holder.has(POD1["address"])
 
 
-def test_audit_claims_nothing_for_a_group_that_another_node_has_taken_over(bench: Bench) -> None:
-    bench.mover.claim("main", 50)
-    bench.configure(TRANSIT, POD1, ADDED)
-    bench.mover.apply("main", 20)
-    bench.cloud.create(ADDED, OTHER_VNIC)
-    bench.lose(TRANSIT, POD1)
+def test_audit_leaves_a_vip_to_its_new_group_which_has_claimed_it_already(holder: Bench) -> None:
+    holder.configure(TRANSIT, edge=[POD1])
+    holder.lose(POD1)
 
-    assert bench.audits(1) == [Outcome.NOT_RUNNING]
-    assert {bench.cloud.vnic_of(address) for address in (TRANSIT, POD1, ADDED)} == {OTHER_VNIC}
+    assert holder.audits(1) == [Outcome.SUCCESS]
+    assert holder.cloud.vnic_of(POD1) == OTHER_VNIC
+
+
+def test_audit_claims_nothing_for_a_group_that_another_node_has_taken_over(holder: Bench) -> None:
+    holder.configure(TRANSIT, POD1, ADDED)
+    holder.mover.apply("main", 20)
+    holder.cloud.create(ADDED, OTHER_VNIC)
+    holder.lose(TRANSIT, POD1)
+
+    assert holder.audits(1) == [Outcome.NOT_RUNNING]
+    assert {holder.cloud.vnic_of(address) for address in (TRANSIT, POD1, ADDED)} == {OTHER_VNIC}
 
 
 def test_where_two_nodes_can_answer_what_was_let_go_is_claimed_as_soon_as_nobody_else_does(bench: Bench) -> None:

@@ -6,27 +6,16 @@ from __future__ import annotations
 import json
 import re
 import stat
-import time
-from collections.abc import Callable
 
 import pytest
 from cloudvip.base.model import Outcome
-from cloudvip.core.mover import Mover
 
 from tests.unit.roles.vip_agent.conftest import Bench
 from tests.unit.roles.vip_agent.emulated import Node, holders
-from tests.unit.roles.vip_agent.fakes import OTHER_VNIC, POD1, POD1_V6, TRANSIT, VNICS, FakeDriver, vip
+from tests.unit.roles.vip_agent.fakes import ADDED, OTHER_VNIC, POD1, POD1_V6, TRANSIT, VNICS, FakeDriver, until
 from tests.unit.roles.vip_agent.tapped import Fault
 
 POD1_ID = POD1["private_ip_id"]
-ADDED = vip("pod9", "10.0.0.9", "ens5")
-
-
-def wait_for(condition: Callable[[], bool]) -> None:
-    """Give another thread the time to get there."""
-    end = time.monotonic() + 10
-    while not condition() and time.monotonic() < end:
-        time.sleep(0.001)
 
 
 def test_claim_moves_every_address_with_one_call_each_and_puts_them_on_the_interfaces(bench: Bench) -> None:
@@ -41,15 +30,12 @@ def test_claim_moves_every_address_with_one_call_each_and_puts_them_on_the_inter
     assert len(bench.ip.batches) == 1
 
 
-def test_claim_with_a_cached_token_needs_neither_metadata_nor_federation(bench: Bench) -> None:
-    bench.mover.claim("main", 50)
-    bench.cloud.metadata_calls.clear()
-    bench.cloud.calls.clear()
-    bench.cloud.metadata_down = True
+def test_claim_with_a_cached_token_needs_neither_metadata_nor_federation(holder: Bench) -> None:
+    holder.cloud.metadata_down = True
 
-    assert bench.mover.claim("main", 50).outcome is Outcome.SUCCESS
-    assert bench.cloud.metadata_calls == []
-    assert {c.method for c in bench.cloud.calls} == {"PUT"}
+    assert holder.mover.claim("main", 50).outcome is Outcome.SUCCESS
+    assert holder.cloud.metadata_calls == []
+    assert {c.method for c in holder.cloud.calls} == {"PUT"}
 
 
 def test_a_claim_logs_its_start_its_first_error_and_its_end(bench: Bench) -> None:
@@ -139,18 +125,15 @@ def test_claim_refuses_before_it_moves_anything_when_an_interface_has_no_carrier
 
 @pytest.mark.parametrize(("operation", "outcome"), [("claim", Outcome.FAILED), ("apply", Outcome.SUCCESS)])
 def test_a_second_claim_or_apply_waits_and_then_says_why_it_does_not_work(
-    bench: Bench, operation: str, outcome: Outcome
+    holder: Bench, operation: str, outcome: Outcome
 ) -> None:
-    bench.mover.claim("main", 50)
-    bench.cloud.calls.clear()
-
-    with bench.state.lock("main"):
-        result = getattr(bench.mover, operation)("main", 50)
+    with holder.state.lock("main"):
+        result = getattr(holder.mover, operation)("main", 50)
 
     assert result == (outcome, "another cloudvip process is at work on group main on this node")
-    assert 24 < bench.clock.monotonic() < 27
-    assert bench.cloud.calls == []
-    assert bench.mover.monitor("main", False).outcome is Outcome.SUCCESS
+    assert 24 < holder.clock.monotonic() < 27
+    assert holder.cloud.calls == []
+    assert holder.mover.monitor("main", False).outcome is Outcome.SUCCESS
 
 
 def test_a_second_claim_goes_on_when_the_first_is_done(bench: Bench, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -161,34 +144,31 @@ def test_a_second_claim_goes_on_when_the_first_is_done(bench: Bench, monkeypatch
 
 
 def test_claiming_a_held_group_again_does_not_disturb_a_monitor(bench: Bench) -> None:
-    client = FakeDriver()
-    mover = Mover(str(bench.config_file), bench.state, bench.mover.netdev, bench.log, bench.clock, lambda *_: client)
-    mover.claim("main", 50)
+    client = bench.use(FakeDriver())
+    bench.mover.claim("main", 50)
     bench.configure(TRANSIT, POD1, ADDED)
     seen = []
-    client.meanwhile = lambda: seen.append(mover.monitor("main", True).outcome)
+    client.meanwhile = lambda: seen.append(bench.mover.monitor("main", True).outcome)
 
-    assert mover.claim("main", 50).outcome is Outcome.SUCCESS
+    assert bench.mover.claim("main", 50).outcome is Outcome.SUCCESS
     assert seen == [Outcome.SUCCESS]
 
 
-def test_a_failed_second_claim_takes_off_only_what_is_new(bench: Bench) -> None:
-    bench.mover.claim("main", 50)
-    bench.configure(TRANSIT, POD1, ADDED)
-    bench.cloud.faults.append(Fault("PUT", ADDED["private_ip_id"], 400, {"code": "LimitExceeded", "message": "x"}))
+def test_a_failed_second_claim_takes_off_only_what_is_new(holder: Bench) -> None:
+    holder.configure(TRANSIT, POD1, ADDED)
+    holder.cloud.faults.append(Fault("PUT", ADDED["private_ip_id"], 400, {"code": "LimitExceeded", "message": "x"}))
 
-    assert bench.mover.claim("main", 20).outcome is Outcome.FAILED
-    assert bench.has(POD1["address"])
-    assert not bench.has(ADDED["address"])
-    assert bench.mover.monitor("main", False).outcome is Outcome.SUCCESS
+    assert holder.mover.claim("main", 20).outcome is Outcome.FAILED
+    assert holder.has(POD1["address"])
+    assert not holder.has(ADDED["address"])
+    assert holder.mover.monitor("main", False).outcome is Outcome.SUCCESS
 
 
 def test_a_node_that_stood_still_claims_nothing_on_waking(bench: Bench) -> None:
-    client = FakeDriver()
-    mover = Mover(str(bench.config_file), bench.state, bench.mover.netdev, bench.log, bench.clock, lambda *_: client)
+    client = bench.use(FakeDriver())
     client.meanwhile = lambda: setattr(bench.clock, "frozen", 31.0)
 
-    result = mover.claim("main", 50)
+    result = bench.mover.claim("main", 50)
 
     assert result.outcome is Outcome.FAILED
     assert "this node stalled for 31 s" in result.reason
@@ -216,11 +196,10 @@ def test_a_node_that_stood_still_while_it_waited_for_its_turn_claims_nothing(
 
 def test_an_address_that_the_interface_does_not_take_is_left_where_it_is(bench: Bench) -> None:
     bench.ip.stuck.add(POD1["address"])
-    client = FakeDriver()
-    mover = Mover(str(bench.config_file), bench.state, bench.mover.netdev, bench.log, bench.clock, lambda *_: client)
-    client.meanwhile = lambda: wait_for(lambda: bool(client.abort_reason()))
+    client = bench.use(FakeDriver())
+    client.meanwhile = lambda: until(client.abort_reason)
 
-    result = mover.claim("main", 50)
+    result = bench.mover.claim("main", 50)
 
     assert result.outcome is Outcome.FAILED
     assert "10.0.0.4 is not on ens5" in result.reason
@@ -229,31 +208,27 @@ def test_an_address_that_the_interface_does_not_take_is_left_where_it_is(bench: 
 
 
 def test_a_note_of_the_cloud_is_in_the_log(bench: Bench) -> None:
-    client = FakeDriver(note="found again under another OCID")
-    mover = Mover(str(bench.config_file), bench.state, bench.mover.netdev, bench.log, bench.clock, lambda *_: client)
+    bench.use(FakeDriver(note="found again under another OCID"))
 
-    assert mover.claim("main", 50).outcome is Outcome.SUCCESS
+    assert bench.mover.claim("main", 50).outcome is Outcome.SUCCESS
     assert 'note="found again under another OCID; found again under another OCID"' in bench.log.lines[-1]
 
 
 def test_both_families_are_claimed_and_released_alike(bench: Bench) -> None:
-    client = FakeDriver()
-    mover = Mover(str(bench.config_file), bench.state, bench.mover.netdev, bench.log, bench.clock, lambda *_: client)
+    client = bench.use(FakeDriver())
     bench.configure(POD1, {**POD1_V6, "address": "2001:DB8:0::4"})
 
-    assert mover.claim("main", 50).outcome is Outcome.SUCCESS
+    assert bench.mover.claim("main", 50).outcome is Outcome.SUCCESS
     assert client.sent == ["10.0.0.4", "2001:db8::4"]
     assert bench.ip.addresses["ens5"]["2001:db8::4"] == 128
-    assert mover.monitor("main", True).outcome is Outcome.SUCCESS
-    assert mover.release("main").outcome is Outcome.SUCCESS
+    assert bench.mover.monitor("main", True).outcome is Outcome.SUCCESS
+    assert bench.mover.release("main").outcome is Outcome.SUCCESS
     assert bench.ip.addresses["ens5"] == {"10.0.0.5": 28}
 
 
-def test_runtime_state_is_for_root_only_and_holds_no_half_written_file(bench: Bench) -> None:
-    bench.mover.claim("main", 50)
-
-    assert stat.S_IMODE(bench.run.stat().st_mode) == 0o700
-    assert {p.name for p in bench.run.iterdir()} == {
+def test_runtime_state_is_for_root_only_and_holds_no_half_written_file(holder: Bench) -> None:
+    assert stat.S_IMODE(holder.run.stat().st_mode) == 0o700
+    assert {p.name for p in holder.run.iterdir()} == {
         "claimed-main.json",
         "claims-main.json",
         "endpoint-127.0.0.1.json",
@@ -262,8 +237,8 @@ def test_runtime_state_is_for_root_only_and_holds_no_half_written_file(bench: Be
         "token.json",
         "tried-claim-main.json",
     }
-    assert {stat.S_IMODE(p.stat().st_mode) for p in bench.run.rglob("*") if p.is_file()} == {0o600}
-    assert stat.S_IMODE((bench.run / "events").stat().st_mode) == 0o700
+    assert {stat.S_IMODE(p.stat().st_mode) for p in holder.run.rglob("*") if p.is_file()} == {0o600}
+    assert stat.S_IMODE((holder.run / "events").stat().st_mode) == 0o700
 
 
 @pytest.mark.parametrize("effect", ["drop", "apply_then_fail"])

@@ -6,7 +6,6 @@ import re
 import subprocess
 import sys
 import threading
-import time
 from pathlib import Path
 
 import pytest
@@ -21,6 +20,7 @@ from cloudvip.report.trial import SANDBOX
 from jinja2 import Environment, FileSystemLoader
 
 from tests.unit.interpreter import ROOT
+from tests.unit.roles.vip_agent.fakes import until
 from tests.unit.roles.vip_agent.scripted import CLAIM, LOCATE, SECRET, ScriptedNode
 
 HANG = 'sleep 600 & echo $! > "$HOSTER/pid"; wait'
@@ -63,16 +63,9 @@ def holder(make):
     return node
 
 
-def wait_until(condition):
-    end = time.monotonic() + 20
-    while not condition():
-        assert time.monotonic() < end
-        time.sleep(0.01)
-
-
 def wait_for_hang(node):
     file = node.hoster / "pid"
-    wait_until(lambda: file.exists() and file.read_text())
+    until(lambda: file.exists() and file.read_text(), seconds=20)
     return int(file.read_text())
 
 
@@ -286,7 +279,7 @@ def test_a_hanging_claim_is_killed_with_its_children(make, cause):
         results[0].reason
     )
     assert node.addresses() == []
-    wait_until(lambda: is_dead(child))
+    until(lambda: is_dead(child), seconds=20)
 
 
 def test_a_claim_does_not_outlive_an_agent_that_is_killed(make):
@@ -303,14 +296,14 @@ def test_a_claim_does_not_outlive_an_agent_that_is_killed(make):
         child = wait_for_hang(node)
         agent.kill()
 
-    wait_until(lambda: is_dead(child))
+    until(lambda: is_dead(child), seconds=20)
 
 
 def test_a_background_process_of_the_script_is_neither_awaited_nor_left_behind(holder):
     holder.install(locate=f'sleep 600 & echo $! > "$HOSTER/pid"; {LOCATE}')
 
     assert holder.mover.cloud(holder.config).holders(holder.vips, 5)["203.0.113.1"].presence is Presence.HERE
-    wait_until(lambda: is_dead(wait_for_hang(holder)))
+    until(lambda: is_dead(wait_for_hang(holder)), seconds=20)
 
 
 def test_claims_of_several_groups_never_overlap(make):

@@ -25,8 +25,7 @@ from cloudvip.engines.services import ServiceRunner
 from cloudvip.report.notify import Hook, Notifier
 
 from tests.unit.roles.vip_agent.alone import PACKAGE
-from tests.unit.roles.vip_agent.fakes import POD1, TRANSIT, FakeClock, FakeLog
-from tests.unit.roles.vip_agent.test_l2 import until
+from tests.unit.roles.vip_agent.fakes import POD1, TRANSIT, FakeClock, FakeLog, until
 
 REPORT = re.compile(r"unexpected LookupError: a bug \(at \S+test_crash.py:\d+ in bug, from cloudvip/[\w/]+\.py:\d+ in")
 

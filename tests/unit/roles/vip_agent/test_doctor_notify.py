@@ -12,7 +12,6 @@ from pathlib import Path
 import pytest
 from cloudvip.base.findings import Level
 from cloudvip.base.state import State
-from cloudvip.cli import main
 from cloudvip.report import history, notify
 from cloudvip.report.doctor import doctor
 
@@ -36,8 +35,8 @@ class Hooks:
             notify.notify(io.StringIO(Path(history.NOTIFY_FILE).read_text()), history.SPOOL, FakeLog())
 
     def test(self) -> tuple[int, str]:
-        output = io.StringIO()
-        return main(["cloudvip", "notify", "--test"], output, output, lambda: self.bench.mover), output.getvalue()
+        status, output, errors = self.bench.cloudvip("notify", "--test")
+        return status, output + errors
 
     def warnings(self) -> str:
         found = [finding for finding in doctor(self.bench.mover) if finding.subject.startswith(("hook", "notif"))]

@@ -24,10 +24,10 @@ from cloudvip.report.doctor import doctor
 from cloudvip.report.trial import configuration
 
 from tests.unit.roles.vip_agent.conftest import Bench
-from tests.unit.roles.vip_agent.fakes import OTHER_VNIC, POD1, TRANSIT, FakeClock
+from tests.unit.roles.vip_agent.fakes import OTHER_VNIC, POD1, TRANSIT, FakeClock, until
 from tests.unit.roles.vip_agent.network import network
 from tests.unit.roles.vip_agent.tapped import Fault
-from tests.unit.roles.vip_agent.test_l2 import RUNNING, until
+from tests.unit.roles.vip_agent.test_l2 import RUNNING
 
 PAUSED = b'{"role": "primary", "pause": true}'
 

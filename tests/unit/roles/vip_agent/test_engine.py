@@ -80,7 +80,7 @@ def test_what_keeps_pacemaker_from_starting_the_vips_here(well: str, forgotten: 
 
 @pytest.fixture
 def systemd(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> dict[str, str]:
-    """The state of each unit; all the cluster's are active at first."""
+    """The state of each unit on a node with Pacemaker; all the cluster's are active at first."""
     units = dict.fromkeys(pacemaker.UNITS + keepalived.UNITS, "active")
 
     def run(argv: Sequence[str], *_input: object, **_: float) -> bytes:
@@ -101,6 +101,7 @@ def systemd(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> dict[str, str]:
     monkeypatch.setattr(keepalived, "_MARK", str(tmp_path / "_KEEPALIVED_MARK"))
     monkeypatch.setattr(keepalived, "KEEPALIVED", str(tmp_path / "_KEEPALIVED_FILE"))
     monkeypatch.setattr(pacemaker, "_MARK", str(tmp_path / "_PACEMAKER_MARK"))
+    (tmp_path / "_PACEMAKER_MARK").touch()
     return units
 
 
@@ -109,12 +110,13 @@ def look(bench: Bench) -> EngineStatus:
 
 
 @pytest.mark.usefixtures("systemd")
-def test_before_there_is_a_cluster_nothing_is_asked(bench: Bench) -> None:
+def test_before_there_is_a_cluster_nothing_is_asked(bench: Bench, tmp_path: Path) -> None:
+    (tmp_path / "_PACEMAKER_MARK").unlink()
+
     assert look(bench) == EngineStatus("")
 
 
-def test_a_node_whose_pacemaker_was_stopped(bench: Bench, systemd: dict[str, str], tmp_path: Path) -> None:
-    (tmp_path / "_PACEMAKER_MARK").touch()
+def test_a_node_whose_pacemaker_was_stopped(bench: Bench, systemd: dict[str, str]) -> None:
     assert look(bench)[:3] == ("pacemaker", (), "")
 
     systemd["pacemaker.service"] = "failed"
@@ -123,16 +125,14 @@ def test_a_node_whose_pacemaker_was_stopped(bench: Bench, systemd: dict[str, str
     assert obstacle.text == "pacemaker.service does not run (failed)"
 
 
-def test_a_resource_agent_that_does_not_start(bench: Bench, systemd: dict[str, str], tmp_path: Path) -> None:
-    (tmp_path / "_PACEMAKER_MARK").touch()
+def test_a_resource_agent_that_does_not_start(bench: Bench, systemd: dict[str, str]) -> None:
     systemd["agent"] = "vips cannot be run: Permission denied"
 
     assert texts(bench) == ["Pacemaker could not run the resource agent: vips cannot be run: Permission denied"]
 
 
 @pytest.mark.usefixtures("systemd")
-def test_a_group_that_pacemaker_does_not_know(bench: Bench, tmp_path: Path) -> None:
-    (tmp_path / "_PACEMAKER_MARK").touch()
+def test_a_group_that_pacemaker_does_not_know(bench: Bench) -> None:
     bench.configure(TRANSIT, second=[POD1])
 
     assert texts(bench) == ["Pacemaker does not have a resource for each VIP group"]
@@ -158,9 +158,8 @@ def test_an_essential_service_that_has_failed_here_keeps_the_vips_away() -> None
 
 @pytest.mark.usefixtures("systemd")
 def test_pacemaker_names_its_agents_and_the_nodes_that_it_does_not_hear(
-    bench: Bench, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+    bench: Bench, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    (tmp_path / "_PACEMAKER_MARK").touch()
     monkeypatch.setitem(globals(), "WELL", SERVICES.replace('id="1" online="true"', 'id="1" online="false"'))
 
     assert look(bench).agents == (AgentResource("disk", "ocf:heartbeat:Filesystem", "n1", "Started"),)
@@ -175,8 +174,7 @@ def texts(bench: Bench) -> list[str]:
 def adverts(bench: Bench, systemd: dict[str, str], tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Adverts:
     """What the backup n2 hears of keepalived; at first the master n1."""
     del systemd
-    # What Pacemaker has left there before does not count.
-    (tmp_path / "_PACEMAKER_MARK").touch()
+    # The mark that Pacemaker has left there before does not count.
     (tmp_path / "_KEEPALIVED_MARK").touch()
     (tmp_path / "_KEEPALIVED_FILE").write_text("vrrp_instance main {\n    advert_int 0.1\n}\n")
     site = {"addresses": {"n1": "10.0.0.1", "n2": "10.0.0.2"}}
@@ -247,8 +245,7 @@ def test_a_keepalived_that_a_person_has_disabled_is_a_standby(bench: Bench, syst
     assert look(bench).obstacles[0].kind == STANDBY
 
 
-def test_a_node_on_which_the_scheduler_would_not_start_the_group_for_any_reason(bench, systemd, tmp_path):
-    (tmp_path / "_PACEMAKER_MARK").touch()
+def test_a_node_on_which_the_scheduler_would_not_start_the_group_for_any_reason(bench, systemd):
     systemd["then"] = "Stopped"
 
     (found,) = look(bench).obstacles
@@ -301,7 +298,6 @@ def regroup(bench, groups, former):
 @pytest.fixture(params=["pacemaker", "keepalived", "keepalived before its reload"])
 def engine_with_main(request, bench, systemd, tmp_path):
     del systemd
-    (tmp_path / "_PACEMAKER_MARK").touch()
     if request.param != "pacemaker":
         request.getfixturevalue("adverts")
         bench.state.write("vrrp-main", {"word": "BACKUP"})
@@ -326,8 +322,7 @@ def test_a_group_with_a_vip_that_no_former_group_would_start_is_an_obstacle(benc
 
 
 @pytest.mark.usefixtures("systemd")
-def test_pacemaker_does_not_start_the_former_vips_of_a_group_whose_revision_is_current(bench, tmp_path):
-    (tmp_path / "_PACEMAKER_MARK").touch()
+def test_pacemaker_does_not_start_the_former_vips_of_a_group_whose_revision_is_current(bench):
     regroup(bench, {"main": [TRANSIT, {**TRANSIT, "address": "172.20.136.141"}], "edge": [POD1]}, SPLIT[1])
 
     assert texts(bench) == ["Pacemaker does not have a resource for each VIP group"]

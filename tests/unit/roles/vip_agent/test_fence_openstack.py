@@ -24,8 +24,8 @@ from cloudvip.engines.pacemaker import fence
 from tests.unit.hypervisor import SERVERS, Hypervisor
 from tests.unit.roles.vip_agent.fakes import FakeClock, FakeLog
 
-# By the API's clock: the beginning of the seconds that belong to n1, and of those of n2.
-FIRST, SECOND = 1_800_000_000, 1_800_000_020
+# By the API's clock: the beginning of the seconds that belong to n1.
+FIRST = 1_800_000_000
 
 
 class Time(FakeClock):

@@ -10,7 +10,7 @@ from cloudvip.engines.services import ServiceRunner
 from cloudvip.report.doctor import doctor
 from cloudvip.report.metrics import metrics
 
-from tests.unit.roles.vip_agent import test_cli, test_ocf, test_unit
+from tests.unit.roles.vip_agent import test_ocf, test_unit
 from tests.unit.roles.vip_agent.checking import write
 from tests.unit.roles.vip_agent.simulation import HOUR
 from tests.unit.roles.vip_agent.tapped import Fault
@@ -79,7 +79,7 @@ def test_rolling_restarts_are_never_delayed(flapping):
 
 def test_a_check_that_fails_right_after_each_claim_on_every_node_is_paced_but_not_for_a_person(flapping, bench):
     assert flapping.flap(5) == [0, 0, 0, 45, 45]
-    assert test_cli.run(bench, "claim", "main")[0] == 0
+    assert bench.cloudvip("claim", "main")[0] == 0
 
 
 def test_a_failure_that_cannot_be_counted_still_moves_the_group(flapping, bench):
@@ -88,9 +88,7 @@ def test_a_failure_that_cannot_be_counted_still_moves_the_group(flapping, bench)
     assert flapping.flap(5) == [0] * 5
 
 
-@pytest.mark.parametrize(
-    "end", [lambda bench: test_cli.run(bench, "reset-damping"), lambda bench: bench.clock.sleep(300)]
-)
+@pytest.mark.parametrize("end", [lambda bench: bench.cloudvip("reset-damping"), lambda bench: bench.clock.sleep(300)])
 def test_doctor_the_metrics_and_one_event_report_flapping_until_it_ends(flapping, bench, end):
     def reports():
         return "is flapping: a health check" in str(

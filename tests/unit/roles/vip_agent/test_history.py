@@ -158,7 +158,7 @@ def test_a_group_that_was_taken_away_is_let_go(bench: Bench, history: Kept) -> N
     assert "the cloud delivers 10.0.0.4 to" in reasons["taken"]
 
 
-def test_a_lost_node_is_kept_everywhere_and_told_by_one(bench: Bench, history: Kept) -> None:
+def test_a_lost_node_is_kept_everywhere_and_told_by_one(history: Kept) -> None:
     history.notify.write_text(json.dumps({"hooks": [{"kind": "command", "target": "/bin/true", "on": ["lost"]}]}))
     node = os.uname().nodename
     for first, told in (("a", []), (node, ["lost"])):
@@ -168,7 +168,6 @@ def test_a_lost_node_is_kept_everywhere_and_told_by_one(bench: Bench, history: K
         assert history.events()[-1]["lost"] == "vr3"
         assert history.told() == told
     assert list(history.alerts.iterdir()) == []
-    del bench
 
 
 LOST, MEMBER, FENCED = ("node", "lost"), ("node", "member"), ("fencing", "Operation off of vr3 by vr1: OK")

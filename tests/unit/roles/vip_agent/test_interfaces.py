@@ -3,7 +3,6 @@
 
 from __future__ import annotations
 
-import io
 import json
 import os
 import re
@@ -31,13 +30,13 @@ from cloudvip.base.interfaces import (
     plan,
 )
 from cloudvip.base.netdev import NetdevError
-from cloudvip.cli import main
 from cloudvip.clouds.oci.examine import ocid
 from cloudvip.core.maintenance import MaintenancePeriod
 from cloudvip.policy import health
 from cloudvip.report.doctor import doctor
 from cloudvip.report.doctor.node import ExaminedNode
 
+from tests.unit.roles.vip_agent.alone import PACKAGE
 from tests.unit.roles.vip_agent.conftest import Bench
 from tests.unit.roles.vip_agent.fakes import FakeClock
 
@@ -290,13 +289,7 @@ Command = Callable[..., tuple[int, str, str]]
 def command(bench: Bench) -> Command:
     """Runs `cloudvip` on a node that configures POD2's interface."""
     configure(bench, POD2)
-
-    def run(*arguments: str) -> tuple[int, str, str]:
-        output, errors = io.StringIO(), io.StringIO()
-        code = main(["cloudvip", *arguments], output, errors, lambda: bench.mover)
-        return code, output.getvalue(), errors.getvalue()
-
-    return run
+    return bench.cloudvip
 
 
 def configure(bench: Bench, *interfaces: VipInterface) -> None:
@@ -495,19 +488,26 @@ print(json.dumps([applied, routes, configured, main, in_use, removed, addresses(
 """
 
 
-def test_the_kernel_accepts_it_and_addresses_of_others_survive() -> None:
-    library = Path(__file__).parents[4] / "roles/vip_agent/files/lib"
+def in_namespaces(script: str, program: str, argument: str) -> Any:
+    """Run a Python program in the network that a shell script sets up, and return the JSON that it prints."""
     done = subprocess.run(
-        [*NAMESPACES, "sh", "-c", SCRIPT, "sh", sys.executable, "-c", PROGRAM, json.dumps(POD2)],
-        env={**os.environ, "PYTHONPATH": str(library)},
+        [*NAMESPACES, "sh", "-c", script, "sh", sys.executable, "-c", program, argument],
+        env={**os.environ, "PYTHONPATH": str(PACKAGE.parent)},
         capture_output=True,
         text=True,
         timeout=60,
         check=False,
     )
-
     assert done.returncode == 0, done.stderr
-    applied, routes, configured, connected, in_use, removed, left, rules = json.loads(done.stdout)
+    return json.loads(done.stdout)
+
+
+def test_the_kernel_accepts_it_and_addresses_of_others_survive() -> None:
+
+    applied, routes, configured, connected, in_use, removed, left, rules = in_namespaces(
+        SCRIPT, PROGRAM, json.dumps(POD2)
+    )
+
     assert applied == [ALL, []]
     assert [(route["gateway"], route["dev"]) for route in routes] == [("10.0.2.1", "ens7")] * 2
     assert configured == ["10.0.2.5/28", "10.0.2.9/32", "192.0.2.77/32"]
@@ -578,18 +578,9 @@ def test_answers_of_a_vip_leave_by_its_vnic_although_something_else_has_addresse
             ("2001:db8:5::/64", "fe80::1"),
         ),
     ]  # fmt: skip
-    library = Path(__file__).parents[4] / "roles/vip_agent/files/lib"
-    done = subprocess.run(
-        [*NAMESPACES, "sh", "-c", SERVER, "sh", sys.executable, "-c", WAYS, json.dumps(vnics)],
-        env={**os.environ, "PYTHONPATH": str(library)},
-        capture_output=True,
-        text=True,
-        timeout=60,
-        check=False,
-    )
 
-    assert done.returncode == 0, done.stderr
-    before, applied, after, gone, left = json.loads(done.stdout)
+    before, applied, after, gone, left = in_namespaces(SERVER, WAYS, json.dumps(vnics))
+
     assert before[0] == ["ens3", "ens3", "ens5", "docker0", "ens3"]
     assert after[0] == ["ens5", "ens5", "ens5", "docker0", "ens5"]
     # Addresses and MTU are not ours.

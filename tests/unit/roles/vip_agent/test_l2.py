@@ -7,11 +7,12 @@ import json
 import os
 import signal
 import time
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
 
+from tests.unit.roles.vip_agent.fakes import until
 from tests.unit.roles.vip_agent.network import NODES, VIP, Network, mac, network
 
 RUNNING, FAILED, STOPPED = 0, 1, 7
@@ -21,13 +22,6 @@ RUNNING, FAILED, STOPPED = 0, 1, 7
 def net(tmp_path: Path) -> Iterator[Network]:
     with network(tmp_path) as machines:
         yield machines
-
-
-def until(condition: Callable[[], bool], seconds: float = 10) -> None:
-    end = time.monotonic() + seconds
-    while not condition():
-        assert time.monotonic() < end
-        time.sleep(0.01)
 
 
 def both_hold(net: Network) -> None:

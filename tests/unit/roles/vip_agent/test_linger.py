@@ -7,8 +7,9 @@ from operator import methodcaller
 
 import pytest
 
+from tests.unit.roles.vip_agent.fakes import until
 from tests.unit.roles.vip_agent.network import NODES, VIP, VIP6, network
-from tests.unit.roles.vip_agent.test_l2 import FAILED, RUNNING, STOPPED, until
+from tests.unit.roles.vip_agent.test_l2 import FAILED, RUNNING, STOPPED
 
 STRICT_ARP = "cd /proc/sys/net/ipv4/conf/eth0; echo 1 >arp_ignore; echo 2 >arp_announce"
 # Ends with 0 if a host refuses the connection, which shows that it has the address.

@@ -2,17 +2,13 @@
 """A link that a drill takes down comes back as it was, or the drill is refused. The kernel is real, in a namespace."""
 
 import json
-import os
-import subprocess
-import sys
 from types import SimpleNamespace
 
 import pytest
 from cloudvip.base.link_loss import LinkLoss
 from cloudvip.engines.pacemaker import isolation
 
-from tests.unit.interpreter import ROOT
-from tests.unit.roles.vip_agent.test_interfaces import NAMESPACES
+from tests.unit.roles.vip_agent.test_interfaces import in_namespaces
 
 VIP, VIP6 = "10.0.0.50", "2001:db8::50"
 NETWORK = """
@@ -104,13 +100,7 @@ def on_a_node(bench, steps):
     apart = 'while test "$(readlink /proc/$FABRIC/ns/net)" = "$(readlink /proc/$$/ns/net)"; do :; done'
     program = f"{PROGRAM}\nSTATE = {STATE!r}\n{steps}\nprint(json.dumps(result))"
     script = f'{fabric}\n{apart}\n{NETWORK}\n"$@"'
-    done = subprocess.run(
-        [*NAMESPACES, "sh", "-c", script, "sh", sys.executable, "-c", program, str(bench.config_file.parent)],
-        env={**os.environ, "PYTHONPATH": str(ROOT / "roles/vip_agent/files/lib")},
-        capture_output=True, text=True, timeout=60, check=False,
-    )  # fmt: skip
-    assert done.returncode == 0, done.stderr
-    return json.loads(done.stdout)
+    return in_namespaces(script, program, str(bench.config_file.parent))
 
 
 @pytest.mark.parametrize("manager", ["true", "ip address flush dev ens3"], ids=["alone", "flushed by a manager"])

@@ -110,11 +110,6 @@ def test_a_failing_openssl_is_a_reason_to_try_again() -> None:
     assert error.value.kind is ErrorKind.RETRYABLE
 
 
-@pytest.fixture
-def state(tmp_path: Path) -> State:
-    return State(str(tmp_path / "run"))
-
-
 @pytest.mark.parametrize("ahead", [-360, -61, 61, 360])
 def test_a_clock_that_is_off_is_corrected_and_remembered(state: State, ahead: int) -> None:
     clock = SigningClock(FakeClock(NOW), state)

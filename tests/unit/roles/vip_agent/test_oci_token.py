@@ -17,17 +17,6 @@ from tests.unit.roles.vip_agent.tapped import Fault, TappedCloud
 
 
 @pytest.fixture
-def clock(cloud: TappedCloud) -> FakeClock:
-    clock = cloud.clock = FakeClock()
-    return clock
-
-
-@pytest.fixture
-def state(tmp_path: Path) -> State:
-    return State(str(tmp_path / "run"))
-
-
-@pytest.fixture
 def federation(cloud: TappedCloud, state: State, clock: FakeClock) -> Federation:
     config = parse({"version": 1, "cloud": "oci", "oci": cloud.settings(), "groups": {}}, "test")
     return Federation(OciDriver(config, state, clock).settings, state, clock)

@@ -20,10 +20,6 @@ OLD, NEW = "172.20.136.131", "172.20.136.137"
 FAULT, NEUTRAL = -254, 0
 
 
-def amend(file, **more):
-    file.write_text(json.dumps({**json.loads(file.read_text()), **more}))
-
-
 def site(node, address=OLD, subnet="172.20.136.128/28", interface="ens3", mac=MACS["ens3"]):
     vnic = {"private_ip": address, "subnet_cidr": subnet, "interface": interface, "mac": mac}
     return {"addresses": {node: address}, "members": {node: {"vnics": [{**vnic, "other_addresses": ["10.9.0.1/24"]}]}}}
@@ -31,14 +27,14 @@ def site(node, address=OLD, subnet="172.20.136.128/28", interface="ens3", mac=MA
 
 @pytest.fixture
 def bench(bench):
-    amend(bench.config_file, node="vr1", site=site("vr1"), vrrp={"main": 7})
+    bench.amend(node="vr1", site=site("vr1"), vrrp={"main": 7})
     return bench
 
 
 @pytest.fixture
 def plain(bench):
     """The driver of the node, which is in a plain network."""
-    amend(bench.config_file, groups={"main": {"revision": "r1", "vips": [{**TRANSIT, "primary": OLD}]}})
+    bench.amend(groups={"main": {"revision": "r1", "vips": [{**TRANSIT, "primary": OLD}]}})
     return bench.share()
 
 
@@ -67,7 +63,7 @@ def test_a_changed_address_is_told_from_a_missing_one(bench, addresses, found):
 
 
 def test_an_external_elector_does_not_depend_on_the_address(bench):
-    amend(bench.config_file, elector="")
+    bench.amend(elector="")
     readdress(bench.ip, NEW)
 
     assert lost_address(bench.mover.config(), bench.mover.netdev.read()) is None
@@ -155,7 +151,8 @@ def test_a_master_stays_master_without_its_address(bench):
     [((OLD,), False, True), ((), False, False), ((NEW,), False, False), ((), True, True), ((NEW,), True, False)],
 )
 def test_only_a_holder_fences_without_its_address_and_only_until_it_has_another_one(rack, addresses, holds, fences):
-    amend(rack.directory / "config.json", site=site("n1"))
+    file = rack.directory / "config.json"
+    file.write_text(json.dumps({**json.loads(file.read_text()), "site": site("n1")}))
     ip = FakeIp()
     rack.mover.netdev = Netdev(ip)
     readdress(ip, *addresses)

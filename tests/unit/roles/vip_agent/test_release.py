@@ -6,37 +6,29 @@ from __future__ import annotations
 import pytest
 from cloudvip.base.model import Outcome
 from cloudvip.core.audit import audit
-from cloudvip.core.mover import Mover
 
 from tests.unit.roles.vip_agent.conftest import Bench
-from tests.unit.roles.vip_agent.fakes import POD1, TRANSIT, FakeDriver, vip
-
-ADDED = vip("pod9", "10.0.0.9", "ens5")
+from tests.unit.roles.vip_agent.fakes import ADDED, POD1, TRANSIT, FakeDriver
 
 
-def test_release_makes_no_network_call(bench: Bench) -> None:
-    bench.mover.claim("main", 50)
-    bench.cloud.calls.clear()
-    bench.cloud.metadata_calls.clear()
-
-    assert bench.mover.release("main").outcome is Outcome.SUCCESS
-    assert not bench.has(TRANSIT["address"])
-    assert not bench.has(POD1["address"])
-    assert bench.has("10.0.0.5")
-    assert bench.cloud.calls == []
-    assert bench.cloud.metadata_calls == []
+def test_release_makes_no_network_call(holder: Bench) -> None:
+    assert holder.mover.release("main").outcome is Outcome.SUCCESS
+    assert not holder.has(TRANSIT["address"])
+    assert not holder.has(POD1["address"])
+    assert holder.has("10.0.0.5")
+    assert holder.cloud.calls == []
+    assert holder.cloud.metadata_calls == []
 
 
 @pytest.mark.parametrize("config", [None, "{", '{"version": 2}'])
-def test_release_works_without_a_usable_configuration(bench: Bench, config: str | None) -> None:
-    bench.mover.claim("main", 50)
+def test_release_works_without_a_usable_configuration(holder: Bench, config: str | None) -> None:
     if config is None:
-        bench.config_file.unlink()
+        holder.config_file.unlink()
     else:
-        bench.config_file.write_text(config)
+        holder.config_file.write_text(config)
 
-    assert bench.mover.release("main").outcome is Outcome.SUCCESS
-    assert not bench.has(POD1["address"])
+    assert holder.mover.release("main").outcome is Outcome.SUCCESS
+    assert not holder.has(POD1["address"])
 
 
 @pytest.mark.parametrize("claim", [None, "", "{", '{"vips": 1}', '{"revision": "r", "complete": true, "vips": [{}]}'])
@@ -51,13 +43,12 @@ def test_release_without_a_readable_claim_takes_off_what_is_configured(bench: Be
     assert not bench.state.has_claim("main")
 
 
-def test_release_that_can_read_nothing_says_so(bench: Bench) -> None:
-    bench.mover.claim("main", 50)
-    (bench.run / "claimed-main.json").write_text("{")
-    bench.config_file.unlink()
+def test_release_that_can_read_nothing_says_so(holder: Bench) -> None:
+    (holder.run / "claimed-main.json").write_text("{")
+    holder.config_file.unlink()
 
-    assert bench.mover.release("main").outcome is Outcome.SUCCESS
-    assert "warning: release main: neither the claim nor the configuration can be read" in bench.log.lines
+    assert holder.mover.release("main").outcome is Outcome.SUCCESS
+    assert "warning: release main: neither the claim nor the configuration can be read" in holder.log.lines
 
 
 def test_without_a_working_ip_only_a_release_of_what_was_claimed_fails(bench: Bench) -> None:
@@ -72,17 +63,15 @@ def test_without_a_working_ip_only_a_release_of_what_was_claimed_fails(bench: Be
     assert bench.mover.release("main") == (Outcome.FAILED, bench.ip.broken)
 
 
-def test_release_works_when_nothing_can_be_written(bench: Bench, monkeypatch: pytest.MonkeyPatch) -> None:
-    bench.mover.claim("main", 50)
-
+def test_release_works_when_nothing_can_be_written(holder: Bench, monkeypatch: pytest.MonkeyPatch) -> None:
     def full(*_: object) -> None:
         raise OSError("No space left on device")
 
-    monkeypatch.setattr(bench.state, "mark_released", full)
-    monkeypatch.setattr(bench.state, "write", full)
+    monkeypatch.setattr(holder.state, "mark_released", full)
+    monkeypatch.setattr(holder.state, "write", full)
 
-    assert bench.mover.release("main").outcome is Outcome.SUCCESS
-    assert not bench.has(POD1["address"])
+    assert holder.mover.release("main").outcome is Outcome.SUCCESS
+    assert not holder.has(POD1["address"])
 
 
 def test_release_takes_an_address_off_an_interface_that_is_not_its_own(bench: Bench) -> None:
@@ -97,45 +86,42 @@ def test_release_of_nothing_succeeds(bench: Bench) -> None:
     assert bench.ip.batches == []
 
 
-def test_release_fails_only_if_an_address_is_still_there(bench: Bench) -> None:
-    bench.mover.claim("main", 50)
-    bench.ip.stuck.add(POD1["address"])
+def test_release_fails_only_if_an_address_is_still_there(holder: Bench) -> None:
+    holder.ip.stuck.add(POD1["address"])
 
-    result = bench.mover.release("main")
+    result = holder.mover.release("main")
 
     assert result.outcome is Outcome.FAILED
     assert "still there: 10.0.0.4/32" in result.reason
-    assert not bench.has(TRANSIT["address"])
+    assert not holder.has(TRANSIT["address"])
 
 
-def test_release_waits_for_nobody(bench: Bench) -> None:
-    bench.mover.claim("main", 50)
-    bench.ip.batches.clear()
+def test_release_waits_for_nobody(holder: Bench) -> None:
+    with holder.state.lock("main"):
+        assert holder.mover.release("main").outcome is Outcome.SUCCESS
 
-    with bench.state.lock("main"):
-        assert bench.mover.release("main").outcome is Outcome.SUCCESS
-
-    assert not bench.has(POD1["address"])
-    assert bench.clock.sleeps == []
-    assert len(bench.ip.batches) == 1
+    assert not holder.has(POD1["address"])
+    assert holder.clock.sleeps == []
+    assert len(holder.ip.batches) == 1
 
 
 @pytest.mark.parametrize("operation", ["claim", "claim again", "apply", "audit"])
 def test_what_was_under_way_when_the_group_was_released_is_undone(bench: Bench, operation: str) -> None:
-    client = FakeDriver()
-    mover = Mover(str(bench.config_file), bench.state, bench.mover.netdev, bench.log, bench.clock, lambda *_: client)
+    client = bench.use(FakeDriver())
     if operation != "claim":
-        mover.claim("main", 50)
+        bench.mover.claim("main", 50)
         bench.configure(TRANSIT, POD1, ADDED)
     client.elsewhere = {POD1["address"]}
-    client.meanwhile = lambda: mover.release("main")
+    client.meanwhile = lambda: bench.mover.release("main")
 
     result = (
-        audit(mover, "main", 25, True) if operation == "audit" else getattr(mover, operation.split()[0])("main", 50)
+        audit(bench.mover, "main", 25, True)
+        if operation == "audit"
+        else getattr(bench.mover, operation.split()[0])("main", 50)
     )
 
     assert result.outcome is not Outcome.SUCCESS
     assert client.sent == []
     assert not any(bench.has(v["address"]) for v in (TRANSIT, POD1, ADDED))
     assert not bench.state.has_claim("main")
-    assert mover.monitor("main", True).outcome is Outcome.NOT_RUNNING
+    assert bench.mover.monitor("main", True).outcome is Outcome.NOT_RUNNING

@@ -15,8 +15,9 @@ from cloudvip.core import config_file
 from cloudvip.engines.keepalived.config import name_interfaces
 
 from tests.unit.roles.vip_agent.conftest import Bench
+from tests.unit.roles.vip_agent.fakes import until
 from tests.unit.roles.vip_agent.network import IN_VLAN, VIP, VIP6, Network, network
-from tests.unit.roles.vip_agent.test_l2 import RUNNING, until
+from tests.unit.roles.vip_agent.test_l2 import RUNNING
 
 MAC = "02:00:00:00:00:01"
 INSIDE = {"name": "web", "address": VIP, "prefix": 24, "interface": "eth0", "mac": MAC}

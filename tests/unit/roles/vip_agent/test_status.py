@@ -4,7 +4,6 @@
 from __future__ import annotations
 
 import json
-import os
 import time
 from pathlib import Path
 from typing import Any
@@ -19,18 +18,13 @@ from tests.unit.roles.vip_agent.emulated import Node, private_ip
 from tests.unit.roles.vip_agent.fakes import OTHER_VNIC, POD1, POD1_V6, TRANSIT
 from tests.unit.roles.vip_agent.tapped import Fault
 
-
-@pytest.fixture(autouse=True)
-def root(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(os, "geteuid", lambda: 0)
+pytestmark = pytest.mark.usefixtures("root")
 
 
 def data(node: Node) -> dict[str, Any]:
     code, output, _ = node.run("status", "--json")
     assert code == 0
-    answer = json.loads(output)
-    assert isinstance(answer, dict)
-    return answer
+    return json.loads(output)
 
 
 def columns(node: Node) -> list[dict[str, str]]:

@@ -10,7 +10,6 @@ import ssl
 import threading
 import time
 from collections.abc import Callable, Iterator
-from pathlib import Path
 
 import pytest
 from cloudvip.base.errors import CloudError, ErrorKind
@@ -42,8 +41,7 @@ def test_whoever_has_a_proxy_is_told_that_it_is_not_used(monkeypatch: pytest.Mon
         get(Endpoint(f"https://127.0.0.1:{port}"))
 
 
-def test_a_certificate_of_another_host_is_refused(cloud: TappedCloud, tmp_path: Path) -> None:
-    state = State(str(tmp_path / "run"))
+def test_a_certificate_of_another_host_is_refused(cloud: TappedCloud, state: State) -> None:
     state.write("endpoint-iaas.example.com", {"addresses": ["127.0.0.1"]})
     port = cloud.url.rsplit(":", 1)[1]
 
@@ -51,18 +49,14 @@ def test_a_certificate_of_another_host_is_refused(cloud: TappedCloud, tmp_path: 
         get(Endpoint(f"https://iaas.example.com:{port}", str(cloud.ca_file), state))
 
 
-def test_a_remembered_address_that_is_dead_is_looked_up_again(cloud: TappedCloud, tmp_path: Path) -> None:
-    state = State(str(tmp_path / "run"))
+def test_a_remembered_address_that_is_dead_is_looked_up_again(cloud: TappedCloud, state: State) -> None:
     state.write("endpoint-127.0.0.1", {"addresses": ["127.0.0.255", "not an address"]})
 
     assert get(Endpoint(cloud.url, str(cloud.ca_file), state)).status == 401
     assert state.read("endpoint-127.0.0.1") == {"addresses": ["127.0.0.1"]}
 
 
-def test_a_remembered_address_where_somebody_else_answers_is_looked_up_again(
-    cloud: TappedCloud, tmp_path: Path
-) -> None:
-    state = State(str(tmp_path / "run"))
+def test_a_remembered_address_where_somebody_else_answers_is_looked_up_again(cloud: TappedCloud, state: State) -> None:
     state.write("endpoint-127.0.0.1", {"addresses": ["127.0.0.2"]})
     port = int(cloud.url.rsplit(":", 1)[1])
 
@@ -78,9 +72,8 @@ def test_a_remembered_address_where_somebody_else_answers_is_looked_up_again(
 
 
 def test_old_addresses_that_do_not_answer_leave_time_to_look_up_new_ones(
-    cloud: TappedCloud, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+    cloud: TappedCloud, state: State, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    state = State(str(tmp_path / "run"))
     state.write("endpoint-127.0.0.1", {"addresses": ["192.0.2.1", "192.0.2.2", "192.0.2.3"]})
     create = socket.create_connection
     waited: list[float] = []
@@ -98,8 +91,7 @@ def test_old_addresses_that_do_not_answer_leave_time_to_look_up_new_ones(
     assert sum(waited) <= 3.0
 
 
-def test_a_failing_dns_keeps_what_is_remembered(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    state = State(str(tmp_path / "run"))
+def test_a_failing_dns_keeps_what_is_remembered(state: State, monkeypatch: pytest.MonkeyPatch) -> None:
     state.write("endpoint-iaas.example.com", {"addresses": ["192.0.2.1"]})
     monkeypatch.setattr(socket, "getaddrinfo", no_dns)
 
@@ -108,8 +100,7 @@ def test_a_failing_dns_keeps_what_is_remembered(tmp_path: Path, monkeypatch: pyt
     assert state.read("endpoint-iaas.example.com") == {"addresses": ["192.0.2.1"]}
 
 
-def test_neither_dns_nor_a_dead_address_hides_the_other(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    state = State(str(tmp_path / "run"))
+def test_neither_dns_nor_a_dead_address_hides_the_other(state: State, monkeypatch: pytest.MonkeyPatch) -> None:
     state.write("endpoint-iaas.example.com", {"addresses": ["127.0.0.255"]})
     resolve = socket.getaddrinfo
 

@@ -4,8 +4,9 @@
 import pytest
 from cloudvip.base.uplinks import without_uplink
 
+from tests.unit.roles.vip_agent.fakes import until
 from tests.unit.roles.vip_agent.network import network
-from tests.unit.roles.vip_agent.test_l2 import RUNNING, until
+from tests.unit.roles.vip_agent.test_l2 import RUNNING
 
 BRIDGE = """
 ip link add br0 up type bridge; ip address flush dev eth0
