@@ -481,13 +481,16 @@ def test_doctor_says_for_which_fencing_the_cluster_waits() -> None:
     ]
 
 
-def test_doctor_tries_the_permission_to_stop_a_node(lab: Running, tmp_path: Path) -> None:
+def test_doctor_tries_the_permission_to_stop_a_node_and_names_the_doubt_about_tags(
+    lab: Running, tmp_path: Path
+) -> None:
     permit(lab, "INSTANCE_READ")
     agent = Agent(lab, tmp_path)
 
     found = [f for f in doctor(agent.node.mover) if f.operation == "InstanceAction"]
 
     assert [(f.level, f.permissions) for f in found] == [(Level.FAILURE, ("INSTANCE_POWER_ACTIONS",))] * 2
+    assert "Oracle lists INSTANCE_POWER_ACTIONS among the permissions that a tag cannot limit" in found[0].text
     assert agent.clock.actions == []
 
 
@@ -567,14 +570,6 @@ def test_an_instance_without_our_cluster_finds_its_tenancy_in_its_certificate(ag
     agent.connect()
 
     assert agent.node.state.read("instance")["tenancy_id"] == TENANCY_ID
-
-
-def test_a_refused_stop_names_the_doubt_about_tags(lab: Running, tmp_path: Path) -> None:
-    permit(lab, "INSTANCE_READ")
-
-    found = next(f for f in doctor(Agent(lab, tmp_path).node.mover) if f.operation == "InstanceAction")
-
-    assert "Oracle lists INSTANCE_POWER_ACTIONS among the permissions that a tag cannot limit" in found.text
 
 
 @pytest.mark.parametrize(

@@ -39,98 +39,50 @@ BOTH = (A, B)
 NO, OK, BAD = Outcome.NOT_RUNNING, Outcome.SUCCESS, Outcome.FAILED
 
 
+# How a VIP differs from one that is served.
+WELL = {}
+GONE = {"local": ELSEWHERE}
+UNREADABLE = {"local": UNKNOWN}
+NO_CARRIER = {"link": LinkState.NO_CARRIER}
+NO_INTERFACE = {**GONE, "link": LinkState.MISSING}
+UNCLAIMED = {"claimed": False}
+
+
 # What a recurring monitor puts back, and its result; then the result of a probe and of a person, who change nothing.
 @pytest.mark.parametrize(
     ("first", "second", "interrupted", "back", "recurring", "probe"),
     [
-        pytest.param(seen(A), seen(B), False, (), OK, OK, id="all there"),
-        pytest.param(seen(A), seen(B, local=ELSEWHERE), False, (B,), OK, BAD, id="one missing"),
-        pytest.param(seen(A, local=ELSEWHERE), seen(B, local=ELSEWHERE), False, BOTH, OK, NO, id="all missing"),
-        pytest.param(seen(A), seen(B, link=LinkState.NO_CARRIER), False, (), BAD, BAD, id="no carrier"),
-        pytest.param(
-            seen(A), seen(B, local=ELSEWHERE, link=LinkState.NO_CARRIER), False, (), BAD, BAD, id="missing, no carrier"
-        ),
-        pytest.param(
-            seen(A, link=LinkState.NO_CARRIER),
-            seen(B, local=ELSEWHERE),
-            False,
-            (),
-            BAD,
-            BAD,
-            id="missing, no carrier on another",
-        ),
-        pytest.param(seen(A), seen(B, link=LinkState.UNKNOWN), False, (), OK, OK, id="carrier unknown"),
-        pytest.param(
-            seen(A), seen(B, local=ELSEWHERE, link=LinkState.MISSING), False, (), BAD, BAD, id="one interface missing"
-        ),
-        pytest.param(
-            seen(A, local=ELSEWHERE, link=LinkState.MISSING),
-            seen(B, local=ELSEWHERE, link=LinkState.MISSING),
-            False,
-            (),
-            NO,
-            NO,
-            id="both interfaces missing",
-        ),
-        pytest.param(seen(A, local=UNKNOWN), seen(B, local=UNKNOWN), False, (), OK, OK, id="claimed, unreadable"),
-        pytest.param(
-            seen(A), seen(B, claimed=False, local=ELSEWHERE), False, (), OK, OK, id="a new one is not counted"
-        ),
-        pytest.param(
-            seen(A), seen(B, wanted=False, local=ELSEWHERE), False, (B,), OK, BAD, id="a dropped one is counted"
-        ),
-        pytest.param(
-            seen(A, claimed=False, local=ELSEWHERE),
-            seen(B, claimed=False, local=ELSEWHERE),
-            False,
-            (),
-            NO,
-            NO,
-            id="no claim, nothing there",
-        ),
-        pytest.param(
-            seen(A, claimed=False, local=UNKNOWN),
-            seen(B, claimed=False, local=UNKNOWN),
-            False,
-            (),
-            NO,
-            NO,
-            id="no claim, unreadable",
-        ),
-        pytest.param(seen(A, claimed=False), seen(B, claimed=False), False, (), BAD, BAD, id="no claim, yet all there"),
-        pytest.param(
-            seen(A, claimed=False),
-            seen(B, claimed=False, local=ELSEWHERE),
-            False,
-            (),
-            BAD,
-            BAD,
-            id="no claim, a part there",
-        ),
-        pytest.param(
-            seen(A, claimed=False), seen(B, claimed=False), True, (), BAD, BAD, id="claim cut short, all there"
-        ),
-        pytest.param(
-            seen(A, claimed=False, local=ELSEWHERE),
-            seen(B, claimed=False, local=ELSEWHERE),
-            True,
-            (),
-            NO,
-            NO,
-            id="claim cut short, nothing there",
-        ),
+        pytest.param(WELL, WELL, False, (), OK, OK, id="all there"),
+        pytest.param(WELL, GONE, False, (B,), OK, BAD, id="one missing"),
+        pytest.param(GONE, GONE, False, BOTH, OK, NO, id="all missing"),
+        pytest.param(WELL, NO_CARRIER, False, (), BAD, BAD, id="no carrier"),
+        pytest.param(WELL, GONE | NO_CARRIER, False, (), BAD, BAD, id="missing, no carrier"),
+        pytest.param(NO_CARRIER, GONE, False, (), BAD, BAD, id="missing, no carrier on another"),
+        pytest.param(WELL, {"link": LinkState.UNKNOWN}, False, (), OK, OK, id="carrier unknown"),
+        pytest.param(WELL, NO_INTERFACE, False, (), BAD, BAD, id="one interface missing"),
+        pytest.param(NO_INTERFACE, NO_INTERFACE, False, (), NO, NO, id="both interfaces missing"),
+        pytest.param(UNREADABLE, UNREADABLE, False, (), OK, OK, id="claimed, unreadable"),
+        pytest.param(WELL, UNCLAIMED | GONE, False, (), OK, OK, id="a new one is not counted"),
+        pytest.param(WELL, {"wanted": False} | GONE, False, (B,), OK, BAD, id="a dropped one is counted"),
+        pytest.param(UNCLAIMED | GONE, UNCLAIMED | GONE, False, (), NO, NO, id="no claim, nothing there"),
+        pytest.param(UNCLAIMED | UNREADABLE, UNCLAIMED | UNREADABLE, False, (), NO, NO, id="no claim, unreadable"),
+        pytest.param(UNCLAIMED, UNCLAIMED, False, (), BAD, BAD, id="no claim, yet all there"),
+        pytest.param(UNCLAIMED, UNCLAIMED | GONE, False, (), BAD, BAD, id="no claim, a part there"),
+        pytest.param(UNCLAIMED, UNCLAIMED, True, (), BAD, BAD, id="claim cut short, all there"),
+        pytest.param(UNCLAIMED | GONE, UNCLAIMED | GONE, True, (), NO, NO, id="claim cut short, nothing there"),
     ],
 )
 def test_monitor(
-    first: Observation,
-    second: Observation,
+    first: dict[str, object],
+    second: dict[str, object],
     interrupted: bool,
     back: tuple[Vip, ...],
     recurring: Outcome,
     probe: Outcome,
 ) -> None:
-    acting = decide(Operation.MONITOR, [first, second], interrupted, repair=True)
-    looking = decide(Operation.MONITOR, [first, second], interrupted)
+    observations = [seen(A, **first), seen(B, **second)]
+    acting = decide(Operation.MONITOR, observations, interrupted, repair=True)
+    looking = decide(Operation.MONITOR, observations, interrupted)
 
     assert (acting.outcome, looking.outcome) == (recurring, probe)
     assert acting.add == back

@@ -62,12 +62,6 @@ class Client(OciDriver):
 
 
 @pytest.fixture
-def clock(cloud: TappedCloud) -> FakeClock:
-    clock = cloud.clock = FakeClock()
-    return clock
-
-
-@pytest.fixture
 def client(cloud: TappedCloud, clock: FakeClock, tmp_path: Path) -> Client:
     return Client(cloud.settings(), tmp_path, clock)
 
@@ -256,34 +250,25 @@ def test_a_node_that_stood_still_between_two_attempts_does_not_make_the_second(
 
 
 @pytest.mark.parametrize("status", [409, 412])
-def test_a_conflict_with_oneself_is_no_failure(client: Client, cloud: TappedCloud, status: int) -> None:
-    cloud.move(POD1, VNIC_ID)
-    cloud.faults.append(Fault("PUT", "", status, CONFLICT))
+@pytest.mark.parametrize(
+    ("owner", "failed_reads", "methods"),
+    [
+        pytest.param(VNIC_ID, 0, ["PUT", "GET"], id="with oneself"),
+        pytest.param(OTHER_VNIC, 0, ["PUT", "GET", "PUT"], id="with another node"),
+        pytest.param(OTHER_VNIC, 1, ["PUT", "GET", "PUT"], id="the read fails"),
+    ],
+)
+def test_after_a_conflict_the_move_is_repeated_unless_a_read_shows_the_vip_here(
+    client: Client, cloud: TappedCloud, status: int, owner: str, failed_reads: int, methods: list[str]
+) -> None:
+    cloud.move(POD1, owner)
+    cloud.faults += [Fault("PUT", "", status, CONFLICT), Fault("GET", OBJECTS, 500, count=failed_reads)]
 
     (result,) = client.claim(VIP)
 
     assert result.error is None
-    assert [c.method for c in cloud.calls if c.path.startswith(OBJECTS)] == ["PUT", "GET"]
-
-
-@pytest.mark.parametrize("status", [409, 412])
-def test_a_conflict_with_another_is_read_again_and_repeated(client: Client, cloud: TappedCloud, status: int) -> None:
-    cloud.faults.append(Fault("PUT", "", status, CONFLICT))
-
-    (result,) = client.claim(VIP)
-
-    assert result.error is None
-    assert [c.method for c in cloud.calls if c.path.startswith(OBJECTS)] == ["PUT", "GET", "PUT"]
+    assert [c.method for c in cloud.calls if c.path.startswith(OBJECTS)] == methods
     assert cloud.vnic_of(POD1) == VNIC_ID
-
-
-def test_a_conflict_that_cannot_be_read_is_repeated_too(client: Client, cloud: TappedCloud) -> None:
-    cloud.faults += [Fault("PUT", "", 409, CONFLICT), Fault("GET", OBJECTS, 500)]
-
-    (result,) = client.claim(VIP)
-
-    assert result.error is None
-    assert [c.method for c in cloud.calls if c.path.startswith(OBJECTS)] == ["PUT", "GET", "PUT"]
 
 
 def test_a_storm_of_one_kind_uses_up_no_attempts_of_another(client: Client, cloud: TappedCloud) -> None:
@@ -297,8 +282,12 @@ def test_a_storm_of_one_kind_uses_up_no_attempts_of_another(client: Client, clou
     assert [c.path for c in cloud.of("GET", OBJECTS)] == [f"{OBJECTS}/{VIP_ID}", OBJECTS]
 
 
-def test_an_object_that_was_made_anew_is_found_by_its_address_and_moved(client: Client, cloud: TappedCloud) -> None:
+@pytest.mark.parametrize("failed_reads", [0, 1])
+def test_an_object_that_was_made_anew_is_found_by_its_address_and_moved(
+    client: Client, cloud: TappedCloud, failed_reads: int
+) -> None:
     replace_object(cloud)
+    cloud.faults.append(Fault("GET", OBJECTS, 503, count=failed_reads))
 
     (result,) = client.claim(VIP)
 
@@ -306,17 +295,7 @@ def test_an_object_that_was_made_anew_is_found_by_its_address_and_moved(client: 
     assert result.vip == VIP
     assert NEW_ID in result.note
     assert cloud.vnic_of(ANEW) == VNIC_ID
-    assert len(cloud.of("GET", OBJECTS)) == 1
-
-
-def test_the_look_up_survives_an_api_that_is_down_for_a_moment(client: Client, cloud: TappedCloud) -> None:
-    replace_object(cloud)
-    cloud.faults.append(Fault("GET", OBJECTS, 503))
-
-    (result,) = client.claim(VIP)
-
-    assert result.error is None
-    assert cloud.vnic_of(ANEW) == VNIC_ID
+    assert len(cloud.of("GET", OBJECTS)) == 1 + failed_reads
 
 
 def test_an_object_that_does_not_exist_is_never_made(client: Client, cloud: TappedCloud) -> None:

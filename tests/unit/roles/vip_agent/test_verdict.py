@@ -4,7 +4,6 @@
 from __future__ import annotations
 
 import json
-import os
 from collections.abc import Callable
 from pathlib import Path
 
@@ -15,10 +14,7 @@ from cloudvip.engines.engine import EngineStatus, Obstacle
 from tests.unit.roles.vip_agent.checking import exists, write
 from tests.unit.roles.vip_agent.emulated import Node
 
-
-@pytest.fixture(autouse=True)
-def root(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(os, "geteuid", lambda: 0)
+pytestmark = pytest.mark.usefixtures("root")
 
 
 def ready(node: Node) -> bool:
@@ -124,19 +120,12 @@ def test_monitoring_asks_the_cloud_once_in_ten_minutes(node: Node) -> None:
     assert not ready(node)
 
 
-def test_nobody_goes_by_an_older_answer_of_the_cloud_than_doctor(node: Node) -> None:
+@pytest.mark.parametrize(("command", "refused"), [("doctor", "PUT"), ("status", "GET")])
+def test_nobody_goes_by_an_older_answer_of_the_cloud_than_a_command(node: Node, command: str, refused: str) -> None:
     assert ready(node)
-    refuse_moves(node)
+    node.lab.fault(effect="status", status=404, service="api", method=refused)
 
-    assert node.run("doctor")[0] == 1
-    assert not ready(node)
-
-
-def test_nor_by_an_older_one_than_status(node: Node) -> None:
-    assert ready(node)
-    node.lab.fault(effect="status", status=404, service="api", method="GET")
-
-    assert node.run("status")[0] == 1
+    assert node.run(command)[0] == 1
     assert not ready(node)
 
 

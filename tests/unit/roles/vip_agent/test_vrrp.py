@@ -5,8 +5,7 @@ from __future__ import annotations
 
 import os
 import threading
-import time
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
@@ -22,7 +21,7 @@ from cloudvip.engines.keepalived.worker import VrrpWorker, handover
 from cloudvip.engines.schedule import GroupTask
 
 from tests.unit.roles.vip_agent.conftest import Bench
-from tests.unit.roles.vip_agent.fakes import OTHER_VNIC, POD1, TRANSIT, VNICS, vip
+from tests.unit.roles.vip_agent.fakes import ADDED, POD1, TRANSIT, VNICS, until
 from tests.unit.roles.vip_agent.tapped import Fault
 
 ROUTER = 77
@@ -46,11 +45,16 @@ def test_lines_that_are_not_about_an_instance_s_state_are_passed_over() -> None:
     )
 
 
-def until(condition: Callable[[], bool]) -> None:
-    end = time.monotonic() + 10
-    while not condition():
-        assert time.monotonic() < end
-        time.sleep(0.005)
+def work(bench: Bench, worker: VrrpWorker, seconds: float) -> None:
+    """Have a keeper do what is due within so many seconds, as soon as it is."""
+    end = bench.clock.monotonic() + seconds
+    while True:
+        due = worker.schedule.next()
+        if due is None or due[0] > end:
+            bench.clock.sleep(end - bench.clock.monotonic())
+            return
+        bench.clock.sleep(max(0.0, due[0] - bench.clock.monotonic()))
+        worker.step()
 
 
 class Keepalived:
@@ -128,7 +132,8 @@ class Rig:
         return bool(self.bench.cloud.vnic_of(POD1) == VNICS["ens5"])
 
     def settle(self) -> None:
-        """Hold the group until nothing but the regular looks is due, and the next of those in some time."""
+        """Start as master, and hold the group until only the regular looks are due, the next one in some time."""
+        self.open()
         self.hear(MASTER)
         until(lambda: self.held() and self.next() is GroupTask.CHECK)
         self.bench.clock.sleep(20)
@@ -138,10 +143,6 @@ class Rig:
     def next(self) -> GroupTask | None:
         due = self.consumer.worker("main").schedule.next()
         return due and due[1] if due and due[0] > self.bench.clock.monotonic() else None
-
-    def lose(self) -> None:
-        for lost in (TRANSIT, POD1):
-            self.bench.cloud.move(lost, OTHER_VNIC)
 
 
 @pytest.fixture
@@ -261,9 +262,8 @@ def test_it_does_not_stand_again_before_the_cloud_answers_it(rig: Rig) -> None:
 
 
 def test_a_holder_whose_claim_is_only_renewed_keeps_what_it_has(rig: Rig) -> None:
-    rig.open()
     rig.settle()
-    rig.lose()
+    rig.bench.lose(TRANSIT, POD1)
     rig.bench.cloud.faults.append(Fault("PUT", "", 400, None, count=2))
 
     rig.hear(CONTESTED)
@@ -276,31 +276,16 @@ def test_a_holder_whose_claim_is_only_renewed_keeps_what_it_has(rig: Rig) -> Non
 @pytest.mark.parametrize("resumed", [False, True])
 def test_for_a_vip_that_stays_pending_the_others_are_not_claimed_again_and_again(bench: Bench, resumed: bool) -> None:
     bench.mover.claim("main", 50)
-    bench.configure(TRANSIT, POD1, vip("pod9", "10.0.0.9", "ens5"))
+    bench.configure(TRANSIT, POD1, ADDED)
     bench.mover.apply("main", 20)
     bench.cloud.calls.clear()
     worker = VrrpWorker(bench.mover, "main")
     worker.promote(resumed)
 
-    while bench.clock.monotonic() < 600:
-        due = worker.schedule.next()
-        assert due
-        bench.clock.sleep(max(0.0, due[0] - bench.clock.monotonic()))
-        worker.step()
+    work(bench, worker, 600)
+    assert worker.schedule.next()
 
     assert len(bench.cloud.of("PUT", POD1["private_ip_id"])) == (0 if resumed else 1)
-
-
-def work(bench: Bench, worker: VrrpWorker, seconds: float) -> None:
-    """Have a keeper do what is due within so many seconds, as soon as it is."""
-    end = bench.clock.monotonic() + seconds
-    while True:
-        due = worker.schedule.next()
-        if due is None or due[0] > end:
-            bench.clock.sleep(end - bench.clock.monotonic())
-            return
-        bench.clock.sleep(max(0.0, due[0] - bench.clock.monotonic()))
-        worker.step()
 
 
 def test_the_survivor_of_a_split_tells_the_neighbours_at_once(bench: Bench) -> None:
@@ -402,27 +387,26 @@ def test_a_master_that_has_heard_nobody_serves_as_soon_as_the_holder_has_let_go(
     assert bench.has(POD1["address"])
 
 
-def test_a_node_that_has_just_started_takes_the_group_that_a_holder_moves_to_it(bench, monkeypatch):
+@pytest.mark.parametrize(
+    ("holders", "outdated"), [(["n2"], {}), (["n2"] * 20, {"n2": True})], ids=["a move", "out of date"]
+)
+def test_a_node_that_has_just_started_defers_to_no_leaving_or_stale_holder(bench, monkeypatch, holders, outdated):
     bench.share()
-    answers = iter(["n2"])
+    answers = iter(holders)
     monkeypatch.setattr(bench.mover, "taken_by", lambda _: next(answers, ""))
+    bench.state.write("outdated-peers", outdated)
     worker = VrrpWorker(bench.mover, "main")
     worker.promote(alone=True)
-
     worker.step()
 
     assert bench.has(POD1["address"])
     assert not (bench.run / "weight-main.json").exists()
 
 
-def test_a_node_that_has_just_started_does_not_defer_to_an_out_of_date_holder(bench, monkeypatch):
+def test_the_first_master_of_all_claims_at_once(bench: Bench) -> None:
     bench.share()
-    answers = iter(["n2"] * 20)
-    monkeypatch.setattr(bench.mover, "taken_by", lambda _: next(answers, ""))
-    bench.state.write("outdated-peers", {"n2": True})
     worker = VrrpWorker(bench.mover, "main")
     worker.promote(alone=True)
-
     worker.step()
 
     assert bench.has(POD1["address"])
@@ -458,16 +442,6 @@ def test_a_fault_lasts_until_each_owner_has_withdrawn_it_or_it_has_expired(bench
     assert not fault.has_stepped_down(bench.mover, "main")
 
 
-def test_the_first_master_of_all_claims_at_once(bench: Bench) -> None:
-    bench.share()
-    worker = VrrpWorker(bench.mover, "main")
-    worker.promote(alone=True)
-
-    worker.step()
-
-    assert bench.has(POD1["address"])
-
-
 @pytest.mark.parametrize(("seconds", "alone"), [(2.6, True), (4.0, False)])
 def test_a_master_has_heard_another_one_if_it_was_a_backup_for_long(
     rig: Rig, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, seconds: float, alone: bool
@@ -488,7 +462,6 @@ def test_a_master_has_heard_another_one_if_it_was_a_backup_for_long(
 
 
 def test_a_master_that_cannot_have_an_address_on_its_interface_gives_another_node_its_turn(rig: Rig) -> None:
-    rig.open()
     rig.settle()
     rig.bench.ip.missing.add("ens5")
 
@@ -501,7 +474,6 @@ def test_a_master_that_cannot_have_an_address_on_its_interface_gives_another_nod
 def test_a_node_that_is_alone_keeps_its_addresses_although_a_service_is_broken(
     rig: Rig, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    rig.open()
     rig.settle()
     monkeypatch.setattr(rig.consumer.worker("main").services, "failed", lambda: "web")
     rig.bench.clock.sleep(5)
@@ -514,7 +486,6 @@ def test_a_node_that_is_alone_keeps_its_addresses_although_a_service_is_broken(
 
 
 def test_addresses_that_could_not_be_taken_off_are_taken_off_later(rig: Rig) -> None:
-    rig.open()
     rig.settle()
     rig.bench.ip.stuck.add(POD1["address"])
     rig.hear(BACKUP)
@@ -528,9 +499,8 @@ def test_addresses_that_could_not_be_taken_off_are_taken_off_later(rig: Rig) -> 
 
 
 def test_what_another_master_took_is_taken_back_when_it_has_given_way(rig: Rig) -> None:
-    rig.open()
     rig.settle()
-    rig.lose()
+    rig.bench.lose(TRANSIT, POD1)
 
     rig.hear(CONTESTED)
 
@@ -551,7 +521,7 @@ def test_a_consumer_that_starts_again_beside_a_master_lets_go_of_nothing_and_rep
     rig.bench.mover.claim("main", 50)
     rig.keepalived.start()
     rig.keepalived.mark()
-    rig.lose()
+    rig.bench.lose(TRANSIT, POD1)
 
     rig.consumer.open()
 
@@ -594,7 +564,6 @@ def test_a_keepalived_that_was_killed_is_noticed_and_everything_released(rig: Ri
 
 def test_a_reload_lets_go_of_nothing(rig: Rig) -> None:
     """Not even if somebody has taken the marker away: keepalived goes on, so nobody else would take the group over."""
-    rig.open()
     rig.settle()
 
     rig.reload()
@@ -603,7 +572,6 @@ def test_a_reload_lets_go_of_nothing(rig: Rig) -> None:
 
 
 def test_a_slow_reload_lets_go_of_nothing_while_the_peers_wait(rig: Rig) -> None:
-    rig.open()
     rig.settle()
     rig.bench.mover.stall_limit = 19
     rig.keepalived.die()
@@ -651,7 +619,6 @@ def test_a_consumer_that_starts_while_keepalived_has_the_old_router_id_lets_go_o
 
 
 def test_a_group_with_another_name_under_the_same_router_id_is_found_after_the_reload(rig: Rig) -> None:
-    rig.open()
     rig.settle()
     rig.keepalived.mark()
     rig.bench.configure(edge=[TRANSIT, POD1])
@@ -689,7 +656,6 @@ def test_what_it_did_not_expect_ends_the_process(
 
 
 def test_what_a_person_released_is_claimed_again_when_somebody_looks(rig: Rig) -> None:
-    rig.open()
     rig.settle()
     assert rig.bench.mover.release("main").outcome is Outcome.SUCCESS
 
@@ -721,7 +687,6 @@ def test_keepalived_is_told_what_the_kernel_calls_its_interfaces_since_the_last_
 )
 def test_only_a_node_that_is_well_lingers(rig, words, weight, lingers):
     rig.bench.amend(lingering=["main"])
-    rig.open()
     rig.settle()
     rig.bench.state.write("weight-main", weight)
 
