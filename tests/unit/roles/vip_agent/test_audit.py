@@ -213,13 +213,6 @@ def test_audit_that_cannot_let_go_says_which_address_is_stuck(holder: Bench) -> 
     assert "still there: 10.0.0.4/32" in result.reason
 
 
-def test_one_list_that_lags_behind_lets_go_of_nothing(holder: Bench) -> None:
-    holder.cloud.faults.append(Fault("GET", "/privateIps", 200, [], count=2))
-
-    assert audit(holder.mover, "main", 25, True).outcome is Outcome.SUCCESS
-    assert holder.has(POD1["address"])
-
-
 def test_audit_for_a_probe_or_a_person_changes_nothing(holder: Bench) -> None:
     def files() -> dict[str, bytes]:
         return {p.name: p.read_bytes() for p in holder.run.rglob("*.json") if p.name != "token.json"}

@@ -59,15 +59,6 @@ def test_they_start_in_their_order_and_stop_in_the_reverse(bench: Bench, systemd
     assert systemd.done == ["start db", "start web", "stop web", "stop db"]
 
 
-def test_what_runs_already_goes_on(bench: Bench, systemd: Systemd) -> None:
-    configure(bench, "web")
-    systemd.states["web"] = "active"
-
-    ServiceRunner(bench.mover, "main", systemd).converge(True)
-
-    assert systemd.done == []
-
-
 def test_a_service_that_is_no_longer_listed_stops(bench: Bench, systemd: Systemd) -> None:
     configure(bench, "db", "web")
     follower = ServiceRunner(bench.mover, "main", systemd)

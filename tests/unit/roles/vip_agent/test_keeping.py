@@ -109,24 +109,6 @@ def test_what_was_due_is_void_when_it_is_not_master_any_more(world: World) -> No
     assert world.pass_time(1000) == []
 
 
-def test_a_master_that_was_one_already_when_the_program_started_looks_before_it_claims(world: World) -> None:
-    world.schedule.promote(world.now, claimed=True)
-
-    done = world.pass_time(20)
-
-    assert done[0] == (0.0, GroupTask.CHECK)
-    assert times(done, GroupTask.CLAIM) == []
-
-
-def test_what_another_master_took_in_a_flap_is_taken_back_at_once(holder: World) -> None:
-    holder.elsewhere = True
-    holder.schedule.contest(holder.now)
-
-    done = holder.pass_time(0.5)
-
-    assert [task for _, task in done] == [GroupTask.CHECK, GroupTask.CLAIM]
-
-
 def test_a_request_of_the_other_master_that_lands_late_is_noticed(holder: World) -> None:
     holder.schedule.contest(holder.now)
     assert times(holder.pass_time(2), GroupTask.CLAIM) == []

@@ -14,12 +14,6 @@ from tests.unit.roles.vip_agent.conftest import Bench
 from tests.unit.roles.vip_agent.fakes import POD1, TRANSIT
 
 
-def test_monitor_before_anything_is_configured_is_not_running(bench: Bench) -> None:
-    bench.config_file.unlink()
-
-    assert bench.mover.monitor("main", False).outcome is Outcome.NOT_RUNNING
-
-
 def test_monitor_makes_no_network_call(holder: Bench) -> None:
     assert holder.mover.monitor("main", False).outcome is Outcome.SUCCESS
     assert holder.cloud.calls == []

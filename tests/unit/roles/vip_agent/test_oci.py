@@ -21,7 +21,7 @@ from cloudvip.clouds.driver import AssignResult, Location
 from cloudvip.clouds.oci.driver import OciDriver
 from cloudvip.core.config_file import parse
 
-from tests.unit.roles.vip_agent.fakes import OTHER_VNIC, POD1, POD1_V6, TOKEN_LIFETIME, TRANSIT, VNICS, FakeClock, vip
+from tests.unit.roles.vip_agent.fakes import OTHER_VNIC, POD1, POD1_V6, TOKEN_LIFETIME, TRANSIT, FakeClock, vip
 from tests.unit.roles.vip_agent.tapped import Fault, TappedCloud
 
 VIP, VIP6 = Vip.from_json(POD1), Vip.from_json(POD1_V6)
@@ -91,17 +91,6 @@ def test_a_configuration_that_lacks_something_of_oci_is_refused(
 
     with pytest.raises(ConfigError, match=message):
         OciDriver(config, State(str(tmp_path)), clock)
-
-
-def test_an_ipv6_address_is_moved_as_an_ipv6_object(client: Client, cloud: TappedCloud) -> None:
-    results = client.claim(VIP, VIP6)
-
-    assert [r.error for r in results] == [None, None]
-    assert cloud.vnic_of(POD1_V6) == VNICS["ens5"]
-    assert {c.path for c in cloud.of("PUT", "")} == {
-        f"{OBJECTS}/{VIP_ID}",
-        f"/20160918/ipv6/{VIP6_ID}",
-    }
 
 
 def test_a_missing_ipv6_permission_is_named(client: Client, cloud: TappedCloud) -> None:

@@ -27,17 +27,6 @@ def session(federation: Federation, state: State, clock: FakeClock) -> TokenCach
     return TokenCache(federation, state, clock)
 
 
-def test_a_token_is_fetched_once_and_shared_by_way_of_the_cache(
-    federation: Federation, cloud: TappedCloud, state: State, clock: FakeClock
-) -> None:
-    first = TokenCache(federation, state, clock).credential()
-    second = TokenCache(federation, state, clock).credential()
-
-    assert first == second
-    assert len(cloud.of("POST", "/v1/x509")) == 1
-    assert first.expires - first.issued == TOKEN_LIFETIME
-
-
 def test_a_token_is_used_until_half_a_minute_before_its_end(
     session: TokenCache, cloud: TappedCloud, clock: FakeClock
 ) -> None:

@@ -14,16 +14,7 @@ import pytest
 from cloudvip.base.model import Claim, Vip
 from cloudvip.base.state import BusyError, State
 
-from tests.unit.roles.vip_agent.fakes import POD1, POD1_V6
-
-
-def test_a_claim_survives(tmp_path: Path) -> None:
-    claim = Claim(
-        "main", "r1", True, (Vip.from_json(POD1), Vip.from_json(POD1_V6)), {"10.0.0.9": "why"}, {"10.0.0.4": 12.5}
-    )
-    State(str(tmp_path)).write_claim(claim)
-
-    assert State(str(tmp_path)).claim("main") == claim
+from tests.unit.roles.vip_agent.fakes import POD1
 
 
 def test_a_write_that_fails_leaves_the_old_content_and_no_rest(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:

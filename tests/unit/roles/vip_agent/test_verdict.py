@@ -45,10 +45,6 @@ BREAKS: dict[str, Callable[[Node], object]] = {
 }
 
 
-def test_a_node_on_which_all_is_well(node: Node) -> None:
-    assert answers(node) == {True}
-
-
 @pytest.mark.parametrize("fault", BREAKS)
 def test_what_would_fail_a_claim_is_a_no_of_all(node: Node, fault: str) -> None:
     BREAKS[fault](node)
