@@ -35,10 +35,11 @@ def test_every_link_of_a_page_leads_somewhere(page: Path) -> None:
     assert lost == []
 
 
-def test_the_sections_that_messages_name_exist() -> None:
-    sections = headings(ROOT / "docs/operations.md")
+@pytest.mark.parametrize("page", ["docs/operations.md", "docs/diagnosis.md"])
+def test_the_sections_that_messages_name_exist(page: str) -> None:
+    sections = headings(ROOT / page)
     code = "\n".join(path.read_text(encoding="utf-8") for path in ROOT.glob("plugins/**/*.py"))
-    named = re.findall(r"'([^'\n]+)' in docs/operations\.md|docs/operations\.md, '([^'\n]+)'", code)
+    named = re.findall(rf"'([^'\n]+)' in {page}|{page}, '([^'\n]+)'", code)
 
     assert named
     assert {before or after for before, after in named} <= set(sections)

@@ -177,10 +177,7 @@ def unreachable_nodes(nodes: Sequence[str], hostvars: Mapping[str, Mapping[str, 
     lost = [node for node, answer in answers.items() if answer.get("unreachable") or answer.get("failed")]
     if any(_cannot_become_root(answers[node]) for node in lost):
         return [*problems, _BECOME_ROOT]
-    advice = (
-        f"The cluster goes on serving. To change it without {' and '.join(lost)}, add "
-        f"-e cloudvip_absent_nodes={','.join(lost)}"
-    )
+    advice = f"To change the cluster without {' and '.join(lost)}, add -e cloudvip_absent_nodes={','.join(lost)}"
     if len(lost) == len(nodes):
         advice = (
             "No node of the cluster answers, so nothing can be changed. Check the addresses in hosts.yml, "

@@ -16,6 +16,8 @@ _SHOWN_FILES = 3
 def differences(cluster: ClusterStatuses, standby: Status) -> Iterator[tuple[str, str]]:
     """Yield the text and the remedy of each untested difference that may keep a node from serving clients."""
     named = {each["subject"] for each in standby.get("untested", ())}
+    if problem := standby.get("ports_problem"):
+        yield "the services' ports cannot be examined", problem
     for node, holder in cluster.statuses.items():
         for group in (each for each in holder["groups"].values() if each.get("claimed")):
             units = group.get("services", ())

@@ -85,9 +85,11 @@ def judge(cluster: ClusterStatuses) -> ClusterVerdict:
         )
         return ClusterVerdict(cluster, [problem, *others], False, result)
     serving = [*_serving_problems(cluster), *map(Problem, split_groups(cluster.statuses))]
-    problems = [*serving, *_cloud_problems(cluster), *_heartbeat_problems(cluster)]
+    problems = [*serving, *_stale_holder_problems(cluster), *_cloud_problems(cluster), *_heartbeat_problems(cluster)]
     problems += [*_all_node_problems(cluster), *_service_problems(cluster), *_defect_problems(cluster)]
     critical = ["does not have exactly one holder for each VIP"] if serving else []
+    if unserved := [address for address, holders in _holders(cluster).items() if not holders]:
+        critical = [f"has no node that is known to serve {', '.join(unserved)}"]
     lacking = {vip["address"] for status in cluster.statuses.values() for vip in _vips(status) if _is_lost(vip)}
     if lacking:
         critical.append(f"cannot serve all clients of {', '.join(sorted(lacking))}")
@@ -109,6 +111,8 @@ def judge(cluster: ClusterStatuses) -> ClusterVerdict:
         critical.append("cannot fail over: it would lose its quorum with the next node")
     if critical:
         result = " and ".join(critical)
+    elif down := [name for name, (_node, state) in _services(cluster).items() if state not in _RUNNING]:
+        result = f"serves its VIPs, but runs {' and '.join(down)} on no node"
     elif withdrawn and (alone or has_no_spare_vote):
         result = f"serves its VIPs, but cannot fail over without {' and '.join(withdrawn)}"
     elif failed := [node for node, status in cluster.statuses.items() if status.get("has_failed_before")]:
@@ -184,12 +188,22 @@ def _serving_problems(cluster: ClusterStatuses) -> Iterator[Problem]:
         if len(holders) > 1:
             yield Problem(f"split brain: {' and '.join(holders)} serve {address}")
         elif not holders and without_status:
-            yield Problem(f"{address} is on {without_status[0]}, which has not reported its status")
+            text = f"the cloud delivers {address} to {without_status[0]}, which has not reported its status"
+            yield Problem(text, True, "if no other node takes over, see 'Nobody serves a VIP' in docs/diagnosis.md")
         elif not holders and (outdated := _outdated_holder(cluster, address)):
             text = f"nobody serves {address}: {outdated} holds its group, but its configuration lacks this VIP"
             yield Problem(text, False, "run site.yml")
         elif not holders:
             yield Problem(f"nobody serves {address}", True, _remedy_for_nobody(cluster))
+
+
+def _stale_holder_problems(cluster: ClusterStatuses) -> Iterator[Problem]:
+    """Yield a problem for each out-of-date holder if a node is silent, because no status may list its missing VIPs."""
+    if silent := [node for node in cluster.nodes if node not in cluster.statuses]:
+        for node in cluster.holders():
+            if takeover.OUT_OF_DATE in objection_kinds(cluster, node):
+                text = f"{node} serves with an outdated configuration, which lacks any VIP that was added since"
+                yield Problem(text, False, f"run site.yml with -e cloudvip_absent_nodes={','.join(silent)}")
 
 
 def _outdated_holder(cluster: ClusterStatuses, address: str) -> str:
@@ -401,6 +415,6 @@ def left_out(clusters: Sequence[ClusterStatuses], expected: Sequence[str]) -> li
             verb, pronoun = ("was", "it") if len(nodes) == 1 else ("were", "they")
             lines.append(
                 f"{', '.join(nodes)} of cluster '{cluster.name}' {verb} left out. When up again, run site.yml without "
-                f"cloudvip_absent_nodes: until then, {pronoun} would serve the VIPs as they were before."
+                f"cloudvip_absent_nodes: until then, {pronoun} may lack the changes of this run."
             )
     return lines

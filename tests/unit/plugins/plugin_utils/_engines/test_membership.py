@@ -116,6 +116,15 @@ def test_members_with_new_names_are_refused() -> None:
     assert found[0].startswith("node 'n1' at 192.0.2.11: expected 'a', its present name in the cluster")
 
 
+@pytest.mark.parametrize("peer_runs", [True, False])
+def test_a_stopped_member_with_a_new_name_joins_anew_only_beside_a_running_one(peer_runs: bool) -> None:
+    members = "n1", "old@192.0.2.12"
+
+    found = judge({"n1": look(*members, running=peer_runs), "n2": look(*members, running=False)})
+
+    assert (found["outdated"], bool(found["problems"])) == ((["n2"], False) if peer_runs else ([], True))
+
+
 def test_a_new_name_of_the_cluster_is_refused() -> None:
     member = look("n1", "n2", cluster="shop")
 

@@ -107,7 +107,7 @@ def test_a_silent_node_is_told_with_the_option_that_leaves_it_out() -> None:
 
     assert unreachable_nodes(NODES, hosts) == [
         "n2 does not answer: timed out",
-        "The cluster goes on serving. To change it without n2, add -e cloudvip_absent_nodes=n2",
+        "To change the cluster without n2, add -e cloudvip_absent_nodes=n2",
     ]
     assert "nothing can be changed" in unreachable_nodes(["n2"], hosts)[-1]
 

@@ -87,6 +87,26 @@ def test_the_result_names_the_cause_the_remedy_and_the_consequence() -> None:
     assert verdict.result == "Cluster 'web' cannot fail over: no other node would take over from n1."
 
 
+def test_the_result_names_what_clients_lack() -> None:
+    failed_before = cluster(node(holds=True, services={"nginx": "failed"}), node(has_failed_before=True))
+
+    assert judge(failed_before).result == "Cluster 'web' serves its VIPs, but runs nginx on no node."
+    assert judge(HARMED["nobody serves"]).result == "Cluster 'web' has no node that is known to serve 192.0.2.50."
+
+
+def test_a_stale_holder_beside_a_dead_node_gets_the_run_that_can_update_it() -> None:
+    lines = judge(cluster(None, node(holds=True, kind="out of date"))).lines()
+
+    assert lines[0].startswith("n2 serves with an outdated configuration")
+    assert lines[1] == "  -> run site.yml with -e cloudvip_absent_nodes=n1"
+
+
+def test_ports_that_a_node_cannot_examine_are_untested() -> None:
+    lines = report([judge(cluster(HOLDER, node(ports_problem="ss: not found")))], strict=True)
+
+    assert lines[-1] == "All is well, but the services' ports cannot be examined on n2: ss: not found."
+
+
 def test_a_holder_that_forwards_nothing_is_not_said_to_serve() -> None:
     verdict = judge(HARMED["the holder forwards nothing"])
 
@@ -153,7 +173,8 @@ def test_a_dead_node_is_not_shown_as_a_problem_of_sudo() -> None:
     pair.add_result("n2", {"msg": "Timeout (12s) waiting for privilege escalation prompt: "})
 
     assert judge(pair).lines() == [
-        "192.0.2.50 is on n2, which has not reported its status",
+        "the cloud delivers 192.0.2.50 to n2, which has not reported its status",
+        "  -> if no other node takes over, see 'Nobody serves a VIP' in docs/diagnosis.md",
         "n2: its SSH connection has timed out. Is it down?",
     ]
 

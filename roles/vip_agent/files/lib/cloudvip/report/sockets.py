@@ -1,7 +1,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """List the node's listening and firewalled TCP ports. The controller compares a standby's with the holder's."""
 
-import contextlib
 import re
 from typing import Any, Dict
 
@@ -17,9 +16,12 @@ _MAX_RANGES = 100
 
 
 def sockets(node: ExaminedNode) -> Dict[str, Any]:
-    """Return the `listeners`, and the ranges of `closed_ports`, which no client reaches on any interface of a VIP."""
+    """Return the `listeners`, and the ranges of `closed_ports`, which no client reaches on any interface of a VIP.
+
+    If either cannot be read, `ports_problem` says why.
+    """
     found: Dict[str, Any] = {}
-    with contextlib.suppress(process.ProcessError):
+    try:
         shown = process.run(["ss", "--listening", "--tcp", "--numeric", "--processes"]).decode("utf-8", "replace")
         found["listeners"] = [
             {"address": address.strip("[]"), "port": int(port), "program": program, "unit": unit_of_process(pid)}
@@ -33,4 +35,6 @@ def sockets(node: ExaminedNode) -> Dict[str, Any]:
             for first, end in zip(edges, edges[1:])
             if all(ruleset.dropped_packets([Packet(name, "", "unknown", "tcp", first)]) for name in names)
         ]
+    except process.ProcessError as error:
+        found["ports_problem"] = str(error)
     return found
