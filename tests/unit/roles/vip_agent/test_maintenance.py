@@ -216,7 +216,8 @@ def test_the_reports_show_the_reason_the_time_and_an_engine_that_disagrees(bench
     shown = status(bench.mover)
 
     assert (shown["maintenance"], shown["would_take_over"]) == (PERIOD._asdict(), False)
-    assert (shown["reasons"][0]["kind"], shown["reasons"][0]["remedy"]) == ("maintenance", LEAVE_COMMAND)
+    assert shown["reasons"][0]["kind"] == "maintenance"
+    assert shown["reasons"][0]["remedy"] == f"{LEAVE_COMMAND}  # add --force if all other nodes are off"
     assert f"\n  -> {LEAVE_COMMAND}" in table(*status_and_verdict(bench.mover))
     assert "pacemaker has this node in service" in shown["defects"][0]["text"]
     assert 'reason="disk \\"2\\" \\\\ ü"} 1700000000\n' in metrics(bench.mover)
@@ -248,8 +249,9 @@ def test_the_quorum_must_survive_a_reboot_of_all_nodes_in_maintenance(
     assert bool(withdrawal.quorum_problem()) == is_refused
 
 
-@pytest.mark.parametrize("is_granted", [True, False])
-def test_force_succeeds_only_if_corosync_grants_the_quorum(person, bench, monkeypatch, is_granted):
+def leave_alone_with_pacemaker(person, bench, monkeypatch, is_granted):
+    """Put the node into maintenance as the last one that lives. is_granted: corosync accepts a forced quorum."""
+
     def seen():
         dc = f'<current_dc with_quorum="{str(is_granted and pacemaker.force_quorum.called).lower()}"/>'
         return ElementTree.fromstring(f'<r><summary>{dc}</summary><nodes><node name="vr1" online="true"/></nodes></r>')
@@ -259,6 +261,20 @@ def test_force_succeeds_only_if_corosync_grants_the_quorum(person, bench, monkey
     monkeypatch.setattr(pacemaker.process, "run", Mock(return_value=b""))
     monkeypatch.setattr(pacemaker.crm_mon, "query", seen)
     person.engine.withdrawal.return_value = pacemaker.PacemakerWithdrawal(bench.mover, bench.mover.config())
+
+
+def test_without_quorum_the_way_to_force_is_named_within_seconds(person, bench, monkeypatch):
+    leave_alone_with_pacemaker(person, bench, monkeypatch, True)
+    began = bench.clock.monotonic()
+
+    assert person.runs("off") == 1
+    assert bench.clock.monotonic() - began < 30
+    assert "--force skips the proof and needs no quorum, so first make sure" in person.saw
+
+
+@pytest.mark.parametrize("is_granted", [True, False])
+def test_force_succeeds_only_if_corosync_grants_the_quorum(person, bench, monkeypatch, is_granted):
+    leave_alone_with_pacemaker(person, bench, monkeypatch, is_granted)
 
     assert (person.runs("off", "--force") == 0, bench.mover.maintenance.read()) == (is_granted, None)
     assert ("cloudvip claim" in person.saw) != is_granted

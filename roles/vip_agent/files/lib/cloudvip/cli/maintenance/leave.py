@@ -97,8 +97,8 @@ class LeaveMaintenance(MaintenanceTransition):
         with contextlib.suppress(ProcessError):
             self._withdrawal.withdraw()
         return self._failed(
-            f"{cause}\nThis node stays {period}. "
-            f"Remove the cause, and run {LEAVE_COMMAND} again; --force skips the proof and needs no quorum"
+            f"{cause}\nThis node stays {period}. Remove the cause, and run {LEAVE_COMMAND} again. --force skips the "
+            "proof and needs no quorum, so first make sure that missing nodes are off, or they may serve too"
         )
 
 

@@ -52,7 +52,8 @@ def find_obstacles(status: ElementTree.Element, me: str) -> Iterator[Obstacle]:
         yield Obstacle("this node is not a member of the cluster", remedy, NO_MEMBER)
         return
     if _attributes(status, "summary/current_dc").get("with_quorum") == "false":
-        yield Obstacle("the cluster has no quorum", "bring the other nodes back; see corosync-quorumtool", NO_QUORUM)
+        remedy = f"bring the other nodes back (see corosync-quorumtool); or if they are off: {LEAVE_COMMAND} --force"
+        yield Obstacle("the cluster has no quorum", remedy, NO_QUORUM)
     if is_in_maintenance(status, me):
         yield Obstacle("this node is marked for maintenance", f"on {me}: {LEAVE_COMMAND}", MAINTENANCE)
     if node.get("standby") == "true":

@@ -15,6 +15,8 @@ from cloudvip.engines.withdrawal import UNIT_SECONDS, PendingHandover, Withdrawa
 _UNIT = "pacemaker.service"
 # Seconds: the timeout of one command, the timeout for the node to join its cluster, and the polling interval.
 _SECONDS, _JOINING, _PAUSE = 10.0, 120.0, 0.5
+# Seconds for which a node that has joined waits for quorum. That is short, because the wait blocks `--force`.
+_QUORUM_SECONDS = 15.0
 
 
 class PacemakerWithdrawal(Withdrawal):
@@ -101,12 +103,14 @@ class PacemakerWithdrawal(Withdrawal):
         super().resume()
         deadline = Deadline(self._mover.clock, _JOINING)
         while True:
-            problem = self._not_joined(needs_quorum=not force)
+            problem = self._not_joined()
             if not problem:
                 break
             if deadline.remaining() < 0:
                 raise MoveError(f"this node has not joined its cluster within {_JOINING:.0f} s: {problem}")
             self._mover.clock.sleep(_PAUSE)
+        if not (force or self._gets_quorum(_QUORUM_SECONDS)):
+            raise MoveError("the cluster has no quorum, because too many of the other nodes are down or cut off")
         self.announce(False)
         self._set("standby", False)
         if self.is_withdrawn():
@@ -119,17 +123,22 @@ class PacemakerWithdrawal(Withdrawal):
     def _force_quorum(self) -> None:
         force_quorum(self._config, self._mover.state)
         self._mover.log.warning("maintenance off: the quorum is lowered until the missing nodes return")
-        deadline = Deadline(self._mover.clock, 2 * _SECONDS)
+        if not self._gets_quorum(2 * _SECONDS):
+            raise MoveError("corosync still grants no quorum: bring a second node back")
+
+    def _gets_quorum(self, seconds: float) -> bool:
+        deadline = Deadline(self._mover.clock, seconds)
         while self.lacks_quorum():
             if deadline.remaining() < 0:
-                raise MoveError("corosync still grants no quorum: bring a second node back")
+                return False
             self._mover.clock.sleep(_PAUSE)
+        return True
 
-    def _not_joined(self, needs_quorum: bool) -> str:
+    def _not_joined(self) -> str:
         member = f"//node_state[@uname='{self._node}'][@join='member']"
         try:
             for obstacle in crm_mon.find_obstacles(crm_mon.query(), self._node):
-                if obstacle.kind == NO_MEMBER or (needs_quorum and obstacle.kind == NO_QUORUM):
+                if obstacle.kind == NO_MEMBER:
                     return f"{obstacle.text} ({obstacle.remedy})"
             process.run(["cibadmin", "--query", "--xpath", member], timeout=_SECONDS)
         except process.ProcessError as error:

@@ -20,7 +20,8 @@ def with_maintenance(node: ExaminedNode, findings: List[Finding]) -> List[Findin
     period = node.mover.maintenance.in_force()
     if not period:
         return findings
-    found = [Finding(Level.FAILURE, ENGINE, f"{WOULD_NOT}this node is {period}", LEAVE_COMMAND, kind=MAINTENANCE)]
+    remedy = LEAVE_COMMAND + "  # add --force if all other nodes are off"
+    found = [Finding(Level.FAILURE, ENGINE, f"{WOULD_NOT}this node is {period}", remedy, kind=MAINTENANCE)]
     engine, held = node.engine_status, node.mover.state.claimed_groups()
     is_withdrawn = any(obstacle.kind in (STANDBY, NO_MEMBER) for obstacle in engine.obstacles)
     if held or not (is_withdrawn or engine.unknown):
