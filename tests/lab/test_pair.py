@@ -52,6 +52,7 @@ def test_05_both_halves_of_a_split_claim_and_it_does_not_become_a_fight(scene):
     scene.audit(old)
     assert scene.configured(old).isdisjoint(scene.vips)
     wait_until("a refused start", lambda: "start" in scene.failures(old))
+    assert "if the other node is off: cloudvip claim" in scene.lab.sh(old, "cloudvip doctor", check=False)
     assert scene.audit(new).code == 0
     assert scene.moves() == [f"cv-{new}-ens3"]
 

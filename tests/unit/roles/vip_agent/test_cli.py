@@ -253,7 +253,7 @@ def test_doctor_prints_one_line_when_all_is_well(bench: Bench, monkeypatch: pyte
     findings = [ok("configuration", "1 group, 2 VIPs"), ok("clock", "right")]
     monkeypatch.setattr("cloudvip.report.doctor.doctor", lambda *_: findings)
 
-    assert bench.cloudvip("doctor") == (0, "all is well, a takeover would work: 1 group, 2 VIPs\n", "")
+    assert bench.cloudvip("doctor") == (0, "all is well on this node, a takeover would work: 1 group, 2 VIPs\n", "")
     assert bench.cloudvip("doctor", "--verbose")[1].splitlines()[1] == "ok      clock: right"
 
 

@@ -45,7 +45,7 @@ def test_a_shutdown_waits_for_the_verdicts_and_the_slowest_claim():
 
 FIGURES = {
     "give way": [budget.LIMIT],
-    "fail back": [budget.LIMIT],
+    "fail back": [budget.LIMIT - 1],
     "power a node on": [budget.LIMIT],
     "take a VIP or its route back": [HOLD_DOWN / 60],
     "claim a pending": [schedule.AUDIT_EVERY, 60],

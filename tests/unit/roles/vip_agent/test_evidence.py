@@ -11,6 +11,7 @@ from cloudvip.base import process
 from cloudvip.base.model import Outcome
 from cloudvip.cli.handlers import Invocation, run_reset_damping
 from cloudvip.core.audit import audit
+from cloudvip.engines.engine import EngineStatus
 from cloudvip.engines.pacemaker import unit as unit_agent
 from cloudvip.report.doctor import doctor
 from cloudvip.report.history import HistoryWriter
@@ -19,6 +20,7 @@ from cloudvip.report.status import status
 from cloudvip.report.verdict import NodeVerdict
 
 from tests.unit.interpreter import ROOT
+from tests.unit.roles.vip_agent.fakes import POD1, TRANSIT
 from tests.unit.roles.vip_agent.scripted import ScriptedNode
 
 READ_ONLY = "echo /var/log is read-only >&2; exit 1"
@@ -165,6 +167,25 @@ def test_pacemakers_alert_reports_the_start_of_an_agent(bench, tmp_path, monkeyp
     assert verdict(bench.mover).summary().endswith(summary)
 
 
+@pytest.mark.parametrize(
+    ("engine", "is_reported"),
+    [
+        (EngineStatus("pacemaker", unreachable=("vr2",)), True),
+        (EngineStatus("keepalived", master_of=("main",)), True),
+        (EngineStatus("pacemaker"), False),
+    ],
+)
+def test_doctor_names_the_hold_down_while_a_split_lasts(bench, monkeypatch, engine, is_reported):
+    monkeypatch.setattr("cloudvip.report.doctor.engine_status", lambda *_: engine)
+    bench.mover.claim("main", 20)
+    bench.lose(TRANSIT, POD1)
+    audit(bench.mover, "main", 25, True, lambda: dict.fromkeys(engine.unreachable, 1))
+
+    remedies = [each.remedy for each in verdict(bench.mover).findings if "in a split" in each.text]
+
+    assert remedies == ["repair the network; or if the other node is off: cloudvip claim main"] * is_reported
+
+
 def test_a_new_section_of_the_configuration_starts_as_untested(bench):
     bench.amend(tunnels=["gre0"])
 
@@ -176,6 +197,14 @@ def test_a_service_that_has_failed_on_its_holder_is_not_well(bench, web):
     web["ActiveState"] = "failed"
 
     assert [each.text for each in verdict(bench.mover).defects] == ["failed, although this node serves main"]
+
+
+@pytest.mark.usefixtures("web")
+def test_a_node_whose_claim_is_still_being_tried_is_not_said_to_serve(bench):
+    bench.mover.claim("main", 20)
+    bench.state.write_claim(bench.state.claim("main")._replace(complete=False))
+
+    assert not [each for each in verdict(bench.mover).findings if "serves main" in each.text]
 
 
 @pytest.mark.usefixtures("web")

@@ -192,7 +192,7 @@ def test_the_last_audit(node: Node) -> None:
     assert "audit of main: none since it was claimed" in node.run("status")[1]
 
     node.state.write("audit-main", {"at": node.clock.now() - 40, "cloud": {}, "problem": "", "reclaims": {}})
-    assert "audit of main: 40 s ago: all as it should be" in node.run("status")[1]
+    assert "audit of main: 40 s ago: the VIPs are as they should be" in node.run("status")[1]
 
     node.state.write("audit-main", {"at": node.clock.now() - 400, "problem": "the cloud delivers elsewhere"})
     assert "audit of main: 7 min ago: the cloud delivers elsewhere" in node.run("status")[1]

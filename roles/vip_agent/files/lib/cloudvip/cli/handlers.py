@@ -183,7 +183,7 @@ def run_doctor(call: Invocation) -> int:
     if options.json:
         output.write(json.dumps([dict(f._asdict(), level=f.level.value) for f in findings], indent=2) + "\n")
     elif not (options.verbose or verdict.untested) and all(finding.level is Level.OK for finding in findings):
-        output.write(f"all is well, a takeover would work: {findings[0].text}\n")
+        output.write(f"all is well on this node, a takeover would work: {findings[0].text}\n")
     else:
         for finding in findings:
             if finding.level is Level.OK and not (options.verbose or finding in verdict.untested):

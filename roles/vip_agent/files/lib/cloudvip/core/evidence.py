@@ -13,7 +13,7 @@ from cloudvip.core.events import QUEUE
 
 # Prefixes of the state files, before the name of a group and of a service.
 OF_CLAIM, OF_SERVICE = "tried-claim-", "tried-service-"
-TO_CLEAR = "move the group here (move.yml -e move_to=NODE), or forget the failure with: cloudvip reset-damping"
+TO_CLEAR = "move the group to this node with playbooks/move.yml, or forget the failure with: cloudvip reset-damping"
 _MAX_TEXT = 600
 
 

@@ -68,7 +68,7 @@ def table(data: Dict[str, Any], verdict: NodeVerdict) -> str:
     for name, group in data["groups"].items():
         audit = group["audit"]
         if audit:
-            age, problem = duration(audit["age_seconds"]), audit["problem"] or "all as it should be"
+            age, problem = duration(audit["age_seconds"]), audit["problem"] or "the VIPs are as they should be"
             lines.append(f"audit of {name}: {age} ago: {problem}")
         elif group["claimed"]:
             lines.append(f"audit of {name}: none since it was claimed")
@@ -98,7 +98,7 @@ def table(data: Dict[str, Any], verdict: NodeVerdict) -> str:
     lines += [f"warning: {text}" for text in data["warnings"]]
     lines += [f"warning: {f.subject}: {f.text}\n  -> {f.remedy}" for f in verdict.missing + verdict.defects]
     lines += [f"{verdict.summary()}: {reason['text']}" for reason in verdict.reasons()] or [verdict.summary()]
-    lines += [f"  -> {LEAVE_COMMAND}"] if any(LEAVE_COMMAND in reason["remedy"] for reason in verdict.reasons()) else []
+    lines += [f"  -> {reason['remedy']}" for reason in verdict.reasons() if LEAVE_COMMAND in reason["remedy"]][:1]
     widths = [max(len(row[i]) for row in rows) for i in range(len(rows[0]))]
     cells = ["  ".join(cell.ljust(width) for cell, width in zip(row, widths)).rstrip() for row in rows]
     return "\n".join(cells + lines)

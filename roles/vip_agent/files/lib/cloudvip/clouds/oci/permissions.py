@@ -23,9 +23,9 @@ NEEDED: Dict[str, Tuple[str, ...]] = {
 # address to a VNIC needs them too.
 FIRST_VNIC = {"UpdatePrivateIp": ("PRIVATE_IP_ASSIGN", "SUBNET_ATTACH"), "UpdateIpv6": (*MOVE, "SUBNET_ATTACH")}
 _REFUSED = (
-    "a policy has to say the next line, where <group> is the nodes' dynamic group. A new policy or dynamic group takes "
-    "up to some minutes to work, a changed matching rule up to an hour. Is this instance in the group, and the "
-    "compartment that of the VIPs and VNICs?\n"
+    "run site.yml, which restores the cluster's policy. A policy of your own has to say the next line, where <group> "
+    "is the nodes' dynamic group. A new policy or dynamic group takes up to some minutes to work, a changed matching "
+    "rule up to an hour. Is this instance in the group, and the compartment that of the VIPs and VNICs?\n"
 )
 
 

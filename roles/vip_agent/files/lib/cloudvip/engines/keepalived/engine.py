@@ -137,7 +137,7 @@ def _instance(mover: Mover, config: Config, group: str, router: int, adverts: Ad
         return [Obstacle(fault + "a health check fails, or an interface is down", journal, groups=(group,))]
     if vrrp_state != "MASTER" and others and not accepted:
         text = f"it does not hear {' or '.join(others.values())}: no VRRP advert of group {group} arrives at this node"
-        return [Obstacle(text, f"if another node is master, {remedy}")]
+        return [Obstacle(text, f"unless the other nodes are down, {remedy}")]
     if vrrp_state == "FAULT":
         text = fault + "this node has stepped back, because its claim or a service has failed"
         return [Obstacle(text, journal, groups=(group,))]

@@ -247,12 +247,16 @@ def _holders(node: ExaminedNode) -> Iterator[Finding]:
             elif mine:
                 text = f"{node.config.node_name(holder.owner)}, although this node has claimed it"
                 finding = warning if holder.maybe_stale else defect
-                yield finding(subject, text, f"cloudvip audit {name}; what does the cluster say?")
+                yield finding(
+                    subject, text, f"wait a minute; if it lasts, stop that machine, and run: cloudvip claim {name}"
+                )
             elif node.mover.lingering.get(name):
                 yield ok(subject, "this node, where it lingers until another one has claimed it")
             else:
                 text = "this node, which has not claimed it and does not serve it"
-                yield warning(subject, text, f"what does the cluster say? by hand: cloudvip claim {name}")
+                yield warning(
+                    subject, text, f"remove the causes above, if any; as a last resort: cloudvip claim {name}"
+                )
 
 
 def _lingering(node: ExaminedNode) -> Iterator[Finding]:

@@ -3,9 +3,11 @@
 
 from typing import Iterator
 
+from cloudvip.base.clock import duration
 from cloudvip.base.findings import Finding, defect, warning
-from cloudvip.base.model import Presence
+from cloudvip.base.model import HOLD_DOWN, Presence
 from cloudvip.core.audit import given_up
+from cloudvip.core.mover import YIELDED
 from cloudvip.core.restart_limit import restarted_nodes
 from cloudvip.report.doctor.node import ExaminedNode
 
@@ -13,16 +15,30 @@ _RESET = "then, on each node: cloudvip reset-damping"
 
 
 def examine(node: ExaminedNode) -> Iterator[Finding]:
-    """Report exhausted retries and flapping. Must run after the cloud step."""
+    """Report exhausted retries, the hold-down after a split, and flapping. Must run after the cloud step."""
     for name, group in node.config.groups.items():
         subject, reason = "group " + name, given_up(node.mover, name)
         places = (node.locations.get(vip.address) for vip in group.vips)
         if reason and not all(place and place.presence is Presence.HERE for place in places):
             yield defect(subject, reason, f"stop whatever takes the VIPs, and then: cloudvip claim {name}")
+        left = _hold_down(node, name)
+        if left:
+            text = f"was lost to another node in a split, so this node may not claim it for another {duration(left)}"
+            yield warning(subject, text, f"repair the network; or if the other node is off: cloudvip claim {name}")
         flapping = node.mover.failures(name).flapping()
         if flapping:
-            remedy = "repair the cause (journalctl -t cloudvip), or raise the check's fall and rise"
+            remedy = (
+                "repair the service (journalctl -u UNIT) or the check; this warning ends 5 min after the last failure"
+            )
             yield warning(subject, "is flapping: " + flapping, remedy)
     for peer in restarted_nodes(node.mover):
         if peer.refusal():
             yield warning("fencing of " + peer.node, peer.refusal(), f"start it if it is off, and repair it; {_RESET}")
+
+
+def _hold_down(node: ExaminedNode, group: str) -> float:
+    """Return the seconds that are left of a group's hold-down; 0 unless the engine is still cut off from its peer."""
+    yielded, engine = node.mover.state.read(YIELDED + group), node.engine_status
+    if yielded and (group in engine.master_of or (yielded.get("split") and engine.unreachable)):
+        return max(0.0, float(yielded.get("at", 0.0)) + HOLD_DOWN - node.mover.clock.now())
+    return 0.0

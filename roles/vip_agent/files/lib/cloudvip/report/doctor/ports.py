@@ -27,5 +27,5 @@ def examine(node: ExaminedNode) -> Iterator[Finding]:
     # If the firewall rules cannot be read, report nothing.
     with contextlib.suppress(ProcessError):
         for packet, chain in dropped_packets(packets).items() if packets else ():
-            remedy = f"{PLAYBOOK}; with firewall_provider = none, or in a second firewall, open it yourself"
+            remedy = f"if that chain is yours, open the ports of docs/installation.md there; otherwise {PLAYBOOK}"
             yield defect("firewall", f"{packets[packet]} is dropped by {chain}", remedy)

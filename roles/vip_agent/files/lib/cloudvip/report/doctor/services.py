@@ -24,7 +24,8 @@ def examine(node: ExaminedNode) -> Iterator[Finding]:
     """Report each service as passed, failed or untested."""
     failing = run_tests(node.config.site.get("tests", {}), node.at_most(TEST_SECONDS))
     for group in node.config.groups:
-        states, is_held = service_states(node.config.file, group), node.mover.state.has_claim(group)
+        states, claim = service_states(node.config.file, group), node.mover.state.claim(group)
+        is_held = bool(claim and claim.complete)
         for service in all_services(node.config.file, group):
             name, subject = service.unit, "service " + service.unit
             state = states.get(name, "active" if is_held else "inactive")
