@@ -92,6 +92,20 @@ def test_force_makes_the_last_node_of_a_pair_serve(two):
         force_the_last_node(scene, two.units)
 
 
+@pytest.mark.parametrize("engine", ["pacemaker"])
+def test_without_force_the_last_node_is_refused_for_its_quorum_and_force_then_serves(two):
+    two.spoil()
+    old, last = two.holder, two.standby
+    two.lab.sh(last, f"cloudvip maintenance on && systemctl stop {two.units}")
+    two.lab.control.nemesis("kill", old)
+
+    status, output = two.command(last, OFF)
+
+    assert (status, "the cluster has no quorum" in output, "--force" in output) == (1, True, True), output
+    two.lab.sh(last, f"{OFF} --force")
+    assert two.wait_for_move(old) == last
+
+
 @pytest.mark.rotate(pool="returns")
 def test_force_makes_the_last_node_of_three_serve(lab, engine):
     lab.cluster("vrouters", "inventory/lab", engine)
