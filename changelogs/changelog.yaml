@@ -1008,3 +1008,150 @@ releases:
     - terraform.yml
     - wording.yml
     release_date: '2026-12-30'
+  0.5.0:
+    changes:
+      bugfixes:
+      - A VIP group moves when its bridge loses its uplink, even if a guest's port
+        keeps the bridge's carrier up. The same holds for stacked interfaces.
+      - A VIP that the holder has lost is a failure in ``cloudvip doctor`` and in
+        the playbooks' verdict.
+      - A bug report replaces the hoster's IDs of servers and VIPs.
+      - A change of the engine is refused if it would stop your own VRRP instance
+        in ``conf.d``, and ``cloudvip doctor`` no longer calls its address stale.
+      - A drill whose move fails writes its report, and names the error of the claim.
+      - A failed claim or service keeps the verdict from being well, and failback
+        from going to that node, until it has succeeded there or you have run ``cloudvip
+        reset-damping``.
+      - A holder gives way only to a node that passes ``cloudvip doctor``, and a suspended
+        playbook delays that by a minute at most.
+      - A holder that has missed the addition of a VIP hands the group to a node that
+        knows the VIP.
+      - A holder that shuts down waits for as long as the claims of a slow ``cloudvip_cloud=command``
+        may take, instead of 90 s.
+      - A node in maintenance fences nobody, and the fence agent no longer takes a
+        query that has timed out for "not in maintenance".
+      - A private interface with only a /32, as at Hetzner, can carry VIPs. With ``cloudvip_command``,
+        it gets the VIPs of its network.
+      - A router boots without an ordering cycle beside the cloud-init of Debian and
+        Ubuntu. ``cloudvip doctor`` reports such a cycle as a defect.
+      - A take-back that the cloud has refused is repeated by the next audit, instead
+        of ten minutes later.
+      - A teardown is refused if it would stop your own VRRP instance or virtual server
+        in keepalived's ``conf.d``.
+      - After a split, ``cloudvip doctor`` reports the hold-down of the node that
+        has lost the group, and how to end it.
+      - Large nftables sets no longer hold up ``cloudvip doctor``, the health service
+        and runs.
+      - Routers - XFRM policies that an IPsec daemon has flushed are back within a
+        second.
+      - The FAULT state of a killed move expires, and so does a move in the health
+        messages. A single false health message has no lasting effect.
+      - The first failed attempt of a claim is logged at once.
+      - The last line of the playbooks' verdict names a VIP or a service that nobody
+        serves. The remedy for a refused permission in Oracle Cloud is ``site.yml``.
+      - The playbook ``status.yml`` no longer trusts cached answers of the cloud.
+      - The playbooks name a service's ports as untested if a node cannot list its
+        sockets or firewall rules.
+      - The script for Hetzner handles ``floating_ip_assigned``, and the example has
+        the ``id`` that ``hcloud`` 1.13 needs.
+      - The summary of a run names a changed script, its secrets and limits, and changed
+        hooks, fencing settings and electors.
+      - The time allowed for a reload of keepalived, and Pacemaker's timeouts of the
+        VIP groups, grow with the profile.
+      - The verdict fails for a replica that Patroni would not promote, and warns
+        of a pause and of a missing leader. It names any other elector as untested.
+      - With Pacemaker, ``cloudvip maintenance off`` gives up after 15 s without quorum
+        instead of 120 s, and names ``--force`` and its risk.
+      - With ``cloudvip_command``, a deleted address no longer blocks moves and maintenance.
+      - With ``cloudvip_command``, a node serves an address that it has already, even
+        if the hoster refuses a repeated claim.
+      - With ``cloudvip_command``, polling ``cloudvip status`` no longer makes a failover
+        fail after one error of the hoster.
+      - With ``cloudvip_command``, the exit status 78 for one VIP no longer costs
+        the other VIPs of its group.
+      - With keepalived, a node that has missed a change of the virtual router ID
+        takes nothing from the holder.
+      - '``cloudvip maintenance off --force`` makes the last living node serve, also
+        without quorum or its quorum device, and states the risk. A group with a disk
+        still waits for fencing.'
+      - firewall - ``firewall_provider=firewalld`` refuses to enable firewalld where
+        it would form an ordering cycle with cloud-init.
+      - firewall - the passthrough rules of Oracle's images no longer count as Docker's,
+        and beside them a reload of firewalld 2 no longer erases other programs' iptables
+        rules. A node with a network disk, such as iSCSI, is never reloaded.
+      - keepalived - a node on which systemd answers slowly no longer goes into FAULT.
+        The time limits of the check and of the watchdog of ``cloudvip-vrrp.service``
+        follow the profile.
+      - keepalived - a reload waits until ``keepalived_startup_delay`` is over. An
+        earlier one made 2.2.8 to 2.3.1 discard all adverts until a restart.
+      - keepalived - in a cloud, a node that has heard no peer since its boot, such
+        as a removed machine, takes no group from a holder that answers pings. ``cloudvip-vrrp.service``
+        has ``CAP_NET_RAW`` for that.
+      - keepalived 2.2.8 to 2.3.2 no longer forgets at each start that the node is
+        the last choice.
+      major_changes:
+      - Flap damping is gone, because it could keep a VIP at a dead service beside
+        a working one. Every failed check or essential service fails over. Only a
+        group that fails within 20 s of each claim on every node is paced, by 45 s.
+        ``cloudvip reset-damping`` still resets the counts.
+      minor_changes:
+      - A holder takes a VIP back every ten minutes from a machine that keeps taking
+        it, and no longer stops after three times.
+      - A pair with one VIP accepts a ``cloudvip_command_rate_limit`` of 100.
+      - A service may have a ``test`` command, such as ``nginx -t``, which shows whether
+        it could start on a standby.
+      - During an upgrade, nodes of different releases fail over, but a planned move
+        between them needs ``--force``.
+      - Giving way and failback have one budget of three moves an hour, without growing
+        pauses. A fenced node is restarted up to three times an hour.
+      - Pacemaker forgets the failure of a service after 45 s instead of ten minutes.
+      - Routers - each network gets a second route, which FRR can announce. An existing
+        ``redistribute kernel`` without a filter begins to announce them.
+      - Routers - the kernel's default of ``nf_conntrack_max`` is raised according
+        to the memory.
+      - The ``locate`` of a script for ``cloudvip_command`` may print ``gone`` for
+        a deleted address. The script for Hetzner does.
+      - The event ``flapping``, the metric ``cloudvip_group_flapping`` and the alert
+        ``CloudvipGroupFlapping`` report a group that keeps failing.
+      - The playbooks name a standby whose service has other files than the holder's,
+        or whose port is closed or taken.
+      - The verdict names what is untested, as in "All is well, but haproxy has never
+        started on web2". The exit status stays 0.
+      - To rename a Pacemaker node, stop its engine in maintenance and run ``site.yml``.
+        Its key and CIB need not be deleted by hand.
+      - With Pacemaker, the health service of a calm cluster uses less CPU.
+      - lab - ``lab campaign --engine keepalived`` or ``--engine pacemaker`` builds
+        a pair with a health check, a service and failback, and plays a random history
+        of overlapping faults and operators' actions on it. After each step, clients
+        have to be served within the timers plus 60 s if any node could serve them.
+        Histories also break the standby, and cut the holder's power whenever the
+        verdict is "All is well" with nothing untested.
+      - lab - nodes made of Debian 12 boot with cloud-init, shaped ones have passthrough
+        rules like Oracle's, and ``cpus`` in a topology limits a node.
+      release_summary: 'A release of fixes. Flap damping is gone, so no limit keeps
+        a VIP at a dead service any more, and the verdict names what it has not tested.
+        **Routers should be upgraded**: 0.4.0 boots with an ordering cycle beside
+        cloud-init, and its SNAT sends traffic past an IPsec policy in clear text.
+        Run ``site.yml`` to upgrade.'
+      security_fixes:
+      - Messages and bug reports mask secrets in base64, and messages omit the values
+        in the ``set -x`` trace of ``cloudvip_command``.
+      - Routers - traffic that matches an IPsec policy gets no SNAT. It used to miss
+        the policy and leave in clear text. Connections from before the upgrade stay
+        translated until they end. If a policy covers both the clients and the VIP,
+        the far end now sees the clients' addresses.
+    fragments:
+    - campaign-histories.yml
+    - causes-and-changes.yml
+    - cloud-images.yml
+    - keepalived-2.2.8.yml
+    - last-node.yml
+    - other-hosters.yml
+    - patroni-state.yml
+    - recoveries.yml
+    - release.yml
+    - routers.yml
+    - take-backs-and-scripts.yml
+    - uplinks.yml
+    - verdict.yml
+    release_date: '2026-12-31'
