@@ -49,9 +49,8 @@ def run(planned: Sequence[jobs.Job], directory: Path, root: Path = source_state.
 
     def report(job: jobs.Job, result: results.Result, log: Path) -> None:
         # A job that ran while its source was edited has tested no single state.
-        known[job.name] = result._replace(
-            state=states[job.name] if _states([job], root).items() <= states.items() else ""
-        )
+        state = _states([job], root)[job.name]
+        known[job.name] = result._replace(state=state if state == states[job.name] else "")
         results.save(file, known)
         output = log.read_text(errors="replace")
         _say(f"[{len(known)}/{len(planned)}] {job.name}: {results.outcome(job, result)}, {result.seconds} s")

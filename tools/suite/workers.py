@@ -21,7 +21,7 @@ from tools.suite.jobs import Job
 from tools.suite.results import Result, Tests
 
 LABS = ("test1", "test2")
-# No job needs half as long. A job that hangs must not cost the results of the others.
+# A job that hangs must not cost the results of the others.
 JOB_SECONDS = 60 * 60
 _TEARDOWN_SECONDS = 30
 

@@ -247,16 +247,13 @@ def _holders(node: ExaminedNode) -> Iterator[Finding]:
             elif mine:
                 text = f"{node.config.node_name(holder.owner)}, although this node has claimed it"
                 finding = warning if holder.maybe_stale else defect
-                yield finding(
-                    subject, text, f"wait a minute; if it lasts, stop that machine, and run: cloudvip claim {name}"
-                )
+                remedy = f"wait a minute; if it lasts, keep others from taking the VIP, and run: cloudvip claim {name}"
+                yield finding(subject, text, remedy)
             elif node.mover.lingering.get(name):
                 yield ok(subject, "this node, where it lingers until another one has claimed it")
             else:
                 text = "this node, which has not claimed it and does not serve it"
-                yield warning(
-                    subject, text, f"remove the causes above, if any; as a last resort: cloudvip claim {name}"
-                )
+                yield warning(subject, text, f"remove any cause above; as a last resort: cloudvip claim {name}")
 
 
 def _lingering(node: ExaminedNode) -> Iterator[Finding]:
