@@ -51,7 +51,7 @@ def answering(folder: Path, **statuses: dict) -> dict:
 
 
 @pytest.mark.parametrize(
-    ("is_served", "code", "last"), [(True, 0, "All is well"), (False, 2, "Cluster 'web' does not")]
+    ("is_served", "code", "last"), [(True, 0, "All is well"), (False, 2, "Cluster 'web' has no node")]
 )
 def test_the_exit_status_says_what_the_last_line_says(tmp_path: Path, is_served: bool, code: int, last: str) -> None:
     local = answering(tmp_path, a=node(holds=is_served), b=node())
