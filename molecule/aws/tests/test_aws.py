@@ -28,7 +28,8 @@ def test_no_instance_can_get_the_address_of_the_vip(client: Any) -> None:
 
 def test_the_nodes_keep_their_security_group_and_get_another(client: Any) -> None:
     interfaces = client("ec2").describe_network_interfaces()["NetworkInterfaces"]
-    counts = {each["PrivateIpAddress"]: len(each["Groups"]) for each in interfaces}
+    # The account also lists other people's interfaces, which have no IPv4 address.
+    counts = {each["PrivateIpAddress"]: len(each["Groups"]) for each in interfaces if "PrivateIpAddress" in each}
     assert counts == {"10.10.1.11": 2, "10.10.1.12": 2, "10.10.1.100": 1}
 
 
