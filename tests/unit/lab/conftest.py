@@ -9,13 +9,13 @@ import pytest
 
 @pytest.hookimpl(tryfirst=True)
 def pytest_pyfunc_call(pyfuncitem):
-    """Run an `async def` test in a new event loop, and fail it if it would wait for ever."""
+    """Run an `async def` test in a new event loop, and fail it after its module's `DEADLINE`, by default 60 s."""
     test = pyfuncitem.obj
     if not inspect.iscoroutinefunction(test):
         return None
 
     async def with_deadline():
-        async with asyncio.timeout(60):
+        async with asyncio.timeout(getattr(pyfuncitem.module, "DEADLINE", 60)):
             await test(**{name: pyfuncitem.funcargs[name] for name in inspect.signature(test).parameters})
 
     asyncio.run(with_deadline())

@@ -16,6 +16,9 @@ from lab.nodes import podman
 from lab.topology import load
 from tests.unit.lab.nodes.test_machine import world
 
+# Seconds for each coroutine test.
+DEADLINE = 10
+
 __all__ = ["world"]
 
 

@@ -23,6 +23,9 @@ from lab.nodes.machine import Machine
 from lab.site import State
 from lab.topology import load
 
+# Seconds for each coroutine test.
+DEADLINE = 10
+
 
 class World(kernel.Fabric):
     """What is below a machine. A step in `refused` fails; one in `held` waits until the test lets it go on."""
