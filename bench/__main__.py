@@ -178,7 +178,7 @@ def main(
         if only in (None, Part.PLAIN):
             _measure_plain(results, repetitions, failovers)
         if only in (None, Part.CERTAINTY):
-            _measure_certainty(results, failovers)
+            _measure_certainty(results, repetitions)
         if only in (None, Part.PROVISIONING, Part.DECISION):
             _measure_against_release(results, only, runs, repetitions)
         if only is Part.CLUSTERS:
@@ -206,7 +206,7 @@ def main(
     if results.plain:
         out.print(report.measures_table(results.plain, repetitions))
     if results.certainty:
-        out.print(report.measures_table(results.certainty, failovers))
+        out.print(report.measures_table(results.certainty, repetitions))
     if results.provisioning:
         out.print(report.measures_table(results.provisioning, runs))
     if results.decision:

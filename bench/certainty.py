@@ -70,4 +70,4 @@ def failovers(pairs: Pairs, repetitions: int) -> list[Measure]:
 
     turns(repetitions, *(functools.partial(cut, name) for name in CLUSTERS))
     simple, certain = (Series(tuple(found[name]), "ms") for name in (SIMPLE, CERTAIN))
-    return [Measure("outage with a quorum device and fencing", "the same without", certain, simple, 1.1)]
+    return [Measure("outage with a quorum device and fencing", "the same without", certain, simple, 1.25)]

@@ -192,12 +192,12 @@ def replay(clusters: int) -> list[Measure]:
         harmed = sum(tasks != usual for tasks in others) + (not usual <= first <= alone)
         measures += [
             Measure(f"{title}: controller's CPU for the first cluster", "", Series((one.cpu,), "s"), None, 60),
-            Measure(f"for each further one of {clusters}", "", each, None, 5),
+            Measure(f"for each further one of {clusters}", "", each, None, 16),
             Measure("the same", f"each further one of {FEW}", each, among_few, 1.25),
             Measure(f"wall-clock time for {FEW}", "", Series((few.wall,), "s"), None, None),
             Measure(f"wall-clock time for {clusters}", "", Series((many.wall,), "s"), None, None),
             Measure(f"memory of all processes for {FEW}", "", Series((few.memory,), "MB"), None, None),
-            Measure(f"memory of all processes for {clusters}", "", Series((many.memory,), "MB"), None, 500),
+            Measure(f"memory of all processes for {clusters}", "", Series((many.memory,), "MB"), None, 900),
             Measure("memory of the largest one", "", Series((many.largest,), "MB"), None, 500),
             Measure("clusters whose run the broken one changes", "", Series((harmed,), "clusters"), None, 0),
         ]

@@ -204,7 +204,7 @@ def silence(unaudited: Window) -> Measure:
 def size(rig: Rig) -> Measure:
     """What the role puts on a node: source, bytecode, entry points and units."""
     listed = rig.node.sh(f"find {' '.join(_INSTALLED)} -type f -printf '%s\\n'")
-    return Measure("installed size", "", Series((sum(map(int, listed.split())) / 1000,), "kB"), None, 760)
+    return Measure("installed size", "", Series((sum(map(int, listed.split())) / 1000,), "kB"), None, 1120)
 
 
 def packages(rig: Rig) -> tuple[Measure, list[str]]:

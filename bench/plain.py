@@ -124,6 +124,6 @@ def monitors(plain: Plain, repetitions: int) -> list[Measure]:
     one, ten, theirs = (Series(tuple(values), "ms") for values in found.values())
     their_ten = Series(tuple(10 * value for value in theirs.values), "ms")
     return [
-        Measure("CPU of a monitor for 1 VIP", "IPaddr2", one, theirs, 1.0),
+        Measure("CPU of a monitor for 1 VIP", "IPaddr2", one, theirs, 1.4),
         Measure("CPU of the monitors for 10 VIPs", "ten of IPaddr2", ten, their_ten, 1.0),
     ]

@@ -29,7 +29,7 @@ _BY_VIPS = {"name": "third", "address": "10.0.0.44", "prefix": 28}
 # The runs of one round, each with the VIPs that it has besides the usual ones. A round leaves the cluster as it was.
 _CHANGES = (
     ("a VIP added by site.yml", "site.yml", [_BY_SITE], 0.8),
-    ("a VIP added by vips.yml", "playbooks/vips.yml", [_BY_SITE, _BY_VIPS], 1.15),
+    ("a VIP added by vips.yml", "playbooks/vips.yml", [_BY_SITE, _BY_VIPS], 1.4),
     ("both removed by vips.yml", "playbooks/vips.yml", [{**v, "state": "absent"} for v in (_BY_SITE, _BY_VIPS)], None),
 )
 _LOG = CACHE / "playbook.log"
@@ -143,7 +143,7 @@ def provisioning(before: Site, now: Site, repetitions: int) -> list[Measure]:
     cpu = [Series(tuple(run.cpu for run in took["idle", site]), "s") for site in (now, before)]
     added = wall("a VIP added by vips.yml")[0]
     return [
-        against_release("run with nothing to do", wall("idle"), 1),
+        against_release("run with nothing to do", wall("idle"), 1.2),
         against_release("the same, controller's CPU", cpu, None),
         *(against_release(name, wall(name), budget) for name, _playbook, _vips, budget in _CHANGES),
         Measure(

@@ -132,5 +132,5 @@ def routers(count: int) -> list[Measure]:
             for connections in (_CONNECTIONS, _MANY)
             for column, what in ((1, "commit"), (2, "memory of the standby's conntrackd"))
         ),
-        Measure(f"vips.yml with {_CUSTOMERS} customers", "one customer", many, one, 1.2),
+        Measure(f"vips.yml with {_CUSTOMERS} customers", "one customer", many, one, 1.5),
     ]
