@@ -37,9 +37,9 @@ def test_checks_run_as_a_user_without_a_shell(host: Host) -> None:
     assert user.shell.endswith(("/nologin", "/false"))
 
 
-def test_its_consumer_may_change_addresses_and_no_more(host: Host) -> None:
+def test_its_consumer_may_change_addresses_and_ping_and_no_more(host: Host) -> None:
     pid = host.check_output("systemctl show --property=MainPID --value cloudvip-vrrp")
     status = host.file(f"/proc/{pid}/status").content_string
-    cap_net_admin = 1 << 12
+    cap_net_admin, cap_net_raw = 1 << 12, 1 << 13
     (bounding,) = [line.split()[1] for line in status.splitlines() if line.startswith("CapBnd:")]
-    assert int(bounding, 16) == cap_net_admin
+    assert int(bounding, 16) == cap_net_admin | cap_net_raw
