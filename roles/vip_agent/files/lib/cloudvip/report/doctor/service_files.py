@@ -21,7 +21,7 @@ def settings_in(path: str) -> str:
 
 def fingerprints(unit: str, unit_files: Iterable[str], test: str) -> Dict[str, Tuple[str, float]]:
     """Return the digest and the time of the last change of the unit's files, /etc/UNIT, and all they name in /etc."""
-    own = sorted(os.path.join(place, name) for place, _, names in os.walk("/etc/" + unit) for name in names)
+    own = sorted(os.path.join(place, name) for place, _folders, names in os.walk("/etc/" + unit) for name in names)
     waiting = [*unit_files, *_PATH.findall(test), *own]
     found: Dict[str, Tuple[str, float]] = {}
     while waiting and len(found) < _MAX_FILES:
