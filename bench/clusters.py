@@ -180,7 +180,10 @@ def replay(clusters: int) -> list[Measure]:
     """Do each job to one cluster, to a few, and to many, of which the first one breaks."""
     healthy = range(1, clusters)
     measures = []
-    for job, title in ((Job.NOTHING, "nothing to do"), (Job.ADD, "a VIP added by vips.yml")):
+    for job, title, cpu_budget, memory_budget in (
+        (Job.NOTHING, "nothing to do", 9, 700),
+        (Job.ADD, "a VIP added by vips.yml", 16, 900),
+    ):
         one, few = _play([1], job, "replay"), _play(range(1, FEW + 1), job, "replay")
         many = _play([answers.BROKEN, *healthy], job, "replay")
         among_few = Series(((few.cpu - one.cpu) / (FEW - 1),), "s")
@@ -192,12 +195,12 @@ def replay(clusters: int) -> list[Measure]:
         harmed = sum(tasks != usual for tasks in others) + (not usual <= first <= alone)
         measures += [
             Measure(f"{title}: controller's CPU for the first cluster", "", Series((one.cpu,), "s"), None, 60),
-            Measure(f"for each further one of {clusters}", "", each, None, 16),
+            Measure(f"for each further one of {clusters}", "", each, None, cpu_budget),
             Measure("the same", f"each further one of {FEW}", each, among_few, 1.25),
             Measure(f"wall-clock time for {FEW}", "", Series((few.wall,), "s"), None, None),
             Measure(f"wall-clock time for {clusters}", "", Series((many.wall,), "s"), None, None),
             Measure(f"memory of all processes for {FEW}", "", Series((few.memory,), "MB"), None, None),
-            Measure(f"memory of all processes for {clusters}", "", Series((many.memory,), "MB"), None, 900),
+            Measure(f"memory of all processes for {clusters}", "", Series((many.memory,), "MB"), None, memory_budget),
             Measure("memory of the largest one", "", Series((many.largest,), "MB"), None, 500),
             Measure("clusters whose run the broken one changes", "", Series((harmed,), "clusters"), None, 0),
         ]
