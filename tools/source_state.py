@@ -17,8 +17,8 @@ PRODUCT = (
 # Programs write these into the checkout. Git is not asked, because an unpacked archive has no repository.
 _GENERATED = (
     ".git", ".venv", ".ansible", ".cache", ".*_cache", ".plugin-cache.yaml", ".hypothesis", "__pycache__", "*.egg-info",
-    "campaign-*", "drill.html", "cloudvip-report.txt", "pytestdebug.log", "*.tar.gz", "inventory/first", ".terraform*",
-    "*.tfstate*", "*.tfvars",
+    "campaign-*", "drill.html", "cloudvip-report.txt", "pytestdebug.log", "*.tar.gz", "inventory/first",
+    "inventory/tutorial", ".terraform*", "*.tfstate*", "*.tfvars",
 )  # fmt: skip
 
 

@@ -6,7 +6,7 @@ import sys
 
 import pytest
 
-from tools.source_state import digest
+from tools.source_state import digest, product
 from tools.suite import __main__ as suite
 from tools.suite import inputs, workers
 from tools.suite.jobs import Job
@@ -125,3 +125,10 @@ def test_the_state_of_the_source_follows_names_and_contents_but_not_caches(tmp_p
         (tmp_path / name).write_text(content)
         states.add(digest(root=tmp_path))
     assert len(states) == 3
+
+
+@pytest.mark.parametrize("inventory", ["first", "tutorial"])
+def test_an_inventory_that_one_job_writes_does_not_void_the_results_of_the_others(tmp_path, inventory):
+    before = product(tmp_path)
+    write(tmp_path / "inventory" / inventory / "hosts.yml", "cloudvip:")
+    assert product(tmp_path) == before
