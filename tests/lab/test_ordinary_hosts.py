@@ -114,7 +114,7 @@ def test_new_mac_addresses_move_nothing_with_or_without_a_run_and_a_check_watche
     # Less than a client needs to find out by itself.
     wait_until("the client to learn of it", cluster.serving, 12)
     for node in NODES:
-        assert "a takeover would work" in lab.sh(node, "cloudvip doctor")
+        assert json.loads(lab.sh(node, "cloudvip status --json"))["would_take_over"]
     cluster.variables["cloudvip_services"][0]["check"] = CHECK
 
     run = cluster.run()
