@@ -1060,6 +1060,8 @@ releases:
         VIP groups, grow with the profile.
       - The verdict fails for a replica that Patroni would not promote, and warns
         of a pause and of a missing leader. It names any other elector as untested.
+      - With Pacemaker, a move or maintenance no longer gives up on a service that
+        takes more than 105 s to stop or start.
       - With Pacemaker, ``cloudvip maintenance off`` gives up after 15 s without quorum
         instead of 120 s, and names ``--force`` and its risk.
       - With ``cloudvip_command``, a deleted address no longer blocks moves and maintenance.

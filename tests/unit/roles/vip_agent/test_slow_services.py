@@ -47,6 +47,29 @@ def test_a_start_or_stop_counts_as_progress(cluster, role, is_busy):
     assert (move.progress().busy, maintenance.remaining().busy) == (is_busy, is_busy)
 
 
+@pytest.mark.parametrize(
+    ("task", "call", "online", "state"),
+    [
+        ("stop", -1, "true", "Stopping"),
+        ("start", -1, "true", "Starting"),
+        ("monitor", -1, "true", "Started"),
+        ("start", 7, "true", "Started"),
+        ("stop", -1, "false", "Started"),
+    ],
+)
+def test_an_operation_that_outlasts_the_failure_timeout_still_counts(monkeypatch, task, call, online, state):
+    history = f"""<node name="n1"><resource_history id="cloudvip.service.data">
+      <operation_history call="{call}" task="{task}"/></resource_history></node></node_history>"""
+    shown = WELL.replace("</resources>", SERVICE.format("Started")).replace("</node_history>", history)
+    shown = shown.replace('id="1" online="true"', f'id="1" online="{online}"')
+    monkeypatch.setattr(crm_mon.process, "run", lambda *_, **__: shown.encode())
+
+    status = crm_mon.query()
+
+    assert [agent.state for agent in crm_mon.agents(status)] == [state]
+    assert bool(crm_mon.busy_resources(status)) == (state != "Started")
+
+
 @pytest.mark.usefixtures("cluster")
 @pytest.mark.parametrize(
     "resource",

@@ -20,11 +20,28 @@ MAINTENANCE_ATTRIBUTE = "cloudvip-maintenance"
 _SECONDS = 5.0
 # crm_mon shows a running start or stop in the resource's `role`. Its attribute `pending` is only set for a monitor.
 _BUSY_ROLES = ("Starting", "Stopping", "Migrating", "Promoting", "Demoting")
+_ROLE_DURING = {"start": "Starting", "stop": "Stopping", "promote": "Promoting", "demote": "Demoting"}
 
 
 def query() -> ElementTree.Element:
     """Run crm_mon, and return the cluster's status as parsed XML. Raises ProcessError."""
-    return parse(process.run(["crm_mon", "--one-shot", "--include=all", "--output-as=xml"], timeout=_SECONDS))
+    status = parse(process.run(["crm_mon", "--one-shot", "--include=all", "--output-as=xml"], timeout=_SECONDS))
+    _show_slow_operations(status)
+    return status
+
+
+def _show_slow_operations(status: ElementTree.Element) -> None:
+    """Set the role of each resource whose operation is still running according to the history.
+
+    Pacemaker 2.1.5 applies a resource's failure-timeout to such operations too, and then shows the role from before.
+    """
+    online = {node.get("name") for node in status.findall("nodes/node[@online='true']")}
+    for node in status.findall("node_history/node"):
+        for history in node if node.get("name") in online else ():
+            resource = status.find(f"resources//resource[@id='{history.get('id')}']")
+            for running in history.findall("operation_history[@call='-1']"):
+                if resource is not None and running.get("task") in _ROLE_DURING:
+                    resource.set("role", _ROLE_DURING[running.attrib["task"]])
 
 
 def parse(shown: bytes) -> ElementTree.Element:
