@@ -61,7 +61,7 @@ def test_check_mode_changes_nothing_and_shows_the_configuration_but_not_the_prog
     assert all(play.changed.values())
     assert ids(lab) == {}
     assert lab.sh("n1", "command -v corosync; command -v keepalived", check=False) == ""
-    assert sum(line.startswith(("+", "-")) for line in play.output.splitlines()) < 1000
+    assert sum(line.startswith(("+", "-")) for line in play.output.splitlines()) < 600
     assert '+          "address": "10.10.1.50",' in play.output
     assert "+import " not in play.output
 

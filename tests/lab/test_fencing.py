@@ -174,7 +174,7 @@ def test_a_node_in_maintenance_is_not_switched_off_and_switches_off_no_other(fen
             scene.heal()
             wait_until(f"{other} back", lambda: f"Node {other}: maintenance" in scene.sh(holder, CRM_MON), 60)
             # Pacemaker carries out a delayed request even after the split has ended.
-            wait_until("no request", lambda: all("Pending Fencing" not in scene.sh(n, CRM_MON) for n in scene.nodes))
+            wait_until("no fencing", lambda: all("Pending Fencing" not in scene.sh(n, CRM_MON) for n in scene.nodes))
         finally:
             scene.sh(holder, f"pcs node unmaintenance {other}")
         scene.well()

@@ -113,8 +113,8 @@ def test_new_mac_addresses_move_nothing_with_or_without_a_run_and_a_check_watche
         lab.sh(node, f"ip link set eth0 address 02:00:00:00:09:0{number}; ping -c 1 10.20.1.1")
     # Less than a client needs to find out by itself.
     wait_until("the client to learn of it", cluster.serving, 12)
-    for node in NODES:
-        assert json.loads(lab.sh(node, "cloudvip status --json"))["would_take_over"]
+    assert "a takeover would work" in lab.sh(holder, "cloudvip doctor")
+    assert "this node would take over, but stack has never started here" in lab.sh(other(holder), "cloudvip doctor")
     cluster.variables["cloudvip_services"][0]["check"] = CHECK
 
     run = cluster.run()
