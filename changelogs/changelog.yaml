@@ -1060,6 +1060,9 @@ releases:
         VIP groups, grow with the profile.
       - The verdict fails for a replica that Patroni would not promote, and warns
         of a pause and of a missing leader. It names any other elector as untested.
+      - With Pacemaker, stopping or restarting ``pacemaker.service`` on a holder with
+        a service no longer hangs. The service's stop timed out, and the group stayed
+        blocked on that node.
       - With Pacemaker, a move or maintenance no longer gives up on a service that
         takes more than 105 s to stop or start.
       - With Pacemaker, ``cloudvip maintenance off`` gives up after 15 s without quorum

@@ -2,6 +2,7 @@
 """A service that follows a VIP group, its health check, and the notifications and history of its moves."""
 
 import json
+import time
 
 import pytest
 
@@ -109,6 +110,47 @@ def test_a_service_whose_check_fails_moves_with_its_vips_and_gets_time_to_start(
     lab.sh(old, "touch /srv/web/page")
     if engine == "pacemaker":
         lab.sh(old, "crm_resource --cleanup")
+
+
+@pytest.mark.parametrize("how", ["restart {engine}", "reboot"], ids=["restart", "reboot"])
+def test_the_service_follows_an_orderly_end_of_the_engine_and_its_parts_stop_with_it(lab, engine, scene, how):
+    old, new = scene.holder, scene.others[0]
+    lab.sh(old, "systemd-run --unit part --property PartOf=web.service sleep infinity")
+
+    lab.sh(old, f"systemctl --no-block {how.format(engine=engine)}", check=False)
+
+    wait_until("the service to follow", lambda: pid(lab, new))
+    units = "systemctl is-active web part"
+    wait_until("both units to stop", lambda: lab.sh(old, units, check=False).split() == ["inactive", "inactive"], 60)
+    scene.well()
+    assert (scene.holder, pid(lab, old)) == (new, 0)
+
+
+def test_a_group_is_served_by_hand_without_a_cluster_and_then_by_the_cluster_again(lab, engine, scene):
+    """The steps are those of the manual's last resort."""
+    old, new = scene.holder, scene.others[0]
+    units = {"pacemaker": "pacemaker corosync", "keepalived": "keepalived cloudvip-vrrp"}[engine]
+
+    for node in (new, old):
+        lab.sh(node, f"timeout 60 systemctl stop {units}")
+    lab.sh(old, "systemctl stop web && cloudvip release main")
+    lab.sh(new, "cloudvip claim main")
+    lab.sh(new, "mkdir -p /run/cloudvip/units; touch /run/cloudvip/units/web.service; systemctl start web")
+
+    wait_until("the VIPs to answer", scene.answers)
+    wait_until("the service to answer", lambda: lab.sh(new, "ss -Hltn sport = 8088"))
+    started, since = pid(lab, new), time.monotonic_ns()
+    assert (scene.holder, pid(lab, old)) == (new, 0)
+
+    if engine == "keepalived":
+        lab.sh(new, "cloudvip handover 60 && systemctl start keepalived")
+        wait_until("a master", lambda: " 192.0.2." in lab.sh(new, "ip address show lo"), 60)
+    for node in NODES:
+        lab.sh(node, f"systemctl start --no-block {engine}")
+    scene.well()
+
+    assert (scene.holder, pid(lab, new), pid(lab, old)) == (new, started, 0)
+    assert set(scene.outages(since).values()) == {0}
 
 
 def test_a_service_that_leaves_the_inventory_is_stopped_without_a_lost_packet(lab, engine, scene):

@@ -28,8 +28,8 @@ class Systemd:
     def __call__(self, arguments: Sequence[str], seconds: float) -> bytes:
         assert seconds > 0
         verb, unit = arguments[0], arguments[-1].removesuffix(".service")
-        if verb == "show" and "SystemState" in arguments[1]:
-            return b"running"
+        if verb == "list-jobs":
+            return b""
         if verb == "show":
             return self.states.get(unit, "inactive").encode()
         self.done.append(f"{verb} {unit}")

@@ -38,6 +38,8 @@ class Web:
         self._ready = float("inf")
 
     def __call__(self, arguments: Sequence[str], _seconds: float) -> bytes:
+        if arguments[0] == "list-jobs":
+            return b""
         if arguments[0] == "show":
             return str(self.starts if "Timestamp" in arguments[1] else self.state).encode()
         self.done.append(arguments[0])

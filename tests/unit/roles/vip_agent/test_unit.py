@@ -12,6 +12,8 @@ import pytest
 from cloudvip.base.process import ProcessError
 from cloudvip.engines.pacemaker.unit import main
 
+UNORDERED = ["stop --no-block", "stop --job-mode=ignore-dependencies"]
+
 
 class Systemd:
     """A unit with a state. later: the states that it goes through when it is looked at again."""
@@ -19,13 +21,13 @@ class Systemd:
     def __init__(self, state: str, *later: str, broken: bool = False) -> None:
         self.states = [state, *later]
         self.broken = broken
-        self.shutdown = False
+        self.jobs = ""
         self.asked: list[str] = []
 
     def __call__(self, arguments: Sequence[str], seconds: float) -> bytes:
         assert seconds > 0
-        if "SystemState" in arguments[1]:
-            return b"stopping\n" if self.shutdown else b"running\n"
+        if arguments[0] == "list-jobs":
+            return self.jobs.encode() if arguments[-1] in self.jobs.split() else b""
         assert arguments[-1] == "web.service"
         self.asked.append(" ".join(arguments[:-1]).partition(" --property")[0])
         if arguments[0] == "show":
@@ -91,12 +93,24 @@ def test_a_start_and_a_stop_end_when_systemd_is_done() -> None:
     assert systemd.asked == ["start", "show", "stop", "show"]
 
 
-def test_a_stop_waits_for_nothing_that_waits_for_the_cluster() -> None:
+@pytest.mark.parametrize(
+    ("job", "stops"),
+    [
+        ("565 pacemaker.service stop running", UNORDERED),
+        ("565 pacemaker.service restart running", UNORDERED),
+        # During a shutdown, the groups move away before Pacemaker's turn.
+        ("565 pacemaker.service stop waiting", UNORDERED),
+        ("565 pacemaker.service start running", ["stop"]),
+        ("566 cron.service stop running", ["stop"]),
+    ],
+)
+def test_a_stop_does_not_wait_for_a_pacemaker_that_waits_for_it(job, stops, monkeypatch) -> None:
+    monkeypatch.setattr("cloudvip.base.systemd.unit_of_process", {"self": "pacemaker"}.get)
     systemd = Systemd("active")
-    systemd.shutdown = True
+    systemd.jobs = job
 
     assert run("stop", systemd) == (0, "")
-    assert systemd.asked == ["stop --job-mode=ignore-dependencies", "show"]
+    assert systemd.asked == [*stops, "show"]
 
 
 def test_a_deleted_resource_that_was_found_running_is_stopped_without_its_parameters() -> None:

@@ -46,9 +46,9 @@ def systemctl(arguments: Sequence[str], seconds: float) -> bytes:
     return process.run(["systemctl", *arguments], timeout=seconds)
 
 
-def is_shutting_down(run: Systemctl = systemctl, seconds: float = 10.0) -> bool:
+def is_shutting_down() -> bool:
     """Return whether the node is shutting down. Raises ProcessError."""
-    return run(["show", "--property=SystemState", "--value"], seconds).strip() == b"stopping"
+    return systemctl(["show", "--property=SystemState", "--value"], 10.0).strip() == b"stopping"
 
 
 def notify(state: str) -> None:
@@ -93,7 +93,13 @@ class Unit:
     def run_verb(self, verb: str) -> str:
         """Run `systemctl VERB` on the unit, and return the error message, or an empty string on success."""
         try:
-            self._run([verb, *self._mode(verb), self.name], self.seconds_left())
+            if verb == "stop" and self._is_caller_stopping():
+                # systemd orders the unit's stop after the engine's, but the engine waits for the unit. The first call
+                # also stops the units that depend on this one, and the second one lifts the order.
+                self._run([verb, "--no-block", self.name], self.seconds_left())
+                self._run([verb, "--job-mode=ignore-dependencies", self.name], self.seconds_left())
+            else:
+                self._run([verb, self.name], self.seconds_left())
         except process.ProcessError as error:
             return str(error)
         return ""
@@ -102,16 +108,10 @@ class Unit:
         """Clear the state `failed` after a stop. Many healthy programs exit with an error when they are stopped."""
         self.run_verb("reset-failed")
 
-    def _mode(self, verb: str) -> Sequence[str]:
-        """Return the systemctl options that avoid a deadlock when the unit is stopped during a shutdown.
-
-        systemd orders the unit's stop after the cluster's stop, but the cluster waits for the unit to stop.
-        """
-        return (
-            ["--job-mode=ignore-dependencies"]
-            if verb == "stop" and is_shutting_down(self._run, self.seconds_left())
-            else ()
-        )
+    def _is_caller_stopping(self) -> bool:
+        """Return whether systemd is stopping the service to which this process belongs, or is about to."""
+        jobs = self._run(["list-jobs", "--no-legend", unit_of_process("self") + ".service"], self.seconds_left())
+        return not {b"stop", b"restart"}.isdisjoint(jobs.split())
 
     def active_state(self) -> str:
         """Return the unit's current ActiveState. Raises ProcessError."""
