@@ -95,7 +95,7 @@ class Unit:
         try:
             if verb == "stop" and self._is_caller_stopping():
                 # systemd orders the unit's stop after the engine's, but the engine waits for the unit. The first call
-                # also stops the units that depend on this one, and the second one lifts the order.
+                # also stops the unit's dependents. The second call lifts the order.
                 self._run([verb, "--no-block", self.name], self.seconds_left())
                 self._run([verb, "--job-mode=ignore-dependencies", self.name], self.seconds_left())
             else:
