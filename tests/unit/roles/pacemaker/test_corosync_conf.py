@@ -84,8 +84,18 @@ def test_the_pings_follow_the_token(profile: str) -> None:
     text = rendered(3, profile)
 
     assert value(text, "knet_ping_interval") * 4 == value(text, "token")
-    assert value(text, "knet_ping_timeout") * 2 == value(text, "token")
     assert value(text, "token_coefficient") == 0
+
+
+@pytest.mark.parametrize("profile", PROFILES)
+def test_a_pause_shorter_than_the_token_does_not_take_the_only_link_down(profile: str) -> None:
+    text = rendered(2, profile)
+    # knet looks at its timers every 200 ms. The last answer before a pause and the first one after it each take a ping.
+    between_pings = value(text, "knet_ping_interval") + 200
+
+    assert value(text, "knet_ping_timeout") > value(text, "token") + 2 * between_pings
+    # With a second link, the timeout would have to be below the token, or losing one link would evict the node.
+    assert text.count("linknumber") == 1
 
 
 def test_the_traffic_is_encrypted() -> None:
@@ -130,7 +140,7 @@ def test_one_running_member_reloads_whenever_corosync_has_not_read_the_file(tmp_
 
     assert configure("key")[1] == []
     text, timers = conf.read_text(), ("token", "consensus", "knet_ping_interval", "knet_ping_timeout")
-    assert [value(text, timer) for timer in timers] == [2000, 600, 500, 1000]
+    assert [value(text, timer) for timer in timers] == [2000, 600, 500, 4000]
 
     nodes.run("corosync.service")
     conf.write_text(text.replace("token: 2000", "token: 1000"))
