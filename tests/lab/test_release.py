@@ -15,13 +15,13 @@ import pytest
 from lab.aws import bystanders
 from lab.cloud.names import COMPARTMENT_ID, TENANCY_ID
 from lab.probe import Probe, plan_targets
+from tests.json_keys import paths
 from tests.lab.conftest import ENGINES, ROOT, Lab, other, wait_until
 from tests.lab.inventories import extra
 from tests.lab.routers import OURS, Routers, with_the_vendor
 from tests.lab.test_aws import Pair, ask
 from tests.lab.turns import turn
 from tests.lab.web import WANTED, install_service, listening, pid
-from tests.unit.test_released import paths
 
 NODES = ("n1", "n2")
 # The VIP with which the service runs.

@@ -32,6 +32,7 @@ from cloudvip.report import history
 from lab import cli as lab
 from lab.cloud.testing import running
 from lab.topology import Topology
+from tests.json_keys import paths
 from tests.unit.roles.vip_agent.emulated import Node, allow, reserve
 from tests.unit.sources import parse_yaml
 from tests.unit.test_documentation import NAMES, PLUGINS, below, spec
@@ -63,18 +64,6 @@ def broken(released: Mapping[str, Sequence[str]], today: Mapping[str, bool]) -> 
             if needed and name not in required and name.rpartition(".")[0] in parents
         ),
     ]
-
-
-def paths(value: object, path: str = "") -> Iterator[str]:
-    """The path of every key in an answer."""
-    if isinstance(value, dict):
-        for name, item in value.items():
-            step = f"{path}.{'*' if path == 'groups' else name}".removeprefix(".")
-            yield step
-            yield from paths(item, step)
-    elif isinstance(value, list):
-        for item in value:
-            yield from paths(item, f"{path}[]")
 
 
 def test_the_released_variables_do_something() -> None:

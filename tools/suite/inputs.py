@@ -46,7 +46,11 @@ def _references(file: Path, root: Path) -> list[Path]:
     except SyntaxError:
         # The job will fail, and show the error.
         return []
-    return [path for node in ast.walk(tree) for path in _paths(node, root)]
+    nodes = list(ast.walk(tree))
+    if file == root / "tests/conftest.py":
+        # It names tests only to mark them, and every job depends on it.
+        nodes = [node for node in nodes if not isinstance(node, ast.Constant)]
+    return [path for node in nodes for path in _paths(node, root)]
 
 
 def _paths(node: ast.AST, root: Path) -> Iterator[Path]:

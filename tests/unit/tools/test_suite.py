@@ -6,7 +6,7 @@ import sys
 
 import pytest
 
-from tools.source_state import digest, product
+from tools.source_state import ROOT, digest, product
 from tools.suite import __main__ as suite
 from tools.suite import inputs, workers
 from tools.suite.jobs import Job
@@ -74,6 +74,13 @@ def test_an_edit_repeats_only_the_jobs_that_depend_on_the_file(job, tmp_path, ed
     write(root / edited, "# mended")
     assert run(jobs, tmp_path)
     assert sorted((tmp_path / "ran").read_text()) == list(repeated)
+
+
+@pytest.mark.parametrize("file", ["test_release.py", "test_life.py"])
+def test_the_longest_lab_jobs_depend_on_no_page_and_no_unit_test(file):
+    found = inputs.of([ROOT / "tests/lab" / file])
+
+    assert [path for path in found if path.endswith(".md") or path.startswith("tests/unit/")] == []
 
 
 def test_a_job_during_which_the_product_was_edited_has_to_run_again(job, tmp_path):

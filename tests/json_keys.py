@@ -1,0 +1,16 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The keys of a command's JSON output, to compare them with those of a released version."""
+
+from collections.abc import Iterator
+
+
+def paths(value: object, path: str = "") -> Iterator[str]:
+    """The path of every key in an answer."""
+    if isinstance(value, dict):
+        for name, item in value.items():
+            step = f"{path}.{'*' if path == 'groups' else name}".removeprefix(".")
+            yield step
+            yield from paths(item, step)
+    elif isinstance(value, list):
+        for item in value:
+            yield from paths(item, f"{path}[]")
