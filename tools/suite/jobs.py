@@ -88,17 +88,18 @@ def _unit_jobs(markers: str, seed: str, *, with_neutron: bool) -> list[Job]:
 
 
 def _lab_jobs(items: list[pytest.Item]) -> list[Job]:
-    """A job for each file. A file's timed tests are another job, and so is the life of a cluster with each engine."""
+    """A job for each file. Timed tests, a cluster's life with each engine and each release's upgrades get their own."""
     groups = defaultdict(list)
     for item in items:
         file = PurePath(item.path).stem.removeprefix("test_")
-        engine = item.callspec.params.get("life", "") if hasattr(item, "callspec") else ""
-        groups[file, engine, item.get_closest_marker("timed") is not None].append(item.nodeid)
+        params = item.callspec.params if hasattr(item, "callspec") else {}
+        variant = params.get("life") or params.get("commit", "")
+        groups[file, variant, item.get_closest_marker("timed") is not None].append(item.nodeid)
     jobs = []
-    for file, engine, timed in sorted(groups, key=lambda key: (key[0] not in _LONGEST, key)):
-        name = " ".join(filter(None, (f"lab/{file}", engine, "timed" * timed)))
+    for file, variant, timed in sorted(groups, key=lambda key: (key[0] not in _LONGEST, key)):
+        name = " ".join(filter(None, (f"lab/{file}", variant, "timed" * timed)))
         own = inputs.of([ROOT / f"tests/lab/test_{file}.py"])
-        jobs.append(Job(name, ("pytest", "--keep", *groups[file, engine, timed]), lab=True, timed=timed, inputs=own))
+        jobs.append(Job(name, ("pytest", "--keep", *groups[file, variant, timed]), lab=True, timed=timed, inputs=own))
     return jobs
 
 
