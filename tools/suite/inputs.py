@@ -48,7 +48,7 @@ def _references(file: Path, root: Path) -> list[Path]:
         return []
     nodes = list(ast.walk(tree))
     if file == root / "tests/conftest.py":
-        # It names tests only to mark them, and every job depends on it.
+        # Every job depends on this file. Its strings only say which tests get a marker, so they are no inputs.
         nodes = [node for node in nodes if not isinstance(node, ast.Constant)]
     return [path for node in nodes for path in _paths(node, root)]
 

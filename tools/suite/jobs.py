@@ -88,7 +88,7 @@ def _unit_jobs(markers: str, seed: str, *, with_neutron: bool) -> list[Job]:
 
 
 def _lab_jobs(items: list[pytest.Item]) -> list[Job]:
-    """A job for each file. Timed tests, a cluster's life with each engine and each release's upgrades get their own."""
+    """A job for each file, split further by the marker `timed`, by the engine of `life` and by the released commit."""
     groups = defaultdict(list)
     for item in items:
         file = PurePath(item.path).stem.removeprefix("test_")

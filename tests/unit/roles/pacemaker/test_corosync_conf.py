@@ -84,13 +84,15 @@ def test_the_pings_follow_the_token(profile: str) -> None:
     text = rendered(3, profile)
 
     assert value(text, "knet_ping_interval") * 4 == value(text, "token")
+    # A longer timeout would delay the stop of a node that hears its peers but cannot send.
+    assert value(text, "knet_ping_timeout") == 2 * value(text, "token")
     assert value(text, "token_coefficient") == 0
 
 
 @pytest.mark.parametrize("profile", PROFILES)
 def test_a_pause_shorter_than_the_token_does_not_take_the_only_link_down(profile: str) -> None:
     text = rendered(2, profile)
-    # knet looks at its timers every 200 ms. The last answer before a pause and the first one after it each take a ping.
+    # knet checks its timers every 200 ms, so a ping can be that late. A pause can have such a gap at both ends.
     between_pings = value(text, "knet_ping_interval") + 200
 
     assert value(text, "knet_ping_timeout") > value(text, "token") + 2 * between_pings
