@@ -1063,8 +1063,8 @@ releases:
       - With Pacemaker, stopping or restarting ``pacemaker.service`` on a holder with
         a service no longer hangs. The service's stop timed out, and the group stayed
         blocked on that node.
-      - With Pacemaker, a node is no longer evicted for a pause well below the profile's
-        limit. In a pair, 0.3 s was enough with ``fast``, and 1.2 s with ``balanced``.
+      - With Pacemaker, a pair is no longer split by a pause well below the profile's
+        limit. 0.3 s was enough with ``fast``, and 1.2 s with ``balanced``.
         The first run reloads ``corosync.conf``, and moves nothing.
       - With Pacemaker, a move or maintenance no longer gives up on a service that
         takes more than 105 s to stop or start.

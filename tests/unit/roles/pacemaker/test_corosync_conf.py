@@ -80,17 +80,18 @@ def test_more_nodes_need_a_consensus_above_the_token(profile: str, nodes: int) -
 
 
 @pytest.mark.parametrize("profile", PROFILES)
-def test_the_pings_follow_the_token(profile: str) -> None:
-    text = rendered(3, profile)
+@pytest.mark.parametrize(("nodes", "tokens"), [(2, 2), (3, 0.5), (8, 0.5)])
+def test_the_pings_follow_the_token(profile: str, nodes: int, tokens: float) -> None:
+    text = rendered(nodes, profile)
 
     assert value(text, "knet_ping_interval") * 4 == value(text, "token")
     # A longer timeout would delay the stop of a node that hears its peers but cannot send.
-    assert value(text, "knet_ping_timeout") == 2 * value(text, "token")
+    assert value(text, "knet_ping_timeout") == tokens * value(text, "token")
     assert value(text, "token_coefficient") == 0
 
 
 @pytest.mark.parametrize("profile", PROFILES)
-def test_a_pause_shorter_than_the_token_does_not_take_the_only_link_down(profile: str) -> None:
+def test_a_pause_shorter_than_the_token_does_not_take_the_link_of_a_pair_down(profile: str) -> None:
     text = rendered(2, profile)
     # knet checks its timers every 200 ms, so a ping can be that late. A pause can have such a gap at both ends.
     between_pings = value(text, "knet_ping_interval") + 200
