@@ -14,7 +14,8 @@ from lab import paths
 from tests.lab.conftest import ENGINES, Asker, wait_until
 from tests.lab.turns import turn
 
-pytestmark = [pytest.mark.thorough, turn("limits")]
+# Timed, because the health checks of the two nodes need much of the machine: beside another lab, they time out.
+pytestmark = [pytest.mark.thorough, pytest.mark.timed, turn("limits")]
 NODES = ("n1", "n2")
 SUBNET = ipaddress.ip_network("10.30.0.0/22")
 ADDRESSES = [str(SUBNET[20 + number]) for number in range(1000)]
