@@ -4,6 +4,7 @@
 import pytest
 
 from lab.probe import Probe, plan_targets
+from tests.lab.moves import without_a_gap
 from tests.lab.turns import turn
 
 pytestmark = [pytest.mark.thorough, turn("node's new address")]
@@ -13,11 +14,13 @@ pytestmark = [pytest.mark.thorough, turn("node's new address")]
 @pytest.mark.release(engine="pacemaker")
 def test_the_holder_is_renamed_without_a_lost_packet_and_takes_over_afterwards(two):
     two.spoil()
-    lab, node, hosts = two.lab, two.holder, two.inventory / "hosts.yml"
+    lab, node, successor, hosts = two.lab, two.holder, two.standby, two.inventory / "hosts.yml"
     hosts.write_text(hosts.read_text().replace(f"{node}:", "renamed:"))
 
-    with Probe(plan_targets(lab.control.status())) as probe:
+    with without_a_gap(lab) as clients:
         lab.sh(node, "cloudvip maintenance on")
+        clients.wait_for(successor)
+    with Probe(plan_targets(lab.control.status())) as probe:
         if two.engine == "pacemaker":
             refused = two.play("site.yml")
             assert "'Rename a node'" in " ".join(refused.output.split()), refused.story
