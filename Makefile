@@ -25,7 +25,7 @@ help:
 	@echo 'make test-more integration tests, the life of a cluster with each engine, an upgrade, the other clouds; CI runs both'
 	@echo 'make test-all  these, the thorough tests, some scenarios, and the checks of Ansible (two to three hours; resumes; SEED=7: other variants; SEED=every: each test function)'
 	@echo 'make molecule  the scenarios of the roles; SCENARIOS=--help for options'
-	@echo 'make bench     against the OCI CLI, ocivip and a tutorial, in the lab (over 90 minutes; BENCH=--help for options)'
+	@echo 'make bench     against the OCI CLI, ocivip and a tutorial, in the lab (about three hours; BENCH=--help for options)'
 	@echo 'make campaign  the long tests, many flaps and freezes, then random faults and histories (hours; COUNT=50: so many, SEED=7: the same again)'
 	@echo 'make down      remove the lab'
 	@echo 'also: setup lint unit lab-test sanity matrix ee reference format'
