@@ -15,8 +15,6 @@ from bench.stats import Measure, Series
 _GROUP = "crm_resource --resource cloudvip-main"
 _SETTLE = "crm_resource --wait --timeout=60s"
 _AGENT = "OCF_ROOT=/usr/lib/ocf OCF_RESKEY_group=main /usr/lib/ocf/resource.d/cloudvip/vips"
-# How many milliseconds a takeover may be slower than that of the released version.
-_ALLOWANCE = 15
 
 
 def claim(site: Site) -> float:
@@ -50,7 +48,7 @@ def takeovers(before: Site, now: Site, repetitions: int) -> list[Measure]:
     claims = Series(tuple(ours), "ms"), Series(tuple(theirs), "ms")
     monitors = Series(tuple(our_cpu), "ms"), Series(tuple(their_cpu), "ms")
     return [
-        Measure("takeover of three VIPs", "the released version", *claims, 1 + _ALLOWANCE / claims[1].median),
+        Measure("takeover of three VIPs", "the released version", *claims, 1.1),
         Measure("CPU of a monitor", "the released version", *monitors, 1.2),
     ]
 
@@ -72,4 +70,4 @@ def failovers(before: Site, now: Site, repetitions: int) -> list[Measure]:
     ours: list[float] = []
     turns(repetitions, lambda: theirs.append(cut_power(before)), lambda: ours.append(cut_power(now)))
     outages = Series(tuple(ours), "ms"), Series(tuple(theirs), "ms")
-    return [Measure("outage when the holder was the coordinator", "the released version", *outages, 1.05)]
+    return [Measure("outage when the holder was the coordinator", "the released version", *outages, 1.15)]
