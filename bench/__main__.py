@@ -187,32 +187,23 @@ def main(
         _progress.print(f"[red]bench:[/red] {escape(str(error))}", markup=True)
         raise typer.Exit(1) from error
     outages = failover.measures(results.failovers) if results.failovers else []
-    found = [*results.mover, *outages, *results.moves, *results.routers, *results.aws, *results.plain]
-    found += [*results.certainty, *results.provisioning, *results.decision, *results.idle, *results.clusters]
+    others = [results.moves, results.routers, results.aws, results.plain, results.certainty]
+    others += [results.provisioning, results.decision, results.idle, results.clusters]
+    found = [measure for part in (results.mover, outages, *others) for measure in part]
     data = report.to_json(found, results.curve, results.failovers, repetitions, results.versions)
     output.write_text(json.dumps(data, indent=2) + "\n", encoding="utf-8")
     out = Console()
     out.width = max(out.width, 112)
     if results.mover:
-        out.print(report.measures_table(results.mover, repetitions))
+        out.print(report.measures_table(results.mover))
         out.print(report.curve_table(results.curve))
     if results.beyond:
         out.print(f"packages beyond: {' '.join(results.beyond)}")
     if outages:
-        out.print(report.measures_table(outages, failovers))
+        out.print(report.measures_table(outages))
         out.print(report.failovers_table(results.failovers))
-    for measured in filter(None, (results.moves, results.routers, results.aws)):
-        out.print(report.measures_table(measured, runs))
-    if results.plain:
-        out.print(report.measures_table(results.plain, repetitions))
-    if results.certainty:
-        out.print(report.measures_table(results.certainty, repetitions))
-    if results.provisioning:
-        out.print(report.measures_table(results.provisioning, runs))
-    if results.decision:
-        out.print(report.measures_table(results.decision, repetitions))
-    for measured in filter(None, (results.idle, results.clusters)):
-        out.print(report.measures_table(measured, 1))
+    for measured in filter(None, others):
+        out.print(report.measures_table(measured))
     _progress.print(f"{output}; the lab is still up, make down removes it", soft_wrap=True)
     if not data["ok"]:
         raise typer.Exit(1)

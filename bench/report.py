@@ -30,9 +30,10 @@ def _budget(measure: Measure) -> tuple[str, str]:
     return f"≤ {limit}", "[green]ok[/green]" if measure.ok else "[red]missed[/red]"
 
 
-def measures_table(measures: Sequence[Measure], repetitions: int) -> Table:
+def measures_table(measures: Sequence[Measure]) -> Table:
     """Every measure with its baseline and its budget."""
-    title = f"median / p95 of {repetitions} runs each, taken in turns" if repetitions > 1 else None
+    runs = " or ".join(map(str, sorted({len(each.ours.values) for each in measures} - {1})))
+    title = f"median / p95 of {runs} runs each, taken in turns" if runs else None
     table = Table(title=title, title_justify="left", box=box.SIMPLE_HEAD, pad_edge=False, padding=(0, 1, 0, 0))
     table.add_column("measure")
     for heading in ("cloudvip", "baseline", "ratio", "budget"):

@@ -7,6 +7,7 @@ from typing import Any
 
 import pytest
 
+from bench import report
 from bench.stats import Measure, Series, calls, first_put, parse_depends, per_minute, required
 
 MS = 1_000_000
@@ -78,3 +79,9 @@ def test_a_package_brings_its_installed_dependencies_and_theirs():
     assert depends == ["python3.11", "debconf", "debconf-2.0"]
     packages = {"python3": depends, "python3.11": ["libc6"], "libc6": [], "jq": []}
     assert required(packages, ["python3"]) == {"python3", "python3.11", "libc6"}
+
+
+@pytest.mark.parametrize(("counts", "runs"), [((10, 1), "of 10 runs"), ((100, 100, 10), "of 10 or 100 runs")])
+def test_a_table_says_how_many_runs_its_measures_have(counts, runs):
+    measures = [Measure("claim", "", ms(*range(count)), None, None) for count in counts]
+    assert runs in report.measures_table(measures).title
