@@ -73,13 +73,37 @@ def test_a_node_that_releases_all_groups_keeps_no_vip_that_changes_groups(
     assert not holder.has(POD1["address"])
 
 
-@pytest.mark.parametrize("lacking", ["interface", "cloud"])
-def test_what_is_not_served_here_as_a_whole_is_not_adopted(bench: Bench, lacking: str) -> None:
+@pytest.mark.parametrize("vnic", [None, VNICS["ens5"]], ids=["reserved", "assigned to this node"])
+def test_a_served_group_is_adopted_and_gets_its_new_vip_without_a_restart(bench, vnic):
     served_without_a_claim(bench)
-    if lacking == "interface":
+    del bench.ip.addresses["ens5"][POD1["address"]]
+    bench.cloud.move(POD1, vnic)
+
+    assert adopt(bench.mover, "main", 20)
+
+    assert bench.mover.monitor("main", False).outcome is Outcome.SUCCESS
+    assert bench.ip.batches == [[f"address replace {POD1['address']}/32 dev ens5 noprefixroute"]]
+    assert bench.state.claim("main").pending == {}
+
+
+def test_a_new_vip_that_the_cloud_refuses_does_not_cost_the_served_ones(bench):
+    served_without_a_claim(bench)
+    del bench.ip.addresses["ens5"][POD1["address"]]
+    bench.cloud.move(POD1, None)
+    bench.cloud.faults.append(Fault("PUT", "/privateIps", 500, None, count=1000))
+
+    assert adopt(bench.mover, "main", 20)
+
+    assert bench.mover.monitor("main", False).outcome is Outcome.SUCCESS
+    assert list(bench.state.claim("main").pending) == [POD1["address"]]
+
+
+@pytest.mark.parametrize("is_on_interface", [False, True])
+def test_a_group_of_which_another_machine_has_a_vip_is_not_adopted(bench: Bench, is_on_interface: bool) -> None:
+    served_without_a_claim(bench)
+    bench.lose(POD1)
+    if not is_on_interface:
         del bench.ip.addresses["ens5"][POD1["address"]]
-    else:
-        bench.lose(POD1)
 
     assert not adopt(bench.mover, "main", 20)
     assert bench.mover.state.claim("main") is None

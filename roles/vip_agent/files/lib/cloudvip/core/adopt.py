@@ -1,11 +1,11 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Adopt the VIPs that a node already serves before its cluster exists: record a claim, and move nothing."""
+"""Adopt the VIPs that a node already serves before its cluster exists: record a claim, and move none."""
 
-from typing import Iterator
+from typing import Iterator, Tuple
 
 from cloudvip.base.clock import Deadline
 from cloudvip.base.errors import CloudError, ErrorKind
-from cloudvip.base.model import Claim, Group, Operation, Outcome, Presence
+from cloudvip.base.model import Claim, Group, Operation, Outcome, Presence, Vip
 from cloudvip.base.process import ProcessError
 from cloudvip.base.state import BusyError
 from cloudvip.base.systemd import Unit, systemctl
@@ -19,8 +19,9 @@ _STOP = 3600.0
 def adopt(mover: Mover, name: str, seconds: float) -> bool:
     """Record a claim for a group that this node already serves, and return whether a new claim was written.
 
-    The cluster then finds the group running and leaves it here. Every VIP must be on its interface, and the cloud must
-    deliver all existing VIPs to this node. The cloud is queried, for up to `seconds`, only if the interfaces match.
+    The cluster then finds the group running and leaves it here. The cloud must deliver the VIPs that are on the
+    interfaces to this node, and the group's other VIPs to no other machine. Those are claimed as new VIPs. The cloud is
+    queried, for up to `seconds`, only if a VIP is on its interface.
     Raises ConfigError, OSError and NetdevError. Raises CloudError if a VIP's location is unknown; the cluster must then
     not be started for the group.
     """
@@ -32,24 +33,30 @@ def adopt(mover: Mover, name: str, seconds: float) -> bool:
     except BusyError:
         return False
     with lock:
-        if mover.state.has_claim(name) or not _is_served(mover, group):
+        served = () if mover.state.has_claim(name) else _on_interfaces(mover, group)
+        if not served:
             return False
         located = mover.cloud(config).locate(group.vips, Deadline(mover.clock, seconds))
         unknown = sorted({place.detail for place in located.values() if place.presence is Presence.UNKNOWN})
         if unknown:
             raise CloudError(ErrorKind.RETRYABLE, f"group {name} is served here, but {'; '.join(unknown)}")
+        new = [vip.address for vip in group.vips if vip not in served]
+        presences = {place.presence for address, place in located.items() if not place.gone and address not in new}
+        are_free = all(located[a].free or located[a].gone or located[a].presence is Presence.HERE for a in new)
         # The program that served the group until now may have removed the addresses during the cloud query.
-        presences = {place.presence for place in located.values() if not place.gone}
-        if presences != {Presence.HERE} or not _is_served(mover, group):
+        if presences != {Presence.HERE} or not are_free or _on_interfaces(mover, group) != served:
             return False
-        since = dict.fromkeys([vip.address for vip in group.vips], mover.clock.now())
+        since = dict.fromkeys([vip.address for vip in served], mover.clock.now())
         pending = {address: place.missing for address, place in located.items() if place.missing}
-        mover.state.write_claim(Claim(name, group.revision, True, group.vips, pending, since))
+        pending.update(dict.fromkeys(new, "it is new, and not claimed yet"))
+        mover.state.write_claim(Claim(name, group.revision, True, served, pending, since))
         if lock.released():
             mover.state.remove_claim(name)
             return False
     took = round((mover.clock.monotonic() - began) * 1000)
-    mover.log.decision(Operation.ADOPT.value, name, Outcome.SUCCESS.name.lower(), vips=len(group.vips), total_ms=took)
+    mover.log.decision(Operation.ADOPT.value, name, Outcome.SUCCESS.name.lower(), vips=len(served), total_ms=took)
+    if new:
+        mover.apply(name, mover.pace("claim_timeout", seconds))
     return True
 
 
@@ -72,6 +79,6 @@ def adopt_services(mover: Mover, name: str) -> Iterator[str]:
         yield f"{unit.name}: stopped"
 
 
-def _is_served(mover: Mover, group: Group) -> bool:
-    """Return whether all VIPs of a group are on their interfaces. Raises NetdevError."""
-    return all(s.local is Presence.HERE for s in observations(group, None, mover.netdev.read()))
+def _on_interfaces(mover: Mover, group: Group) -> Tuple[Vip, ...]:
+    """Return the VIPs of a group that are on their interfaces. Raises NetdevError."""
+    return tuple(s.vip for s in observations(group, None, mover.netdev.read()) if s.local is Presence.HERE)
