@@ -172,6 +172,13 @@ class Ruleset:
         tests += [text for text in map(str, expressions) if "'dport'" in text]
         return set(map(int, re.findall(r"\d+", " ".join(tests))))
 
+    def names_interface(self, table: str, name: str) -> bool:
+        """Return whether a rule of an nftables table names an interface, or has a wildcard for it."""
+        rules = json.dumps(
+            [entry["rule"]["expr"] for entry in self._nft if "rule" in entry and _table_of(entry) == table]
+        )
+        return any(_name_matches(name, text) for text in re.findall(r'"([^"]*)"', rules))
+
     def dropped_packets(self, packets: Iterable[Packet]) -> Dict[Packet, BaseChain]:
         """Map each packet that the firewall drops to the first chain that drops it."""
         with _parsing():

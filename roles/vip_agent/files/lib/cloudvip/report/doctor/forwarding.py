@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Check that a router forwards between its VIPs' interfaces: the sysctl settings, the routes and the firewall."""
 
+import os
 from typing import Dict, Iterator, List, Sequence
 
 from cloudvip.base import process
@@ -15,6 +16,9 @@ from cloudvip.report.verdict import NOT_FORWARDING
 
 _SUBJECT = paths.SUBJECT
 _DOCKER = "DOCKER-USER"
+_FIREWALLD = "inet firewalld"
+# This file exists if the playbook manages firewalld.
+_FIREWALLD_POLICY = "/etc/firewalld/policies/cloudvip-peers.xml"
 _KEEP = "# and for the next boot, where these rules come from"
 # Maps each routed interface to the interfaces to which it may forward packets.
 _Partners = Dict[str, List[str]]
@@ -70,7 +74,7 @@ def _routing(node: ExaminedNode, routing: Routing, partners: _Partners) -> Itera
 def _firewall(node: ExaminedNode, routing: Routing, partners: _Partners) -> Iterator[Finding]:
     """Report a failure if the firewall drops all forwarded traffic of an interface.
 
-    A partial block may be intended, and gives only a warning.
+    A partial block may be intended, and gives only a warning, unless the firewall has lost track of an interface.
     """
     test_packets = {name: _packets(node, routing, name, others) for name, others in partners.items()}
     ruleset = Ruleset()
@@ -80,15 +84,39 @@ def _firewall(node: ExaminedNode, routing: Routing, partners: _Partners) -> Iter
     blocked_pairs = [
         packet for packet in sorted(dropped) if packet[0] < packet[1] and Packet(packet[1], packet[0]) in dropped
     ]
-    if cut_off:
+    unknown = list(_renamed(node, ruleset, dropped)) or list(_without_zone(node, ruleset, dropped))
+    yield from unknown
+    if cut_off and not unknown:
         chain = dropped[test_packets[cut_off[0]][0]]
         text = f"all traffic routed through {' and '.join(cut_off)} is dropped by {chain}"
         yield _cut_off(node, cut_off, text, remedy(chain, names))
-    for packet in () if cut_off else blocked_pairs:
+    for packet in () if cut_off or unknown else blocked_pairs:
         text = f"all traffic between {packet.incoming} and {packet.outgoing} is dropped by {dropped[packet]}"
         yield warning(_SUBJECT, text, remedy(dropped[packet], packet[:2]))
     if not node.only_failures:
         yield from _quarantines(ruleset, paths.served_networks(node, routing), partners)
+
+
+def _renamed(node: ExaminedNode, ruleset: Ruleset, dropped: Dict[Packet, BaseChain]) -> Iterator[Finding]:
+    """Report the interfaces whose traffic the firewall drops only because they have a new name."""
+    old_names = {name_of(node.interfaces, vip): vip.interface for vip in node.by_interface.values()}
+    before = {p: Packet(old_names.get(p.incoming, p.incoming), old_names.get(p.outgoing, p.outgoing)) for p in dropped}
+    intended = ruleset.dropped_packets(before.values())
+    for name, old in sorted(old_names.items()):
+        chains = [chain for packet, chain in dropped.items() if name in packet[:2] and before[packet] not in intended]
+        if chains and name != old:
+            text = f"traffic routed through {name} is dropped by {chains[0]}, which knows the interface as {old}"
+            yield _cut_off(node, [name], text, f"{PLAYBOOK}; in firewall rules of your own, replace {old} with {name}")
+
+
+def _without_zone(node: ExaminedNode, ruleset: Ruleset, dropped: Dict[Packet, BaseChain]) -> Iterator[Finding]:
+    """Report the interfaces that are in no zone of firewalld, although the playbook has put each into one."""
+    closed = {packet.outgoing for packet, chain in dropped.items() if chain.table == _FIREWALLD}
+    for name in sorted(closed) if os.path.exists(_FIREWALLD_POLICY) else ():
+        if node.vips_on(name, node.routed_vips) and not ruleset.names_interface(_FIREWALLD, name):
+            yield _cut_off(
+                node, [name], f"firewalld rejects new connections into {name}, which is in no zone", PLAYBOOK
+            )
 
 
 def _quarantines(ruleset: Ruleset, places: Sequence[paths.ServedNetwork], partners: _Partners) -> Iterator[Finding]:
@@ -118,7 +146,7 @@ def remedy(chain: BaseChain, interfaces: Sequence[str]) -> str:
     """Return the command or advice that makes a firewall chain accept all traffic between these interfaces."""
     if "ufw-before-forward" in chain.chains:
         return f"{PLAYBOOK}; with firewall_provider = none: ufw route allow in on ONE out on OTHER"
-    if chain.table == "inet firewalld":
+    if chain.table == _FIREWALLD:
         return f"{PLAYBOOK}; with firewall_provider = none, add a policy to firewalld that lets them through"
     if chain.program == "nft":
         names = ", ".join(interfaces)
