@@ -15,6 +15,12 @@
     tasks_from: "{{ 'config' if inventory_hostname in run_plan.short_path else 'main' }}"
     rolespec_validate: false
 
+- name: Open the firewall for the interfaces that NetworkManager has just released from their zone
+  ansible.builtin.include_role:
+    name: cloudvip.ha.firewall
+    rolespec_validate: false
+  when: inventory_hostname in run_plan.losing_zones
+
 - name: Set up a router's routes, SNAT, isolation and connection synchronization
   ansible.builtin.include_role:
     name: cloudvip.ha.router

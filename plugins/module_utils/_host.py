@@ -10,7 +10,10 @@ import json
 import os
 import re
 import subprocess
-from typing import Any, Callable, Dict, FrozenSet, List, Mapping, NamedTuple, Optional, Sequence
+from typing import Any, Dict, FrozenSet, List, Mapping, NamedTuple, Optional, Sequence
+
+from . import _persistence
+from ._persistence import Persistence, Run
 
 CONFIG_FILE = "/etc/cloudvip/config.json"
 
@@ -37,9 +40,6 @@ _LINK = re.compile(r"^\S+ +\d+: (\S+)\s*$|^ *Network File: (/\S+)$", re.MULTILIN
 _ENVIRONMENT = {"PATH": "/usr/sbin:/usr/bin:/sbin:/bin", "LC_ALL": "C"}
 _PROGRAM_TIMEOUT = 20.0
 
-# Runs a program and returns its output, whatever its exit status. Raises NodeError.
-Run = Callable[[Sequence[str]], str]
-
 
 class NodeError(Exception):
     """Information about the node could not be read. The message names the source and the expected form."""
@@ -65,6 +65,9 @@ class Host(NamedTuple):
     :param vips: the addresses of the VIPs in the node's configuration
     :param tables_by_address: the routing tables of `shared`, by the interface's own IP address
     :param left_to_ocid: names of the interfaces that Oracle's daemon `ocid` may have configured
+    :param persistence: which addresses a reboot would restore
+    :param mtus: name of the interface -> its present MTU
+    :param configured: MAC address -> the entry in config.json of each interface that cloudvip configures
     """
 
     interfaces: Mapping[str, str]
@@ -83,6 +86,22 @@ class Host(NamedTuple):
     vips: Sequence[str] = ()
     tables_by_address: Mapping[str, int] = {}
     left_to_ocid: FrozenSet[str] = frozenset()
+    persistence: Persistence = Persistence()
+    mtus: Mapping[str, int] = {}
+    configured: Mapping[str, Mapping[str, Any]] = {}
+
+    def persistence_fact(self, name: str, mac: str, own: str) -> Dict[str, Any]:
+        """Return the keys of an interface's fact that say what a reboot would lose. Empty values are omitted."""
+        is_transient = own in self.persistence.transient and mac not in self.configured
+        unmanaged = self.persistence.unmanaged.intersection(self.addresses.get(name, ()))
+        fact = {
+            "transient": is_transient,
+            "transient_routes": is_transient and list(self.persistence.routes.get(name, ())),
+            "has_profile": is_transient and name in self.persistence.connected,
+            "further_addresses": sorted(unmanaged - {own, *self.vips}),
+            "mtu": self.mtus.get(name) if is_transient else self.configured.get(mac, {}).get("mtu"),
+        }
+        return {key: value for key, value in fact.items() if value}
 
 
 def interfaces_by_mac(root: str = "/sys/class/net") -> Dict[str, str]:
@@ -165,6 +184,7 @@ class ConfiguredState(NamedTuple):
     site: Mapping[str, Any] = {}
     vips: Sequence[str] = ()
     tables_by_address: Mapping[str, int] = {}
+    configured: Mapping[str, Mapping[str, Any]] = {}
 
 
 def read_config(path: str = CONFIG_FILE) -> ConfiguredState:
@@ -185,7 +205,9 @@ def read_config(path: str = CONFIG_FILE) -> ConfiguredState:
         vips = [vip for group in config.get("groups", {}).values() for vip in group["vips"]]
         served = frozenset(vip["mac"] for vip in vips)
         by_address = {entry.get("address"): entry["table"] for entry in config.get("shared_interfaces", [])}
-        return ConfiguredState(tables, shared, served, _site(config), [vip["address"] for vip in vips], by_address)
+        addresses = [vip["address"] for vip in vips]
+        configured = {entry["mac"]: entry for entry in config.get("interfaces", [])}
+        return ConfiguredState(tables, shared, served, _site(config), addresses, by_address, configured)
     except FileNotFoundError:
         return ConfiguredState({}, {}, frozenset())
     except OSError as error:
@@ -244,8 +266,8 @@ def automatic_profiles(run: Run, folder: str = PROFILES) -> FrozenSet[str]:
 
 
 def left_to_ocid(run: Run, folder: str = "/etc/oci-utils.conf.d") -> FrozenSet[str]:
-    """Return the interfaces that Oracle's `ocid` may configure: if it runs, all that NetworkManager does not."""
-    if not os.path.isdir(folder) or run(["systemctl", "is-active", "ocid.service"]).strip() != "active":
+    """Return the interfaces that Oracle's `ocid` may configure at boot: all that NetworkManager does not."""
+    if not os.path.isdir(folder) or run(["systemctl", "is-enabled", "ocid.service"]).strip() != "enabled":
         return frozenset()
     devices = (line.partition(":") for line in run(["nmcli", "--get-values", "DEVICE,STATE", "device"]).splitlines())
     return frozenset(name for name, _colon, state in devices if state != "connected")
@@ -299,9 +321,10 @@ def read_host(run: Run = run_program, config_file: str = CONFIG_FILE) -> Host:
         # Fail now: without this output, systemd-networkd cannot be configured to keep the VIPs when it restarts.
         raise NodeError("networkctl status: no output: expected the interfaces of the running systemd-networkd")
     config = read_config(config_file)
+    addresses = addresses_by_interface(run(["ip", "-json", "-4", "address", "show"]))
     return Host(
         interfaces=interfaces_by_mac(),
-        addresses=addresses_by_interface(run(["ip", "-json", "-4", "address", "show"])),
+        addresses=addresses,
         tables=config.tables,
         rules=tables_by_source(run(["ip", "-json", "-4", "rule", "show"])),
         network_managers=managers,
@@ -316,4 +339,7 @@ def read_host(run: Run = run_program, config_file: str = CONFIG_FILE) -> Host:
         vips=config.vips,
         tables_by_address=config.tables_by_address,
         left_to_ocid=left_to_ocid(run) if "NetworkManager" in managers else frozenset(),
+        persistence=_persistence.read(run, addresses, "NetworkManager" in managers, links),
+        mtus={name: int(_read(f"/sys/class/net/{name}/mtu") or 0) for name in addresses},
+        configured=config.configured,
     )

@@ -161,8 +161,12 @@ def interface_fact(entry: Mapping[str, Any], host: Host) -> Dict[str, Any]:
     table = host.tables.get(mac, host.rules.get(entry["privateIp"]))
     addressed = interface is not None and entry["privateIp"] in host.addresses.get(interface, ())
     needs_ocid = addressed and interface in host.left_to_ocid and interface != host.default_route_interface
+    persistence = host.persistence_fact(interface or "", mac, entry["privateIp"])
     # Taking the default route's interface from NetworkManager would cut off SSH and an iSCSI boot volume.
-    is_automatic = interface in host.auto_profile_interfaces and interface != host.default_route_interface
+    is_temporary = interface in host.auto_profile_interfaces or persistence.get("has_profile")
+    is_automatic = is_temporary and interface != host.default_route_interface
+    # NetworkManager removes all addresses from an interface that is taken from it, and ocid may have to restore some.
+    is_in_use = mac in host.served or "further_addresses" in persistence
     return {
         "vnic_id": entry["vnicId"],
         "mac": mac,
@@ -172,8 +176,8 @@ def interface_fact(entry: Mapping[str, Any], host: Host) -> Dict[str, Any]:
         "virtual_router_ip": entry["virtualRouterIp"],
         "ipv6_virtual_router_ip": entry.get("ipv6VirtualRouterIp"),
         "interface": interface,
-        # Do not take an interface from NetworkManager while it serves a VIP.
-        "addressed": addressed and (mac in host.served or not (needs_ocid or is_automatic)),
+        "addressed": addressed and (is_in_use or not (needs_ocid or is_automatic)),
+        **persistence,
         **({"needs_ocid": True} if needs_ocid else {}),
         "network_file": None if interface is None else host.network_files.get(interface),
         "permanent": interface in host.original_mac_interfaces,

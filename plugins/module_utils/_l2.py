@@ -11,7 +11,8 @@ import ipaddress
 import json
 from typing import Any, Dict, Iterator, List, Mapping, Optional, Sequence, Tuple
 
-from ._host import Host, NodeError, Run, run_program
+from ._host import Host, NodeError, run_program
+from ._persistence import Run
 
 # An address with a longer prefix, such as /32, is taken for a VIP. An interface's own address has its subnet's prefix.
 _LONGEST_PREFIX = {"inet": 30, "inet6": 126}
@@ -117,6 +118,10 @@ def _interface_fact(
     name, mac, address = link["ifname"], str(link.get("address", "")).lower(), own[0]
     ipv6 = next((local for local in own if local.version == 6), None)
     others = [str(local) for local in own if local not in (address, ipv6)]
+    # Only in OpenStack, cloudvip may have taken the interface over. A VLAN has the MAC address of its parent.
+    entry = host.configured.get(mac, {})
+    is_owned = entry.get("address") == str(address.ip)
+    gateway = gateways["inet"].get(name) if address.version == 4 else None
     return {
         "vnic_id": mac,
         "mac": mac,
@@ -124,15 +129,15 @@ def _interface_fact(
         "subnet_cidr": str(address.network),
         "ipv6_subnet_cidr": str(ipv6.network) if ipv6 else None,
         **({"other_addresses": others} if others else {}),
-        "virtual_router_ip": gateways["inet"].get(name) if address.version == 4 else None,
+        "virtual_router_ip": gateway or (entry["gateway"] if is_owned else None),
         "ipv6_virtual_router_ip": gateways["inet6"].get(name),
         "interface": name,
-        # The operating system configures these interfaces, so cloudvip never has to add their addresses.
         "addressed": True,
+        **host.persistence_fact(name, mac, str(address.ip)),
         "network_file": host.network_files.get(name),
         "permanent": name in host.original_mac_interfaces,
-        "owned": False,
-        "table": host.tables_by_address.get(str(address.ip)),
+        "owned": is_owned,
+        "table": entry["table"] if is_owned else host.tables_by_address.get(str(address.ip)),
         "way_out": host.default_route_interface in (None, name),
     }
 

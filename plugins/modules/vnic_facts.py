@@ -154,8 +154,8 @@ ansible_facts:
             addressed:
               description:
                 - Whether the primary private address is on the interface now.
-                - An address from an auto-generated profile of NetworkManager does not count, unless the interface
-                  already carries a VIP or the default route.
+                - An address from a generated or temporary profile of NetworkManager does not count, unless the
+                  interface already carries a VIP, a further address or the default route.
               type: bool
             needs_ocid:
               description: Whether Oracle's C(ocid) seems to have configured the address. Such an address does not count
@@ -163,6 +163,29 @@ ansible_facts:
               returned: if true
               type: bool
               version_added: "0.3.0"
+            transient:
+              description: Whether the primary private address is in no network manager's configuration, and was added
+                after the boot or by Oracle's oci-utils.
+              returned: if true, and cloudvip does not configure the interface
+              type: bool
+            transient_routes:
+              description: The destinations of the routes that C(ip route add) has led through a C(transient) interface.
+              returned: if there are any
+              type: list
+              elements: str
+            has_profile:
+              description: Whether NetworkManager has activated a profile on a C(transient) interface.
+              returned: if true
+              type: bool
+            further_addresses:
+              description: The other IPv4 addresses that are neither VIPs nor in a network manager's configuration.
+              returned: if there are any
+              type: list
+              elements: str
+            mtu:
+              description: The MTU of a C(transient) interface, or the one that cloudvip has configured.
+              returned: for these interfaces
+              type: int
             network_file:
               description: The file with which systemd-networkd configures the interface, or null.
               type: str

@@ -23,6 +23,13 @@ def vip_interfaces(model: Model, node: str) -> list[str]:
     return sorted({binding["interface"] for group in model["groups"] for _vip, binding in bound_vips(group, node)})
 
 
+def routed_networks(model: Model) -> list[str]:
+    """Return the destinations of all VIPs' `networks`."""
+    return [
+        each["destination"] for subnet in model.get("routing", {}).get("subnets", ()) for each in subnet["networks"]
+    ]
+
+
 def configured_interfaces(
     model: Model, node: str, ports: Sequence[Mapping[str, Any]], kept: Collection[str] = ()
 ) -> dict[str, Any]:
@@ -33,10 +40,12 @@ def configured_interfaces(
     vips: dict[Key, list[str]] = {
         (each["vnic_id"], each["interface"]): [] for each in ports if each["mac"] in kept and each["interface"]
     }
+    routed = routed_networks(model)
     for group in model["groups"]:
         for vip, binding in bound_vips(group, node):
+            routed += [route["destination"] for route in vip.get("routes", ())]
             vips.setdefault((binding["vnic_id"], binding["interface"]), []).append(vip["address"])
-    return {**interfaces(ports, vips, model["router"], cloud_of(model).has_ports), "router": model["router"]}
+    return {**interfaces(ports, vips, model["router"], cloud_of(model).has_ports, routed), "router": model["router"]}
 
 
 def neighbours(model: Model, node: str) -> dict[str, dict[str, str]]:

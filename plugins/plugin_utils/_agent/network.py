@@ -1,16 +1,16 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""Plan the settings that keep NetworkManager and systemd-networkd from removing a node's VIPs."""
+"""Divide a node's interfaces between cloudvip and the network managers, which must not remove the VIPs."""
 
 from __future__ import annotations
 
 import posixpath
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 from typing import Any
 
 from .._base.types import Model
-from .bindings import configured_interfaces
+from .bindings import configured_interfaces, routed_networks, vip_interfaces
 from .config import with_former_groups
 
 
@@ -30,6 +30,57 @@ def new_interfaces(model: Model, node: str, fact: Mapping[str, Any]) -> list[str
     """Return the interfaces that cloudvip starts to configure in this run, on a node that is already set up."""
     macs = _configured(model, node, fact) if fact.get("site") else set()
     return [each["interface"] for each in fact["vnics"] if each["mac"] in macs and not each["owned"]]
+
+
+def loses_zones(model: Model, node: str, fact: Mapping[str, Any]) -> bool:
+    """Return whether a router takes an interface from NetworkManager, which then removes it from firewalld's zone."""
+    if not model["router"] or "NetworkManager" not in fact["network_managers"]:
+        return False
+    return bool(_configured(model, node, fact) - {each["mac"] for each in fact["vnics"] if each["owned"]})
+
+
+def taken_over(model: Model, node: str, fact: Mapping[str, Any]) -> list[str]:
+    """Return the interfaces that have their address already, and that cloudvip starts to configure in this run."""
+    found = [each for each in fact.get("vnics", ()) if each.get("transient") or each.get("needs_ocid")]
+    return [each["interface"] for each in found if not each["owned"] and each["mac"] in _configured(model, node, fact)]
+
+
+def _secondary_ips(model: Model, interface: Mapping[str, Any]) -> list[str]:
+    vips = {vip["address"] for group in model["groups"] for vip in group["vips"]}
+    return [address for address in interface.get("further_addresses", ()) if address not in vips]
+
+
+def needs_ocid(model: Model, node: str, fact: Mapping[str, Any]) -> bool:
+    """Return whether the node has an address that only Oracle's daemon `ocid` could restore after a reboot."""
+    return any(
+        _secondary_ips(model, each)
+        or (
+            (each.get("needs_ocid") or each.get("transient"))
+            and not each["owned"]
+            and each["mac"] not in _configured(model, node, fact)
+        )
+        for each in fact.get("vnics", ())
+    )
+
+
+def reboot_warnings(model: Model, node: str, fact: Mapping[str, Any]) -> Iterator[str]:
+    """Yield a warning for each interface of the cluster that would lose an address or a route at a reboot."""
+    for index, interface in enumerate(fact.get("vnics", ())):
+        name = interface["interface"]
+        if not interface.get("transient") or (index and name not in vip_interfaces(model, node)):
+            continue
+        is_ours = interface["mac"] in _configured(model, node, fact)
+        addresses = ([] if is_ours else [interface["private_ip"]]) + _secondary_ips(model, interface)
+        lost = [] if interface.get("needs_ocid") else [f"the address {address}" for address in addresses]
+        declared = {network.removesuffix("/32") for network in routed_networks(model)}
+        lost += [f"the route to {each}" for each in interface.get("transient_routes", ()) if each not in declared]
+        remedy = (
+            "cloudvip restores only the primary address, the VIPs and the routes to their `networks`."
+            if is_ours
+            else "Put the interface into the configuration that the node's network manager applies at boot."
+        )
+        if lost:
+            yield f"After a reboot, {name} of {node} would lack {', '.join(lost)}. {remedy}"
 
 
 def former_groups(model: Model, fact: Mapping[str, Any]) -> dict[str, list[str]]:

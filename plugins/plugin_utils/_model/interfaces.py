@@ -6,13 +6,15 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
-from ipaddress import IPv4Network
+from ipaddress import IPv4Network, collapse_addresses
 from typing import Any
 
-# The routing table numbers that cloudvip may use, far more than a node can have interfaces.
-_TABLES = range(7000, 8000)
-# The MTU of every interface in Oracle Cloud, the only cloud in which cloudvip configures interfaces fully.
+# The routing tables of the interfaces. The agent uses the next 500 numbers for the VIPs of routers.
+_TABLES = range(7000, 7500)
+# The MTU of every interface in Oracle Cloud. An interface that is in use keeps its own: a change may reset the link.
 _MTU = 9000
+# RFC 1918 and RFC 6598.
+_PRIVATE_NETWORKS = ("10.0.0.0/8", "100.64.0.0/10", "172.16.0.0/12", "192.168.0.0/16")
 
 # Identifies an interface: its cloud ID, which VLANs share with their parent, and its Linux name.
 Key = tuple[str, str | None]
@@ -31,6 +33,31 @@ def own_interfaces(ports: Sequence[Mapping[str, Any]]) -> list[Mapping[str, Any]
     return [port for port in ports[1:] if port["owned"] or not port["addressed"]]
 
 
+def _can_take_over(port: Mapping[str, Any], vips: Sequence[str], ports: Sequence[Mapping[str, Any]]) -> bool:
+    """Return whether a reboot would leave an interface without its address, and cloudvip can restore that safely."""
+    # ocid routes the replies of a secondary IP only on an interface that it has configured itself.
+    stays_with_ocid = port.get("needs_ocid") and set(port.get("further_addresses", ())) - set(vips)
+    # NetworkManager removes all addresses from an interface that is taken from it.
+    is_harmful = stays_with_ocid or port.get("has_profile")
+    # cloudvip creates no VLANs, and configures no IPv6.
+    is_supported = [each["mac"] for each in ports].count(port["mac"]) == 1 and not any(":" in vip for vip in vips)
+    return bool(port.get("transient")) and is_supported and not is_harmful
+
+
+def _via_main_table(serving: Sequence[Mapping[str, Any]], routed: Sequence[str]) -> list[str]:
+    """Return the networks to which a router's VIPs reply by the main routing table.
+
+    A subnet's route table leads the networks beyond the router back to the VIP, so a reply to them must not go to that
+    subnet's gateway. Replies to the internet still do, because a public IP works only on its own interface.
+
+    :param serving: the interfaces with VIPs, from which alone the cloud accepts another interface's source address
+    """
+    networks = [port["subnet_cidr"] for port in serving] + list(routed)
+    if any(port.get("way_out", True) for port in serving):
+        networks += _PRIVATE_NETWORKS
+    return [str(each) for each in collapse_addresses(each for each in map(IPv4Network, networks) if each.prefixlen > 1)]
+
+
 def _needing_routing_table(ports: Sequence[Mapping[str, Any]]) -> list[Mapping[str, Any]]:
     """Return the interfaces that need a routing table, so that replies from a VIP leave through its interface."""
     macs = [port["mac"] for port in ports]
@@ -44,7 +71,11 @@ def _needing_routing_table(ports: Sequence[Mapping[str, Any]]) -> list[Mapping[s
 
 
 def interfaces(
-    ports: Sequence[Mapping[str, Any]], vips: Mapping[Key, Sequence[str]], router: bool, has_ports: bool
+    ports: Sequence[Mapping[str, Any]],
+    vips: Mapping[Key, Sequence[str]],
+    router: bool,
+    has_ports: bool,
+    routed: Sequence[str],
 ) -> dict[str, list[dict[str, Any]]]:
     """Return the parts of a node's configuration that describe its interfaces.
 
@@ -52,17 +83,22 @@ def interfaces(
     :param vips: the addresses of the VIPs on each interface
     :param router: whether the node forwards packets between its interfaces
     :param has_ports: whether the cloud provides the interfaces; if not, each may have several subnets and gateways
+    :param routed: the networks that the inventory routes through the VIPs
     """
-    own = [port for port in own_interfaces(ports) if _key(port) in vips]
-    # Routers get no tables: the cloud accepts their replies from any interface, and with a table, a reply could follow
-    # a route back to the VIP itself. Interfaces without VIPs are included, so that replies from the other interfaces'
-    # VIPs do not leave through them.
+    serving = [port for port in ports if _key(port) in vips]
+    transient = [port for port in ports[1:] if has_ports and _can_take_over(port, vips.get(_key(port), ()), ports)]
+    own = [port for port in serving if port in (*own_interfaces(ports), *transient)]
+    replies = {"via_main_table": _via_main_table(serving, routed)} if router and own else {}
+    # On a router, the interfaces that others configure get no tables. Elsewhere, interfaces without VIPs are included,
+    # so that replies from the other interfaces' VIPs do not leave through them.
     shared = [port for port in _needing_routing_table(ports) if port not in own] if vips and not router else []
     # An interface keeps its table number when other interfaces are added or removed.
     taken = {port["table"] for port in ports}
     free = (table for table in _TABLES if table not in taken)
     return {
-        "interfaces": [{**_interface(port, free, vips), "mtu": _MTU} for port in _in_order(own)],
+        "interfaces": [
+            {**_interface(port, free, vips), "mtu": port.get("mtu", _MTU), **replies} for port in _in_order(own)
+        ],
         "shared_interfaces": [
             {
                 **_interface(port, free, vips),

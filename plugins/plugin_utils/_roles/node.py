@@ -5,20 +5,21 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Mapping
+from collections.abc import Collection
 from typing import Any
 
-from .._agent.bindings import vip_interfaces
+from .._agent import network
 from .._base.action import Action
 from .._clouds import cloud_of
 from .role import Result, RolePlanner
 
 _CHRONY, _SOURCES, _OCID = "/usr/sbin/chronyd", "/etc/chrony/sources.d/cloudvip.sources", "/etc/oci-utils.conf.d"
 _SYNCHRONISED = "NTPSynchronized=yes"
-# Prints the relevant paths that exist, and whether a time service other than chrony keeps the clock synchronised. The
-# script checks that the service is active, because the kernel reports a synchronised clock for hours after it stops.
+# Prints the relevant paths that exist, the state of ocid, and whether a time service other than chrony keeps the clock
+# synchronised. That service has to be active, because the kernel reports a synchronised clock for hours after it stops.
 _PROBE_SCRIPT = f"""
 ls -d {_CHRONY} {_SOURCES} {_OCID} /usr/lib/python3*/*-packages/dnf
+systemctl is-active ocid.service
 systemctl is-active --quiet systemd-timesyncd ntp ntpd ntpsec openntpd && timedatectl show --property=NTPSynchronized
 """
 
@@ -31,29 +32,25 @@ class NodePlanner(RolePlanner):
     def plan(self) -> dict[str, Any]:
         """Detect the node's time service, dnf and `ocid`, and return the result of `plan_for`."""
         found = self.task.command(["sh", "-c", _PROBE_SCRIPT])["stdout"].split()
-        interfaces = self.task.variables["ansible_facts"].get("cloudvip_vnic", {}).get("vnics", ())
-        serving = vip_interfaces(self.model, self.task.node) if _OCID in found else []
-        return plan_for(found, interfaces, serving, cloud_of(self.model).time_server)
+        fact = self.task.variables["ansible_facts"].get("cloudvip_vnic", {})
+        needs_ocid = _OCID in found and network.needs_ocid(self.model, self.task.node, fact)
+        return plan_for(found, needs_ocid, cloud_of(self.model).time_server)
 
 
-def plan_for(
-    found: Collection[str], interfaces: Iterable[Mapping[str, Any]], serving: Collection[str], time_server: str
-) -> dict[str, Any]:
+def plan_for(found: Collection[str], needs_ocid: bool, time_server: str) -> dict[str, Any]:
     """Decide whether to use chrony, where to install the dnf plugin, and whether to keep `ocid` off the interfaces.
 
-    :param found: the relevant paths that exist on the node, and `NTPSynchronized=yes` if a service other than chrony
-        synchronises its clock
-    :param serving: the interfaces that get VIPs. cloudvip configures any of them that is not `addressed`, so it does
-        not need Oracle's daemon `ocid`
+    :param found: the words that `_PROBE_SCRIPT` has printed
+    :param needs_ocid: whether an address of the node depends on `ocid`
     """
     installs_chrony = _CHRONY not in found and _SYNCHRONISED not in found
-    left_to_ocid = [interface for interface in interfaces if interface.get("needs_ocid") and not interface["owned"]]
-    needs_ocid = any(interface["addressed"] or interface["interface"] not in serving for interface in left_to_ocid)
     return {
         "uses_chrony": installs_chrony or _CHRONY in found,
         # Set a time server only for a chrony that this role installs. An existing chrony keeps its configured servers.
         "time_server": time_server if installs_chrony or _SOURCES in found else "",
         "dnf_plugins": [f"{path}-plugins/cloudvip.py" for path in found if path.endswith("/dnf")],
+        # A starting ocid has not added its addresses yet, so it is unknown whether the node needs it.
+        "configures_ocid": _OCID in found and "activating" not in found,
         "disables_ocid_vnic": _OCID in found and not needs_ocid,
     }
 

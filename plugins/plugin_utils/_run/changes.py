@@ -9,6 +9,7 @@ import re
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from typing import Any
 
+from .._agent.network import taken_over
 from .._agent.site import ocf_services, routing_summary, service_tests
 from .._base.types import Model
 from .new_address import old_address
@@ -58,6 +59,8 @@ def changes(model: Model, nodes: Mapping[str, Data], program: str, drift: Collec
                 lines.append("cloudvip updated")
         files = re.findall(r"(/etc/cloudvip/(?!config.json|checks.json)\S+) differs", " ".join(drift))
         lines += _listed("file", (), files, "changed")
+    for name, facts in nodes.items():
+        lines += _listed("interface", (), taken_over(model, name, facts), f"of {name} now configured by cloudvip")
     return [f"{model['cluster']}: {line}" for line in dict.fromkeys(lines)]
 
 

@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
+from .._agent.network import loses_zones, reboot_warnings
 from .._agent.site import agent_fingerprint, site_changes
 from .._base.action import Action
 from .._base.types import Model
@@ -23,9 +24,10 @@ def plan_run(task: Action) -> dict[str, Any]:
     """Plan the run for all clusters. Call it once, when each node has the result of `survey_node` in `run_survey`.
 
     Return the `roles` to run on each node of a cluster that needs changes, the nodes that take the `short_path`
-    because only VIPs differ, and the `cluster_changes` for the summary.
+    because only VIPs differ, those that are `losing_zones` of firewalld, and the `cluster_changes` for the summary.
     """
     short_path: list[str] = []
+    losing_zones: list[str] = []
     work, lines, warnings, seen = {}, [], [], set[str]()
     for host in task.variables["ansible_play_hosts"]:
         if host in seen:
@@ -36,14 +38,16 @@ def plan_run(task: Action) -> dict[str, Any]:
         facts = facts_of(list(nodes), nodes, {})
         if len(nodes) == len(model["nodes"]):
             warnings += placement_warnings(model["cluster"], facts)
+        warnings += [text for node, fact in facts.items() for text in reboot_warnings(model, node, fact)]
         surveys = {node: own["run_survey"] for node, own in nodes.items()}
         if roles := roles_with_work(model, surveys):
             work.update(dict.fromkeys(nodes, roles))
             drift = [reason for survey in surveys.values() for reason in survey["work"].get("vip_agent", ())]
             lines += changes(model, facts, agent_fingerprint(), drift)
+            losing_zones += [node for node, fact in facts.items() if loses_zones(model, node, fact)]
             if only_vips_differ(model, surveys, facts_of(model["nodes"], task.hostvars, {})):
                 short_path += nodes
-    plan = {"roles": work, "short_path": short_path, "cluster_changes": lines}
+    plan = {"roles": work, "short_path": short_path, "losing_zones": losing_zones, "cluster_changes": lines}
     return {**plan, "warnings": warnings} if warnings else plan
 
 

@@ -289,7 +289,7 @@ argument_specs:
     description:
       - Sets up the prerequisites of the other roles on every node.
       - Keeps C(needrestart), C(unattended-upgrades) and C(dnf-automatic) from restarting the engines on all nodes at once.
-      - Keeps Oracle's C(ocid) from configuring addresses, unless an interface depends on that.
+      - Keeps Oracle's C(ocid) from configuring addresses, unless an address depends on that.
       - The nodes of a cluster of routers forward packets.
     author: The cloudvip authors
     version_added: "0.1.0"

@@ -11,7 +11,7 @@ __node_package_lists_age: &lists_age 86400
 
 __node_ocid_file: &ocid_file /etc/oci-utils.conf.d/zz-cloudvip.conf
 __node_files:
-  - {src: oci-utils.conf.j2, dest: *ocid_file, when: "{{ __node_plan.disables_ocid_vnic }}"}
+  - {src: oci-utils.conf.j2, dest: *ocid_file, wanted: "{{ __node_plan.disables_ocid_vnic }}", when: "{{ __node_plan.configures_ocid }}"}
   # Only Debian's chrony reads this directory. Enterprise Linux images come with chrony already configured.
   - src: chrony.sources.j2
     dest: /etc/chrony/sources.d/cloudvip.sources

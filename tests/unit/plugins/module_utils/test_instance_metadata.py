@@ -411,8 +411,9 @@ def test_the_files_by_which_systemd_networkd_configures_interfaces(text: str) ->
     ("networkd", "managers", "files"), [("active", ["systemd-networkd"], {"ens3": FILE}), ("inactive", [], {})]
 )
 def test_the_network_managers_are_those_that_run(
-    tmp_path: Path, networkd: str, managers: list[str], files: dict[str, str]
+    tmp_path: Path, monkeypatch, networkd: str, managers: list[str], files: dict[str, str]
 ) -> None:
+    monkeypatch.setattr(f"{_host.__package__}._persistence.read", lambda *_: HOST.persistence)
     said = {
         "ip -json -4 address show": ADDRESSES,
         "ip -json -4 rule show": RULES,

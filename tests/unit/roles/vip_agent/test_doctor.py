@@ -537,14 +537,13 @@ def test_an_object_that_was_made_anew(node: Node) -> None:
     assert private_ip(node.lab, POD1).id in holder.text
 
 
-def test_addresses_that_no_claim_covers(node: Node) -> None:
+def test_an_unclaimed_vip_is_stale_and_an_ordinary_secondary_ip_is_not(node: Node) -> None:
     node.ip.addresses["ens5"] |= {POD1_ADDRESS: 32, "10.0.0.9": 32, "10.0.0.10": 28}
 
-    configured, foreign = trouble(node)
+    configured = only(node)
 
     assert (configured.level, configured.subject) == (Level.WARNING, f"stale {POD1_ADDRESS}")
     assert configured.remedy == "cloudvip release main"
-    assert (foreign.subject, foreign.remedy) == ("stale 10.0.0.9", "ip address delete 10.0.0.9/32 dev ens5")
 
 
 def test_a_vip_that_somebody_else_put_on_is_stale_whatever_its_prefix(node: Node) -> None:

@@ -422,7 +422,9 @@ def test_doctor_says_that_answers_leave_by_another_interface(bench: Bench, monke
     [
         ({}, True),
         ({"00-oci-utils.conf": "[vnic]\n; enabled = true\n"}, True),
-        ({"00-oci-utils.conf": "[vnic]\nenabled = true\n", "10-mine.conf": "[vnic]\nenabled = false\n"}, False),
+        ({"00-oci-utils.conf": "[vnic]\nenabled = true\n", "zz-cloudvip.conf": "[vnic]\nenabled = false\n"}, True),
+        ({".mine.conf.bak": "[vnic]\nenabled = True\n", "zz-cloudvip.conf": "[vnic]\nenabled = false\n"}, True),
+        ({"00-oci-utils.conf": "[vnic]\n; enabled = true\n", "zz-cloudvip.conf": "[vnic]\nenabled = false\n"}, False),
         ({"00-oci-utils.conf": "not a configuration"}, True),
     ],
 )
@@ -434,7 +436,7 @@ def test_doctor_warns_where_ocid_configures_vnics(
     folder.mkdir()
     for name, text in files.items():
         (folder / name).write_text(text)
-    monkeypatch.setattr("cloudvip.clouds.oci.examine._OCID_FILES", f"{folder}/*")
+    monkeypatch.setattr("cloudvip.clouds.oci.examine._OCID_DIRECTORY", str(folder))
     monkeypatch.setattr(process, "run", lambda *_, **__: b"")
     node = ExaminedNode(bench.mover, bench.mover.config(), Deadline(FakeClock(), 60))
 
@@ -502,6 +504,7 @@ def in_namespaces(script: str, program: str, argument: str) -> Any:
     return json.loads(done.stdout)
 
 
+@pytest.mark.integration
 def test_the_kernel_accepts_it_and_addresses_of_others_survive() -> None:
 
     applied, routes, configured, connected, in_use, removed, left, rules = in_namespaces(
@@ -569,6 +572,7 @@ print(json.dumps([before, applied, after, gone, left]))
 """
 
 
+@pytest.mark.integration
 def test_answers_of_a_vip_leave_by_its_vnic_although_something_else_has_addressed_that() -> None:
     """Those to the cloud, whatever the main table says; what is on the node itself is answered as ever."""
     vnics = [
@@ -608,3 +612,38 @@ def test_an_interface_that_comes_up_late_is_waited_for_and_not_touched() -> None
         "route replace default via 10.0.2.1 dev ens7 table 7000 protocol kernel",
     ]
     assert not [line for line in done if "mtu" in line or "address" in line or line.endswith("up")]
+
+
+ROUTER = """
+import json, subprocess, sys
+from cloudvip.base.clock import Clock
+from cloudvip.base.interfaces import InterfaceConfigurator, VipInterface
+
+def ip(line):
+    return json.loads(subprocess.check_output(["ip", "-json", "-4", *line.split()]) or "[]")
+
+def ways(source):
+    return [ip(f"route get {client} from {source}")[0]["dev"] for client in ("10.9.9.9", "10.0.5.77", "198.51.100.1")]
+
+pod, interfaces = VipInterface(*json.loads(sys.argv[1])), InterfaceConfigurator(Clock())
+interfaces.apply([pod._replace(via_main_table=())], 0)
+interfaces.apply([pod], 0)
+found = {"vip": ways("10.0.5.9"), "own": ways("10.0.5.5"), "while held": interfaces.apply([], 0)}
+ip("address delete 10.0.5.9/32 dev ens5")
+interfaces.apply([], 0)
+left = [each["local"] for each in ip("address show dev ens5")[0]["addr_info"]]
+print(json.dumps({**found, "left": [*left, *interfaces.read().routes, *interfaces.read().rules]}))
+"""
+
+
+@pytest.mark.integration
+def test_a_routers_vip_answers_private_networks_by_the_main_table_and_teardown_keeps_a_found_address():
+    pod = VipInterface("02:00:17:00:00:05", "10.0.5.5", 24, "10.0.5.1", 7000, ("10.0.5.9",), 1500)
+
+    found = in_namespaces(SERVER, ROUTER, json.dumps(pod._replace(via_main_table=("10.0.0.0/8", "203.0.113.7/32"))))
+
+    assert found == {"vip": ["ens3", "ens5", "ens5"], "own": ["ens5"] * 3, "while held": [], "left": ["10.0.5.5"]}
+
+
+def test_an_interface_without_a_known_gateway_gets_no_default_route():
+    assert plan([POD2._replace(gateway="")], BARE) == [line for line in ALL if "default" not in line]

@@ -207,6 +207,7 @@ def test_a_vnic_that_nothing_configures_is_the_node_s_to_configure() -> None:
         "table": 7000,
         "vips": ["10.0.0.4"],
         "mtu": 9000,
+        "via_main_table": ["10.0.0.0/8", "100.64.0.0/10", "172.16.0.0/12", "192.168.0.0/16"],
     }
 
     assert interfaces(PRIMARY, BARE) == [expected]
@@ -405,3 +406,13 @@ def test_nodes_that_are_no_routers_exchange_their_health_too(engine):
     model = {**MODEL, "engine": engine, "router": False}
 
     assert agent_config(model, "vr1", VNICS, PRIVATE_IPS, OCI)["watches_health"]
+
+
+def test_no_reply_takes_the_default_route_through_a_vnic_that_checks_its_source():
+    pods = [{**BARE, "way_out": False}, vnic_fact("ens6", "10.0.0.37", subnet_cidr="10.0.0.32/28", way_out=False)]
+
+    (router,) = interfaces(PRIMARY, *pods, vips={"pod1": VIPS["pod1"], "pod2": ("10.0.0.36", "ens6")})
+    (server,) = interfaces(PRIMARY, BARE, router=False)
+
+    assert router["via_main_table"] == ["10.0.0.0/28", "10.0.0.32/28"]
+    assert "via_main_table" not in server

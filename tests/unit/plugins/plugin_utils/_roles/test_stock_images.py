@@ -76,20 +76,24 @@ def test_a_package_that_cannot_be_installed_is_refused(run, said):
     ],
 )
 def test_a_time_source_that_works_is_kept(found, uses_chrony, server):
-    plan = plan_for(found, [], [], "cloud")
+    plan = plan_for(found, False, "cloud")
 
     assert (plan["uses_chrony"], plan["time_server"]) == (uses_chrony, server)
 
 
-@pytest.mark.parametrize(("serving", "is_restrained"), [(["ens5"], True), (["ens3"], False)])
-def test_ocid_is_restrained_only_if_no_interface_loses_its_address_by_that(serving, is_restrained):
-    vnic = {"interface": "ens5", "needs_ocid": True, "addressed": False, "owned": False}
+@pytest.mark.parametrize("is_needed", [True, False])
+def test_ocid_is_restrained_only_if_no_address_depends_on_it(is_needed):
+    plan = plan_for(["/etc/oci-utils.conf.d", "active"], is_needed, "")
 
-    assert plan_for(["/etc/oci-utils.conf.d"], [vnic], serving, "")["disables_ocid_vnic"] is is_restrained
+    assert (plan["configures_ocid"], plan["disables_ocid_vnic"]) == (True, not is_needed)
+
+
+def test_an_ocid_that_is_still_starting_is_left_alone():
+    assert not plan_for(["/etc/oci-utils.conf.d", "activating"], False, "")["configures_ocid"]
 
 
 def test_what_networkmanager_does_not_configure_is_left_to_ocid(tmp_path):
-    said = {"systemctl": "active\n", "nmcli": "ens3:connected\nens5:unmanaged\nens6:connected (externally)\n"}
+    said = {"systemctl": "enabled\n", "nmcli": "ens3:connected\nens5:unmanaged\nens6:connected (externally)\n"}
 
     assert left_to_ocid(lambda argv: said[argv[0]], str(tmp_path)) == {"ens5", "ens6"}
 

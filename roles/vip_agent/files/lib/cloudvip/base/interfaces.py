@@ -19,6 +19,8 @@ from cloudvip.base.netdev import Ip, NetdevError, Run
 
 # The routing table numbers that are reserved for the VIPs' interfaces.
 _TABLES = range(7000, 8000)
+# A router's VIPs have a table of their own, whose number is this much higher than that of their interface.
+_VIP_TABLE_OFFSET = 500
 # Priority of the source routing rules: after the kernel's local table (0), before the main table (32766).
 PRIORITY = 7000
 # Replies from a VIP to a local container or a VPN peer need the main table, so a rule with priority _MAIN_FIRST tries
@@ -37,10 +39,12 @@ class VipInterface(NamedTuple):
     """The desired state of an interface that can carry VIPs.
 
     address, prefix: its primary address.
-    table: the routing table for packets from its VIPs.
+    gateway: empty if none is known.
+    table: the routing table for packets from its addresses.
     mtu: None if another program configures the interface and its primary address.
     ipv6: its IPv6 network and gateway; empty strings if it cannot carry IPv6 VIPs.
     copies_routes: also copy the main table's routes through this interface into `table`.
+    via_main_table: the networks to which a router's VIPs reply by the main table.
     """
 
     mac: str
@@ -52,6 +56,12 @@ class VipInterface(NamedTuple):
     mtu: Optional[int]
     ipv6: Tuple[str, str] = ("", "")
     copies_routes: bool = False
+    via_main_table: Tuple[str, ...] = ()
+
+    @property
+    def vip_table(self) -> int:
+        """The routing table for packets from the VIPs."""
+        return self.table + _VIP_TABLE_OFFSET if self.via_main_table else self.table
 
 
 def _is_ipv4(value: str) -> bool:
@@ -62,12 +72,19 @@ def _is_ipv4(value: str) -> bool:
     return True
 
 
+def _is_network(value: str) -> bool:
+    try:
+        return str(ipaddress.IPv4Network(value)) == value
+    except ValueError:
+        return False
+
+
 def _read(reader: Reader, vips: Callable[[str], bool], expected: str) -> VipInterface:
     return VipInterface(
         reader.text("mac", is_mac, "a MAC address in lower case such as 02:00:17:aa:bb:cc"),
         reader.text("address", _is_ipv4, "an IPv4 address"),
         reader.number("prefix", 1, 32),
-        reader.text("gateway", _is_ipv4, "an IPv4 address"),
+        "" if reader.values().get("gateway", "") is None else reader.text("gateway", _is_ipv4, "an IPv4 address"),
         reader.number("table", _TABLES[0], _TABLES[-1]),
         reader.texts("vips", vips, expected),
         None,
@@ -80,6 +97,9 @@ def vip_interfaces(top: Reader) -> Tuple[VipInterface, ...]:
     # A configuration from an earlier version may lack "interfaces", "shared_interfaces" or both.
     for reader in top.objects("interfaces") if "interfaces" in top.names() else ():
         interface = _read(reader, _is_ipv4, "a list of IPv4 addresses")
+        if "via_main_table" in reader.names():
+            networks = reader.texts("via_main_table", _is_network, "a list of IPv4 networks")
+            interface = interface._replace(via_main_table=networks)
         found.append(interface._replace(mtu=reader.number("mtu", 1280, 65535)))
     for reader in top.objects("shared_interfaces") if "shared_interfaces" in top.names() else ():
         ipv6 = (reader.optional_text("ipv6_subnet") or "", reader.optional_text("ipv6_gateway") or "")
@@ -106,7 +126,7 @@ class KernelLink(NamedTuple):
 
 
 class KernelRoute(NamedTuple):
-    """An IP route. `gateway` and `source` are empty if the route has none."""
+    """An IP route. `gateway` and `source` are empty if the route has none. A throw route has no `interface`."""
 
     table: int
     destination: str
@@ -148,14 +168,24 @@ class KernelState(NamedTuple):
         return min(alike, key=lambda link: (own not in link.addresses, link.member), default=None)
 
 
-def _routes(interface: VipInterface, name: str, main: Sequence[KernelRoute]) -> List[KernelRoute]:
-    subnet = ipaddress.ip_network((interface.address, interface.prefix), strict=False)
+def _owns_address(interface: VipInterface, link: KernelLink, current: KernelState) -> bool:
+    """Return whether cloudvip adds or has added the primary address. One that it has found stays at a teardown."""
+    if (interface.address, interface.prefix) not in link.addresses:
+        return True
+    direct = [route for route in current.routes if route.interface == link.name and not route.gateway]
+    if direct:
+        return any(route.source for route in direct)
+    # The rule outlasts the routes when the link goes down.
+    return any(rule.source == interface.address for rule in current.rules)
+
+
+def _routes(interface: VipInterface, link: KernelLink, current: KernelState) -> List[KernelRoute]:
+    name, subnet = link.name, ipaddress.ip_network((interface.address, interface.prefix), strict=False)
     # The route's source marks the primary address as added by us, so that plan() can remove it later.
-    source = interface.address if interface.mtu else ""
-    routes = [
-        KernelRoute(interface.table, str(subnet), "", name, source),
-        KernelRoute(interface.table, "default", interface.gateway, name, ""),
-    ]
+    source = interface.address if interface.mtu and _owns_address(interface, link, current) else ""
+    routes = [KernelRoute(interface.table, str(subnet), "", name, source)]
+    if interface.gateway:
+        routes.append(KernelRoute(interface.table, "default", interface.gateway, name, ""))
     network, gateway = interface.ipv6
     has_ipv6 = bool(gateway) and any(":" in vip for vip in interface.vips)
     if has_ipv6:
@@ -164,15 +194,25 @@ def _routes(interface: VipInterface, name: str, main: Sequence[KernelRoute]) -> 
             KernelRoute(interface.table, _ALL_IPV6, gateway, name, ""),
         ]
     by_destination = {route.destination: route for route in routes}
-    for route in main if interface.copies_routes else ():
+    for route in current.main if interface.copies_routes else ():
         if route.interface == name and (has_ipv6 or ":" not in route.destination):
             by_destination.setdefault(route.destination, route._replace(table=interface.table))
-    return list(by_destination.values())
+    return [*by_destination.values(), *(_router_vip_routes(interface, routes) if interface.via_main_table else ())]
+
+
+def _router_vip_routes(interface: VipInterface, routes: Sequence[KernelRoute]) -> List[KernelRoute]:
+    """Return the table of a router's VIPs: the interface's `routes`, and throw routes that lead to the main table."""
+    # `ip` prints a host route without its prefix length.
+    thrown = {network.replace("/32", "") for network in interface.via_main_table} - {r.destination for r in routes}
+    copies = [route._replace(table=interface.vip_table, source="") for route in routes]
+    return [KernelRoute(interface.vip_table, network, "", "", "") for network in sorted(thrown)] + copies
 
 
 def _rules(interface: VipInterface, main_first: bool) -> List[PolicyRule]:
     sources = (interface.address, *interface.vips) if interface.mtu else interface.vips
-    rules = [PolicyRule(source, interface.table, PRIORITY) for source in sources]
+    rules = [
+        PolicyRule(s, interface.table if s == interface.address else interface.vip_table, PRIORITY) for s in sources
+    ]
     return rules + [PolicyRule(source, _MAIN, _MAIN_FIRST, ":" in source) for source in sources if main_first]
 
 
@@ -241,19 +281,24 @@ def plan(desired: Sequence[VipInterface], current: KernelState) -> List[str]:
             if (interface.address, interface.prefix) not in link.addresses:
                 lines.append(f"address replace {interface.address}/{interface.prefix} dev {link.name}")
         if interface.vips or interface.mtu:
-            routes += _routes(interface, link.name, current.main) if link.up or interface.mtu else []
+            routes += _routes(interface, link, current) if link.up or interface.mtu else []
             routes += (
                 _local_ipv6_routes(interface, current.main, {each.name for each in known if each}) if has_all else []
             )
             rules += _rules(interface, has_all)
     # Add routes before their rules, and delete rules first, so that no packet uses an incomplete table. "protocol
     # kernel" keeps systemd-networkd from deleting them as foreign.
-    lines += [f"route replace {_route_spec(r)} protocol kernel" for r in routes if r not in current.routes]
+    lines += [
+        f"route replace {'' if r.interface else 'throw '}{_route_spec(r)} protocol kernel"
+        for r in routes
+        if r not in current.routes
+    ]
     lines += [f"rule add {_rule_spec(r)} protocol kernel" for r in rules if r not in current.rules]
     # VIPs are recognised by their host prefix, /32 or /128.
     held = {a for link in current.links for a, prefix in link.addresses if prefix == (128 if ":" in a else 32)}
     held -= {rule.source for rule in rules}
     in_use = {rule.table for rule in current.rules if rule.source in held}
+    in_use |= {table - _VIP_TABLE_OFFSET for table in in_use}
     lines += [f"rule delete {_rule_spec(r)}" for r in sorted(current.rules.difference(rules)) if r.table not in in_use]
     # "route replace" has already overwritten any old route with the same table and destination.
     wanted = {(route.table, route.destination) for route in routes}

@@ -217,8 +217,9 @@ def run_interfaces(call: Invocation) -> int:
         what = (
             f"{interface.address}/{interface.prefix}, table" if interface.mtu else "configured by something else, table"
         )
+        own_table = f" with table {interface.vip_table}" if interface.via_main_table else ""
         if interface.mtu or vips:
-            output.write(f"{name}: {what} {interface.table}, VIPs {vips}\n")
+            output.write(f"{name}: {what} {interface.table}, VIPs {vips}{own_table}\n")
     wrong = differences(desired, current)
     output.write("".join(f"{text}\n" for text in wrong))
     return 1 if wrong else 0

@@ -14,7 +14,6 @@ from typing import (
     NamedTuple,
     Optional,
     Sequence,
-    Set,
 )
 
 from cloudvip.base.clock import Clock, Deadline
@@ -100,7 +99,6 @@ class NodeView:
 
     config_file: the configuration under test, which during a trial is not the active one.
     by_interface: one VIP of each interface, by interface name.
-    primary: the node's own addresses, as the cloud reports them.
     locations: the location of each VIP, by address; empty until a check has looked it up.
     """
 
@@ -114,7 +112,6 @@ class NodeView:
         for vip in self.vips:
             self.by_interface.setdefault(vip.interface, vip)
         self.interfaces: List[Interface] = []
-        self.primary: Set[str] = set()
         self.locations: Dict[str, Location] = {}
 
     def at_most(self, seconds: float) -> float:

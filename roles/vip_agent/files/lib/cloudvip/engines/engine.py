@@ -2,7 +2,7 @@
 """The interface that every engine implements for status, doctor, planned moves and maintenance."""
 
 import abc
-from typing import Callable, Dict, Iterator, List, NamedTuple, Optional, Set, Tuple
+from typing import Callable, Dict, Iterator, List, NamedTuple, Optional, Tuple
 
 from cloudvip.base import process
 from cloudvip.base.config import Config
@@ -128,10 +128,6 @@ class Engine(abc.ABC):
             f"with the engine '{self.name}', another program elects the holder, and could elect a node in maintenance: "
             "exclude this node there (Patroni: switch over, and set the tag nofailover)"
         )
-
-    def user_addresses(self) -> Set[str]:
-        """Return the addresses that the user's own configuration of the engine may put on the interfaces."""
-        return set()
 
     def votes(self, config: Config) -> QuorumStatus:
         """Return the cluster's quorum status; an empty QuorumStatus for an engine without quorum."""

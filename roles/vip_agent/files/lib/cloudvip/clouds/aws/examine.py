@@ -114,7 +114,6 @@ def _interfaces(client: Ec2Client, node: NodeView, deadline: Deadline) -> Iterat
     found = {
         text_in(item, action, "networkInterfaceId"): item for item in items_in(answer, action, "networkInterfaceSet")
     }
-    node.primary = {str(vip.cloud["anchor"]) for vip in node.vips if "anchor" in vip.cloud}
     for interface, vip in vips.items():
         item = found.get(interface)
         if (
@@ -124,7 +123,6 @@ def _interfaces(client: Ec2Client, node: NodeView, deadline: Deadline) -> Iterat
         ):
             yield failure(vip.interface, f"{interface} is not attached to this instance", f"attach it, or {PLAYBOOK}")
             continue
-        node.primary.add(item.findtext("privateIpAddress", ""))
         if interface in routed and text_in(item, action, "sourceDestCheck") != "false":
             text = f"{interface} has the source/destination check, so AWS would drop the traffic that is routed to it"
             yield failure(vip.interface, text, PLAYBOOK, temporary=True)

@@ -3,8 +3,8 @@
 
 import configparser
 import contextlib
-import glob
 import ipaddress
+from pathlib import Path
 from typing import Any, Dict, Iterator, Sequence, Tuple, Union
 
 from cloudvip.base import process, proxy
@@ -25,7 +25,7 @@ _SECONDS = 20.0
 _METADATA_SECONDS = 10.0
 _TOKEN_SECONDS = 15.0
 _VNICS = "metadata vnics/"
-_OCID_FILES = "/etc/oci-utils.conf.d/*"
+_OCID_DIRECTORY = "/etc/oci-utils.conf.d"
 # Timeout of `systemctl is-active`.
 _SYSTEMD_SECONDS = 5.0
 
@@ -128,7 +128,6 @@ def _metadata(client: OciClient, node: NodeView) -> Iterator[Finding]:
         yield failure(subject, str(error), error.remedy or remedy, temporary=True)
         return
     attached = {vnic.get("vnicId") or "": vnic for vnic in listed}
-    node.primary = {str(vnic.get("privateIp")) for vnic in listed}
     if instance != client.settings.instance_id:
         text = f"this is instance {instance}, the configuration is that of {client.settings.instance_id}"
         yield failure(subject, text, PLAYBOOK)
@@ -167,18 +166,25 @@ def ocid(node: NodeView) -> Iterator[Finding]:
         process.run(["systemctl", "is-active", "--quiet", "ocid.service"], timeout=node.at_most(_SYSTEMD_SECONDS))
     except process.ProcessError:
         return
+    # oci-utils reads every file of the directory, in no defined order, so any of them may win.
+    settings = {str(path): _ocid_vnic_setting(path) for path in sorted(Path(_OCID_DIRECTORY).glob("*"))}
+    enabling = ", ".join(path for path, value in settings.items() if value == "true")
+    harm = "where it may read the API, it puts VIPs on the interfaces by itself, and leaves them there"
+    if enabling:
+        remedy = "remove `enabled` from the section [vnic] there, and run: systemctl restart ocid"
+        yield warning("ocid", f"is enabled for VNICs by {enabling}: {harm}", remedy)
+    elif not any(settings.values()):
+        remedy = "put the interfaces and secondary IPs that it configures into profiles of NetworkManager, and "
+        yield warning("ocid", f"is active: {harm}", remedy + PLAYBOOK)
+
+
+def _ocid_vnic_setting(path: Path) -> str:
+    """Return the value of `enabled` in the section [vnic] of a file, in lower case; empty if the file has none."""
     parser = configparser.ConfigParser(interpolation=None, strict=False)
-    try:
-        # Later files override earlier ones.
-        parser.read(sorted(glob.glob(_OCID_FILES)))
-        enabled = parser.get("vnic", "enabled", fallback="true").lower() == "true"
-    except (configparser.Error, UnicodeDecodeError):
-        enabled = True
-    if enabled:
-        text = "is active: where it may read the API, it puts VIPs on the interfaces by itself, and leaves them there"
-        yield warning(
-            "ocid", text, "give each interface that it configures a profile of NetworkManager, and " + PLAYBOOK
-        )
+    with contextlib.suppress(configparser.Error, UnicodeDecodeError):
+        parser.read(str(path), encoding="utf-8")
+        return parser.get("vnic", "enabled", fallback="").lower()
+    return ""
 
 
 def _token(client: OciClient, node: NodeView) -> Iterator[Finding]:

@@ -2,9 +2,8 @@
 """Read settings from keepalived.conf, and write the include file with the interfaces' current names."""
 
 import contextlib
-import glob
 import re
-from typing import Dict, Set
+from typing import Dict
 
 from cloudvip.base.netdev import find
 from cloudvip.core.mover import Mover
@@ -55,15 +54,6 @@ def router_ids() -> Dict[str, int]:
     with contextlib.suppress(OSError), open(KEEPALIVED, encoding="utf-8", errors="replace") as stream:
         return {name: int(number) for name, number in _ROUTER_ID.findall(stream.read())}
     return {}
-
-
-def user_addresses() -> Set[str]:
-    """Return the IPv4 addresses that the user's own files in conf.d name outside of comments."""
-    found = set()
-    for path in glob.glob("/etc/keepalived/conf.d/**/*.conf", recursive=True):
-        with contextlib.suppress(OSError), open(path, encoding="utf-8", errors="replace") as stream:
-            found.update(re.findall(r"\d+(?:\.\d+){3}", re.sub(r"[#!].*", "", stream.read())))
-    return found
 
 
 def election_seconds(path: str = KEEPALIVED) -> float:

@@ -3,7 +3,7 @@
 
 import os
 import re
-from typing import Callable, List, Set
+from typing import Callable, List
 
 from cloudvip.base.config import Config
 from cloudvip.base.findings import PLAYBOOK
@@ -19,7 +19,7 @@ from cloudvip.engines.engine import (
 )
 from cloudvip.engines.exchange import HealthExchange
 from cloudvip.engines.keepalived.adverts import Adverts, has_socket, listen
-from cloudvip.engines.keepalived.config import KEEPALIVED, user_addresses
+from cloudvip.engines.keepalived.config import KEEPALIVED
 from cloudvip.engines.keepalived.exchange import VrrpHealthExchange
 from cloudvip.engines.keepalived.fault import has_stepped_down
 from cloudvip.engines.keepalived.steering import VrrpSteering, stand_aside
@@ -69,9 +69,6 @@ class KeepalivedEngine(Engine):
 
     def stand_aside(self, mover: Mover, config: Config, group: str, ready: Callable[[], None]) -> None:
         stand_aside(mover, config, group, ready)
-
-    def user_addresses(self) -> Set[str]:
-        return user_addresses()
 
     def preempts(self) -> bool:
         with open(KEEPALIVED, encoding="utf-8", errors="replace") as stream:

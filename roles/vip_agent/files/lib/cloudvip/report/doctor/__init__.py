@@ -11,7 +11,7 @@ from cloudvip.base.clock import Deadline
 from cloudvip.base.config import Config, ConfigError
 from cloudvip.base.findings import MISSING, PLAYBOOK, Finding, Level, defect, failure, ok, warning
 from cloudvip.base.model import Presence
-from cloudvip.base.netdev import LOOPBACK, find
+from cloudvip.base.netdev import LOOPBACK
 from cloudvip.clouds.driver import Location
 from cloudvip.core import checks
 from cloudvip.core.linger import permitted, would_answer_arp
@@ -283,20 +283,13 @@ def _stale(node: ExaminedNode) -> Iterator[Finding]:
     lingering = (node.mover.lingering.get(name, lately) for name in config.groups)
     on_loopback = {vip.address for linger in lingering if linger for vip in linger.vips}
     configured = {vip.address: name for name, group in config.groups.items() for vip in group.vips}
-    # The mover adds VIPs as /32. On a cloud's interfaces nothing else does, so an unknown /32 is a leftover VIP.
-    vips = [vip for vip in node.by_interface.values() if config.exclusive and vip.by_mac]
-    ours = {interface.name for interface in interfaces if any(find([interface], vip) for vip in vips)}
-    theirs = node.primary.union(*(engine.user_addresses() for engine in ENGINES.values()))
     found = False
     for interface in interfaces:
-        for address, prefixes in interface.addresses.items():
-            foreign = 32 in prefixes and interface.name in ours and address not in theirs
+        for address in interface.addresses:
             lingers = interface.name == LOOPBACK and address in on_loopback
-            if address not in covered and not lingers and (address in configured or foreign):
-                group = configured.get(address)
-                remedy = f"cloudvip release {group}" if group else f"ip address delete {address}/{prefixes[0]} dev "
+            if address in configured and address not in covered and not lingers:
                 text = f"is on {interface.name}, but no claim of this node covers it"
-                yield warning("stale " + address, text, remedy if group else remedy + interface.name)
+                yield warning("stale " + address, text, f"cloudvip release {configured[address]}")
                 found = True
     if interfaces and not found:
         yield ok("addresses", "the interfaces have no unclaimed VIP")

@@ -24,14 +24,12 @@ def cached(node: ExaminedNode, check: Callable[[ExaminedNode], Iterable[Finding]
     state, clock = node.mover.state, node.mover.clock
     known = state.read(_FILE) or {}
     if known.get("of") == _fingerprint(node) and clock.monotonic() < known["until"]:
-        node.primary = set(known["primary"])
         return [Finding(Level(level), *rest) for level, *rest in known["findings"]]
     findings = [finding for finding in check(node) if finding.level is not Level.OK]
     failed = any(finding.level is Level.FAILURE for finding in findings)
     record = {
         "of": _fingerprint(node),
         "until": clock.monotonic() + (_FAILED if failed else _PASSED),
-        "primary": sorted(node.primary),
         "findings": [(f.level.value, f.subject, f.text, f.remedy, f.temporary) for f in findings],
     }
     # Ignore write errors: prerequisites.py reports an unwritable runtime directory.
