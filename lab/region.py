@@ -106,9 +106,9 @@ class Region:
         podman.set_name_server(root, topology.METADATA_ADDRESS)
 
     async def plug(self, port: Port, pid: int) -> None:
-        """The topology's VNICs come up configured; an attached one is down and without an address."""
-        netns = podman.netns(pid)
-        if port.vnic_id in (v.id for v in self._shape.instance(port.instance).vnics):
+        """A secondary VNIC is down and without an address, unless it is from a topology without `bare_vnics`."""
+        netns, vnics = podman.netns(pid), self._shape.instance(port.instance).vnics
+        if port.vnic_id in (v.id for v in (vnics[:1] if self._shape.bare_vnics else vnics)):
             await self._plug_configured(port, netns)
         else:
             await self.fabric.plug_bare(port, netns)

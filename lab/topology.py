@@ -148,6 +148,8 @@ class Topology:
     subnets: tuple[Subnet, ...]
     instances: tuple[Instance, ...]
     flows: tuple[Flow, ...]
+    # In Oracle Cloud, whether the nodes' secondary VNICs are down and without an address at every boot.
+    bare_vnics: bool = False
 
     @property
     def digest(self) -> str:
@@ -218,6 +220,7 @@ def parse(data: Mapping[str, Any]) -> Topology:
             subnets,
             instances,
             tuple(Flow(f["from"], f["to"]) for f in data.get("flows", ())),
+            bool(data.get("bare_vnics", False)),
         )
     except (KeyError, ValueError, TypeError, AttributeError) as error:
         raise TopologyError(f"topology: {type(error).__name__}: {error}") from error

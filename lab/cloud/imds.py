@@ -61,7 +61,6 @@ def document(cloud: Cloud, pki: Pki, instance: Instance) -> dict[str, Any]:
                 "macAddr": v.mac,
                 "virtualRouterIp": str(cloud.subnets[v.subnet_id].gateway),
                 "subnetCidrBlock": str(cloud.subnets[v.subnet_id].cidr),
-                "nicIndex": 0,
                 **_ipv6(cloud.subnets[v.subnet_id]),
             }
             for v in cloud.vnics.values()

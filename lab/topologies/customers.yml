@@ -3,6 +3,7 @@
 # The route tables are empty: the inventory fills them. pod3 and customer4 are spare.
 name: customers
 cidrs: [172.20.136.0/24, 10.0.0.0/25, 172.16.0.0/22]
+bare_vnics: true
 subnets:
   vendor: {cidr: 172.20.136.16/28}
   transit: {cidr: 172.20.136.128/28}

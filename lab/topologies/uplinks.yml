@@ -2,6 +2,7 @@
 # Like `lan`, but the clients' traffic has an interface of its own, which can fail while the heartbeat goes on.
 name: uplinks
 cidrs: [10.20.0.0/16]
+bare_vnics: true
 subnets:
   servers: {cidr: 10.20.1.0/24}
   office: {cidr: 10.20.2.0/24}

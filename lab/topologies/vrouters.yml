@@ -3,6 +3,7 @@
 # the VIPs, so that every packet between them passes through the holder. A third POD waits for its VNICs and its VIP.
 name: vrouters
 cidrs: [172.20.136.0/24, 10.0.0.0/25]
+bare_vnics: true
 subnets:
   isv:
     cidr: 172.20.136.16/28

@@ -66,6 +66,7 @@ def pytest_addoption(parser: pytest.Parser) -> None:
     parser.addoption("--splits", type=int, default=20, help="how many times two nodes with fencing lose each other")
     parser.addoption("--switchovers", type=int, default=4, help="how many times Patroni chooses another leader")
     parser.addoption("--seed", type=int, help="draw what is random from this seed (default: a new one each time)")
+    parser.addoption("--without-oci-cli", action="store_true", help="switch Oracle's CLI off in inventory/prod")
     parser.addoption("--keep", action="store_true", help="leave the lab up")
     parser.addoption("--refresh", action="store_true", help="update older saved clusters instead of building new ones")
     parser.addoption("--checkout", type=Path, default=ROOT, help="run this checkout's playbooks on the fixture three")
@@ -299,9 +300,14 @@ def lab(request: pytest.FixtureRequest) -> Iterator[Lab]:
 
 @pytest.fixture(scope="module")
 def bare(lab: Lab) -> Lab:
-    """`vrouters` with bare nodes and an empty cloud."""
+    """`vrouters` with an empty cloud, and new nodes whose secondary VNICs somebody has configured by hand."""
     lab.up("vrouters")
     lab.reset()
+    for node in lab.control.status().nodes:
+        lab.sh(node.name, "systemctl is-system-running --wait", check=False)
+        for vnic in node.vnics[1:]:
+            address = f"{vnic.address}/{vnic.subnet.partition('/')[2]}"
+            lab.sh(node.name, f"ip link set {vnic.interface} up && ip address add {address} dev {vnic.interface}")
     return lab
 
 

@@ -3,6 +3,8 @@
 
 from __future__ import annotations
 
+from unittest.mock import ANY
+
 import oci
 import pytest
 
@@ -10,7 +12,7 @@ from lab.cloud.names import COMPARTMENT_ID, COMPARTMENT_NAME, TENANCY_ID
 from lab.probe import Probe, plan_targets
 from tests.lab.conftest import ENGINES, Lab
 from tests.lab.inventories import extra
-from tests.lab.test_playbook import INVENTORY, NODES, VIPS, ids, interfaces_with
+from tests.lab.test_playbook import INVENTORY, NEW, NODES, VIPS, ids, interfaces_with, vips
 from tests.lab.turns import turn
 from tests.lab.web import WANTED, install_service, pid
 
@@ -76,14 +78,17 @@ def test_a_cluster_of_the_tutorials_make_is_adopted_without_the_loss_of_a_packet
         served.sh(node, "find /var/lib/apt/lists -type f -delete")
     process, services = pid(served, OWNER), extra(cloudvip_services=WANTED["cloudvip_services"])
     with Probe(targets) as probe:
-        served.converge(INVENTORY, *services, "-e", "oci_dynamic_group=OCIVIP", "-e", "oci_policy=OCIVIP_policy")
+        play = served.converge(
+            INVENTORY, *services, *vips(NEW), "-e", "oci_dynamic_group=OCIVIP", "-e", "oci_policy=OCIVIP_policy"
+        )
     measured = {t.name: probe.measure(t) for t in targets}
     assert all(m.sent > 500 for m in measured.values())
     assert {name: m.lost for name, m in measured.items() if m.lost} == {}
-    assert ids(served) == before
+    assert ids(served) == {**before, NEW["address"]: ANY}
+    assert f"interfaces ens5, ens6 of {OWNER} now configured by cloudvip" in play.output
     assert {node: pid(served, node) for node in NODES} == {**dict.fromkeys(NODES, 0), OWNER: process}
     assert set(served.holders().values()) == {OWNER}
-    assert all(interfaces_with(served, str(vip["address"])) == [OWNER] for vip in VIPS)
+    assert all(interfaces_with(served, str(vip["address"])) == [OWNER] for vip in (*VIPS, NEW))
     assert {p["lifetime"] for p in served.control.raw_status()["private_ips"]} == {"RESERVED"}
     # Other servers may need them: they are used, and stay as they are.
     (policy,) = served.identity().list_policies(COMPARTMENT_ID).data

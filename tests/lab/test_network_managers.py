@@ -32,8 +32,8 @@ on_the_routers = turn("network managers")
 SERVERS, PAIR = str(Path(__file__).with_name("servers.yml")), "inventory/lab-pair"
 SHOP: dict[str, Any] = {"name": "shop", "address": "10.10.2.50", "prefix": 24}
 SHOP_ONLY = json.dumps({"cloudvip_vips": [SHOP]})
-# The VIP of POD 1, the interface that it is on, and the POD's client.
-VIP, INTERFACE, CLIENT = "10.0.0.4", "ens5", "10.0.0.10"
+# The VIP of POD 1, the interface that it is on, and a client on the internet.
+VIP, INTERFACE, CLIENT = "10.0.0.4", "ens5", "198.51.100.1"
 IS_WELL = "cloudvip doctor >/dev/null && echo well"
 MONITOR_SECONDS = 5
 # Until a monitor has put back what is missing.

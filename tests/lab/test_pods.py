@@ -17,6 +17,7 @@ import pytest
 from lab.topology import load, ocid
 from tests.lab.conftest import Asker, Lab, wait_until
 from tests.lab.scene import Scene
+from tests.lab.sites import ask
 from tests.lab.test_playbook import VIPS, probed
 from tests.lab.turns import turn
 
@@ -87,7 +88,7 @@ def test_a_pod_comes_and_goes_and_the_others_lose_no_packet(cluster: Lab, pod3: 
     assert len(set(holders.values())) == 1
     assert set(vnics(cluster)) == {n.name for n in cluster.control.status().nodes}
     assert pod3.ask(ISV) == "isv-client"
-    assert pod3.ask(POD3["address"]) == holders[POD3["address"]]
+    assert ask("isv-client", POD3["address"]) == pod3.ask(POD3["address"]) == holders[POD3["address"]]
     again = cluster.converge(INVENTORY, "-e", json.dumps(wanted))
     assert set(again.changed.values()) == {0}, again.output
     survives_a_reboot(cluster, pod3)
@@ -116,5 +117,6 @@ def survives_a_reboot(lab: Lab, pod3: Asker) -> None:
 
 def configured(lab: Lab, node: str) -> bool:
     """Whether the interface of the POD has all that it needs, by the word of the command and of the kernel."""
-    words = lab.sh(node, "cloudvip interfaces >/dev/null && ip rule && ip route show table 7000", check=False)
-    return f"from {POD3['address']} lookup 7000" in words and "default via 10.0.0.65" in words
+    table = f"$(ip rule show from {POD3['address']} | cut -d ' ' -f 4)"
+    words = lab.sh(node, f"cloudvip interfaces >/dev/null && ip route show table {table}", check=False)
+    return "default via 10.0.0.65" in words

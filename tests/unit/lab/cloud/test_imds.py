@@ -90,7 +90,6 @@ def test_vnics_are_listed_with_their_primary_addresses_only(cloud: Cloud, pki: P
         "macAddr": vnic.mac,
         "virtualRouterIp": "172.20.136.129",
         "subnetCidrBlock": "172.20.136.128/28",
-        "nicIndex": 0,
         "ipv6SubnetCidrBlock": "2001:db8:0:a01::/64",
         "ipv6VirtualRouterIp": "fe80::1",
     }
