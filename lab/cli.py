@@ -150,11 +150,13 @@ def _install_openstack() -> None:
     seed()
 
 
-def _build_image(source: str | image.Base, name: str, ca: Path) -> None:
+def _ensure_image(name: str, title: str, build: Callable[[], None]) -> None:
     # A second build would give the name to another image, and the labs saved from the first would become unusable.
-    with host.alone("images"):
+    with host.alone(f"image-{name.partition(':')[2].rpartition('-')[0]}"):
         if not image.exists(name):
-            image.build(source, name, ca)
+            if reason := podman.obstacle():
+                raise LabError(reason)
+            _step(f"{title} (once)", build)
 
 
 def _stands(wanted: topology.Topology, node_image: str, cloud: str) -> bool:
@@ -204,6 +206,9 @@ def up(
     reference: Annotated[
         str | None, typer.Option("--image", help="Make the nodes of this container image instead: REGISTRY/NAME:TAG.")
     ] = None,
+    preinstalled: Annotated[
+        bool, typer.Option("--preinstalled", help="Debian nodes that have the cluster's packages already.")
+    ] = False,
 ) -> None:
     """Build what is missing and start the lab.
 
@@ -215,6 +220,8 @@ def up(
         raise LabError(f"--release {release} and --image {reference}: nodes are made of one or of the other")
     if release is not None and release not in image.RELEASES:
         raise LabError(f"--release {release}: expected one of {', '.join(image.RELEASES)}")
+    if preinstalled and (reference is not None or release in image.SHAPES):
+        raise LabError(f"--preinstalled: expected one of the releases {', '.join(image.DEBIAN)}")
     shape = shape or _SHAPES[cloud]
     wanted = topology.load(shape)
     wanted = wanted.with_nodes(nodes or len(wanted.nodes))
@@ -225,15 +232,17 @@ def up(
         keys = pki.ensure(paths.STATE, wanted)
         image.ensure_ssh_keys()
     source = image.pull(reference) if reference is not None else release or image.RELEASES[0]
-    name = image.tag(source, keys.ca_file)
+    plain = image.tag(source, keys.ca_file)
+    name = image.preinstalled_tag(plain) if preinstalled else plain
     if _stands(wanted, name, cloud):
         if off := [node["name"] for node in Control().raw_status()["nodes"] if node["state"] != "RUNNING"]:
             _power_on(off)
         _console.print(f"lab {wanted.name} is up")
         return
     _step("clean the host", host.tear_down)
-    if not image.exists(name):
-        _step(f"build the node image of {source} (once)", lambda: _build_image(source, name, keys.ca_file))
+    _ensure_image(plain, f"build the node image of {source}", lambda: image.build(source, plain, keys.ca_file))
+    if preinstalled:
+        _ensure_image(name, "install the cluster's packages in the image", lambda: image.build_preinstalled(plain))
     if cloud == "openstack":
         _step("Keystone and Neutron", _install_openstack)
     _step("network", lambda: host.set_up(wanted, cloud))

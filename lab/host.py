@@ -56,7 +56,7 @@ def missing() -> str | None:
         return "the lab needs root: it makes network namespaces and containers"
     absent = sorted({package for program, package in PROGRAMS.items() if not shutil.which(program)})
     if absent:
-        return f"missing on this machine: {' '.join(absent)} (apt-get install {' '.join(absent)})"
+        return f"packages are missing on this machine: {' '.join(absent)} (apt-get install {' '.join(absent)})"
     return None
 
 

@@ -62,6 +62,8 @@ _CACHED_PACKAGES = (
     "chrony", "conntrackd", "corosync", "firewalld", "keepalived", "nftables", "pacemaker", "pacemaker-cli-utils",
     "pcs", "resource-agents",
 )  # fmt: skip
+# What the roles install on Debian for the lab's inventories.
+_PREINSTALLED = tuple(name for name in _CACHED_PACKAGES if name != "chrony")
 # What a shaped node is made of besides: dnf and its tools, what Enterprise Linux has as a part of another package, and
 # what the image's own packages get their content from.
 _SHAPED_PACKAGES = (
@@ -84,6 +86,7 @@ _PODMAN_BUILD = (
     "--network", "host", "--no-hosts", "--pull=missing", "--layers=false",
 )  # fmt: skip
 _EXCLUDED = ("/usr/share/doc/*", "/usr/share/man/*", "/usr/share/locale/*", "/usr/share/info/*")
+_DPKG = "/etc/dpkg/dpkg.cfg.d/lab-excluded"
 
 
 def ensure_ssh_keys() -> None:
@@ -202,7 +205,32 @@ def build(source: str | Base, name: str, ca: Path) -> None:
             _build_from_image(source, name, Path(scratch))
         else:
             _build_from_debian(source, name, Path(scratch))
-    _drop(old for old in _built() if old != name and old.rpartition("-")[0] == f"{REPOSITORY}:{_label(source)}")
+    _drop_predecessors(name)
+
+
+def _preinstall_files(parent: str) -> dict[str, bytes]:
+    recipe = f"FROM {parent}\nCOPY preinstall.sh /\nRUN sh /preinstall.sh {' '.join(_PREINSTALLED)}\n"
+    script = resources.files("lab.nodes.rootfs").joinpath("preinstall.sh").read_bytes()
+    return {"Containerfile": recipe.encode(), "preinstall.sh": script}
+
+
+def preinstalled_tag(parent: str) -> str:
+    """The name of the image that adds the cluster's packages to a Debian node image."""
+    digest = hashlib.sha256(b"\0".join(_preinstall_files(parent).values()))
+    return f"{parent.rpartition('-')[0]}-preinstalled-{digest.hexdigest()[:12]}"
+
+
+def build_preinstalled(parent: str) -> None:
+    """Build the image of `preinstalled_tag`, and drop its predecessors. Raises HostError."""
+    name = preinstalled_tag(parent)
+    with tempfile.TemporaryDirectory(prefix="cloudvip-lab-image-") as scratch:
+        _write(Path(scratch, "lab"), _preinstall_files(parent))
+        run(*_PODMAN_BUILD, "--tag", name, f"{scratch}/lab")
+    _drop_predecessors(name)
+
+
+def _drop_predecessors(name: str) -> None:
+    _drop(old for old in _built() if old != name and old.rpartition("-")[0] == name.rpartition("-")[0])
 
 
 def _build_from_image(base: Base, name: str, scratch: Path) -> None:
@@ -226,8 +254,9 @@ def _build_from_debian(release: str, name: str, scratch: Path) -> None:
     tar = scratch / "rootfs.tar"
     command = [
         "mmdebstrap", "--mode=root", "--variant=minbase", f"--include={_packages(release)}",
-        *(f"--dpkgopt=path-exclude={pattern}" for pattern in _EXCLUDED),
-        "--skip=cleanup/apt",
+        # Given these as --dpkgopt, mmdebstrap would start a filter in Python for each essential package.
+        *(f'--extract-hook=rm -rf "$1"{pattern}; echo "path-exclude={pattern}" >>"$1"{_DPKG}' for pattern in _EXCLUDED),
+        "--dpkgopt=force-unsafe-io", "--skip=cleanup/apt",
         *_HOOKS.get(debian, []),
         f"--customize-hook=copy-in {scratch / 'lab'} /",
         '--customize-hook=chroot "$1" sh /lab/customize.sh',

@@ -12,6 +12,7 @@ import contextlib
 import os
 import select
 import signal
+import tempfile
 from collections.abc import Callable, Sequence
 from pathlib import Path
 
@@ -20,6 +21,7 @@ from lab.fabric import links, ns
 
 # How systemd in a container tells its runtime what it wants: the exit status of its reboot(2) and poweroff(2).
 EXIT_REBOOT = 129
+_PRIVILEGES = ("--privileged", "--ulimit", "nofile=20000:20000", "--ulimit", "nproc=9000:9000")
 
 
 class NodeError(RuntimeError):
@@ -37,6 +39,19 @@ async def _podman(*arguments: str) -> str:
     return out.decode().strip()
 
 
+def obstacle() -> str | None:
+    """Start a container of the machine's own programs, which needs no image. Return why that has failed, or None."""
+    volumes = [f"--volume={path}:{path}:ro" for path in ("/usr", "/bin", "/lib", "/lib64") if os.path.exists(path)]
+    with tempfile.TemporaryDirectory(prefix="cloudvip-lab-trial-") as root:
+        try:
+            asyncio.run(
+                _podman("run", "--rm", "--network", "none", *_PRIVILEGES, *volumes, "--rootfs", root, "/bin/true")
+            )
+        except NodeError as error:
+            return f"containers do not start on this machine: {error}"
+    return None
+
+
 async def create(node: str, image: str, cpus: float) -> None:
     """Make a node's container; it has no process yet. `cpus` does not limit real-time processes."""
     realtime = [f"--cpu-rt-runtime={host.NODE_RT_RUNTIME_US}"] if host.realtime_budget() else []
@@ -44,7 +59,7 @@ async def create(node: str, image: str, cpus: float) -> None:
     await _podman(
         "create", "--name", paths.container(node), "--hostname", node, "--label", paths.PREFIX,
         "--network", "none", "--no-hosts", "--cgroup-parent", f"/{paths.PREFIX}", *realtime, *limit,
-        "--privileged", "--systemd", "always", "--ulimit", "nofile=20000:20000", "--ulimit", "nproc=9000:9000",
+        *_PRIVILEGES, "--systemd", "always",
         # Corosync and Pacemaker fill the 64 MB that a container has by default. A machine has half of its memory.
         "--shm-size", "512m", image, "/sbin/init",
     )  # fmt: skip

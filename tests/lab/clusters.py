@@ -96,7 +96,7 @@ def _build(lab, recipe: Recipe, name: str, *, refresh: bool) -> str:
         name += ".refreshed"
     else:
         lab.down()
-        lab.run("up", "--topology", recipe.topology, *recipe.up)
+        lab.run("up", "--topology", recipe.topology, "--preinstalled", *recipe.up)
     recipe.converge()
     cold_boot.prepare(lab)
     _delete(name)

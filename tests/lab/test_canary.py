@@ -96,7 +96,7 @@ def test_the_credential_for_fencing_in_openstack(lab, tmp_path):
     secret = '"secret": "power"'
     fencing = {"cloudvip_fencing": "openstack", "cloudvip_fencing_cloud": "power"}
     lab.down()
-    lab.run("up", "--cloud", "openstack")
+    lab.run("up", "--preinstalled", "--cloud", "openstack")
     with watching(NODES, secret):
         play(lab, inventory, file, fencing, secret)
         assert secret in lab.sh("n1", "cat /etc/cloudvip/fencing.json")

@@ -48,7 +48,7 @@ def checkout(lab, tmp_path_factory):
     replace(drivers / "__init__.py", "from cloudvip.clouds import ", "from cloudvip.clouds import toy, ")
     replace(drivers / "__init__.py", '    "oci":', '    "toy": toy.CLOUD,\n    "oci":')
     lab.standing = ""
-    lab.run("up", "--cloud", "none")
+    lab.run("up", "--preinstalled", "--cloud", "none")
     lab.reset()
 
     built = lab.converge(INVENTORY, *extra(**TOY), "-v", checkout=root)

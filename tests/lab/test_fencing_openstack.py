@@ -15,7 +15,7 @@ CREDENTIAL = "/etc/cloudvip/fencing.json"
 
 def test_a_split_costs_only_the_standby_and_only_root_on_the_nodes_sees_the_secret(lab):
     lab.down()
-    lab.run("up", "--cloud", "openstack")
+    lab.run("up", "--preinstalled", "--cloud", "openstack")
 
     first, again = (lab.converge(*CLUSTER, *FENCING) for _ in range(2))
 

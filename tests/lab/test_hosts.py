@@ -41,7 +41,7 @@ def serving():
 @pytest.mark.parametrize("engine", ENGINES)
 def test_an_engine_takes_over_from_an_elector_and_moves_the_group_when_a_vlan_disappears(lab, engine):
     lab.down()
-    lab.run("up", "--cloud", "none", "--topology", str(Path(__file__).with_name("two_networks.yml")))
+    lab.run("up", "--preinstalled", "--cloud", "none", "--topology", str(Path(__file__).with_name("two_networks.yml")))
     for node in NODES:
         lab.sh(node, "ip link set eth1 address $(cat /sys/class/net/eth0/address)")
 

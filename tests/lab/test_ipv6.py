@@ -18,10 +18,11 @@ VIPS = [
 @pytest.mark.parametrize("engine", ENGINES)
 def test_they_answer_before_and_after_a_power_cut(lab, engine, tmp_path):
     # Without IPv4 VIPs the nodes are no routers, and the flows of the default topology would have no way.
+    # An IPv6 VIP needs an interface that the system configures.
     topology = tmp_path / "servers.yml"
-    topology.write_text(TOPOLOGY.read_text().partition("flows:")[0])
+    topology.write_text(TOPOLOGY.read_text().partition("flows:")[0].replace("bare_vnics: true", ""))
     lab.down()
-    lab.up(str(topology))
+    lab.run("up", "--preinstalled", "--topology", str(topology))
     lab.converge("inventory/lab", *ENGINES[engine], *extra(cloudvip_vips=VIPS, cloudvip_profile="balanced"))
 
     report = lab.drill("kill")

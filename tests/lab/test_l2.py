@@ -33,7 +33,7 @@ def announce(lab, node, vip):
 
 def test_clients_follow_an_address_only_when_its_move_is_announced(lab):
     lab.down()
-    lab.run("up", "--cloud", "none")
+    lab.run("up", "--preinstalled", "--cloud", "none")
     assert answers(VIP) == [None, None]
     lab.sh("n1", f"ip address add {VIP}/32 dev eth0")
     wait_until("answers from n1", lambda: answers(VIP) == ["n1", "n1"])

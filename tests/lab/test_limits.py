@@ -37,7 +37,7 @@ ip address add 10.30.0.1{number}/22 dev eth0
 @pytest.fixture
 def client(lab):
     lab.down()
-    lab.run("up", "--cloud", "none", "--topology", str(Path(__file__).with_name("two_networks.yml")))
+    lab.run("up", "--preinstalled", "--cloud", "none", "--topology", str(Path(__file__).with_name("two_networks.yml")))
     for node in NODES:
         lab.sh(node, FURNISH.format(units=" ".join(UNITS), number=node[-1]))
     netns = paths.client_netns("neighbour")

@@ -81,7 +81,7 @@ def test_the_lab_enforces_address_pairs_and_security_groups(lab):
         """curl's error for a port of n1 where nobody listens."""
         return lab.sh("n2", "curl --silent --show-error --max-time 1 http://10.30.1.11:8080 2>&1", check=False)
 
-    lab.run("up", "--cloud", "openstack")
+    lab.run("up", "--preinstalled", "--cloud", "openstack")
     lab.reset()
     project = Project()
     lab.sh("n1", f"ip address add {VIP}/32 dev eth0")

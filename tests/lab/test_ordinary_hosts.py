@@ -88,7 +88,7 @@ def engine(request):
 @pytest.fixture(scope="module")
 def cluster(lab, engine):
     lab.down()
-    lab.run("up", "--cloud", "none", "--topology", str(Path(__file__).with_name("two_networks.yml")))
+    lab.run("up", "--preinstalled", "--cloud", "none", "--topology", str(Path(__file__).with_name("two_networks.yml")))
     for node in NODES:
         lab.sh(node, FURNISH.format(stack=STACK, number=node[-1]))
     lines = f"address add 10.20.9.100/24 dev eth0\nroute add {ROUTED} dev eth0\n"

@@ -24,7 +24,7 @@ ip address flush dev eth1; ip link set eth1 master br0; ip address add 10.20.3.1
 @pytest.mark.parametrize("engine", ENGINES)
 def test_the_group_moves_when_the_uplink_fails_or_leaves_the_bridge(lab, engine):
     lab.down()
-    lab.run("up", "--cloud", "none", "--topology", str(Path(__file__).with_name("two_networks.yml")))
+    lab.run("up", "--preinstalled", "--cloud", "none", "--topology", str(Path(__file__).with_name("two_networks.yml")))
     for node in NODES:
         lab.sh(node, BRIDGE.format(number=node[-1]))
     vips = [{"name": "web", "address": f"{VIP}/24"}]
