@@ -6,10 +6,14 @@
 # (quicker, and needs no majority).
 cloudvip_engine: pacemaker
 
-# Where the nodes are: `oci` (Oracle Cloud), `openstack`, for which inventory/prod-openstack is the
-# better example, or `none` for a plain network, such as a data centre, Proxmox, libvirt or a VLAN.
-# There, the nodes announce the addresses themselves, and the settings below for OCIDs, tags, public
-# IPs, routes and PODs do not apply.
+# Where the nodes are:
+#   oci        Oracle Cloud
+#   aws        begin with inventory/prod-aws instead
+#   openstack  begin with inventory/prod-openstack instead
+#   command    another provider, whose API your own script calls: see inventory/prod-hetzner
+#   none       a plain network, such as a data centre, Proxmox, libvirt or a VLAN. The nodes announce
+#              the addresses themselves, and the settings below for OCIDs, tags, public IPs, routes
+#              and PODs do not apply
 cloudvip_cloud: oci
 
 # The profile sets all timers, and so how soon a silent node is replaced:
@@ -42,6 +46,11 @@ cloudvip_vips:
   - name: pod1
     address: CHANGE_ME_POD1_ADDRESS
     prefix: 28
+    # The customers behind this POD, see docs/routers.md. A POD without any needs none of these keys.
+    networks:                     # every router gets a route to them through the POD's gateway
+      - {name: customer1, destination: CHANGE_ME_CUSTOMER1_NETWORK}  # such as 198.51.100.0/24
+    snat: true                    # connections into the POD have its VIP as their source
+    isolated: true                # its customers reach neither each other nor other isolated PODs
   - name: pod2
     address: CHANGE_ME_POD2_ADDRESS
     prefix: 28

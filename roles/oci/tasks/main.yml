@@ -1,4 +1,7 @@
 ---
+# The module cloudvip.ha.oci_cluster does this role's work; call_cloud.yml runs it on the controller. It creates the dynamic group, the policy, the
+# security group and the reserved addresses. For plays of your own, oci_dynamic_group, oci_policy and oci_private_ip manage single objects.
+
 - name: Plan the cloud changes
   ansible.builtin.import_tasks: call_cloud.yml
   vars:
