@@ -7,7 +7,7 @@ export MOLECULE_GLOB := molecule/*/molecule.yml
 unexport PYTHONDONTWRITEBYTECODE
 SHELL := /bin/sh
 
-.PHONY: help setup demo down test test-all lint unit test-tools test-more lab-test molecule bench campaign reference format ee matrix sanity
+.PHONY: help setup demo down test test-all ruff lint unit test-tools test-more lab-test molecule bench campaign reference format ee matrix sanity
 .DEFAULT_GOAL := help
 
 # Which tests `make unit` and `make lab-test` run, by the markers of pyproject.toml.
@@ -21,9 +21,9 @@ COUNT ?= 200
 
 help:
 	@echo 'make demo      build a cluster on an emulated cloud, move its VIPs, and cut the power of their holder'
-	@echo 'make test      lint, unit tests, and a cluster in the lab that survives a power cut'
-	@echo 'make test-more integration tests, the life of a cluster with each engine, an upgrade, the other clouds; CI runs both'
-	@echo 'make test-all  these, the thorough tests, some scenarios, and the checks of Ansible (two to three hours; resumes; SEED=7: other variants; SEED=every: each test function)'
+	@echo 'make test      ruff and the unit tests; as root, also a cluster in the lab that survives a power cut'
+	@echo 'make test-more integration tests, routers like Oracle Linux that get a new POD, and an upgrade; CI runs both, and make lint'
+	@echo 'make test-all  these, the other tests in the lab, some scenarios, and the checks of Ansible (two to three hours; resumes; SEED=7: other variants; SEED=every: each test function)'
 	@echo 'make molecule  the scenarios of the roles; SCENARIOS=--help for options'
 	@echo 'make bench     against the OCI CLI, ocivip and a tutorial, in the lab (about three hours; BENCH=--help for options)'
 	@echo 'make campaign  the long tests, many flaps and freezes, then random faults and histories (hours; COUNT=50: so many, SEED=7: the same again)'
@@ -33,7 +33,8 @@ help:
 setup:
 	@tools/bootstrap
 
-demo: setup
+demo:
+	@tools/bootstrap lab venv
 	lab up
 	ansible-playbook site.yml -i inventory/lab
 	@echo 'From here on, each call of the API takes 0.5 s, and the packets turn 0.2 s after its answer.'
@@ -47,30 +48,35 @@ demo: setup
 	@echo 'Add a VIP to inventory/lab/group_vars/vrouters.yml and run ansible-playbook again. make down removes the lab.'
 	@echo '(The commands are in .venv/bin: . .venv/bin/activate)'
 
-down: setup
+down:
+	@tools/bootstrap lab venv
 	lab down
 	lab --name test1 down
 	lab --name test2 down
 
-# The suites have two labs of their own. A third one would disturb the tests that measure outages.
-test: setup
-	@lab down >/dev/null
+# If the lab's packages cannot be installed, the suite leaves the cluster out and says so.
+test:
+	-@[ "$$(id -u)" -ne 0 ] || tools/bootstrap lab
+	@tools/bootstrap test
 	python -m tools.suite quick
 
-test-more: setup test-tools
-	@lab down >/dev/null
+test-more:
+	@tools/bootstrap lab test
 	python -m tools.suite more
 
 test-all: setup test-tools
-	@lab down >/dev/null
 	python -m tools.suite all $(if $(SEED),--seed $(SEED))
 
-lint:
+ruff:
+	@tools/bootstrap test
 	ruff check .
 	ruff format --check .
+
+lint: ruff
+	@tools/bootstrap lint
 	mypy
 	vermin --no-tips --quiet --target=3.6- --violations --eval-annotations roles/vip_agent/files/lib lab/echo.py \
-	  $(filter-out plugins/modules/aws_%,$(wildcard plugins/modules/[!o]*.py)) plugins/module_utils/_ping plugins/module_utils/_record $(addprefix plugins/module_utils/_,cib.py cib_groups.py cib_simulation.py firewalld.py host.py instance_metadata.py l2.py neighbours.py openstack_server.py packet_filter.py peers.py program.py redaction.py secrets.py unexpected.py)
+	  $(filter-out plugins/modules/aws_%,$(wildcard plugins/modules/[!o]*.py)) plugins/module_utils/_ping plugins/module_utils/_record $(addprefix plugins/module_utils/_,cib.py cib_groups.py cib_simulation.py firewalld.py host.py instance_metadata.py l2.py neighbours.py openstack_server.py packet_filter.py peers.py persistence.py program.py redaction.py secrets.py unexpected.py)
 	vermin --no-tips --quiet --target=3.10- --violations --eval-annotations plugins
 	yamllint --strict .
 	ansible-lint --offline
@@ -81,11 +87,12 @@ lint:
 	codespell
 
 unit: test-tools
+	@tools/bootstrap dev
 	pytest --numprocesses $(PROCESSES) --dist worksteal --durations 20 -m '$(SELECT)' tests/unit tests/collection
 
 # Some integration tests need a browser, hcloud or promtool.
 test-tools: $(if $(shell command -v promtool),,.cache/prometheus)
-	@tools/bootstrap --tests
+	@tools/bootstrap programs
 
 # The tests of the alerts need promtool. Its package is only unpacked: installed, it would start a server.
 .cache/prometheus:

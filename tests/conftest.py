@@ -1,7 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What holds for all tests: which of them depend on ansible-core, which are slow, and that CI skips none."""
+"""Mark the tests that are slow or depend on ansible-core, skip those that need root, and let CI skip none."""
 
 import os
+import subprocess
 import sys
 from functools import cache
 from types import ModuleType
@@ -21,16 +22,33 @@ settings.load_profile("seeded")
 
 # Tests of what Ansible loads by itself.
 ANSIBLE_LOADS = tuple(f"tests/unit/plugins/{kind}/" for kind in ("action", "callback", "filter", "lookup"))
+# CI has no time for these, or for their programs: a browser, hcloud, Oracle's CLI, promtool, ansible-builder.
+SLOW_PATHS = (
+    "tests/collection/",
+    "tests/unit/lab/test_hetzner.py",
+    "tests/unit/monitoring/",
+    "tests/unit/page/test_browser.py",
+    "tests/unit/plugins/modules/test_aws_cluster.py",
+    "tests/unit/roles/oci/test_role.py",
+    "tests/unit/roles/oci_cli/test_emergency.py",
+    "tests/unit/roles/oci_cli/test_role.py",
+    "tests/unit/roles/vip_agent/test_command_rate.py",
+    "tests/unit/roles/vip_agent/test_l2.py",
+)
+ROOT_HELPERS = {"tests.unit.roles.fake_nodes", "tests.unit.roles.firewall.hosts"}
 # A test that uses one of these takes seconds, or needs a program that `make test` does not install.
-SLOW_PATHS = ("tests/collection/", "tests/unit/page/test_browser.py")
-SLOW_HELPERS = {
+INTEGRATION_HELPERS = {
     "tests.unit.contract.tenancy",
-    "tests.unit.monitoring.promtool",
     "tests.unit.playing",
     "tests.unit.roles.firewall.hosts",
     "tests.unit.roles.vip_agent.network",
 }
-SLOW_FIXTURES = {"aws_account", "control_plane"}
+NOT_QUICK = ("integration", "thorough", "long")
+
+
+def pytest_configure(config):
+    if config.args_source is pytest.Config.ArgsSource.TESTPATHS and not config.option.markexpr:
+        config.option.markexpr = " and ".join(f"not {marker}" for marker in NOT_QUICK)
 
 
 @cache
@@ -46,12 +64,41 @@ def helpers(module):
     return seen
 
 
+def needs_neutron(item):
+    # The fixtures of the contract suite request Neutron only when they run.
+    is_openstack_contract = "tests.unit.contract.tenancy" in helpers(item.module) and "openstack" in item.nodeid
+    return is_openstack_contract or "control_plane" in item.fixturenames
+
+
 def pytest_itemcollected(item):
     if item.nodeid.startswith(ANSIBLE_LOADS) or "tests.unit.playing" in helpers(item.module):
         item.add_marker(pytest.mark.ansible)
-    is_slow = SLOW_HELPERS & helpers(item.module) or SLOW_FIXTURES & set(item.fixturenames)
-    if is_slow or item.nodeid.startswith(SLOW_PATHS):
+    if item.nodeid.startswith("tests/lab/"):
+        return
+    has_neutron = needs_neutron(item)
+    if has_neutron or ROOT_HELPERS & helpers(item.module):
+        item.add_marker(pytest.mark.root)
+    if has_neutron or item.nodeid.startswith(SLOW_PATHS):
+        item.add_marker(pytest.mark.slow)
+    if (
+        item.get_closest_marker("slow")
+        or INTEGRATION_HELPERS & helpers(item.module)
+        or "aws_account" in item.fixturenames
+    ):
         item.add_marker(pytest.mark.integration)
+    if not any(map(item.get_closest_marker, NOT_QUICK)):
+        item.add_marker(pytest.mark.timeout(300))
+
+
+@cache
+def is_privileged():
+    """Root in a container may lack the capabilities that the tests need."""
+    return os.geteuid() == 0 and subprocess.getstatusoutput("unshare --net --mount ip link set lo up")[0] == 0
+
+
+def pytest_runtest_setup(item):
+    if item.get_closest_marker("root") and not is_privileged():
+        pytest.skip("needs root, with iproute2 and the right to create namespaces")
 
 
 @pytest.hookimpl(wrapper=True)

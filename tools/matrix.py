@@ -32,7 +32,7 @@ TESTS = (
 # These play a role only to send packets through its rules, which are the same with every release.
 LEFT_OUT = ("tests/unit/roles/firewall/test_packets.py", "tests/unit/roles/vip_agent/test_forwarding.py")
 # Of the development tools, those that these tests need. Others want an ansible-core of their own choice.
-TOOLS = ("hypothesis", "pytest", "pytest-xdist")
+TOOLS = ("hypothesis", "pytest", "pytest-timeout", "pytest-xdist")
 # The tests look for its program beside ansible-playbook.
 RUNNER = "ansible-runner"
 
@@ -69,7 +69,8 @@ def interpreter(version: str) -> str | None:
 def pins() -> dict[str, str]:
     """The version of each package that development has, by its name."""
     project = tomllib.loads((ROOT / "pyproject.toml").read_text(encoding="utf-8"))["project"]
-    tools = [pin for pin in project["optional-dependencies"]["dev"] if pin.partition("==")[0] in (*TOOLS, RUNNER)]
+    extras = project["optional-dependencies"].values()
+    tools = [pin for extra in extras for pin in extra if pin.partition("==")[0] in (*TOOLS, RUNNER)]
     return {pin.partition("==")[0]: pin for pin in (*project["dependencies"], *tools)}
 
 

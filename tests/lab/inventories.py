@@ -25,6 +25,13 @@ def copy_of_checkout(directory: Path) -> Path:
     return directory
 
 
+def unpack(commit: str, checkout: Path) -> None:
+    """Put a released version into a directory."""
+    done = subprocess.run(["git", "archive", commit], cwd=ROOT, capture_output=True, check=False)
+    assert done.returncode == 0, f"this clone lacks the released commit {commit}: {done.stderr.decode()}"
+    subprocess.run(["tar", "--extract", "--directory", checkout], input=done.stdout, check=True)
+
+
 def extra(**variables) -> tuple[str, str]:
     """The arguments of ansible-playbook that set these variables."""
     return "-e", json.dumps(variables)

@@ -43,6 +43,18 @@ class Clients:
         return [self._probe.measure(target) for target in self._probe.targets]
 
 
+@contextlib.contextmanager
+def without_loss(lab):
+    """Assert that the present VIPs do not move during the block, and that they and the flows lose no packet."""
+    holders, targets = lab.holders(), plan_targets(lab.control.status())
+    with Probe(targets) as probe:
+        yield
+    measured = {target.name: probe.measure(target) for target in targets}
+    assert min(each.sent for each in measured.values()) > 100
+    assert {name: each.outages for name, each in measured.items() if each.lost} == {}
+    assert holders.items() <= lab.holders().items()
+
+
 def dropped_for_their_source(lab):
     """How many packets the source check of an emulated cloud has dropped."""
     if lab.control.status().cloud not in ("oci", "aws", "hetzner"):

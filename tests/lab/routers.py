@@ -73,6 +73,12 @@ class Routers(Cluster):
         return found
 
 
+def leftovers(lab, nodes):
+    """What the nodes have of ours."""
+    files = "find /etc /run /usr/sbin /var/lib -iname '*cloudvip*' -not -iname '*-lab*' -not -path '/run/systemd/*'"
+    return "".join(lab.sh(node, f"{OURS}; {files}", check=False) for node in nodes)
+
+
 def with_the_vendor(*customers):
     return {pair for customer in customers for pair in itertools.permutations(("vendor", customer))}
 

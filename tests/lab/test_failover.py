@@ -11,7 +11,7 @@ from tests.lab.scene import Scene
 
 pytestmark = pytest.mark.thorough
 FAULTS = {
-    # test_smoke.py cuts the power under Pacemaker, and its links have a test below. `make demo` drills the move.
+    # test_demo.py cuts the power under Pacemaker, and its links have a test below. `make demo` drills the move.
     "pacemaker": ("stop", "freeze", "hang", "partition", "move"),
     "keepalived": ("kill", "stop", "freeze", "hang", "linkdown", "partition"),
 }

@@ -49,9 +49,9 @@ def with_engine(engine: str) -> pytest.MarkDecorator:
 
 
 def thorough_with(engine: str, *, only: bool = False):
-    """Leave a test with this engine to `make test-all`, which runs one such test for a seed.
+    """Make a test thorough with this engine: a seed runs one such test.
 
-    CI runs it with the other engine, unless it is `only` for this one.
+    Every seed runs it with the other engine, unless it is `only` for this one.
     """
     life = pytest.mark.life(thorough=engine, engine=engine if only else None)
     return lambda test: pytest.mark.rotate(pool="steps")(life(test))
@@ -207,7 +207,7 @@ def test_a_power_cut_is_survived_and_told(life: Life) -> None:
 @pytest.mark.thorough
 @pytest.mark.rotate(pool="steps")
 def test_the_cluster_is_changed_without_a_dead_node(life: Life) -> None:
-    """In CI, the history of test_campaign.py adds a VIP without a dead node."""
+    """Under every seed, the history of test_campaign.py adds a VIP without a dead node."""
     lab, dead = life.lab, life.holder()
     lab.control.nemesis("kill", dead)
     wait_until("a takeover", lambda: not {dead, None} & set(lab.holders().values()), 60)

@@ -6,7 +6,6 @@ from __future__ import annotations
 import contextlib
 import json
 import re
-import subprocess
 import time
 from pathlib import Path
 
@@ -17,8 +16,8 @@ from lab.cloud.names import COMPARTMENT_ID, TENANCY_ID
 from lab.probe import Probe, plan_targets
 from tests.json_keys import paths
 from tests.lab.conftest import ENGINES, ROOT, Lab, other, wait_until
-from tests.lab.inventories import extra
-from tests.lab.routers import OURS, Routers, with_the_vendor
+from tests.lab.inventories import extra, unpack
+from tests.lab.routers import Routers, leftovers, with_the_vendor
 from tests.lab.test_aws import Pair, ask
 from tests.lab.turns import turn
 from tests.lab.web import WANTED, install_service, listening, pid
@@ -31,14 +30,7 @@ DAMPING = "ls /run/cloudvip-health; cibadmin --query --scope constraints | grep 
 
 def in_rotation(test):
     """Run at most one thorough upgrade under a seed, because each builds a cluster."""
-    return turn("upgrades other than CI's")(pytest.mark.rotate(pool="releases")(test))
-
-
-def unpack(commit: str, checkout: Path) -> None:
-    """Put a released version into a directory."""
-    done = subprocess.run(["git", "archive", commit], cwd=ROOT, capture_output=True, check=False)
-    assert done.returncode == 0, f"this clone lacks the released commit {commit}: {done.stderr.decode()}"
-    subprocess.run(["tar", "--extract", "--directory", checkout], input=done.stdout, check=True)
+    return turn("further upgrades")(pytest.mark.rotate(pool="releases")(test))
 
 
 def released(lab: Lab, commit: str, checkout: Path, engine: str, cloud: str = "oci", **variables) -> str:
@@ -59,7 +51,7 @@ def released(lab: Lab, commit: str, checkout: Path, engine: str, cloud: str = "o
     }
     (checkout / "inventory/lab-pair/group_vars/pair.yml").write_text(json.dumps(variables))
     lab.down()
-    lab.run("up", "--cloud", cloud, "--topology", "pair")
+    lab.run("up", "--cloud", cloud, "--topology", "pair", "--preinstalled")
     return str(checkout / "inventory/lab-pair")
 
 
@@ -180,19 +172,15 @@ def answers_keep_their_keys(lab, nodes):
     assert before - keys() == set()
 
 
-def leftovers(lab, nodes):
-    """What the nodes have of ours."""
-    files = "find /etc /run /usr/sbin /var/lib -iname '*cloudvip*' -not -iname '*-lab*' -not -path '/run/systemd/*'"
-    return "".join(lab.sh(node, f"{OURS}; {files}", check=False) for node in nodes)
-
-
 @pytest.mark.thorough
 @in_rotation
 @pytest.mark.rotate("commit", "engine")
 @pytest.mark.release(commit="41aa3d85")
 @pytest.mark.release(commit="9108459b")
+@pytest.mark.release(commit="8c6c1723")
 @pytest.mark.parametrize(
-    ("commit", "engine"), [("00ddd675", "keepalived"), ("9108459b", "keepalived"), ("41aa3d85", "pacemaker")]
+    ("commit", "engine"),
+    [("00ddd675", "keepalived"), ("9108459b", "keepalived"), ("41aa3d85", "pacemaker"), ("8c6c1723", "pacemaker")],
 )
 def test_routers_with_customers_routes_and_a_public_ip_are_taken_over(lab, tmp_path, commit, engine):
     unpack(commit, tmp_path)
@@ -210,7 +198,7 @@ def test_routers_with_customers_routes_and_a_public_ip_are_taken_over(lab, tmp_p
         return {(each.id, each.ip_address, each.assigned_entity_id) for each in found}
 
     lab.down()
-    lab.run("up", "--topology", "customers", "--nodes", "2")
+    lab.run("up", "--topology", "customers", "--nodes", "2", "--preinstalled")
     at_first = objects(lab)
     routers.run("site.yml", checkout=tmp_path)
     made = routes(), public_ips()
@@ -260,7 +248,7 @@ def test_a_pair_in_aws_with_fencing_an_elastic_ip_and_a_routed_vip_is_taken_over
         return {ask("client", address) for address in ("10.10.1.50", "198.18.7.7")}
 
     lab.down()
-    lab.run("up", "--cloud", "aws", "--topology", pair.topology)
+    lab.run("up", "--cloud", "aws", "--topology", pair.topology, "--preinstalled")
     at_first = pair.everything()
     lab.suit_old_releases()
     pair.run("site.yml", checkout=tmp_path)

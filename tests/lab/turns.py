@@ -8,7 +8,7 @@ _CYCLES = (
     (
         (
             "killed runs",
-            "upgrades other than CI's",
+            "further upgrades",
             "engine switch",
             "automatic actions",
             "routers' firewalls",

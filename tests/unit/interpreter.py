@@ -114,8 +114,10 @@ def serve(listener: socket.socket) -> None:
 def adopt(request: bytes, descriptors: list[int]) -> None:
     """Become what the program would be."""
     *files, network, mounts = descriptors
-    for namespace in (network, mounts):
-        if LIBC.setns(namespace, 0) != 0:
+    for kind, namespace in (("net", network), ("mnt", mounts)):
+        # Only root may call setns, even for the namespace that it is in.
+        is_other = not os.path.samestat(os.fstat(namespace), os.stat(f"/proc/self/ns/{kind}"))
+        if is_other and LIBC.setns(namespace, 0) != 0:
             raise OSError(ctypes.get_errno(), "setns")
     for number, file in enumerate(files):
         os.dup2(file, number)

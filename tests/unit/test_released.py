@@ -14,6 +14,7 @@ import os
 import re
 import shlex
 from collections.abc import Iterator, Mapping, Sequence
+from functools import partial
 from pathlib import Path
 from typing import Any, NoReturn
 
@@ -199,6 +200,8 @@ def holder(topology: Topology, keys: Path, tmp_path_factory: pytest.TempPathFact
 @pytest.mark.parametrize("line", RELEASED["answers"])
 def test_an_answer_has_the_released_keys(holder: Node, line: str, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(os, "geteuid", lambda: 0)
+    for name in ("HistoryWriter", "history"):
+        monkeypatch.setattr(history, name, partial(getattr(history, name), directory=str(holder.checks_file.parent)))
 
     _, output, _ = holder.run(*shlex.split(line.format(checks=holder.checks_file))[1:])
 

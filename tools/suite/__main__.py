@@ -7,17 +7,20 @@ import argparse
 import asyncio
 import contextlib
 import fcntl
+import os
 import re
 import shutil
 import signal
+import subprocess
 import sys
 import time
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from pathlib import Path
 
 from rich.console import Console
 
-from lab import paths
+from lab import host, paths
+from lab.nodes import podman
 from tools import source_state
 from tools.suite import jobs, results
 from tools.suite.workers import Workers
@@ -83,6 +86,19 @@ def _seed(text: str) -> str:
     return text
 
 
+@contextlib.contextmanager
+def _labs() -> Iterator[None]:
+    """Reserve the suite's two labs, and remove the default one: a third lab would disturb the measured outages."""
+    paths.STATE.mkdir(mode=0o755, exist_ok=True)
+    with (paths.STATE / "suite.lock").open("w") as lock:
+        try:
+            fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
+        except BlockingIOError:
+            sys.exit("Another suite is running on this machine, and the two would replace each other's labs.")
+        subprocess.run(["lab", "down"], check=True)
+        yield
+
+
 def main() -> None:
     parser = argparse.ArgumentParser(prog="python -m tools.suite", description=__doc__)
     parser.add_argument("suite", choices=jobs.MARKERS, help="all skips the jobs whose results are still valid")
@@ -93,12 +109,10 @@ def main() -> None:
     began = time.monotonic()
     state = source_state.product()
     seed = options.seed or str(int(state, 16) % 1000)
-    paths.STATE.mkdir(mode=0o755, exist_ok=True)
-    with (paths.STATE / "suite.lock").open("w") as lock:
-        try:
-            fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
-        except BlockingIOError:
-            sys.exit("Another suite is running on this machine, and the two would replace each other's labs.")
+    obstacle, is_ci = host.missing() or podman.obstacle(), bool(os.environ.get("CI"))
+    if obstacle and options.suite != "quick":
+        sys.exit(obstacle)
+    with contextlib.nullcontext() if obstacle else _labs():
         if options.suite == "all":
             directory = DIRECTORY / f"all-{seed}"
             _say(f"product {state}, rotation seed {seed} (make test-all SEED={seed} runs the same variants)")
@@ -107,9 +121,18 @@ def main() -> None:
             shutil.rmtree(directory, ignore_errors=True)
         _say(f"logs: {directory}")
         try:
-            passed = run(jobs.plan(options.suite, seed), directory)
+            passed = run(
+                jobs.plan(options.suite, seed, with_lab=not obstacle, drops_root=is_ci and not obstacle), directory
+            )
         except jobs.CollectionError as error:
             sys.exit(str(error))
+    if obstacle:
+        _say(f"Left out: the cluster and its power cut, because {obstacle}.")
+        if os.geteuid() != 0:
+            _say("Left out: the unit tests that need root. The table counts them as skipped.")
+        if is_ci:
+            _say("CI may leave nothing out.")
+            passed = False
     _say(f"{'Passed' if passed else 'NOT PASSED'}. This run took {(time.monotonic() - began) / 60:.1f} minutes.")
     sys.exit(not passed)
 

@@ -7,7 +7,7 @@ import contextlib
 import hashlib
 import io
 from collections import defaultdict
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path, PurePath
 
 import pytest
@@ -18,11 +18,11 @@ from tools.source_state import ROOT
 from tools.suite import inputs
 
 EVERY = "every"
-_CI = "not thorough and not long"
+_CI = "not slow and not thorough and not long"
 # Suite -> the markers of its tests outside of the lab, and in the lab.
 MARKERS = {
-    "quick": (f"{_CI} and not integration", f"{_CI} and smoke"),
-    "more": (f"{_CI} and integration", f"{_CI} and not smoke"),
+    "quick": (f"{_CI} and not integration", "smoke"),
+    "more": (f"{_CI} and integration", "ci"),
     "all": ("not long", "not long"),
 }
 # Each part is a job, without the parts that lie inside it.
@@ -31,14 +31,14 @@ _UNIT_PARTS = (
     "tests/unit/terraform", "tests/unit", "tests/collection",
 )  # fmt: skip
 # These files start first, so that no long job keeps one lab busy while the other has finished.
-_LONGEST = ("life", "release", "interruptions")
+_LONGEST = ("oracle_routers", "life", "release", "interruptions")
 
 
 @dataclass(frozen=True)
 class Job:
     """`command` runs at the top of the checkout: in a lab's network if `lab`, and with no other job if `timed`.
 
-    Its result depends on the product, and on the paths in `inputs`.
+    Its result depends on the product, and on the paths in `inputs`. If `unprivileged`, an ordinary user runs it.
     """
 
     name: str
@@ -46,6 +46,7 @@ class Job:
     lab: bool = False
     timed: bool = False
     inputs: tuple[str, ...] = (".",)
+    unprivileged: bool = False
 
     def state(self, product: str, root: Path = ROOT) -> str:
         """A digest of all that the result depends on, given the digest of the product."""
@@ -56,13 +57,23 @@ class CollectionError(Exception):
     """Pytest could not list the tests. The message is pytest's output."""
 
 
-def plan(suite: str, seed: str) -> list[Job]:
-    """The jobs of a suite. Only thorough tests and the scenarios of `all` depend on the seed: a number, or EVERY."""
+def plan(suite: str, seed: str, *, with_lab: bool = True, drops_root: bool = False) -> list[Job]:
+    """The jobs of a suite. Only thorough tests and the scenarios of `all` depend on the seed: a number, or EVERY.
+
+    With `drops_root`, an ordinary user runs the tests outside of the lab, except those with the marker `root`.
+    """
     unit, lab = MARKERS[suite]
-    jobs = [] if suite == "more" else [Job("lint", ("make", "--no-print-directory", "lint"))]
-    jobs += _unit_jobs(unit, seed, with_neutron=suite != "quick") + _lab_jobs(_collect(lab, seed))
-    if suite == "more":
-        jobs.append(_scenario(scenarios.Run("node", DEBIAN[0])))
+    linter = {"quick": "ruff", "all": "lint"}.get(suite)
+    jobs = [Job(linter, ("make", "--no-print-directory", linter))] if linter else []
+    if drops_root:
+        jobs += [
+            replace(job, unprivileged=True) for job in _unit_jobs(f"{unit} and not root", seed, with_neutron=False)
+        ]
+        jobs.append(Job("unit: as root", ("pytest", "-m", f"{unit} and root", f"--rotation={seed}")))
+    else:
+        jobs += _unit_jobs(unit, seed, with_neutron=suite == "all")
+    if with_lab:
+        jobs += _lab_jobs(_collect(lab, seed), ("--without-oci-cli",) if suite == "more" else ())
     if suite == "all":
         runs = scenarios.plan(scenarios.scenarios(), DEBIAN[:1]) if seed == EVERY else scenarios.rotation(int(seed))
         package = "README.md", "changelogs", "tests/sanity", *inputs.of([ROOT / "tools/sanity.py"])
@@ -87,7 +98,7 @@ def _unit_jobs(markers: str, seed: str, *, with_neutron: bool) -> list[Job]:
     return jobs
 
 
-def _lab_jobs(items: list[pytest.Item]) -> list[Job]:
+def _lab_jobs(items: list[pytest.Item], options: tuple[str, ...]) -> list[Job]:
     """A job for each file, split further by the marker `timed`, by the engine of `life` and by the released commit."""
     groups = defaultdict(list)
     for item in items:
@@ -99,7 +110,9 @@ def _lab_jobs(items: list[pytest.Item]) -> list[Job]:
     for file, variant, timed in sorted(groups, key=lambda key: (key[0] not in _LONGEST, key)):
         name = " ".join(filter(None, (f"lab/{file}", variant, "timed" * timed)))
         own = inputs.of([ROOT / f"tests/lab/test_{file}.py"])
-        jobs.append(Job(name, ("pytest", "--keep", *groups[file, variant, timed]), lab=True, timed=timed, inputs=own))
+        jobs.append(
+            Job(name, ("pytest", "--keep", *options, *groups[file, variant, timed]), lab=True, timed=timed, inputs=own)
+        )
     return jobs
 
 

@@ -9,6 +9,7 @@ import os
 import re
 import signal
 import subprocess
+import sys
 import time
 from collections.abc import Callable, Sequence
 from pathlib import Path
@@ -92,6 +93,10 @@ class Workers:
             if not job.lab:
                 # A directory may have no test with the suite's markers.
                 successes.add(pytest.ExitCode.NO_TESTS_COLLECTED)
+        if job.unprivileged:
+            junit.touch()
+            junit.chmod(0o666)
+            command = [sys.executable, "-m", "tools.ordinary_user", *command]
         if job.lab:
             if not await self._start(lab, log):
                 return False
@@ -104,7 +109,7 @@ class Workers:
         async with self._starting:
             if await call(["lab", "--name", lab, "run", "--", "true"], subprocess.DEVNULL) == 0:
                 return True
-            return await call(["lab", "--name", lab, "up", "--topology", "pair"], log) == 0
+            return await call(["lab", "--name", lab, "up", "--topology", "pair", "--nodes", "1"], log) == 0
 
     async def _remove(self, lab: str) -> None:
         if lab in self._used_labs:

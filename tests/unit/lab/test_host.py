@@ -38,6 +38,7 @@ def rules() -> list[str]:
 @pytest.mark.parametrize(
     "refusal", [["iptables", "-P", "FORWARD", "DROP"], ["iptables", "-A", "FORWARD", "-j", "REJECT"], ["nft", NATIVE]]
 )
+@pytest.mark.root
 def test_a_host_that_refuses_to_forward_does_it_for_the_nodes_while_there_is_a_lab(refusal: list[str]) -> None:
     subprocess.run(refusal, check=True)
     before = rules()
@@ -52,6 +53,7 @@ def test_a_host_that_refuses_to_forward_does_it_for_the_nodes_while_there_is_a_l
 
 
 @pytest.mark.usefixtures("namespace")
+@pytest.mark.root
 def test_a_host_without_rules_gets_none() -> None:
     host.let_through()
     assert rules() == []

@@ -43,6 +43,7 @@ def links() -> list[str]:
 
 
 @pytest.mark.usefixtures("machine")
+@pytest.mark.root
 def test_labs_come_and_go_in_any_order_and_leave_the_machine_as_it_was() -> None:
     names = [f"{letter}{os.getpid() % 10**7}" for letter in "xy"]
     first, second = map(paths.prefix, names)

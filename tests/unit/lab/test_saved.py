@@ -13,6 +13,8 @@ from lab.nodes import image
 @pytest.fixture(autouse=True)
 def state(monkeypatch, tmp_path):
     monkeypatch.setattr(paths, "STATE", tmp_path)
+    for key in ("SSH_KEY", "SSH_HOST_KEY"):
+        monkeypatch.setattr(paths, key, tmp_path / key)
     monkeypatch.setattr(image, "identifier", lambda _: "first")
 
 

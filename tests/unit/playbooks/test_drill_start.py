@@ -51,6 +51,7 @@ def drill(folder, *arguments, confinement="", everywhere=None, **variables):
     ("prober", "by_option", "uses_sudo"),
     [("localhost", False, False), ("laptop", True, False), ("bastion", False, True), ("bastion", True, True)],
 )
+@pytest.mark.root
 def test_only_a_prober_on_another_machine_uses_sudo(tmp_path, prober, by_option, uses_sudo):
     option, variable = (["--become"], {}) if by_option else ([], {"ansible_become": True})
 
@@ -59,6 +60,7 @@ def test_only_a_prober_on_another_machine_uses_sudo(tmp_path, prober, by_option,
     assert ("sudo was used" in played.output, played.good) == (uses_sudo, not uses_sudo), played.output
 
 
+@pytest.mark.root
 def test_a_prober_that_cannot_ping_stops_the_drill_before_anything_else(tmp_path):
     played = drill(tmp_path, confinement="setpriv --bounding-set=-net_raw --inh-caps=-net_raw")
 

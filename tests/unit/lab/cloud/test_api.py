@@ -408,7 +408,7 @@ def test_to_move_an_address_with_a_public_ip_takes_no_permission_on_the_public_i
     assert refusal(lambda: publish(node)) == nothing
 
 
-@pytest.mark.integration
+@pytest.mark.slow
 def test_tls_instance_principal_and_cli_end_to_end(keys: Path, topology: Topology, tmp_path: Path) -> None:
     with running(topology, keys, tls=True) as lab:
         env = {

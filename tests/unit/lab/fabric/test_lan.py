@@ -82,6 +82,7 @@ def network(monkeypatch: pytest.MonkeyPatch) -> Iterator[Network]:
             ns.delete(f"{prefix}-{name}")
 
 
+@pytest.mark.root
 async def test_what_is_broken_is_lost_and_nothing_else(network: Network) -> None:
     from_outside, from_beside, between = ("office", N1), ("neighbour", N1), ("n2", N1)
     everything = (from_outside, from_beside, between)
@@ -105,6 +106,7 @@ async def test_what_is_broken_is_lost_and_nothing_else(network: Network) -> None
     fabric.close()
 
 
+@pytest.mark.root
 async def test_the_router_has_no_way_to_link_local_addresses(network: Network) -> None:
     """The machine may be in a cloud whose metadata service is there. Nothing is sent: the table says it."""
     await network.build()

@@ -25,6 +25,7 @@ CONVERGE = [
 ]
 
 
+@pytest.mark.root
 def test_the_tasks_run_when_a_file_or_the_role_itself_has_changed_and_only_then(tmp_path):
     role = tmp_path / "roles/toy"
     for name, text in {

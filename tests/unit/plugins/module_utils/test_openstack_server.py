@@ -4,7 +4,6 @@
 from __future__ import annotations
 
 import json
-import os
 import subprocess
 from collections.abc import Sequence
 from pathlib import Path
@@ -59,8 +58,6 @@ def test_a_service_that_does_not_know_the_server_is_passed_over(service: Service
 @pytest.fixture
 def drive(tmp_path: Path) -> Path:
     """An image of a config drive, which mount takes like a device."""
-    if os.geteuid() != 0:
-        pytest.skip("only root can mount")
     folder = tmp_path / "drive/openstack/latest"
     folder.mkdir(parents=True)
     (folder / "meta_data.json").write_text(DESCRIPTION)
@@ -69,6 +66,7 @@ def drive(tmp_path: Path) -> Path:
     return image
 
 
+@pytest.mark.root
 def test_without_the_service_the_config_drive_is_read_and_unmounted(drive: Path, dmi: Path) -> None:
     # Other tests have mounts of other kinds meanwhile.
     def images() -> list[str]:

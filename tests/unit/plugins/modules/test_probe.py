@@ -134,6 +134,7 @@ def test_outages(lost: list[int], late: list[int], expected: list[list[float | N
 
 @pytest.mark.integration
 @pytest.mark.parametrize(("way", "sender"), [("sockets", ""), ("program", "ping")])
+@pytest.mark.root
 def test_an_ordinary_user_measures_an_outage_at_400_ms_of_round_trip(way: str, sender: str) -> None:
     command = ["unshare", "--net", sys.executable, str(Path(__file__).with_name("distant.py")), way]
     environment = {**os.environ, "PYTHONPATH": os.pathsep.join(sys.path)}

@@ -72,6 +72,7 @@ def node(tmp_path: Path) -> Iterator[Node]:
         ns.delete(node.namespace)
 
 
+@pytest.mark.root
 def test_the_settings_are_loaded_whenever_they_differ_and_stay_until_the_cluster_has_switched(node: Node) -> None:
     def changes(*arguments: str, **options: Any) -> int:
         played = node.play(*arguments, **options)
@@ -100,6 +101,7 @@ def test_the_settings_are_loaded_whenever_they_differ_and_stay_until_the_cluster
     assert (FORWARD in file.read_text(), modules.exists()) == (False, False)
 
 
+@pytest.mark.root
 def test_a_node_that_is_no_router_is_not_told_whether_to_forward(node: Node) -> None:
     played = node.play(router=False)
 

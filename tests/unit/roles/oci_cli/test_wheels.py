@@ -48,6 +48,7 @@ def test_nothing_is_in_the_list_but_pins_with_hashes() -> None:
 
 
 @pytest.mark.parametrize(("python", "machine"), NODES)
+@pytest.mark.slow
 def test_every_node_gets_all_that_the_tested_release_needs(python: str, machine: str) -> None:
     pins = on_node(python, machine)
 

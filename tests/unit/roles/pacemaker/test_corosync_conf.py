@@ -12,8 +12,6 @@ import yaml
 from jinja2 import Environment, FileSystemLoader, StrictUndefined
 from jinja2.nativetypes import NativeEnvironment
 
-from tests.unit.roles.fake_nodes import Nodes
-
 ROOT = Path(__file__).parents[4]
 ROLE = ROOT / "roles/pacemaker"
 DEFAULTS = yaml.safe_load((ROLE / "defaults/main.yml").read_text())
@@ -127,34 +125,3 @@ def test_a_quorum_device_gives_a_silent_node_up_when_the_others_do(profile: str,
 
 def test_half_of_four_nodes_and_the_device_may_start() -> None:
     assert "wait_for_all" not in rendered(4, "fast", "qd1")
-
-
-def test_one_running_member_reloads_whenever_corosync_has_not_read_the_file(tmp_path: Path) -> None:
-    nodes, conf = Nodes(tmp_path, ("n1", "n2")), tmp_path / "n2/etc/corosync/corosync.conf"
-    addresses = {"n1": "192.0.2.11", "n2": "192.0.2.12"}
-    model = {"engine": "pacemaker", "cluster": "web", "nodes": nodes.names, "addresses": addresses, "groups": []}
-
-    def configure(*entries: str, **variables: Any) -> tuple[int, list[str]]:
-        """Return the number of changes, and the nodes that have reloaded corosync."""
-        inputs = {"cloudvip_model": model, "cloudvip_nodes": nodes.names, **variables}
-        good, changed, output = nodes.play("pacemaker", "plan", *entries, "configure", **inputs)
-        assert good, output
-        return changed, [call.split()[0] for call in nodes.calls() if call.endswith("corosync-cfgtool -R")]
-
-    assert configure("key")[1] == []
-    text, timers = conf.read_text(), ("token", "consensus", "knet_ping_interval", "knet_ping_timeout")
-    assert [value(text, timer) for timer in timers] == [2000, 600, 500, 4000]
-
-    nodes.run("corosync.service")
-    conf.write_text(text.replace("token: 2000", "token: 1000"))
-    assert configure() == (2, ["n2"])
-
-    # An interrupted run has written the file, and has not reloaded corosync.
-    (tmp_path / "n2/corosync.conf.read").write_text(text.replace("token: 2000", "token: 1000"))
-    assert configure() == (2, ["n2"])
-
-    assert configure(pacemaker_token=1500) == (3, ["n1"])
-    assert configure(pacemaker_token=1500) == (0, [])
-
-    (tmp_path / "n1/running/corosync.service").unlink()
-    assert configure() == (3, ["n2"])

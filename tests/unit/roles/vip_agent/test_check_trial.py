@@ -21,7 +21,6 @@ from cloudvip_check_trial.trial import CheckTrial
 
 from tests.unit.roles.vip_agent.checking import exists, http, script, tcp
 
-needs_root = pytest.mark.skipif(os.geteuid() != 0, reason="only root has files of root, and can be another user")
 NOBODY = 65534
 
 
@@ -37,7 +36,7 @@ def program() -> Iterator[Path]:
     shutil.rmtree(directory)
 
 
-@needs_root
+@pytest.mark.root
 @pytest.mark.parametrize("command", ["{} --quiet", "/bin/sh -e {}", "/usr/bin/env A=/b sh {}", "/bin/sh -c '{} now'"])
 def test_others_than_root_must_not_be_able_to_change_a_script(program: Path, command: str) -> None:
     command = command.format(program)
@@ -49,7 +48,7 @@ def test_others_than_root_must_not_be_able_to_change_a_script(program: Path, com
     assert problem(command) == f"{program} belongs to the user nobody"
 
 
-@needs_root
+@pytest.mark.root
 def test_links_groups_and_missing_files_count_and_data_does_not(program: Path) -> None:
     link = program.with_name("link")
     link.symlink_to(f"../{program.parent.name}/ready")
@@ -62,7 +61,7 @@ def test_links_groups_and_missing_files_count_and_data_does_not(program: Path) -
     assert problem(f"{program.parent}-missing") == f"everybody may create {program.parent}-missing"
 
 
-@needs_root
+@pytest.mark.root
 def test_a_trial_does_not_run_such_a_script_and_a_check_in_force_goes_on(program: Path, tmp_path: Path) -> None:
     program.chmod(0o777)
     check = script("ready", str(program))
@@ -73,7 +72,7 @@ def test_a_trial_does_not_run_such_a_script_and_a_check_in_force_goes_on(program
     assert run_checks_as_user([parse(Reader(check, "check"))]) == {}
 
 
-@needs_root
+@pytest.mark.root
 def test_the_program_of_the_first_release_starts_although_it_cannot_try_checks(program, tmp_path, monkeypatch):
     program.write_text("#!/bin/sh\necho 'cloudvip: error: unrecognized arguments: --json --file' >&2\nexit 2\n")
     monkeypatch.setattr("cloudvip.core.checks.PROGRAM", str(program))
@@ -83,7 +82,7 @@ def test_the_program_of_the_first_release_starts_although_it_cannot_try_checks(p
     assert list(run_checks_as_user(load(str(file)))) == ["down"]
 
 
-@needs_root
+@pytest.mark.root
 def test_the_user_of_the_checks_really_starts_the_program(
     program: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:

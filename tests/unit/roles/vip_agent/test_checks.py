@@ -364,7 +364,7 @@ def test_a_check_may_take_its_own_time_and_no_more_than_the_caller_has() -> None
     assert given == [5, 3.0, 5]
 
 
-@pytest.mark.skipif(os.geteuid() != 0, reason="only root can lend somebody else's rights")
+@pytest.mark.root
 def test_root_runs_a_check_with_the_rights_that_it_has_later(tmp_path: Path) -> None:
     secret = tmp_path / "secret"
     secret.write_text("")

@@ -12,6 +12,7 @@ from cloudvip.core.audit import audit
 
 from tests.unit.roles.vip_agent.scripted import ScriptedNode
 
+pytestmark = pytest.mark.integration
 # Half of Hetzner's 3600 requests an hour, for one node of a pair.
 SHARE = 900
 

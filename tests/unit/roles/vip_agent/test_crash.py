@@ -119,6 +119,7 @@ def test_a_detached_process_reports_to_the_journal(journal):
     until(lambda: REPORT.search(journal.read_text()))
 
 
+@pytest.mark.root
 def test_a_health_check_fails_with_the_report(monkeypatch):
     assert REPORT.search(checks.run_checks([checks.Check("web", 5, 1, bug)])["web"])
 
@@ -152,6 +153,7 @@ def test_an_audit_causes_no_failover(bench, monkeypatch, journal, place):
 
 
 @pytest.mark.parametrize("place", ["client.OciClient.find", "token.Federation.fetch", "examine.ocid"])
+@pytest.mark.usefixtures("root")
 def test_doctor_has_the_report_as_a_finding(node, monkeypatch, place):
     monkeypatch.setattr("cloudvip.clouds.oci." + place, bug)
 

@@ -21,6 +21,7 @@ from cloudvip.report.status_text import table
 
 from tests.unit.roles.vip_agent.simulation import HOUR
 
+pytestmark = pytest.mark.usefixtures("root")
 DELAY = 100
 # The delay, and the time that the nodes need to notice and to confirm.
 ENOUGH = DELAY + 40

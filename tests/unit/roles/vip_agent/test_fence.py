@@ -36,6 +36,7 @@ from lab.topology import ocid
 from tests.unit.roles.vip_agent.emulated import SUBNETS, Node, allow, holders, private_ip
 from tests.unit.roles.vip_agent.fakes import FakeClock
 
+pytestmark = pytest.mark.usefixtures("root")
 VICTIM = ocid("instance", "vr2")
 POWER = ("INSTANCE_READ", "INSTANCE_POWER_ACTIONS")
 

@@ -22,6 +22,7 @@ from cloudvip.report.doctor.node import ExaminedNode
 
 from tests.unit.roles.vip_agent.fakes import FakeClock, FakeLog
 
+pytestmark = pytest.mark.usefixtures("root")
 PASSWORD = "canary = 7"
 # Its machines are files beside it. It is as careless with its options as some real agents are.
 AGENT = """#!{python} -IS

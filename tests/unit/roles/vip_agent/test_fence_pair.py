@@ -28,6 +28,7 @@ from tests.unit.hypervisor import SERVERS
 from tests.unit.roles.vip_agent.fakes import FakeClock, FakeLog
 from tests.unit.roles.vip_agent.test_fence_openstack import config, fencing
 
+pytestmark = pytest.mark.usefixtures("root")
 # What Pacemaker has the node wait that does not serve.
 DELAY = 10.0
 # How many seconds one node may notice the split after the other one.
@@ -100,7 +101,7 @@ class World(FakeClock):
                 self.proceed()
 
         threads = [
-            threading.Thread(target=live, args=(node, self._wake_after(0)), name=name)
+            threading.Thread(target=live, args=(node, self._wake_after(0)), name=name, daemon=True)
             for name, node in zip(SERVERS, nodes, strict=True)
         ]
         for thread in threads:

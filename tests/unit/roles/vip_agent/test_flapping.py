@@ -16,6 +16,7 @@ from tests.unit.roles.vip_agent.simulation import HOUR
 from tests.unit.roles.vip_agent.tapped import Fault
 from tests.unit.roles.vip_agent.test_following import configure, systemd
 
+pytestmark = pytest.mark.usefixtures("root")
 __all__ = ["systemd"]
 
 

@@ -4,8 +4,11 @@
 import subprocess
 import sys
 
+import pytest
+
 from tests.unit.roles.vip_agent.network import LIBRARY
 
+pytestmark = pytest.mark.integration
 NODES = """
 import socket, threading
 from types import SimpleNamespace

@@ -10,6 +10,7 @@ from cloudvip.engines.pacemaker import isolation
 
 from tests.unit.roles.vip_agent.test_interfaces import in_namespaces
 
+pytestmark = pytest.mark.integration
 VIP, VIP6 = "10.0.0.50", "2001:db8::50"
 NETWORK = """
 set -e

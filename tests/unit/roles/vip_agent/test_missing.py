@@ -142,6 +142,7 @@ def test_a_served_group_is_adopted_without_its_deleted_vip(bench):
     assert pending(bench) == [POD1["address"]]
 
 
+@pytest.mark.usefixtures("root")
 def test_the_node_would_take_over_and_says_what_is_missing(node):
     node.lab.do(node.lab.cloud.delete_private_ip(private_ip(node.lab, POD1).id))
     node.mover.claim("main", 20)

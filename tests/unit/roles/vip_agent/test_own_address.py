@@ -15,6 +15,7 @@ from cloudvip.report.verdict import NodeVerdict
 from tests.unit.roles.vip_agent.fakes import MACS, POD1, TRANSIT, FakeIp
 from tests.unit.roles.vip_agent.test_fence_devices import rack
 
+pytestmark = pytest.mark.usefixtures("root")
 __all__ = ["rack"]
 OLD, NEW = "172.20.136.131", "172.20.136.137"
 FAULT, NEUTRAL = -254, 0

@@ -9,7 +9,7 @@ from tests.unit.roles.vip_agent.simulation import HOUR, Cluster
 
 SEEDS = [pytest.param(seed, marks=() if seed < 1 else pytest.mark.thorough, id=f"seed{seed}") for seed in range(100)]
 
-pytestmark = pytest.mark.rotate("seed", keep=2)
+pytestmark = [pytest.mark.integration, pytest.mark.rotate("seed", keep=2)]
 
 
 @pytest.fixture(params=SEEDS)

@@ -96,6 +96,7 @@ def stage(directory, library):
         *(pytest.param(name, marks=pytest.mark.thorough) for name in ("engines/pacemaker/ocf.py", "core/mover.py")),
     ],
 )
+@pytest.mark.root
 def test_a_program_with_a_module_that_does_not_load_fails(tmp_path, module):
     library = shutil.copytree(ROOT / "roles/vip_agent/files/lib/cloudvip", tmp_path / "library")
     if module:
