@@ -18,7 +18,6 @@ from tests.lab.sites import ask
 from tests.lab.standing import spoiled_on_failure
 from tests.lab.testbed import Cluster
 
-pytestmark = pytest.mark.ci
 VENDOR, VENDOR_NETWORK, CUSTOMER1 = "172.20.136.20", "172.20.136.16/28", "172.16.1.10"
 TRANSIT, POD1, POD2, POD3, POD3_CLIENT = "172.20.136.140", "10.0.0.4", "10.0.0.36", "10.0.0.68", "10.0.0.74"
 PLACEHOLDERS = {

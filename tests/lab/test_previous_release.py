@@ -9,7 +9,6 @@ from tests.lab.moves import slow_cloud, without_a_gap, without_loss
 from tests.lab.sites import ask
 from tests.lab.testbed import Cluster
 
-pytestmark = pytest.mark.ci
 PREVIOUS_RELEASE = "8c6c1723"
 NEW_VIP = "10.10.1.51"
 

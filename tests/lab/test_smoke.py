@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The cluster of `make test`: the pair of inventory/lab-pair is built, and survives a power cut."""
 
-import pytest
-
 from tests.lab.conftest import wait_until
 from tests.lab.sites import ask
 from tests.lab.testbed import Cluster
@@ -10,7 +8,6 @@ from tests.lab.testbed import Cluster
 VIP = "10.10.1.50"
 
 
-@pytest.mark.smoke
 def test_a_new_pair_survives_a_power_cut_of_the_holder(lab, tmp_path):
     pair = Cluster(lab, tmp_path, "inventory/lab-pair", "pacemaker")
     lab.down()

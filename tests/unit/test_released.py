@@ -189,6 +189,7 @@ def holder(topology: Topology, keys: Path, tmp_path_factory: pytest.TempPathFact
         reserve(cloud)
         allow(cloud)
         node = Node(cloud, "vr1", tmp_path_factory.mktemp("holder"))
+        node.mover.durable = node.mover.state
         node.mover.claim("main", 20)
         file = node.checks_file.with_name("vr1.json")
         file.write_text(json.dumps({**json.loads(file.read_text()), "fence_agents": {"vr2": "fence_ipmilan"}}))

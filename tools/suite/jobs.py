@@ -19,11 +19,12 @@ from tools.suite import inputs
 
 EVERY = "every"
 _CI = "not slow and not thorough and not long"
-# Suite -> the markers of its tests outside of the lab, and in the lab.
-MARKERS = {
-    "quick": (f"{_CI} and not integration", "smoke"),
-    "more": (f"{_CI} and integration", "ci"),
-    "all": ("not long", "not long"),
+# Suite -> the markers of its tests.
+MARKERS = {"quick": f"{_CI} and not integration", "more": f"{_CI} and integration", "all": "not long"}
+# The files of tests/lab that CI's suites run, with their options. Each builds one cluster.
+_CI_LABS: dict[str, dict[str, list[str]]] = {
+    "quick": {"smoke": []},
+    "more": {"oracle_routers": ["--without-oci-cli"], "previous_release": []},
 }
 # Each part is a job, without the parts that lie inside it.
 _UNIT_PARTS = (
@@ -62,7 +63,7 @@ def plan(suite: str, seed: str, *, with_lab: bool = True, drops_root: bool = Fal
 
     With `drops_root`, an ordinary user runs the tests outside of the lab, except those with the marker `root`.
     """
-    unit, lab = MARKERS[suite]
+    unit = MARKERS[suite]
     linter = {"quick": "ruff", "all": "lint"}.get(suite)
     jobs = [Job(linter, ("make", "--no-print-directory", linter))] if linter else []
     if drops_root:
@@ -72,9 +73,10 @@ def plan(suite: str, seed: str, *, with_lab: bool = True, drops_root: bool = Fal
         jobs.append(Job("unit: as root", ("pytest", "-m", f"{unit} and root", f"--rotation={seed}")))
     else:
         jobs += _unit_jobs(unit, seed, with_neutron=suite == "all")
-    if with_lab:
-        jobs += _lab_jobs(_collect(lab, seed), ("--without-oci-cli",) if suite == "more" else ())
+    for file, options in _CI_LABS.get(suite, {}).items() if with_lab else ():
+        jobs.append(Job(f"lab/{file}", ("pytest", *options, f"tests/lab/test_{file}.py"), lab=True))
     if suite == "all":
+        jobs += _lab_jobs(_collect(MARKERS[suite], seed))
         runs = scenarios.plan(scenarios.scenarios(), DEBIAN[:1]) if seed == EVERY else scenarios.rotation(int(seed))
         package = "README.md", "changelogs", "tests/sanity", *inputs.of([ROOT / "tools/sanity.py"])
         jobs += [Job("sanity", ("make", "--no-print-directory", "sanity"), inputs=package), *map(_scenario, runs)]
@@ -98,7 +100,7 @@ def _unit_jobs(markers: str, seed: str, *, with_neutron: bool) -> list[Job]:
     return jobs
 
 
-def _lab_jobs(items: list[pytest.Item], options: tuple[str, ...]) -> list[Job]:
+def _lab_jobs(items: list[pytest.Item]) -> list[Job]:
     """A job for each file, split further by the marker `timed`, by the engine of `life` and by the released commit."""
     groups = defaultdict(list)
     for item in items:
@@ -110,9 +112,7 @@ def _lab_jobs(items: list[pytest.Item], options: tuple[str, ...]) -> list[Job]:
     for file, variant, timed in sorted(groups, key=lambda key: (key[0] not in _LONGEST, key)):
         name = " ".join(filter(None, (f"lab/{file}", variant, "timed" * timed)))
         own = inputs.of([ROOT / f"tests/lab/test_{file}.py"])
-        jobs.append(
-            Job(name, ("pytest", "--keep", *options, *groups[file, variant, timed]), lab=True, timed=timed, inputs=own)
-        )
+        jobs.append(Job(name, ("pytest", "--keep", *groups[file, variant, timed]), lab=True, timed=timed, inputs=own))
     return jobs
 
 
