@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The cluster of `make test`: the pair of inventory/lab-pair is built, and survives a power cut."""
+"""The cluster of `make test`: a pair with keepalived is built on bare Debian nodes, and survives a power cut."""
 
 from tests.lab.conftest import wait_until
 from tests.lab.sites import ask
@@ -9,9 +9,11 @@ VIP = "10.10.1.50"
 
 
 def test_a_new_pair_survives_a_power_cut_of_the_holder(lab, tmp_path):
-    pair = Cluster(lab, tmp_path, "inventory/lab-pair", "pacemaker")
+    pair = Cluster(lab, tmp_path, "inventory/lab-pair", "keepalived")
+    # With the profile `fast`, a busy machine makes failovers of its own. CI's other clusters have firewalld.
+    pair.settings |= {"cloudvip_profile": "balanced", "firewall_provider": "auto"}
     lab.down()
-    lab.run("up", "--topology", "pair", "--preinstalled")
+    lab.up("pair")
     assert "WARNING" not in pair.run("site.yml").output
     holder, standby = pair.holder, pair.standby
     assert ask("client", VIP) == holder

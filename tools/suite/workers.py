@@ -109,7 +109,7 @@ class Workers:
         async with self._starting:
             if await call(["lab", "--name", lab, "run", "--", "true"], subprocess.DEVNULL) == 0:
                 return True
-            return await call(["lab", "--name", lab, "up", "--topology", "pair", "--nodes", "1"], log) == 0
+            return await call(["lab", "--name", lab, "up", "--topology", "empty"], log) == 0
 
     async def _remove(self, lab: str) -> None:
         if lab in self._used_labs:
