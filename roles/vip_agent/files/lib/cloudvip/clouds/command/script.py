@@ -113,6 +113,7 @@ class Script:
     def run(self, verb: str, vip: Vip, seconds: float, abort_reason: Callable[[], str]) -> str:
         """Run the script, and return its stdout, which is not masked. Raises CloudError unless it exits with 0."""
         text, secrets = self.inputs()
+        deadline = Deadline(self._clock, seconds)
         try:
             os.makedirs(self._home, mode=0o700, exist_ok=True)
             argv = ["/bin/sh", "-c", _WRAPPER, "sh", *self._argv(text), verb]
@@ -122,7 +123,6 @@ class Script:
             )
         except (OSError, ValueError) as error:
             raise CloudError(ErrorKind.FATAL, f"the script cannot be run: {error}") from error
-        deadline = Deadline(self._clock, seconds)
         output, errors = _communicate(child, lambda: bool(abort_reason()) or deadline.remaining() <= 0)
         if child.returncode == 0:
             return output
