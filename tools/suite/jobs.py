@@ -26,10 +26,10 @@ _CI_LABS: dict[str, dict[str, list[str]]] = {
     "quick": {"smoke": []},
     "more": {"oracle_routers": ["--without-oci-cli"], "previous_release": []},
 }
-# Each part is a job, without the parts that lie inside it.
+# Each part is a job, without the parts that lie inside it. Those with the most quick tests start first.
 _UNIT_PARTS = (
-    "tests/unit/roles/vip_agent", "tests/unit/roles", "tests/unit/plugins", "tests/unit/contract",
-    "tests/unit/terraform", "tests/unit", "tests/collection",
+    "tests/unit/roles/vip_agent", "tests/unit/plugins", "tests/unit", "tests/unit/roles", "tests/unit/contract",
+    "tests/unit/terraform", "tests/collection",
 )  # fmt: skip
 # These files start first, so that no long job keeps one lab busy while the other has finished.
 _LONGEST = ("oracle_routers", "life", "release", "interruptions")
