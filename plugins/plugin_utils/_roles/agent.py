@@ -43,10 +43,11 @@ class AgentPlanner(RolePlanner):
         config = agent_config(model, node, fact["vnics"], private_ips, settings, task.check_mode, known=known)
         if not is_released:
             config = network.until_released(config, model, node, fact)
+        gets_ocid_rules = model["router"] and any(each.get("needs_ocid") for each in fact["vnics"])
         return {
             **plan.features(model, fact, task.variable),
             "config": config,
-            "needs_timer": bool(config["interfaces"] or config["shared_interfaces"]),
+            "needs_timer": bool(config["interfaces"] or config["shared_interfaces"] or gets_ocid_rules),
             "network": network.plan(model, node, fact, keep_retired=not is_released),
             "new_interfaces": network.new_interfaces(model, node, fact),
             "services": plan.services(model, fact),

@@ -647,3 +647,12 @@ def test_a_routers_vip_answers_private_networks_by_the_main_table_and_teardown_k
 
 def test_an_interface_without_a_known_gateway_gets_no_default_route():
     assert plan([POD2._replace(gateway="")], BARE) == [line for line in ALL if "default" not in line]
+
+
+def test_only_the_rules_of_oci_utils_for_vips_are_deleted():
+    rules = "6994:\tfrom 10.0.2.9 lookup ort4\n6995:\tfrom 10.0.2.7 lookup ort4\n6996:\tfrom 10.0.2.9 lookup vpn\n"
+    run = Mock(return_value=rules.encode())
+
+    InterfaceConfigurator(FakeClock(), run).delete_oci_utils_rules({"10.0.2.9"})
+
+    assert run.call_args.args[1] == b"rule delete from 10.0.2.9 lookup ort4 priority 6994\n"

@@ -10,6 +10,7 @@ that address, and its MTU. Only differences are applied, because an interface ma
 import ipaddress
 import json
 import os
+import re
 import socket
 from typing import Any, Callable, Collection, Dict, FrozenSet, List, NamedTuple, Optional, Sequence, Tuple
 
@@ -432,6 +433,19 @@ class InterfaceConfigurator(Ip):
             found.append(self.query("-json", family, "route", "show", "table", "all"))
             found.append(self.query("-json", family, "rule", "show"))
         return parse(*found)
+
+    def delete_oci_utils_rules(self, vips: Collection[str]) -> List[str]:
+        """Delete the rules that Oracle's oci-utils has added for a router's VIPs, and return the `ip` commands.
+
+        It adds one if it finds a VIP assigned to the node before the engine has started. The rule precedes ours, and
+        sends all replies to the VIP's own subnet, whose route table leads them back. Raises NetdevError.
+        """
+        found = re.findall(r"(?m)^(\d+):\s+from (\S+) lookup (ort\d\w*) *$", self.query("-4", "rule", "show"))
+        lines = [f"rule delete from {vip} lookup {table} priority {at}" for at, vip, table in found if vip in vips]
+        problem = self.batch(lines) if lines else ""
+        if problem:
+            raise NetdevError("a rule of oci-utils for a VIP cannot be deleted" + problem)
+        return lines
 
     def apply(self, desired: Sequence[VipInterface], seconds: float) -> List[str]:
         """Bring the kernel to the desired state, and return the `ip` commands that were run.

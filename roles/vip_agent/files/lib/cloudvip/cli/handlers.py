@@ -202,13 +202,17 @@ def run_interfaces(call: Invocation) -> int:
     from cloudvip.base.interfaces import InterfaceConfigurator, differences, vip_interfaces
 
     mover, options, output = call.mover, call.options, call.output
-    desired = vip_interfaces(mover.config().file)
+    config = mover.config()
+    desired = vip_interfaces(config.file)
     interfaces = InterfaceConfigurator(mover.clock)
     if options.action == "apply":
         if options.periodic and mover.maintenance.in_force() and mover.state.read(_APPLIED) is not None:
             return 0
         mover.state.write(_APPLIED, {})
-        output.write("".join(f"ip {line}\n" for line in interfaces.apply(desired, _INTERFACES_SECONDS)))
+        lines = interfaces.apply(desired, _INTERFACES_SECONDS)
+        if config.router:
+            lines += interfaces.delete_oci_utils_rules({v.address for g in config.groups.values() for v in g.vips})
+        output.write("".join(f"ip {line}\n" for line in lines))
         return 0
     current = interfaces.read()
     for interface in desired:
