@@ -25,10 +25,12 @@ ANSIBLE_LOADS = tuple(f"tests/unit/plugins/{kind}/" for kind in ("action", "call
 # CI has no time for these, or for their programs: a browser, hcloud, Oracle's CLI, promtool, ansible-builder.
 SLOW_PATHS = (
     "tests/collection/",
+    "tests/unit/contract/test_ownership.py",
     "tests/unit/lab/test_hetzner.py",
     "tests/unit/monitoring/",
     "tests/unit/page/test_browser.py",
     "tests/unit/plugins/modules/test_aws_cluster.py",
+    "tests/unit/roles/firewall/test_role.py",
     "tests/unit/roles/oci/test_role.py",
     "tests/unit/roles/oci_cli/test_emergency.py",
     "tests/unit/roles/oci_cli/test_role.py",
