@@ -14,6 +14,7 @@ bugfixes:
     private networks by the main routing table, as on other interfaces. Before the upgrade, list under ``networks`` any private network that
     reaches a VIP only through that VIP's subnet and has no route on the nodes.
   - A run that takes over served VIPs and adds a new VIP to their group does not restart the group.
+  - A first run with ``--check`` failed on nodes that had keepalived installed already.
 minor_changes:
   - lab - in the shipped topologies, secondary VNICs in Oracle Cloud are bare at every boot. Set ``bare_vnics`` to get that in a file of your own.
   - lab - ``lab up --preinstalled`` starts Debian nodes that have the cluster's packages.

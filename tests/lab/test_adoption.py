@@ -68,6 +68,17 @@ def test_check_mode_changes_nothing_and_shows_the_configuration_but_not_the_prog
     assert "+import " not in play.output
 
 
+@pytest.mark.parametrize("engine", ENGINES)
+def test_check_mode_predicts_a_first_run_on_nodes_that_have_the_engine_installed(lab, engine):
+    lab.down()
+    lab.run("up", "--topology", "pair", "--preinstalled")
+
+    play = lab.converge("inventory/lab-pair", *ENGINES[engine], "--check", "--diff")
+
+    assert all(play.changed.values())
+    assert ids(lab) == {}
+
+
 @turn("adoption")
 def test_a_cluster_of_the_tutorials_make_is_adopted_without_the_loss_of_a_packet(served: Lab) -> None:
     before = ids(served)

@@ -13,7 +13,8 @@
     state: started
   when:
     - not __keepalived_plan.drift.is_out_of_service
-    - not (ansible_check_mode and __keepalived_installed | default({}) is changed)
+    # In check mode, a new node does not have the unit yet, even if it has keepalived.
+    - not (ansible_check_mode and __keepalived_consumer_unit in __keepalived_plan.drift.paths)
 
 - name: Start | Start keepalived, unless the node is out of service
   ansible.builtin.systemd_service:
