@@ -48,7 +48,7 @@ cloudvip_vips:
     prefix: 28
     # The customers behind this POD, see docs/routers.md. A POD without any needs none of these keys.
     networks:                     # every router gets a route to them through the POD's gateway
-      - {name: customer1, destination: CHANGE_ME_CUSTOMER1_NETWORK}  # such as 198.51.100.0/24
+      - {name: customer1, destination: CHANGE_ME_CUSTOMER1_NETWORK}  # such as 172.16.1.0/24
     snat: true                    # connections into the POD have its VIP as their source
     isolated: true                # its customers reach neither each other nor other isolated PODs
   - name: pod2
