@@ -42,6 +42,7 @@ def test_an_image_of_which_another_labs_nodes_are_made_stays(ca: Path, monkeypat
 
     monkeypatch.setattr(image, "run", lambda *argv: subprocess.CompletedProcess(argv, 0, f"{old}\n", ""))
     monkeypatch.setattr(subprocess, "run", run)
+    monkeypatch.setattr("shutil.which", lambda program: program)
 
     image.build("bookworm", image.tag("bookworm", ca), ca)
     image.remove_all()

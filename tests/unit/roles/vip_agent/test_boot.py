@@ -76,6 +76,7 @@ def test_the_boot_has_no_ordering_cycle(tmp_path, family):
         ("mine", "After=cloud-final.service;Before=cloud-final.service", ""),
     ],
 )
+@pytest.mark.integration
 def test_doctor_reports_a_cycle_that_concerns_the_cluster(bench, monkeypatch, tmp_path, unit, order, remedy):
     found = cycles(tmp_path, {**DEBIAN, unit: order})
     monkeypatch.setattr(boot, "_cached_cycles", lambda _: found)

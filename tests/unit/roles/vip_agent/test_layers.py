@@ -111,6 +111,7 @@ print(mover.claim("main", 5).outcome.value, mover.exclusive(), mover.release("ma
 """
 
 
+@pytest.mark.integration
 def test_a_new_cloud_is_one_folder_and_one_registration(tmp_path):
     clouds = shutil.copytree(PACKAGE, tmp_path / "cloudvip") / "clouds"
     (clouds / "toy").mkdir()
