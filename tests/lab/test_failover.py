@@ -67,7 +67,9 @@ def test_keepalived_fails_over(three, fault):
 def test_a_master_whose_interface_is_set_down_gives_up_the_vips_and_does_not_take_them_back(three):
     with Scene(three.lab) as scene:
         old = scene.holder
-        with three.damaged(old, "ip link set ens5 down", "ip link set ens5 up"):
+        # cloudvip configures the interface, so its timer would bring the link up again.
+        units = "cloudvip-interfaces.timer cloudvip-interfaces.service"
+        with three.damaged(old, f"systemctl stop {units}; ip link set ens5 down", f"systemctl start {units}"):
             new = scene.wait_for_takeover(old, 10)
             wait_until(f"{old} in state FAULT", lambda: scene.vrrp(old) == "FAULT", 10)
             wait_until(f"no VIP on {old}", lambda: scene.configured(old).isdisjoint(scene.vips), 10)
