@@ -12,7 +12,8 @@ from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from typing import NamedTuple, get_args
 
-from lab.campaign.model import MENDS, Action, EngineName, Model, Step
+from lab.app import Behaviour
+from lab.campaign.model import MENDS, Action, EngineName, Model, Phase, Step
 from lab.campaign.strikes import cloud_fault
 from lab.control import Direction
 
@@ -27,7 +28,7 @@ class _Theme(NamedTuple):
 
 _THEMES = (
     _Theme(18, {"stop proxy": 12, "start proxy": 60}),
-    _Theme(8, {"break service": 6, "mend service": 30, "stop proxy": 1, "poll status": 2}),
+    _Theme(14, {"break service": 6, "mend service": 30, "crash service": 2, "stop proxy": 1, "poll status": 2}),
     _Theme(8, {"maintenance on": 30, "stop engine": 60, "kill": 3, "maintenance off --force": 60}),
     _Theme(8, {"kill": 4, "add VIP": 200, "change router ID": 200, "revive": 30, "stop proxy": 2, "start proxy": 30}),
     _Theme(8, {"move": 3, "kill move": 10, "kill move --stand-aside": 10, "kill": 2, "stop proxy": 2}),
@@ -41,7 +42,12 @@ _USUAL: Mapping[Action, float] = {
     "maintenance off --force": 12, "poll status": 0.5, "add VIP": 0, "change router ID": 0,
     **dict.fromkeys(MENDS.values(), 12),
 }  # fmt: skip
-_FAILURES: tuple[Action, ...] = ("kill", "stop", "freeze", "hang", "linkdown", "stop proxy", "break service")
+_FAILURES: tuple[Action, ...] = (
+    "kill", "stop", "freeze", "hang", "linkdown", "stop proxy", "break service", "crash service",
+)  # fmt: skip
+_BEHAVIOURS: tuple[Behaviour, ...] = ("failing-start", "crash-loop", "never-ready", "hang")
+# Of the failures of an intact pair, this share happens during a start or a stop.
+_DURING = 0.35
 
 
 def history(seed: int, numbers: range, engine: EngineName, *, cloud: bool) -> Iterator[Episode]:
@@ -70,16 +76,19 @@ def _walk(chance: random.Random, theme: _Theme, model: Model, cloud: bool) -> It
         choices = [(action, node) for node in (0, 1) for action in _possible(model, node, cloud)]
         weights = [usual.get(action, _RARE) * _aim(model, action, node, holder) for action, node in choices]
         ((action, node),) = chance.choices(choices, weights)
+        is_during = action in _FAILURES and model == Model(model.engine) and chance.random() < _DURING
         step = Step(
             action,
             node,
             seconds=round(chance.uniform(0.2, 8), 1),
             direction=chance.choice(get_args(Direction)) if action == "partition" else "both",
             fault=cloud_fault(chance) if action == "break cloud" else {},
+            behaviour=chance.choice(_BEHAVIOURS),
+            during=chance.choice(get_args(Phase)) if is_during else None,
         )
         model.apply(step)
         servers = model.servers()
-        if 1 - holder in servers and (holder not in servers or action in ("move", "kill move")):
+        if 1 - holder in servers and (holder not in servers or is_during or action in ("move", "kill move")):
             holder = 1 - holder
         yield step
 

@@ -7,12 +7,14 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from typing import Any, Literal
 
+from lab.app import Behaviour
 from lab.control import Act, Direction
 
 EngineName = Literal["keepalived", "pacemaker"]
+Phase = Literal["slow-start", "slow-stop"]
 Action = Literal[
     "kill", "stop", "freeze", "hang", "linkdown", "revive", "partition", "reconnect", "break cloud", "mend cloud",
-    "stop proxy", "start proxy", "break service", "mend service", "poll status", "end polling",
+    "stop proxy", "start proxy", "break service", "mend service", "crash service", "poll status", "end polling",
     "maintenance on", "stop engine", "maintenance off", "maintenance off --force",
     "add VIP", "change router ID", "move", "kill move", "kill move --stand-aside", "repair",
     "break files", "mend files", "deny claims", "allow claims", "cut uplink", "mend uplink", "reset damping", "verdict",
@@ -27,7 +29,8 @@ MENDS: Mapping[Action, Action] = {
 class Step:
     """One action. `node` is 0 for the node that held the group when the episode began, and 1 for its peer.
 
-    `seconds` is the pause after the action if no node could serve. `fault` belongs to `break cloud`.
+    `seconds` is the pause after the action if no node could serve. `fault` belongs to `break cloud`, and `behaviour`
+    to `break service`. With `during`, the action happens while a planned move slowly starts or stops the service.
     """
 
     action: Action
@@ -35,10 +38,14 @@ class Step:
     seconds: float = 0.0
     direction: Direction = "both"
     fault: Mapping[str, Any] = field(default_factory=dict)
+    behaviour: Behaviour = "failing-start"
+    during: Phase | None = None
 
     def __str__(self) -> str:
-        direction = [self.direction] if self.action == "partition" else []
-        return " ".join([self.action, *direction, *(f"{key}={value}" for key, value in self.fault.items())])
+        details: list[str] = [self.direction] if self.action == "partition" else []
+        details += [self.behaviour] if self.action == "break service" else []
+        details += [f"during a {self.during}"] if self.during else []
+        return " ".join([self.action, *details, *(f"{key}={value}" for key, value in self.fault.items())])
 
 
 @dataclass

@@ -14,8 +14,8 @@ from collections.abc import Callable, Mapping
 from pathlib import Path
 from typing import Literal, NamedTuple
 
-from lab import engines
-from lab.campaign.model import Action, EngineName, Step
+from lab import app, engines
+from lab.campaign.model import Action, EngineName, Phase, Step
 from lab.control import Act, Control, LabError
 from lab.drill import HEAL
 from lab.shell import attempt, exec_in
@@ -46,13 +46,7 @@ RuntimeDirectory=proxy
 [Install]
 WantedBy=multi-user.target
 END
-echo valid >/etc/app.conf
 echo 'grep -qx valid /etc/app.conf && test ! -e /run/app-broken' >/etc/app-test
-cat >/etc/systemd/system/app.service <<END
-[Service]
-ExecStartPre=/bin/sh /etc/app-test
-ExecStart=/usr/bin/sleep infinity
-END
 systemctl enable --now proxy
 """
 # The guest's port keeps the bridge's carrier up. systemd-networkd cannot manage a bridge without udev.
@@ -81,8 +75,8 @@ _MOVE = "systemd-run --unit=move --collect --property=KillSignal=SIGKILL"
 _SCRIPTS: Mapping[Action, str] = {
     "stop proxy": "systemctl stop proxy",
     "start proxy": "systemctl start proxy",
-    "break service": "touch /run/app-broken; systemctl kill --signal=KILL app || ! systemctl is-active app",
-    "mend service": "rm /run/app-broken",
+    "mend service": f"{app.MEND} /run/app-broken",
+    "crash service": app.CRASH,
     "break files": "mv /etc/app.conf /etc/app.conf.old",
     "mend files": "mv /etc/app.conf.old /etc/app.conf",
     "poll status": "systemd-run --unit=poll --collect sh -c 'while sleep 2; do cloudvip status; done >/dev/null 2>&1'",
@@ -124,12 +118,15 @@ class Pair:
         """Replace the lab with bare nodes, and set the cluster up on them."""
         if not Path(self._site.inventory).is_dir():
             raise LabError(f"there is no {self._site.inventory} here: run this at the top of a checkout")
-        for arguments in (["down"], ["up", "--cloud", self._cloud, "--topology", self._site.topology]):
+        for arguments in (
+            ["down"],
+            ["up", "--preinstalled", "--cloud", self._cloud, "--topology", self._site.topology],
+        ):
             done = subprocess.run([_LAB, *arguments], capture_output=True, text=True, check=False)
             if done.returncode != 0:
                 raise LabError(f"lab {' '.join(arguments)}: {done.stderr.strip()}")
         for node in NODES:
-            _sh(node, _INSTALL)
+            _sh(node, app.INSTALL + _INSTALL)
             if self._site is _BRIDGED:
                 _sh(node, _BRIDGE.format(uplink=_UPLINK, number=node[-1]))
         self._cloud_faults.clear()
@@ -150,7 +147,7 @@ class Pair:
                 for vip in self.vips
             ],
             "cloudvip_checks": [{"name": "proxy", "type": "script", "command": "/usr/bin/test -d /run/proxy"}],
-            "cloudvip_services": [{"name": "app", "unit": "app", "test": "/bin/sh /etc/app-test"}],
+            "cloudvip_services": [{"name": "app", "unit": "app", "test": "/bin/sh /etc/app-test", "check": app.CHECK}],
             "cloudvip_failback_delay": 20,
         }
         if self.engine_name == "keepalived":
@@ -165,8 +162,9 @@ class Pair:
         return next((status.holder(ip) for ip in status.floating if ip.address == self.vips[0]), None)
 
     def runs_programs(self, node: str) -> bool:
-        """Return whether both the proxy and the service run on a node."""
-        return attempt(exec_in, node, ["systemctl", "is-active", "proxy", "app"]) == "active\nactive\n"
+        """Return whether the proxy runs and the service answers. A broken one's answers after a start do not count."""
+        script = f"systemctl is-active --quiet proxy && test ! -e /run/app-broken && {app.ASK}"
+        return attempt(exec_in, node, ["sh", "-c", script]) == node
 
     def wait_for_members(self) -> None:
         """Wait until Pacemaker has both nodes, and so each of them has quorum. keepalived has no membership."""
@@ -175,7 +173,11 @@ class Pair:
 
     def perform(self, step: Step, node: str) -> None:
         """Carry out any step but `repair` and `verdict`."""
+        if step.during:
+            self._begin_slow_move(step.during)
         match step.action:
+            case "break service":
+                _sh(node, f"touch /run/app-broken; {app.behave(step.behaviour)}")
             case "kill" | "stop" | "freeze" | "hang" | "linkdown":
                 self._faults[node] = step.action
                 self._strike(step.action, node)
@@ -207,10 +209,28 @@ class Pair:
                 self._router_id += 1
                 self.converge(absent=peer_of(node))
             case "maintenance on" | "maintenance off":
+                # A failed start bars maintenance until the person who has repaired it says so.
+                attempt(exec_in, peer_of(node), ["cloudvip", "reset-damping"])
                 # Both are rightly refused during a failback, and until the engine has forgotten a recent failure.
                 _wait("still refused", lambda: _sh(node, f"cloudvip {step.action}"))
             case _:
                 _sh(node, _SCRIPTS[step.action])
+
+    def _begin_slow_move(self, phase: Phase) -> None:
+        """Begin a move, and return while the service starts or stops. Only that one start or stop is slow."""
+
+        def is_under_way() -> bool:
+            if any(attempt(exec_in, node, ["test", "-e", f"{app.FAULTS}/delaying"]) is not None for node in NODES):
+                return True
+            # The move is refused during a failback, and until the engine has forgotten a recent failure.
+            attempt(exec_in, self.holder() or NODES[0], ["cloudvip", "move", "main", "--temporary", "--wait", "1"])
+            return False
+
+        for node in NODES:
+            _sh(node, app.behave(phase))
+        _wait(f"no {phase} has begun", is_under_way)
+        for node in NODES:
+            _sh(node, app.MEND)
 
     def _strike(self, act: Act, node: str) -> None:
         if self._site is _BRIDGED and act in ("linkdown", "linkup"):

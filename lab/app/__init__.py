@@ -1,0 +1,44 @@
+"""The service `app` of the tests, the campaign and the benchmark: shell scripts that install, break and query it."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from pathlib import Path
+from typing import Literal
+
+from lab.app import program
+
+Behaviour = Literal["slow-start", "slow-stop", "hang", "crash-once", "crash-loop", "never-ready", "failing-start"]
+
+FAULTS, PORT = program.FAULTS, program.PORT
+CHECK = {"type": "http", "url": f"http://127.0.0.1:{PORT}/"}
+INSTALL = f"""
+cat >/usr/local/lib/app.py <<'END'
+{Path(program.__file__).read_text(encoding="utf-8")}
+END
+echo valid >/etc/app.conf
+cat >/etc/systemd/system/app.service <<END
+[Service]
+Type=notify
+ExecStartPre=/usr/bin/grep -qx valid /etc/app.conf
+ExecStartPre=/usr/bin/test ! -e {FAULTS}/failing-start
+ExecStart=/usr/bin/python3 -IS /usr/local/lib/app.py
+Restart=always
+RestartSec=5
+TimeoutStartSec=25
+END
+systemctl daemon-reload
+"""
+MEND = f"rm -rf {FAULTS}"
+CRASH = "{ pkill -KILL -f '^/usr/bin/python3 -IS /usr/local/lib/app.py' || test $? = 1; }"
+ASK = f"timeout 1 bash -c 'exec 3<>/dev/tcp/127.0.0.1/{PORT} && echo >&3 && tail -n 1 <&3'"
+# How long a slow start or stop takes, and how long the program works after each start before it hangs or crashes.
+_SECONDS: Mapping[Behaviour, int] = {"slow-start": 15, "slow-stop": 15, "hang": 5, "crash-loop": 1}
+
+
+def behave(behaviour: Behaviour, seconds: int = 0) -> str:
+    """Return the script that switches a behaviour on, until MEND or a reboot."""
+    if behaviour == "crash-once":
+        return CRASH
+    script = f"mkdir -p {FAULTS} && echo {seconds or _SECONDS.get(behaviour, 0)} >{FAULTS}/{behaviour}"
+    return f"{script} && {CRASH}" if behaviour in ("never-ready", "failing-start") else script
