@@ -30,6 +30,7 @@ from bench import (
     provisioning,
     report,
     routers,
+    services,
 )
 from bench.rig import CACHE, ROOT, BenchError, Rig, host
 from bench.stats import Measure
@@ -52,6 +53,7 @@ class Part(enum.StrEnum):
     FAILOVER = "failover"
     MOVES = "moves"
     ROUTERS = "routers"
+    SERVICES = "services"
     IDLE = "idle"
     AWS = "aws"
     PLAIN = "plain"
@@ -71,6 +73,7 @@ class Results:
     failovers: list[failover.Failovers] = field(default_factory=list)
     moves: list[Measure] = field(default_factory=list)
     routers: list[Measure] = field(default_factory=list)
+    services: list[Measure] = field(default_factory=list)
     idle: list[Measure] = field(default_factory=list)
     aws: list[Measure] = field(default_factory=list)
     plain: list[Measure] = field(default_factory=list)
@@ -150,7 +153,7 @@ def _measure_clusters(results: Results, number: int) -> None:
 def main(
     repetitions: Annotated[int, typer.Option(min=2, help="Runs of each contender; fewer than 10 prove little.")] = 10,
     failovers: Annotated[int, typer.Option(min=2, help="Failovers of each contender with 1, 3 and 10 VIPs.")] = 2,
-    runs: Annotated[int, typer.Option(min=2, help="Runs of each playbook, and planned moves of each contender.")] = 4,
+    runs: Annotated[int, typer.Option(min=2, help="Runs of each playbook, planned move and fault of a service.")] = 4,
     many: Annotated[
         int, typer.Option("--clusters", min=3, max=answers.LARGEST, help="How many clusters the part `clusters` has.")
     ] = 20,
@@ -171,6 +174,8 @@ def main(
             results.moves = _step("planned moves", lambda: moves.moves(runs))
         if only in (None, Part.ROUTERS):
             results.routers = _step("routers", lambda: routers.routers(runs))
+        if only in (None, Part.SERVICES):
+            results.services = _step("misbehaving services", lambda: list(services.services(runs)))
         if only in (None, Part.IDLE):
             results.idle = _step("idle routers", lambda: idle.idle("pacemaker") + idle.idle("keepalived"))
         if only in (None, Part.AWS):
@@ -187,7 +192,7 @@ def main(
         _progress.print(f"[red]bench:[/red] {escape(str(error))}", markup=True)
         raise typer.Exit(1) from error
     outages = failover.measures(results.failovers) if results.failovers else []
-    others = [results.moves, results.routers, results.aws, results.plain, results.certainty]
+    others = [results.moves, results.routers, results.services, results.aws, results.plain, results.certainty]
     others += [results.provisioning, results.decision, results.idle, results.clusters]
     found = [measure for part in (results.mover, outages, *others) for measure in part]
     data = report.to_json(found, results.curve, results.failovers, repetitions, results.versions)

@@ -1,0 +1,1 @@
+../../inventory_plain/group_vars/all.yml

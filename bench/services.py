@@ -1,0 +1,116 @@
+"""How long clients wait when a service misbehaves: with each engine, and as a plain `systemd:` resource of Pacemaker.
+
+Each contender has a pair of its own, and all three run at the same time.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import socket
+import time
+from collections.abc import Iterator, Mapping
+from concurrent.futures import ThreadPoolExecutor
+from typing import NamedTuple
+
+from bench.failover import until
+from bench.rig import COMMAND, ROOT, Bed, Node, host
+from bench.stats import Measure, Series
+from lab import app, paths
+from lab.fabric import ns
+
+# Seconds: Pacemaker's monitor interval, how long a recovery has to last, and the outage that counts as no recovery.
+INTERVAL, _STEADY, NEVER = 10, 12, 90
+_SCRIPTS: Mapping[str, str] = {
+    "crashes once": app.CRASH,
+    "crashes, and starts slowly": f"{app.behave('slow-start')} && {app.CRASH}",
+    "crashes in a loop": app.behave("crash-loop"),
+    "crashes, and cannot start": app.behave("failing-start"),
+    "crashes, and never becomes ready": app.behave("never-ready"),
+    "hangs": app.behave("hang"),
+    "stops slowly in a move": f"{app.behave('slow-stop')} && systemd-run sh -c 'MOVE'",
+}
+
+
+class _Contender(NamedTuple):
+    name: str
+    nodes: tuple[str, str]
+    vip: str
+    reset: str
+    move: str
+
+
+_OURS = (
+    _Contender("Pacemaker", ("n1", "n2"), "10.20.1.51", f"{COMMAND} reset-damping; crm_resource -C", f"{COMMAND} move"),
+    _Contender("keepalived", ("n3", "n4"), "10.20.1.52", f"{COMMAND} reset-damping", f"{COMMAND} move"),
+)
+_CONTROL = _Contender("plain Pacemaker", ("n5", "n6"), "10.20.1.53", "crm_resource -C", "pcs resource move plain")
+# The timeouts are those that cloudvip derives from the unit.
+_RESOURCES = f"""
+pcs resource create address ocf:heartbeat:IPaddr2 ip={_CONTROL.vip} cidr_netmask=24 --group plain &&
+pcs resource create app systemd:app op monitor interval={INTERVAL}s start timeout=35s stop timeout=100s \\
+  meta migration-threshold=2 resource-stickiness=100 --group plain --wait
+"""
+
+
+def _server(vip: str) -> str:
+    """Return the node that answers the client at a VIP, or an empty string."""
+    client = ns.socket_in(paths.client_netns("client"), socket.AF_INET, socket.SOCK_STREAM)
+    with client, contextlib.suppress(OSError):
+        client.settimeout(0.5)
+        client.connect((vip, app.PORT))
+        client.sendall(b"GET / HTTP/1.0\r\n\r\n")
+        return client.recv(4096).decode().rpartition("\n")[2]
+    return ""
+
+
+def _outage(vip: str) -> float:
+    """Return the seconds from the first failed request until the answers are steady again, or NEVER."""
+    until(lambda: not _server(vip), f"an outage of {vip}")
+    began = failed = time.monotonic()
+    while time.monotonic() < failed + _STEADY and failed < began + NEVER:
+        failed = failed if _server(vip) else time.monotonic()
+        time.sleep(0.1)
+    return min(failed - began, NEVER)
+
+
+def _trial(contender: _Contender, script: str, delay: float) -> float:
+    """Break a healthy service, `delay` seconds after its start, and return the outage."""
+    for node in contender.nodes:
+        Node(node).sh(f"{app.MEND}; {contender.reset}")
+    until(lambda: bool(_server(contender.vip)), f"answers of {contender.name}")
+    # A move gives each trial a new process, and a known time until the next monitor.
+    old = _server(contender.vip)
+    (new,) = set(contender.nodes) - {old}
+    with ThreadPoolExecutor() as pool:
+        moved = pool.submit(Node(old).sh, contender.move)
+        until(lambda: _server(contender.vip) == new or bool(moved.done() and moved.exception()), "the move")
+        time.sleep(delay)
+        moved.result()
+    Node(new).sh(script.replace("MOVE", contender.move))
+    return _outage(contender.vip)
+
+
+def _outages(contender: _Contender, count: int) -> list[Series]:
+    delays = [INTERVAL * (1 + index / count) for index in range(count)]
+    return [Series(tuple(_trial(contender, script, delay) for delay in delays), "s") for script in _SCRIPTS.values()]
+
+
+def services(count: int) -> Iterator[Measure]:
+    """Break each contender in each way, at `count` evenly spaced points of the monitor interval. Raises BenchError."""
+    contenders = (_CONTROL, *_OURS)
+    host("lab", "down")
+    host("lab", "up", "--cloud", "none", "--preinstalled", "--topology", str(ROOT / "bench/topology_services.yml"))
+    nodes = [Node(name) for each in contenders for name in each.nodes]
+    for node in nodes:
+        node.sh(app.INSTALL)
+    Bed().play("inventory_services", "--extra-vars", "firewall_provider=none")
+    Node(_CONTROL.nodes[0]).sh(_RESOURCES)
+    with ThreadPoolExecutor() as pool:
+        control, *ours = pool.map(lambda each: _outages(each, count), contenders)
+    for behaviour, theirs, *outages in zip(_SCRIPTS, control, *ours, strict=True):
+        for contender, series in zip(_OURS, outages, strict=True):
+            name = f"a service {behaviour}, {contender.name}"
+            if theirs.median < NEVER:
+                yield Measure(name, _CONTROL.name, series, theirs, 1 + INTERVAL / theirs.median)
+            else:
+                yield Measure(name, f"{_CONTROL.name}, which does not recover", series, None, NEVER - 1)
