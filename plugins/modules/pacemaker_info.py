@@ -43,6 +43,10 @@ running:
   description: The settings of the running corosync, as C(corosync-cmapctl) prints them. Empty if it does not run.
   returned: success
   type: str
+quorum:
+  description: The votes of the running corosync, as C(corosync-quorumtool -s) prints them. Empty if it does not run.
+  returned: success
+  type: str
 services:
   description:
     - The states of the services C(pacemaker), C(corosync) and C(corosync-qdevice), by their names.
@@ -101,7 +105,10 @@ from ..module_utils._unexpected import run_module
 SERVICES = ("pacemaker", "corosync", "corosync-qdevice", "cloudvip-vrrp")
 # The keys to read from corosync-cmapctl. Not all of `totem.`, because a foreign corosync.conf may put its secret key
 # there.
-CMAP_KEYS = ("totem.token", "totem.consensus", "totem.cluster_name", "nodelist.", "quorum.", "runtime.members.")
+CMAP_KEYS = (
+    *("totem.token", "totem.consensus", "totem.cluster_name", "totem.interface."),
+    *("nodelist.", "quorum.", "runtime.members."),
+)
 _KEY = re.compile(r"^\s*key\s*:.*\n?", re.MULTILINE)
 
 
@@ -143,9 +150,9 @@ def main() -> None:
         supports_check_mode=True,
     )
 
-    def run(program: str, *arguments: str) -> str:
+    def run(program: str, *arguments: str, check_rc: bool = True) -> str:
         argv = [module.get_bin_path(program, required=True), *arguments]
-        return str(module.run_command(argv, check_rc=True, environ_update={"LC_ALL": "C"})[1])
+        return str(module.run_command(argv, check_rc=check_rc, environ_update={"LC_ALL": "C"})[1])
 
     key = read(f"{module.params['corosync']}/authkey")
     cib = read(module.params["cib"]).decode("utf-8", "replace")
@@ -160,6 +167,8 @@ def main() -> None:
         "key": hashlib.sha256(key).hexdigest()[:16] if key else "",
         "conf": without_keys(read(f"{module.params['corosync']}/corosync.conf").decode("utf-8", "replace")),
         "running": run("corosync-cmapctl", *CMAP_KEYS) if runs else "",
+        # Without quorum, the exit status is not 0.
+        "quorum": run("corosync-quorumtool", "-s", check_rc=False) if runs else "",
         "services": services,
         "maintenance": os.path.exists(MAINTENANCE_FILE),
         "resources": [],

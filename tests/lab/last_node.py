@@ -14,7 +14,7 @@ def votes(scene, node):
     return re.findall(r"^(?:Expected votes|Quorum):.*", scene.sh(node, "corosync-quorumtool -s", check=False), re.M)
 
 
-def force_the_last_node(scene, units="pacemaker corosync", also_dead=()):
+def force_the_last_node(scene, units="pacemaker corosync", also_dead=(), meanwhile=lambda _old: None):
     """Insist that the node serves alone, and that it keeps the VIPs and has its usual quorum when the others return."""
     old, last = scene.holder, scene.others[0]
     before = votes(scene, last)
@@ -30,6 +30,7 @@ def force_the_last_node(scene, units="pacemaker corosync", also_dead=()):
     wait_until("answers", scene.answers)
     assert ("split brain" in output, "No group has to move" in output) == (True, False), output
     releases = scene.sh(last, RELEASES, check=False)
+    meanwhile(old)
     scene.heal()
     scene.well()
     wait_until("the usual quorum", lambda: all(votes(scene, node) == before for node in scene.nodes), 60)

@@ -13,7 +13,7 @@ import pytest
 
 from lab.control import Control, Status
 from tests.lab.conftest import Lab, wait_until
-from tests.lab.last_node import force_the_last_node
+from tests.lab.last_node import RELEASES, force_the_last_node
 from tests.lab.scene import Scene
 from tests.lab.turns import turn
 
@@ -57,7 +57,7 @@ def hosts(tmp_path_factory: pytest.TempPathFactory) -> tuple[str, str]:
 def pair(lab: Lab, hosts: tuple[str, str]) -> Lab:
     """A cluster that has got the device while it served."""
     lab.down()
-    lab.up(TOPOLOGY)
+    lab.run("up", "--topology", TOPOLOGY, "--preinstalled")
     lab.converge(INVENTORY)
     unnoticed(lab, *hosts, *DEVICE)
     return lab
@@ -136,10 +136,29 @@ def test_force_makes_the_last_node_serve() -> None:
         force_the_last_node(scene)
 
 
-def test_force_needs_no_device_and_the_device_votes_again_afterwards(pair: Lab) -> None:
+def test_a_run_keeps_the_vote_of_the_device_while_a_node_is_stopped(pair: Lab, hosts: tuple[str, str]) -> None:
+    options = (*hosts, *DEVICE, "-e", "cloudvip_profile=balanced")
+    with scene_of(PAIR) as scene:
+        holder, (other,) = scene.holder, scene.others
+        scene.sh(other, "cloudvip maintenance on && systemctl stop pacemaker corosync")
+        # A VIP that has stopped still answers while it lingers.
+        releases = scene.sh(holder, RELEASES, check=False)
+
+        play = pair.play(INVENTORY, *options)
+
+        scene.sh(other, "cloudvip maintenance off")
+        assert (scene.sh(holder, RELEASES, check=False), scene.lost(), play.returncode) == (releases, {}, 0), play.story
+    unnoticed(pair, *options)
+    assert pair.sh(holder, "corosync-cmapctl -g totem.token").split()[-1] == "2000"
+
+
+def test_a_forced_quorum_needs_no_device_and_outlasts_a_run(pair: Lab, hosts: tuple[str, str]) -> None:
+    def run_without(dead: str) -> None:
+        pair.converge(INVENTORY, *hosts, *DEVICE, "-e", f"cloudvip_absent_nodes={dead}", "-e", "pacemaker_token=2500")
+
     with scene_of(PAIR) as scene:
         try:
-            force_the_last_node(scene, also_dead=[WITNESS])
+            force_the_last_node(scene, also_dead=[WITNESS], meanwhile=run_without)
         finally:
             pair.control.nemesis("start", WITNESS)
         for node in PAIR:

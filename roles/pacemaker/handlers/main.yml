@@ -26,12 +26,13 @@
   when: inventory_hostname == __pacemaker_reload_nodes | first | default('')
   listen: Pacemaker | Reload corosync
 
-# corosync-qdevice reads its settings only at start. During the restart, the nodes have quorum without its vote.
+# corosync-qdevice reads its settings only at start.
 - name: Pacemaker | Restart the daemon of the quorum device
   ansible.builtin.systemd_service:
     name: corosync-qdevice.service
     state: restarted
   when:
     - __pacemaker_quorum_device | length > 0
+    - __pacemaker_plan.may_restart_qdevice
     - __pacemaker_state.services['corosync-qdevice'].state == 'active'
   listen: Pacemaker | Reload corosync

@@ -13,3 +13,8 @@
   notify: "{{ ['Pacemaker | Reload corosync'] if __pacemaker_plan.needs_reload else [] }}"
   # Show no diff of a file that this role has not written, because it may contain a key.
   diff: "{{ ansible_diff_mode and not __pacemaker_plan.has_foreign_conf }}"
+
+- name: Corosync | Report that the reload is postponed
+  ansible.builtin.debug:
+    msg: corosync keeps its old settings, because a reload would cost the quorum. Run site.yml again when the missing nodes are back.
+  when: __pacemaker_plan.postpones_reload

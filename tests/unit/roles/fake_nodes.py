@@ -17,7 +17,7 @@ from tests.unit.playing import play
 
 PROGRAMS = (
     "systemctl", "cloudvip", "ip", "keepalived", "crm_attribute", "crm_mon", "corosync-cfgtool", "corosync-cmapctl",
-    "semodule",
+    "corosync-quorumtool", "semodule",
 )  # fmt: skip
 # Each says what it was called with, and plays its part in a cluster whose state is files below the node's directory.
 # keepalived becomes master of all that it is configured for, but not before a second look. corosync runs with the file
@@ -77,6 +77,8 @@ elif me == "corosync-cmapctl":
     text = read.read_text() if read.exists() else ""
     for key, value in re.findall(r"^ +(token|consensus): (\\d+)$", text, re.MULTILINE):
         print(f"totem.{{key}} (u32) = {{value}}")
+    for key, value in re.findall(r"^ +(knet_ping_\\w+|exec_holder): (.+)$", text, re.MULTILINE):
+        print(f"{{'totem.interface.0' if 'knet' in key else 'quorum.device.heuristics'}}.{{key}} (str) = {{value}}")
     for host in re.findall(r"^ +host: (\\S+)$", text, re.MULTILINE):
         print(f"quorum.device.net.host (str) = {{host}}")
     for n, (name, address) in enumerate(re.findall(r"name: (\\S+)\\n +nodeid: \\d+\\n +ring0_addr: (\\S+)", text)):

@@ -11,13 +11,14 @@ from typing import Any
 
 from ..._base.problems import RefusalError
 from ..._base.types import Model
-from . import corosync, out_of_service
+from . import corosync, out_of_service, votes
 from .membership import NodeState, pacemaker_membership
 from .node_ids import corosync_ids
 
 # Extract the same settings from corosync-cmapctl and from corosync.conf, to detect a missed reload.
-_RUNNING_KEYS = re.compile(r"(?:totem.token|totem.consensus|ring0_addr|quorum.device.net.host) .* = (.+)")
-_IN_FILE = re.compile(r"^ +(?:token|consensus|ring0_addr|host): (.+)", re.MULTILINE)
+_RELOADED = "token|consensus|knet_ping_interval|knet_ping_timeout|ring0_addr|host|exec_holder"
+_RUNNING_KEYS = re.compile(rf"\.({_RELOADED}) \(\w+\) = (.+)")
+_IN_FILE = re.compile(rf"^ +({_RELOADED}): (.+)", re.MULTILINE)
 # Extracts the addresses of the nodes and the quorum device, from corosync.conf or from corosync-cmapctl.
 _PEERS = re.compile(r"\b(?:ring0_addr|host)(?::| \(str\) =) (.+)")
 
@@ -41,8 +42,32 @@ class PacemakerCluster:
         members = {node: states[node] for node in self._membership["members"]}
         self._out_of_service = out_of_service.out_of_service(members)
         self._stopped = [node for node in self._out_of_service if not out_of_service.runs(states[node])]
+        self._is_forced = any(map(votes.is_forced, members.values()))
+        self._needs_device = any(map(votes.depends_on_device, members.values()))
         if model["engine"] == "pacemaker":
             self.problems += out_of_service.problems(members, self._stopped, model)
+            self.problems += self._quorum_problems(device)
+
+    def _quorum_problems(self, device: str) -> list[str]:
+        """Refuse new peers, which need a reload or a restart of corosync-qdevice, if that would cost the quorum."""
+        running = [state["running"] for state in self._states.values() if state["running"]]
+        known = {address for text in running for address in _PEERS.findall(text)}
+        if self._needs_device and device and device not in known:
+            cause = "this run changes the quorum device, and the cluster has quorum only with the present one's vote"
+        elif self._is_forced and not known.issuperset(filter(None, [device, *self._model["addresses"].values()])):
+            cause = "this run adds a node or a quorum device, which would end the forced quorum"
+        else:
+            return []
+        return [f"The VIPs would stop: {cause}. Bring the missing nodes back, or remove them. Nothing was touched."]
+
+    def _postpones_reload(self, conf: str) -> bool:
+        """Return whether a reload has to wait until the missing nodes are back or removed."""
+        running = [state["running"] for state in self._states.values() if state["running"]]
+        peers = set(_PEERS.findall(conf))
+        if all(set(_PEERS.findall(text)) == peers for text in running):
+            return self._is_forced or self._needs_device
+        # In a pair, one node keeps the quorum.
+        return self._is_forced and len(peers) > 2 and 2 * len(running) <= len(peers)
 
     def membership_of(self, node: str) -> dict[str, Any]:
         """Return a node's membership state: who owns its cluster, and whether the authkey must be distributed."""
@@ -84,6 +109,9 @@ class PacemakerCluster:
         missed_reload = state["running"] != "" and (
             set(_RUNNING_KEYS.findall(state["running"])) != set(_IN_FILE.findall(state["conf"]))
         )
+        # Ignore changed comments, because a reload also restarts corosync-qdevice.
+        needs_reload = missed_reload or _settings(conf) != _settings(state["conf"])
+        is_postponed = needs_reload and self._postpones_reload(conf)
         needs_qdevice = bool(self._model.get("quorum_device")) or state["services"]["corosync-qdevice"]["enabled"]
         reasons = {
             "the node is no member": node not in self._membership["members"],
@@ -92,11 +120,13 @@ class PacemakerCluster:
             "keepalived is in charge": state["services"]["cloudvip-vrrp"]["installed"],
         }
         return {
-            "missed_reload": missed_reload,
-            # Ignore changed comments, because a reload also restarts corosync-qdevice.
-            "needs_reload": missed_reload or _settings(conf) != _settings(state["conf"]),
+            "missed_reload": missed_reload and not is_postponed,
+            "needs_reload": needs_reload and not is_postponed,
+            "postpones_reload": is_postponed,
+            "may_restart_qdevice": not self._needs_device,
             "only_removes_node": all(self._only_removes_node(each["running"], conf) for each in self._states.values()),
-            "needs_qdevice": needs_qdevice,
+            "needs_qdevice": needs_qdevice
+            and not (self._model.get("quorum_device") and votes.has_suspended_device(state)),
             "pcs_hosts": [word for name in self._states for word in (name, f"addr={self._model['addresses'][name]}")],
             "reasons": [reason for reason, holds in reasons.items() if holds],
         }

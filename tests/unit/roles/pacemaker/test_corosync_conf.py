@@ -125,3 +125,9 @@ def test_a_quorum_device_gives_a_silent_node_up_when_the_others_do(profile: str,
 
 def test_half_of_four_nodes_and_the_device_may_start() -> None:
     assert "wait_for_all" not in rendered(4, "fast", "qd1")
+
+
+def test_with_a_quorum_device_a_node_that_cannot_send_loses_its_link_before_its_peer_takes_over() -> None:
+    text = rendered(2, "tolerant", "witness")
+
+    assert value(text, "knet_ping_timeout") * 2 == value(text, "token")

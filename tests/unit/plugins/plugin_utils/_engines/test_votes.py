@@ -1,0 +1,48 @@
+"""A run takes away no vote on which the quorum depends."""
+
+import pytest
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines.pacemaker.plan import PacemakerCluster
+
+ADDRESSES, DEVICE = {"n1": "192.0.2.11", "n2": "192.0.2.12"}, "192.0.2.99"
+MODEL = {"engine": "pacemaker", "cluster": "web", "nodes": [*ADDRESSES], "addresses": ADDRESSES, "quorum_device": "q"}
+CONF = f"# ours\n cluster_name: web\n knet_ping_timeout: 1000\n host: {DEVICE}\n" + "".join(
+    f"node {{\n name: {name}\n nodeid: {name[1]}\n ring0_addr: {address}\n}}\n" for name, address in ADDRESSES.items()
+)
+RUNNING = f"totem.interface.0.knet_ping_timeout (u32) = 4000\nquorum.device.net.host (str) = {DEVICE}\n" + "".join(
+    f"nodelist.node.{name[1]}.name (str) = {name}\nnodelist.node.{name[1]}.ring0_addr (str) = {address}\n"
+    for name, address in ADDRESSES.items()
+)
+# The nodes, the expected votes, the quorum, and the device's votes.
+WHOLE, WITH_DEVICE, FORCED = (2, 3, 2, 1), (1, 3, 2, 1), (1, 1, 1, 0)
+
+
+def cluster(votes, device=DEVICE):
+    """A pair whose file has another ping timeout than its running corosync."""
+    unit = {"state": "active", "enabled": True, "installed": False}
+    state = {
+        "key": "same", "conf": CONF, "resources": [], "references": [],
+        "running": f"{RUNNING}quorum.device.votes (u32) = {votes[3]}\n",
+        "quorum": "Nodes: {}\nQuorate: Yes\nExpected votes: {}\nQuorum: {}\n".format(*votes),
+        "services": dict.fromkeys(("pacemaker", "corosync", "corosync-qdevice", "cloudvip-vrrp"), unit),
+    }  # fmt: skip
+    return PacemakerCluster({**MODEL, "groups": []}, {"n1": state}, "ours", device=device)
+
+
+@pytest.mark.parametrize("votes", [WHOLE, WITH_DEVICE, FORCED])
+def test_a_missed_reload_is_made_up_for_only_when_the_nodes_have_quorum_by_themselves(votes):
+    work = cluster(votes).work_on("n1", CONF)
+
+    assert (work["needs_reload"], work["postpones_reload"]) == (votes == WHOLE, votes != WHOLE)
+    assert work["needs_qdevice"] is (votes != FORCED)
+
+
+def test_a_dead_node_is_replaced_without_a_restart_of_the_devices_daemon():
+    work = cluster(WITH_DEVICE).work_on("n1", CONF.replace(ADDRESSES["n2"], "192.0.2.13"))
+
+    assert (work["needs_reload"], work["may_restart_qdevice"]) == (True, False)
+
+
+@pytest.mark.parametrize("votes", [WHOLE, WITH_DEVICE, FORCED])
+def test_another_device_is_refused_while_a_node_is_missing(votes):
+    assert cluster(votes).problems == []
+    assert any("The VIPs would stop" in each for each in cluster(votes, "192.0.2.98").problems) is (votes != WHOLE)
