@@ -29,6 +29,7 @@ from tests.unit.roles.vip_agent.network import network
 from tests.unit.roles.vip_agent.tapped import Fault
 from tests.unit.roles.vip_agent.test_l2 import RUNNING
 
+MEMBERS = [{"name": "n1", "role": "leader"}, {"name": "n2", "role": "replica"}]
 PAUSED = b'{"role": "primary", "pause": true}'
 
 
@@ -69,6 +70,7 @@ class Question(BaseHTTPRequestHandler):
         if self.server.leads is not None:
             path, _, limit = self.path.partition("?lag=")
             passes = {"/primary": self.server.leads, "/replica": self.server.lag <= int(limit or 0)}
+            passes["/sync"] = b'"version": "2.1.7"' in self.server.body
             self.send_response(200 if path in ("/health", "/config") or passes.get(path) else 503)
             self.end_headers()
             self.wfile.write(json.dumps(self.server.settings).encode() if path == "/config" else self.server.body)
@@ -316,6 +318,10 @@ def test_status_and_doctor_know_an_elector_that_does_not_answer(scene: Scene, mo
         (True, {"tags": {"nofailover": True}}, ""),
         (False, {"watchdog_failed": True}, "failure .*watchdog"),
         (False, {"sync_standby": False}, "failure .*synchronous"),
+        (False, {"sync_standby": None, "patroni": {"version": "2.1.7"}}, ""),
+        (True, {"members": MEMBERS}, "defect n2 does not stream"),
+        (True, {"members": MEMBERS, "replication": [{"application_name": "backup"}]}, "defect n2 does not stream"),
+        (True, {"members": MEMBERS, "replication": [{"application_name": "n2"}]}, ""),
         (False, {"xlog": {"received_location": 5, "replayed_location": 5}}, "failure .*lags"),
         (True, {"cluster_unlocked": True, "dcs_last_seen": 1}, "failure .*DCS"),
         (True, {"members": [{"name": "n1"}]}, "defect .*missing among"),

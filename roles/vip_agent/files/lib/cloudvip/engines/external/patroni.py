@@ -36,6 +36,17 @@ def examine_patroni(config: Config, now: float) -> Iterator[Finding]:
         members = query_elector(config, "cluster").body.get("members")
         if members and len(members) < len(config.site.get("addresses", ())):
             yield defect("elector", "a node is missing among Patroni's members: does it reach the DCS?", _REMEDY)
+        # Patroni omits an empty list of replication connections. A replica's lag shows nothing on an idle database.
+        streaming = {each.get("application_name") for each in status.get("replication") or ()}
+        for member in filter(_follows_leader, members or ()):
+            if member["name"] not in streaming:
+                yield defect("elector", f"{member['name']} does not stream, so a failover would lose data", _REMEDY)
+
+
+def _follows_leader(member: Mapping[str, Any]) -> bool:
+    tags = member.get("tags") or {}
+    is_replica = member.get("role") in ("replica", "sync_standby", "quorum_standby")
+    return is_replica and "name" in member and not (tags.get("replicatefrom") or tags.get("nostream"))
 
 
 def _replica(config: Config, status: Mapping[str, Any]) -> Iterator[Finding]:
@@ -47,10 +58,13 @@ def _replica(config: Config, status: Mapping[str, Any]) -> Iterator[Finding]:
     # Without a DCS, a request for the settings hangs.
     settings = {} if status.get("cluster_unlocked") else query_elector(config, "config").body
     needs_sync = str(settings.get("synchronous_mode")).lower() in ("true", "on", "quorum")
-    if needs_sync and not (status.get("sync_standby") or status.get("quorum_standby") or "standby_cluster" in settings):
+    is_sync = status.get("sync_standby") or status.get("quorum_standby") or "standby_cluster" in settings
+    # Before version 3.0.2, only /sync tells.
+    sync = query_elector(config, "sync").result if needs_sync and not is_sync else CHOSEN
+    if sync != CHOSEN:
         # In a larger cluster, it is normal that another replica is the synchronous one.
-        is_pair = len(config.site.get("addresses", ())) <= 2
-        yield failure("elector", "it is not Patroni's synchronous standby", _REMEDY) if is_pair else UNTESTED_PROMOTION
+        is_sure = sync == NOT_CHOSEN and len(config.site.get("addresses", ())) <= 2
+        yield failure("elector", "it is not Patroni's synchronous standby", _REMEDY) if is_sure else UNTESTED_PROMOTION
     # /replica compares the replayed WAL with the leader's, but for a promotion the received WAL counts.
     unreplayed = max(0, (wal.get("received_location") or 0) - (wal.get("replayed_location") or 0))
     limit = str(settings.get("maximum_lag_on_failover", _MAXIMUM_LAG))
