@@ -7,6 +7,7 @@ A further unit can only add cycles, so one boot has every engine, network manage
 import re
 
 import pytest
+from cloudvip.base import process
 from cloudvip.report.doctor import boot, doctor
 from cloudvip.report.verdict import NodeVerdict
 
@@ -62,6 +63,7 @@ def cycles(directory, family):
     return boot.cycles([str(directory), "/lib/systemd/system"])
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("family", [DEBIAN, ENTERPRISE], ids=["Debian", "Enterprise Linux"])
 def test_the_boot_has_no_ordering_cycle(tmp_path, family):
     assert cycles(tmp_path, family) == []
@@ -86,3 +88,11 @@ def test_doctor_reports_a_cycle_that_concerns_the_cluster(bench, monkeypatch, tm
 
     assert found
     assert [text[: len(remedy)] for text in remedies] == ([remedy] if remedy else [])
+
+
+@pytest.mark.parametrize("result", [(127, "env: not found"), (-9, ""), (1, "Failed to initialize manager: No space")])
+def test_a_computation_that_fails_is_not_taken_for_a_boot_without_cycles(monkeypatch, result):
+    monkeypatch.setattr(process, "run_unchecked", lambda *_: result)
+
+    with pytest.raises(process.ProcessError):
+        boot.cycles([])

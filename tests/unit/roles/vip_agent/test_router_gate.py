@@ -179,7 +179,8 @@ def test_ipsec_is_exempt_from_snat_but_not_from_isolation(router):
 
 
 def test_a_node_that_refuses_the_exemption_translates_and_doctor_warns_of_its_tunnels(router, tmp_path):
-    apply_with_nft(router, tmp_path, """sed 's/rt ipsec.*/& refused/' | $nft "$@" """)
+    # Not every version of nft quotes the refused rule.
+    apply_with_nft(router, tmp_path, """sed 's/rt ipsec.*/rt refused/' | $nft "$@" """)
     assert (router.source_seen("n3", "172.16.1.1"), router.run()) == (POD_VIP, [])
     assert "clear text" not in router.machines.cloudvip("n1", "doctor").stdout
 

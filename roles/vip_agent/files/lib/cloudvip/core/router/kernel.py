@@ -169,11 +169,13 @@ def _put_table(mover: Mover, routing: Routing, interfaces: Sequence[Interface]) 
 
 def _load(table: str) -> None:
     """Replace our table, without the exemption for IPsec if that rule is refused. Raises ProcessError."""
+    script = rules.DELETE + table
     try:
-        process.run(["nft", "--file", "-"], (rules.DELETE + table).encode("utf-8"))
+        process.run(["nft", "--file", "-"], script.encode("utf-8"))
     except process.ProcessError as error:
-        # The rule needs Linux 4.20 and nft 0.9.1. nft quotes the rule that has failed.
-        if rules.IPSEC_EXEMPTION not in str(error):
+        # The rule needs Linux 4.20 and nft 0.9.1. Only some versions of nft quote the rule, but all name its line.
+        lines = {str(n) for n, line in enumerate(script.splitlines(), 1) if rules.IPSEC_EXEMPTION in line}
+        if rules.IPSEC_EXEMPTION not in str(error) and lines.isdisjoint(re.findall(r"stdin:(\d+):", str(error))):
             raise
         _load(table.replace(rules.IPSEC_EXEMPTION, ""))
 

@@ -18,6 +18,7 @@ _SUBJECT, _FILE = "boot", "boot-cycles"
 # This directory changes whenever systemd reloads its units, because the generators' directories are made anew.
 _SYSTEMD = "/run/systemd"
 _SECONDS = 10.0
+_NOT_COMPUTED = r"(?m)^(Failed to|systemd-analyze:|Unit multi-user.target|multi-user.target: Failed)|\A\s*\Z"
 # A router's rules and the firewall rely on network-pre.target.
 _RELEVANT = ("cloudvip-", "network-pre.target", *(name + ".service" for name in ENGINES))
 
@@ -42,8 +43,11 @@ def cycles(unit_path: Sequence[str]) -> List[List[str]]:
     # systemd-analyze also reads the units of its working directory. Its exit status does not show a cycle.
     environment = ["env", "--chdir=/", "SYSTEMD_UNIT_PATH=" + ":".join(unit_path)]
     verify = ["systemd-analyze", "verify", "--man=no", "multi-user.target"]
-    _status, output = process.run_unchecked([*environment, *verify], b"", _SECONDS)
+    status, output = process.run_unchecked([*environment, *verify], b"", _SECONDS)
     reports = re.findall(r"Found ordering cycle.*(?:\n.*Found dependency.*)*", output)
+    # The status is 1 for a fault in any unit too, but the boot has been computed then.
+    if not reports and (status not in (0, 1) or (status and re.search(_NOT_COMPUTED, output))):
+        raise process.ProcessError(f"systemd-analyze failed with status {status}: {output.strip()[-200:]}")
     return [re.findall(r"(\S+)/start", report) for report in reports]
 
 
