@@ -22,6 +22,7 @@ PREFERENCE = "50"
 HEALTH = "75"
 # One failure moves a group, so in a cloud outage the group fails on every node in turn. Failures must expire quickly,
 # or no node would retry once the cloud is back. The stickiness keeps a running group from moving back.
+# A cluster with services needs a longer timeout: see services.failure_timeout().
 FAILURE_TIMEOUT = "5s"
 # A frozen node may wake up after another one has taken over. The cloud delivers to only one of them, and Pacemaker
 # cannot know which. So it stops both and starts one, which claims the VIPs again in less than a second.
@@ -50,14 +51,14 @@ def pacemaker_resources(
     lost = sorted(groups.keys() - revisions.keys())
     if lost:
         raise RefusalError(f"revisions = {dict(revisions)!r}: expected one for each group, {lost} have none")
-    following = services.plan(
-        model.get("services", ()), systemd.timeouts(map(systemd.parse, units)), fencing.is_on(model)
-    )
+    wanted, timeouts = model.get("services", ()), systemd.timeouts(map(systemd.parse, units))
+    following = services.plan(wanted, timeouts, fencing.is_on(model))
+    expiry = {"failure-timeout": services.failure_timeout(wanted, timeouts) if wanted else FAILURE_TIMEOUT}
     fences = [{"id": FENCE, **fencing.device(model)}] if "fencing" in model else []
     local = max(_LOCAL_SECONDS, _PAUSES * token // 1000)
     claim = max(_CLAIM_SECONDS, local, model.get("pace", {}).get("claim_timeout", 0))
     vips = [
-        {"id": _resource_id(name), **_present(name, revisions[name], fencing.meta(model, index), claim, local)}
+        {"id": _resource_id(name), **_present(name, revisions[name], expiry | fencing.meta(model, index), claim, local)}
         for index, name in enumerate(groups)
     ]
     return {
@@ -104,7 +105,6 @@ def _present(group: str, revision: str, meta: Mapping[str, str], claim: int, loc
         "params": {"group": group, "revision": revision},
         "meta": {
             "migration-threshold": "1",
-            "failure-timeout": FAILURE_TIMEOUT,
             "resource-stickiness": STICKINESS,
             "multiple-active": MULTIPLE_ACTIVE,
             **meta,

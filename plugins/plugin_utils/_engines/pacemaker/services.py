@@ -5,15 +5,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
 # The ID prefix of the services' objects. It cannot collide with a VIP group's ID, which never contains a dot.
 PREFIX = "cloudvip."
 UNIT_AGENT = "ocf:cloudvip:unit"
-# Restart a failed service once in place, then fail over. Until a failure expires, its node cannot run the service even
-# after a repair. The timeout also paces the moves of a service that is broken on all nodes.
-META = {"migration-threshold": "2", "failure-timeout": "45s"}
+# Seconds for which a failure counts at least. A failed service restarts once in place, and then fails over.
+_FAILURE_SECONDS = 600
 # The timeouts of an OCF agent, unless the service has its own `timeouts`.
 _AGENT_SECONDS = {"start": 120, "stop": 120, "monitor": 60}
 # Timeouts for a unit whose own are unknown, as in check mode on a new node: systemd's default plus a margin.
@@ -41,9 +40,10 @@ def plan(
         else:
             followers[_id(service)] = service["group"]
     followers.update({f"{PREFIX}services.{group}": group for group in groups})
+    expiry = {"failure-timeout": failure_timeout(services, timeouts)}
     return {
         "resources": [
-            _resource(service, timeouts, _requires(service["group"] in guarded) if is_fencing else {})
+            _resource(service, timeouts, expiry | (_requires(service["group"] in guarded) if is_fencing else {}))
             for service in services
         ],
         "groups": [{"id": f"{PREFIX}services.{group}", "members": members} for group, members in groups.items()],
@@ -52,10 +52,30 @@ def plan(
             for name, group in followers.items()
         ],
         "orders": [
-            {"id": f"{name}.after", "first": f"cloudvip-{group}", "then": name} for name, group in followers.items()
+            *({"id": f"{name}.after", "first": f"cloudvip-{group}", "then": name} for name, group in followers.items()),
+            *_orders(services),
         ],
         "purge_prefix": PREFIX,
     }
+
+
+def failure_timeout(services: Sequence[Mapping[str, Any]], timeouts: Mapping[str, Mapping[str, int]]) -> str:
+    """Return a `failure-timeout` that outlasts the slowest recovery, during which the scheduler may not run.
+
+    The nodes' health service clears a failure much earlier, once Pacemaker has acted on it.
+    """
+    times = [_timeouts(service, timeouts) for service in services]
+    recovery = max((each["start"] for each in times), default=0) + sum(each["stop"] for each in times)
+    return f"{max(_FAILURE_SECONDS, recovery + 60)}s"
+
+
+def _orders(services: Sequence[Mapping[str, Any]]) -> Iterator[dict[str, str]]:
+    """Order each service that is not essential after the essential services and the OCF agents before it."""
+    for index, service in enumerate(services):
+        earlier = [each for each in services[:index] if each["group"] == service["group"] and not service["essential"]]
+        essential = [each for each in earlier if each["essential"]]
+        for first in (*essential[-1:], *(each for each in earlier if each["agent"] and not each["essential"])):
+            yield {"id": f"{_id(service)}.after.{first['name']}", "first": _id(first), "then": _id(service)}
 
 
 def _id(service: Mapping[str, Any]) -> str:
@@ -66,14 +86,18 @@ def _requires(is_guarded: bool) -> dict[str, str]:
     return {"requires": "fencing" if is_guarded else "quorum"}
 
 
-def _resource(
-    service: Mapping[str, Any], timeouts: Mapping[str, Mapping[str, int]], requires: Mapping[str, str]
-) -> dict[str, Any]:
+def _timeouts(service: Mapping[str, Any], timeouts: Mapping[str, Mapping[str, int]]) -> dict[str, int]:
     unit = service["unit"]
     times = timeouts.get(unit, _UNIT_SECONDS) if unit else {**_AGENT_SECONDS, **service.get("timeouts", {})}
     # A start is complete only when the service's check passes, so add the check's time to the start timeout.
     check = service.get("check")
-    waiting = check["start_period"] + 2 * check["timeout"] if check else 0
+    return {**times, "start": times["start"] + (check["start_period"] + 2 * check["timeout"] if check else 0)}
+
+
+def _resource(
+    service: Mapping[str, Any], timeouts: Mapping[str, Mapping[str, int]], meta: Mapping[str, str]
+) -> dict[str, Any]:
+    unit, times = service["unit"], _timeouts(service, timeouts)
     return {
         "id": _id(service),
         "state": "present",
@@ -81,9 +105,9 @@ def _resource(
         "params": {"unit": unit} if unit else dict(service["options"]),
         # Always set `critical`, also to its default, because `pacemaker_cib` keeps meta attributes that it is not
         # given.
-        "meta": {**META, "critical": str(service["essential"]).lower(), **requires},
+        "meta": {"migration-threshold": "2", "critical": str(service["essential"]).lower(), **meta},
         "operations": [
-            _operation("start", "0s", times["start"] + waiting),
+            _operation("start", "0s", times["start"]),
             _operation("stop", "0s", times["stop"]),
             _operation("monitor", "10s" if unit else "20s", 30 if unit else times["monitor"]),
         ],

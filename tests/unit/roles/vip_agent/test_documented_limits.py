@@ -10,11 +10,9 @@ from unittest.mock import Mock
 import pytest
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent.plan import shutdown_timeout
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines.pacemaker import fencing
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines.pacemaker.services import META
 from cloudvip.base.model import HOLD_DOWN, LINGER
 from cloudvip.base.process import ProcessError
 from cloudvip.core import budget
-from cloudvip.core.failures import PACE
 from cloudvip.core.router import watch
 from cloudvip.engines import schedule
 from cloudvip.engines.keepalived import consumer
@@ -60,10 +58,6 @@ FIGURES = {
 @pytest.mark.parametrize("action", FIGURES)
 def test_the_table_has_the_figures_of_the_code(action):
     assert figures(action) == FIGURES[action]
-
-
-def test_no_failed_service_waits_for_a_minute():
-    assert int(META["failure-timeout"].removesuffix("s")) == PACE < 60
 
 
 class StopError(Exception):

@@ -54,8 +54,8 @@ class WithPacemaker(Node):
         test_ocf.run("start", self.bench.mover)
 
     def fail(self):
-        # Pacemaker may be too busy to stop the group before the next monitor.
-        assert [test_ocf.run("monitor", self.bench.mover, **test_ocf.RECURRING)[0] for _ in range(2)] == [1, 1]
+        # Pacemaker may be too busy to stop the group before the next monitor, and learns only of a changed result.
+        assert [test_ocf.run("monitor", self.bench.mover, **test_ocf.RECURRING)[0] for _ in range(2)] == [1, 7]
         test_ocf.run("stop", self.bench.mover)
 
 

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Parse crm_mon's XML for obstacles to a takeover, the state of services, and pending fencing."""
 
-from typing import Dict, Iterator, List, Optional
+from typing import Dict, Iterator, List, Optional, Set
 from xml.etree import ElementTree
 
 from cloudvip.base import process
@@ -18,6 +18,8 @@ DEVICE = "cloudvip-fence"
 # The node attribute that `cloudvip maintenance on` sets.
 MAINTENANCE_ATTRIBUTE = "cloudvip-maintenance"
 _SECONDS = 5.0
+# The OCF codes that ban a resource at once, whatever its migration-threshold.
+_HARD_CODES = ("2", "4", "5", "6")
 # crm_mon shows a running start or stop in the resource's `role`. Its attribute `pending` is only set for a monitor.
 _BUSY_ROLES = ("Starting", "Stopping", "Migrating", "Promoting", "Demoting")
 _ROLE_DURING = {"start": "Starting", "stop": "Stopping", "promote": "Promoting", "demote": "Demoting"}
@@ -79,8 +81,7 @@ def find_obstacles(status: ElementTree.Element, me: str) -> Iterator[Obstacle]:
         yield Obstacle(
             "this node is in maintenance", f"crm_attribute --node {me} --name maintenance --delete", MAINTENANCE
         )
-    history = _named(status.findall("node_history/node"), me)
-    failed = {e.get("id") for e in history if _has_failed(e)} if history is not None else set()
+    failed = barred_by_failure(status, me)
     bans = {b.get("resource", ""): b.get("id", "") for b in status.findall("bans/ban") if b.get("node") == me}
     # A VIP group's essential services form a resource group, so a failed or banned service keeps the VIPs away too.
     for name in [resource.get("id", "") for resource in status.findall("resources/group/resource")]:
@@ -147,6 +148,15 @@ def agents(status: ElementTree.Element) -> Iterator[AgentResource]:
             yield AgentResource(
                 name[len(SERVICE) :], _agent_of(resource), _attributes(resource, "node").get("name", ""), state
             )
+
+
+def barred_by_failure(status: ElementTree.Element, node: str) -> Set[str]:
+    """Return the IDs of the resources that Pacemaker does not start on a node until their failure is cleared."""
+    history = status.findall(f"node_history/node[@name='{node}']/resource_history")
+    hard = (each for each in status.findall(f"failures/failure[@node='{node}']") if each.get("exitcode") in _HARD_CODES)
+    return {each.get("id", "") for each in history if _has_failed(each)}.union(
+        each.get("op_key", "").rsplit("_", 2)[0] for each in hard
+    )
 
 
 def _has_failed(entry: ElementTree.Element) -> bool:

@@ -4,7 +4,7 @@
 import contextlib
 import math
 import re
-from typing import Collection, Dict, Optional, Set, Tuple
+from typing import Callable, Collection, Dict, Optional, Set, Tuple
 
 from cloudvip.base import process
 from cloudvip.base.config import Config
@@ -49,12 +49,14 @@ class AttributeHealthExchange(HealthExchange):
         self._due = self._queried_at = self._active_at = -math.inf
         self._received: Dict[str, HealthMessage] = {}
         self._tokens: Set[str] = set()
+        self._cleanup: Optional[Callable[[str], None]] = None
         # By node: the timestamp of its latest health message, and when that expires on this node's monotonic clock.
         self._stamps: Dict[str, Tuple[int, float]] = {}
 
     def publish(self, health: HealthMessage, last_choice: Collection[str], seconds: float) -> None:
         """Update this node's attributes if they have changed or are due for renewal, and then sleep for `seconds`."""
         restore_device(self._mover.state)
+        self._clear_failures()
         clock = self._mover.clock
         if self._published != (health, set(last_choice)):
             self._due = self._active_at = clock.monotonic()
@@ -66,6 +68,16 @@ class AttributeHealthExchange(HealthExchange):
                 _attribute(_HEALTH, "--private", f"--update={clock.now():.0f}-{health.encode().hex()}")
                 self._published, self._due = (health, set(last_choice)), clock.monotonic() + _RENEW_INTERVAL
         clock.sleep(seconds)
+
+    def _clear_failures(self) -> None:
+        site = self._config.site
+        if site.get("units") or site.get("agents"):
+            # Lazy import, so that a claim, and a cluster without services, do not load an XML parser.
+            from cloudvip.engines.pacemaker.retries import FailureCleanup
+
+            self._cleanup = self._cleanup or FailureCleanup(self._mover.clock).step
+            with contextlib.suppress(process.ProcessError):
+                self._cleanup(self._config.node)
 
     def query(self) -> Dict[str, HealthMessage]:
         """Return the peers' health from their node attributes, without stale entries."""

@@ -88,7 +88,22 @@ def _run(
     result = handlers[action](mover, group, environment)
     if result.outcome is not Outcome.SUCCESS and result.reason:
         _explain(errors, result.reason)
+    interval = environment.get("OCF_RESKEY_CRM_meta_interval", "0")
+    if action == "monitor" and interval not in ("", "0"):
+        return _alternated(mover.state, f"monitor-{interval}-{group}", _CODES[result.outcome])
     return _CODES[result.outcome]
+
+
+def _alternated(state: State, name: str, code: int) -> int:
+    """Return another failure code than the last time, if a recurring monitor keeps failing.
+
+    Pacemaker learns only of changed results, and a failure may expire while it is busy, as with fencing.
+    """
+    if code == (state.read(name) or {}).get("code"):
+        code = OCF_NOT_RUNNING if code == OCF_ERR_GENERIC else OCF_ERR_GENERIC
+    with contextlib.suppress(OSError):
+        state.update(name, {"code": code} if code else {})
+    return code
 
 
 def _start(mover: Mover, group: str, environment: Mapping[str, str]) -> Result:
