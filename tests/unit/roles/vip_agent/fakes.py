@@ -217,3 +217,8 @@ class FakeIp:
             return False
         del here[address]
         return True
+
+
+def shown_state(arguments: Sequence[str], state: str) -> bytes:
+    """The output of `systemctl show` for a unit that has been in this state since the boot."""
+    return (state if "--value" in arguments else f"ActiveState={state}").encode()

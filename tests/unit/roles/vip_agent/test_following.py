@@ -14,7 +14,7 @@ from cloudvip.engines.keepalived.worker import VrrpWorker
 from cloudvip.engines.services import ServiceRunner
 
 from tests.unit.roles.vip_agent.conftest import Bench
-from tests.unit.roles.vip_agent.fakes import POD1
+from tests.unit.roles.vip_agent.fakes import POD1, shown_state
 
 
 class Systemd:
@@ -28,10 +28,10 @@ class Systemd:
     def __call__(self, arguments: Sequence[str], seconds: float) -> bytes:
         assert seconds > 0
         verb, unit = arguments[0], arguments[-1].removesuffix(".service")
-        if verb == "list-jobs":
+        if verb in ("list-jobs", "reset-failed"):
             return b""
         if verb == "show":
-            return self.states.get(unit, "inactive").encode()
+            return shown_state(arguments, self.states.get(unit, "inactive"))
         self.done.append(f"{verb} {unit}")
         started = "failed" if unit in self.broken else "active"
         self.states[unit] = started if verb == "start" else "inactive"

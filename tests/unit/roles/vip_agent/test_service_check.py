@@ -19,6 +19,7 @@ from cloudvip_check_trial.trial import CheckTrial
 
 from tests.unit.roles.vip_agent.checking import exists
 from tests.unit.roles.vip_agent.conftest import Bench
+from tests.unit.roles.vip_agent.fakes import shown_state
 
 
 class Web:
@@ -38,10 +39,10 @@ class Web:
         self._ready = float("inf")
 
     def __call__(self, arguments: Sequence[str], _seconds: float) -> bytes:
-        if arguments[0] == "list-jobs":
+        if arguments[0] in ("list-jobs", "reset-failed"):
             return b""
         if arguments[0] == "show":
-            return str(self.starts if "Timestamp" in arguments[1] else self.state).encode()
+            return str(self.starts).encode() if "=ActiveEnter" in arguments[1] else shown_state(arguments, self.state)
         self.done.append(arguments[0])
         self.state = "active" if arguments[0] == "start" else "inactive"
         self.starts += 1
@@ -132,8 +133,10 @@ def test_another_node_gets_its_turn_and_where_the_group_stays_the_service_restar
     follower = web.follower()
     follower.converge(True)
     web.page.unlink()
+    web.pause(5)
     follower.converge(True)
     assert follower.failed() == ""
+    web.pause(5)
     follower.converge(True)
     follower.converge(True)
     assert (follower.failed(), web.done) == ("web", [])
@@ -161,6 +164,7 @@ def test_a_service_that_is_not_essential_only_restarts(web: Web) -> None:
     web.page.unlink()
 
     for _ in range(4):
+        web.pause(5)
         follower.converge(True)
 
     assert (follower.failed(), web.done) == ("", ["stop", "start"])

@@ -12,6 +12,8 @@ import pytest
 from cloudvip.base.process import ProcessError
 from cloudvip.engines.pacemaker.unit import main
 
+from tests.unit.roles.vip_agent.fakes import shown_state
+
 UNORDERED = ["stop --no-block", "stop --job-mode=ignore-dependencies"]
 
 
@@ -26,14 +28,14 @@ class Systemd:
 
     def __call__(self, arguments: Sequence[str], seconds: float) -> bytes:
         assert seconds > 0
-        if arguments[0] == "list-jobs":
+        if arguments[0] in ("list-jobs", "reset-failed"):
             return self.jobs.encode() if arguments[-1] in self.jobs.split() else b""
         assert arguments[-1] == "web.service"
         self.asked.append(" ".join(arguments[:-1]).partition(" --property")[0])
         if arguments[0] == "show":
             state = self.states[0]
             self.states = self.states[1:] or self.states
-            return f"{state}\n".encode()
+            return shown_state(arguments, state)
         if self.broken:
             raise ProcessError("systemctl failed with status 1: Job for web.service failed")
         self.states = ["active" if arguments[0] == "start" else "inactive"]

@@ -4,7 +4,7 @@
 import contextlib
 import os
 import time
-from typing import Callable, Sequence
+from typing import Callable, NamedTuple, Sequence
 
 from cloudvip.base import process
 
@@ -62,6 +62,20 @@ def notify(state: str) -> None:
             channel.sendto(state.encode("ascii"), "\0" + address[1:] if address.startswith("@") else address)
 
 
+class UnitStatus(NamedTuple):
+    """A unit's ActiveState, and its automatic restarts. The times are in seconds of the monotonic clock.
+
+    awaits_restart: the unit has exited, and systemd waits for its `RestartSec`. `restarts` does not count that yet.
+    """
+
+    state: str
+    is_changing: bool
+    awaits_restart: bool
+    restarts: int
+    active_since: float
+    changed_at: float
+
+
 class Unit:
     """A systemd service. All calls on this object share one time budget of `seconds`."""
 
@@ -104,8 +118,8 @@ class Unit:
             return str(error)
         return ""
 
-    def forget_failed_stop(self) -> None:
-        """Clear the state `failed` after a stop. Many healthy programs exit with an error when they are stopped."""
+    def reset_failed(self) -> None:
+        """Clear the state `failed`, the start limit and the count of restarts."""
         self.run_verb("reset-failed")
 
     def _is_caller_stopping(self) -> bool:
@@ -117,6 +131,22 @@ class Unit:
         """Return the unit's current ActiveState. Raises ProcessError."""
         shown = self._run(["show", "--property=ActiveState", "--value", self.name], self.seconds_left())
         return shown.decode("utf-8", "replace").strip()
+
+    def status(self) -> UnitStatus:
+        """Query systemd once. Raises ProcessError."""
+        numbers = ("NRestarts", "ActiveEnterTimestampMonotonic", "StateChangeTimestampMonotonic")
+        names = ",".join(("ActiveState", "SubState", "Job", *numbers))
+        shown = self._run(["show", "--property=" + names, self.name], self.seconds_left()).decode("utf-8", "replace")
+        values = dict(line.split("=", 1) for line in shown.splitlines() if "=" in line)
+        if "ActiveState" not in values:
+            raise process.ProcessError(f"systemctl does not show the state of {self.name}")
+        restarts, active_since, changed_at = (int(values.get(name) or 0) for name in numbers)
+        # Between the stop and the start of a restart, only the queued job shows that the unit is not down.
+        state, has_job = values["ActiveState"], values.get("Job", "") not in ("", "0")
+        awaits_restart = values.get("SubState") == "auto-restart" and not has_job
+        return UnitStatus(
+            state, state in _CHANGING or has_job, awaits_restart, restarts, active_since / 1e6, changed_at / 1e6
+        )
 
     def started(self) -> float:
         """Return when the unit last became active, in seconds of the monotonic clock. Raises ProcessError."""

@@ -25,6 +25,7 @@ class HealthMessage(NamedTuple):
     routers: see HealthExchange.routers(). held: the groups that it has claimed. in_run: a playbook is running there.
     holders: by group, the address of the other node that holds it, which an out-of-date peer may not know.
     moves, pins: the recent voluntary moves and the pins that it knows. failing_back: the groups that it hands back.
+    starting: the held groups whose essential services are not all up, with an engine that does not know that itself.
     """
 
     revision: str
@@ -39,6 +40,7 @@ class HealthMessage(NamedTuple):
     moves: Sequence[VoluntaryMove] = ()
     pins: Mapping[str, Pin] = {}
     failing_back: Sequence[str] = ()
+    starting: Sequence[str] = ()
 
     def fitness_for(self, group: str, known: Generation) -> Fitness:
         """Return the node's fitness for a group. known: the caller's generation, which the node may not have seen."""
@@ -79,6 +81,7 @@ def decode(message: bytes) -> Optional[HealthMessage]:
             moves=parse_moves(fields.get("moves", ())),
             pins=parse_pins(fields.get("pins", {})),
             failing_back=_texts(fields.get("failing_back", ())),
+            starting=_texts(fields.get("starting", ())),
         )
     except (ValueError, KeyError, TypeError, AttributeError, OverflowError, RecursionError):
         return None

@@ -4,24 +4,35 @@
 The election does not wait for services. So the VIPs move first, and the services start and stop in a separate thread.
 """
 
+import contextlib
+import math
 import threading
-from typing import Dict, List, Optional
+from typing import Dict, List, Optional, Sequence
 
 from cloudvip.base import crash
-from cloudvip.base.config import ConfigError
+from cloudvip.base.config import Config, ConfigError
 from cloudvip.base.process import ProcessError
 from cloudvip.base.systemd import RUNNING, Systemctl, Unit, systemctl
 from cloudvip.core.evidence import OF_SERVICE, record_evidence
-from cloudvip.core.failures import SERVICE
+from cloudvip.core.failures import PACE, SERVICE
 from cloudvip.core.mover import Mover
-from cloudvip.core.service_check import CHECK_PAUSE, HealthState, ServiceHealth, last_failure
+from cloudvip.core.service_check import CHECK_PAUSE, HealthState, ServiceHealth
+from cloudvip.core.service_watch import AFTER_EXIT, AFTER_START, ServiceWatch, UnitCondition
 from cloudvip.core.services import Service, configured_services
 
 # Seconds: the timeout of a systemctl call, and the polling interval while a unit is starting or stopping.
 _TIMEOUT = 10.0
 _PAUSE = 0.2
-# Seconds before a start or stop that did not complete is retried.
-_RETRY = 5.0
+# Seconds before a start or stop that did not complete is retried, and at least between two checks of a service.
+_RETRY, _CHECK_INTERVAL = 5.0, 2.0
+# Prefix of the state file that exists while all essential services of a group are up.
+_READY = "services-ready-"
+
+
+def starting_groups(mover: Mover, config: Config, held: Sequence[str]) -> List[str]:
+    """Return those of the `held` groups whose essential services are not all up. Raises ConfigError."""
+    unready = (group for group in held if not mover.state.read(_READY + group))
+    return [group for group in unready if any(each.essential for each in configured_services(config.file, group))]
 
 
 class ServiceRunner:
@@ -35,15 +46,18 @@ class ServiceRunner:
         self._wanted: Optional[bool] = None
         self._thread: Optional[threading.Thread] = None
         # The units that this process has started and not stopped, in order. Some may no longer be configured.
-        self._started: Dict[str, None] = {}
-        self._failed = self._to_restart = ""
+        # Each has the time of its last check, or None until it has passed one.
+        self._started: Dict[str, Optional[float]] = {}
+        # The failed units, and when each may restart. An essential one waits until its failure has been reported.
+        self._restart_at: Dict[str, float] = {}
+        self._restarted_at: Dict[str, float] = {}
 
     def want(self, wanted: bool) -> None:
         """Request that the group's services run on this node, or that they stop. This does not block."""
         with self._changed:
             self._wanted = wanted
             if not wanted:
-                self._failed = ""
+                self._restart_at = dict.fromkeys(self._restart_at, -math.inf)
             if self._thread is None and self._services():
                 self._thread = crash.start_thread(self._loop)
             self._changed.notify()
@@ -54,8 +68,9 @@ class ServiceRunner:
         If the group stays on this node all the same, the failed service is restarted.
         """
         with self._changed:
-            failed, self._failed = self._failed, ""
-            self._to_restart = failed or self._to_restart
+            failed = next((name for name, at in self._restart_at.items() if at == math.inf), "")
+            if failed:
+                self._restart_at[failed] = -math.inf
         failures = self._mover.failures(self._group)
         if failed:
             failures.count(SERVICE)
@@ -91,102 +106,130 @@ class ServiceRunner:
 
         Return False if the attempt has to be repeated, as when systemd did not respond or the opposite was requested.
         """
-        with self._changed:
-            self._started.pop(self._to_restart, None)
-            self._to_restart = ""
         services = self._services()
         names = [service.unit for service in services]
         gone = [name for name in self._started if name not in names]
-        for name in reversed(gone if wanted else names + gone):
-            if not self._set_running(name, False):
-                return False
-            self._started.pop(name, None)
-        failed = ""
-        for service in services if wanted else []:
-            known = service.unit in self._started
-            reached = self._set_running(service.unit, True)
-            problem = f"it does not run; see journalctl -u {service.unit}"
-            if reached:
-                # Do not restart an essential service yet: it is first reported as failed, so that the group fails over.
-                reached = self._check(service, restart=not (known and service.essential))
-                problem = last_failure(self._mover.state, service.unit) or problem
-            if reached is None or (not reached and self._wanted is False):
-                return False
-            subject = OF_SERVICE + service.unit
-            record_evidence(self._mover.state, self._mover.clock, subject, "" if reached else problem, renew=not known)
-            if not reached and service.essential:
+        try:
+            if not wanted:
+                self._publish(is_ready=False)
+                return all(self._stop(name, wanted) for name in reversed(names + gone))
+            return all(self._stop(name, wanted) for name in reversed(gone)) and self._run_all(services)
+        except (ProcessError, OSError) as error:
+            self._mover.log.warning(f"services of {self._group}: {error}")
+            return False
+
+    def _run_all(self, services: List[Service]) -> bool:
+        """Poll the services until the essential ones are up or one has failed. Return False if the group has left."""
+        while not self._has_left():
+            last, is_ready = UnitCondition.UP, True
+            for service in services:
+                condition = self._keep_running(service)
+                if service.essential:
+                    last, is_ready = condition, is_ready and condition is UnitCondition.UP
                 # Do not start the later services, which may depend on this one.
-                failed = service.unit
-                break
+                if last in (UnitCondition.CHANGING, UnitCondition.FAILED) or self._has_left():
+                    is_ready = False
+                    break
+            self._publish(is_ready)
+            if is_ready or last is UnitCondition.FAILED:
+                return True
+            self._mover.clock.sleep(CHECK_PAUSE)
+        return False
+
+    def _has_left(self) -> bool:
+        return self._wanted is False
+
+    def _keep_running(self, service: Service) -> UnitCondition:
+        """Start or check a service. Return UP, JUST_STARTED, CHANGING or FAILED."""
+        name, now = service.unit, self._mover.clock.monotonic()
+        watch = self._watch(name)
+        if name in self._restart_at:
+            if now < self._restart_at[name] or not self._stop(name, True):
+                return UnitCondition.FAILED
+            self._restarted_at[name] = now
+        if name not in self._started:
+            self._start(name, AFTER_START)
+        condition = watch.poll()
+        if condition is UnitCondition.EXITED:
+            self._start(name, AFTER_EXIT)
+            return UnitCondition.CHANGING
+        if condition in (UnitCondition.FAILED, UnitCondition.UNSTABLE):
+            return self._fail(service, watch.describe(condition), condition is UnitCondition.UNSTABLE)
+        return condition if condition is UnitCondition.CHANGING else self._check(service, condition)
+
+    def _check(self, service: Service, condition: UnitCondition) -> UnitCondition:
+        """Run the health check of a running service, and return its resulting condition."""
+        name, mover = service.unit, self._mover
+        checked_at = self._started[name]
+        # The quick polls for a starting service must not use up the `fall` of another one.
+        if checked_at is not None and mover.clock.monotonic() < checked_at + _CHECK_INTERVAL:
+            return condition
+        checker = self._health_check(name)
+        health = checker.check()
+        if health is HealthState.FAILED:
+            return self._fail(service, checker.reason, checked_at is None)
+        if health is HealthState.STARTING:
+            return UnitCondition.CHANGING
+        self._started[name] = mover.clock.monotonic()
+        record_evidence(mover.state, mover.clock, OF_SERVICE + name, renew=checked_at is None)
+        return condition
+
+    def _fail(self, service: Service, problem: str, is_failed_start: bool) -> UnitCondition:
+        name, mover = service.unit, self._mover
+        mover.log.decision("service", self._group, "failed", unit=name, problem=problem)
+        if is_failed_start:
+            record_evidence(mover.state, mover.clock, OF_SERVICE + name, problem)
         with self._changed:
-            self._failed = failed
+            self._restart_at[name] = math.inf if service.essential else self._restarted_at.get(name, -PACE) + PACE
+        return UnitCondition.FAILED
+
+    def _start(self, name: str, uptime: float) -> None:
+        """Start a unit, or adopt it if it runs. systemd goes on with a slow start after the call has timed out."""
+        unit = Unit(name, _TIMEOUT, self._run)
+        unit.permit()
+        if unit.active_state() not in RUNNING:
+            self._mover.log.decision("service", self._group, "start", unit=name)
+            self._health_check(name).reset()
+            self._watch(name).expect_start(uptime)
+            unit.run_verb("start")
+        self._started[name] = None
+
+    def _stop(self, name: str, wanted: bool) -> bool:
+        """Stop a unit. Return False if it still runs, or as soon as the opposite of `wanted` is requested."""
+        unit = Unit(name, _TIMEOUT, self._run)
+        unit.forbid()
+        status = unit.status()
+        with self._changed:
+            # If the group returns before the unit is down, it restarts.
+            self._restart_at[name] = -math.inf
+        self._watch(name).forget()
+        if status.state in RUNNING or status.is_changing:
+            self._mover.log.decision("service", self._group, "stop", unit=name)
+            unit.run_verb("stop")
+        while self._wanted in (None, wanted):
+            unit = Unit(name, _TIMEOUT, self._run)
+            status = unit.status()
+            if not status.is_changing:
+                break
+            self._mover.clock.sleep(_PAUSE)
+        if status.is_changing or status.state in RUNNING:
+            return False
+        if status.state == "failed":
+            unit.reset_failed()
+        self._started.pop(name, None)
+        with self._changed:
+            del self._restart_at[name]
         return True
 
-    def _check(self, service: Service, restart: bool) -> Optional[bool]:
-        """Return whether a running service passes its health check; None if unknown.
+    def _publish(self, is_ready: bool) -> None:
+        with contextlib.suppress(OSError):
+            self._mover.state.update(_READY + self._group, {"ready": True} if is_ready else {})
 
-        Waits for an essential service that is starting, because later services may depend on it.
-        restart: restart the service once if the check fails.
-        """
-        name = service.unit
-        checker = self._health_check(name)
-        try:
-            health = checker.check()
-            while health is HealthState.STARTING and service.essential:
-                if self._wanted is False or Unit(name, _TIMEOUT, self._run).active_state() not in RUNNING:
-                    return None
-                self._mover.clock.sleep(CHECK_PAUSE)
-                health, restart = checker.check(), False
-        except ProcessError as error:
-            self._mover.log.warning(f"service {name}: {error}")
-            return None
-        if health is not HealthState.FAILED:
-            return True
-        self._mover.log.decision("service", self._group, "failed", unit=name, problem=checker.reason)
-        if not restart:
-            return False
-        if not self._set_running(name, False):
-            return None
-        # A stop may leave the unit in the state `failed`, which must not keep _set_running() from starting it.
-        self._started.pop(name, None)
-        return self._set_running(name, True) and self._check(service, restart=False)
+    def _watch(self, name: str) -> ServiceWatch:
+        return ServiceWatch(name, self._run, self._mover.state, self._mover.clock)
 
     def _health_check(self, name: str) -> ServiceHealth:
         def started() -> float:
             return Unit(name, _TIMEOUT, self._run).started()
 
         return ServiceHealth(name + ".service", started, self._mover.state, self._mover.clock)
-
-    def _set_running(self, name: str, running: bool) -> Optional[bool]:
-        """Start or stop a unit, and return whether it has reached that state; None if systemd cannot be queried.
-
-        Returns False as soon as the opposite state is requested.
-        """
-        opposite = not running
-        try:
-            unit = Unit(name, _TIMEOUT, self._run)
-            before = state = unit.active_state()
-            if state == "failed" and running and name in self._started:
-                # The unit has failed since we started it, and systemd has used up the unit's own restart policy.
-                return False
-            if running:
-                unit.permit()
-                self._started[name] = None
-            else:
-                unit.forbid()
-            if (state in RUNNING) is not running and (running or state != "failed"):
-                self._mover.log.decision("service", self._group, "start" if running else "stop", unit=name)
-                self._health_check(name).reset()
-                unit.run_verb("start" if running else "stop")
-            while self._wanted is not opposite:
-                # Keep polling: the systemctl call may have timed out while systemd is still working on a slow service.
-                state = Unit(name, _TIMEOUT, self._run).active_state()
-                if state == "failed" != before and not running:
-                    Unit(name, _TIMEOUT, self._run).forget_failed_stop()
-                if state in RUNNING or state in ("inactive", "failed"):
-                    return (state in RUNNING) is running
-                self._mover.clock.sleep(_PAUSE)
-        except (ProcessError, OSError) as error:
-            self._mover.log.warning(f"service {name}: {error}")
-            return None
-        return False

@@ -1,13 +1,17 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A planned move with keepalived: the group's instance is in FAULT on the holder until another node is master."""
 
+import contextlib
 from typing import Callable
 
 from cloudvip.base.clock import Deadline
 from cloudvip.base.config import Config
+from cloudvip.base.fitness import FAILED, Fitness
 from cloudvip.core.mover import Mover
+from cloudvip.core.services import configured_services
 from cloudvip.engines.keepalived.adverts import listen
 from cloudvip.engines.keepalived.config import advert_seconds
+from cloudvip.engines.keepalived.exchange import VrrpHealthExchange
 from cloudvip.engines.keepalived.fault import MOVE, set_fault
 from cloudvip.engines.keepalived.worker import last_state
 from cloudvip.engines.peers import peers
@@ -31,7 +35,7 @@ class VrrpSteering(Steering):
 
     def __init__(self, mover: Mover, config: Config, group: str, target: str) -> None:
         self._mover, self._group, self._router = mover, group, config.vrrp[group]
-        self._peers = peers(config)
+        self._config, self._peers = config, peers(config)
         claim = mover.state.claim(group)
         if last_state(mover.state, group) == "MASTER" and claim and claim.complete:
             self.source = config.node
@@ -70,8 +74,21 @@ class VrrpSteering(Steering):
         elif last_state(state, group) == "MASTER":
             failure = f"{self._elected} has become master and given up; see journalctl -t cloudvip there"
         else:
-            return MoveProgress(master)
+            return self._services_on(master)
         return MoveProgress(self.source if claim and claim.complete else master, failure)
+
+    def _services_on(self, master: str) -> MoveProgress:
+        """Return the progress of the essential services on the new master, which steps down if one of them fails."""
+        if not (master and any(each.essential for each in configured_services(self._config.file, self._group))):
+            return MoveProgress(master)
+        with contextlib.closing(VrrpHealthExchange(self._mover, self._config)) as exchange:
+            health = exchange.query().get(master)
+        if health is None or self._group not in health.held:
+            return MoveProgress()
+        if self._group not in health.starting:
+            return MoveProgress(master)
+        # A master without a usable backup retries for ever. That is no progress.
+        return MoveProgress(busy=not health.fitness.get(self._group, Fitness()).has(FAILED))
 
     def end(self) -> None:
         """Reset the weight, so that the group's VRRP instance leaves FAULT."""

@@ -79,9 +79,12 @@ def events(names: Sequence[str], before: Sequence[Dict[str, Any]], run: RunComma
 
 
 def service_results(names: Sequence[str]) -> Iterator[Tuple[str, str]]:
-    """Yield the service and the problem, if any, of each alert about a start or a monitor on this node."""
+    """Yield the service and the problem, if any, of each start on this node. A passed monitor counts as a start."""
     for service, action, status in (match.groups() for match in map(_RESULT.match, names) if match):
-        yield service, "" if status == "0" else f"its {action} ended with status {status}; see journalctl -u pacemaker"
+        if status == "0":
+            yield service, ""
+        elif action == "start":
+            yield service, f"its start ended with status {status}; see journalctl -u pacemaker"
 
 
 def peer_of(event: Dict[str, Any]) -> str:

@@ -27,7 +27,7 @@ class PacemakerSteering(Steering):
         if not self.source:
             raise MoveError(f"no node holds group {group} at present; cloudvip status says why")
         services = status.findall(f"resources/group[@id='cloudvip.services.{group}']/resource")
-        self._moving = [self._resource, *(s.get("id", "") for s in services if _node_of(status, s.get("id", "")))]
+        self._moving = [self._resource, *(s.get("id", "") for s in services if s.get("target_role") != "Stopped")]
         self._renew_at = math.inf
         self._failed_before = set(_failures(status))
         self.target = target if target == self.source else self._choose(status, target)
@@ -76,13 +76,15 @@ class PacemakerSteering(Steering):
             return MoveProgress()
         places = {_node_of(status, name) for name in self._moving}
         failures = [
-            f"{failure.get('op_key', '').rpartition('_start_')[0] or failure.get('op_key')} has failed on "
+            f"{key[1].rsplit('_', 2)[0]} has failed on "
             f"{self.target}: {failure.get('exitreason') or failure.get('exitstatus')}"
             for key, failure in _failures(status).items()
             if key not in self._failed_before and key[0] == self.target and key[1].rsplit("_", 2)[0] in self._moving
         ]
-        busy = bool(crm_mon.busy_resources(status))
-        return MoveProgress(places.pop() if len(places) == 1 else "", _listed(failures), busy)
+        holder = places.pop() if len(places) == 1 else ""
+        # Only a service's first monitor shows that it stays up.
+        is_proven = all(_is_monitored(status, name, holder) for name in self._moving[1:])
+        return MoveProgress(holder if is_proven else "", _listed(failures), bool(crm_mon.busy_resources(status)))
 
     def end(self) -> None:
         """Delete the move's constraint. Resource stickiness then keeps the group where it is."""
@@ -105,6 +107,12 @@ def _node_of(status: ElementTree.Element, name: str) -> str:
         return ""
     nodes: Set[str] = {node.get("name", "") for node in resource.findall("node")}
     return nodes.pop() if len(nodes) == 1 else ""
+
+
+def _is_monitored(status: ElementTree.Element, name: str, node: str) -> bool:
+    """Return whether a resource's recurring monitor has passed on a node. A stop deletes that from the history."""
+    history = f"node_history/node[@name='{node}']/resource_history[@id='{name}']"
+    return status.find(f"{history}/operation_history[@task='monitor'][@interval][@rc='0']") is not None
 
 
 def _failures(status: ElementTree.Element) -> Dict[Tuple[str, str, str], ElementTree.Element]:

@@ -13,19 +13,22 @@ from cloudvip import VERSION
 from cloudvip.base import crash, process
 from cloudvip.base.clock import Clock
 from cloudvip.base.state import State
-from cloudvip.base.systemd import RUNNING, Systemctl, Unit, systemctl, unit_of_resource
-from cloudvip.core.evidence import OF_SERVICE, latest_evidence, record_evidence
+from cloudvip.base.systemd import Systemctl, Unit, systemctl, unit_of_resource
+from cloudvip.core.evidence import OF_SERVICE, record_evidence
 from cloudvip.core.service_check import CHECK_PAUSE, HealthState, ServiceHealth
+from cloudvip.core.service_watch import ServiceWatch, UnitCondition
 
 OCF_SUCCESS = 0
 OCF_ERR_GENERIC = 1
 OCF_ERR_ARGS = 2
 OCF_ERR_UNIMPLEMENTED = 3
+OCF_ERR_INSTALLED = 5
 OCF_NOT_RUNNING = 7
 
 # Seconds of the operation's timeout that are reserved for reporting, and the minimum timeout of a health check.
 _MARGIN = 2.0
 _PAUSE = 0.1
+_ALIVE = (UnitCondition.UP, UnitCondition.JUST_STARTED, UnitCondition.CHANGING)
 _UNIT = re.compile(r"[A-Za-z0-9][A-Za-z0-9:_.@\\-]*\Z")
 
 
@@ -74,12 +77,11 @@ def _run(argv: Sequence[str], environment: Mapping[str, str], output: TextIO, er
     unit = Unit(name, max(allowed - _MARGIN, allowed / 2), run)
     once = environment.get("OCF_RESKEY_CRM_meta_interval", "0") in ("", "0")
     try:
-        code, reason = _act(action, unit, resource, once)
+        code, reason = _act(action, unit, ServiceWatch(name, run, State(), Clock()), resource, once)
     except (process.ProcessError, OSError) as error:
         code, reason = OCF_ERR_GENERIC, str(error)
-    if action == "start" or (action == "monitor" and not once):
-        problem = "" if code == OCF_SUCCESS else reason or f"{unit.name} has stopped"
-        record_evidence(State(), Clock(), OF_SERVICE + name, problem, renew=action == "start")
+    if action == "start":
+        _record_start(unit, reason)
     if reason:
         errors.write("ocf-exit-reason:{}\n".format(reason.replace("\n", " ")))
         _count_failure(name)
@@ -98,47 +100,69 @@ def _count_failure(unit: str) -> None:
             mover.failures(group).count(SERVICE)
 
 
-def _act(action: str, unit: Unit, resource: str, once: bool) -> Tuple[int, str]:
+def _act(action: str, unit: Unit, watch: ServiceWatch, resource: str, once: bool) -> Tuple[int, str]:
     """Run an action on the unit, and return the OCF code and the reason. once: a probe, not a recurring monitor."""
-    checker = ServiceHealth(unit.name, unit.started)
-    if action == "start":
-        unit.permit(resource)
-        checker.reset()
-    elif action == "stop":
-        unit.forbid()
-    problem = unit.run_verb(action) if action in ("start", "stop") else ""
-    state = unit.settled_state()
-    running = state in RUNNING
-    trouble = f"{unit.name} is {state}; see journalctl -u {unit.name}"
     if action == "validate-all":
         return OCF_SUCCESS, ""
     if action == "start":
-        problem = _wait_for_check(unit, checker) if running else problem or trouble
-        return (OCF_ERR_GENERIC, problem) if problem else (OCF_SUCCESS, "")
-    if action == "stop":
-        evidence = latest_evidence(OF_SERVICE + unit.name[: -len(".service")], State())
-        if state == "failed" and evidence and not evidence.problem:
-            unit.forget_failed_stop()
-        # systemd also reports a unit that does not exist as inactive, so stopping it succeeds.
-        return (OCF_SUCCESS, "") if state in ("inactive", "failed") else (OCF_ERR_GENERIC, problem or trouble)
-    if running:
-        if not once:
-            # Permit the unit here too: Pacemaker never calls `start` for a service that it found already running.
-            unit.permit(resource)
-            if checker.check(max(_PAUSE, unit.seconds_left() - _MARGIN)) is HealthState.FAILED:
-                return OCF_ERR_GENERIC, checker.reason
-        return OCF_SUCCESS, ""
-    if state == "inactive" or (state == "failed" and once):
-        return OCF_NOT_RUNNING, ""
-    return OCF_ERR_GENERIC, trouble
+        problem = _start(unit, watch, resource)
+    elif action == "stop":
+        problem = _stop(unit, watch)
+    elif once:
+        return OCF_NOT_RUNNING if unit.settled_state() in ("inactive", "failed") else OCF_SUCCESS, ""
+    else:
+        return _monitor(unit, watch, resource)
+    return (OCF_ERR_GENERIC, problem) if problem else (OCF_SUCCESS, "")
 
 
-def _wait_for_check(unit: Unit, checker: ServiceHealth) -> str:
-    """Wait until a started service passes its health check, as later ones may need it. Return the failure, or ""."""
-    while True:
+def _start(unit: Unit, watch: ServiceWatch, resource: str) -> str:
+    """Start the unit, and wait until it passes its check, as later services may need it. Return the failure, or ""."""
+    checker = ServiceHealth(unit.name, unit.started)
+    unit.permit(resource)
+    checker.reset()
+    watch.expect_start()
+    problem = unit.run_verb("start")
+    while not problem:
+        condition = watch.poll()
+        if condition not in _ALIVE:
+            return watch.describe(condition)
         health = checker.check(max(_PAUSE, unit.seconds_left() - _MARGIN))
         if health is HealthState.HEALTHY:
             return ""
-        if health is HealthState.FAILED or unit.seconds_left() < 2 * _MARGIN or unit.settled_state() not in RUNNING:
+        if health is HealthState.FAILED or unit.seconds_left() < 2 * _MARGIN:
             return checker.reason
         time.sleep(CHECK_PAUSE)
+    return problem
+
+
+def _stop(unit: Unit, watch: ServiceWatch) -> str:
+    unit.forbid()
+    watch.forget()
+    problem, state = unit.run_verb("stop"), unit.settled_state()
+    if state == "failed":
+        unit.reset_failed()
+    # systemd also reports a unit that does not exist as inactive, so stopping it succeeds.
+    return "" if state in ("inactive", "failed") else problem or f"{unit.name} is {state}"
+
+
+def _monitor(unit: Unit, watch: ServiceWatch, resource: str) -> Tuple[int, str]:
+    """Check the unit. The first monitor waits until it has stayed up, which would delay later services in a start."""
+    condition = watch.settled(unit.seconds_left() / 2)
+    if condition is UnitCondition.UNSTABLE:
+        _record_start(unit, watch.describe(condition))
+        # Pacemaker moves a resource for this code at once. Another restart in place would only prolong the outage.
+        return OCF_ERR_INSTALLED, watch.describe(condition)
+    if condition not in _ALIVE:
+        return OCF_NOT_RUNNING if condition is UnitCondition.EXITED else OCF_ERR_GENERIC, watch.describe(condition)
+    # Pacemaker never calls `start` for a service that it found already running.
+    unit.permit(resource)
+    if condition is UnitCondition.UP:
+        checker = ServiceHealth(unit.name, unit.started)
+        if checker.check(max(_PAUSE, unit.seconds_left() - _MARGIN)) is HealthState.FAILED:
+            return OCF_ERR_GENERIC, checker.reason
+        _record_start(unit, "", renew=False)
+    return OCF_SUCCESS, ""
+
+
+def _record_start(unit: Unit, problem: str, renew: bool = True) -> None:
+    record_evidence(State(), Clock(), OF_SERVICE + unit.name[: -len(".service")], problem, renew)
