@@ -103,8 +103,9 @@ class Settings:
         "auto",
         "The traffic that the firewall of routers forwards. V(routed) is IPv4 between the routed interfaces, and "
         "V(all) is everything that a node forwards. V(auto) keeps the current mode, which is V(all) if version "
-        "0.2.0 or an earlier one has set the routers up, and gives new routers V(routed).",
-        choices=("auto", "routed", "all"),
+        "0.2.0 or an earlier one has set the routers up, and gives new routers V(routed). With V(none), the nodes do "
+        "not become routers, even if a group has VIPs in several subnets.",
+        choices=("auto", "routed", "all", "none"),
     )
     pods: object = setting(
         [],

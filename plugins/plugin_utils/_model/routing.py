@@ -28,6 +28,9 @@ def routing_of(
     :param vips: the VIPs with state `present`
     :param all_valid: whether all VIPs of the inventory were valid, so that `vips` is complete
     """
+    if settings.forwarding == "none":
+        _refuse_routing(vips, settings, problems)
+        return {"router": False}
     groups = _routed_groups(vips, bindings)
     configured = [vip for vip in vips if any(vip.router_settings)]
     _check_overlaps(vips, ports, problems)
@@ -64,9 +67,19 @@ def forwarding_of(settings: Settings) -> str:
     sites = [fact.get("site") or {} for fact in (settings.facts or {}).values() if fact and fact.get("vips")]
     # The first version did not store `router` in `site`, so assume that such nodes forward everything.
     forwards_everything = any(
-        site.get("forwarding", "all" if site.get("router", True) else "routed") != "routed" for site in sites
+        site.get("forwarding", "all" if site.get("router", True) else "routed") in ("all", "kept") for site in sites
     )
     return "kept" if forwards_everything else "routed"
+
+
+def _refuse_routing(vips: Sequence[VipEntry], settings: Settings, problems: Problems) -> None:
+    needs = ["cloudvip_pods"] if settings.pods else []
+    needs += ["cloudvip_sync_connections"] if settings.sync_connections is True else []
+    for vip in vips:
+        keys = {"routes": vip.routes, **vip.router_settings._asdict()}
+        needs += [f"{key} of {vip.name}" for key, value in keys.items() if value]
+    if needs:
+        problems.add("cloudvip_forwarding", "none", f"auto, routed or all, as only routers have {', '.join(needs[:5])}")
 
 
 def _routed_groups(vips: Sequence[VipEntry], bindings: Bindings) -> list[str]:

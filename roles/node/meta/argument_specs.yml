@@ -96,7 +96,8 @@ argument_specs:
           description: >-
             The traffic that the firewall of routers forwards. V(routed) is IPv4 between the routed interfaces, and V(all) is everything that
             a node forwards. V(auto) keeps the current mode, which is V(all) if version 0.2.0 or an earlier one has set the routers up, and
-            gives new routers V(routed). One of V(auto), V(routed), V(all).
+            gives new routers V(routed). With V(none), the nodes do not become routers, even if a group has VIPs in several subnets. One of
+            V(auto), V(routed), V(all), V(none).
           type: str
           default: "auto"
         node_pods:

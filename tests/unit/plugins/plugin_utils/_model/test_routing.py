@@ -174,3 +174,21 @@ def test_routers_that_forward_everything_go_on_doing_so_until_a_person_narrows_i
 @pytest.mark.parametrize(("settings", "noted"), [({}, True), ({"give_way": False}, False)])
 def test_the_nodes_learn_whether_they_may_give_way(settings, noted):
     assert site(model({}, **settings), "n0")["give_way"] is noted
+
+
+def test_a_proxy_with_vips_in_two_subnets_can_decline_to_be_a_router():
+    proxy = model({}, forwarding="none")
+
+    assert (model({})["router"], proxy["router"]) == (True, False)
+    assert forwarding_of(Settings("routers", ["n0"], {"n0": {"vips": ["a"], "site": site(proxy, "n0")}})) == "routed"
+
+
+@pytest.mark.parametrize(
+    ("vip", "settings"),
+    [({"snat": True}, {}), ({"isolated": True}, {}), ({"networks": [CUSTOMER]}, {}), ({}, {"sync_connections": True})],
+)
+def test_settings_of_routers_are_refused_without_forwarding(vip, settings):
+    (problem,) = reviewed(vip, forwarding="none", **settings)["problems"]
+
+    assert "cloudvip_forwarding" in problem
+    assert [*vip, *settings][0] in problem
