@@ -45,7 +45,7 @@ OWN_WORDS = {
     "fence_device": "mapping | `{}` | `agent` and `options` of this node's [fence device](fencing.md#fence-devices).",
     "fencing": "str | `none` | How a silent node is [fenced](fencing.md): `oci`, `openstack`, `aws` or `devices`.",
     "fencing_tag": "str | `''` | `NAMESPACE.KEY=VALUE`, a tag that [limits fencing](permissions.md#fencing) in OCI.",
-    "forwarding": "str | `auto` | What [routers forward](routers.md#what-the-firewall-forwards): `routed` or `all`.",
+    "forwarding": "str | `auto` | What is [forwarded](routers.md#what-the-firewall-forwards): `routed`, `all`, `none`.",
     "generated_pods": "list | `[]` | PODs from [Terraform](terraform.md#add-a-vip), in addition to `cloudvip_pods`.",
     "generated_vips": "list | `[]` | VIPs from [Terraform](terraform.md#add-a-vip), in addition to `cloudvip_vips`.",
     "linger": "bool | `true` | Whether the old holder [lingers](moves.md#the-old-holder-lingers) after a planned move.",
@@ -97,6 +97,7 @@ SERVICE = {
     "essential": "bool | `true` | With `false`, the VIPs stay where they are when the service fails.",
     "check": "mapping | | A health check of the unit, without `name`, `interval` and `rise`.",
     "test": "str | | A command that shows whether the service could start on a standby, such as `nginx -t`.",
+    "files": "list | `[]` | Files, directories and patterns that must be [equal on all nodes](services.md#files).",
     "timeouts": "mapping | `{start: 120, stop: 120, monitor: 60}` | The agent's timeouts, 10 to 3600 seconds.",
 }
 HOOK = {

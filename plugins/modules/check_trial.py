@@ -90,7 +90,8 @@ def main() -> None:
     trial = importlib.import_module("cloudvip_check_trial.trial")
     try:
         report = getattr(trial.CheckTrial(request["user"], request["checks"], request["services"]), stage)()
-        report.update(trial.try_tests(request["tests"]) if stage == "before" else {})
+        if stage == "before":
+            report.update(trial.try_tests(request["tests"]), **trial.try_disks(request["disks"]))
     except trial.ERRORS as error:
         module.fail_json(msg=f"The health checks could not be tried: {error}")
         return

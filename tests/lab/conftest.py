@@ -69,7 +69,7 @@ def pytest_addoption(parser: pytest.Parser) -> None:
     parser.addoption("--without-oci-cli", action="store_true", help="switch Oracle's CLI off in inventory/prod")
     parser.addoption("--keep", action="store_true", help="leave the lab up")
     parser.addoption("--refresh", action="store_true", help="update older saved clusters instead of building new ones")
-    parser.addoption("--checkout", type=Path, default=ROOT, help="run this checkout's playbooks on the fixture three")
+    parser.addoption("--checkout", type=Path, default=ROOT, help="build the clusters that allow it with this checkout")
 
 
 @pytest.fixture

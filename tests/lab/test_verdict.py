@@ -50,7 +50,7 @@ def test_a_standby_without_the_certificate_is_never_simply_well(lab, pair):
     lab.sh(holder, "touch /etc/web.pem")
     service = {"name": "site", "unit": "web"}
     pair.settings["cloudvip_services"] = [service]
-    assert f"All is well, but web has never started on {standby}: give it a `test`" in pair.run("site.yml").output
+    assert f"untested: web has never started on {standby}: give it a `test`" in pair.run("site.yml").output
 
     # A failed start outlasts the engine's memory of it, and a power cut.
     lab.sh(holder, "cloudvip move", check=False)

@@ -20,7 +20,7 @@ from .._base.paths import ROLES
 from .._base.types import Model
 from .._engines import engine_of
 from .._model.checks import as_service_check
-from .site import service_tests
+from .._model.services import disk_of
 
 Reports = Mapping[str, Mapping[str, Any]]
 
@@ -29,7 +29,7 @@ _MODULES = (
     *(f"cloudvip/base/{name}" for name in ("__init__", "clock", "config", "crash", "model")),
     *(f"cloudvip/base/{name}" for name in ("process", "state", "systemd")),
     "cloudvip/__init__",
-    *(f"cloudvip/core/{name}" for name in ("__init__", "checks", "service_check", "service_test")),
+    *(f"cloudvip/core/{name}" for name in ("__init__", "checks", "disks", "service_check", "service_test")),
     *(f"cloudvip_check_trial/{name}" for name in ("__init__", "dependencies", "script_permissions", "trial")),
 )
 SERVICE_CHECK = "/etc/cloudvip/check-{}.service.json"
@@ -67,10 +67,20 @@ def archive() -> bytes:
 def request(model: Model) -> dict[str, Any]:
     """Return the input of a node's trial: the health checks, the user who runs them, and the services."""
     addresses = {group["name"]: [vip["address"] for vip in group["vips"]] for group in model.get("groups", ())}
+    services = model.get("services", ())
     return {
         "user": engine_of(model).check_user,
         "checks": list(model.get("checks", ())),
-        "tests": service_tests(model),
+        "tests": {
+            service["unit"] or service["name"]: {
+                "command": service["test"],
+                "addresses": addresses.get(service["group"], []),
+                "disks": [disk_of(s) for s in services[:index] if disk_of(s) and s["group"] == service["group"]],
+            }
+            for index, service in enumerate(services)
+            if "test" in service
+        },
+        "disks": {service["name"]: disk for service in services if (disk := disk_of(service))},
         "services": [
             {
                 "unit": unit,
@@ -101,7 +111,7 @@ def _own_check(model: Model, service: Mapping[str, Any]) -> dict[str, Any] | Non
 
 def review_before_run(model: Model, reports: Reports) -> CheckReview:
     """Review the trial that runs all checks before the run has changed anything."""
-    review = CheckReview(refusals=[*_unsafe(model, reports), *_locked_out(reports)])
+    review = CheckReview(refusals=[*_unsafe(model, reports), *_locked_out(reports), *_mounted_at_boot(reports)])
     if review.refusals:
         return review
     for check in model.get("checks", ()):
@@ -175,7 +185,7 @@ def _failed_tests(model: Model, reports: Reports) -> Iterator[str]:
         if all(name in each["tests"] for each in reports.values()) and all(reports[n]["tests"][name] for n in standbys):
             yield from (
                 f"cloudvip_services: the test of {service['name']} fails on {node}: {reports[node]['tests'][name]}. "
-                "Expected a test that a node passes without the VIPs. Repair the service there, or correct the test."
+                "Expected a test that a standby passes. Repair the service there, or correct the test."
                 for node in standbys
             )
 
@@ -199,6 +209,16 @@ def _unsafe(model: Model, reports: Reports) -> Iterator[str]:
             yield (
                 f"{subject}, and on {node} {why}: expected a path that only root may change, because whoever may "
                 "change it can become root. Use chown root and chmod go-w, or move the script to /usr/local/sbin."
+            )
+
+
+def _mounted_at_boot(reports: Reports) -> Iterator[str]:
+    for node, report in reports.items():
+        for name, files in report.get("mounted_at_boot", {}).items():
+            yield from (
+                f"cloudvip_services: on {node}, {file} mounts the disk of {name} at boot: expected that only the "
+                "cluster mounts it, because two mounts destroy a file system. Remove that entry, or give it noauto."
+                for file in files
             )
 
 

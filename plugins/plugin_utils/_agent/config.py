@@ -14,6 +14,7 @@ from .._clouds import CLOUDS, cloud_name, owner_names
 from .._engines import engine_of, traffic_of
 from .._model import elector
 from .._model.notify import parse_hooks
+from .._model.services import disk_of
 from .._provisioning.oci.requests import oci_model
 from . import routing
 from .bindings import bound_vips, configured_interfaces, neighbours
@@ -75,8 +76,8 @@ def agent_config(
         **({"watches_health": True} if engine_of(model).control is not None else {}),
         **({"peer_traffic": traffic} if (traffic := _peer_traffic(model)) else {}),
         **({"engine_objects": objects} if (objects := engine_of(model).objects(model)) else {}),
-        **({"services": services} if (services := _services(model, "unit")) else {}),
-        **({"ocf_services": agents} if (agents := _services(model, "agent", "name")) else {}),
+        **({"services": services} if (services := _units(model)) else {}),
+        **({"ocf_services": agents} if (agents := _agents(model)) else {}),
         "lingering": [name for name in model.get("lingering", ()) if name in groups],
         **({"preferred_nodes": _preferred_nodes(model)} if "failback_delay" in model else {}),
         **elector.node_settings(model, node),
@@ -124,12 +125,21 @@ def _peer_traffic(model: Model) -> list[dict[str, Any]]:
     ]
 
 
-def _services(model: Model, kind: str, *keys: str) -> dict[str, list[dict[str, Any]]]:
-    """Return each VIP group's services of one kind, `unit` or `agent`, in start order and with further `keys`."""
+def _units(model: Model) -> dict[str, list[dict[str, Any]]]:
+    """Return each VIP group's systemd services in start order."""
     found: dict[str, list[dict[str, Any]]] = {}
-    for service in model.get("services", ()):
-        if service.get(kind):
-            found.setdefault(service["group"], []).append({key: service[key] for key in (kind, "essential", *keys)})
+    for service in (each for each in model.get("services", ()) if each["unit"]):
+        found.setdefault(service["group"], []).append({key: service[key] for key in ("unit", "essential")})
+    return found
+
+
+def _agents(model: Model) -> dict[str, list[dict[str, Any]]]:
+    """Return each VIP group's OCF agents, each with its position among all services of the group."""
+    found: dict[str, list[dict[str, Any]]] = {}
+    for service in (each for each in model.get("services", ()) if each.get("agent")):
+        position = [each for each in model["services"] if each["group"] == service["group"]].index(service)
+        entry = {key: service[key] for key in ("agent", "essential", "name")}
+        found.setdefault(service["group"], []).append({**entry, "position": position, "disk": disk_of(service)})
     return found
 
 

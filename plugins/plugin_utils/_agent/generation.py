@@ -67,6 +67,7 @@ def _digest(model: Model) -> str:
     }
     serving = {key: value for key, value in model.items() if key in _SERVING and value}
     if "services" in serving:
-        # An agent's timeouts are only in the CIB, which a returning node gets from its peers. A test only reports.
-        serving["services"] = [{k: each[k] for k in each.keys() - {"timeouts", "test"}} for each in model["services"]]
+        # An agent's timeouts are only in the CIB, which a returning node gets from its peers. The rest only reports.
+        ignored = {"timeouts", "test", "files"}
+        serving["services"] = [{k: each[k] for k in each.keys() - ignored} for each in model["services"]]
     return hashlib.sha256(json.dumps([groups, serving], sort_keys=True).encode()).hexdigest()[:12]

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import functools
 import hashlib
+import json
 from collections.abc import Mapping
 from typing import Any
 
@@ -27,7 +28,7 @@ _NOT_SITE_SETTINGS = (
     "interfaces",
 )
 # The keys that the section `site` stores in addition to the settings.
-_EXTRA_KEYS = ("program", "units", "behind", "agents", "tests", "generations")
+_EXTRA_KEYS = ("program", "units", "behind", "agents", "tests", "files", "generations")
 
 
 def _site_settings(values: Mapping[str, Any]) -> dict[str, Any]:
@@ -62,6 +63,8 @@ def site(model: Model, node: str) -> dict[str, Any]:
         "units": [service["unit"] for service in model.get("services", ()) if service["unit"]],
         **({"agents": ocf_services(model)} if ocf_services(model) else {}),
         **({"tests": service_tests(model)} if service_tests(model) else {}),
+        **({"files": files} if (files := _by_service(model, "files")) else {}),
+        **({"services": service_digests(model)} if model.get("services") else {}),
         **({"has_routes": True} if model.get("has_routes") else {}),
         **({"behind": routing_summary(model)} if "routing" in model else {}),
     }
@@ -74,7 +77,20 @@ def ocf_services(model: Model) -> list[str]:
 
 def service_tests(model: Model) -> dict[str, str]:
     """Return the services' test commands, by the name of the unit, or of the service if it has an OCF agent."""
-    return {each["unit"] or each["name"]: each["test"] for each in model.get("services", ()) if "test" in each}
+    return _by_service(model, "test")
+
+
+def _by_service(model: Model, key: str) -> dict[str, Any]:
+    return {each["unit"] or each["name"]: each[key] for each in model.get("services", ()) if key in each}
+
+
+def service_digests(model: Model) -> list[dict[str, str]]:
+    """Return each service's `id`, and a digest of each of its keys, so that a later run can name the changes."""
+    return [
+        {"id": each["unit"] or each["name"]}
+        | {key: hashlib.sha256(json.dumps(each[key], sort_keys=True).encode()).hexdigest()[:8] for key in each}
+        for each in model.get("services", ())
+    ]
 
 
 def routing_summary(model: Model) -> dict[str, list[str]]:

@@ -5,9 +5,11 @@
 
 from __future__ import annotations
 
+import posixpath
 import re
 import shlex
 from collections.abc import Collection, Iterable, Mapping
+from pathlib import PurePosixPath
 from typing import Any
 
 from .._base.problems import Problems, checked_entry, read_entries, read_name, suggest
@@ -23,7 +25,9 @@ AGENT = re.compile(r"ocf:[A-Za-z0-9_-]+:[A-Za-z0-9_.-]+")
 # Units that must run on every node. As a group's service, they would be stopped on the standbys.
 _CLUSTER = ("corosync", "pacemaker", "pcsd", "keepalived", "sshd", "ssh")
 _SECRET = re.compile(r"passw|secret|token|private_?key", re.IGNORECASE)
-KEYS = ("name", "unit", "agent", "options", "group", "essential", "check", "test", "timeouts")
+# One absolute path. A second one after a space or a comma is a list without its brackets.
+_FILE = re.compile(r"/(?!.*[ ,]/)[^/\x00-\x1f][^\x00-\x1f]*")
+KEYS = ("name", "unit", "agent", "options", "group", "essential", "check", "test", "files", "timeouts")
 _OPERATIONS = ("start", "stop", "monitor")
 # A smaller number probably means minutes, and a stop that times out gets the node fenced.
 _MIN_TIMEOUT = 10
@@ -65,6 +69,7 @@ def parse_services(
             "essential": _essential(label, given.get("essential"), problems),
             **_check(label, given, problems),
             **_test(label, given, problems),
+            **_files(label, given, problems),
             **_timeouts(label, given, problems),
         }
         if (entry.get("unit") is None) is (entry.get("agent") is None):
@@ -75,7 +80,18 @@ def parse_services(
             _compare(label, service, services, problems)
             services.append(service)
     _refuse_deadlocks(services, checks, problems)
+    _refuse_files_on_disks(services, problems)
     return services
+
+
+def disk_of(service: Mapping[str, Any]) -> dict[str, str] | None:
+    """Return the `device`, the `directory` and the mount `options` of a service that mounts a file system."""
+    options = service.get("options", {})
+    if service.get("agent") != "ocf:heartbeat:Filesystem" or not {"device", "directory"} <= options.keys():
+        return None
+    # The other mount options may hold a password.
+    read_only = "ro" if "ro" in options.get("options", "").split(",") else ""
+    return {"device": options["device"], "directory": options["directory"], "options": read_only}
 
 
 def _group(label: str, value: object, groups: Collection[str], problems: Problems) -> str | None:
@@ -176,6 +192,25 @@ def _test(label: str, given: Mapping[str, Any], problems: Problems) -> dict[str,
             "commands, variables or redirections, write test: sh -c '...'"
         )
     return {"test": command}
+
+
+def _files(label: str, given: Mapping[str, Any], problems: Problems) -> dict[str, list[str]]:
+    raw = given.get("files", [])
+    paths = [raw] if isinstance(raw, str) else raw
+    if not isinstance(paths, list | tuple) or not all(isinstance(p, str) and _FILE.fullmatch(p.strip()) for p in paths):
+        problems.add(f"{label}.files", raw, "a list of absolute paths, such as files: [/etc/samba/smb.conf]")
+        return {}
+    return {"files": [posixpath.normpath(path.strip()) for path in paths]} if paths else {}
+
+
+def _refuse_files_on_disks(services: Collection[Mapping[str, Any]], problems: Problems) -> None:
+    for directory in (disk["directory"] for disk in map(disk_of, services) if disk):
+        for service, path in ((each, path) for each in services for path in each.get("files", ())):
+            if PurePosixPath(path).is_relative_to(directory) or PurePosixPath(directory).is_relative_to(path):
+                problems.add_message(
+                    f"cloudvip_services: the files of {service['name']} include {path}: expected a path apart from "
+                    f"{directory}, because only the holder has that disk mounted"
+                )
 
 
 def _timeouts(label: str, given: Mapping[str, Any], problems: Problems) -> dict[str, Any]:

@@ -11,7 +11,7 @@ from typing import Any
 from .._base.problems import RefusalError
 from .._engines import engine_of
 from .._reports.statuses import ClusterStatuses
-from .._reports.takeover import Occasion, is_electable, ready_nodes, refusals
+from .._reports.takeover import Occasion, failed_starts, is_electable, ready_nodes, refusals
 
 Answers = Mapping[str, Mapping[str, Any]]
 PROGRAM = "/usr/sbin/cloudvip"
@@ -68,7 +68,7 @@ def _target(cluster: ClusterStatuses, group: str, holder: str, wanted: str, forc
         ready_nodes(cluster, nodes, group, Occasion.FAILOVER),
     )
     if ready or (force and ready_for_failover):
-        return (ready or ready_for_failover)[0]
+        return min(ready or ready_for_failover, key=lambda node: bool(failed_starts(cluster, [node])))
     reasons = ". ".join(refusals(cluster, nodes, group)) or f"The cluster has no other node than {holder}"
     raise RefusalError(reasons + (". To insist, add -e move_force=true" if ready_for_failover else ""))
 

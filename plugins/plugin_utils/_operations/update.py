@@ -12,7 +12,7 @@ from .._base.problems import RefusalError
 from .._engines import engine_of
 from .._reports.nodes import least_serving_first
 from .._reports.statuses import ClusterStatuses
-from .._reports.takeover import NO_MEMBER, Occasion, objection_kinds, refusals
+from .._reports.takeover import NO_MEMBER, Occasion, failed_starts, objection_kinds, refusals
 from .handover import control_of
 from .maintenance import UPDATE, reason_of
 
@@ -35,7 +35,8 @@ def plan(cluster: str, node: str, answers: Mapping[str, Mapping[str, Any]]) -> d
     has_left = any(NO_MEMBER in objection_kinds(cluster_statuses, name) for name in interrupted)
     # Every other node must be ready for a takeover, because each has to serve while another node is updated.
     others = [name for name in cluster_statuses.nodes if name not in interrupted]
-    if obstacles := refusals(cluster_statuses, others, occasion=Occasion.MOVE if has_left else Occasion.DEPARTURE):
+    occasion = Occasion.MOVE if has_left else Occasion.DEPARTURE
+    if obstacles := refusals(cluster_statuses, others, occasion=occasion) or failed_starts(cluster_statuses, others):
         heading = f"Cluster '{cluster}' cannot spare a node for an update. Nothing was touched."
         raise RefusalError("\n- ".join([heading, *obstacles]))
     for name, status in statuses.items():

@@ -5,12 +5,22 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator
+from collections.abc import Iterator, Mapping
+from typing import Any, NamedTuple
 
 from .statuses import ClusterStatuses, Status
 
 _ANY_ADDRESS = {"0.0.0.0", "::", "*"}
 _SHOWN_FILES = 3
+
+
+class PortProblem(NamedTuple):
+    """A port at which a standby would not serve. unit: the service that needs it; empty for other programs."""
+
+    text: str
+    remedy: str
+    unit: str = ""
+    is_essential: bool = False
 
 
 def differences(cluster: ClusterStatuses, standby: Status) -> Iterator[tuple[str, str]]:
@@ -23,9 +33,34 @@ def differences(cluster: ClusterStatuses, standby: Status) -> Iterator[tuple[str
             units = group.get("services", ())
             for unit in (unit for unit in units if f"service {unit}" not in named):
                 if paths := ", ".join(_other_files(unit, holder, standby)[:_SHOWN_FILES]):
-                    text = f"{unit} is untested with files that differ from {node}'s ({paths})"
+                    text = f"{unit} has files that differ from {node}'s ({paths})"
                     yield text, "make them equal, or run a drill"
-            yield from _ports(units, {vip["address"] for vip in group["vips"]}, holder, standby)
+    yield from ((each.text, each.remedy) for each in port_problems(cluster, standby) if not each.unit)
+
+
+def unequal_files(cluster: ClusterStatuses) -> Iterator[tuple[str, str]]:
+    """Yield the text and the remedy for each service whose `files` are not equal on all nodes, or exist on none."""
+    services: dict[str, dict[str, Mapping[str, Any]]] = {}
+    for node, status in cluster.statuses.items():
+        for name, unit in status.get("units", {}).items():
+            if unit.get("listed_files") is not None:
+                services.setdefault(name, {})[node] = unit["listed_files"]
+    for name, nodes in services.items():
+        found = []
+        for path in sorted({path for files in nodes.values() for path in files}):
+            versions: dict[str, list[str]] = {}
+            for node, files in nodes.items():
+                # A directory is listed itself only where it is missing.
+                is_directory = path not in files and all(not each.get(path, [""])[0] for each in nodes.values())
+                versions.setdefault("directory" if is_directory else files.get(path, [""])[0], []).append(node)
+            if "" in versions:
+                found.append(f"{path} is missing on {' and '.join(versions[''])}")
+            elif len(versions) > 1:
+                found.append(f"{path} differs between {' and '.join(map('/'.join, versions.values()))}")
+        if found:
+            more = f"; and {len(found) - _SHOWN_FILES} more" if len(found) > _SHOWN_FILES else ""
+            text = f"service {name}: {'; '.join(found[:_SHOWN_FILES])}{more}"
+            yield text, "copy the right version to all nodes, or correct the service's `files`"
 
 
 def _other_files(unit: str, holder: Status, standby: Status) -> list[str]:
@@ -39,20 +74,39 @@ def _other_files(unit: str, holder: Status, standby: Status) -> list[str]:
     return found
 
 
-def _ports(units: Collection[str], vips: set[str], holder: Status, standby: Status) -> Iterator[tuple[str, str]]:
-    reached = vips | _ANY_ADDRESS
+def port_problems(cluster: ClusterStatuses, standby: Status, group: str = "") -> Iterator[PortProblem]:
+    """Yield the TCP ports at which the holder of `group`, or of any group, serves, and at which a standby would not."""
+    for holder in (each for each in cluster.statuses.values() if each is not standby):
+        for name, held in holder["groups"].items():
+            if held.get("claimed") and group in ("", name):
+                yield from _ports(held, holder, standby)
+
+
+def _ports(group: Mapping[str, Any], holder: Status, standby: Status) -> Iterator[PortProblem]:
+    reached = {vip["address"] for vip in group.get("vips", ())} | _ANY_ADDRESS
     for needed in (each for each in holder.get("listeners", ()) if each["address"] in reached):
-        port, program, is_service = needed["port"], needed["program"], needed["unit"] in units
+        port, program = needed["port"], needed["program"]
+        unit = needed["unit"] if needed["unit"] in group.get("services", ()) else ""
+        is_essential = bool(unit) and holder.get("units", {}).get(unit, {}).get("essential", True)
         others = [each for each in standby.get("listeners", ()) if each["port"] == port]
         twins = {each["address"] for each in others if each["program"] == program}
-        if (is_service or twins) and _is_closed(port, standby) and not _is_closed(port, holder):
-            yield f"the firewall closes port {port} of {program}", "open it, as on the holder"
-        if twins and not is_service and not twins & reached:
-            yield f"{program} does not listen for the VIPs at port {port}", "have it listen on all addresses"
+        if (unit or twins) and _is_closed(port, standby) and not _is_closed(port, holder):
+            text = f"the firewall closes port {port} of {program}"
+            yield PortProblem(text, "open it, as on the holder", unit, is_essential)
+        if twins and not unit and not twins & reached:
+            text = f"{program} does not listen for the VIPs at port {port}"
+            yield PortProblem(text, "have it listen on all addresses")
         # A socket that the holder has too is evidently no obstacle, and systemd's own are passed to their services.
         for other in (each for each in others if each not in holder["listeners"] and each["program"] != "systemd"):
-            if is_service and (other["address"] in reached or needed["address"] in _ANY_ADDRESS):
-                yield f"{needed['unit']} would have to share port {port} with {other['program']}", "stop that program"
+            if unit and other["unit"] != unit and _overlap(needed["address"], other["address"]):
+                text = f"{unit} needs port {port}, which {other['program']} has outside of that service"
+                yield PortProblem(text, f"stop that program; ss -ltnp sport = {port} shows it", unit, is_essential)
+
+
+def _overlap(one: str, other: str) -> bool:
+    """Return whether two listening addresses exclude each other. ss shows a socket for both IP versions as `*`."""
+    is_same_version = (":" in one) == (":" in other)
+    return one == other or "*" in (one, other) or (is_same_version and bool({one, other} & _ANY_ADDRESS))
 
 
 def _is_closed(port: int, status: Status) -> bool:

@@ -28,7 +28,7 @@ def cluster_status(hosts: Iterable[str], hostvars: Mapping[str, Mapping[str, Any
         cluster.nodes.append(host)
         cluster.add_result(host, hostvars[host].get(answers) or {})
     problems = [line for cluster in clusters.values() for line in judge(cluster).lines()]
-    return [*tables(list(clusters.values())), *(problems or [all_is_well(list(clusters.values()))])]
+    return [*tables(list(clusters.values())), *(problems or all_is_well(list(clusters.values())))]
 
 
 def status_of(node: str, answer: Mapping[str, Any]) -> dict[str, Any]:

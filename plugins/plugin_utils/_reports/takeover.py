@@ -15,6 +15,7 @@ from typing import Any, NamedTuple
 
 from .._engines import engine_of
 from .generations import outdated_nodes
+from .standbys import port_problems
 from .statuses import ClusterStatuses, Status
 
 # Kinds of objections that the nodes report. OUT_OF_SERVICE has the kinds that an operator causes on purpose.
@@ -23,7 +24,7 @@ OUT_OF_DATE, NO_MEMBER, NO_ENGINE = "out of date", "no member", "no engine"
 NO_ELECTOR, NOT_FORWARDING = "silent", "not forwarding"
 # Kinds of objections that the controller adds.
 ABSENT, NOT_ASKED, NO_ANSWER = "absent", "not asked", "no answer"
-NO_HEARTBEAT, CONNECTIONS, QUORUM = "unheard", "connections", "quorum"
+NO_HEARTBEAT, CONNECTIONS, QUORUM, PORT = "unheard", "connections", "quorum", "port"
 
 _SITE, _LEAVE = "run site.yml", "cloudvip maintenance off"
 
@@ -74,6 +75,7 @@ def objections(
     # A node cannot detect a missed change itself while its engine is stopped, or if its agent is an older version.
     if not _reports(status, OUT_OF_DATE) and (missed := _missed_change(cluster, node)):
         found.append(Objection(OUT_OF_DATE, missed, _SITE))
+    found += [Objection(PORT, p.text, p.remedy) for p in port_problems(cluster, status, group) if p.is_essential]
     shared = status.get("connections", {})
     # A node whose connection sync is still catching up is acceptable: `cloudvip move` waits for it.
     if occasion >= Occasion.MOVE and shared.get("problem") and shared.get("catching_up") is False:
@@ -104,6 +106,15 @@ def refusals(
         if found:
             sentences.append(f"{node} would not take over: {'; '.join(map(str, found))}")
     return sentences
+
+
+def failed_starts(cluster: ClusterStatuses, nodes: Iterable[str]) -> list[str]:
+    """Return a message for each essential service whose last start has failed on one of `nodes`."""
+    return [
+        f"{service} has failed on {node} (repair it; then move its group there, or run cloudvip reset-damping there)"
+        for node in nodes
+        for service in cluster.statuses.get(node, {}).get("failed_services", ())
+    ]
 
 
 def objection_kinds(cluster: ClusterStatuses, node: str) -> set[str]:

@@ -234,6 +234,9 @@ def _defect_problems(cluster: ClusterStatuses) -> Iterator[Problem]:
     for node, status in cluster.statuses.items():
         may_heal = not (is_withdrawn(cluster, node) or status.get("has_failed_before"))
         yield from (Problem(f"{node}: {each['text']}", may_heal, each["remedy"]) for each in status.get("defects", ()))
+        ports = (each for each in standbys.port_problems(cluster, status) if each.unit and not each.is_essential)
+        yield from (Problem(f"{node}: {each.text}", False, each.remedy) for each in ports)
+    yield from (Problem(text, False, remedy) for text, remedy in standbys.unequal_files(cluster))
 
 
 def _heartbeat_problems(cluster: ClusterStatuses) -> Iterator[Problem]:
@@ -359,7 +362,7 @@ def report(verdicts: Sequence[ClusterVerdict], strict: bool, unfinished: Sequenc
         for text in status.get("warnings", ())
     ]
     lines += [
-        f"{node}: {name} has no `test`, and was last tested by its start on {date}"
+        f"{node}: {name} was last tested by its start on {date}"
         for cluster in clusters
         for node, status in cluster.statuses.items()
         for name, date in status.get("tested_by_start", {}).items()
@@ -371,7 +374,7 @@ def report(verdicts: Sequence[ClusterVerdict], strict: bool, unfinished: Sequenc
         if cluster.unexamined
     ]
     if not unfinished and not any(verdict.problems or verdict.is_critical for verdict in verdicts):
-        return [*lines, all_is_well(clusters)]
+        return [*lines, *all_is_well(clusters)]
     passed = [verdict for verdict in verdicts if not verdict.fails(strict)]
     if healthy := [verdict.cluster.name for verdict in passed if not verdict.problems]:
         lines.append(f"These clusters are well: {', '.join(healthy)}.")
@@ -379,8 +382,8 @@ def report(verdicts: Sequence[ClusterVerdict], strict: bool, unfinished: Sequenc
     return lines + [f"The run has failed for cluster '{name}'." for name in unfinished]
 
 
-def all_is_well(clusters: Sequence[ClusterStatuses]) -> str:
-    """Return the verdict on clusters without problems. It names all that is untested, with the way to test it."""
+def all_is_well(clusters: Sequence[ClusterStatuses]) -> list[str]:
+    """Return the verdict on clusters without problems, after a line for each untested thing and the way to test it."""
     single = [cluster.name for cluster in clusters if len(cluster.nodes) == 1]
     untested: dict[tuple[str, str], list[str]] = {}
     for cluster in clusters:
@@ -389,8 +392,9 @@ def all_is_well(clusters: Sequence[ClusterStatuses]) -> str:
             for caveat in dict.fromkeys([*own, *standbys.differences(cluster, status)]):
                 untested.setdefault(caveat, []).append(node)
     caveats = [f"a single node has no failover: {', '.join(single)}"] if single else []
-    caveats += [f"{text} on {' and '.join(nodes)}: {remedy}" for (text, remedy), nodes in untested.items()]
-    return f"All is well, but {'; '.join(caveats)}." if caveats else ALL_IS_WELL
+    caveats += ["not everything is tested"] if untested else []
+    lines = [f"untested: {text} on {' and '.join(nodes)}: {remedy}" for (text, remedy), nodes in untested.items()]
+    return [*lines, f"All is well, but {'; '.join(caveats)}." if caveats else ALL_IS_WELL]
 
 
 def _versions(clusters: Sequence[ClusterStatuses]) -> list[str]:

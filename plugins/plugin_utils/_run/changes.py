@@ -10,7 +10,7 @@ from collections.abc import Collection, Iterable, Iterator, Mapping
 from typing import Any
 
 from .._agent.network import taken_over
-from .._agent.site import ocf_services, routing_summary, service_tests
+from .._agent.site import ocf_services, routing_summary, service_digests
 from .._base.types import Model
 from .new_address import old_address
 
@@ -94,8 +94,7 @@ def _settings(model: Model, facts: Data) -> Iterator[str]:
     yield from _routing(site.get("behind") or routing_summary({}), routing_summary(model))
     units = [service["unit"] for service in model.get("services", ()) if service["unit"]]
     yield from _listed("service", [*site.get("units", ()), *site.get("agents", ())], [*units, *ocf_services(model)])
-    tests = site.get("tests", {}).items() ^ service_tests(model).items()
-    yield from (f"test of {name} changed" for name in sorted(dict(tests)))
+    yield from _service_settings(site.get("services", ()), service_digests(model))
     had, wanted = (_by_name(source.get("checks", ())) for source in (facts.get("health_checks") or {}, model))
     yield from _listed("health check", had, wanted)
     yield from (f"health check {name} changed" for name in wanted if had.get(name, wanted[name]) != wanted[name])
@@ -105,6 +104,15 @@ def _settings(model: Model, facts: Data) -> Iterator[str]:
         before, after = (bool(source.get(key)) and source.get(key) != "none" for source in (site, model))
         if before != after:
             yield f"{name} switched {'on' if after else 'off'}"
+
+
+def _service_settings(before: Iterable[Data], after: Iterable[Data]) -> Iterator[str]:
+    had, wanted = ({each["id"]: each for each in services} for services in (before, after))
+    kept = [name for name in wanted if name in had]
+    if kept != [name for name in had if name in wanted]:
+        yield "order of the services changed"
+    for name in kept:
+        yield from (f"{key} of {name} changed" for key in sorted(dict(had[name].items() ^ wanted[name].items())))
 
 
 def _vips(model: Model, facts: Data) -> Iterator[str]:

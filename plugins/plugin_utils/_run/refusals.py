@@ -137,7 +137,7 @@ def entry_points(model: Model, known: Mapping[str, str]) -> list[dict[str, Any]]
         # run, but only after fence agents are installed, new PODs attached and a leaving node removed.
         found.append((cloud.role, "members"))
     found += [(role, "preflight") for role in engine_of(model).preflights]
-    if model.get("checks") or any("check" in service or "test" in service for service in model.get("services", ())):
+    if model.get("checks") or any(s.get(key) for key in ("check", "test", "agent") for s in model.get("services", ())):
         found.append(("vip_agent", "try"))
     if "fence_agents" in model:
         # Test the fence devices last, because that may have to install fence agents.

@@ -4,6 +4,7 @@
 import io
 import shutil
 import subprocess
+import sys
 from unittest.mock import Mock
 
 import pytest
@@ -13,6 +14,7 @@ from cloudvip.cli.handlers import Invocation, run_reset_damping
 from cloudvip.core.audit import audit
 from cloudvip.engines.engine import EngineStatus
 from cloudvip.engines.pacemaker import unit as unit_agent
+from cloudvip.policy.claim_review import ClaimReview
 from cloudvip.report.doctor import doctor
 from cloudvip.report.history import HistoryWriter
 from cloudvip.report.metrics import metrics
@@ -29,6 +31,12 @@ WELL = "this node would take over"
 
 def verdict(mover):
     return NodeVerdict([each for each in doctor(mover) if each.subject != "installation"])
+
+
+def said(mover):
+    """The untested things with their remedies, or else the summary."""
+    found = verdict(mover)
+    return "; ".join(f"{each.text}: {each.remedy}" for each in found.untested) or found.summary()
 
 
 def reboot(mover, tmp_path):
@@ -83,7 +91,7 @@ def test_a_failed_claim_is_logged_at_once_and_stands_until_one_succeeds(scripted
     assert mover.claim("main", 60).outcome is Outcome.SUCCESS
     mover.release("main")
     reboot(mover, tmp_path)
-    assert verdict(mover).summary() == WELL
+    assert said(mover) == WELL
 
 
 def test_a_forgotten_failure_and_a_cancelled_claim_leave_the_script_untested(scripted, tmp_path):
@@ -95,8 +103,43 @@ def test_a_forgotten_failure_and_a_cancelled_claim_leave_the_script_untested(scr
     run_reset_damping(Invocation(mover, None, io.StringIO(), io.StringIO()))
     mover.claim("main", 5, superseded=lambda: "the election has changed")
 
-    assert verdict(mover).summary() == f"{WELL}, but group main has never been claimed here: run a drill"
+    assert said(mover) == "group main has never been claimed: run a drill"
     assert verdict(mover).exit_status == 0
+
+
+@pytest.mark.parametrize("was_unreachable", [True, False])
+def test_an_answer_of_the_api_clears_only_a_claim_that_could_not_reach_it(scripted, was_unreachable):
+    mover, review = scripted.mover, ClaimReview(scripted.mover, scripted.config)
+    scripted.install(claim=READ_ONLY, **({"locate": "exit 1"} if was_unreachable else {}))
+    mover.claim("main", 5)
+    review.review()
+
+    scripted.install()
+    scripted.clock.sleep(60)
+
+    assert verdict(mover).has_failed_before is not was_unreachable
+    review.review()
+    assert (mover.evidence("tried-claim-main") is None) is was_unreachable
+
+
+def test_a_claim_that_the_end_of_a_short_isolation_cancels_is_no_standing_failure(scripted):
+    end = scripted.clock.monotonic() + 8
+    scripted.install(claim="exit 1")
+
+    scripted.mover.claim("main", 60, superseded=lambda: "the master is back" * (scripted.clock.monotonic() > end))
+
+    assert scripted.mover.evidence("tried-claim-main").problem
+    assert verdict(scripted.mover).exit_status == 0
+
+
+@pytest.mark.usefixtures("web")
+@pytest.mark.parametrize(("address", "status"), [(POD1["address"], 0), ("192.0.2.77", 1)])
+def test_a_test_may_bind_the_vip_on_a_standby(bench, address, status):
+    bench.amend(
+        site={"tests": {"web": f"{sys.executable} -c 'import socket; socket.create_server((\"{address}\", 0))'"}}
+    )
+
+    assert verdict(bench.mover).exit_status == status
 
 
 def test_a_lost_vip_is_a_failure_until_it_is_back(scripted):
@@ -116,12 +159,12 @@ def test_a_lost_vip_is_a_failure_until_it_is_back(scripted):
 @pytest.mark.parametrize(
     ("shown", "test", "status", "summary"),
     [
-        ({}, "", 0, f"{WELL}, but web has never started here: give it a `test`, or run a drill"),
+        ({}, "", 0, "web has never started: give it a `test`, or run a drill"),
         ({}, "true", 0, WELL),
         ({}, "cat /etc/missing.pem", 1, "this node would not take over"),
         ({"LoadState": "not-found"}, "true", 1, "this node would not take over"),
         ({"ActiveState": "failed", "ExecMainStatus": "143"}, "true", 0, WELL),
-        ({"NRestarts": "9"}, "true", 0, f"{WELL}, but web has crashed 9 times in its last run here: run a drill"),
+        ({"NRestarts": "9"}, "true", 0, WELL),
         ({"User": "missing"}, "true", 1, "this node would not take over"),
         ({"User": "missing", "DynamicUser": "yes"}, "true", 0, WELL),
         ({"ActiveState": "failed"}, "true", 1, "this node would try to take over, but its last attempt has failed"),
@@ -131,26 +174,32 @@ def test_a_service_on_a_standby_is_passed_failed_or_untested(bench, web, shown, 
     web.update(shown)
     bench.amend(site={"tests": {"web": test} if test else {}})
 
-    assert (verdict(bench.mover).exit_status, verdict(bench.mover).summary()) == (status, summary)
+    assert (verdict(bench.mover).exit_status, said(bench.mover)) == (status, summary)
 
 
 def test_a_start_counts_as_a_test_until_the_unit_changes(bench, web, tmp_path, monkeypatch):
     monkeypatch.setattr("cloudvip.base.systemd.PERMITS", str(tmp_path / "permits"))
-    monkeypatch.setattr(unit_agent, "Clock", lambda: Mock(now=lambda: 1e9))
+    monkeypatch.setattr(unit_agent, "Clock", lambda: Mock(now=lambda: 1e9, monotonic=lambda: 9))
     start(web, "failed")
     reboot(bench.mover, tmp_path)
     assert verdict(bench.mover).exit_status == 1
 
     start(web, "active")
-    assert verdict(bench.mover).summary() == WELL
+    assert said(bench.mover) == WELL
 
     web["DropInPaths"] = shutil.copy(ROOT / "LICENSE", tmp_path)
-    assert "web has not started with the present" in verdict(bench.mover).summary()
+    assert "web has not started with the present" in said(bench.mover)
 
 
 @pytest.mark.parametrize(
     ("operation", "summary"),
-    [("start 0 0 0", WELL), ("start 0 2 1", "failed"), ("monitor 0 0 7", "drill"), ("monitor 20000 1 0", "drill")],
+    [
+        ("start 0 0 0", WELL),
+        ("start 0 2 1", "failed"),
+        ("monitor 0 0 7", "drill"),
+        ("monitor 20000 1 0", "drill"),
+        ("monitor 20000 0 1", "drill"),
+    ],
 )
 def test_pacemakers_alert_reports_the_start_of_an_agent(bench, tmp_path, monkeypatch, operation, summary):
     monkeypatch.setattr("cloudvip.report.doctor.services._AGENT", "/bin/sh")
@@ -164,7 +213,7 @@ def test_pacemakers_alert_reports_the_start_of_an_agent(bench, tmp_path, monkeyp
     subprocess.run(["sh", "-c", script.replace("/run/crm/cloudvip", f"{tmp_path}/alerts")], env=alert, check=True)
     reboot(bench.mover, tmp_path)
 
-    assert verdict(bench.mover).summary().endswith(summary)
+    assert said(bench.mover).endswith(summary)
 
 
 @pytest.mark.parametrize(
@@ -189,7 +238,7 @@ def test_doctor_names_the_hold_down_while_a_split_lasts(bench, monkeypatch, engi
 def test_a_new_section_of_the_configuration_starts_as_untested(bench):
     bench.amend(tunnels=["gre0"])
 
-    assert "nothing tests the setting tunnels" in verdict(bench.mover).summary()
+    assert "nothing tests the setting tunnels" in said(bench.mover)
 
 
 def test_a_service_that_has_failed_on_its_holder_is_not_well(bench, web):
@@ -212,7 +261,7 @@ def test_a_slow_test_is_no_failure(bench, monkeypatch):
     monkeypatch.setattr("cloudvip.report.doctor.services.TEST_SECONDS", 0.1)
     bench.amend(site={"tests": {"web": "sleep 60"}})
 
-    assert verdict(bench.mover).summary().startswith(f"{WELL}, but the test of web gives no result")
+    assert said(bench.mover).startswith("the test of web gives no result")
 
 
 def test_the_status_has_the_ports_that_no_client_reaches(bench, monkeypatch):

@@ -41,11 +41,17 @@ def test_it_gives_way_to_the_fittest_node(trio, worse):
     assert (trio.run(30), len(trio.moves["main"]), trio.moves["other"]) == ("n3", 1, [])
 
 
+def fail_service(node):
+    node.configure(services={"main": [{"unit": "web", "essential": True}]})
+    node.mover.state.write("tried-service-web", {"at": 1, "problem": "it does not stay up"})
+
+
 NO_BETTER = {
     "the same defect": lambda node: node.unserved.add(A),
     "another defect": lambda node: node.unserved.add(B),
     "another program": lambda node: node.configure(site={"program": "new"}),
     "a masked service": lambda node: node.findings.append(MASKED),
+    "a service that has failed": fail_service,
     "no permission": lambda node: node.cloud_findings.append(failure("cloud", "404", "", temporary=True)),
     "in maintenance": lambda node: node.mover.maintenance.enter(MaintenancePeriod("", 0)),
     "unknown": lambda node: setattr(node, "is_unknown", True),

@@ -12,8 +12,9 @@ from cloudvip.base.process import ProcessError
 from cloudvip.base.state import State
 from cloudvip.base.systemd import RUNNING, Systemctl, Unit, systemctl
 from cloudvip.core import checks, service_check
+from cloudvip.core.disks import Disk
 from cloudvip.core.service_check import CHECK_PAUSE
-from cloudvip.core.service_test import argv_of, run_tests
+from cloudvip.core.service_test import INCONCLUSIVE, ServiceTest, argv_of, run_tests
 
 from cloudvip_check_trial import dependencies, script_permissions
 
@@ -171,12 +172,27 @@ class CheckTrial:
         return reason or ("the cluster does not watch the service" if state in RUNNING else f"the service is {state}")
 
 
-def try_tests(tests: Mapping[str, str]) -> Dict[str, Any]:
-    """Run the services' new test commands. Report why each fails, or "" if it passes."""
+def try_tests(tests: Mapping[str, Mapping[str, Any]]) -> Dict[str, Any]:
+    """Run the services' new tests, which have the fields of a ServiceTest. Report why each fails, or else ""."""
     installed = _content(CONFIG_FILE).get("site", {}).get("tests", {})
-    unsafe = _unsafe({name: {"command": " ".join(map(shlex.quote, argv_of(each)))} for name, each in tests.items()})
-    new = {name: each for name, each in tests.items() if each != installed.get(name) and name not in unsafe}
-    return {"unsafe_tests": unsafe, "tests": {**dict.fromkeys(new, ""), **run_tests(new)}}
+    commands = {name: " ".join(map(shlex.quote, argv_of(each["command"]))) for name, each in tests.items()}
+    unsafe = _unsafe({name: {"command": command} for name, command in commands.items()})
+    new = {
+        name: ServiceTest(each["command"], each["addresses"], [Disk(**disk) for disk in each["disks"]])
+        for name, each in tests.items()
+        if each["command"] != installed.get(name) and name not in unsafe
+    }
+    failures = {name: why for name, why in run_tests(new).items() if not why.startswith(INCONCLUSIVE)}
+    return {"unsafe_tests": unsafe, "tests": {**dict.fromkeys(new, ""), **failures}}
+
+
+def try_disks(disks: Mapping[str, Mapping[str, str]]) -> Dict[str, Any]:
+    """Report, by service, the files that would make a boot mount a disk which is new to this node."""
+    agents = _content(CONFIG_FILE).get("ocf_services", {}).values()
+    # Earlier versions have stored only the name.
+    known = {each["name"]: each.get("disk", disks.get(each["name"])) for group in agents for each in group}
+    new = {name: Disk(**disk) for name, disk in disks.items() if disk != known.get(name)}
+    return {"mounted_at_boot": {name: disk.mounted_at_boot_by() for name, disk in new.items()}}
 
 
 def _unsafe(definitions: Mapping[str, Mapping[str, Any]]) -> Dict[str, str]:

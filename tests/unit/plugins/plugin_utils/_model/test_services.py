@@ -52,6 +52,8 @@ def test_services_keep_their_order_and_get_their_defaults() -> None:
         (WEB, {"groups": ["a", "b"]}, "a or b"),
         ({**WEB, "options": {"a": 1}}, {}, "only an agent has options"),
         *(({**WEB, "test": test}, {}, "one program") for test in ("a && b", "a\nb", "./a", "a 'b", "", ["a"], True)),
+        *(({**WEB, "files": files}, {}, "absolute paths") for files in (["a.conf"], "/a, /b", ["/"], [1], {"/a": 1})),
+        ({**DISK, "options": {"device": "/dev/sdb", "directory": "/srv/"}, "files": "/srv/a"}, {}, "only the holder"),
         ({**WEB, "essential": "perhaps"}, {}, "true, or false"),
         ({"name": "web", "agent": "systemd:nginx"}, {}, "write unit: nginx"),
         ({**DISK, "options": {"password": "x"}}, {}, "expected no secret"),
@@ -153,7 +155,7 @@ def test_a_unit_gets_the_time_that_it_needs_on_the_slowest_node() -> None:
     assert systemd.timeouts([systemd.parse(SHOWN), slow])["nginx"] == {"start": 3610, "stop": 310}
 
 
-def test_a_service_that_is_not_essential_stands_alone() -> None:
+def test_a_service_that_is_not_essential_stands_alone_and_starts_after_the_earlier_ones() -> None:
     services, _ = parsed([{"name": "db", "unit": "db"}, WEB, {"name": "reports", "unit": "r", "essential": False}])
 
     plan = _service_plan.plan(services, {"db": {"start": 20, "stop": 100}})
@@ -162,9 +164,10 @@ def test_a_service_that_is_not_essential_stands_alone() -> None:
         {"id": "cloudvip.services.main", "members": ["cloudvip.service.db", "cloudvip.service.web"]}
     ]
     assert {tie["resource"] for tie in plan["colocations"]} == {"cloudvip.service.reports", "cloudvip.services.main"}
-    assert {tie["then"]: tie["first"] for tie in plan["orders"]} == {
-        "cloudvip.service.reports": "cloudvip-main",
-        "cloudvip.services.main": "cloudvip-main",
+    assert {(tie["first"], tie["then"]) for tie in plan["orders"]} == {
+        ("cloudvip-main", "cloudvip.service.reports"),
+        ("cloudvip-main", "cloudvip.services.main"),
+        ("cloudvip.service.web", "cloudvip.service.reports"),
     }
     assert [resource["meta"]["critical"] for resource in plan["resources"]] == ["true", "true", "false"]
     assert plan["resources"][0]["operations"][1]["attributes"] == {"timeout": "100s"}
@@ -202,5 +205,9 @@ def test_the_timeouts_of_an_agent_change_nothing_else_so_pacemaker_restarts_noth
 
     found = [[op["attributes"].pop("timeout") for op in plan["resources"][0]["operations"]] for plan in (plain, timed)]
 
+    expiries = [int(plan["resources"][0]["meta"].pop("failure-timeout")[:-1]) for plan in (plain, timed)]
+
     assert found[1] == expected
+    # No failure expires during a restart.
+    assert expiries[0] == 600 <= expiries[1] > int(expected[0][:-1]) + int(expected[1][:-1])
     assert plain == timed

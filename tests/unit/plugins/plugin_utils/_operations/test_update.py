@@ -29,6 +29,7 @@ def test_the_holder_comes_last():
     [
         (says(engine="external"), "has the engine 'external'. Move its leader"),
         (says(quorum_problem="no spare vote"), "cannot spare a node for an update.*\n- b .*no spare vote"),
+        (says(failed_services=["web"]), "web has failed on b"),
         (says(engine=""), "b .*has no engine"),
         ({"msg": "No route to host"}, "b .*does not answer: No route to host"),
     ],

@@ -104,7 +104,7 @@ def test_a_stale_holder_beside_a_dead_node_gets_the_run_that_can_update_it() -> 
 def test_ports_that_a_node_cannot_examine_are_untested() -> None:
     lines = report([judge(cluster(HOLDER, node(ports_problem="ss: not found")))], strict=True)
 
-    assert lines[-1] == "All is well, but the services' ports cannot be examined on n2: ss: not found."
+    assert lines[-2] == "untested: the services' ports cannot be examined on n2: ss: not found"
 
 
 def test_a_holder_that_forwards_nothing_is_not_said_to_serve() -> None:
@@ -245,11 +245,14 @@ def test_a_pending_failback_is_shown_and_is_no_problem() -> None:
     assert report([judge(cluster(holder, node()))], True)[-2:] == ["n1: a fails back to n2 in 40 s", ALL_IS_WELL]
 
 
-def test_the_untested_things_are_named_in_the_last_line_and_fail_nothing():
+def test_each_untested_thing_has_a_line_and_fails_nothing():
     standby = node(untested=[{"subject": "service web", "text": "web has never started", "remedy": "run a drill"}])
     verdict = judge(cluster(HOLDER, standby, standby))
 
-    assert report([verdict], True)[-1] == "All is well, but web has never started on n2 and n3: run a drill."
+    assert report([verdict], True)[-2:] == [
+        "untested: web has never started on n2 and n3: run a drill",
+        "All is well, but not everything is tested.",
+    ]
     assert not verdict.fails(strict=True)
 
 
@@ -269,16 +272,20 @@ def files(digest, changed_at, started_at):
         (files("other", 9, 6), "files that differ from n1's (/etc/web.pem) on n2"),
         (files("not renewed", 1, 2), "files that differ from n1's (/etc/web.pem) on n2"),
         ({"listeners": [DATABASE, {**WEB, "address": "127.0.0.1", "program": "nc"}]}, ALL_IS_WELL),
-        ({"listeners": [{**WEB, "address": "*", "program": "nc"}]}, "share port 443 with nc on n2"),
+        ({"listeners": [{**WEB, "address": "::", "unit": ""}, {**WEB, "address": "*"}]}, ALL_IS_WELL),
+        ({"listeners": [{**WEB, "address": "*", "unit": ""}]}, "n2: would not take over: web needs port 443"),
         ({"listeners": [{**DATABASE, "address": "192.0.2.12"}]}, "postgres does not listen for the VIPs"),
-        ({"closed_ports": [[23, 443]]}, "the firewall closes port 443 of haproxy on n2"),
+        ({"closed_ports": [[23, 443]]}, "n2: would not take over: the firewall closes port 443 of haproxy"),
         ({"closed_ports": [[444, 65535]], "listeners": [DATABASE]}, "closes port 5432"),
     ],
 )
 def test_a_standby_is_compared_with_the_holder(standby, expected):
     holder = node(True, services={"web": "active"}, listeners=[WEB, DATABASE], **files("same", 5, 0))
 
-    assert expected in report([judge(cluster(holder, node(**standby)))], True)[-1]
+    verdict = judge(cluster(holder, node(**standby)))
+
+    assert expected in " ".join(verdict.lines() or report([verdict], True))
+    assert verdict.fails(strict=False) is ("would not" in expected)
 
 
 def test_a_cluster_that_has_lost_a_vip_does_not_serve_its_vips():

@@ -114,3 +114,22 @@ def test_renamed_nodes_are_no_new_cluster() -> None:
         "web: node a renamed to c",
         "web: node b renamed to d",
     ]
+
+
+DISK = {"name": "data", "unit": None, "options": {"fstype": "xfs"}}
+WEB = {"name": "web", "unit": "nginx", "test": "nginx -t"}
+
+
+@pytest.mark.parametrize(
+    ("services", "said"),
+    [
+        ([{**DISK, "options": {"fstype": "ext4"}}, WEB], "options of data changed"),
+        ([DISK, {**WEB, "files": ["/etc/nginx"]}], "files of nginx changed"),
+        ([WEB, DISK], "order of the services changed"),
+        ([DISK], "service nginx removed"),
+    ],
+)
+def test_a_change_of_the_services_is_named_once(services, said):
+    built = {**BUILT, "site": site({**MODEL, "services": [DISK, WEB]}, "a")}
+
+    assert changes({**MODEL, "services": services}, {"a": built}, agent_fingerprint()) == [f"web: {said}"]

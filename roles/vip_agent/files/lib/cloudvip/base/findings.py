@@ -52,7 +52,7 @@ def ok(subject: str, text: str) -> Finding:
 
 
 def untested(subject: str, text: str, remedy: str) -> Finding:
-    """Return a finding that completes the sentence "All is well, but TEXT on NODE: REMEDY"."""
+    """Return a finding for the line "untested: TEXT on NODE: REMEDY"."""
     return Finding(Level.OK, subject, text, remedy, kind=UNTESTED)
 
 

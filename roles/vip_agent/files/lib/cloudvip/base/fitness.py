@@ -11,8 +11,8 @@ STALE, INCOMPLETE = "stale", "incomplete"
 BEHIND, UNSYNCED = "behind", "unsynced"
 # The group has just failed on the node; it would probably fail there again; it keeps failing right after its claim.
 FAILED, SUSPECT, FLAPPING = "failed", "suspect", "flapping"
-# The latest claim, or the latest run of an essential service, has failed on the node, however long ago.
-UNPROVEN = "unproven"
+# The latest claim, or start of an essential service, has failed on the node, however long ago; it was the service.
+UNPROVEN, SERVICE_FAILS = "unproven", "service fails"
 
 
 class Fitness(NamedTuple):

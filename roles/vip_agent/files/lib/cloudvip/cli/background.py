@@ -46,6 +46,8 @@ def run(work: Callable[[Foreground], int], seconds: Optional[float], output: Tex
     The caller must not have started any thread. An exiting thread may be loading a library at the moment of the fork,
     and glibc would then abort the child when it loads one too.
     """
+    # The unmount of a service's disk kills the processes that are in it.
+    os.chdir("/")
     reader, writer = os.pipe()
     if not os.fork():
         try:

@@ -9,6 +9,7 @@ from cloudvip.base.process import ProcessError
 from cloudvip.base.state import BusyError
 from cloudvip.base.systemd import is_shutting_down
 from cloudvip.cli import background
+from cloudvip.cli.disk_users import disk_warnings
 from cloudvip.cli.handlers import Invocation
 from cloudvip.cli.targets import MoveTargets
 from cloudvip.core.mover import MOVING, Mover
@@ -108,6 +109,8 @@ def _move(call: Invocation, config: Config, steerings: Dict[str, Steering]) -> i
         try:
             if not call.options.force:
                 _examine(call.mover, config, steerings)
+            for text in disk_warnings(config, list(steerings), call.options.force or call.options.at_shutdown):
+                foreground.print_line(text, False)
         except MoveError as error:
             foreground.print_line(f"{error}. Nothing was moved.", True)
             return _REFUSED

@@ -14,7 +14,7 @@ from cloudvip.engines.exchange import HealthMessage
 from cloudvip.engines.move import steering_to
 from cloudvip.engines.peers import peers
 from cloudvip.engines.steering import MoveError, Steering
-from cloudvip.policy.decision import accepts
+from cloudvip.policy.decision import accepts, loses_service
 from cloudvip.policy.examiner import ANSWER_TIMEOUT, new_token
 from cloudvip.policy.fitness import fitness_of, probe
 
@@ -57,16 +57,17 @@ class MoveTargets:
         if steering.source == wanted or not nodes:
             return steering
         try:
-            eligible = self.eligible(group, steering.source, nodes)
+            eligible = self.eligible(group, steering.source, nodes, may_retry=True)
         except MoveError as error:
             raise MoveError(f"{error}. To insist: cloudvip move {group} --force") from None
         if wanted or not engine.chooses_target or steering.target in eligible:
             return steering
         return steering_to(engine, mover, config, group, eligible)
 
-    def eligible(self, group: str, source: str, nodes: Sequence[str]) -> List[str]:
+    def eligible(self, group: str, source: str, nodes: Sequence[str], may_retry: bool = False) -> List[str]:
         """Return the nodes that can take the group from `source`, waiting a while for temporary objections to clear.
 
+        may_retry: if no other node is left, accept those on which an essential service has failed.
         Raises MoveError if no node can, or if a run has not finished regrouping the VIPs.
         """
         for name, left in self._config.former_groups.items():
@@ -76,9 +77,12 @@ class MoveTargets:
                 raise MoveError(f"a run has not finished moving VIPs out of group {name}: run site.yml")
         while True:
             found = self._rejected(group, source, nodes)
-            if len(found) < len(nodes):
-                return [node for node in nodes if node not in found]
-            if not any(fitness.temporary for fitness in found.values()) or self._deadline.remaining() <= 0:
+            fitness, able = self._fitness(group), [node for node in nodes if node not in found]
+            failing = [node for node in able if loses_service(fitness[node], fitness.get(source, Fitness()))]
+            if len(failing) < len(able) or (able and may_retry):
+                return [node for node in able if node not in failing] or able
+            found.update((node, fitness[node]._replace(temporary=False)) for node in failing)
+            if not any(each.temporary for each in found.values()) or self._deadline.remaining() <= 0:
                 raise MoveError(_refusal(found) or "the cluster has no other node")
             self._queried.clear()
 
@@ -86,9 +90,12 @@ class MoveTargets:
         """Return the fitness of those `nodes` that cannot take the group from `source`."""
         if not self._queried.issuperset(nodes):
             self._query(nodes)
-        fitness = {node: each.fitness_for(group, generation_of(self._config)) for node, each in self._health.items()}
+        fitness = self._fitness(group)
         found = {node: _SLOW if node in self._slow else fitness.get(node, _SILENT) for node in nodes}
         return {node: each for node, each in found.items() if not accepts(each, fitness.get(source, Fitness()))}
+
+    def _fitness(self, group: str) -> Dict[str, Fitness]:
+        return {node: each.fitness_for(group, generation_of(self._config)) for node, each in self._health.items()}
 
     def _query(self, nodes: Sequence[str]) -> None:
         """Have `nodes` run doctor, and wait until each has published the result or counts as down."""

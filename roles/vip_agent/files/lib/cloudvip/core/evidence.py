@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The result of the latest real claim of each group, and start of each service, on this node. It never expires.
+"""The result of the latest real claim of each group, and start of each service, on this node.
 
 Results are written to /run, so that a broken disk cannot delay a takeover. The history service copies them to the disk.
 """
@@ -18,20 +18,26 @@ _MAX_TEXT = 600
 
 
 class Evidence(NamedTuple):
-    """at: the wall-clock time. problem: why the attempt has failed; empty after a success."""
+    """at: the wall-clock time. problem: why the attempt has failed; empty after a success.
+
+    is_transient: the claim may only have failed to reach the API, so any later answer of the API clears it.
+    """
 
     at: float
     problem: str
+    is_transient: bool = False
 
 
-def record_evidence(state: State, clock: Clock, name: str, problem: str = "", renew: bool = True) -> None:
+def record_evidence(
+    state: State, clock: Clock, name: str, problem: str = "", renew: bool = True, is_transient: bool = False
+) -> None:
     """Store a result, ignoring write errors. Without `renew`, a repeated result keeps the date of the first."""
     before = latest_evidence(name, state)
     has_changed = before is None or bool(before.problem) != bool(problem)
     if not (has_changed or renew):
         return
     with contextlib.suppress(OSError):
-        state.write(name, Evidence(clock.now(), problem[:_MAX_TEXT])._asdict())
+        state.write(name, Evidence(clock.now(), problem[:_MAX_TEXT], is_transient)._asdict())
         # Any file in the queue starts the history service. A failure that repeats every few seconds must not, and a
         # successful claim queues an event anyway.
         if has_changed if problem else name.startswith(OF_SERVICE):
@@ -41,7 +47,9 @@ def record_evidence(state: State, clock: Clock, name: str, problem: str = "", re
 def latest_evidence(name: str, *states: State) -> Optional[Evidence]:
     """Return the result from the first of `states` that has one."""
     stored = next(filter(None, (state.read(name) for state in states)), None)
-    return Evidence(stored.get("at", 0.0), stored.get("problem", "")) if stored else None
+    return (
+        Evidence(stored.get("at", 0.0), stored.get("problem", ""), bool(stored.get("is_transient"))) if stored else None
+    )
 
 
 def persist_evidence(state: State, durable: State) -> None:

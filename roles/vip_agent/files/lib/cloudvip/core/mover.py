@@ -469,7 +469,10 @@ class Mover:
         lasting_error = fields.get("first_error") if self.clock.monotonic() - began >= _LASTING_SECONDS else ""
         cause = lasting_error if abort_reason() else "; ".join(problems)
         if cause and held is None:
-            record_evidence(self.state, self.clock, OF_CLAIM + name, cause)
+            # A node that was cut off for some seconds elects itself, and cancels its claim when it is back.
+            earlier = self.evidence(OF_CLAIM + name)
+            is_transient = earlier.is_transient if earlier and earlier.problem else bool(abort_reason())
+            record_evidence(self.state, self.clock, OF_CLAIM + name, cause, is_transient=is_transient)
         try:
             if held is None:
                 # Restore the remaining time of lingering VIPs, because the cloud may still deliver them here.

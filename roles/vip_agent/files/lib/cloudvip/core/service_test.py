@@ -1,17 +1,34 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Run the services' `test` commands, which show without a start whether a service could run on this node."""
 
+import re
 import shlex
 import shutil
 from functools import partial
-from typing import Dict, List, Mapping
+from typing import Dict, List, Mapping, NamedTuple, Sequence
 
 from cloudvip.base import process
 from cloudvip.base.systemd import PATH
 from cloudvip.core.checks import TIMED_OUT, Check, run_checks
+from cloudvip.core.disks import Disk
 
 TEST_SECONDS = 20
+# The beginning of the result of a test that has failed for lack of something that only the holder has.
+INCONCLUSIVE = "no result without"
 _MAX_OUTPUT = 600
+# Runs a command in an empty network namespace, in which it may bind any address.
+_ANY_ADDRESS = (
+    *("unshare", "--net", "sh", "-c"),
+    *('for each in /proc/sys/net/ipv?/ip_nonlocal_bind; do echo 1 >$each; done; ip link set lo up; exec "$@"', "-"),
+)
+
+
+class ServiceTest(NamedTuple):
+    """A test, with the VIPs and the disks that its service gets in a takeover, and that this node lacks until then."""
+
+    command: str
+    addresses: Sequence[str] = ()
+    disks: Sequence[Disk] = ()
 
 
 def argv_of(command: str) -> List[str]:
@@ -20,16 +37,28 @@ def argv_of(command: str) -> List[str]:
     return [shutil.which(program, path=PATH) or program, *arguments]
 
 
-def run_tests(commands: Mapping[str, str], seconds: float = TEST_SECONDS) -> Dict[str, str]:
-    """Run the commands in parallel, and return the reason of each failure, by service."""
-    return run_checks((Check(name, TEST_SECONDS, 1, partial(_run, each)) for name, each in commands.items()), seconds)
+def run_tests(tests: Mapping[str, ServiceTest], seconds: float = TEST_SECONDS) -> Dict[str, str]:
+    """Run the tests in parallel, and return the reason for each that has not passed, by service."""
+    return run_checks((Check(name, TEST_SECONDS, 1, partial(_judge, each)) for name, each in tests.items()), seconds)
 
 
-def _run(command: str, seconds: float) -> str:
+def _judge(test: ServiceTest, seconds: float) -> str:
+    argv = argv_of(test.command)
+    error = _run(argv, seconds)
+    vips = [each for each in test.addresses if re.search(rf"(?<![\w.]){re.escape(each)}\b", error)]
+    if vips:
+        # `nginx -t`, for one, binds the addresses on which it is to listen.
+        error = _run([*_ANY_ADDRESS, *argv], seconds)
+    paths = re.findall(r"(?<![\w./])/[^\s\"'`:;,()]+", f"{error} {test.command}")
+    lacking = [disk.directory for disk in test.disks if any(map(disk.contains, paths))] or vips
+    return f"{INCONCLUSIVE} {lacking[0]}" if error and lacking else error[:_MAX_OUTPUT]
+
+
+def _run(argv: Sequence[str], seconds: float) -> str:
     try:
-        process.run(argv_of(command), timeout=seconds, session=True)
+        process.run(argv, timeout=seconds, session=True)
     except process.TimedOutError:
         return f"{TIMED_OUT} {seconds:.0f} s"
     except process.ProcessError as error:
-        return " ".join(str(error).split())[:_MAX_OUTPUT]
+        return " ".join(str(error).split())
     return ""

@@ -1,12 +1,13 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The systemd services that run on the holder of a VIP group, and their state on this node."""
 
-from typing import Dict, List, NamedTuple
+from typing import Dict, List, NamedTuple, Optional
 
 from cloudvip.base.config import Reader
 from cloudvip.base.process import ProcessError
 from cloudvip.base.state import State
 from cloudvip.base.systemd import RUNNING, Systemctl, systemctl
+from cloudvip.core.disks import Disk
 from cloudvip.core.service_check import last_failure
 
 # Timeout of a systemctl call, in seconds.
@@ -22,6 +23,7 @@ class Service(NamedTuple):
     unit: str
     essential: bool
     agent: str = ""
+    disk: Optional[Disk] = None
 
 
 def configured_services(file: Reader, group: str) -> List[Service]:
@@ -38,10 +40,12 @@ def configured_services(file: Reader, group: str) -> List[Service]:
 
 
 def all_services(file: Reader, group: str) -> List[Service]:
-    """Return a group's OCF agents and units. Raises ConfigError."""
-    entries = file.values().get("ocf_services", {}).get(group, ())
-    agents = [Service(each["name"], each["essential"], each["agent"]) for each in entries]
-    return agents + configured_services(file, group)
+    """Return a group's OCF agents and units in start order. Raises ConfigError."""
+    services = configured_services(file, group)
+    for index, each in enumerate(file.values().get("ocf_services", {}).get(group, ())):
+        disk = Disk(**each["disk"]) if each.get("disk") else None
+        services.insert(each.get("position", index), Service(each["name"], each["essential"], each["agent"], disk))
+    return services
 
 
 def service_states(file: Reader, group: str, run: Systemctl = systemctl) -> Dict[str, str]:

@@ -12,6 +12,7 @@ from cloudvip.base.fitness import (
     DEGRADED,
     FAILED,
     INCOMPLETE,
+    SERVICE_FAILS,
     STALE,
     SUSPECT,
     UNCERTAIN,
@@ -80,6 +81,11 @@ def accepts(target: Fitness, holder: Fitness) -> bool:
     return not target.has(UNFIT, STALE, UNCERTAIN, BEHIND, UNSYNCED) and set(target.unserved) <= set(holder.unserved)
 
 
+def loses_service(target: Fitness, holder: Fitness) -> bool:
+    """Return whether an essential service is known to fail on the target only. Just a person may move a group there."""
+    return target.has(SERVICE_FAILS) and not holder.has(SERVICE_FAILS)
+
+
 def is_last_choice(standby: Fitness, holder: Fitness, was_last_choice: bool, peers: Sequence[Fitness] = ()) -> bool:
     """Return whether the engine should elect a standby only if no other is left. A timed-out probe changes nothing."""
     if holder.has(INCOMPLETE):
@@ -118,10 +124,12 @@ def _to_fittest(situation: Situation, kind: str, nodes: List[str], moves: Sequen
     peers, grace = situation.peers, _GRACE if situation.since_run else _RUN_GRACE
     if not nodes or situation.steady[situation.holder] < grace:
         return MoveDecision(kind, f"no other node has been fitter for {grace} s")
-    fit = [node for node in nodes if not peers[node].has(UNFIT, STALE, UNCERTAIN)]
+    unfit = [node for node in nodes if peers[node].has(UNFIT, STALE)]
+    unfit += [node for node in nodes if kind == GIVING_WAY and loses_service(peers[node], situation.own)]
+    fit = [node for node in nodes if node not in unfit and not peers[node].has(UNCERTAIN)]
     if not fit:
         reasons = (f"{node} would not take over: {peers[node].reason}" for node in nodes)
-        return MoveDecision(kind, ". ".join(reasons), is_stuck=any(peers[node].has(UNFIT, STALE) for node in nodes))
+        return MoveDecision(kind, ". ".join(reasons), is_stuck=bool(unfit))
     targets = [node for node in fit if situation.steady[node] >= grace]
     if not targets or min([situation.since_attempt, *moves]) < _PAUSE:
         return MoveDecision(kind, "it is about to move to a fitter node")

@@ -11,6 +11,7 @@ from cloudvip.base.fitness import (
     DEGRADED,
     FAILED,
     FLAPPING,
+    SERVICE_FAILS,
     STALE,
     SUSPECT,
     UNCERTAIN,
@@ -21,17 +22,17 @@ from cloudvip.base.fitness import (
 )
 from cloudvip.base.model import HOLD_DOWN
 from cloudvip.core.budget import HOUR, LIMIT
-from cloudvip.core.evidence import OF_CLAIM, OF_SERVICE
+from cloudvip.core.evidence import OF_CLAIM
 from cloudvip.core.failures import CLAIM, PACE, SERVICE
 from cloudvip.core.maintenance import LEAVE_COMMAND
 from cloudvip.core.mover import Mover
-from cloudvip.core.services import all_services
 from cloudvip.engines.engine import MAINTENANCE, Engine
 from cloudvip.engines.peers import peers
 from cloudvip.report.connections import connections
 from cloudvip.report.doctor import SERVING
 from cloudvip.report.doctor.generation import OUT_OF_DATE, missed_change
 from cloudvip.report.doctor.node import ExaminedNode
+from cloudvip.report.doctor.services import failed_services
 from cloudvip.report.verdict import NOT_FORWARDING, UNKNOWN, UNSERVED, NodeVerdict, VerdictReason
 
 # The flaw for each kind of failure. All other kinds make the node UNFIT.
@@ -75,8 +76,11 @@ def fitness_of(
         failures = mover.failures(name)
         if failures.within(PACE):
             fitness = fitness.with_flaw(FAILED, "the group has just failed there")
-        needs = [OF_CLAIM + name, *(OF_SERVICE + s.unit for s in all_services(config.file, name) if s.essential)]
-        if any(evidence and evidence.problem for evidence in map(mover.evidence, needs)):
+        claim, services = mover.evidence(OF_CLAIM + name), failed_services(mover, config, name)
+        if services:
+            text = f"{services[0]} has failed there (repair it; then move the group there, or cloudvip reset-damping)"
+            fitness = fitness.with_flaw(UNPROVEN).with_flaw(SERVICE_FAILS, text)
+        elif claim and claim.problem:
             fitness = fitness.with_flaw(UNPROVEN, "its last attempt to serve has failed (see cloudvip doctor there)")
         # A third node must get its turn even if a service takes minutes to fail. Only the priority limits preemption.
         recent = failures.within(HOLD_DOWN)

@@ -23,6 +23,7 @@ from cloudvip.engines.exchange import HealthExchange, HealthMessage
 from cloudvip.engines.peers import peers
 from cloudvip.engines.registry import active_engine
 from cloudvip.engines.steering import MoveError
+from cloudvip.policy.claim_review import ClaimReview
 from cloudvip.policy.decision import failback_reason, is_last_choice
 from cloudvip.policy.examiner import Examiner
 from cloudvip.policy.fitness import Probe, fitness_of, probe
@@ -61,6 +62,7 @@ class HealthLoop:
         self._last_choice: Set[str] = set()
         self._preferring = [group for group, node in config.preferred_nodes.items() if node == config.node]
         self._generation_check = GenerationCheck(mover, config, exchange)
+        self._claim_review = ClaimReview(mover, config)
         self._examiner, self._placement = Examiner(mover), Placement(mover, config, engine, exchange)
 
     def step(self, has_changed: bool) -> None:
@@ -71,6 +73,7 @@ class HealthLoop:
         mover, examiner, budget, others = self._mover, self._examiner, MoveBudget(self._mover), self._exchange.cached()
         self._generation_check.step(others)
         self._store_hints(others)
+        self._claim_review.step()
         budget.merge(move for health in others.values() for move in health.moves)
         pins = merge_pins(mover, self._config.node, (health.pins for health in others.values()))
         away = {group for health in others.values() for group in health.held if not pins.get(group, Pin()).node}

@@ -15,6 +15,7 @@ from cloudvip.core.services import service_states
 from cloudvip.engines.registry import quorum
 from cloudvip.report.connections import connections, describe_counts
 from cloudvip.report.doctor import cached_node, examine, staying
+from cloudvip.report.doctor.services import failed_services
 from cloudvip.report.sockets import sockets
 from cloudvip.report.verdict import CHECK, ENGINE, UNKNOWN, NodeVerdict
 
@@ -56,6 +57,7 @@ def status_and_verdict(mover: Mover) -> Tuple[Dict[str, Any], NodeVerdict]:
         "warnings": [f"{finding.subject}: {finding.text}" for finding in warnings if finding not in verdict.defects],
         "defects": [{"text": f"{f.subject}: {f.text}", "remedy": f.remedy} for f in verdict.defects],
         "has_failed_before": verdict.has_failed_before,
+        "failed_services": [name for group in config.groups for name in failed_services(mover, config, group)],
         "untested": [{"subject": f.subject, "text": f.text, "remedy": f.remedy} for f in verdict.untested],
         "missing": [{"text": f"{f.subject}: {f.text}", "remedy": f.remedy} for f in verdict.missing],
         "engine_problem": engine.unknown,

@@ -97,6 +97,7 @@ def table(data: Dict[str, Any], verdict: NodeVerdict) -> str:
         lines.append(f"clock: {duration(abs(skew))} {side} the cloud's, which is corrected for; is time synchronised?")
     lines += [f"warning: {text}" for text in data["warnings"]]
     lines += [f"warning: {f.subject}: {f.text}\n  -> {f.remedy}" for f in verdict.missing + verdict.defects]
+    lines += [f"untested: {finding.text}: {finding.remedy}" for finding in verdict.untested]
     lines += [f"{verdict.summary()}: {reason['text']}" for reason in verdict.reasons()] or [verdict.summary()]
     lines += [f"  -> {reason['remedy']}" for reason in verdict.reasons() if LEAVE_COMMAND in reason["remedy"]][:1]
     widths = [max(len(row[i]) for row in rows) for i in range(len(rows[0]))]

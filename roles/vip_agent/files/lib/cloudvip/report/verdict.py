@@ -84,8 +84,7 @@ class NodeVerdict(NamedTuple):
         if self.would_take_over and self.defects:
             return "this node would take over, but not all is well"
         if self.would_take_over:
-            but = "; ".join(f"{finding.text} here: {finding.remedy}" for finding in self.untested)
-            return "this node would take over" + (but and ", but " + but)
+            return "this node would take over" + (", but not everything is tested" if self.untested else "")
         if self.would_take_over is False:
             return "this node would not take over"
         if self.failures:

@@ -7,6 +7,7 @@ from typing import Dict, List
 from cloudvip.base.clock import Deadline
 from cloudvip.base.process import ProcessError
 from cloudvip.base.state import BusyError
+from cloudvip.cli.disk_users import disk_warnings
 from cloudvip.cli.maintenance.transition import UNCHANGED, MaintenanceTransition
 from cloudvip.cli.targets import MoveTargets
 from cloudvip.core.events import MAINTENANCE_ON
@@ -37,6 +38,8 @@ class EnterMaintenance(MaintenanceTransition):
         needs_successors = self._needs_successors(is_withdrawn)
         if needs_successors:
             self._successors()
+        for text in disk_warnings(self._config, self._held()):
+            self._foreground.print_line(text, False)
         if self._options.check:
             return self._done(f"would hand over {', '.join(self._held()) or 'no group'} and enter maintenance")
         mover.maintenance.enter(period)

@@ -52,7 +52,9 @@ class LeaveMaintenance(MaintenanceTransition):
             "is back in service, and takes any group that no other node serves." + (f"\n{_RISK}" if force else "")
         )
         if verdict.findings:
-            self._foreground.print_line("\n".join([*_lines(verdict.defects), verdict.summary()]), False)
+            self._foreground.print_line(
+                "\n".join([*_lines(verdict.defects + verdict.untested), verdict.summary()]), False
+            )
         return 0
 
     def _resume(self, must_prove: bool) -> NodeVerdict:

@@ -19,6 +19,10 @@ def date_of(evidence: Evidence) -> str:
     return time.strftime("%Y-%m-%d %H:%M", time.localtime(evidence.at))
 
 
+def _is_answered(node: ExaminedNode) -> bool:
+    return bool(node.locations) and all(place.presence is not Presence.UNKNOWN for place in node.locations.values())
+
+
 def examine(node: ExaminedNode) -> Iterator[Finding]:
     """Report each group's claim as passed, failed or untested. Must run after the cloud step."""
     for name, group in node.config.groups.items():
@@ -31,6 +35,8 @@ def examine(node: ExaminedNode) -> Iterator[Finding]:
                 text = f"this node has lost {', '.join(lost)}, and has not got it back"
                 remedy = f"journalctl -t cloudvip says why; then wait for the next audit, or: cloudvip claim {name}"
                 yield Finding(Level.FAILURE, ENGINE, text, remedy, temporary=True, kind=BROKEN, groups=(name,))
+        elif evidence and evidence.is_transient and _is_answered(node):
+            yield ok(subject, f"could not reach the API on {date_of(evidence)}, which answers again")
         elif evidence and evidence.problem:
             text = f"has failed here on {date_of(evidence)}: {evidence.problem}"
             yield Finding(Level.WARNING, subject, text, f"remove the cause; then {TO_CLEAR}", kind=FAILED_BEFORE)

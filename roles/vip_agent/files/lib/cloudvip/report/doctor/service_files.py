@@ -1,14 +1,19 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Find and fingerprint the configuration files of a service, so that a change or a difference between nodes shows."""
+"""Fingerprint the files of a service, so that a change or a difference between nodes shows."""
 
 import contextlib
+import glob
 import hashlib
 import os
 import re
-from typing import Dict, Iterable, Tuple
+from typing import Dict, Iterable, Optional, Sequence, Tuple
 
 _PATH = re.compile(r"/etc/[\w@.+/-]+")
-_MAX_FILES, _MAX_BYTES = 500, 1 << 20
+_MAX_BYTES = 1 << 20
+# The limits of a service's `files`, which every status reads.
+MAX_FILES, MAX_MEGABYTES = 2000, 64
+# The digest, which is empty for a missing file, and the time of the last change, by path.
+Fingerprints = Dict[str, Tuple[str, float]]
 
 
 def settings_in(path: str) -> str:
@@ -19,20 +24,39 @@ def settings_in(path: str) -> str:
         )
 
 
-def fingerprints(unit: str, unit_files: Iterable[str], test: str) -> Dict[str, Tuple[str, float]]:
-    """Return the digest and the time of the last change of the unit's files, /etc/UNIT, and all they name in /etc."""
-    own = sorted(os.path.join(place, name) for place, _folders, names in os.walk("/etc/" + unit) for name in names)
-    waiting = [*unit_files, *_PATH.findall(test), *own]
-    found: Dict[str, Tuple[str, float]] = {}
-    while waiting and len(found) < _MAX_FILES:
-        path = waiting.pop(0)
+def unit_fingerprints(unit_files: Sequence[str], test: str) -> Fingerprints:
+    """Fingerprint the settings in a unit's own files, and in the files in /etc that these or the test name."""
+    texts = [test, *(settings_in(path) for path in unit_files if os.path.isfile(path))]
+    found: Fingerprints = {}
+    for path in (*unit_files, *_PATH.findall("\n".join(texts))):
         with contextlib.suppress(OSError):
             if not os.path.exists(path):
                 found[path] = "", os.stat(os.path.dirname(path)).st_ctime
-            elif path not in found and os.path.isfile(path):
-                text = settings_in(path)
+            elif os.path.isfile(path):
                 # Generators write their units anew at each boot.
                 changed_at = 0.0 if path.startswith("/run/") else os.stat(path).st_ctime
-                found[path] = hashlib.sha256(text.encode("latin-1")).hexdigest()[:8], changed_at
-                waiting += _PATH.findall(text)
+                found[path] = _digest(settings_in(path).encode("latin-1")), changed_at
     return found
+
+
+def listed_fingerprints(patterns: Iterable[str]) -> Optional[Fingerprints]:
+    """Fingerprint the content of a service's `files`; None if they exceed the limits. Raises OSError."""
+    # A pattern may match nothing, but a plain path has to exist.
+    waiting = [path for each in patterns for path in (glob.glob(each) if re.search(r"[*?[]", each) else [each])]
+    found: Fingerprints = {path: ("", 0.0) for path in waiting if not os.path.exists(path)}
+    room = MAX_MEGABYTES << 20
+    # The list grows during the loop. The limit also ends a cycle of symbolic links.
+    for path in waiting:
+        if os.path.isdir(path):
+            waiting.extend(os.path.join(path, name) for name in os.listdir(path))
+        elif os.path.isfile(path):
+            room -= os.path.getsize(path)
+            with open(path, "rb") as stream:
+                found[path] = _digest(stream.read() if room >= 0 else b""), os.stat(path).st_ctime
+        if room < 0 or len(waiting) > MAX_FILES:
+            return None
+    return found
+
+
+def _digest(content: bytes) -> str:
+    return hashlib.sha256(content).hexdigest()[:8]

@@ -2,106 +2,162 @@
 """Check that each group's services run if this node is the holder, and could be started if it is a standby."""
 
 import os
-from typing import Iterator, List
+from typing import Iterator, List, NamedTuple, Optional
 
 from cloudvip.base import process
+from cloudvip.base.config import Config
 from cloudvip.base.findings import DEFECT, FAILED_BEFORE, Finding, Level, defect, failure, ok, untested, warning
 from cloudvip.base.systemd import RUNNING
 from cloudvip.core.checks import TIMED_OUT
 from cloudvip.core.evidence import OF_SERVICE, TO_CLEAR
-from cloudvip.core.service_test import TEST_SECONDS, run_tests
+from cloudvip.core.mover import Mover
+from cloudvip.core.service_test import INCONCLUSIVE, TEST_SECONDS, ServiceTest, run_tests
 from cloudvip.core.services import Service, all_services, service_states
 from cloudvip.report.doctor.claims import date_of
+from cloudvip.report.doctor.disks import disk_problems
 from cloudvip.report.doctor.node import ExaminedNode
-from cloudvip.report.doctor.service_files import fingerprints
+from cloudvip.report.doctor.service_files import MAX_FILES, MAX_MEGABYTES, listed_fingerprints, unit_fingerprints
 from cloudvip.report.doctor.unit_file import UnitFile
 from cloudvip.report.verdict import BROKEN, ENGINE, WOULD_NOT
 
 _AGENT = "/usr/lib/{}/resource.d/{}/{}"
 
 
+class _Placed(NamedTuple):
+    """A service with its group. earlier: the services that start before it. is_held: this node serves the group."""
+
+    service: Service
+    group: str
+    earlier: List[Service]
+    is_held: bool
+    state: str
+
+
 def examine(node: ExaminedNode) -> Iterator[Finding]:
     """Report each service as passed, failed or untested."""
-    failing = run_tests(node.config.site.get("tests", {}), node.at_most(TEST_SECONDS))
+    services, commands = list(_placed(node)), node.config.site.get("tests", {})
+    tests = {s.service.unit: _test(node, s, commands[s.service.unit]) for s in services if s.service.unit in commands}
+    failing = run_tests(tests, node.at_most(TEST_SECONDS))
+    for placed in services:
+        name = placed.service.unit
+        try:
+            yield from _examine(node, placed, failing.get(name, ""))
+        except (process.ProcessError, OSError) as error:
+            yield untested("service " + name, f"{name} cannot be examined", str(error))
+
+
+def failed_services(mover: Mover, config: Config, group: str) -> List[str]:
+    """Return the essential services of a group whose last start on this node has failed. Raises ConfigError."""
+    starts = {s.unit: mover.evidence(OF_SERVICE + s.unit) for s in all_services(config.file, group) if s.essential}
+    return [name for name, evidence in starts.items() if evidence and evidence.problem]
+
+
+def _placed(node: ExaminedNode) -> Iterator[_Placed]:
     for group in node.config.groups:
         states, claim = service_states(node.config.file, group), node.mover.state.claim(group)
-        is_held = bool(claim and claim.complete)
-        for service in all_services(node.config.file, group):
-            name, subject = service.unit, "service " + service.unit
-            state = states.get(name, "active" if is_held else "inactive")
-            try:
-                if state in ("inactive", "failed") and not is_held:
-                    yield from _on_standby(node, group, service, state, failing.get(name, ""))
-                elif state in RUNNING:
-                    yield from _running(node, service, failing.get(name, ""))
-                elif is_held:
-                    finding = defect if state == "failed" else warning
-                    yield finding(subject, f"{state}, although this node serves {group}", f"journalctl -u {name}")
-                elif state in ("activating", "deactivating") or state.startswith("unknown"):
-                    yield failure(subject, state, f"wait for it; systemctl status {name}", temporary=True)
-                else:
-                    remedy = f"systemctl unmask {name}" if state == "masked" else "install it, as on the other nodes"
-                    yield failure(subject, f"cannot run here: {state}", remedy)
-            except process.ProcessError as error:
-                yield untested(subject, f"{name} cannot be examined", str(error))
+        services, is_held = all_services(node.config.file, group), bool(claim and claim.complete)
+        for index, service in enumerate(services):
+            state = states.get(service.unit, "active" if is_held else "inactive")
+            yield _Placed(service, group, services[:index], is_held, state)
 
 
-def _running(node: ExaminedNode, service: Service, failed_test: str) -> Iterator[Finding]:
-    if not service.agent:
-        _record_files(node, service.unit, UnitFile(service.unit), 0.0)
-        yield ok("service " + service.unit, "active")
-    if failed_test:
-        yield warning("test of " + service.unit, failed_test, "repair that before the service has to start here again")
+def _test(node: ExaminedNode, placed: _Placed, command: str) -> ServiceTest:
+    addresses = [vip.address for vip in node.config.groups[placed.group].vips]
+    disks = [each.disk for each in placed.earlier if each.disk]
+    return ServiceTest(command) if placed.is_held else ServiceTest(command, addresses, disks)
 
 
-def _on_standby(node: ExaminedNode, group: str, service: Service, state: str, failed_test: str) -> Iterator[Finding]:
-    name, subject, evidence = service.unit, "service " + service.unit, node.mover.evidence(OF_SERVICE + service.unit)
+def _examine(node: ExaminedNode, placed: _Placed, failed_test: str) -> Iterator[Finding]:
+    service, state = placed.service, placed.state
+    name, subject = service.unit, "service " + service.unit
+    if not (placed.is_held or state in (*RUNNING, "inactive", "failed")):
+        yield _unavailable(name, state)
+        return
     unit = None if service.agent else UnitFile(name)
-    lacking = _lacking_agent(service) if unit is None else list(dict.fromkeys(unit.lacking()))
-    changed = _record_files(node, name, unit, evidence.at if evidence else 0.0) if unit else []
-    services = all_services(node.config.file, group)
-    has_disk = bool(unit and services[0].agent)
-    certain = [each for each in lacking if not _may_appear(each, has_disk, service == services[0])]
-    kind = FAILED_BEFORE if service.essential else DEFECT
-    if certain or (failed_test and not failed_test.startswith(TIMED_OUT)):
-        text = f"lacks {', '.join(certain)}" if certain else f"fails its test: {failed_test}"
-        remedy = "set the service up as on the other nodes"
-        # Reported under ENGINE, so that a run still updates all nodes before it fails for this one.
-        fatal = Finding(Level.FAILURE, ENGINE, f"{WOULD_NOT}{subject} {text}", remedy, kind=BROKEN, groups=(group,))
-        yield fatal if service.essential else defect(subject, text, remedy)
-    elif evidence and evidence.problem:
-        text = f"has failed here on {date_of(evidence)}: {evidence.problem}"
-        yield Finding(Level.WARNING, subject, text, f"repair it; then {TO_CLEAR}", kind=kind)
-    elif state == "failed" and not (unit and unit.was_terminated):
-        remedy = f"repair it (journalctl -u {name}); then {TO_CLEAR}"
-        yield Finding(Level.WARNING, subject, "is in the state failed", remedy, kind=kind)
-    elif failed_test:
-        yield untested(subject, f"the test of {name} gives {failed_test}", "run it by hand")
-    elif unit and unit.restarts > 1:
-        yield untested(subject, f"{name} has crashed {unit.restarts} times in its last run", "run a drill")
-    elif name in node.config.site.get("tests", {}) and (has_disk or not lacking):
-        yield ok(subject, "passes its test")
-    elif lacking and not has_disk:
-        yield untested(subject, f"{name} lacks {', '.join(lacking)}", "install that, unless the start provides it")
-    elif evidence and not changed:
-        node.starts[name] = date_of(evidence)
-        yield ok(subject, f"has last started here on {date_of(evidence)}")
+    changed = _record_files(node, service, unit)
+    if node.units[name]["listed_files"] is None:
+        text = f"its `files` are not compared: they exceed {MAX_FILES} files or {MAX_MEGABYTES} MB"
+        yield defect(subject, text, "list only its configuration and its certificates")
+    problems = list(disk_problems(service.disk, placed.earlier, placed.is_held)) if service.disk else []
+    if problems:
+        yield from (_obstacle(placed, text, remedy) for text, remedy in problems)
+    elif state in ("inactive", "failed") and not placed.is_held:
+        yield _on_standby(node, placed, unit, changed, failed_test)
+    elif state in RUNNING:
+        if unit:
+            yield ok(subject, "active")
+        if failed_test:
+            yield warning("test of " + name, failed_test, "repair that before the service has to start here again")
     else:
-        text = f"{name} has not started with the present {changed[0]}" if evidence else f"{name} has never started"
-        yield untested(subject, text, "give it a `test`, or run a drill")
+        yield defect(subject, f"{state}, although this node serves {placed.group}", f"journalctl -u {name}")
 
 
-def _record_files(node: ExaminedNode, name: str, unit: UnitFile, started: float) -> List[str]:
+def _unavailable(name: str, state: str) -> Finding:
+    if state.startswith((*RUNNING, "activating", "deactivating", "unknown")):
+        return failure("service " + name, state, f"wait for it; systemctl status {name}", temporary=True)
+    remedy = f"systemctl unmask {name}" if state == "masked" else "install it, as on the other nodes"
+    return failure("service " + name, f"cannot run here: {state}", remedy)
+
+
+def _obstacle(placed: _Placed, text: str, remedy: str) -> Finding:
+    subject = "service " + placed.service.unit
+    if not placed.service.essential:
+        return defect(subject, text, remedy)
+    # Reported under ENGINE, so that a run still updates all nodes before it fails for this one.
+    return Finding(Level.FAILURE, ENGINE, f"{WOULD_NOT}{subject} {text}", remedy, kind=BROKEN, groups=(placed.group,))
+
+
+def _on_standby(
+    node: ExaminedNode, placed: _Placed, unit: Optional[UnitFile], changed: List[str], failed_test: str
+) -> Finding:
+    service = placed.service
+    name, subject, evidence = service.unit, "service " + service.unit, node.mover.evidence(OF_SERVICE + service.unit)
+    lacking = _lacking_agent(service) if unit is None else list(dict.fromkeys(unit.lacking()))
+    lacking = [each for each in lacking if not _is_on_disk(each, placed.earlier)]
+    certain = [each for each in lacking if not _may_appear(each, placed.earlier)]
+    kind, has_test = FAILED_BEFORE if service.essential else DEFECT, name in node.config.site.get("tests", {})
+    if certain or (failed_test and not failed_test.startswith((TIMED_OUT, INCONCLUSIVE))):
+        text = f"lacks {', '.join(certain)}" if certain else f"fails its test: {failed_test}"
+        return _obstacle(placed, text, "set the service up as on the other nodes")
+    if evidence and evidence.problem:
+        text = f"has failed here on {date_of(evidence)}: {evidence.problem}"
+        return Finding(Level.WARNING, subject, text, f"repair it; then {TO_CLEAR}", kind=kind)
+    if placed.state == "failed" and not evidence and not (unit and unit.was_terminated):
+        remedy = f"repair it (journalctl -u {name}); then {TO_CLEAR}"
+        return Finding(Level.WARNING, subject, "is in the state failed", remedy, kind=kind)
+    if failed_test and not failed_test.startswith(INCONCLUSIVE):
+        return untested(subject, f"the test of {name} gives {failed_test}", "run it by hand")
+    if lacking:
+        return untested(subject, f"{name} lacks {', '.join(lacking)}", "install that, unless the start provides it")
+    if has_test and not failed_test:
+        return ok(subject, "passes its test")
+    if evidence and not changed:
+        node.starts[name] = date_of(evidence)
+        return ok(subject, f"has last started here on {date_of(evidence)}")
+    if failed_test:
+        return untested(subject, f"the test of {name} gives {failed_test}", "run a drill")
+    text = f"{name} has not started with the present {changed[0]}" if evidence else f"{name} has never started"
+    return untested(subject, text, "run a drill" if service.disk else "give it a `test`, or run a drill")
+
+
+def _record_files(node: ExaminedNode, service: Service, unit: Optional[UnitFile]) -> List[str]:
     """Store the fingerprints of a service's files for the status, and return those that are newer than its start."""
-    files = fingerprints(name, unit.paths, node.config.site.get("tests", {}).get(name, ""))
-    node.units[name] = {"files": files, "started_at": started}
-    return [path for path, (_digest, changed_at) in files.items() if changed_at > started]
+    name, site, evidence = service.unit, node.config.site, node.mover.evidence(OF_SERVICE + service.unit)
+    files = unit_fingerprints(unit.paths if unit else (), site.get("tests", {}).get(name, ""))
+    listed, started = listed_fingerprints(site.get("files", {}).get(name, ())), evidence.at if evidence else 0.0
+    node.units[name] = {"files": files, "listed_files": listed, "started_at": started, "essential": service.essential}
+    return [path for path, (digest, at) in {**files, **(listed or {})}.items() if digest and at > started]
 
 
-def _may_appear(lacking: str, has_disk: bool, is_first: bool) -> bool:
-    """Return whether a takeover may provide something: by a shared disk, an earlier service, or the unit itself."""
-    installed = ("/usr/", "/bin/", "/sbin/", "/lib/", *(["/etc/"] if is_first else []))
-    return has_disk or (lacking.startswith("/") and not lacking.startswith(installed))
+def _is_on_disk(lacking: str, earlier: List[Service]) -> bool:
+    # systemd knows the unit of a mount point only while that is mounted.
+    return any(each.disk and (each.disk.contains(lacking) or ".mount (not-found)" in lacking) for each in earlier)
+
+
+def _may_appear(lacking: str, earlier: List[Service]) -> bool:
+    """Return whether an earlier service other than a disk, or the unit itself, may create a path."""
+    installed = ("/usr/", "/bin/", "/sbin/", "/lib/", *(["/etc/"] if all(each.disk for each in earlier) else []))
+    return lacking.startswith("/") and not lacking.startswith(installed)
 
 
 def _lacking_agent(service: Service) -> List[str]:

@@ -23,7 +23,6 @@ class UnitFile:
     def __init__(self, unit: str) -> None:
         self._shown = systemctl(["show", unit + ".service"], _SECONDS).decode("utf-8", "replace")
         self.paths = self._words("FragmentPath|DropInPaths")
-        self.restarts = sum(map(int, self._find(r"^NRestarts=(\d+)")))
         # An ordinary stop by a playbook or an earlier version may leave the state `failed`, with this status.
         self.was_terminated = bool(self._find("^ExecMainStatus=143$"))
 

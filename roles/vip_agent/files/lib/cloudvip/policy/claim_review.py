@@ -1,0 +1,59 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Clear the failure of a claim that could not reach the cloud's API, once the API answers again."""
+
+import contextlib
+import threading
+from typing import Optional
+
+from cloudvip.base import crash
+from cloudvip.base.clock import Deadline
+from cloudvip.base.config import Config
+from cloudvip.core.evidence import OF_CLAIM, Evidence
+from cloudvip.core.mover import Mover
+from cloudvip.engines.move import delivered_to
+from cloudvip.engines.steering import MoveError
+
+# Seconds between two queries of the API. Only a query this soon after a claim tells why the claim has failed.
+_INTERVAL = 20.0
+
+
+class ClaimReview:
+    """Queries the API in a thread, because the health service must keep publishing while the API hangs."""
+
+    def __init__(self, mover: Mover, config: Config) -> None:
+        self._mover, self._config = mover, config
+        self._thread: Optional[threading.Thread] = None
+        self._pause = Deadline(mover.clock, 0.0)
+
+    def step(self) -> None:
+        """Start a review if one is due."""
+        is_waiting = self._pause.remaining() > 0 or (self._thread and self._thread.is_alive())
+        if not is_waiting and any(map(self._doubtful, self._config.groups)):
+            self._pause, self._thread = Deadline(self._mover.clock, _INTERVAL), crash.start_thread(self.review)
+
+    def review(self) -> None:
+        """Mark a new failure as transient if the API is unreachable, and delete a transient one if it answers."""
+        mover = self._mover
+        for group in self._config.groups:
+            name, failure = OF_CLAIM + group, self._doubtful(group)
+            is_reachable = failure and self._is_reachable(group)
+            # Another claim may have ended during the query.
+            if failure and failure == mover.evidence(name):
+                with contextlib.suppress(OSError):
+                    if not is_reachable:
+                        for state in (mover.state, mover.durable):
+                            state.update(name, failure._replace(is_transient=True)._asdict())
+                    elif failure.is_transient:
+                        mover.state.remove(name)
+                        mover.durable.remove(name)
+
+    def _doubtful(self, group: str) -> Optional[Evidence]:
+        found = self._mover.evidence(OF_CLAIM + group)
+        is_due = found and found.problem and (found.is_transient or self._mover.clock.now() < found.at + _INTERVAL)
+        return found if is_due else None
+
+    def _is_reachable(self, group: str) -> bool:
+        with contextlib.suppress(MoveError):
+            delivered_to(self._mover, self._config, group)
+            return True
+        return False
