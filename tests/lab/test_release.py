@@ -126,6 +126,7 @@ def test_a_pair_of_an_early_release_is_taken_over(lab, tmp_path, commit, cloud, 
     ("commit", "engine"),
     [
         ("9108459b", "pacemaker"),
+        *(pytest.param("8c6c1723", engine, marks=pytest.mark.thorough) for engine in ENGINES),
         pytest.param("9108459b", "keepalived", marks=pytest.mark.thorough),
         *(pytest.param(commit, e, marks=pytest.mark.thorough) for commit in ("41aa3d85", "766c948") for e in ENGINES),
     ],

@@ -24,7 +24,7 @@ MOVED = {"id": WEB, "agent": "", "flags": "", "node": "n2", "other": "Started", 
     ("status", "cleared_at"),
     [
         ({}, [36]),
-        ({"count": 1, "code": 5}, [36]),
+        ({"count": 1, "code": 5, "flags": 'pending="Monitoring"'}, [36]),
         ({"node": "n1", "flags": 'blocked="true" failed="true"'}, [36]),
         ({"id": VIPS, "agent": "ocf:cloudvip:vips"}, [4]),
         pytest.param({"count": 1}, [], id="the first failure counts on"),

@@ -98,3 +98,14 @@ def test_the_constraint_of_a_move_lasts_until_the_move_ends(cluster):
     cluster.now += 600
     move.progress()
     assert cluster.expiry is None
+
+
+@pytest.mark.usefixtures("cluster")
+@pytest.mark.parametrize(("call", "status", "holder"), [(8, 0, "n1"), (8, 5, ""), (-1, 193, ""), (3, 0, "")])
+def test_a_move_ends_only_when_a_monitor_has_passed_after_the_start(monkeypatch, call, status, holder):
+    history = f"""<node name="n1"><resource_history id="cloudvip.service.data"><operation_history call="7" rc="0"/>
+      <operation_history call="{call}" interval="20000ms" rc="{status}"/></resource_history></node></node_history>"""
+    shown = WELL.replace("</resources>", SERVICE.format("Started")).replace("</node_history>", history)
+    monkeypatch.setattr(crm_mon, "query", lambda: ElementTree.fromstring(shown))
+
+    assert steering.PacemakerSteering("main", "n2").progress().holder == holder

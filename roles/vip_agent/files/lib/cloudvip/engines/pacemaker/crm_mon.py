@@ -20,7 +20,8 @@ MAINTENANCE_ATTRIBUTE = "cloudvip-maintenance"
 _SECONDS = 5.0
 # The OCF codes that ban a resource at once, whatever its migration-threshold.
 _HARD_CODES = ("2", "4", "5", "6")
-# crm_mon shows a running start or stop in the resource's `role`. Its attribute `pending` is only set for a monitor.
+# crm_mon shows a running start or stop in the resource's `role`. Its attribute `pending` is only set for a monitor,
+# and stays set after a first monitor has failed.
 _BUSY_ROLES = ("Starting", "Stopping", "Migrating", "Promoting", "Demoting")
 _ROLE_DURING = {"start": "Starting", "stop": "Stopping", "promote": "Promoting", "demote": "Demoting"}
 
@@ -132,11 +133,11 @@ def vip_resources(status: ElementTree.Element) -> List[ElementTree.Element]:
 
 
 def busy_resources(status: ElementTree.Element) -> List[str]:
-    """Return the IDs of the resources with a running operation, except for the VIP groups and the fence device."""
+    """Return the IDs of the resources that start or stop, except for the VIP groups and the fence device."""
     # In a cloud outage, Pacemaker retries the VIPs and the fence device for ever, so a wait for them would never end.
     retried = {DEVICE, *(each.get("id") for each in vip_resources(status))}
     resources = (each for each in status.iter("resource") if each.get("id") not in retried)
-    return [each.get("id", "") for each in resources if each.get("role") in _BUSY_ROLES or each.get("pending")]
+    return [each.get("id", "") for each in resources if each.get("role") in _BUSY_ROLES]
 
 
 def agents(status: ElementTree.Element) -> Iterator[AgentResource]:

@@ -110,9 +110,10 @@ def _node_of(status: ElementTree.Element, name: str) -> str:
 
 
 def _is_monitored(status: ElementTree.Element, name: str, node: str) -> bool:
-    """Return whether a resource's recurring monitor has passed on a node. A stop deletes that from the history."""
-    history = f"node_history/node[@name='{node}']/resource_history[@id='{name}']"
-    return status.find(f"{history}/operation_history[@task='monitor'][@interval][@rc='0']") is not None
+    """Return whether a resource's latest operation on a node is a recurring monitor that has passed."""
+    history = status.findall(f"node_history/node[@name='{node}']/resource_history[@id='{name}']/operation_history")
+    latest = sorted(history, key=lambda each: int(each.get("call", -1)))[-1:]
+    return any(each.get("interval") and each.get("rc") == "0" for each in latest)
 
 
 def _failures(status: ElementTree.Element) -> Dict[Tuple[str, str, str], ElementTree.Element]:
