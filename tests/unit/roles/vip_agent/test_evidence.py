@@ -133,13 +133,14 @@ def test_a_claim_that_the_end_of_a_short_isolation_cancels_is_no_standing_failur
 
 
 @pytest.mark.usefixtures("web")
-@pytest.mark.parametrize(("address", "status"), [(POD1["address"], 0), ("192.0.2.77", 1)])
-def test_a_test_may_bind_the_vip_on_a_standby(bench, address, status):
-    bench.amend(
-        site={"tests": {"web": f"{sys.executable} -c 'import socket; socket.create_server((\"{address}\", 0))'"}}
-    )
+@pytest.mark.root
+@pytest.mark.integration
+@pytest.mark.parametrize(("other", "summary"), [("127.0.0.1", WELL), ("192.0.2.77", "this node would not take over")])
+def test_a_test_may_bind_the_vip_on_a_standby_but_no_foreign_address(bench, other, summary):
+    script = "import socket, sys; [socket.create_server((each, 0)) for each in sys.argv[1:]]"
+    bench.amend(site={"tests": {"web": f"{sys.executable} -c '{script}' {POD1['address']} {other}"}})
 
-    assert verdict(bench.mover).exit_status == status
+    assert said(bench.mover) == summary
 
 
 def test_a_lost_vip_is_a_failure_until_it_is_back(scripted):

@@ -1,6 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Run the services' `test` commands, which show without a start whether a service could run on this node."""
 
+import errno
+import os
 import re
 import shlex
 import shutil
@@ -16,11 +18,12 @@ TEST_SECONDS = 20
 # The beginning of the result of a test that has failed for lack of something that only the holder has.
 INCONCLUSIVE = "no result without"
 _MAX_OUTPUT = 600
-# Runs a command in an empty network namespace, in which it may bind any address.
-_ANY_ADDRESS = (
-    *("unshare", "--net", "sh", "-c"),
-    *('for each in /proc/sys/net/ipv?/ip_nonlocal_bind; do echo 1 >$each; done; ip link set lo up; exec "$@"', "-"),
-)
+# Runs a command in a new network namespace with the node's addresses, and with the VIPs of the first argument.
+_WITH_VIPS = """exec unshare --net sh -c '
+  ip link set lo up
+  for each in $0; do ip address replace $each dev lo nodad; done 2>/dev/null
+  exec "$@"' "$0 $(ip -oneline address | grep -Po ' inet6? \\K[^/ ]+')" "$@"
+"""
 
 
 class ServiceTest(NamedTuple):
@@ -48,7 +51,10 @@ def _judge(test: ServiceTest, seconds: float) -> str:
     vips = [each for each in test.addresses if re.search(rf"(?<![\w.]){re.escape(each)}\b", error)]
     if vips:
         # `nginx -t`, for one, binds the addresses on which it is to listen.
-        error = _run([*_ANY_ADDRESS, *argv], seconds)
+        error = _run(["sh", "-c", _WITH_VIPS, " ".join(test.addresses), *argv], seconds)
+        # Any other error may come from the lack of a network.
+        if os.strerror(errno.EADDRNOTAVAIL) in error:
+            return error[:_MAX_OUTPUT]
     paths = re.findall(r"(?<![\w./])/[^\s\"'`:;,()]+", f"{error} {test.command}")
     lacking = [disk.directory for disk in test.disks if any(map(disk.contains, paths))] or vips
     return f"{INCONCLUSIVE} {lacking[0]}" if error and lacking else error[:_MAX_OUTPUT]

@@ -132,7 +132,8 @@ def _start(unit: Unit, watch: ServiceWatch, resource: str) -> str:
         if health is HealthState.FAILED or unit.seconds_left() < 2 * _MARGIN:
             return checker.reason
         time.sleep(CHECK_PAUSE)
-    return problem
+    # Pacemaker shows only 128 characters, which would cut systemctl's advice off.
+    return problem.partition("\nSee ")[0]
 
 
 def _stop(unit: Unit, watch: ServiceWatch) -> str:
