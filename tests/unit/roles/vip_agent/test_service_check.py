@@ -188,3 +188,14 @@ def test_the_engine_tries_a_new_check_and_does_not_act_on_it(
     assert tried == {"web": "" if passes else "/usr/bin/test failed with status 1"}
     assert (monitors, web.done) == ([(0, "")], [])
     assert not [name for name in web.bench.state.names() if name.startswith("candidate")]
+
+
+def test_a_new_check_that_has_passed_its_trial_counts_at_once(web: Web) -> None:
+    web.file.unlink()
+    web.bench.state.write("candidate-web.service", web.check)
+    web.agent("monitor")
+    web.file.write_text(json.dumps(web.check))
+
+    web.page.unlink()
+
+    assert [web.agent("monitor")[0] for _ in range(2)] == [0, 1]
