@@ -7,7 +7,7 @@ minor_changes:
   - The verdict prints each untested thing on a line of its own. ``cloudvip status --json`` has the new key ``failed_services``.
   - >-
     The verdict fails for a ``Filesystem`` that a boot would mount, that has turned read-only, or whose device a standby lacks. A planned move
-    names the processes that use the disk, and is refused for another terminal session.
+    names the processes that use the disk, and is refused for a terminal session.
 bugfixes:
   - A service that systemd restarts in a loop fails over. The cluster cuts a ``RestartSec`` of more than 6 s short.
   - >-

@@ -120,7 +120,6 @@ def test_a_move_leaves_the_directory_that_it_may_unmount(tmp_path, monkeypatch):
 @pytest.mark.parametrize("has_terminal", [False, True])
 def test_a_move_names_the_users_of_a_disk_and_is_refused_for_a_session(bench, disk, monkeypatch, has_terminal):
     monkeypatch.setattr(os.path, "ismount", lambda _: True)
-    monkeypatch.setattr("cloudvip.cli.disk_users._callers", list)
     terminal = os.openpty()
     script = f"exec 3<{os.ttyname(terminal[1]) if has_terminal else os.devnull}; echo; read line"
     pipes = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE}

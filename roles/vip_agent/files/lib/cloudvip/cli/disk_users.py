@@ -7,7 +7,7 @@ The agent Filesystem sends them SIGTERM for half of its stop timeout. A shell ig
 import contextlib
 import glob
 import os
-from typing import Iterator, List, NamedTuple, Sequence
+from typing import Iterator, NamedTuple, Sequence
 
 from cloudvip.base.config import Config
 from cloudvip.base.systemd import unit_of_process
@@ -21,23 +21,19 @@ _SHOWN = 8
 class _Process(NamedTuple):
     pid: int
     name: str
-    parent: int
     has_terminal: bool
 
 
 def disk_warnings(config: Config, groups: Sequence[str], force: bool = False) -> Iterator[str]:
-    """Yield a warning for each busy disk. Without `force`, raises MoveError if another terminal session uses one."""
+    """Yield a warning for each busy disk. Without `force`, raises MoveError if a terminal session uses one."""
     for services in (all_services(config.file, group) for group in groups):
         # The processes of OCF agents belong to the engine's unit.
         stopped_before = {*ENGINES, *(each.unit for each in services)}
         for directory in (os.path.realpath(each.disk.directory) for each in services if each.disk):
             users = [each for each in _users(directory) if unit_of_process(str(each.pid)) not in stopped_before]
-            callers = _callers()
-            sessions = [each for each in users if each.has_terminal and not {each.pid, each.parent} & set(callers)]
+            sessions = [each for each in users if each.has_terminal]
             if sessions and not force:
-                raise MoveError(
-                    f"{directory} is in use by {_named(sessions)}: end that, or have it leave the directory"
-                )
+                raise MoveError(f"{directory} is in use by {_named(sessions)}: end that, or run cd / there")
             if users:
                 yield f"{directory} is in use by {_named(users)}, which the unmount will wait for, and then kill"
 
@@ -50,19 +46,8 @@ def _named(processes: Sequence[_Process]) -> str:
 def _process(pid: int) -> _Process:
     with open(f"/proc/{pid}/stat", encoding="ascii", errors="backslashreplace") as stream:
         name, _, rest = stream.read().partition("(")[2].rpartition(")")
-    _state, parent, _group, _session, terminal = rest.split()[:5]
-    return _Process(pid, "".join(filter(str.isprintable, name)), int(parent), terminal != "0")
-
-
-def _callers() -> List[int]:
-    """Return the PIDs of this process's ancestors that have a terminal: the caller's own shells."""
-    found: List[_Process] = []
-    with contextlib.suppress(OSError):
-        process = _process(os.getpid())
-        while process.pid > 1:
-            found.append(process)
-            process = _process(process.parent)
-    return [each.pid for each in found if each.has_terminal]
+    terminal = rest.split()[4]
+    return _Process(pid, "".join(filter(str.isprintable, name)), terminal != "0")
 
 
 def _users(directory: str) -> Iterator[_Process]:
