@@ -16,7 +16,7 @@ from cloudvip.base.model import Claim
 from cloudvip.base.state import State
 from cloudvip.cli import targets
 from cloudvip.core.maintenance import Maintenance
-from cloudvip.core.mover import FAILING_BACK, GIVING_WAY, Mover
+from cloudvip.core.mover import FAILING_BACK, HANDING_OVER, Mover
 from cloudvip.engines.exchange import HealthExchange, decode
 from cloudvip.policy import attempt, examiner, fitness, health
 from cloudvip.report.doctor import staying
@@ -226,7 +226,7 @@ class Cluster:
         for group, steering in steerings.items():
             self.moves[group].append(self.time)
             others = [node for node in self.nodes if node is not mover.node and steering.target in ("", node.name)]
-            self.reasons = mover.state.read(GIVING_WAY + group), others[0].mover.state.read(FAILING_BACK + group)
+            self.reasons = mover.state.read(HANDING_OVER + group), others[0].mover.state.read(FAILING_BACK + group)
             failure = "503" if self.random.random() < self.failing_moves else ""
             if not failure:
                 self.elect(group, others)

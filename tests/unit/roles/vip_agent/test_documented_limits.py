@@ -10,9 +10,9 @@ from unittest.mock import Mock
 import pytest
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent.plan import shutdown_timeout
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines.pacemaker import fencing
-from cloudvip.base.model import HOLD_DOWN, LINGER
+from cloudvip.base.model import LINGER, SPLIT_HOLD_DOWN, TAKE_BACK_HOLD_DOWN
 from cloudvip.base.process import ProcessError
-from cloudvip.core import budget
+from cloudvip.core import budget, restart_limit
 from cloudvip.core.router import watch
 from cloudvip.engines import schedule
 from cloudvip.engines.keepalived import consumer
@@ -42,12 +42,12 @@ def test_a_shutdown_waits_for_the_verdicts_and_the_slowest_claim():
 
 
 FIGURES = {
-    "give way": [budget.LIMIT],
-    "fail back": [budget.LIMIT - 1],
-    "power a node on": [budget.LIMIT],
-    "take a VIP or its route back": [HOLD_DOWN / 60],
+    "give way": [budget.MAX_MOVES],
+    "fail back": [budget.MAX_FAILBACKS],
+    "power a node on": [restart_limit.MAX_RESTARTS],
+    "take a VIP or its route back": [TAKE_BACK_HOLD_DOWN / 60],
     "claim a pending": [schedule.AUDIT_EVERY, 60],
-    "claim again": [HOLD_DOWN / 60],
+    "claim again": [SPLIT_HOLD_DOWN / 60],
     "put an address back": [schedule.MONITOR_EVERY],
     "repair interfaces": [setting("cloudvip-interfaces.timer", "OnUnitInactiveSec")],
     "delete a former holder's": [2 * LINGER],

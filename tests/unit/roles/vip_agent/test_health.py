@@ -7,6 +7,7 @@ from unittest.mock import Mock
 import pytest
 from cloudvip.base.findings import failure
 from cloudvip.base.fitness import UNCERTAIN, Fitness
+from cloudvip.base.move_kinds import GIVING_WAY
 from cloudvip.base.netdev import Netdev
 from cloudvip.base.process import TimedOutError
 from cloudvip.core.budget import VoluntaryMove
@@ -171,7 +172,7 @@ def test_a_group_that_has_to_stay_is_reported_once_and_until_the_holder_is_well(
 
 def test_the_verdict_and_the_metrics_show_a_group_that_has_to_stay(bench):
     bench.mover.claim("main", 50)
-    bench.state.write("decision-main", {"kind": staying.GIVING_WAY, "reason": "too often", "is_stuck": True})
+    bench.state.write("decision-main", {"kind": GIVING_WAY, "reason": "too often", "is_stuck": True})
     assert status(bench.mover)["defects"] == []
 
     bench.ip.no_carrier.add("ens5")

@@ -14,6 +14,22 @@ FAILED, SUSPECT, FLAPPING = "failed", "suspect", "flapping"
 # The latest claim, or start of an essential service, has failed on the node, however long ago; it was the service.
 UNPROVEN, SERVICE_FAILS = "unproven", "service fails"
 
+# The sets of flaws by which the policy judges a node.
+# It needs a person before it can take a group.
+UNABLE = (UNFIT, STALE)
+# It is not known to be able, so no holder hands a group to it.
+NO_TARGET = (*UNABLE, UNCERTAIN)
+# Its time as a healthy node begins anew when these flaws end. Every standby is BEHIND now and then.
+UNHEALTHY = (*NO_TARGET, UNSYNCED)
+# A planned move to it might lose something.
+NOT_READY = (*UNHEALTHY, BEHIND)
+# The engine should elect it only if no other node is left.
+LAST_CHOICE = (*UNABLE, DEGRADED, UNSYNCED, FAILED, SUSPECT)
+# The same, but only during a planned move, which has rejected it.
+LAST_CHOICE_IN_MOVE = (BEHIND, UNCERTAIN)
+# A flapping group would fare no better there.
+NO_RELIEF = (FLAPPING, UNFIT)
+
 
 class Fitness(NamedTuple):
     """How well one node could serve one group. The default is a fit node.

@@ -5,9 +5,11 @@ import enum
 from types import MappingProxyType
 from typing import Any, Container, Dict, Iterable, Mapping, NamedTuple, Optional, Sequence, Tuple
 
-# Hold-down time, in seconds, before a node takes back VIPs that another machine keeps taking. Long enough to prevent
-# flapping, and short enough to recover if the other node has died unnoticed.
-HOLD_DOWN = 600.0
+# Hold-down times, in seconds. They are long enough to prevent flapping, and short enough to recover if the other side
+# has died unnoticed. Until a holder takes VIPs back again from a machine that keeps taking them:
+TAKE_BACK_HOLD_DOWN = 600.0
+# Until a node claims a group again that it has lost to the other side of a split:
+SPLIT_HOLD_DOWN = 600.0
 # Seconds for which the old holder keeps answering for its VIPs after a planned stop. The new holder's claim usually
 # takes a second or two, and ten just after boot. Meanwhile, local connections to a VIP stay on the old holder.
 LINGER = 30

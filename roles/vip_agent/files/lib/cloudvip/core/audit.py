@@ -7,7 +7,17 @@ from typing import Any, Callable, Dict, List, Optional, Sequence, Set, Tuple
 from cloudvip.base import crash
 from cloudvip.base.clock import Deadline, StallGuard
 from cloudvip.base.config import Config
-from cloudvip.base.model import HOLD_DOWN, Claim, Decision, Operation, Outcome, Presence, Vip, decide
+from cloudvip.base.model import (
+    SPLIT_HOLD_DOWN,
+    TAKE_BACK_HOLD_DOWN,
+    Claim,
+    Decision,
+    Operation,
+    Outcome,
+    Presence,
+    Vip,
+    decide,
+)
 from cloudvip.base.netdev import NetdevError
 from cloudvip.base.state import BusyError
 from cloudvip.clouds.driver import Location
@@ -24,7 +34,7 @@ _TIMEOUT = 10.0
 _CONTEST = 75.0
 # Key in the audit's state file: the time since which possibly stale reads have shown the group on another node.
 _DOUBTED = "doubted"
-# Key in the audit's state file: a message that names the VIPs which are left to another machine for HOLD_DOWN.
+# Key in the audit's state file: a message that names the VIPs which are left to another machine for a while.
 _GIVEN_UP = "given_up"
 # Key in the audit's state file: a take-back has failed, so the next audit does not wait for a slow cloud's interval.
 _RETRY = "retry"
@@ -126,7 +136,8 @@ class _RepairingAudit:
         taken = self._taken(locations)
         contested = ", ".join(sorted(no_reclaim & taken.keys()))
         if contested:
-            self._given_up = f"another machine keeps taking {contested}; taken back once in {HOLD_DOWN / 60:.0f} min"
+            minutes = TAKE_BACK_HOLD_DOWN / 60
+            self._given_up = f"another machine keeps taking {contested}; taken back once in {minutes:.0f} min"
         events.record_loss(mover.state, mover.clock, events.TAKEN, name, taken)
         if decision.remove:
             return self._give_up_group(locations, decision.reason)
@@ -159,11 +170,13 @@ class _RepairingAudit:
     def _unreachable(self) -> Dict[str, int]:
         """Return the unreachable nodes, which may hold the group too. Empty if this node has recently fenced a node."""
         fenced = (self._mover.state.read(HAS_FENCED) or {}).get("at", 0.0)
-        return {} if 0 <= self._now - fenced < HOLD_DOWN else self._split()
+        return {} if 0 <= self._now - fenced < SPLIT_HOLD_DOWN else self._split()
 
     def _not_to_reclaim(self, locations: ClaimLocations) -> Set[str]:
         """Return the addresses not to take back now: they were taken back recently, or are in another group."""
-        found = {address for address, (_count, last) in self._counts.items() if 0 <= self._now - last < HOLD_DOWN}
+        found = {
+            address for address, (_count, last) in self._counts.items() if 0 <= self._now - last < TAKE_BACK_HOLD_DOWN
+        }
         # No hold-down applies after a stale read, where a claim is harmless, or to the part of a VIP that a peer has
         # kept, which nothing else would bring back. A route that leads out of the cluster is deliberate.
         found -= {

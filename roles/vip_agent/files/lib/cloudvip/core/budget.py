@@ -10,8 +10,11 @@ from typing import Any, Dict, Iterable, List, NamedTuple, Tuple
 
 from cloudvip.core.mover import Mover
 
-# At most LIMIT moves of a group in WINDOW seconds: an hour, plus a minute for the delay between spend() and the move.
-LIMIT, HOUR = 3, 3600
+# The most moves of a group in WINDOW. A failback may not use the last one, which is reserved for giving way.
+MAX_MOVES = 3
+MAX_FAILBACKS = MAX_MOVES - 1
+HOUR = 3600
+# An hour, plus a minute for the delay between spend() and the move.
 WINDOW = HOUR + 60
 # Moves stored per group. Expired ones are kept but not sent, or a peer's rounded age would bring them back as recent.
 _KEPT = 10

@@ -10,7 +10,7 @@ from cloudvip.base.clock import Clock, Deadline, StallGuard
 from cloudvip.base.config import CHECKS_FILE, CONFIG_FILE, Config, ConfigError, EngineKnows, engine_always_knows
 from cloudvip.base.log import Log
 from cloudvip.base.model import (
-    HOLD_DOWN,
+    SPLIT_HOLD_DOWN,
     Claim,
     Decision,
     Group,
@@ -47,7 +47,7 @@ _MACS = "macs-"
 # Prefix of the lock that is held during a planned move of a group.
 MOVING = "move."
 # Prefixes of the state files with the reason why this node hands a group over of its own accord, and gets one back.
-GIVING_WAY, FAILING_BACK = "giving-way-", "failing-back-"
+HANDING_OVER, FAILING_BACK = "giving-way-", "failing-back-"
 # Seconds: how long a claim keeps announcing the VIPs to the neighbours, and the timeout of a probe for other holders.
 _ANNOUNCE_SECONDS = 5.0
 _PROBE_SECONDS = 10.0
@@ -150,7 +150,7 @@ class Mover:
         An error that another node might not have fails the whole claim. A VIP that is missing in the cloud stays
         pending.
         split: returns the unreachable nodes and their join counts. While these are unchanged, a group that an audit has
-        given up is not claimed again for HOLD_DOWN seconds.
+        given up is not claimed again for SPLIT_HOLD_DOWN seconds.
         superseded: returns a reason to cancel the claim, or an empty string. engine_knows: see Config.group_to_start().
         """
         began = self.clock.monotonic()
@@ -192,8 +192,8 @@ class Mover:
     def _hold_down(self, name: str, split: Callable[[], Dict[str, int]]) -> str:
         """Return why this node must not reclaim a group that it gave up in an ongoing split brain; empty if it may."""
         yielded = self.state.read(YIELDED + name) or {}
-        left = yielded.get("at", 0.0) + HOLD_DOWN - self.clock.now()
-        if not 0 < left <= HOLD_DOWN:
+        left = yielded.get("at", 0.0) + SPLIT_HOLD_DOWN - self.clock.now()
+        if not 0 < left <= SPLIT_HOLD_DOWN:
             return ""
         missing = split()
         if not missing or missing != yielded.get("split"):
@@ -287,7 +287,7 @@ class Mover:
         """Return the reason to record for a release during a planned move; empty if no move is running."""
         with contextlib.suppress(OSError):
             if self.state.is_locked(MOVING + name):
-                return str((self.state.read(GIVING_WAY + name) or {}).get("reason", "a planned move"))
+                return str((self.state.read(HANDING_OVER + name) or {}).get("reason", "a planned move"))
         return ""
 
     def monitor(self, name: str, repair: bool) -> Result:

@@ -5,11 +5,13 @@ import contextlib
 from typing import List
 
 from cloudvip.base.clock import duration
-from cloudvip.core.budget import HOUR, LIMIT
+from cloudvip.core.budget import HOUR
 from cloudvip.core.mover import Mover
 
 # Prefix of the state file with a node's restarts. It is on disk, because two nodes may fence each other in turns.
 _RESTARTS = "restarts-"
+# The most restarts of one node within an hour.
+MAX_RESTARTS = 3
 
 
 class RestartLimit:
@@ -21,10 +23,11 @@ class RestartLimit:
     def refusal(self) -> str:
         """Return why the fenced node must stay off; empty if it may be restarted."""
         times = self._times()
-        if len(times) < LIMIT:
+        if len(times) < MAX_RESTARTS:
             return ""
-        left = duration(times[-LIMIT] + HOUR - self._clock.now())
-        return f"it was fenced and restarted {LIMIT} times within an hour; for {left}, it stays off after a fencing"
+        cause = f"it was fenced and restarted {MAX_RESTARTS} times within an hour"
+        left = duration(times[-MAX_RESTARTS] + HOUR - self._clock.now())
+        return f"{cause}; for {left}, it stays off after a fencing"
 
     def record(self) -> None:
         """Count a restart. Write errors are ignored, because they must not fail the fencing."""

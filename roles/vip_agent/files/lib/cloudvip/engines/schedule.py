@@ -5,7 +5,7 @@ import enum
 import math
 from typing import Dict, Optional, Tuple
 
-from cloudvip.base.model import HOLD_DOWN
+from cloudvip.base.model import SPLIT_HOLD_DOWN
 
 # Seconds between monitors, which check the interfaces as often as Pacemaker does, and between audits of the cloud.
 MONITOR_EVERY = 5.0
@@ -39,16 +39,16 @@ class Schedule:
         self.generation = 0
         self._planned: Dict[GroupTask, float] = {}
         self._failures = 0
-        self._taken_back = -HOLD_DOWN
+        self._taken_back = -SPLIT_HOLD_DOWN
         self._settling: Optional[float] = None
-        self._contested = self._contest_began = self._checked = -HOLD_DOWN
+        self._contested = self._contest_began = self._checked = -SPLIT_HOLD_DOWN
 
     def promote(self, now: float, claimed: bool = False) -> None:
         """Schedule a claim, because this node is master. claimed: it already has the group, so only check the cloud."""
         self.generation += 1
         self.master = True
         self._failures = 0
-        self._taken_back = -HOLD_DOWN
+        self._taken_back = -SPLIT_HOLD_DOWN
         self._planned = {GroupTask.MONITOR: now + MONITOR_EVERY, GroupTask.AUDIT: now + AUDIT_EVERY}
         self._settling = now
         self._planned[GroupTask.CHECK if claimed else GroupTask.CLAIM] = now
@@ -70,7 +70,7 @@ class Schedule:
         if now - self._contested > _SETTLE[-1]:
             self._contest_began = now
         self._contested = self._settling = now
-        self._taken_back = -HOLD_DOWN
+        self._taken_back = -SPLIT_HOLD_DOWN
         at = max(now, self._checked + _PAUSE)
         if GroupTask.CLAIM in self._planned:
             self._planned[GroupTask.CLAIM] = min(self._planned[GroupTask.CLAIM], at)
@@ -132,7 +132,7 @@ class Schedule:
         self._checked = now
         if GroupTask.CLAIM in self._planned:
             return
-        at = max(now, self._taken_back + HOLD_DOWN)
+        at = max(now, self._taken_back + SPLIT_HOLD_DOWN)
         self._planned[GroupTask.CLAIM] = self._taken_back = at
 
     def _schedule_next_check(self, now: float) -> None:

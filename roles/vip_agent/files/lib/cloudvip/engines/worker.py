@@ -7,7 +7,7 @@ from typing import Set
 from cloudvip.base import crash
 from cloudvip.base.clock import Deadline
 from cloudvip.base.config import ConfigError
-from cloudvip.base.model import HOLD_DOWN, Group, Outcome, Presence
+from cloudvip.base.model import SPLIT_HOLD_DOWN, Group, Outcome, Presence
 from cloudvip.base.process import leave
 from cloudvip.core.audit import audit, is_in_doubt
 from cloudvip.core.events import record_failure
@@ -39,7 +39,7 @@ class GroupWorker:
         self._changed = threading.Condition()
         self.services = ServiceRunner(mover, name)
         # The time at which an audit gave the group up to another master, in a network where both nodes can answer.
-        self._yielded_at = -HOLD_DOWN
+        self._yielded_at = -SPLIT_HOLD_DOWN
         self._alone = False
 
     def start(self) -> None:
@@ -53,7 +53,7 @@ class GroupWorker:
         alone: the node was elected right after the engine's start, without having seen another master.
         """
         with self._changed:
-            self._yielded_at = -HOLD_DOWN
+            self._yielded_at = -SPLIT_HOLD_DOWN
             self._alone = alone
             self.schedule.promote(self._now(), claimed=resumed and self._held())
             self._changed.notify()
@@ -61,7 +61,7 @@ class GroupWorker:
     def contest(self) -> None:
         """Schedule a check of the group, because a second master has just stepped down."""
         with self._changed:
-            self._yielded_at = -HOLD_DOWN
+            self._yielded_at = -SPLIT_HOLD_DOWN
             self._alone = False
             self.schedule.contest(self._now())
             self._changed.notify()
@@ -121,10 +121,10 @@ class GroupWorker:
         if task is GroupTask.RELEASE:
             return mover.release(name).outcome is Outcome.SUCCESS
         if task is GroupTask.CLAIM:
-            if self._now() < self._yielded_at + HOLD_DOWN and mover.taken_by(name):
+            if self._now() < self._yielded_at + SPLIT_HOLD_DOWN and mover.taken_by(name):
                 # Another node still answers for the VIPs. This is not logged, because it is retried every few seconds.
                 return False
-            self._yielded_at = -HOLD_DOWN
+            self._yielded_at = -SPLIT_HOLD_DOWN
             if self._defer_to_holder():
                 return False
 

@@ -12,17 +12,17 @@ from cloudvip.base import crash
 from cloudvip.base.clock import Deadline
 from cloudvip.base.config import Config
 from cloudvip.base.fitness import BEHIND
+from cloudvip.base.move_kinds import FAILBACK, RECOVERY
 from cloudvip.base.process import ProcessError
 from cloudvip.base.state import BusyError
 from cloudvip.core.budget import MoveBudget
-from cloudvip.core.mover import GIVING_WAY, MOVING, Mover
+from cloudvip.core.mover import HANDING_OVER, MOVING, Mover
 from cloudvip.engines.engine import Engine
 from cloudvip.engines.exchange import HealthExchange, HealthMessage
 from cloudvip.engines.move import PlannedMove, delivered_to, move, steering_to
 from cloudvip.engines.steering import MoveError, Steering
 from cloudvip.policy.decision import MoveDecision
 from cloudvip.policy.examiner import ANSWER_TIMEOUT, new_token
-from cloudvip.report.doctor.staying import FAILBACK, RECOVERY
 
 # Seconds within which a target has to confirm a recorded move.
 _CONFIRMATION = 30.0
@@ -37,12 +37,14 @@ class Attempt:
     def __init__(
         self, mover: Mover, config: Config, engine: Engine, exchange: HealthExchange, due: Dict[str, MoveDecision]
     ) -> None:
-        self._mover, self._config, self._engine, self._exchange, self.due = mover, config, engine, exchange, due
+        self._mover, self._config, self._engine, self._exchange = mover, config, engine, exchange
+        self.due = due
         self.spent: Dict[str, Tuple[str, int, str]] = {}
         self.failures: Dict[str, str] = {}
         self._decisions: Mapping[str, MoveDecision] = {}
         self._others: Mapping[str, HealthMessage] = {}
-        self._token, self._rounds = new_token(), self._run()
+        self._token = new_token()
+        self._rounds = self._run()
 
     def step(self, decisions: Mapping[str, MoveDecision], others: Mapping[str, HealthMessage]) -> bool:
         """Go on with this round's decisions and health. Return False when the attempt is over. Raises OSError."""
@@ -103,8 +105,8 @@ class Attempt:
                 with self._refusable(group):
                     stack.enter_context(state.lock(MOVING + group))
                     steerings[group] = self._steering(group)
-                    stack.callback(state.remove, GIVING_WAY + group)
-                    state.write(GIVING_WAY + group, {"reason": decision.reason})
+                    stack.callback(state.remove, HANDING_OVER + group)
+                    state.write(HANDING_OVER + group, {"reason": decision.reason})
             with self._refusable(*steerings):
                 move(self._mover, self._config, steerings, self._ended)
 

@@ -9,20 +9,19 @@ from typing import List, Mapping, NamedTuple, Optional, Sequence
 from cloudvip.base.clock import duration
 from cloudvip.base.fitness import (
     BEHIND,
-    DEGRADED,
     FAILED,
     INCOMPLETE,
+    LAST_CHOICE,
+    NO_TARGET,
+    NOT_READY,
     SERVICE_FAILS,
-    STALE,
-    SUSPECT,
+    UNABLE,
     UNCERTAIN,
-    UNFIT,
     UNPROVEN,
-    UNSYNCED,
     Fitness,
 )
-from cloudvip.core.budget import LIMIT
-from cloudvip.report.doctor.staying import FAILBACK, GIVING_WAY, RECOVERY
+from cloudvip.base.move_kinds import FAILBACK, GIVING_WAY, RECOVERY
+from cloudvip.core.budget import MAX_FAILBACKS, MAX_MOVES
 
 # Seconds for which another node must be fitter before a move. This outlasts a firewall or network manager reload.
 _GRACE = 10
@@ -31,7 +30,7 @@ _GRACE = 10
 _RUN_GRACE = 60
 # Seconds between two moves of a group, or two attempts.
 _PAUSE = 30
-_TOO_OFTEN = f"the group has moved or tried to move too often (at most {LIMIT} times an hour)"
+_TOO_OFTEN = f"the group has moved or tried to move too often (at most {MAX_MOVES} times an hour)"
 
 
 class Situation(NamedTuple):
@@ -78,7 +77,7 @@ def decide(situation: Situation) -> MoveDecision:
 
 def accepts(target: Fitness, holder: Fitness) -> bool:
     """Return whether a planned move loses nothing. A defect that the holder has too makes nothing worse."""
-    return not target.has(UNFIT, STALE, UNCERTAIN, BEHIND, UNSYNCED) and set(target.unserved) <= set(holder.unserved)
+    return not target.has(*NOT_READY) and set(target.unserved) <= set(holder.unserved)
 
 
 def loses_service(target: Fitness, holder: Fitness) -> bool:
@@ -90,12 +89,11 @@ def is_last_choice(standby: Fitness, holder: Fitness, was_last_choice: bool, pee
     """Return whether the engine should elect a standby only if no other is left. A timed-out probe changes nothing."""
     if holder.has(INCOMPLETE):
         # Any node that knows all VIPs comes first, or two stale nodes would hand the group to each other.
-        return standby.has(UNFIT, STALE)
-    flaws = (UNFIT, STALE, DEGRADED, UNSYNCED, FAILED, SUSPECT)
+        return standby.has(*UNABLE)
     # If all of several peers are flawed too, an old failure must not keep this node from getting its turn.
-    if standby.has(UNPROVEN) and (len(peers) <= 1 or not all(peer.has(UNPROVEN, *flaws) for peer in peers)):
+    if standby.has(UNPROVEN) and (len(peers) <= 1 or not all(peer.has(UNPROVEN, *LAST_CHOICE) for peer in peers)):
         return True
-    return standby.has(*flaws) or (was_last_choice and standby.has(UNCERTAIN))
+    return standby.has(*LAST_CHOICE) or (was_last_choice and standby.has(UNCERTAIN))
 
 
 def failback_reason(node: str, delay: int) -> str:
@@ -115,7 +113,7 @@ def _give_way(situation: Situation) -> MoveDecision:
     decision = _to_fittest(situation, GIVING_WAY, healthier, situation.moves)
     if decision.targets and not situation.gives_way:
         return MoveDecision(GIVING_WAY, "cloudvip_give_way is false", is_stuck=True)
-    if decision.targets and len(situation.moves) >= LIMIT:
+    if decision.targets and len(situation.moves) >= MAX_MOVES:
         return MoveDecision(GIVING_WAY, _TOO_OFTEN, is_stuck=True)
     return decision if situation.own.unserved else MoveDecision()
 
@@ -124,9 +122,9 @@ def _to_fittest(situation: Situation, kind: str, nodes: List[str], moves: Sequen
     peers, grace = situation.peers, _GRACE if situation.since_run else _RUN_GRACE
     if not nodes or situation.steady[situation.holder] < grace:
         return MoveDecision(kind, f"no other node has been fitter for {grace} s")
-    unfit = [node for node in nodes if peers[node].has(UNFIT, STALE)]
+    unfit = [node for node in nodes if peers[node].has(*UNABLE)]
     unfit += [node for node in nodes if kind == GIVING_WAY and loses_service(peers[node], situation.own)]
-    fit = [node for node in nodes if node not in unfit and not peers[node].has(UNCERTAIN)]
+    fit = [node for node in nodes if node not in unfit and not peers[node].has(*NO_TARGET)]
     if not fit:
         reasons = (f"{node} would not take over: {peers[node].reason}" for node in nodes)
         return MoveDecision(kind, ". ".join(reasons), is_stuck=bool(unfit))
@@ -145,8 +143,7 @@ def _fail_back(situation: Situation) -> MoveDecision:
         return MoveDecision(FAILBACK, situation.pinned or f"{node} does not report its health")
     if set(situation.peers[node].flaws) - {BEHIND}:
         return MoveDecision(FAILBACK, f"{node} is not ready: {situation.peers[node].reason}")
-    # The last move of the budget is reserved for giving way.
-    if len(situation.moves) >= LIMIT - 1:
+    if len(situation.moves) >= MAX_FAILBACKS:
         return MoveDecision(FAILBACK, _TOO_OFTEN, is_stuck=True)
     if not situation.since_run:
         return MoveDecision(FAILBACK, "a playbook is running")

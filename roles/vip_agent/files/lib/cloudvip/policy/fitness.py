@@ -20,8 +20,7 @@ from cloudvip.base.fitness import (
     UNSYNCED,
     Fitness,
 )
-from cloudvip.base.model import HOLD_DOWN
-from cloudvip.core.budget import HOUR, LIMIT
+from cloudvip.core.budget import HOUR
 from cloudvip.core.evidence import OF_CLAIM
 from cloudvip.core.failures import CLAIM, PACE, SERVICE
 from cloudvip.core.maintenance import LEAVE_COMMAND
@@ -39,6 +38,10 @@ from cloudvip.report.verdict import NOT_FORWARDING, UNKNOWN, UNSERVED, NodeVerdi
 _FLAWS = {UNSERVED: DEGRADED, NOT_FORWARDING: DEGRADED, UNKNOWN: UNCERTAIN, OUT_OF_DATE: STALE}
 # Maximum total length of the texts and remedies in a fitness, which has to fit into a packet.
 _MAX_TEXT = 640
+# How long a failed claim or service makes one of three or more nodes the last choice.
+_LAST_CHOICE_SECONDS = 600
+# The number of failures within an hour after which a node no longer preempts.
+_FAILURES_UNTIL_NO_PREEMPTION = 3
 
 
 class Probe(NamedTuple):
@@ -83,9 +86,9 @@ def fitness_of(
         elif claim and claim.problem:
             fitness = fitness.with_flaw(UNPROVEN, "its last attempt to serve has failed (see cloudvip doctor there)")
         # A third node must get its turn even if a service takes minutes to fail. Only the priority limits preemption.
-        recent = failures.within(HOLD_DOWN)
+        recent = failures.within(_LAST_CHOICE_SECONDS)
         has_had_turn = (SERVICE in recent or (CLAIM in recent and fitness.has(UNPROVEN))) and len(peers(config)) > 1
-        if has_had_turn or (len(failures.within(HOUR)) >= LIMIT and engine.preempts()):
+        if has_had_turn or (len(failures.within(HOUR)) >= _FAILURES_UNTIL_NO_PREEMPTION and engine.preempts()):
             fitness = fitness.with_flaw(SUSPECT, "the group has recently failed there (cloudvip reset-damping)")
         if failures.flapping():
             fitness = fitness.with_flaw(FLAPPING, "the group is flapping there")

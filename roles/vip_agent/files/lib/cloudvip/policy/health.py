@@ -7,14 +7,21 @@ import os
 from typing import Dict, Mapping, NoReturn, Optional, Set
 
 from cloudvip.base.config import Config
-from cloudvip.base.fitness import BEHIND, FLAPPING, INCOMPLETE, UNCERTAIN, UNFIT, Fitness
+from cloudvip.base.fitness import (
+    FLAPPING,
+    INCOMPLETE,
+    LAST_CHOICE_IN_MOVE,
+    NO_RELIEF,
+    UNCERTAIN,
+    Fitness,
+)
 from cloudvip.base.generation import generation_of
 from cloudvip.base.interfaces import InterfaceConfigurator, vip_interfaces
 from cloudvip.base.netdev import NetdevError
 from cloudvip.base.netlink import NetlinkWatcher
 from cloudvip.core.budget import MoveBudget
 from cloudvip.core.failures import NO_STABLE_PEER
-from cloudvip.core.mover import FAILING_BACK, GIVING_WAY, MOVING, Mover
+from cloudvip.core.mover import FAILING_BACK, HANDING_OVER, MOVING, Mover
 from cloudvip.core.pins import Pin, merge_pins
 from cloudvip.core.router.settings import routing_of
 from cloudvip.core.run_lease import is_playbook_running
@@ -70,7 +77,9 @@ class HealthLoop:
 
         has_changed: a netlink event has arrived since the last round. Raises ConfigError and OSError.
         """
-        mover, examiner, budget, others = self._mover, self._examiner, MoveBudget(self._mover), self._exchange.cached()
+        mover, examiner = self._mover, self._examiner
+        budget = MoveBudget(mover)
+        others = self._exchange.cached()
         self._generation_check.step(others)
         self._store_hints(others)
         self._claim_review.step()
@@ -119,7 +128,7 @@ class HealthLoop:
     def _is_last(self, group: str, holders: Mapping[str, Fitness], others: Mapping[str, HealthMessage]) -> bool:
         fitness = self._message.fitness[group]
         # An engine that cannot be given a target must not elect a node that a planned move has just rejected.
-        is_rejected = self._examiner.is_asked and not self._engine.chooses_target and fitness.has(BEHIND, UNCERTAIN)
+        is_rejected = self._examiner.is_asked and not self._engine.chooses_target and fitness.has(*LAST_CHOICE_IN_MOVE)
         rivals = [health.fitness.get(group, Fitness()) for health in others.values()]
         return is_rejected or is_last_choice(fitness, holders.get(group, Fitness()), group in self._last_choice, rivals)
 
@@ -128,7 +137,7 @@ class HealthLoop:
         state, config, unstable = self._mover.state, self._config, {}
         for group in config.groups:
             fitness = [health.fitness.get(group, Fitness()) for health in others.values()]
-            if all(peer.has(FLAPPING, UNFIT) for peer in fitness):
+            if all(peer.has(*NO_RELIEF) for peer in fitness):
                 unstable[group] = any(peer.has(FLAPPING) for peer in fitness)
         state.update(NO_STABLE_PEER, unstable)
         reason = {"reason": failback_reason(config.node, config.failback_delay)}
@@ -154,7 +163,7 @@ def compare_once(mover: Mover) -> None:
 def watch(mover: Mover) -> NoReturn:
     """Run the health service forever. Raises ConfigError and OSError, after which systemd restarts it."""
     for group in mover.config().groups:
-        mover.state.remove(GIVING_WAY + group)
+        mover.state.remove(HANDING_OVER + group)
     changes = NetlinkWatcher()
     while True:
         written, config = os.stat(mover.config_file).st_mtime_ns, mover.config()

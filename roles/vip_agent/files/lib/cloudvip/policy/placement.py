@@ -5,7 +5,8 @@ import math
 from typing import Dict, List, Mapping, Optional, Tuple
 
 from cloudvip.base.config import Config
-from cloudvip.base.fitness import DEGRADED, INCOMPLETE, STALE, UNCERTAIN, UNFIT, UNSYNCED, Fitness
+from cloudvip.base.fitness import DEGRADED, INCOMPLETE, NO_TARGET, UNCERTAIN, UNHEALTHY, Fitness
+from cloudvip.base.move_kinds import FAILBACK
 from cloudvip.core.budget import MoveBudget
 from cloudvip.core.events import STAYED, record_event
 from cloudvip.core.mover import Mover
@@ -14,7 +15,7 @@ from cloudvip.engines.engine import Engine
 from cloudvip.engines.exchange import HealthExchange, HealthMessage
 from cloudvip.policy.attempt import Attempt
 from cloudvip.policy.decision import MoveDecision, Situation, decide
-from cloudvip.report.doctor.staying import BY_HAND, DECISION, FAILBACK
+from cloudvip.report.doctor.staying import BY_HAND, DECISION
 
 
 class Placement:
@@ -53,9 +54,9 @@ class Placement:
     def _situation(self, group: str, own: HealthMessage, others: Mapping[str, HealthMessage], now: float) -> Situation:
         config, fitness = self._config, own.fitness[group]
         peers = {node: self._fitness(group, own, health) for node, health in others.items()}
-        # Only a change that matters restarts a node's timer. Every standby falls behind on connections now and then.
+        # Only a change that matters restarts a node's timer.
         conditions: List[Tuple[str, object]] = [(config.node, (fitness.has(DEGRADED), fitness.has(INCOMPLETE)))]
-        conditions += [(node, (f.unserved, f.has(UNFIT, STALE, UNCERTAIN, UNSYNCED))) for node, f in peers.items()]
+        conditions += [(node, (f.unserved, f.has(*UNHEALTHY))) for node, f in peers.items()]
         self._since[group] = {each: self._since[group].get(each, now) for each in conditions}
         spent = self._attempt.spent.get(group) if self._attempt else None
         pinned = f"{config.node} is in maintenance" if self._mover.maintenance.read() else ""
@@ -79,7 +80,7 @@ class Placement:
         """Return a peer's fitness. A peer with another program or configuration may only seem to be fitter."""
         fitness = peer.fitness_for(group, own.generation)
         is_comparable = peer.revision == own.revision or own.generation.has_missed(peer.generation)
-        if fitness.has(UNFIT, STALE, UNCERTAIN) or (is_comparable and not self._config.former_groups):
+        if fitness.has(*NO_TARGET) or (is_comparable and not self._config.former_groups):
             return fitness
         return fitness.with_flaw(UNCERTAIN, "a change has not reached all nodes (run site.yml)")
 

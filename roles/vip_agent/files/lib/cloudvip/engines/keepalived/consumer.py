@@ -8,6 +8,7 @@ on the loopback interface exactly while the instance is master.
 """
 
 import contextlib
+import math
 import os
 import re
 import select
@@ -17,7 +18,6 @@ from typing import Callable, Dict, List, NamedTuple, NoReturn, Optional, Tuple
 
 from cloudvip.base import crash, systemd
 from cloudvip.base.config import ConfigError
-from cloudvip.base.model import HOLD_DOWN
 from cloudvip.base.netdev import LOOPBACK
 from cloudvip.base.process import leave
 from cloudvip.core.mover import Mover
@@ -92,7 +92,7 @@ class Consumer:
         self._vanished: Optional[float] = None
         self._markers_trusted_at: Optional[float] = None
         # The time at which keepalived started; far in the past if it was running before this process.
-        self._began = -HOLD_DOWN
+        self._began = -math.inf
         self._next_repair = 0.0
 
     def run(self) -> NoReturn:

@@ -5,7 +5,7 @@ from typing import Iterator
 
 from cloudvip.base.clock import duration
 from cloudvip.base.findings import Finding, defect, warning
-from cloudvip.base.model import HOLD_DOWN, Presence
+from cloudvip.base.model import SPLIT_HOLD_DOWN, Presence
 from cloudvip.core.audit import given_up
 from cloudvip.core.mover import YIELDED
 from cloudvip.core.restart_limit import restarted_nodes
@@ -40,5 +40,5 @@ def _hold_down(node: ExaminedNode, group: str) -> float:
     """Return the seconds that are left of a group's hold-down; 0 unless the engine is still cut off from its peer."""
     yielded, engine = node.mover.state.read(YIELDED + group), node.engine_status
     if yielded and (group in engine.master_of or (yielded.get("split") and engine.unreachable)):
-        return max(0.0, float(yielded.get("at", 0.0)) + HOLD_DOWN - node.mover.clock.now())
+        return max(0.0, float(yielded.get("at", 0.0)) + SPLIT_HOLD_DOWN - node.mover.clock.now())
     return 0.0

@@ -6,12 +6,11 @@ from typing import Any, Dict, Iterator, Optional
 from cloudvip.base.clock import duration
 from cloudvip.base.config import Config
 from cloudvip.base.findings import Finding, defect, warning
+from cloudvip.base.move_kinds import FAILBACK
 from cloudvip.core.mover import Mover
 from cloudvip.report.doctor.generation import missed_change
 from cloudvip.report.doctor.node import ExaminedNode
 
-# The kinds of moves that the health service makes.
-RECOVERY, GIVING_WAY, FAILBACK = "recovery", "giving way", "failback"
 # Prefix of the state file with the fields of a group's latest MoveDecision, and the `failure` of the last attempt.
 DECISION = "decision-"
 BY_HAND = "remove the cause, or move the group yourself: cloudvip move "
