@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The changes that CONTRIBUTING.md describes, made in a copy of the collection and played on a cluster that stands."""
+"""The changes that contributors' pages show, made in a copy of the collection and played on a cluster that stands."""
 
 import json
 import subprocess

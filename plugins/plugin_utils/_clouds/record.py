@@ -25,7 +25,7 @@ class CloudRecord:
     """The properties and hooks of one cloud. The defaults describe a plain network without an API.
 
     :param title: the cloud's name in messages
-    :param role: the role that manages its objects; empty if there are none. See CONTRIBUTING.md, 'Add a cloud'
+    :param role: the role that manages its objects; empty if there are none. See plugins/README.md, 'Add a cloud'
     :param variables: the cloud's inventory variables, without the prefix `cloudvip_`
     :param switches: the cloud's boolean inventory variables, likewise
     :param exclusive: whether it delivers an address to one node only, even if several have configured it
