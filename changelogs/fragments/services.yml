@@ -22,6 +22,7 @@ bugfixes:
   - A ``test`` that needs the VIP or the disk, such as ``nginx -t``, no longer fails a healthy standby.
   - The playbooks fail for a standby on which a service's port is taken or closed.
   - A Patroni replica that does not stream is a defect. A synchronous replica of Patroni before 3.0.2 is no longer a failure.
+  - The verdict notices an elector that is disabled at boot, and fails for a replica whose database port is closed.
   - A single crash of a service, and a claim during a short isolation, no longer stand as failures.
   - A run's summary names each changed key of a service.
   - A boot that systemd-analyze cannot compute is untested. Routers without ``rt ipsec`` load their rules with nft 0.9.8 too.

@@ -217,7 +217,7 @@ def _mounted_at_boot(reports: Reports) -> Iterator[str]:
         for name, files in report.get("mounted_at_boot", {}).items():
             yield from (
                 f"cloudvip_services: on {node}, {file} mounts the disk of {name} at boot: expected that only the "
-                "cluster mounts it, because two mounts destroy a file system. Remove that entry, or give it noauto."
+                "cluster mounts it, because two mounts destroy a file system. Remove that entry."
                 for file in files
             )
 

@@ -15,7 +15,7 @@ _SHOWN_FILES = 3
 
 
 class PortProblem(NamedTuple):
-    """A port at which a standby would not serve. unit: the service that needs it; empty for other programs."""
+    """A port at which a standby would not serve. unit: the service or elector that needs it, if any."""
 
     text: str
     remedy: str
@@ -86,19 +86,20 @@ def _ports(group: Mapping[str, Any], holder: Status, standby: Status) -> Iterato
     reached = {vip["address"] for vip in group.get("vips", ())} | _ANY_ADDRESS
     for needed in (each for each in holder.get("listeners", ()) if each["address"] in reached):
         port, program = needed["port"], needed["program"]
-        unit = needed["unit"] if needed["unit"] in group.get("services", ()) else ""
+        is_service = needed["unit"] in group.get("services", ())
+        unit = needed["unit"] if is_service or needed["unit"] == holder.get("elector_unit") else ""
         is_essential = bool(unit) and holder.get("units", {}).get(unit, {}).get("essential", True)
         others = [each for each in standby.get("listeners", ()) if each["port"] == port]
         twins = {each["address"] for each in others if each["program"] == program}
         if (unit or twins) and _is_closed(port, standby) and not _is_closed(port, holder):
             text = f"the firewall closes port {port} of {program}"
             yield PortProblem(text, "open it, as on the holder", unit, is_essential)
-        if twins and not unit and not twins & reached:
+        if twins and not is_service and not twins & reached:
             text = f"{program} does not listen for the VIPs at port {port}"
             yield PortProblem(text, "have it listen on all addresses")
         # A socket that the holder has too is evidently no obstacle, and systemd's own are passed to their services.
         for other in (each for each in others if each not in holder["listeners"] and each["program"] != "systemd"):
-            if unit and other["unit"] != unit and _overlap(needed["address"], other["address"]):
+            if is_service and other["unit"] != unit and _overlap(needed["address"], other["address"]):
                 text = f"{unit} needs port {port}, which {other['program']} has outside of that service"
                 yield PortProblem(text, f"stop that program; ss -ltnp sport = {port} shows it", unit, is_essential)
 

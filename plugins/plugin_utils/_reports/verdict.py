@@ -79,7 +79,7 @@ def judge(cluster: ClusterStatuses) -> ClusterVerdict:
     if _has_no_leader(cluster):
         addresses = ", ".join(_holders(cluster))
         problem = Problem(f"nobody serves {addresses}: the elector has chosen no node", False)
-        result = f"No node of cluster '{cluster.name}' has the VIPs yet. This is expected until a leader is elected."
+        result = f"No node of cluster '{cluster.name}' has the VIPs. A new cluster gets them when a leader is elected."
         others = dict.fromkeys(
             p._replace(is_temporary=False) for p in (*_cloud_problems(cluster), *_all_node_problems(cluster))
         )

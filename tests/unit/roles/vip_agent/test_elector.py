@@ -345,6 +345,15 @@ def test_doctor_reports_patronis_state_and_the_leader_serves_regardless(scene, m
     assert re.match(expected or "$", "\n".join(f"{f.kind or f.level.value} {f.text}" for f in found))
 
 
+@pytest.mark.parametrize(("shown", "count"), [(b"\ndisabled\n", 1), (b"enabled", 0), (b"db.target\ndisabled", 0)])
+def test_an_elector_that_no_boot_starts_is_a_defect(scene, monkeypatch, shown, count):
+    answers = {"ss": b'users:(("patroni",pid=7,fd=5))', "systemctl": shown}
+    monkeypatch.setattr("cloudvip.base.process.run", lambda argv, *_, **__: answers.get(argv[0], b""))
+    monkeypatch.setattr("cloudvip.report.doctor.elector.unit_of_process", {"7": "patroni"}.get)
+
+    assert [finding.remedy for finding in doctor(scene.bench.mover)].count("systemctl enable patroni") == count
+
+
 def test_doctor_says_when_nobody_leads(tmp_path: Path) -> None:
     with network(tmp_path) as net:
         file = net.directory / "n1/config.json"

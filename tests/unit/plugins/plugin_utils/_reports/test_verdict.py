@@ -123,7 +123,7 @@ def test_a_run_says_that_a_standby_leaves_no_failover() -> None:
 def test_a_run_says_that_nobody_serves_until_there_is_a_leader() -> None:
     verdict = judge(TOLERATED["no elector"])
 
-    assert report([verdict], strict=False)[-1].endswith("This is expected until a leader is elected.")
+    assert report([verdict], strict=False)[-1].endswith("A new cluster gets them when a leader is elected.")
     assert not verdict.should_poll_again(0, 120)
 
 
@@ -286,6 +286,12 @@ def test_a_standby_is_compared_with_the_holder(standby, expected):
 
     assert expected in " ".join(verdict.lines() or report([verdict], True))
     assert verdict.fails(strict=False) is ("would not" in expected)
+
+
+def test_a_replica_whose_database_port_is_closed_would_not_take_over():
+    leader = node(True, listeners=[DATABASE], elector_unit="patroni")
+
+    assert judge(cluster(leader, node(listeners=[DATABASE], closed_ports=[[5432, 5432]]))).fails(strict=False)
 
 
 def test_a_cluster_that_has_lost_a_vip_does_not_serve_its_vips():

@@ -70,6 +70,7 @@ def status_and_verdict(mover: Mover) -> Tuple[Dict[str, Any], NodeVerdict]:
         "agents": {a.name: {"agent": a.agent, "node": a.node or None, "state": a.state} for a in engine.agents},
         **({"connections": dict(sync, text=describe_counts(sync, config.node))} if sync else {}),
         **({"units": node.units, **sockets(node)} if node.units or config.elector is not None else {}),
+        **({"elector_unit": node.elector_unit} if node.elector_unit else {}),
         **({"tested_by_start": node.starts} if node.starts else {}),
         **where,
     }

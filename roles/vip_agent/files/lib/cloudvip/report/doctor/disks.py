@@ -10,7 +10,7 @@ from cloudvip.core.services import Service
 def disk_problems(disk: Disk, earlier: Sequence[Service], is_held: bool) -> Iterator[Tuple[str, str]]:
     """Yield each problem's text and remedy. earlier: the services that start before the disk's."""
     for file in disk.mounted_at_boot_by():
-        yield f"would be mounted at boot by {file}, perhaps on two nodes", "remove that entry, or give it noauto"
+        yield f"would be mounted at boot by {file}, perhaps on two nodes", "remove that entry"
     if is_held:
         if disk.has_turned_read_only():
             yield f"has turned read-only at {disk.directory}", "see dmesg for the cause; cloudvip move mounts it anew"

@@ -30,6 +30,8 @@ class ExaminedNode(NodeView):
         self.units: Dict[str, Dict[str, object]] = {}
         # The dates of the starts that are the only tests of their services.
         self.starts: Dict[str, str] = {}
+        # The unit that answers at the URL of an external elector. Patroni's also has the database.
+        self.elector_unit = ""
         # Whether the cloud checks may use cached results instead of calling the API.
         self.uses_cache = False
         # Whether to skip the costly checks that can only give warnings.
