@@ -63,9 +63,9 @@ def _server(vip: str) -> str:
     return ""
 
 
-def _outage(vip: str) -> float:
+def _outage(vip: str, holder: str) -> float:
     """Return the seconds from the first failed request until the answers are steady again, or NEVER."""
-    until(lambda: not _server(vip), f"an outage of {vip}")
+    until(lambda: _server(vip) != holder, f"the end of {holder}'s answers")
     began = failed = time.monotonic()
     while time.monotonic() < failed + _STEADY and failed < began + NEVER:
         failed = failed if _server(vip) else time.monotonic()
@@ -87,7 +87,7 @@ def _trial(contender: _Contender, script: str, delay: float) -> float:
         time.sleep(delay)
         moved.result()
     Node(new).sh(script.replace("MOVE", contender.move))
-    return _outage(contender.vip)
+    return _outage(contender.vip, new)
 
 
 def _outages(contender: _Contender, count: int) -> list[Series]:
