@@ -136,22 +136,6 @@ def test_force_makes_the_last_node_serve() -> None:
         force_the_last_node(scene)
 
 
-def test_a_run_keeps_the_vote_of_the_device_while_a_node_is_stopped(pair: Lab, hosts: tuple[str, str]) -> None:
-    options = (*hosts, *DEVICE, "-e", "cloudvip_profile=balanced")
-    with scene_of(PAIR) as scene:
-        holder, (other,) = scene.holder, scene.others
-        scene.sh(other, "cloudvip maintenance on && systemctl stop pacemaker corosync")
-        # A VIP that has stopped still answers while it lingers.
-        releases = scene.sh(holder, RELEASES, check=False)
-
-        play = pair.play(INVENTORY, *options)
-
-        scene.sh(other, "cloudvip maintenance off")
-        assert (scene.sh(holder, RELEASES, check=False), scene.lost(), play.returncode) == (releases, {}, 0), play.story
-    unnoticed(pair, *options)
-    assert pair.sh(holder, "corosync-cmapctl -g totem.token").split()[-1] == "2000"
-
-
 def test_a_forced_quorum_needs_no_device_and_outlasts_a_run(pair: Lab, hosts: tuple[str, str]) -> None:
     def run_without(dead: str) -> None:
         pair.converge(INVENTORY, *hosts, *DEVICE, "-e", f"cloudvip_absent_nodes={dead}", "-e", "pacemaker_token=2500")
@@ -163,6 +147,23 @@ def test_a_forced_quorum_needs_no_device_and_outlasts_a_run(pair: Lab, hosts: tu
             pair.control.nemesis("start", WITNESS)
         for node in PAIR:
             wait_until(f"{node} to see it", functools.partial(says, pair, node, "one more node can be lost"), 60)
+
+
+def test_a_run_keeps_the_vote_of_the_device_while_a_node_is_stopped(pair: Lab, hosts: tuple[str, str]) -> None:
+    options = (*hosts, *DEVICE, "-e", "cloudvip_profile=balanced")
+    with scene_of(PAIR) as scene:
+        holder, (other,) = scene.holder, scene.others
+        scene.sh(other, "cloudvip maintenance on && systemctl stop pacemaker corosync")
+        # A new daemon stops the VIPs only if corosync has started with wait_for_all, and even then they linger.
+        history = f"pidof corosync-qdevice; {RELEASES}"
+        before = scene.sh(holder, history, check=False)
+
+        play = pair.play(INVENTORY, *options)
+
+        scene.sh(other, "cloudvip maintenance off")
+        assert (scene.sh(holder, history, check=False), scene.lost(), play.returncode) == (before, {}, 0), play.story
+    unnoticed(pair, *options)
+    assert pair.sh(holder, "corosync-cmapctl -g totem.token").split()[-1] == "2000"
 
 
 @pytest.mark.rotate(pool="changes")
