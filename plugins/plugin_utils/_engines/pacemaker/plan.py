@@ -113,6 +113,7 @@ class PacemakerCluster:
         needs_reload = missed_reload or _settings(conf) != _settings(state["conf"])
         is_postponed = needs_reload and self._postpones_reload(conf)
         needs_qdevice = bool(self._model.get("quorum_device")) or state["services"]["corosync-qdevice"]["enabled"]
+        is_suspended = bool(self._model.get("quorum_device")) and votes.has_suspended_device(state)
         reasons = {
             "the node is no member": node not in self._membership["members"],
             "corosync has not read its file": missed_reload,
@@ -125,8 +126,7 @@ class PacemakerCluster:
             "postpones_reload": is_postponed,
             "may_restart_qdevice": not self._needs_device,
             "only_removes_node": all(self._only_removes_node(each["running"], conf) for each in self._states.values()),
-            "needs_qdevice": needs_qdevice
-            and not (self._model.get("quorum_device") and votes.has_suspended_device(state)),
+            "needs_qdevice": needs_qdevice and not is_suspended,
             "pcs_hosts": [word for name in self._states for word in (name, f"addr={self._model['addresses'][name]}")],
             "reasons": [reason for reason, holds in reasons.items() if holds],
         }

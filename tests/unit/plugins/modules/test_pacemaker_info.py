@@ -30,7 +30,8 @@ CIB = """<cib><configuration><resources>
 def node(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     """A node, below a directory, on which corosync is in the state that the file `state` has."""
     shown = f"for unit in state state state consumer; do cat {tmp_path}/$unit; echo; done"
-    for name, script in (("systemctl", shown), ("corosync-cmapctl", "echo 'nodelist.node.0.name (str) = n1'")):
+    scripts = {"corosync-cmapctl": "echo 'nodelist.node.0.name (str) = n1'", "corosync-quorumtool": "echo No; exit 2"}
+    for name, script in {"systemctl": shown, **scripts}.items():
         (tmp_path / name).write_text(f"#!/bin/sh\n{script}\n")
         (tmp_path / name).chmod(0o755)
     (tmp_path / "state").write_text("ActiveState=inactive\nUnitFileState=\n")
@@ -59,6 +60,7 @@ def test_a_member_tells_all_but_its_secrets(node: Path, run: Run) -> None:
     assert "secret" not in str(result)
     assert result["conf"] == CONF.replace("  key: c2VjcmV0\n", "")
     assert result["running"] == "nodelist.node.0.name (str) = n1\n"
+    assert result["quorum"] == "No\n"
     assert result["resources"] == [
         {"id": "cloudvip-main", "agent": "ocf:cloudvip:vips"},
         {"id": "database", "agent": "systemd:postgresql"},

@@ -52,6 +52,12 @@ def durable_directory(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
 
 
 @pytest.fixture(autouse=True)
+def working_directory(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Restore the working directory, which a planned move leaves."""
+    monkeypatch.chdir(Path.cwd())
+
+
+@pytest.fixture(autouse=True)
 def no_pings(monkeypatch: pytest.MonkeyPatch) -> None:
     """Keep the workers' pings out of this machine's network."""
     monkeypatch.setattr("cloudvip.engines.keepalived.ping.answers_elsewhere", lambda _: False)

@@ -22,9 +22,8 @@ class Disk(NamedTuple):
 
     def contains(self, path: str) -> bool:
         """Return whether a path is on the disk, also by way of a symbolic link."""
-        return path.startswith("/") and (os.path.realpath(path) + "/").startswith(
-            os.path.realpath(self.directory) + "/"
-        )
+        top = os.path.realpath(self.directory) + "/"
+        return path.startswith("/") and (os.path.realpath(path) + "/").startswith(top)
 
     def is_missing(self) -> bool:
         """Return whether this node lacks the device. A network file system has none."""
