@@ -21,7 +21,7 @@ LACKING = {
     "[Service]\\nUser=missing": "lacks the user missing",
     "[Unit]\\nRequires=missing.service": "lacks the unit missing.service (not-found)",
     "[Unit]\\nConditionPathExists=/etc/missing": "lacks /etc/missing",
-    "[Service]\\nWorkingDirectory=/srv/missing": "would take over, but web lacks /srv/missing",
+    "[Service]\\nWorkingDirectory=/srv/missing": "untested service web: web lacks /srv/missing",
     "[Service]\\nEnvironmentFile=-/etc/missing\\nExecStartPre=-/bin/missing\\nWorkingDirectory=-/none": "all is well",
 }
 
@@ -75,13 +75,14 @@ def test_a_standby_without_the_certificate_is_never_simply_well(lab, pair):
     for lines, expected in LACKING.items():
         lab.sh(standby, f"printf '{lines}\\n' >{DROP_IN}; systemctl daemon-reload")
         assert expected in doctor(standby)
-    lab.sh(holder, "echo renewed >/etc/web.pem; firewall-cmd --add-port 8088/tcp")
+    lab.sh(holder, "echo renewed >/etc/web.pem")
+    assert f"files that differ from {holder}'s ({DROP_IN}, /etc/web.pem)" in verdict(pair)
+    lab.sh(holder, "firewall-cmd --add-port 8088/tcp")
     lab.sh(standby, "systemd-run python3 -m http.server 8088")
     wait_until("the other program", lambda: lab.sh(standby, "ss -Hltn sport = 8088"))
     said = verdict(pair)
-    assert f"files that differ from {holder}'s ({DROP_IN}, /etc/web.pem)" in said
-    assert f"closes port 8088 of python3 on {standby}" in said
-    assert f"share port 8088 with python3 on {standby}" in said
+    assert f"{standby}: would not take over: the firewall closes port 8088 of python3" in said
+    assert f"{standby}: would not take over: web needs port 8088, which python3 has" in said
 
     for node in NODES:
         lab.sh(node, "rm /etc/web.pem")
