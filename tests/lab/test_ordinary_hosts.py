@@ -114,7 +114,7 @@ def test_new_mac_addresses_move_nothing_with_or_without_a_run_and_a_check_watche
     # Less than a client needs to find out by itself.
     wait_until("the client to learn of it", cluster.serving, 12)
     assert "a takeover would work" in lab.sh(holder, "cloudvip doctor")
-    assert "this node would take over, but stack has never started here" in lab.sh(other(holder), "cloudvip doctor")
+    assert "untested service stack: stack has never started" in lab.sh(other(holder), "cloudvip doctor")
     cluster.variables["cloudvip_services"][0]["check"] = CHECK
 
     run = cluster.run()
