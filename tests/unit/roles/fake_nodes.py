@@ -70,6 +70,8 @@ elif me == "crm_mon":
     for name in sorted(path.name for path in root.iterdir() if (path / "running/pacemaker.service").exists()):
         done = str((root / name / "maintenance").exists()).lower()
         print(f'<node name="{{name}}" id="1" online="true" standby="false" maintenance="{{done}}" pending="false"/>')
+elif me == "corosync-quorumtool":
+    print("Quorate: Yes")
 elif me == "corosync-cmapctl":
     file, read = home / "etc/corosync/corosync.conf", home / "corosync.conf.read"
     if file.exists() and not read.exists():
