@@ -45,7 +45,7 @@ def features(model: Model, fact: Mapping[str, Any], inputs: VariableLookup) -> d
         "checks": {"user": engine_of(model).check_user, "checks": list(model.get("checks", []))},
         "has_checks": bool(model.get("checks")),
         "has_new_checks": bool(new_checks(model, fact.get("health_checks", {}))),
-        "has_tests": any("test" in service or service.get("agent") for service in model.get("services", ())),
+        "has_tests_or_agents": any("test" in each or each.get("agent") for each in model.get("services", ())),
         "shutdown_timeout": shutdown_timeout(model),
         "has_hooks": bool(kinds),
         # When the last hook is removed, write an empty list, so that the agent discards its queued events.

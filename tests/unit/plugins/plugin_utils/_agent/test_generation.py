@@ -111,6 +111,8 @@ def test_a_node_that_misses_a_change_of_an_agents_timeouts_is_not_out_of_date():
     disk = {"name": "data", "group": "main", "unit": None, "agent": "ocf:heartbeat:Dummy", "essential": True}
     before = run({**MODEL, "services": [disk]})
 
-    assert (
-        run({**MODEL, "services": [{**disk, "timeouts": {"stop": 600}}]}, before)["generation"] == before["generation"]
-    )
+    after = run({**MODEL, "services": [{**disk, "timeouts": {"stop": 600}}]}, before)
+
+    # Only the digest for the run's summary differs.
+    del after["site"]["services"][0]["timeouts"]
+    assert after == before

@@ -11,23 +11,25 @@ STALE, INCOMPLETE = "stale", "incomplete"
 BEHIND, UNSYNCED = "behind", "unsynced"
 # The group has just failed on the node; it would probably fail there again; it keeps failing right after its claim.
 FAILED, SUSPECT, FLAPPING = "failed", "suspect", "flapping"
-# The latest claim, or start of an essential service, has failed on the node, however long ago; it was the service.
-UNPROVEN, SERVICE_FAILS = "unproven", "service fails"
+# The latest claim, or start of an essential service, has failed on the node, however long ago.
+UNPROVEN = "unproven"
+# Accompanies UNPROVEN if the failure was a service's.
+SERVICE_FAILS = "service fails"
 
 # The sets of flaws by which the policy judges a node.
-# It needs a person before it can take a group.
+# The node cannot take a group until it is repaired or updated.
 UNABLE = (UNFIT, STALE)
-# It is not known to be able, so no holder hands a group to it.
+# The node is not known to be able, so no holder hands a group to it.
 NO_TARGET = (*UNABLE, UNCERTAIN)
-# Its time as a healthy node begins anew when these flaws end. Every standby is BEHIND now and then.
+# The node's grace period and failback delay restart when these flaws end. Every standby is BEHIND now and then.
 UNHEALTHY = (*NO_TARGET, UNSYNCED)
-# A planned move to it might lose something.
+# A planned move to the node might fail, or lose connections.
 NOT_READY = (*UNHEALTHY, BEHIND)
-# The engine should elect it only if no other node is left.
+# The engine should elect the node only if no other node is left.
 LAST_CHOICE = (*UNABLE, DEGRADED, UNSYNCED, FAILED, SUSPECT)
-# The same, but only during a planned move, which has rejected it.
+# The same, but only during a planned move that has rejected the node.
 LAST_CHOICE_IN_MOVE = (BEHIND, UNCERTAIN)
-# A flapping group would fare no better there.
+# A flapping group would fare no better on the node.
 NO_RELIEF = (FLAPPING, UNFIT)
 
 

@@ -75,7 +75,7 @@ class ServiceHealth:
             if "own" not in checks:
                 if not reasons:
                     # The service has started, so the candidate gets no start period when it comes into force.
-                    self._judge(1, 1)
+                    self._judge(fall=1, start_period=1)
                 return HealthState.HEALTHY
             self.reason = f"the check of {self._unit} fails: {reasons['own']}" if "own" in reasons else ""
             return self._judge(checks["own"].fall, readers["own"].number("start_period", 1, 3600))

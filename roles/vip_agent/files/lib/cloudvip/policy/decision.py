@@ -81,7 +81,7 @@ def accepts(target: Fitness, holder: Fitness) -> bool:
 
 
 def loses_service(target: Fitness, holder: Fitness) -> bool:
-    """Return whether an essential service is known to fail on the target only. Just a person may move a group there."""
+    """Return whether an essential service is known to fail on the target, but not on the holder."""
     return target.has(SERVICE_FAILS) and not holder.has(SERVICE_FAILS)
 
 

@@ -40,7 +40,7 @@ _FLAWS = {UNSERVED: DEGRADED, NOT_FORWARDING: DEGRADED, UNKNOWN: UNCERTAIN, OUT_
 _MAX_TEXT = 640
 # How long a failed claim or service makes one of three or more nodes the last choice.
 _LAST_CHOICE_SECONDS = 600
-# The number of failures within an hour after which a node no longer preempts.
+# The number of failures within an hour that keeps a node from preempting.
 _FAILURES_UNTIL_NO_PREEMPTION = 3
 
 

@@ -147,7 +147,7 @@ def _stop(unit: Unit, watch: ServiceWatch) -> str:
 
 
 def _monitor(unit: Unit, watch: ServiceWatch, resource: str) -> Tuple[int, str]:
-    """Check the unit. The first monitor waits until it has stayed up, which would delay later services in a start."""
+    """Check the unit. The wait for a new unit to stay up is here, because in `start` it would delay later services."""
     condition = watch.settled(unit.seconds_left() / 2)
     if condition is UnitCondition.UNSTABLE:
         _record_start(unit, watch.describe(condition))
