@@ -44,6 +44,7 @@ running:
   returned: success
   type: str
 quorum:
+  version_added: 0.6.0
   description: The votes of the running corosync, as C(corosync-quorumtool -s) prints them. Empty if it does not run.
   returned: success
   type: str

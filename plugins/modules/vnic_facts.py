@@ -164,25 +164,30 @@ ansible_facts:
               type: bool
               version_added: "0.3.0"
             transient:
+              version_added: 0.6.0
               description: Whether the primary private address is in no network manager's configuration, and was added
                 after the boot or by Oracle's oci-utils.
               returned: if true, and cloudvip does not configure the interface
               type: bool
             transient_routes:
+              version_added: 0.6.0
               description: The destinations of the routes that C(ip route add) has led through a C(transient) interface.
               returned: if there are any
               type: list
               elements: str
             has_profile:
+              version_added: 0.6.0
               description: Whether NetworkManager has activated a profile on a C(transient) interface.
               returned: if true
               type: bool
             further_addresses:
+              version_added: 0.6.0
               description: The other IPv4 addresses that are neither VIPs nor in a network manager's configuration.
               returned: if there are any
               type: list
               elements: str
             mtu:
+              version_added: 0.6.0
               description: The MTU of a C(transient) interface, or the one that cloudvip has configured.
               returned: for these interfaces
               type: int
