@@ -72,7 +72,7 @@ def drill(
     interface: Annotated[str | None, typer.Option(help="linkdown: unplug this one (default: one with a VIP).")] = None,
     direction: Annotated[Direction, typer.Option(help="partition: what is cut.")] = "both",
     within: Annotated[str, typer.Option(help="How long recovery, and the return of the node, may take.")] = "60s",
-    connections: Annotated[int, typer.Option(min=0, help="Hold so many TCP connections through the routers.")] = 0,
+    connections: Annotated[int, typer.Option(min=0, help="Hold this many TCP connections through the routers.")] = 0,
     as_json: Annotated[bool, typer.Option("--json")] = False,
     report_file: ReportFile = None,
 ) -> None:

@@ -34,7 +34,7 @@
           register: side_effect_policy
           failed_when: side_effect_policy is not changed
 
-- name: Play the role once more
+- name: Apply the role once more
   ansible.builtin.import_playbook: ../shared/converge.yml
 
 - name: Compare

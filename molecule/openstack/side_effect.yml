@@ -27,5 +27,5 @@
           - instance_id: "{{ ansible_facts.cloudvip_vnic.instance_id }}"
             address: "{{ ansible_facts.cloudvip_vnic.vnics[0].private_ip }}"
 
-- name: Play the role once more
+- name: Apply the role once more
   ansible.builtin.import_playbook: ../shared/converge.yml

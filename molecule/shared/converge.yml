@@ -1,9 +1,9 @@
 ---
-# Plays the role that the scenario is called after; what follows a hyphen is a variant of it.
+# Applies the role that the scenario is named after; what follows a hyphen is a variant of it.
 - name: Build the model
   ansible.builtin.import_playbook: model.yml
 
-- name: Play the role
+- name: Apply the role
   hosts: cloudvip
   gather_facts: false
   any_errors_fatal: true

@@ -32,7 +32,7 @@ BAD = {
 }
 REFUSED = {
     **BAD,
-    "needs more than the sandbox": (": > /var/cache/hoster", "Read-only file system"),
+    "needs more than the sandbox": (": > /var/cache/provider", "Read-only file system"),
     "cannot claim": ('test "$1" = locate', "the script's claim ended with status 1"),
 }
 

@@ -64,15 +64,15 @@ class Settings:
     )
     cloud: str = setting(
         "oci",
-        "The cloud in which the cluster runs, V(command) for any other hoster, or V(none) for a plain network.",
+        "The cloud in which the cluster runs, V(command) for any other provider, or V(none) for a plain network.",
         has_parser=True,
     )
     command: object = setting("", "The absolute path on the controller of the script that moves VIPs.", has_parser=True)
     command_secrets: object = setting({}, "The script's environment variables.", has_parser=True, per_node=True)
-    command_node_id: object = setting("", "The hoster's ID of this node, or its name.", has_parser=True, per_node=True)
+    command_node_id: object = setting("", "The provider's ID or name of this node.", has_parser=True, per_node=True)
     command_packages: object = setting([], "The packages that the script needs.", has_parser=True)
     command_timeout: object = setting(20, "The seconds that the script may take to claim one VIP.", has_parser=True)
-    command_rate_limit: object = setting(3600, "The requests that the hoster's API allows in an hour.", has_parser=True)
+    command_rate_limit: object = setting(3600, "The provider's limit of API requests per hour.", has_parser=True)
     profile: str = setting(
         "balanced",
         "How quickly the cluster fails over when a node stops responding.",

@@ -49,7 +49,7 @@ class ModelVip(TypedDict, total=False):
     routed_to: str
     # The VIP's cloud objects, which `complete` adds. Code that is not cloud-specific reads only `id`.
     cloud: dict[str, Any]
-    # The hoster's ID of the address, for the user's script. The key is missing if the inventory has none.
+    # The provider's ID of the address, for the user's script. The key is missing if the inventory has none.
     id: str
 
 
@@ -103,7 +103,7 @@ class Model(TypedDict, total=False):
     # The facts about each node that all nodes store, so that a run can go on while some nodes are down.
     members: dict[str, dict[str, Any]]
 
-    # Only with the user's script: the hoster's ID of each node, the script's packages, and the driver's settings.
+    # Only with the user's script: the provider's ID of each node, the script's packages, and the driver's settings.
     node_ids: dict[str, str]
     packages: list[str]
     cloud_settings: dict[str, int]

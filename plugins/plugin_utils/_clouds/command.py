@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""The `CloudRecord` of any hoster whose API the user's own script calls, and the validation of its settings."""
+"""The `CloudRecord` of any provider whose API the user's own script calls, and the validation of its settings."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ from .record import CloudRecord, Tags
 SCRIPT, SECRETS = "/etc/cloudvip/command", "/etc/cloudvip/command-secrets.json"
 _NODE_ID = re.compile(r"(?!(nobody|other|null|None)\Z)[!-~]+")
 _SECRET_NAME = re.compile(r"(?!CLOUDVIP_|(PATH|HOME|LC_ALL)\Z)[A-Za-z_][A-Za-z0-9_]*")
-# A cluster gets half of the hoster's rate limit, in equal shares for its nodes. Each node's token bucket has these
+# A cluster gets half of the provider's rate limit, in equal shares for its nodes. Each node's token bucket has these
 # fractions of its share as the capacity and as the hourly refill. Audits use at most half of the refill.
 _BURST, _REFILL = 0.3, 2 / 3
 # The requests of a node's share that a VIP needs, for an audit every three minutes and a few failovers.
@@ -68,7 +68,7 @@ def _node_ids(settings: Settings, problems: Problems) -> dict[str, str]:
     for node, given in strip_strings(settings.of_nodes("command_node_id")).items():
         label, node_id = f"cloudvip_command_node_id of {node}", text(node if given in (None, "") else given) or ""
         if not _NODE_ID.fullmatch(node_id):
-            problems.add(label, given or node, "the hoster's ID of the server: one word, and not nobody, other or null")
+            problems.add(label, given or node, "the provider's ID of the server: one word, not nobody, other or null")
         elif twin := next((other for other, known in ids.items() if known == node_id), None):
             problems.add(label, given or node, f"an ID of its own: {twin} has this one")
         ids[node] = node_id
@@ -109,7 +109,7 @@ def _model_keys(settings: Settings, vips: int, problems: Problems) -> Model:
 
 
 CLOUD = CloudRecord(
-    title="a hoster of your own",
+    title="a hosting provider of your own",
     exclusive=True,
     routes_addresses=True,
     vip_keys=("id",),

@@ -89,7 +89,7 @@ def _routed_groups(vips: Sequence[VipEntry], bindings: Bindings) -> list[str]:
     for vip in (vip for vip in vips if vip.address.version == 4):
         port = next(iter(bindings[vip.name].values()), None)
         subnet = port.subnet if port else ip_network((vip.address, vip.prefix), strict=False)
-        # A public and a private address at a hoster are no reason to forward between the two networks.
+        # A public and a private address at a provider are no reason to forward between the two networks.
         if not (port and port.routed):
             links.setdefault(vip.group, set()).add(subnet)
     return list(

@@ -31,7 +31,7 @@ argument_specs:
           default: "pacemaker"
         node_cloud:
           description: >-
-            The cloud in which the cluster runs, V(command) for any other hoster, or V(none) for a plain network.
+            The cloud in which the cluster runs, V(command) for any other provider, or V(none) for a plain network.
           type: str
           default: "oci"
         node_command:
@@ -46,7 +46,7 @@ argument_specs:
           default: {}
         node_command_node_id:
           description: >-
-            The hoster's ID of this node, or its name.
+            The provider's ID or name of this node.
           type: str
           default: ""
         node_command_packages:
@@ -61,7 +61,7 @@ argument_specs:
           default: 20
         node_command_rate_limit:
           description: >-
-            The requests that the hoster's API allows in an hour.
+            The provider's limit of API requests per hour.
           type: int
           default: 3600
         node_profile:

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Nodes with `cloudvip_cloud: command`, configured by the controller's code, and a hoster that is a directory."""
+"""Nodes with `cloudvip_cloud: command`, configured by the controller's code, and a provider that is a directory."""
 
 import json
 import time
@@ -13,7 +13,7 @@ from cloudvip.core.mover import Mover
 
 from tests.unit.roles.vip_agent.fakes import MACS, FakeIp, FakeLog
 
-SECRET = "s3cr3t/of the+hoster"
+SECRET = "s3cr3t/of the+provider"
 CLAIM = 'echo "$CLOUDVIP_NODE_ID" > "$HOSTER/$CLOUDVIP_VIP"'
 LOCATE = 'cat "$HOSTER/$CLOUDVIP_VIP"'
 _INTERFACE = {"vnic_id": MACS["ens3"], "mac": MACS["ens3"], "interface": "ens3", "subnet_cidr": "172.20.136.128/28"}
@@ -42,16 +42,16 @@ class SkippingClock(Clock):
 
 
 class ScriptedNode:
-    """The node n1 of a pair. Its VIPs are vip1, vip2 and so on, and `hoster` has a file with the owner of each."""
+    """The node n1 of a pair. Its VIPs are vip1, vip2 and so on, and `provider` has a file with the owner of each."""
 
-    def __init__(self, directory, hoster, count=1, vip_id=None, **settings):
+    def __init__(self, directory, provider, count=1, vip_id=None, **settings):
         directory.mkdir()
-        self.hoster, self.script, self.secrets = hoster, directory / "command", directory / "secrets.json"
+        self.provider, self.script, self.secrets = provider, directory / "command", directory / "secrets.json"
         self.install()
         vips = [{"name": f"vip{n}", "address": f"203.0.113.{n}/32"} for n in range(1, count + 1)]
         vips[0] |= {"id": vip_id} if vip_id else {}
         for vip in vips:
-            if not (hoster / vip["name"]).exists():
+            if not (provider / vip["name"]).exists():
                 self.assign(vip["name"], "nobody")
         pair = {"cluster": "web", "nodes": list(_FACTS), "vnics": _FACTS}
         model = vip_model(vips, cloud="command", command=str(self.script), **pair, **settings)
@@ -70,19 +70,19 @@ class ScriptedNode:
             f'#!/bin/sh -e\necho "$1 $CLOUDVIP_VIP" >> "$HOSTER/calls"\n'
             f"case $1 in\nclaim) {claim};;\nlocate) {locate};;\nesac\n"
         )
-        self.secrets.write_text(json.dumps({"HOSTER": str(self.hoster), "KEY": key}))
+        self.secrets.write_text(json.dumps({"HOSTER": str(self.provider), "KEY": key}))
         for file in (self.script, self.secrets, self.script.parent):
             file.chmod(0o700)
 
     def assign(self, vip, owner):
-        (self.hoster / vip).write_text(f"{owner}\n")
+        (self.provider / vip).write_text(f"{owner}\n")
 
     def owner(self, vip="vip1"):
-        return (self.hoster / vip).read_text().strip()
+        return (self.provider / vip).read_text().strip()
 
     def calls(self):
         """Return the script's calls since the last time."""
-        log = self.hoster / "calls"
+        log = self.provider / "calls"
         lines = log.read_text().splitlines() if log.exists() else []
         log.write_text("")
         return lines

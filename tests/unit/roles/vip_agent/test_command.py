@@ -64,7 +64,7 @@ def holder(make):
 
 
 def wait_for_hang(node):
-    file = node.hoster / "pid"
+    file = node.provider / "pid"
     until(lambda: file.exists() and file.read_text(), seconds=20)
     return int(file.read_text())
 
@@ -90,7 +90,7 @@ def test_the_script_gets_the_documented_environment_and_nothing_else(make, monke
 
     assert node.mover.claim("main", 60).outcome is Outcome.SUCCESS
 
-    found = dict(line.split("=", 1) for line in (node.hoster / "env").read_text().splitlines())
+    found = dict(line.split("=", 1) for line in (node.provider / "env").read_text().splitlines())
     own = {name.removeprefix("CLOUDVIP_"): found.pop(name) for name in list(found) if name.startswith("CLOUDVIP_")}
     assert own == {
         "ADDRESS": "203.0.113.1",
@@ -138,7 +138,7 @@ def test_an_audit_yields_to_a_peer_and_takes_back_from_others(holder, answer, ad
 def test_an_audit_locates_a_renamed_vip_by_its_new_name(holder):
     config = Path(holder.mover.config_file)
     config.write_text(config.read_text().replace('"vip1"', '"shop"'))
-    (holder.hoster / "vip1").unlink()
+    (holder.provider / "vip1").unlink()
     holder.assign("shop", "n2")
 
     audit(holder.mover, "main", 20, repair=True)
@@ -200,7 +200,7 @@ def test_a_failed_claim_is_retried_unless_it_is_final_and_shows_no_secret(make, 
 @pytest.mark.parametrize("status", [1, 78])
 def test_a_vip_that_the_hoster_has_lost_does_not_cost_the_others(make, status, locate):
     node = make(count=3)
-    (node.hoster / "vip1").unlink()
+    (node.provider / "vip1").unlink()
     node.install(claim=f"{LOCATE} || exit {status}; {CLAIM}", locate=locate)
 
     assert node.mover.claim("main", 80).outcome is Outcome.SUCCESS
@@ -227,7 +227,7 @@ def test_a_standby_reports_deleted_vips_as_gone_but_as_unknown_in_an_outage(make
 
     node = make(count=3)
     for name in ("vip1", "vip2"):
-        (node.hoster / name).unlink()
+        (node.provider / name).unlink()
     assert gone() == gone() == [True, True, False]
 
     node.install(locate="exit 1")
@@ -291,7 +291,7 @@ def test_a_claim_does_not_outlive_an_agent_that_is_killed(make):
         "mover.cloud(config).assign(config.groups['main'].vips, Deadline(mover.clock, 60), print, str)"
     )
     environment = {**os.environ, "PYTHONPATH": str(ROOT / "roles/vip_agent/files/lib")}
-    argv = [sys.executable, "-c", code, node.mover.config_file, node.hoster / "run"]
+    argv = [sys.executable, "-c", code, node.mover.config_file, node.provider / "run"]
     with subprocess.Popen(argv, env=environment) as agent:
         child = wait_for_hang(node)
         agent.kill()

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A simulated hour of a node with five VIPs uses less than its share of the hoster's rate limit, whoever asks."""
+"""A simulated hour of a node with five VIPs uses less than its share of the provider's rate limit, whoever asks."""
 
 from itertools import pairwise
 from unittest.mock import Mock
@@ -36,17 +36,17 @@ class CountingHoster:
 
 
 @pytest.fixture
-def hoster(monkeypatch):
-    hoster = CountingHoster()
-    monkeypatch.setattr("cloudvip.clouds.command.script.Script.run", hoster.run)
+def provider(monkeypatch):
+    provider = CountingHoster()
+    monkeypatch.setattr("cloudvip.clouds.command.script.Script.run", provider.run)
     # Fewer, longer sleeps make the simulation fast.
     monkeypatch.setattr("cloudvip.clouds.command.driver.TICK", 1.0)
-    return hoster
+    return provider
 
 
 @pytest.fixture
-def node(tmp_path, hoster):
-    del hoster
+def node(tmp_path, provider):
+    del provider
     return ScriptedNode(tmp_path / "n1", tmp_path, 5)
 
 
@@ -72,41 +72,41 @@ def claim(node):
     return node.mover.claim("main", 120).outcome
 
 
-def test_audits_use_a_third_of_the_share(node, hoster):
+def test_audits_use_a_third_of_the_share(node, provider):
     claim(node)
-    hoster.requests = 0
+    provider.requests = 0
 
     for _ in ticks(node, 3600, 30):
         audit(node.mover, "main", 20, repair=True)
 
-    assert 250 <= hoster.requests <= SHARE / 3
+    assert 250 <= provider.requests <= SHARE / 3
 
 
 @pytest.mark.parametrize("ask", [report, decide])
-def test_a_caller_that_polls_keeps_getting_answers_within_the_share(node, hoster, ask):
+def test_a_caller_that_polls_keeps_getting_answers_within_the_share(node, provider, ask):
     claim(node)
 
     for _ in ticks(node, 3600, 10):
         audit(node.mover, "main", 20, repair=True)
         assert ask(node) == {Presence.HERE}
 
-    assert hoster.requests < SHARE
+    assert provider.requests < SHARE
 
 
-def test_polling_a_state_that_never_settles_keeps_within_the_share_and_delays_no_failover(node, hoster):
+def test_polling_a_state_that_never_settles_keeps_within_the_share_and_delays_no_failover(node, provider):
     claim(node)
     node.mover.release("main")
 
     for _ in ticks(node, 3600, 10):
         decide(node)
-    assert hoster.requests < SHARE
+    assert provider.requests < SHARE
 
     before = node.clock.skipped
     assert claim(node) is Outcome.SUCCESS
     assert node.clock.skipped == before
 
 
-def test_a_pair_can_be_watched_and_moved_with_100_requests_an_hour(tmp_path, hoster):
+def test_a_pair_can_be_watched_and_moved_with_100_requests_an_hour(tmp_path, provider):
     node = ScriptedNode(tmp_path / "n1", tmp_path, 1, command_rate_limit=100)
 
     for seconds in (1800, 30, 30, 1700):
@@ -115,54 +115,54 @@ def test_a_pair_can_be_watched_and_moved_with_100_requests_an_hour(tmp_path, hos
             audit(node.mover, "main", 20, repair=True)
             assert report(node) == decide(node) == {Presence.HERE}
         node.mover.release("main")
-        hoster.owners.clear()
+        provider.owners.clear()
         node.clock.sleep(5)
         assert report(node) == decide(node) == {Presence.ELSEWHERE}
 
     # Hetzner counts the reads of its dedicated servers apart from the claims.
-    assert hoster.requests - 4 * 5 <= 50
+    assert provider.requests - 4 * 5 <= 50
 
 
-def test_reports_leave_the_audit_a_fresh_answer(node, hoster):
+def test_reports_leave_the_audit_a_fresh_answer(node, provider):
     claim(node)
     for _ in ticks(node, 300, 1):
         report(node)
-    hoster.owners.clear()
+    provider.owners.clear()
 
     assert audit(node.mover, "main", 20, repair=True).outcome is Outcome.NOT_RUNNING
 
 
 @pytest.mark.parametrize("failing", [("claim", "locate"), ("claim",)])
-def test_an_engine_that_retries_through_an_outage_keeps_within_the_share(node, hoster, failing):
-    hoster.failing = failing
+def test_an_engine_that_retries_through_an_outage_keeps_within_the_share(node, provider, failing):
+    provider.failing = failing
 
     for _ in ticks(node, 3600, 0):
         assert claim(node) is Outcome.FAILED
         for _ in ticks(node, 6, 2):
             decide(node)
 
-    assert hoster.requests < SHARE
+    assert provider.requests < SHARE
 
 
 @pytest.mark.parametrize("vips", [1, 3])
-def test_retries_are_at_most_a_minute_apart_also_with_a_low_rate_limit(tmp_path, hoster, vips):
+def test_retries_are_at_most_a_minute_apart_also_with_a_low_rate_limit(tmp_path, provider, vips):
     node = ScriptedNode(tmp_path / "n1", tmp_path, vips, command_rate_limit=100 * vips)
-    hoster.failing, times = ("claim",), []
-    hoster.on_claim = lambda: times.append(node.clock.monotonic())
+    provider.failing, times = ("claim",), []
+    provider.on_claim = lambda: times.append(node.clock.monotonic())
 
     for _ in ticks(node, 3600, 5):
         assert claim(node) is Outcome.FAILED
 
     assert max(later - earlier for earlier, later in pairwise(times)) <= 60
     assert len(times) < 110
-    assert hoster.requests - 5 * len(times) < 25 * vips
+    assert provider.requests - 5 * len(times) < 25 * vips
 
 
 @pytest.mark.parametrize("ask", [report, decide])
-def test_polling_does_not_delay_the_retry_of_a_claim(node, hoster, ask):
+def test_polling_does_not_delay_the_retry_of_a_claim(node, provider, ask):
     for _ in ticks(node, 120, 2):
         ask(node)
-    hoster.on_claim = Mock(side_effect=[CloudError(ErrorKind.RETRYABLE, "503"), *[None] * 5])
+    provider.on_claim = Mock(side_effect=[CloudError(ErrorKind.RETRYABLE, "503"), *[None] * 5])
     before = node.clock.skipped
 
     assert claim(node) is Outcome.SUCCESS
@@ -170,38 +170,38 @@ def test_polling_does_not_delay_the_retry_of_a_claim(node, hoster, ask):
 
 
 @pytest.mark.parametrize(("limit", "outage"), [(3600, 60), (3600, 900), (1200, 200)])
-def test_a_watched_holder_takes_vips_back_within_a_minute_of_the_end_of_an_outage(tmp_path, hoster, limit, outage):
+def test_a_watched_holder_takes_vips_back_within_a_minute_of_the_end_of_an_outage(tmp_path, provider, limit, outage):
     node = ScriptedNode(tmp_path / "n1", tmp_path, 5, command_rate_limit=limit)
     claim(node)
-    hoster.owners.update(vip1="other", vip2="other")
+    provider.owners.update(vip1="other", vip2="other")
 
     for failing, seconds in ((("claim",), outage), ((), 60)):
-        hoster.failing = failing
+        provider.failing = failing
         for _ in ticks(node, seconds, 3):
             report(node)
             audit(node.mover, "main", 20, repair=True)
 
-    assert set(hoster.owners.values()) == {"n1"}
+    assert set(provider.owners.values()) == {"n1"}
 
 
-def test_a_holder_is_polled_through_an_outage_and_answers_soon_after_it(node, hoster):
+def test_a_holder_is_polled_through_an_outage_and_answers_soon_after_it(node, provider):
     claim(node)
-    hoster.failing = ("locate",)
+    provider.failing = ("locate",)
 
     for _ in ticks(node, 3600, 10):
         assert report(node) == {Presence.UNKNOWN}
-    assert hoster.requests < SHARE / 2
+    assert provider.requests < SHARE / 2
 
-    hoster.failing = ()
+    provider.failing = ()
     node.clock.sleep(10)
     assert report(node) == {Presence.HERE}
 
 
-def test_a_failover_succeeds_within_ten_seconds_of_the_end_of_a_short_outage(node, hoster):
-    hoster.failing = ("claim", "locate")
+def test_a_failover_succeeds_within_ten_seconds_of_the_end_of_a_short_outage(node, provider):
+    provider.failing = ("claim", "locate")
     for _ in ticks(node, 120, 5):
         claim(node)
-    hoster.failing, before = (), node.clock.skipped
+    provider.failing, before = (), node.clock.skipped
 
     assert claim(node) is Outcome.SUCCESS
     assert node.clock.skipped - before <= 10

@@ -146,7 +146,7 @@ def test_a_test_may_bind_the_vip_on_a_standby_but_no_foreign_address(bench, othe
 def test_a_lost_vip_is_a_failure_until_it_is_back(scripted):
     mover = scripted.mover
     mover.claim("main", 60)
-    (scripted.hoster / "vip2").write_text("other\n")
+    (scripted.provider / "vip2").write_text("other\n")
     scripted.install(claim=READ_ONLY)
     audit(mover, "main", 3, repair=True)
     assert ["has lost 203.0.113.2" in each.text for each in verdict(mover).failures] == [True]

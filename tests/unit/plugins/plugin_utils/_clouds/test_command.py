@@ -14,7 +14,7 @@ from ansible_collections.cloudvip.ha.plugins.plugin_utils._inventory.review impo
 from tests.unit.plugins.module_utils.test_l2 import DEFAULT, address, gather, link
 from tests.unit.plugins.plugin_utils._model.test_ordinary_hosts import facts, inputs
 
-SECRET = "s3cr3t-of-the-hoster"
+SECRET = "s3cr3t-of-the-provider"
 WEB = {"name": "web", "address": "203.0.113.5/32", "id": 123}
 
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Support for any hoster whose API moves an address: the user's own script claims and locates each VIP."""
+"""Support for any hosting provider whose API moves an address: the user's own script claims and locates each VIP."""
 
 from typing import TYPE_CHECKING, Iterator, Optional
 

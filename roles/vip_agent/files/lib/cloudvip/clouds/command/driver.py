@@ -16,7 +16,7 @@ from cloudvip.clouds.command.calls import CLAIM_RESERVE, RESERVE, CallLedger
 from cloudvip.clouds.command.script import CLAIM, GONE, LOCATE, LOCATE_SECONDS, TICK, Script, unknown
 from cloudvip.clouds.driver import AssignResult, Driver, Location, NodeView
 
-# The lock that serialises the claims of all groups: many hosters lock a server while one of its addresses changes.
+# The lock that serialises the claims of all groups: many providers lock a server while one of its addresses changes.
 CLAIM_LOCK = "script-claim."
 # The fill levels of the rate limit's bucket below which reports, and then all callers, reuse recent answers.
 _REPORT_LEVEL, _DECISION_LEVEL = 0.5, 0.25
@@ -80,7 +80,7 @@ class CommandDriver(Driver):
                 self._ledger.record_failure(CLAIM, vip.address, str(error))
                 if error.kind is ErrorKind.FATAL:
                     refused[waiting.pop(vip.address).address] = error
-                # Some hosters refuse a repeated claim. Wait out the time limit, in which a peer's claim may still end.
+                # Some providers refuse a repeated claim. Wait out the timeout, in which a peer's claim may still end.
                 elif wasted >= self._script.timeout:
                     for own in self._still_here(list(waiting.values()), deadline, abort_reason):
                         finish(own, None, f"{own.address} is here although {error}")
@@ -125,7 +125,7 @@ class CommandDriver(Driver):
         return min(working, key=lambda vip: answers.get(vip.address, (0, GONE))[1] == GONE, default=None)
 
     def _is_gone(self, vip: Vip, place: Location, deadline: Deadline, abort_reason: Callable[[], str] = str) -> bool:
-        """Return whether the hoster has lost a VIP for which `locate` has returned `place`. Raises OSError.
+        """Return whether the provider has lost a VIP for which `locate` has returned `place`. Raises OSError.
 
         A script may simply fail for a deleted address. In an outage, it would not answer for another VIP in between.
         """

@@ -22,10 +22,10 @@ CLAIM, LOCATE = "claim", "locate"
 LOCATE_SECONDS = 5.0
 # Seconds between two checks of whether to abort a call.
 TICK = 0.05
-REMEDY = "check the hoster's API, cloudvip_command and its secrets: see docs/command.md#the-contract"
+REMEDY = "check the provider's API, cloudvip_command and its secrets: see docs/command.md#the-contract"
 STRANGER = "a server outside of the cluster"
 GONE = "no such address"
-_RECREATE = "create the address at the hoster and check its name and id, or set the VIP absent; then run the playbook"
+_RECREATE = "create the address at the provider and check its name and id, or set the VIP absent; then run the playbook"
 # The exit status of a claim that must not be retried: EX_CONFIG of sysexits.h.
 _FINAL = 78
 _PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
@@ -63,7 +63,7 @@ class Script:
     def location(self, owner: Optional[str]) -> Location:
         """Return the location of a VIP that a node's ID, STRANGER or nobody has, or that is GONE."""
         if owner == GONE:
-            return gone_location("the script does not find the address at the hoster")._replace(remedy=_RECREATE)
+            return gone_location("the script does not find the address at the provider")._replace(remedy=_RECREATE)
         return Location(Presence.HERE if owner == self._node_id else Presence.ELSEWHERE, owner=owner, free=not owner)
 
     def inputs(self) -> Tuple[bytes, Dict[str, str]]:
