@@ -5,6 +5,7 @@ import os
 import subprocess
 import sys
 from functools import cache
+from pathlib import Path
 from types import ModuleType
 
 import pytest
@@ -75,7 +76,10 @@ def needs_neutron(item):
 def pytest_itemcollected(item):
     if item.nodeid.startswith(ANSIBLE_LOADS) or "tests.unit.playing" in helpers(item.module):
         item.add_marker(pytest.mark.ansible)
-    if item.nodeid.startswith("tests/lab/"):
+    if item.nodeid.startswith(("tests/lab/", "tests/soak/")):
+        if item.nodeid.startswith("tests/soak/"):
+            item.add_marker(pytest.mark.soak)
+        item.add_marker(pytest.mark.timeout(1800))
         return
     has_neutron = needs_neutron(item)
     if has_neutron or ROOT_HELPERS & helpers(item.module):
@@ -111,3 +115,32 @@ def pytest_runtest_makereport():
         report.outcome = "failed"
         report.longrepr = f"CI skips nothing. {report.longrepr[2]}"
     return report
+
+
+def pytest_addoption(parser):
+    add = parser.getgroup("lab", "the stories and the soak").addoption
+    add("--keep", action="store_true", help="leave the lab up")
+    add("--count-runs", type=Path, metavar="FILE", help="append a line for each build and each further playbook run")
+    add("--outage", type=int, default=60, help="seconds that an outage of the cloud's services lasts")
+    add("--flaps", type=int, default=100, help="number of random flaps of VRRP adverts")
+    add("--freezes", type=int, default=3, help="number of freezes of a node, of up to a minute each")
+    add("--splits", type=int, default=4, help="number of splits of a pair with fencing")
+    add("--switchovers", type=int, default=4, help="number of Patroni's switchovers")
+    add("--seed", type=int, help="the seed of the soak's random tests (default: a new one each time)")
+
+
+def pytest_make_parametrize_id(val, argname):
+    return val.name if argname == "recipe" else None
+
+
+@pytest.hookimpl(trylast=True)
+def pytest_collection_modifyitems(items):
+    """Within a story, group the tests by their cluster, and begin each group with the test that builds it."""
+    folders = {}
+
+    def position(item):
+        recipe = getattr(item, "callspec", None) and item.callspec.params.get("recipe")
+        folder = folders.setdefault(item.path.parent if "lab" in item.fixturenames else None, len(folders))
+        return folder, recipe.number if recipe else -1, not item.get_closest_marker("unbuilt")
+
+    items.sort(key=position)

@@ -38,15 +38,20 @@ def done(result: subprocess.CompletedProcess[str]) -> str:
     return result.stdout
 
 
-def checkout(target: Path) -> list[Path]:
-    """Copy what git would keep; the files and links of the copy."""
+def files() -> list[Path]:
+    """Return the checkout's files and links that git does not ignore."""
     # With a repository of its own: there may be none, or one that belongs to somebody else.
     with TemporaryDirectory() as repository:
         git = ("git", f"--git-dir={repository}", f"--work-tree={ROOT}")
         subprocess.run([*git, "init", "--quiet"], check=True, timeout=60)
         listing = [*git, "ls-files", "-z", "--others", "--exclude-standard"]
         names = subprocess.run(listing, cwd=ROOT, capture_output=True, text=True, check=True, timeout=60).stdout
-    paths = [Path(name) for name in names.split("\0") if name]
+    return [Path(name) for name in names.split("\0") if name]
+
+
+def checkout(target: Path) -> list[Path]:
+    """Copy `files` into a directory, and return them."""
+    paths = files()
     for path in paths:
         (target / path).parent.mkdir(parents=True, exist_ok=True)
         shutil.copy2(ROOT / path, target / path, follow_symlinks=False)

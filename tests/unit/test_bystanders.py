@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 
-from tests.lab.bystanders import unexplained
+from tests.lab.support.bystanders import unexplained
 
 OUTPUT = """These stay:
     - the packages

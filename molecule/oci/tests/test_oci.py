@@ -10,7 +10,7 @@ import pytest
 
 from lab.cloud.names import COMPARTMENT_ID, TENANCY_ID
 from lab.control import Control, Status
-from tests.lab.conftest import Lab
+from tests.lab.support.lab import Lab
 
 PERMISSIONS = Path(__file__).parents[3] / "docs/permissions.md"
 # Those of inventory/lab-pair.

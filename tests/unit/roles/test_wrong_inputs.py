@@ -4,8 +4,8 @@
 import pytest
 import yaml
 
-from tests.lab.wrong_inputs import WRONG, WRONG_WITH_SCRIPT
 from tests.unit.interpreter import ROOT
+from tests.wrong_inputs import WRONG, WRONG_WITH_SCRIPT
 
 
 @pytest.mark.parametrize("role", ["vip_agent", "pacemaker", "keepalived"])

@@ -96,7 +96,7 @@ def test_pacemaker_waits_for_a_slow_hoster(given, timeout, count, expected):
         ([WEB], {"fencing": "command"}, "cloudvip_fencing = 'command': expected none or oci"),
         ([WEB, {**vips(1)[0], "id": "123"}], {}, "id = '123': expected an ID of its own"),
         ([WEB], {"command_node_id": 7}, "cloudvip_command_node_id of n2 = 7: expected an ID of its own: n1 has"),
-        ([WEB], {"command_node_id": "nobody"}, "one word, and not nobody, other or null"),
+        ([WEB], {"command_node_id": "nobody"}, "one word, not nobody, other or null"),
         ([WEB], {"command_node_id": "my server"}, "one word"),
         (vips(2), {"command_rate_limit": 100}, "limit = 100: expected at least 200 requests an hour for 2 VIPs"),
         ([WEB], {"command_timeout": 0}, "cloudvip_command_timeout = 0: expected a whole number from 1 to 600"),

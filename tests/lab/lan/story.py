@@ -1,0 +1,86 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A pair in a plain network starts with Pacemaker, and gets keepalived, or ufw and unusual addresses."""
+
+from lab import bmc
+from tests.lab.support.cluster import other
+from tests.lab.support.lab import wait_until
+from tests.lab.support.recipe import Recipe, soak
+from tests.lab.support.traffic import ask
+
+# SECOND is a prefix of each node's own address in that subnet.
+WEB, SECOND, ROUTED = "10.20.1.50", "10.20.9.1", "10.20.8.50"
+VIPS = [
+    {"name": "web", "address": f"{WEB}/24"},
+    {"name": "second", "address": f"{SECOND}/24"},
+    {"name": "routed", "address": f"{ROUTED}/32", "interface": "eth0"},
+]
+# The usual unit of a compose project.
+STACK = "[Service]\nType=oneshot\nRemainAfterExit=yes\nExecStart=touch /run/stack\nExecStop=rm -f /run/stack\n"
+FURNISH = """
+set -e
+printf '{stack}' >/etc/systemd/system/stack.service
+echo Address=10.20.9.1{number}/24 >>/etc/systemd/network/eth0.network
+ip address add 10.20.9.1{number}/24 dev eth0
+apt-get install --yes --no-install-recommends ufw
+ufw allow 22/tcp; ufw allow 7/udp; ufw --force enable
+{{ {ufw}; }} >/var/tmp/ufw-before
+"""
+UFW = "cat /etc/ufw/*.rules; iptables --list-rules"
+READDRESS = """
+set -e
+sed -i s,={old}/,={new}/, /etc/systemd/network/eth0.network
+ip address delete {old}/24 dev eth0
+ip address add {new}/24 dev eth0
+ip route replace default via 10.20.1.1
+networkctl reload
+"""
+IPMI = {"ip": "{{ bmc_address }}", "username": bmc.USER, "password": bmc.PASSWORD, "lanplus": True}
+
+
+def furnish(cluster):
+    for node in cluster.nodes:
+        cluster.sh(node, FURNISH.format(stack=STACK, number=node[-1], ufw=UFW))
+
+
+def readdress(cluster, node):
+    """Swap between 10.20.1.1N and 10.20.1.2N, on the node and in the inventory. Return the old and the new address."""
+    old = cluster.hosts[node]["ansible_host"]
+    (new,) = {f"10.20.1.1{node[-1]}", f"10.20.1.2{node[-1]}"} - {old}
+    cluster.spoil()
+    cluster.sh(node, READDRESS.format(old=old, new=new))
+    cluster.hosts[node]["ansible_host"] = new
+    return old, new
+
+
+def sole_holder(cluster):
+    """Return the only node that has the VIP, if a client gets its answer."""
+    answering = ask("office", WEB)
+    return answering if [answering] == cluster.carriers(WEB) else None
+
+
+def move_to(cluster, node):
+    cluster.wait_until_well()
+    if cluster.holder != node:
+        cluster.sh(other(node), "cloudvip move main")
+    wait_until(f"{node} to serve", lambda: sole_holder(cluster) == node)
+    cluster.wait_until_well()
+
+
+# With the profile `fast`, a busy machine causes failovers.
+PACEMAKER = Recipe(
+    "lan-pacemaker",
+    "lab-l2",
+    "--cloud none --preinstalled",
+    {"cloudvip_profile": "balanced", "firewall_provider": "none"},
+)
+KEEPALIVED = PACEMAKER.then("lan-keepalived", cloudvip_engine="keepalived", firewall_provider="firewalld")
+BOTH = PACEMAKER, KEEPALIVED
+_HOSTS = {
+    "firewall_provider": "auto",
+    "cloudvip_vips": [*VIPS, {"name": "db", "address": "10.20.1.51/24"}],
+    "cloudvip_services": [{"name": "shop", "unit": "stack"}],
+}
+ORDINARY_HOSTS = (
+    PACEMAKER.then("hosts-keepalived", furnish, cloudvip_engine="keepalived", **_HOSTS),
+    soak(PACEMAKER.then("hosts-pacemaker", furnish, **_HOSTS)),
+)

@@ -1,0 +1,148 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Hosts with ufw, a second subnet, a routed address, a changing MAC address and a unit that systemd cannot watch."""
+
+import subprocess
+
+import pytest
+
+from lab import paths
+from tests.lab.lan.story import ORDINARY_HOSTS, ROUTED, SECOND, UFW, WEB
+from tests.lab.support.cluster import other
+from tests.lab.support.lab import wait_until
+from tests.lab.support.recipe import builds, on
+from tests.lab.support.traffic import ask
+
+CHECK = {"type": "script", "command": "/usr/bin/test -e /run/stack"}
+# By hand, because without udev, as in the lab, systemd-networkd configures no new interface.
+BRIDGE = """
+set -e
+systemctl stop systemd-networkd.socket systemd-networkd
+ip link add br0 up address 02:00:00:00:08:0{number} type bridge
+ip address flush dev eth0
+ip link set eth0 master br0
+ip address add 10.20.1.1{number}/24 dev br0
+ip address add 10.20.9.1{number}/24 dev br0
+ip route add default via 10.20.1.1
+"""
+# Changes of the holder's interface that have caused outages with other programs.
+# Each sleep is the length of the outage.
+INCIDENTS = {
+    "networkd restarts": "systemctl restart systemd-networkd",
+    "down and up": "ip link set eth0 down; sleep 1; ip link set eth0 up",
+    "addresses flushed": "ip address flush dev eth0; networkctl reconfigure eth0",
+    "another netmask": (
+        "ip address add {own}/23 dev eth0; ip address delete {own}/24 dev eth0; networkctl reconfigure eth0"
+    ),
+    "made anew": (
+        "ip netns add away; ip link set eth0 netns away; sleep 1; ip -n away link set eth0 netns 1; "
+        "ip netns delete away; ip link set eth0 up; networkctl reconfigure eth0"
+    ),
+}
+
+
+@pytest.fixture(autouse=True)
+def _neighbour(cluster):
+    """Give the neighbour routes to the unusual VIPs. A restore replaces the clients."""
+    lines = f"address replace 10.20.9.100/24 dev eth0\nroute replace {ROUTED} dev eth0\n"
+    subprocess.run(["ip", "-n", paths.client_netns("neighbour"), "-batch", "-"], input=lines, text=True, check=True)
+    assert cluster.holder
+
+
+def serving(cluster):
+    """Return the node that answers for all VIPs and runs the service, if one does."""
+    answers = {ask("neighbour", address) for address in (WEB, SECOND, ROUTED)}
+    running = {node for node in cluster.nodes if cluster.succeeds(node, "test -e /run/stack")}
+    return answers.pop() if len(answers) == 1 and answers == running else None
+
+
+def wait_for_one_holder(cluster):
+    wait_until("two fit nodes", lambda: all(cluster.succeeds(node, "cloudvip doctor") for node in cluster.nodes), 90)
+    wait_until("one holder", lambda: cluster.carriers(WEB) == [serving(cluster)])
+
+
+@builds(*ORDINARY_HOSTS)
+def test_all_vips_are_served_and_the_run_says_that_nobody_watches_the_service(cluster):
+    first = cluster.converge()
+
+    holder = wait_until("a holder", lambda: serving(cluster))
+    assert "systemd cannot watch stack" in " ".join(first.output.split())
+    assert "All is well" in first.output
+    assert cluster.sh(holder, "sysctl --values net.ipv4.ip_forward") == "0\n"
+    # The neighbour is on the link, and the gateway does not know its subnet.
+    assert "via" not in cluster.sh(holder, f"ip route get 10.20.9.100 from {SECOND}")
+    assert "untested service stack: stack has never started" in cluster.sh(other(holder), "cloudvip doctor")
+
+
+@on(*ORDINARY_HOSTS)
+@pytest.mark.parametrize("incident", [*INCIDENTS, "cable pulled"])
+def test_one_node_serves_and_the_other_would_take_over_after(cluster, lab, incident):
+    holder = wait_until("a holder", lambda: serving(cluster))
+
+    if incident in INCIDENTS:
+        cluster.sh(holder, INCIDENTS[incident].format(own=f"10.20.1.1{holder[-1]}"))
+    else:
+        cluster.control.nemesis("partition", holder)
+        try:
+            # This also shows that the node of the incident before really takes over.
+            wait_until("a second holder", lambda: WEB in lab.addresses(other(holder)))
+        finally:
+            cluster.control.nemesis("heal", holder)
+
+    wait_until("a holder", lambda: serving(cluster), 20)
+    wait_for_one_holder(cluster)
+
+
+@on(*ORDINARY_HOSTS)
+def test_new_mac_addresses_move_nothing_a_check_watches_the_service_and_all_follows_a_power_cut(cluster):
+    holder = wait_until("a holder", lambda: serving(cluster))
+    history = cluster.history(other(holder))
+    for number, node in enumerate(cluster.nodes):
+        cluster.sh(node, f"ip link set eth0 address 02:00:00:00:09:0{number}; ping -c 1 10.20.1.1")
+    # Less than a client needs to find out by itself.
+    wait_until("the client to learn of it", lambda: serving(cluster), 12)
+    assert "a takeover would work" in cluster.sh(holder, "cloudvip doctor")
+    cluster.settings["cloudvip_services"][0]["check"] = CHECK
+
+    run = cluster.run("site.yml")
+
+    assert "systemd cannot watch" not in " ".join(run.output.split())
+    assert serving(cluster) == holder
+    assert cluster.history(other(holder)) == history
+    # Until it has passed once, a check has its start period.
+    passed = "grep '\"passed\": true' /run/cloudvip/health-stack.service.json"
+    wait_until("the check to pass", lambda: cluster.sh(holder, passed, check=False))
+    cluster.sh(holder, "rm /run/stack")
+    wait_until("the service to be back", lambda: serving(cluster), 60)
+
+    # The node boots with its old MAC address.
+    wait_for_one_holder(cluster)
+    old = serving(cluster)
+    cluster.hit("kill", old)
+    wait_until("the other node to serve", lambda: serving(cluster) == other(old), 15)
+    cluster.heal()
+    wait_for_one_holder(cluster)
+    assert serving(cluster) == other(old)
+
+
+@on(*ORDINARY_HOSTS)
+def test_the_vips_follow_the_node_s_address_to_a_bridge(cluster):
+    """As when Proxmox or libvirt is set up."""
+    for node in (other(serving(cluster)), serving(cluster)):
+        cluster.sh(node, BRIDGE.format(number=node[-1]))
+        wait_for_one_holder(cluster)
+    cluster.vips[2]["interface"] = "br0"
+    holder = serving(cluster)
+
+    cluster.run("site.yml")
+
+    assert serving(cluster) == holder
+
+
+@on(*ORDINARY_HOSTS)
+def test_teardown_leaves_ufw_as_it_was(cluster):
+    before = cluster.everywhere("cat /var/tmp/ufw-before")
+    assert cluster.everywhere(UFW) != before
+
+    cluster.tear_down()
+
+    assert cluster.everywhere(UFW) == before

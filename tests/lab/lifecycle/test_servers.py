@@ -1,0 +1,40 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The pair gets IPv6 VIPs, and is removed."""
+
+import pytest
+
+from tests.lab.lifecycle.story import SERVERS, VERBOSE, assert_is_as_before
+from tests.lab.support.lab import wait_until
+from tests.lab.support.recipe import on, soak
+from tests.lab.support.traffic import Traffic
+
+IPV6 = ["2001:db8:0:a01::50", "2001:db8:0:a02::50"]
+
+
+@on(SERVERS)
+@pytest.mark.parametrize("engine", ["pacemaker", soak("keepalived")])
+def test_ipv6_vips_on_both_interfaces_answer_before_and_after_a_power_cut(cluster, lab, engine):
+    old, new = cluster.holder, cluster.standby
+    for vip in cluster.vips:
+        vip["state"] = "absent"
+    cluster.vips.extend({"name": f"six{number}", "address": f"{each}/64"} for number, each in enumerate(IPV6))
+    cluster.settings["cloudvip_engine"] = engine
+    cluster.run("site.yml")
+    assert lab.holders() == dict.fromkeys(IPV6, old)
+
+    with Traffic(cluster) as traffic:
+        traffic.wait_for(old)
+        cluster.hit("kill", old)
+        traffic.wait_for(new)
+        cluster.heal()
+        wait_until("the old holder's return", lambda: cluster.status(old).get("would_take_over"), 120)
+    assert cluster.carriers(*IPV6) == [new]
+
+
+@on(SERVERS)
+def test_a_teardown_leaves_the_hosts_as_they_were(cluster, lab):
+    removal = cluster.tear_down(*VERBOSE)
+
+    assert lab.holders() == {}
+    for node in cluster.nodes:
+        assert_is_as_before(cluster, node, removal)

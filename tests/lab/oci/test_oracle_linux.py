@@ -1,0 +1,88 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The main job, which CI runs: two routers like Oracle Linux 9 with bare VNICs get a new POD."""
+
+from lab.topology import ocid
+from tests.lab.oci.story import CUSTOMER1, HAS_CLI, ORACLE, POD1, POD2, POD3, POD3_CLIENT, TRANSIT, VENDOR, WITH_POD
+from tests.lab.routers.story import leftovers
+from tests.lab.support.lab import wait_until
+from tests.lab.support.recipe import builds, on
+from tests.lab.support.traffic import ask, without_loss
+
+
+def is_served_by(cluster, node):
+    """Whether this node answers the vendor at every VIP, and packets pass between the vendor and the PODs."""
+    expected = {("vendor", vip): node for vip in cluster.lab.holders()}
+    expected |= {("vendor", CUSTOMER1): "customer1", ("customer1", VENDOR): "vendor", ("customer1", POD1): node}
+    if "cloudvip_pods" in cluster.settings:
+        expected |= {("vendor", POD3_CLIENT): "pod3-client", ("pod3-client", VENDOR): "vendor"}
+    return all(ask(*question) == answer for question, answer in expected.items())
+
+
+def pod_addresses(cluster):
+    return [address for node in cluster.nodes for address in cluster.lab.addresses(node) if address.startswith("10.")]
+
+
+@builds(ORACLE)
+def test_the_first_run_serves_the_vips_and_the_customer(cluster, lab):
+    assert pod_addresses(cluster) == []
+
+    play = cluster.converge()
+
+    assert "All is well" in play.output
+    assert "WARNING" not in play.output
+    assert set(lab.holders()) == {TRANSIT, POD1, POD2}
+    assert is_served_by(cluster, cluster.holder)
+    assert cluster.succeeds("vr1", "oci --version") is HAS_CLI
+
+
+@on(ORACLE)
+def test_an_idle_run_changes_nothing(cluster):
+    holder = cluster.holder
+
+    play = cluster.run("site.yml")
+
+    assert (play.changed, cluster.holder) == ({"vr1": 0, "vr2": 0}, holder), play.output
+    assert "WARNING" not in play.output
+
+
+@builds(WITH_POD)
+def test_a_pod_is_added_and_the_others_lose_no_packet(cluster, lab):
+    holder = cluster.holder
+
+    with without_loss(cluster):
+        cluster.converge()
+
+    assert lab.holders()[POD3] == holder
+    assert is_served_by(cluster, holder)
+
+
+@on(WITH_POD)
+def test_the_standby_reboots_without_loss_and_could_take_over(cluster):
+    with without_loss(cluster):
+        cluster.reboot(cluster.standby)
+        cluster.wait_until_well()
+
+
+@on(WITH_POD)
+def test_the_rebooted_standby_serves_everything_after_a_power_cut_of_the_holder(cluster):
+    standby = cluster.standby
+
+    old = cluster.cut_the_power()
+
+    wait_until(f"{standby} to serve everything", lambda: is_served_by(cluster, standby))
+    cluster.control.nemesis("start", old)
+    cluster.wait_until_well()
+    assert cluster.holder == standby
+
+
+@on(WITH_POD)
+def test_teardown_leaves_nothing_on_the_nodes_or_in_the_cloud(cluster, lab):
+    # A teardown refuses to delete a VIP to which somebody else's route rule leads.
+    for subnet in ("vendor", "customer1", "pod1", "pod2"):
+        lab.network().update_route_table(ocid("routetable", subnet), {"routeRules": []})
+
+    cluster.tear_down()
+
+    assert (lab.holders(), leftovers(cluster)) == ({}, "")
+    assert [len(node.vnics) for node in cluster.control.status().nodes] == [3, 3]
+    assert pod_addresses(cluster) == []

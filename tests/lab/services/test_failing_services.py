@@ -1,0 +1,90 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""An essential service is slow, hangs or crashes in a loop."""
+
+import pytest
+
+from lab import app
+from tests.lab.services.story import SICK, WITH_APP
+from tests.lab.support.cluster import FORGET_FAILURES
+from tests.lab.support.lab import wait_until
+from tests.lab.support.recipe import on
+
+pytestmark = on(*WITH_APP)
+
+
+@pytest.fixture(autouse=True)
+def _working_service(cluster):
+    wait_for_service(cluster, cluster.holder)
+    # An exit right after the start would count as a failed start.
+    assert cluster.stays(4)
+    yield
+    cluster.everywhere(f"{app.MEND} {SICK}; {FORGET_FAILURES}")
+
+
+def wait_for_service(cluster, node, seconds=30):
+    def serves():
+        return cluster.holder == node and cluster.sh(node, app.ASK, check=False) == node
+
+    wait_until(f"{node} to serve", serves, seconds)
+
+
+@pytest.mark.parametrize("behaviour", ["crash-loop", "failing-start"])
+def test_a_service_that_systemd_keeps_restarting_fails_over(cluster, behaviour):
+    old, new = cluster.holder, cluster.standby
+
+    cluster.sh(old, app.behave(behaviour))
+
+    wait_for_service(cluster, new)
+    assert cluster.status(old)["failed_services"] == ["app"]
+
+
+def test_a_health_check_that_fails_during_a_slow_restart_moves_the_group(cluster):
+    old, new = cluster.holder, cluster.standby
+    cluster.sh(old, f"{app.behave('slow-start', 23)} && systemctl stop app")
+    wait_until("the restart", lambda: cluster.command(old, "systemctl is-active app")[1] == "activating")
+
+    cluster.sh(old, f"touch {SICK}")
+
+    wait_for_service(cluster, new, 60)
+
+
+def test_a_service_that_hangs_after_each_start_and_stops_slowly_fails_over(cluster):
+    old, new = cluster.holder, cluster.standby
+
+    cluster.sh(old, f"{app.behave('slow-stop', 50)} && {app.behave('hang')}")
+
+    wait_for_service(cluster, new, 180)
+
+
+@pytest.mark.parametrize(("command", "behaviour"), [("move", "failing-start"), ("maintenance on", "crash-loop")])
+def test_the_group_returns_from_a_node_on_which_the_service_fails(cluster, command, behaviour):
+    holder = cluster.holder
+    cluster.sh(cluster.standby, app.behave(behaviour))
+
+    status, output = cluster.command(holder, f"cloudvip {command}")
+
+    assert (status, f"has failed, and {holder} serves it" in output) == (1, True), output
+    wait_for_service(cluster, holder)
+    status, output = cluster.command(holder, "cloudvip maintenance on")
+    assert (status, "app has failed" in output) == (4, True), output
+
+
+def test_a_service_that_has_failed_on_both_nodes_is_retried_within_a_minute(cluster):
+    cluster.everywhere(app.behave("failing-start"))
+    for node in cluster.nodes:
+        wait_until(f"a failure on {node}", lambda n=node: cluster.status(n).get("failed_services"), 60)
+
+    cluster.sh("n1", app.MEND)
+
+    wait_for_service(cluster, "n1", 60)
+
+
+def test_restarts_by_a_person_and_a_single_crash_move_nothing(cluster):
+    holder = cluster.holder
+
+    cluster.sh(holder, f"{app.behave('slow-start', 8)} && for _ in 1 2 3; do systemctl restart app; done")
+    assert cluster.stays(15)
+    cluster.sh(holder, app.CRASH)
+
+    assert cluster.stays(25)
+    wait_for_service(cluster, holder)

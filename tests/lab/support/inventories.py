@@ -1,0 +1,48 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Options of ansible-playbook, and copies of the collection."""
+
+import json
+import shutil
+import subprocess
+from pathlib import Path
+
+from lab import paths
+from tests.lab.support.lab import ROOT
+
+
+def copy_of_checkout(directory: Path) -> Path:
+    """The files of this checkout, to be changed."""
+    listed = subprocess.run(
+        ["git", "ls-files", "-z", "--cached", "--others", "--exclude-standard"],
+        cwd=ROOT,
+        capture_output=True,
+        check=True,
+    )
+    for name in filter(None, listed.stdout.decode().split("\0")):
+        if not name.startswith("tests/") and ((ROOT / name).is_symlink() or (ROOT / name).exists()):
+            (directory / name).parent.mkdir(parents=True, exist_ok=True)
+            shutil.copy(ROOT / name, directory / name, follow_symlinks=False)
+    return directory
+
+
+def unpack(commit: str, checkout: Path) -> None:
+    """Put a released version into a directory."""
+    done = subprocess.run(["git", "archive", commit], cwd=ROOT, capture_output=True, check=False)
+    assert done.returncode == 0, f"this clone lacks the released commit {commit}: {done.stderr.decode()}"
+    subprocess.run(["tar", "--extract", "--directory", checkout], input=done.stdout, check=True)
+
+
+def extra(**variables) -> tuple[str, str]:
+    """The arguments of ansible-playbook that set these variables."""
+    return "-e", json.dumps(variables)
+
+
+def as_host(client: str, directory: Path) -> list[str]:
+    """The options of ansible-playbook that make a client of the lab a host of the inventory."""
+    python = directory / f"{client}-python"
+    python.write_text(f'#!/bin/sh\nexec ip netns exec {paths.client_netns(client)} /usr/bin/python3 "$@"\n')
+    python.chmod(0o755)
+    variables = {"ansible_connection": "local", "ansible_python_interpreter": str(python)}
+    hosts = directory / f"{client}.json"
+    hosts.write_text(json.dumps({"ungrouped": {"hosts": {client: variables}}}))
+    return ["-i", str(hosts)]

@@ -1,0 +1,40 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The upgrade that CI runs: a Debian pair with keepalived from the previous release."""
+
+from tests.lab.support.drills import slow_cloud
+from tests.lab.support.inventories import extra
+from tests.lab.support.lab import wait_until
+from tests.lab.support.recipe import on_bare
+from tests.lab.support.traffic import ask, without_a_gap, without_loss
+from tests.lab.upgrades.story import build_with_the_release, release
+
+NEW_VIP = "10.10.1.51"
+
+
+@on_bare(release("8c6c1723", "keepalived"))
+def test_the_pair_is_upgraded_and_then_gets_a_vip_a_move_and_a_power_cut(cluster, lab, subtests):
+    build_with_the_release(cluster)
+
+    with subtests.test("the upgrade loses no packet"):
+        with without_loss(cluster):
+            play = cluster.run("site.yml")
+        assert "cloudvip updated" in play.output
+        assert "All is well" in play.output
+
+    with subtests.test("a new VIP is served, and the old one loses no packet"):
+        cluster.vips.append({"name": "new", "address": f"{NEW_VIP}/24"})
+        with without_loss(cluster):
+            cluster.run("site.yml")
+        assert ask("client", NEW_VIP) == cluster.holder
+
+    with subtests.test("a planned move in a slow cloud has no gap"):
+        target = cluster.standby
+        with slow_cloud(cluster), without_a_gap(cluster) as clients:
+            cluster.run("playbooks/move.yml", *extra(move_to=target))
+            clients.wait_for(target)
+
+    with subtests.test("the standby answers after a power cut"):
+        cluster.wait_until_well()
+        standby = cluster.standby
+        cluster.cut_the_power()
+        wait_until("answers of the standby", lambda: {ask("client", vip) for vip in lab.holders()} == {standby})

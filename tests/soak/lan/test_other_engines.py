@@ -1,0 +1,79 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Nodes that have a corosync and a keepalived of their own."""
+
+from tests.lab.support.lab import wait_until
+from tests.lab.support.recipe import Recipe, on_bare
+
+NODES = {"n1": "10.20.1.11", "n2": "10.20.1.12"}
+RESOLVER = "10.20.1.53"
+MEMBERS = "".join(f"node {{\nname: {n}\nnodeid: {n[1]}\nring0_addr: {address}\n}}\n" for n, address in NODES.items())
+COROSYNC = f"""totem {{
+version: 2
+cluster_name: hypervisors
+secauth: on
+}}
+nodelist {{
+{MEMBERS}}}
+quorum {{
+provider: corosync_votequorum
+}}
+"""
+VRRP = f"""vrrp_instance resolver {{
+interface eth0
+virtual_router_id 53
+priority %s
+advert_int 1
+virtual_ipaddress {{
+{RESOLVER}/24
+}}
+}}
+"""
+
+
+def state(cluster, daemon):
+    """The process of a daemon on each node, whether it is enabled, and its files."""
+    shown = f"systemctl show -p MainPID -p UnitFileState {daemon}; find /etc/{daemon} -type f | sort | xargs md5sum"
+    return [cluster.sh(node, shown) for node in cluster.nodes]
+
+
+def serving(cluster):
+    return [node for node in cluster.nodes if cluster.sh(node, f"ip -oneline address show to {RESOLVER}")]
+
+
+def make_hypervisors(cluster):
+    """A pair of hypervisors, whose keepalived serves the address of a resolver."""
+    cluster.everywhere("apt-get update && apt-get install --yes --no-install-recommends corosync keepalived")
+    for node in cluster.nodes:
+        cluster.sh(node, f"printf '{COROSYNC}' > /etc/corosync/corosync.conf; printf %0256d 7 > /etc/corosync/authkey")
+        cluster.sh(node, f"printf '{VRRP}' {node[1]}0 > /etc/keepalived/keepalived.conf")
+        cluster.sh(node, "systemctl enable corosync keepalived && systemctl restart corosync keepalived")
+    wait_until(
+        "the nodes' own keepalived serves on the node with the higher priority", lambda: serving(cluster) == ["n2"]
+    )
+
+
+# A new firewall would cut the nodes' own cluster.
+SETTINGS = {"firewall_provider": "none", "cloudvip_vips": [{"name": "dns", "address": RESOLVER, "prefix": 24}]}
+HYPERVISORS = Recipe("hypervisors", "lab-l2", "--cloud none", SETTINGS, prepare=make_hypervisors)
+
+
+@on_bare(HYPERVISORS)
+def test_running_engines_are_refused_and_the_documented_takeover_leaves_corosync_alone(cluster):
+    corosync, keepalived = state(cluster, "corosync"), state(cluster, "keepalived")
+    for engine, mode, message in (
+        ("pacemaker", (), "in the corosync cluster 'hypervisors' (it runs; members: 10.20.1.11, 10.20.1.12)"),
+        ("keepalived", ("--check",), f"vrrp_instance resolver: {RESOLVER}/24"),
+    ):
+        cluster.settings["cloudvip_engine"] = engine
+        play = cluster.play("site.yml", *mode)
+        assert message in play.output, play.failure
+        assert (play.returncode != 0, set(play.changed.values())) == (True, {0})
+        assert (state(cluster, "corosync"), state(cluster, "keepalived")) == (corosync, keepalived)
+
+    cluster.everywhere("systemctl disable keepalived && systemctl kill --signal=KILL keepalived")
+    cluster.run("site.yml")
+    assert (serving(cluster), state(cluster, "corosync")) == (["n2"], corosync)
+
+    cluster.run("playbooks/update.yml")
+    cluster.tear_down()
+    assert state(cluster, "corosync") == corosync

@@ -1,0 +1,122 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""VIPs come and go, change their group, or vanish from the cloud."""
+
+import re
+import time
+
+from tests.lab.pair.story import BOTH, KEEPALIVED, PACEMAKER, VIP
+from tests.lab.support import engines
+from tests.lab.support.cluster import other
+from tests.lab.support.inventories import extra
+from tests.lab.support.lab import wait_until
+from tests.lab.support.recipe import on
+from tests.lab.support.traffic import ask
+
+SITE, VIPS = "site.yml", "playbooks/vips.yml"
+FIRST, SECOND = "10.10.1.51", "10.10.1.52"
+
+
+def takes_the_short_path(cluster, playbook):
+    """Run a playbook, which must prove the takeover on either path."""
+    output = cluster.run(playbook).output
+    assert "[cloudvip.ha.vip_agent : Examine | " in output, output
+    return "tasks/prepare.yml" not in output
+
+
+DELETED = "10.10.1.51"
+
+
+def operations(cluster, node, since):
+    """The claims and releases that have ended on a node since a time of day."""
+    journal = cluster.sh(node, f"journalctl --no-pager --identifier=cloudvip --since=@{since:.3f}")
+    return re.findall(r"operation=(claim|release) group=main outcome=(?!started)(\w+)", journal)
+
+
+def events(cluster, node, address=DELETED):
+    return [each["event"] for each in cluster.history(node) if each.get("addresses") == address]
+
+
+@on(KEEPALIVED)
+def test_both_playbooks_add_and_remove_a_vip_on_the_short_path_unless_a_node_has_drifted(cluster, lab):
+    cluster.spoil()
+    holder, before = cluster.holder, lab.holders()
+    first, second = {"name": "first", "address": f"{FIRST}/24"}, {"name": "second", "address": f"{SECOND}/24"}
+
+    for playbook, vip, address in ((SITE, first, FIRST), (VIPS, second, SECOND)):
+        cluster.vips.append(vip)
+        assert takes_the_short_path(cluster, playbook)
+        assert (lab.holders()[address], cluster.carriers(address)) == (holder, [holder])
+
+    first["state"] = "absent"
+    assert takes_the_short_path(cluster, SITE)
+
+    second["state"] = "absent"
+    cluster.sh(cluster.standby, "systemctl disable --now cloudvip-token.timer")
+    assert not takes_the_short_path(cluster, VIPS)
+    cluster.everywhere("systemctl is-active cloudvip-token.timer")
+    assert (lab.holders(), cluster.carriers(FIRST), cluster.carriers(SECOND)) == (before, [], [])
+
+    first["state"], cluster.settings["cloudvip_profile"] = "present", "balanced"
+    refused = cluster.play(VIPS)
+    assert "cloudvip_profile = 'balanced'" in refused.output, refused.failure
+    assert (refused.returncode, set(refused.changed.values()), lab.holders()) == (2, {0}, before)
+
+
+@on(*BOTH)
+def test_a_deleted_vip_blocks_no_failover_and_a_run_or_the_audit_restores_lost_vips(cluster, lab):
+    cluster.vips.append({"name": "lost", "address": DELETED, "prefix": 24})
+    cluster.run("playbooks/vips.yml")
+    first, began = lab.holders()[VIP], time.time()
+    second = other(first)
+    lab.network().delete_private_ip(cluster.ids()[DELETED])
+
+    cluster.control.nemesis("kill", first)
+    wait_until("a takeover", lambda: ask("client", VIP) == second)
+    cluster.control.nemesis("start", first)
+    wait_until("a standby", lambda: cluster.status(first).get("would_take_over"), 120)
+    assert set(operations(cluster, second, began)) == {("claim", "success")}
+    assert wait_until("the history", lambda: events(cluster, second), 90) == ["missing"]
+
+    move = cluster.play("playbooks/move.yml")
+    assert (lab.holders()[VIP], move.returncode != 0) == (first, True), move.failure
+    assert f"cannot serve all clients of {DELETED}" in move.output
+
+    began = time.time()
+    assert "All is well" in cluster.run("site.yml").output
+    assert ask("client", DELETED) == first
+    assert operations(cluster, first, began) == []
+    wait_until("the history", lambda: events(cluster, first)[-1:] == ["restored"], 90)
+
+    lab.network().private_ip_vnic_detach(cluster.ids()[VIP])
+    wait_until("the audit to take the VIP back", lambda: events(cluster, first, VIP) == ["taken", "restored"], 90)
+    wait_until("an answer", lambda: ask("client", VIP) == first)
+
+
+@on(KEEPALIVED)
+def test_a_group_gets_another_name_and_router_id_in_a_run_that_upgrades_the_program(cluster, traffic):
+    # With this profile, a new VRRP instance takes longest to elect a master.
+    slow = extra(cloudvip_profile="tolerant")
+    vips = [{"name": "app", "address": VIP, "prefix": 24, "group": "edge"}]
+    cluster.run("site.yml", *slow)
+    for node in cluster.nodes:
+        cluster.sh(node, "printf x >>/usr/lib/cloudvip/cloudvip.zip")
+
+    cluster.run("site.yml", *slow, *extra(cloudvip_vips=vips, cloudvip_virtual_router_ids={"edge": 200}))
+
+    cluster.wait_until_well()
+    assert traffic.lost() == {}
+
+
+@on(PACEMAKER)
+def test_07_fifty_vips_move_through_a_throttled_api(cluster, lab):
+    cluster.vips.extend({"name": f"v{n}", "address": f"10.10.1.{n}", "prefix": 24} for n in range(130, 179))
+    cluster.run("site.yml")
+    cluster.begin()
+    cluster.fault("status", service="api", method="PUT", status=429, probability=0.4)
+
+    new = engines.move_with_one_start(cluster, 20)
+
+    assert list(lab.holders().values()) == [new] * 50
+    assert len(engines.claims_of(cluster, new, cluster.since)) < 4 * 50
+    cluster.heal()
+    cluster.wait_until_well()

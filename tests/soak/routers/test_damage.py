@@ -1,0 +1,96 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The verdict names the damage that somebody has done to the routers, and its remedy works."""
+
+import re
+
+import pytest
+
+from tests.lab.routers.story import ALLOWED_PATHS, KEEPALIVED, PACEMAKER, reachable
+from tests.lab.support.inventories import extra
+from tests.lab.support.recipe import on
+
+FENCE = "crm_resource --resource cloudvip-fence"
+WITH_DISK = PACEMAKER.then("routers-disk", converge=lambda cluster: add_disk(cluster).run("site.yml"))
+
+
+def add_disk(cluster):
+    cluster.settings["cloudvip_services"] = [{"name": "disk", "agent": "ocf:heartbeat:Dummy", "group": "files"}]
+    cluster.vips.append({"name": "files", "address": "172.20.136.141/28", "group": "files"})
+    return cluster
+
+
+@on(KEEPALIVED)
+def test_a_sample_of_manual_changes_is_repaired_or_reported(cluster, lab):
+    cluster.write_inventory()
+    picks = ("--count", "6", "--seed", "1", "--only", "unit cloudvip-|setting|: route |rule \\w+:")
+
+    output = lab.run("sweep", "--play", f"-i {cluster.inventory}", *picks).stdout
+
+    assert output.splitlines()[-1].startswith("6 things"), output
+
+
+@on(PACEMAKER)
+def test_a_disabled_unit_is_not_well_and_the_node_boots_with_its_isolation(cluster):
+    with cluster.damaged(
+        cluster.standby, "systemctl disable cloudvip-router", "systemctl enable cloudvip-router"
+    ) as node:
+        output = cluster.verdict()
+        assert "All is well" not in output
+        assert "systemctl enable --now cloudvip-router.service" in output
+
+        cluster.reboot(node)
+        cluster.wait_for_connections(0)
+        assert cluster.sh(node, "nft list table inet cloudvip")
+
+
+@on(PACEMAKER)
+def test_a_deleted_route_rule_and_a_stricter_zone_are_not_well_and_the_playbook_repairs_both(cluster, lab):
+    cluster.spoil()
+    node = cluster.standby
+    lab.network().update_route_table(cluster.settings["route_tables"]["customer3"], {"routeRules": []})
+    output = cluster.verdict()
+    assert "All is well" not in output
+    assert "add the route to 172.16.0.0/12" in output
+    without_login = extra(cloudvip_oci_config_file="/nonexistent")
+    assert "Not examined: the routes" in cluster.run("playbooks/status.yml", *without_login).output
+
+    cluster.sh(node, "for how in '' --permanent; do firewall-cmd $how --zone=dmz --change-interface=ens6; done")
+    status = cluster.status(node)
+    assert not status["would_take_over"]
+    assert "routed through ens6 is dropped" in str(status["reasons"])
+
+    cluster.run("site.yml")
+    moved = cluster.run("playbooks/move.yml", *extra(move_group="main", move_to=node)).output
+
+    assert (cluster.holder, reachable()) == (node, ALLOWED_PATHS)
+    assert [word for word in ("warning", "Waiting", "All is well") if word in moved] == ["All is well"], moved[-3000:]
+
+
+@on(WITH_DISK)
+@pytest.mark.parametrize(
+    ("damage", "named"),
+    [
+        ("crm_resource --resource cloudvip.services.files --ban --node {}", "is banned from this node"),
+        ("pcs constraint location cloudvip.service.disk rule score=-INFINITY '#uname' eq {}", "cloudvip.service.disk"),
+        ("pcs stonith delete cloudvip-fence", "no device that fences"),
+        (f"{FENCE} --meta --set-parameter target-role --parameter-value Stopped", "no device that fences"),
+        ("crm_attribute --name stonith-enabled --update false", "a disk could run on two nodes"),
+    ],
+    ids=["ban", "rule", "no device", "disabled device", "no fencing"],
+)
+def test_a_disk_that_would_not_fail_over_is_not_well_and_the_remedy_works(cluster, lab, damage, named):
+    cluster.spoil()
+    add_disk(cluster)
+    node = next(node for node in cluster.nodes if node != lab.holders()["172.20.136.141"])
+
+    cluster.sh(node, damage.format(node))
+    output = cluster.verdict()
+    assert "All is well" not in output
+    assert named in output
+
+    remedy = re.search("-> (.*)", output)[1]
+    if "playbook" in remedy:
+        cluster.run("site.yml")
+    else:
+        cluster.sh(node, remedy)
+    cluster.wait_until_well()
