@@ -7,27 +7,44 @@ export MOLECULE_GLOB := molecule/*/molecule.yml
 unexport PYTHONDONTWRITEBYTECODE
 SHELL := /bin/sh
 
-.PHONY: help setup demo down test test-all ruff lint unit test-tools test-more lab-test molecule bench campaign reference format ee matrix sanity
 .DEFAULT_GOAL := help
+.PHONY: help setup demo down test test-more test-all soak ruff lint unit test-tools lab-test molecule bench campaign
+.PHONY: reference format ee matrix sanity quick-tests first-run oracle-linux previous-release integration-tests
 
-# Which tests `make unit` and `make lab-test` run, by the markers of pyproject.toml.
-SELECT ?= not thorough and not long
-
-# How many processes share the unit tests; with 0, pytest runs them itself.
+# Two run at a time, in this order. `services` builds on the clusters of `pair`, and `manual` on one of `lan`.
+STORIES = pair lan routers oci lifecycle upgrades services clouds manual emulation
+# The tests that `make unit`, `make lab-test` and `make story-NAME` run, by the markers of pyproject.toml.
+SELECT ?= not soak
+# Further arguments of pytest in the lab, such as -k power_cut.
+ARGS =
+# How many processes share the tests outside of the lab; with 0, pytest runs them itself.
 PROCESSES = 2
-
 # How many random faults a campaign has, and how many steps each of its histories. SEED, if set, says which.
 COUNT ?= 200
+# SCENARIO@RELEASE. A scenario with a hyphen is a variant for Debian's firewalls.
+SCENARIOS = $(foreach name,$(notdir $(patsubst %/molecule.yml,%,$(wildcard $(MOLECULE_GLOB)))),$(name)@$(if $(findstring -,$(name)),bookworm,el9-shaped)) \
+  $(foreach engine,pacemaker keepalived external,$(engine)@bookworm $(engine)@el10-shaped)
+
+PYTEST = pytest --tb=short --no-fold-skipped --durations 10
+PARALLEL = --numprocesses $(PROCESSES) --dist worksteal
+# CI proves that these tests need no root.
+AS_USER = $(if $(CI),python -m tools.ordinary_user)
+IN_LAB = tools/in-lab $(PYTEST) --verbose --keep $(ARGS)
+ALL_OF = --no-print-directory --keep-going
+TWO_AT_A_TIME = $(ALL_OF) --jobs 2 --output-sync=target
+RUNS = .cache/playbook-runs
 
 help:
-	@echo 'make demo      build a cluster on an emulated cloud, move its VIPs, and cut the power of their holder'
-	@echo 'make test      ruff and the unit tests; as root, also a cluster in the lab that survives a power cut'
-	@echo 'make test-more integration tests, routers like Oracle Linux that get a new POD, and an upgrade; CI runs both, and make lint'
-	@echo 'make test-all  these, the other tests in the lab, some scenarios, and the checks of Ansible (two to three hours; resumes; SEED=7: other variants; SEED=every: each test function)'
-	@echo 'make molecule  the scenarios of the roles; SCENARIOS=--help for options'
-	@echo 'make bench     against the OCI CLI, ocivip and a tutorial, in the lab (about three hours; BENCH=--help for options)'
-	@echo 'make campaign  the long tests, many flaps and freezes, then random faults and histories (hours; COUNT=50: so many, SEED=7: the same again)'
-	@echo 'make down      remove the lab'
+	@echo 'make demo        build a cluster on an emulated cloud, move its VIPs, and cut the power of their holder'
+	@echo 'make test        ruff and the unit tests; as root, also a cluster in the lab that survives a power cut'
+	@echo 'make test-more   integration tests, routers like Oracle Linux, and an upgrade; CI runs both, and make lint'
+	@echo 'make story-NAME  one story in the lab: $(STORIES)'
+	@echo 'make test-all    the linters, the checks of Ansible, and every test outside of the soak'
+	@echo 'make soak        the rare and long cases; make soak-NAME runs those of one story'
+	@echo 'make molecule    the scenarios of the roles; SCENARIOS=node@trixie chooses others'
+	@echo 'make bench       against the OCI CLI, ocivip and a tutorial, in the lab; BENCH=--help for options'
+	@echo 'make campaign    long outages, many flaps and freezes, then random faults (hours; COUNT=50: this many, SEED=7: the same again)'
+	@echo 'make down        remove the labs'
 	@echo 'also: setup lint unit lab-test sanity matrix ee reference format'
 
 setup:
@@ -54,18 +71,60 @@ down:
 	lab --name test1 down
 	lab --name test2 down
 
-# If the lab's packages cannot be installed, the suite leaves the cluster out and says so.
 test:
 	-@[ "$$(id -u)" -ne 0 ] || tools/bootstrap lab
 	@tools/bootstrap test
-	python -m tools.suite quick
+	@$(MAKE) $(TWO_AT_A_TIME) ruff quick-tests first-run
+
+quick-tests:
+	$(AS_USER) $(PYTEST) $(PARALLEL) --quiet
+
+# If this machine or this user cannot run the lab, only CI fails.
+first-run:
+	@if python -c 'from lab import host; from lab.nodes import podman; exit(host.missing() or podman.obstacle() or 0)'; \
+	then $(IN_LAB) tests/lab/pair/test_first_run.py; \
+	else echo 'Left out: the cluster and its power cut.'; [ -z "$(CI)" ]; fi
 
 test-more:
 	@tools/bootstrap lab test
-	python -m tools.suite more
+	@$(MAKE) $(TWO_AT_A_TIME) oracle-linux integration-tests previous-release
 
-test-all: setup test-tools
-	python -m tools.suite all $(if $(SEED),--seed $(SEED))
+oracle-linux:
+	CLOUDVIP_TEST_OCI_CLI=no $(IN_LAB) tests/lab/oci/test_oracle_linux.py
+
+previous-release:
+	$(IN_LAB) tests/lab/upgrades/test_previous_release.py
+
+integration-tests:
+	$(AS_USER) $(PYTEST) --quiet -m 'not slow and not soak and not root' tests/integration
+	$(PYTEST) --quiet -m 'not slow and not soak and root' tests/integration
+
+test-all: setup
+	@$(MAKE) $(ALL_OF) lint unit sanity lab-test
+
+story-%:
+	@tools/bootstrap
+	$(IN_LAB) -m '$(SELECT)' tests/lab/$*
+
+# The timed tests follow the others, with the machine to themselves.
+lab-test: setup
+	@mkdir -p .cache && : >$(RUNS)
+	@status=0; export PYTEST_ADDOPTS=--count-runs=$(RUNS); \
+	$(MAKE) $(TWO_AT_A_TIME) $(STORIES:%=story-%) SELECT='($(SELECT)) and not timed' || status=1; \
+	$(IN_LAB) -m '($(SELECT)) and timed' tests/lab || status=1; \
+	echo "$$(grep -c build $(RUNS)) builds and $$(grep -c run $(RUNS)) further playbook runs"; exit $$status
+
+soak: setup test-tools
+	@status=0; \
+	$(MAKE) $(TWO_AT_A_TIME) $(addprefix soak-,integration $(filter-out emulation,$(STORIES))) UNTIMED=1 || status=1; \
+	$(IN_LAB) -m 'soak and timed' tests/lab tests/soak || status=1; exit $$status
+
+soak-integration:
+	$(PYTEST) --quiet -m soak tests/integration
+
+soak-%:
+	@tools/bootstrap
+	$(IN_LAB) -m 'soak$(if $(UNTIMED), and not timed)' tests/lab/$* $(wildcard tests/soak/$*)
 
 ruff:
 	@tools/bootstrap test
@@ -83,12 +142,12 @@ lint: ruff
 	antsibull-changelog lint
 	tools/reference.py --check
 	pre-commit validate-config
-	shellcheck tools/bootstrap tools/opentofu tools/picture .ci/run playbooks/files/hetzner-floating-ip lab/nodes/rootfs/*.sh lab/nodes/enterprise/*.sh
+	shellcheck tools/bootstrap tools/in-lab tools/opentofu tools/picture .ci/run playbooks/files/hetzner-floating-ip lab/nodes/rootfs/*.sh lab/nodes/enterprise/*.sh
 	codespell
 
 unit: test-tools
 	@tools/bootstrap dev
-	pytest --numprocesses $(PROCESSES) --dist worksteal --durations 20 -m '$(SELECT)' tests/unit tests/collection
+	$(PYTEST) $(PARALLEL) --quiet -m '$(SELECT)' tests/unit tests/integration
 
 # Some integration tests need a browser, hcloud or promtool.
 test-tools: $(if $(shell command -v promtool),,.cache/prometheus)
@@ -101,21 +160,20 @@ test-tools: $(if $(shell command -v promtool),,.cache/prometheus)
 	  && rm prometheus_*.deb && mv $(CURDIR)/$@.partial $(CURDIR)/$@ \
 	  || { rm -rf $(CURDIR)/$@.partial; echo 'no promtool: the tests of the alerts are left out'; }
 
-lab-test:
-	pytest --tb=short --no-fold-skipped --durations 20 -m '$(SELECT)' tests/lab
-
-# All on the default release, and those of the engines on every Debian release.
 molecule: setup
-	tools/scenarios.py $(SCENARIOS)
+	@$(MAKE) $(ALL_OF) $(SCENARIOS:%=molecule-%)
+
+molecule-%:
+	CLOUDVIP_RELEASE=$(word 2,$(subst @, ,$*) bookworm) CLOUDVIP_MOLECULE_IMAGE= MOLECULE_EPHEMERAL_DIRECTORY=$(CURDIR)/.cache/molecule/$* \
+	  tools/in-lab molecule test --scenario-name $(firstword $(subst @, ,$*)) --destroy never
 
 bench: setup
 	python -m bench $(BENCH)
 
-# The tests come first: they build clusters of their own, and take the lab away at their end.
 campaign: setup
-	pytest --tb=short -m long tests/unit
-	pytest --tb=short -m long tests/lab --outage 300
-	pytest --tb=short tests/lab/test_keepalived_pair.py -k 'flap or breaks or still' --flaps 1000 --freezes 100
+	$(IN_LAB) tests/soak/oci/test_outages.py tests/soak/clouds/test_aws.py --outage 300
+	$(IN_LAB) tests/soak/pair/test_vrrp_flaps.py --flaps 1000 --freezes 100 --timeout 0
+	$(IN_LAB) tests/soak/services/test_repeated_faults.py -k splits --splits 20 --timeout 0
 	lab up
 	ansible-playbook site.yml -i inventory/lab
 	lab campaign --play '-i inventory/lab' --count $(COUNT) $(if $(SEED),--seed $(SEED))
@@ -128,7 +186,8 @@ sanity: setup
 
 # Every ansible-core that is supported, each with a Python that it runs on. Those that PATH lacks are left out.
 matrix:
-	tools/matrix.py
+	@tools/bootstrap dev
+	tox
 
 # What an execution environment is built from; no image is pulled or built.
 ee:

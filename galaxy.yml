@@ -42,3 +42,4 @@ build_ignore:
   - site.yml
   - tests
   - tools
+  - tox.ini

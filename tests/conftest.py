@@ -1,18 +1,16 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Mark the tests that are slow or depend on ansible-core, skip those that need root, and let CI skip none."""
+"""Options, markers, timeouts and the order of the tests. CI may skip none."""
 
 import os
 import subprocess
-import sys
 from functools import cache
 from pathlib import Path
-from types import ModuleType
 
 import pytest
 from hypothesis import HealthCheck, settings
 
 # Without this, an assertion that fails in a helper of the lab tests shows no values.
-pytest.register_assert_rewrite("tests.lab")
+pytest.register_assert_rewrite("tests.lab", "tests.soak")
 
 # Every run tries the same examples, and a slow machine fails no test.
 settings.register_profile(
@@ -21,79 +19,25 @@ settings.register_profile(
 settings.load_profile("seeded")
 
 
-# Tests of what Ansible loads by itself.
-ANSIBLE_LOADS = tuple(f"tests/unit/plugins/{kind}/" for kind in ("action", "callback", "filter", "lookup"))
-# CI has no time for these, or for their programs: a browser, hcloud, Oracle's CLI, promtool, ansible-builder.
-SLOW_PATHS = (
-    "tests/collection/",
-    "tests/unit/contract/test_ownership.py",
-    "tests/unit/lab/test_hetzner.py",
-    "tests/unit/monitoring/",
-    "tests/unit/page/test_browser.py",
-    "tests/unit/plugins/modules/test_aws_cluster.py",
-    "tests/unit/roles/firewall/test_role.py",
-    "tests/unit/roles/oci/test_role.py",
-    "tests/unit/roles/oci_cli/test_emergency.py",
-    "tests/unit/roles/oci_cli/test_role.py",
-    "tests/unit/roles/vip_agent/test_command_rate.py",
-    "tests/unit/roles/vip_agent/test_l2.py",
-)
-ROOT_HELPERS = {"tests.unit.roles.fake_nodes", "tests.unit.roles.firewall.hosts"}
-# A test that uses one of these takes seconds, or needs a program that `make test` does not install.
-INTEGRATION_HELPERS = {
-    "tests.unit.contract.tenancy",
-    "tests.unit.playing",
-    "tests.unit.roles.firewall.hosts",
-    "tests.unit.roles.vip_agent.network",
-}
-NOT_QUICK = ("integration", "thorough", "long")
+TIMEOUT_SECONDS = {"unit": 300, "integration": 1800, "lab": 1800, "soak": 1800}
 
 
 def pytest_configure(config):
-    if config.args_source is pytest.Config.ArgsSource.TESTPATHS and not config.option.markexpr:
-        config.option.markexpr = " and ".join(f"not {marker}" for marker in NOT_QUICK)
-
-
-@cache
-def helpers(module):
-    """The modules of the tests from which one imports, by itself or through another one."""
-    seen, left = set(), [module]
-    while left:
-        for value in list(vars(left.pop()).values()):
-            name = value.__name__ if isinstance(value, ModuleType) else getattr(value, "__module__", None)
-            if isinstance(name, str) and name.startswith("tests.") and name in sys.modules and name not in seen:
-                seen.add(name)
-                left.append(sys.modules[name])
-    return seen
-
-
-def needs_neutron(item):
-    # The fixtures of the contract suite request Neutron only when they run.
-    is_openstack_contract = "tests.unit.contract.tenancy" in helpers(item.module) and "openstack" in item.nodeid
-    return is_openstack_contract or "control_plane" in item.fixturenames
+    if not config.option.markexpr and config.args_source is pytest.Config.ArgsSource.TESTPATHS:
+        config.option.markexpr = "not slow"
 
 
 def pytest_itemcollected(item):
-    if item.nodeid.startswith(ANSIBLE_LOADS) or "tests.unit.playing" in helpers(item.module):
-        item.add_marker(pytest.mark.ansible)
-    if item.nodeid.startswith(("tests/lab/", "tests/soak/")):
-        if item.nodeid.startswith("tests/soak/"):
-            item.add_marker(pytest.mark.soak)
-        item.add_marker(pytest.mark.timeout(1800))
-        return
-    has_neutron = needs_neutron(item)
-    if has_neutron or ROOT_HELPERS & helpers(item.module):
+    level = item.nodeid.split("/")[1]
+    if not item.get_closest_marker("timeout") and item.config.getoption("--timeout") is None:
+        item.add_marker(pytest.mark.timeout(TIMEOUT_SECONDS[level]))
+    if level == "soak":
+        item.add_marker(pytest.mark.soak)
+    # These tests install and start the real Neutron. The contract's fixture `cloud` requests it only when it runs.
+    is_contract = "cloud" in item.fixturenames and "openstack" in item.nodeid and "/vip_agent/" not in item.nodeid
+    if is_contract or "control_plane" in item.fixturenames:
         item.add_marker(pytest.mark.root)
-    if has_neutron or item.nodeid.startswith(SLOW_PATHS):
         item.add_marker(pytest.mark.slow)
-    if (
-        item.get_closest_marker("slow")
-        or INTEGRATION_HELPERS & helpers(item.module)
-        or "aws_account" in item.fixturenames
-    ):
-        item.add_marker(pytest.mark.integration)
-    if not any(map(item.get_closest_marker, NOT_QUICK)):
-        item.add_marker(pytest.mark.timeout(300))
 
 
 @cache
@@ -140,7 +84,9 @@ def pytest_collection_modifyitems(items):
 
     def position(item):
         recipe = getattr(item, "callspec", None) and item.callspec.params.get("recipe")
-        folder = folders.setdefault(item.path.parent if "lab" in item.fixturenames else None, len(folders))
+        folder = folders.setdefault(
+            item.path.parent if item.nodeid.startswith(("tests/lab", "tests/soak")) else None, len(folders)
+        )
         return folder, recipe.number if recipe else -1, not item.get_closest_marker("unbuilt")
 
     items.sort(key=position)

@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Each operation that moves a group, and each kind of target to which it must refuse to move one.
 
-tests/lab/test_unfit_targets.py runs the real playbooks against real damage. Its namesake among the agent's unit
-tests runs their planning code against the findings that the damage causes.
+The agent's test_unfit_targets.py runs their planning code against the findings that each damage causes.
+tests/soak/routers/test_refusals.py runs the real playbooks against one real damage.
 """
 
 import re

@@ -15,16 +15,16 @@ import shutil
 import subprocess
 import sys
 import xml.etree.ElementTree as ET
+from importlib.metadata import version
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
-from tests.collection import package
-from tools import matrix
+from tests.integration.collection import package
 
-CACHE = matrix.ROOT / ".cache" / "sanity"
+CACHE = package.ROOT / ".cache" / "sanity"
 VENV, HOME = CACHE / "venv", CACHE / "home"
-SETTINGS = matrix.ROOT / "tests" / "sanity"
-CORE = matrix.pins()["ansible-core"]
+SETTINGS = package.ROOT / "tests" / "sanity"
+CORE = f"ansible-core=={version('ansible-core')}"
 TOOLS = (CORE, "antsibull-docs==2.28.0", "galaxy-importer==0.4.44")
 # Galaxy rejects a package without this URL, which only the publisher knows.
 REPOSITORY = "https://example.org/cloudvip"
@@ -36,10 +36,8 @@ NOT_APPLICABLE = ("empty-init", "pslint", "shellcheck")
 
 def install_tools() -> None:
     """Create the virtual environment, and a home directory for the environments that ansible-test creates."""
-    with matrix.stamped(VENV, *TOOLS) as is_stale:
-        if is_stale:
-            subprocess.run([sys.executable, "-m", "venv", "--clear", VENV], check=True)
-            matrix.install(VENV, *TOOLS)
+    subprocess.run([sys.executable, "-m", "venv", VENV], check=True)
+    subprocess.run([VENV / "bin/pip", "install", "--quiet", "--disable-pip-version-check", *TOOLS], check=True)
     GET_PIP.parent.mkdir(parents=True, exist_ok=True)
     GET_PIP.write_text("import ensurepip\n\nensurepip.bootstrap()\n")
     listing = subprocess.check_output([VENV / "bin/python", "-m", "pip", "config", "list"], text=True)

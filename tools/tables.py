@@ -105,18 +105,7 @@ def aws_policy(_file: Path) -> str:
     return json.dumps({"Version": "2012-10-17", "Statement": [statement]}, indent=2) + "\n"
 
 
-def support(page: Path) -> str:
-    """The page about releases, with a row for each that `matrix.py` runs. A row keeps the result that it has."""
-    rows = re.findall(r"^\| ([\d.]+) \| ([\d.]+) \| ([\d.]+) \| (.+) \|$", page.read_text(encoding="utf-8"), re.M)
-    results = {row[:3]: row[3] for row in rows}
-    releases = table(
-        ("ansible-core", "its Python", "oldest Python of nodes", "tests"),
-        ((*release, results.get(release, "not run")) for release in source("tools.matrix").RELEASES),
-    )
-    return filled(page, {"the releases": releases})
-
-
 def pages() -> dict[Path, str]:
     """The text that each page is to have."""
-    writers = {"permissions.md": permissions, "aws.md": aws, "aws-controller.json": aws_policy, "support.md": support}
+    writers = {"permissions.md": permissions, "aws.md": aws, "aws-controller.json": aws_policy}
     return {ROOT / "docs" / name: write(ROOT / "docs" / name) for name, write in writers.items()}

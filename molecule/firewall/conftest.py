@@ -23,7 +23,7 @@ from lab import paths
 from lab.control import Machine, Status
 from lab.fabric import ns
 from lab.nodes import podman
-from tests.unit.roles.firewall.hosts import socket_of
+from tests.integration.roles.firewall.hosts import socket_of
 
 Ways = Callable[..., set[str]]
 """Tries the ways that it is given, and returns those by which packets get in."""

@@ -1073,7 +1073,7 @@ commands:
     - lab saved
     - lab forget mine
 # The keys of what is printed with --json; [] stands for each entry of a list, * for each VIP group.
-# Those that need an engine or a router's kernel are compared on real nodes, by tests/lab/test_release.py.
+# Those that need an engine or a router's kernel are compared on real nodes, by tests/lab/upgrades.
 answers:
   cloudvip status --json:
     [clock_skew_seconds, failing_checks, groups, 'groups.*', 'groups.*.audit', 'groups.*.claimed',
@@ -1112,7 +1112,7 @@ alerts:
    CloudvipAuditTooOld, CloudvipTokenTooOld, CloudvipStandbyCheckFails, CloudvipNotAllIsWell,
    CloudvipConnectionTableFull, CloudvipMetricsTooOld, CloudvipMaintenanceForgotten,
    CloudvipGroupStuck]
-# tests/unit/terraform opens the state of 41aa3d85.
+# tests/integration/terraform opens the state of 41aa3d85.
 terraform:
   variable:
     [compartment_id, ssh_sources, ssh_public_key_file, pods, name, region, availability_domain, shape,

@@ -7,7 +7,7 @@ from pathlib import Path
 import ansible_runner
 import pytest
 
-from tests.collection import package
+from tests.integration.collection import package
 from tests.lab.lifecycle.story import SERVERS, VERBOSE
 from tests.lab.support.lab import ENVIRONMENT, Play
 from tests.lab.support.recipe import builds, on

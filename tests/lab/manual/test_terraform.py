@@ -6,7 +6,7 @@ import re
 
 import pytest
 
-from tests.collection import package
+from tests.integration.collection import package
 from tests.lab.manual.story import commands
 from tests.lab.support.lab import ROOT, wait_until
 

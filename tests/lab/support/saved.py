@@ -13,7 +13,7 @@ from pathlib import Path
 
 from lab import saved
 from lab.control import LabError
-from tests.collection import package
+from tests.integration.collection import package
 from tests.lab.support import cold_boot
 from tests.lab.support.cluster import Cluster
 from tests.lab.support.lab import ROOT

@@ -4,9 +4,6 @@
 from __future__ import annotations
 
 import os
-import subprocess
-from collections.abc import Iterator
-from pathlib import Path
 
 import pytest
 from typer.testing import CliRunner
@@ -15,56 +12,11 @@ from lab import cli, network, paths
 from lab.control import LabError
 from lab.fabric import ns
 
-FORWARD = Path("/proc/sys/net/ipv4/ip_forward")
-MACHINE = f"cvtest-{os.getpid()}"
-
 
 @pytest.mark.parametrize("name", ["B", "lab-2", "ninechars", "ä", "b/../c"])
 def test_a_name_that_does_not_fit_into_that_of_a_link_is_refused(name: str) -> None:
     with pytest.raises(LabError, match=f"--name {name}: expected 1 to 8 small letters and digits"):
         network.check_name(name)
-
-
-@pytest.fixture
-def machine() -> Iterator[None]:
-    """The network of a machine that does not forward."""
-    ns.create(MACHINE)
-    try:
-        with ns.enter(MACHINE):
-            FORWARD.write_text("0\n")
-            yield
-    finally:
-        ns.delete(MACHINE)
-
-
-def links() -> list[str]:
-    lines = subprocess.check_output(["ip", "-brief", "link"], text=True).splitlines()
-    return [line.split("@")[0] for line in lines if line.startswith("cvl")]
-
-
-@pytest.mark.usefixtures("machine")
-@pytest.mark.root
-def test_labs_come_and_go_in_any_order_and_leave_the_machine_as_it_was() -> None:
-    names = [f"{letter}{os.getpid() % 10**7}" for letter in "xy"]
-    first, second = map(paths.prefix, names)
-    try:
-        for name in names:
-            network.build(name)
-        reached = subprocess.run(["ip", "netns", "exec", first, "ip", "route", "get", "192.0.2.1"], check=False)
-        assert reached.returncode == 0
-        assert links() == [f"{first}-up", f"{second}-up"]
-        routes = subprocess.check_output(["ip", "route"], text=True).splitlines()
-        assert len({route.split()[0] for route in routes}) == 2, "the uplinks overlap"
-
-        network.remove(names[0])
-        assert (links(), FORWARD.read_text()) == ([f"{second}-up"], "1\n")
-
-        network.remove(names[1])
-        assert (links(), FORWARD.read_text()) == ([], "0\n")
-        assert subprocess.check_output(["nft", "list", "ruleset"], text=True) == ""
-    finally:
-        for namespace in (first, second):
-            ns.delete(namespace)
 
 
 def test_a_lab_that_is_not_up_is_not_made_by_looking_at_it(monkeypatch: pytest.MonkeyPatch) -> None:

@@ -15,7 +15,7 @@ from lab.cloud.names import TENANCY_ID
 from lab.cloud.state import RouteRule
 from lab.cloud.testing import Running
 from lab.topology import Topology, ocid
-from tests.unit.contract.sweep import instant_patience
+from tests.unit.omissions import instant_patience
 
 
 class World:

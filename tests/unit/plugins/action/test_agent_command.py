@@ -5,6 +5,8 @@ import pytest
 
 from tests.unit.plugins.action.acting import action
 
+pytestmark = pytest.mark.ansible
+
 
 @pytest.mark.parametrize(
     ("rc", "stdout", "changed", "failed"), [(0, "", False, False), (0, "main", True, False), (1, "", False, True)]

@@ -3,6 +3,7 @@ import pytest
 
 from tests.unit.plugins.action.acting import action, said
 
+pytestmark = pytest.mark.ansible
 REFUSED = {
     "level": "failure", "subject": "UpdatePrivateIp", "text": "10.0.0.4: 404", "remedy": "allow it",
     "temporary": True, "operation": "UpdatePrivateIp", "permissions": ["VNIC_ASSIGN"],

@@ -5,6 +5,7 @@ from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.problems import 
 
 from tests.unit.plugins.action.acting import action, said
 
+pytestmark = pytest.mark.ansible
 VNIC = "ocid1.vnic.oc99.lab.a5"
 VIP = {"address": "10.0.0.4", "bindings": {"vr1": {"vnic_id": VNIC}}}
 MODEL = {"nodes": ["vr1"], "groups": [{"name": "main", "vips": [VIP]}], "absent": [], "router": False}

@@ -4,6 +4,7 @@
 import re
 from collections import Counter
 
+import pytest
 from ansible.module_utils.common.parameters import DEFAULT_TYPE_VALIDATORS
 from ansible_collections.cloudvip.ha.plugins.action.call import FILES, FUNCTIONS
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.action import argument_spec
@@ -11,6 +12,7 @@ from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.action import ar
 from tests.unit.interpreter import ROOT
 from tests.unit.sources import parse_yaml
 
+pytestmark = pytest.mark.ansible
 TASKS = [parse_yaml(path.read_text()) for path in (*ROOT.glob("playbooks/**/*.yml"), *ROOT.glob("roles/*/tasks/*.yml"))]
 
 

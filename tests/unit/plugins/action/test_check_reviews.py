@@ -6,6 +6,7 @@ from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.problems import 
 
 from tests.unit.plugins.action.acting import action, said
 
+pytestmark = pytest.mark.ansible
 CHECK = {"name": "page", "type": "tcp", "host": "127.0.0.1", "port": 80}
 SERVICE = {"name": "site", "unit": "web", "group": "main", "check": {"type": "tcp", "port": 80}}
 MODEL = {"nodes": ["vr1", "vr2"], "engine": "pacemaker", "checks": [CHECK], "services": [SERVICE]}

@@ -5,6 +5,8 @@ import pytest
 
 from tests.unit.plugins.action.acting import action, said
 
+pytestmark = pytest.mark.ansible
+
 
 @pytest.mark.parametrize(("kind", "polls"), [("standby", 8), ("maintenance", 8), ("no member", 61)])
 def test_a_node_in_standby_is_not_awaited_for_minutes(monkeypatch, kind, polls):

@@ -3,6 +3,7 @@ import pytest
 from ansible.errors import AnsibleFilterError
 from ansible_collections.cloudvip.ha.plugins.filter import cluster, compat
 
+pytestmark = pytest.mark.ansible
 TABLE = {"default": "any", "RedHat": "family", "RedHat 8": "family 8", "Rocky": "Rocky", "Rocky 8": "Rocky 8"}
 
 

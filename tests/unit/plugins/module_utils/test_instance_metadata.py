@@ -13,7 +13,7 @@ from typing import Any
 import pytest
 from ansible_collections.cloudvip.ha.plugins.module_utils import _host, _instance_metadata
 
-from tests.unit.contract.sweep import Omission, Tap
+from tests.unit.omissions import Omission, Tap
 from tests.unit.plugins.module_utils.conftest import Service
 
 INSTANCE = {

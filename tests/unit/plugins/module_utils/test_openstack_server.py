@@ -66,18 +66,6 @@ def drive(tmp_path: Path) -> Path:
     return image
 
 
-@pytest.mark.root
-def test_without_the_service_the_config_drive_is_read_and_unmounted(drive: Path, dmi: Path) -> None:
-    # Other tests have mounts of other kinds meanwhile.
-    def images() -> list[str]:
-        return [line for line in Path("/proc/self/mounts").read_text().splitlines() if line.startswith("/dev/loop")]
-
-    before = images()
-
-    assert identify(NOBODY, drive, dmi) == (UUID, PROJECT, ())
-    assert images() == before
-
-
 def test_a_config_drive_without_a_server_is_passed_over(tmp_path: Path, dmi: Path) -> None:
     empty = tmp_path / "config-2"
     empty.write_bytes(bytes(4096))

@@ -83,14 +83,6 @@ def test_units_have_no_state_if_systemd_does_not_answer(tmp_path: Path, run: Run
     assert run(node_info.main, units=["corosync.service"])["states"] == {}
 
 
-@pytest.mark.parametrize("wrong", [[], ["kernel.osrelease = 0"], ["net.ipv4.conf.missing.send_redirects = 0"]])
-@pytest.mark.integration
-def test_settings_count_if_the_kernel_has_them_all(run: Run, wrong: list[str]) -> None:
-    found = run(node_info.main, package_manager="apt", settings=["kernel.ostype = Linux", *wrong])
-
-    assert found["in_force"] == (not wrong)
-
-
 @pytest.mark.parametrize(
     "harm",
     [

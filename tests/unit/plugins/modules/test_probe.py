@@ -3,11 +3,8 @@
 
 from __future__ import annotations
 
-import json
 import os
 import socket
-import subprocess
-import sys
 import time
 from pathlib import Path
 
@@ -130,23 +127,6 @@ def test_outages(lost: list[int], late: list[int], expected: list[list[float | N
     pings.answered = {n: at + round_trip + (2 if n in late else 0) for n, at in enumerate(pings.sent) if n not in lost}
 
     assert pings.outages() == [pytest.approx(outage) for outage in expected]
-
-
-@pytest.mark.integration
-@pytest.mark.parametrize(("way", "sender"), [("sockets", ""), ("program", "ping")])
-@pytest.mark.root
-def test_an_ordinary_user_measures_an_outage_at_400_ms_of_round_trip(way: str, sender: str) -> None:
-    command = ["unshare", "--net", sys.executable, str(Path(__file__).with_name("distant.py")), way]
-    environment = {**os.environ, "PYTHONPATH": os.pathsep.join(sys.path)}
-
-    done = subprocess.run(command, env=environment, capture_output=True, text=True, check=False)
-
-    assert done.returncode == 0, done.stderr
-    measured, real = json.loads(done.stdout).values()
-    assert Path(measured["program"]).name == sender
-    # The resolution grows with the load of the machine, and so does the error of the stand-in for the VIP.
-    error = 0.05 + 2 * measured["resolution"]
-    assert measured["outages"] == {address: [pytest.approx(outage, abs=error)] for address, outage in real.items()}
 
 
 def test_a_user_who_cannot_ping_at_all_learns_the_ways_out(run: Run, monkeypatch: pytest.MonkeyPatch) -> None:

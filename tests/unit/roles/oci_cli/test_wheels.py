@@ -5,26 +5,17 @@ from __future__ import annotations
 
 import re
 from functools import cache
-from importlib import metadata
 from pathlib import Path
 from typing import Any
 
 import pytest
 import yaml
 from packaging.requirements import Requirement
-from packaging.utils import canonicalize_name
 
-from tools.oci_cli_wheels import MACHINES, PYTHONS, WHEELS, environment, requirements, version
+from tools.oci_cli_wheels import MACHINES, PYTHONS, WHEELS, requirements
 
 ROLE = Path(__file__).parents[4] / "roles/oci_cli"
-NODES = [(python, machine) for python in PYTHONS for machine in MACHINES]
 PIN = re.compile(r"^(?P<pin>\S.*?)(?P<hashes>(?: \\\n    --hash=sha256:[0-9a-f]{64})+)\n", re.MULTILINE)
-
-
-@cache
-def installed() -> list[tuple[str, str, list[str]]]:
-    """The name, version and requirements of each package in this environment."""
-    return [(canonicalize_name(d.name), d.version, d.requires or []) for d in metadata.distributions()]
 
 
 @cache
@@ -32,34 +23,11 @@ def listed() -> list[Requirement]:
     return [Requirement(found["pin"]) for found in PIN.finditer(WHEELS.read_text(encoding="utf-8"))]
 
 
-def on_node(python: str, machine: str) -> dict[str, str]:
-    """What pip installs on such a node: versions by name."""
-    needed = [r for r in listed() if r.marker is None or r.marker.evaluate(environment(python, machine))]
-    pins: dict[str, str] = {canonicalize_name(r.name): str(r.specifier).removeprefix("==") for r in needed}
-    assert len(pins) == len(needed)
-    return pins
-
-
 def test_nothing_is_in_the_list_but_pins_with_hashes() -> None:
     rest = PIN.sub("", WHEELS.read_text(encoding="utf-8"))
 
     assert [line for line in rest.splitlines() if not line.startswith("#")] == []
     assert all(str(r.specifier).startswith("==") for r in listed())
-
-
-@pytest.mark.parametrize(("python", "machine"), NODES)
-@pytest.mark.slow
-def test_every_node_gets_all_that_the_tested_release_needs(python: str, machine: str) -> None:
-    pins = on_node(python, machine)
-
-    assert pins["oci-cli"] == version()
-    # What a package needs is known where the release that is installed here is the one of the list.
-    known = {name: needs for name, release, needs in installed() if pins.get(name) == release}
-    assert known.keys() >= {"oci", "oci-cli"}
-    for name, needs in known.items():
-        for need in map(Requirement, needs):
-            if need.marker is None or need.marker.evaluate({**environment(python, machine), "extra": ""}):
-                assert pins.get(canonicalize_name(need.name), "") in need.specifier, f"{name} needs {need}"
 
 
 def test_the_role_takes_the_nodes_that_the_list_is_made_for() -> None:

@@ -18,7 +18,7 @@ from cloudvip.engines import schedule
 from cloudvip.engines.keepalived import consumer
 from cloudvip.report.notify import Hook, Notifier
 
-from tests.unit.roles.vip_agent.test_vrrp import left, rig
+from tests.unit.roles.vip_agent.engines.test_vrrp import left, rig
 
 __all__ = ["left", "rig"]
 

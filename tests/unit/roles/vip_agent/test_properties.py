@@ -29,8 +29,8 @@ from cloudvip.engines.pacemaker import alerts, crm_mon, quorum
 from hypothesis import example, given, settings
 from hypothesis import strategies as st
 
+from tests.unit.roles.vip_agent.engines.test_engine import WELL
 from tests.unit.roles.vip_agent.fakes import POD1, POD1_V6, FakeIp
-from tests.unit.roles.vip_agent.test_engine import WELL
 
 quick = settings(max_examples=60)
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The lease of a run, with directories as nodes. tests/unit/playbooks/test_lock.py has whole runs."""
+"""The lease of a run, with directories as nodes. tests/integration/playbooks/test_lock.py has whole runs."""
 
 import os
 import re

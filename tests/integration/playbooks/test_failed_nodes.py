@@ -1,0 +1,65 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What becomes of a cluster in a run when one of its nodes fails."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+import yaml
+
+from tests.integration.playing import play
+from tests.unit.interpreter import ROOT
+
+pytestmark = pytest.mark.ansible
+SKIP_FAILED = {"ansible.builtin.import_tasks": str(ROOT / "playbooks/tasks/skip_failed_clusters.yml")}
+CLUSTERS = {"web": ["a", "b"], "mail": ["c", "d"], "shop": ["e", "f"]}
+ABSENT = "e"
+LINEAR = "ansible.builtin.linear"
+INVENTORY = {
+    "all": {
+        "children": {
+            name: {
+                "hosts": dict.fromkeys(nodes),
+                "vars": {"cloudvip_nodes": nodes, "cloudvip_present_nodes": [n for n in nodes if n != ABSENT]},
+            }
+            for name, nodes in CLUSTERS.items()
+        }
+    }
+}
+FAIL = {"ansible.builtin.fail": {"msg": "broken"}, "when": "inventory_hostname == 'a'"}
+REACHED = {"ansible.builtin.debug": {"msg": "reached"}}
+
+
+def test_a_failed_node_ends_the_run_for_its_own_cluster_and_an_absent_one_for_itself(tmp_path: Path) -> None:
+    """In this play and in the next."""
+    plays = [
+        {"hosts": "all", "gather_facts": False, "tasks": tasks}
+        for tasks in ([FAIL, SKIP_FAILED, REACHED], [SKIP_FAILED, REACHED])
+    ]
+
+    played = play(tmp_path, plays, INVENTORY)
+
+    assert played.returncode == 2
+    assert played.ok == {"a": 0, "b": 0, "c": 2, "d": 2, "e": 0, "f": 2}, played.output
+
+
+def test_one_node_that_is_present_speaks_for_each_whole_cluster_and_the_others_are_back_afterwards(
+    tmp_path: Path,
+) -> None:
+    first_nodes = {"ansible.builtin.import_tasks": str(ROOT / "playbooks/tasks/first_node_only.yml")}
+    plays = [
+        {"hosts": "all", "gather_facts": False, "tasks": tasks}
+        for tasks in ([FAIL], [first_nodes, REACHED], [SKIP_FAILED, REACHED])
+    ]
+
+    played = play(tmp_path, plays, INVENTORY)
+
+    assert played.returncode == 2
+    assert played.ok == {"a": 0, "b": 0, "c": 2, "d": 1, "e": 0, "f": 2}, played.output
+
+
+def test_every_play_takes_its_steps_on_all_nodes_together_whatever_ansible_cfg_says() -> None:
+    plays = [each for file in (ROOT / "playbooks").glob("*.yml") for each in yaml.safe_load(file.read_text())]
+
+    assert [each["name"] for each in plays if "hosts" in each and each.get("strategy") != LINEAR] == []

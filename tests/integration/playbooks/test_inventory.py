@@ -1,0 +1,108 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Inventories as people and clouds write them: in which cluster a host is, and what is said where there is none."""
+
+from __future__ import annotations
+
+import json
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from tests.integration.playing import Played, play
+from tests.unit.interpreter import ROOT
+
+pytestmark = pytest.mark.ansible
+# A connection is refused at once: nobody listens there.
+CLOSED = {"ansible_host": "127.0.0.1", "ansible_port": 1}
+WEB = {
+    "hosts": {"web1": CLOSED, "web2": CLOSED},
+    "vars": {"cloudvip_vips": [{"name": "x", "address": "192.0.2.4", "prefix": 24}]},
+}
+
+
+def last_lines(played: Played) -> str:
+    """What is printed after the recap."""
+    return played.output.partition("PLAY RECAP")[2].partition("\n\n")[2]
+
+
+@pytest.mark.parametrize("playbook", ["site", "status", "doctor"])
+def test_an_inventory_with_tabs_is_refused_with_the_line(tmp_path: Path, playbook: str) -> None:
+    file = tmp_path / "hosts.yml"
+    file.write_text("cloudvip:\n  children:\n    web:\n      hosts:\n\t\tweb1: {}\n\t\tweb2: {}\n")
+
+    played = play(tmp_path, ROOT / f"playbooks/{playbook}.yml", file)
+
+    assert played.returncode == 2, played.output
+    assert f"{file}, line 5: expected spaces; there is a tab before web1" in last_lines(played)
+
+
+@pytest.mark.parametrize("playbook", ["site", "status", "doctor"])
+def test_variables_with_tabs_are_refused_with_the_line(tmp_path: Path, playbook: str) -> None:
+    hosts = {"web1": {"ansible_connection": "none"}}
+    (tmp_path / "hosts.yml").write_text(json.dumps({"cloudvip": {"children": {"web": {"hosts": hosts}}}}))
+    (tmp_path / "group_vars").mkdir()
+    file = tmp_path / "group_vars/web.yml"
+    file.write_text("cloudvip_vips:\n  - name: db\n\taddress: 192.0.2.5\n")
+
+    played = play(tmp_path, ROOT / f"playbooks/{playbook}.yml", tmp_path / "hosts.yml")
+
+    assert not played.good
+    assert played.output.count(f"{file}, line 3: expected spaces; there is a tab before address") == 1
+
+
+@pytest.mark.parametrize(
+    ("text", "reason"),
+    [
+        (None, "there is no such file"),
+        ("web: {hosts: {web1: }}", "expected a group 'cloudvip' whose children are the clusters; there are: web"),
+        ("cloudvip: {children: {web: }}", "expected hosts in the group 'cloudvip', which is empty"),
+        ("cloudvip:\n  children: [web\n", "line 3: expected YAML"),
+    ],
+    ids=["no file", "no group", "an empty group", "broken YAML"],
+)
+def test_an_inventory_without_clusters_is_refused_with_the_reason(
+    tmp_path: Path, text: str | None, reason: str
+) -> None:
+    file = tmp_path / "hosts.yml"
+    if text is not None:
+        file.write_text(text)
+
+    played = play(tmp_path, ROOT / "site.yml", file)
+
+    assert played.returncode == 2, played.output
+    assert str(file) in last_lines(played)
+    assert reason in last_lines(played)
+
+
+@pytest.mark.parametrize(
+    "inventory",
+    [
+        {"cloudvip": {"children": {"production": {"children": {"frankfurt": {"children": {"web": WEB}}}}}}},
+        {
+            "all": {
+                "children": {
+                    **{name: {"hosts": {"web1": {}, "web2": {}}} for name in ("region_x", "shape_VM", "tag_role=web")},
+                    "web": WEB,
+                    "cloudvip": {"children": {"web": {}}},
+                }
+            }
+        },
+    ],
+    ids=["groups within groups", "a group for every tag"],
+)
+def test_the_cluster_is_the_innermost_group(tmp_path: Path, inventory: dict[str, Any]) -> None:
+    played = play(tmp_path, ROOT / "site.yml", inventory, "--extra-vars", '{"cloudvip_vips": []}')
+
+    assert "cloudvip_vips = []" in last_lines(played)
+    assert "groups below" not in played.output
+
+
+def test_without_an_answer_the_run_says_where_to_look(tmp_path: Path) -> None:
+    played = play(tmp_path, ROOT / "site.yml", {"cloudvip": {"children": {"web": WEB}}})
+
+    assert played.returncode == 2, played.output
+    assert "web2 does not answer" in last_lines(played)
+    assert "the SSH user and the key" in last_lines(played)
+    # No play without a host comes after it.
+    assert played.output.count("PLAY [") == 1

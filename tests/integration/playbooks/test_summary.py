@@ -1,0 +1,82 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What a run says at its end."""
+
+from __future__ import annotations
+
+import json
+from pathlib import Path
+
+import pytest
+
+from tests.integration.playbooks.test_inventory import last_lines
+from tests.integration.playing import play
+from tests.unit.plugins.plugin_utils._run.test_changes import MODEL
+
+pytestmark = pytest.mark.ansible
+
+
+def fail(why: str) -> dict[str, dict[str, str]]:
+    return {"ansible.builtin.fail": {"msg": why}}
+
+
+def test_the_reason_of_a_failure_is_that_of_the_rescue(tmp_path: Path) -> None:
+    """What it rescues has a reason too, but the rescue says what became of it."""
+    inner = {"block": [fail("no such package")], "rescue": [fail("the node is out of service")]}
+    plays = [{"hosts": "all", "gather_facts": False, "tasks": [inner, {"block": [fail("not reached")]}]}]
+
+    said = last_lines(play(tmp_path, plays, {"all": {"hosts": {"a": {}}}}))
+
+    assert "the node is out of service" in said
+    assert "no such package" not in said
+
+
+def change(name: str, **more: object) -> dict[str, object]:
+    return {"name": name, "ansible.builtin.set_fact": {"done": True}, "changed_when": True, **more}
+
+
+@pytest.mark.parametrize("fails", [False, True])
+def test_a_run_says_what_it_changed_in_the_words_of_the_inventory_unless_it_fails(tmp_path: Path, fails: bool) -> None:
+    survey = {"work": {"node": ["the node is new"]}, "outdated": [], "needs_full_path": True}
+    tasks = [
+        {"set_fact": {"cloudvip_model": {**MODEL, "nodes": ["a"], "fencing": "oci"}, "run_survey": survey}},
+        {"cloudvip.ha.call": {"function": "plan_run"}},
+        change("Guard | Restart the guard", delegate_to="b", run_once=True),
+        {"ansible.builtin.debug": {"msg": "The result"}, "run_once": True},
+        {**fail("The failure"), "when": fails},
+    ]
+    plays = [{"hosts": "a", "gather_facts": False, "tasks": tasks}]
+
+    said = last_lines(play(tmp_path, plays, {"all": {"hosts": {"a": {}, "b": {}}}}))
+
+    assert said.count("web: fencing switched on") == (0 if fails else 1)
+    assert ("  Restart the guard (b)" in said) is fails
+    assert said.strip().endswith("The failure" if fails else "The result")
+
+
+def test_a_task_s_name_loses_the_whole_prefix_of_its_file(tmp_path: Path) -> None:
+    plays = [{"hosts": "a", "gather_facts": False, "tasks": [change("New interfaces | Bring them up")]}]
+
+    assert "\n  Bring them up (a)" in last_lines(play(tmp_path, plays, "a,"))
+
+
+def test_changes_of_tags_do_not_crowd_out_the_other_changes_in_the_cloud(tmp_path: Path) -> None:
+    tags = [f"cloud: change the tags of port {number}" for number in range(30)]
+    result = {"changed": True, "cloud_changes": [*tags, "cloud: add the route"], "minor_cloud_changes": tags}
+    (tmp_path / "library").mkdir()
+    (tmp_path / "library/cloud").write_text(f"#!/bin/sh\n# WANT_JSON\necho '{json.dumps(result)}'\n")
+    plays = [{"hosts": "a", "gather_facts": False, "connection": "local", "tasks": [{"cloud": {}}]}]
+
+    said = last_lines(play(tmp_path, plays, "a,"))
+
+    assert "\n  cloud: add the route\n  cloud: 30 changes of names and tags" in said
+
+
+def test_a_difference_that_hosts_share_is_shown_once(tmp_path: Path) -> None:
+    files = [{"path": f"{tmp_path}/file", "content": "{{ 'own' if inventory_hostname == 'c' else 'shared' }} line\n"}]
+    files.append({"path": f"{tmp_path}/second", "content": "common line\n"})
+    plays = [{"hosts": "all", "gather_facts": False, "tasks": [{"cloudvip.ha.files": {"files": files}}]}]
+
+    output = play(tmp_path, plays, "a,b,c", "--check", "--diff", "--connection=local").output
+
+    assert [output.count(f"+{kind} line") for kind in ("shared", "own", "common")] == [1, 1, 1]
+    assert output.count("the same differences as on") == 2

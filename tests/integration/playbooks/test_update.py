@@ -1,0 +1,143 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The steps of a node's update, played on stand-ins."""
+
+from __future__ import annotations
+
+import subprocess
+import sys
+
+import pytest
+import yaml
+
+from tests.integration.playing import play
+from tests.unit.interpreter import ROOT
+
+pytestmark = pytest.mark.ansible
+TASKS = ROOT / "playbooks/tasks"
+# In place of Python: it answers for each module, and notes what would change the node. Node b holds the group, and
+# a has it from the second look on.
+NODE = """#!{python} -IS
+import ast, json, pathlib, re, sys
+me, source = pathlib.Path(sys.argv[0]), sys.stdin.read()
+module = re.search(r"modules[.](\\w+)['\\"]", source)[1]
+arguments = json.loads(ast.literal_eval(re.search("'{{.ANSIBLE_MODULE_ARGS.*}}'", source)[0]))["ANSIBLE_MODULE_ARGS"]
+call, calls = " ".join(arguments.get("argv") or [module]), me.with_name("calls")
+holder = "a" if calls.read_text().count("a: handover_info") > 0 else "b"
+groups = {{"main": {{"claimed": me.name == holder, "lingering": None}}}}
+output = {{"status": {{"engine": "pacemaker", "groups": groups, "would_take_over": True}}, "doctor": []}}
+with calls.open("a") as file:
+    print(f"{{me.name}}: {{call}}", file=file)
+print(json.dumps({{
+    "rc": 0, "stdout": next((json.dumps(output[word]) for word in call.split() if word in output), ""),
+    "groups": groups,
+    "states": {{"corosync.service": "active"}}, "started": ["corosync.service"], "ansible_facts": {{"pkg_mgr": "apt"}},
+}}))
+"""
+
+
+def update(tmp_path, node=NODE):
+    (tmp_path / "calls").touch()
+    for name in "abc":
+        (tmp_path / name).write_text(node.format(python=sys.executable))
+        (tmp_path / name).chmod(0o755)
+    plays = [{"hosts": "b", "gather_facts": False, "tasks": [{"import_tasks": str(TASKS / "update_node.yml")}]}]
+    interpreter = f"{tmp_path}/{{{{ handover_node | default('b') }}}}"
+
+    return play(
+        tmp_path,
+        plays,
+        "a,b,c",
+        "--connection=local",
+        update_planned={"order": ["a", "b", "c"], "reason": "update.yml"},
+        cloudvip_cluster="web",
+        cloudvip_nodes=["a", "b", "c"],
+        cloudvip_present_nodes=["a", "b", "c"],
+        ansible_python_interpreter=interpreter,
+    )
+
+
+def test_a_node_whose_doctor_crashes_stays_out_of_service(tmp_path):
+    crash = '**({{"rc": 1, "stdout": "", "stderr": "cloudvip: unexpected KeyError"}} if "doctor" in call else {{}}),'
+
+    played = update(tmp_path, NODE.replace("\n}}))", crash + "\n}}))"))
+
+    assert not played.good
+    assert "cloudvip: unexpected KeyError" in played.output
+    assert "systemctl start" not in (tmp_path / "calls").read_text()
+
+
+def test_no_engine_runs_or_starts_from_the_handover_until_the_node_has_proved_itself(tmp_path):
+    played = update(tmp_path)
+
+    assert played.good, played.output
+    assert (tmp_path / "calls").read_text().replace("b: ", "").splitlines() == [
+        "/usr/sbin/cloudvip status --json",
+        "node_info",
+        "/usr/sbin/cloudvip move --to a --wait 15",
+        "crm_standby --node b --update on",
+        *["a: handover_info", "handover_info", "c: handover_info"] * 2,
+        "systemctl disable corosync.service",
+        "systemctl stop corosync.service",
+        "apt",
+        # The look for a reason to reboot.
+        "command",
+        "/usr/sbin/cloudvip doctor --json",
+        "systemctl enable corosync.service",
+        "systemctl start corosync.service",
+        "cibadmin --query --xpath //node_state[@uname='b'][@join='member']",
+        "crm_standby --node b --delete",
+        "/usr/sbin/cloudvip status --json",
+    ]
+
+
+def test_a_node_is_in_maintenance_from_the_handover_until_it_has_proved_itself(tmp_path):
+    played = update(tmp_path, NODE.replace('"groups": groups, "would', '"maintenance": None, "groups": groups, "would'))
+
+    assert played.good, played.output
+    calls = (tmp_path / "calls").read_text().replace("b: ", "").splitlines()
+    assert [call for call in calls if " " in call and "status" not in call and "handover_info" not in call] == [
+        "/usr/sbin/cloudvip maintenance on --reason=update.yml --prefer a",
+        "systemctl disable corosync.service",
+        "systemctl stop corosync.service",
+        "/usr/sbin/cloudvip maintenance off",
+    ]
+
+
+def test_a_node_that_an_interrupted_update_has_left_in_maintenance_waits_for_no_handover(tmp_path):
+    left = '"maintenance": {{"reason": "update.yml"}}, "groups": {{}}, "would'
+
+    played = update(tmp_path, NODE.replace('"groups": groups, "would', left))
+
+    assert played.good, played.output
+    assert "handover_info" not in (tmp_path / "calls").read_text()
+
+
+def test_the_reboot_comes_between_the_packages_and_the_proof():
+    """The stand-in asks for no reboot."""
+    text = (TASKS / "update_node.yml").read_text()
+
+    assert text.index("packages.yml") < text.index("ansible.builtin.reboot:") < text.index("handover_planned.resume")
+
+
+@pytest.mark.parametrize(
+    ("status", "said", "reason"),
+    [
+        (0, "No core libraries or services have been updated since boot-up.\nReboot should not be necessary.", ""),
+        (1, "  * kernel\n\nReboot is required to fully utilize these updates.", "dnf asks for it\n"),
+        (1, "No such command: needs-restarting.", None),
+        (0, "", None),
+    ],
+)
+def test_only_an_answer_of_dnf_decides_about_the_reboot(tmp_path, status, said, reason):
+    (tmp_path / "dnf").write_text(f"#!/bin/sh\necho '{said}'\nexit {status}\n")
+    (tmp_path / "dnf").chmod(0o755)
+    (script,) = (
+        task["ansible.builtin.shell"]["cmd"] for task in yaml.safe_load((TASKS / "reboot_reason.yml").read_text())
+    )
+
+    done = subprocess.run(
+        ["/bin/sh", "-c", script], env={"PATH": str(tmp_path)}, capture_output=True, text=True, check=False
+    )
+
+    assert (done.returncode, done.stdout) == ((1, "") if reason is None else (0, reason))
+    assert reason is not None or said in done.stderr

@@ -1,0 +1,27 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Which of a node's addresses a reboot would restore."""
+
+import subprocess
+import time
+from pathlib import Path
+
+import pytest
+from ansible_collections.cloudvip.ha.plugins.module_utils import _persistence
+
+from lab.fabric import ns
+from tests.unit.plugins.module_utils.test_persistence import OWN
+
+
+@pytest.mark.root
+def test_the_kernel_dates_an_address_by_the_clock_of_systemd():
+    script = f"ip link set lo up && ip address add {OWN}/24 dev lo && echo && cat"
+    before = time.monotonic()
+    with subprocess.Popen(
+        ["unshare", "--net", "sh", "-c", script], stdin=subprocess.PIPE, stdout=subprocess.PIPE
+    ) as node:
+        node.stdout.readline()
+        with ns.enter(Path(f"/proc/{node.pid}/ns/net")):
+            times = _persistence.creation_times()
+
+    assert times.keys() == {"127.0.0.1", OWN}
+    assert before - 1 < times[OWN] < time.monotonic() + 1

@@ -1,0 +1,480 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What the plan for AWS refuses, mends or warns of, with the real module against the lab's EC2."""
+
+import json
+import re
+from types import SimpleNamespace
+
+import pytest
+from ansible_collections.cloudvip.ha.plugins.module_utils._host import Host
+from ansible_collections.cloudvip.ha.plugins.modules import ec2_facts
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent.config import agent_config
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.problems import RefusalError
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._clouds.aws import CLOUD
+
+from lab.aws.account import LOCAL_ZONE, OWNER, VPC
+from lab.aws.metadata import _values
+from lab.topology import REGION
+from tests.integration.contract.aws import Aws, instance, interface
+from tests.integration.contract.tenancy import Site
+from tests.unit.aws import OWN_TABLE, PRIVATE_TABLE, SUBNET
+
+pytestmark = pytest.mark.slow
+WEB = {"name": "web", "address": "10.10.1.50/24"}
+PUBLIC = {**WEB, "public_ip": True}
+NAT = {"name": "nat", "address": "10.99.0.10/32", "public_ip": True, "snat": True}
+KEY = f"arn:aws:kms:{REGION}:{OWNER}:key/1"
+N1, N2, SECOND = interface("m1"), interface("m2"), instance("m2")
+
+
+@pytest.fixture(autouse=True)
+def cloud(account):
+    return Aws(account)
+
+
+@pytest.fixture
+def pair(cloud):
+    def pair(*vips, fencing="none", **settings):
+        cloud.account.ec2.history.keep()
+        variables = {} if fencing == "none" else {"fencing": fencing, "engine": "pacemaker"}
+        return Site(cloud, "web", {"n1": "m1", "n2": "m2"}, list(vips or [WEB]), settings, variables)
+
+    return pair
+
+
+@pytest.fixture
+def plan(pair, warnings):
+    def plan(*vips, **settings):
+        warnings.clear()
+        site = pair(*vips, **settings)
+        try:
+            done = site.step("plan", site.model())
+        except RefusalError as refusal:
+            return SimpleNamespace(problems=str(refusal))
+        return SimpleNamespace(**done["found"], problems="", warnings="\n".join(warnings))
+
+    return plan
+
+
+@pytest.fixture
+def second(account):
+    return account.now.objects[SECOND]
+
+
+@pytest.mark.parametrize("iam", [True, False])
+def test_fencing_that_would_erase_a_disk_is_refused(plan, second, iam):
+    second["InstanceType"] = "m6id.4xlarge"
+
+    said = plan(fencing="aws", iam=iam).problems
+
+    assert "erases the instance store of n2" in said
+    assert "cloudvip_aws_disposable_instance_store: true" in said
+
+
+def test_an_instance_store_is_no_problem_if_it_is_disposable_or_nothing_fences(plan, second):
+    second["InstanceType"] = "m6id.4xlarge"
+
+    assert plan(fencing="aws", disposable_instance_store=True).problems == plan(PUBLIC).problems == ""
+
+
+def test_stop_protection_is_refused_also_if_a_person_writes_the_policy(plan, second):
+    second["DisableApiStop"] = True
+
+    assert "n2 has stop protection" in plan(fencing="aws", iam=False).problems
+
+
+@pytest.mark.parametrize(
+    ("kind", "tag", "is_refused"),
+    [("one-time", "Name", True), ("persistent", "aws:ec2:fleet-id", True), ("persistent", "Name", False)],
+)
+def test_a_spot_instance_is_fenced_only_if_it_can_be_stopped(plan, account, second, kind, tag, is_refused):
+    second.update(InstanceLifecycle="spot", Tags=[{"Key": tag, "Value": "x"}])
+    account.now.objects["sir-1"] = {"SpotInstanceRequestId": "sir-1", "InstanceId": SECOND, "Type": kind}
+
+    assert ("n2 is a Spot instance" in plan(fencing="aws", iam=False).problems) == is_refused
+
+
+@pytest.fixture
+def automatic(account):
+    account.now.objects[N2]["Association"] = {"PublicIp": "203.0.113.9", "IpOwnerId": "amazon"}
+
+
+@pytest.mark.usefixtures("automatic")
+def test_a_node_that_would_start_without_a_way_to_ec2_is_refused_with_fencing_and_else_warned_of(plan):
+    fenced, unfenced = plan(PUBLIC, fencing="aws"), plan(PUBLIC)
+
+    assert "releases 203.0.113.9, the public address by which n2 reaches EC2" in fenced.problems
+    assert (unfenced.problems, "n2 reaches EC2" in unfenced.warnings) == ("", True)
+
+
+@pytest.mark.usefixtures("automatic")
+def test_a_second_interface_also_costs_a_fenced_node_its_public_address(plan, account):
+    further = {"NetworkInterfaceId": "eni-2", "Attachment": {"InstanceId": SECOND, "DeviceIndex": 1}}
+    account.now.objects["eni-2"], account.now.addresses["eni-2"] = account.now.objects[N1] | further, ["10.10.1.99"]
+
+    assert "with a second interface gets no new one" in plan(fencing="aws").problems
+
+
+@pytest.mark.usefixtures("automatic")
+@pytest.mark.parametrize("way", ["a new address", "an endpoint", "a named endpoint", "a NAT gateway"])
+def test_a_node_that_keeps_a_way_to_ec2_only_gets_a_warning_of_its_changing_address(plan, account, way):
+    if way == "an endpoint":
+        service = {"ServiceName": f"com.amazonaws.{REGION}.ec2", "PrivateDnsEnabled": True}
+        account.now.objects["vpce-1"] = {"VpcEndpointId": "vpce-1", "VpcId": VPC, **service}
+    if way == "a NAT gateway":
+        account.now.objects[OWN_TABLE]["Routes"][-1] = {"DestinationCidrBlock": "0.0.0.0/0", "NatGatewayId": "nat-1"}
+    endpoint = "https://ec2.example.com" if way == "a named endpoint" else ""
+
+    said = plan(WEB if way == "a new address" else PUBLIC, fencing="aws", node_endpoint=endpoint)
+
+    assert (said.problems, "Fencing releases 203.0.113.9" in said.warnings) == ("", True)
+
+
+def encrypt(account, manager):
+    account.now.keys[KEY] = manager
+    account.now.objects["vol-1"] = {"VolumeId": "vol-1", "KmsKeyId": KEY, "Attachments": [{"InstanceId": SECOND}]}
+
+
+@pytest.mark.parametrize(
+    ("manager", "denied", "fencing", "keys"),
+    [
+        ("CUSTOMER", [], "aws", [KEY]),
+        ("AWS", ["kms:*"], "aws", [KEY]),
+        ("AWS", [], "aws", []),
+        ("CUSTOMER", [], "none", []),
+    ],
+)
+def test_the_nodes_may_start_a_fenced_node_whose_disk_has_a_customers_key(
+    plan, account, manager, denied, fencing, keys
+):
+    encrypt(account, manager)
+    account.now.denied += denied
+
+    statements = plan(PUBLIC, fencing=fencing).statements
+
+    assert [key for each in statements if each["Action"] == ["kms:CreateGrant"] for key in each["Resource"]] == keys
+
+
+def test_who_writes_the_policy_by_hand_hears_of_the_key(plan, account):
+    encrypt(account, "CUSTOMER")
+
+    assert f"kms:CreateGrant on {KEY}" in plan(fencing="aws", iam=False).warnings
+
+
+@pytest.mark.usefixtures("automatic")
+def test_a_controller_that_may_not_read_what_fencing_needs_goes_on_with_a_warning(plan, account, second):
+    second["InstanceLifecycle"] = "spot"
+    account.now.denied += [f"ec2:Describe{kind}" for kind in ("Volumes", "Spot*", "VpcEndpoints", "InstanceAttribute")]
+
+    said = plan(fencing="aws")
+
+    assert (said.problems, "ec2:DescribeVolumes" in said.warnings) == ("", True)
+
+
+@pytest.mark.parametrize(
+    ("address", "cause"),
+    [("10.99.0.10/24", "or one outside of the VPC's ranges with /32"), ("10.10.1.100/24", "has this address")],
+)
+def test_a_mistake_is_refused_with_its_cause(plan, address, cause):
+    assert cause in plan({**WEB, "address": address}).problems
+
+
+@pytest.fixture
+def shared(account):
+    for each in (*account.now.all("subnet"), *account.now.all("rtb")):
+        each["OwnerId"] = "210987654321"
+    account.now.denied.append("ec2:GetSubnetCidrReservations")
+
+
+@pytest.mark.usefixtures("shared")
+def test_in_a_shared_vpc_a_secondary_address_does_without_a_reservation(pair, cloud):
+    site, before = pair(PUBLIC), cloud.snapshot()
+
+    site.run()
+    assert cloud.served(site)["10.10.1.50"][0]
+    assert site.run().changes == []
+    site.teardown()
+
+    assert cloud.snapshot() == before
+
+
+@pytest.mark.usefixtures("shared")
+def test_in_a_shared_vpc_a_route_is_refused(plan):
+    assert "in a shared VPC, only its owner 210987654321 may change routes" in plan(NAT).problems
+
+
+@pytest.mark.parametrize("is_old", [False, True])
+def test_the_security_group_lets_no_ipv6_out(pair, account, is_old):
+    account.now.objects[VPC]["Ipv6CidrBlockAssociationSet"] = [{"Ipv6CidrBlock": "2001:db8::/56"}]
+    pair().run()
+    group = account.now.all("sg")[-1]
+    if is_old:
+        group["IpPermissionsEgress"].append({"IpProtocol": "-1", "Ipv6Ranges": [{"CidrIpv6": "::/0"}]})
+        pair().run()
+
+    assert [rule["IpProtocol"] for rule in group["IpPermissionsEgress"]] == ["112"]
+
+
+def test_a_policy_is_refused_exactly_when_it_would_not_fit_on_the_role(pair, plan, cloud):
+    cloud.give_role("servers", "m1", "m2")
+    ours = len(json.dumps({"Version": "2012-10-17", "Statement": plan(NAT).statements}, separators=(",", ":")))
+
+    def fill(spare):
+        theirs = {"Statement": [], "Id": "x" * (10240 - len('{"Statement":[],"Id":""}') - spare)}
+        cloud.do("PutRolePolicy", RoleName="servers", PolicyName="theirs", PolicyDocument=json.dumps(theirs))
+
+    fill(ours - 1)
+    assert "servers would have 10241 characters" in plan(NAT).problems
+    fill(ours)
+    assert pair(NAT).run().changes
+
+
+def test_the_tags_of_aws_leave_room_for_routes(plan, account):
+    def tag(*keys):
+        account.now.objects[OWN_TABLE]["Tags"] += [{"Key": key, "Value": "x"} for key in keys]
+
+    tag("aws:cloudformation:stack-id", *map(str, range(48)))
+    assert plan(NAT).problems == ""
+    tag("one more")
+    assert "would have 51 tags" in plan(NAT).problems
+
+
+@pytest.mark.parametrize(("quota", "denied", "is_refused"), [(5, "", True), (6, "", False), (6, "*Attributes", False)])
+def test_a_sixth_security_group_is_refused_unless_the_quota_is_higher(plan, account, quota, denied, is_refused):
+    account.now.objects[N2]["Groups"] *= 5
+    account.now.most_groups, account.now.denied = quota, [denied]
+
+    assert (f"{N2} has 5 security groups" in plan().problems) == is_refused
+
+
+def test_in_a_local_zone_the_elastic_ip_is_one_of_that_zone(pair, plan, cloud, account):
+    account.now.objects[SUBNET]["AvailabilityZone"] = LOCAL_ZONE
+    cloud.do("AllocateAddress", TagSpecifications=[{"Tags": [{"Key": "Name", "Value": "company"}]}])
+    site, before = pair(PUBLIC), cloud.snapshot()
+
+    assert f"is one of {REGION}" in plan({**PUBLIC, "display_name": "company"}).problems
+    site.run()
+    site.teardown()
+    assert cloud.snapshot() == before
+
+
+def test_the_policy_names_the_partition_that_aws_names(plan, account):
+    for subnet in account.now.all("subnet"):
+        subnet["SubnetArn"] = subnet["SubnetArn"].replace("arn:aws:", "arn:aws-iso-b:")
+
+    assert set(re.findall(r"arn:([^:]*):", str(plan().statements))) == {"aws-iso-b"}
+
+
+def test_a_controller_needs_none_of_the_reads_that_0_2_0_did_without(pair, account):
+    account.now.denied += ["*AvailabilityZones", "*AccountAttributes", "*ListInstanceProfilesForRole", "*Volumes"]
+    site = pair(PUBLIC, fencing="aws")
+
+    assert site.run().changes
+    assert site.teardown().changes
+
+
+def test_each_node_of_a_nat_pair_moves_the_elastic_ip_to_an_address_of_its_own(pair, cloud):
+    site = pair(NAT)
+    site.run()
+
+    config = agent_config(cloud.model, "n2", cloud.fact("m2")["vnics"])
+
+    (vip,), (elastic_ip,) = config["groups"]["main"]["vips"], cloud.now.all("eipalloc")
+    assert (vip["interface_id"], vip["allocation_id"], vip["anchor"]) == (N2, elastic_ip["AllocationId"], "10.10.1.253")
+    assert [alias["address"] for alias in config["routing"]["aliases"]] == ["10.10.1.253"]
+
+
+def test_clusters_in_two_vpcs_may_route_the_same_address(plan):
+    assert plan(NAT).vips == {"10.99.0.10": {"subnet_id": VPC}}
+
+
+def test_the_policy_names_a_dropped_route_until_it_is_deleted(pair, cloud):
+    pair({**WEB, "routes": [cloud.route("192.0.2.0/24")]}).run()
+    site = pair(WEB)
+
+    site.step("main", site.model())
+    assert PRIVATE_TABLE in str(cloud.now.roles)
+    site.step("absent", site.model())
+    assert PRIVATE_TABLE not in str(cloud.now.roles)
+
+
+def test_the_addresses_for_an_elastic_ip_go_also_if_a_colleague_has_released_that(pair, cloud):
+    site, before = pair(NAT), cloud.snapshot()
+    site.run()
+    cloud.delete(next(key for key in cloud.snapshot() if key.startswith("public address")))
+
+    site.run()
+    assert len(cloud.now.addresses[N1]) == 2
+    site.teardown()
+    assert cloud.snapshot() == before
+
+
+@pytest.mark.parametrize(("old", "new"), [(PUBLIC, "10.10.1.51/24"), (PUBLIC, "10.99.0.11/32"), (NAT, "10.99.0.11/32")])
+def test_an_elastic_ip_stays_with_a_vip_whose_address_is_edited(pair, cloud, old, new):
+    before = cloud.snapshot()
+    pair(old).run()
+    site = pair({**old, "address": new}, {"name": "old", "address": old["address"], "state": "absent"})
+
+    site.run()
+
+    (elastic_ip,) = cloud.now.all("eipalloc")
+    assert (elastic_ip["PublicIp"], [elastic_ip["PrivateIpAddress"]]) == ("198.51.100.129", cloud.now.addresses[N1][1:])
+    site.teardown()
+    assert cloud.snapshot() == before
+
+
+def test_an_address_that_is_brought_with_its_elastic_ip_keeps_that(pair, cloud):
+    cloud.do("AssignPrivateIpAddresses", NetworkInterfaceId=N2, PrivateIpAddresses=["10.10.1.50"])
+    made = cloud.do("AllocateAddress")
+    cloud.do(
+        "AssociateAddress", AllocationId=made["AllocationId"], NetworkInterfaceId=N2, PrivateIpAddress="10.10.1.50"
+    )
+    site, before = pair(PUBLIC), cloud.snapshot()
+
+    assert f"has the public address {made['PublicIp']}" in site.run().said
+    site.teardown()
+    assert cloud.snapshot() == before
+
+
+def test_an_absent_vip_leaves_an_elastic_ip_that_serves_another_machine(pair, cloud):
+    pair(NAT).run()
+    key = next(key for key in cloud.snapshot() if key.startswith("public address"))
+    cloud.give_away(key)
+
+    said = pair(WEB, {**NAT, "state": "absent"}).run().said
+
+    assert cloud.serves_stranger(key)
+    assert "leaves the Elastic IP 198.51.100.129 alone: it serves 10.10.1.100" in said
+
+
+def test_the_role_of_a_lost_node_loses_the_policy(pair, cloud):
+    cloud.give_role("second", "m2")
+    site = pair()
+    site.run()
+    cloud.terminate("m2")
+
+    site.nodes["n2"] = "m3"
+    site.run()
+
+    assert cloud.now.roles["second"]["policies"] == {}
+
+
+def test_a_teardown_leaves_a_group_that_other_rules_name_and_a_profile_without_the_tag(pair, cloud):
+    site = pair()
+    site.run()
+    theirs, ours = cloud.now.all("sg")[0], cloud.now.all("sg")[-1]
+    theirs["IpPermissions"].append({"IpProtocol": "-1", "UserIdGroupPairs": [{"GroupId": ours["GroupId"]}]})
+    (profile,) = cloud.now.profiles
+    cloud.now.profile_tags[profile] = []
+    cloud.terminate("m2")
+
+    said = site.teardown().said
+
+    assert (ours["GroupId"] in said, f"the instance profile {profile}" in said) == (True, True)
+    assert cloud.now.profiles == {profile: [profile]}
+
+
+@pytest.mark.parametrize("managed", [True, False])
+def test_what_0_2_0_has_left_is_taken_over_and_kept_from_a_namesake(pair, cloud, managed):
+    site, before = pair(WEB, NAT, security=managed, iam=managed), cloud.snapshot()
+    site.run()
+    (elastic_ip,) = cloud.now.all("eipalloc")
+    for key in (N1, N2):
+        elastic_ip["Tags"].append({"Key": f"cloudvip-anchor:{key}", "Value": cloud.now.addresses[key][-1]})
+    for each in (*cloud.now.all("eni"), *cloud.now.all("sg")):
+        each["Tags"] = [
+            tag for tag in each.get("Tags", ()) if tag["Key"] in ("cloudvip-cluster", "cloudvip-forwarding")
+        ]
+    cloud.account.ec2.history.keep()
+
+    with pytest.raises(RefusalError, match="same name"):
+        Site.full(cloud, machines=("m3", "m4"), first=60).run()
+    assert [change for change in site.run().changes if not re.search("the (tags|mark) ", change)] == []
+    site.teardown()
+    assert cloud.snapshot() == before
+
+
+@pytest.fixture
+def on_second(cloud, tmp_path, monkeypatch):
+    """Gives n2 network files and addresses, and has the plan see what `ec2_facts` says of them."""
+
+    def on_second(files, up=()):
+        for name, text in files.items():
+            (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
+            (tmp_path / name).write_text(text)
+        values, none = _values(cloud.now, SECOND, cloud.account.ec2, 0), frozenset()
+        host = Host({values["mac"]: "ens3"}, {"ens3": frozenset(up)}, {}, {}, [], {}, none, {}, None, none, none)
+        fact, others = ec2_facts.gather(lambda path: values[path.strip("/")], host, tmp_path), cloud.fact
+        monkeypatch.setattr(cloud, "fact", lambda machine: fact if machine == "m2" else others(machine))
+
+    return on_second
+
+
+@pytest.mark.parametrize(
+    ("name", "text", "is_refused"),
+    [
+        ("etc/netplan/50-cloud-init.yaml", "  addresses:\n  - 10.10.1.50/24\n", True),
+        ("etc/netplan/own.yaml", '  addresses: [10.10.1.7/24, "10.10.1.50/24"]\n', True),
+        ("etc/netplan/own.yaml", "  addresses:\n  - 10.10.1.50\n  # - 10.10.1.50/24\n  - to: 10.10.1.50/32\n", False),
+        ("etc/systemd/network/10-a.network", "[Network]\nAddress=10.10.1.50/24\n", True),
+        ("etc/systemd/network/10-a.network", "Gateway=10.10.1.50\nAddress=10.10.1.500\nAddress=\x00", False),
+        ("etc/sysconfig/network-scripts/ifcfg-ens3", 'IPADDR1="10.10.1.50"\n', True),
+        ("etc/NetworkManager/system-connections/a", "address2=10.10.1.50/24\n", True),
+        ("etc/NetworkManager/system-connections/a", "address1=10.10.1.12/24,10.10.1.50\n", False),
+        ("etc/network/interfaces.d/a", "  address 10.10.1.50/24\n", True),
+    ],
+)
+def test_a_vip_with_which_a_node_would_boot_is_refused(plan, on_second, name, text, is_refused):
+    on_second({name: text})
+
+    assert (f"/{name} on n2 configures the VIP 10.10.1.50" in plan().problems) == is_refused
+
+
+ALIASES = {"run/systemd/network/70-ens3.network.d/ec2net_alias.conf": "Address=10.10.1.77/32\nAddress=10.10.1.50/32\n"}
+
+
+@pytest.mark.parametrize(
+    ("files", "is_up", "outcome"),
+    [
+        (ALIASES, True, "refused"),
+        (ALIASES, False, "warned"),
+        ({"etc/netplan/50-cloud-init.yaml": "- 10.10.1.77/24"}, True, "warned"),
+        ({**ALIASES, "etc/netplan/own.yaml": "- 10.10.1.77/24"}, True, "accepted"),
+    ],
+)
+def test_a_secondary_address_that_a_node_would_lose_is_named(plan, cloud, on_second, files, is_up, outcome):
+    cloud.do("AssignPrivateIpAddresses", NetworkInterfaceId=N2, PrivateIpAddresses=["10.10.1.77", "10.10.1.50"])
+    on_second(files, ["10.10.1.50", "10.10.1.77"] if is_up else [])
+
+    said = plan()
+
+    if outcome == "refused":
+        assert "n2 would lose its address 10.10.1.77" in said.problems
+    else:
+        assert (said.problems, "not VIPs: 10.10.1.77." in said.warnings) == ("", outcome == "warned")
+
+
+def test_the_list_of_secondary_addresses_is_hidden_also_in_amazons_own_package():
+    fact = {"vnics": [{"interface": "ens5", "network_file": "/run/systemd/network/07-ens5.network"}]}
+
+    assert "/etc/systemd/network/07-ens5.network.d/ec2net_alias.conf" in [
+        each["dest"] for each in CLOUD.node_files(fact)
+    ]
+
+
+def test_the_nodes_may_fence_until_the_end_of_the_run_that_switches_fencing_off(pair, cloud):
+    pair(fencing="aws").run()
+    site = pair()
+
+    site.step("main", site.model())
+    assert {"StopInstances", "DescribeInstances"} <= set(re.findall(r"ec2:(\w+)", str(cloud.snapshot())))
+
+    site.run()
+    assert "ec2:StopInstances" not in str(cloud.snapshot())
+    assert site.run().changes == []
+
+
+def test_a_change_of_an_interface_names_its_node_and_which_way_a_switch_goes(pair, cloud):
+    changes = pair({**WEB, "routes": [cloud.route("192.0.2.0/24")]}).run().changes
+
+    assert "cloud: switch off the source/destination check of n2's interface 10.10.1.12" in changes

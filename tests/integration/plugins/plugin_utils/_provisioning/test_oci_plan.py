@@ -1,0 +1,360 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What the role `oci` decides beyond the contract of all clouds, with the real modules against the lab's cloud."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterator
+from dataclasses import replace
+from ipaddress import IPv4Network
+from itertools import islice
+from pathlib import Path
+from typing import Any
+
+import pytest
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._provisioning.oci.identity import plan_permissions
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._provisioning.oci.inputs import OciInputs
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._provisioning.oci.pods import plan_pods
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._provisioning.preview import Preview
+
+from lab.cloud.names import COMPARTMENT_ID, FURTHER_COMPARTMENT_ID, TENANCY_ID
+from lab.cloud.records import now
+from lab.cloud.security import NetworkSecurityGroup
+from lab.cloud.state import RouteRule
+from lab.cloud.testing import running
+from lab.topology import Topology
+from tests.integration.roles.oci.cluster import DESTINATION, NAME, NODES, POD1, POD2, ROUTES, TABLE, WEB, Cluster
+from tests.unit.plugins.world import World
+
+# Each test builds a whole cluster in the cloud, with hundreds of calls.
+
+GROUP_DESCRIPTION = "The nodes of the cluster vrouters"
+
+
+@pytest.fixture
+def cluster(world: World) -> Cluster:
+    return Cluster(world.lab, world.topology)
+
+
+def web(cluster: Cluster, **keys: Any) -> dict[str, Any]:
+    """A model with one VIP."""
+    return cluster.model({**cluster.vip("web", WEB, "ens5"), **keys})
+
+
+def calls(cluster: Cluster, model: dict[str, Any]) -> Counter[str]:
+    """The calls of a plan that finds nothing to do."""
+    cluster.build(model)
+    cluster.lab.call(cluster.lab.events.clear)
+    plan = cluster.step(model)
+    assert (plan["refusal"], plan["pending"]) == ("", [])
+    return Counter(event["path"].split("/")[2] for event in cluster.lab.events)
+
+
+@pytest.fixture
+def wide(topology: Topology, keys: Path) -> Iterator[Cluster]:
+    """A cluster with room for many VIPs."""
+    prefixes = {"transit": 25, "pod1": 27, "pod2": 27}
+    subnets = tuple(
+        replace(s, cidr=s.cidr.supernet(new_prefix=prefixes.get(s.name, s.cidr.prefixlen))) for s in topology.subnets
+    )
+    topology = replace(topology, subnets=subnets)
+    with running(topology, keys) as lab:
+        yield Cluster(lab, topology)
+
+
+@pytest.mark.parametrize("counts", [{"ens3": 50}, {"ens3": 1, "ens5": 24, "ens6": 25}])
+def test_with_nothing_to_do_the_cloud_is_asked_as_often_for_fifty_vips_as_for_one(
+    wide: Cluster, counts: dict[str, int]
+) -> None:
+    taken = {v.address for i in wide.topology.instances for v in i.vnics}
+    vips = []
+    for vnic in wide.topology.instance("vr1").vnics:
+        free = (a for a in list(wide.topology.subnet(vnic.subnet).cidr.hosts())[1:] if a not in taken)
+        vips += [wide.vip(f"v{a}", str(a), vnic.interface) for a in islice(free, counts.get(vnic.interface, 0))]
+
+    assert len(vips) == 50
+    # OCI has no call that says of several VNICs whether they forward, so these are read one by one.
+    assert calls(wide, {**wide.model(*vips), "router": len(counts) > 1}) == {
+        "vnics": 9,
+        "subnets": 3,
+        "privateIps": 3,
+        "ipv6": 3,
+        "publicIps": 1,
+        # A table is read again if its rule to a private IP has no description, and the group for its rule.
+        "routeTables": 2 if len(counts) == 1 else 3,
+        "dynamicGroups": 2,
+        "policies": 1,
+        "networkSecurityGroups": 3,
+    }
+
+
+def test_a_public_ip_that_is_no_longer_wanted_is_the_only_change(cluster: Cluster) -> None:
+    cluster.build(web(cluster, public_ip=True))
+
+    assert cluster.build(web(cluster)) == []
+    assert cluster.build(web(cluster, public_ip=False)) == ["cloud: remove the public IP 198.18.113.1"]
+
+
+def test_a_public_ip_follows_a_vip_whose_address_is_edited(cluster: Cluster) -> None:
+    cluster.build(web(cluster, public_ip=True))
+
+    cluster.build(web(cluster, public_ip=True, address="10.0.0.8"))
+
+    assert [p.private_ip_id for p in cluster.lab.cloud.public_ips.values()] == [cluster.addresses()["10.0.0.8"].id]
+
+
+def test_the_rules_of_the_previous_engine_stay_until_absent(cluster: Cluster) -> None:
+    cluster.build(web(cluster))
+
+    for step, engines in (("main", {"Corosync", "VRRP"}), ("absent", {"VRRP"})):
+        cluster.step({**web(cluster), "engine": "keepalived"}, step)
+        (group,) = cluster.lab.cloud.network_security_groups.values()
+        assert {rule.description for rule in group.rules} == engines
+
+
+def test_a_switch_leaves_security_to_the_user(cluster: Cluster) -> None:
+    cluster.build(web(cluster), security=False)
+
+    assert cluster.lab.cloud.network_security_groups == {}
+
+
+def test_without_iam_nothing_is_read_there_and_an_administrator_is_told_what_the_run_would_write(cluster):
+    cluster.build(web(cluster), iam=False, domain="Other")
+    told = "\n".join(cluster.step(web(cluster), iam=False)["found"]["for_administrator"])
+    cluster.step(web(cluster), "remove", iam=False)
+    asked = {event["path"].split("/")[2] for event in cluster.lab.events}
+    cluster.build(web(cluster))
+
+    (group,), (policy,) = cluster.lab.cloud.iam.dynamic_groups.values(), cluster.lab.cloud.iam.policies.values()
+    assert not asked & {"dynamicGroups", "policies", "domains", "tenancies", "compartments"}
+    assert all(text.replace(group.id, "GROUP") in told for text in (group.matching_rule, *policy.statements))
+
+
+def test_both_addresses_of_a_vip_are_made_with_its_defined_tags_and_keep_other_ones(cluster):
+    made = cluster.build(web(cluster, public_ip=True, defined_tags={"Ops": {"Team": "web", "Cost": "1"}}))
+    edited = web(cluster, public_ip=True, defined_tags={"ops": {"cost": "2"}})
+    cluster.build(edited)
+
+    both = [cluster.addresses()[WEB], *cluster.lab.cloud.public_ips.values()]
+    assert not [line for line in made if "change" in line and " IP " in line]
+    assert [each.defined_tags for each in both] == [{"Ops": {"Team": "web", "Cost": "2"}}] * 2
+    assert cluster.build(edited) == []
+
+
+def test_a_policy_is_changed_when_only_its_statements_differ(cluster: Cluster) -> None:
+    cluster.build(web(cluster))
+
+    # The new statements are added first, and the old ones are removed after the switch.
+    assert cluster.build(web(cluster), whole_verbs=True) == [f"cloud: change the policy {NAME}"] * 2
+    (policy,) = cluster.lab.cloud.iam.policies.values()
+    assert not any(" where " in statement for statement in policy.statements)
+
+
+def test_a_policy_in_another_compartment_has_its_own_name_and_no_power_over_instances(cluster: Cluster) -> None:
+    cluster.move_to_another_compartment("pod1")
+
+    cluster.build({**web(cluster), "fencing": "oci"})
+
+    fences = {p.name: "INSTANCE_POWER_ACTIONS" in str(p.statements) for p in cluster.lab.cloud.iam.policies.values()}
+    assert fences == {NAME: True, f"{NAME}-{FURTHER_COMPARTMENT_ID[-8:]}": False}
+
+
+def as_released(cluster: Cluster) -> None:
+    """Leave a cluster as version 0.2.0 has made it: only its private IP has a tag."""
+    cluster.build(web(cluster, public_ip=True, routes=[*ROUTES, {**ROUTES[0], "destination": "198.18.113.0/24"}]))
+    lab, cloud = cluster.lab, cluster.lab.cloud
+    ((public_id, _),), (group,) = cloud.public_ips.items(), cloud.network_security_groups.values()
+    lab.do(cloud.update_public_ip(public_id, {"freeform_tags": {}}))
+    lab.do(cloud.set_network_security_groups({group.id: replace(group, freeform_tags={})}))
+    lab.do(
+        cloud.update_route_table(
+            TABLE, [replace(r, description="vrouters-web") for r in cloud.route_tables[TABLE].rules]
+        )
+    )
+
+
+@pytest.mark.parametrize("is_upgraded", [False, True])
+def test_what_an_older_version_has_made_goes_except_for_its_public_ip(cluster: Cluster, is_upgraded: bool) -> None:
+    as_released(cluster)
+    cloud, model = cluster.lab.cloud, web(cluster, public_ip=True, routes=ROUTES)
+    if is_upgraded:
+        cluster.build(model)
+        assert "The inventory lacks the rule for 198.18.113.0/24" in str(cluster.step(model)["messages"])
+        assert len(cloud.route_tables[TABLE].rules) == 2
+
+    said = cluster.step(model, "remove")["messages"]
+
+    assert not any((cluster.addresses(), cloud.route_tables[TABLE].rules, cloud.network_security_groups))
+    assert [(p.private_ip_id, p.freeform_tags) for p in cloud.public_ips.values()] == [(None, {})]
+    assert "does not delete the public IP 198.18.113.1" in str(said)
+
+
+def test_what_others_need_is_refused_at_once(cluster: Cluster) -> None:
+    lab, cloud = cluster.lab, cluster.lab.cloud
+    lab.call(cloud.iam.create_dynamic_group, "databases", "ANY {instance.id = 'ocid1.instance.oc1.iad.a'}", "Databases")
+    statement = f"allow dynamic-group databases to inspect vnics in compartment id {COMPARTMENT_ID}"
+    lab.call(cloud.iam.create_policy, COMPARTMENT_ID, "databases", "", [statement])
+    lab.do(cloud.set_network_security_groups({"nsg": NetworkSecurityGroup("nsg", "databases", now())}))
+    lab.do(cloud.update_vnic(cluster.topology.instance("pod1-client").vnics[0].id, {"nsg_ids": {"nsg": now()}}))
+    gateway = lab.do(cloud.create_private_ip(subnet_id=cluster.topology.subnet("pod1").id)).id
+    lab.do(cloud.update_route_table(TABLE, [RouteRule(IPv4Network(DESTINATION), gateway)]))
+    names = dict.fromkeys(("dynamic_group", "policy", "network_security_group"), "databases")
+
+    refusal = cluster.step(web(cluster, routes=ROUTES), **names)["refusal"]
+
+    assert "oci_dynamic_group = 'databases': expected a group that the nodes are in; vr1, vr2, vr3 are not" in refusal
+    assert "oci_policy = 'databases': expected a policy that lets the nodes move their addresses" in refusal
+    assert "oci_network_security_group = 'databases': expected a group for this cluster alone" in refusal
+    assert f"cloudvip_vips (web).routes: expected no rule for {DESTINATION} in {TABLE}" in refusal
+
+
+@pytest.mark.parametrize(
+    ("instance", "compartment", "is_refused"),
+    [
+        pytest.param("ocid1.instance.oc99.lab.a", COMPARTMENT_ID, False, id="gone"),
+        pytest.param("ocid1.instance.oc99.iad.a", COMPARTMENT_ID, True, id="in another region"),
+        pytest.param("ocid1.instance.oc99.lab.a", FURTHER_COMPARTMENT_ID, True, id="in another compartment"),
+    ],
+)
+def test_an_instance_that_cannot_be_found_is_gone_only_where_it_would_be_seen(
+    cluster: Cluster, instance: str, compartment: str, is_refused: bool
+) -> None:
+    lab, iam = cluster.lab, cluster.lab.cloud.iam
+    group = lab.call(iam.create_dynamic_group, NAME, f"ANY {{instance.id = '{instance}'}}", GROUP_DESCRIPTION)
+    statement = f"allow dynamic-group id {group.id} to use vnics in compartment id {compartment}"
+    lab.call(
+        iam.create_policy, compartment, NAME, "Lets the nodes of the cluster vrouters move its addresses", [statement]
+    )
+
+    assert ("same name" in cluster.step(web(cluster))["refusal"]) == is_refused
+
+
+def test_an_address_of_someone_else_is_refused(cluster: Cluster) -> None:
+    theirs = cluster.topology.instance("pod1-client").vnics[0].id
+    cluster.lab.do(cluster.lab.cloud.create_private_ip(vnic_id=theirs, address=WEB))
+
+    refusal = cluster.step(web(cluster))["refusal"]
+
+    assert f"cloudvip_vips (web).address = '{WEB}': expected an address that nothing uses" in refusal
+
+
+def test_a_mistyped_route_table_is_refused(cluster: Cluster) -> None:
+    table = "ocid1.routetable.oc1..mistyped"
+
+    assert table in cluster.step(web(cluster, routes=[{**ROUTES[0], "route_table_id": table}]))["refusal"]
+
+
+def test_a_public_ip_in_a_private_subnet_is_refused(cluster: Cluster) -> None:
+    subnets, subnet_id = cluster.lab.cloud.subnets, cluster.topology.subnet("pod1").id
+    subnets[subnet_id] = replace(subnets[subnet_id], prohibits_public_ips=True)
+
+    refusal = cluster.step(web(cluster, public_ip=True))["refusal"]
+
+    assert "cloudvip_vips (web).public_ip = 'vrouters-web': expected a subnet that allows public IPs" in refusal
+
+
+def test_a_node_without_room_for_the_security_group_is_refused(cluster: Cluster) -> None:
+    cloud, vnic_id = cluster.lab.cloud, cluster.topology.instance("vr2").vnics[0].id
+    groups = {str(n): NetworkSecurityGroup(str(n), f"other{n}", now()) for n in range(5)}
+    cluster.lab.do(cloud.set_network_security_groups(groups))
+    cluster.lab.do(cloud.update_vnic(vnic_id, {"nsg_ids": dict.fromkeys(groups, "then")}))
+
+    assert f"{vnic_id} is in 5 others" in cluster.step(web(cluster))["refusal"]
+
+
+def test_an_absent_address_stays_until_the_cluster_has_released_it(cluster: Cluster) -> None:
+    pod1 = cluster.vip("pod1", POD1, "ens5")
+    cluster.build(cluster.model(pod1, cluster.vip("web", WEB, "ens5")))
+    model = cluster.model(pod1, cluster.vip("web", WEB, "ens5", "absent"))
+
+    assert cluster.step(model)["pending"] == ["leftovers"]
+    assert cluster.step(model, "absent")["cloud_changes"] == [f"cloud: remove the private IP {WEB}"]
+
+
+# Before the nodes release it, once more before it is deleted, and before a teardown.
+@pytest.mark.parametrize("step", ["plan", "absent", "removable"])
+def test_a_vip_that_something_else_needs_is_not_deleted_whichever_node_holds_it(cluster: Cluster, step: Any) -> None:
+    cloud = cluster.lab.cloud
+    cluster.build(web(cluster, public_ip=True, routes=ROUTES))
+    object_id = cluster.addresses()[WEB].id
+    cluster.lab.do(cloud.update_private_ip(object_id, {"vnic_id": cluster.facts("vr2")["vnics"][1]["vnic_id"]}))
+    theirs = RouteRule(IPv4Network("198.18.113.0/24"), object_id)
+    cluster.lab.do(cloud.update_route_table(TABLE, [*cloud.route_tables[TABLE].rules, theirs]))
+
+    refusal = cluster.step(web(cluster, public_ip=True, routes=ROUTES, state="absent"), step)["refusal"]
+
+    assert f"cloudvip_vips (web).address = '{WEB}': expected nothing else to refer to it" in refusal
+    assert "the rule for 198.18.113.0/24 of route table 'isv'" in refusal
+    assert f"the rule for {DESTINATION}" not in refusal
+
+
+def test_what_a_pod_without_vnics_has_left_behind_is_found(cluster: Cluster) -> None:
+    cloud, subnet_id = cluster.lab.cloud, cluster.topology.subnet("pod2").id
+    pod2 = {**cluster.vip("pod2", POD2, "ens6", "absent"), "bindings": {}, "subnet_id": subnet_id}
+    model = cluster.model(cluster.vip("pod1", POD1, "ens5"), pod2)
+    reserved = cloud.create_private_ip(
+        subnet_id=subnet_id, address=POD2, freeform_tags={"cloudvip-cluster": "vrouters"}
+    )
+    cluster.lab.do(reserved)
+
+    assert f"cloud: remove the private IP {POD2}" in cluster.build(model)
+
+
+@pytest.mark.parametrize("is_absent", [True, False])
+def test_the_vnics_that_an_older_version_has_attached_go_with_their_pod_or_are_named(
+    cluster: Cluster, is_absent: bool
+) -> None:
+    cloud, subnet_id = cluster.lab.cloud, cluster.topology.subnet("pod2").id
+    pod2 = {**cluster.vip("pod2", POD2, "ens6", "absent"), "subnet_id": subnet_id}
+    vr1, vr2, vr3 = (pod2["bindings"][node]["vnic_id"] for node in NODES)
+    for vnic_id in (vr1, vr2):
+        cluster.lab.do(cloud.update_vnic(vnic_id, {"display_name": f"vrouters-{subnet_id[-8:]}"}))
+
+    done = cluster.step(cluster.model(pod2) if is_absent else cluster.model(), "absent")
+
+    assert {vr1, vr2, vr3} - set(cloud.vnics) == ({vr1, vr2} if is_absent else set())
+    assert (subnet_id in str(done["messages"])) != is_absent
+
+
+def planned(cluster: Cluster, step: Any, /, **options: Any) -> dict[str, Any]:
+    place = {"tenancy_id": TENANCY_ID, "compartment_id": COMPARTMENT_ID, "dynamic_group": NAME}
+    return step(
+        OciInputs("vr1", {node: cluster.facts(node) for node in NODES}, **place, **options), Preview(cluster.run)
+    )
+
+
+def test_nodes_that_have_the_vnics_of_a_pod_get_no_others(cluster: Cluster) -> None:
+    pods = [{"name": "pod2", "address": POD2, "prefix": 28, "subnet_id": "ocid1.subnet.x"}]
+
+    assert planned(cluster, plan_pods, pods=pods)["attachments"] == []
+    assert cluster.lab.events == []
+
+
+def test_without_a_dynamic_group_every_needed_permission_is_missing(cluster: Cluster) -> None:
+    assert "missing_permissions" not in planned(cluster, plan_permissions, failures=[{"permissions": []}])
+    assert cluster.lab.events == []
+
+    plan = planned(cluster, plan_permissions, failures=[{"permissions": ["VNIC_READ", "VNIC_ASSIGN"]}])
+
+    assert plan["missing_permissions"] == ["VNIC_ASSIGN", "VNIC_READ"]
+
+
+def test_the_nodes_may_fence_until_the_end_of_the_run_that_switches_fencing_off(cluster: Cluster) -> None:
+    cluster.build({**web(cluster), "fencing": "oci"})
+
+    assert cluster.step(web(cluster))["pending"] == ["leftovers"]
+
+    assert cluster.build(web(cluster)) == [f"cloud: change the policy {NAME}"]
+    assert "INSTANCE_POWER_ACTIONS" not in str(cluster.lab.cloud.iam.policies)
+
+
+@pytest.mark.parametrize("is_brought", [False, True])
+def test_a_new_pod_s_address_is_created_with_its_name_and_a_brought_one_keeps_its_own(cluster, is_brought):
+    subnet_id = cluster.lab.cloud.topology.subnet("pod3").id
+    if is_brought:
+        cluster.run("oci_private_ip", {"private_ips": [{"address": "10.0.0.68", "subnet_id": subnet_id}]}, False)
+    pods = [{"name": "pod3", "address": "10.0.0.68", "prefix": 28, "subnet_id": subnet_id}]
+
+    (address,) = planned(cluster, plan_pods, cluster="vrouters", pods=pods)["private_ips"]
+
+    assert address["display_name"] == (None if is_brought else "vrouters-pod3")

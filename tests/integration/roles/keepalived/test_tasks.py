@@ -1,0 +1,210 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""In which order keepalived is started and ended on the nodes, so that no group moves."""
+
+from __future__ import annotations
+
+import json
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from tests.integration.roles.fake_nodes import Nodes
+
+pytestmark = [pytest.mark.root, pytest.mark.ansible]
+NAMES = ("vr1", "vr2")
+ADDRESSES = {"vr1": "10.0.0.11", "vr2": "10.0.0.12"}
+
+
+def model(**preferred: str | None) -> dict[str, Any]:
+    """A model with these groups, and for each the node that it prefers."""
+    vip = {"bindings": {name: {"interface": "ens3", "mac": "02:00:17:00:00:03"} for name in NAMES}}
+    groups = [
+        {"name": name, "preferred_node": node, "virtual_router_id": number, "vips": [vip]}
+        for number, (name, node) in enumerate(preferred.items(), 10)
+    ]
+    return {
+        "nodes": list(NAMES),
+        "addresses": ADDRESSES,
+        "interfaces": dict.fromkeys(NAMES, "ens3"),
+        "checks": [],
+        "groups": groups,
+    }
+
+
+@pytest.fixture
+def nodes(tmp_path: Path) -> Nodes:
+    return Nodes(tmp_path, NAMES)
+
+
+def hold(nodes: Nodes, node: str, *held: str) -> None:
+    """What `cloudvip status` says on a node."""
+    groups = {name: {"claimed": name in held, "vips": [{"cloud": "here"}]} for name in ("main", "other")}
+    (nodes.root / node / "status").write_text(json.dumps({"groups": groups}))
+
+
+def start(nodes: Nodes, wanted: dict[str, Any], absent: tuple[str, ...] = ()) -> tuple[int, str]:
+    """Play what starts keepalived; what it changed and printed."""
+    features = {"version": "2.3.3", "keywords": ["down_timer_adverts"]}
+    good, changed, output = nodes.play(
+        "keepalived",
+        *("first_masters", "start", "apply"),
+        keepalived_model=wanted,
+        keepalived_nodes=wanted["nodes"],
+        keepalived_absent_nodes=absent,
+        __keepalived_features=features,
+        __keepalived_installed={"changed": False},
+    )
+    assert good, output
+    return changed, output
+
+
+def test_each_group_gets_its_holder_as_its_master_before_any_other_node_is_asked(nodes: Nodes) -> None:
+    hold(nodes, "vr1", "other")
+    hold(nodes, "vr2", "main")
+
+    wanted = model(main="vr1", other=None) | {"nodes": [*NAMES, "vr3"], "addresses": {**ADDRESSES, "vr3": "10.0.0.13"}}
+    wanted["interfaces"]["vr3"] = "ens3"
+    bindings = wanted["groups"][0]["vips"][0]["bindings"]
+    bindings["vr3"] = bindings["vr1"]
+
+    start(nodes, wanted, absent=("vr3",))
+
+    calls = nodes.calls()
+    first = [call for call in calls if "keepalived.service" in call and call.split()[2] == "start"]
+    assert sorted(first) == [
+        "vr1 systemctl start keepalived.service other",
+        "vr2 systemctl start keepalived.service main",
+    ]
+    # Only then all of them know all groups.
+    assert [calls.count(f"{name} systemctl reload keepalived.service main other") for name in NAMES] == [1, 1]
+    for name in NAMES:
+        reload = calls.index(f"{name} systemctl reload keepalived.service main other")
+        assert f"{name} cloudvip handover 11" in calls[:reload]
+    # From before a consumer starts that finds a group without a master.
+    assert all(calls.index(f"{name} cloudvip handover 60") < min(map(calls.index, first)) for name in NAMES)
+    # The dead node stays a peer.
+    for name in NAMES:
+        assert "10.0.0.13" in (nodes.root / name / "etc/keepalived/keepalived.conf").read_text()
+
+
+def test_the_others_start_when_the_holder_is_master_and_a_second_run_changes_nothing(nodes: Nodes) -> None:
+    hold(nodes, "vr1")
+    hold(nodes, "vr2", "main", "other")
+
+    start(nodes, model(main=None, other="vr1"))
+
+    calls = nodes.calls()
+    holder, other = (calls.index(f"{name} systemctl start keepalived.service main other") for name in ("vr2", "vr1"))
+    assert holder < calls.index("vr2 ip") < calls.index("vr2 ip 192.0.2.10/32 192.0.2.11/32") < other
+    changed, output = start(nodes, model(main=None, other="vr1"))
+    assert changed == 0, output
+    assert sorted(nodes.calls()) == ["vr1 cloudvip apply", "vr2 cloudvip apply"]
+
+
+def test_a_group_that_nobody_holds_begins_on_the_node_that_it_prefers(nodes: Nodes) -> None:
+    for name in NAMES:
+        hold(nodes, name)
+
+    start(nodes, model(main="vr2", other=None))
+
+    starts = [call for call in nodes.calls() if call.split()[1:3] == ["systemctl", "start"]]
+    assert [call for call in starts if "keepalived.service" in call] == [
+        "vr2 systemctl start keepalived.service main",
+        "vr1 systemctl start keepalived.service main other",
+    ]
+    assert {f"{name} systemctl start cloudvip-vrrp.service" for name in NAMES} <= set(starts)
+
+
+def test_nobody_claims_or_lets_go_while_keepalived_ends(nodes: Nodes) -> None:
+    nodes.run("cloudvip-vrrp.service", "keepalived.service")
+    for name in NAMES:
+        for unit in ("cloudvip-vrrp.service", "keepalived.service.d/cloudvip.conf"):
+            path = nodes.root / name / "etc/systemd/system" / unit
+            path.parent.mkdir(parents=True, exist_ok=True)
+            path.write_text("Wants=cloudvip-vrrp.service\nExecStart=/usr/sbin/cloudvip vrrp\n")
+
+    good, _, output = nodes.play("keepalived", "retire")
+
+    assert good, output
+    calls = nodes.calls()
+    consumers = [calls.index(f"{name} systemctl stop cloudvip-vrrp.service") for name in NAMES]
+    assert max(consumers) < min(calls.index(f"{name} systemctl stop keepalived.service") for name in NAMES)
+    assert not list(nodes.root.glob("vr?/etc/systemd/system/**/*.conf"))
+    assert not list(nodes.root.glob("vr?/enabled/keepalived.service"))
+    good, changed, output = nodes.play("keepalived", "retire")
+    assert (good, changed) == (True, 0), output
+
+
+def test_a_keepalived_of_somebody_else_is_left_alone(nodes: Nodes) -> None:
+    nodes.run("keepalived.service")
+
+    good, changed, output = nodes.play("keepalived", "retire")
+
+    assert (good, changed) == (True, 0), output
+    assert nodes.calls() == []
+
+
+THEIRS = """vrrp_instance dns {
+    authentication {
+        auth_pass hush
+    }
+    virtual_ipaddress {
+        10.0.0.53/24
+    }
+}
+"""
+
+
+@pytest.mark.parametrize("entry", ["preflight", "main"])
+def test_a_keepalived_of_somebody_else_that_runs_is_refused(nodes: Nodes, entry: str) -> None:
+    (nodes.root / "vr2/running/keepalived.service").touch()
+    (nodes.root / "vr2/etc/keepalived/keepalived.conf").write_text(THEIRS)
+
+    good, changed, output = nodes.play("keepalived", entry, keepalived_nodes=list(NAMES), keepalived_model=model())
+
+    assert (good, changed, nodes.calls()) == (False, 0, []), output
+    assert "but one runs here. It serves:\n  vrrp_instance dns: 10.0.0.53/24\n" in output
+    assert "hush" not in output
+
+
+def test_a_keepalived_that_has_got_a_person_s_configuration_since_goes_on_running(nodes: Nodes) -> None:
+    nodes.run("keepalived.service")
+    for name in NAMES:
+        (nodes.root / name / "etc/systemd/system").mkdir(parents=True)
+        (nodes.root / name / "etc/systemd/system/cloudvip-vrrp.service").write_text("ours\n")
+        (nodes.root / name / "etc/keepalived/keepalived.conf").write_text(THEIRS)
+
+    good, _, output = nodes.play("keepalived", "retire")
+
+    assert good, output
+    assert [call for call in nodes.calls() if "keepalived" in call] == []
+
+
+def test_lines_that_a_person_has_added_to_the_configuration_end_the_run_before_it_begins(nodes: Nodes) -> None:
+    path = nodes.root / "vr2/etc/keepalived/keepalived.conf"
+    own = ("notify_master /usr/local/bin/up", "notify_backup /usr/local/bin/down")
+    edited = "\n".join(
+        ("vrrp_script cloudvip_consumer {", "}", "vrrp_instance main {", "    state BACKUP", *own, "}", "")
+    )
+    path.write_text(edited)
+
+    good, changed, output = nodes.play("keepalived", "preflight", keepalived_nodes=list(NAMES))
+
+    assert (good, changed, path.read_text()) == (False, 0, edited), output
+    for line in own:
+        assert f"\n- vr2: vrrp_instance main > {line}\n" in output
+    assert "conf.d/NAME-OF-THE-INSTANCE/own.conf" in output
+
+
+def test_selinux_does_not_confine_keepalived_where_it_is_there(nodes: Nodes) -> None:
+    (nodes.root / "vr1/etc/selinux").mkdir()
+    (nodes.root / "vr1/etc/selinux/config").touch()
+
+    assert nodes.play("keepalived", "selinux")[:2] == (True, 1)
+    (call,) = nodes.calls()
+    assert call.startswith("vr1 semodule --install=")
+
+    # As semodule leaves it.
+    (nodes.root / "vr1/var/lib/selinux/targeted/active/modules/400/cloudvip_keepalived").mkdir(parents=True)
+    assert nodes.play("keepalived", "selinux")[:2] == (True, 0)

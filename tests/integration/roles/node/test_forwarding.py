@@ -1,0 +1,135 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The kernel settings of a router."""
+
+from __future__ import annotations
+
+import os
+import shutil
+import subprocess
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Any
+
+import pytest
+from ansible.plugins.filter import core
+from ansible_collections.cloudvip.ha.plugins.filter.cluster import vip_interfaces
+from jinja2 import Environment, FileSystemLoader, StrictUndefined
+
+from lab.fabric import ns
+from tests.integration.playing import Played, play
+
+pytestmark = pytest.mark.ansible
+TEMPLATES = Path(__file__).parents[4] / "roles/node/templates"
+NODE = "vr1.example.com"
+# One with a dot in its name, and one that is not there.
+INTERFACES = ("ens5.9", "ens6")
+FORWARD, REDIRECT = "net.ipv4.ip_forward", "net.ipv4.conf.ens5/9.send_redirects"
+
+
+class Node:
+    """A node with a network of its own, and a directory for the file."""
+
+    def __init__(self, directory: Path) -> None:
+        self.directory = directory
+        self.namespace = f"cvnode-{os.getpid()}"
+        program = directory / "bin/sysctl"
+        program.parent.mkdir()
+        program.write_text(f'#!/bin/sh\nexec nsenter --net=/run/netns/{self.namespace} {shutil.which("sysctl")} "$@"\n')
+        program.chmod(0o755)
+
+    def sysctl(self, *arguments: str) -> list[str]:
+        """What the kernel of the node says."""
+        done = subprocess.run([self.directory / "bin/sysctl", *arguments], capture_output=True, text=True, check=True)
+        return done.stdout.splitlines()
+
+    def play(self, *arguments: str, router: bool = True, entries: str = "forwarding") -> Played:
+        """Play the task files with these arguments of ansible-playbook."""
+        vips = [{"bindings": {NODE: {"interface": interface}}} for interface in INTERFACES]
+        variables: dict[str, Any] = {
+            "node_model": {"router": router, "groups": [{"vips": vips}]},
+            "__node_kernel_file": {"src": "zz-cloudvip.conf.j2", "dest": str(self.directory / "zz-cloudvip.conf")},
+            "__node_modules_file": {
+                "src": "modules.conf.j2",
+                "dest": str(self.directory / "modules.conf"),
+                "wanted": router,
+            },
+        }
+        tasks = [{"include_role": {"name": "cloudvip.ha.node", "tasks_from": entry}} for entry in entries.split()]
+        environment = {"PATH": f"{self.directory}/bin:{os.environ['PATH']}"}
+        playbook = [{"hosts": "all", "gather_facts": False, "environment": environment, "tasks": tasks}]
+        return play(self.directory, playbook, f"{NODE},", "--connection=local", "--diff", *arguments, **variables)
+
+
+@pytest.fixture
+def node(tmp_path: Path) -> Iterator[Node]:
+    """One that is no router, and is strict."""
+    node = Node(tmp_path)
+    ns.create(node.namespace)
+    try:
+        subprocess.run(["ip", "-n", node.namespace, "link", "add", INTERFACES[0], "type", "veth"], check=True)
+        node.sysctl("--write", f"{FORWARD}=0", "net.ipv4.conf.all.rp_filter=1", f"{REDIRECT}=1")
+        yield node
+    finally:
+        ns.delete(node.namespace)
+
+
+@pytest.mark.root
+def test_the_settings_are_loaded_whenever_they_differ_and_stay_until_the_cluster_has_switched(node: Node) -> None:
+    def changes(*arguments: str, **options: Any) -> int:
+        played = node.play(*arguments, **options)
+        assert played.good, played.output
+        return played.changes
+
+    def settings() -> list[str]:
+        return node.sysctl("--values", FORWARD, REDIRECT)
+
+    assert (changes("--check"), settings()) == (2, ["0", "1"])
+    assert (changes(), settings()) == (2, ["1", "0"])
+    assert changes() == 0
+
+    # An interrupted run has written the file, and has not loaded it.
+    node.sysctl("--write", f"{REDIRECT}=1")
+    assert (changes("--check"), settings()) == (1, ["1", "1"])
+    assert (changes(), settings()) == (1, ["1", "0"])
+
+    keeping = "--extra-vars=node_keep_settings=true"
+    file, modules = node.directory / "zz-cloudvip.conf", node.directory / "modules.conf"
+    changes(keeping, router=False)
+    assert {f"{FORWARD} = 1", f"{REDIRECT} = 0"} <= set(file.read_text().splitlines())
+    assert modules.exists()
+
+    changes(keeping, router=False, entries="forwarding prune")
+    assert (FORWARD in file.read_text(), modules.exists()) == (False, False)
+
+
+@pytest.mark.root
+def test_a_node_that_is_no_router_is_not_told_whether_to_forward(node: Node) -> None:
+    played = node.play(router=False)
+
+    assert played.good, played.output
+    assert node.sysctl(FORWARD, "net.ipv4.conf.all.rp_filter") == [f"{FORWARD} = 0", "net.ipv4.conf.all.rp_filter = 2"]
+    assert node.play(router=False).changes == 0
+
+
+def test_a_router_sends_no_redirects_from_the_interfaces_that_it_has() -> None:
+    def vip(**interfaces: str) -> dict[str, object]:
+        return {"bindings": {f"{node}.example.com": {"interface": name} for node, name in interfaces.items()}}
+
+    # The VNIC of the last one is yet to be attached.
+    vips = [vip(vr1="ens3", vr2="eth0"), vip(vr1="ens5.9", vr2="eth1"), vip(vr1="ens5.9", vr2="eth1"), vip(vr2="eth2")]
+    environment = Environment(loader=FileSystemLoader(TEMPLATES), trim_blocks=True, undefined=StrictUndefined)
+    environment.filters.update({**core.FilterModule().filters(), "cloudvip.ha.vip_interfaces": vip_interfaces})
+
+    lines = (
+        environment.get_template("zz-cloudvip.conf.j2")
+        .render(
+            ansible_managed="managed",
+            inventory_hostname=NODE,
+            node_model={"router": True, "groups": [{"vips": vips[:2]}, {"vips": vips[2:]}]},
+        )
+        .splitlines()
+    )
+
+    assert [line for line in lines if "send_redirects" in line] == [
+        f"net.ipv4.conf.{name}.send_redirects = 0" for name in ("all", "default", "ens3", "ens5/9")
+    ]

@@ -1,0 +1,145 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The role `node`, entry points `fit` and `model`, played for two clusters: no node is connected to."""
+
+from __future__ import annotations
+
+from pathlib import Path
+from typing import Any
+
+import pytest
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent.site import agent_fingerprint
+
+from tests.integration.playing import Played, play
+
+pytestmark = pytest.mark.ansible
+SUBNETS = {"a": "192.0.2.0/28", "A": "192.0.2.0/28", "b": "192.0.2.0/28", "c": "192.0.2.16/28"}
+POD = {"name": "pod", "address": "10.0.0.4", "prefix": 28, "subnet_id": "ocid1.subnet.x", "group": "pod"}
+
+
+def cluster(
+    name: str, engine: str, first: int, ids: dict[str, int], pods: list[dict[str, Any]] | None = None
+) -> dict[str, Any]:
+    """Two nodes that know their VNICs already, and a VIP."""
+    vnics = {
+        f"{name}{i}": {
+            "instance_id": f"ocid1.instance.{name}{i}",
+            "tenancy_id": "ocid1.tenancy.x",
+            "region": "eu-frankfurt-1",
+            "vnics": [
+                {
+                    "vnic_id": f"ocid1.vnic.{name}{i}",
+                    "mac": f"02:00:17:00:00:{first + i:02}",
+                    "private_ip": f"192.0.2.{first + i}",
+                    "subnet_cidr": SUBNETS[name],
+                    "virtual_router_ip": f"192.0.2.{first}",
+                    "interface": "ens3",
+                }
+            ],
+        }
+        for i in (1, 2)
+    }
+    return {
+        "hosts": {node: {"test_vnic": fact} for node, fact in vnics.items()},
+        "vars": {
+            "cloudvip_cluster": name,
+            "cloudvip_nodes": list(vnics),
+            "cloudvip_engine": engine,
+            "cloudvip_vips": [{"name": "x", "address": f"192.0.2.{first + 5}", "prefix": 28}],
+            "cloudvip_pods": pods or [],
+            "cloudvip_virtual_router_ids": ids,
+        },
+    }
+
+
+def play_role(
+    folder: Path,
+    *clusters: dict[str, Any],
+    any_errors_fatal: bool = True,
+    entries: tuple[str, ...] = ("fit", "model"),
+) -> Played:
+    children = {c["vars"]["cloudvip_cluster"]: c for c in clusters}
+    fact = {"ansible.builtin.set_fact": {"cloudvip_vnic": "{{ test_vnic }}", "cacheable": True}}
+    roles = [{"ansible.builtin.include_role": {"name": "cloudvip.ha.node", "tasks_from": entry}} for entry in entries]
+    options = {"hosts": "cloudvip", "gather_facts": False, "any_errors_fatal": any_errors_fatal}
+    playbook = [{**options, "tasks": [fact, *roles]}]
+    return play(folder, playbook, {"cloudvip": {"children": children}})
+
+
+def test_clusters_of_a_subnet_do_not_share_a_virtual_router_id_also_for_a_new_pod(tmp_path: Path) -> None:
+    played = play_role(
+        tmp_path, cluster("a", "keepalived", 1, {"pod": 51}, [POD]), cluster("b", "Keepalived", 8, {"main": 51})
+    )
+
+    assert not played.good
+    assert "Model |" not in played.output
+    assert "cloudvip_virtual_router_ids.pod of cluster 'a' = 51: expected an id of its own" in played.output
+
+
+def test_clusters_that_only_look_alike_are_built(tmp_path: Path) -> None:
+    # With keepalived, the second cluster would get the ID 110 too. Two networks may have the same address.
+    blue, green = cluster("a", "keepalived", 1, {"main": 110}), cluster("b", "pacemaker", 8, {})
+    green["vars"]["cloudvip_vips"] = blue["vars"]["cloudvip_vips"]
+    # An OpenStack server without a metadata service does not know its ID.
+    for host in (*blue["hosts"].values(), *green["hosts"].values()):
+        host["test_vnic"]["instance_id"] = ""
+
+    played = play_role(tmp_path, blue, green)
+
+    assert played.good, played.output
+    assert "Model |" in played.output
+
+
+def test_conflicts_between_later_clusters_are_named_once_and_stop_all_clusters(tmp_path: Path) -> None:
+    first, web, other = (cluster(name, "pacemaker", start, {}) for name, start in (("c", 17), ("a", 1), ("A", 8)))
+    route = {"route_table_id": "ocid1.routetable.x", "destination": "198.51.100.0/24"}
+    for each in (web, other):
+        each["vars"]["cloudvip_vips"][0] |= {"public_ip": True, "display_name": "x", "routes": [route]}
+    for twin in (web["hosts"]["a2"], other["hosts"]["A1"]):
+        twin["test_vnic"]["instance_id"] = "ocid1.instance.a1"
+
+    played = play_role(tmp_path, first, web, other, any_errors_fatal=False)
+
+    assert not played.good
+    assert "Model |" not in played.output
+    for problem in (
+        "display_name of VIP 'x' of cluster 'A' = 'x'",
+        "routes of VIP 'x' of cluster 'A' = '198.51.100.0/24 in ocid1.routetable.x'",
+        "instance of a2 = 'ocid1.instance.a1'",
+        "instance of A1 = 'ocid1.instance.a1'",
+        "name of a cluster = 'A'",
+    ):
+        assert played.output.count(problem) == 1, played.output
+
+
+def test_more_than_vips_is_refused_before_pods_get_interfaces(tmp_path: Path) -> None:
+    web = cluster("a", "pacemaker", 1, {})
+    site = {"cluster": "a", "cloud": "oci", "engine": "pacemaker", "profile": "fast", "fencing": "none"}
+    site |= {"router": False, "linger": True, "give_way": True, "sync_connections": False, "forwarding": "routed"}
+    addresses = {name: node["test_vnic"]["vnics"][0]["private_ip"] for name, node in web["hosts"].items()}
+    for node in web["hosts"].values():
+        node["test_vnic"] |= {
+            "site": {**site, "program": agent_fingerprint(), "addresses": addresses, "interfaces": ["ens3"]}
+        }
+
+    refused = play_role(tmp_path, web, entries=("fit", "only_vips"))
+    web["vars"]["cloudvip_profile"] = "fast"
+    allowed = play_role(tmp_path, web, entries=("fit", "only_vips"))
+
+    assert not refused.good
+    for node in ("a1", "a2"):
+        assert f"\n- cloudvip_profile = 'balanced': on {node}, the cluster runs with 'fast'\n" in refused.output
+    assert allowed.good, allowed.output
+
+
+@pytest.mark.parametrize(("engine", "silent"), [("keepalived", "a1"), ("pacemaker", "a2")])
+def test_a_silent_node_stops_its_own_cluster_with_the_way_out(tmp_path: Path, engine: str, silent: str) -> None:
+    broken = cluster("a", engine, 1, {})
+    broken["hosts"][silent] = {"test_vnic": {}, "__node_identity": {"unreachable": True, "msg": "No route to host"}}
+
+    played = play_role(tmp_path, broken, cluster("c", engine, 17, {}), any_errors_fatal=False)
+
+    assert f"{silent} does not answer: No route to host" in played.output
+    assert f"-e cloudvip_absent_nodes={silent}" in played.output
+    stored = played.output.partition("Model | Store the model")[2]
+    assert "ok: [c1]" in stored
+    assert "ok: [a" not in stored

@@ -1,0 +1,158 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The cluster's key, and the cluster that is there before: of one node, as Debian's packages start it, or of others."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+
+from tests.integration.roles.fake_nodes import Nodes
+from tests.unit.plugins.plugin_utils._engines.test_membership import look
+
+pytestmark = [pytest.mark.root, pytest.mark.ansible]
+NAMES = ("vr1", "vr2")
+ADDRESSES = {"vr1": "192.0.2.11", "vr2": "192.0.2.12"}
+MODEL = {
+    "engine": "pacemaker",
+    "cluster": "web",
+    "nodes": list(NAMES),
+    "addresses": ADDRESSES,
+    "groups": [{"name": "main"}],
+}
+STOPPED = [f"{name} systemctl stop {unit}.service" for name in NAMES for unit in ("pacemaker", "corosync")]
+
+
+@pytest.fixture
+def nodes(tmp_path: Path) -> Nodes:
+    """Both run what their package has started."""
+    nodes = Nodes(tmp_path, NAMES)
+    nodes.run("pacemaker.service", "corosync.service")
+    return nodes
+
+
+def keys(nodes: Nodes) -> list[bytes]:
+    return [(nodes.root / name / "etc/corosync/authkey").read_bytes() for name in NAMES]
+
+
+def play(nodes: Nodes, *entries: str) -> list[str]:
+    good, _, output = nodes.play("pacemaker", "plan", "key", *entries, cloudvip_nodes=NAMES, cloudvip_model=MODEL)
+    assert good, output
+    return nodes.calls()
+
+
+def test_only_the_cluster_of_a_new_node_is_stopped(nodes: Nodes) -> None:
+    path = nodes.root / "vr1/etc/corosync/authkey"
+    path.parent.mkdir(parents=True)
+    path.write_bytes(b"of the cluster")
+
+    assert sorted(play(nodes)) == sorted(call for call in STOPPED if call.startswith("vr2"))
+    assert keys(nodes) == [b"of the cluster"] * 2
+
+
+THEIRS = '<primitive id="database" class="systemd" type="postgresql"/>'
+OURS = '<primitive id="cloudvip-main" class="ocf" provider="cloudvip" type="vips"/>'
+FOREIGN = "nodelist {\n  node {\n    ring0_addr: 10.0.0.11\n    name: a\n    nodeid: 1\n  }\n}\n"
+SHIPPED = FOREIGN.replace("10.0.0.11", "127.0.0.1")
+
+
+def build(nodes: Nodes, *primitives: str, conf: str = FOREIGN, key: bytes = b"") -> None:
+    """A cluster that has been there before."""
+    for name in NAMES:
+        cib = nodes.root / name / "var/lib/pacemaker/cib/cib.xml"
+        cib.parent.mkdir(parents=True)
+        cib.write_text(f"<cib><configuration><resources>{''.join(primitives)}</resources></configuration></cib>")
+        (nodes.root / name / "etc/corosync").mkdir()
+        (nodes.root / name / "etc/corosync/corosync.conf").write_text(conf)
+        if key:
+            (nodes.root / name / "etc/corosync/authkey").write_bytes(key)
+
+
+def test_a_cluster_with_resources_of_somebody_else_is_not_ended(nodes: Nodes) -> None:
+    build(nodes, OURS, THEIRS)
+
+    good, changed, output = nodes.play("pacemaker", "plan", "key", cloudvip_nodes=NAMES, cloudvip_model=MODEL)
+
+    assert (good, changed, nodes.calls()) == (False, 0, [])
+    assert "cib.xml has the resources database: expected none" in output
+
+
+@pytest.mark.parametrize(
+    ("primitives", "conf"),
+    [((OURS,), FOREIGN), ((THEIRS,), "# A node that dies silently is given up after token + consensus")],
+)
+def test_a_cluster_of_ours_that_has_lost_its_key_is_ended(nodes: Nodes, primitives: tuple[str, ...], conf: str) -> None:
+    build(nodes, *primitives, conf=conf)
+
+    assert sorted(play(nodes)) == sorted(STOPPED)
+
+
+def test_the_first_run_replaces_the_cluster_of_the_package_and_keeps_its_configuration(nodes: Nodes) -> None:
+    build(nodes, conf=SHIPPED)
+    kept = nodes.root / "vr1/etc/corosync/corosync.conf.dist"
+
+    assert sorted(call for call in play(nodes, "configure") if " stop " in call) == sorted(STOPPED)
+    first, second = keys(nodes)
+    assert (len(first), first) == (256, second)
+
+    kept.with_suffix("").write_text("another\n")
+    assert [call for call in play(nodes, "configure") if " stop " in call] == []
+    assert keys(nodes) == [first, second]
+    assert (kept.read_text(), kept.stat().st_mode & 0o777) == (SHIPPED, 0o600)
+
+
+def test_only_the_step_after_the_preflight_stops_a_node_that_the_others_have_removed(nodes: Nodes) -> None:
+    members = [f"node {{\n name: {n}\n nodeid: {a[-1]}\n ring0_addr: {a}\n}}\n" for n, a in ADDRESSES.items()]
+    build(nodes, OURS, conf="".join(members), key=b"of the cluster")
+    (nodes.root / "vr1/etc/corosync/corosync.conf").write_text(members[0] + members[1].replace("2", "3"))
+    inputs = {"cloudvip_nodes": NAMES, "cloudvip_model": MODEL}
+
+    good, changed, output = nodes.play("pacemaker", "preflight", **inputs)
+    assert (good, changed, nodes.calls()) == (True, 0, []), output
+
+    good, _, output = nodes.play("pacemaker", "preflight", "rejoin", **inputs)
+    assert (good, nodes.calls()) == (True, STOPPED[2:]), output
+    assert (nodes.root / "vr2/var/lib/pacemaker/outdated/authkey").exists()
+
+
+def test_a_leaving_node_stops_only_a_cluster_of_ours(nodes: Nodes) -> None:
+    build(nodes, key=b"of the hypervisors")
+    (nodes.root / "vr2/etc/corosync/corosync.conf").write_text("# managed-by: cloudvip.ha.pacemaker\n")
+
+    good, _, output = nodes.play("pacemaker", "leave", cloudvip_model={**MODEL, "engine": "none"})
+
+    assert good, output
+    assert [call for call in nodes.calls() if " stop " in call] == STOPPED[2:]
+
+
+@pytest.mark.parametrize(
+    ("entry", "variable", "refusal"),
+    [
+        ("forget", "pacemaker_leaving_node", "expected a node whose corosync has stopped"),
+        # Only remove_node.yml stops the node, so its variable must have no effect in another run.
+        ("preflight", "cloudvip_removed_node", "is not in the inventory, but still runs"),
+    ],
+)
+def test_a_member_that_still_runs_is_not_forgotten(nodes: Nodes, entry: str, variable: str, refusal: str) -> None:
+    member = look("vr1@192.0.2.11", "vr2@192.0.2.12", "vr3@192.0.2.13")
+    build(nodes, OURS, conf=member["conf"], key=b"of the cluster")
+    nodes.program("corosync-cmapctl", f"#!/bin/sh\necho '{member['running']}runtime.members.3.status (str) = joined'\n")
+
+    good, _, output = nodes.play("pacemaker", entry, cloudvip_nodes=NAMES, cloudvip_model=MODEL, **{variable: "vr3"})
+
+    assert (good, refusal in output) == (False, True), output
+
+
+def test_units_that_a_failed_run_has_written_are_loaded_by_the_next_run(tmp_path: Path) -> None:
+    nodes = Nodes(tmp_path, NAMES, skipped=("install", "start"))
+    systemctl = (tmp_path / "bin/systemctl").rename(tmp_path / "systemctl")
+
+    def run(reload: str) -> tuple[bool, int, str]:
+        nodes.program("systemctl", f'#!/bin/sh\n[ "$1" = daemon-reload ] && {reload}\nexec {systemctl} "$@"\n')
+        return nodes.play("pacemaker", "plan", "converge", cloudvip_nodes=NAMES, cloudvip_model=MODEL)
+
+    good, _, output = run("exit 1")
+    assert (good, (tmp_path / "vr1/etc/systemd/system/pacemaker.service.d").exists()) == (False, True), output
+
+    good, _, output = run(f"touch {tmp_path}/$NODE/reloaded")
+    assert (good, len(list(tmp_path.glob("vr?/reloaded")))) == (True, len(NAMES)), output

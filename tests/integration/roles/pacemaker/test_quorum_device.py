@@ -1,0 +1,73 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A running cluster gets a quorum device, and loses it again, in the order that costs nobody the quorum."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+
+from tests.integration.roles.fake_nodes import Nodes
+
+pytestmark = [pytest.mark.root, pytest.mark.ansible]
+NAMES = ("n1", "n2")
+RELOAD = "n1 corosync-cfgtool -R"
+MODEL = {
+    "engine": "pacemaker",
+    "cluster": "web",
+    "nodes": list(NAMES),
+    "addresses": {name: f"192.0.2.1{name[-1]}" for name in NAMES},
+    "groups": [{"name": "main"}],
+}
+
+
+def play(nodes: Nodes, **device: str) -> tuple[int, list[str]]:
+    """Configure the cluster with this device, or none; what that changed, and what happened in which order."""
+    good, changed, output = nodes.play(
+        *("pacemaker", "plan", "key", "configure", "quorum_daemon"),
+        cloudvip_model={**MODEL, **device},
+        cloudvip_nodes=list(NAMES),
+        pacemaker_quorum_address="192.0.2.99",
+    )
+    assert good, output
+    return changed, nodes.calls()
+
+
+@pytest.mark.slow
+def test_the_daemons_run_while_the_cluster_has_a_device(tmp_path: Path) -> None:
+    nodes = Nodes(tmp_path, NAMES)
+    play(nodes)
+    nodes.run("corosync.service")
+
+    _, calls = play(nodes, quorum_device="localhost")
+    assert calls[0] == RELOAD
+    assert {f"{name} systemctl start corosync-qdevice.service" for name in NAMES} <= set(calls)
+
+    # As an older version has written it: only comments differ, so nothing is reloaded or restarted.
+    for conf in tmp_path.glob("n?/etc/corosync/corosync.conf"):
+        conf.write_text(conf.read_text().replace("# managed-by: cloudvip.ha.pacemaker\n", ""))
+    assert play(nodes, quorum_device="localhost") == (len(NAMES), [])
+
+    _, calls = play(nodes)
+    assert calls[0] == RELOAD
+    assert {f"{name} systemctl stop corosync-qdevice.service" for name in NAMES} <= set(calls)
+
+
+def test_a_server_that_another_cluster_of_this_name_uses_is_refused(tmp_path: Path) -> None:
+    nodes = Nodes(tmp_path, NAMES)
+    nodes.run("corosync.service")
+    certificate = tmp_path / "n1/etc/corosync/qnetd/nssdb/qnetd-cacert.crt"
+    certificate.parent.mkdir(parents=True)
+    certificate.write_text("certificate")
+    tool = tmp_path / "bin/corosync-qnetd-tool"
+    tool.write_text('#!/bin/sh\necho "Cluster $3:"\necho "    Node ID 1:"\n')
+    tool.chmod(0o755)
+
+    good, _, output = nodes.play(
+        *("pacemaker", "plan", "key", "quorum"),
+        cloudvip_model={**MODEL, "quorum_device": "localhost"},
+        cloudvip_nodes=list(NAMES),
+    )
+
+    assert not good
+    assert "expected a host that no other cluster named 'web' uses" in output

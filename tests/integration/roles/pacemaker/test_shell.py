@@ -1,0 +1,100 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The shells to administer a cluster with: which one can be had, and how pcs comes to command all nodes."""
+
+from __future__ import annotations
+
+import subprocess
+from pathlib import Path
+
+import pytest
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.problems import RefusalError
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines.pacemaker.plan import check_shell
+
+from tests.integration.roles.fake_nodes import Nodes
+
+pytestmark = [pytest.mark.root, pytest.mark.ansible]
+NAMES = ("vr1", "vr2")
+MODEL = {
+    "engine": "pacemaker",
+    "cluster": "web",
+    "groups": [],
+    "nodes": list(NAMES),
+    "addresses": {"vr1": "192.0.2.11", "vr2": "192.0.2.12"},
+}
+PASSWORD = "it's a $secret \\n"
+# Each node has a line of /etc/shadow, and a file `known` if pcs may command the others.
+PROGRAMS = {
+    "getent": 'echo "hacluster:$(cat "$home/shadow"):20000::::::"',
+    "chpasswd": 'test "$*" = --encrypted && sed \'s/^hacluster://\' >"$home/shadow"',
+    "pcs": """
+      if test "$1" = status; then test -e "$home/known"; exit; fi
+      cat >"$home/password"
+      test ! -e "$home/cut" || { echo 'Error: Unable to communicate with vr2' >&2; exit 1; }
+      for node in "$home"/../vr?; do touch "$node/known"; done
+    """,
+}
+
+
+@pytest.fixture
+def nodes(tmp_path: Path) -> Nodes:
+    nodes = Nodes(tmp_path, NAMES)
+    for name in NAMES:
+        (tmp_path / name / "shadow").write_text("!\n")
+    for program, text in PROGRAMS.items():
+        path = tmp_path / "bin" / program
+        path.write_text(f'#!/bin/sh\nhome={tmp_path}/$NODE\necho "$NODE {program} $*" >>{tmp_path}/calls\n{text}\n')
+        path.chmod(0o755)
+    return nodes
+
+
+def prepare(nodes: Nodes, password: str = PASSWORD) -> tuple[bool, int, str]:
+    inputs = {"cloudvip_nodes": NAMES, "cloudvip_model": MODEL, "pacemaker_pcs_password": password}
+    return nodes.play("pacemaker", "plan", "pcs", **inputs)
+
+
+def hashes(nodes: Nodes) -> list[str]:
+    return [(nodes.root / name / "shadow").read_text().strip() for name in NAMES]
+
+
+def test_every_node_gets_the_password_and_may_command_the_others(nodes: Nodes) -> None:
+    good, _, output = prepare(nodes)
+
+    assert good, output
+    for found in hashes(nodes):
+        argv = ["openssl", "passwd", "-6", "-salt", found.split("$")[2], "-stdin"]
+        assert subprocess.run(argv, input=PASSWORD, capture_output=True, text=True).stdout.strip() == found
+    assert (nodes.root / "vr1/password").read_text() == f"{PASSWORD}\n"
+    calls = nodes.calls()
+    assert "vr1 pcs host auth -u hacluster vr1 addr=192.0.2.11 vr2 addr=192.0.2.12" in calls
+    assert [call for call in calls if "host auth" in call and call.startswith("vr2")] == []
+    assert "secret" not in "".join(calls) + output
+
+    before = hashes(nodes)
+    good, changed, output = prepare(nodes)
+    assert (good, changed, hashes(nodes)) == (True, 0, before), output
+
+    good, changed, output = prepare(nodes, "another")
+    assert (good, changed) == (True, len(NAMES)), output
+    assert not set(before) & set(hashes(nodes))
+
+
+def test_a_closed_port_is_named_and_the_password_is_not(nodes: Nodes) -> None:
+    (nodes.root / "vr1/cut").touch()
+
+    good, _, output = prepare(nodes)
+
+    assert not good
+    assert "Unable to communicate with vr2: expected pcs on vr1 to reach TCP port 2224 of every node" in output
+    assert "secret" not in output
+
+
+@pytest.mark.parametrize(
+    ("shells", "distribution", "password", "expected"),
+    [
+        (["pcs"], "Rocky", "", "expected pcs, the only one that Rocky has. Write pacemaker_shell: pcs"),
+        (["pcs", "crmsh"], "Debian", "x", "expected pcs, as pacemaker_pcs_password is set. Write pacemaker_shell: pcs"),
+    ],
+)
+def test_a_shell_that_cannot_be_used_is_refused(shells, distribution, password, expected):
+    with pytest.raises(RefusalError, match=f"pacemaker_shell = 'crmsh': {expected}"):
+        check_shell("crmsh", shells, bool(password), distribution)

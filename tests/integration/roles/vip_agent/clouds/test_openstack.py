@@ -1,0 +1,69 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The cloud `openstack`: a real network whose ports drop what a node may not send."""
+
+from __future__ import annotations
+
+import subprocess
+import sys
+from collections.abc import Iterator
+from pathlib import Path
+
+import pytest
+
+from tests.integration.roles.vip_agent.network import NODES, VIP, Network, network
+
+ADDRESS = {"n1": "10.0.0.1", "n2": "10.0.0.2"}
+DROPPED = f"failure {VIP}: the network drops what eth0 sends from it"
+# Makes the kernel send ARP requests for the address of n1.
+ASKER = """
+import socket, time
+while True:
+    socket.socket(socket.AF_INET, socket.SOCK_DGRAM).sendto(b".", ("10.0.0.1", 9))
+    print(flush=True)
+    time.sleep(0.05)
+"""
+
+
+@pytest.fixture
+def net(tmp_path: Path) -> Iterator[Network]:
+    with network(tmp_path) as machines:
+        for node in NODES:
+            machines.configure(node, "openstack")
+            machines.permit(node, ADDRESS[node], VIP)
+        # As the members of a cluster do all the time.
+        machines.talk(ADDRESS["n2"], "n1")
+        yield machines
+
+
+def test_the_nodes_see_who_has_a_vip(net: Network) -> None:
+    assert net.agent("n1", "start") == 0
+    net.silence()
+
+    assert net.cloudvip("n2", "status").stdout.count("held by n1") == 2
+    refused = net.cloudvip("n2", "claim", "main")
+    assert refused.returncode == 1
+    assert "n1 has group main" in refused.stderr
+
+
+def test_doctor_names_the_vip_that_the_port_may_not_send_from(net: Network) -> None:
+    assert net.agent("n1", "start") == 0
+    assert DROPPED not in net.cloudvip("n1", "doctor").stdout
+
+    net.permit("n1", ADDRESS["n1"])
+
+    done = net.cloudvip("n1", "doctor")
+    assert done.returncode == 1
+    assert DROPPED in done.stdout
+
+
+def test_doctor_blames_no_pair_if_nobody_answers_although_a_neighbour_asks_for_this_node(net: Network) -> None:
+    assert net.agent("n1", "start") == 0
+    net.permit("n1", "192.0.2.1")
+    net.run("n2", "sh", "-c", "ip neighbour flush all; sysctl net.ipv4.neigh.eth0.retrans_time_ms=100")
+
+    with subprocess.Popen(net.argv("n2", sys.executable, "-c", ASKER), stdout=subprocess.PIPE) as asker:
+        asker.stdout.readline()
+        said = net.cloudvip("n1", "doctor").stdout
+        asker.kill()
+
+    assert DROPPED not in said

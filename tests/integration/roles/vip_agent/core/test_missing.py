@@ -1,0 +1,197 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""In Oracle Cloud, somebody deletes a VIP, makes it anew or takes it away: the rest is served, and people are told."""
+
+import json
+
+import pytest
+from cloudvip.base.model import Outcome
+from cloudvip.core.adopt import adopt
+from cloudvip.engines.steering import MoveProgress
+from cloudvip.report.history import sentence
+from cloudvip.report.metrics import metrics
+
+from tests.integration.roles.vip_agent.engines.test_elector import scene
+from tests.unit.roles.vip_agent.cli.test_move import holder, moved
+from tests.unit.roles.vip_agent.emulated import private_ip
+from tests.unit.roles.vip_agent.fakes import OTHER_VNIC, POD1, POD1_V6, TRANSIT, VNICS
+from tests.unit.roles.vip_agent.report.test_history import history
+from tests.unit.roles.vip_agent.tapped import Fault
+
+__all__ = ["history", "holder", "scene"]
+
+NOT_FOUND = {"code": "NotAuthorizedOrNotFound", "message": "x"}
+ANEW = {**POD1, "private_ip_id": "ocid1.privateip.oc99.lab.anew"}
+
+
+def pending(bench):
+    return list(bench.state.claim("main").pending)
+
+
+def kinds(history):
+    """The events after the first claim. Those of one instant have no order."""
+    return sorted(event["event"] for event in history.events() if event["event"] != "moved")
+
+
+@pytest.mark.parametrize("deleted", [[POD1], [POD1_V6], [TRANSIT, POD1, POD1_V6]], ids=["IPv4", "IPv6", "all"])
+def test_a_claim_serves_the_rest_without_waiting_and_the_audits_keep_it(bench, history, deleted):
+    vips = [TRANSIT, POD1, POD1_V6]
+    bench.configure(*vips)
+    for vip in deleted:
+        bench.cloud.delete(vip)
+
+    assert bench.mover.claim("main", 50).outcome is Outcome.SUCCESS
+
+    assert bench.clock.sleeps == []
+    assert all(bench.cloud.vnic_of(vip) == vip["vnic_id"] for vip in vips if vip not in deleted)
+    # A service that binds to a deleted VIP has to start.
+    assert all(bench.has(vip["address"]) for vip in vips)
+    bench.cloud.calls.clear()
+    assert bench.audits(3) == [Outcome.SUCCESS] * 3
+    assert bench.cloud.of("PUT", "") == []
+    assert pending(bench) == [vip["address"] for vip in deleted]
+    assert kinds(history) == ["missing"]
+
+
+def test_an_address_that_has_become_the_primary_one_of_a_vnic_is_missing(bench):
+    bench.cloud.delete(POD1)
+    bench.cloud.create(ANEW, OTHER_VNIC, is_primary=True)
+
+    assert bench.mover.claim("main", 50).outcome is Outcome.SUCCESS
+    assert bench.audits(1) == [Outcome.SUCCESS]
+
+    assert pending(bench) == [POD1["address"]]
+    assert bench.cloud.vnic_of(ANEW) == OTHER_VNIC
+
+
+@pytest.mark.parametrize("refused", [["PUT"], ["PUT", "GET"]], ids="+".join)
+def test_a_404_that_may_be_a_missing_permission_lets_another_node_try(bench, refused):
+    bench.cloud.delete(TRANSIT)
+    bench.cloud.faults += [Fault(method, "/privateIps", 404, NOT_FOUND, count=1000) for method in refused]
+
+    assert bench.mover.claim("main", 50).outcome is Outcome.FAILED
+    assert not bench.has(POD1["address"])
+
+
+@pytest.mark.parametrize("vips", [[POD1], [TRANSIT, POD1]], ids=["alone", "with another"])
+@pytest.mark.parametrize("by", ["a colleague", "the playbook"])
+def test_what_is_deleted_under_the_holder_is_claimed_when_it_exists_again(bench, history, vips, by):
+    bench.configure(*vips)
+    bench.mover.claim("main", 50)
+    bench.cloud.delete(POD1)
+    assert bench.audits(5) == [Outcome.SUCCESS] * 5
+    bench.cloud.create(ANEW, OTHER_VNIC)
+
+    if by == "the playbook":
+        bench.configure(*vips[:-1], ANEW)
+        bench.mover.apply("main", 20)
+    else:
+        bench.audits(1)
+
+    assert bench.cloud.vnic_of(ANEW) == VNICS["ens5"]
+    assert (pending(bench), bench.has(POD1["address"])) == ([], True)
+    assert bench.audits(1) == [Outcome.SUCCESS]
+    assert kinds(history) == ["missing", "restored"]
+
+
+def test_a_deleted_vip_does_not_hide_that_another_node_has_taken_the_rest(bench):
+    bench.cloud.delete(POD1)
+    bench.mover.claim("main", 50)
+    bench.lose(TRANSIT)
+
+    assert bench.audits(1) == [Outcome.NOT_RUNNING]
+
+
+def test_a_silent_elector_keeps_a_group_that_is_gone_and_gives_up_one_whose_rest_was_taken(scene):
+    bench = scene.bench
+    scene.hear(True)
+    for vip in (TRANSIT, POD1):
+        bench.cloud.delete(vip)
+    assert scene.hear(None)
+
+    bench.cloud.create(TRANSIT, OTHER_VNIC)
+    bench.clock.sleep(10)
+    assert not scene.hear(None)
+
+
+def test_an_elected_node_claims_once(scene):
+    scene.bench.cloud.delete(POD1)
+
+    for _ in range(15):
+        assert scene.hear(True)
+        scene.bench.clock.sleep(3)
+
+    assert len(scene.bench.cloud.of("PUT", TRANSIT["private_ip_id"])) == 1
+
+
+@pytest.mark.parametrize("deleted", [[POD1], [TRANSIT, POD1]], ids=["one", "all"])
+def test_a_planned_move_ends_when_the_rest_has_arrived(holder, deleted):
+    holder.lose(TRANSIT)
+    for vip in deleted:
+        holder.cloud.delete(vip)
+
+    assert moved(holder, lambda _: MoveProgress("vr2")).failure == ""
+    assert holder.mover.lingering.get("main")
+
+
+def test_a_served_group_is_adopted_without_its_deleted_vip(bench):
+    bench.mover.claim("main", 50)
+    bench.state.remove_claim("main")
+    bench.cloud.delete(POD1)
+
+    assert adopt(bench.mover, "main", 20)
+    assert pending(bench) == [POD1["address"]]
+
+
+@pytest.mark.usefixtures("root")
+def test_the_node_would_take_over_and_says_what_is_missing(node):
+    node.lab.do(node.lab.cloud.delete_private_ip(private_ip(node.lab, POD1).id))
+    node.mover.claim("main", 20)
+
+    said = json.loads(node.run("status", "--json")[1])
+
+    assert (said["would_take_over"], len(said["missing"])) == (True, 1)
+    assert [bool(vip["pending"]) for vip in said["groups"]["main"]["vips"]] == [False, True]
+    assert 'cloudvip_group_pending_vips{vip_cluster="",group="main"} 1' in metrics(node.mover)
+    for command in ("status", "doctor"):
+        code, output, _ = node.run(command)
+        assert code == 1
+        assert all(words in output for words in ("10.0.0.4 does not exist", "run the playbook", "would take over, but"))
+
+
+@pytest.mark.parametrize(
+    ("taken", "owner"), [([POD1], OTHER_VNIC), ([POD1], None), ([TRANSIT, POD1], None)], ids=["moved", "one", "all"]
+)
+def test_the_history_and_the_hooks_say_that_somebody_took_a_vip_and_that_it_is_back(bench, history, taken, owner):
+    hook = {"kind": "command", "target": "/bin/true", "on": ["taken", "restored"]}
+    history.notify.write_text(json.dumps({"hooks": [hook]}))
+    bench.mover.claim("main", 50)
+    for vip in taken:
+        bench.cloud.move(vip, owner)
+
+    assert bench.audits(2) == [Outcome.SUCCESS] * 2
+
+    said = {event["event"]: sentence(event) for event in history.events()}
+    assert f"the cloud delivers 10.0.0.4 to {owner or 'nobody'}" in said["taken"]
+    assert "10.0.0.4 of main is back" in said["restored"]
+    assert sorted(history.told()) == ["restored", "taken"]
+
+
+def test_what_nobody_has_is_taken_back_every_time(bench):
+    bench.mover.claim("main", 50)
+
+    for _ in range(5):
+        bench.cloud.move(POD1, None)
+        bench.audits(1)
+        assert bench.cloud.vnic_of(POD1) == VNICS["ens5"]
+
+
+def test_a_vip_that_stays_away_is_reported_once_and_is_back_after_a_claim(bench, history):
+    bench.mover.claim("main", 50)
+    bench.lose(POD1)
+    bench.cloud.faults.append(Fault("PUT", "", 400, {"code": "X", "message": "y"}, count=3))
+    bench.audits(3)
+    assert kinds(history) == ["taken"]
+
+    bench.mover.claim("main", 50)
+
+    assert kinds(history) == ["restored", "taken"]

@@ -1,0 +1,245 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Routes, SNAT and isolation in a real kernel: n1 routes from n3, its vendor, to n4, which has two customers."""
+
+import json
+import sys
+
+import pytest
+
+from tests.integration.roles.vip_agent.network import PROGRAM, mac, network
+from tests.unit.roles.vip_agent.alone import PACKAGE
+
+POD_VIP = "10.1.0.4"
+CUSTOMERS = [{"name": f"c{n}", "destination": f"172.16.{n}.0/24", "via": "10.1.0.9"} for n in (1, 2)]
+SETUP = {
+    "n1": """
+        ip link add pod type veth peer name uplink netns n4; ip address add 10.1.0.5/28 dev pod; ip link set pod up
+        sysctl -w net.ipv4.ip_forward=1
+    """,
+    "n4": """
+        ip link set eth0 down; ip address flush dev eth0; ip address add 10.1.0.9/28 dev uplink; ip link set uplink up
+        ip address add 172.16.1.1/32 dev lo; ip route add default via 10.1.0.4
+    """,
+    "n3": "ip route add default via 10.0.0.1",
+}
+# Prints who has sent the first datagram that arrives.
+LISTEN = """
+import socket, subprocess, sys
+server = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
+server.bind(("", 7)); server.settimeout(0.5)
+send = f"import socket; socket.socket(2, 2).sendto(b'.', ({sys.argv[2]!r}, 7))"
+subprocess.run(["ip", "netns", "exec", sys.argv[1], sys.executable, "-c", send])
+print(server.recvfrom(9)[1][0])
+"""
+PURGE = """
+import ipaddress
+from cloudvip.core.router.purge import purge
+print(purge([ipaddress.ip_network("10.0.0.1/32"), ipaddress.ip_network("10.1.0.5/32")], lambda: False))
+"""
+
+
+class Router:
+    def __init__(self, machines):
+        self.machines = machines
+        for machine, commands in SETUP.items():
+            self.sh(commands, machine)
+        self.sh(f"ip address add {POD_VIP}/32 dev pod")
+
+    def sh(self, commands, machine="n1"):
+        done = self.machines.run(machine, "sh", "-ec", commands)
+        assert done.returncode == 0, done.stderr
+        return done.stdout
+
+    def configure(self, has_pod=True, own="10.0.0.1", more=(), **subnet):
+        vips = [{"name": "transit", "address": "10.0.0.50", "prefix": 24, "interface": "eth0", "primary": "10.0.0.1"}]
+        vips += [{"name": "pod", "address": POD_VIP, "prefix": 28, "interface": "pod", "primary": "10.1.0.5"}] * has_pod
+        group = {"revision": "r1", "vips": [{**vip, "mac": mac("n1")} for vip in vips]}
+        subnets = [{"vip": POD_VIP, "networks": CUSTOMERS, **subnet}] * has_pod
+        config = {
+            "version": 1,
+            "cloud": "none",
+            "groups": {"main": group},
+            "routing": {"subnets": subnets, **dict(more)},
+        }
+        config.update(node="n1", routed_groups=["main"], site={"addresses": {"n1": own, "n2": "10.0.0.2"}})
+        (self.machines.directory / "n1/config.json").write_text(json.dumps({**config, "router": True}))
+
+    def run(self, command="apply"):
+        done = self.machines.cloudvip("n1", "router", command)
+        assert done.returncode == 0, done.stderr
+        return done.stdout.splitlines()
+
+    def source_seen(self, sender, address):
+        return self.machines.run("n4", sys.executable, "-c", LISTEN, sender, address).stdout.strip()
+
+
+@pytest.fixture
+def router(tmp_path):
+    with network(tmp_path) as machines:
+        yield Router(machines)
+
+
+def test_a_network_gets_its_route_and_loses_it_and_nothing_else_is_touched(router):
+    router.sh("ip route add 172.16.2.0/24 via 10.1.0.8; ip route add 172.16.9.0/24 via 10.1.0.9 metric 7000")
+    router.sh("ip route add 172.16.8.0/24 via 10.1.0.9 protocol static metric 7000")
+    before = router.sh("ip route; nft list ruleset")
+    router.configure()
+
+    assert router.run() == [f"ip route add 172.16.{n}.0/24 via 10.1.0.9 dev pod" for n in (1, 2)]
+    assert router.source_seen("n3", "172.16.1.1") == "10.0.0.3"
+    assert router.run() == []
+    router.configure(networks=CUSTOMERS[1:])
+    assert router.run() == ["ip route delete 172.16.1.0/24 via 10.1.0.9 dev pod"]
+    assert router.source_seen("n3", "172.16.1.1") == ""
+    router.run("remove")
+    assert router.sh("ip route; nft list ruleset") == before
+
+
+def test_a_network_that_gets_another_router_keeps_one_route(router):
+    router.configure()
+    router.run()
+    router.configure(networks=[{**CUSTOMERS[0], "via": "10.1.0.10"}])
+    router.run()
+
+    assert router.sh("ip route show root 172.16.0.0/16").split()[:3] == ["172.16.1.0/24", "via", "10.1.0.10"]
+    assert router.run() == []
+
+
+def test_the_route_of_an_earlier_version_stays_and_gets_a_second_one_that_frr_can_announce(router):
+    router.sh("ip route add 172.16.1.0/24 via 10.1.0.9 protocol kernel metric 7000")
+    router.configure()
+
+    router.run()
+
+    # FRR ignores the protocol `kernel`, and takes the top byte of a metric as the distance.
+    listed = json.loads(router.sh("ip -json route show 172.16.1.0/24 via 10.1.0.9"))
+    assert [(route["protocol"], route["metric"] >> 24) for route in listed] == [("kernel", 0), ("static", 254)]
+
+
+def test_forwarding_that_somebody_has_switched_off_is_switched_on_again(router):
+    router.configure()
+    router.run()
+    router.sh("sysctl -w net.ipv4.ip_forward=0")
+
+    assert router.run() == ["sysctl -w net.ipv4.ip_forward=1"]
+    assert router.source_seen("n3", "172.16.1.1") == "10.0.0.3"
+
+
+def test_snat_changes_the_source_of_what_is_routed_but_not_of_the_node_itself(router):
+    router.configure(snat=True)
+    router.run()
+
+    assert router.source_seen("n3", "172.16.1.1") == POD_VIP
+    assert router.source_seen("n1", "172.16.1.1") == "10.1.0.5"
+
+
+@pytest.mark.parametrize("own", ["10.0.0.3", "172.16.1.1"], ids=["from it", "to it"])
+def test_snat_spares_the_node_s_address_while_no_interface_has_it(router, own):
+    # NetworkManager adds the default route first, and the address only after it has checked for a duplicate.
+    router.configure(snat=True, own=own)
+    router.run()
+
+    assert router.source_seen("n3", "172.16.1.1") == "10.0.0.3"
+
+
+def test_snat_leaves_the_networks_of_containers_alone(router):
+    router.sh("ip link add docker0 type veth peer name box netns n2; ip address add 172.17.0.1/16 dev docker0")
+    router.sh("ip link set docker0 up")
+    router.sh("ip address add 172.17.0.2/16 dev box; ip link set box up; ip route add default via 172.17.0.1", "n2")
+    router.configure(snat=True)
+    router.run()
+
+    assert router.source_seen("n2", "172.16.1.1") == "172.17.0.2"
+
+
+@pytest.mark.parametrize("sabotage", ["nft flush ruleset", "nft flush chain inet cloudvip forward"])
+def test_a_table_that_somebody_has_changed_is_replaced(router, sabotage):
+    router.configure(isolated=True)
+    router.run()
+    loaded = router.sh("nft --stateless list ruleset")
+    router.sh(sabotage)
+
+    assert router.run() == ["nft replace table inet cloudvip"]
+    assert router.sh("nft --stateless list ruleset") == loaded
+
+
+def test_a_removed_pod_stays_isolated_until_its_vip_has_gone(router):
+    router.configure(isolated=True)
+    router.run()
+    router.configure(has_pod=False)
+    router.run()
+    assert 'iifname "pod" oifname "pod"' in router.sh("nft list ruleset")
+
+    router.sh(f"ip address delete {POD_VIP}/32 dev pod")
+
+    assert router.run()[-1] == "nft delete table inet cloudvip"
+    assert router.sh("ip xfrm policy") == ""
+
+
+def test_routes_that_cannot_be_set_are_reported_and_the_table_is_in_force_all_the_same(router):
+    router.configure(isolated=True)
+    router.sh("ip link set pod down")
+
+    done = router.machines.cloudvip("n1", "router", "apply")
+
+    assert (done.returncode, "are their interfaces up?" in done.stderr) == (1, True)
+    assert "drop" in router.sh("nft list ruleset")
+
+
+def test_the_purge_deletes_routed_connections_and_spares_the_node_s_own(router):
+    router.configure(snat=True)
+    router.run()
+    for sender in ("n1", "n3"):
+        router.source_seen(sender, "172.16.1.1")
+
+    assert router.machines.run("n1", sys.executable, "-c", PURGE).stdout == "1\n"
+    left = router.sh("cat /proc/net/nf_conntrack")
+    assert ("src=10.1.0.5 " in left, "src=10.0.0.3 " in left) == (True, False)
+
+
+TRIAL = """
+from cloudvip.base.state import State
+from cloudvip.core.mover import Mover
+from cloudvip.core.router import rules
+from cloudvip.report.trial import configuration
+if sys.argv[2:]:
+    # The kernel has no such chain type, as it has no `nat` without the module nft_chain_nat.
+    rules._HOOKS["postrouting"] = ("route hook postrouting", 90)
+found = configuration(Mover(sys.argv[1] + "/config.json", State(sys.argv[1] + "/trial")), sys.argv[1] + "/none")
+print(*(f"{each.text} -> {each.remedy}" for each in found if each.subject == "SNAT and isolation"))
+"""
+
+
+def test_the_trial_finds_a_table_that_the_kernel_refuses_and_loads_none(router):
+    router.configure(snat=True, isolated=True)
+    program = f"import sys; sys.path.insert(0, {str(PACKAGE.parent)!r})\n{TRIAL}"
+    command = ["n1", sys.executable, "-c", program, str(router.machines.directory / "n1")]
+
+    accepted, refused = router.machines.run(*command), router.machines.run(*command, "refused")
+
+    assert (accepted.stdout, accepted.stderr) == ("\n", "")
+    assert "-> install the netfilter modules" in refused.stdout
+    assert router.sh("nft list ruleset") == ""
+
+
+@pytest.mark.parametrize(
+    ("gigabytes", "buckets", "before", "after"),
+    [(1, 8192, 8192, 65536), (64, 16384, 65536, 262144), (1, 8192, 9000, 9000), (1, 500000, 500000, 500000)],
+)
+def test_the_default_limit_of_connections_is_raised_and_a_user_s_stays(
+    router, tmp_path, gigabytes, buckets, before, after
+):
+    # Files stand in for the sysctls, which belong to the host.
+    (tmp_path / "max").write_text(str(before))
+    (tmp_path / "buckets").write_text(str(buckets))
+    machine = f"""
+from cloudvip.core.router import capacity
+capacity._SYSCTL, capacity.os.sysconf = "{tmp_path}/", dict(SC_PHYS_PAGES={gigabytes}, SC_PAGE_SIZE=2**30).get
+"""
+    router.configure()
+
+    router.machines.run(
+        "n1", sys.executable, "-c", machine + PROGRAM, f"{tmp_path}/n1", "cloudvip", "router", "apply"
+    ).check_returncode()
+
+    assert (tmp_path / "max").read_text() == str(after)

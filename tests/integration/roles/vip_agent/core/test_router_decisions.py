@@ -1,0 +1,177 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A router in a real kernel tells a person's decision, a defect and a probe without an answer apart."""
+
+import json
+import sys
+
+import pytest
+
+from tests.integration.roles.vip_agent.core.test_router import CUSTOMERS, POD_VIP, Router
+from tests.integration.roles.vip_agent.network import network
+
+TUNNEL = "ip link add tun0 type veth peer name tun1; ip link set tun0 up; ip link set tun1 up; "
+CHAIN = "nft 'add table inet t; add chain inet t c { type filter hook forward priority 0; }; "
+# Examines or repairs the router. Each program whose command line contains the last argument times out.
+PROGRAM = """
+import json, math, sys
+from cloudvip.base import process
+from cloudvip.base.clock import Deadline
+from cloudvip.base.state import State
+from cloudvip.core.mover import Mover
+from cloudvip.core.router.watch import repair
+from cloudvip.report.doctor import SERVING
+from cloudvip.report.doctor.node import ExaminedNode
+from cloudvip.report.verdict import NodeVerdict
+
+directory, action, slow = sys.argv[1:]
+for name in ("_run_with_spawn", "_run_with_subprocess"):
+    def run(argv, *more, real=getattr(process, name)):
+        return (None, b"", b"") if slow in " ".join(argv) else real(argv, *more)
+    setattr(process, name, run)
+mover = Mover(directory + "/config.json", State(directory + "/run"))
+mover.clock.sleep = lambda _: None
+if action == "repair":
+    repair(mover)
+node = ExaminedNode(mover, mover.config(), Deadline(mover.clock, math.inf))
+verdict = NodeVerdict([finding for step in SERVING for finding in step(node)])
+warnings = [[each.text, each.remedy] for each in verdict.findings if each.level.value == "warning"]
+print(json.dumps({"fit": verdict.would_take_over, "unserved": sorted(node.unserved), "warnings": warnings}))
+"""
+
+
+@pytest.fixture
+def router(tmp_path):
+    """A router with one customer, the only one behind its interface."""
+    with network(tmp_path) as machines:
+        made = Router(machines)
+        made.configure(snat=True, networks=CUSTOMERS[:1])
+        made.run()
+        yield made
+
+
+def examined(router, action="look", slow="no program"):
+    done = router.machines.run("n1", sys.executable, "-c", PROGRAM, str(router.machines.directory / "n1"), action, slow)
+    assert done.returncode == 0, done.stderr
+    return json.loads(done.stdout)
+
+
+@pytest.mark.parametrize(
+    "decision",
+    [
+        "ip route add blackhole 172.16.1.0/24",
+        "ip rule add from 172.16.1.0/24 prohibit priority 9",
+        "ip route replace blackhole 172.16.1.0/24 metric 7000",
+        CHAIN + "add rule inet t c ip saddr 172.16.1.0/24 drop'",
+        *(
+            pytest.param(each, marks=pytest.mark.slow)
+            for each in (
+                "ip route add unreachable 172.16.1.0/24",
+                "ip route add prohibit 172.16.1.0/24",
+                "ip route add throw 172.16.1.0/24",
+                "ip route add blackhole 172.16.1.77",
+                "ip route add 172.16.1.0/24 via 10.1.0.8",
+                TUNNEL + "ip route add 172.16.1.0/24 dev tun0 metric 50",
+                TUNNEL + "ip route add 172.16.1.0/25 dev tun0; ip route add 172.16.1.128/25 dev tun0",
+                TUNNEL + "ip route add default dev tun0 table 9; ip rule add to 172.16.0.0/12 lookup 9 priority 9",
+                "ip route add blackhole 172.16.0.0/16 table 9; ip rule add iif eth0 lookup 9 priority 9",
+                "ip rule add to 172.16.1.77 blackhole priority 9",
+                "ip rule add to 10.1.0.0/28 unreachable priority 9",
+                "ip route add blackhole 10.1.0.0/29; ip route add blackhole 10.1.0.8/29",
+                CHAIN + "add set inet t s { type ipv4_addr; elements = { 172.16.1.7 }; }; "
+                "add rule inet t c ip daddr @s reject'",
+                "iptables -A FORWARD -s 172.16.1.0/24 -j DROP",
+                "iptables -N Q; iptables -A Q -j LOG; iptables -A Q -j DROP; iptables -A FORWARD -d 172.16.1.9 -j Q",
+            )
+        ),
+    ],
+)
+def test_a_route_or_rule_for_some_networks_is_a_warning_and_is_not_undone(router, decision):
+    router.sh(decision)
+    everything = "ip rule; ip -4 route show table all; nft --stateless list ruleset"
+    before = set(router.sh(everything).splitlines())
+
+    found = examined(router, "repair")
+
+    assert (found["fit"], found["unserved"]) == (True, [])
+    ((text, remedy),) = found["warnings"]
+    assert "a failover ends it" in text
+    assert before <= set(router.sh(everything).splitlines())
+    undo = remedy.rpartition(": ")[2]
+    if undo.startswith("ip ") and "others" not in text:
+        router.sh(undo)
+        assert examined(router)["warnings"] == []
+
+
+def test_a_quarantine_with_our_metric_stays_in_force(router):
+    router.sh("ip route replace blackhole 172.16.1.0/24 metric 7000")
+
+    router.run()
+
+    assert router.source_seen("n3", "172.16.1.1") == ""
+
+
+def test_routes_and_rules_that_change_nothing_for_the_routed_networks_get_no_warning(router):
+    router.sh(
+        "ip route add blackhole 172.16.0.0/12; ip route add blackhole 172.16.1.0/24 metric 8000; "
+        "ip route add blackhole 172.16.1.0/24 table 9; ip rule add to 172.16.1.0/24 lookup main priority 9; "
+        "ip -6 route add blackhole 2001:db8:1::/48; ip -6 rule add to 2001:db8::/64 prohibit; "
+        + CHAIN
+        + "add rule inet t c ip saddr 172.16.1.0/24 tcp dport 25 drop; "
+        "add rule inet t c iifname eth0 ip saddr 172.16.1.0/24 drop'"
+    )
+
+    assert examined(router) == {"fit": True, "unserved": [], "warnings": []}
+
+
+@pytest.mark.parametrize(
+    "defect",
+    [
+        "ip rule add iif pod blackhole priority 9",
+        "ip route delete 172.16.1.0/24 metric 7000",
+        pytest.param("ip route delete 10.1.0.0/28", marks=pytest.mark.slow),
+        pytest.param("ip address delete 10.1.0.5/28 dev pod", marks=pytest.mark.slow),
+        pytest.param("sysctl -w net.ipv4.conf.pod.forwarding=0", marks=pytest.mark.slow),
+        pytest.param("iptables -P FORWARD DROP", marks=pytest.mark.slow),
+        pytest.param("nft flush ruleset", marks=pytest.mark.slow),
+    ],
+)
+def test_a_defect_of_a_whole_interface_counts_also_beside_a_quarantine(router, defect):
+    router.sh("ip route add blackhole 172.16.1.0/24; " + defect)
+
+    found = examined(router)
+
+    assert found["fit"] is False
+    assert POD_VIP in found["unserved"]
+
+
+@pytest.mark.parametrize(
+    "slow",
+    [
+        "list table",
+        "route show",
+        *(
+            pytest.param(each, marks=pytest.mark.slow)
+            for each in ("rule show", "-batch", "xfrm", "iptables-save", "address")
+        ),
+    ],
+)
+def test_a_probe_that_times_out_is_unknown_and_closes_nothing(router, slow):
+    for action in ("look", "repair"):
+        assert examined(router, action, slow) == {"fit": None, "unserved": [], "warnings": []}
+    assert router.source_seen("n3", "172.16.1.1") == POD_VIP
+
+
+@pytest.mark.parametrize("beside", ["", "add table ip asleep { flags dormant; }"])
+def test_a_blocklist_is_searched_but_one_that_takes_too_long_holds_nothing_up(router, beside):
+    router.sh(
+        CHAIN + "add set inet t s { type ipv4_addr; elements = { 172.16.1.7, 198.51.100.1 }; }; "
+        f"add rule inet t c ip saddr @s drop; add rule inet t c ip daddr @s drop; {beside}'"
+    )
+
+    ((text, _remedy),) = examined(router)["warnings"]
+    assert "172.16.1.7/32" in text
+    assert examined(router, slow="list set") == {"fit": True, "unserved": [], "warnings": []}
+    # The health service reads the rules again and again.
+    rules = "from cloudvip.base.packet_filter import _ruleset; print(_ruleset())"
+    listed = router.machines.run("n1", sys.executable, "-c", rules).stdout
+    assert ("@s" in listed, "198.51.100.1" in listed) == (True, False)

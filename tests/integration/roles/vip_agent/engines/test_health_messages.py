@@ -1,0 +1,84 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Health messages as real VRRP packets, between two addresses of a network namespace."""
+
+import subprocess
+import sys
+
+from tests.integration.roles.vip_agent.network import LIBRARY
+
+NODES = """
+import socket, threading
+from types import SimpleNamespace
+from cloudvip.base.clock import Clock
+from cloudvip.base.fitness import Fitness
+from cloudvip.base.generation import Generation
+from cloudvip.engines.exchange import HealthMessage
+from cloudvip.engines.keepalived import exchange
+
+exchange._REPLY_TIMEOUT = 3600
+site = {"addresses": {"n1": "127.0.0.11", "n2": "127.0.0.12"}}
+mover = SimpleNamespace(clock=Clock(), state=None)
+configs = [SimpleNamespace(node=node, site=site, vrrp={}) for node in site["addresses"]]
+stale, current = (exchange.VrrpHealthExchange(mover, config) for config in configs)
+old = HealthMessage("", {}, generation=Generation(1, "old"))
+many = {"main": [f"10.0.0.{n}" for n in range(200)]}
+new = HealthMessage("", {}, generation=Generation(2, "new"), groups=many)
+"""
+
+
+def printed(script):
+    namespace = ["unshare", "--map-root-user", "--net", "sh", "-c", 'ip link set lo up && exec "$@"', "sh"]
+    command = [*namespace, sys.executable, "-c", NODES + script]
+    return subprocess.check_output(command, cwd=LIBRARY, text=True, timeout=60).split()
+
+
+def test_a_long_list_of_vips_goes_only_to_a_node_that_asks_or_has_missed_a_change():
+    script = """
+keepalived = socket.socket(socket.AF_INET, socket.SOCK_RAW, 112)
+
+def until_heard(own, with_groups):
+    while "n2" not in stale.cached() or bool(stale.cached()["n2"].groups) != with_groups:
+        current.publish(new, (), 0.05)
+        stale.publish(own, (), 0.05)
+    print(len((stale.cached()["n2"].groups or {}).get("main", ())))
+
+until_heard(new, False)
+until_heard(old, True)
+until_heard(new, False)
+threading.Thread(target=current.publish, args=(new, (), 3600), daemon=True).start()
+print(len(stale.query()["n2"].groups["main"]))
+"""
+
+    assert printed(script) == ["0", "200", "0", "200"]
+
+
+def test_a_node_does_not_wait_for_a_peer_whose_keepalived_is_stopped():
+    assert printed("print(stale.query())") == ["{}"]
+
+
+def test_a_single_message_with_another_generation_is_ignored():
+    script = """
+keepalived = socket.socket(socket.AF_INET, socket.SOCK_RAW, 112)
+stale.publish(old, (), 0)
+for number, message in enumerate((old, old, new, old, new, new)):
+    current.publish(message, (), 0)
+    current.request(str(number), ["n1"])
+    while not stale.requests():
+        stale.publish(old, (), 0.01)
+    print(*(health.generation.digest for health in stale.cached().values()))
+"""
+
+    assert printed(script) == ["old", "old", "old", "old", "new"]
+
+
+def test_a_node_whose_keepalived_is_stopped_reports_that_and_keeps_no_vrrp_socket():
+    script = """
+stale.request("token", ["n2"])
+while not stale.listen(0.01):
+    current.publish(new._replace(fitness={"main": Fitness()}), (), 0)
+stale.close()
+health = stale.cached()["n2"]
+print(*health.fitness["main"].flaws, health.answered, open("/proc/net/raw").read().count(":0070 "))
+"""
+
+    assert printed(script) == ["unfit", "None", "0"]

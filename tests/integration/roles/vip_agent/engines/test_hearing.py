@@ -1,0 +1,58 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Where the adverts of keepalived get lost, on a real network with a real firewall."""
+
+from __future__ import annotations
+
+import json
+import subprocess
+import sys
+from collections.abc import Iterator
+from pathlib import Path
+
+import pytest
+
+from tests.integration.roles.vip_agent.network import Network, network
+
+# The beginning of an advert of the virtual router 51, and other traffic that looks like one of 52.
+MASTER = """
+import socket, time
+adverts, other = (socket.socket(socket.AF_INET, socket.SOCK_RAW, protocol) for protocol in (112, 113))
+while True:
+    adverts.sendto(bytes([0x31, 51, 100, 1, 0, 10, 0, 0]), ("10.0.0.2", 0))
+    other.sendto(bytes([0x31, 52, 100, 1, 0, 10, 0, 0]), ("10.0.0.2", 0))
+    print(flush=True)
+    time.sleep(0.05)
+"""
+LISTENER = "import json; from cloudvip.engines.keepalived.adverts import listen; print(json.dumps(listen([51], 1)))"
+DROP = "add table ip t; add chain ip t c { type filter hook input priority 0; }; add rule ip t c ip protocol 112 drop"
+FROM_N1 = {"51": "10.0.0.1"}
+
+
+@pytest.fixture
+def net(tmp_path: Path) -> Iterator[Network]:
+    """n1 is master, and n2 its peer."""
+    with network(tmp_path) as machines:
+        argv = machines.argv("n1", sys.executable, "-c", MASTER)
+        with subprocess.Popen(argv, stdout=subprocess.PIPE) as master:
+            assert master.stdout
+            master.stdout.readline()
+            yield machines
+            master.kill()
+
+
+def listen(net: Network, machine: str) -> list[dict[str, str]]:
+    """What arrives at a machine, and what gets through."""
+    done = net.run(machine, sys.executable, "-c", LISTENER)
+    assert done.returncode == 0, done.stderr
+    return list(json.loads(done.stdout))
+
+
+def test_a_peer_hears_the_master_and_others_do_not(net: Network) -> None:
+    assert listen(net, "n2")[1] == FROM_N1
+    assert listen(net, "n3") == [{}, {}]
+
+
+def test_what_the_own_firewall_drops_has_arrived_and_is_not_heard(net: Network) -> None:
+    assert net.run("n2", "nft", DROP).returncode == 0
+
+    assert listen(net, "n2") == [FROM_N1, {}]

@@ -1,0 +1,173 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Whether a router forwards is told from its rules, and what is told is true: packets are sent through each time."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Iterator
+from pathlib import Path
+
+import pytest
+from cloudvip.base import packet_filter
+from cloudvip.base.packet_filter import Packet
+from cloudvip.report.doctor import forwarding
+
+from lab.fabric import ns
+from tests.integration.roles.firewall.hosts import ADDRESSES, FAR, HTTP, PEER, STRANGER, Host
+
+pytestmark = [pytest.mark.root]
+BOTH = ["near", "far"]
+# What Docker 28 has where it has switched forwarding on, with a container of which a port is published.
+DOCKER = """*filter
+:INPUT ACCEPT [0:0]
+:FORWARD DROP [0:0]
+:OUTPUT ACCEPT [0:0]
+:DOCKER - [0:0]
+:DOCKER-BRIDGE - [0:0]
+:DOCKER-CT - [0:0]
+:DOCKER-FORWARD - [0:0]
+:DOCKER-ISOLATION-STAGE-1 - [0:0]
+:DOCKER-ISOLATION-STAGE-2 - [0:0]
+:DOCKER-USER - [0:0]
+-A FORWARD -j DOCKER-USER
+-A FORWARD -j DOCKER-FORWARD
+-A DOCKER -d 172.17.0.2/32 ! -i docker0 -o docker0 -p tcp -m tcp --dport 80 -j ACCEPT
+-A DOCKER ! -i docker0 -o docker0 -j DROP
+-A DOCKER-BRIDGE -o docker0 -j DOCKER
+-A DOCKER-CT -o docker0 -m conntrack --ctstate RELATED,ESTABLISHED -j ACCEPT
+-A DOCKER-FORWARD -j DOCKER-CT
+-A DOCKER-FORWARD -j DOCKER-ISOLATION-STAGE-1
+-A DOCKER-FORWARD -j DOCKER-BRIDGE
+-A DOCKER-FORWARD -i docker0 -j ACCEPT
+-A DOCKER-ISOLATION-STAGE-1 -i docker0 ! -o docker0 -j DOCKER-ISOLATION-STAGE-2
+-A DOCKER-ISOLATION-STAGE-2 -o docker0 -j DROP
+COMMIT
+"""
+# What ufw has, as far as it matters here.
+UFW = """*filter
+:FORWARD DROP [0:0]
+:ufw-before-forward - [0:0]
+:ufw-user-forward - [0:0]
+:ufw-after-logging-forward - [0:0]
+-A FORWARD -j ufw-before-forward
+-A FORWARD -j ufw-after-logging-forward
+-A ufw-before-forward -m conntrack --ctstate RELATED,ESTABLISHED -j ACCEPT
+-A ufw-before-forward -j ufw-user-forward
+-A ufw-after-logging-forward -m limit --limit 3/min --limit-burst 10 -j LOG --log-prefix "[UFW BLOCK] "
+COMMIT
+"""
+
+
+@pytest.fixture
+def router(tmp_path: Path) -> Iterator[Host]:
+    """A node without a firewall, between two networks."""
+    with Host(tmp_path, "none").make() as host:
+        assert passes_soon(host)
+        yield host
+
+
+def passes(host: Host) -> bool:
+    return host.connects(STRANGER, FAR, HTTP, 4)
+
+
+def passes_soon(host: Host) -> bool:
+    """Wait for a packet that gets through: on a busy machine the first ones may take too long."""
+    deadline = time.monotonic() + 10
+    while not (through := passes(host)) and time.monotonic() < deadline:
+        pass
+    return through
+
+
+def lost(host: Host) -> dict[Packet, forwarding.BaseChain]:
+    with ns.enter(f"{host.name}-node"):
+        return packet_filter.dropped_packets([Packet(*BOTH)])
+
+
+def mended(host: Host) -> bool:
+    """Whether packets pass after the command that a person is told."""
+    (chain,) = lost(host).values()
+    host.run("sh", "-c", forwarding.remedy(chain, BOTH))
+    assert lost(host) == {}
+    return passes_soon(host)
+
+
+@pytest.mark.parametrize("program", ["iptables", "iptables-legacy"])
+@pytest.mark.parametrize("rules", [DOCKER, UFW.replace("ufw-", "own-")], ids=["Docker's", "a person's"])
+def test_rules_that_drop_what_they_do_not_know_are_found_and_the_command_mends_it(
+    router: Host, program: str, rules: str
+) -> None:
+    router.run(f"/usr/sbin/{program}-restore", stdin=rules)
+    assert not passes(router)
+
+    (chain,) = lost(router).values()
+
+    assert chain[:4] == (program, "filter", "FORWARD", "drop")
+    assert mended(router)
+
+
+def test_ufw_is_told_in_its_own_words(router: Host) -> None:
+    router.run("iptables-restore", stdin=UFW)
+
+    (chain,) = lost(router).values()
+
+    assert "ufw route allow" in forwarding.remedy(chain, BOTH)
+
+
+@pytest.mark.parametrize(
+    "rule",
+    [
+        "drop",
+        "iifname { near, far } oifname { far, near } reject",
+        'iifname "ne*" ct state vmap { established : accept, new : drop }; iifname far drop',
+        "ct state != established jump refuse",
+        "meta nfproto ipv6 accept; goto refuse",
+        "iifname vmap { lo : accept, near : goto refuse, far : drop }",
+    ],
+)
+def test_a_rule_of_nftables_that_drops_is_found_and_the_command_mends_it(router: Host, rule: str) -> None:
+    table = f"""table inet own {{
+        chain refuse {{ counter drop; }}
+        chain through {{ type filter hook forward priority 5; policy accept; {rule}; }}
+    }}"""
+    router.run("nft", "-f", "-", stdin=table)
+    assert not passes(router)
+
+    assert mended(router)
+
+
+@pytest.mark.parametrize(
+    "rule",
+    [
+        "-i near -o far -j ACCEPT",
+        "-i n+ ! -o other -p tcp --dport 8080 -j ACCEPT",
+        '-m conntrack --ctstate NEW -m comment --comment "-o none" -j ACCEPT',
+        "-j Q",
+    ],
+)
+def test_what_may_pass_is_not_taken_for_lost(router: Host, rule: str) -> None:
+    back = "-i far -o near -m conntrack --ctstate ESTABLISHED -j ACCEPT"
+    lines = [":FORWARD DROP [0:0]", ":Q - [0:0]", "-A Q -s 192.0.2.0/24 -j ACCEPT", f"-A FORWARD {rule}"]
+    router.run("iptables-restore", stdin="\n".join(["*filter", *lines, f"-A FORWARD {back}", "COMMIT", ""]))
+    assert passes(router)
+
+    assert lost(router) == {}
+
+
+@pytest.mark.parametrize("provider", ["iptables", "nftables"])
+def test_a_node_whose_firewall_the_playbook_keeps_forwards(tmp_path: Path, provider: str) -> None:
+    with Host(tmp_path, provider).make() as host:
+        assert (passes(host), len(lost(host))) == (False, 1)
+        host.filter()
+        assert (passes(host), len(lost(host))) == (True, 0)
+
+
+@pytest.mark.parametrize("provider", ["iptables", "nftables", "ufw"])
+def test_the_ports_that_are_closed_to_a_node_are_told_from_the_rules(tmp_path, provider):
+    peer, stranger = (
+        {Packet("near", "", ADDRESSES[who][0], *what) for what in (("udp", 5405), ("vrrp", 0))}
+        for who in (PEER, STRANGER)
+    )
+    with Host(tmp_path, provider).make() as host:
+        host.filter()
+        with ns.enter(f"{host.name}-node"):
+            assert set(packet_filter.dropped_packets(peer | stranger)) == stranger

@@ -1,0 +1,81 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The files that the role's `configure.yml` writes, with a directory in the place of the node."""
+
+import json
+import stat
+
+import pytest
+from cloudvip.core.checks import load
+
+from tests.integration.roles.fake_nodes import Nodes
+from tests.unit.roles.vip_agent.checking import process, tcp
+
+pytestmark = [pytest.mark.root, pytest.mark.ansible]
+MODEL = {"nodes": ["vr1"], "groups": [], "router": False, "engine": "pacemaker"}
+VNIC = {
+    **dict.fromkeys(("tenancy_id", "instance_id", "region", "realm_domain"), "x"),
+    "vnics": [],
+    "network_managers": [],
+}
+CHECKS = [tcp("db", 5432), process("lb", "haproxy")]
+
+
+def configure(nodes, vnic=VNIC, **model):
+    vnic = {**vnic, "health_checks": {"user": "root", "checks": CHECKS}}
+    inputs = {"vip_agent_model": MODEL | model, "vip_agent_vnic": vnic}
+    credential = {"id": "a", "secret": "hush", "ca": "-----BEGIN\nCERTIFICATE\n"}
+    good, changes, output = nodes.play(
+        "vip_agent", "plan", "configure", **inputs, vip_agent_fencing_credential=credential
+    )
+    assert good, output
+    assert "hush" not in output
+    return changes
+
+
+def modes(folder):
+    return {file.name: oct(stat.S_IMODE(file.stat().st_mode)) for file in (folder, *folder.iterdir())}
+
+
+def test_anybody_may_read_the_checks_and_the_last_one_goes_with_its_file(tmp_path):
+    nodes, folder = Nodes(tmp_path, ("vr1",)), tmp_path / "vr1/etc/cloudvip"
+
+    # One task writes the files, and one starts the health service.
+    assert configure(nodes, checks=CHECKS) == 2
+    assert modes(folder) == {"cloudvip": "0o755", "config.json": "0o640", "checks.json": "0o644"}
+    assert [check.name for check in load(str(folder / "checks.json"))] == ["db", "lb"]
+    # The node refuses an empty text, which ansible-core before 2.19 makes of a template that is null.
+    assert json.loads((folder / "config.json").read_text())["oci"]["ca_bundle"] is None
+    assert configure(nodes, checks=CHECKS) == 0
+
+    assert configure(nodes) == 1
+    assert list(modes(folder)) == ["cloudvip", "config.json"]
+
+
+def test_only_root_may_read_the_credential_for_fencing_which_goes_with_the_fencing(tmp_path):
+    nodes, folder = Nodes(tmp_path, ("vr1",)), tmp_path / "vr1/etc/cloudvip"
+
+    configure(nodes, cloud="openstack", fencing="openstack")
+
+    assert {modes(folder)[name] for name in ("fencing.json", "fencing-ca.pem")} == {"0o600"}
+    assert json.loads((folder / "fencing.json").read_text())["ca"] == "/etc/cloudvip/fencing-ca.pem"
+    assert (folder / "fencing-ca.pem").read_text() == "-----BEGIN\nCERTIFICATE\n"
+
+    configure(nodes, cloud="openstack", fencing="none")
+
+    assert list(modes(folder)) == ["cloudvip", "config.json"]
+
+
+def test_pacemaker_stops_fencing_only_when_the_trial_has_passed(tmp_path):
+    nodes = Nodes(tmp_path, ("vr1",), skipped=("install", "start"))
+    # Every query matches, so Pacemaker fences.
+    nodes.program("cibadmin", "#!/bin/sh\n")
+    inputs = {"vip_agent_model": MODEL, "vip_agent_vnic": {**VNIC, "site": {"fencing": "oci"}}}
+
+    _, _, output = nodes.play("vip_agent", "main", **inputs, vip_agent_python="no path")
+    assert ("Nothing was switched" in output, nodes.calls()) == (True, []), output
+
+    # A real trial would need a cloud.
+    nodes.skipped += ("trial",)
+    good, _, output = nodes.play("vip_agent", "main", **inputs)
+    assert good, output
+    assert "vr1 crm_attribute --type=crm_config --name=stonith-enabled --update=false" in nodes.calls()

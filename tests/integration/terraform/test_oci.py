@@ -1,0 +1,144 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What a second `apply` of terraform/oci changes, and what it refuses."""
+
+import json
+from ipaddress import IPv4Network
+
+import pytest
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._model import present_vips
+
+from lab.cloud.state import RouteRule
+from lab.topology import ocid
+from tests.integration.collection import package
+
+pytestmark = pytest.mark.slow
+
+RELEASED = "41aa3d85"
+A1, A2, X86 = (f"VM.Standard.{name}.Flex" for name in ("A1", "A2", "E4"))
+NODES = ["first1", "first2"]
+
+
+def of_nodes(clone, attribute):
+    return [getattr(clone.cloud.instance_named(name), attribute) for name in NODES]
+
+
+def subnets(clone):
+    return sorted(subnet.name for subnet in clone.cloud.subnets.values())
+
+
+def test_the_state_of_the_released_version_loses_nothing(clone):
+    clone.check_out(RELEASED)
+    assert "imds-disable-v1" in clone.tofu("apply", pods=1, status=1)
+    clone.cloud.refuses_legacy_imds = False
+    clone.tofu("apply", pods=1)
+    objects, inventory, asked = set(clone.cloud.given), clone.inventory, len(clone.lab.events)
+
+    clone.check_out()
+    clone.tofu("apply", pods=1)
+
+    assert {event.get("method", "GET") for event in clone.lab.events[asked:]} == {"GET", "PUT"}
+    assert (set(clone.cloud.given), clone.restarted) == (objects, [])
+    assert of_nodes(clone, "fault_domain") == ["FAULT-DOMAIN-1", "FAULT-DOMAIN-2"]
+    for key in of_nodes(clone, "id"):
+        assert clone.cloud.given[key]["instanceOptions"] == {"areLegacyImdsEndpointsDisabled": True}
+    assert inventory.items() <= clone.inventory.items()
+    assert "No changes." in clone.tofu("plan", pods=1)
+
+
+def test_lists_in_group_vars_add_to_the_generated_ones(clone):
+    clone.tofu("apply", pods=1)
+    own = {"cloudvip_vips": [{"name": "shop", "address": "10.20.0.51/24"}], "cloudvip_pods": []}
+    (folder := clone.hosts.parent / "group_vars").mkdir()
+    (folder / "first.yml").write_text(json.dumps(own))
+
+    read = package.run(clone.root, "ansible-inventory", "-i", "inventory/first", "--host", "first1")
+
+    vips = present_vips(json.loads(package.done(read)), "first", NODES)
+    assert [(vip.name, vip.public_ip) for vip in vips] == [("service", True), ("shop", None), ("pod1", None)]
+    assert read.stderr == ""
+
+
+def test_a_pod_stays_until_the_playbook_has_removed_it(clone):
+    wanted = {"ocpus": [3, 3], "pods": 1}
+    clone.tofu("apply", **{**wanted, "pods": 2})
+    vip = clone.lab.do(clone.cloud.create_private_ip(subnet_id=ocid("subnet", "first-pod2"), address="10.20.2.50"))
+
+    said = clone.tofu("apply", **wanted)
+
+    assert "first-pod2 stays, because it has the private IPs 10.20.2.50" in said
+    assert "ansible-playbook site.yml -i inventory/first" in said
+    pods = [(pod["name"], pod.get("state"), pod["routes"]) for pod in clone.inventory["cloudvip_generated_pods"]]
+    assert pods == [("pod1", None, []), ("pod2", "absent", [])]
+
+    clone.lab.do(clone.cloud.delete_private_ip(vip.id))
+    assert "Warning" not in clone.tofu("apply", **wanted)
+    assert subnets(clone) == ["first-nodes", "first-pod1"]
+    assert [pod["name"] for pod in clone.inventory["cloudvip_generated_pods"]] == ["pod1"]
+
+
+def test_a_failed_apply_leaves_the_inventory_and_the_next_one_repairs_it(clone):
+    clone.tofu("apply")
+    before = clone.hosts.read_text()
+    clone.lab.fault(effect="status", status=400, code="LimitExceeded", method="POST", path="subnets")
+
+    assert "LimitExceeded" in clone.tofu("apply", pods=1, status=1)
+
+    assert clone.hosts.read_text() == before
+    clone.lab.call(clone.lab.faults.clear)
+    clone.tofu("apply", pods=1)
+    assert len(clone.inventory["cloudvip_pods"]) == 1
+    clone.hosts.unlink()
+    clone.tofu("apply", pods=1)
+    assert len(clone.inventory["cloudvip_pods"]) == 1
+
+
+def test_a_route_of_a_vip_stays_in_the_table_of_the_nodes(clone):
+    clone.tofu("apply")
+    table = clone.cloud.route_tables[ocid("routetable", "first-nodes")]
+    vip = clone.lab.do(clone.cloud.create_private_ip(subnet_id=ocid("subnet", "first-nodes"), address="10.20.0.50"))
+    rules = [*table.rules, RouteRule(IPv4Network("192.0.2.0/24"), vip.id, None)]
+    clone.lab.do(clone.cloud.update_route_table(table.id, rules))
+
+    assert "No changes." in clone.tofu("plan")
+
+
+def test_the_nodes_change_one_at_a_time(clone):
+    clone.tofu("apply")
+
+    for both in ({"ocpus": [2, 2]}, {"fault_domains": [1, 3]}, {"availability_domain": 2}):
+        assert "first1 and first2 while no other node runs" in clone.refused(**both)
+    assert "one node at a time" in clone.refused("-var", f"shape={A2}")
+    clone.lab.call(clone.cloud.set_instance_state, "first1", "STOPPED")
+    assert "first2 while no other node runs" in clone.refused(shape=[A1, A2])
+    clone.lab.call(clone.cloud.set_instance_state, "first1", "RUNNING")
+
+    clone.tofu("apply", "-var", f'shape=["{A1}", "{A2}"]')
+    assert clone.restarted == ["first2"]
+    clone.tofu("apply", shape=A2)
+    assert clone.restarted == ["first2", "first1"]
+    clone.tofu("apply", shape=A2, fault_domains=[1, 2])
+    assert of_nodes(clone, "fault_domain") == ["FAULT-DOMAIN-1", "FAULT-DOMAIN-2"]
+
+
+def test_another_architecture_needs_a_destroy_also_after_a_shortage_of_capacity(clone):
+    clone.lab.fault(
+        effect="status", status=400, message="Out of host capacity.", method="POST", path="instances", count=1
+    )
+    clone.tofu("apply", status=1)
+    assert len(clone.cloud.instances) == 1
+
+    assert "destroy first" in clone.refused(shape=X86)
+    clone.tofu("plan", shape=A2)
+
+    clone.tofu("destroy", shape=X86)
+    clone.tofu("apply", shape=X86)
+    assert of_nodes(clone, "lifecycle_state") == ["RUNNING", "RUNNING"]
+
+
+def test_one_variable_puts_the_nodes_into_two_availability_domains(clone):
+    clone.tofu("apply", availability_domain=[1, 2])
+
+    assert [name[-4:] for name in of_nodes(clone, "availability_domain")] == ["AD-1", "AD-2"]
+    assert not any("faultDomain" in clone.cloud.given[key] for key in of_nodes(clone, "id"))
+    said = clone.refused(availability_domain=[1, 2, 3], fault_domains=[0, 1], shape=[])
+    assert said.count("Invalid value for variable") == 3

@@ -1,0 +1,265 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The verdict claims only what was tested, and a failure stands until a success replaces it."""
+
+import io
+import shutil
+import subprocess
+from unittest.mock import Mock
+
+import pytest
+from cloudvip.base import process
+from cloudvip.base.model import Outcome
+from cloudvip.cli.handlers import Invocation, run_reset_damping
+from cloudvip.core.audit import audit
+from cloudvip.engines.engine import EngineStatus
+from cloudvip.engines.pacemaker import unit as unit_agent
+from cloudvip.policy.claim_review import ClaimReview
+from cloudvip.report.doctor import doctor
+from cloudvip.report.history import HistoryWriter
+from cloudvip.report.metrics import metrics
+from cloudvip.report.status import status
+from cloudvip.report.verdict import NodeVerdict
+
+from tests.unit.interpreter import ROOT
+from tests.unit.roles.vip_agent.fakes import POD1, TRANSIT
+from tests.unit.roles.vip_agent.scripted import ScriptedNode
+
+READ_ONLY = "echo /var/log is read-only >&2; exit 1"
+WELL = "this node would take over"
+
+
+def verdict(mover):
+    return NodeVerdict([each for each in doctor(mover) if each.subject != "installation"])
+
+
+def said(mover):
+    """The untested things with their remedies, or else the summary."""
+    found = verdict(mover)
+    return "; ".join(f"{each.text}: {each.remedy}" for each in found.untested) or found.summary()
+
+
+def reboot(mover, tmp_path):
+    HistoryWriter(mover, str(tmp_path / "history"), alerted=str(tmp_path / "alerts"), run=lambda _: b"").store_new()
+    shutil.rmtree(mover.state.path("").rpartition("/")[0], ignore_errors=True)
+
+
+@pytest.fixture
+def scripted(tmp_path):
+    return ScriptedNode(tmp_path / "n1", tmp_path, 2)
+
+
+@pytest.fixture
+def bench(bench, monkeypatch):
+    monkeypatch.setattr("cloudvip.report.doctor._check_cloud", lambda _: [])
+    return bench
+
+
+@pytest.fixture
+def web(bench, monkeypatch):
+    """The properties that systemd shows for a service of this standby. A start changes nothing."""
+    shown, run = {"LoadState": "loaded", "ActiveState": "inactive"}, process.run
+
+    def systemctl(argv, *arguments, **options):
+        if argv[0] != "systemctl":
+            return run(argv, *arguments, **options)
+        return (shown["ActiveState"] if "--value" in argv else "\n".join(map("=".join, shown.items()))).encode()
+
+    monkeypatch.setattr(process, "run", systemctl)
+    bench.amend(services={"main": [{"unit": "web", "essential": True}]})
+    return shown
+
+
+def start(web, state):
+    web["ActiveState"] = state
+    unit_agent.main(["unit", "start"], {"OCF_RESKEY_unit": "web"}, io.StringIO(), io.StringIO())
+    web["ActiveState"] = "inactive"
+
+
+def test_a_failed_claim_is_logged_at_once_and_stands_until_one_succeeds(scripted, tmp_path):
+    mover = scripted.mover
+    scripted.install(claim=READ_ONLY)
+    mover.claim("main", 5)
+    reboot(mover, tmp_path)
+
+    assert (verdict(mover).exit_status, verdict(mover).would_take_over) == (1, True)
+    assert "/var/log is read-only" in verdict(mover).defects[0].text
+    assert scripted.everything_written().count("an attempt to claim has failed") == 1
+    assert [line[-1] for line in metrics(mover).splitlines() if line.startswith("cloudvip_takeover_ready")] == ["0"]
+
+    scripted.install()
+    assert mover.claim("main", 60).outcome is Outcome.SUCCESS
+    mover.release("main")
+    reboot(mover, tmp_path)
+    assert said(mover) == WELL
+
+
+def test_a_forgotten_failure_and_a_cancelled_claim_leave_the_script_untested(scripted, tmp_path):
+    mover = scripted.mover
+    scripted.install(claim=READ_ONLY)
+    mover.claim("main", 5)
+    reboot(mover, tmp_path)
+
+    run_reset_damping(Invocation(mover, None, io.StringIO(), io.StringIO()))
+    mover.claim("main", 5, superseded=lambda: "the election has changed")
+
+    assert said(mover) == "group main has never been claimed: run a drill"
+    assert verdict(mover).exit_status == 0
+
+
+@pytest.mark.parametrize("was_unreachable", [True, False])
+def test_an_answer_of_the_api_clears_only_a_claim_that_could_not_reach_it(scripted, was_unreachable):
+    mover, review = scripted.mover, ClaimReview(scripted.mover, scripted.config)
+    scripted.install(claim=READ_ONLY, **({"locate": "exit 1"} if was_unreachable else {}))
+    mover.claim("main", 5)
+    review.review()
+
+    scripted.install()
+    scripted.clock.sleep(60)
+
+    assert verdict(mover).has_failed_before is not was_unreachable
+    review.review()
+    assert (mover.evidence("tried-claim-main") is None) is was_unreachable
+
+
+def test_a_claim_that_the_end_of_a_short_isolation_cancels_is_no_standing_failure(scripted):
+    end = scripted.clock.monotonic() + 8
+    scripted.install(claim="exit 1")
+
+    scripted.mover.claim("main", 60, superseded=lambda: "the master is back" * (scripted.clock.monotonic() > end))
+
+    assert scripted.mover.evidence("tried-claim-main").problem
+    assert verdict(scripted.mover).exit_status == 0
+
+
+def test_a_lost_vip_is_a_failure_until_it_is_back(scripted):
+    mover = scripted.mover
+    mover.claim("main", 60)
+    (scripted.provider / "vip2").write_text("other\n")
+    scripted.install(claim=READ_ONLY)
+    audit(mover, "main", 3, repair=True)
+    assert ["has lost 203.0.113.2" in each.text for each in verdict(mover).failures] == [True]
+
+    scripted.install()
+    scripted.clock.sleep(60)
+    audit(mover, "main", 20, repair=True)
+    assert verdict(mover).exit_status == 0
+
+
+@pytest.mark.parametrize(
+    ("shown", "test", "status", "summary"),
+    [
+        ({}, "", 0, "web has never started: give it a `test`, or run a drill"),
+        ({}, "true", 0, WELL),
+        ({}, "cat /etc/missing.pem", 1, "this node would not take over"),
+        ({"LoadState": "not-found"}, "true", 1, "this node would not take over"),
+        ({"ActiveState": "failed", "ExecMainStatus": "143"}, "true", 0, WELL),
+        ({"NRestarts": "9"}, "true", 0, WELL),
+        ({"User": "missing"}, "true", 1, "this node would not take over"),
+        ({"User": "missing", "DynamicUser": "yes"}, "true", 0, WELL),
+        ({"ActiveState": "failed"}, "true", 1, "this node would try to take over, but its last attempt has failed"),
+    ],
+)
+def test_a_service_on_a_standby_is_passed_failed_or_untested(bench, web, shown, test, status, summary):
+    web.update(shown)
+    bench.amend(site={"tests": {"web": test} if test else {}})
+
+    assert (verdict(bench.mover).exit_status, said(bench.mover)) == (status, summary)
+
+
+def test_a_start_counts_as_a_test_until_the_unit_changes(bench, web, tmp_path, monkeypatch):
+    monkeypatch.setattr("cloudvip.base.systemd.PERMITS", str(tmp_path / "permits"))
+    monkeypatch.setattr(unit_agent, "Clock", lambda: Mock(now=lambda: 1e9, monotonic=lambda: 9))
+    start(web, "failed")
+    reboot(bench.mover, tmp_path)
+    assert verdict(bench.mover).exit_status == 1
+
+    start(web, "active")
+    assert said(bench.mover) == WELL
+
+    web["DropInPaths"] = shutil.copy(ROOT / "LICENSE", tmp_path)
+    assert "web has not started with the present" in said(bench.mover)
+
+
+@pytest.mark.parametrize(
+    ("operation", "summary"),
+    [
+        ("start 0 0 0", WELL),
+        ("start 0 2 1", "failed"),
+        ("monitor 0 0 7", "drill"),
+        ("monitor 20000 1 0", "drill"),
+        ("monitor 20000 0 1", "drill"),
+    ],
+)
+def test_pacemakers_alert_reports_the_start_of_an_agent(bench, tmp_path, monkeypatch, operation, summary):
+    monkeypatch.setattr("cloudvip.report.doctor.services._AGENT", "/bin/sh")
+    disk = {"name": "data", "essential": True, "agent": "ocf:heartbeat:Filesystem"}
+    bench.amend(site={"agents": ["data"]}, ocf_services={"main": [disk]})
+    script = (ROOT / "templates/vip_agent/alert.j2").read_text().partition("}}")[2]
+    names = (f"CRM_alert_{name}" for name in ("task", "interval", "status", "rc", "kind", "rsc"))
+    alert = dict(zip(names, [*operation.split(), "resource", "cloudvip.service.data"], strict=True))
+    assert verdict(bench.mover).untested
+
+    subprocess.run(["sh", "-c", script.replace("/run/crm/cloudvip", f"{tmp_path}/alerts")], env=alert, check=True)
+    reboot(bench.mover, tmp_path)
+
+    assert said(bench.mover).endswith(summary)
+
+
+@pytest.mark.parametrize(
+    ("engine", "is_reported"),
+    [
+        (EngineStatus("pacemaker", unreachable=("vr2",)), True),
+        (EngineStatus("keepalived", master_of=("main",)), True),
+        (EngineStatus("pacemaker"), False),
+    ],
+)
+def test_doctor_names_the_hold_down_while_a_split_lasts(bench, monkeypatch, engine, is_reported):
+    monkeypatch.setattr("cloudvip.report.doctor.engine_status", lambda *_: engine)
+    bench.mover.claim("main", 20)
+    bench.lose(TRANSIT, POD1)
+    audit(bench.mover, "main", 25, True, lambda: dict.fromkeys(engine.unreachable, 1))
+
+    remedies = [each.remedy for each in verdict(bench.mover).findings if "in a split" in each.text]
+
+    assert remedies == ["repair the network; or if the other node is off: cloudvip claim main"] * is_reported
+
+
+def test_a_new_section_of_the_configuration_starts_as_untested(bench):
+    bench.amend(tunnels=["gre0"])
+
+    assert "nothing tests the setting tunnels" in said(bench.mover)
+
+
+def test_a_service_that_has_failed_on_its_holder_is_not_well(bench, web):
+    bench.mover.claim("main", 20)
+    web["ActiveState"] = "failed"
+
+    assert [each.text for each in verdict(bench.mover).defects] == ["failed, although this node serves main"]
+
+
+@pytest.mark.usefixtures("web")
+def test_a_node_whose_claim_is_still_being_tried_is_not_said_to_serve(bench):
+    bench.mover.claim("main", 20)
+    bench.state.write_claim(bench.state.claim("main")._replace(complete=False))
+
+    assert not [each for each in verdict(bench.mover).findings if "serves main" in each.text]
+
+
+@pytest.mark.usefixtures("web")
+def test_a_slow_test_is_no_failure(bench, monkeypatch):
+    monkeypatch.setattr("cloudvip.report.doctor.services.TEST_SECONDS", 0.1)
+    bench.amend(site={"tests": {"web": "sleep 60"}})
+
+    assert said(bench.mover).startswith("the test of web gives no result")
+
+
+def test_the_status_has_the_ports_that_no_client_reaches(bench, monkeypatch):
+    rules = ("-p udp --dport 53", "-p tcp -m multiport --dports 22,8000:8100", "-s 10.0.0.0/8 -p tcp --dport 443")
+    saved = "*filter\n:INPUT DROP [0:0]\n" + "".join(f"-A INPUT {rule} -j ACCEPT\n" for rule in rules)
+    monkeypatch.setattr("cloudvip.base.packet_filter._output_of", lambda _: saved)
+    monkeypatch.setattr("cloudvip.base.packet_filter._ruleset", list)
+    bench.amend(elector="")
+
+    closed = {port for first, last in status(bench.mover)["closed_ports"] for port in range(first, last + 1)}
+
+    assert set(range(1, 65536)) - closed == {22, 443, *range(8000, 8101)}

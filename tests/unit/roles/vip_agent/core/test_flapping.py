@@ -1,0 +1,198 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Every failure of a check or a service fails over. Only a group that is flapping on all nodes is paced."""
+
+import pytest
+from cloudvip.core.events import QUEUE
+from cloudvip.core.evidence import OF_CLAIM, record_evidence
+from cloudvip.core.failures import CHECK, CLAIM, NO_STABLE_PEER, SERVICE
+from cloudvip.engines.keepalived.worker import VrrpWorker
+from cloudvip.engines.services import ServiceRunner
+from cloudvip.report.doctor import doctor
+from cloudvip.report.metrics import metrics
+
+from tests.unit.roles.vip_agent.checking import write
+from tests.unit.roles.vip_agent.engines import test_ocf, test_unit
+from tests.unit.roles.vip_agent.engines.test_following import configure, systemd
+from tests.unit.roles.vip_agent.simulation import HOUR
+from tests.unit.roles.vip_agent.tapped import Fault
+
+pytestmark = pytest.mark.usefixtures("root")
+__all__ = ["systemd"]
+
+
+class Node:
+    """A node whose health check fails on demand. Its engine reacts to the check in fail()."""
+
+    def __init__(self, bench, monkeypatch):
+        self.bench, self.reasons = bench, {}
+        bench.share()
+        bench.mover.checks_file = str(bench.checks_file)
+        write(bench.checks_file, {"name": "web", "type": "process", "process": "web", "timeout": 1, "fall": 1})
+        for name in ("core.checks.run_checks", "core.checks.run_checks_as_user"):
+            monkeypatch.setattr("cloudvip." + name, lambda *_: self.reasons)
+        bench.state.write(NO_STABLE_PEER, {"main": True})
+
+    def flap(self, count, after=5):
+        """Let the check fail `after` seconds after each claim. Return the seconds for which each claim has waited."""
+        waits, clock = [], self.bench.clock
+        for _ in range(count):
+            self.reasons, began = {}, clock.monotonic()
+            self.take()
+            while not self.bench.state.has_claim("main"):
+                clock.sleep(1)
+                self.take()
+            waits.append(clock.monotonic() - began)
+            clock.sleep(after)
+            self.reasons = {"web": "it is overloaded"}
+            self.fail()
+            assert not self.bench.state.has_claim("main")
+        return waits
+
+
+class WithPacemaker(Node):
+    def take(self):
+        test_ocf.run("start", self.bench.mover)
+
+    def fail(self):
+        # Pacemaker may be too busy to stop the group before the next monitor, and learns only of a changed result.
+        assert [test_ocf.run("monitor", self.bench.mover, **test_ocf.RECURRING)[0] for _ in range(2)] == [1, 7]
+        test_ocf.run("stop", self.bench.mover)
+
+
+class WithKeepalived(Node):
+    def take(self):
+        self.worker = VrrpWorker(self.bench.mover, "main")
+        self.worker.promote()
+        self.worker.step()
+
+    def fail(self):
+        self.worker.demote()
+
+
+@pytest.fixture(params=[WithPacemaker, WithKeepalived])
+def flapping(request, bench, monkeypatch):
+    return request.param(bench, monkeypatch)
+
+
+def test_rolling_restarts_are_never_delayed(flapping):
+    assert flapping.flap(10, after=21) == [0] * 10
+
+
+def test_a_check_that_fails_right_after_each_claim_on_every_node_is_paced_but_not_for_a_person(flapping, bench):
+    assert flapping.flap(5) == [0, 0, 0, 45, 45]
+    assert bench.cloudvip("claim", "main")[0] == 0
+
+
+def test_a_failure_that_cannot_be_counted_still_moves_the_group(flapping, bench):
+    (bench.run / "failures-main.json").mkdir(parents=True)
+
+    assert flapping.flap(5) == [0] * 5
+
+
+@pytest.mark.parametrize("end", [lambda bench: bench.cloudvip("reset-damping"), lambda bench: bench.clock.sleep(300)])
+def test_doctor_the_metrics_and_one_event_report_flapping_until_it_ends(flapping, bench, end):
+    def reports():
+        return "is flapping: a health check" in str(
+            doctor(bench.mover)
+        ), 'flapping{vip_cluster="",group="main"} 1' in metrics(bench.mover)
+
+    flapping.flap(5)
+    assert reports() == (True, True)
+    assert sum("flapping" in name for name in bench.state.subdirectory(QUEUE).names()) == 1
+
+    end(bench)
+    assert reports() == (False, False)
+
+
+@pytest.mark.parametrize(("unstable", "expected"), [({"main": False}, [0, 5, 55, 105]), ({}, list(range(0, 110, 5)))])
+def test_with_keepalived_a_broken_service_waits_only_without_a_stable_peer(bench, systemd, unstable, expected):
+    configure(bench, "web")
+    bench.share()
+    systemd.broken.add("web")
+    bench.state.write(NO_STABLE_PEER, unstable)
+    runner, moves, has_moved = ServiceRunner(bench.mover, "main", systemd), [], True
+
+    for second in range(0, 110, 5):
+        if has_moved:
+            bench.mover.claim("main", 30)
+        runner.converge(True)
+        has_moved = runner.failed()
+        moves += [second] if has_moved else []
+        bench.clock.sleep(5)
+
+    assert moves == expected
+    assert systemd.done.count("start web") == 22
+
+
+def test_a_claim_waits_only_while_the_group_is_flapping_on_every_living_node(trio):
+    def flap(*nodes):
+        for node in nodes * 3:
+            trio.elect("main", [node])
+            node.mover.failures("main").count(CHECK)
+            trio.run(4)
+
+    failures = trio.n1.mover.failures("main")
+    flap(trio.n2, trio.n1)
+    assert not failures.is_paced(CHECK)
+    flap(trio.n3)
+    assert failures.is_paced(CHECK)
+
+    trio.n2.is_alive = trio.n3.is_alive = False
+    trio.run(10)
+    assert not failures.is_paced(CHECK)
+
+
+@pytest.mark.parametrize(("preempts", "count", "seconds"), [(True, 1, 45), (False, 3, 45), (True, 3, HOUR)])
+def test_after_a_failure_the_other_nodes_get_their_turn_and_preemption_has_a_budget(pair, preempts, count, seconds):
+    pair.preempts = lambda: preempts
+    for _ in range(count):
+        pair.n2.mover.failures("main").count(CLAIM)
+
+    pair.run(seconds - 4)
+    assert pair.n2.last_choice == {"main"}
+    pair.run(8)
+    assert pair.n2.last_choice == set()
+
+
+def test_a_failed_claim_counts_as_a_failure(bench):
+    bench.cloud.faults.append(Fault("PUT", "", 400, None, count=100))
+
+    bench.mover.claim("main", 30)
+
+    assert bench.mover.failures("main").within(1) == [CLAIM]
+
+
+@pytest.mark.usefixtures("systemd")
+def test_with_pacemaker_a_failed_start_of_an_essential_service_counts_as_a_failure(bench, monkeypatch):
+    configure(bench, "web")
+    bench.mover.claim("main", 30)
+    monkeypatch.setattr("cloudvip.core.mover.Mover", lambda: bench.mover)
+
+    assert test_unit.run("start", test_unit.Systemd("failed", broken=True))[0] == 1
+
+    assert bench.mover.failures("main").within(1) == [SERVICE]
+
+
+def test_the_third_node_gets_its_turn_although_a_service_takes_minutes_to_fail(trio):
+    for _ in range(2):
+        trio.run(HOUR)
+        trio.n1.mover.failures("main").count(SERVICE)
+    trio.elect("main", [trio.n2])
+    trio.run(180)
+
+    assert ["main" in node.last_choice for node in trio.nodes] == [True, False, False]
+
+
+def test_an_old_failure_makes_a_node_the_last_choice_until_the_others_have_had_their_turn(trio):
+    def fail(node):
+        record_evidence(node.mover.state, node.mover.clock, OF_CLAIM + "main", "refused")
+
+    fail(trio.n3)
+    trio.run(900)
+    assert ["main" in node.last_choice for node in trio.nodes] == [False, False, True]
+
+    for node in (trio.n1, trio.n2):
+        fail(node)
+        node.mover.failures("main").count(CLAIM)
+    trio.run(120)
+    assert ["main" in node.last_choice for node in trio.nodes] == [False, True, False]

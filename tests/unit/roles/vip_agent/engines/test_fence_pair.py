@@ -1,0 +1,205 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Two nodes in OpenStack that have lost sight of each other: whenever their API comes back, one of them stays.
+
+Time is simulated: it passes only while both agents wait, and each call takes its time.
+"""
+
+from __future__ import annotations
+
+import heapq
+import io
+import json
+import random
+import threading
+from collections.abc import Callable
+from email.utils import formatdate
+from pathlib import Path
+from typing import NamedTuple
+
+import pytest
+from cloudvip.base.errors import CloudError, ErrorKind
+from cloudvip.base.state import State
+from cloudvip.base.transport import Endpoint, Response
+from cloudvip.core.fencing import Fencing
+from cloudvip.core.mover import Mover
+from cloudvip.engines.pacemaker import fence
+
+from tests.unit.hypervisor import SERVERS
+from tests.unit.roles.vip_agent.fakes import FakeClock, FakeLog
+from tests.unit.roles.vip_agent.nova import config, fencing
+
+pytestmark = pytest.mark.usefixtures("root")
+# What Pacemaker has the node wait that does not serve.
+DELAY = 10.0
+# How many seconds one node may notice the split after the other one.
+APART = 1.0
+
+
+class Off(BaseException):
+    """The power of the node is gone."""
+
+
+class Split(NamedTuple):
+    """down: the seconds in which the API does not answer each of the nodes. hang: whether it keeps them waiting."""
+
+    holder: str
+    down: dict[str, tuple[float, float]]
+    hang: bool
+    seed: int
+
+
+class World(FakeClock):
+    """Time, Nova, and the two nodes, each of which is a thread. One of them runs at a time."""
+
+    def __init__(self, split: Split) -> None:
+        super().__init__(0.0)
+        self.split = split
+        self.chance = random.Random(split.seed)
+        self.start = 1_800_000_000 + self.chance.uniform(0, 40)
+        self.time = 0.0
+        self.stopped: dict[str, float] = {}
+        self.over = threading.Event()
+        self._waiting: list[tuple[float, int, threading.Event]] = []
+        self._count = 0
+
+    def monotonic(self) -> float:
+        return self.time
+
+    def uptime(self) -> float:
+        return self.time
+
+    def sleep(self, seconds: float) -> None:
+        wake = self._wake_after(seconds)
+        self.proceed()
+        assert wake.wait(60)
+        node = threading.current_thread().name
+        if self.time >= self.stopped.get(node, self.time + 1) + 3:
+            raise Off
+
+    def _wake_after(self, seconds: float) -> threading.Event:
+        wake = threading.Event()
+        self._count += 1
+        heapq.heappush(self._waiting, (self.time + seconds, self._count, wake))
+        return wake
+
+    def proceed(self) -> None:
+        """Let whoever waits for the least time go on."""
+        if self._waiting:
+            self.time, _, wake = heapq.heappop(self._waiting)
+            wake.set()
+
+    def run(self, *nodes: Callable[[], None]) -> None:
+        """Run them to their ends."""
+
+        def live(node: Callable[[], None], wake: threading.Event) -> None:
+            wake.wait()
+            try:
+                node()
+            except Off:
+                pass
+            finally:
+                self.proceed()
+
+        threads = [
+            threading.Thread(target=live, args=(node, self._wake_after(0)), name=name, daemon=True)
+            for name, node in zip(SERVERS, nodes, strict=True)
+        ]
+        for thread in threads:
+            thread.start()
+        self.proceed()
+        for thread in threads:
+            thread.join(60)
+            assert not thread.is_alive()
+
+    def call(
+        self,
+        _endpoint: Endpoint,
+        method: str,
+        target: str,
+        _headers: dict[str, str],
+        _body: bytes,
+        timeout: float,
+        abort_reason: Callable[[], str] | None = None,
+    ) -> Response:
+        """A call of Keystone or Nova, in the place of `Endpoint.call`."""
+        began, (down, up) = self.time, self.split.down[threading.current_thread().name]
+        self.sleep(self.chance.uniform(0, 0.3))
+        if down <= self.time < up:
+            self.sleep(min(timeout, up - self.time) if self.split.hang else 0)
+            if not self.split.hang or self.time - began >= timeout:
+                raise CloudError(ErrorKind.RETRYABLE, "no answer")
+        if abort_reason and abort_reason():
+            raise CloudError(ErrorKind.FATAL, abort_reason())
+        self.sleep(self.chance.uniform(0, 0.7))
+        status, body = self._carry_out(method, target)
+        date = formatdate(self.start + self.time, usegmt=True)
+        self.sleep(self.chance.uniform(0, 0.3))
+        return Response(status, {"date": date, "x-subject-token": "token"}, json.dumps(body).encode())
+
+    def _carry_out(self, method: str, target: str) -> tuple[int, object]:
+        if "tokens" in target:
+            return 201, {}
+        name = next(name for name, number in SERVERS.items() if number in target)
+        since = self.stopped.get(name)
+        if method == "POST":
+            if since is None:
+                self.stopped[name] = self.time
+            return 202, {}
+        task = "powering-off" if since is not None and self.time < since + 3 else None
+        status = "SHUTOFF" if since is not None and task is None else "ACTIVE"
+        return 200, {"server": {"id": SERVERS[name], "status": status, "OS-EXT-STS:task_state": task}}
+
+
+def left(split: Split, directory: Path, monkeypatch: pytest.MonkeyPatch) -> set[str]:
+    """The nodes that stay on after a split."""
+    world = World(split)
+    monkeypatch.setattr(Endpoint, "call", lambda *arguments: world.call(*arguments))
+
+    def node(name: str, other: str) -> Callable[[], None]:
+        file = directory / f"{name}.json"
+        file.write_text(json.dumps(config(name)))
+        state = State(str(directory / f"{split.seed}-{name}"))
+
+        def connect() -> Fencing:
+            return fencing(Mover(str(file), state, log=FakeLog(), clock=world), directory / "fencing.json")
+
+        def live() -> None:
+            world.sleep(world.chance.uniform(0, APART) + (0 if name == split.holder else DELAY))
+            data = f"action=off\nnodename={other}\nplug={SERVERS[other]}\n"
+            # Pacemaker tries again for as long as it takes.
+            while fence.main(["fence_cloudvip"], io.StringIO(data), io.StringIO(), io.StringIO(), connect):
+                world.sleep(1)
+
+        return live
+
+    world.run(node("n1", "n2"), node("n2", "n1"))
+    return set(SERVERS) - set(world.stopped)
+
+
+@pytest.fixture
+def directory(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
+    monkeypatch.setattr("cloudvip.engines.pacemaker.fence._in_pacemaker_maintenance", lambda *_: False)
+    credential = {"auth_url": "http://keystone/v3", "endpoint": "http://nova/v2.1", "id": "id", "secret": "secret"}
+    (tmp_path / "fencing.json").write_text(json.dumps(credential))
+    return tmp_path
+
+
+@pytest.mark.parametrize("holder", SERVERS)
+def test_the_holder_stays_while_the_api_answers(directory: Path, monkeypatch: pytest.MonkeyPatch, holder: str) -> None:
+    for seed in range(20):
+        split = Split(holder, dict.fromkeys(SERVERS, (0.0, 0.0)), False, seed)
+        assert left(split, directory, monkeypatch) == {holder}
+
+
+@pytest.mark.parametrize("seeds", [range(80), pytest.param(range(80, 400), marks=pytest.mark.slow)], ids=str)
+def test_one_node_stays_whenever_the_api_comes_back(
+    directory: Path, monkeypatch: pytest.MonkeyPatch, seeds: range
+) -> None:
+    for seed in seeds:
+        chance = random.Random(seed)
+        since = chance.choice([0.0, chance.uniform(0, 20)])
+        until = since + chance.choice([chance.uniform(0, 30), chance.uniform(0, 400)])
+        # One may reach it again before the other.
+        down = {name: (since, until + chance.choice([0, chance.uniform(0, 10)])) for name in SERVERS}
+        split = Split(chance.choice(list(SERVERS)), down, chance.random() < 0.5, seed)
+        assert len(left(split, directory, monkeypatch)) == 1, split

@@ -1,0 +1,111 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Planned moves and maintenance with Pacemaker wait for a service that takes long to stop or start."""
+
+import time
+from datetime import datetime
+from types import SimpleNamespace
+from xml.etree import ElementTree
+
+import pytest
+from cloudvip.engines.pacemaker import crm_mon, steering
+from cloudvip.engines.pacemaker.withdrawal import PacemakerWithdrawal
+
+from tests.unit.roles.vip_agent.engines.test_engine import WELL
+
+SERVICE = """<group id="cloudvip.services.main">
+  <resource id="cloudvip.service.data" resource_agent="ocf:heartbeat:Filesystem" role="{}"><node name="n1"/></resource>
+</group></resources>"""
+
+
+@pytest.fixture
+def cluster(monkeypatch):
+    """A pair whose service has the state `role`. `expiry` is the end of the move's constraint, or None."""
+    state = SimpleNamespace(role="Started", now=0.0, expiry=None)
+
+    def query():
+        return ElementTree.fromstring(WELL.replace("</resources>", SERVICE.format(state.role)))
+
+    def cibadmin(action, *arguments):
+        end = ElementTree.fromstring(arguments[-1]).find(".//*[@end]").get("end") if action == "--modify" else ""
+        state.expiry = datetime.fromisoformat(end).timestamp() if end else None
+        return b"<constraints/>"
+
+    monkeypatch.setattr(crm_mon, "query", query)
+    monkeypatch.setattr(steering, "_cibadmin", cibadmin)
+    monkeypatch.setattr(steering, "time", SimpleNamespace(**vars(time) | {"time": lambda: state.now}))
+    monkeypatch.setattr(PacemakerWithdrawal, "is_running", lambda _: True)
+    return state
+
+
+@pytest.mark.parametrize(("role", "is_busy"), [("Stopping", True), ("Starting", True), ("Started", False)])
+def test_a_start_or_stop_counts_as_progress(cluster, role, is_busy):
+    move = steering.PacemakerSteering("main", "n2")
+    maintenance = PacemakerWithdrawal(None, SimpleNamespace(node="n1", site={}))
+
+    cluster.role = role
+
+    assert (move.progress().busy, maintenance.remaining().busy) == (is_busy, is_busy)
+
+
+@pytest.mark.parametrize(
+    ("task", "call", "online", "state"),
+    [
+        ("stop", -1, "true", "Stopping"),
+        ("start", -1, "true", "Starting"),
+        ("monitor", -1, "true", "Started"),
+        ("start", 7, "true", "Started"),
+        ("stop", -1, "false", "Started"),
+    ],
+)
+def test_an_operation_that_outlasts_the_failure_timeout_still_counts(monkeypatch, task, call, online, state):
+    history = f"""<node name="n1"><resource_history id="cloudvip.service.data">
+      <operation_history call="{call}" task="{task}"/></resource_history></node></node_history>"""
+    shown = WELL.replace("</resources>", SERVICE.format("Started")).replace("</node_history>", history)
+    shown = shown.replace('id="1" online="true"', f'id="1" online="{online}"')
+    monkeypatch.setattr(crm_mon.process, "run", lambda *_, **__: shown.encode())
+
+    status = crm_mon.query()
+
+    assert [agent.state for agent in crm_mon.agents(status)] == [state]
+    assert bool(crm_mon.busy_resources(status)) == (state != "Started")
+
+
+@pytest.mark.usefixtures("cluster")
+@pytest.mark.parametrize(
+    "resource",
+    ['id="cloudvip-db" resource_agent="ocf:cloudvip:vips"', 'id="cloudvip-fence" resource_agent="stonith:fence_x"'],
+)
+def test_the_endless_retries_in_a_cloud_outage_are_no_progress(monkeypatch, resource):
+    status = WELL.replace("</resources>", f'<resource {resource} role="Starting"/></resources>')
+    move = steering.PacemakerSteering("main", "n2")
+    maintenance = PacemakerWithdrawal(None, SimpleNamespace(node="n2", site={}))
+
+    monkeypatch.setattr(crm_mon, "query", lambda: ElementTree.fromstring(status))
+
+    assert (move.progress().busy, maintenance.remaining().busy) == (False, False)
+
+
+def test_the_constraint_of_a_move_lasts_until_the_move_ends(cluster):
+    move = steering.PacemakerSteering("main", "n2")
+    move.begin()
+    cluster.role = "Stopping"
+
+    for cluster.now in range(0, 3600, 10):
+        move.progress()
+        assert cluster.now + 30 < cluster.expiry <= cluster.now + 60
+
+    move.end()
+    cluster.now += 600
+    move.progress()
+    assert cluster.expiry is None
+
+
+@pytest.mark.usefixtures("cluster")
+@pytest.mark.parametrize(("call", "status", "holder"), [(8, 0, "n1"), (8, 5, ""), (-1, 193, ""), (3, 0, "")])
+def test_a_move_ends_only_when_a_monitor_has_passed_after_the_start(monkeypatch, call, status, holder):
+    history = f"""<node name="n1"><resource_history id="cloudvip.service.data"><operation_history call="7" rc="0"/>
+      <operation_history call="{call}" interval="20000ms" rc="{status}"/></resource_history></node></node_history>"""
+    shown = WELL.replace("</resources>", SERVICE.format("Started")).replace("</node_history>", history)
+    monkeypatch.setattr(crm_mon, "query", lambda: ElementTree.fromstring(shown))
+
+    assert steering.PacemakerSteering("main", "n2").progress().holder == holder

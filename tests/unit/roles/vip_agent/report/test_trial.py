@@ -1,0 +1,64 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A new program or configuration is tried before it counts, and what time cannot mend is not waited for."""
+
+import pytest
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent import trial as _trial
+from cloudvip.base.findings import Level
+from cloudvip.report.doctor import doctor
+from cloudvip.report.trial import configuration
+
+from tests.unit.roles.vip_agent.emulated import holders
+
+
+def test_a_configuration_that_works_passes_and_moves_nothing(node):
+    assert configuration(node.mover) == []
+    assert holders(node.lab) == {None}
+
+
+@pytest.mark.parametrize(
+    ("wrong", "said"),
+    [
+        ({"ca_bundle": None}, "CERTIFICATE_VERIFY_FAILED"),
+        ({"ca_bundle": "/etc/no-such-authority.pem"}, "/etc/no-such-authority.pem cannot be read"),
+        ({"endpoint": "iaas"}, "expected"),
+        ({"instance_id": "ocid1.instance.oc1..other"}, "the configuration is that of"),
+    ],
+)
+def test_a_setting_that_cannot_work_fails_and_is_not_waited_for(node, wrong, said):
+    node.configure(**wrong)
+
+    lasting = [finding.text for finding in configuration(node.mover) if not finding.temporary]
+
+    assert said in " ".join(lasting)
+
+
+def test_doctor_does_not_wait_for_a_certificate(node):
+    node.configure(ca_bundle=None)
+    began = node.clock.monotonic()
+
+    failures = [finding for finding in doctor(node.mover, wait=300) if finding.level is Level.FAILURE]
+
+    assert "CERTIFICATE_VERIFY_FAILED" in failures[0].text
+    assert node.clock.monotonic() - began < 3
+
+
+def test_nor_for_a_program_that_is_missing(node, monkeypatch):
+    monkeypatch.setattr("cloudvip.base.process._ENVIRONMENT", {"PATH": "/nowhere"})
+    monkeypatch.setenv("PATH", "/nowhere")
+
+    assert [f.temporary for f in configuration(node.mover) if "openssl cannot be run" in f.text] == [False]
+
+
+@pytest.mark.parametrize(
+    ("wrong", "said"),
+    [({"private_ip_id": "ocid1.privateip.oc1..gone"}, "its object is"), ({"mac": "02:00:00:00:00:99"}, "no interface")],
+)
+def test_each_vip_is_looked_at(node, wrong, said):
+    node.configure({"main": {"revision": "r1", "vips": [node.vips[0], {**node.vips[1], **wrong}]}})
+
+    assert said in " ".join(finding.text for finding in configuration(node.mover))
+
+
+@pytest.mark.parametrize(("rc", "stdout"), [(0, ""), (1, "[]"), (0, "{}"), (139, "")])
+def test_only_a_clear_answer_passes(rc, stdout):
+    assert _trial.failures({"rc": rc, "stdout": stdout, "stderr": ""}) != []
