@@ -13,6 +13,7 @@ import pytest
 from cloudvip.base import process
 from cloudvip.base.model import Outcome
 from cloudvip.base.netdev import Netdev
+from cloudvip.base.state import State
 from cloudvip.core.audit import audit
 from cloudvip.core.mover import Mover, Result
 from cloudvip.engines.pacemaker.ocf import main
@@ -56,11 +57,12 @@ class FakeMover(Mover):
 
 
 @pytest.fixture(autouse=True)
-def audits_of_a_fake_mover(monkeypatch: pytest.MonkeyPatch) -> None:
+def audits_and_state_of_a_fake_mover(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
     def either(mover: Mover, *arguments: object) -> Result:
         return (FakeMover.audit if isinstance(mover, FakeMover) else audit)(mover, *arguments)
 
     monkeypatch.setattr("cloudvip.core.audit.audit", either)
+    monkeypatch.setattr(FakeMover, "state", State(str(tmp_path / "fake")), raising=False)
 
 
 def run(action: str, mover: Mover, **environment: str) -> tuple[int, str]:
@@ -427,3 +429,14 @@ def test_a_stop_outlasts_a_slow_ip(bench, monkeypatch):
 
     assert main(["vips", "stop"], ENVIRONMENT, io.StringIO(), io.StringIO(), lambda: bench.mover) == 0
     assert not bench.has(POD1["address"])
+
+
+def test_a_failing_monitor_changes_its_result_only_between_a_start_and_a_stop():
+    def monitors():
+        return [run("monitor", FakeMover(Result(Outcome.NOT_RUNNING)), **RECURRING)[0] for _ in range(3)]
+
+    assert monitors() == [7, 7, 7]
+    run("start", FakeMover(Result(Outcome.SUCCESS)))
+    assert monitors() == [7, 1, 7]
+    run("stop", FakeMover(Result(Outcome.SUCCESS)))
+    assert monitors() == [7, 7, 7]

@@ -88,21 +88,23 @@ def _run(
     result = handlers[action](mover, group, environment)
     if result.outcome is not Outcome.SUCCESS and result.reason:
         _explain(errors, result.reason)
-    interval = environment.get("OCF_RESKEY_CRM_meta_interval", "0")
-    if action == "monitor" and interval not in ("", "0"):
-        return _alternated(mover.state, f"monitor-{interval}-{group}", _CODES[result.outcome])
-    return _CODES[result.outcome]
+    interval = environment.get("OCF_RESKEY_CRM_meta_interval") or "0"
+    return _alternated(mover.state, f"monitor-{group}", action, interval, _CODES[result.outcome])
 
 
-def _alternated(state: State, name: str, code: int) -> int:
-    """Return another failure code than the last time, if a recurring monitor keeps failing.
+def _alternated(state: State, name: str, action: str, interval: str, code: int) -> int:
+    """Return another failure code than the last time, if a recurring monitor of a started group keeps failing.
 
-    Pacemaker learns only of changed results, and a failure may expire while it is busy, as with fencing.
+    Pacemaker learns only of changed results, and a failure may expire while it is busy, as with fencing. The state has
+    the last code for each interval, and exists only until the stop: a stopped group is always "not running".
     """
-    if code == (state.read(name) or {}).get("code"):
-        code = OCF_NOT_RUNNING if code == OCF_ERR_GENERIC else OCF_ERR_GENERIC
+    codes = {} if action in ("start", "stop") else state.read(name) or {}
+    if action in ("start", "monitor") and (codes or not code):
+        if code and interval != "0" and code == codes.get(interval):
+            code = OCF_NOT_RUNNING if code == OCF_ERR_GENERIC else OCF_ERR_GENERIC
+        codes[interval] = code
     with contextlib.suppress(OSError):
-        state.update(name, {"code": code} if code else {})
+        state.update(name, codes)
     return code
 
 
