@@ -13,7 +13,7 @@ from tests.integration.roles.vip_agent.test_configure import MODEL, VNIC, modes
 
 pytestmark = [pytest.mark.root, pytest.mark.ansible]
 # Go's templates and the shell both have text that Jinja would take for its own.
-SCRIPT = "#!/bin/sh\nhoster show --format '{{.Server}}' ${#KEY} {% raw hush-in-script \\n \"é\"\n"
+SCRIPT = "#!/bin/sh\nprovider show --format '{{.Server}}' ${#KEY} {% raw hush-in-script \\n \"é\"\n"
 SECRETS = {"UNSAFE": "hush{{ 1 }}{%", "VAULTED": "hush{{ 2 }}", "QUOTES": "hush'\"\\n", "PIN": "0123", "LIST": "[1]"}
 
 

@@ -39,6 +39,12 @@ def engine(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 @pytest.fixture(autouse=True)
+def no_secrets(monkeypatch):
+    """Keep the secrets of earlier tests from being masked in this test's messages."""
+    monkeypatch.setattr("cloudvip.base.crash._secrets", set())
+
+
+@pytest.fixture(autouse=True)
 def boot_order(monkeypatch: pytest.MonkeyPatch) -> None:
     """Keep doctor from examining this machine's boot."""
     monkeypatch.setattr("cloudvip.report.doctor.boot._cached_cycles", lambda _: [])

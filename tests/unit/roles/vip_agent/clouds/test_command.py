@@ -174,7 +174,7 @@ def test_a_claim_stands_if_its_confirmation_is_unknown(make):
     assert "is not confirmed" in node.log.lines[-1]
 
 
-def test_a_node_serves_its_addresses_although_the_hoster_refuses_a_repeated_claim(make):
+def test_a_node_serves_its_addresses_although_the_provider_refuses_a_repeated_claim(make):
     node = make(count=5)
     node.mover.claim("main", 120)
     node.mover.release("main")
@@ -187,7 +187,7 @@ def test_a_node_serves_its_addresses_although_the_hoster_refuses_a_repeated_clai
 @pytest.mark.parametrize(("status", "attempts"), [(1, range(5, 9)), (78, [1])])
 def test_a_failed_claim_is_retried_unless_it_is_final_and_shows_no_secret(make, status, attempts):
     node = make()
-    node.install(claim=f'echo "refused $KEY, s3cr3t%2Fof%20the%2Bhoster" >&2; exit {status}')
+    node.install(claim=f'echo "refused $KEY, s3cr3t%2Fof%20the%2Bprovider" >&2; exit {status}')
 
     result = node.mover.claim("main", 60)
 
@@ -198,7 +198,7 @@ def test_a_failed_claim_is_retried_unless_it_is_final_and_shows_no_secret(make, 
 
 @pytest.mark.parametrize("locate", [LOCATE, LOCATE_OR_GONE], ids=["fails", "prints gone"])
 @pytest.mark.parametrize("status", [1, 78])
-def test_a_vip_that_the_hoster_has_lost_does_not_cost_the_others(make, status, locate):
+def test_a_vip_that_the_provider_has_lost_does_not_cost_the_others(make, status, locate):
     node = make(count=3)
     (node.provider / "vip1").unlink()
     node.install(claim=f"{LOCATE} || exit {status}; {CLAIM}", locate=locate)
