@@ -1,6 +1,6 @@
 ---
-# What users can call in the released versions, commits d1d1889, 766c948, 00ddd675, 41aa3d85 and 9108459b. An input that
-# is `required` there may become optional, and not the reverse. NAME=VALUE is a value that an input may have. What is
+# What users can call in the released versions, commits d1d1889, 766c948, 00ddd675, 41aa3d85, 9108459b and 8c6c1723.
+# An input that is `required` there may become optional, and not the reverse. NAME=VALUE is a value that an input may have. What is
 # documented as internal is not promised, nor are the options of `cloudvip health` that only the agent itself passes.
 variables:
   [cloudvip_absent_nodes, cloudvip_aws_ca_bundle, cloudvip_aws_config_file, cloudvip_aws_iam,
@@ -688,7 +688,7 @@ modules:
        ansible_facts.cloudvip_vnic.vips, ansible_facts.cloudvip_vnic.vnics,
        ansible_facts.cloudvip_vnic.vnics.vnic_id, ansible_facts.cloudvip_vnic.vnics.mac,
        ansible_facts.cloudvip_vnic.vnics.private_ip, ansible_facts.cloudvip_vnic.vnics.subnet_cidr,
-       ansible_facts.cloudvip_vnic.vnics.ipv6_subnet_cidr,
+       ansible_facts.cloudvip_vnic.vnics.ipv6_subnet_cidr, ansible_facts.cloudvip_vnic.vnics.routed_networks,
        ansible_facts.cloudvip_vnic.vnics.virtual_router_ip,
        ansible_facts.cloudvip_vnic.vnics.ipv6_virtual_router_ip,
        ansible_facts.cloudvip_vnic.vnics.interface, ansible_facts.cloudvip_vnic.vnics.addressed,
@@ -1088,7 +1088,8 @@ answers:
      hearing_remedy, master_of, program_version, quorum_survives_loss, reasons, 'reasons[].text',
      'reasons[].remedy', 'reasons[].temporary', 'reasons[].kind', unheard, warnings, fencing, defects,
      missing, 'groups.*.vips[].gone', 'groups.*.vips[].missing', generation, generation.number,
-     generation.digest, maintenance, 'reasons[].groups', 'groups.*.failback']
+     generation.digest, maintenance, 'reasons[].groups', 'groups.*.failback',
+     has_failed_before, untested]
   cloudvip doctor --json:
     ['[].level', '[].subject', '[].text', '[].remedy', '[].temporary', '[].operation',
      '[].permissions', '[].kind', '[].groups']
@@ -1103,12 +1104,14 @@ metrics:
    cloudvip_takeover_ready, cloudvip_vip_held, cloudvip_connections_known,
    cloudvip_connections_synchronized, cloudvip_group_lingering, cloudvip_connection_table_usage_ratio,
    cloudvip_defects, cloudvip_group_pending_vips, cloudvip_out_of_date, cloudvip_maintenance,
-   cloudvip_maintenance_since_timestamp_seconds, cloudvip_cluster_nodes, cloudvip_group_stuck]
+   cloudvip_maintenance_since_timestamp_seconds, cloudvip_cluster_nodes, cloudvip_group_stuck,
+   cloudvip_group_flapping]
 # Those of a cloud that asks for a token.
 token_metrics: [cloudvip_token_issued_timestamp_seconds, cloudvip_token_expiry_timestamp_seconds]
 # Users route and silence alerts by these names.
 alerts:
-  [CloudvipNoSecondNode, CloudvipStandby, CloudvipQuorumDeviceSilent, CloudvipVipPending,
+  [CloudvipGroupFlapping,
+   CloudvipNoSecondNode, CloudvipStandby, CloudvipQuorumDeviceSilent, CloudvipVipPending,
    CloudvipAuditTooOld, CloudvipTokenTooOld, CloudvipStandbyCheckFails, CloudvipNotAllIsWell,
    CloudvipConnectionTableFull, CloudvipMetricsTooOld, CloudvipMaintenanceForgotten,
    CloudvipGroupStuck]
@@ -1218,6 +1221,10 @@ later_clusters:
     vips: [{name: web, address: 203.0.113.10/32, id: 123}]
     n1: {command_node_id: 51000001}
     n2: {command_node_id: 51000002}
+  - cloud: none
+    vips: [{name: web, address: 192.0.2.50/24}]
+    services: [{name: web, unit: nginx, test: nginx -t}]
+    notify: [{command: /usr/local/bin/page, "on": [flapping]}]
 # What a node of d1d1889 has, here one with Pacemaker that serves a VIP.
 files:
   /etc/cloudvip/config.json:
