@@ -16,11 +16,10 @@ cloudvip_engine: pacemaker
 #              and PODs do not apply
 cloudvip_cloud: oci
 
-# The profile sets all timers, and so how soon a silent node is replaced:
-#   fast      in about 2 s (keepalived: 0.5 s): nodes of one availability domain, on a network that
-#             loses nothing
-#   balanced  in about 4 s (keepalived: 1.2 s): the default
-#   tolerant  in about 22 s (keepalived: 20 s): survives maintenance between availability domains
+# The profile sets all timers, and so how soon a silent node is replaced. docs/inventory.md has the times.
+#   fast      for nodes of one availability domain, on a network that loses nothing
+#   balanced  the default
+#   tolerant  survives maintenance between availability domains
 cloudvip_profile: balanced
 
 # After a planned move, the old holder goes on answering for 30 s, until the traffic has switched over.
