@@ -52,6 +52,8 @@ def cluster(lab, recipe, tmp_path_factory, request):
         elif lab.current is recipe:
             cluster.heal()
             cluster.wait_until_well()
+            if any(cluster.status(node)["has_failed_before"] for node in cluster.nodes):
+                cluster.spoil()
         on_failure.pop_all()
 
 

@@ -214,7 +214,7 @@ class Cluster:
                 observer = Observer(_Members(self.nodes), ids | self.vip_ids, lingering=True)
                 assert observer.wait(probe, seconds) == []
         deadline = time.monotonic() + 120
-        while unready := {node: status for node in self.nodes if not _is_ready(status := self.status(node))}:
+        while unready := {node: found for node in self.nodes if (found := _objections(self.status(node)))}:
             assert time.monotonic() < deadline, json.dumps(unready)
             time.sleep(0.5)
         if self.settings.get("cloudvip_sync_connections"):
@@ -284,6 +284,12 @@ class Cluster:
         wait_until(f"{node} to boot", lambda: self.succeeds(node, is_up), 180)
 
 
-def _is_ready(status):
-    has_token = status.get("token_seconds_left", 1) is not None
-    return status.get("would_take_over") and has_token and not status.get("defects") and not status.get("unheard")
+def _objections(status):
+    """Return why a node is not ready. The record of an earlier failure does not count: only a takeover replaces it."""
+    found = {
+        "would not take over": not status.get("would_take_over") and (status.get("reasons") or True),
+        "defects": [each["text"] for each in status.get("defects", ()) if "has failed here" not in each["text"]],
+        "unheard": status.get("unheard"),
+        "no token": status.get("token_seconds_left", 1) is None,
+    }
+    return {name: value for name, value in found.items() if value}

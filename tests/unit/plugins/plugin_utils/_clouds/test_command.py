@@ -76,7 +76,7 @@ def test_a_further_vip_is_no_change_that_only_the_site_playbook_can_apply(given)
 
 
 @pytest.mark.parametrize(("timeout", "count", "expected"), [(20, 1, "60s"), (20, 5, "120s"), (90, 2, "270s")])
-def test_pacemaker_waits_for_a_slow_hoster(given, timeout, count, expected):
+def test_pacemaker_waits_for_a_slow_provider(given, timeout, count, expected):
     model = vip_model(vips(count), **given, command_timeout=timeout)
 
     operations = pacemaker_resources(model, vip_revisions(model))["resources"][-1]["operations"]
