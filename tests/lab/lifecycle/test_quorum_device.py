@@ -43,7 +43,7 @@ def test_in_a_split_the_holder_goes_on_and_the_standby_stops(cluster, traffic):
     # A witness that does not know who serves prefers the first node.
     if cluster.holder == "n1":
         engines.move(cluster, "n2")
-        cluster.wait_for_move("n1")
+        cluster.wait_for_move("n1", 30)
         cluster.heal()
         cluster.wait_until_well()
     cluster.since = traffic.since = time.monotonic_ns()
@@ -113,7 +113,7 @@ def test_with_fencing_too_only_the_node_that_has_lost_the_vote_is_switched_off(c
 
     holder, (standby,) = cluster.holder, cluster.standbys
     cut_off(cluster, holder)
-    wait_until(f"{standby} off", lambda: cluster.powered_off(), 60)
+    wait_until(f"{standby} off", cluster.powered_off, 60)
     cluster.heal()
     cluster.wait_until_well()
     assert (cluster.powered_off(), cluster.holder) == ([standby], holder)

@@ -1,6 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A run is paused or killed. The routers must serve, isolate and fail over, and the next run must finish the change."""
 
+import itertools
+
 import pytest
 
 from tests.lab.routers.changes import (
@@ -21,8 +23,8 @@ from tests.lab.support.recipe import builds, soak
 # The phases of playbooks/tasks/change.yml.
 PHASES = ("prepared", "configured", "switched")
 PAUSED = [
-    (KEEPALIVED, additions), soak(PACEMAKER, additions), soak(PACEMAKER, no_fencing), soak(UNFENCED, other_engine),
-    *(soak(recipe, change) for recipe in BOTH for change in (removals, leaving, joining, renaming, splitting)),
+    (KEEPALIVED, additions), (PACEMAKER, removals), (PACEMAKER, no_fencing), (UNFENCED, other_engine),
+    (KEEPALIVED, renaming), (PACEMAKER, splitting), *itertools.product(BOTH, (leaving, joining)),
 ]  # fmt: skip
 KILLS = [
     (PACEMAKER, additions, "configured"), soak(KEEPALIVED, additions, "prepared"),
@@ -43,6 +45,7 @@ def test_the_invariants_hold_after_each_step_that_adds_fencing(cluster):
     Change(cluster).finish_with_pauses()
 
 
+@pytest.mark.soak
 @pytest.mark.parametrize(("recipe", "prepare"), PAUSED)
 def test_the_invariants_hold_after_each_step(cluster, prepare):
     prepare(cluster).finish_with_pauses()

@@ -58,7 +58,7 @@ def split(cluster, seconds):
     holder, standby = cluster.holder, cluster.standby
     cluster.fault("slow_power", delay_s=seconds)
     cluster.hit("partition", holder)
-    wait_until(f"{standby} off", lambda: cluster.powered_off(), 60)
+    wait_until(f"{standby} off", cluster.powered_off, 60)
     assert disk_users(cluster) == [holder]
     # The loser may have taken the VIP in its last moment.
     wait_until(f"the VIP on {holder}", lambda: {*cluster.lab.holders().values()} == {holder}, 10)

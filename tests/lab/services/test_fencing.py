@@ -28,6 +28,7 @@ def test_fencing_and_a_disk_are_added_without_a_lost_packet(cluster, traffic):
     cluster.converge()
 
     assert traffic.lost() == {}
+    cluster.wait_until_well()
 
 
 @on(FENCED)
@@ -80,7 +81,7 @@ def test_a_service_starts_elsewhere_only_when_the_cloud_has_switched_its_node_of
     cluster.fault("slow_power", delay_s=60)
     # Nobody thaws it: it is switched off and boots.
     cluster.control.nemesis("freeze", old)
-    wait_until(f"{old} off", lambda: cluster.powered_off(), 120)
+    wait_until(f"{old} off", cluster.powered_off, 120)
     cluster.control.clear_faults()
     wait_until(f"the service on {new}", lambda: disk_users(cluster) == [new], 30)
     (off,) = (event["wall"] for event in cluster.events("power") if event["state"] == "STOPPED")
@@ -131,7 +132,7 @@ def test_a_404_from_the_api_is_no_successful_fencing_and_is_retried(cluster):
     assert f"Node {holder}: UNCLEAN" in cluster.sh(standby, "crm_mon --one-shot")
     cluster.control.clear_faults()
     # By now, each node tries to fence its peer.
-    (off,) = wait_until("a node off", lambda: cluster.powered_off(), 60)
+    (off,) = wait_until("a node off", cluster.powered_off, 60)
     (left,) = {holder, standby} - {off}
     wait_until(f"the service on {left}", lambda: disk_users(cluster) == [left], 60)
     cluster.heal()
@@ -168,3 +169,4 @@ def test_a_stop_may_take_as_long_as_its_timeout_in_a_move_and_in_a_removal(clust
     cluster.run("site.yml", *extra(cloudvip_services=[]))
     assert (cluster.powered_off(), disk_users(cluster), cluster.holder) == ([], [], new)
     assert "leaving" not in cluster.sh(new, "cibadmin --query --scope configuration")
+    cluster.wait_until_well()

@@ -19,6 +19,7 @@ def test_a_running_service_and_its_check_are_added_without_a_restart_or_a_lost_p
 
     assert (pid(cluster, cluster.holder), pid(cluster, cluster.standby)) == (before, 0)
     assert (traffic.lost(), cluster.moves(), hook.events) == ({}, [], [])
+    cluster.wait_until_well()
 
 
 @on(*WITH_WEB)
@@ -110,3 +111,4 @@ def test_a_service_that_leaves_the_inventory_is_stopped_without_a_lost_packet(cl
 
     assert pid(cluster, cluster.holder) == 0
     assert traffic.lost() == {}
+    cluster.wait_until_well()

@@ -49,7 +49,7 @@ def test_a_split_of_a_cluster_built_by_pcs_ends_with_one_node_off(cluster, lab):
     (standby,) = set(cluster.nodes) - {holder}
     cluster.control.add_fault({"effect": "slow_power", "delay_s": SLOW_POWER_OFF})
     cluster.control.nemesis("partition", holder)
-    wait_until(f"{standby} off", lambda: cluster.powered_off(), 60)
+    wait_until(f"{standby} off", cluster.powered_off, 60)
     cluster.control.clear_faults()
     cluster.control.nemesis("heal", holder)
     wait_until(

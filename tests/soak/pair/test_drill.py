@@ -61,6 +61,7 @@ def test_the_drill_reports_the_outage_that_the_lab_measures(cluster, traffic, tm
     assert int(found[1]) == pytest.approx(seen, abs=30)
     # The times of the decisions are those since the move.
     assert re.search(r"<time>\d{1,5} ms</time> <b>\w+</b> <span>cloudvip</span>", report.read_text())
+    cluster.wait_until_well()
 
 
 @on(*BOTH)

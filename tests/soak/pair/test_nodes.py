@@ -62,6 +62,7 @@ def test_a_machine_that_was_replaced_comes_back_and_the_vip_loses_no_packet(clus
     cluster.run("site.yml")
 
     assert traffic.lost() == {}
+    cluster.wait_until_well()
 
 
 @on(KEEPALIVED)

@@ -105,3 +105,4 @@ def test_a_check_of_the_cluster_that_needs_the_service_is_refused(cluster, traff
     assert pid(cluster, cluster.standby)
     assert pid(cluster, cluster.holder) == before
     assert traffic.lost() == {}
+    cluster.wait_until_well()
