@@ -9,6 +9,7 @@ minor_changes:
     The verdict fails for a ``Filesystem`` that a boot would mount, that has turned read-only, or whose device a standby lacks. A planned move
     names the processes that use the disk, and is refused for a terminal session.
 bugfixes:
+  - The service ``cloudvip-health`` stayed stopped after ``/etc/cloudvip/config.json`` had been missing for a few seconds.
   - A service that systemd restarts in a loop fails over. The cluster cuts a ``RestartSec`` of more than 6 s short.
   - >-
     With Pacemaker, a failure during a slow start or stop is no longer lost, and a service's second failure within ten minutes moves its group.

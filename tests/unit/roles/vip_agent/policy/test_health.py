@@ -2,9 +2,11 @@
 """When a node that cannot serve gives way, and when it is the last choice."""
 
 import json
+import os
 from unittest.mock import Mock
 
 import pytest
+from cloudvip.base.config import ConfigError
 from cloudvip.base.findings import failure
 from cloudvip.base.fitness import UNCERTAIN, Fitness
 from cloudvip.base.move_kinds import GIVING_WAY
@@ -293,3 +295,14 @@ def test_the_engine_prefers_an_up_to_date_node_without_connections_to_a_second_s
     trio.run(8)
 
     assert ["main" in node.last_choice for node in trio.nodes] == [False, True, False]
+
+
+def test_the_service_does_not_exit_while_its_unit_would_not_restart_for_lack_of_the_configuration(bench, monkeypatch):
+    file = bench.mover.config_file
+    os.rename(file, f"{file}.away")
+    monkeypatch.setattr(bench.mover.clock, "sleep", lambda _: os.rename(f"{file}.away", file))
+
+    with pytest.raises(ConfigError):
+        health.watch(bench.mover)
+
+    assert os.path.exists(file)

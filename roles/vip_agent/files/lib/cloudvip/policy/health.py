@@ -6,7 +6,7 @@ import hashlib
 import os
 from typing import Dict, Mapping, NoReturn, Optional, Set
 
-from cloudvip.base.config import Config
+from cloudvip.base.config import Config, ConfigError
 from cloudvip.base.fitness import (
     FLAPPING,
     INCOMPLETE,
@@ -162,6 +162,16 @@ def compare_once(mover: Mover) -> None:
 
 def watch(mover: Mover) -> NoReturn:
     """Run the health service forever. Raises ConfigError and OSError, after which systemd restarts it."""
+    try:
+        _watch(mover)
+    except (ConfigError, OSError):
+        # Without the file, the restart would fail the unit's condition, and systemd would never try again.
+        while not os.path.exists(mover.config_file):
+            mover.clock.sleep(_ROUND)
+        raise
+
+
+def _watch(mover: Mover) -> NoReturn:
     for group in mover.config().groups:
         mover.state.remove(HANDING_OVER + group)
     changes = NetlinkWatcher()
