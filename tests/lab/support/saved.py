@@ -11,6 +11,8 @@ import tempfile
 import time
 from pathlib import Path
 
+import pytest
+
 from lab import saved
 from lab.control import LabError
 from tests.integration.collection import package
@@ -93,7 +95,8 @@ def provide(cluster):
     with Path(f"/run/lock/cloudvip-tests.{recipe.name}").open("w") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
         if not _is_saved(recipe):
-            assert recipe not in _failed, f"the build of {recipe.name} has failed in an earlier test"
+            if recipe in _failed:
+                pytest.fail(f"the build of {recipe.name} has failed in an earlier test")
             _failed.add(recipe)
             prepare(cluster)
             cluster.converge()
