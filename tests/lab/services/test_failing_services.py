@@ -19,6 +19,9 @@ def _working_service(cluster):
     assert cluster.stays(4)
     yield
     cluster.everywhere(f"{app.MEND} {SICK}; {FORGET_FAILURES}")
+    if cluster.engine == "pacemaker":
+        # Pacemaker remembers a single failure for ten minutes, and a second one would move the group.
+        cluster.sh("n1", "crm_resource --cleanup")
 
 
 def wait_for_service(cluster, node, seconds=30):
