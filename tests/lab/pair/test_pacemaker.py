@@ -64,6 +64,8 @@ def test_06_a_short_stall_moves_nothing(cluster):
 
 @on(PACEMAKER)
 def test_the_agent_passes_ocf_tester(cluster):
+    # The tester stops the group behind Pacemaker's back, and its packages stay.
+    cluster.spoil()
     node = cluster.holder
     cluster.sh(node, "apt-get install --yes --no-install-recommends resource-agents libxml2-utils")
     cluster.sh(node, "crm_attribute --name maintenance-mode --update true && crm_resource --wait")
@@ -73,3 +75,4 @@ def test_the_agent_passes_ocf_tester(cluster):
         cluster.sh(node, "crm_attribute --name maintenance-mode --delete")
 
     assert f"{AGENT} passed all tests" in output, output
+    cluster.wait_until_well()
