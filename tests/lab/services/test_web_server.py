@@ -27,6 +27,8 @@ def test_the_service_follows_a_power_cut_and_the_hook_and_the_history_get_each_e
     old, new = cluster.holder, cluster.standby
     # Only Pacemaker knows the cluster's members.
     expected = [f"lost {old}", f"moved {new}", f"returned {old}"] if cluster.engine == "pacemaker" else [f"moved {new}"]
+    # The nodes still retry the notifications of their boot, when nothing listened.
+    began = time.time()
 
     cluster.hit("kill", old)
     wait_until("the service to follow", lambda: pid(cluster, new))
@@ -35,7 +37,8 @@ def test_the_service_follows_a_power_cut_and_the_hook_and_the_history_get_each_e
 
     # The unit is enabled, but systemd leaves it to the cluster.
     assert pid(cluster, old) == 0
-    wait_until("the notifications", lambda: hook.summaries() == expected)
+    wait_until("the notifications", lambda: len(hook.summaries(began)) >= len(expected))
+    assert hook.summaries(began) == expected
     events = cluster.history(new)
     assert [f"{event['event']} {event.get('peer') or event['node']}" for event in events[-len(expected) :]] == expected
 

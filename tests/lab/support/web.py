@@ -34,8 +34,9 @@ class Hook(HTTPServer):
         self.server_activate()
         self.events: list[dict[str, Any]] = []
 
-    def summaries(self) -> list[str]:
-        return sorted(f"{event['event']} {event.get('peer') or event['node']}" for event in self.events)
+    def summaries(self, since: float = 0) -> list[str]:
+        events = [event for event in self.events if event["at"] >= since]
+        return sorted(f"{event['event']} {event.get('peer') or event['node']}" for event in events)
 
 
 class Request(BaseHTTPRequestHandler):
