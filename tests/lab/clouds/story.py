@@ -36,7 +36,9 @@ NAT = pair("nat", "lab-aws-nat", "--cloud aws --topology nat", "keepalived")
 AWS = pair("aws", "lab-aws", "--cloud aws", "pacemaker", cloudvip_fencing="aws")
 _FENCING = {"cloudvip_fencing": "openstack", "cloudvip_fencing_cloud": "power", "cloudvip_services": [DISK]}
 FENCED_OPENSTACK = pair("openstack-fenced", "lab-openstack", "--cloud openstack", "pacemaker", **_FENCING)
-OPENSTACK = FENCED_OPENSTACK.then("openstack-pacemaker", cloudvip_fencing="none", cloudvip_services=[])
+OPENSTACK = FENCED_OPENSTACK.then(
+    "openstack-pacemaker", cloudvip_fencing="none", cloudvip_fencing_cloud="", cloudvip_services=[]
+)
 OPENSTACK_KEEPALIVED = pair("openstack", "lab-openstack", "--cloud openstack", "keepalived")
 HETZNER = pair("hetzner", "lab-hetzner", "--cloud hetzner", "keepalived")
 FIVE_IPS = HETZNER.then("five-ips-keepalived", cloudvip_vips=FIVE)
