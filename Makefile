@@ -43,7 +43,7 @@ help:
 	@echo 'make soak        the rare and long cases; make soak-NAME runs those of one story'
 	@echo 'make molecule    the scenarios of the roles; SCENARIOS=node@trixie chooses others'
 	@echo 'make bench       against the OCI CLI, ocivip and a tutorial, in the lab; BENCH=--help for options'
-	@echo 'make campaign    long outages, many flaps and freezes, then random faults (hours; COUNT=50: this many, SEED=7: the same again)'
+	@echo 'make campaign    endurance tests, long outages, many flaps and freezes, then random faults (hours; COUNT=50: this many, SEED=7: the same again)'
 	@echo 'make down        remove the labs'
 	@echo 'also: setup lint unit lab-test sanity matrix ee reference format'
 
@@ -117,14 +117,14 @@ lab-test: setup
 soak: setup test-tools
 	@status=0; \
 	$(MAKE) $(TWO_AT_A_TIME) $(addprefix soak-,integration $(filter-out emulation,$(STORIES))) UNTIMED=1 || status=1; \
-	$(IN_LAB) -m 'soak and timed' tests/lab tests/soak || status=1; exit $$status
+	$(IN_LAB) -m 'soak and not long and timed' tests/lab tests/soak || status=1; exit $$status
 
 soak-integration:
-	$(PYTEST) --quiet -m soak tests/integration
+	$(PYTEST) --quiet -m 'soak and not long' tests/integration
 
 soak-%:
 	@tools/bootstrap
-	$(IN_LAB) -m 'soak$(if $(UNTIMED), and not timed)' tests/lab/$* $(wildcard tests/soak/$*)
+	$(IN_LAB) -m 'soak and not long$(if $(UNTIMED), and not timed)' tests/lab/$* $(wildcard tests/soak/$*)
 
 ruff:
 	@tools/bootstrap test
@@ -171,6 +171,8 @@ bench: setup
 	python -m bench $(BENCH)
 
 campaign: setup
+	$(PYTEST) $(PARALLEL) --quiet -m long tests/integration
+	$(IN_LAB) -m long tests/soak --ignore tests/soak/pair/test_vrrp_flaps.py
 	$(IN_LAB) tests/soak/oci/test_outages.py tests/soak/clouds/test_aws.py --outage 300
 	$(IN_LAB) tests/soak/pair/test_vrrp_flaps.py --flaps 1000 --freezes 100 --timeout 0
 	$(IN_LAB) tests/soak/services/test_repeated_faults.py -k splits --splits 20 --timeout 0

@@ -15,7 +15,9 @@ def cloud(request):
         yield tenancy
 
 
-@pytest.fixture(params=[pytest.param(8, marks=pytest.mark.slow), pytest.param(None, marks=pytest.mark.soak)])
+@pytest.fixture(
+    params=[pytest.param(8, marks=pytest.mark.slow), pytest.param(None, marks=[pytest.mark.soak, pytest.mark.long])]
+)
 def swept(request):
     """Run the sweep of responses: all cases, or a few that a fixed seed draws."""
 

@@ -3,12 +3,14 @@
 
 import json
 
+import pytest
+
 from lab.campaign.model import Step
 from lab.campaign.pair import Pair
 from lab.campaign.player import Player
 from tests.lab.support.recipe import Recipe, on
 
-COUNT = 30
+COUNT = 100
 # The steps are listed, because a seed's history changes with the generator's weights.
 HISTORY = (Step("kill", 0), Step("add VIP", 1), Step("revive", 0), Step("stop proxy", 1), Step("start proxy", 1))
 
@@ -25,6 +27,8 @@ def test_a_node_that_has_missed_a_vip_serves_only_while_the_check_of_its_peer_fa
 
 
 @on(Recipe("demo-keepalived", "lab", "--preinstalled", {"cloudvip_engine": "keepalived"}))
+@pytest.mark.long
+@pytest.mark.timeout(3 * 3600)
 def test_after_each_random_fault_the_cluster_is_well_by_itself(cluster, lab, tmp_path, seed):
     run = lab.run(
         "campaign", "--seed", str(seed), "--count", str(COUNT), "--save", str(tmp_path / "evidence"), "--json"

@@ -160,7 +160,7 @@ def break_the_api(cluster, chance, _seconds):
     return Step(0, partial(cluster.fault, **chance.choice(API_FAULTS), service="api"))
 
 
-@on(TEN_GROUPS, *OTHER_RELEASES)
+@on(TEN_GROUPS, *(pytest.param(recipe, marks=pytest.mark.long) for recipe in OTHER_RELEASES))
 def test_after_each_random_one_way_flap_of_adverts_all_agree_soon(cluster, show, seed, request):
     took = flap(cluster, seed, request.config.getoption("--flaps"), nothing_else)
     show(summary("flaps", seed, took))

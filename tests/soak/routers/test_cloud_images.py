@@ -49,6 +49,7 @@ def test_a_router_boots_beside_cloud_init_and_a_cycle_is_reported_or_refused(clu
 
 
 @on_bare(*(replace(recipe, parent=None) for recipe in (KEEPALIVED, UNFENCED)))
+@pytest.mark.long
 @pytest.mark.timeout(3600)
 def test_a_router_pair_on_an_eighth_of_a_core_each(cluster, lab, tmp_path):
     shape = yaml.safe_load((ROOT / "lab/topologies/customers.yml").read_text())

@@ -32,6 +32,7 @@ def test_a_failed_trial_is_not_waited_for_and_keeps_the_customers_isolated(clust
 
 
 @on(KEEPALIVED)
+@pytest.mark.long
 @pytest.mark.timeout(3600)
 def test_a_run_may_be_killed_after_each_step(cluster, tmp_path):
     """Each run goes one step further than the previous one."""
