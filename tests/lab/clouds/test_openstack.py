@@ -19,7 +19,7 @@ POWER_SECRET = '"secret": "power"'
 def play_without_showing_the_secret(cluster, playbook="site.yml", **variables):
     with watching(cluster.nodes, POWER_SECRET):
         play = cluster.play(playbook, "--diff", "-vvv", *extra(**variables))
-    assert POWER_SECRET not in play.output
+    assert '"secret": ' not in play.output
     assert [trace for node in cluster.nodes for trace in traces(cluster, node, POWER_SECRET)] == []
     return play
 
@@ -56,7 +56,7 @@ def test_wrong_credentials_are_refused_and_a_bug_report_has_none(cluster, tmp_pa
     # The first cloud does not exist, and the second may not stop servers.
     for cloud in ("power2", "limited"):
         play = play_without_showing_the_secret(cluster, cloudvip_fencing_cloud=cloud)
-        assert (play.returncode != 0, '"secret": ' in play.output) == (True, False)
+        assert play.returncode != 0
     assert POWER_SECRET in cluster.sh("n1", f"cat {CREDENTIAL}")
 
 
