@@ -15,30 +15,36 @@ WRONG = [
     ("vip_agent_model", {"groups": []}, ""),
     ("vip_agent_vnic", {"vnics": []}, ""),
     ("vip_agent_private_ips", {"10.10.1.50": {"id": "ocid1.privateip.oc1..x", "subnet_id": "ocid1.subnet.oc1..x"}}, ""),
-    ("vip_agent_oci_notification_endpoint", f"https://{CLOSED}", None),
-    ("vip_agent_absent_nodes", ["n2"], None),
     ("vip_agent_metrics_directory", "/proc/metrics", None),
     ("vip_agent_notify", [{"url": 5}], None),
-    ("vip_agent_fencing_credential", {"id": "x"}, None),
-    ("vip_agent_missing_permissions", {"a": 1}, "a list"),
     ("pacemaker_properties", {"symmetric-cluster": False}, "would stop"),
     ("pacemaker_properties", {"stonith-enabled": True}, ""),
     ("pacemaker_resource_defaults", {"is-managed": False}, "no node would take over"),
     ("pacemaker_resource_defaults", {"target-role": "Stopped"}, "would stop"),
     ("pacemaker_fencing", "oci", ""),
-    ("pacemaker_nodes", ["n1"], "the nodes of the cluster"),
-    ("pacemaker_absent_nodes", ["n2"], None),
-    ("pacemaker_leaving_node", "n1", None),
     ("pacemaker_model", {"groups": []}, ""),
-    ("pacemaker_revisions", {"main": "wrong"}, None),
-    ("pacemaker_quorum_address", "127.0.0.1", None),
     ("pacemaker_pcs_password", ["a"], None),
-    ("keepalived_startup_delay", -1, "seconds"),
-    ("keepalived_preempt_delay", 5000, "seconds"),
-    ("keepalived_nodes", ["n1"], "the nodes of the cluster"),
     ("keepalived_absent_nodes", ["n2"], None),
     ("keepalived_model", {"groups": []}, ""),
 ]
+# The preflight refuses these.
+REFUSED = [
+    ("vip_agent_missing_permissions", {"a": 1}, "a list"),
+    ("pacemaker_nodes", ["n1"], "the nodes of the cluster"),
+    ("keepalived_startup_delay", -1, "seconds"),
+    ("keepalived_preempt_delay", 5000, "seconds"),
+    ("keepalived_nodes", ["n1"], "the nodes of the cluster"),
+]
+# A run succeeds with all of these at once.
+HARMLESS = {
+    "vip_agent_oci_notification_endpoint": f"https://{CLOSED}",
+    "vip_agent_absent_nodes": ["n2"],
+    "vip_agent_fencing_credential": {"id": "x"},
+    "pacemaker_absent_nodes": ["n2"],
+    "pacemaker_leaving_node": "n1",
+    "pacemaker_revisions": {"main": "wrong"},
+    "pacemaker_quorum_address": "127.0.0.1",
+}
 # These inputs matter only with `cloudvip_cloud: command`.
 WRONG_WITH_SCRIPT = [
     ("vip_agent_command", "/nonexistent/move-address", "/nonexistent/move-address"),

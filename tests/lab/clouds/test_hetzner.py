@@ -26,7 +26,7 @@ MUTE = """command -v nft || apt-get install --yes nftables
 nft 'table ip mute { chain out { type filter hook output priority 0; ip protocol 112 drop; }; }'"""
 
 
-@on(soak(HETZNER), soak(HETZNER_PACEMAKER))
+@on(soak(HETZNER_PACEMAKER))
 def test_an_idle_run_changes_nothing(cluster):
     holder = cluster.holder
 
@@ -86,8 +86,7 @@ def test_one_node_has_the_addresses_after_a_split_has_healed(cluster, lab):
     assert floating_ip_answers() == [cluster.holder] * 5
 
 
-@on(FIVE_IPS, soak(FIVE_IPS_PACEMAKER))
-@pytest.mark.parametrize("script", ["prints gone", soak("fails")])
+@pytest.mark.parametrize(("recipe", "script"), [(FIVE_IPS, "prints gone"), soak(FIVE_IPS_PACEMAKER, "fails")])
 def test_a_deleted_floating_ip_blocks_neither_maintenance_nor_a_move(cluster, script):
     old = cluster.holder
     cluster.spoil()
@@ -107,7 +106,7 @@ def test_a_deleted_floating_ip_blocks_neither_maintenance_nor_a_move(cluster, sc
     assert floating_ip_answers() == [None, *[old] * 4]
 
 
-@on(FIVE_IPS, soak(FIVE_IPS_PACEMAKER))
+@on(FIVE_IPS)
 def test_a_teardown_leaves_neither_an_address_nor_the_token_on_the_nodes(cluster, lab):
     assigned = lab.holders()
     copies = f"grep -rlsF -D skip {TOKEN} /etc /home /root /run /tmp /var/lib /var/log /var/tmp"

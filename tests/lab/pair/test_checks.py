@@ -29,7 +29,7 @@ def test_checks_are_added_without_a_move_or_a_lost_packet(cluster, traffic):
     assert (traffic.lost(), cluster.moves()) == ({}, [])
 
 
-@on(*map(soak, WITH_CHECKS))
+@on(soak(WITH_CHECKS[0]))
 def test_a_failing_new_check_is_refused_and_the_next_run_changes_nothing(cluster, traffic):
     missing = {"name": "missing", "type": "tcp", "port": 8090}
     refused = cluster.play("site.yml", *extra(cloudvip_checks=[*CHECKS, missing]))

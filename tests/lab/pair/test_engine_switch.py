@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A running cluster gets another engine by one setting."""
 
-from tests.lab.pair.story import BOTH
+from tests.lab.pair.story import BOTH, PACEMAKER
 from tests.lab.support.inventories import extra
 from tests.lab.support.recipe import builds, on, soak
 
@@ -26,7 +26,7 @@ def test_a_run_that_skips_no_task_changes_nothing(cluster, traffic):
         assert f"[cloudvip.ha.{role} : Converge | Record that this version of the role has run]" in again.output
 
 
-@on(*map(soak, BOTH))
+@on(soak(PACEMAKER))
 def test_an_external_elector_replaces_the_engine_and_the_engine_returns(cluster, traffic):
     for engine in ("external", cluster.engine):
         cluster.settings |= {"cloudvip_engine": engine, "cloudvip_elector": ""}

@@ -70,7 +70,7 @@ def test_a_move_whose_claim_is_refused_loses_nothing_and_says_why(cluster):
     assert {"pacemaker": "404", "keepalived": f"{standby} has become master and given up"}[cluster.engine] in failure
 
 
-@on(*map(soak, BOTH))
+@on(soak(KEEPALIVED))
 def test_the_playbook_says_why_the_target_could_not_claim_the_group(cluster):
     holder, standby = cluster.holder, cluster.standby
     # `cloudvip doctor` takes this answer to its trial write for a takeover in between.

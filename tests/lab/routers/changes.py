@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Changes of the routers. Each function returns the Change of one run; some first make the change that they undo."""
+"""Changes of the routers. Each function returns the Change of one run."""
 
 from lab.topology import ocid
 from tests.lab.routers.invariants import Change
@@ -23,7 +23,6 @@ def additions(cluster):
 
 def removals(cluster):
     """Undo `additions`."""
-    additions(cluster).finish()
     assert [node for node in cluster.nodes if pid(cluster, node)] == [cluster.holder]
     cluster.vips[-1]["state"] = cluster.settings["cloudvip_pods"][0]["state"] = "absent"
     cluster.vips[1]["networks"].pop()
@@ -42,8 +41,7 @@ def leaving(cluster):
 
 
 def joining(cluster):
-    """Let the removed third node join again."""
-    leaving(cluster).finish()
+    """Undo `leaving`."""
     # Any node may become Pacemaker's coordinator, and would then list the removed node again.
     assert "vr3" not in "".join(cluster.everywhere("crm_node --list", check=False))
     return Change(cluster, steps_without_a_vote=("Make all members read their corosync.conf",))

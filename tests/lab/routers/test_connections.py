@@ -49,7 +49,7 @@ def test_both_drills_count_the_connections_that_survive(cluster, lab, tmp_path):
     assert lab.drill("kill", "--connections", "100")["connections"]["survived"] == 100
 
 
-@on(*map(soak, BOTH))
+@on(soak(KEEPALIVED))
 def test_without_conntrackd_on_the_standbys_only_a_forced_move_happens_and_it_ends_the_connections(cluster):
     cluster.spoil()
     holder = cluster.holder

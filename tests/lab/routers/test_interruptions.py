@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A run is paused or killed. The routers must serve, isolate and fail over, and the next run must finish the change."""
 
-import itertools
-
 import pytest
 
 from tests.lab.routers.changes import (
@@ -16,23 +14,29 @@ from tests.lab.routers.changes import (
     splitting,
 )
 from tests.lab.routers.invariants import Change
-from tests.lab.routers.story import BOTH, KEEPALIVED, PACEMAKER, UNFENCED
+from tests.lab.routers.story import KEEPALIVED, PACEMAKER, UNFENCED
 from tests.lab.support.interruptions import KILLED, interrupting
 from tests.lab.support.recipe import builds, soak
 
 # The phases of playbooks/tasks/change.yml.
 PHASES = ("prepared", "configured", "switched")
+# The changes of a case follow each other on one cluster.
 PAUSED = [
-    (KEEPALIVED, additions), (PACEMAKER, removals), (PACEMAKER, no_fencing), (UNFENCED, other_engine),
-    (KEEPALIVED, renaming), (PACEMAKER, splitting), *itertools.product(BOTH, (leaving, joining)),
+    (KEEPALIVED, [additions, removals]), (KEEPALIVED, [renaming]), (PACEMAKER, [leaving, joining]),
+    (PACEMAKER, [splitting]), (PACEMAKER, [no_fencing, other_engine]),
 ]  # fmt: skip
 KILLS = [
-    (PACEMAKER, additions, "configured"), soak(KEEPALIVED, additions, "prepared"),
-    soak(KEEPALIVED, removals, "switched"), soak(KEEPALIVED, leaving, "configured"),
-    soak(PACEMAKER, joining, "prepared"), soak(PACEMAKER, no_fencing, "switched"),
-    soak(KEEPALIVED, other_engine, "configured"), soak(PACEMAKER, renaming, "switched"),
-    soak(KEEPALIVED, splitting, "prepared"),
-]  # fmt: skip
+    (PACEMAKER, {additions: "configured"}),
+    soak(KEEPALIVED, {leaving: "configured", joining: "prepared"}),
+    soak(KEEPALIVED, {splitting: "prepared"}),
+    soak(KEEPALIVED, {other_engine: "configured"}),
+    soak(PACEMAKER, {additions: "prepared", removals: "switched"}),
+    soak(PACEMAKER, {no_fencing: "switched", renaming: "switched"}),
+]
+
+
+def names(value):
+    return "-".join(change.__name__ for change in value) if isinstance(value, list | dict) else None
 
 
 @builds(UNFENCED)
@@ -46,18 +50,20 @@ def test_the_invariants_hold_after_each_step_that_adds_fencing(cluster):
 
 
 @pytest.mark.soak
-@pytest.mark.parametrize(("recipe", "prepare"), PAUSED)
-def test_the_invariants_hold_after_each_step(cluster, prepare):
-    prepare(cluster).finish_with_pauses()
+@pytest.mark.parametrize(("recipe", "changes"), PAUSED, ids=names)
+def test_the_invariants_hold_after_each_step(cluster, changes):
+    for prepare in changes:
+        prepare(cluster).finish_with_pauses()
 
 
-@pytest.mark.parametrize(("recipe", "prepare", "phase"), KILLS)
-def test_a_run_may_be_killed_between_two_phases(cluster, prepare, phase):
-    change = prepare(cluster)
+@pytest.mark.parametrize(("recipe", "changes"), KILLS, ids=names)
+def test_a_run_may_be_killed_between_two_phases(cluster, changes):
+    for prepare, phase in changes.items():
+        change, last = prepare(cluster), PHASES.index(phase) + 1
 
-    with change.harmless(), interrupting(lambda boundary, **_: boundary == PHASES.index(phase) + 1):
-        play = cluster.play(*change.call)
+        with change.harmless(), interrupting(lambda boundary, last=last, **_: boundary == last):
+            play = cluster.play(*change.call)
 
-    assert play.returncode == KILLED, play.failure
-    change.survives_a_power_cut()
-    change.finish()
+        assert play.returncode == KILLED, play.failure
+        change.survives_a_power_cut()
+        change.finish()

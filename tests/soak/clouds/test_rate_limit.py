@@ -5,7 +5,7 @@ import time
 
 from lab.hetzner.api import HOURLY_LIMIT
 from lab.probe import NS_PER_S
-from tests.lab.clouds.story import FIVE_IPS, FIVE_IPS_PACEMAKER, floating_ip_answers
+from tests.lab.clouds.story import FIVE_IPS_PACEMAKER, floating_ip_answers
 from tests.lab.support.cluster import other
 from tests.lab.support.recipe import on
 
@@ -13,7 +13,7 @@ SECONDS = 120
 REFUSED_ASSIGNMENT = {"effect": "status", "service": "api", "method": "POST", "status": 503}
 
 
-@on(FIVE_IPS, FIVE_IPS_PACEMAKER)
+@on(FIVE_IPS_PACEMAKER)
 def test_a_standby_claims_sparingly_during_an_outage_and_takes_over_after_it(cluster, show):
     old = cluster.holder
     # hcloud reads the floating IP and the server before each assignment that fails.

@@ -155,7 +155,7 @@ def test_a_node_that_boots_has_all_that_it_needs_to_take_over(cluster, node):
 
 
 @on_bare(SERVERS)
-@pytest.mark.parametrize("names", [(), ("vr1", "vr2"), ("vr3", "vr3")], ids=["none", "NM-netplan", "ifupdown"])
+@pytest.mark.parametrize("names", [("vr1", "vr2"), ("vr3",)], ids=["NM-netplan", "ifupdown-none"])
 def test_a_vip_on_the_second_vnic_serves_another_subnet_after_reboots_too(cluster, names):
     """Without a manager, the lab gives the interfaces their addresses and nothing else, as cloud-init does."""
     for node, name in zip(cluster.nodes, names, strict=False):

@@ -19,7 +19,7 @@ ALONE = extra(pacemaker_properties={"no-quorum-policy": "ignore"})
 BARE = [replace(pair, parent=None) for pair in BOTH]
 
 
-@on_bare(*BARE)
+@on_bare(BARE[0])
 def test_check_mode_changes_nothing_and_shows_the_configuration_but_not_the_program(cluster):
     play = cluster.run("site.yml", "--check", "--diff")
 

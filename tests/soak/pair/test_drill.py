@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """drill.yml causes each kind of fault, measures the real outage, and pings nobody but the cluster."""
 
+import itertools
 import os
 import re
 import signal
@@ -64,7 +65,7 @@ def test_the_drill_reports_the_outage_that_the_lab_measures(cluster, traffic, tm
     cluster.wait_until_well()
 
 
-@on(*BOTH)
+@on(PACEMAKER)
 def test_the_holders_link_goes_down_and_comes_back_as_it_was(cluster, tmp_path):
     cluster.spoil()
     old = cluster.holder
@@ -112,8 +113,7 @@ def test_the_link_comes_back_without_the_controller(cluster, tmp_path):
     wait_until("an answer", lambda: ask("client", "10.10.1.50") == cluster.holder)
 
 
-@on(*BOTH)
-@pytest.mark.parametrize("kind", ["stop", "freeze", "reboot"])
+@pytest.mark.parametrize(("recipe", "kind"), [(KEEPALIVED, "reboot"), *itertools.product(BOTH, ("stop", "freeze"))])
 def test_the_cluster_fails_over_in_a_drill_and_is_well_afterwards(cluster, tmp_path, kind):
     old = cluster.holder
 

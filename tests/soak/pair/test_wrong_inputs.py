@@ -7,7 +7,7 @@ from tests.lab.pair.story import KEEPALIVED, PACEMAKER
 from tests.lab.support.inventories import copy_of_checkout, extra
 from tests.lab.support.lab import wait_until
 from tests.lab.support.recipe import on
-from tests.wrong_inputs import WRONG
+from tests.wrong_inputs import HARMLESS, WRONG
 
 # The role vip_agent does the same with either engine.
 CASES = [pytest.param(KEEPALIVED if row[0].startswith("keepalived") else PACEMAKER, *row, id=row[0]) for row in WRONG]
@@ -32,6 +32,14 @@ def test_a_wrong_input_does_no_harm(cluster, traffic, name, value, message):
         assert message in " ".join(play.output.split()), play.failure
     if any(play.changed.values()):
         assert_fails_over(cluster, traffic)
+
+
+@on(PACEMAKER)
+def test_a_run_succeeds_with_the_harmless_inputs(cluster, traffic):
+    cluster.run("site.yml", *extra(**HARMLESS))
+
+    assert (traffic.lost(), cluster.moves()) == ({}, [])
+    assert_fails_over(cluster, traffic)
 
 
 @on(PACEMAKER)

@@ -3,20 +3,19 @@
 
 import re
 
-import pytest
-
 from tests.lab.routers.story import ALLOWED_PATHS, KEEPALIVED, PACEMAKER, reachable
 from tests.lab.support.inventories import extra
 from tests.lab.support.recipe import on
 
 FENCE = "crm_resource --resource cloudvip-fence"
-WITH_DISK = PACEMAKER.then("routers-disk", converge=lambda cluster: add_disk(cluster).run("site.yml"))
-
-
-def add_disk(cluster):
-    cluster.settings["cloudvip_services"] = [{"name": "disk", "agent": "ocf:heartbeat:Dummy", "group": "files"}]
-    cluster.vips.append({"name": "files", "address": "172.20.136.141/28", "group": "files"})
-    return cluster
+# Each command keeps a disk from failing over to a node. The verdict has to contain the text.
+DISK_DAMAGE = {
+    "crm_resource --resource cloudvip.services.files --ban --node {}": "is banned from this node",
+    "pcs constraint location cloudvip.service.disk rule score=-INFINITY '#uname' eq {}": "cloudvip.service.disk",
+    "pcs stonith delete cloudvip-fence": "no device that fences",
+    f"{FENCE} --meta --set-parameter target-role --parameter-value Stopped": "no device that fences",
+    "crm_attribute --name stonith-enabled --update false": "a disk could run on two nodes",
+}
 
 
 @on(KEEPALIVED)
@@ -66,31 +65,23 @@ def test_a_deleted_route_rule_and_a_stricter_zone_are_not_well_and_the_playbook_
     assert [word for word in ("warning", "Waiting", "All is well") if word in moved] == ["All is well"], moved[-3000:]
 
 
-@on(WITH_DISK)
-@pytest.mark.parametrize(
-    ("damage", "named"),
-    [
-        ("crm_resource --resource cloudvip.services.files --ban --node {}", "is banned from this node"),
-        ("pcs constraint location cloudvip.service.disk rule score=-INFINITY '#uname' eq {}", "cloudvip.service.disk"),
-        ("pcs stonith delete cloudvip-fence", "no device that fences"),
-        (f"{FENCE} --meta --set-parameter target-role --parameter-value Stopped", "no device that fences"),
-        ("crm_attribute --name stonith-enabled --update false", "a disk could run on two nodes"),
-    ],
-    ids=["ban", "rule", "no device", "disabled device", "no fencing"],
-)
-def test_a_disk_that_would_not_fail_over_is_not_well_and_the_remedy_works(cluster, lab, damage, named):
-    cluster.spoil()
-    add_disk(cluster)
+@on(PACEMAKER)
+def test_a_disk_that_would_not_fail_over_is_not_well_and_the_remedy_works(cluster, lab, subtests):
+    cluster.settings["cloudvip_services"] = [{"name": "disk", "agent": "ocf:heartbeat:Dummy", "group": "files"}]
+    cluster.vips.append({"name": "files", "address": "172.20.136.141/28", "group": "files"})
+    cluster.run("site.yml")
     node = next(node for node in cluster.nodes if node != lab.holders()["172.20.136.141"])
 
-    cluster.sh(node, damage.format(node))
-    output = cluster.verdict()
-    assert "All is well" not in output
-    assert named in output
+    for damage, named in DISK_DAMAGE.items():
+        with subtests.test(damage):
+            cluster.sh(node, damage.format(node))
+            output = cluster.verdict()
+            assert "All is well" not in output
+            assert named in output
 
-    remedy = re.search("-> (.*)", output)[1]
-    if "playbook" in remedy:
-        cluster.run("site.yml")
-    else:
-        cluster.sh(node, remedy)
-    cluster.wait_until_well()
+            remedy = re.search("-> (.*)", output)[1]
+            if "playbook" in remedy:
+                cluster.run("site.yml")
+            else:
+                cluster.sh(node, remedy)
+            cluster.wait_until_well()

@@ -8,9 +8,17 @@ from tests.lab.support.cluster import FORGET_FAILURES, other
 from tests.lab.support.lab import wait_until
 from tests.lab.support.recipe import on
 
-BROKEN = "/run/broken"
-CHECK = f"/usr/bin/test ! -e {BROKEN}"
+BROKEN, SICK = "/run/broken", "/run/sick"
+CHECK = {"name": "proxy", "type": "script", "command": f"/usr/bin/test ! -e {SICK}", "fall": 1, "rise": 1}
 UNIT = f"[Service]\\nExecStartPre=/usr/bin/test ! -e {BROKEN}\\nExecStart=/usr/bin/sleep infinity\\n"
+
+
+def install_unit(cluster):
+    cluster.everywhere(f"printf '{UNIT}' >/etc/systemd/system/web.service; systemctl daemon-reload")
+
+
+_SETTINGS = {"cloudvip_checks": [CHECK], "cloudvip_services": [{"name": "site", "unit": "web"}]}
+BREAKABLE = [pair.then(f"{pair.name}-breakable", install_unit, **_SETTINGS) for pair in BOTH]
 
 
 def runs_the_service(cluster, node):
@@ -31,26 +39,23 @@ def test_each_of_many_splits_fences_only_the_standby(cluster, request):
         split(cluster, SLOW_POWER_OFF if number % 4 < 2 else 0)
 
 
-@on(*BOTH)
+@on(*BREAKABLE)
 def test_every_failure_of_a_check_fails_over_and_flapping_is_reported(cluster):
-    cluster.settings["cloudvip_checks"] = [{"name": "proxy", "type": "script", "command": CHECK, "fall": 1, "rise": 1}]
-    cluster.run("site.yml")
+    cluster.spoil()
 
     for _ in range(8):
         holder = cluster.holder
         wait_until("the claim", lambda n=holder: cluster.status(n)["groups"]["main"]["claimed"])
-        with cluster.damaged(holder, f"touch {BROKEN}", f"rm {BROKEN}"):
+        with cluster.damaged(holder, f"touch {SICK}", f"rm {SICK}"):
             cluster.wait_for_move(holder, 70)
 
     assert "is flapping" in cluster.command(holder, "cloudvip doctor")[1]
     assert f"main is flapping on {holder}" in cluster.sh(holder, "cloudvip history")
 
 
-@on(*BOTH)
+@on(*BREAKABLE)
 def test_a_service_that_fails_everywhere_moves_the_vips_slowly_and_the_first_repaired_node_gets_them(cluster):
-    cluster.everywhere(f"printf '{UNIT}' >/etc/systemd/system/web.service; systemctl daemon-reload")
-    cluster.settings["cloudvip_services"] = [{"name": "site", "unit": "web"}]
-    cluster.run("site.yml")
+    cluster.spoil()
     cluster.everywhere(f"touch {BROKEN}")
     first = cluster.holder
 

@@ -5,7 +5,7 @@ import pytest
 import yaml
 
 from tests.unit.interpreter import ROOT
-from tests.wrong_inputs import WRONG, WRONG_WITH_SCRIPT
+from tests.wrong_inputs import HARMLESS, REFUSED, WRONG, WRONG_WITH_SCRIPT
 
 
 @pytest.mark.parametrize("role", ["vip_agent", "pacemaker", "keepalived"])
@@ -19,4 +19,6 @@ def test_every_input_whose_type_does_not_limit_it_has_a_wrong_value(role):
         if options[name]["type"] not in ("bool", "int", "float") and "choices" not in options[name]
     }
 
-    assert unlimited - {name for name, _value, _message in (*WRONG, *WRONG_WITH_SCRIPT)} == set()
+    assert (
+        unlimited - set(HARMLESS) - {name for name, _value, _message in (*REFUSED, *WRONG, *WRONG_WITH_SCRIPT)} == set()
+    )

@@ -15,6 +15,7 @@ from ansible_collections.cloudvip.ha.plugins.plugin_utils._model.settings import
 
 from tests.integration.playing import play
 from tests.unit.interpreter import ROOT
+from tests.wrong_inputs import REFUSED
 
 pytestmark = pytest.mark.ansible
 ROLES = ["firewall", "vip_agent", "pacemaker", "oci"]
@@ -112,10 +113,11 @@ def test_every_switch_for_all_roles_is_checked_as_one() -> None:
         ("keepalived_advert_int", 100, "0.01 to 40.95 seconds"),
         ("keepalived_down_timer_adverts", 1, "2 to 100 adverts"),
         ("keepalived_nodes", ["b", "c"], "the nodes of the cluster, a, b"),
+        *REFUSED,
     ],
 )
-def test_an_input_with_which_an_engine_would_split_or_not_fail_over_is_refused(name, value, expected):
-    (found,) = role_input_problems({}, ["a", "b"], {"a": {name: value}, "b": {name: value}}, [name.split("_")[0]])
+def test_an_input_that_would_harm_the_cluster_is_refused(name, value, expected):
+    (found,) = role_input_problems({}, ["a", "b"], {"a": {name: value}, "b": {name: value}}, [*ROLES, "keepalived"])
 
     assert found.startswith(f"{name} = ")
     assert expected in found
