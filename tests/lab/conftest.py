@@ -41,6 +41,7 @@ def cluster(lab, recipe, tmp_path_factory, request):
         else:
             saved.provide(cluster)
             cluster.everywhere(FORGET_FAILURES)
+        cluster.accepts_failures = bool(request.node.get_closest_marker("causes_failures"))
         cluster.begin()
 
         yield cluster
@@ -52,7 +53,7 @@ def cluster(lab, recipe, tmp_path_factory, request):
         elif lab.current is recipe:
             cluster.heal()
             cluster.wait_until_well()
-            if any(cluster.status(node)["has_failed_before"] for node in cluster.nodes):
+            if cluster.accepts_failures and any(cluster.status(node)["has_failed_before"] for node in cluster.nodes):
                 cluster.spoil()
         on_failure.pop_all()
 

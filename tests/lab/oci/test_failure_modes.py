@@ -87,6 +87,7 @@ def test_06_a_node_frozen_in_mid_claim_does_not_go_on_with_it(cluster, lab):
     assert engines.claims_of(cluster, frozen, thawed) == []
 
 
+@pytest.mark.causes_failures
 def test_08_an_api_that_never_answers_times_no_operation_out(cluster, traffic):
     holder, standby = cluster.holder, cluster.standby
     cluster.fault("hang")
@@ -110,14 +111,16 @@ def test_08_an_api_that_never_answers_times_no_operation_out(cluster, traffic):
     assert "Timed Out" not in engines.failures(cluster, holder)
 
 
+@pytest.mark.causes_failures
 def test_09_a_group_that_has_failed_on_every_node_starts_after_the_repair(cluster, traffic):
+    standbys = cluster.standbys
     for node in cluster.nodes:
         cluster.sh(node, f"mv {CONFIG} /root/config.json")
     try:
         engines.move(cluster)
-        wait_until("a start that failed", lambda: "start" in engines.failures(cluster, cluster.nodes[0]))
-        # Long enough for the start to fail on every node.
-        time.sleep(10)
+        for node in standbys:
+            failed = re.compile(rf"start\S* on {node}")
+            wait_until(f"a failed start on {node}", lambda f=failed: f.search(engines.failures(cluster, standbys[0])))
     finally:
         for node in cluster.nodes:
             cluster.sh(node, f"mv /root/config.json {CONFIG}")

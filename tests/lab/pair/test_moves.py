@@ -55,6 +55,7 @@ def test_a_move_whose_command_is_killed_arrives_and_leaves_nothing_behind(cluste
 
 
 @on(*BOTH)
+@pytest.mark.causes_failures
 def test_a_move_whose_claim_is_refused_loses_nothing_and_says_why(cluster):
     holder, standby = cluster.holder, cluster.standby
 
@@ -71,6 +72,7 @@ def test_a_move_whose_claim_is_refused_loses_nothing_and_says_why(cluster):
 
 
 @on(soak(KEEPALIVED))
+@pytest.mark.causes_failures
 def test_the_playbook_says_why_the_target_could_not_claim_the_group(cluster):
     holder, standby = cluster.holder, cluster.standby
     # `cloudvip doctor` takes this answer to its trial write for a takeover in between.

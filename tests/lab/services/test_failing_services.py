@@ -9,7 +9,7 @@ from tests.lab.support.cluster import FORGET_FAILURES
 from tests.lab.support.lab import wait_until
 from tests.lab.support.recipe import on
 
-pytestmark = on(*WITH_APP)
+pytestmark = [pytest.mark.causes_failures, on(*WITH_APP)]
 
 
 @pytest.fixture(autouse=True)

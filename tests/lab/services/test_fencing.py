@@ -58,6 +58,7 @@ def test_a_node_in_maintenance_fences_nobody_and_when_forced_its_disk_waits(clus
 
 
 @on(FENCED)
+@pytest.mark.causes_failures
 def test_doctor_reports_an_agents_failed_start_until_a_start_succeeds(cluster):
     agent = "/usr/lib/ocf/resource.d/heartbeat/Dummy"
     old, new = cluster.holder, cluster.standby

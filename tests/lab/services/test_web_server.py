@@ -44,6 +44,7 @@ def test_the_service_follows_a_power_cut_and_the_hook_and_the_history_get_each_e
 
 
 @on(*WITH_WEB)
+@pytest.mark.causes_failures
 def test_a_service_whose_check_fails_moves_with_its_vips_and_gets_time_to_start(cluster):
     old, new = cluster.holder, cluster.standby
 

@@ -35,6 +35,10 @@ def other(node):
     return found
 
 
+def _addresses(vips):
+    return {vip["address"].partition("/")[0] for vip in vips}
+
+
 class _Members(Control):
     """The lab without the machines that are not in the cluster."""
 
@@ -65,13 +69,15 @@ class Cluster:
         self.hosts, self.nodes = group["hosts"], list(group["hosts"])
         self.settings = yaml.safe_load((self.inventory / f"group_vars/{self.name}.yml").read_text())
         self.settings |= copy.deepcopy(recipe.settings)
-        self._addresses = {vip["address"].partition("/")[0] for vip in self.vips}
+        self._addresses = _addresses(self.vips)
         # A test may replace this function, to run the playbooks as another user or with another program.
         self.launch = self._launch
+        self.accepts_failures = False
         self.since, self.vip_ids, self.broken, self.undo = time.monotonic_ns(), {}, set(), []
 
     def begin(self):
-        """Note the time and the VIPs' IDs at the start of a test."""
+        """Note the time, the VIPs and their IDs at the start of a test."""
+        self._addresses = _addresses(self.vips)
         self.vip_ids, self.since = self.ids(), time.monotonic_ns()
 
     def spoil(self):
@@ -174,7 +180,7 @@ class Cluster:
 
     @property
     def holder(self):
-        """The node to which the network delivers all of the recipe's VIPs, or None during a move."""
+        """The node to which the network delivers all VIPs that `begin` has noted, or None during a move."""
         holders = {node for address, node in self.lab.holders().items() if address in self._addresses}
         return holders.pop() if len(holders) == 1 else None
 
@@ -214,11 +220,23 @@ class Cluster:
                 observer = Observer(_Members(self.nodes), ids | self.vip_ids, lingering=True)
                 assert observer.wait(probe, seconds) == []
         deadline = time.monotonic() + 120
-        while unready := {node: found for node in self.nodes if (found := _objections(self.status(node)))}:
+        while unready := {node: found for node in self.nodes if (found := self._objections(node))}:
             assert time.monotonic() < deadline, json.dumps(unready)
             time.sleep(0.5)
         if self.settings.get("cloudvip_sync_connections"):
             self.wait_for_connections(0)
+
+    def _objections(self, node):
+        """Return why a node is not ready. Only a takeover replaces the record of a failed claim or start."""
+        status = self.status(node)
+        defects = [each["text"] for each in status.get("defects", ())]
+        found = {
+            "would not take over": not status.get("would_take_over") and (status.get("reasons") or True),
+            "defects": [text for text in defects if not (self.accepts_failures and "has failed here" in text)],
+            "unheard": status.get("unheard"),
+            "no token": status.get("token_seconds_left", 1) is None,
+        }
+        return {name: value for name, value in found.items() if value}
 
     def wait_for_connections(self, count):
         """Wait until all nodes would take over, with this many of the holder's connections."""
@@ -282,14 +300,3 @@ class Cluster:
         self.sh(node, "touch /run/before; systemctl --no-block reboot", check=False)
         is_up = "test ! -e /run/before && systemctl is-active multi-user.target"
         wait_until(f"{node} to boot", lambda: self.succeeds(node, is_up), 180)
-
-
-def _objections(status):
-    """Return why a node is not ready. The record of an earlier failure does not count: only a takeover replaces it."""
-    found = {
-        "would not take over": not status.get("would_take_over") and (status.get("reasons") or True),
-        "defects": [each["text"] for each in status.get("defects", ()) if "has failed here" not in each["text"]],
-        "unheard": status.get("unheard"),
-        "no token": status.get("token_seconds_left", 1) is None,
-    }
-    return {name: value for name, value in found.items() if value}

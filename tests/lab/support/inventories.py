@@ -2,26 +2,17 @@
 """Options of ansible-playbook, and copies of the collection."""
 
 import json
-import shutil
 import subprocess
 from pathlib import Path
 
 from lab import paths
+from tests.integration.collection import package
 from tests.lab.support.lab import ROOT
 
 
 def copy_of_checkout(directory: Path) -> Path:
     """The files of this checkout, to be changed."""
-    listed = subprocess.run(
-        ["git", "ls-files", "-z", "--cached", "--others", "--exclude-standard"],
-        cwd=ROOT,
-        capture_output=True,
-        check=True,
-    )
-    for name in filter(None, listed.stdout.decode().split("\0")):
-        if not name.startswith("tests/") and ((ROOT / name).is_symlink() or (ROOT / name).exists()):
-            (directory / name).parent.mkdir(parents=True, exist_ok=True)
-            shutil.copy(ROOT / name, directory / name, follow_symlinks=False)
+    package.checkout(directory)
     return directory
 
 

@@ -3,6 +3,8 @@
 
 import time
 
+import pytest
+
 from lab.hetzner.api import HOURLY_LIMIT
 from lab.probe import NS_PER_S
 from tests.lab.clouds.story import FIVE_IPS_PACEMAKER, floating_ip_answers
@@ -14,6 +16,7 @@ REFUSED_ASSIGNMENT = {"effect": "status", "service": "api", "method": "POST", "s
 
 
 @on(FIVE_IPS_PACEMAKER)
+@pytest.mark.causes_failures
 def test_a_standby_claims_sparingly_during_an_outage_and_takes_over_after_it(cluster, show):
     old = cluster.holder
     # hcloud reads the floating IP and the server before each assignment that fails.

@@ -2,12 +2,15 @@
 """The fence agent in a cluster that pcs has built, set up by the commands of docs/fencing.md."""
 
 import re
+import subprocess
 
 from lab.cloud.names import COMPARTMENT_NAME
 from tests.lab.oci.story import permit_all_instances
 from tests.lab.services.story import SLOW_POWER_OFF
+from tests.lab.support.inventories import copy_of_checkout
 from tests.lab.support.lab import ROOT, wait_until
 from tests.lab.support.recipe import Recipe, on_bare
+from tests.lab.support.unprivileged import ordinary_user
 
 PACKAGES = "corosync pacemaker pacemaker-cli-utils pcs resource-agents"
 
@@ -31,8 +34,12 @@ def build_with_pcs(cluster):
 def test_a_split_of_a_cluster_built_by_pcs_ends_with_one_node_off(cluster, lab):
     playbook, statement, pcs, _ = documented()
     assert playbook.split()[:2] == ["ansible-playbook", "cloudvip.ha.fence_agent"]
-    command = "ansible-playbook cloudvip.ha.fence_agent -i 10.10.1.11,10.10.1.12 -e @inventory/lab/group_vars/all.yml"
-    assert [bool(re.search("changed=[1-9]", lab.shell(command))) for _ in range(2)] == [True, False]
+    with ordinary_user() as user:
+        access = copy_of_checkout(user.collection) / "inventory/lab/group_vars/all.yml"
+        subprocess.run(["chmod", "--recursive", "a+rX", user.collection], check=True)
+        for changes in (True, False):
+            done = user.run(*playbook.split()[:2], "-i", "10.10.1.11,10.10.1.12", "-e", f"@{access}")
+            assert (done.returncode, bool(re.search("changed=[1-9]", done.stdout))) == (0, changes), done
     permit_all_instances(lab, "db", statement.replace("GROUP", "db").replace("COMPARTMENT", COMPARTMENT_NAME))
 
     ids = dict(line.split(",")[::-1] for line in cluster.sh("n1", "fence_cloudvip -o list").splitlines())

@@ -58,6 +58,7 @@ def test_an_outage_moves_nothing_and_loses_nothing(cluster, traffic, request, fa
     ],
     ids=lambda value: str(value.get("status", value["effect"])) if isinstance(value, dict) else "",
 )
+@pytest.mark.causes_failures
 def test_a_holder_dies_in_an_outage_and_the_vips_are_back_when_the_api_is(cluster, traffic, request, fault, interval):
     old = cluster.holder
     cluster.control.add_fault({**fault, "service": "api"})
