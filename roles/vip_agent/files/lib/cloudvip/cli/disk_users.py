@@ -45,7 +45,7 @@ def _named(processes: Sequence[_Process]) -> str:
 
 def _process(pid: int) -> _Process:
     with open(f"/proc/{pid}/stat", encoding="ascii", errors="backslashreplace") as stream:
-        name, _, rest = stream.read().partition("(")[2].rpartition(")")
+        name, _separator, rest = stream.read().partition("(")[2].rpartition(")")
     # A service's container may have a terminal too, and must not block every move.
     has_terminal = rest.split()[4] != "0" and os.path.samefile(f"/proc/{pid}/ns/pid", "/proc/self/ns/pid")
     return _Process(pid, "".join(filter(str.isprintable, name)), has_terminal)
