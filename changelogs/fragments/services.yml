@@ -25,5 +25,6 @@ bugfixes:
   - A Patroni replica that does not stream is a defect. A synchronous replica of Patroni before 3.0.2 is no longer a failure.
   - The verdict notices an elector that is disabled at boot, and fails for a replica whose database port is closed.
   - A single crash of a service, and a claim during a short isolation, no longer stand as failures.
+  - "A run refuses ``symmetric-cluster: false`` unless your own constraints permit the nodes. Otherwise only a node without a defect could serve."
   - A run's summary names each changed key of a service.
   - A boot that systemd-analyze cannot compute is untested. Routers without ``rt ipsec`` load their rules with nft 0.9.8 too.

@@ -3,13 +3,23 @@
 # This module util is PRIVATE to the collection.
 """Check with crm_simulate that a new CIB runs resources and fails them over as well as the current one."""
 
+import copy
 import re
+import xml.etree.ElementTree as ET
 from typing import Callable, Collection, Dict, List, Optional
 
 # Returns the output of crm_simulate for one CIB. The argument is a node whose failure to simulate, or None.
 Simulate = Callable[[Optional[str]], str]
 
 _STARTED = re.compile(r"^[\s*]*(\S+)\s+\(.+?\):\s+Started (\S+)", re.MULTILINE)
+
+
+def without_constraints(cib: ET.Element, ids: Collection[str]) -> ET.Element:
+    """Return a copy of a CIB that lacks these constraints."""
+    root = copy.deepcopy(cib)
+    for constraints in root.iterfind("configuration/constraints"):
+        constraints[:] = [each for each in constraints if each.get("id") not in ids]
+    return root
 
 
 def holders(simulation: str, resources: Collection[str]) -> Dict[str, str]:

@@ -620,7 +620,10 @@ def run(module: AnsibleModule, cluster: PacemakerClient) -> Dict[str, Any]:
         warnings = cluster.verify(old, new)
         if warnings:
             module.warn(f"crm_verify: {'; '.join(warnings)}")
-        simulate_change(params, cluster, old, new)
+        # With symmetric-cluster=false, a last choice also permits a node, but only until the node gets its attribute.
+        last_choices = [entry["id"] for entry in params["last_choices"]]
+        lasting = (_cib.serialise(_cib_simulation.without_constraints(cib, last_choices)) for cib in (before, after))
+        simulate_change(params, cluster, *(write(module, "lasting.xml", xml) for xml in lasting))
         removed = _cib.ids(before) - _cib.ids(after)
         result["interrupted"] = _cib_groups.interrupted(cluster.simulate(new), removed)
         if result["interrupted"]:

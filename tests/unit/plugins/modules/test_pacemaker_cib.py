@@ -76,8 +76,12 @@ elif tool == "crm_simulate" and args[0] == "--live-check":
     action, _, later = read("to_do").partition("\\n")
     write("to_do", later)
     print("Executing Cluster Transition:", action, sep="\\n")
+elif tool == "crm_simulate" and "simulated" in there:
+    print(read("simulated"))
 elif tool == "crm_simulate":
-    print(read("simulated") if "simulated" in there else "")
+    cib = read(args[0].split("=")[1])
+    if "symmetric-cluster" not in cib or "rsc_location" in cib:
+        print("Revised Cluster Status:", "cloudvip-main (ocf:cloudvip:vips): Started vr1", sep="\\n")
 elif tool == "crm_diff":
     old, new = (read(arg.split("=")[1]) for arg in args[:2])
     # The cluster writes it all the time.
@@ -418,6 +422,17 @@ def test_what_a_change_interrupts_is_said(run: Run, cluster: Cluster, check: boo
     answer = push(run, check=check)
 
     assert answer["interrupted"] == [" ".join(line.split())]
+
+
+@pytest.mark.parametrize("locations", [[], [{"id": "mine", "resource": "cloudvip-main", "node": "vr1", "score": "1"}]])
+def test_an_opt_in_cluster_is_refused_if_only_their_health_permits_the_nodes(run, cluster, locations):
+    shutil.copy(cluster.bin / "crm_mon", cluster.bin / "crm_simulate")
+    health = {"id": "health", "resource": "cloudvip-main", "attribute": "unhealthy", "score": "75"}
+    options = {"last_choices": [health], "locations": locations, "protected_agent": RESOURCE["agent"]}
+
+    answer = push(run, properties={"symmetric-cluster": False}, check=True, **options)
+
+    assert answer["changed"] if locations else "cloudvip-main would stop" in answer["msg"]
 
 
 @pytest.mark.parametrize(
