@@ -43,8 +43,9 @@ async def capture(
     async def picture() -> Picture:
         return Picture(await site.export(), {name: machine.state for name, machine in machines.items()})
 
-    deadline = time.monotonic() + _PATIENCE_SECONDS
+    # The first copy takes as long as the disks are large, however quiet the lab is.
     await _update(mirrors)
+    deadline = time.monotonic() + _PATIENCE_SECONDS
     while time.monotonic() < deadline:
         before = await picture()
         if quiet_for() < QUIET_SECONDS or not {*before.power.values()} <= {"RUNNING", "STOPPED"}:
