@@ -22,6 +22,8 @@ WRONG = [
     ("pacemaker_resource_defaults", {"is-managed": False}, "no node would take over"),
     ("pacemaker_resource_defaults", {"target-role": "Stopped"}, "would stop"),
     ("pacemaker_fencing", "oci", ""),
+    ("pacemaker_absent_nodes", ["n2"], "expected nodes that are down"),
+    ("pacemaker_leaving_node", "n1", "expected a node whose corosync has stopped"),
     ("pacemaker_model", {"groups": []}, ""),
     ("pacemaker_pcs_password", ["a"], None),
     ("keepalived_absent_nodes", ["n2"], None),
@@ -40,8 +42,6 @@ HARMLESS = {
     "vip_agent_oci_notification_endpoint": f"https://{CLOSED}",
     "vip_agent_absent_nodes": ["n2"],
     "vip_agent_fencing_credential": {"id": "x"},
-    "pacemaker_absent_nodes": ["n2"],
-    "pacemaker_leaving_node": "n1",
     "pacemaker_revisions": {"main": "wrong"},
     "pacemaker_quorum_address": "127.0.0.1",
 }
