@@ -23,7 +23,6 @@ WRONG = [
     ("pacemaker_resource_defaults", {"target-role": "Stopped"}, "would stop"),
     ("pacemaker_fencing", "oci", ""),
     ("pacemaker_absent_nodes", ["n2"], "expected nodes that are down"),
-    ("pacemaker_leaving_node", "n1", "expected a node whose corosync has stopped"),
     ("pacemaker_model", {"groups": []}, ""),
     ("pacemaker_pcs_password", ["a"], None),
     ("keepalived_absent_nodes", ["n2"], None),
@@ -42,6 +41,7 @@ HARMLESS = {
     "vip_agent_oci_notification_endpoint": f"https://{CLOSED}",
     "vip_agent_absent_nodes": ["n2"],
     "vip_agent_fencing_credential": {"id": "x"},
+    "pacemaker_leaving_node": "n1",
     "pacemaker_revisions": {"main": "wrong"},
     "pacemaker_quorum_address": "127.0.0.1",
 }
