@@ -44,8 +44,9 @@ help:
 	@echo 'make molecule    the scenarios of the roles; SCENARIOS=node@trixie chooses others'
 	@echo 'make bench       against the OCI CLI, ocivip and a tutorial, in the lab; BENCH=--help for options'
 	@echo 'make campaign    endurance tests, long outages, many flaps and freezes, then random faults (hours; COUNT=50: this many, SEED=7: the same again)'
+	@echo 'make setup       only install the tools'
 	@echo 'make down        remove the labs'
-	@echo 'also: setup lint unit lab-test sanity matrix ee reference format'
+	@echo 'also: lint unit lab-test sanity matrix ee reference format'
 
 setup:
 	@tools/bootstrap
