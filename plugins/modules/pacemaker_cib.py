@@ -315,6 +315,7 @@ import tempfile
 import time
 from functools import partial
 from typing import Any, Callable, Dict, List, Optional, Tuple
+from xml.etree.ElementTree import Element
 
 from ansible.module_utils.basic import AnsibleModule
 
@@ -620,10 +621,8 @@ def run(module: AnsibleModule, cluster: PacemakerClient) -> Dict[str, Any]:
         warnings = cluster.verify(old, new)
         if warnings:
             module.warn(f"crm_verify: {'; '.join(warnings)}")
-        # With symmetric-cluster=false, a last choice also permits a node, but only until the node gets its attribute.
-        last_choices = [entry["id"] for entry in params["last_choices"]]
-        lasting = (_cib.serialise(_cib_simulation.without_constraints(cib, last_choices)) for cib in (before, after))
-        simulate_change(params, cluster, *(write(module, "lasting.xml", xml) for xml in lasting))
+        simulate_change(params, cluster, old, new)
+        simulate_opt_in(module, cluster, before, after)
         removed = _cib.ids(before) - _cib.ids(after)
         result["interrupted"] = _cib_groups.interrupted(cluster.simulate(new), removed)
         if result["interrupted"]:
@@ -675,6 +674,17 @@ def simulate_change(params: Dict[str, Any], cluster: PacemakerClient, old: str, 
             f"with this change, {'; '.join(regressions)}. The cluster's configuration was not changed. Correct the "
             f"cluster properties {params['properties']} or the resource defaults {params['resource_defaults']}"
         )
+
+
+def simulate_opt_in(module: AnsibleModule, cluster: PacemakerClient, before: Element, after: Element) -> None:
+    """With symmetric-cluster=false, repeat the simulation without the constraints of `last_choices`.
+
+    In such a cluster they permit a node to run a resource, but only while that node is healthy.
+    """
+    if str(module.params["properties"].get("symmetric-cluster", True)).lower() != "true":
+        ids = [entry["id"] for entry in module.params["last_choices"]]
+        old, new = (_cib.serialise(_cib_simulation.without_constraints(cib, ids)) for cib in (before, after))
+        simulate_change(module.params, cluster, write(module, "old.xml", old), write(module, "new.xml", new))
 
 
 def left_over(configuration: str, former_nodes: List[str], in_maintenance: List[str]) -> List[str]:

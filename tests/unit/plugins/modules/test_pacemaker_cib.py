@@ -80,7 +80,7 @@ elif tool == "crm_simulate" and "simulated" in there:
     print(read("simulated"))
 elif tool == "crm_simulate":
     cib = read(args[0].split("=")[1])
-    if "symmetric-cluster" not in cib or "rsc_location" in cib:
+    if "stop-all-resources" not in cib and ("symmetric-cluster" not in cib or "rsc_location" in cib):
         print("Revised Cluster Status:", "cloudvip-main (ocf:cloudvip:vips): Started vr1", sep="\\n")
 elif tool == "crm_diff":
     old, new = (read(arg.split("=")[1]) for arg in args[:2])
@@ -433,6 +433,17 @@ def test_an_opt_in_cluster_is_refused_if_only_their_health_permits_the_nodes(run
     answer = push(run, properties={"symmetric-cluster": False}, check=True, **options)
 
     assert answer["changed"] if locations else "cloudvip-main would stop" in answer["msg"]
+
+
+def test_a_harmful_change_is_refused_in_a_cluster_that_is_opt_in_already(run, cluster):
+    health = {"id": "health", "resource": "cloudvip-main", "attribute": "unhealthy", "score": "75"}
+    push(run, properties={"symmetric-cluster": False}, last_choices=[health])
+    shutil.copy(cluster.bin / "crm_mon", cluster.bin / "crm_simulate")
+    harmful = {"symmetric-cluster": False, "stop-all-resources": True}
+
+    answer = push(run, properties=harmful, last_choices=[health], protected_agent=RESOURCE["agent"], check=True)
+
+    assert "cloudvip-main would stop" in answer["msg"]
 
 
 @pytest.mark.parametrize(
