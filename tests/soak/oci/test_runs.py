@@ -8,8 +8,8 @@ import oci
 import pytest
 
 from lab.cloud.names import COMPARTMENT_ID
-from tests.lab.oci.story import DEMO, DEMO_VIPS, NEW_VIP
-from tests.lab.pair.story import BOTH, PACEMAKER
+from tests.lab.oci.story import DEMO, DEMO_VIPS, NEW_VIP, ORACLE
+from tests.lab.pair.story import BOTH
 from tests.lab.support.inventories import extra
 from tests.lab.support.lab import wait_until
 from tests.lab.support.recipe import on, on_bare
@@ -53,7 +53,8 @@ def test_an_address_that_cannot_be_a_vip_is_refused_before_anything_is_touched(c
     assert cluster.control.raw_status()["private_ips"] == before
 
 
-@on(PACEMAKER)
+# Only a router reads its VNICs.
+@on(ORACLE)
 @pytest.mark.parametrize("permission", PERMISSIONS)
 def test_the_policy_has_five_permissions_and_doctor_names_one_that_is_taken_away(cluster, lab, permission):
     identity, details = lab.identity(), oci.identity.models.UpdatePolicyDetails
