@@ -15,6 +15,20 @@
   ansible.builtin.meta: end_host
   when: __keepalived_present_nodes is not subset(ansible_play_hosts)
 
+# Only after Pacemaker has stopped: the agent takes keepalived for the active engine as soon as cloudvip-vrrp.service exists.
+- name: Converge | Write the systemd units, and the conf.d directories for user configuration
+  cloudvip.ha.templates:
+    record: keepalived
+    files: "{{ __keepalived_files }}"
+  notify: Keepalived | Reload systemd
+
+- name: Converge | Reload systemd if a unit has changed
+  ansible.builtin.meta: flush_handlers
+
+- name: Converge | Skip clusters with a failed node
+  ansible.builtin.meta: end_host
+  when: __keepalived_present_nodes is not subset(ansible_play_hosts)
+
 - name: Converge | Make each group's current holder or preferred node its first VRRP master
   ansible.builtin.import_tasks: first_masters.yml
 

@@ -40,12 +40,6 @@
     shell: /usr/sbin/nologin
   when: __keepalived_recorded.missing_users | length > 0
 
-- name: Install | Write the systemd units, and the conf.d directories for user configuration
-  cloudvip.ha.templates:
-    record: keepalived
-    files: "{{ __keepalived_files }}"
-  notify: Keepalived | Reload systemd
-
 - name: Install | Copy a keepalived.conf that this role has not written to keepalived.conf.dist
   ansible.builtin.copy:
     src: /etc/keepalived/keepalived.conf
@@ -58,6 +52,3 @@
     # The original keepalived.conf may contain a password.
     mode: "0600"
   when: __keepalived_owner.is_foreign
-
-- name: Install | Reload systemd if a unit has changed
-  ansible.builtin.meta: flush_handlers
