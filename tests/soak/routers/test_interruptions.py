@@ -53,7 +53,7 @@ def test_a_failover_in_the_middle_of_a_removal_does_not_fence_the_leaving_node(c
     change = leaving(cluster)
     cluster.sh("vr3", "touch /run/same-boot")
     with interrupting(lambda step, **_: step.endswith("Make all members read their corosync.conf")):
-        play = cluster.play("site.yml")
+        play = cluster.play(*change.call)
     assert play.returncode == KILLED, play.failure
 
     # Twice, so that the coordinator dies too: a new one fences the nodes that it has not seen.
