@@ -28,4 +28,4 @@ bugfixes:
   - "A run refuses ``symmetric-cluster: false`` unless your own constraints permit the nodes. Otherwise only a node without a defect could serve."
   - A run's summary names each changed key of a service.
   - A boot that systemd-analyze cannot compute is untested. Routers without ``rt ipsec`` load their rules with nft 0.9.8 too.
-  - During a change from Pacemaker to keepalived, ``cloudvip`` took keepalived for the engine while Pacemaker still managed the VIPs.
+  - During a change from Pacemaker to keepalived, ``cloudvip`` treated keepalived as the engine while Pacemaker still managed the VIPs.

@@ -15,7 +15,7 @@
   ansible.builtin.meta: end_host
   when: __keepalived_present_nodes is not subset(ansible_play_hosts)
 
-# Only after Pacemaker has stopped: the agent takes keepalived for the active engine as soon as cloudvip-vrrp.service exists.
+# Write the units only after Pacemaker has stopped, because the agent treats keepalived as the engine once cloudvip-vrrp.service exists.
 - name: Converge | Write the systemd units, and the conf.d directories for user configuration
   cloudvip.ha.templates:
     record: keepalived

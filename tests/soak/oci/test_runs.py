@@ -53,7 +53,7 @@ def test_an_address_that_cannot_be_a_vip_is_refused_before_anything_is_touched(c
     assert cluster.control.raw_status()["private_ips"] == before
 
 
-# Only a router reads its VNICs.
+# This test needs routers: doctor uses VNIC_READ only to read their source/destination check.
 @on(ORACLE)
 @pytest.mark.parametrize("permission", PERMISSIONS)
 def test_the_policy_has_five_permissions_and_doctor_names_one_that_is_taken_away(cluster, lab, permission):
