@@ -57,7 +57,7 @@ class Pacemaker:
 
     def whole(self, nodes: Sequence[str]) -> bool:
         views = (attempt(self._exec, n, _CRM_MON) for n in nodes)
-        return all(view is not None and all_online(view) for view in views)
+        return all(view is not None and all_online(view) and not _is_fencing(view) for view in views)
 
     def view(self, nodes: Sequence[str]) -> View:
         views = {n: attempt(self._exec, n, _CRM_MON) for n in nodes}
@@ -101,6 +101,11 @@ def all_online(crm_mon: str) -> bool:
     return bool(nodes) and all(
         (n.get("online"), n.get("pending"), n.get("unclean")) == ("true", "false", "false") for n in nodes
     )
+
+
+def _is_fencing(crm_mon: str) -> bool:
+    """Whether fencing is pending. A node that returns during the fencing delay is online, and is still switched off."""
+    return ET.fromstring(crm_mon).find("fence_history/fence_event[@status='pending']") is not None
 
 
 def _crm_problems(views: Mapping[str, str | None], constraints: str | None) -> Iterator[str]:

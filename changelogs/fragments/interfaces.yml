@@ -16,6 +16,7 @@ bugfixes:
   - A run that takes over served VIPs and adds a new VIP to their group does not restart the group.
   - A first run with ``--check`` failed on nodes that had keepalived installed already.
   - lab - ``lab save`` failed if the disks took more than 40 s to copy.
+  - lab - ``lab drill hang`` could end while the fencing of the node was pending, and then failed or omitted the fencing.
 minor_changes:
   - lab - in the shipped topologies, secondary VNICs in Oracle Cloud are bare at every boot. Set ``bare_vnics`` to get that in a file of your own.
   - lab - ``lab up --preinstalled`` starts Debian nodes that have the cluster's packages.

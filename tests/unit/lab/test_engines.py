@@ -46,6 +46,7 @@ def test_a_pacemaker_that_is_well_says_who_serves_and_no_more() -> None:
 
 
 _FAILURE = '<failures><failure op_key="main_start_0" node="vr2"/></failures>'
+_FENCING = '<fence_history><fence_event action="reboot" target="vr2" status="{}"/></fence_history>'
 _COUNT = (
     '<node_history><node name="vr2"><resource_history id="main" fail-count="INFINITY"/></node></node_history>'
 )  # fmt: skip
@@ -85,6 +86,8 @@ def test_a_constraint_that_a_move_has_left_is_wrong_and_one_of_the_configuration
         # A failure that has yet to expire keeps no node away.
         ({"vr1": crm_mon(more=_FAILURE)}, True),
         ({"vr1": crm_mon(offline="vr2")}, False),
+        ({"vr1": crm_mon(more=_FENCING.format("pending"))}, False),
+        ({"vr1": crm_mon(more=_FENCING.format("success"))}, True),
         ({"vr3": None}, False),
     ],
 )
