@@ -40,15 +40,17 @@ def _addresses(vips):
 
 
 class _Members(Control):
-    """The lab without the machines that are not in the cluster."""
+    """The lab without the machines that are not in the cluster, and without their own VIPs."""
 
-    def __init__(self, nodes):
+    def __init__(self, nodes, addresses):
         super().__init__()
-        self._nodes = nodes
+        self._nodes, self._addresses = nodes, addresses
 
     def status(self):
         whole = super().status()
-        return replace(whole, nodes=tuple(node for node in whole.nodes if node.name in self._nodes))
+        nodes = tuple(node for node in whole.nodes if node.name in self._nodes)
+        own = (ip for ip in whole.floating if ip.address in self._addresses or whole.holder(ip) in (None, *self._nodes))
+        return replace(whole, nodes=nodes, floating=tuple(own))
 
 
 class Cluster:
@@ -216,8 +218,9 @@ class Cluster:
         if self.engine != "external":
             wait_until("the VIPs", lambda: self._addresses & self.ids().keys(), seconds)
             ids = {address: each for address, each in self.ids().items() if address in self._addresses}
+            members = _Members(self.nodes, self._addresses)
             with Probe(plan_targets(self.control.status()), interval_ms=50) as probe:
-                observer = Observer(_Members(self.nodes), ids | self.vip_ids, lingering=True)
+                observer = Observer(members, ids | self.vip_ids, lingering=True)
                 assert observer.wait(probe, seconds) == []
         deadline = time.monotonic() + 120
         while unready := {node: found for node in self.nodes if (found := self._objections(node))}:
