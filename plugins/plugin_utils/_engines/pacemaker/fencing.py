@@ -14,9 +14,6 @@ AGENT = "stonith:fence_cloudvip"
 TIMEOUT = "180s"
 # `priority-fencing-delay`: when two nodes try to fence each other, the node with the lower resource priority waits.
 DELAY = "10s"
-# `load-threshold`, set so high that no node reaches it. Above the threshold, Pacemaker runs one action at a time, and a
-# VIP would wait until the fencing has finished.
-LOAD_THRESHOLD = "10000%"
 # `stonith-max-attempts`: after this many failures, Pacemaker retries only every 15 minutes. An attempt takes 150 s
 # while the API is down, so the attempts last four hours. They are limited because the agent refuses at once to fence a
 # node in maintenance.
@@ -72,7 +69,7 @@ def properties(model: Model) -> dict[str, str]:
     # The delay matters only for two nodes without a quorum device. With a device, only one of the two can fence. With
     # three or more nodes, only the majority can, and Pacemaker ignores the delay.
     delay = "0s" if model.get("quorum_device") else DELAY
-    return {"priority-fencing-delay": delay, "load-threshold": LOAD_THRESHOLD, "stonith-max-attempts": ATTEMPTS}
+    return {"priority-fencing-delay": delay, "stonith-max-attempts": ATTEMPTS}
 
 
 def is_on(model: Model) -> bool:

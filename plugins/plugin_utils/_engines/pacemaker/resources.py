@@ -27,6 +27,9 @@ FAILURE_TIMEOUT = "5s"
 # A frozen node may wake up after another one has taken over. The cloud delivers to only one of them, and Pacemaker
 # cannot know which. So it stops both and starts one, which claims the VIPs again in less than a second.
 MULTIPLE_ACTIVE = "stop_start"
+# A threshold that no node reaches. Above it, Pacemaker runs one action at a time, so a VIP or a service would wait for
+# a fencing, or for the monitor that watches another service's first seconds.
+_UNTHROTTLED = {"load-threshold": "10000%"}
 # The Pacemaker alert that triggers notifications when a node is lost, is fenced, or returns.
 ALERT = {"id": "cloudvip.lost", "path": "/usr/lib/cloudvip/alert", "events": ["nodes", "fencing"]}
 # The timeout of the operations that claim VIPs, unless the cloud needs a longer one.
@@ -63,7 +66,7 @@ def pacemaker_resources(
     ]
     return {
         **following,
-        "properties": fencing.properties(model),
+        "properties": fencing.properties(model) | (_UNTHROTTLED if wanted or fencing.is_on(model) else {}),
         "resources": [*fences, *vips, *following["resources"]],
         "alerts": _alerts(model),
         "locations": [_location(name, groups[name]["preferred_node"]) for name in groups] + _obsolete_bans(model),

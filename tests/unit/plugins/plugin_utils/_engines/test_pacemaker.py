@@ -245,6 +245,14 @@ def test_vips_do_not_wait_for_the_fencing_on_a_busy_node_either() -> None:
     assert plan["properties"]["load-threshold"] == "10000%"
 
 
+def test_a_service_does_not_wait_for_the_monitor_of_another_on_a_busy_node() -> None:
+    web = {"name": "web", "unit": "web", "agent": None, "group": "main", "essential": True}
+
+    plan = pacemaker_resources({**model("main"), "services": [web]}, {"main": "r"})
+
+    assert plan["properties"] == {"load-threshold": "10000%"}
+
+
 def test_the_cluster_tries_to_fence_through_an_outage_of_the_api_of_four_hours() -> None:
     attempts = int(pacemaker_resources(fenced("vr1", "vr2"), REVISIONS)["properties"]["stonith-max-attempts"])
 
