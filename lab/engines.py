@@ -104,7 +104,7 @@ def all_online(crm_mon: str) -> bool:
 
 
 def _is_fencing(crm_mon: str) -> bool:
-    """Whether fencing is pending. A node that returns during the fencing delay is online, and is still switched off."""
+    """Whether fencing is pending. A node that returns during the fencing delay is online, but will be fenced."""
     return ET.fromstring(crm_mon).find("fence_history/fence_event[@status='pending']") is not None
 
 

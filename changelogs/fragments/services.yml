@@ -1,6 +1,6 @@
 ---
 minor_changes:
-  - With services, a run sets Pacemaker's ``load-threshold`` to ``10000%``, as it does with fencing. Put a value of your own into ``pacemaker_properties``.
+  - With services, a run sets Pacemaker's ``load-threshold`` to ``10000%``, as with fencing. To keep your own value, put it into ``pacemaker_properties``.
   - >-
     A service's new key ``files`` lists the files that must be equal on all nodes. The verdict no longer searches ``/etc/UNIT`` and the paths
     in configuration files, so list your configuration and certificates there.

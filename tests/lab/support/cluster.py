@@ -40,7 +40,7 @@ def _addresses(vips):
 
 
 class _Members(Control):
-    """The lab without the machines that are not in the cluster, and without their own VIPs."""
+    """The lab without the machines that are not in the cluster, and without those machines' VIPs."""
 
     def __init__(self, nodes, addresses):
         super().__init__()
