@@ -9,7 +9,7 @@ from tests.lab.support.cluster import FORGET_FAILURES
 from tests.lab.support.lab import wait_until
 from tests.lab.support.recipe import on
 
-pytestmark = [pytest.mark.causes_failures, on(*WITH_APP)]
+pytestmark = on(*WITH_APP)
 
 
 @pytest.fixture(autouse=True)
@@ -31,6 +31,7 @@ def wait_for_service(cluster, node, seconds=30):
     wait_until(f"{node} to serve", serves, seconds)
 
 
+@pytest.mark.causes_failures
 @pytest.mark.parametrize("behaviour", ["crash-loop", "failing-start"])
 def test_a_service_that_systemd_keeps_restarting_fails_over(cluster, behaviour):
     old, new = cluster.holder, cluster.standby
@@ -51,6 +52,7 @@ def test_a_health_check_that_fails_during_a_slow_restart_moves_the_group(cluster
     wait_for_service(cluster, new, 60)
 
 
+@pytest.mark.causes_failures
 def test_a_service_that_hangs_after_each_start_and_stops_slowly_fails_over(cluster):
     old, new = cluster.holder, cluster.standby
 
@@ -59,6 +61,7 @@ def test_a_service_that_hangs_after_each_start_and_stops_slowly_fails_over(clust
     wait_for_service(cluster, new, 180)
 
 
+@pytest.mark.causes_failures
 @pytest.mark.parametrize(("command", "behaviour"), [("move", "failing-start"), ("maintenance on", "crash-loop")])
 def test_the_group_returns_from_a_node_on_which_the_service_fails(cluster, command, behaviour):
     holder = cluster.holder
@@ -72,6 +75,7 @@ def test_the_group_returns_from_a_node_on_which_the_service_fails(cluster, comma
     assert (status, "app has failed" in output) == (4, True), output
 
 
+@pytest.mark.causes_failures
 def test_a_service_that_has_failed_on_both_nodes_is_retried_within_a_minute(cluster):
     cluster.everywhere(app.behave("failing-start"))
     for node in cluster.nodes:
@@ -91,3 +95,4 @@ def test_restarts_by_a_person_and_a_single_crash_move_nothing(cluster):
 
     assert cluster.stays(25)
     wait_for_service(cluster, holder)
+    cluster.wait_until_well()
