@@ -10,7 +10,7 @@ import pytest
 from lab.fabric.plan import port_name
 from lab.probe import NS_PER_S, Probe, plan_targets
 from lab.timing import parse_journal
-from tests.lab.manual.story import follow_example
+from tests.lab.manual.story import commands, follow_example
 from tests.lab.support.inventories import extra
 from tests.lab.support.lab import wait_until
 from tests.lab.support.recipe import Recipe, builds, on
@@ -44,7 +44,12 @@ def build(cluster):
 
 
 DATABASES = Recipe(
-    "patroni", "lab-pair", "--topology databases --preinstalled", {"cloudvip_engine": "external"}, converge=build
+    "patroni",
+    "lab-pair",
+    "--topology databases --preinstalled",
+    {"cloudvip_engine": "external"},
+    converge=build,
+    commands=commands("external.md", "Example: PostgreSQL with Patroni"),
 )
 
 

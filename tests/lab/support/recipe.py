@@ -21,6 +21,7 @@ class Recipe:
     :param edit: changes the copy of the inventory, whose directory it gets
     :param prepare: sets the nodes or the cloud up before the run, and gets the Cluster
     :param converge: replaces the run of site.yml, and gets the Cluster
+    :param commands: the manual's commands that `converge` runs; the cluster is built again when they change
     :param release: the released commit that provides the inventory and the playbooks
     """
 
@@ -31,6 +32,7 @@ class Recipe:
     edit: Callable | None = None
     prepare: Callable | None = None
     converge: Callable | None = None
+    commands: str = ""
     release: str = ""
     parent: "Recipe | None" = None
     # A story's tests run in the order in which its recipes are defined.

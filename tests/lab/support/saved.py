@@ -49,6 +49,7 @@ def _product():
 
 def _name(recipe):
     code = [inspect.getsource(step) for step in (recipe.edit, recipe.prepare, recipe.converge) if step]
+    code.append(recipe.commands)
     up = [Path(word).read_text() if word.endswith(".yml") else word for word in shlex.split(recipe.up)]
     inputs = _name(recipe.parent) if recipe.parent else _product(), recipe.inventory, up, recipe.settings, code
     return f"tests.{recipe.name}.{hashlib.sha256(repr(inputs).encode()).hexdigest()[:12]}"
