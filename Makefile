@@ -33,6 +33,8 @@ IN_LAB = tools/in-lab $(PYTEST) --verbose --keep $(ARGS)
 ALL_OF = --no-print-directory --keep-going
 TWO_AT_A_TIME = $(ALL_OF) --jobs 2 --output-sync=target
 RUNS = .cache/playbook-runs
+# pytest exits with 5 if it has selected no test. That is no error for one part of a larger selection.
+OR_NO_TESTS = || [ $$? -eq 5 ]
 
 help:
 	@echo 'make demo        build a cluster on an emulated cloud, move its VIPs, and cut the power of their holder'
@@ -105,14 +107,15 @@ test-all: setup
 
 story-%:
 	@tools/bootstrap
-	$(IN_LAB) -m '$(SELECT)' tests/lab/$*
+	$(IN_LAB) -m '$(SELECT)' tests/lab/$* $(if $(PART),$(OR_NO_TESTS))
 
-# The timed tests follow the others, with the machine to themselves.
+# The first line fails if no story has a selected test. The timed tests follow the others, with the machine to themselves.
 lab-test: setup
+	pytest --collect-only --quiet --quiet -m '$(SELECT)' $(ARGS) tests/lab
 	@mkdir -p .cache && : >$(RUNS)
 	@status=0; export PYTEST_ADDOPTS=--count-runs=$(RUNS); \
-	$(MAKE) $(TWO_AT_A_TIME) $(STORIES:%=story-%) SELECT='($(SELECT)) and not timed' || status=1; \
-	$(IN_LAB) -m '($(SELECT)) and timed' tests/lab || status=1; \
+	$(MAKE) $(TWO_AT_A_TIME) $(STORIES:%=story-%) SELECT='($(SELECT)) and not timed' PART=1 || status=1; \
+	$(IN_LAB) -m '($(SELECT)) and timed' tests/lab $(OR_NO_TESTS) || status=1; \
 	echo "$$(grep -c build $(RUNS)) builds and $$(grep -c run $(RUNS)) further playbook runs"; exit $$status
 
 soak: setup test-tools
