@@ -1,7 +1,7 @@
 ---
 namespace: cloudvip
 name: ha
-version: 0.5.0
+version: 0.6.0
 readme: README.md
 authors:
   - The cloudvip authors

@@ -1060,16 +1060,16 @@ releases:
         VIP groups, grow with the profile.
       - The verdict fails for a replica that Patroni would not promote, and warns
         of a pause and of a missing leader. It names any other elector as untested.
+      - With Pacemaker, ``cloudvip maintenance off`` gives up after 15 s without quorum
+        instead of 120 s, and names ``--force`` and its risk.
+      - With Pacemaker, a move or maintenance no longer gives up on a service that
+        takes more than 105 s to stop or start.
+      - With Pacemaker, a pair is no longer split by a pause well below the profile's
+        limit. 0.3 s was enough with ``fast``, and 1.2 s with ``balanced``. The first
+        run reloads ``corosync.conf``, and moves nothing.
       - With Pacemaker, stopping or restarting ``pacemaker.service`` on a holder with
         a service no longer hangs. The service's stop timed out, and the group stayed
         blocked on that node.
-      - With Pacemaker, a pair is no longer split by a pause well below the profile's
-        limit. 0.3 s was enough with ``fast``, and 1.2 s with ``balanced``.
-        The first run reloads ``corosync.conf``, and moves nothing.
-      - With Pacemaker, a move or maintenance no longer gives up on a service that
-        takes more than 105 s to stop or start.
-      - With Pacemaker, ``cloudvip maintenance off`` gives up after 15 s without quorum
-        instead of 120 s, and names ``--force`` and its risk.
       - With ``cloudvip_command``, a deleted address no longer blocks moves and maintenance.
       - With ``cloudvip_command``, a node serves an address that it has already, even
         if the hoster refuses a repeated claim.
@@ -1163,3 +1163,98 @@ releases:
     - uplinks.yml
     - verdict.yml
     release_date: '2026-12-31'
+  0.6.0:
+    changes:
+      bugfixes:
+      - A Patroni replica that does not stream is a defect. A synchronous replica
+        of Patroni before 3.0.2 is no longer a failure.
+      - A VIP's interface that ``oci-network-config configure`` or ``ip address add``
+        had configured lost its address at the next reboot. In Oracle Cloud, AWS and
+        OpenStack, a run takes such an interface over; elsewhere it warns.
+      - A ``test`` that needs the VIP or the disk, such as ``nginx -t``, no longer
+        fails a healthy standby.
+      - A boot that systemd-analyze cannot compute is untested. Routers without ``rt
+        ipsec`` load their rules with nft 0.9.8 too.
+      - A first run with ``--check`` failed on nodes that had keepalived installed
+        already.
+      - A planned move fails, and the group returns, if an essential service does
+        not stay up on the target. Maintenance, updates and giving way avoid a node
+        on which its last start has failed.
+      - A router's VIP did not answer clients to which its own subnet routes through
+        that VIP, if cloudvip configured the interface. It now answers private networks
+        by the main routing table, as on other interfaces. Before the upgrade, list
+        under ``networks`` any private network that reaches a VIP only through that
+        VIP's subnet and has no route on the nodes.
+      - A run postpones the reload of corosync while the quorum is forced or depends
+        on the quorum device. The reload stopped all VIPs.
+      - 'A run refuses ``symmetric-cluster: false`` unless your own constraints permit
+        the nodes. Otherwise only a node without a defect could serve.'
+      - A run that takes over served VIPs and adds a new VIP to their group does not
+        restart the group.
+      - A run's summary names each changed key of a service.
+      - A service that systemd restarts in a loop fails over. The cluster cuts a ``RestartSec``
+        of more than 6 s short.
+      - A single crash of a service, and a claim during a short isolation, no longer
+        stand as failures.
+      - During a change from Pacemaker to keepalived, ``cloudvip`` treated keepalived
+        as the engine while Pacemaker still managed the VIPs.
+      - In a pair with a quorum device, a holder that cannot send loses its quorum
+        as soon as with 0.4.0.
+      - On a router with NetworkManager, the run that configured a bare VNIC left
+        it without a zone of firewalld, which then rejected new connections into the
+        POD.
+      - Oracle's ``ocid`` keeps configuring VNICs on a node with an ordinary secondary
+        IP, and ``cloudvip doctor`` does not call that address stale.
+      - The command ``cloudvip doctor`` warns of any file in ``/etc/oci-utils.conf.d``
+        that enables ``ocid`` for VNICs, whatever its name.
+      - The playbooks fail for a standby on which a service's port is taken or closed.
+      - The service ``cloudvip-health`` stayed stopped after ``/etc/cloudvip/config.json``
+        had been missing for a few seconds.
+      - The verdict fails, and the holder gives way, if a router's firewall drops
+        traffic because an interface has a new name or no zone.
+      - The verdict notices an elector that is disabled at boot, and fails for a replica
+        whose database port is closed.
+      - With Pacemaker, a failure during a slow start or stop is no longer lost, and
+        a service's second failure within ten minutes moves its group.
+      - 'With Pacemaker, a service with ``essential: false`` starts after the essential
+        services before it, and restarts with them.'
+      - 'With keepalived, a failed service with ``essential: false`` is restarted.'
+      - lab - ``lab drill hang`` could end while the fencing of the node was pending,
+        and then failed or omitted the fencing.
+      - lab - ``lab save`` failed if the disks took more than 40 s to copy.
+      minor_changes:
+      - A service's new key ``files`` lists the files that must be equal on all nodes.
+        The verdict no longer searches ``/etc/UNIT`` and the paths in configuration
+        files, so list your configuration and certificates there.
+      - The command ``make test-all`` takes no ``SEED``. ``make story-NAME`` runs
+        one part of it, and ``make soak`` the rare and long cases.
+      - The command ``make test`` works without root, and ``make demo`` installs no
+        development tools.
+      - The verdict fails for a ``Filesystem`` that a boot would mount, that has turned
+        read-only, or whose device a standby lacks. A planned move names the processes
+        that use the disk, and is refused for a terminal session.
+      - The verdict prints each untested thing on a line of its own. ``cloudvip status
+        --json`` has the new key ``failed_services``.
+      - With services, a run sets Pacemaker's ``load-threshold`` to ``10000%``, as
+        with fencing. To keep your own value, put it into ``pacemaker_properties``.
+      - '``cloudvip_forwarding: none`` keeps a proxy with VIPs in two subnets from
+        becoming a router.'
+      - lab - ``lab up --preinstalled`` starts Debian nodes that have the cluster's
+        packages.
+      - lab - in the shipped topologies, secondary VNICs in Oracle Cloud are bare
+        at every boot. Set ``bare_vnics`` to get that in a file of your own.
+      - vnic_facts - an interface may have the keys ``transient``, ``transient_routes``,
+        ``has_profile``, ``further_addresses`` and ``mtu``.
+      release_summary: A release of fixes. Run ``site.yml`` to upgrade. **With services**,
+        upgrade because 0.5.0 keeps the VIPs at a service that crashes in a loop,
+        and Pacemaker can lose a failure during a slow start or stop. **With a quorum
+        device**, upgrade because a run of 0.5.0 can stop all VIPs while a node is
+        down. **With VNICs that were configured by hand** or by ``oci-network-config``,
+        upgrade before the next reboot, at which they lose their addresses. Before
+        you upgrade, read the entries below on a service's ``files``, a router's ``networks``,
+        and Pacemaker's ``load-threshold``.
+    fragments:
+    - interfaces.yml
+    - release.yml
+    - services.yml
+    release_date: '2027-01-02'
