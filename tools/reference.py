@@ -74,6 +74,7 @@ VIP = {
     "defined_tags": "mapping | `{}` | Its defined tags in Oracle Cloud, by namespace. A run removes none.",
     "public_ip": "bool | | `true` creates a public IP for the VIP, `false` deletes it. If unset, nothing changes.",
     "routes": "list | `[]` | [Routes](inventory.md#routes) of the cloud whose next hop is the VIP.",
+    "ports": "list | `[]` | [Ports](inventory.md#ports) to open for the VIP's clients.",
     "networks": "list | `[]` | Networks that [routers](routers.md) reach through the VIP's subnet.",
     "snat": "bool | `false` | Whether packets forwarded into the subnet get the VIP as their source.",
     "isolated": "bool | `false` | Whether traffic to other isolated subnets is blocked.",
@@ -82,6 +83,11 @@ VIP = {
 ROUTE = {
     "route_table_id": "str | *required* | The ID of a route table.",
     "destination": "str | *required* | An IPv4 network.",
+}
+PORT = {
+    "port": "int or str | *required* | A port, or a range such as `8000-8010`.",
+    "protocol": "str | `tcp` | `tcp` or `udp`.",
+    "from": "str or list | *required* | The clients' networks. `0.0.0.0/0` is everyone, or `::/0` for an IPv6 VIP.",
 }
 NETWORK = {
     "name": "str | *required* | A name, such as the customer's.",
@@ -287,6 +293,9 @@ def reference(roles: list[Path]) -> str:
             "An entry of `routes`:",
             "",
             *keys(ROUTE, model("routes", "ROUTE_KEYS")),
+            "An entry of `ports`:",
+            "",
+            *keys(PORT, model("open_ports", "KEYS")),
             "An entry of `networks`:",
             "",
             *keys(NETWORK, model("networks", "KEYS")),

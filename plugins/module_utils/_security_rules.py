@@ -101,7 +101,7 @@ def _parse(param: Mapping[str, Any]) -> tuple[SecurityRule, list[str]]:
         problems.append(f"peer = {param['peer']!r}: expected {SELF!r} or a network such as 192.0.2.0/24")
     ports = None
     if param["ports"] is not None:
-        ports = _ports(param["ports"])
+        ports = parse_ports(param["ports"])
         if ports is None:
             problems.append(f"ports = {param['ports']!r}: expected a port or a range such as 5405-5412")
         if protocol not in _WITH_PORTS:
@@ -116,9 +116,10 @@ def _is_network(text: str) -> bool:
         return False
 
 
-def _ports(text: str) -> Ports:
+def parse_ports(text: str) -> Ports:
+    """Parse a port or a range such as ``5405-5412``. Return None if it is invalid."""
     ends = text.split("-")
-    if len(ends) > 2 or not all(end.isdecimal() for end in ends):
+    if len(ends) > 2 or not all(end.isdecimal() and len(end) < 10 for end in ends):
         return None
     low, high = int(ends[0]), int(ends[-1])
     return (low, high) if 1 <= low <= high <= 65535 else None

@@ -27,6 +27,7 @@ MAX_ENTRIES = {
     "cloudvip_notify": 32,
     "routes": 1000,
     "networks": 2000,
+    "ports": 120,
 }
 
 # The entries of an inventory list, each as (label for error messages, value).

@@ -28,6 +28,14 @@ class ModelRoute(TypedDict):
     destination: str
 
 
+class OpenPort(TypedDict):
+    """A port or a range of ports, such as `8000-8010`, that is open on a VIP for the clients in one network."""
+
+    protocol: str
+    ports: str
+    source: str
+
+
 class ModelVip(TypedDict, total=False):
     """An entry of `cloudvip_vips` or `cloudvip_pods`."""
 
@@ -43,6 +51,8 @@ class ModelVip(TypedDict, total=False):
     public_ip: bool | None
     subnet_id: str | None
     routes: list[ModelRoute]
+    # The key is missing if the VIP opens no port.
+    ports: list[OpenPort]
     # The VIP's interface on each node, by node name.
     bindings: dict[str, Binding]
     # The interface of a VIP that is outside all of the nodes' subnets. Other VIPs lack this key.

@@ -230,6 +230,7 @@ def _as_data(vip: VipEntry, bindings: Mapping[str, Port]) -> ModelVip:
         "public_ip": vip.public_ip,
         "subnet_id": vip.subnet_id,
         "routes": [{"route_table_id": r.route_table_id, "destination": str(r.destination)} for r in vip.routes],
+        **({"ports": list(vip.ports)} if vip.ports else {}),
         "group": vip.group,
         **routed,
         "bindings": {

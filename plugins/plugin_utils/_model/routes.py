@@ -1,19 +1,22 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""Read the routes, tags and OCIDs of a VIP in ``cloudvip_vips``."""
+"""Read the routes, networks, tags and OCIDs of a VIP in ``cloudvip_vips``."""
 
 from __future__ import annotations
 
 import re
 from collections.abc import Mapping
 from dataclasses import dataclass
-from ipaddress import IPv4Network
+from ipaddress import IPv4Network, IPv6Network, ip_address
+from typing import cast
 
 from .._base.problems import Problems, check_keys, read_entries
 from .._base.values import format_value, parse_collection, quoted, text
+from .addresses import Network
 
-ROUTE_KEYS = {"route_table_id": "the ID of a route table", "destination": "an IPv4 network, such as 192.0.2.0/24"}
+_NETWORK = {4: "an IPv4 network, such as 192.0.2.0/24", 6: "an IPv6 network, such as 2001:db8::/64"}
+ROUTE_KEYS = {"route_table_id": "the ID of a route table", "destination": _NETWORK[4]}
 
 
 @dataclass(frozen=True)
@@ -96,16 +99,25 @@ def _parse_route(entry: object, label: str, id_prefix: str, problems: Problems) 
 
 
 def parse_destination(value: object, variable: str, problems: Problems) -> IPv4Network | None:
+    return cast("IPv4Network | None", parse_network(value, variable, 4, problems))
+
+
+def parse_network(value: object, variable: str, version: int, problems: Problems) -> Network | None:
+    """Parse a network or a single address of one IP version. If it is invalid, add a problem and return None."""
     address, slash, _length = str(value).partition("/")
     try:
-        network = IPv4Network(str(value), strict=False)
+        network = (IPv4Network if version == 4 else IPv6Network)(str(value), strict=False)
     except ValueError:
-        problems.add(variable, value, ROUTE_KEYS["destination"])
+        problems.add(variable, value, _NETWORK[version])
         return None
-    if slash and str(network.network_address) != address:
-        expectation = f"a network or one address; write destination: {network} or destination: {address}/32"
-    elif not slash and address.endswith(".0"):
-        length = 0 if address == "0.0.0.0" else 24
+    key = variable.rpartition(".")[2]
+    if "%" in address:
+        expectation = _NETWORK[version]
+    elif slash and network.network_address != ip_address(address):
+        single = f"{address}/{network.max_prefixlen}"
+        expectation = f"a network or one address; write {key}: {network} or {key}: {single}"
+    elif not slash and address.endswith((".0", "::")):
+        length = 0 if network.network_address.is_unspecified else 24 if version == 4 else 64
         expectation = f"the prefix length of the network too, such as {address}/{length}"
     else:
         return network

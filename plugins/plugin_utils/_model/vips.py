@@ -11,12 +11,14 @@ from typing import Any
 
 from .._base.problems import Entries, Problems, checked_entry, read_choice, read_entries, read_name, read_text, suggest
 from .._base.settings import Settings
+from .._base.types import OpenPort
 from .._base.values import match_node as meant_node
 from .._base.values import switch
 from .._clouds import CLOUDS, cloud_named
 from .addresses import Address, read_address
 from .generated import combine
 from .networks import ROUTER_KEYS, RouterSettings, parse_router_settings
+from .open_ports import parse_open_ports
 from .routes import CloudRoute, check_ocid, parse_routes, read_defined_tags, read_tags
 
 STATES = ("present", "absent")
@@ -34,6 +36,7 @@ VIP_KEYS = (
     "defined_tags",
     "public_ip",
     "routes",
+    "ports",
     *ROUTER_KEYS,
 )
 REQUIRED_KEYS = {
@@ -73,6 +76,7 @@ class VipEntry:
     defined_tags: Mapping[str, dict[str, str]]
     public_ip: bool | None
     routes: tuple[CloudRoute, ...]
+    ports: tuple[OpenPort, ...]
     router_settings: RouterSettings
     subnet_id: str | None
     raw: Mapping[str, Any]
@@ -159,6 +163,8 @@ def parse_vip(
     tags = read_tags(given.get("tags", {}), f"{label}.tags", problems)
     defined_tags = read_defined_tags(given.get("defined_tags", {}), f"{label}.defined_tags", problems)
     router_settings = parse_router_settings(given, label, version, problems)
+    # The IP version of `from` depends on the address.
+    ports = parse_open_ports(given.get("ports"), f"{label}.ports", version, problems) if address else ()
     if len(problems.messages) > before or address is None:
         return None
     return VipEntry(
@@ -176,6 +182,7 @@ def parse_vip(
         defined_tags=defined_tags,
         public_ip=public_ip,
         routes=routes,
+        ports=ports,
         router_settings=router_settings,
         subnet_id=given.get("subnet_id"),
         raw=given,
