@@ -1,8 +1,19 @@
 ---
 # Make a VIP group fail over, measure the outage, and write an HTML report. A host outside the cluster (the prober) sends the pings.
 # docs/operations.md lists the variables.
-- name: Run a failover drill
+- name: Check the cloud resources
   hosts: "{{ groups | cloudvip.ha.cluster_hosts(sources=ansible_inventory_sources) }}"
+  strategy: ansible.builtin.linear
+  gather_facts: false
+  tasks:
+    - name: Validate the inventory's structure
+      ansible.builtin.import_tasks: tasks/inventory.yml
+
+    - name: Read the security rules, which the nodes cannot see, and check the other cloud resources
+      ansible.builtin.import_tasks: tasks/examine_cloud.yml
+
+- name: Run a failover drill
+  hosts: cloudvip
   strategy: ansible.builtin.linear
   gather_facts: false
   vars:
@@ -15,9 +26,6 @@
     # variables of its delegate, hence hostvars.
     drill_become: "{{ hostvars[ansible_play_hosts_all | first].drill_planned.become }}"
   tasks:
-    - name: Validate the inventory's structure
-      ansible.builtin.import_tasks: tasks/inventory.yml
-
     - name: Lock the cluster
       ansible.builtin.import_tasks: tasks/lock.yml
       vars:

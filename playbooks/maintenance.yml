@@ -1,14 +1,26 @@
 ---
 # Take a node out of service, or return it: -e maintenance_node=NAME -e maintenance_state=on|off, optionally with -e maintenance_reason=TEXT.
-- name: Change the maintenance state of a node
+- name: Check the cloud resources
   hosts: "{{ groups | cloudvip.ha.cluster_hosts(sources=ansible_inventory_sources) }}"
   strategy: ansible.builtin.linear
   gather_facts: false
-  any_errors_fatal: true
   tasks:
     - name: Validate the inventory's structure
       ansible.builtin.import_tasks: tasks/inventory.yml
 
+    - name: Skip the other clusters
+      ansible.builtin.meta: end_host
+      when: maintenance_node | default('') | trim not in cloudvip_nodes
+
+    - name: Read the security rules, which the nodes cannot see, and check the other cloud resources
+      ansible.builtin.import_tasks: tasks/examine_cloud.yml
+
+- name: Change the maintenance state of a node
+  hosts: cloudvip
+  strategy: ansible.builtin.linear
+  gather_facts: false
+  any_errors_fatal: true
+  tasks:
     - name: Validate the maintenance variables
       cloudvip.ha.call:
         function: read_maintenance

@@ -1,6 +1,6 @@
 ---
 # Move a VIP group to another node, where it stays: -e move_group=NAME -e move_to=NODE. Both variables are optional; see docs/moves.md.
-- name: Move VIP groups
+- name: Check the cloud resources
   hosts: "{{ groups | cloudvip.ha.cluster_hosts(sources=ansible_inventory_sources) }}"
   strategy: ansible.builtin.linear
   gather_facts: false
@@ -8,6 +8,14 @@
     - name: Validate the inventory's structure
       ansible.builtin.import_tasks: tasks/inventory.yml
 
+    - name: Read the security rules, which the nodes cannot see, and check the other cloud resources
+      ansible.builtin.import_tasks: tasks/examine_cloud.yml
+
+- name: Move VIP groups
+  hosts: cloudvip
+  strategy: ansible.builtin.linear
+  gather_facts: false
+  tasks:
     - name: Lock the cluster
       ansible.builtin.import_tasks: tasks/lock.yml
       vars:

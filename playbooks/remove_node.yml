@@ -2,8 +2,23 @@
 # Permanently remove a node, which may be dead, from its cluster: -e cloudvip_removed_node=NAME. Its VIP groups move to other nodes, and cloudvip is
 # uninstalled from it. Then site.yml runs without the node, which deletes it from the other nodes' configuration.
 
-- name: Check that the node can be removed safely
+- name: Check the cloud resources
   hosts: "{{ groups | cloudvip.ha.cluster_hosts(sources=ansible_inventory_sources) }}"
+  strategy: ansible.builtin.linear
+  gather_facts: false
+  tasks:
+    - name: Validate the inventory's structure
+      ansible.builtin.import_tasks: tasks/inventory.yml
+
+    - name: Skip the other clusters
+      ansible.builtin.meta: end_host
+      when: cloudvip_removed_node | default('') | trim not in cloudvip_nodes
+
+    - name: Read the security rules, which the nodes cannot see, and check the other cloud resources
+      ansible.builtin.import_tasks: tasks/examine_cloud.yml
+
+- name: Check that the node can be removed safely
+  hosts: cloudvip
   strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
@@ -13,9 +28,6 @@
     node_leaving_node: "{{ cloudvip_removed_node | default('') }}"
     pacemaker_leaving_node: "{{ cloudvip_removed_node | default('') }}"
   tasks:
-    - name: Validate the inventory's structure
-      ansible.builtin.import_tasks: tasks/inventory.yml
-
     - name: Fail unless cloudvip_removed_node names a cluster node
       ansible.builtin.fail:
         msg: >-

@@ -117,6 +117,11 @@
         rolespec_validate: false
       when: __cloudvip_cloud.role is truthy
 
+    - name: Store the cloud's security rules for the status report
+      ansible.builtin.set_fact:
+        verdict_cloud: "{{ lookup('ansible.builtin.vars', __cloudvip_cloud.role ~ '_examined', default={}) }}"
+      when: __cloudvip_cloud.role is truthy
+
     - name: Unlock the cluster
       ansible.builtin.import_tasks: tasks/lock.yml
       vars:

@@ -16,6 +16,14 @@
         name: cloudvip.ha.node
         tasks_from: preflight
 
+- name: Check the cloud resources
+  hosts: cloudvip
+  strategy: ansible.builtin.linear
+  gather_facts: false
+  tasks:
+    - name: Read the security rules, which the nodes cannot see, and check the other cloud resources
+      ansible.builtin.import_tasks: tasks/examine_cloud.yml
+
 - name: Check the clusters' health, and plan the update
   hosts: cloudvip
   strategy: ansible.builtin.linear

@@ -79,6 +79,7 @@ VIP = {
     "snat": "bool | `false` | Whether packets forwarded into the subnet get the VIP as their source.",
     "isolated": "bool | `false` | Whether traffic to other isolated subnets is blocked.",
     "subnet_id": "str | | The OCID of the subnet. Required in `cloudvip_pods`, and only known there.",
+    "nsg_ids": "list | `[]` | Security groups for the VNICs of a [POD](inventory.md#pods). Only in `cloudvip_pods`.",
 }
 ROUTE = {
     "route_table_id": "str | *required* | The ID of a route table.",

@@ -1,7 +1,4 @@
 ---
-- name: Read the VIPs' public addresses from the cloud
-  ansible.builtin.import_tasks: examine_cloud.yml
-
 - name: Replan the drill with the public addresses
   cloudvip.ha.call:
     function: plan_public_drill

@@ -1,5 +1,5 @@
 ---
-# Check the cloud from the controller: nodes cannot see route tables, public addresses, security groups, or a standby's missing permissions.
+# Check the cloud from the controller: nodes cannot see route tables, public addresses, security rules, or a standby's missing permissions.
 - name: Skip clusters that use no cloud API
   ansible.builtin.meta: end_host
   when: not __cloudvip_cloud.role

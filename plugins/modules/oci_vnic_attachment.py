@@ -154,6 +154,7 @@ from ..module_utils._cloud_errors import fail_on_error
 from ..module_utils._oci import session
 from ..module_utils._oci.compute import ComputeApi
 from ..module_utils._oci.errors import WaitError
+from ..module_utils._oci.network_security_group import foreign_groups
 from ..module_utils._oci.records import PER_VNIC
 from ..module_utils._oci.vnic_attachment import (
     AttachedVnic,
@@ -210,6 +211,7 @@ def plan(
         if request.state == "present":
             after[label], todo.result[label] = shown, result(request, vnic, cidrs[request.subnet_id])
             if vnic is None:
+                todo.problems += foreign_groups(cloud, label, request.nsg_ids, request.subnet_id)
                 # OCI can attach VNICs to several instances in parallel, but only one at a time to each instance.
                 attach = None if request.instance_id in busy else partial(cloud.compute.attach_vnic, request)
                 todo.steps.append(Step(label, None, shown, attach))

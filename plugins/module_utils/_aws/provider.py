@@ -7,10 +7,13 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Mapping
 from dataclasses import replace
-from typing import NamedTuple
+from functools import partial
+from typing import Any, NamedTuple
 
 from .._cloud import security_group
 from .._cloud.cluster import ClusterSpec
+from .._cloud.port_groups import plan_port_groups
+from .._cloud.rule_sets import GROUP, RuleSet, security_view
 from .._cloud.steps import Plan
 from .._cloud_errors import PlanError
 from . import anchors, members, network_files, permissions, policy, stops, vips, vpc
@@ -47,6 +50,8 @@ class AwsProvider:
         self._instances = [node.instance_id for node in cluster.nodes]
         self._group_name = f"cloudvip-{cluster.name}"
         self._cached_snapshot: AwsSnapshot | None = None
+        self._planned: AwsSnapshot | None = None
+        self._written_groups: dict[str, list[str]] = {}
         self._findings = stops.Findings([], [], []) if cluster.is_removed else None
 
     @property
@@ -66,7 +71,7 @@ class AwsProvider:
         found = vpc.read(aws, [each.id for node in cluster.nodes for each in node.interfaces], cluster.is_removed)
 
         def read_groups() -> AwsSecurityGroups:
-            return AwsSecurityGroups(aws, self._group_name, found.interfaces)
+            return AwsSecurityGroups(aws, self._group_name, found.interfaces, self._written_groups)
 
         groups = read_groups() if cluster.settings["security"] else none_if_denied(read_groups)
         named = set(map(found.instance, members.marked(found, cluster.name, groups.group if groups else None))) - {""}
@@ -92,7 +97,8 @@ class AwsProvider:
 
         Its result also has each VIP's `objects`, the VPC's `ranges` and the policy's `statements`.
         """
-        snapshot, self._cached_snapshot = self._cached_snapshot or self._read(), None
+        snapshot = self._planned = self._cached_snapshot or self._read()
+        self._cached_snapshot = None
         aws, cluster, found, plan = self._aws, self._cluster, snapshot.vpc, Plan()
         own = {*self._instances, *cluster.former, *snapshot.members}
         request = self._request(snapshot, own)
@@ -117,7 +123,7 @@ class AwsProvider:
         )
         for part in (
             members.plan_members(aws, found, cluster.name, primary, roles, staying),
-            self._group(snapshot),
+            self._groups(snapshot),
             of_vips,
             of_iam,
         ):
@@ -133,6 +139,20 @@ class AwsProvider:
             **{key: of_vips.result[key] for key in ("ranges", "unlisted")},
         }
         return plan
+
+    def security(self) -> dict[str, Any]:
+        """Return the security groups of the serving interfaces. Network ACLs are not read."""
+        found, groups, _iam, _members = self._planned or self._read()
+        denied = partial(RuleSet, GROUP, problem="The controller may not call ec2:DescribeSecurityGroups.")
+        read = partial(groups.rule_set, nodes=self._interfaces(found)) if groups else denied
+        serving = (key for key in self._cluster.serving if key in found.interfaces)
+        return security_view(
+            {key: [read(each["GroupId"]) for each in found.interfaces[key]["Groups"]] for key in serving}
+        )
+
+    def _interfaces(self, found: vpc.Vpc) -> list[str]:
+        """Return the IDs of the nodes' interfaces that exist."""
+        return [each.id for node in self._cluster.nodes for each in node.interfaces if each.id in found.interfaces]
 
     def _check_nodes(self, found: vpc.Vpc) -> stops.Findings:
         """Check whether the nodes survive a stop and a reboot. A run does not affect the result, so once is enough."""
@@ -177,7 +197,14 @@ class AwsProvider:
             AwsVipsRequest.of(options), own={*marked, *(key for key in found.interfaces if found.instance(key) in own)}
         )
 
-    def _group(self, snapshot: AwsSnapshot) -> Plan:
+    def _groups(self, snapshot: AwsSnapshot) -> Plan:
+        plan = self._cluster_group(snapshot)
+        if snapshot.groups:
+            groups = snapshot.groups.port_groups(self._cluster.name, self._interfaces(snapshot.vpc))
+            plan.include(plan_port_groups(self._cluster, groups, plan.result.get("joining", ())))
+        return plan
+
+    def _cluster_group(self, snapshot: AwsSnapshot) -> Plan:
         cluster, groups = self._cluster, snapshot.groups
         if groups and cluster.settings["security"]:
             rules = parse_rules(cluster.rules)

@@ -5,13 +5,16 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from functools import cached_property, partial
 from typing import Any
 
 from .._cloud.ownership import CLUSTER_TAG, Mark
-from .._cloud.security_group import SecurityGroupRequest, SecurityGroupState, plan_group
+from .._cloud.port_groups import PortGroups
+from .._cloud.rule_sets import GROUP, Rule, RuleSet, for_clients, read_set
+from .._cloud.security_group import PORTS, SecurityGroupRequest, SecurityGroupState, plan_group
 from .._cloud.steps import Plan, Step
+from .._cloud_errors import ModuleError
 from .._peers import SELF
 from .._response import ApiResponse
 from .._security_rules import SecurityRule, parse
@@ -23,7 +26,12 @@ from .vpc import by_id
 _USED_TAG, _DETAILS_TAG = "cloudvip-used-by", "cloudvip-details"
 _MAX_RULES = 60
 _SIDES = {"ingress": "IpPermissions", "egress": "IpPermissionsEgress"}
-_PEERS = {"IpRanges": "CidrIp", "Ipv6Ranges": "CidrIpv6", "UserIdGroupPairs": "GroupId"}
+_PEERS = {
+    "IpRanges": "CidrIp",
+    "Ipv6Ranges": "CidrIpv6",
+    "UserIdGroupPairs": "GroupId",
+    "PrefixListIds": "PrefixListId",
+}
 _NAMES = {"all": "-1", "1": "icmp", "6": "tcp", "17": "udp"}
 _ALL_PORTS = {"6": (0, 65535), "17": (0, 65535)}
 # The default egress rules of a new group (IPv6 only in a VPC with IPv6). They are removed, because they would allow
@@ -34,7 +42,11 @@ _NOT_YET = ("InvalidGroup.NotFound",)
 
 def parse_rules(options: Iterable[Mapping[str, Any]]) -> Sequence[SecurityRule]:
     """Parse the module option `rules`. Raises PlanError."""
-    return parse(options, _MAX_RULES, lambda r: _rule(r.direction, r.protocol, r.peer, r.ports, r.description))
+    return parse(options, _MAX_RULES, _normalised)
+
+
+def _normalised(rule: SecurityRule) -> SecurityRule:
+    return _rule(rule.direction, rule.protocol, rule.peer, rule.ports, rule.description)
 
 
 def _rule(direction: str, protocol: str, peer: str, ports: tuple[int, int] | None, description: str) -> SecurityRule:
@@ -44,27 +56,33 @@ def _rule(direction: str, protocol: str, peer: str, ports: tuple[int, int] | Non
 
 
 def _rules_of(group: ApiResponse) -> Iterator[SecurityRule]:
-    """Yield a group's rules whose peer is a CIDR block or the group itself. Skips prefix lists and other groups."""
+    """Yield a group's rules. A peer is a CIDR block, SELF, or the ID of another group or of a prefix list."""
     numbers = {name: number for number, name in _NAMES.items()}
     for direction, side in _SIDES.items():
         for rule in group[side]:
             protocol = numbers.get(rule["IpProtocol"], rule["IpProtocol"])
             ports = (rule["FromPort"], rule["ToPort"]) if protocol in _ALL_PORTS else None
             # EC2 may omit an empty peer list, but every rule has a peer. If all lists are missing, data was lost.
-            if not any(rule.get(key) for key in (*_PEERS, "PrefixListIds")):
-                raise rule.missing(*_PEERS, "PrefixListIds")
+            if not any(map(rule.get, _PEERS)):
+                raise rule.missing(*_PEERS)
             for key, field in _PEERS.items():
                 for each in rule.get(key, ()):
-                    if field != "GroupId" or each[field] == group["GroupId"]:
-                        peer = SELF if field == "GroupId" else each[field]
-                        yield _rule(direction, protocol, peer, ports, each.get("Description", ""))
+                    peer = SELF if each[field] == group["GroupId"] else each[field]
+                    yield _rule(direction, protocol, peer, ports, each.get("Description", ""))
+
+
+def _names_an_object(rule: SecurityRule) -> bool:
+    """Return whether a rule's peer is another group or a prefix list, which the option `rules` cannot express."""
+    return rule.peer != SELF and "/" not in rule.peer
 
 
 def _permission(group: str, rule: SecurityRule) -> Object:
     low, high = rule.ports or _ALL_PORTS.get(rule.protocol, (-1, -1))
     key, peer = "IpRanges", {"CidrIp": rule.peer}
-    if rule.peer == SELF:
-        key, peer = "UserIdGroupPairs", {"GroupId": group}
+    if rule.peer.startswith("pl-"):
+        key, peer = "PrefixListIds", {"PrefixListId": rule.peer}
+    elif "/" not in rule.peer:
+        key, peer = "UserIdGroupPairs", {"GroupId": group if rule.peer == SELF else rule.peer}
     elif ":" in rule.peer:
         key, peer = "Ipv6Ranges", {"CidrIpv6": rule.peer}
     return {
@@ -81,14 +99,24 @@ def _tags(mark: Mark | None) -> dict[str, str]:
     return {CLUSTER_TAG if mark.is_made else _USED_TAG: mark.cluster, **details}
 
 
+def _mark_of(group: ApiResponse) -> Mark | None:
+    tags = tags_of(group)
+    cluster = tags.get(CLUSTER_TAG) or tags.get(_USED_TAG)
+    return Mark(cluster, CLUSTER_TAG in tags, tuple(tags.get(_DETAILS_TAG, "").split())) if cluster else None
+
+
 class AwsSecurityGroups:
-    """A snapshot of the VPC's security group called `name`, which implements `SecurityGroupApi`.
+    """A snapshot of the VPC's security groups, which implements `SecurityGroupApi`. `group` is the one called `name`.
 
     :param interfaces: all network interfaces of the VPC, by ID
+    :param written: the groups that this run has given to each interface. EC2 replaces all groups of an interface at
+        once, so a change that began with a stale read would undo the previous one
     """
 
-    def __init__(self, aws: AwsSession, name: str, interfaces: Mapping[str, Object]) -> None:
-        self._aws, self._interfaces = aws, interfaces
+    def __init__(
+        self, aws: AwsSession, name: str, interfaces: Mapping[str, Object], written: dict[str, list[str]] | None = None
+    ) -> None:
+        self._aws, self._interfaces, self._written = aws, interfaces, {} if written is None else written
         self._vpc = next(iter(interfaces.values()))["VpcId"]
         self._all = with_tags(partial(aws.find, "SecurityGroups"), {"vpc-id": [self._vpc]})
         self.group = next((self._read(each) for each in self._all if each["GroupName"] == name), None)
@@ -102,15 +130,37 @@ class AwsSecurityGroups:
         return cls(aws, name, {**own, **by_id(every, "NetworkInterface")})
 
     def _read(self, found: ApiResponse) -> SecurityGroupState:
-        tags, key = tags_of(found), found["GroupId"]
-        cluster = tags.get(CLUSTER_TAG) or tags.get(_USED_TAG)
-        mark = Mark(cluster, CLUSTER_TAG in tags, tuple(tags.get(_DETAILS_TAG, "").split())) if cluster else None
+        key, mark = found["GroupId"], _mark_of(found)
+        is_purged = bool(mark and PORTS in mark.details)
+        rules = {repr(rule): rule for rule in _rules_of(found) if is_purged or not _names_an_object(rule)}
+        return SecurityGroupState(key, found["GroupName"], rules, self._members(key), mark)
+
+    def _members(self, key: str) -> list[str]:
         # The interface of a NAT gateway or a load balancer may have no groups.
         groups = ((name, group) for name, each in self._interfaces.items() for group in each.get("Groups", ()))
-        members = [name for name, group in groups if group["GroupId"] == key]
-        return SecurityGroupState(
-            key, found["GroupName"], {repr(rule): rule for rule in _rules_of(found)}, members, mark
+        return [name for name, group in groups if group["GroupId"] == key]
+
+    def port_groups(self, cluster: str, nodes: Collection[str]) -> PortGroups:
+        """Return the groups that a cluster has made for its VIPs' `ports`. `nodes` are the IDs of its interfaces."""
+        marked = (self._read(each) for each in self._all if (mark := _mark_of(each)) and mark.cluster == cluster)
+        found = [group for group in marked if group.is_for_ports]
+        names = {each["GroupName"] for each in self._all} - {group.name for group in found}
+        return PortGroups(
+            found, names, nodes, lambda request, group, _vip: self._plan(request, group), _normalised, _MAX_RULES
         )
+
+    def rule_set(self, key: str, nodes: Collection[str]) -> RuleSet:
+        """Return a group with its rules for others than the interfaces in `nodes`."""
+
+        def read(_key: str) -> tuple[str, list[Rule]]:
+            if not (found := next((each for each in self._all if each["GroupId"] == key), None)):
+                raise ModuleError("ec2:DescribeSecurityGroups does not list it.")
+            rules = (
+                Rule(r.direction, r.protocol, key if r.peer == SELF else r.peer, r.ports) for r in _rules_of(found)
+            )
+            return found["GroupName"], for_clients(rules, key, self._members(key), nodes)
+
+        return read_set(GROUP, key, read)
 
     def _groups(self, interface: str) -> list[str]:
         return [group["GroupId"] for group in self._interfaces[interface]["Groups"]]
@@ -124,7 +174,9 @@ class AwsSecurityGroups:
 
     def plan(self, request: SecurityGroupRequest) -> Plan:
         """Return the plan of `plan_group`, adjusted for EC2's default egress rules and other groups' references."""
-        group = self.group
+        return self._plan(request, self.group)
+
+    def _plan(self, request: SecurityGroupRequest, group: SecurityGroupState | None) -> Plan:
         plan = plan_group(self, request, [group] if group else [])
         if group is None or not (group.mark and group.mark.is_made):
             return plan
@@ -145,9 +197,10 @@ class AwsSecurityGroups:
         return plan
 
     def create(self, name: str, mark: Mark | None) -> object:
+        is_for_ports = mark and PORTS in mark.details
         parameters = {
             "GroupName": name,
-            "Description": "The traffic between the nodes of a cluster",
+            "Description": f"The {'ports of the VIPs' if is_for_ports else 'traffic between the nodes'} of a cluster",
             "VpcId": self._vpc,
             "TagSpecifications": [{"ResourceType": "security-group", "Tags": as_tags(_tags(mark))}],
         }
@@ -169,29 +222,33 @@ class AwsSecurityGroups:
                 parameters = {"GroupId": group.id, "IpPermissions": permissions}
                 self._aws.call(f"ec2:{verb}SecurityGroup{side.title()}", parameters, _NOT_YET)
 
-    def join(self, group: SecurityGroupState, member: str) -> object:
-        return self._set_groups(member, [*self._groups(member), group.id])
+    def join(self, group: SecurityGroupState, member: str) -> None:
+        self._set_groups(member, [*self._written.get(member, self._groups(member)), group.id])
 
-    def leave(self, group: SecurityGroupState, member: str) -> object:
-        return self._set_groups(member, [each for each in self._groups(member) if each != group.id])
+    def leave(self, group: SecurityGroupState, member: str) -> None:
+        self._set_groups(member, [each for each in self._written.get(member, self._groups(member)) if each != group.id])
 
-    def _set_groups(self, member: str, groups: Sequence[str]) -> object:
-        change = {"NetworkInterfaceId": member, "Groups": groups}
-        return self._aws.call("ec2:ModifyNetworkInterfaceAttribute", change, _NOT_YET)
+    def _set_groups(self, member: str, groups: list[str]) -> None:
+        self._aws.call(
+            "ec2:ModifyNetworkInterfaceAttribute", {"NetworkInterfaceId": member, "Groups": groups}, _NOT_YET
+        )
+        self._written[member] = groups
 
     def delete(self, group: SecurityGroupState) -> object:
         return self._aws.call("ec2:DeleteSecurityGroup", {"GroupId": group.id}, ("DependencyViolation",))
 
-    def obstacle(self, member: str, joins: bool) -> str:
+    def obstacle(self, member: str, joins: int) -> str:
         """Return an error if joining exceeds an interface's group quota, or leaving removes its last group; else ""."""
         count = len(self._groups(member))
-        if joins and self._max_groups and count >= self._max_groups:
+        if joins and self._max_groups and count + joins > self._max_groups:
             return (
-                f"{member} has {count} security groups: expected room for one more. Take one off, have AWS raise the "
-                "quota, or let the nodes reach each other in a group of yours and set cloudvip_aws_security: false"
+                f"{member} has {count} security groups: expected room for {'one' if joins == 1 else joins} more. Take "
+                "one off, have AWS raise the quota, or admit the traffic in a group of yours and set "
+                "cloudvip_aws_security: false"
             )
-        if not joins and count == 1 and self.group:
-            return f"{member}: expected another security group beside {self.group.name}"
+        if not joins and count == 1:
+            (last,) = (each["GroupName"] for each in self._all if each["GroupId"] in self._groups(member))
+            return f"{member}: expected another security group beside {last}"
         return ""
 
     @cached_property

@@ -43,6 +43,8 @@ class VipSpec:
     :param public_ip: whether the VIP should have a public IP; None if the inventory does not set `public_ip`
     :param subnet_id: the subnet of a POD; None for an ordinary VIP
     :param interfaces: the interface that can carry the VIP, by node name. For an absent POD, a node may be missing
+    :param ports: the `protocol`, the `ports` and the `source` of each opening for clients
+    :param nsg_ids: the user's security groups for the interfaces that the cluster attaches for a POD
     """
 
     name: str
@@ -58,6 +60,8 @@ class VipSpec:
     subnet_id: str | None
     interfaces: Mapping[str, InterfaceSpec]
     defined_tags: Mapping[str, Mapping[str, str]] = field(default_factory=dict)
+    ports: Sequence[Mapping[str, str]] = ()
+    nsg_ids: Sequence[str] = ()
 
     @property
     def label(self) -> str:
@@ -73,6 +77,8 @@ class VipSpec:
             is_named=vip["display_name"] != f"{cluster}-{vip['name']}",
             routes=[RouteSpec(route["route_table_id"], route["destination"]) for route in vip["routes"]],
             defined_tags=vip.get("defined_tags", {}),
+            ports=vip.get("ports", ()),
+            nsg_ids=vip.get("nsg_ids", ()),
             subnet_id=vip["subnet_id"],
             interfaces={
                 node: InterfaceSpec(b["vnic_id"], b["primary"], b["mac"]) for node, b in vip["bindings"].items()
@@ -106,6 +112,12 @@ class ClusterSpec:
     def wanted(self) -> list[VipSpec]:
         """The VIPs that should exist after the run."""
         return [vip for vip in self.vips if vip.is_wanted]
+
+    @property
+    def serving(self) -> list[str]:
+        """The IDs of the interfaces that clients' packets may pass: each node's first one, and those with VIPs."""
+        carrying = (each.id for vip in self.wanted for each in vip.interfaces.values())
+        return list(dict.fromkeys([*(node.interfaces[0].id for node in self.nodes), *carrying]))
 
     def with_interface_names(self, text: str) -> str:
         """Return `text` with each interface ID replaced by the node's name and the interface's address."""

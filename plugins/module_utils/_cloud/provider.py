@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Mapping
+from collections.abc import Collection
 from typing import Any, Protocol
 
 from .._cloud_errors import PlanError
@@ -42,6 +42,9 @@ class Provider(Protocol):
         - `unlisted`: `address/prefix` of each VIP that has cloud objects but is not in the inventory.
         """
 
+    def security(self) -> dict[str, Any]:
+        """Return the `security_view` of the cluster's serving interfaces, as of the last plan."""
+
 
 def run_step(cluster: ClusterSpec, provider: Provider, step: str, check_mode: bool) -> dict[str, Any]:
     """Run `step`, one of the choices in OPTIONS, and return the module's result. Raises ModuleError."""
@@ -53,14 +56,15 @@ def run_step(cluster: ClusterSpec, provider: Provider, step: str, check_mode: bo
             if each.affects_service
         ]
         missing = list(dict.fromkeys([*plan.problems, *needed]))
-        return {"changed": False, "lacks": missing, "public": plan.result.get("public", {})}
+        public = plan.result.get("public", {})
+        return {"changed": False, "lacks": missing, "public": public, "security": provider.security()}
     if problems := membership_problems(cluster, provider):
         raise PlanError(problems)
     if step == "members":
         return {"changed": False}
     converged = converge(provider.plan, provider.retry, check_mode, [phase for phase in PHASES if phase == step])
     first, last = converged.first, converged.last
-    public: Mapping[str, str | None] = first.result["public"]
+    public = first.result["public"]
     return {
         **converged.result,
         "cloud_changes": [cluster.with_interface_names(f"cloud: {each}") for each in converged.steps],
@@ -68,6 +72,7 @@ def run_step(cluster: ClusterSpec, provider: Provider, step: str, check_mode: bo
         "minor_cloud_changes": [
             cluster.with_interface_names(f"cloud: {each}") for each in converged.steps if not each.affects_service
         ],
+        **({} if cluster.is_removed else {"security": provider.security()}),
         "pending": [phase for phase in PHASES if last.steps_of([phase])],
         # Include the first plan's notes: the last plan no longer sees an object that was returned to the user.
         "notes": list(dict.fromkeys([*first.notes, *last.notes])),

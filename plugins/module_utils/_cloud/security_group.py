@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from functools import partial
 from typing import Any, Protocol
 
@@ -15,8 +15,9 @@ from .._security_rules import SecurityRule, parse
 from .ownership import Mark, plan_removal
 from .steps import Plan, Step
 
-# The details of a group's ownership mark are this word, then the ID suffix of each member that the cluster added.
-_MEMBERS = "members"
+# The details of a group's ownership mark are its purpose, then the ID suffix of each member that the cluster added.
+# The purpose is the traffic between the nodes, or the VIPs' `ports`.
+_MEMBERS, PORTS = "members", "ports"
 
 
 @dataclass(frozen=True)
@@ -34,13 +35,18 @@ class SecurityGroupState:
     is_marked: bool = True
 
     @property
+    def is_for_ports(self) -> bool:
+        """Whether a cluster has made the group for its VIPs' `ports`."""
+        return bool(self.mark and self.mark.is_made and self.mark.details[:1] == (PORTS,))
+
+    @property
     def joined(self) -> list[str]:
         """The members that the cluster added to the group.
 
         Older versions recorded no members but evicted all others, so every member of a group that they created counts.
         """
         if self.mark and self.mark.details:
-            return [member for member in self.members if _short(member) in self.mark.details]
+            return [member for member in self.members if short_id(member) in self.mark.details]
         return list(self.members) if self.mark and self.mark.is_made else []
 
 
@@ -68,8 +74,8 @@ class SecurityGroupApi(Protocol):
     def delete(self, group: SecurityGroupState) -> object:
         """Delete a group that has no members left."""
 
-    def obstacle(self, member: str, joins: bool) -> str:
-        """Return why an interface cannot join another group (or leave one, if not `joins`); "" if it can."""
+    def obstacle(self, member: str, joins: int) -> str:
+        """Return why an interface cannot join so many further groups (or leave one, if `joins` is 0); "" if it can."""
 
 
 @dataclass(frozen=True)
@@ -80,6 +86,7 @@ class SecurityGroupRequest:
     :param members: the IDs of the interfaces that should be in the group; None leaves the membership unchanged
     :param is_unwanted: returns whether an existing rule that is not in `rules` must be removed
     :param evicts: whether to remove every member that is not in `members`, not only members that the cluster added
+    :param other_joins: how many other groups each interface joins in the same run
     """
 
     name: str
@@ -89,6 +96,8 @@ class SecurityGroupRequest:
     members: Sequence[str] | None
     is_unwanted: Callable[[SecurityRule], bool] = lambda rule: is_peer_rule(rule.shown())
     evicts: bool = False
+    purpose: str = _MEMBERS
+    other_joins: Mapping[str, int] = field(default_factory=dict)
 
     @classmethod
     def of(
@@ -114,7 +123,7 @@ class SecurityGroupRequest:
 
 def choose(request: SecurityGroupRequest, found: Iterable[SecurityGroupState]) -> list[SecurityGroupState]:
     """Return the groups that match a request: by the cluster's ownership mark, or failing that by name."""
-    groups = list(found)
+    groups = [group for group in found if not group.is_for_ports]
     named = [group for group in groups if group.name == request.name]
     marked = [group for group in groups if group.mark and group.mark.cluster == request.cluster]
     # Two clusters with the same name may each have a marked group, so prefer the group that has our nodes.
@@ -126,8 +135,8 @@ def choose(request: SecurityGroupRequest, found: Iterable[SecurityGroupState]) -
 def plan_group(api: SecurityGroupApi, request: SecurityGroupRequest, found: Sequence[SecurityGroupState]) -> Plan:
     """Return the plan that brings a security group to the requested state.
 
-    If the group is wanted, the plan's result has its future `id`, `name`, `rules` and `members`, and in `joining` the
-    members to be added.
+    If the group is wanted, the plan's result has its future `id`, `name`, `rules` and `members`, and in `joining` and
+    `missing` the members and the rules to be added.
 
     :param found: the candidate groups, as returned by `choose`
     """
@@ -148,9 +157,9 @@ def plan_group(api: SecurityGroupApi, request: SecurityGroupRequest, found: Sequ
     return plan
 
 
-def members_mark(cluster: str, is_made: bool, members: Collection[str]) -> Mark:
+def members_mark(cluster: str, is_made: bool, members: Collection[str], purpose: str = _MEMBERS) -> Mark:
     """Return a group's ownership mark, which records the members that the cluster added."""
-    return Mark(cluster, is_made, (_MEMBERS, *sorted(map(_short, members))))
+    return Mark(cluster, is_made, (purpose, *sorted(map(short_id, members))))
 
 
 def shown(rules: Iterable[SecurityRule], members: Iterable[str], key: str) -> dict[str, Any]:
@@ -179,7 +188,7 @@ def _keep(
         add = partial(api.add_rules, group, missing) if found else None
         plan.steps.append(Step(f"new rules of {subject}", None, [rule.shown() for rule in missing], add))
     for member in joining:
-        plan.problems += filter(None, [api.obstacle(member, joins=True)])
+        plan.problems += filter(None, [api.obstacle(member, joins=1 + request.other_joins.get(member, 0))])
         join = partial(api.join, group, member) if found else None
         plan.steps.append(Step(f"{member} as a member of {subject}", None, "member", join))
     # Keying by rule drops duplicates, so only one of several equal rules is kept.
@@ -194,6 +203,7 @@ def _keep(
         "rules": [*kept, *missing],
         "members": [*(member for member in group.members if member not in leaving), *joining],
         "joining": joining,
+        "missing": missing,
     }
 
 
@@ -220,7 +230,7 @@ def _plan_removal(
 
 
 def _mark(request: SecurityGroupRequest, is_made: bool, members: Collection[str]) -> Mark | None:
-    return members_mark(request.cluster, is_made, members) if request.cluster else None
+    return members_mark(request.cluster, is_made, members, request.purpose) if request.cluster else None
 
 
 def _marking(api: SecurityGroupApi, group: SecurityGroupState, mark: Mark | None, subject: str) -> Step:
@@ -231,7 +241,7 @@ def _marking(api: SecurityGroupApi, group: SecurityGroupState, mark: Mark | None
 def _leaving(
     plan: Plan, api: SecurityGroupApi, group: SecurityGroupState, members: Sequence[str], subject: str
 ) -> list[Step]:
-    plan.problems += filter(None, (api.obstacle(member, joins=False) for member in members))
+    plan.problems += filter(None, (api.obstacle(member, joins=0) for member in members))
     return [
         Step(f"{member} as a member of {subject}", "member", None, partial(api.leave, group, member))
         for member in members
@@ -245,6 +255,6 @@ def _without_rules(
     return [Step(f"old rules of {subject}", rules, None, partial(api.remove_rules, group, rule_ids))] if rules else []
 
 
-def _short(member: str) -> str:
-    """Shorten an interface ID to its last 8 characters: 16 full IDs would not fit into one tag."""
-    return member[-8:]
+def short_id(key: str) -> str:
+    """Shorten an ID to its last 8 characters: the full IDs of 16 interfaces would not fit into one tag."""
+    return key[-8:]

@@ -158,7 +158,8 @@ class NetworkApi(Caller):
         if not cidrs:
             raise item.missing("cidr_block")
         is_private = bool(item.get("prohibit_public_ip_on_vnic"))
-        return OciSubnet(subnet_id, item.require("vcn_id"), item.require("compartment_id"), is_private, cidrs)
+        lists = item.get_or_unknown("security_list_ids")
+        return OciSubnet(subnet_id, item.require("vcn_id"), item.require("compartment_id"), is_private, cidrs, lists)
 
     def routes(self, vcn_id: str, compartment_id: str) -> list[ListedRouteRule]:
         """Return the rules of all route tables that a VCN has in a compartment."""

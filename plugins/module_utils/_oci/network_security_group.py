@@ -5,16 +5,18 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
+from functools import partial
 
 from .._cloud.ownership import Mark
 from .._cloud.security_group import SecurityGroupState
 from .._security_rules import SecurityRule
+from .caller import none_if_not_found
+from .records import GROUPS_PER_VNIC
 from .session import OciSession
 
 MAX_RULES = 120
-_GROUPS_PER_VNIC = 5
 
 
 @dataclass(frozen=True)
@@ -48,8 +50,27 @@ class OciSecurityGroups:
     def delete(self, group: SecurityGroupState) -> None:
         self.cloud.security.delete_group(group.id)
 
-    def obstacle(self, member: str, joins: bool) -> str:
-        """Return an error if a joining VNIC is already in the maximum number of groups; otherwise ""."""
-        count = len(self.cloud.network.vnic(member).group_ids) if joins else 0
-        expected = f"expected each VNIC in at most {_GROUPS_PER_VNIC} network security groups"
-        return f"vnic_ids: {expected}; {member} is in {count} others" if count >= _GROUPS_PER_VNIC else ""
+    def obstacle(self, member: str, joins: int) -> str:
+        """Return an error if a joining VNIC would be in too many groups; otherwise ""."""
+        return too_many_groups(member, len(self.cloud.network.vnic(member).group_ids), joins) if joins else ""
+
+
+def too_many_groups(vnic_id: str, count: int, joins: int) -> str:
+    """Return an error if a VNIC that is in `count` groups has no room for `joins` more; otherwise ""."""
+    expected = f"expected each VNIC in at most {GROUPS_PER_VNIC} network security groups"
+    more = f", and needs room for {joins}" if joins > 1 else ""
+    return f"vnic_ids: {expected}; {vnic_id} is in {count} others{more}" if count + joins > GROUPS_PER_VNIC else ""
+
+
+def foreign_groups(cloud: OciSession, label: str, group_ids: Iterable[str], subnet_id: str) -> Iterator[str]:
+    """Yield an error for each group that a VNIC in this subnet cannot join. `label` names the entry with `nsg_ids`."""
+    for key in group_ids:
+        vcn_id, expected = (
+            none_if_not_found(partial(cloud.security.vcn_of, key)),
+            cloud.network.subnet(subnet_id).vcn_id,
+        )
+        if vcn_id != expected:
+            found = (
+                f"this one is in {vcn_id}" if vcn_id else "this one does not exist, or the controller may not read it"
+            )
+            yield f"{label}.nsg_ids = {key!r}: expected a network security group of the VCN {expected}; {found}"

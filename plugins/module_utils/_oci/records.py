@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any, Literal
 
@@ -17,6 +17,7 @@ DefinedTags = Mapping[str, Mapping[str, str]]
 
 PER_VNIC: Mapping[Family, int] = {"IPv4": 64, "IPv6": 32}
 """How many addresses a VNIC can hold, including its primary one."""
+GROUPS_PER_VNIC = 5
 
 EPHEMERAL = "EPHEMERAL"
 RESERVED = "RESERVED"
@@ -80,6 +81,7 @@ class OciSubnet:
     compartment_id: str
     prohibits_public_ips: bool = False
     cidrs: tuple[str, ...] = ()
+    security_list_ids: Sequence[str] = ()
 
 
 @dataclass(frozen=True)

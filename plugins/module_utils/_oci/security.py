@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This module util is PRIVATE to the collection.
-"""Wrappers for the OCI API calls on network security groups."""
+"""Wrappers for the OCI API calls on network security groups and security lists."""
 
 from __future__ import annotations
 
@@ -11,6 +11,7 @@ from functools import partial
 from typing import Any
 
 from .._cloud.ownership import Mark
+from .._cloud.rule_sets import Rule, for_clients
 from .._cloud.security_group import SecurityGroupState
 from .._peers import SELF, is_peer_rule
 from .._security_rules import Ports, SecurityRule, port_range
@@ -22,6 +23,7 @@ from .marks import mark_of, marked
 _AVAILABLE = "AVAILABLE"
 _GONE = ("TERMINATING", "TERMINATED")
 _AT_ONCE = 25
+_ENDS = {"ingress": "source", "egress": "destination"}
 _OPTIONS = {"6": "tcp_options", "17": "udp_options"}
 
 
@@ -94,6 +96,22 @@ class SecurityApi(Caller):
                 shown, vcn = own_name if is_known(own_name) else "", vcn_id or item.require("vcn_id")
                 groups.append(VcnGroup(key, shown, self._rules(key), self._vnic_ids(key), mark, vcn_id=vcn))
         return groups
+
+    def vcn_of(self, group_id: str) -> str:
+        """Return the OCID of a group's VCN."""
+        return str(self._get(group_id).require("vcn_id"))
+
+    def list_rules(self, list_id: str) -> tuple[str, list[Rule]]:
+        """Return the name and the rules of a security list."""
+        item = self._item("GetSecurityList", "get_security_list", list_id)
+        rules = [_admitting(rule, side) for side in _ENDS for rule in item.parts(f"{side}_security_rules")]
+        return item.get("display_name") or "", rules
+
+    def group_rules(self, group_id: str, nodes: Collection[str]) -> tuple[str, list[Rule]]:
+        """Return the name of a group, and its rules for others than the VNICs in `nodes`."""
+        rules = [_admitting(rule, rule.require("direction").lower()) for rule in self._listed_rules(group_id)]
+        members = self._vnic_ids(group_id) if any(rule.peer == group_id for rule in rules) else ()
+        return self._get(group_id).get("display_name") or "", for_clients(rules, group_id, members, nodes)
 
     def set_mark(self, group_id: str, mark: Mark | None) -> None:
         """Replace the group's ownership tag, or remove it if `mark` is None."""
@@ -176,10 +194,12 @@ class SecurityApi(Caller):
         return self._item("GetNetworkSecurityGroup", "get_network_security_group", group_id)
 
     def _rules(self, group_id: str) -> dict[str, SecurityRule]:
-        found = self._list(
+        return {rule.require("id"): _rule(rule, group_id) for rule in self._listed_rules(group_id)}
+
+    def _listed_rules(self, group_id: str) -> list[Item]:
+        return self._list(
             "ListNetworkSecurityGroupSecurityRules", "list_network_security_group_security_rules", group_id
         )
-        return {rule.require("id"): _rule(rule, group_id) for rule in found}
 
     def _vnic_ids(self, group_id: str) -> tuple[str, ...]:
         found = self._list("ListNetworkSecurityGroupVnics", "list_network_security_group_vnics", group_id)
@@ -192,7 +212,7 @@ def _may_be_deleted(error: OciError) -> bool:
 
 
 def _details(oci: Any, rule: SecurityRule, group_id: str) -> Any:
-    end = "source" if rule.direction == "ingress" else "destination"
+    end = _ENDS[rule.direction]
     fields: dict[str, Any] = {
         end: group_id if rule.peer == SELF else rule.peer,
         f"{end}_type": "NETWORK_SECURITY_GROUP" if rule.peer == SELF else "CIDR_BLOCK",
@@ -203,17 +223,16 @@ def _details(oci: Any, rule: SecurityRule, group_id: str) -> Any:
         options = models.TcpOptions if rule.protocol == "6" else models.UdpOptions
         fields[_OPTIONS[rule.protocol]] = options(destination_port_range=ports)
     return oci.core.models.AddSecurityRuleDetails(
-        direction=rule.direction.upper(), protocol=rule.protocol, description=rule.description, **fields
+        direction=rule.direction.upper(), protocol=rule.protocol, description=rule.description or None, **fields
     )
 
 
 def _rule(item: Item, group_id: str) -> SecurityRule:
     # Use `get` first, so that a direction unknown to the SDK is no error: the rule just matches none of ours.
     direction = item.get("direction") or item.require("direction")
-    end = {"INGRESS": "source", "EGRESS": "destination"}.get(direction)
+    end = _ENDS.get(direction.lower())
     peer = item.require(end) if end else ""
-    options, icmp = item.part("tcp_options") or item.part("udp_options"), item.part("icmp_options")
-    ports, source_ports = (_range(options and options.part(f"{each}_port_range")) for each in ("destination", "source"))
+    (ports, source_ports), icmp = _port_ranges(item), item.part("icmp_options")
     protocol, description = item.require("protocol"), item.get("description") or ""
     return rule_of(
         SecurityRule(direction.lower(), protocol, SELF if peer == group_id else peer, ports, description),
@@ -221,6 +240,19 @@ def _rule(item: Item, group_id: str) -> SecurityRule:
         source_ports,
         "/".join(str(number) for number in map(icmp.get, ("type", "code")) if number is not None) if icmp else None,
     )
+
+
+def _admitting(item: Item, direction: str) -> Rule:
+    """Parse a rule of a security list or a group for the verdict."""
+    peer = item.require(_ENDS[direction])
+    return Rule(direction, item.require("protocol"), peer, *_port_ranges(item), bool(item.get("is_stateless")))
+
+
+def _port_ranges(item: Item) -> tuple[Ports, Ports]:
+    """Return the destination ports and the source ports of a rule."""
+    options = item.part("tcp_options") or item.part("udp_options")
+    ports, source_ports = (_range(options and options.part(f"{each}_port_range")) for each in ("destination", "source"))
+    return ports, source_ports
 
 
 def _range(ports: Item | None) -> Ports:

@@ -9,7 +9,7 @@ from collections.abc import Callable, Collection, Iterable, Sequence
 from typing import Any, TypeVar
 from urllib.parse import parse_qs, urlsplit
 
-from .._cloud_errors import ApiError
+from .._cloud_errors import ApiError, ModuleError
 from .._peers import SELF
 from .._response import ApiResponse
 from .._retry import RetryPolicy
@@ -270,6 +270,15 @@ class Neutron:
         """Return the security groups that match all filters, with their rules."""
         found = self._list("List security groups", "security-groups", **filters)
         return [SecurityGroup.read(each, self._has_extension) for each in found]
+
+    def quota_left(self, project_id: str, resource: str) -> int | None:
+        """Return how many more objects of a kind a project may create; None if that is unlimited or unknown."""
+        try:
+            quota = self._request("Read the quota", "GET", f"quotas/{project_id}/details")["quota"][resource]
+            return None if quota["limit"] < 0 else int(quota["limit"] - quota["used"])
+        except ModuleError:
+            # Neutron shows the usage only with the extension quota_details. It enforces the quota in any case.
+            return None
 
     def create_security_group(self, name: str, description: str, project_id: str) -> None:
         """Create a security group. Neutron adds its default egress rules."""

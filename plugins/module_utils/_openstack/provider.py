@@ -7,11 +7,14 @@ from __future__ import annotations
 
 from collections.abc import Collection, Mapping
 from dataclasses import replace
+from functools import cache, partial
 from ipaddress import ip_network
 from typing import Any
 
 from .._cloud import security_group
 from .._cloud.cluster import ClusterSpec, VipSpec
+from .._cloud.port_groups import plan_port_groups
+from .._cloud.rule_sets import security_view
 from .._cloud.steps import Plan
 from .._security_rules import parse
 from . import floating_ip, vip
@@ -23,7 +26,7 @@ from .nodes import NodePlans, node_of
 from .ownership import CLUSTER, NODES_TAGGED, is_made, mark_of, marks, value
 from .port import NodePorts
 from .resources import NeutronPort, Tagged
-from .security_group import MAX_RULES, NeutronSecurityGroups
+from .security_group import MAX_RULES, NeutronSecurityGroups, ports_description
 from .vip import Reservations, device, main_address
 
 
@@ -48,6 +51,9 @@ class OpenStackProvider:
         self._groups = groups(project_id=self._projects[0], tags=marks(self._name)[0])
         if not any(group.name == name for group in self._groups):
             self._groups += groups(project_id=self._projects[0], name=name)
+        # A new group has no tags yet.
+        for_ports = groups(project_id=self._projects[0], description=ports_description(self._name))
+        self._groups += [group for group in for_ports if group not in self._groups]
 
     def members(self) -> Collection[str]:
         """Return the instances whose ports are tagged as the cluster's nodes.
@@ -80,7 +86,7 @@ class OpenStackProvider:
         ours = self._of_nodes()
         nodes = self._plan_nodes(reserved, ours)
         plan.include(nodes.tags)
-        plan.include(self._plan_group())
+        plan.include(self._plan_port_groups(plan.include(self._plan_group())))
         vips = plan.include(reserved.plan())
         unlisted = [port for port in reserved.unlisted if mark_of(port)]
         absent = [
@@ -176,9 +182,42 @@ class OpenStackProvider:
             plans.add(port, names.get(port.device_id) if stays else None, carried.get(port.id, ()))
         return plans
 
-    def _plan_group(self) -> Plan:
+    def _security_groups(self) -> NeutronSecurityGroups:
         former = [port.id for port in self._ports if port.device_id in self.cluster.former]
-        groups = NeutronSecurityGroups(self._neutron, self._projects[0], self._groups, self._ports, former)
+        return NeutronSecurityGroups(self._neutron, self._projects[0], self._groups, self._ports, former)
+
+    def _node_ports(self) -> dict[str, NeutronPort]:
+        """Return the ports of the nodes' interfaces by the interfaces' IDs, which are MAC addresses here."""
+        ports = NodePorts(self._ports, self._projects[0])
+        lookups = ((each.id, node_port(node, each)) for node in self.cluster.nodes for each in node.interfaces)
+        return {key: port for key, lookup in lookups for port in ports.find([lookup], missing_ok=True)}
+
+    def _plan_port_groups(self, cluster_group: Mapping[str, Any]) -> Plan:
+        """Plan the groups for the VIPs' `ports`. `cluster_group` is the result of `_plan_group`."""
+        ports, groups = self._node_ports(), self._security_groups()
+        vips = [
+            replace(
+                each, interfaces={n: i._replace(id=ports[i.id].id) for n, i in each.interfaces.items() if i.id in ports}
+            )
+            for each in self.cluster.vips
+        ]
+        secured = [port.id for port in ports.values() if port.port_security]
+        plan = plan_port_groups(replace(self.cluster, vips=vips), groups.port_groups(self._name, secured), ())
+        if planned := plan.result.get("groups"):
+            plan.problems += groups.quota_problems([*planned, cluster_group])
+        return plan
+
+    def security(self) -> dict[str, Any]:
+        """Return the security groups of the serving ports. Without port security, a port admits everything."""
+        ports = self._node_ports()
+        read = cache(partial(self._security_groups().rule_set, nodes=[port.id for port in ports.values()]))
+        serving = {key: ports[key] for key in self.cluster.serving if key in ports}
+        return security_view(
+            {key: list(map(read, p.security_group_ids)) if p.port_security else None for key, p in serving.items()}
+        )
+
+    def _plan_group(self) -> Plan:
+        groups = self._security_groups()
         rules = parse(self.cluster.rules, MAX_RULES)
         # A port with port security disabled cannot be in a security group.
         members = [port.id for port in self._primary_ports if port.port_security]

@@ -173,12 +173,13 @@ class SecurityGroup:
     rules: Mapping[str, SecurityRule]
     description: str = ""
     tags: tuple[str, ...] = ()
+    is_stateless: bool = False
 
     @classmethod
     def read(cls, found: ApiResponse, has: HasExtension) -> SecurityGroup:
         """Parse a security group from a Neutron response. Raises ResponseFieldError."""
         rules = {rule["id"]: read_rule(rule, has) for rule in found["security_group_rules"]}
-        return cls(found["id"], found["name"], rules, **_marks(found, has))
+        return cls(found["id"], found["name"], rules, **_marks(found, has), is_stateless=found.get("stateful") is False)
 
 
 def read_rule(found: ApiResponse, has: HasExtension) -> SecurityRule:

@@ -10,14 +10,18 @@ only update ports is enough to add a node.
 from __future__ import annotations
 
 import contextlib
-from collections.abc import Collection, Iterable, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import partial
+from typing import Any
 
 from .._cloud.ownership import Mark
-from .._cloud.security_group import SecurityGroupRequest, SecurityGroupState, choose, members_mark, plan_group
+from .._cloud.port_groups import PortGroups
+from .._cloud.rule_sets import GROUP, Rule, RuleSet, for_clients, read_set
+from .._cloud.security_group import PORTS, SecurityGroupRequest, SecurityGroupState, choose, members_mark, plan_group
 from .._cloud.steps import Plan, Step
-from .._cloud_errors import ApiError
+from .._cloud_errors import ApiError, ModuleError
+from .._peers import SELF
 from .._security_rules import SecurityRule
 from .neutron import Neutron
 from .ownership import CLUSTER, NODES_TAGGED, is_made, marks, tag_steps, value
@@ -27,6 +31,24 @@ from .resources import NeutronPort, SecurityGroup
 MAX_RULES = 100
 # Tag prefix on a port, followed by the ID of a security group that the cluster added the port to.
 MEMBER = "cloudvip-member-of="
+# Tag on a group for the VIPs' `ports`, and a word in its description.
+_FOR_PORTS = "cloudvip-ports"
+# Neutron gives a new group a rule for each IP version.
+_DEFAULT_RULES = 2
+
+
+def ports_description(cluster: str) -> str:
+    """Return the description with which a cluster creates a group for its VIPs' `ports`."""
+    return f"{marks(cluster)[0]} {_FOR_PORTS}"
+
+
+def _words(mark: Mark) -> list[str]:
+    """Return the tags of a group that a cluster creates, which are its description too."""
+    return ports_description(mark.cluster).split() if PORTS in mark.details else [*marks(mark.cluster)]
+
+
+def _is_for_ports(group: SecurityGroup) -> bool:
+    return _FOR_PORTS in (*group.tags, *group.description.split())
 
 
 @dataclass
@@ -53,18 +75,58 @@ class NeutronSecurityGroups:
 
         Only groups with the cluster's tag count: a name proves no ownership.
         """
-        return choose(request, [self._read(request, g) for g in self.found if value(g, CLUSTER) == request.cluster])
+        own = (group for group in self.found if value(group, CLUSTER) == request.cluster and not _is_for_ports(group))
+        return choose(request, [self._read(request, group) for group in own])
+
+    def port_groups(self, cluster: str, nodes: Collection[str]) -> PortGroups:
+        """Return the groups that a cluster has made for its VIPs' `ports`. `nodes` are the IDs of its nodes' ports."""
+        request = SecurityGroupRequest("", cluster, True, (), None, purpose=PORTS)
+        own = (group for group in self.found if value(group, CLUSTER) == cluster and _is_for_ports(group))
+        found = [self._read(request, group) for group in own if is_made(group)]
+        return PortGroups(found, (), nodes, lambda request, group, _vip: self._plan(request, [group] if group else []))
+
+    def rule_set(self, key: str, nodes: Collection[str]) -> RuleSet:
+        """Return a group with its rules for others than the ports in `nodes`."""
+
+        def read(_key: str) -> tuple[str, list[Rule]]:
+            known = [group for group in self.found if group.id == key] or self.neutron.security_groups(id=key)
+            if not known:
+                raise ModuleError("Neutron does not show it to the controller.")
+            rules = (
+                Rule(r.direction, r.protocol, key if r.peer == SELF else r.peer, r.ports, None, known[0].is_stateless)
+                for r in known[0].rules.values()
+            )
+            members = (port.id for port in self._ports.values() if key in port.security_group_ids)
+            return known[0].name, for_clients(rules, key, members, nodes)
+
+        return read_set(GROUP, key, read)
+
+    def quota_problems(self, planned: Sequence[Mapping[str, Any]]) -> Iterator[str]:
+        """Yield an error if the project's quota has no room for the new groups and rules in these plans' results."""
+        groups = sum(each["id"] is None for each in planned)
+        rules = sum(max(len(each["missing"]), _DEFAULT_RULES if each["id"] is None else 0) for each in planned)
+        for resource, needed in (("security_group", groups), ("security_group_rule", rules)):
+            if needed and (left := self.neutron.quota_left(self.project_id, resource)) is not None and needed > left:
+                yield (
+                    f"ports: expected room for {needed} more in the project's quota {resource}, which has room for "
+                    f"{max(left, 0)}. Have the quota raised, or name fewer ports and networks"
+                )
 
     def plan(self, request: SecurityGroupRequest) -> Plan:
-        """Return the plan of `plan_group`, plus the removal of Neutron's default rules and of stale membership tags."""
+        """Return the plan for the group that matches a request. Refuses an untagged group of the same name."""
         chosen, tag = self.chosen(request), marks(request.cluster or "")[0]
-        plan = plan_group(self, request, chosen)
+        plan = self._plan(request, chosen)
         if request.is_wanted and not chosen and (others := [g.id for g in self.found if g.name == request.name]):
             plan.problems.append(
                 f"name = {request.name!r}: expected one group of this name with the tag {tag}; the tag is missing on "
                 f"{', '.join(others)}. If only this cluster uses that group, tag it. It then counts as brought: "
                 f"openstack security group set --tag {tag} {others[0]}"
             )
+        return plan
+
+    def _plan(self, request: SecurityGroupRequest, chosen: Sequence[SecurityGroupState]) -> Plan:
+        """Return the plan of `plan_group`, plus the removal of Neutron's default rules and of stale membership tags."""
+        plan = plan_group(self, request, chosen)
         for group in chosen if request.is_wanted else ():
             plan.steps[:0] = self._without_defaults(request, group)
         for group in () if request.is_wanted else chosen:
@@ -88,14 +150,14 @@ class NeutronSecurityGroups:
         ours |= {member for member in members if member in self.former and is_made(found)}
         # The user set the cluster tag on a brought group, and it stays. So that tag alone is no mark to be removed.
         is_used = is_made(found) or ours or request.is_wanted
-        mark = members_mark(request.cluster or "", is_made(found), ours) if is_used else None
+        mark = members_mark(request.cluster or "", is_made(found), ours, request.purpose) if is_used else None
         return SecurityGroupState(
             found.id, found.name, found.rules, members, mark, f"{CLUSTER}{request.cluster}" in found.tags
         )
 
     def create(self, name: str, mark: Mark | None) -> None:
         """Create a security group. Its description records the owning cluster until a later step tags it."""
-        self.neutron.create_security_group(name, marks(mark.cluster)[0] if mark else "", self.project_id)
+        self.neutron.create_security_group(name, " ".join(_words(mark)) if mark else "", self.project_id)
 
     def set_mark(self, group: SecurityGroupState, mark: Mark | None) -> None:
         """Store `mark` by updating the ports' membership tags, and by tagging the group if the cluster created it."""
@@ -107,7 +169,7 @@ class NeutronSecurityGroups:
         if mark and mark.is_made and not (group.is_marked and NODES_TAGGED in found.tags):
             # If only NODES_TAGGED is missing, ignore a failure: the credential may not be allowed to update groups.
             with contextlib.suppress(ApiError) if group.is_marked else contextlib.nullcontext():
-                self.neutron.retag(found, [*marks(mark.cluster), NODES_TAGGED], ())
+                self.neutron.retag(found, [*_words(mark), NODES_TAGGED], ())
 
     def add_rules(self, group: SecurityGroupState, rules: Sequence[SecurityRule]) -> None:
         for rule in rules:
@@ -128,7 +190,7 @@ class NeutronSecurityGroups:
     def delete(self, group: SecurityGroupState) -> None:
         self.neutron.delete_security_group(group.id)
 
-    def obstacle(self, member: str, joins: bool) -> str:
+    def obstacle(self, member: str, joins: int) -> str:
         """Return "" (no obstacle), because Neutron does not limit the number of groups on a port."""
         del member, joins
         return ""

@@ -28,7 +28,7 @@ class ModelRoute(TypedDict):
     destination: str
 
 
-class OpenPort(TypedDict):
+class ModelPort(TypedDict):
     """A port or a range of ports, such as `8000-8010`, that is open on a VIP for the clients in one network."""
 
     protocol: str
@@ -50,9 +50,11 @@ class ModelVip(TypedDict, total=False):
     defined_tags: dict[str, dict[str, str]]
     public_ip: bool | None
     subnet_id: str | None
+    # The user's security groups for the interfaces of a POD. The key is missing if it has none.
+    nsg_ids: list[str]
     routes: list[ModelRoute]
     # The key is missing if the VIP opens no port.
-    ports: list[OpenPort]
+    ports: list[ModelPort]
     # The VIP's interface on each node, by node name.
     bindings: dict[str, Binding]
     # The interface of a VIP that is outside all of the nodes' subnets. Other VIPs lack this key.

@@ -131,16 +131,14 @@ def _versions(node: NodeReport) -> dict[str, str]:
 
 
 def _verdict(cluster: ClusterReport) -> list[str]:
-    cloud_problems, unexamined = cluster.cloud.get("lacks", ()), cluster.cloud.get("unexamined", "")
-    statuses = ClusterStatuses(
-        cluster.name, [node.name for node in cluster.nodes], cloud_problems=cloud_problems, unexamined=unexamined
-    )
+    statuses = ClusterStatuses(cluster.name, [node.name for node in cluster.nodes])
+    statuses.add_examined(cluster.cloud)
     for node in cluster.nodes:
         statuses.add_result(node.name, node.answer(VERDICT))
     judged = verdict.judge(statuses)
     # If no node runs the agent yet, the verdict omits the cloud's problems. Add them: they show how far the first run
     # got.
-    in_cloud = [] if statuses.statuses else [f"in the cloud: {text}" for text in cloud_problems]
+    in_cloud = [] if statuses.statuses else [f"in the cloud: {text}" for text in statuses.cloud_problems]
     problems = [*judged.lines(), *in_cloud, judged.result] if judged.fails(strict=True) else []
     return [*verdict.report([judged], strict=True), *problems]
 

@@ -229,6 +229,7 @@ def _as_data(vip: VipEntry, bindings: Mapping[str, Port]) -> ModelVip:
         **({"defined_tags": dict(vip.defined_tags)} if vip.defined_tags else {}),
         "public_ip": vip.public_ip,
         "subnet_id": vip.subnet_id,
+        **({"nsg_ids": list(vip.nsg_ids)} if vip.nsg_ids else {}),
         "routes": [{"route_table_id": r.route_table_id, "destination": str(r.destination)} for r in vip.routes],
         **({"ports": list(vip.ports)} if vip.ports else {}),
         "group": vip.group,

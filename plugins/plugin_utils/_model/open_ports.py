@@ -10,7 +10,7 @@ from collections.abc import Mapping
 from ...module_utils._peers import ALL_TRAFFIC, PCS
 from ...module_utils._security_rules import parse_ports, port_range
 from .._base.problems import Problems, checked_entry, length_problems, read_choice, read_entries
-from .._base.types import OpenPort
+from .._base.types import ModelPort
 from .._base.values import parse_collection
 from .routes import parse_network
 
@@ -20,7 +20,7 @@ _EVERYONE = {4: "0.0.0.0/0", 6: "::/0"}
 _PORT = "a port from 1 to 65535, or a range such as 8000-8010"
 
 
-def parse_open_ports(value: object, label: str, version: int, problems: Problems) -> tuple[OpenPort, ...]:
+def parse_open_ports(value: object, label: str, version: int, problems: Problems) -> tuple[ModelPort, ...]:
     """Return one item for each port range and source. Invalid entries are reported and left out.
 
     :param version: the IP version of the VIP
@@ -33,14 +33,14 @@ def parse_open_ports(value: object, label: str, version: int, problems: Problems
     ]
     for message in length_problems(label, len(found)):
         problems.add_message(f"{message}, where each network in `from` counts as one")
-    return tuple(OpenPort(protocol=each[0], ports=each[1], source=each[2]) for each in dict.fromkeys(found))
+    return tuple(ModelPort(protocol=each[0], ports=each[1], source=each[2]) for each in dict.fromkeys(found))
 
 
 def _example(version: int) -> str:
     return f"{{port: 443, from: '{_EVERYONE[version]}'}}"
 
 
-def _entry(entry: object, label: str, version: int, problems: Problems) -> list[OpenPort]:
+def _entry(entry: object, label: str, version: int, problems: Problems) -> list[ModelPort]:
     if not isinstance(entry, Mapping):
         problems.add(label, entry, f"a mapping, such as {_example(version)}")
         return []
@@ -58,7 +58,7 @@ def _entry(entry: object, label: str, version: int, problems: Problems) -> list[
     ]
     if len(problems.messages) > before:
         return []
-    return [OpenPort(protocol=protocol, ports=ports, source=str(network)) for network in networks]
+    return [ModelPort(protocol=protocol, ports=ports, source=str(network)) for network in networks]
 
 
 def _ports(value: object, variable: str, protocol: str, problems: Problems) -> str:

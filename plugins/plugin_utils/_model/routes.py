@@ -11,6 +11,7 @@ from dataclasses import dataclass
 from ipaddress import IPv4Network, IPv6Network, ip_address
 from typing import cast
 
+from ...module_utils._oci.records import GROUPS_PER_VNIC
 from .._base.problems import Problems, check_keys, read_entries
 from .._base.values import format_value, parse_collection, quoted, text
 from .addresses import Network
@@ -31,6 +32,21 @@ def check_ocid(variable: str, value: object, kind: str, expectation: str, proble
     """Report an error unless the value is an OCID of the resource type `kind`."""
     if not re.fullmatch(rf"ocid1\.{kind}\.\S+", str(value)):
         problems.add(variable, value, f"{expectation}, which begins with ocid1.{kind}.")
+
+
+def read_nsg_ids(value: object, label: str, has_ports: bool, problems: Problems) -> tuple[str, ...]:
+    """Parse the network security groups of a POD. With `has_ports`, its VNICs also need room for a group of ours."""
+    value = parse_collection(value or [])
+    given = value if isinstance(value, list) else [value]
+    for each in given:
+        check_ocid(label, each, "networksecuritygroup", "the OCID of a network security group", problems)
+    found = tuple(dict.fromkeys(map(str, given)))
+    if len(found) + has_ports > GROUPS_PER_VNIC:
+        taken = ", and `ports` needs one" if has_ports else ""
+        problems.add_message(
+            f"{label} has {len(found)} groups: expected fewer, as a VNIC has at most {GROUPS_PER_VNIC}{taken}"
+        )
+    return found
 
 
 def read_defined_tags(value: object, label: str, problems: Problems) -> dict[str, dict[str, str]]:

@@ -11,7 +11,7 @@ from typing import Any
 
 from .._base.problems import Entries, Problems, checked_entry, read_choice, read_entries, read_name, read_text, suggest
 from .._base.settings import Settings
-from .._base.types import OpenPort
+from .._base.types import ModelPort
 from .._base.values import match_node as meant_node
 from .._base.values import switch
 from .._clouds import CLOUDS, cloud_named
@@ -19,7 +19,7 @@ from .addresses import Address, read_address
 from .generated import combine
 from .networks import ROUTER_KEYS, RouterSettings, parse_router_settings
 from .open_ports import parse_open_ports
-from .routes import CloudRoute, check_ocid, parse_routes, read_defined_tags, read_tags
+from .routes import CloudRoute, check_ocid, parse_routes, read_defined_tags, read_nsg_ids, read_tags
 
 STATES = ("present", "absent")
 VIP_KEYS = (
@@ -48,7 +48,7 @@ EXAMPLE = "{name: shop, address: 192.0.2.50, prefix: 24}"
 # The keys of a VIP that only some clouds support.
 CLOUD_KEYS = ("id", "display_name", "tags", "defined_tags", "public_ip", "routes")
 # A POD is a VIP in a subnet of its own, for which each node gets a dedicated interface.
-POD_KEYS = (*VIP_KEYS, "subnet_id")
+POD_KEYS = (*VIP_KEYS, "subnet_id", "nsg_ids")
 POD_REQUIRED_KEYS = {**REQUIRED_KEYS, "subnet_id": "the OCID of the POD's subnet"}
 
 DEFAULT_GROUP = "main"
@@ -76,9 +76,10 @@ class VipEntry:
     defined_tags: Mapping[str, dict[str, str]]
     public_ip: bool | None
     routes: tuple[CloudRoute, ...]
-    ports: tuple[OpenPort, ...]
+    ports: tuple[ModelPort, ...]
     router_settings: RouterSettings
     subnet_id: str | None
+    nsg_ids: tuple[str, ...]
     raw: Mapping[str, Any]
 
 
@@ -165,6 +166,7 @@ def parse_vip(
     router_settings = parse_router_settings(given, label, version, problems)
     # The IP version of `from` depends on the address.
     ports = parse_open_ports(given.get("ports"), f"{label}.ports", version, problems) if address else ()
+    nsg_ids = read_nsg_ids(given.get("nsg_ids"), f"{label}.nsg_ids", bool(ports), problems)
     if len(problems.messages) > before or address is None:
         return None
     return VipEntry(
@@ -185,6 +187,7 @@ def parse_vip(
         ports=ports,
         router_settings=router_settings,
         subnet_id=given.get("subnet_id"),
+        nsg_ids=nsg_ids,
         raw=given,
     )
 

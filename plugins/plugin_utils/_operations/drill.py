@@ -16,8 +16,8 @@ from .._clouds import CLOUDS, cloud_named
 from .._engines import engine_of
 from .._engines.record import Control, filled
 from .._reports import page as pages
-from .._reports.statuses import ClusterStatuses
-from .._reports.takeover import Occasion, is_electable, is_withdrawn, ready_nodes, refusals
+from .._reports.statuses import ClusterStatuses, examined_of
+from .._reports.takeover import Occasion, is_electable, is_withdrawn, ready_nodes, refusals, unseen_refusals
 from .._reports.verdict import node_problems
 from . import link_drill
 from .move import PROGRAM, can_move
@@ -68,6 +68,7 @@ def drill_plan(
     problems += [f"drill_flows = {flow!r}: expected an IP address" for flow in flows if not _is_address(flow)]
     problems += _connection_problems(connections, server, flows, [*hosts, prober])
     cluster = _cluster(hosts, hostvars, answers)
+    cluster.add_examined(examined_of(hosts, hostvars))
     statuses = cluster.statuses
     problems += refusals(cluster, cluster.errors)
     held = {name: node for node in statuses for name in cluster.held_by(node)}
@@ -139,7 +140,7 @@ def _takeover_problems(cluster: ClusterStatuses, kind: str, group: str, holder: 
         heading = f"no node could take group {group} over from {holder}"
         return [". ".join([heading, *refusals(cluster, others, moved, occasion)])]
     if kind in _MOVES and can_move(cluster.statuses[holder]):
-        return []
+        return unseen_refusals(cluster, holder, [group])
     # Only `cloudvip move` skips nodes that cannot serve. Here the engine chooses, so every candidate must be able to.
     return refusals(cluster, (node for node in others if is_electable(cluster, node)), moved, occasion)
 

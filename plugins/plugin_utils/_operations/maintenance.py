@@ -11,7 +11,7 @@ from typing import Any
 from .._base.problems import RefusalError
 from .._base.values import switch
 from .._reports.statuses import ClusterStatuses, Status
-from .._reports.takeover import Occasion, is_withdrawn, ready_nodes, refusals
+from .._reports.takeover import Occasion, is_withdrawn, ready_nodes, refusals, unseen_refusals
 from .move import PROGRAM
 
 OFF = (PROGRAM, "maintenance", "off")
@@ -69,3 +69,7 @@ def check(cluster: ClusterStatuses, node: str, is_on: bool) -> None:
         if not ready_nodes(cluster, others, group, Occasion.FAILOVER):
             heading = f"No other node than {node} could serve group {group}. Nothing was touched."
             raise RefusalError("\n- ".join([heading, *refusals(cluster, others, group, Occasion.FAILOVER)]))
+    if is_on and (unseen := unseen_refusals(cluster, node, cluster.held_by(node))):
+        raise RefusalError(
+            "\n- ".join([f"The groups of {node} might go to the wrong node. Nothing was touched.", *unseen])
+        )

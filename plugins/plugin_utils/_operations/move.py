@@ -22,7 +22,15 @@ def can_move(status: Mapping[str, Any]) -> bool:
     return all("lingering" in group for group in status["groups"].values())
 
 
-def plan(answers: Answers, group: str, target: str, check_mode: bool = False, force: bool = False) -> dict[str, Any]:
+def plan(
+    answers: Answers,
+    group: str,
+    target: str,
+    check_mode: bool = False,
+    force: bool = False,
+    *,
+    examined: Mapping[str, Any] | None = None,
+) -> dict[str, Any]:
     """Return the `moves` and a `summary`. Raises RefusalError.
 
     :param answers: node -> the result of ``cloudvip status --json``, for all nodes of a cluster
@@ -31,10 +39,11 @@ def plan(answers: Answers, group: str, target: str, check_mode: bool = False, fo
     :param target: the node to move to; if empty, any node that is ready for a takeover
     :param force: whether to accept a target that is ready for a failover but has not synchronised the tracked
         connections
+    :param examined: what the controller has found in the cloud
     """
     if target and target not in answers:
         raise RefusalError(f"move_to = {target!r}: expected a node of the cluster: {', '.join(answers)}")
-    cluster = ClusterStatuses.of(answers)
+    cluster = ClusterStatuses.of(answers, examined=examined)
     names = sorted({name for status in cluster.statuses.values() for name in status["groups"]})
     if not names:
         raise RefusalError("No node reports any VIP group; see playbooks/status.yml")

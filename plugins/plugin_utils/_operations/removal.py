@@ -15,7 +15,7 @@ from .._engines import engine_of
 from .._model import complete, present_vips
 from .._model.settings import MIN_NODES
 from .._reports import takeover
-from .._reports.statuses import ClusterStatuses
+from .._reports.statuses import ClusterStatuses, examined_of
 from .._reports.takeover import Occasion
 
 
@@ -104,7 +104,7 @@ def removal_plan(
     problems = Problems()
     answers = {name: hostvars[name][register] for name in nodes}
     unreachable = [name for name in nodes if name not in present or answers[name].get("unreachable")]
-    cluster = ClusterStatuses.of(answers)
+    cluster = ClusterStatuses.of(answers, examined=examined_of(nodes, hostvars))
     others = [name for name in cluster.statuses if name != node]
     if len(nodes) <= MIN_NODES:
         problems.add(

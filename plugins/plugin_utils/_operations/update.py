@@ -17,12 +17,15 @@ from .handover import control_of
 from .maintenance import UPDATE, reason_of
 
 
-def plan(cluster: str, node: str, answers: Mapping[str, Mapping[str, Any]]) -> dict[str, Any]:
+def plan(
+    cluster: str, node: str, answers: Mapping[str, Mapping[str, Any]], examined: Mapping[str, Any] | None = None
+) -> dict[str, Any]:
     """Return the update `order` and the node's `turn` in it. Raises RefusalError if the cluster cannot spare a node.
 
     :param answers: node -> the result of ``cloudvip status --json``, for all nodes of the cluster
+    :param examined: what the controller has found in the cloud
     """
-    cluster_statuses = ClusterStatuses.of(answers)
+    cluster_statuses = ClusterStatuses.of(answers, examined=examined)
     statuses = cluster_statuses.statuses
     for status in statuses.values():
         if engine_of(status).has_elector:

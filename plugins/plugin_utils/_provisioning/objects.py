@@ -18,13 +18,15 @@ from .._clouds import CLOUDS
 from .._clouds.record import Data
 from .._engines import traffic_of
 from .._model import complete
+from .._security import notices
+from .._security.links import SecurityView, describe
 
 Result = dict[str, Any]
 # Runs a module: (name, options, read_only) -> result. Raises RefusalError if the module fails.
 RunModule = Callable[[str, Data, bool], Result]
 
 # The keys of the previous step's result that a step without work returns unchanged.
-_KEPT = ("pending", "vips", "fingerprint", "found", "completed_model", "new", "brought", "messages")
+_KEPT = ("pending", "vips", "fingerprint", "found", "completed_model", "new", "brought", "messages", "examined")
 # The result keys that all clouds' modules share. The other keys go into `found`.
 _OF_MODULE = ("changed", "diff", "cloud_changes", "pending", "notes", "new", "brought", "invocation", "warnings")
 
@@ -100,8 +102,9 @@ class CloudObjects:
         return self._call("members", read_only=True)
 
     def examine(self) -> Result:
-        """Return in `lacks` the objects that are missing for clients or for a failover."""
-        return self._call("examine", read_only=True)
+        """Return in `lacks` the objects that are missing for clients or for a failover, and the `security` rules."""
+        found = self._call("examine", read_only=True)
+        return {**found, "security": describe(self.request.model, self.request.facts, found["security"])}
 
     def plan_cloud_objects(self) -> Result:
         """Refuse everything that cannot work, and return in `pending` the phases that have work."""
@@ -148,7 +151,8 @@ def _outcome(request: CloudRequest, result: Result, earlier: Data) -> Result:
     new = [*result["new"], *earlier.get("new", ())]
     # Carry `brought` (objects that the user created) forward: once a step has tagged one, later plans omit it.
     brought = list(dict.fromkeys([*earlier.get("brought", ()), *result["brought"]]))
-    found = {key: value for key, value in result.items() if key not in _OF_MODULE}
+    found = {key: value for key, value in result.items() if key not in (*_OF_MODULE, "security")}
+    security = describe(request.model, request.facts, result["security"]) if "security" in result else {}
     return {
         **{key: value for key, value in result.items() if key in _OF_MODULE},
         "vips": found["vips"],
@@ -157,11 +161,14 @@ def _outcome(request: CloudRequest, result: Result, earlier: Data) -> Result:
         "completed_model": complete(*CLOUDS[request.cloud].of_vips(request.model, found)),
         "new": new,
         "brought": brought,
+        "examined": {"security": security},
         "messages": [
             *_public(request.model, result["public"], new),
             *_brought(brought),
             *result["notes"],
             *_unlisted(request.model, found["unlisted"]),
+            *(() if request.settings.get("security", True) else notices.rules_to_add(request.model)),
+            *notices.new_customers(request.model, request.facts, SecurityView.of(security)),
         ],
     }
 

@@ -52,7 +52,7 @@ def examine_cloud(
     former: Sequence[str] = (),
     earlier: Mapping[str, Any] | None = None,
 ) -> Result:
-    """Return in `examined` what the cloud `lacks`, or why it stays `unexamined`, and the API's `failed_calls`."""
+    """Return in `examined` the result of `CloudObjects.examine` or why it is `unexamined`, and the `failed_calls`."""
     client = CloudClient(task, {**connection, "timeout": min(int(connection["timeout"]), _EXAMINE_TIMEOUT)})
     request = CloudRequest(cloud, model, node_facts(task, nodes), settings, former)
     try:
@@ -60,7 +60,7 @@ def examine_cloud(
     except RefusalError as refusal:
         examined = {"unexamined": str(refusal).partition("\n")[0]}
     else:
-        examined = {key: found[key] for key in ("lacks", "public")}
+        examined = {key: found[key] for key in ("lacks", "public", "security")}
     return {"examined": {**examined, "failed_calls": client.failed_calls}}
 
 

@@ -6,13 +6,22 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
 from .._inventory.clusters import failure_reason
+from .._security.links import SecurityView
 
 Status = Mapping[str, Any]
+# The variable in which the playbooks store what the controller has found in the cloud.
+EXAMINED = "verdict_cloud"
+
+
+def examined_of(nodes: Iterable[str], hostvars: Mapping[str, Mapping[str, Any]]) -> Mapping[str, Any]:
+    """Return what the controller has found in the cloud of a cluster. Only one of its nodes has that."""
+    found = (hostvars[node].get(EXAMINED) or {} for node in nodes)
+    return next((each for each in found if "security" in each), {})
 
 
 @dataclass
@@ -24,6 +33,7 @@ class ClusterStatuses:
     :param broken: the silent nodes that are reachable, but on which the command failed
     :param cloud_problems: the problems that the controller has found in the cloud
     :param unexamined: why the controller could not examine the cloud
+    :param security: the cloud's security rules for the nodes' interfaces
     """
 
     name: str
@@ -34,14 +44,23 @@ class ClusterStatuses:
     broken: set[str] = field(default_factory=set)
     cloud_problems: Sequence[str] = ()
     unexamined: str = ""
+    security: SecurityView = field(default_factory=SecurityView)
 
     @classmethod
-    def of(cls, answers: Mapping[str, Mapping[str, Any]], name: str = "") -> ClusterStatuses:
-        """Build a cluster from each node's task result of ``cloudvip status --json``."""
+    def of(
+        cls, answers: Mapping[str, Mapping[str, Any]], name: str = "", examined: Mapping[str, Any] | None = None
+    ) -> ClusterStatuses:
+        """Build a cluster from each node's task result of ``cloudvip status --json``. See also `add_examined`."""
         cluster = cls(name, list(answers))
+        cluster.add_examined(examined or {})
         for node, answer in answers.items():
             cluster.add_result(node, answer)
         return cluster
+
+    def add_examined(self, examined: Mapping[str, Any]) -> None:
+        """Store what the controller has found in the cloud: the fact `NAME_examined` of the cloud's role."""
+        self.cloud_problems, self.unexamined = examined.get("lacks", ()), examined.get("unexamined", "")
+        self.security = SecurityView.of(examined.get("security", {}))
 
     def add_result(self, node: str, answer: Mapping[str, Any]) -> None:
         """Parse a node's task result of ``cloudvip status --json``, and store its status or why it has none."""

@@ -15,6 +15,7 @@ from typing import Any, NamedTuple
 
 from .._engines import engine_of
 from .generations import outdated_nodes
+from .reachability import refused_on_standby
 from .standbys import port_problems
 from .statuses import ClusterStatuses, Status
 
@@ -25,6 +26,7 @@ NO_ELECTOR, NOT_FORWARDING = "silent", "not forwarding"
 # Kinds of objections that the controller adds.
 ABSENT, NOT_ASKED, NO_ANSWER = "absent", "not asked", "no answer"
 NO_HEARTBEAT, CONNECTIONS, QUORUM, PORT = "unheard", "connections", "quorum", "port"
+SECURITY_RULES = "security rules"
 
 _SITE, _LEAVE = "run site.yml", "cloudvip maintenance off"
 
@@ -76,6 +78,8 @@ def objections(
     if not _reports(status, OUT_OF_DATE) and (missed := _missed_change(cluster, node)):
         found.append(Objection(OUT_OF_DATE, missed, _SITE))
     found += [Objection(PORT, p.text, p.remedy) for p in port_problems(cluster, status, group) if p.is_essential]
+    refused = refused_on_standby(cluster, node, group)
+    found += [Objection(SECURITY_RULES, each.text, each.remedy) for each in refused if each.is_certain]
     shared = status.get("connections", {})
     # A node whose connection sync is still catching up is acceptable: `cloudvip move` waits for it.
     if occasion >= Occasion.MOVE and shared.get("problem") and shared.get("catching_up") is False:
@@ -106,6 +110,21 @@ def refusals(
         if found:
             sentences.append(f"{node} would not take over: {'; '.join(map(str, found))}")
     return sentences
+
+
+def unseen_refusals(cluster: ClusterStatuses, holder: str, groups: Iterable[str]) -> list[str]:
+    """Return the reasons not to let the holder's agent choose the groups' next node.
+
+    The nodes cannot read the cloud's security rules, so the agent may choose a node that refuses the clients.
+    """
+    others = [node for node in cluster.nodes if node != holder and is_electable(cluster, node)]
+    return [
+        f"{refusal}. Or move group {group} first, with playbooks/move.yml"
+        for group in groups
+        for node in others
+        if SECURITY_RULES in {each.kind for each in objections(cluster, node, group)}
+        for refusal in refusals(cluster, [node], group)
+    ]
 
 
 def failed_starts(cluster: ClusterStatuses, nodes: Iterable[str]) -> list[str]:

@@ -12,7 +12,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import Any, NamedTuple
 
 from .._engines import engine_of
-from . import standbys, takeover
+from . import reachability, standbys, takeover
 from .statuses import ClusterStatuses, Status
 from .takeover import Occasion, is_withdrawn, objection_kinds
 
@@ -71,8 +71,11 @@ class ClusterVerdict(NamedTuple):
         ]
 
 
-def judge(cluster: ClusterStatuses) -> ClusterVerdict:
-    """Return the verdict on whether a cluster serves its VIPs, and whether another node would take them over."""
+def judge(cluster: ClusterStatuses, with_clients: bool = True) -> ClusterVerdict:
+    """Return the verdict on whether a cluster serves its VIPs, and whether another node would take them over.
+
+    :param with_clients: whether it counts that clients do not get through, which only the user can mend
+    """
     if not cluster.statuses:
         result = f"No node of cluster '{cluster.name}' has reported where the VIPs are."
         return ClusterVerdict(cluster, list(_all_node_problems(cluster)), True, result)
@@ -87,6 +90,11 @@ def judge(cluster: ClusterStatuses) -> ClusterVerdict:
     serving = [*_serving_problems(cluster), *map(Problem, split_groups(cluster.statuses))]
     problems = [*serving, *_stale_holder_problems(cluster), *_cloud_problems(cluster), *_heartbeat_problems(cluster)]
     problems += [*_all_node_problems(cluster), *_service_problems(cluster), *_defect_problems(cluster)]
+    not_forwarded, unreachable, defects = (
+        [Problem(each.text, False, each.remedy) for each in find(cluster)] if with_clients else []
+        for find in (reachability.not_forwarded, reachability.unreachable_services, reachability.defects)
+    )
+    problems += [*not_forwarded, *unreachable, *defects]
     critical = ["does not have exactly one holder for each VIP"] if serving else []
     if unserved := [address for address, holders in _holders(cluster).items() if not holders]:
         critical = [f"has no node that is known to serve {', '.join(unserved)}"]
@@ -98,6 +106,8 @@ def judge(cluster: ClusterStatuses) -> ClusterVerdict:
     holders = [node for node in cluster.nodes if any(node in nodes for nodes in _holders(cluster).values())]
     if not_forwarding := [h for h in holders if takeover.NOT_FORWARDING in objection_kinds(cluster, h)]:
         critical.append(f"does not route everything: {not_forwarding[0]} has the VIPs and does not forward")
+    if not_forwarded:
+        critical.append("routes no client's packets: the cloud's security rules refuse them")
     if unsynced := [
         node for node, status in cluster.statuses.items() if not _shares_connections(cluster, node, status)
     ]:
@@ -113,6 +123,8 @@ def judge(cluster: ClusterStatuses) -> ClusterVerdict:
         result = " and ".join(critical)
     elif down := [name for name, (_node, state) in _services(cluster).items() if state not in _RUNNING]:
         result = f"serves its VIPs, but runs {' and '.join(down)} on no node"
+    elif unreachable:
+        result = "has its VIPs, but no client can reach its services"
     elif withdrawn and (alone or has_no_spare_vote):
         result = f"serves its VIPs, but cannot fail over without {' and '.join(withdrawn)}"
     elif failed := [node for node, status in cluster.statuses.items() if status.get("has_failed_before")]:
@@ -368,7 +380,7 @@ def report(verdicts: Sequence[ClusterVerdict], strict: bool, unfinished: Sequenc
         for name, date in status.get("tested_by_start", {}).items()
     ]
     lines += [
-        f"Not examined: the routes, public addresses and security groups of cluster '{cluster.name}', and what else "
+        f"Not examined: the routes, public addresses and security rules of cluster '{cluster.name}', and what else "
         f"only the controller can see in the cloud. {cluster.unexamined}"
         for cluster in clusters
         if cluster.unexamined
@@ -392,8 +404,11 @@ def all_is_well(clusters: Sequence[ClusterStatuses]) -> list[str]:
             for caveat in dict.fromkeys([*own, *standbys.differences(cluster, status)]):
                 untested.setdefault(caveat, []).append(node)
     caveats = [f"a single node has no failover: {', '.join(single)}"] if single else []
-    caveats += ["not everything is tested"] if untested else []
     lines = [f"untested: {text} on {' and '.join(nodes)}: {remedy}" for (text, remedy), nodes in untested.items()]
+    lines += [
+        f"untested: {each.text}: {each.remedy}" for cluster in clusters for each in reachability.untested(cluster)
+    ]
+    caveats += ["not everything is tested"] if lines or any(cluster.unexamined for cluster in clusters) else []
     return [*lines, f"All is well, but {'; '.join(caveats)}." if caveats else ALL_IS_WELL]
 
 

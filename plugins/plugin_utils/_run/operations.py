@@ -19,7 +19,7 @@ from .._operations import handover, maintenance, move, removal, update
 from .._operations.drill import REFUSED, drill_plan, drill_result
 from .._reports import history
 from .._reports.status import STATUS, status_of
-from .._reports.statuses import ClusterStatuses
+from .._reports.statuses import EXAMINED, ClusterStatuses, examined_of
 
 Result = dict[str, Any]
 
@@ -36,14 +36,15 @@ def plan_move(
     try:
         if len(clusters) > 1:
             raise RefusalError(f"Expected one cluster, not {', '.join(clusters)}: add --limit {clusters[0]}")
-        return move.plan(_answers(task, nodes, answers), group.strip(), target.strip(), task.check_mode, force)
+        statuses, examined = _answers(task, nodes, answers), examined_of(nodes, task.hostvars)
+        return move.plan(statuses, group.strip(), target.strip(), task.check_mode, force, examined=examined)
     except RefusalError as refusal:
         raise RefusalError(f"{refusal}. Nothing was moved.") from None
 
 
 def plan_update(task: Action, *, cluster: str, nodes: list[str], answers: str) -> Result:
     """Return the order of the cluster's rolling update, and this node's position in it."""
-    return update.plan(cluster, task.node, _answers(task, nodes, answers))
+    return update.plan(cluster, task.node, _answers(task, nodes, answers), examined_of(nodes, task.hostvars))
 
 
 def read_maintenance(task: Action, *, nodes: list[str]) -> Result:
@@ -53,7 +54,9 @@ def read_maintenance(task: Action, *, nodes: list[str]) -> Result:
 
 def plan_maintenance(task: Action, *, nodes: list[str], answers: str, is_on: bool) -> Result:
     """Refuse a change of the node's maintenance state that cannot work."""
-    maintenance.check(ClusterStatuses.of(_answers(task, nodes, answers)), task.node, is_on)
+    maintenance.check(
+        ClusterStatuses.of(_answers(task, nodes, answers), examined=examined_of(nodes, task.hostvars)), task.node, is_on
+    )
     return {}
 
 
@@ -87,7 +90,7 @@ def plan_removal(
     task: Action, *, node: str, cluster: str, nodes: list[str], present: list[str], answers: str
 ) -> Result:
     """Return the plan for removing a node, with the `remaining` nodes and a `summary`. Refuse an unsafe removal."""
-    results = {name: task.variable_of(name, answers) for name in nodes}
+    results = {name: {**task.variable_of(name, answers), EXAMINED: task.variable_of(name, EXAMINED)} for name in nodes}
     plan = removal.removal_plan(nodes, node, present, results, "answer")
     if problems := plan.pop("problems"):
         raise RefusalError("\n- ".join(["No node was removed, and nothing was touched.", *problems]))
@@ -117,7 +120,7 @@ def plan_drill(
     """Return the plan of a failover drill, with a random `token` that identifies its pings. Refuse an unsafe drill."""
     known = {
         node: {
-            **{name: task.variable_of(node, name) for name in ("cloudvip_cluster", "cloudvip_cloud")},
+            **{name: task.variable_of(node, name) for name in ("cloudvip_cluster", "cloudvip_cloud", EXAMINED)},
             "answer": task.variable_of(node, answers)["answer"],
         }
         for node in nodes

@@ -77,7 +77,7 @@ def _is_healthy(model: Model, surveys: Mapping[str, Survey]) -> bool:
         cluster.add_result(node, survey["answer"])
     has_warnings = any(status.get("warnings") for status in cluster.statuses.values())
     differences = (vip_unsettled(status, model, node) for node, status in cluster.statuses.items())
-    return not (judge(cluster).fails(strict=True) or has_warnings or any(differences))
+    return not (judge(cluster, with_clients=False).fails(strict=True) or has_warnings or any(differences))
 
 
 def placement_warnings(cluster: str, facts: Mapping[str, Mapping[str, object]]) -> list[str]:

@@ -138,8 +138,7 @@ def _clusters(task: Action, hosts: list[str], answers: str, cloud: str) -> list[
         absent = [node for node in nodes if node not in registered["present"]]
         cluster = clusters.setdefault(name, ClusterStatuses(name, nodes, absent))
         if cloud and task.in_play(registered["present"])[:1] == [host]:
-            examined = task.variable_of(host, cloud, {})
-            cluster.cloud_problems, cluster.unexamined = examined.get("lacks", ()), examined.get("unexamined", "")
+            cluster.add_examined(task.variable_of(host, cloud, {}))
         if registered["ask"]:
             cluster.add_result(host, registered["answer"])
     return list(clusters.values())

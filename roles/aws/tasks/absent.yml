@@ -10,3 +10,8 @@
   ansible.builtin.debug:
     msg: "{{ __aws_result.messages }}"
   when: inventory_hostname == __aws_first_node and __aws_result.messages | length > 0
+
+- name: Absent | Store the security rules of the nodes' interfaces for the verdict
+  ansible.builtin.set_fact:
+    aws_examined: "{{ __aws_result.examined }}"
+  when: inventory_hostname == __aws_first_node

@@ -9,3 +9,8 @@
   ansible.builtin.debug:
     msg: "{{ __oci_result.messages }}"
   when: __oci_result.messages | default([]) | length > 0
+
+- name: Absent | Store the security rules of the nodes' interfaces for the verdict
+  ansible.builtin.set_fact:
+    oci_examined: "{{ __oci_result.examined }}"
+  when: inventory_hostname == __oci_present_nodes | first

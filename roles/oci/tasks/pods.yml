@@ -14,6 +14,7 @@
         function: plan_oci_pods
         connection: "{{ __oci_connection }}"
         nodes: "{{ oci_nodes }}"
+        compartment_id: "{{ oci_compartment_id }}"
         cluster: "{{ oci_cluster }}"
         pods: "{{ oci_pods }}"
         generated_pods: "{{ oci_generated_pods }}"

@@ -9,3 +9,8 @@
   ansible.builtin.debug:
     msg: "{{ __openstack_result.messages }}"
   when: __openstack_result.messages | default([]) | length > 0
+
+- name: Absent | Store the security rules of the nodes' interfaces for the verdict
+  ansible.builtin.set_fact:
+    openstack_examined: "{{ __openstack_result.examined }}"
+  when: __openstack_result is not skipped

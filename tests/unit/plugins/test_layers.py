@@ -7,7 +7,7 @@ from tests.unit.layers import ImportGraph
 GRAPH = ImportGraph(ROOT / "plugins")
 UTILS = "plugins.plugin_utils"
 LAYERS = (
-    *("_base", "_engines", "_clouds", "_model", "_inventory", "_provisioning"),
+    *("_base", "_engines", "_clouds", "_model", "_inventory", "_security", "_provisioning"),
     *("_agent", "_reports", "_operations", "_roles", "_run", "_bug_report"),
 )
 # What each directory may import besides itself.

@@ -7,12 +7,13 @@ from __future__ import annotations
 
 import re
 from collections.abc import Collection
+from typing import Any
 
 from ..._cloud.cluster import ClusterSpec
 from ..._cloud.steps import Plan
 from ..dynamic_group import instances_of
 from ..session import OciSession
-from . import addresses, iam, interfaces, public_ips, routes
+from . import addresses, iam, interfaces, public_ips, routes, security
 from .snapshot import TenancySnapshot
 
 _GONE = ("TERMINATING", "TERMINATED")
@@ -23,7 +24,7 @@ class OciProvider:
 
     def __init__(self, cloud: OciSession, cluster: ClusterSpec) -> None:
         self.retry = cloud.retry
-        self._snapshot = TenancySnapshot(cloud, cluster)
+        self._snapshot = self._planned = TenancySnapshot(cloud, cluster)
 
     @property
     def unreadable_warnings(self) -> list[str]:
@@ -89,7 +90,8 @@ class OciProvider:
         return (is_here or not snapshot.group_instances) and snapshot.cloud.compute.instance_state(own) is not None
 
     def plan(self) -> Plan:
-        snapshot, self._snapshot = self._snapshot, self._snapshot.refreshed()
+        snapshot = self._planned = self._snapshot
+        self._snapshot = snapshot.refreshed()
         plan = Plan()
         permissions = plan.include(iam.plan(snapshot))
         plan.include(interfaces.plan(snapshot))
@@ -103,6 +105,9 @@ class OciProvider:
         plan.result = {"vips": vips, "public": public["addresses"], "unlisted": list(filter(None, unlisted))}
         plan.result |= permissions
         return plan
+
+    def security(self) -> dict[str, Any]:
+        return security.view(self._planned)
 
 
 def _region(ocid: str) -> list[str]:

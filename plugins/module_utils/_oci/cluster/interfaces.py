@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This module util is PRIVATE to the collection.
-"""Plan the changes to the nodes' VNICs: detaching POD VNICs, the source/destination check, and the security group."""
+"""Plan the changes to the nodes' VNICs: detaching POD VNICs, the source/destination check, and security groups."""
 
 from __future__ import annotations
 
@@ -18,8 +18,7 @@ from ..name_clashes import security_problems
 from ..network_security_group import MAX_RULES, OciSecurityGroups
 from ..records import Vnic
 from ..security import rule_of, unconfirmed
-from ..vnic_attachment import pod_vnic_name
-from . import routes
+from . import routes, security
 from .snapshot import TenancySnapshot
 
 # Tag on a VNIC whose source/destination check the cluster disabled. The value is the cluster's name.
@@ -34,6 +33,8 @@ def plan(snapshot: TenancySnapshot) -> Plan:
             _forward(todo, snapshot, vnic)
         elif vnic.id in carrying or not _plan_detach(todo, snapshot, vnic):
             _stop_forwarding(todo, snapshot, vnic)
+    # Included last, so that a POD's VNIC leaves its group before it is detached.
+    todo.include(security.plan(snapshot, todo.result.get("joining", ())))
     return todo
 
 
@@ -121,11 +122,8 @@ def _stop_forwarding(todo: Plan, snapshot: TenancySnapshot, vnic: Vnic) -> None:
 
 def _plan_detach(todo: Plan, snapshot: TenancySnapshot, vnic: Vnic) -> bool:
     """Plan to detach an unused VNIC if the cluster attached it for a POD. Return whether it will be detached."""
-    cluster, mark, instance_id = snapshot.cluster, mark_of(vnic.tags), snapshot.instances[vnic.id]
-    # Versions up to 0.2.0 set no tag. Their VNICs are recognised by a name that ends like the subnet's OCID.
-    if mark is None and vnic.display_name == pod_vnic_name(cluster.name, vnic.subnet_id) and not vnic.is_primary:
-        mark = Mark(cluster.name, is_made=True)
-    if not snapshot.has_mark(mark):
+    cluster, mark, instance_id = snapshot.cluster, snapshot.pod_mark(vnic), snapshot.instances[vnic.id]
+    if mark is None:
         return False
     is_absent = any(vip.subnet_id == vnic.subnet_id for vip in cluster.vips)
     if not (cluster.is_removed or is_absent or instance_id not in snapshot.settings["instance_ids"]):

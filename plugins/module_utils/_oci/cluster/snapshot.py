@@ -17,12 +17,14 @@ from ..caller import none_if_not_found
 from ..dynamic_group import DynamicGroup, instances_of
 from ..errors import PlanError
 from ..iam_object import Store
+from ..marks import mark_of
 from ..name_clashes import GROUP_DESCRIPTION, POLICY_DESCRIPTION, is_own
 from ..policy import IamPolicy
 from ..private_ip import PrivateIpRequest, is_deleted, is_used_by_others, unlisted
 from ..records import ListedRouteRule, OciSubnet, PrivateIpRecord, Vnic, family
 from ..security import VcnGroup
 from ..session import OciSession
+from ..vnic_attachment import pod_vnic_name
 
 # A VIP's location: (subnet OCID, address).
 SubnetAddress = tuple[str, str]
@@ -225,6 +227,27 @@ class TenancySnapshot:
         read = partial(self.cloud.security.groups, *where)
         found = read() if self.settings["security"] else none_if_not_found(read) or []
         return [replace(g, mark=Mark(cluster, True), is_marked=False) if self._is_old(g) else g for g in found]
+
+    @cached_property
+    def port_groups(self) -> list[VcnGroup]:
+        """The groups that the cluster has made for its VIPs' `ports`, in the VCNs of all its subnets."""
+        found = list(self.security_groups)
+        for vcn_id in sorted({subnet.vcn_id for subnet in self.subnets.values()} - {self.vcn_id}):
+            read = partial(self.cloud.security.groups, self.settings["compartment_id"], vcn_id, "", self.cluster.name)
+            found += none_if_not_found(read) or ()
+        return [group for group in found if group.is_for_ports and self.has_mark(group.mark)]
+
+    def pod_mark(self, vnic: Vnic) -> Mark | None:
+        """Return the mark of a VNIC that the cluster has attached for a POD; None for any other VNIC."""
+        mark = mark_of(vnic.tags)
+        # Versions up to 0.2.0 set no tag. Their VNICs are recognised by a name that ends like the subnet's OCID.
+        if (
+            mark is None
+            and vnic.display_name == pod_vnic_name(self.cluster.name, vnic.subnet_id)
+            and not vnic.is_primary
+        ):
+            return Mark(self.cluster.name, is_made=True)
+        return mark if self.has_mark(mark) else None
 
     def _is_old(self, group: VcnGroup) -> bool:
         """Return whether a version up to 0.2.0 created the group: untagged, with the default name and our rules."""

@@ -26,10 +26,14 @@ def plan_pods(given: OciInputs, cloud: Preview) -> Result:
     planned = (
         cloud.require("oci_private_ip", cluster=given.cluster, private_ips=wanted)["private_ips"] if wanted else {}
     )
+    attachments = oci_new_vnics(pods, given.cluster, given.vnics)
+    if with_groups := [each for each in attachments if "nsg_ids" in each]:
+        # Refuse a group that the VNICs cannot join before any address is reserved.
+        cloud.require("oci_vnic_attachment", compartment_id=given.compartment_id, attachments=with_groups)
     return {
         # Do not rename an existing private IP here: only the cluster's plan knows whether the user created it.
         "private_ips": [{**each, "display_name": None} if planned[each["address"]]["id"] else each for each in wanted],
-        "attachments": oci_new_vnics(pods, given.cluster, given.vnics),
+        "attachments": attachments,
     }
 
 
@@ -43,7 +47,9 @@ def oci_new_vnics(pods: object, cluster: str, vnics: Mapping[str, Mapping[str, A
             attachment = _attachment(fact["instance_id"], str(pod.subnet_id), cluster, pod.name, node, "present")
             if pod.address.version == 4:
                 attachment["vip"] = str(pod.address)
-            wanted.setdefault((node, str(pod.subnet_id)), attachment)
+            attachment = wanted.setdefault((node, str(pod.subnet_id)), attachment)
+            if pod.nsg_ids:
+                attachment["nsg_ids"] = list(dict.fromkeys([*attachment.get("nsg_ids", ()), *pod.nsg_ids]))
     return list(wanted.values())
 
 

@@ -17,10 +17,24 @@ from .pods import plan_pods
 
 
 def plan_oci_pods(
-    task: Action, *, connection: dict[str, Any], nodes: list[str], cluster: str, pods: Any, generated_pods: Any
+    task: Action,
+    *,
+    connection: dict[str, Any],
+    nodes: list[str],
+    compartment_id: str,
+    cluster: str,
+    pods: Any,
+    generated_pods: Any,
 ) -> Result:
     """Return the `private_ips` to reserve and the VNIC `attachments` to create for new PODs."""
-    given = OciInputs(task.node, node_facts(task, nodes), cluster=cluster, pods=pods, generated_pods=generated_pods)
+    given = OciInputs(
+        task.node,
+        node_facts(task, nodes),
+        compartment_id=compartment_id,
+        cluster=cluster,
+        pods=pods,
+        generated_pods=generated_pods,
+    )
     return CloudClient(task, connection).plan(partial(plan_pods, given))
 
 

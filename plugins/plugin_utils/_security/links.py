@@ -1,0 +1,188 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This plugin util is PRIVATE to the collection.
+"""A cluster's interfaces with their security rules, and what the inventory wants to pass them."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field
+from ipaddress import ip_network
+from typing import Any, NamedTuple
+
+from ...module_utils._cloud.rule_sets import Rule, RuleSet
+from ...module_utils._peers import ALL_TRAFFIC, PCS
+from ...module_utils._security_rules import parse_ports, protocol_number
+from .._base.types import Model, ModelVip
+from .admission import OPPOSITE, requests_of
+from .traffic import EVERYONE, TCP, ConnectionSet, between
+
+Data = Mapping[str, Any]
+
+_ICMP, _ICMPV6, _SSH = 1, 58, 22
+# Administrators and the nodes themselves use these, so a rule for them says nothing about clients.
+NOT_FOR_CLIENTS = ConnectionSet.union(
+    [
+        *map(ConnectionSet.of, (_ICMP, _ICMPV6)),
+        ConnectionSet.of(TCP, ports=(_SSH, _SSH)),
+        *(
+            ConnectionSet.of(int(protocol_number(t.protocol)), ports=parse_ports(t.ports or ""))
+            for t in (*ALL_TRAFFIC, PCS)
+        ),
+    ]
+)
+_UNFILTERED = RuleSet(
+    "port",
+    "",
+    rules=tuple(Rule(way, "all", network, is_stateless=True) for way in OPPOSITE for network in EVERYONE.values()),
+)
+
+
+class RuleFinding(NamedTuple):
+    """Something that the security rules refuse, or that cannot be judged, and the way to mend or to test it."""
+
+    text: str
+    remedy: str
+    is_certain: bool = True
+
+
+class NodeInterface(NamedTuple):
+    """A node's interface with the security lists and groups that apply to it."""
+
+    node: str
+    name: str
+    address: str
+    sets: tuple[RuleSet, ...]
+
+    def __str__(self) -> str:
+        return f"{self.node}'s interface {self.name} ({self.address})"
+
+    @property
+    def readable(self) -> tuple[RuleSet, ...]:
+        """The lists and groups whose rules are known."""
+        return tuple(each for each in self.sets if not each.problem)
+
+
+@dataclass(frozen=True, eq=False)
+class Link:
+    """The interfaces, one on each node, that carry the same VIPs of a group.
+
+    A router's first interfaces are a link even without a VIP, because they have the default route.
+
+    :param subnets: the VIPs' IPv4 subnets
+    :param networks: the destination of each of the VIPs' `networks`, by a name for messages
+    :param routes: the destinations of the cloud's routes that lead to the VIPs
+    """
+
+    group: str
+    vips: Sequence[Data]
+    interfaces: Mapping[str, NodeInterface]
+    subnets: Sequence[str]
+    networks: Mapping[str, str]
+    routes: Sequence[str]
+    is_first: bool
+    is_routed: bool
+    is_isolated: bool
+    has_snat: bool
+
+    @property
+    def everyone(self) -> ConnectionSet:
+        """All connections with the IP versions of the VIPs."""
+        return between({EVERYONE[ip_network(vip["address"]).version] for vip in self.vips})
+
+    @property
+    def opened(self) -> list[Rule]:
+        """The rules that the VIPs' `ports` need."""
+        return [rule for vip in self.vips for rule in rules_for_ports(vip)]
+
+
+@dataclass(frozen=True)
+class SecurityView:
+    """A cluster's links. It has none if the cloud has no security rules, or if they were not examined.
+
+    :param synced_group: the VIP group whose connections survive a failover, if any
+    :param needs_stateless: see `security_view` of the modules
+    :param own: the connections with the nodes themselves
+    """
+
+    links: Sequence[Link] = ()
+    synced_group: str = ""
+    needs_stateless: bool = False
+    own: ConnectionSet = field(default_factory=ConnectionSet)
+
+    @classmethod
+    def of(cls, data: Data) -> SecurityView:
+        """Parse the result of `describe`, or an empty mapping."""
+        if not data:
+            return cls()
+        sets = {key: RuleSet.of(each) for key, each in data["sets"].items()}
+
+        def interfaces(link: Data) -> Iterator[NodeInterface]:
+            for node, (key, name, address) in link["interfaces"].items():
+                if key in data["interfaces"]:
+                    ids = data["interfaces"][key]
+                    yield NodeInterface(
+                        node, name, address, (_UNFILTERED,) if ids is None else tuple(map(sets.__getitem__, ids))
+                    )
+
+        links = [Link(**{**link, "interfaces": {i.node: i for i in interfaces(link)}}) for link in data["links"]]
+        own = between(each.address for link in links for each in link.interfaces.values())
+        return cls(links, data["synced_group"], data["needs_stateless"], own)
+
+    def of_group(self, group: str) -> list[Link]:
+        """Return the links that the clients of a VIP group use."""
+        own = [link for link in self.links if link.group == group]
+        return own + [link for link in self.links if not link.vips and any(each.is_routed for each in own)]
+
+
+def describe(model: Model, facts: Mapping[str, Data], security: Data) -> dict[str, Any]:
+    """Return a `SecurityView` as plain data, which Ansible can pass from task to task.
+
+    :param facts: the fact `cloudvip_vnic` of each node
+    :param security: the key `security` of the result of a cloud's module
+    """
+    first = {
+        node: [fact["vnics"][0][key] for key in ("vnic_id", "interface", "private_ip")] for node, fact in facts.items()
+    }
+    carried: dict[tuple[str, frozenset[str]], list[ModelVip]] = {}
+    for vip in (vip for group in model["groups"] for vip in group["vips"]):
+        carried.setdefault((vip["group"], frozenset(b["vnic_id"] for b in vip["bindings"].values())), []).append(vip)
+    links = [_link(model, vips, first) for vips in carried.values()]
+    if model["router"] and model.get("has_routes") and not any(link["is_first"] for link in links):
+        links.append(_link(model, [], first))
+    return {**security, "links": links, "synced_group": model.get("routing", {}).get("synced_group", "")}
+
+
+def _link(model: Model, vips: Sequence[ModelVip], first: Mapping[str, list[str]]) -> dict[str, Any]:
+    """Return the fields of a `Link`, with the ID, the name and the address of each interface."""
+    bindings = vips[0]["bindings"] if vips else {}
+    interfaces = {node: [b["vnic_id"], b["interface"], b["primary"]] for node, b in bindings.items()} or dict(first)
+    addresses, ipv4 = {vip["address"] for vip in vips}, [vip for vip in vips if ":" not in vip["address"]]
+    settings = [each for each in model.get("routing", {}).get("subnets", ()) if each["vip"] in addresses]
+    return {
+        "group": vips[0]["group"] if vips else "",
+        "vips": [{"name": vip["name"], "address": vip["address"], "ports": vip.get("ports", [])} for vip in vips],
+        "interfaces": interfaces,
+        "subnets": _unique(str(ip_network((vip["address"], vip["prefix"]), strict=False)) for vip in ipv4),
+        "networks": {f"{n['name']} ({n['destination']})": n["destination"] for s in settings for n in s["networks"]},
+        "routes": _unique(route["destination"] for vip in vips for route in vip["routes"]),
+        "is_first": any(own[0] == first[node][0] for node, own in interfaces.items()),
+        "is_routed": not vips or bool(model["router"] and ipv4 and vips[0]["group"] in model.get("routed_groups", ())),
+        "is_isolated": any(each["isolated"] for each in settings),
+        "has_snat": any(each["snat"] for each in settings),
+    }
+
+
+def rules_for_ports(vip: Data) -> list[Rule]:
+    """Return the rules that admit the clients of a VIP's `ports`."""
+    ports = vip.get("ports", ())
+    return [Rule("ingress", protocol_number(p["protocol"]), p["source"], parse_ports(p["ports"])) for p in ports]
+
+
+def matched_by(rules: Iterable[Rule]) -> ConnectionSet:
+    """Return the connections whose first packet any of the rules may match."""
+    return ConnectionSet.union(map(requests_of, rules))
+
+
+def _unique(items: Iterable[str]) -> list[str]:
+    return list(dict.fromkeys(items))

@@ -1,0 +1,36 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This plugin util is PRIVATE to the collection.
+"""What a run tells the user once about the cloud's security rules. None of it is a problem in later verdicts."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+
+from .._base.types import Model
+from .links import Data, SecurityView, rules_for_ports
+from .routers import Router
+from .wording import rule_text
+
+
+def new_customers(model: Model, facts: Mapping[str, Data], view: SecurityView) -> Iterator[str]:
+    """Yield the lines of a notice for each new POD or network whose customers could open no connection.
+
+    :param facts: the fact `cloudvip_vnic` of each node, from before the run has configured the nodes
+    """
+    had_vips = {address for fact in facts.values() for address in fact.get("vips", ())}
+    behind = (fact.get("site", {}).get("behind", {}) for fact in facts.values())
+    had_networks = {text.split()[0] for each in behind for text in each.get("networks", ())}
+    vips = {vip["address"] for link in view.links for vip in link.vips} - had_vips
+    networks = {network for link in view.links for network in link.networks.values()} - had_networks
+    for finding in Router(view, model["nodes"][0]).unserved_customers(vips, networks):
+        yield f"Notice: {finding.text}. If that is not intended:"
+        yield from (f"  -> {step}" for step in finding.remedy.splitlines())
+
+
+def rules_to_add(model: Model) -> Iterator[str]:
+    """Yield the lines that list the rules for the VIPs' `ports`, for a user who manages the security groups."""
+    for vip in (vip for group in model["groups"] for vip in group["vips"] if "ports" in vip):
+        interfaces = ", ".join(f"{node}'s {each['primary']}" for node, each in vip["bindings"].items())
+        yield f"cloudvip_{model['cloud']}_security is false, so VIP {vip['name']} needs rules of yours on {interfaces}:"
+        yield from (f"  - {rule_text(rule)}" for rule in rules_for_ports(vip))

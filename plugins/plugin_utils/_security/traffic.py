@@ -1,0 +1,107 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This plugin util is PRIVATE to the collection.
+"""Sets of connections, by their protocol, the address of the far end, and the server's port."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+from dataclasses import dataclass
+from ipaddress import ip_network
+
+# A range of numbers, with both ends.
+Span = tuple[int, int]
+# The spans of the protocols, the addresses and the ports. A protocol without ports has all of them.
+Box = tuple[Span, Span, Span]
+
+TCP, UDP = 6, 17
+ALL_PROTOCOLS: Span = (0, 255)
+ALL_PORTS: Span = (1, 65535)
+EVERYONE = {4: "0.0.0.0/0", 6: "::/0"}
+# IPv6 addresses are numbered after the IPv4 addresses.
+_FIRST_IPV6 = 2**32
+_ALL_ADDRESSES: Span = (0, _FIRST_IPV6 + 2**128 - 1)
+
+
+def addresses(network: str) -> Span:
+    """Return the numbers of the first and the last address of a network. Raises ValueError."""
+    parsed = ip_network(network, strict=False)
+    offset = _FIRST_IPV6 if parsed.version == 6 else 0
+    return offset + int(parsed.network_address), offset + int(parsed.broadcast_address)
+
+
+@dataclass(frozen=True)
+class ConnectionSet:
+    """A set of connections. It supports `|`, `&` and `-`, and is false if it is empty."""
+
+    boxes: tuple[Box, ...] = ()
+
+    @classmethod
+    def of(cls, protocol: int | None = None, network: str | None = None, ports: Span | None = None) -> ConnectionSet:
+        """Return the connections with this protocol, far end and port. None stands for any."""
+        protocols = ALL_PROTOCOLS if protocol is None else (protocol, protocol)
+        low, high = ports or ALL_PORTS
+        return cls(
+            ((protocols, addresses(network) if network else _ALL_ADDRESSES, (max(low, 1), high)),) if high else ()
+        )
+
+    @classmethod
+    def union(cls, parts: Iterable[ConnectionSet]) -> ConnectionSet:
+        """Return the connections that are in any of the parts."""
+        return cls(tuple(dict.fromkeys(box for part in parts for box in part.boxes)))
+
+    def __bool__(self) -> bool:
+        return bool(self.boxes)
+
+    def __or__(self, other: ConnectionSet) -> ConnectionSet:
+        return ConnectionSet.union((self, other))
+
+    def __and__(self, other: ConnectionSet) -> ConnectionSet:
+        common = (_common(one, two) for one in self.boxes for two in other.boxes)
+        return ConnectionSet(tuple(dict.fromkeys(filter(None, common))))
+
+    def __sub__(self, other: ConnectionSet) -> ConnectionSet:
+        return ConnectionSet(tuple(rest for box in self.boxes for rest in _without(box, other.boxes)))
+
+    def for_any_address(self) -> ConnectionSet:
+        """Return the connections with the same protocols and ports, whatever their far end is."""
+        return ConnectionSet(
+            tuple(dict.fromkeys((protocols, _ALL_ADDRESSES, ports) for protocols, _peers, ports in self.boxes))
+        )
+
+
+def between(networks: Iterable[str]) -> ConnectionSet:
+    """Return all connections whose far end is in one of the networks."""
+    return ConnectionSet.union(ConnectionSet.of(network=network) for network in networks)
+
+
+WITH_PORTS = ConnectionSet.of(TCP) | ConnectionSet.of(UDP)
+
+
+def _common(one: Box, two: Box) -> Box | None:
+    protocols, peers, ports = ((max(a[0], b[0]), min(a[1], b[1])) for a, b in zip(one, two, strict=True))
+    return (protocols, peers, ports) if all(low <= high for low, high in (protocols, peers, ports)) else None
+
+
+def _without(box: Box, cuts: Iterable[Box]) -> Iterator[Box]:
+    """Yield the parts of a box that are in none of the cuts."""
+    # Each part is compared only with the cuts that overlap it, so thousands of networks stay cheap.
+    pending = [(box, list(cuts))]
+    while pending:
+        part, candidates = pending.pop()
+        if overlapping := [common for cut in candidates if (common := _common(part, cut))]:
+            middle = overlapping.pop(len(overlapping) // 2)
+            pending += [(rest, overlapping) for rest in _around(part, middle)]
+        else:
+            yield part
+
+
+def _around(box: Box, inner: Box) -> Iterator[Box]:
+    """Yield the parts of a box that surround a box within it."""
+    spans = list(box)
+    for axis, (low, high) in enumerate(inner):
+        for first, last in ((box[axis][0], low - 1), (high + 1, box[axis][1])):
+            if first <= last:
+                spans[axis] = (first, last)
+                yield spans[0], spans[1], spans[2]
+        spans[axis] = (low, high)
