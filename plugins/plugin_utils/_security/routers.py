@@ -13,7 +13,7 @@ from ...module_utils._cloud.rule_sets import Rule
 from .admission import EGRESS, INGRESS, OPPOSITE, admitted, names_group, requests_of
 from .links import NOT_FOR_CLIENTS, Link, RuleFinding, SecurityView, matched_by
 from .traffic import EVERYONE, WITH_PORTS, ConnectionSet, between
-from .wording import advice, answers_of, listed, place_for_rules, rule_text, traffic_text, with_sets
+from .wording import additions, advice, answers_of, listed, traffic_text, with_sets
 
 _PRIVATE = tuple(map(IPv4Network, ("10.0.0.0/8", "100.64.0.0/10", "172.16.0.0/12", "192.168.0.0/16")))
 # The ports at which a rule for everyone's answers opens none of the cluster's own.
@@ -26,7 +26,9 @@ class Router:
     def __init__(self, view: SecurityView, node: str) -> None:
         self._view, self._node = view, node
         self._links = [link for link in view.links if node in link.interfaces and (link.subnets or not link.vips)]
+        # These are needed again for each of a link's networks, of which there may be thousands.
         self._services = cache(lambda link, direction: self._open(link, direction, self._beyond(link)))
+        self._partners = cache(self._find_partners)
 
     def forwards_nothing(self, group: str) -> Iterator[RuleFinding]:
         """Yield a finding if the routed VIP group could forward nothing but SSH and ICMP."""
@@ -73,8 +75,8 @@ class Router:
             rules: list[Rule] = []
             for way in OPPOSITE:
                 surviving = admitted(sets, way, tracks=False).possibly
-                near = self._destinations(link) if way == EGRESS else far - local - matched_by(link.opened)
-                lost = (admitted(interface.sets, way).surely & self._passing(link, way, far) & near) - surviving
+                near = self._destinations(link) if way == EGRESS else far - (local | matched_by(link.opened))
+                lost = (admitted(interface.sets, way).surely - surviving) & near & self._passing(link, way, far)
                 if way == EGRESS and link.is_first and not link.has_snat:
                     # The nodes need a rule for all destinations themselves, so it does not show where clients go.
                     lost -= (surviving & far).for_any_address()
@@ -89,10 +91,13 @@ class Router:
     def _routed(self, group: str) -> list[Link]:
         return [link for link in self._view.of_group(group) if link.is_routed and link in self._links]
 
-    def _partners(self, link: Link) -> list[Link]:
+    def _find_partners(self, link: Link) -> list[Link]:
         """Return the links to which the packets from a link may be forwarded."""
         others = [each for each in self._links if each is not link and not (link.is_isolated and each.is_isolated)]
-        returns = (not others or link.routes or link.networks) and not link.is_isolated
+        elsewhere = between(self._elsewhere(link))
+        # A route to the link's VIP for a network that is on no other side leads back out of the same interface.
+        has_route_back = any(route == EVERYONE[4] or not between([route]) & elsewhere for route in link.routes)
+        returns = (not others or link.networks or has_route_back) and not link.is_isolated
         return [*others, link] if returns else others
 
     def _beyond(self, link: Link) -> ConnectionSet:
@@ -109,8 +114,8 @@ class Router:
         return _collapsed(network for each in others for network in (*each.subnets, *each.networks.values()))
 
     def _destinations(self, link: Link) -> ConnectionSet:
-        """Return the connections that the inventory's routes send out through a link."""
-        return self._beyond(link) if link.is_first else between(_collapsed([*link.subnets, *link.networks.values()]))
+        """Return the connections that the inventory sends out through a link."""
+        return self._beyond(link) if link.is_first else between(self._expected(link))
 
     def _open(self, link: Link, direction: str, far: ConnectionSet) -> ConnectionSet:
         """Return the protocols and ports for which a link's interface may admit clients with a far end in `far`."""
@@ -146,7 +151,7 @@ class Router:
         """Yield the rules that admit some of the traffic. A POD's rules for any destination get its networks."""
         for rule in (r for each in link.interfaces[self._node].sets for r in each.rules if r.direction == direction):
             is_wide = rule.peer == EVERYONE[4] and direction == EGRESS and not (link.is_first and link.has_snat)
-            peers = [*self._expected(link), *link.subnets] if is_wide else [] if names_group(rule) else [rule.peer]
+            peers = self._expected(link) if is_wide else [] if names_group(rule) else [rule.peer]
             yield from (each for peer in peers if requests_of(each := rule._replace(peer=peer)) & traffic)
 
     def _untracking_advice(self, link: Link, rules: Sequence[Rule]) -> str:
@@ -155,8 +160,7 @@ class Router:
             needed = [each._replace(is_stateless=True) for rule in rules for each in (rule, answers_of(rule))]
         else:
             needed = [answers_of(rule) for rule in rules]
-        needed = [each for rule in needed for each in _for_clients(rule, self._view.needs_stateless)]
-        return f"add to {place_for_rules(interface)}: {listed(map(rule_text, needed), '; ')}"
+        return additions(interface, (e for rule in needed for e in _for_clients(rule, self._view.needs_stateless)))
 
 
 def _for_clients(rule: Rule, has_source_ports: bool) -> list[Rule]:

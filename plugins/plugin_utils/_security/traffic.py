@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
+from functools import cache
 from ipaddress import ip_network
 
 # A range of numbers, with both ends.
@@ -23,6 +24,7 @@ _FIRST_IPV6 = 2**32
 _ALL_ADDRESSES: Span = (0, _FIRST_IPV6 + 2**128 - 1)
 
 
+@cache
 def addresses(network: str) -> Span:
     """Return the numbers of the first and the last address of a network. Raises ValueError."""
     parsed = ip_network(network, strict=False)
@@ -79,8 +81,11 @@ WITH_PORTS = ConnectionSet.of(TCP) | ConnectionSet.of(UDP)
 
 
 def _common(one: Box, two: Box) -> Box | None:
+    for (low, high), (other_low, other_high) in zip(one, two, strict=True):
+        if low > other_high or other_low > high:
+            return None
     protocols, peers, ports = ((max(a[0], b[0]), min(a[1], b[1])) for a, b in zip(one, two, strict=True))
-    return (protocols, peers, ports) if all(low <= high for low, high in (protocols, peers, ports)) else None
+    return protocols, peers, ports
 
 
 def _without(box: Box, cuts: Iterable[Box]) -> Iterator[Box]:

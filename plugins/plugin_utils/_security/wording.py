@@ -7,10 +7,10 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from ...module_utils._cloud.rule_sets import LIST, Rule, RuleSet
+from ...module_utils._cloud.rule_sets import LIST, Rule
 from ...module_utils._security_rules import port_range
 from .admission import INGRESS, OPPOSITE, admitted, requests_of
-from .links import NodeInterface
+from .links import NodeInterface, matched_by
 
 _NAMES = {"all": "all protocols", "6": "TCP", "17": "UDP"}
 _SHOWN = 6
@@ -28,10 +28,10 @@ def rule_text(rule: Rule) -> str:
     return f"{'stateless ' if rule.is_stateless else ''}{rule.direction}, {traffic_text(rule)}"
 
 
-def listed(items: Iterable[object], separator: str = ", ") -> str:
+def listed(items: Iterable[object], separator: str = ", ", most: int = _SHOWN) -> str:
     """Join the distinct items. The end of a long list is only counted."""
     texts = list(dict.fromkeys(map(str, items)))
-    return separator.join(texts if len(texts) <= _SHOWN + 1 else [*texts[:_SHOWN], f"and {len(texts) - _SHOWN} more"])
+    return separator.join(texts if len(texts) <= most + 1 else [*texts[:most], f"and {len(texts) - most} more"])
 
 
 def with_sets(interface: NodeInterface) -> str:
@@ -47,17 +47,21 @@ def answers_of(rule: Rule) -> Rule:
 
 def advice(interface: NodeInterface, rules: Iterable[Rule]) -> str:
     """Return the advice to add rules for an interface, and rules for the answers that would not pass without one."""
+    # A stateless rule wins over a new stateful one, so the answers to its packets need a rule in any case.
+    stateless = [rule for each in interface.sets for rule in each.rules if rule.is_stateless]
+    unanswered = {
+        way: matched_by(rule for rule in stateless if rule.direction == way) - admitted(interface.sets, way).possibly
+        for way in OPPOSITE
+    }
     needed = []
     for rule in rules:
-        trial = (*interface.readable, RuleSet("", "", rules=(rule,)))
-        is_answered = not requests_of(rule) - admitted(trial, rule.direction).possibly
-        needed += (
-            [rule] if is_answered and not rule.is_stateless else [rule, answers_of(rule)._replace(is_stateless=True)]
-        )
-    return f"add to {place_for_rules(interface)}: {listed(map(rule_text, needed), '; ')}"
+        needs_answers = rule.is_stateless or requests_of(rule) & unanswered[rule.direction]
+        needed += [rule, answers_of(rule)._replace(is_stateless=True)] if needs_answers else [rule]
+    return additions(interface, needed)
 
 
-def place_for_rules(interface: NodeInterface) -> str:
-    """Name a list or a group in which a new rule would apply to an interface, and which no run overwrites."""
+def additions(interface: NodeInterface, rules: Iterable[Rule]) -> str:
+    """Return the advice to add exactly these rules, to a list or a group of the interface that no run overwrites."""
     own = [each for each in interface.readable if not each.name.startswith("cloudvip-")]
-    return str(next((each for each in own if each.kind == LIST), next(iter(own), f"a security group of {interface}")))
+    place = next((each for each in own if each.kind == LIST), next(iter(own), f"a security group of {interface}"))
+    return f"add to {place}: {listed(map(rule_text, rules), '; ', 2 * _SHOWN)}"

@@ -1,0 +1,72 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Which connections an interface admits, and the sets in which the answer comes."""
+
+import itertools
+import random
+
+import pytest
+from ansible_collections.cloudvip.ha.plugins.module_utils._cloud.rule_sets import GROUP, LIST, Rule, RuleSet
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._security.admission import admitted
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._security.traffic import TCP, ConnectionSet
+
+WORLD = "0.0.0.0/0"
+HTTPS = Rule("ingress", "6", WORLD, (443, 443))
+UNTRACKED = HTTPS._replace(is_stateless=True)
+ANSWERS = Rule("egress", "6", WORLD, source_ports=(443, 443))
+CLIENT = ConnectionSet.of(TCP, "192.0.2.7", (443, 443))
+
+
+def outcome(*rules, problem="", **options):
+    sets = (RuleSet(LIST, "list", rules=rules), RuleSet(GROUP, "group", problem=problem))
+    surely, possibly = admitted(sets, "ingress", **options)
+    return "yes" if surely & CLIENT else "perhaps" if possibly & CLIENT else "no"
+
+
+@pytest.mark.parametrize(
+    ("rules", "expected"),
+    [
+        ([], "no"),
+        ([HTTPS], "yes"),
+        ([HTTPS._replace(protocol="17")], "no"),
+        ([HTTPS._replace(ports=(444, 500))], "no"),
+        ([HTTPS._replace(peer="192.0.2.8/29")], "no"),
+        ([HTTPS._replace(peer="::/0")], "no"),
+        ([HTTPS._replace(direction="egress")], "no"),
+        ([HTTPS._replace(source_ports=(53, 53))], "no"),
+        ([Rule("ingress", "all", "192.0.2.0/24")], "yes"),
+        ([HTTPS._replace(peer="sg-1")], "perhaps"),
+        ([UNTRACKED], "no"),
+        ([UNTRACKED, HTTPS], "no"),
+        ([UNTRACKED, ANSWERS], "yes"),
+        ([UNTRACKED, ANSWERS._replace(source_ports=None, ports=(443, 443))], "no"),
+    ],
+)
+def test_a_connection_needs_a_rule_and_without_tracking_another_for_its_answers(rules, expected):
+    assert outcome(*rules) == expected
+
+
+def test_a_new_holder_passes_a_connection_only_if_its_answers_have_a_rule():
+    assert (outcome(HTTPS, tracks=False), outcome(HTTPS, ANSWERS, tracks=False)) == ("no", "yes")
+
+
+def test_rules_that_cannot_be_read_may_admit_anything():
+    assert outcome(problem="denied") == "perhaps"
+
+
+def test_the_operators_agree_with_those_of_plain_sets():
+    draw = random.Random(1)
+
+    def drawn():
+        boxes = [
+            tuple(tuple(sorted(draw.choices(range(5), k=2))) for _axis in range(3)) for _ in range(draw.randrange(5))
+        ]
+        return ConnectionSet(tuple(boxes))
+
+    def points(connections):
+        return {p for box in connections.boxes for p in itertools.product(*(range(a, b + 1) for a, b in box))}
+
+    for one, two in ((drawn(), drawn()) for _ in range(300)):
+        assert points(one - two) == points(one) - points(two)
+        assert points(one & two) == points(one) & points(two)
+        assert points(one | two) == points(one) | points(two)
+        assert bool(one - two) == bool(points(one) - points(two))

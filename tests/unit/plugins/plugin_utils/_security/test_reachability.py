@@ -1,0 +1,443 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The verdict on clusters behind security rules, from the inventory and the rules to the user's last line."""
+
+import json
+import re
+
+import pytest
+from ansible_collections.cloudvip.ha.plugins.module_utils._cloud.rule_sets import (
+    GROUP,
+    LIST,
+    Rule,
+    RuleSet,
+    security_view,
+)
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.problems import RefusalError
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._inventory.review import vip_model
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._operations import maintenance, move, update
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._operations.drill import drill_plan
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._operations.removal import removal_plan
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._reports.statuses import ClusterStatuses
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._reports.verdict import ALL_IS_WELL, judge, report
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._security import notices
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._security.links import SecurityView, describe
+
+from tests.unit.plugins.plugin_utils._reports.test_verdict import node
+
+WORLD, VENDOR, CUSTOMER, SECOND = "0.0.0.0/0", "172.20.0.0/24", "172.16.1.0/24", "172.16.2.0/24"
+ALL_OUT = Rule("egress", "all", WORLD)
+DEFAULT = (Rule("ingress", "6", WORLD, (22, 22)), Rule("ingress", "1", WORLD), ALL_OUT)
+HTTPS = Rule("ingress", "6", WORLD, (443, 443))
+SHOP = {"name": "shop", "address": "10.0.0.50/24"}
+TABLE = "ocid1.routetable.oc1..a"
+TRANSIT = {"name": "transit", "address": "10.0.0.50/24", "routes": [{"route_table_id": TABLE, "destination": CUSTOMER}]}
+POD = {
+    "name": "pod",
+    "address": "10.0.1.50/24",
+    "snat": True,
+    "isolated": True,
+    "networks": [{"name": "acme", "destination": CUSTOMER}],
+    "routes": [{"route_table_id": TABLE, "destination": VENDOR}],
+}
+
+
+def listener(port, unit="web", address="0.0.0.0", program="nginx"):
+    return {"address": address, "port": port, "program": program, "unit": unit}
+
+
+def stateless(network, protocol="all", port=None):
+    """The rules for the connections that the network opens; without a port, also for those to it."""
+    ports = port and (port, port)
+    return Rule("ingress", protocol, network, ports, None, True), Rule("egress", protocol, network, None, ports, True)
+
+
+class Cloud:
+    """A cluster whose holder is n1. Each subnet has the default list, and `groups` has each node's further sets."""
+
+    def __init__(self, *vips, nodes=2, needs_stateless=True, **settings):
+        self.facts = {
+            f"n{n}": {
+                "instance_id": f"ocid1.instance.{n}",
+                "vnics": [
+                    {
+                        "vnic_id": f"n{n}-{third}", "mac": f"02:00:00:00:0{third}:0{n}", "interface": f"eth{third}",
+                        "private_ip": f"10.0.{third}.1{n}", "subnet_cidr": f"10.0.{third}.0/24",
+                        "virtual_router_ip": f"10.0.{third}.1",
+                    }
+                    for third in range(3)
+                ],
+            }
+            for n in range(1, nodes + 1)
+        }  # fmt: skip
+        self.model = vip_model(list(vips), cluster="web", nodes=list(self.facts), vnics=self.facts, **settings)
+        self.lists, self.groups = [list(DEFAULT) for _ in range(3)], {name: [] for name in self.facts}
+        self.needs_stateless, self.services = needs_stateless, {}
+        self.holder = {"listeners": [], "udp_listeners": []}
+
+    @property
+    def examined(self):
+        interfaces = {
+            f"{name}-{third}": [RuleSet(LIST, f"list{third}", f"subnet{third}", tuple(rules)), *groups]
+            for name, groups in self.groups.items()
+            for third, rules in enumerate(self.lists)
+        }
+        security = describe(self.model, self.facts, security_view(interfaces, self.needs_stateless))
+        return json.loads(json.dumps({"security": security}))
+
+    @property
+    def answers(self):
+        statuses = {name: node(holds=name == "n1", services=self.services, maintenance=None) for name in self.facts}
+        for status in statuses.values():
+            group = status["groups"]["a"]
+            vips = [
+                {**group["vips"][0], "name": v["name"], "address": v["address"]}
+                for v in self.model["groups"][0]["vips"]
+            ]
+            status["groups"] = {"main": {**group, "vips": vips, "lingering": None}}
+        statuses["n1"] |= self.holder
+        return {name: {"rc": 0, "stdout": json.dumps(status)} for name, status in statuses.items()}
+
+    @property
+    def statuses(self):
+        return ClusterStatuses.of(self.answers, "web", self.examined)
+
+    def verdict(self):
+        judged = judge(self.statuses)
+        return "\n".join([*judged.lines(), judged.result] if judged.problems else report([judged], False)[2:])
+
+    def is_well(self):
+        return self.verdict().endswith(ALL_IS_WELL)
+
+    def notices(self, had_vips=(), had_networks=()):
+        behind = {"networks": [f"{network} of somebody" for network in had_networks]}
+        facts = {name: {"vips": list(had_vips), "site": {"behind": behind}} for name in self.facts}
+        return "\n".join(notices.new_customers(self.model, facts, SecurityView.of(self.examined["security"])))
+
+    def follow(self, advice):
+        """Add the rules that a message prints to the lists that it names."""
+        steps = re.findall(r"add to the security list 'subnet(\d)' \(list\d\): (.*)", advice)
+        assert steps, advice
+        pattern = (
+            r"(stateless )?(\w+), (all protocols|TCP|UDP) ?([\d-]*)(?: ?with source port ([\d-]+))? (?:from|to) (\S+)"
+        )
+        for third, rules in steps:
+            for text in rules.split("; "):
+                flag, direction, protocol, *ports, peer = re.fullmatch(pattern, text).groups()
+                spans = [(int(p.split("-")[0]), int(p.split("-")[-1])) if p else None for p in ports]
+                number = {"TCP": "6", "UDP": "17"}.get(protocol, "all")
+                self.lists[int(third)].append(Rule(direction, number, peer, *spans, bool(flag)))
+
+
+def routers(*more, **settings):
+    cloud = Cloud(TRANSIT, POD, *more, **settings)
+    cloud.lists[0] += stateless(VENDOR)
+    cloud.lists[1] += stateless(CUSTOMER)
+    return cloud
+
+
+def web_server(*ports, **keys):
+    cloud = Cloud({**SHOP, **keys})
+    cloud.services, cloud.holder["listeners"] = {"web": "active"}, [listener(port) for port in ports]
+    return cloud
+
+
+def only_on_the_holder(*rules, nodes=2):
+    cloud = Cloud(SHOP, nodes=nodes)
+    cloud.holder["listeners"] = [listener(443), listener(2222, "sshd", program="sshd")]
+    cloud.groups["n1"] = [RuleSet(GROUP, "group1", "clients", rules)]
+    return cloud
+
+
+# Routers
+
+
+@pytest.mark.parametrize("needs_stateless", [True, False])
+def test_routers_behind_the_default_lists_are_not_well_until_the_printed_rules_are_added(needs_stateless):
+    cloud = Cloud(TRANSIT, POD, sync_connections=True, needs_stateless=needs_stateless)
+
+    verdict = cloud.verdict()
+
+    assert judge(cloud.statuses).is_critical
+    assert (
+        "nothing but SSH and ICMP: n1's interface eth0 (10.0.0.11), with the security list 'subnet0' (list0)" in verdict
+    )
+    assert (f"ingress, all protocols from {VENDOR}" in verdict, f"from {WORLD}" in verdict) == (True, False)
+    assert cloud.notices() == ""
+    cloud.follow(verdict)
+    assert cloud.is_well(), cloud.verdict()
+
+
+@pytest.mark.parametrize(
+    ("transit", "pod"),
+    [
+        ([Rule("ingress", "6", "172.20.0.5/32", (8443, 8443))], []),
+        ([], [Rule("ingress", "17", CUSTOMER, (514, 514))]),
+        ([Rule("ingress", "all", "ocid1.networksecuritygroup.vendor")], []),
+    ],
+)
+def test_one_narrow_rule_is_enough_for_routers(transit, pod):
+    cloud = Cloud(TRANSIT, POD)
+    cloud.lists[0] += transit
+    cloud.lists[1] += pod
+
+    assert cloud.is_well(), cloud.verdict()
+
+
+@pytest.mark.parametrize(
+    ("transit", "pod"),
+    [
+        pytest.param([*DEFAULT, *stateless(CUSTOMER)], [*DEFAULT, *stateless(VENDOR)], id="swapped subnets"),
+        pytest.param([*DEFAULT, Rule("ingress", "all", VENDOR)], DEFAULT[:2], id="no egress"),
+        pytest.param([*DEFAULT[:2], stateless(VENDOR)[0]], DEFAULT, id="no rule for the answers"),
+        pytest.param([*DEFAULT, Rule("ingress", "all", "10.0.0.12/32")], DEFAULT, id="only the other node"),
+        pytest.param([*DEFAULT, Rule("ingress", "17", "10.0.0.0/24", (5405, 5412))], DEFAULT, id="only corosync"),
+    ],
+)
+def test_rules_that_let_no_client_through_both_interfaces_do_not_count(transit, pod):
+    cloud = Cloud(TRANSIT, POD)
+    cloud.lists[:2] = [list(transit), list(pod)]
+
+    assert "forward nothing but SSH and ICMP" in cloud.verdict()
+    cloud.follow(cloud.verdict())
+    assert cloud.is_well(), cloud.verdict()
+
+
+def test_a_nat_pair_with_one_interface_needs_its_clients_and_with_connection_sync_their_answers():
+    nat = {**TRANSIT, "snat": True, "routes": [{"route_table_id": TABLE, "destination": WORLD}]}
+    cloud = Cloud(nat, sync_connections=True, needs_stateless=False)
+
+    assert "ingress, all protocols from 10.0.0.0/8" in cloud.verdict()
+    cloud.follow(cloud.verdict())
+    assert f"ingress, TCP 5413-65535 from {WORLD}" in cloud.verdict()
+    cloud.follow(cloud.verdict())
+    assert cloud.is_well(), cloud.verdict()
+
+
+def test_a_new_network_without_a_rule_gets_a_notice_once_and_no_alarm():
+    cloud = Cloud(TRANSIT, {**POD, "networks": [*POD["networks"], {"name": "new", "destination": SECOND}]})
+    cloud.lists[1] += stateless(CUSTOMER)
+    vips = ["10.0.0.50", "10.0.1.50"]
+
+    notice = cloud.notices(vips, [CUSTOMER])
+
+    assert f"the customers in new ({SECOND}) can open no connection" in notice
+    assert "n1's interface eth1 (10.0.1.11), with the security list 'subnet1'" in notice
+    assert (cloud.notices(vips, [CUSTOMER, SECOND]), cloud.is_well()) == ("", True)
+    cloud.follow(notice)
+    assert cloud.notices(vips, [CUSTOMER]) == ""
+
+
+def test_a_new_pod_without_networks_has_its_customers_in_its_subnet():
+    cloud = routers({"name": "pod2", "address": "10.0.2.50/24"}, sync_connections=True)
+    cloud.lists[2] += [Rule("ingress", "all", "192.168.0.0/16", is_stateless=True)]
+
+    notice = cloud.notices(["10.0.0.50", "10.0.1.50"], [CUSTOMER])
+
+    assert "the customers in pod2 (10.0.2.0/24) can open no connection" in notice
+    assert "'subnet2' (list2): stateless ingress, all protocols from 10.0.2.0/24; stateless egress" in notice
+
+
+def test_the_notice_names_the_way_out_if_only_that_is_closed():
+    cloud = Cloud(TRANSIT, POD)
+    cloud.lists[0] = [Rule("ingress", "all", VENDOR)]
+    cloud.lists[1] += stateless(CUSTOMER)
+
+    assert "can open no connection, apart from SSH and ICMP: n1's interface eth0" in cloud.notices()
+    cloud.follow(cloud.notices())
+    assert cloud.notices() == ""
+
+
+def test_stateless_rules_beside_the_default_list_keep_the_connections():
+    cloud = routers(sync_connections=True)
+    cloud.lists[0] += [Rule("ingress", "6", "10.9.0.0/24", (9100, 9100))]
+    cloud.holder["listeners"] = [listener(9100, "exporter")]
+
+    assert cloud.is_well(), cloud.verdict()
+
+
+@pytest.mark.parametrize(
+    ("transit", "pod", "named"),
+    [
+        ([Rule("ingress", "6", VENDOR, (443, 443))], stateless(CUSTOMER), f"eth0 .* admits TCP 443 from {VENDOR}"),
+        (stateless(VENDOR), [], f"eth1 .* admits all protocols to {CUSTOMER}"),
+        ([], stateless(CUSTOMER), f"eth0 .* admits all protocols to {VENDOR}"),
+    ],
+)
+def test_forwarding_by_stateful_rules_is_a_defect_only_with_connection_sync(transit, pod, named):
+    plain, synced = Cloud(TRANSIT, POD), Cloud(TRANSIT, POD, sync_connections=True)
+    for cloud in (plain, synced):
+        cloud.lists[0] += transit
+        cloud.lists[1] += pod
+
+    assert plain.is_well()
+    assert re.search(f"{named}.* only by stateful rules", synced.verdict()), synced.verdict()
+    assert not judge(synced.statuses).is_critical
+    synced.follow(synced.verdict())
+    assert synced.is_well(), synced.verdict()
+
+
+def test_a_standby_that_would_refuse_forwarded_traffic_on_its_way_out_would_not_take_over():
+    cloud = routers()
+    cloud.lists[1] = list(DEFAULT[:2])
+    cloud.groups["n1"] = [RuleSet(GROUP, "group1", "customers", (Rule("egress", "all", CUSTOMER),))]
+
+    assert (
+        f"n2: would not take over: n2's interface eth1 (10.0.1.12) refuses all protocols to {CUSTOMER}"
+        in cloud.verdict()
+    )
+
+
+# Services
+
+
+def test_a_service_whose_ports_are_all_closed_is_not_well_and_the_advice_is_ports():
+    cloud = web_server(80, 443)
+
+    verdict = cloud.verdict()
+
+    assert "no client can reach web: TCP 80, TCP 443 is closed by the security rules of n1's interface eth0" in verdict
+    assert "give VIP shop `ports: [{port: 80, from: '0.0.0.0/0'}]`" in verdict
+    assert judge(cloud.statuses).fails(strict=True)
+    assert not judge(cloud.statuses, with_clients=False).problems
+    cloud.follow(verdict)
+    assert cloud.is_well()
+
+
+@pytest.mark.parametrize("peer", ["198.51.100.7/32", "sg-load-balancer"])
+def test_one_port_for_one_client_is_enough_for_a_service(peer):
+    cloud = web_server(80, 443)
+    cloud.lists[0] += [HTTPS._replace(peer=peer)]
+
+    assert cloud.is_well()
+
+
+@pytest.mark.parametrize(
+    "sockets", [[], [listener(80, address="127.0.0.1")], [listener(80, address="10.0.0.11")], [listener(80, "other")]]
+)
+def test_a_service_that_does_not_listen_for_the_vip_needs_no_port(sockets):
+    cloud = web_server()
+    cloud.holder["listeners"] = sockets
+
+    assert cloud.is_well()
+
+
+def test_a_port_counts_only_if_both_the_cloud_and_the_firewall_admit_it():
+    cloud = web_server(80, 443)
+    cloud.lists[0] += [HTTPS]
+    cloud.holder["closed_at_vips"] = {"10.0.0.50": {"tcp": [[81, 65535]], "udp": []}}
+    assert "by the firewall of n1" in cloud.verdict()
+
+    cloud.holder["udp_listeners"] = [listener(53, address="10.0.0.50")]
+    cloud.lists[0] += [Rule("ingress", "17", WORLD, (53, 53))]
+    assert cloud.is_well()
+
+
+def test_the_firewall_is_judged_without_a_cloud():
+    cloud = web_server(80)
+    cloud.holder["closed_at_vips"] = {"10.0.0.50": {"tcp": [[23, 65535]], "udp": []}}
+
+    verdict = judge(ClusterStatuses.of(cloud.answers, "web"))
+
+    assert verdict.result == "Cluster 'web' has its VIPs, but no client can reach its services."
+
+
+def test_an_entry_of_ports_that_the_cloud_refuses_is_not_well():
+    cloud = web_server(ports=[{"port": 443, "from": WORLD}])
+    cloud.lists[0] += [HTTPS._replace(peer="10.0.0.0/8")]
+
+    assert f"VIP shop has the port TCP 443 from {WORLD}, refused by n1's interface eth0" in cloud.verdict()
+    cloud.follow(cloud.verdict())
+    assert cloud.is_well()
+
+
+# Standbys
+
+
+@pytest.mark.parametrize("rule", [HTTPS, HTTPS._replace(peer="sg-load-balancer"), Rule("ingress", "50", WORLD)])
+def test_a_standby_outside_of_the_holders_group_would_not_take_over(rule):
+    cloud = only_on_the_holder(rule)
+
+    verdict = cloud.verdict()
+
+    assert re.search(
+        r"n2: would not take over: n2's interface eth0 .* refuses .* n1 admits by the security group 'clients'", verdict
+    )
+    assert "-> add n2's interface eth0 (10.0.0.12) to the security group 'clients' (group1)" in verdict
+    assert "cannot fail over" in verdict
+
+
+def test_after_a_failover_to_that_standby_the_cluster_is_not_well_either():
+    cloud = only_on_the_holder()
+    cloud.groups["n2"] = [RuleSet(GROUP, "group2", "clients", (HTTPS,))]
+
+    assert "n1's interface eth0 (10.0.0.11) refuses TCP 443 from 0.0.0.0/0, which n2 admits" in cloud.verdict()
+
+
+@pytest.mark.parametrize(
+    ("holder", "standby"),
+    [
+        pytest.param([HTTPS], [HTTPS._replace(peer="0.0.0.0/1"), HTTPS._replace(peer="128.0.0.0/1")], id="other words"),
+        pytest.param([Rule("ingress", "6", "192.0.2.0/24", (2222, 2222))], [], id="SSH at another port"),
+        pytest.param([Rule("ingress", "all", "10.0.0.12/32")], [Rule("ingress", "all", "10.0.0.11/32")], id="peers"),
+        pytest.param([HTTPS._replace(peer="::/0")], [], id="IPv6 without such a VIP"),
+        pytest.param([Rule("egress", "6", "::/0")], [], id="a server's own connections"),
+    ],
+)
+def test_groups_that_differ_for_no_client_raise_no_alarm(holder, standby):
+    cloud = only_on_the_holder(*holder)
+    cloud.groups["n2"] = [RuleSet(GROUP, "group2", "other", tuple(standby))]
+
+    assert cloud.is_well(), cloud.verdict()
+
+
+def test_a_rule_for_a_group_that_both_nodes_have_does_not_hide_a_difference():
+    cloud = only_on_the_holder(HTTPS)
+    cloud.lists[0] += [Rule("ingress", "all", "sg-default")]
+
+    assert "cannot fail over" in cloud.verdict()
+
+
+@pytest.mark.parametrize(
+    ("rule", "standby", "line"),
+    [
+        (HTTPS._replace(ports=(9100, 9100)), None, "n2's interface eth0 (10.0.0.12) may refuse TCP 9100"),
+        (HTTPS, RuleSet(GROUP, "group2", rules=(HTTPS._replace(peer="pl-1"),)), "may refuse TCP 443"),
+        (HTTPS, RuleSet(GROUP, "group2", problem="404"), "the rules of the security group group2 cannot be read"),
+    ],
+)
+def test_what_cannot_be_judged_is_untested(rule, standby, line):
+    cloud = only_on_the_holder(rule)
+    cloud.groups["n2"] = [standby] if standby else []
+
+    assert [each for each in cloud.verdict().splitlines() if each.startswith("untested: ") and line in each]
+    assert cloud.verdict().endswith("All is well, but not everything is tested.")
+
+
+def test_no_playbook_moves_a_group_to_a_standby_that_would_refuse_its_clients():
+    cloud = only_on_the_holder(HTTPS, nodes=3)
+    cloud.groups["n3"] = cloud.groups["n1"]
+    answers, examined, nodes = cloud.answers, cloud.examined, list(cloud.facts)
+    hostvars = {name: {"cloudvip_cluster": "web", "status": answers[name], "verdict_cloud": examined} for name in nodes}
+    refusal = "n2 would not take over: n2's interface eth0"
+
+    assert move.plan(answers, "", "", examined=examined)["moves"][0]["target"] == "n3"
+    for operation in (
+        lambda: move.plan(answers, "", "n2", force=True, examined=examined),
+        lambda: update.plan("web", "n1", answers, examined),
+        lambda: maintenance.check(cloud.statuses, "n1", is_on=True),
+    ):
+        with pytest.raises(RefusalError, match=refusal):
+            operation()
+    assert refusal in drill_plan(nodes, hostvars, "status")["problems"][0]
+    assert refusal in removal_plan(nodes, "n1", nodes, hostvars, "status")["problems"][0]
+    maintenance.check(cloud.statuses, "n2", is_on=True)
+
+
+def test_a_thousand_customers_with_a_rule_for_every_fifth_are_judged():
+    networks = [{"name": f"c{n}", "destination": f"172.{17 + n // 128}.{n % 128 * 2}.0/24"} for n in range(1000)]
+    cloud = Cloud(TRANSIT, {**POD, "networks": networks, "routes": []}, sync_connections=True)
+    cloud.lists[0] += stateless("192.168.0.0/24")
+    cloud.lists[1] = [rule for each in networks[::5] for rule in stateless(each["destination"])]
+
+    assert cloud.is_well(), cloud.verdict()
+    assert "and 794 more can open no connection" in cloud.notices()
