@@ -4,10 +4,10 @@
 from __future__ import annotations
 
 import hashlib
-from collections.abc import Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, replace
 from importlib import resources
-from ipaddress import IPv4Address, IPv4Network, IPv6Network
+from ipaddress import IPv4Address, IPv4Network, IPv6Network, ip_network
 from pathlib import Path
 from typing import Any
 
@@ -21,8 +21,8 @@ API_ADDRESS = "198.18.0.1"
 # The machine routes them to the lab, so they are from the range that the lab has for its API and its uplinks.
 PUBLIC_ADDRESSES = IPv4Network("198.18.113.0/24")
 METADATA_ADDRESS = "169.254.169.254"
-_PROTOCOLS = {"all": "all", "icmp": "1", "tcp": "6", "udp": "17", "vrrp": "112"}
-_ANYTHING = ({"from": "0.0.0.0/0", "protocol": "all"},)
+_PROTOCOLS = {"all": "all", "icmp": "1", "tcp": "6", "udp": "17", "icmpv6": "58", "vrrp": "112"}
+_ANYWHERE, _ANYWHERE6 = IPv4Network("0.0.0.0/0"), IPv6Network("::/0")
 
 
 class TopologyError(ValueError):
@@ -54,37 +54,35 @@ class RouteRule:
 
 
 @dataclass(frozen=True)
-class IngressRule:
-    """A rule of a subnet's security list.
+class ListRule:
+    """A rule of a subnet's security list. `peer` is the source for ingress, and the destination for egress.
 
-    `protocol` is `all` or a number, `ports` are the destination's (None: all of them).
+    `protocol` is `all` or a number, `ports` are the destination's (None: all of them), and `icmp` is a type, or a type
+    and a code.
     """
 
-    source: IPv4Network
+    peer: IPv4Network | IPv6Network
     protocol: str
     ports: tuple[int, int] | None = None
-
-    @classmethod
-    def parse(cls, data: Mapping[str, Any]) -> IngressRule:
-        """Read `{from: CIDR, protocol: NAME, ports: 22}` or `ports: 5405-5412`. Raises KeyError and ValueError."""
-        ports = [int(p) for p in str(data["ports"]).split("-")] if "ports" in data else []
-        return cls(IPv4Network(data["from"]), _PROTOCOLS[data["protocol"]], (ports[0], ports[-1]) if ports else None)
+    source_ports: tuple[int, int] | None = None
+    icmp: tuple[int, ...] = ()
+    stateless: bool = False
 
 
 @dataclass(frozen=True)
 class Subnet:
     """`ipv6` is its IPv6 prefix where it has one.
 
-    `ingress` is what its security list lets in, or the security group of its ports: anything, unless the file says
-    otherwise. `provider`: in OpenStack, it belongs to the operator and not to the project. `behind`: in Oracle
-    Cloud, the subnet with which it is peered, and from which alone it can be reached. `outside`: in AWS, it is
-    no part of the VPC, and only Elastic IPs reach it.
+    `ingress` and `egress` are the rules of its security list. `provider`: in OpenStack, it belongs to the operator and
+    not to the project. `behind`: in Oracle Cloud, the subnet with which it is peered, and from which alone it can be
+    reached. `outside`: in AWS, it is no part of the VPC, and only Elastic IPs reach it.
     """
 
     name: str
     cidr: IPv4Network
     routes: tuple[RouteRule, ...]
-    ingress: tuple[IngressRule, ...]
+    ingress: tuple[ListRule, ...]
+    egress: tuple[ListRule, ...]
     ipv6: IPv6Network | None = None
     provider: bool = False
     behind: str | None = None
@@ -97,6 +95,11 @@ class Subnet:
     @property
     def gateway(self) -> IPv4Address:
         return self.cidr.network_address + 1
+
+    @property
+    def group_rules(self) -> tuple[ListRule, ...]:
+        """The rules for the security group of its ports in AWS and OpenStack, where all rules are stateful."""
+        return tuple(r for r in self.ingress if r.peer.version == 4 and not r.icmp and not r.source_ports)
 
 
 @dataclass(frozen=True)
@@ -187,12 +190,13 @@ class Topology:
 def parse(data: Mapping[str, Any]) -> Topology:
     """Build a Topology from a topology file's content. Raises TopologyError with the key and the value at fault."""
     try:
+        cidrs = tuple(IPv4Network(c) for c in data["cidrs"])
         subnets = tuple(
             Subnet(
                 name,
                 IPv4Network(s["cidr"]),
                 tuple(RouteRule(IPv4Network(r["to"]), IPv4Address(r["via"])) for r in s.get("routes", ())),
-                tuple(IngressRule.parse(r) for r in s.get("ingress", _ANYTHING)),
+                *_security_list(s, cidrs),
                 IPv6Network(s["ipv6"]) if "ipv6" in s else None,
                 bool(s.get("provider", False)),
                 s.get("behind"),
@@ -216,7 +220,7 @@ def parse(data: Mapping[str, Any]) -> Topology:
         )
         topology = Topology(
             data["name"],
-            tuple(IPv4Network(c) for c in data["cidrs"]),
+            cidrs,
             subnets,
             instances,
             tuple(Flow(f["from"], f["to"]) for f in data.get("flows", ())),
@@ -226,6 +230,42 @@ def parse(data: Mapping[str, Any]) -> Topology:
         raise TopologyError(f"topology: {type(error).__name__}: {error}") from error
     _check(topology)
     return topology
+
+
+def _security_list(
+    subnet: Mapping[str, Any], vcn: Iterable[IPv4Network]
+) -> tuple[tuple[ListRule, ...], tuple[ListRule, ...]]:
+    """Return a subnet's rules for ingress and for egress. Raises KeyError and ValueError."""
+    anywhere = (_ANYWHERE, _ANYWHERE6) if "ipv6" in subnet else (_ANYWHERE,)
+    ingress, egress = tuple(_rules(subnet.get("ingress", ()), "from")), tuple(_rules(subnet.get("egress", ()), "to"))
+    stateful = tuple(ListRule(network, "all") for network in anywhere)
+    if subnet.get("default_rules"):
+        ssh = [ListRule(network, "6", (22, 22)) for network in anywhere]
+        errors = [ListRule(_ANYWHERE, "1", icmp=(3, 4)), *(ListRule(cidr, "1", icmp=(3,)) for cidr in vcn)]
+        errors += [ListRule(_ANYWHERE6, "58", icmp=(2, 0))] if "ipv6" in subnet else []
+        return (*ssh, *errors, *ingress), (*stateful, *egress)
+    if "ingress" in subnet:
+        return ingress, egress if "egress" in subnet else stateful
+    stateless = tuple(replace(rule, stateless=True) for rule in stateful)
+    return stateless, egress if "egress" in subnet else stateless
+
+
+def _rules(entries: Iterable[Mapping[str, Any]], end: str) -> Iterator[ListRule]:
+    """Read entries such as `{from: CIDR, protocol: udp, ports: 5405-5412}`. A list of networks gives a rule each."""
+    for entry in entries:
+        if unknown := entry.keys() - {end, "protocol", "ports", "source_ports", "stateless"}:
+            raise ValueError(f"the rule {entry} cannot have {', '.join(sorted(unknown))}")
+        ports, source_ports = (_range(entry[key]) if key in entry else None for key in ("ports", "source_ports"))
+        protocol, stateless = _PROTOCOLS[entry["protocol"]], bool(entry.get("stateless"))
+        if (ports or source_ports) and entry["protocol"] not in ("tcp", "udp"):
+            raise ValueError(f"the rule {entry} cannot have ports: only tcp and udp do")
+        for peer in entry[end] if isinstance(entry[end], list) else [entry[end]]:
+            yield ListRule(ip_network(peer), protocol, ports, source_ports, stateless=stateless)
+
+
+def _range(ports: int | str) -> tuple[int, int]:
+    low, _, high = str(ports).partition("-")
+    return int(low), int(high or low)
 
 
 def _next(node: Instance) -> Instance:

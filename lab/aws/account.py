@@ -117,10 +117,10 @@ def furnish(shape: Topology) -> Account:
         rules = [
             {
                 "IpProtocol": {"all": "-1", "1": "icmp", "6": "tcp", "17": "udp"}.get(rule.protocol, rule.protocol),
-                "IpRanges": [{"CidrIp": str(rule.source)}],
+                "IpRanges": [{"CidrIp": str(rule.peer)}],
                 **(dict(zip(("FromPort", "ToPort"), rule.ports, strict=True)) if rule.ports else {}),
             }
-            for rule in subnet.ingress
+            for rule in subnet.group_rules
         ]
         objects[group] = new_group(group, subnet.name) | {"IpPermissions": rules}
     for instance in shape.instances:

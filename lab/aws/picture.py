@@ -36,7 +36,7 @@ def view(shape: Topology, account: Account) -> View:
             account.objects.get(key),
         )
         ports.append(
-            Port(*where, not found["SourceDestCheck"], tuple(_admissions(account, key)))
+            Port(*where, not found["SourceDestCheck"], tuple(_admissions(account, key)), admits_errors=True)
             if found
             else Port(*where, False)
         )

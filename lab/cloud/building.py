@@ -13,11 +13,11 @@ from ipaddress import IPv4Network
 from typing import Any, NamedTuple
 
 from lab.cloud import iaas, nsg
-from lab.cloud.call import Call, Operation, Reply, page
+from lab.cloud.call import Call, Operation, Reply, page, typed
 from lab.cloud.errors import ApiError, invalid, missing, not_found
 from lab.cloud.names import AVAILABILITY_DOMAINS, COMPARTMENT_ID, TENANCY_ID, availability_domain
 from lab.cloud.records import changed, find, now
-from lab.cloud.security import SecurityList
+from lab.cloud.security import SecurityList, SecurityRule
 from lab.cloud.state import Cloud, Instance
 from lab.cloud.state.building import refuse_in_use
 from lab.topology import ocid
@@ -28,7 +28,7 @@ _CHOSEN_FAULT_DOMAIN = "FAULT-DOMAIN-2"
 # A change of these attributes restarts a running instance.
 _HARDWARE = ("shape", "shapeConfig", "faultDomain")
 _SETTINGS = ("instanceOptions", "displayName", "metadata", "extendedMetadata", "freeformTags", "definedTags")
-_RULES = ("ingressSecurityRules", "egressSecurityRules")
+_RULES = {"ingressSecurityRules": "INGRESS", "egressSecurityRules": "EGRESS"}
 Body = dict[str, Any]
 
 
@@ -79,31 +79,39 @@ async def _add_route_table(call: Call, key: str, body: Body) -> None:
     await call.cloud.update_route_table(key, rules)
 
 
-async def _put_security_list(call: Call, key: str, body: Body) -> None:
-    # A rule for one type of ICMP is only shown: the fabric lets in the errors that belong to a connection.
-    rules = [
-        nsg.parse_rule(call, {**rule, "direction": "INGRESS", "sourceType": "CIDR_BLOCK"})
-        for rule in body.get("ingressSecurityRules", ())
-        if "icmpOptions" not in rule
-    ]
-    await call.cloud.put_security_list(SecurityList(key, body["displayName"], tuple(rules), now()))
+def _list_rules(call: Call, body: Body, old: tuple[SecurityRule, ...] = ()) -> tuple[SecurityRule, ...]:
+    """Return the rules in the body, and the old ones of a direction that the body leaves out."""
+    rules = [rule for rule in old if rule.direction not in {_RULES.get(key) for key in body}]
+    for key, direction in _RULES.items():
+        rules += [nsg.parse_list_rule(call, rule, direction) for rule in typed(body, key, list) or ()]
+    return tuple(rules)
+
+
+async def _add_security_list(call: Call, key: str, body: Body) -> None:
+    await call.cloud.put_security_list(SecurityList(key, body["displayName"], _list_rules(call, body), now()))
 
 
 async def _update_security_list(call: Call) -> Reply:
     call.require(COMPARTMENT_ID, "SECURITY_LIST_UPDATE")
-    old = find(call.cloud.security_lists, call.path["id"])
-    body = {"displayName": old.subnet, **call.body(*_RULES, "displayName", "freeformTags", "definedTags")}
-    await _put_security_list(call, old.id, body)
-    call.cloud.given[old.id] = body
+    cloud, old = call.cloud, find(call.cloud.security_lists, call.path["id"], call.if_match)
+    body = call.body(*_RULES, "displayName", "freeformTags", "definedTags")
+    await cloud.put_security_list(changed(old, rules=_list_rules(call, body, old.rules)))
+    if body.keys() - _RULES.keys():
+        cloud.given[old.id] = {"displayName": old.subnet, **cloud.given.get(old.id, {}), **body}
     return await nsg.get_security_list(call)
 
 
+async def _update_subnet(call: Call) -> Reply:
+    call.require(COMPARTMENT_ID, "SUBNET_UPDATE", "SECURITY_LIST_ATTACH", "SECURITY_LIST_DETACH")
+    subnet = find(call.cloud.subnets, call.path["id"], call.if_match)
+    await call.cloud.set_security_lists(subnet, typed(call.body("securityListIds"), "securityListIds", list) or ())
+    return await iaas.get_subnet(call)
+
+
 async def _add_subnet(call: Call, _: str, body: Body) -> None:
-    if len(body["securityListIds"]) != 1:
-        raise invalid("A subnet of the lab has one security list.")
     cidr, is_private = _network(call.cloud, body["cidrBlock"]), body.get("prohibitPublicIpOnVnic", False)
     await call.cloud.add_subnet(
-        body["displayName"], cidr, body["routeTableId"], body["securityListIds"][0], private=is_private
+        body["displayName"], cidr, body["routeTableId"], body["securityListIds"], private=is_private
     )
 
 
@@ -227,7 +235,12 @@ _KINDS = (
         "ROUTE_TABLE", "routeTables", ("routeRules",), _add_route_table, iaas.get_route_table, Cloud.delete_route_table
     ),
     _Kind(
-        "SECURITY_LIST", "securityLists", _RULES, _put_security_list, nsg.get_security_list, Cloud.delete_security_list
+        "SECURITY_LIST",
+        "securityLists",
+        (*_RULES,),
+        _add_security_list,
+        nsg.get_security_list,
+        Cloud.delete_security_list,
     ),
     _Kind("SUBNET", "subnets", _OF_SUBNET, _add_subnet, iaas.get_subnet, Cloud.delete_subnet),
     _Kind("INSTANCE", "instances", _OF_INSTANCE, _launch, iaas.get_instance, Cloud.scrap, _TO_TERMINATE),
@@ -238,6 +251,7 @@ OPERATIONS = (
     *(Operation(f"Delete{kind.title}", "DELETE", f"{_BASE}/{kind.path}/{{id}}", kind.delete) for kind in _KINDS),
     Operation("GetInternetGateway", "GET", f"{_BASE}/internetGateways/{{id}}", _get_gateway),
     Operation("UpdateSecurityList", "PUT", f"{_BASE}/securityLists/{{id}}", _update_security_list),
+    Operation("UpdateSubnet", "PUT", f"{_BASE}/subnets/{{id}}", _update_subnet),
     Operation("UpdateInstance", "PUT", f"{_BASE}/instances/{{id}}", _update_instance),
     Operation("ListImages", "GET", f"{_BASE}/images", _list_images),
     Operation("ListBootVolumeAttachments", "GET", f"{_BASE}/bootVolumeAttachments", _list_boot_volumes),

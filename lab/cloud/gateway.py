@@ -9,7 +9,7 @@ from lab.topology import PUBLIC_ADDRESSES
 
 _CHAINS = {
     "arriving": "prerouting priority -290",
-    "passing": "forward priority 1",
+    "passing": "forward priority 2",
     "leaving": "postrouting priority 300",
 }
 
@@ -37,7 +37,10 @@ def commands(cloud: Cloud, *, is_internet: bool) -> str:
     if is_internet:
         rules += [f"arriving iifname {UPLINK} ip daddr {cidr} drop" for cidr in cloud.topology.cidrs]
         rules += [f"leaving oifname {UPLINK} ip saddr {cidr} drop" for cidr in cloud.topology.cidrs]
-        rules.append(f"passing iifname {UPLINK} oifname vmap @admission")
+        rules.append(f"passing iifname {UPLINK} oifname vmap @ingress_of")
+    else:
+        # This machine needs no rule, and neither do the answers to it.
+        rules.append(f"passing iifname {UPLINK} jump track_ingress")
     chains = [
         f"add chain inet cvl {chain} {{ type filter hook {hook}; }}; flush chain inet cvl {chain}"
         for chain, hook in _CHAINS.items()

@@ -93,7 +93,7 @@ def _subnet(cloud: Cloud, subnet: Subnet) -> dict[str, Any]:
         "prohibitInternetIngress": subnet.prohibits_public_ips,
         "prohibitPublicIpOnVnic": subnet.prohibits_public_ips,
         "routeTableId": subnet.route_table_id,
-        "securityListIds": [subnet.security_list_id],
+        "securityListIds": list(subnet.security_list_ids),
         "subnetDomainName": f"{subnet.name.replace('-', '')}.{_VCN_NAME}.oraclevcn.com",
         "timeCreated": subnet.time_created,
         "vcnId": cloud.vcn_id,

@@ -40,10 +40,13 @@ _RULE_FIELDS = (
     "destinationType",
     "tcpOptions",
     "udpOptions",
+    "icmpOptions",
     "isStateless",
     "description",
 )
-_OPTIONS = {"6": "tcpOptions", "17": "udpOptions"}
+_OPTIONS = {"1": "icmpOptions", "6": "tcpOptions", "17": "udpOptions", "58": "icmpOptions"}
+_RANGES = ("destinationPortRange", "sourcePortRange")
+_ICMP = ("type", "code")
 
 
 def _group(call: Call, group: NetworkSecurityGroup, state: str = "AVAILABLE") -> dict[str, Any]:
@@ -69,8 +72,11 @@ def _rule_body(rule: SecurityRule) -> dict[str, Any]:
         "isStateless": rule.is_stateless,
         "description": rule.description,
     }
-    if rule.ports:
-        body[_OPTIONS[rule.protocol]] = {"destinationPortRange": {"min": rule.ports[0], "max": rule.ports[1]}}
+    ranges = zip(_RANGES, (rule.ports, rule.source_ports), strict=True)
+    options: dict[str, Any] = {key: {"min": ports[0], "max": ports[1]} for key, ports in ranges if ports}
+    options |= zip(_ICMP, rule.icmp, strict=False)
+    if options:
+        body[_OPTIONS[rule.protocol]] = options
     return body
 
 
@@ -92,12 +98,12 @@ def _security_list(call: Call, found: SecurityList) -> dict[str, Any]:
         "vcnId": call.cloud.vcn_id,
         "displayName": found.subnet,
         "lifecycleState": "AVAILABLE",
-        "ingressSecurityRules": [_rule_body(r) for r in found.rules if r.direction == "INGRESS"],
-        "egressSecurityRules": [_rule_body(r) for r in found.rules if r.direction == "EGRESS"],
         "timeCreated": found.time_created,
         "freeformTags": {},
         "definedTags": {},
         **call.cloud.given.get(found.id, {}),
+        "ingressSecurityRules": [_rule_body(r) for r in found.rules if r.direction == "INGRESS"],
+        "egressSecurityRules": [_rule_body(r) for r in found.rules if r.direction == "EGRESS"],
     }
 
 
@@ -251,15 +257,20 @@ def parse_rule(call: Call, data: Mapping[str, Any]) -> SecurityRule:
             ip_network(peer)
         except ValueError as error:
             raise invalid(f"{peer!r} is not a CIDR block.") from error
+    options = _options(call, data, protocol)
+    ports, source_ports = (_ports(typed(options, key, dict)) for key in _RANGES)
+    stateless, description = typed(data, "isStateless", bool), typed(data, "description", str)
     return SecurityRule(
-        direction,
-        protocol,
-        peer,
-        peer_type,
-        _ports(call, data, protocol),
-        typed(data, "isStateless", bool),
-        typed(data, "description", str),
+        direction, protocol, peer, peer_type, ports, stateless, description, source_ports, _icmp(options)
     )
+
+
+def parse_list_rule(call: Call, data: Mapping[str, Any], direction: str) -> SecurityRule:
+    """Read a rule of a security list, which cannot name a group. Raises as `parse_rule` does."""
+    kind = "sourceType" if direction == "INGRESS" else "destinationType"
+    given = {kind: "CIDR_BLOCK", "isStateless": False, **call.known(data, *_RULE_FIELDS), "direction": direction}
+    _one_of(given, kind, ["CIDR_BLOCK"])
+    return parse_rule(call, given)
 
 
 def _one_of(data: Mapping[str, Any], key: str, values: Sequence[str]) -> Any:
@@ -269,13 +280,25 @@ def _one_of(data: Mapping[str, Any], key: str, values: Sequence[str]) -> Any:
     return value
 
 
-def _ports(call: Call, data: Mapping[str, Any], protocol: str) -> tuple[int, int] | None:
-    given = [key for key in _OPTIONS.values() if key in data]
+def _options(call: Call, data: Mapping[str, Any], protocol: str) -> dict[str, Any]:
+    given = sorted(data.keys() & _OPTIONS.values())
     if not given:
-        return None
+        return {}
     if given != [_OPTIONS.get(protocol)]:
         raise invalid(f"{' and '.join(given)} cannot be given for the protocol {protocol}.")
-    ports = typed(call.known(typed(data, given[0], dict), "destinationPortRange"), "destinationPortRange", dict)
+    return call.known(typed(data, given[0], dict), *(_ICMP if given == ["icmpOptions"] else _RANGES))
+
+
+def _icmp(options: Mapping[str, Any]) -> tuple[int, ...]:
+    if "code" in options and "type" not in options:
+        raise missing("The attribute type of icmpOptions is missing.")
+    values = tuple(typed(options, key, int) for key in _ICMP if key in options)
+    if not all(0 <= value <= 255 for value in values):
+        raise invalid("The type and the code of icmpOptions must be from 0 to 255.")
+    return values
+
+
+def _ports(ports: Mapping[str, Any] | None) -> tuple[int, int] | None:
     if ports is None:
         return None
     low, high = (typed(ports, end, int) for end in ("min", "max"))

@@ -1,28 +1,26 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What may get in: the records of network security groups and security lists, and what they mean for a VNIC. Pure.
-
-The security lists of the lab let everything out, as the default one of a VCN does, and a packet passes if any rule
-allows it. So rules with the direction EGRESS are kept and shown, and change nothing.
-"""
+"""The records of network security groups and security lists, and what they mean for a VNIC. Pure."""
 
 from __future__ import annotations
 
 import secrets
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field, replace
-from ipaddress import IPv4Network, ip_network
+from ipaddress import ip_network
 from typing import Literal
 
 from lab.cloud.errors import invalid
 from lab.cloud.records import Tags, find, new_etag, now
 from lab.fabric.view import Admission
-from lab.topology import IngressRule
+from lab.topology import Subnet
 
 RULES_PER_GROUP = 120
 RULES_PER_REQUEST = 25
 GROUPS_PER_VNIC = 5
+LISTS_PER_SUBNET = 5
 
 Direction = Literal["INGRESS", "EGRESS"]
+DIRECTIONS: tuple[Direction, ...] = ("INGRESS", "EGRESS")
 PeerType = Literal["CIDR_BLOCK", "NETWORK_SECURITY_GROUP"]
 
 
@@ -30,8 +28,8 @@ PeerType = Literal["CIDR_BLOCK", "NETWORK_SECURITY_GROUP"]
 class SecurityRule:
     """`peer` is the source of a rule for ingress and the destination of one for egress: a CIDR, or a group's OCID.
 
-    `protocol` is `all` or a number, `ports` the destination's (None: all of them). As in OCI, `is_stateless` stays None
-    if the rule's author has left it out.
+    `protocol` is `all` or a number, `ports` the destination's (None: all of them), and `icmp` a type, or a type and a
+    code. As in OCI, `is_stateless` stays None if the author of a group's rule has left it out.
     """
 
     direction: Direction
@@ -41,6 +39,8 @@ class SecurityRule:
     ports: tuple[int, int] | None = None
     is_stateless: bool | None = False
     description: str | None = None
+    source_ports: tuple[int, int] | None = None
+    icmp: tuple[int, ...] = ()
     id: str = field(default_factory=lambda: secrets.token_hex(3).upper())
     time_created: str = field(default_factory=now)
 
@@ -72,10 +72,15 @@ class SecurityList:
     etag: str = field(default_factory=new_etag)
 
 
-def listed(rules: Iterable[IngressRule]) -> tuple[SecurityRule, ...]:
-    """The rules of a topology's security list, and the one that lets everything out."""
-    ingress = (SecurityRule("INGRESS", r.protocol, str(r.source), "CIDR_BLOCK", r.ports) for r in rules)
-    return (*ingress, SecurityRule("EGRESS", "all", "0.0.0.0/0", "CIDR_BLOCK"))
+def listed(subnet: Subnet) -> tuple[SecurityRule, ...]:
+    """The rules of a topology's security list."""
+    return tuple(
+        SecurityRule(
+            direction, r.protocol, str(r.peer), "CIDR_BLOCK", r.ports, r.stateless, None, r.source_ports, r.icmp
+        )
+        for direction, rules in zip(DIRECTIONS, (subnet.ingress, subnet.egress), strict=True)
+        for r in rules
+    )
 
 
 def with_rules(group: NetworkSecurityGroup, rules: Iterable[SecurityRule], groups: Groups) -> NetworkSecurityGroup:
@@ -99,16 +104,21 @@ def joined(current: Memberships, group_ids: Iterable[str], groups: Groups) -> Me
     return {**wanted, **{group_id: since for group_id, since in current.items() if group_id in wanted}}
 
 
-def admissions(rules: Iterable[SecurityRule], memberships: Mapping[str, Memberships]) -> tuple[Admission, ...]:
-    """What these rules let in, given the groups of every VNIC."""
-    found = []
-    for rule in rules:
-        protocol = None if rule.protocol == "all" else int(rule.protocol)
-        if rule.direction == "EGRESS":
-            continue
-        if rule.peer_type == "NETWORK_SECURITY_GROUP":
-            members = frozenset(vnic_id for vnic_id, groups in memberships.items() if rule.peer in groups)
-            found.append(Admission(members, protocol, rule.ports))
-        elif isinstance(network := ip_network(rule.peer), IPv4Network):
-            found.append(Admission(network, protocol, rule.ports))
-    return tuple(found)
+def admissions(
+    rules: Iterable[SecurityRule], direction: Direction, memberships: Mapping[str, Memberships]
+) -> tuple[Admission, ...]:
+    """What these rules let pass in one direction, given the groups of every VNIC."""
+    return tuple(
+        Admission(
+            ip_network(rule.peer)
+            if rule.peer_type == "CIDR_BLOCK"
+            else frozenset(vnic_id for vnic_id, groups in memberships.items() if rule.peer in groups),
+            None if rule.protocol == "all" else int(rule.protocol),
+            rule.ports,
+            rule.source_ports,
+            rule.icmp,
+            bool(rule.is_stateless),
+        )
+        for rule in rules
+        if rule.direction == direction
+    )

@@ -12,7 +12,7 @@ import errno
 import itertools
 import subprocess
 import time
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Mapping
 from importlib import resources
 from ipaddress import IPv4Address
 from pathlib import Path
@@ -20,7 +20,7 @@ from typing import Any
 
 from pyroute2 import IPRoute
 
-from lab.fabric import ipv6, links, ns
+from lab.fabric import ipv6, links, ns, security
 from lab.fabric.netlink import LinkWatch, RouteSocket
 from lab.fabric.nft import Nft
 from lab.fabric.plan import Desired, Member, Members, RuleSpec, Steps, plan, port_name, steps
@@ -35,24 +35,6 @@ _EMPTY_VIEW = View((), (), (), ())
 
 OnMoved = Callable[[str, str, int], None]
 """Called with a private IP's OCID, the port that now gets its packets, and the monotonic time (ns) of the move."""
-
-
-def _chain(port: str, matches: tuple[str, ...]) -> Iterator[str]:
-    """The commands after which the port has a chain of its own with exactly these matches."""
-    chain = f"inet cvl {port}"
-    yield f"add chain {chain}"
-    yield f"flush chain {chain}"
-    # Only with this rule does the kernel keep track of connections: a fabric without security lists does without.
-    # Answers pass if this very VNIC has sent something of their connection. Everything else needs a rule each time.
-    answer = f"add rule {chain} ct direction reply"
-    yield f"{answer} meta l4proto {{ tcp, udp }} oifname . ip daddr . ip saddr . th dport . th sport @sent accept"
-    yield f"{answer} meta nfproto ipv6 accept"
-    yield f"{answer} meta l4proto != {{ tcp, udp }} accept"
-    yield f"add rule {chain} ct state related accept"
-    for match in matches:
-        yield f"add rule {chain} {match} accept"
-    yield f"add rule {chain} counter name refused drop"
-    yield f'add element inet cvl admission {{ "{port}" : goto {port} }}'
 
 
 def _element(member: Member) -> str:
@@ -117,7 +99,8 @@ class Fabric:
         for subnet in view.subnets:
             self._add_subnet(subnet)
         links.connect_uplink(self._ip)
-        self._nft.run(resources.files("lab.fabric").joinpath("rules.nft").read_text(encoding="utf-8"))
+        files = (resources.files("lab.fabric").joinpath(name) for name in ("rules.nft", "security.nft"))
+        self._nft.run("".join(file.read_text(encoding="utf-8") for file in files))
         # A VCN is no router hop inside a subnet: give back the TTL that forwarding takes (VRRP checks for 255).
         # nft 1.0 cannot add to a TTL, the xtables target can.
         subprocess.run(
@@ -297,10 +280,10 @@ class Fabric:
         self._change("add", todo.add_members)
         for name, members in todo.add_members.items():
             now.members[name].update(members)
-        if todo.set_admits:
-            lines = [line for port, matches in todo.set_admits.items() for line in _chain(port, matches)]
+        if todo.set_chains:
+            lines = [line for port, chains in todo.set_chains.items() for line in security.commands(port, chains)]
             self._nft.run("\n".join(lines))
-            now.admits.update(todo.set_admits)
+            now.chains.update(todo.set_chains)
         names = {number: ocid for ocid, number in self._ids.items()}
         for number, hop in todo.set_nexthops.items():
             self._routes.set_nexthop(number, hop.gateway, self._up[hop.device])

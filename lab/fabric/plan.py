@@ -15,15 +15,13 @@ from dataclasses import dataclass, field, replace
 from ipaddress import IPv4Address, IPv4Network, IPv6Address
 from typing import Literal, TypeAlias
 
-from lab.fabric.view import Admission, Port, View
+from lab.fabric.security import OPEN, Chains, chains
+from lab.fabric.view import Port, View
 
 MAIN = 254
 FIRST_SUBNET_TABLE = 1001
-OPEN = ("",)
-"""What a port admits that takes everything: the match that every packet fulfils."""
-_PORTS: Mapping[int | None, str] = {6: "tcp", 17: "udp"}
 
-SetName: TypeAlias = Literal["owned", "forwards", "silent", "cut", "guarded"]
+SetName: TypeAlias = Literal["owned", "forwards", "silent", "cut"]
 Member: TypeAlias = tuple[str | IPv4Address, ...]
 Members: TypeAlias = dict[SetName, set[Member]]
 """What is in the sets of rules.nft."""
@@ -60,7 +58,7 @@ class RuleSpec:
 
 
 def _no_members() -> Members:
-    return {"owned": set(), "forwards": set(), "silent": set(), "cut": set(), "guarded": set()}
+    return {"owned": set(), "forwards": set(), "silent": set(), "cut": set()}
 
 
 @dataclass(frozen=True)
@@ -71,8 +69,8 @@ class Desired:
     routes: dict[tuple[int, IPv4Network], Target] = field(default_factory=dict)
     rules: set[RuleSpec] = field(default_factory=set)
     members: Members = field(default_factory=_no_members)
-    admits: dict[str, tuple[str, ...]] = field(default_factory=dict)
-    """By port: matches of nftables, any of which lets a packet in that begins something."""
+    chains: dict[str, Chains] = field(default_factory=dict)
+    """The security rules of each port."""
 
     def without_device(self, device: str) -> Desired:
         """What the kernel still has after it lost `device`: it drops the nexthops and routes of the link by itself."""
@@ -89,7 +87,7 @@ class Steps:
     """The change from one Desired to another, in the order in which it must be applied."""
 
     add_members: Members
-    set_admits: Mapping[str, tuple[str, ...]]
+    set_chains: Mapping[str, Chains]
     set_nexthops: Mapping[int, Nexthop]
     set_routes: Mapping[tuple[int, IPv4Network], Target]
     del_routes: set[tuple[int, IPv4Network]]
@@ -142,7 +140,6 @@ def plan(
         rule_id = ids.get(rule.private_ip_id or "")
         target = Target(nexthop=rule_id) if rule_id in nexthops else Target(throws=rule.private_ip_id is None)
         routes[tables[rule.subnet], rule.destination] = target
-    admits = {name[p.vnic_id]: _matches(p.admits, name) for p in view.ports}
     apart: set[Member] = {
         pair
         for inner, outer in itertools.product(view.ports, repeat=2)
@@ -162,31 +159,9 @@ def plan(
             "forwards": {(name[p.vnic_id],) for p in view.ports if p.forwards},
             "silent": {(end,) for instance in silent for end in ends[instance]},
             "cut": {pair for a, b in cut for pair in itertools.product(ends[a], ends[b])} | apart,
-            "guarded": {(port,) for port, matches in admits.items() if matches != OPEN},
         },
-        admits,
+        {name[p.vnic_id]: chains(p, name, has_ipv6=bool(subnets[p.subnet].ipv6)) for p in view.ports},
     )
-
-
-def _matches(admissions: Iterable[Admission], names: Mapping[str, str]) -> tuple[str, ...]:
-    found = tuple(dict.fromkeys(_match(a, names) for a in admissions if a.source))
-    return OPEN if "" in found else found
-
-
-def _match(admission: Admission, names: Mapping[str, str]) -> str:
-    parts = []
-    if isinstance(admission.source, IPv4Network):
-        if admission.source.prefixlen:
-            parts.append(f"ip saddr {admission.source}")
-    else:
-        # A VNIC's packets are known by where they enter, whatever addresses it has by then.
-        parts.append(f"iifname {{ {', '.join(sorted(names[v] for v in admission.source))} }}")
-    if admission.ports:
-        low, high = admission.ports
-        parts.append(f"{_PORTS[admission.protocol]} dport {low}-{high}")
-    elif admission.protocol is not None:
-        parts.append(f"meta l4proto {admission.protocol}")
-    return " ".join(parts)
 
 
 def steps(current: Desired, desired: Desired) -> Steps:
@@ -194,10 +169,10 @@ def steps(current: Desired, desired: Desired) -> Steps:
     return Steps(
         add_members={name: members - current.members[name] for name, members in desired.members.items()},
         # A port that is gone is opened: its name may come back in another subnet.
-        set_admits={
-            port: desired.admits.get(port, OPEN)
-            for port in sorted(current.admits.keys() | desired.admits.keys())
-            if current.admits.get(port, OPEN) != desired.admits.get(port, OPEN)
+        set_chains={
+            port: desired.chains.get(port, OPEN)
+            for port in sorted(current.chains.keys() | desired.chains.keys())
+            if current.chains.get(port, OPEN) != desired.chains.get(port, OPEN)
         },
         set_nexthops={i: hop for i, hop in desired.nexthops.items() if current.nexthops.get(i) != hop},
         set_routes={k: t for k, t in desired.routes.items() if current.routes.get(k) != t},

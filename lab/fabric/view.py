@@ -9,24 +9,34 @@ from ipaddress import IPv4Address, IPv4Network, IPv6Address, IPv6Network
 
 @dataclass(frozen=True)
 class Admission:
-    """Packets that a port takes: from a network or from the ports of these VNICs, of a protocol, to a range of ports.
+    """Packets that may pass a port. `peer` is their far end: a network, or the ports of these VNICs.
 
-    What is None does not matter.
+    `ports` are the destination's, and `icmp` is a type, or a type and a code. What is None or empty does not matter.
     """
 
-    source: IPv4Network | frozenset[str]
+    peer: IPv4Network | IPv6Network | frozenset[str]
     protocol: int | None = None
     ports: tuple[int, int] | None = None
+    source_ports: tuple[int, int] | None = None
+    icmp: tuple[int, ...] = ()
+    stateless: bool = False
+
+    @property
+    def covers(self) -> int | None:
+        """The version of IP of which the rule matches every packet, if there is one."""
+        if isinstance(self.peer, frozenset) or self.peer.prefixlen or self.protocol is not None:
+            return None
+        return self.peer.version
 
 
-ANYTHING = Admission(IPv4Network("0.0.0.0/0"))
+ANYTHING = (Admission(IPv4Network("0.0.0.0/0")), Admission(IPv6Network("::/0")))
 
 
 @dataclass(frozen=True)
 class Port:
     """A VNIC: the fabric's end of an instance's interface.
 
-    What no entry of `admits` describes does not get in, unless it belongs to something that the instance began.
+    `admits` has the rules for ingress, and `sends` those for egress. Other packets pass only as tracked answers.
     """
 
     vnic_id: str
@@ -37,8 +47,11 @@ class Port:
     subnet: str
     forwards: bool
     """skipSourceDestCheck: the instance may send and receive packets that are not its own."""
-    admits: tuple[Admission, ...] = (ANYTHING,)
+    admits: tuple[Admission, ...] = ANYTHING
+    sends: tuple[Admission, ...] = ANYTHING
     ipv6: IPv6Address | None = None
+    admits_errors: bool = False
+    """Whether ICMP errors about a connection get in without a rule."""
 
 
 @dataclass(frozen=True)

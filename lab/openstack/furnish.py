@@ -56,10 +56,10 @@ def _group(plane: Plane, subnet: Subnet) -> str:
     """The id of the security group of all ports in a subnet, which lets in what the topology says."""
     member = plane.connect("member").network
     group = member.create_security_group(name=subnet.name)
-    for rule in subnet.ingress:
+    for rule in subnet.group_rules:
         low, high = rule.ports or (None, None)
         member.create_security_group_rule(
-            security_group_id=group.id, direction="ingress", ether_type="IPv4", remote_ip_prefix=str(rule.source),
+            security_group_id=group.id, direction="ingress", ether_type="IPv4", remote_ip_prefix=str(rule.peer),
             protocol=None if rule.protocol == "all" else rule.protocol, port_range_min=low, port_range_max=high,
         )  # fmt: skip
     return str(group.id)

@@ -3,8 +3,20 @@
 name: nat
 cidrs: [10.40.0.0/16, 10.99.0.0/24, 198.51.100.0/24]
 subnets:
-  public-a: {cidr: 10.40.1.0/24}
-  public-b: {cidr: 10.40.2.0/24}
+  public-a:
+    cidr: 10.40.1.0/24
+    ingress: &nat_rules
+      - {from: 10.40.0.0/16, protocol: all}
+      - {from: 0.0.0.0/0, protocol: icmp}
+      - {from: 0.0.0.0/0, protocol: udp, ports: 7}
+      # Answers for connections that the interface of a new holder has not tracked. The gaps are the ports of pcsd,
+      # conntrackd and Corosync.
+      - {from: 0.0.0.0/0, protocol: tcp, ports: 1024-2223}
+      - {from: 0.0.0.0/0, protocol: tcp, ports: 2225-65535}
+      - {from: 0.0.0.0/0, protocol: udp, ports: 1024-3779}
+      - {from: 0.0.0.0/0, protocol: udp, ports: 3797-5404}
+      - {from: 0.0.0.0/0, protocol: udp, ports: 5413-65535}
+  public-b: {cidr: 10.40.2.0/24, ingress: *nat_rules}
   private: {cidr: 10.40.10.0/24}
   # For VIPs that only routes lead to. The lab has the first address of each subnet.
   overlay: {cidr: 10.99.0.0/24, outside: true}

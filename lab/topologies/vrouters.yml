@@ -1,6 +1,7 @@
 ---
 # Three routers between an ISV's network and two customers' PODs. The clients' subnets route to each other by way of
 # the VIPs, so that every packet between them passes through the holder. A third POD waits for its VNICs and its VIP.
+# The routers' subnets have Oracle's default rules, and stateless ones for the traffic that the routers forward.
 name: vrouters
 cidrs: [172.20.136.0/24, 10.0.0.0/25]
 bare_vnics: true
@@ -15,21 +16,31 @@ subnets:
   transit:
     cidr: 172.20.136.128/28
     ipv6: 2001:db8:0:a01::/64
+    default_rules: true
+    ingress: [{from: &isv [172.20.136.16/28, "2001:db8:0:a00::/64"], protocol: all, stateless: true}]
+    egress: [{to: *isv, protocol: all, stateless: true}]
   pod1:
     cidr: 10.0.0.0/28
     ipv6: 2001:db8:0:a02::/64
+    # A POD's clients share its list with the routers, so the list also names the networks that the clients talk to.
+    <<: &pod_rules
+      default_rules: true
+      ingress: [{from: &clients [10.0.0.0/25, 172.20.136.16/28, "2001:db8:0:a00::/56"], protocol: all, stateless: true}]
+      egress: [{to: *clients, protocol: all, stateless: true}]
     routes:
       - {to: 10.0.0.32/28, via: 10.0.0.4}
       - {to: 172.20.136.16/28, via: 10.0.0.4}
   pod2:
     cidr: 10.0.0.32/28
     ipv6: 2001:db8:0:a03::/64
+    <<: *pod_rules
     routes:
       - {to: 10.0.0.0/28, via: 10.0.0.36}
       - {to: 172.20.136.16/28, via: 10.0.0.36}
   pod3:
     cidr: 10.0.0.64/28
     ipv6: 2001:db8:0:a04::/64
+    <<: *pod_rules
 nodes:
   vr1:
     availability_domain: AD-1

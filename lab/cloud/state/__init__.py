@@ -140,6 +140,7 @@ class Cloud(Building):
             self.tag_instance(instance.name, {})
         self.reserved_private_ips = True
         self.subnets = self._fresh_subnets()
+        self.security_lists |= self._fresh_lists()
         await self._commit(self._fresh())
 
     def export(self) -> dict[str, Any]:

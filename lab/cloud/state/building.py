@@ -4,13 +4,14 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Sequence
 from dataclasses import replace
 from ipaddress import IPv4Network
 
 from lab import topology
 from lab.cloud.errors import ApiError, invalid
-from lab.cloud.records import added, find, now, without
-from lab.cloud.security import SecurityList
+from lab.cloud.records import added, changed, find, now, without
+from lab.cloud.security import LISTS_PER_SUBNET, SecurityList
 from lab.cloud.state.objects import Instance, RouteTable, Subnet, Vnic, attachment_of, primary_of
 from lab.cloud.state.vnics import Vnics
 
@@ -38,16 +39,27 @@ class Building(Vnics):
         await self._commit(self._state)
 
     async def delete_security_list(self, key: str) -> None:
-        refuse_in_use(key, [s.id for s in self.subnets.values() if s.security_list_id == key])
+        refuse_in_use(key, [s.id for s in self.subnets.values() if key in s.security_list_ids])
         del self.security_lists[key]
 
-    async def add_subnet(self, name: str, cidr: IPv4Network, table_id: str, list_id: str, *, private: bool) -> None:
+    def _lists(self, list_ids: Sequence[str]) -> tuple[str, ...]:
+        if not 1 <= len(list_ids) <= LISTS_PER_SUBNET:
+            raise invalid(f"A subnet has from 1 to {LISTS_PER_SUBNET} security lists.")
+        return tuple(find(self.security_lists, key).id for key in list_ids)
+
+    async def set_security_lists(self, subnet: Subnet, list_ids: Sequence[str]) -> None:
+        self.subnets[subnet.id] = changed(subnet, security_list_ids=self._lists(list_ids))
+        await self._commit(self._state)
+
+    async def add_subnet(
+        self, name: str, cidr: IPv4Network, table_id: str, list_ids: Sequence[str], *, private: bool
+    ) -> None:
         if any(cidr.overlaps(s.cidr) for s in self.subnets.values()):
             raise invalid(f"The CIDR {cidr} overlaps that of another subnet.")
-        table, rules = find(self.route_tables, table_id), find(self.security_lists, list_id)
-        shape = topology.Subnet(name, cidr, (), ())
+        table, lists = find(self.route_tables, table_id), self._lists(list_ids)
+        shape = topology.Subnet(name, cidr, (), (), ())
         self.subnets[shape.id] = Subnet(
-            shape.id, name, cidr, shape.gateway, (), table.id, rules.id, now(), prohibits_public_ips=private
+            shape.id, name, cidr, shape.gateway, (), table.id, lists, now(), prohibits_public_ips=private
         )
         await self._reshape(replace(self.topology, subnets=(*self.topology.subnets, shape)))
 

@@ -13,7 +13,7 @@ from lab.cloud.iam import Iam
 from lab.cloud.names import COMPARTMENT_ID, availability_domain
 from lab.cloud.power import SlowPower
 from lab.cloud.records import new_etag, now
-from lab.cloud.security import Groups, SecurityList, admissions, listed
+from lab.cloud.security import Direction, Groups, SecurityList, admissions, listed
 from lab.cloud.state.objects import (
     Action,
     Instance,
@@ -97,11 +97,7 @@ class Network:
         self.given: dict[str, dict[str, Any]] = {}
         self.vcn_etag = new_etag()
         self.subnets = self._fresh_subnets()
-        self.security_lists: dict[str, SecurityList] = {
-            key: SecurityList(key, s.name, listed(s.ingress), self._created)
-            for s in topology.subnets
-            for key in [ocid("securitylist", s.name)]
-        }
+        self.security_lists = self._fresh_lists()
         self.instances: dict[str, Instance] = {
             i.id: Instance(i.id, i.name, availability_domain(i.availability_domain), "RUNNING", self._created)
             for i in topology.instances
@@ -117,11 +113,17 @@ class Network:
                 s.gateway,
                 () if s.ipv6 is None else (s.ipv6,),
                 ocid("routetable", s.name),
-                ocid("securitylist", s.name),
+                (ocid("securitylist", s.name),),
                 self._created,
             )
             for s in self.topology.subnets
         }
+
+    def _fresh_lists(self) -> dict[str, SecurityList]:
+        lists = (
+            SecurityList(ocid("securitylist", s.name), s.name, listed(s), self._created) for s in self.topology.subnets
+        )
+        return {each.id: each for each in lists}
 
     def _fresh(self) -> State:
         subnet_ids = {s.name: s.id for s in self.subnets.values()}
@@ -236,7 +238,8 @@ class Network:
                     v.address,
                     names[v.subnet_id],
                     v.skip_source_dest_check,
-                    self._admitted(v),
+                    self._admitted(v, "INGRESS"),
+                    self._admitted(v, "EGRESS"),
                     self._client_ipv6(v),
                 )
                 for v in self._state.vnics.values()
@@ -255,11 +258,11 @@ class Network:
         is_client = not self.topology.instance(vnic.instance).is_node
         return prefixes[0][int(vnic.address)] if prefixes and is_client else None
 
-    def _admitted(self, vnic: Vnic) -> tuple[Admission, ...]:
-        rules = list(self.security_lists[self.subnets[vnic.subnet_id].security_list_id].rules)
+    def _admitted(self, vnic: Vnic, direction: Direction) -> tuple[Admission, ...]:
+        rules = [r for key in self.subnets[vnic.subnet_id].security_list_ids for r in self.security_lists[key].rules]
         for group_id in vnic.nsg_ids:
             rules += self._state.network_security_groups[group_id].rules
-        return admissions(rules, {v.id: v.nsg_ids for v in self._state.vnics.values()})
+        return admissions(rules, direction, {v.id: v.nsg_ids for v in self._state.vnics.values()})
 
     async def _commit(self, state: State) -> None:
         """Have the network of `state` in force.

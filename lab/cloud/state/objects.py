@@ -44,7 +44,7 @@ class Subnet:
     gateway: IPv4Address
     ipv6: tuple[IPv6Network, ...]
     route_table_id: str
-    security_list_id: str
+    security_list_ids: tuple[str, ...]
     time_created: str
     compartment_id: str = COMPARTMENT_ID
     prohibits_public_ips: bool = False

@@ -100,16 +100,17 @@ def test_a_foreign_source_is_dropped_unless_the_vnic_may_forward(
         except TimeoutError:
             return None
 
-    lab.sh("vr1", "ip address add 192.0.2.7/32 dev ens5")
+    # An unused address of the ISV's network, which the POD's security list admits.
+    lab.sh("vr1", "ip address add 172.20.136.27/32 dev ens5")
     update = oci.core.models.UpdateVnicDetails
     try:
         assert spoof("own", "10.0.0.5") == b"own"
-        assert spoof("foreign", "192.0.2.7") is None
+        assert spoof("foreign", "172.20.136.27") is None
         network.update_vnic(vnic(lab, "vr1"), update(skip_source_dest_check=True))
-        assert spoof("allowed", "192.0.2.7") == b"allowed"
+        assert spoof("allowed", "172.20.136.27") == b"allowed"
     finally:
         network.update_vnic(vnic(lab, "vr1"), update(skip_source_dest_check=False))
-        lab.sh("vr1", "ip address del 192.0.2.7/32 dev ens5")
+        lab.sh("vr1", "ip address del 172.20.136.27/32 dev ens5")
         receiver.close()
 
 

@@ -46,6 +46,8 @@ def test_shipped_topologies_load_and_their_ports_have_distinct_names(name: str) 
         ("subnets.a.cidr", "ten", "ten"),
         ("subnets.a.ipv6", "2001:db8::/48", "subnet a: 2001:db8::/48 is not a /64"),
         ("subnets.a.ingress", [{"from": "0.0.0.0/0", "protocol": "carp"}], "carp"),
+        ("subnets.a.egress", [{"from": "0.0.0.0/0", "protocol": "all"}], "cannot have from"),
+        ("subnets.a.egress", [{"to": "0.0.0.0/0", "protocol": "icmp", "ports": 7}], "cannot have ports"),
         ("flows", [{"from": "c", "to": "nobody"}], "flow c -> nobody"),
     ],
 )
@@ -56,7 +58,7 @@ def test_a_bad_topology_is_refused_with_the_place_and_the_value(path: str, value
 
 
 def test_a_subnet_lets_everything_in_unless_it_says_what() -> None:
-    assert [(str(r.source), r.protocol, r.ports) for r in topology.parse(SMALL).subnet("a").ingress] == [
+    assert [(str(r.peer), r.protocol, r.ports) for r in topology.parse(SMALL).subnet("a").ingress] == [
         ("0.0.0.0/0", "all", None)
     ]
     rules = [
@@ -65,7 +67,7 @@ def test_a_subnet_lets_everything_in_unless_it_says_what() -> None:
         {"from": "0.0.0.0/0", "protocol": "icmp"},
     ]
     strict = topology.parse(changed("subnets.a.ingress", rules)).subnet("a").ingress
-    assert [(str(r.source), r.protocol, r.ports) for r in strict] == [
+    assert [(str(r.peer), r.protocol, r.ports) for r in strict] == [
         ("10.1.0.0/16", "17", (5405, 5412)),
         ("0.0.0.0/0", "6", (22, 22)),
         ("0.0.0.0/0", "1", None),
@@ -73,8 +75,35 @@ def test_a_subnet_lets_everything_in_unless_it_says_what() -> None:
     assert topology.parse(changed("subnets.a.ingress", [])).subnet("a").ingress == ()
 
 
+def shown(rules: tuple[topology.ListRule, ...]) -> list[str]:
+    return [" ".join(str(part) for part in (r.peer, r.protocol, r.ports, r.icmp, r.stateless) if part) for r in rules]
+
+
+@pytest.mark.parametrize(
+    ("keys", "ingress", "egress"),
+    [
+        ({}, ["0.0.0.0/0 all True"], ["0.0.0.0/0 all True"]),
+        ({"ipv6": "2001:db8::/64"}, ["0.0.0.0/0 all True", "::/0 all True"], ["0.0.0.0/0 all True", "::/0 all True"]),
+        ({"ingress": []}, [], ["0.0.0.0/0 all"]),
+        ({"egress": []}, ["0.0.0.0/0 all True"], []),
+        (
+            {
+                "default_rules": True,
+                "egress": [{"to": ["10.0.0.0/8", "fd00::/8"], "protocol": "udp", "stateless": True}],
+            },
+            ["0.0.0.0/0 6 (22, 22)", "0.0.0.0/0 1 (3, 4)", "10.1.0.0/16 1 (3,)"],
+            ["0.0.0.0/0 all", "10.0.0.0/8 17 True", "fd00::/8 17 True"],
+        ),
+    ],
+)
+def test_a_security_list_has_defaults_for_what_the_file_leaves_out(keys, ingress, egress) -> None:
+    subnet = topology.parse(changed("subnets.a", {"cidr": "10.1.1.0/24", **keys})).subnet("a")
+
+    assert (shown(subnet.ingress), shown(subnet.egress)) == (ingress, egress)
+
+
 def test_between_the_nodes_of_a_pair_passes_nothing_that_a_cluster_says() -> None:
-    allowed = {(str(r.source), r.protocol, r.ports) for r in topology.load("pair").subnet("app").ingress}
+    allowed = {(str(r.peer), r.protocol, r.ports) for r in topology.load("pair").subnet("app").ingress}
     assert allowed == {("0.0.0.0/0", "6", (22, 22)), ("0.0.0.0/0", "1", None), ("0.0.0.0/0", "17", (7, 7))}
 
 

@@ -1,5 +1,6 @@
 ---
-# Two routers for inventory/prod, with the route rules that Terraform makes in a real tenancy. pod3 is spare.
+# Two routers for inventory/prod, with the route rules and security lists that Terraform makes in a real tenancy.
+# pod3 is spare and has only Oracle's default rules, which keep its customer out.
 name: production
 cidrs: [172.20.136.0/24, 10.0.0.0/25, 172.16.0.0/22]
 bare_vnics: true
@@ -7,11 +8,26 @@ subnets:
   vendor:
     cidr: 172.20.136.16/28
     routes: [{to: 172.16.0.0/22, via: 172.20.136.140}, {to: 10.0.0.0/25, via: 172.20.136.140}]
-  transit: {cidr: 172.20.136.128/28}
-  pod1: {cidr: 10.0.0.0/28, routes: [{to: 172.20.136.16/28, via: 10.0.0.4}]}
-  pod2: {cidr: 10.0.0.32/28, routes: [{to: 172.20.136.16/28, via: 10.0.0.36}]}
-  pod3: {cidr: 10.0.0.64/28}
+  transit:
+    cidr: 172.20.136.128/28
+    default_rules: true
+    ingress: [{from: 172.20.136.16/28, protocol: all, stateless: true}]
+    egress: [{to: 172.20.136.16/28, protocol: all, stateless: true}]
+  pod1:
+    cidr: 10.0.0.0/28
+    routes: [{to: 172.20.136.16/28, via: 10.0.0.4}]
+    default_rules: true
+    ingress: [{from: 172.16.1.0/24, protocol: all, stateless: true}]
+    egress: [{to: 172.16.1.0/24, protocol: all, stateless: true}]
+  pod2:
+    cidr: 10.0.0.32/28
+    routes: [{to: 172.20.136.16/28, via: 10.0.0.36}]
+    default_rules: true
+    ingress: [{from: 10.0.0.32/28, protocol: all, stateless: true}]
+    egress: [{to: 10.0.0.32/28, protocol: all, stateless: true}]
+  pod3: {cidr: 10.0.0.64/28, default_rules: true}
   customer1: {cidr: 172.16.1.0/24, behind: pod1, routes: [{to: 0.0.0.0/0, via: 10.0.0.4}]}
+  customer3: {cidr: 172.16.3.0/24, behind: pod3}
 nodes:
   vr1:
     availability_domain: AD-1
@@ -28,6 +44,6 @@ nodes:
 clients:
   vendor: {vnics: {eth0: {subnet: vendor, address: 172.20.136.20}}}
   customer1: {vnics: {eth0: {subnet: customer1, address: 172.16.1.10}}}
-  pod3-client: {vnics: {eth0: {subnet: pod3, address: 10.0.0.74}}}
+  customer3: {vnics: {eth0: {subnet: customer3, address: 172.16.3.10}}}
 flows:
   - {from: vendor, to: customer1}

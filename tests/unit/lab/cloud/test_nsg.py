@@ -13,12 +13,14 @@ from oci.core.models import (
     AddNetworkSecurityGroupSecurityRulesDetails,
     AddSecurityRuleDetails,
     CreateNetworkSecurityGroupDetails,
+    IngressSecurityRule,
     PortRange,
     RemoveNetworkSecurityGroupSecurityRulesDetails,
     TcpOptions,
     UdpOptions,
     UpdateNetworkSecurityGroupDetails,
     UpdateNetworkSecurityGroupSecurityRulesDetails,
+    UpdateSecurityListDetails,
     UpdateSecurityRuleDetails,
     UpdateVnicDetails,
 )
@@ -26,7 +28,8 @@ from oci.core.models import (
 from lab.cloud.names import COMPARTMENT_ID, TENANCY_ID
 from lab.cloud.state import NullEffects
 from lab.cloud.testing import Running
-from lab.fabric.view import ANYTHING, Admission, View
+from lab.fabric.view import Admission, View
+from lab.topology import ocid
 from tests.unit.lab.cloud.test_api import let, principal, refusal, vnic
 
 ANYWHERE = {"direction": "INGRESS", "source": "0.0.0.0/0", "source_type": "CIDR_BLOCK"}
@@ -203,13 +206,57 @@ def test_a_rule_about_a_group_that_is_deleted_is_not_valid_any_more(lab: Running
 # ---- what it means ----
 
 
-def test_a_subnet_has_a_security_list_that_people_can_look_at(lab: Running, network: Any) -> None:
-    (list_id,) = network.get_subnet(lab.cloud.topology.subnet("transit").id).data.security_list_ids
+def test_a_subnet_has_a_security_list_that_people_can_look_at(network: Any) -> None:
+    (list_id,) = network.get_subnet(ocid("subnet", "transit")).data.security_list_ids
 
     found = network.get_security_list(list_id).data
 
-    assert [(r.source, r.protocol) for r in found.ingress_security_rules] == [("0.0.0.0/0", "all")]
-    assert [(r.destination, r.protocol) for r in found.egress_security_rules] == [("0.0.0.0/0", "all")]
+    ssh, _, too_big, *_, vendor = (r for r in found.ingress_security_rules if r.protocol in ("6", "1", "all"))
+    assert (ssh.source, ssh.tcp_options.destination_port_range.max, ssh.is_stateless) == ("0.0.0.0/0", 22, False)
+    assert (too_big.icmp_options.type, too_big.icmp_options.code) == (3, 4)
+    assert (vendor.source_type, vendor.is_stateless) == ("CIDR_BLOCK", True)
+    assert (found.egress_security_rules[0].destination, found.egress_security_rules[0].protocol) == ("0.0.0.0/0", "all")
+
+
+def test_a_rule_that_is_appended_to_a_list_takes_effect_and_the_list_reads_back_the_same(lab, network) -> None:
+    list_id = ocid("securitylist", "transit")
+    before = network.get_security_list(list_id)
+    answers = UdpOptions(source_port_range=PortRange(min=53, max=53))
+    new = IngressSecurityRule(
+        source="192.0.2.0/24", source_type="CIDR_BLOCK", protocol="17", udp_options=answers, is_stateless=True
+    )
+    ingress, egress = [*before.data.ingress_security_rules, new], before.data.egress_security_rules
+    details = UpdateSecurityListDetails(ingress_security_rules=ingress, egress_security_rules=egress)
+
+    network.update_security_list(list_id, details, if_match=before.headers["etag"])
+
+    after = network.get_security_list(list_id).data
+    assert (after.ingress_security_rules, after.egress_security_rules) == (ingress, egress)
+    assert admitted(lab, "vr1")[-1] == Admission(IPv4Network("192.0.2.0/24"), 17, None, (53, 53), stateless=True)
+    with pytest.raises(oci.exceptions.ServiceError, match="NoEtagMatch"):
+        network.update_security_list(list_id, details, if_match=before.headers["etag"])
+
+
+def test_an_update_keeps_the_direction_that_it_leaves_out_and_a_reset_undoes_it(lab, network) -> None:
+    list_id = ocid("securitylist", "transit")
+    before = network.get_security_list(list_id).data
+
+    after = network.update_security_list(list_id, UpdateSecurityListDetails(ingress_security_rules=[])).data
+    lab.reset()
+
+    assert (after.ingress_security_rules, after.egress_security_rules) == ([], before.egress_security_rules)
+    assert network.get_security_list(list_id).data == before
+
+
+def test_a_subnet_has_the_rules_of_up_to_five_lists(lab, network) -> None:
+    lists = [ocid("securitylist", subnet.name) for subnet in lab.cloud.topology.subnets]
+
+    subnet = network.update_subnet(ocid("subnet", "transit"), {"securityListIds": lists}).data
+
+    assert subnet.security_list_ids == lists
+    assert len(admitted(lab, "vr1")) == sum(len(subnet.ingress) for subnet in lab.cloud.topology.subnets)
+    with pytest.raises(oci.exceptions.ServiceError, match="from 1 to 5"):
+        network.update_subnet(subnet.id, {"securityListIds": [*lists, lists[0]]})
 
 
 def test_the_fabric_is_told_what_list_and_groups_let_in(lab: Running, network: Any) -> None:
@@ -225,11 +272,11 @@ def test_the_fabric_is_told_what_list_and_groups_let_in(lab: Running, network: A
 
     members = frozenset({vnic(lab, "vr1"), vnic(lab, "vr2")})
     assert admitted(lab, "vr1") == (
-        ANYTHING,
+        *admitted(lab, "vr3"),
         Admission(members, 17, (5405, 5412)),
         Admission(IPv4Network("10.0.0.0/8"), 112),
     )
-    assert admitted(lab, "vr3") == (ANYTHING,)
+    assert len(admitted(lab, "vr3")) == len(lab.cloud.topology.subnet("transit").ingress)
 
 
 # ---- permissions ----

@@ -76,13 +76,13 @@ class Commands(Nft):
         return found
 
     def admitted(self, port: str) -> list[str]:
-        """The matches that let a packet in by now."""
-        found, rule = [""], f"add rule inet cvl {port} "
+        """The rules for ingress by now."""
+        found: list[str] = []
         for line in "\n".join(self.transactions).splitlines():
-            if line == f"flush chain inet cvl {port}":
+            if line == f"flush chain inet cvl {port}-ingress":
                 found = []
-            elif line.startswith(rule) and line.endswith(" accept") and f"{rule}ct" not in line:
-                found.append(line.removeprefix(rule).removesuffix(" accept"))
+            elif line.startswith(f"add rule inet cvl {port}-ingress "):
+                found.append(line)
         return found
 
 

@@ -4,7 +4,8 @@ from __future__ import annotations
 from dataclasses import replace
 from ipaddress import IPv4Address, IPv4Network
 
-from lab.fabric.plan import FIRST_SUBNET_TABLE, MAIN, OPEN, Nexthop, Target, plan, port_name, steps
+from lab.fabric.plan import FIRST_SUBNET_TABLE, MAIN, Nexthop, Target, plan, port_name, steps
+from lab.fabric.security import OPEN
 from lab.fabric.view import ANYTHING, Admission, Floating, Port, Rule, SubnetView, View
 
 CIDR = IPv4Network("10.0.0.0/28")
@@ -82,42 +83,30 @@ def admitting(*admissions: Admission) -> View:
     return replace(view("a"), ports=(replace(port("a", 5), admits=admissions), port("b", 6)))
 
 
-def test_a_port_admits_what_any_rule_describes() -> None:
-    ssh = Admission(IPv4Network("0.0.0.0/0"), 6, (22, 22))
-    ping = Admission(IPv4Network("192.0.2.0/24"), 1)
-    peers = Admission(frozenset({"vnic-a", "vnic-b"}), 17, (5405, 5412))
-
-    assert plan(admitting(ssh, ping, peers), UP, IDS).admits["cv-a-ens3"] == (
-        "tcp dport 22-22",
-        "ip saddr 192.0.2.0/24 meta l4proto 1",
-        "iifname { cv-a-ens3, cv-b-ens3 } udp dport 5405-5412",
-    )
-
-
-def test_a_rule_for_everything_makes_the_others_pointless() -> None:
-    assert plan(admitting(Admission(CIDR, 6), ANYTHING), UP, IDS).admits["cv-a-ens3"] == OPEN
+def test_a_port_that_lets_everything_pass_has_no_rules() -> None:
+    assert plan(admitting(Admission(CIDR, 6), *ANYTHING), UP, IDS).chains["cv-a-ens3"] == OPEN
 
 
 def test_a_group_without_members_lets_nobody_in() -> None:
-    assert plan(admitting(Admission(frozenset())), UP, IDS).admits["cv-a-ens3"] == ()
+    assert plan(admitting(Admission(frozenset())), UP, IDS).chains == plan(admitting(), UP, IDS).chains
 
 
 def test_only_ports_whose_rules_changed_are_touched_and_a_move_touches_none() -> None:
     before, after = plan(view("a"), UP, IDS), plan(admitting(Admission(CIDR, 6)), UP, IDS)
 
-    assert steps(before, after).set_admits == {"cv-a-ens3": (f"ip saddr {CIDR} meta l4proto 6",)}
-    assert steps(after, before).set_admits == {"cv-a-ens3": OPEN}
-    assert not steps(before, plan(view("b"), UP, IDS)).set_admits
+    assert steps(before, after).set_chains == {"cv-a-ens3": after.chains["cv-a-ens3"]}
+    assert steps(after, before).set_chains == {"cv-a-ens3": OPEN}
+    assert not steps(before, plan(view("b"), UP, IDS)).set_chains
 
 
 def test_a_port_that_is_gone_leaves_no_rules_to_the_next_of_its_name() -> None:
     strict = admitting(Admission(CIDR, 6))
     gone = plan(replace(strict, ports=strict.ports[1:], floatings=()), UP, IDS)
 
-    assert steps(plan(strict, UP, IDS), gone).set_admits == {"cv-a-ens3": OPEN}
+    assert steps(plan(strict, UP, IDS), gone).set_chains == {"cv-a-ens3": OPEN}
 
 
 def test_a_port_without_link_keeps_its_rules() -> None:
     full = plan(admitting(Admission(CIDR, 6)), UP, IDS)
 
-    assert not steps(full.without_device("cv-a-ens3"), full).set_admits
+    assert not steps(full.without_device("cv-a-ens3"), full).set_chains
