@@ -26,7 +26,7 @@ from ansible_collections.cloudvip.ha.plugins.modules import {name}
 sys.stdin = io.TextIOWrapper(io.BytesIO({arguments}))
 {name}.main()
 """
-NODE, PEER, STRANGER, FAR, FORBIDDEN = "node", "peer", "stranger", "far", "forbidden"
+NODE, PEER, STRANGER, FAR, FORBIDDEN, VIP = "node", "peer", "stranger", "far", "forbidden", "vip"
 ADDRESSES = {
     NODE: ("192.0.2.11", "2001:db8:0:1::11"),
     PEER: ("192.0.2.12", "2001:db8:0:1::12"),
@@ -34,6 +34,7 @@ ADDRESSES = {
     FAR: ("198.51.100.2", "2001:db8:0:2::2"),
     # Beside the former, but the node's own rules let nobody through to it.
     FORBIDDEN: ("198.51.100.66", ""),
+    VIP: ("192.0.2.50", "2001:db8:0:1::50"),
 }
 PEERS = [*ADDRESSES[PEER], "192.0.2.13"]
 COROSYNC = {"protocol": "udp", "ports": "5405-5412"}
@@ -233,8 +234,8 @@ class Host:
             self._links()
             for key, (kind, protocol, port) in self._listened().items():
                 stack.enter_context(self._listen(key, kind, protocol, port))
-            stack.enter_context(self._serve(NODE, SSH))
-            stack.enter_context(self._serve(FAR, HTTP))
+            stack.enter_context(self.serve(NODE, SSH))
+            stack.enter_context(self.serve(FAR, HTTP))
             self.boot()
             yield self
 
@@ -246,6 +247,8 @@ class Host:
                 f"link add far address {MAC}3 type veth peer name node address {MAC}4 netns {far}",
                 "addr add 192.0.2.11/24 dev near",
                 "addr add 2001:db8:0:1::11/64 dev near nodad",
+                f"addr add {ADDRESSES[VIP][0]}/24 dev near",
+                f"addr add {ADDRESSES[VIP][1]}/64 dev near nodad",
                 "addr add 198.51.100.1/24 dev far",
                 "addr add 2001:db8:0:2::1/64 dev far nodad",
                 *(f"link set {link} up" for link in ("near", "far")),
@@ -256,7 +259,7 @@ class Host:
                 *(f"addr add {ADDRESSES[who][0]}/24 dev node" for who in (PEER, STRANGER)),
                 *(f"addr add {ADDRESSES[who][1]}/64 dev node nodad" for who in (PEER, STRANGER)),
                 "link set node up",
-                f"neigh add 2001:db8:0:1::11 lladdr {MAC}1 dev node",
+                *(f"neigh add {ADDRESSES[where][1]} lladdr {MAC}1 dev node" for where in (NODE, VIP)),
                 "route add default via 192.0.2.11",
                 "route add default via 2001:db8:0:1::11",
             ],
@@ -294,7 +297,8 @@ class Host:
         return found
 
     @contextmanager
-    def _serve(self, where: str, port: int) -> Iterator[None]:
+    def serve(self, where: str, port: int) -> Iterator[None]:
+        """Listen at a TCP port of all addresses while the block runs."""
         with ns.enter(f"{self.name}-{where}"):
             server = socket.create_server(("::", port), family=socket.AF_INET6, dualstack_ipv6=True, backlog=128)
         with server:

@@ -1,41 +1,51 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Predict whether iptables or nftables rules drop forwarded traffic, or traffic from the other nodes.
+"""Predict whether iptables or nftables rules drop forwarded traffic, or traffic from other nodes and from clients.
 
-No packet is sent. The rules are evaluated for the first packet of an IPv4 connection, of which only a few fields are
-known. A rule that tests other fields may or may not match. A packet counts as lost only if no rule can accept it.
+No packet is sent. The rules are evaluated for the first packet of a connection, of which only a few fields are known.
+A rule that tests other fields may or may not match. A packet counts as lost only if no rule can accept it.
 """
 
 import contextlib
+import functools
 import json
 import re
 import shlex
 import socket
 from ipaddress import IPv4Network
-from typing import Any, Dict, Iterable, Iterator, List, NamedTuple, Optional, Sequence, Set, Tuple
+from typing import Any, Dict, Iterable, Iterator, List, NamedTuple, Optional, Sequence, Tuple
 
-from cloudvip.base import process
+from cloudvip.base import port_sets, process
 from cloudvip.base.nftables import JSON, TERSE, Nftables
 
-_ACCEPT, _DROP, _RETURN = "accept", "drop", "return"
-_VERDICTS = {"ACCEPT": _ACCEPT, "DROP": _DROP, "REJECT": _DROP, "RETURN": _RETURN, "QUEUE": _ACCEPT, "NFQUEUE": _ACCEPT}
+_ACCEPT, _DROP, _RETURN, _DNAT = "accept", "drop", "return", "dnat"
+_VERDICTS = {
+    **dict.fromkeys(("ACCEPT", "QUEUE", "NFQUEUE"), _ACCEPT),
+    **dict.fromkeys(("DROP", "REJECT"), _DROP),
+    **dict.fromkeys(("DNAT", "REDIRECT"), _DNAT),
+    "RETURN": _RETURN,
+}
 _NUMBERS = {"tcp": "6", "udp": "17", "vrrp": "112"}
-# Map the match options of iptables and nft to the fields of a packet. The nodes use the same source and destination
-# port.
-_OPTIONS = {"-s": "source", "-p": "protocol", "--dport": "port", "--dports": "port", "--sport": "port"}
-_KEYS = {
-    "ip saddr": "source",
-    "ip protocol": "protocol",
-    "l4proto": "protocol",
-    "udp dport": "port",
-    "tcp dport": "port",
+# Map the match options of iptables and nft to the fields of a packet.
+_FIELDS = {
+    **dict.fromkeys(("-s", "ip saddr", "ip6 saddr"), "source"),
+    **dict.fromkeys(("-d", "ip daddr", "ip6 daddr"), "destination"),
+    **dict.fromkeys(("-p", "ip protocol", "ip6 nexthdr", "l4proto"), "protocol"),
+    **dict.fromkeys(("-i", "iifname", "iif"), "incoming"),
+    **dict.fromkeys(("-o", "oifname", "oif"), "outgoing"),
+}
+_PORTS = {
+    **dict.fromkeys(("--dport", "--dports", "tcp dport", "udp dport", "th dport"), "destination"),
+    **dict.fromkeys(("--sport", "--sports", "tcp sport", "udp sport", "th sport"), "source"),
 }
 _ADDRESSES = {"-s": "source", "-d": "destination", "ip saddr": "source", "ip daddr": "destination"}
 # Our own nftables table is not evaluated: it drops only what the inventory asks for.
 OWN_TABLE = "inet cloudvip"
 # Seconds for listing a named set. The kernel's effort grows with the square of the size: 500,000 addresses take 10 s.
 _SET_TIMEOUT = 2.0
-# The first and the last address of an IPv4 network, as numbers.
+# The first and the last address of a network, as numbers.
 _Span = Tuple[int, int]
+# The source of a packet that may come from any address.
+ANYONE = "anyone"
 
 
 class NotUnderstoodError(process.ProcessError):
@@ -46,7 +56,11 @@ class Packet(NamedTuple):
     """A hypothetical packet to evaluate the rules for.
 
     A forwarded packet has only its `incoming` and `outgoing` interface. A packet for this node has an empty `outgoing`,
-    and also `source`, `protocol` and `port`.
+    and also a `protocol` and a `source`, which is an address, a network or ANYONE.
+
+    port: the source and destination port of a packet from another node; 0 for a client's packet to any port.
+    destination: empty if unknown. The packet is IPv4, unless this is an IPv6 address.
+    other_incoming: the interfaces on which the packet may arrive instead of `incoming`.
     """
 
     incoming: str
@@ -54,47 +68,65 @@ class Packet(NamedTuple):
     source: str = ""
     protocol: str = ""
     port: int = 0
+    destination: str = ""
+    other_incoming: Tuple[str, ...] = ()
 
     @property
     def hook(self) -> str:
         """The netfilter hook that filters this packet."""
         return "forward" if self.outgoing else "input"
 
+    @property
+    def family(self) -> str:
+        """The name of the packet's IP version in nftables."""
+        return "ip6" if ":" in self.destination else "ip"
+
     def matches(self, field: str, value: Any) -> Optional[bool]:
         """Return whether the packet's `field` matches `value`, in iptables or nft syntax. None means unknown."""
-        if not self.source:
+        known = getattr(self, field)
+        if field in ("incoming", "outgoing"):
+            answers = {_among(name, value) for name in (known, *self.other_incoming * (field == "incoming"))}
+            return answers.pop() if len(answers) == 1 else None
+        if known in ("", ANYONE) or str(value).startswith("@"):
             return None
-        if isinstance(value, dict):
-            ((kind, inner),) = value.items()
-            if kind == "set":
-                found = [self.matches(field, each) for each in inner]
-                return True if True in found else None if None in found else False
-            value = "{addr}/{len}".format(**inner) if kind == "prefix" else ":".join(map(str, inner))
-        text = str(value)
-        if text.startswith("@"):
-            return None
+        if isinstance(value, dict) and "set" in value:
+            found = [self.matches(field, each) for each in value["set"]]
+            return True if True in found else None if None in found else False
         if field == "protocol":
-            return text in (self.protocol, _NUMBERS[self.protocol])
-        with contextlib.suppress(ValueError, OSError):
-            if field == "source":
-                first, last = _span(text)
-                return first <= _span(self.source)[0] <= last
-            return int(text.partition(":")[0]) <= self.port <= int(text.rpartition(":")[2])
+            return None if isinstance(value, dict) else str(value) in (known, _NUMBERS[known])
+        for first, last in _spans([value]):
+            low, high = _span(known)
+            return True if first <= low and high <= last else None if first <= high and low <= last else False
         return None
+
+    def port_test(self, side: str, value: Any, expected: bool) -> Tuple[Optional[bool], int]:
+        """Evaluate a test of the "source" or "destination" port. Return FirewallRule's `matches` and `ports`."""
+        try:
+            ports = port_sets.parse(value) if expected else port_sets.ALL ^ port_sets.parse(value)
+        except ValueError:
+            return None, port_sets.ALL
+        if not self.source:
+            return None, port_sets.ALL
+        if side == "destination" or self.port:
+            return True, ports
+        # A client sends from an unprivileged port, or from the destination port as NTP and IKE do.
+        return None, port_sets.ALL if ports & port_sets.UNPRIVILEGED else ports
 
 
 class FirewallRule(NamedTuple):
     """A firewall rule, evaluated for one packet.
 
     matches: None if the packet's known fields do not decide it.
-    verdict: accept, drop, return, the name of a chain or another target, or empty.
+    verdict: accept, drop, return, dnat, the name of a chain or another target, or empty.
     address_test: the field and the value of an address test, if that is the rule's only undecided condition.
+    ports: the destination ports to which `matches` applies. The rule matches no others.
     """
 
     matches: Optional[bool]
     verdict: str
     goto: bool = False
     address_test: Tuple[str, Any] = ("", "")
+    ports: int = port_sets.ALL
 
 
 class BaseChain(NamedTuple):
@@ -109,34 +141,45 @@ class BaseChain(NamedTuple):
     def __str__(self) -> str:
         return f"{self.program}, table {self.table}, chain {self.chain}"
 
-    def drops(self) -> bool:
-        """Return whether this chain is certain to drop the packet."""
-        verdicts = self._verdicts(self.chain)
-        return _ACCEPT not in verdicts and not (_RETURN in verdicts and self.policy == _ACCEPT)
+    def closed_ports(self, ports: int = port_sets.ALL, skips_undecided: bool = False) -> int:
+        """Return those of the destination `ports` at which this chain is certain to drop the packet.
+
+        skips_undecided: assume that rules which may or may not match, such as blocklists and allowlists, do not.
+        """
+        verdicts = self._verdicts(self.chain, ports, skips_undecided)
+        return ports & ~(verdicts.get(_ACCEPT, 0) | (verdicts.get(_RETURN, 0) if self.policy == _ACCEPT else 0))
+
+    def translated_ports(self) -> int:
+        """Return the destination ports at which this chain may send the packet to another address or port."""
+        return self._verdicts(self.chain).get(_DNAT, 0)
 
     def blocks(self, chain: str, field: str) -> Iterator[Any]:
         """Yield the networks and sets that `chain`, or one it jumps to, always drops as "source" or "destination"."""
         for rule in self.chains[chain]:
             leads_on = rule.verdict in self.chains
             tested, value = rule.address_test
-            if tested == field and (rule.verdict == _DROP or (leads_on and self._verdicts(rule.verdict) == {_DROP})):
+            if tested == field and set(self._verdicts(rule.verdict) if leads_on else [rule.verdict]) == {_DROP}:
                 yield value
             elif rule.matches and leads_on:
                 yield from self.blocks(rule.verdict, field)
 
-    def _verdicts(self, chain: str) -> Set[str]:
-        """Return the verdicts that the packet can reach in `chain`: any of accept, drop and return."""
-        verdicts: Set[str] = set()
+    def _verdicts(self, chain: str, ports: int = port_sets.ALL, skips_undecided: bool = False) -> Dict[str, int]:
+        """Map each verdict that the packet can reach in `chain` to those of the `ports` at which it can."""
+        verdicts: Dict[str, int] = {}
         for rule in self.chains[chain]:
+            leads_on = rule.verdict in self.chains
+            may_match = rule.matches or (rule.matches is None and not skips_undecided)
             # Skip non-terminating targets such as LOG, after which the packet continues to the next rule.
-            if rule.matches is False or rule.verdict not in (_ACCEPT, _DROP, _RETURN, *self.chains):
+            matched = ports & rule.ports if may_match and (leads_on or rule.verdict in _VERDICTS.values()) else 0
+            if not matched:
                 continue
-            found = self._verdicts(rule.verdict) if rule.verdict in self.chains else {rule.verdict}
-            goes_on = rule.verdict in self.chains and not rule.goto and _RETURN in found
-            verdicts |= found - {_RETURN} if goes_on else found
-            if rule.matches and not goes_on:
-                return verdicts
-        return verdicts | {_RETURN}
+            found = self._verdicts(rule.verdict, matched, skips_undecided) if leads_on else {rule.verdict: matched}
+            going_on = found.pop(_RETURN, 0) if leads_on and not rule.goto else 0
+            for verdict, reaching in found.items():
+                verdicts[verdict] = verdicts.get(verdict, 0) | reaching
+            if rule.matches:
+                ports = ports ^ matched | going_on
+        return {**verdicts, _RETURN: verdicts.get(_RETURN, 0) | ports} if ports else verdicts
 
 
 def dropped_packets(packets: Iterable[Packet]) -> Dict[Packet, BaseChain]:
@@ -156,21 +199,13 @@ class Ruleset:
     """A snapshot of this node's iptables and nftables rules. The constructor and the methods raise ProcessError."""
 
     def __init__(self) -> None:
-        # iptables-nft and iptables-legacy can be in use together, and each lists only its own rules.
-        self._iptables = {name: _output_of(f"{name}-save") for name in ("iptables", "iptables-legacy")}
-        self._parsed: Dict[Packet, List[BaseChain]] = {}
+        self._iptables: Dict[str, str] = {}
+        self._parsed: Dict[Packet, Dict[str, List[BaseChain]]] = {}
         self._spans: Dict[Tuple[str, str], List[_Span]] = {}
         # The named sets that blocks() could not list, each with its table.
         self.unread_sets: List[str] = []
         with _parsing():
             self._nft = _ruleset()
-
-    def named_ports(self) -> Set[int]:
-        """Return the destination ports, and the ends of their ranges, that any rule tests."""
-        tests = re.findall(r"--dports? (\S+)", " ".join(self._iptables.values()))
-        expressions = (each for entry in self._nft for each in entry.get("rule", {}).get("expr", ()))
-        tests += [text for text in map(str, expressions) if "'dport'" in text]
-        return set(map(int, re.findall(r"\d+", " ".join(tests))))
 
     def names_interface(self, table: str, name: str) -> bool:
         """Return whether a rule of an nftables table names an interface, or has a wildcard for it."""
@@ -183,8 +218,25 @@ class Ruleset:
         """Map each packet that the firewall drops to the first chain that drops it."""
         with _parsing():
             return {
-                packet: chain for packet in packets for chain in reversed(self._chains_for(packet)) if chain.drops()
+                packet: chain
+                for packet in packets
+                for chain in reversed(self._chains_for(packet))
+                if chain.closed_ports(1 << packet.port)
             }
+
+    def closed_ports(self, packet: Packet, skips_undecided: bool = False) -> List[Tuple[int, BaseChain]]:
+        """Return each chain that filters a client's packet, after the set of the ports that it closes.
+
+        Ports that destination NAT may send elsewhere, such as a container's, never count as closed.
+        """
+        ports = port_sets.ALL ^ self.translated_ports(packet)
+        with _parsing():
+            return [(chain.closed_ports(ports, skips_undecided), chain) for chain in self._chains_for(packet)]
+
+    def translated_ports(self, packet: Packet) -> int:
+        """Return the set of the ports at which destination NAT may apply to a client's packet."""
+        with _parsing():
+            return port_sets.union(chain.translated_ports() for chain in self._chains_for(packet, "prerouting"))
 
     def blocks(
         self, tests: Iterable[Tuple[Packet, str]], networks: Sequence[IPv4Network]
@@ -225,19 +277,26 @@ class Ruleset:
             return []
         return json.loads(listed)["nftables"][-1]["set"].get("elem", [])
 
-    def _chains_for(self, packet: Packet) -> List[BaseChain]:
+    def _chains_for(self, packet: Packet, hook: str = "") -> List[BaseChain]:
         if packet not in self._parsed:
-            self._parsed[packet] = list(self._filters(packet))
-        return self._parsed[packet]
+            hooks: Dict[str, List[BaseChain]] = {}
+            for name, chain in self._base_chains(packet):
+                hooks.setdefault(name, []).append(chain)
+            self._parsed[packet] = hooks
+        return self._parsed[packet].get(hook or packet.hook, [])
 
-    def _filters(self, packet: Packet) -> Iterator[BaseChain]:
+    def _base_chains(self, packet: Packet) -> Iterator[Tuple[str, BaseChain]]:
+        """Yield each base chain for the packet's IP version, after its hook."""
         seen = set()
-        for program, text in self._iptables.items():
-            for chain in _iptables(program, text, packet):
-                seen.add(("ip " + chain.table, chain.chain))
-                yield chain
+        # iptables-nft and iptables-legacy can be in use together, and each lists only its own rules.
+        for program in (f"{packet.family}tables", f"{packet.family}tables-legacy"):
+            if program not in self._iptables:
+                self._iptables[program] = _output_of(f"{program}-save")
+            for chain in _iptables(program, self._iptables[program], packet):
+                seen.add((f"{packet.family} {chain.table}", chain.chain))
+                yield chain.chain.lower(), chain
         # Skip the chains that iptables has listed, because nft cannot decode all rules that iptables creates.
-        yield from (chain for chain in _nftables(self._nft, packet) if (chain.table, chain.chain) not in seen)
+        yield from (each for each in _nftables(self._nft, packet) if (each[1].table, each[1].chain) not in seen)
 
 
 def _output_of(*argv: str) -> str:
@@ -251,7 +310,7 @@ def _output_of(*argv: str) -> str:
 
 
 def _ruleset() -> List[Any]:
-    """Return the JSON entries of the nftables tables that filter input or forwarding, except our own tables.
+    """Return the JSON entries of the nftables tables that filter input or forwarding or do NAT, except our own.
 
     Named sets come without their elements. nftables 1.0 fetches those all the same, unless it lists the whole ruleset.
     """
@@ -267,11 +326,15 @@ def _ruleset() -> List[Any]:
         # Before 1.1, nftables garbles the JSON of a table with exactly one flag, such as `dormant` or `owner`.
         would_garble = re.search(r"^\tflags \w+$", nftables.run("list ruleset", TERSE), re.MULTILINE)
         entries = listed("chains" if would_garble else "ruleset")
-        hooked = {_table_of(entry) for entry in entries if entry.get("chain", {}).get("hook") in ("input", "forward")}
+        hooked = {_table_of(entry) for entry in entries if _is_evaluated(entry.get("chain", {}))}
         tables = sorted(table for table in hooked if not table.startswith(OWN_TABLE))
         if would_garble:
             return [entry for table in tables for entry in listed("table " + table)]
     return [entry for entry in entries if _table_of(entry) in tables]
+
+
+def _is_evaluated(chain: Any) -> bool:
+    return chain.get("hook") in ("input", "forward") or (chain.get("hook"), chain.get("type")) == ("prerouting", "nat")
 
 
 def _table_of(entry: Any) -> str:
@@ -293,10 +356,12 @@ def _deciding(matches: Sequence[Optional[bool]], address_test: Tuple[str, Any]) 
     return address_test if False not in matches and matches.count(None) == 1 else ("", "")
 
 
+@functools.lru_cache(maxsize=1024)
 def _span(network: str) -> _Span:
     """Parse an address or a prefix, much faster than ipaddress does. Raises ValueError and OSError."""
     address, _slash, length = network.partition("/")
-    number, hosts = int.from_bytes(socket.inet_pton(socket.AF_INET, address), "big"), 0xFFFFFFFF >> int(length or 32)
+    packed = socket.inet_pton(socket.AF_INET6 if ":" in address else socket.AF_INET, address)
+    number, hosts = int.from_bytes(packed, "big"), (1 << 8 * len(packed)) - 1 >> int(length or 128)
     return number & ~hosts, number | hosts
 
 
@@ -310,35 +375,44 @@ def _spans(elements: Iterable[Any]) -> Iterator[_Span]:
 def _iptables(program: str, text: str, packet: Packet) -> Iterator[BaseChain]:
     for table in re.split(r"^\*", text, flags=re.MULTILINE)[1:]:
         chains: Dict[str, List[FirewallRule]] = {}
-        policy = ""
+        policies = {}
         for line in table.splitlines():
             if line.startswith(":"):
-                name, word = line[1:].split()[:2]
+                name, policies[name] = line[1:].split()[:2]
                 chains[name] = []
-                policy = word if name == packet.hook.upper() else policy
             elif line.startswith("-A"):
-                _flag, name, *words = shlex.split(line) if '"' in line else line.split()
+                _flag, name, *words = _words(line)
                 chains[name].append(_iptables_rule(words, packet))
-        if policy:
-            yield BaseChain(program, table.split()[0], packet.hook.upper(), _VERDICTS[policy], chains)
+        for name in (name for name in (packet.hook.upper(), "PREROUTING") if policies.get(name, "-") != "-"):
+            yield BaseChain(program, table.split()[0], name, _VERDICTS[policies[name]], chains)
+
+
+@functools.lru_cache(maxsize=4096)
+def _words(line: str) -> Sequence[str]:
+    return shlex.split(line) if '"' in line else line.split()
 
 
 def _iptables_rule(words: Sequence[str], packet: Packet) -> FirewallRule:
     matches: List[Optional[bool]] = []
-    index, named = 0, ("", "")
-    while index < len(words):
+    index, named, ports = 0, ("", ""), port_sets.ALL
+    while index < len(words) and False not in matches:
         word, value = words[index], "".join(words[index + 1 : index + 2])
         expected = words[index - 1] != "!" if index else True
         if word in ("-j", "-g"):
-            return FirewallRule(_all(matches), _VERDICTS.get(value, value), word == "-g", _deciding(matches, named))
+            verdict = _VERDICTS.get(value, value)
+            return FirewallRule(_all(matches), verdict, word == "-g", _deciding(matches, named), ports)
         if word in _ADDRESSES and expected:
             named = _ADDRESSES[word], value
-        if word in ("-i", "-o"):
-            matches.append(_name_matches(packet.incoming if word == "-i" else packet.outgoing, value) is expected)
-        elif word in ("--ctstate", "--state"):
+        if word in ("--ctstate", "--state"):
             matches.append(("NEW" in value.split(",")) is expected)
-        elif word in _OPTIONS:
-            found = packet.matches(_OPTIONS[word], {"set": value.split(",")})
+        elif word == "--dst-type" and packet.destination:
+            matches.append(("LOCAL" in value.split(",")) is expected)
+        elif word in _PORTS:
+            found, tested = packet.port_test(_PORTS[word], {"set": value.split(",")}, expected)
+            matches.append(found)
+            ports &= tested
+        elif word in _FIELDS:
+            found = packet.matches(_FIELDS[word], value)
             matches.append(None if found is None else found is expected)
         elif word not in ("-m", "--comment", "!"):
             matches.append(None)
@@ -347,7 +421,7 @@ def _iptables_rule(words: Sequence[str], packet: Packet) -> FirewallRule:
     return FirewallRule(_all(matches), "")
 
 
-def _nftables(ruleset: Sequence[Any], packet: Packet) -> Iterator[BaseChain]:
+def _nftables(ruleset: Sequence[Any], packet: Packet) -> Iterator[Tuple[str, BaseChain]]:
     tables: Dict[str, Dict[str, List[FirewallRule]]] = {}
     made = [entry["chain"] for entry in ruleset if "chain" in entry]
     for chain in made:
@@ -357,33 +431,39 @@ def _nftables(ruleset: Sequence[Any], packet: Packet) -> Iterator[BaseChain]:
         tables[table][rule["chain"]] += _nftables_rules(rule["expr"], packet)
     for chain in made:
         table = f"{chain['family']} {chain['table']}"
-        if chain.get("hook") == packet.hook and chain["family"] in ("ip", "inet"):
-            yield BaseChain("nft", table, chain["name"], chain.get("policy", _ACCEPT), tables[table])
+        if "hook" in chain and chain["family"] in (packet.family, "inet"):
+            yield chain["hook"], BaseChain("nft", table, chain["name"], chain.get("policy", _ACCEPT), tables[table])
 
 
 def _nftables_rules(expressions: Sequence[Any], packet: Packet) -> Iterator[FirewallRule]:
     """Convert an nftables rule to FirewallRules, one per verdict map entry."""
     matches: List[Optional[bool]] = []
     named: Tuple[str, Any] = ("", "")
+    ports = port_sets.ALL
     for expression in expressions:
         ((kind, value),) = expression.items()
-        if kind == "match" and _lacks_header(value["left"], packet):
+        if False in matches or (kind == "match" and _lacks_header(value["left"], packet)):
             return
-        if kind == "match":
-            found = _matches(value["left"], value["right"], packet) if value["op"] in ("==", "!=", "in") else None
-            matches.append(None if found is None else found is (value["op"] != "!="))
-            if _key(value["left"]) in _ADDRESSES and value["op"] == "==":
-                named = _ADDRESSES[_key(value["left"])], value["right"]
+        if kind == "match" and value["op"] in ("==", "!=", "in"):
+            key, expected = _key(value["left"]), value["op"] != "!="
+            if key in _PORTS:
+                found, tested = packet.port_test(_PORTS[key], value["right"], expected)
+                matches.append(found)
+                ports &= tested
+            else:
+                found = _matches(value["left"], value["right"], packet)
+                matches.append(None if found is None else found is expected)
+            if key in _ADDRESSES and value["op"] == "==":
+                named = _ADDRESSES[key], value["right"]
         elif kind == "vmap":
             data = value["data"]
             for key, verdict in data["set"] if isinstance(data, dict) else ():
-                yield FirewallRule(
-                    _all([*matches, _among(_packet_value(value["key"], packet), key)]), *_verdict(verdict)
-                )
+                found = _matches(value["key"], key, packet)
+                yield FirewallRule(_all([*matches, found]), *_verdict(verdict), ports=ports)
             if not isinstance(data, dict):
                 yield FirewallRule(None, _ACCEPT)
         elif _verdict(expression)[0]:
-            yield FirewallRule(_all(matches), *_verdict(expression), _deciding(matches, named))
+            yield FirewallRule(_all(matches), *_verdict(expression), _deciding(matches, named), ports)
         elif kind not in ("counter", "log"):
             matches.append(None)
 
@@ -392,13 +472,15 @@ def _verdict(expression: Any) -> Tuple[str, bool]:
     ((kind, value),) = expression.items()
     if kind in ("jump", "goto"):
         return value["target"], kind == "goto"
-    return {"accept": _ACCEPT, "queue": _ACCEPT, "drop": _DROP, "reject": _DROP, "return": _RETURN}.get(kind, ""), False
+    return _VERDICTS.get(kind.upper(), ""), False
 
 
 def _lacks_header(left: Any, packet: Packet) -> bool:
     """Return whether a match tests a protocol header that the packet lacks. It then fails, even with `!=`."""
     header = left.get("payload", {}).get("protocol") if isinstance(left, dict) else None
-    return header == "ip6" or (header in ("tcp", "udp", "icmp", "icmpv6") and packet.protocol not in ("", header))
+    if header in ("ip", "ip6"):
+        return bool(header != packet.family)
+    return header in ("tcp", "udp", "icmp", "icmpv6") and packet.protocol not in ("", header)
 
 
 def _key(left: Any) -> str:
@@ -408,7 +490,7 @@ def _key(left: Any) -> str:
 
 def _matches(left: Any, right: Any, packet: Packet) -> Optional[bool]:
     key = _key(left)
-    return packet.matches(_KEYS[key], right) if key in _KEYS else _among(_packet_value(left, packet), right)
+    return packet.matches(_FIELDS[key], right) if key in _FIELDS else _among(_packet_value(left, packet), right)
 
 
 def _packet_value(left: Any, packet: Packet) -> Optional[str]:
@@ -418,12 +500,8 @@ def _packet_value(left: Any, packet: Packet) -> Optional[str]:
     ((kind, value),) = left.items()
     key = value.get("key") if isinstance(value, dict) else ""
     facts = {
-        "meta iifname": packet.incoming,
-        "meta iif": packet.incoming,
-        "meta oifname": packet.outgoing,
-        "meta oif": packet.outgoing,
-        "meta nfproto": "ipv4",
-        "meta protocol": "ip",
+        "meta nfproto": "ipv6" if packet.family == "ip6" else "ipv4",
+        "meta protocol": packet.family,
         "ct state": "new",
         # The packet has no conntrack status, such as dnat.
         "ct status": "",

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The context object that the steps of `cloudvip doctor` share."""
 
-from typing import Dict, Iterable, List, Set
+from typing import Dict, Iterable, List, Set, Tuple
 
 from cloudvip.base.clock import Deadline
 from cloudvip.base.config import Config
@@ -43,6 +43,13 @@ class ExaminedNode(NodeView):
     def routed_vips(self) -> List[Vip]:
         """Return the IPv4 VIPs of the groups that route packets."""
         return [vip for name in self.config.routed for vip in self.config.groups[name].vips if not vip.ipv6]
+
+    @property
+    def client_interfaces(self) -> Tuple[str, ...]:
+        """Return the interfaces through which clients may reach any VIP: those of all VIPs, and the node's first."""
+        own = self.config.site.get("addresses", {}).get(self.config.node)
+        names = {name_of(self.interfaces, vip) for vip in self.by_interface.values()}
+        return tuple(sorted(names.union(each.name for each in self.interfaces if own in each.addresses)))
 
     def vips_on(self, interface: str, vips: Iterable[Vip]) -> List[Vip]:
         """Filter `vips` down to the ones that belong to an interface."""

@@ -1,0 +1,95 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The ports that the agent calls closed at a VIP are those at which a real client gets no connection."""
+
+from __future__ import annotations
+
+import socket
+from collections.abc import Iterator
+from pathlib import Path
+
+import pytest
+from cloudvip.base import port_sets
+from cloudvip.base.packet_filter import ANYONE, Packet, Ruleset
+from cloudvip.report import sockets
+
+from lab.fabric import ns
+from tests.integration.roles.firewall.hosts import ADDRESSES, HTTP, NODE, STRANGER, VIP, Host
+
+pytestmark = [pytest.mark.root]
+NAT = "table inet n { chain p { type nat hook prerouting priority -100; tcp dport 8080 redirect to 22; }; }"
+
+
+@pytest.fixture
+def node(tmp_path: Path) -> Iterator[Host]:
+    """A node without a firewall, with a server at all of its addresses."""
+    with Host(tmp_path, "none").make() as host, host.serve(NODE, HTTP):
+        yield host
+
+
+def served(host: Host) -> set[int]:
+    """The IP versions with which the VIP is served. Fails unless the agent predicts the same."""
+    predicted = set()
+    with ns.enter(f"{host.name}-node"):
+        ruleset = Ruleset()
+        for version, address in zip((4, 6), ADDRESSES[VIP], strict=True):
+            chains = ruleset.closed_ports(Packet("near", "", ANYONE, "tcp", 0, address, ("far",)))
+            predicted |= set() if port_sets.union(ports for ports, _ in chains) >> HTTP & 1 else {version}
+    assert predicted == {version for version in (4, 6) if host.connects(STRANGER, VIP, HTTP, version)}
+    return predicted
+
+
+def nftables(rule: str) -> str:
+    return f"table inet t {{ chain i {{ type filter hook input priority 0; {rule}; reject; }}; }}"
+
+
+@pytest.mark.parametrize(
+    ("rules", "versions"),
+    [
+        (nftables("ip daddr 192.0.2.50 tcp dport { 22, 8000-8080 } accept"), {4}),
+        (nftables("ip6 daddr 2001:db8:0:1::/64 th dport 8080 accept"), {6}),
+        (nftables("ip daddr 192.0.2.11 accept; ip6 daddr != 2001:db8:0:1::50 accept"), set()),
+        (nftables("tcp dport != 8080 accept; udp dport 8080 accept; tcp sport 80 accept"), set()),
+        (nftables("iifname vmap { near : accept, far : drop }"), {4, 6}),
+        (nftables("iifname { near, far } reject; accept"), set()),
+        (nftables("meta nfproto ipv6 tcp sport 1024-65535 accept"), {6}),
+        (f"{nftables('ct status dnat accept')}; {NAT}", {4, 6}),
+    ],
+)
+def test_rules_of_nftables_are_judged_for_the_address_of_the_vip(node: Host, rules: str, versions: set[int]) -> None:
+    node.run("nft", "-f", "-", stdin=rules)
+
+    assert served(node) == versions
+
+
+@pytest.mark.parametrize(
+    ("command", "versions"),
+    [
+        ("iptables -I INPUT -d 192.0.2.50 -p tcp -m multiport --dports 22,8000:8080 -j ACCEPT", {4}),
+        ("ip6tables -I INPUT -d 2001:db8:0:1::50 -m addrtype --dst-type LOCAL -j ACCEPT", {6}),
+        ("iptables -I INPUT ! -d 192.0.2.50 -j ACCEPT; ip6tables -I INPUT -p tcp ! --dport 8080 -j ACCEPT", set()),
+        ("iptables -I INPUT -p tcp --sport 123 -j ACCEPT", set()),
+        (
+            "iptables -I INPUT -p tcp --dport 22 -j ACCEPT; iptables -t nat -I PREROUTING -p tcp -j REDIRECT --to 22",
+            {4},
+        ),
+    ],
+)
+def test_rules_of_iptables_are_judged_for_the_address_of_the_vip(node: Host, command: str, versions: set[int]) -> None:
+    node.run("sh", "-ec", f"iptables -A INPUT -j REJECT; ip6tables -A INPUT -j REJECT; {command}")
+
+    assert served(node) == versions
+
+
+def test_unconnected_udp_sockets_are_listeners(node: Host) -> None:
+    with (
+        ns.enter(f"{node.name}-node"),
+        socket.socket(type=socket.SOCK_DGRAM) as sender,
+        socket.socket(type=socket.SOCK_DGRAM) as connected,
+    ):
+        sender.bind(("0.0.0.0", 0))
+        connected.connect((ADDRESSES[STRANGER][0], 53))
+        found = vars(sockets)["_listeners"]()
+
+    udp = {(each["address"], each["ephemeral"]) for each in found["udp_listeners"]}
+    assert udp == {("0.0.0.0", True), *((address, False) for address in ADDRESSES[NODE])}
+    assert {(each["address"], each["port"]) for each in found["listeners"]} == {("*", 22), ("*", HTTP)}

@@ -1,0 +1,81 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The node's listeners, and the ports of its VIPs that the firewall closes."""
+
+import pytest
+from cloudvip.base import port_sets, process
+from cloudvip.report.status import status
+from hypothesis import given
+from hypothesis import strategies as st
+
+from tests.unit.roles.vip_agent.fakes import POD1, TRANSIT
+
+SHOP, OTHER = TRANSIT["address"], POD1["address"]
+SS = """Netid State  Recv-Q Send-Q Local Address:Port Peer Address:Port Process
+udp   UNCONN 0      0            0.0.0.0:53        0.0.0.0:*    users:(("systemd",pid=1,fd=9))
+tcp   LISTEN 0      4096            [::]:53           [::]:*    users:(("systemd",pid=1,fd=8))
+tcp   LISTEN 0      4096               *:443             *:*    users:(("systemd",pid=1,fd=7),("caddy",pid=77,fd=3))
+udp   UNCONN 0      0            0.0.0.0:51820     0.0.0.0:*
+"""
+ACTIVATING = "0.0.0.0:53 Datagram dns.socket dns.service\n[::]:53    Stream   xfr.socket xfr.service\n"
+
+
+@pytest.fixture
+def rules(bench, monkeypatch):
+    """The lines of iptables-save on a node whose group `main` has a service, and that drops what no rule accepts."""
+    lines = []
+
+    def run(argv, *_arguments, **_options):
+        if argv[0] == "iptables-save":
+            return "\n".join(["*filter", ":INPUT DROP [0:0]", *lines]).encode()
+        if argv[0] == "systemctl":
+            return (ACTIVATING if "list-sockets" in argv else "LoadState=loaded\nActiveState=inactive").encode()
+        return SS.encode() if argv[0] == "ss" else b""
+
+    monkeypatch.setattr(process, "run", run)
+    monkeypatch.setattr("cloudvip.base.packet_filter._ruleset", list)
+    monkeypatch.setattr("cloudvip.report.doctor._check_cloud", lambda _: [])
+    monkeypatch.setattr("cloudvip.report.sockets.unit_of_process", lambda pid: "web" if pid == "77" else "")
+    bench.amend(services={"main": [{"unit": "web", "essential": True}]})
+    return lines
+
+
+def test_a_port_that_is_open_for_one_vip_is_closed_at_the_other(bench, rules):
+    rules += [f"-A INPUT -d {SHOP}/32 -p tcp --dport 443 -j ACCEPT", "-A INPUT -p udp --sport 123 -j ACCEPT"]
+
+    udp = [(1, 122), (124, 65535)]
+    assert status(bench.mover)["closed_at_vips"] == {
+        SHOP: {"tcp": [(1, 442), (444, 65535)], "udp": udp},
+        OTHER: {"tcp": [(1, 65535)], "udp": udp},
+    }
+
+
+@pytest.mark.usefixtures("rules")
+def test_only_the_vips_of_groups_with_services_are_judged(bench):
+    bench.configure(TRANSIT, plain=[POD1])
+    bench.amend(services={"main": [{"unit": "web", "essential": True}]})
+
+    assert list(status(bench.mover)["closed_at_vips"]) == [SHOP]
+
+
+def test_a_vip_whose_packets_are_redirected_is_not_judged(bench, rules):
+    rules += ["*nat", ":PREROUTING ACCEPT [0:0]", f"-A PREROUTING -d {SHOP}/32 -p tcp --dport 80 -j REDIRECT --to 8080"]
+
+    assert list(status(bench.mover)["closed_at_vips"]) == [OTHER]
+
+
+@pytest.mark.usefixtures("rules")
+def test_a_socket_of_systemd_belongs_to_the_service_that_it_activates(bench):
+    found = status(bench.mover)
+
+    assert [tuple(each.values()) for each in found["listeners"]] == [
+        ("::", 53, "systemd", "xfr"),
+        ("*", 443, "caddy", "web"),
+    ]
+    assert [tuple(each.values()) for each in found["udp_listeners"]] == [("0.0.0.0", 53, "systemd", "dns", False)]
+
+
+@given(st.sets(st.sampled_from([1, 2, 3, 5, 65534, 65535])))
+def test_the_ranges_of_a_set_have_exactly_its_ports(ports):
+    found = port_sets.ranges(port_sets.parse({"set": list(ports)}))
+
+    assert [port for first, last in found for port in range(first, last + 1)] == sorted(ports)
