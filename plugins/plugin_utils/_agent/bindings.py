@@ -40,12 +40,13 @@ def configured_interfaces(
     vips: dict[Key, list[str]] = {
         (each["vnic_id"], each["interface"]): [] for each in ports if each["mac"] in kept and each["interface"]
     }
-    routed = routed_networks(model)
+    routed: list[str] = []
     for group in model["groups"]:
         for vip, binding in bound_vips(group, node):
             routed += [route["destination"] for route in vip.get("routes", ())]
             vips.setdefault((binding["vnic_id"], binding["interface"]), []).append(vip["address"])
-    return {**interfaces(ports, vips, model["router"], cloud_of(model).has_ports, routed), "router": model["router"]}
+    found = interfaces(ports, vips, model["router"], cloud_of(model).has_ports, routed_networks(model), routed)
+    return {**found, "router": model["router"]}
 
 
 def neighbours(model: Model, node: str) -> dict[str, dict[str, str]]:

@@ -44,17 +44,23 @@ def _can_take_over(port: Mapping[str, Any], vips: Sequence[str], ports: Sequence
     return bool(port.get("transient")) and is_supported and not is_harmful
 
 
-def _via_main_table(serving: Sequence[Mapping[str, Any]], routed: Sequence[str]) -> list[str]:
+def _replies(serving: Sequence[Mapping[str, Any]], networks: Sequence[str], routed: Sequence[str]) -> dict[str, Any]:
     """Return the networks to which a router's VIPs reply by the main routing table.
 
     A subnet's route table leads the networks beyond the router back to the VIP, so a reply to them must not go to that
     subnet's gateway. Replies to the internet still do, because a public IP works only on its own interface.
 
+    Only the known networks are certain to have the right route in the main table. For the others, the agent replies by
+    the VIP's interface if the request has arrived there.
+
     :param serving: the interfaces with VIPs, from which alone the cloud accepts another interface's source address
     """
-    networks = [port["subnet_cidr"] for port in serving] + list(routed)
-    if any(port.get("way_out", True) for port in serving):
-        networks += _PRIVATE_NETWORKS
+    known = [*(port["subnet_cidr"] for port in serving), *networks]
+    private = _PRIVATE_NETWORKS if any(port.get("way_out", True) for port in serving) else ()
+    return {"via_main_table": _collapsed([*known, *routed, *private]), "known_networks": _collapsed(known)}
+
+
+def _collapsed(networks: Sequence[str]) -> list[str]:
     return [str(each) for each in collapse_addresses(each for each in map(IPv4Network, networks) if each.prefixlen > 1)]
 
 
@@ -75,6 +81,7 @@ def interfaces(
     vips: Mapping[Key, Sequence[str]],
     router: bool,
     has_ports: bool,
+    networks: Sequence[str],
     routed: Sequence[str],
 ) -> dict[str, list[dict[str, Any]]]:
     """Return the parts of a node's configuration that describe its interfaces.
@@ -83,12 +90,13 @@ def interfaces(
     :param vips: the addresses of the VIPs on each interface
     :param router: whether the node forwards packets between its interfaces
     :param has_ports: whether the cloud provides the interfaces; if not, each may have several subnets and gateways
-    :param routed: the networks that the inventory routes through the VIPs
+    :param networks: the destinations of the VIPs' `networks`, to which the node has routes
+    :param routed: the destinations that the cloud's route tables lead to the VIPs
     """
     serving = [port for port in ports if _key(port) in vips]
     transient = [port for port in ports[1:] if has_ports and _can_take_over(port, vips.get(_key(port), ()), ports)]
     own = [port for port in serving if port in (*own_interfaces(ports), *transient)]
-    replies = {"via_main_table": _via_main_table(serving, routed)} if router and own else {}
+    replies = _replies(serving, networks, routed) if router and own else {}
     # On a router, the interfaces that others configure get no tables. Elsewhere, interfaces without VIPs are included,
     # so that replies from the other interfaces' VIPs do not leave through them.
     shared = [port for port in _needing_routing_table(ports) if port not in own] if vips and not router else []

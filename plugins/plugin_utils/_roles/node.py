@@ -30,11 +30,14 @@ class NodePlanner(RolePlanner):
     name = "node"
 
     def plan(self) -> dict[str, Any]:
-        """Detect the node's time service, dnf and `ocid`, and return the result of `plan_for`."""
+        """Detect the node's time service, dnf and `ocid`, and return the plan of the role."""
         found = self.task.command(["sh", "-c", _PROBE_SCRIPT])["stdout"].split()
         fact = self.task.variables["ansible_facts"].get("cloudvip_vnic", {})
         needs_ocid = _OCID in found and network.needs_ocid(self.model, self.task.node, fact)
-        return plan_for(found, needs_ocid, cloud_of(self.model).time_server)
+        cloud = cloud_of(self.model)
+        # On the interfaces that it configures for a router, the agent marks connections with nftables.
+        needs_nftables = self.model["router"] and cloud.has_ports
+        return {**plan_for(found, needs_ocid, cloud.time_server), "needs_nftables": needs_nftables}
 
 
 def plan_for(found: Collection[str], needs_ocid: bool, time_server: str) -> dict[str, Any]:

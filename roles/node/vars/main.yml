@@ -5,7 +5,12 @@ __node_base_packages_by_platform:
   default: [ca-certificates, iproute2, openssl, procps]
   RedHat: [ca-certificates, iproute, openssl, procps-ng]
 __node_uses_chrony: "{{ node_time_sync | bool and __node_plan.uses_chrony }}"
-__node_packages: "{{ node_packages + node_model.packages | default([]) + (['chrony'] if __node_uses_chrony else []) }}"
+# The agent needs only the library. Debian has it in a package without nftables.service, which would flush the node's rules.
+__node_nftables_by_platform:
+  default: [libnftables1]
+  RedHat: [nftables]
+__node_nftables: "{{ __node_nftables_by_platform | cloudvip.ha.for_platform(ansible_facts) if __node_plan.needs_nftables else [] }}"
+__node_packages: "{{ node_packages + node_model.packages | default([]) + __node_nftables + (['chrony'] if __node_uses_chrony else []) }}"
 # Maximum age of apt's package lists, in seconds. This role updates older lists, because the other roles install packages too.
 __node_package_lists_age: &lists_age 86400
 

@@ -208,6 +208,7 @@ def test_a_vnic_that_nothing_configures_is_the_node_s_to_configure() -> None:
         "vips": ["10.0.0.4"],
         "mtu": 9000,
         "via_main_table": ["10.0.0.0/8", "100.64.0.0/10", "172.16.0.0/12", "192.168.0.0/16"],
+        "known_networks": ["10.0.0.0/28"],
     }
 
     assert interfaces(PRIMARY, BARE) == [expected]

@@ -14,9 +14,11 @@ import re
 import socket
 from typing import Any, Callable, Collection, Dict, FrozenSet, List, NamedTuple, Optional, Sequence, Tuple
 
+from cloudvip.base import replies
 from cloudvip.base.clock import Clock, Deadline
 from cloudvip.base.config import Reader, is_mac
 from cloudvip.base.netdev import Ip, NetdevError, Run
+from cloudvip.base.process import ProcessError
 
 # The routing table numbers that are reserved for the VIPs' interfaces.
 _TABLES = range(7000, 8000)
@@ -28,6 +30,8 @@ PRIORITY = 7000
 # that table first. The rule suppresses routes into the cloud: routes through interfaces in _GROUP, and prefixes no
 # longer than _SUPPRESSED_PREFIX, which act as default routes (a full-tunnel VPN installs 0.0.0.0/1 or 2000::/3).
 _MAIN_FIRST = PRIORITY - 1
+# Priority of the rules for the replies that the module `replies` has marked.
+_MARKED = PRIORITY - 2
 _GROUP = "7000"
 _SUPPRESSED_PREFIX = 3
 _MAIN = 254
@@ -46,6 +50,8 @@ class VipInterface(NamedTuple):
     ipv6: its IPv6 network and gateway; empty strings if it cannot carry IPv6 VIPs.
     copies_routes: also copy the main table's routes through this interface into `table`.
     via_main_table: the networks to which a router's VIPs reply by the main table.
+    known_networks: the router's subnets and routed networks. Other clients in `via_main_table` get their replies by
+        this interface if their requests arrive on it. Empty in the configuration of an earlier version.
     """
 
     mac: str
@@ -58,6 +64,7 @@ class VipInterface(NamedTuple):
     ipv6: Tuple[str, str] = ("", "")
     copies_routes: bool = False
     via_main_table: Tuple[str, ...] = ()
+    known_networks: Tuple[str, ...] = ()
 
     @property
     def vip_table(self) -> int:
@@ -98,10 +105,12 @@ def vip_interfaces(top: Reader) -> Tuple[VipInterface, ...]:
     # A configuration from an earlier version may lack "interfaces", "shared_interfaces" or both.
     for reader in top.objects("interfaces") if "interfaces" in top.names() else ():
         interface = _read(reader, _is_ipv4, "a list of IPv4 addresses")
-        if "via_main_table" in reader.names():
-            networks = reader.texts("via_main_table", _is_network, "a list of IPv4 networks")
-            interface = interface._replace(via_main_table=networks)
-        found.append(interface._replace(mtu=reader.number("mtu", 1280, 65535)))
+        via_main_table, known = (
+            reader.texts(key, _is_network, "a list of IPv4 networks") if key in reader.names() else ()
+            for key in ("via_main_table", "known_networks")
+        )
+        mtu = reader.number("mtu", 1280, 65535)
+        found.append(interface._replace(mtu=mtu, via_main_table=via_main_table, known_networks=known))
     for reader in top.objects("shared_interfaces") if "shared_interfaces" in top.names() else ():
         ipv6 = (reader.optional_text("ipv6_subnet") or "", reader.optional_text("ipv6_gateway") or "")
         copies_routes = reader.values().get("copies_routes") is True
@@ -149,12 +158,16 @@ class PolicyRule(NamedTuple):
 
 
 class KernelState(NamedTuple):
-    """The kernel's current state: all interfaces, our routes and rules, and the main table's static routes."""
+    """The kernel's current state: all interfaces, our routes and rules, and the main table's static routes.
+
+    default_interface: the interface with the main table's IPv4 default route; empty if there is none.
+    """
 
     links: Tuple[KernelLink, ...]
     routes: FrozenSet[KernelRoute]
     rules: FrozenSet[PolicyRule]
     main: Tuple[KernelRoute, ...] = ()
+    default_interface: str = ""
 
     def link(self, interface: VipInterface) -> Optional[KernelLink]:
         """Return the link with the interface's MAC address. If a VLAN shares it, prefer the link with the IP address.
@@ -214,6 +227,7 @@ def _rules(interface: VipInterface, main_first: bool) -> List[PolicyRule]:
     rules = [
         PolicyRule(s, interface.table if s == interface.address else interface.vip_table, PRIORITY) for s in sources
     ]
+    rules += [PolicyRule(vip, interface.table, _MARKED) for vip in interface.vips if interface.known_networks]
     return rules + [PolicyRule(source, _MAIN, _MAIN_FIRST, ":" in source) for source in sources if main_first]
 
 
@@ -247,7 +261,8 @@ def _rule_spec(rule: PolicyRule) -> str:
         suppressed = f"suppress_prefixlength {_SUPPRESSED_PREFIX} suppress_ifgroup {_GROUP}"
         ports = " sport 1-65534" if rule.needs_port else ""
         return f"from {rule.source}{ports} lookup main {suppressed} priority {rule.priority}"
-    return f"from {rule.source} lookup {rule.table} priority {rule.priority}"
+    mark = f" fwmark {replies.MARK}" if rule.priority == _MARKED else ""
+    return f"from {rule.source}{mark} lookup {rule.table} priority {rule.priority}"
 
 
 def plan(desired: Sequence[VipInterface], current: KernelState) -> List[str]:
@@ -340,6 +355,28 @@ def differences(desired: Sequence[VipInterface], current: KernelState) -> List[s
     return absent(desired, current) + [f"not done: ip {line}" for line in plan(desired, current)]
 
 
+def _reply_chains(desired: Sequence[VipInterface], current: KernelState) -> replies.Chains:
+    marking = [
+        replies.ReplyInterface(link.name, interface.vips, interface.via_main_table, interface.known_networks)
+        for interface in desired
+        for link in filter(None, [current.link(interface)])
+        if interface.vips and interface.via_main_table and interface.known_networks
+    ]
+    return replies.chains_of(marking, current.default_interface)
+
+
+def reply_table_differences(desired: Sequence[VipInterface], current: KernelState) -> List[str]:
+    """Return a message if the kernel lacks the nftables table for a router's replies, or has an outdated one."""
+    chains = _reply_chains(desired, current)
+    text = f"the nftables table {replies.TABLE} is missing or outdated: VIPs answer only the private networks"
+    return [f"{text} to which the node has a route"] if chains and not replies.is_loaded(chains) else []
+
+
+def as_command(line: str) -> str:
+    """Return a line of InterfaceConfigurator.apply() with the name of its program."""
+    return line if line.startswith("nft ") else "ip " + line
+
+
 def without_leftovers(desired: Sequence[VipInterface], current: KernelState) -> KernelState:
     """Return the kernel's state without the rules and routes of removed VIPs and interfaces, which no reply uses."""
     wanted = [rule for interface in desired for rule in _rules(interface, main_first=False)]
@@ -396,6 +433,7 @@ def parse(links: str, routes: str, rules: str, ipv6_routes: str = "[]", ipv6_rul
                 for route in json.loads(text)
                 if _is_static(route)
             ),
+            next((str(r.get("dev", "")) for r in json.loads(routes) if r["dst"] == "default" and "table" not in r), ""),
         )
     except (ValueError, KeyError, TypeError, AttributeError, OverflowError) as error:
         raise NetdevError(f"the output of ip is not understood: {error!r}") from error
@@ -418,11 +456,16 @@ def _is_ours(entry: Dict[str, Any]) -> bool:
 
 
 class InterfaceConfigurator(Ip):
-    """Reads and configures the VIPs' interfaces, routing tables and policy rules."""
+    """Reads and configures the VIPs' interfaces, routing tables and policy rules.
+
+    reply_table_error: why apply() could not load the table for a router's replies. That is no reason to fail, because
+        the VIPs still answer all networks in the inventory.
+    """
 
     def __init__(self, clock: Clock, run: Optional[Run] = None) -> None:
         super().__init__(run)
         self._clock = clock
+        self.reply_table_error = ""
 
     def read(self) -> KernelState:
         """Return the kernel's current interfaces, routes and rules. Raises NetdevError."""
@@ -447,8 +490,30 @@ class InterfaceConfigurator(Ip):
             raise NetdevError("a rule of oci-utils for a VIP cannot be deleted" + problem)
         return lines
 
+    def _put_reply_table(self, desired: Sequence[VipInterface], current: KernelState) -> List[str]:
+        """Load or delete the nftables table for a router's replies, and return the change."""
+        chains = _reply_chains(desired, current)
+        # The table exists only together with its policy rules, so other nodes never have to ask nftables.
+        if not (chains or any(rule.priority == _MARKED for rule in current.rules)) or replies.is_loaded(chains):
+            return []
+        # So far, these VIPs have sent all replies by their own interface.
+        switching = [
+            vip
+            for interface in desired
+            for vip in interface.vips
+            if interface.known_networks and PolicyRule(vip, interface.table, PRIORITY) in current.rules
+        ]
+        try:
+            replies.load(chains)
+            if switching:
+                replies.adopt_connections(switching)
+        except ProcessError as error:
+            self.reply_table_error = str(error)
+            return []
+        return [f"nft {'replace' if chains else 'delete'} table {replies.TABLE}"]
+
     def apply(self, desired: Sequence[VipInterface], seconds: float) -> List[str]:
-        """Bring the kernel to the desired state, and return the `ip` commands that were run.
+        """Bring the kernel to the desired state, and return the commands that were run; see as_command().
 
         seconds: how long to wait for missing interfaces, which may appear late at boot. The others are configured at
             once.
@@ -460,6 +525,8 @@ class InterfaceConfigurator(Ip):
         problem = ""
         while True:
             current = self.read()
+            # Mark connections before the routes change, so that no reply takes the wrong interface meanwhile.
+            done += self._put_reply_table(desired, current)
             lines = plan(desired, current)
             if lines and lines != tried:
                 # `ip` infers the address family of a route, but needs -6 for an IPv6 rule.

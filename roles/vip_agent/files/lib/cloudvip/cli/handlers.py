@@ -199,7 +199,13 @@ def run_doctor(call: Invocation) -> int:
 
 def run_interfaces(call: Invocation) -> int:
     """Report how the interfaces and their source routing differ from the configuration, or repair them."""
-    from cloudvip.base.interfaces import InterfaceConfigurator, differences, vip_interfaces
+    from cloudvip.base.interfaces import (
+        InterfaceConfigurator,
+        as_command,
+        differences,
+        reply_table_differences,
+        vip_interfaces,
+    )
 
     mover, options, output = call.mover, call.options, call.output
     config = mover.config()
@@ -212,7 +218,9 @@ def run_interfaces(call: Invocation) -> int:
         lines = interfaces.apply(desired, _INTERFACES_SECONDS)
         if config.router:
             lines += interfaces.delete_oci_utils_rules({v.address for g in config.groups.values() for v in g.vips})
-        output.write("".join(f"ip {line}\n" for line in lines))
+        if interfaces.reply_table_error:
+            mover.log.warning(f"interfaces: the table for replies cannot be loaded: {interfaces.reply_table_error}")
+        output.write("".join(f"{as_command(line)}\n" for line in lines))
         return 0
     current = interfaces.read()
     for interface in desired:
@@ -224,7 +232,7 @@ def run_interfaces(call: Invocation) -> int:
         own_table = f" with table {interface.vip_table}" if interface.via_main_table else ""
         if interface.mtu or vips:
             output.write(f"{name}: {what} {interface.table}, VIPs {vips}{own_table}\n")
-    wrong = differences(desired, current)
+    wrong = differences(desired, current) + reply_table_differences(desired, current)
     output.write("".join(f"{text}\n" for text in wrong))
     return 1 if wrong else 0
 

@@ -16,7 +16,7 @@ from cloudvip.base.fitness import (
     Fitness,
 )
 from cloudvip.base.generation import generation_of
-from cloudvip.base.interfaces import InterfaceConfigurator, vip_interfaces
+from cloudvip.base.interfaces import InterfaceConfigurator, as_command, vip_interfaces
 from cloudvip.base.netdev import NetdevError
 from cloudvip.base.netlink import NetlinkWatcher
 from cloudvip.core.budget import MoveBudget
@@ -197,7 +197,7 @@ def _configure_interfaces(mover: Mover) -> None:
         return
     try:
         for line in InterfaceConfigurator(mover.clock).apply(vip_interfaces(mover.config().file), 0.0):
-            mover.log.info(f"health: ip {line}")
+            mover.log.info(f"health: {as_command(line)}")
     except NetdevError as error:
         mover.log.warning(f"health: the interfaces are not as the new configuration says: {error}")
 

@@ -5,7 +5,14 @@ import json
 from typing import Iterator
 
 from cloudvip.base.findings import PLAYBOOK, Finding, failure, ok, warning
-from cloudvip.base.interfaces import PRIORITY, InterfaceConfigurator, differences, vip_interfaces, without_leftovers
+from cloudvip.base.interfaces import (
+    PRIORITY,
+    InterfaceConfigurator,
+    differences,
+    reply_table_differences,
+    vip_interfaces,
+    without_leftovers,
+)
 from cloudvip.base.netdev import Ip, NetdevError, find
 from cloudvip.report.doctor.node import ExaminedNode
 from cloudvip.report.doctor.router import probe_failure
@@ -31,6 +38,9 @@ def examine(node: ExaminedNode) -> Iterator[Finding]:
     for text in wrong:
         # Temporary, because a systemd timer also runs `cloudvip interfaces apply`.
         yield failure(subject, text, _APPLY, temporary=True) if text in harmful else warning(subject, text, _APPLY)
+    # Only a warning: the node may have no such client, and a move would not be faster than the timer's repair.
+    for text in reply_table_differences(desired, current) if current else ():
+        yield warning(subject, text, f"{_APPLY}; if that does not help, journalctl -u cloudvip-interfaces says why")
     if harmful:
         return
     misrouted = list(_misrouted(node))
