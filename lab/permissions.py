@@ -109,7 +109,7 @@ AWS = {
 OPENSTACK = {
     "always": Case("always", ("GET /**", "POST /**/ports", "PUT /**/ports/**", "DELETE /**/ports/*")),
     "security group": Case(
-        "the first run, a change of the engine and teardown, unless `cloudvip_openstack_security` is false",
+        "the first run, a new engine, a change of `ports` and teardown, unless `cloudvip_openstack_security` is false",
         (
             "POST /**/security-groups",
             "PUT /**/security-groups/**",

@@ -82,7 +82,7 @@ def _routing(node: str) -> Iterator[Thing]:
     ):
         test = f"ip -4 route show table all | grep -qF {quote(route)}"
         yield _by_commands("route", route, node, f"ip route delete {route}", test, f"ip route replace {route}")
-    for priority, rule in re.findall(r"(?m)^(6999|7000):\s+(.*)", sh(node, "ip -4 rule")):
+    for priority, rule in re.findall(r"(?m)^(6998|6999|7000):\s+(.*)", sh(node, "ip -4 rule")):
         undo, put_back = (f"ip rule {verb} {rule} priority {priority}" for verb in ("delete", "add"))
         yield _by_commands("routing rule", rule, node, undo, f"ip -4 rule | grep -qF {quote(rule)}", put_back)
 

@@ -32,7 +32,7 @@ resource "oci_core_route_table" "nodes" {
   }
 }
 
-# The playbook opens the cluster's own ports, in a network security group. Add those of your service here.
+# The playbook opens the cluster's own ports and the `ports` of the VIPs, in network security groups.
 resource "oci_core_security_list" "nodes" {
   compartment_id = var.compartment_id
   vcn_id         = oci_core_vcn.this.id

@@ -38,6 +38,9 @@ cloudvip_fencing: none
 # the playbook again: the others lose no packet.
 # Nodes with VIPs of one group in several subnets become routers: they forward packets. Give servers
 # a group for each subnet.
+# The routers' subnets need these rules beside the default ones. The run prints those that it misses.
+#   transit  stateless ingress from the vendor's network, and stateless egress to it
+#   a POD    stateless ingress from its customers' networks, and stateless egress to them
 cloudvip_vips:
   - name: transit
     address: CHANGE_ME_TRANSIT_ADDRESS
@@ -60,6 +63,8 @@ cloudvip_vips:
     # display_name: vrouters-pod2 # in the cloud's console
     # tags: {team: network}       # free-form tags in the cloud
     # defined_tags: {Operations: {CostCenter: web}}
+    # ports:                      # opened for a service on the VIP, on the nodes and in the cloud
+    #   - {port: 53, protocol: udp, from: 10.0.0.0/16}
     # public_ip: true             # a reserved public IP, which follows the VIP
     # routes:                     # rules of the VCN's route tables that lead to this VIP (IPv4
     #                             # only); makes the nodes routers
@@ -74,6 +79,7 @@ cloudvip_vips:
 #     address: 10.0.0.68
 #     prefix: 28
 #     subnet_id: ocid1.subnet.oc1.iad.bbbb
+#     nsg_ids: [ocid1.networksecuritygroup.oc1.iad.cccc]  # optional: groups of yours for the new VNICs
 
 # Health checks, which the standbys have to pass too. If a check fails on the holder, the VIPs
 # move to a node on which all checks pass. Do not check a service of cloudvip_services here: it

@@ -43,7 +43,7 @@ argument_specs:
         elements: str
         default: []
       aws_security:
-        description: Whether to add a security group that lets the nodes talk to each other.
+        description: Whether to manage the security groups for the traffic between the nodes and for the VIPs' C(ports).
         type: bool
         default: true
       aws_iam: &iam

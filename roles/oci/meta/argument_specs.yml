@@ -79,7 +79,7 @@ argument_specs:
         description: The identity domain of the dynamic group, if not the default one.
         type: str
       oci_security:
-        description: Whether to put the nodes' primary VNICs into a network security group that lets them talk to each other.
+        description: Whether to manage the network security groups for the traffic between the nodes and for the VIPs' C(ports).
         type: bool
         default: true
       oci_network_security_group:

@@ -47,7 +47,7 @@ argument_specs:
         type: int
         default: 60
       openstack_security: &security
-        description: Whether to put the nodes' ports into a security group that lets them talk to each other.
+        description: Whether to manage the security groups for the traffic between the nodes and for the VIPs' C(ports).
         type: bool
         default: true
       openstack_security_group: &security_group

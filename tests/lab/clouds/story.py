@@ -3,6 +3,7 @@
 
 import time
 
+import yaml
 from ansible_collections.cloudvip.ha.plugins.module_utils._aws.session import AwsSession
 
 from lab import paths
@@ -12,6 +13,7 @@ from lab.openstack import clouds
 from tests.lab.services.story import DISK
 from tests.lab.support.inventories import as_host, extra
 from tests.lab.support.lab import ROOT
+from tests.lab.support.ports import NAMED
 from tests.lab.support.recipe import Recipe
 from tests.lab.support.traffic import ask
 
@@ -32,14 +34,29 @@ def pair(name, inventory, up, engine, **settings):
     return Recipe(f"{name}-{engine}", inventory, f"{up} --preinstalled", settings)
 
 
-NAT = pair("nat", "lab-aws-nat", "--cloud aws --topology nat", "keepalived")
+def with_port(inventory, group, clients):
+    """Return the VIPs of an inventory, of which the first opens a port."""
+    first, *others = yaml.safe_load((ROOT / f"inventory/{inventory}/group_vars/{group}.yml").read_text())[
+        "cloudvip_vips"
+    ]
+    return {"cloudvip_vips": [{**first, "ports": [{"port": NAMED, "from": clients}]}, *others]}
+
+
+NAT = pair(
+    "nat",
+    "lab-aws-nat",
+    "--cloud aws --topology nat",
+    "keepalived",
+    **with_port("lab-aws-nat", "nat", "198.51.100.0/24"),
+)
 AWS = pair("aws", "lab-aws", "--cloud aws", "pacemaker", cloudvip_fencing="aws")
 _FENCING = {"cloudvip_fencing": "openstack", "cloudvip_fencing_cloud": "power", "cloudvip_services": [DISK]}
-FENCED_OPENSTACK = pair("openstack-fenced", "lab-openstack", "--cloud openstack", "pacemaker", **_FENCING)
+_WEB = with_port("lab-openstack", "tenancy", "10.30.2.0/24")
+FENCED_OPENSTACK = pair("openstack-fenced", "lab-openstack", "--cloud openstack", "pacemaker", **_FENCING, **_WEB)
 OPENSTACK = FENCED_OPENSTACK.then(
     "openstack-pacemaker", cloudvip_fencing="none", cloudvip_fencing_cloud="", cloudvip_services=[]
 )
-OPENSTACK_KEEPALIVED = pair("openstack", "lab-openstack", "--cloud openstack", "keepalived")
+OPENSTACK_KEEPALIVED = pair("openstack", "lab-openstack", "--cloud openstack", "keepalived", **_WEB)
 HETZNER = pair("hetzner", "lab-hetzner", "--cloud hetzner", "keepalived")
 FIVE_IPS = HETZNER.then("five-ips-keepalived", cloudvip_vips=FIVE)
 HETZNER_PACEMAKER = pair("hetzner", "lab-hetzner", "--cloud hetzner", "pacemaker")

@@ -13,19 +13,23 @@ from tests.lab.clouds.story import ELASTIC_IP, NAT, assert_assumptions_hold, ass
 from tests.lab.support.cluster import other
 from tests.lab.support.drills import move_without_a_gap
 from tests.lab.support.lab import wait_until
+from tests.lab.support.ports import assert_only_the_named_port_is_served, start_servers
 from tests.lab.support.recipe import on
 from tests.lab.support.traffic import ask
 
 
 @on(NAT)
-def test_connections_through_a_nat_pair_survive_a_power_cut_and_a_planned_move(cluster):
+def test_a_port_of_a_nat_pair_and_the_connections_through_it_survive_a_power_cut_and_a_planned_move(cluster):
     old = cluster.holder
+    start_servers(cluster)
+    assert_only_the_named_port_is_served("internet", ELASTIC_IP, old)
     with held(cluster.control.status().flows[0], 200) as connections:
         cluster.wait_for_connections(200)
         cluster.control.nemesis("kill", old)
         wait_until("a takeover", lambda: cluster.holder == other(old))
         after_the_cut = connections.survival()
         assert ask("internet", ELASTIC_IP) == other(old)
+        assert_only_the_named_port_is_served("internet", ELASTIC_IP, other(old))
         cluster.control.nemesis("start", old)
         cluster.wait_for_connections(200)
         cluster.sh(other(old), "cloudvip move")
@@ -59,6 +63,7 @@ def test_a_client_behind_the_nat_pair_learns_of_a_smaller_mtu_on_the_internet():
 
 @on(NAT)
 def test_a_nat_pair_needs_no_second_run_passes_the_drill_and_leaves_nothing(cluster, tmp_path):
-    assert set(cluster.run("site.yml").changed.values()) == {0}
+    idle = cluster.run("site.yml")
+    assert (set(idle.changed.values()), "All is well: each node" in idle.output) == ({0}, True), idle.output
     assert_assumptions_hold(cluster, "10.99.0.99", tmp_path)
     assert_teardown_leaves_nothing(cluster)

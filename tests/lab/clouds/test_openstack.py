@@ -1,17 +1,17 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A pair in OpenStack, first with fencing through Nova's API and then without."""
 
-import pytest
 
 from tests.lab.clouds.story import FENCED_OPENSTACK, OPENSTACK, OPENSTACK_KEEPALIVED, Project
 from tests.lab.services.story import SLOW_POWER_OFF, split
 from tests.lab.support.canary import traces, watching
 from tests.lab.support.drills import assert_drill_passes, move_without_a_gap
 from tests.lab.support.inventories import extra
+from tests.lab.support.ports import assert_only_the_named_port_is_served, fetch, start_servers
 from tests.lab.support.recipe import builds, on, soak
 from tests.lab.support.traffic import ask, without_loss
 
-CREDENTIAL, MORE = "/etc/cloudvip/fencing.json", "10.30.1.52"
+CREDENTIAL, WEB, MORE = "/etc/cloudvip/fencing.json", "10.30.1.50", "10.30.1.52"
 # The lab's secret is a common word, so the tests look for it together with its key.
 POWER_SECRET = '"secret": "power"'
 
@@ -69,9 +69,15 @@ def test_the_credential_goes_with_the_fencing(cluster):
 
 
 @on(OPENSTACK, soak(OPENSTACK_KEEPALIVED))
-@pytest.mark.usefixtures("cluster")
-def test_the_vips_survive_a_power_cut(lab):
+def test_the_vips_and_a_port_survive_a_power_cut(cluster, lab):
+    old, new = cluster.holder, cluster.standby
+    start_servers(cluster)
+    assert_only_the_named_port_is_served("office", WEB, old)
+    assert fetch("neighbour", WEB) is None
+
     assert_drill_passes(lab.drill("kill"))
+
+    assert_only_the_named_port_is_served("office", WEB, new)
 
 
 @on(OPENSTACK, soak(OPENSTACK_KEEPALIVED))

@@ -5,6 +5,7 @@ import pytest
 
 from tests.lab.lifecycle.story import SERVERS, VERBOSE, assert_is_as_before
 from tests.lab.support.lab import wait_until
+from tests.lab.support.ports import NAMED, assert_only_the_named_port_is_served, start_servers
 from tests.lab.support.recipe import on, soak
 from tests.lab.support.traffic import Traffic
 
@@ -18,14 +19,18 @@ def test_ipv6_vips_on_both_interfaces_answer_before_and_after_a_power_cut(cluste
     for vip in cluster.vips:
         vip["state"] = "absent"
     cluster.vips.extend({"name": f"six{number}", "address": f"{each}/64"} for number, each in enumerate(IPV6))
+    cluster.vips[-1]["ports"] = [{"port": NAMED, "from": "2001:db8:0:a03::/64"}]
     cluster.settings["cloudvip_engine"] = engine
+    start_servers(cluster)
     cluster.run("site.yml")
     assert lab.holders() == dict.fromkeys(IPV6, old)
+    assert_only_the_named_port_is_served("client", IPV6[-1], old)
 
     with Traffic(cluster) as traffic:
         traffic.wait_for(old)
         cluster.hit("kill", old)
         traffic.wait_for(new)
+        assert_only_the_named_port_is_served("client", IPV6[-1], new)
         cluster.heal()
         wait_until("the old holder's return", lambda: cluster.status(old).get("would_take_over"), 120)
     assert cluster.carriers(*IPV6) == [new]

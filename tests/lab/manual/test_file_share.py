@@ -30,7 +30,7 @@ def _disk(lab):
 
 
 def smb(cluster, command):
-    return f"smbclient --no-pass //{cluster.vips[0]['address']}/files --command '{command}'"
+    return f"smbclient --no-pass //{cluster.vips[0]['address'].partition('/')[0]}/files --command '{command}'"
 
 
 def wait_for_the_share(cluster, node, seconds):

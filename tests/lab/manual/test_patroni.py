@@ -47,7 +47,12 @@ DATABASES = Recipe(
     "patroni",
     "lab-pair",
     "--topology databases --preinstalled",
-    {"cloudvip_engine": "external"},
+    {
+        "cloudvip_engine": "external",
+        "cloudvip_vips": [
+            {"name": "app", "address": "10.10.1.50/24", "ports": [{"port": 5432, "from": "10.10.0.0/16"}]}
+        ],
+    },
     converge=build,
     commands=commands("external.md", "Example: PostgreSQL with Patroni"),
 )

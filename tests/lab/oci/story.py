@@ -15,10 +15,11 @@ from lab.topology import ocid
 from tests.lab.support.inventories import extra
 from tests.lab.support.lab import ENVIRONMENT, ROOT
 from tests.lab.support.recipe import Recipe, topology
+from tests.lab.support.traffic import ask
 from tests.lab.support.web import SERVICE, install_service
 
-VENDOR, VENDOR_NETWORK, CUSTOMER1 = "172.20.136.20", "172.20.136.16/28", "172.16.1.10"
-TRANSIT, POD1, POD2, POD3, POD3_CLIENT = "172.20.136.140", "10.0.0.4", "10.0.0.36", "10.0.0.68", "10.0.0.74"
+VENDOR, VENDOR_NETWORK, CUSTOMER1, CUSTOMER3 = "172.20.136.20", "172.20.136.16/28", "172.16.1.10", "172.16.3.10"
+TRANSIT, POD1, POD2, POD3 = "172.20.136.140", "10.0.0.4", "10.0.0.36", "10.0.0.68"
 PLACEHOLDERS = {
     "ADDRESS_OF_VR1": "172.20.136.131",
     "ADDRESS_OF_VR2": "172.20.136.132",
@@ -98,6 +99,24 @@ def follow_the_tutorials(cluster):
     cluster.everywhere("find /var/lib/apt/lists -type f -delete")
 
 
+def add_the_pod_and_its_rules(cluster):
+    """Run site.yml, and add the rules that it prints for the new customer to the security list that it names."""
+    output = cluster.run("site.yml").output
+    assert "the customers in customer3 (172.16.3.0/24) can open no connection" in output
+    assert ("All is well" in output, ask("customer3", VENDOR)) == (True, None)
+    ((list_id, printed),) = re.findall(r"-> add to the security list 'pod3' \((\S+)\): (.*)", output)
+    network, models = cluster.lab.network(), oci.core.models
+    found = network.get_security_list(list_id).data
+    ingress, egress = found.ingress_security_rules, found.egress_security_rules
+    for direction, peer in re.findall(r"stateless (\w+), all protocols \w+ ([\d./]+)", printed):
+        if direction == "ingress":
+            ingress.append(models.IngressSecurityRule(source=peer, protocol="all", is_stateless=True))
+        else:
+            egress.append(models.EgressSecurityRule(destination=peer, protocol="all", is_stateless=True))
+    rules = models.UpdateSecurityListDetails(ingress_security_rules=ingress, egress_security_rules=egress)
+    network.update_security_list(list_id, rules)
+
+
 def remove_the_new_vip(cluster):
     return cluster.run("playbooks/vips.yml", *extra(cloudvip_vips=[*DEMO_VIPS, {**NEW_VIP, "state": "absent"}]))
 
@@ -110,7 +129,13 @@ ORACLE = Recipe(
     edit=fill_in,
     prepare=fetch_cli,
 )
-WITH_POD = ORACLE.then("oracle-pod", cloudvip_pods=[{**NEW_POD, "subnet_id": ocid("subnet", "pod3")}])
+_POD_WITH_CUSTOMER = {
+    **NEW_POD,
+    "subnet_id": ocid("subnet", "pod3"),
+    "networks": [{"name": "customer3", "destination": "172.16.3.0/24"}],
+    "routes": [{"route_table_id": ocid("routetable", "customer3"), "destination": VENDOR_NETWORK}],
+}
+WITH_POD = ORACLE.then("oracle-pod", converge=add_the_pod_and_its_rules, cloudvip_pods=[_POD_WITH_CUSTOMER])
 ADOPTED = Recipe(
     "adopted",
     "lab",

@@ -2,7 +2,7 @@
 """The main job, which CI runs: two routers like Oracle Linux 9 with bare VNICs get a new POD."""
 
 from lab.topology import ocid
-from tests.lab.oci.story import CUSTOMER1, HAS_CLI, ORACLE, POD1, POD2, POD3, POD3_CLIENT, TRANSIT, VENDOR, WITH_POD
+from tests.lab.oci.story import CUSTOMER1, CUSTOMER3, HAS_CLI, ORACLE, POD1, POD2, POD3, TRANSIT, VENDOR, WITH_POD
 from tests.lab.routers.story import leftovers
 from tests.lab.support.lab import wait_until
 from tests.lab.support.recipe import builds, on
@@ -14,7 +14,7 @@ def is_served_by(cluster, node):
     expected = {("vendor", vip): node for vip in cluster.lab.holders()}
     expected |= {("vendor", CUSTOMER1): "customer1", ("customer1", VENDOR): "vendor", ("customer1", POD1): node}
     if "cloudvip_pods" in cluster.settings:
-        expected |= {("vendor", POD3_CLIENT): "pod3-client", ("pod3-client", VENDOR): "vendor"}
+        expected |= {("vendor", CUSTOMER3): "customer3", ("customer3", VENDOR): "vendor"}
     return all(ask(*question) == answer for question, answer in expected.items())
 
 
@@ -46,7 +46,7 @@ def test_an_idle_run_changes_nothing(cluster):
 
 
 @builds(WITH_POD)
-def test_a_pod_is_added_and_the_others_lose_no_packet(cluster, lab):
+def test_a_pod_is_served_with_the_rules_that_its_run_prints_and_the_others_lose_no_packet(cluster, lab):
     holder = cluster.holder
 
     with without_loss(cluster):

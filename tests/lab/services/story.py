@@ -2,7 +2,7 @@
 """The pair gets a web server with a hook, a service that misbehaves, and fencing for a disk."""
 
 from lab import app
-from tests.lab.pair.story import BOTH, PACEMAKER
+from tests.lab.pair.story import BOTH, PACEMAKER, VIP
 from tests.lab.support.inventories import extra
 from tests.lab.support.lab import wait_until
 from tests.lab.support.web import SERVICE, WEB_HOOK
@@ -13,6 +13,7 @@ UNIT = (
     "[Install]\\nWantedBy=multi-user.target\\n"
 )
 PAGE = {"type": "http", "url": "http://127.0.0.1:8088/page"}
+APP_VIP = {"name": "app", "address": VIP, "prefix": 24}
 SICK = "/run/sick"
 # An agent that only writes a file, in place of one for a disk.
 DISK = {"name": "data", "agent": "ocf:heartbeat:Dummy"}
@@ -28,7 +29,10 @@ def start_web_server(cluster):
 
 
 def add_service_and_then_its_check(cluster):
-    cluster.run("playbooks/vips.yml", *extra(**SERVICE))
+    closed = cluster.run("playbooks/vips.yml", *extra(**SERVICE, cloudvip_vips=[APP_VIP])).output
+    assert "no client can reach web.service: TCP 8088 is closed by the firewall of" in closed
+    assert "with the security list 'app'" in closed
+    assert "All is well" not in closed
     cluster.run("playbooks/vips.yml")
 
 
@@ -36,7 +40,11 @@ def install_app(cluster):
     cluster.everywhere(app.INSTALL)
 
 
-_WEB = {**WEB_HOOK, "cloudvip_services": [{"name": "site", "unit": "web", "check": {**PAGE, "start_period": 20}}]}
+_WEB = {
+    **WEB_HOOK,
+    "cloudvip_vips": [{**APP_VIP, "ports": [{"port": 8088, "from": "10.10.1.0/24"}]}],
+    "cloudvip_services": [{"name": "site", "unit": "web", "check": {**PAGE, "start_period": 20}}],
+}
 _APP = {
     "cloudvip_profile": "balanced",
     "cloudvip_services": [{"name": "app", "unit": "app", "check": app.CHECK}],

@@ -5,8 +5,10 @@ import time
 
 import pytest
 
+from tests.lab.pair.story import VIP
 from tests.lab.services.story import WITH_WEB
 from tests.lab.support.lab import wait_until
+from tests.lab.support.ports import fetch
 from tests.lab.support.recipe import builds, on
 from tests.lab.support.web import pid
 
@@ -19,6 +21,7 @@ def test_a_running_service_and_its_check_are_added_without_a_restart_or_a_lost_p
 
     assert (pid(cluster, cluster.holder), pid(cluster, cluster.standby)) == (before, 0)
     assert (traffic.lost(), cluster.moves(), hook.events) == ({}, [], [])
+    assert fetch("client", VIP, 8088, "/page") == ""
     cluster.wait_until_well()
 
 
@@ -32,6 +35,7 @@ def test_the_service_follows_a_power_cut_and_the_hook_and_the_history_get_each_e
 
     cluster.hit("kill", old)
     wait_until("the service to follow", lambda: pid(cluster, new))
+    wait_until("a client to get its page", lambda: fetch("client", VIP, 8088, "/page") == "")
     cluster.heal()
     cluster.wait_until_well()
 
