@@ -26,7 +26,7 @@ INSTANCES = [stable_id("i", name) for name in ("n1", "n2")]
 OWN_TABLE, PRIVATE_TABLE = stable_id("rtb", "app"), stable_id("rtb", "private")
 SUBNET = stable_id("subnet", "app")
 _PAIR = topology.load("pair")
-SHAPE = replace(_PAIR, subnets=(*_PAIR.subnets, topology.Subnet("private", IPv4Network("10.10.2.0/24"), (), ())))
+SHAPE = replace(_PAIR, subnets=(*_PAIR.subnets, topology.Subnet("private", IPv4Network("10.10.2.0/24"), (), (), ())))
 # Each session would read the model of EC2 anew, which takes longer than most tests.
 _LOADER = functools.cache(botocore.loaders.create_loader)
 

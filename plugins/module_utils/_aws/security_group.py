@@ -247,8 +247,8 @@ class AwsSecurityGroups:
                 "cloudvip_aws_security: false"
             )
         if not joins and count == 1:
-            (last,) = (each["GroupName"] for each in self._all if each["GroupId"] in self._groups(member))
-            return f"{member}: expected another security group beside {last}"
+            last = (each["GroupName"] for each in self._all if each["GroupId"] in self._groups(member))
+            return f"{member}: expected another security group beside {next(last, 'that of the cluster')}"
         return ""
 
     @cached_property

@@ -17,7 +17,8 @@ from ..._cloud.rule_sets import GROUP, LIST, RuleSet, read_set, security_view
 from ..._cloud.security_group import SecurityGroupRequest, SecurityGroupState, plan_group, short_id
 from ..._cloud.steps import Plan, Step
 from ..errors import ModuleError
-from ..marks import marked
+from ..item import is_known
+from ..marks import mark_of, marked
 from ..network_security_group import MAX_RULES, OciSecurityGroups, foreign_groups, too_many_groups
 from ..records import Vnic
 from ..security import rule_of
@@ -45,6 +46,8 @@ def _plan_pods(snapshot: TenancySnapshot) -> Plan:
     for key in dict.fromkeys(each.id for pod in pods for each in pod.interfaces.values() if each.id in snapshot.vnics):
         vnic, own = snapshot.vnics[key], [pod for pod in pods if key in (each.id for each in pod.interfaces.values())]
         wanted = list(dict.fromkeys(group for pod in own for group in pod.nsg_ids))
+        if not wanted and not _has_recorded_groups(vnic):
+            continue
         missing = [group for group in wanted if group not in vnic.group_ids]
         if not (mark := snapshot.pod_mark(vnic)):
             text = f"The run has not attached {key} for {own[0].label}, so nsg_ids does not apply to that interface."
@@ -62,6 +65,11 @@ def _plan_pods(snapshot: TenancySnapshot) -> Plan:
             final = replace(mark, details=tuple(sorted(ours - old)))
             todo.leftovers.append(_regroup(snapshot, vnic, final, (), leaving))
     return todo
+
+
+def _has_recorded_groups(vnic: Vnic) -> bool:
+    mark = mark_of(vnic.tags) if is_known(vnic.tags) else None
+    return bool(mark and mark.details)
 
 
 def _regroup(snapshot: TenancySnapshot, vnic: Vnic, mark: Mark, add: Sequence[str], remove: Collection[str]) -> Step:

@@ -84,7 +84,8 @@ def test_with_nothing_to_do_the_cloud_is_asked_as_often_for_fifty_vips_as_for_on
         "routeTables": 2 if len(counts) == 1 else 3,
         "dynamicGroups": 2,
         "policies": 1,
-        "networkSecurityGroups": 3,
+        "networkSecurityGroups": 6,
+        "securityLists": len(counts),
     }
 
 
