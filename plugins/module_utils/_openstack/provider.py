@@ -204,7 +204,7 @@ class OpenStackProvider:
         secured = [port.id for port in ports.values() if port.port_security]
         plan = plan_port_groups(replace(self.cluster, vips=vips), groups.port_groups(self._name, secured), ())
         if planned := plan.result.get("groups"):
-            plan.problems += groups.quota_problems([*planned, cluster_group])
+            plan.problems += groups.quota_problems([each for each in (*planned, cluster_group) if each])
         return plan
 
     def security(self) -> dict[str, Any]:

@@ -22,6 +22,8 @@ from .statuses import ClusterStatuses, Status
 _SOCKETS = {TCP: ("listeners", "tcp"), UDP: ("udp_listeners", "udp")}
 # The addresses at which a socket accepts every VIP of an IP version. ss shows a socket for both versions as `*`.
 _ANY_ADDRESS = {4: ("0.0.0.0", "*"), 6: ("::", "*")}
+# From this port on, an unconnected UDP socket is probably one with which a program sends its own requests.
+_EPHEMERAL = 32768
 
 
 class _Socket(NamedTuple):
@@ -61,7 +63,7 @@ def unreachable_services(cluster: ClusterStatuses) -> Iterator[RuleFinding]:
         group = status["groups"][name]
         sockets = [each for each in _sockets(status, group["vips"]) if each.unit in group.get("services", ())]
         closers = [_closers(cluster, holder, each) for each in sockets]
-        if sockets and all(closers):
+        if any(each.protocol == TCP or each.port < _EPHEMERAL for each in sockets) and all(closers):
             causes = listed((cause for each in closers for cause in each), " and by ")
             text = f"no client can reach {listed(s.unit for s in sockets)}: {listed(sockets)} is closed by {causes}"
             yield RuleFinding(text, _opening_advice(cluster, holder, sockets[0]))
@@ -154,4 +156,4 @@ def _opening_advice(cluster: ClusterStatuses, holder: str, socket: _Socket) -> s
     if not _is_closed_on_node(cluster.statuses[holder], socket) and (interface := _interface(cluster, holder, socket)):
         rule = Rule(INGRESS, str(socket.protocol), socket.everyone, (socket.port, socket.port))
         steps.append(f"or {advice(interface, [rule])}")
-    return "\n".join(steps)
+    return "\n".join([*steps, "or, if only programs on the node use the service, have it listen on 127.0.0.1"])

@@ -15,12 +15,14 @@ from functools import cache
 from typing import NamedTuple
 
 from ...module_utils._cloud.rule_sets import Rule, RuleSet
-from .traffic import TCP, UDP, ConnectionSet
+from .traffic import ICMP, TCP, UDP, ConnectionSet
 
 INGRESS, EGRESS = "ingress", "egress"
 OPPOSITE = {INGRESS: EGRESS, EGRESS: INGRESS}
 # Linux, Windows and the BSDs all choose their clients' ports from a range that has this one.
 CLIENT_PORT = 50000
+# This number is reserved for experiments.
+_OTHER_PROTOCOL = 253
 # Stands in for the rules of a list or a group that could not be read.
 _UNREAD = tuple(Rule(direction, "all", "unknown", is_stateless=True) for direction in OPPOSITE)
 
@@ -75,15 +77,15 @@ def _matched(rules: Iterable[Rule], client_port: int, with_groups: bool) -> Conn
     """Return the connections whose requests match the rules. A group is everyone `with_groups`, and else nobody."""
     parts = []
     for rule in rules:
-        protocol = int(rule.protocol) if rule.protocol.isdecimal() else None
+        protocol = None if rule.protocol == "all" else _number(rule.protocol)
         # Of ICMP, some clouds have the type and the code in place of the ports.
         ports, source_ports = (rule.ports, rule.source_ports) if protocol in (TCP, UDP) else (None, None)
         is_for_client = source_ports is None or source_ports[0] <= client_port <= source_ports[1]
-        # Neutron also stores the names of rare protocols, such as `esp`. No judgement depends on those.
-        if (
-            is_for_client
-            and (protocol is not None or rule.protocol == "all")
-            and (with_groups or not names_group(rule))
-        ):
+        if is_for_client and (with_groups or not names_group(rule)):
             parts.append(ConnectionSet.of(protocol, None if names_group(rule) else rule.peer, ports))
     return ConnectionSet.union(parts)
+
+
+def _number(protocol: str) -> int:
+    """Return a protocol's number. Clouds also store names such as `ipv6-icmp` and `esp`, which need no exact one."""
+    return int(protocol) if protocol.isdecimal() else ICMP if "icmp" in protocol else _OTHER_PROTOCOL

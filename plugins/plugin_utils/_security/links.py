@@ -15,15 +15,15 @@ from ...module_utils._peers import ALL_TRAFFIC, PCS
 from ...module_utils._security_rules import parse_ports, protocol_number
 from .._base.types import Model, ModelVip
 from .admission import OPPOSITE, requests_of
-from .traffic import EVERYONE, TCP, ConnectionSet, between
+from .traffic import EVERYONE, ICMP, TCP, ConnectionSet, between
 
 Data = Mapping[str, Any]
 
-_ICMP, _ICMPV6, _SSH = 1, 58, 22
+_ICMPV6, _SSH = 58, 22
 # Administrators and the nodes themselves use these, so a rule for them says nothing about clients.
 NOT_FOR_CLIENTS = ConnectionSet.union(
     [
-        *map(ConnectionSet.of, (_ICMP, _ICMPV6)),
+        *map(ConnectionSet.of, (ICMP, _ICMPV6)),
         ConnectionSet.of(TCP, ports=(_SSH, _SSH)),
         *(
             ConnectionSet.of(int(protocol_number(t.protocol)), ports=parse_ports(t.ports or ""))

@@ -15,7 +15,7 @@ Span = tuple[int, int]
 # The spans of the protocols, the addresses and the ports. A protocol without ports has all of them.
 Box = tuple[Span, Span, Span]
 
-TCP, UDP = 6, 17
+ICMP, TCP, UDP = 1, 6, 17
 ALL_PROTOCOLS: Span = (0, 255)
 ALL_PORTS: Span = (1, 65535)
 EVERYONE = {4: "0.0.0.0/0", 6: "::/0"}

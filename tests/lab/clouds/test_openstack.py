@@ -1,7 +1,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A pair in OpenStack, first with fencing through Nova's API and then without."""
 
-
 from tests.lab.clouds.story import FENCED_OPENSTACK, OPENSTACK, OPENSTACK_KEEPALIVED, Project
 from tests.lab.services.story import SLOW_POWER_OFF, split
 from tests.lab.support.canary import traces, watching

@@ -90,5 +90,5 @@ CLOUD = CloudRecord(
         *("security group", "policy", "role", "instance profile", "membership"),
     ),
     of_vips=of_vips,
-    objects="the VIPs' addresses, routes and Elastic IPs, and the security group and the policy 'cloudvip-{cluster}'",
+    objects="the VIPs' addresses, routes and Elastic IPs, the security groups, and the policy 'cloudvip-{cluster}'",
 )

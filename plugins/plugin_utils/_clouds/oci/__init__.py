@@ -59,7 +59,7 @@ CLOUD = CloudRecord(
     ),
     of_vips=private_ips.of_vips,
     objects=(
-        "the VIPs' private IPs with their public IPs and routes, the VNICs of PODs, and the security group, the "
+        "the VIPs' private IPs with their public IPs and routes, the VNICs of PODs, the security groups, and the "
         "policies and the dynamic group 'cloudvip-{cluster}'"
     ),
 )

@@ -172,6 +172,7 @@ def test_routers_behind_the_default_lists_are_not_well_until_the_printed_rules_a
     [
         ([Rule("ingress", "6", "172.20.0.5/32", (8443, 8443))], []),
         ([], [Rule("ingress", "17", CUSTOMER, (514, 514))]),
+        ([Rule("ingress", "esp", VENDOR)], []),
         ([Rule("ingress", "all", "ocid1.networksecuritygroup.vendor")], []),
     ],
 )
@@ -316,7 +317,7 @@ def test_one_port_for_one_client_is_enough_for_a_service(peer):
 )
 def test_a_service_that_does_not_listen_for_the_vip_needs_no_port(sockets):
     cloud = web_server()
-    cloud.holder["listeners"] = sockets
+    cloud.holder |= {"listeners": sockets, "udp_listeners": [listener(41234)]}
 
     assert cloud.is_well()
 
