@@ -91,6 +91,11 @@ class Link:
         return between({EVERYONE[ip_network(vip["address"]).version] for vip in self.vips})
 
     @property
+    def is_nat_gateway(self) -> bool:
+        """Whether the link translates its clients' connections to any destination."""
+        return self.is_first and self.has_snat and EVERYONE[4] in self.routes
+
+    @property
     def opened(self) -> list[Rule]:
         """The rules that the VIPs' `ports` need."""
         return [rule for vip in self.vips for rule in rules_for_ports(vip)]

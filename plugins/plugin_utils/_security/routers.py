@@ -77,7 +77,7 @@ class Router:
                 surviving = admitted(sets, way, tracks=False).possibly
                 near = self._destinations(link) if way == EGRESS else far - (local | matched_by(link.opened))
                 lost = (admitted(interface.sets, way).surely - surviving) & near & self._passing(link, way, far)
-                if way == EGRESS and link.is_first and not link.has_snat:
+                if way == EGRESS and link.is_first and not link.is_nat_gateway:
                     # The nodes need a rule for all destinations themselves, so it does not show where clients go.
                     lost -= (surviving & far).for_any_address()
                 rules += self._narrowed(link, way, (lost & WITH_PORTS) - self._view.own)
@@ -95,9 +95,10 @@ class Router:
         """Return the links to which the packets from a link may be forwarded."""
         others = [each for each in self._links if each is not link and not (link.is_isolated and each.is_isolated)]
         elsewhere = between(self._elsewhere(link))
-        # A route to the link's VIP for a network that is on no other side leads back out of the same interface.
+        # The default route takes a network that is on no other side back out of the first interface.
         has_route_back = any(route == EVERYONE[4] or not between([route]) & elsewhere for route in link.routes)
-        returns = (not others or link.networks or has_route_back) and not link.is_isolated
+        has_several_networks = len(link.networks) + link.is_first > 1
+        returns = (not others or has_several_networks or (link.is_first and has_route_back)) and not link.is_isolated
         return [*others, link] if returns else others
 
     def _beyond(self, link: Link) -> ConnectionSet:
@@ -128,7 +129,7 @@ class Router:
         return self._open(link, direction, far) & onwards
 
     def _expected(self, link: Link) -> list[str]:
-        """Return the networks whose packets probably arrive on a link. None of them is public."""
+        """Return the networks whose packets probably arrive on a link. A guess is never a public network."""
         if not link.is_first:
             return list(link.networks.values()) or list(link.subnets)
         elsewhere = between(self._elsewhere(link))
@@ -150,7 +151,7 @@ class Router:
     def _narrowed(self, link: Link, direction: str, traffic: ConnectionSet) -> Iterator[Rule]:
         """Yield the rules that admit some of the traffic. A POD's rules for any destination get its networks."""
         for rule in (r for each in link.interfaces[self._node].sets for r in each.rules if r.direction == direction):
-            is_wide = rule.peer == EVERYONE[4] and direction == EGRESS and not (link.is_first and link.has_snat)
+            is_wide = rule.peer == EVERYONE[4] and direction == EGRESS and not link.is_nat_gateway
             peers = self._expected(link) if is_wide else [] if names_group(rule) else [rule.peer]
             yield from (each for peer in peers if requests_of(each := rule._replace(peer=peer)) & traffic)
 

@@ -128,8 +128,8 @@ class Cloud:
                 self.lists[int(third)].append(Rule(direction, number, peer, *spans, bool(flag)))
 
 
-def routers(*more, **settings):
-    cloud = Cloud(TRANSIT, POD, *more, **settings)
+def routers(*more, transit=TRANSIT, **settings):
+    cloud = Cloud(transit, POD, *more, **settings)
     cloud.lists[0] += stateless(VENDOR)
     cloud.lists[1] += stateless(CUSTOMER)
     return cloud
@@ -238,8 +238,9 @@ def test_a_new_pod_without_networks_has_its_customers_in_its_subnet():
     assert "'subnet2' (list2): stateless ingress, all protocols from 10.0.2.0/24; stateless egress" in notice
 
 
-def test_the_notice_names_the_way_out_if_only_that_is_closed():
-    cloud = Cloud(TRANSIT, POD)
+@pytest.mark.parametrize("isolated", [True, False])
+def test_the_notice_names_the_way_out_if_only_that_is_closed(isolated):
+    cloud = Cloud(TRANSIT, {**POD, "isolated": isolated})
     cloud.lists[0] = [Rule("ingress", "all", VENDOR)]
     cloud.lists[1] += stateless(CUSTOMER)
 
@@ -248,8 +249,9 @@ def test_the_notice_names_the_way_out_if_only_that_is_closed():
     assert cloud.notices() == ""
 
 
-def test_stateless_rules_beside_the_default_list_keep_the_connections():
-    cloud = routers(sync_connections=True)
+@pytest.mark.parametrize("snat", [False, True])
+def test_stateless_rules_beside_the_default_list_keep_the_connections(snat):
+    cloud = routers(transit={**TRANSIT, "snat": snat}, sync_connections=True)
     cloud.lists[0] += [Rule("ingress", "6", "10.9.0.0/24", (9100, 9100))]
     cloud.holder["listeners"] = [listener(9100, "exporter")]
 
