@@ -144,6 +144,34 @@ def test_a_defect_of_a_whole_interface_counts_also_beside_a_quarantine(router, d
     assert POD_VIP in found["unserved"]
 
 
+def test_a_network_that_is_cut_off_by_a_rule_that_does_not_name_it_is_a_defect(router):
+    router.sh(
+        "ip route add blackhole default table 9; ip route add 10.1.0.0/28 dev pod table 9; "
+        "ip rule add iif eth0 lookup 9 priority 9"
+    )
+
+    assert router.source_seen("n3", "172.16.1.1") == ""
+    assert examined(router) == {"fit": False, "unserved": [POD_VIP], "warnings": []}
+
+
+def test_a_long_blocklist_that_has_the_sample_hosts_of_a_network_is_no_defect(router):
+    router.sh("; ".join(f"ip route add blackhole 172.16.1.{host}" for host in (*range(1, 12), 254)))
+    router.sh("; ".join(f"ip route add blackhole 172.16.1.{host}/31" for host in range(20, 40, 2)))
+
+    found = examined(router)
+
+    assert (found["fit"], found["unserved"], len(found["warnings"])) == (True, [], 1)
+
+
+def test_a_strict_reverse_path_check_that_drops_no_routed_network_is_a_warning(router):
+    router.sh("sysctl -w net.ipv4.conf.all.rp_filter=1")
+
+    found = examined(router)
+
+    assert router.source_seen("n3", "172.16.1.1") == POD_VIP
+    assert (found["fit"], "reverse-path" in found["warnings"][0][0]) == (True, True)
+
+
 @pytest.mark.parametrize(
     "slow",
     [

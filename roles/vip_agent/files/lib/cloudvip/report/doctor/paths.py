@@ -2,7 +2,7 @@
 """Check with `ip route get` that the kernel routes between a router's networks.
 
 A foreign route or rule for a specific network is taken as deliberate, such as a quarantine, and gives only a warning.
-It is a failure if an interface's own subnet is not routed and no such route or rule explains that.
+It is a failure if a subnet or a network is not routed and no such route or rule explains that.
 """
 
 from ipaddress import IPv4Address, IPv4Network, ip_address
@@ -16,7 +16,7 @@ from cloudvip.core.router.settings import Routing
 from cloudvip.report.doctor.node import ExaminedNode
 
 SUBJECT = "forwarding"
-# How many foreign routes and rules are examined for one network. A blocklist may have thousands.
+# How many foreign routes and rules are probed for one network. A blocklist may have thousands.
 _MAX_ENTRIES = 8
 
 
@@ -101,26 +101,25 @@ def examine(node: ExaminedNode, routing: Routing, partners: Dict[str, List[str]]
     probed = {
         path
         for place, each in suspects
-        for network in {place.network, *(entry.network for entry in each)}
+        for network in {place.network, *(entry.network for entry in each[:_MAX_ENTRIES])}
         for path in paths(place, network)
     }
     broken = _broken(probed, " mark " + gate.MARK if routing.is_gated else "")
     named = [entry.network for _place, each in suspects for entry in each]
     for place, each in suspects:
-        causes = [entry for entry in each if _is_cause(place, entry, paths(place, entry.network), broken)]
+        causes = [e for e in each[:_MAX_ENTRIES] if _is_cause(place, e, paths(place, e.network), broken)]
         all_paths = paths(place, place.network)
-        unexplained = [path for path in all_paths if not any(_is_in(end, named) for end in (path.host, path.peer))]
+        cut_off = all_paths if broken.issuperset(all_paths) else []
+        unexplained = [path for path in cut_off if not any(_is_in(end, named) for end in (path.host, path.peer))]
         if causes:
             cause = f"the {causes[0].kind} `{causes[0].arguments}`" + (", among others," if causes[1:] else "")
             yield place.interface, override_warning(place, cause, f"ip {causes[0].kind} delete {causes[0].arguments}")
-        if unexplained and broken.issuperset(all_paths):
+        is_reported = any(vip.address in node.unserved for vip in node.vips_on(place.interface, node.routed_vips))
+        if unexplained and (place is first[place.interface] or not is_reported):
             text = f"the kernel does not route between {unexplained[0].other} and {place.network} on {place.interface}"
             advice = "; ".join(["ip rule", *("ip route get " + lookup for lookup in unexplained[0].lookups())])
-            if place is first[place.interface]:
-                # Temporary, because one of our services may be about to restore the route.
-                yield place.interface, failure(SUBJECT, text, advice, temporary=True)
-            elif not any(vip.address in node.unserved for vip in node.vips_on(place.interface, node.routed_vips)):
-                yield place.interface, warning(SUBJECT, text, advice)
+            # Temporary, because one of our services may be about to restore the route.
+            yield place.interface, failure(SUBJECT, text, advice, temporary=True)
 
 
 def _suspects(place: ServedNetwork, entries: Sequence[ForeignEntry]) -> List[ForeignEntry]:
@@ -135,7 +134,7 @@ def _suspects(place: ServedNetwork, entries: Sequence[ForeignEntry]) -> List[For
         loses = (entry.network.prefixlen, -entry.metric) < (place.network.prefixlen, -routes.METRIC)
         if not is_same_way and not (entry.table == foreign.MAIN and loses):
             found.append(entry)
-    return sorted(found, key=lambda entry: entry.network.prefixlen)[:_MAX_ENTRIES]
+    return sorted(found, key=lambda entry: entry.network.prefixlen)
 
 
 def _is_cause(place: ServedNetwork, entry: ForeignEntry, paths: Sequence[_Path], broken: Set[_Path]) -> bool:
