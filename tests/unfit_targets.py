@@ -25,6 +25,7 @@ UNFIT = {
     "out of date": Unfit("missed a change", r"run site\.yml"),
     "in maintenance": Unfit("in maintenance", "cloudvip maintenance off"),
     "sick": Unfit("forwarding", r"net\.ipv4\.ip_forward=1"),
+    "source check on": Unfit("source/destination check", "skipSourceDestCheck"),
     "fencing broken": Unfit("InstanceAction", "INSTANCE_POWER_ACTIONS|polic"),
     "dead": Unfit("not answer|to answer|not a member", "[Ss]tart it|Bring it back|cloudvip_absent_nodes|journalctl"),
 }

@@ -248,3 +248,11 @@ def node(lab: Running, tmp_path: Path) -> Node:
     """A node that may move the VIPs."""
     allow(lab)
     return Node(lab, "vr1", tmp_path)
+
+
+@pytest.fixture
+def router(node: Node, monkeypatch: pytest.MonkeyPatch) -> Node:
+    """That node as a router. Doctor skips its kernel's forwarding, which would be this machine's."""
+    monkeypatch.setattr("cloudvip.report.doctor.forwarding._partners", lambda *_: {})
+    node.become_router()
+    return node

@@ -77,6 +77,7 @@ class Node:
             }
             for vip in (TRANSIT, POD1)
         ]
+        self.routing: dict[str, Any] = {}
         self.configure()
         self.mover = Mover(
             str(self._file), self.state, Netdev(self._run), self.log, self.clock, checks_file=str(self.checks_file)
@@ -98,7 +99,19 @@ class Node:
             **oci,
         }
         groups = {"main": {"revision": "r1", "vips": self.vips}} if groups is None else groups
-        self._file.write_text(json.dumps({"version": 1, "cloud": "oci", "oci": settings, "groups": groups}))
+        config = {"version": 1, "cloud": "oci", "oci": settings, "groups": groups, **self.routing}
+        self._file.write_text(json.dumps(config))
+
+    def become_router(self) -> None:
+        """Route through the group `main`, with the source/destination checks off."""
+        self.routing = {"router": True, "routed_groups": ["main"]}
+        self.configure()
+        for interface in SUBNETS:
+            self.check_source(interface, False)
+
+    def check_source(self, interface: str, is_on: bool) -> None:
+        """Switch the source/destination check of an interface's VNIC."""
+        self.lab.do(self.lab.cloud.update_vnic(self.vnic(interface), {"skip_source_dest_check": not is_on}))
 
     def unconfigure(self) -> None:
         """Take the configuration away."""

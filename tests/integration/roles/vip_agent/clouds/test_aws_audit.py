@@ -11,6 +11,7 @@ from cloudvip.base.netdev import Netdev
 from cloudvip.base.state import State
 from cloudvip.core.audit import audit
 from cloudvip.core.mover import Mover
+from cloudvip.policy.fitness import probe
 from cloudvip.report import doctor
 
 from lab.aws.addresses import CHANGES
@@ -137,6 +138,16 @@ def test_a_route_that_exists_again_is_claimed(pair, account):
 
     assert account.target(PRIVATE_TABLE, DESTINATION) == N2
     assert (pair.n2.state.claim("main").pending, pair.events()) == ({}, ["missing", "restored"])
+
+
+def test_the_source_destination_check_costs_only_the_vip_to_which_routes_lead(pair, account):
+    def examined(is_on):
+        account.now.objects[N2]["SourceDestCheck"] = is_on
+        account.ec2.history.keep()
+        doctor.doctor(pair.n2)
+        return probe(pair.n2, pair.n2.config()).unserved
+
+    assert [examined(False), examined(True), examined(False)] == [set(), {ROUTED}, set()]
 
 
 def test_doctor_names_a_deleted_table_and_finds_nothing_against_a_takeover(pair):

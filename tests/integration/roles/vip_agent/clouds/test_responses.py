@@ -80,7 +80,8 @@ def audited(mover, placement, held):
 def examined(mover, placement):
     config, before = mover.config(), placement()
     view = View(mover, config, Deadline(mover.clock, 60))
-    findings = {f"{f.subject}: {f.text}" for f in mover.cloud(config).examine(view) if f.level is not Level.OK}
+    found = [*view.driver.examine(view), *(finding for _vips, finding in view.driver.examine_source_checks(view))]
+    findings = {f"{f.subject}: {f.text}" for f in found if f.level is not Level.OK}
     return Seen({"cloud": placement()}, {"cloud": before}, "; ".join(findings), frozenset(findings))
 
 
@@ -145,7 +146,6 @@ def test_oci_claim_and_audit(swept, cloud, tmp_path, accident):
 
 @pytest.mark.parametrize("action", ["doctor", "status", "off", "no configuration"])
 def test_oci_doctor_and_fencing(swept, served, tmp_path, monkeypatch, action):
-    monkeypatch.setattr("cloudvip.clouds.oci.examine.sysctl", lambda _: "1")
     monkeypatch.setattr("cloudvip.clouds.oci.examine.ocid", lambda _: ())
 
     def tags():
@@ -161,7 +161,7 @@ def test_oci_doctor_and_fencing(swept, served, tmp_path, monkeypatch, action):
             served.do(served.cloud.update_private_ip(private_ip(served, vip).id, {"freeform_tags": {"owner": "us"}}))
         served.do(served.cloud.update_private_ip(private_ip(served, POD1).id, {"vnic_id": ocid("vnic", "vr2/ens5")}))
         if action == "doctor":
-            agent.file.write_text(agent.file.read_text().replace("{", '{"router": true, ', 1))
+            agent.file.write_text(agent.file.read_text().replace("{", '{"routed_groups": ["main"], ', 1))
             return partial(examined, agent.node.mover, tags)
         if action == "no configuration":
             agent.file.unlink()

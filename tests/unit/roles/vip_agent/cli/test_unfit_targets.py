@@ -2,6 +2,7 @@
 """The table of tests/unfit_targets.py without a lab: each operation's planning code, given a node's findings."""
 
 import json
+from functools import partial
 
 import pytest
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.problems import RefusalError
@@ -11,6 +12,7 @@ from ansible_collections.cloudvip.ha.plugins.plugin_utils._operations.removal im
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._reports.statuses import ClusterStatuses
 from cloudvip.base.findings import failure
 from cloudvip.engines.steering import MoveError
+from cloudvip.policy.fitness import Probe
 from cloudvip.report.verdict import ENGINE, NOT_FORWARDING, NodeVerdict
 
 from tests.unfit_targets import OPERATIONS, UNFIT
@@ -24,6 +26,11 @@ FINDINGS = {
     "in maintenance": [failure(ENGINE, "is in maintenance", "cloudvip maintenance off")._replace(kind="maintenance")],
     "sick": [
         failure("forwarding", "is off", "sysctl -w net.ipv4.ip_forward=1")._replace(
+            kind=NOT_FORWARDING, groups=("main",)
+        )
+    ],
+    "source check on": [
+        failure("source/destination check of ens5", "is on", "set skipSourceDestCheck")._replace(
             kind=NOT_FORWARDING, groups=("main",)
         )
     ],
@@ -54,7 +61,8 @@ class Operations:
         for name, state in states.items():
             peer = getattr(self.cluster, name)
             peer.findings, peer.is_alive = FINDINGS[state], state != "dead"
-            peer.unserved = {"10.0.0.4"} if state == "sick" else set()
+            if state in ("sick", "source check on"):
+                peer.probe = partial(Probe, NodeVerdict(FINDINGS[state]).objections(), {"10.0.0.4"})
             if state == "out of date":
                 peer.configure(generation={"number": 1, "digest": "old"})
 

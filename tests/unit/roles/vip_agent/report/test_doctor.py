@@ -229,7 +229,6 @@ V6 = {
     "IPV6_UPDATE": {"UpdateIpv6": {"IPV6_UPDATE"}},
     "VNIC_ASSIGN": {"UpdateIpv6": {"VNIC_ASSIGN", "VNIC_UNASSIGN"}},
     "VNIC_UNASSIGN": {"UpdateIpv6": {"VNIC_ASSIGN", "VNIC_UNASSIGN"}},
-    "VNIC_READ": {"GetVnic": {"VNIC_READ"}},
 }
 
 
@@ -257,10 +256,9 @@ def reserve_ipv6(node: Node, vnic_id: str | None) -> Ipv6:
 
 @pytest.mark.parametrize("missing", V4)
 @pytest.mark.parametrize("held", [True, False])
-def test_a_missing_permission(node: Node, kernel: Path, missing: str, held: bool) -> None:
-    (kernel / "ip_forward").write_text("1\n")
+@pytest.mark.usefixtures("router")
+def test_a_missing_permission(node: Node, missing: str, held: bool) -> None:
     for interface, vip in (("ens3", TRANSIT), ("ens5", POD1)):
-        node.lab.do(node.lab.cloud.update_vnic(node.vnic(interface), {"skip_source_dest_check": True}))
         if held:
             change = {"vnic_id": ocid("vnic", f"vr2/{interface}")}
             node.lab.do(node.lab.cloud.update_private_ip(private_ip(node.lab, vip).id, change))
@@ -276,10 +274,7 @@ def test_a_missing_permission(node: Node, kernel: Path, missing: str, held: bool
 
 
 @pytest.mark.parametrize("missing", V6)
-def test_a_missing_permission_for_ipv6(node: Node, kernel: Path, missing: str) -> None:
-    (kernel / "ip_forward").write_text("1\n")
-    for interface in ("ens3", "ens5"):
-        node.lab.do(node.lab.cloud.update_vnic(node.vnic(interface), {"skip_source_dest_check": True}))
+def test_a_missing_permission_for_ipv6(node: Node, missing: str) -> None:
     record = reserve_ipv6(node, ocid("vnic", "vr2/ens5"))
     node.vips[1:] = []
     node.configure()
@@ -484,26 +479,6 @@ def test_a_clock_that_is_off(node: Node) -> None:
 
     assert (finding.level, finding.subject) == (Level.WARNING, "clock")
     assert finding.text.startswith("3 min behind the API's")
-
-
-def test_a_node_that_forwards_needs_vnics_that_let_it(node: Node, kernel: Path) -> None:
-    (kernel / "ip_forward").write_text("1\n")
-    node.lab.do(node.lab.cloud.update_vnic(node.vnic("ens3"), {"skip_source_dest_check": True}))
-
-    finding = only(node)
-
-    assert (finding.level, finding.subject) == (Level.WARNING, "source/destination check of ens5")
-    assert node.vnic("ens5") in finding.remedy
-
-
-def test_a_source_destination_check_that_cannot_be_read_for_now(node: Node, kernel: Path) -> None:
-    (kernel / "ip_forward").write_text("1\n")
-    node.lab.fault(effect="status", status=503, service="api", path="/vnics/")
-
-    findings = trouble(node)
-
-    assert [f.level for f in findings] == [Level.WARNING] * 2
-    assert all("503" in f.text for f in findings)
 
 
 def test_a_vip_that_somebody_took_away(node: Node) -> None:

@@ -14,6 +14,7 @@ from typing import (
     NamedTuple,
     Optional,
     Sequence,
+    Tuple,
 )
 
 from cloudvip.base.clock import Clock, Deadline
@@ -114,6 +115,11 @@ class NodeView:
         self.interfaces: List[Interface] = []
         self.locations: Dict[str, Location] = {}
 
+    @property
+    def routed_vips(self) -> List[Vip]:
+        """Return the IPv4 VIPs of the groups that route packets."""
+        return [vip for name in self.config.routed for vip in self.config.groups[name].vips if not vip.ipv6]
+
     def at_most(self, seconds: float) -> float:
         """Return `seconds`, capped to the time left until doctor's deadline."""
         return max(0.0, min(seconds, self._deadline.remaining()))
@@ -178,6 +184,15 @@ class Driver(abc.ABC):
 
     def examine(self, node: NodeView) -> "Iterator[Finding]":
         """Yield the findings of the cloud-specific checks of `cloudvip doctor`. Moves no VIP."""
+        del node
+        return iter(())
+
+    def examine_source_checks(self, node: NodeView) -> "Iterator[Tuple[Sequence[Vip], Finding]]":
+        """Yield, for each interface whose source/destination check has to be off, the VIPs that need it and a finding.
+
+        The finding is a failure if the check is on. If it is unknown, the finding is a warning, or a failure that names
+        the denied `operation`.
+        """
         del node
         return iter(())
 

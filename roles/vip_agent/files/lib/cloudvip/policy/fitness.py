@@ -52,7 +52,7 @@ class Probe(NamedTuple):
 
 
 def probe(mover: Mover, config: Config) -> Probe:
-    """Run the steps of doctor that only query the kernel. Raises ConfigError."""
+    """Run the steps of doctor that only query the kernel and the state files. Raises ConfigError."""
     node = ExaminedNode(mover, config, Deadline(mover.clock, math.inf))
     node.only_failures = True
     reasons = NodeVerdict([finding for step in SERVING for finding in step(node)]).objections()

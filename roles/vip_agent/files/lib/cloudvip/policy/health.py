@@ -36,6 +36,7 @@ from cloudvip.policy.examiner import Examiner
 from cloudvip.policy.fitness import Probe, fitness_of, probe
 from cloudvip.policy.outdated import GenerationCheck, addresses_of
 from cloudvip.policy.placement import Placement
+from cloudvip.policy.source_check_watch import SourceCheckWatch
 from cloudvip.report.doctor.generation import missed_change
 
 # Seconds between two rounds of the service, and between two probes if no netlink event arrives.
@@ -70,6 +71,7 @@ class HealthLoop:
         self._preferring = [group for group, node in config.preferred_nodes.items() if node == config.node]
         self._generation_check = GenerationCheck(mover, config, exchange)
         self._claim_review = ClaimReview(mover, config)
+        self._source_check_watch = SourceCheckWatch(mover, config)
         self._examiner, self._placement = Examiner(mover), Placement(mover, config, engine, exchange)
 
     def step(self, has_changed: bool) -> None:
@@ -83,6 +85,7 @@ class HealthLoop:
         self._generation_check.step(others)
         self._store_hints(others)
         self._claim_review.step()
+        has_changed |= self._source_check_watch.step(others)
         budget.merge(move for health in others.values() for move in health.moves)
         pins = merge_pins(mover, self._config.node, (health.pins for health in others.values()))
         away = {group for health in others.values() for group in health.held if not pins.get(group, Pin()).node}

@@ -19,7 +19,7 @@ from cloudvip.engines.registry import ENGINES, quorum
 from cloudvip.report.connections import connections, table_usage
 from cloudvip.report.doctor import cached_node, examine, staying
 from cloudvip.report.doctor.generation import missed_change
-from cloudvip.report.verdict import BROKEN
+from cloudvip.report.verdict import BROKEN, NOT_FORWARDING, UNSERVED
 
 FILE = "cloudvip.prom"
 
@@ -88,8 +88,8 @@ def collect(mover: Mover, config: Config) -> Iterator[Family]:
     yield Family("cloudvip_build_info", "gauge", "The version, the cloud and the engine.", [Sample(1, labels)])
     text = "Whether this node is known to be able to take VIPs over."
     yield Family("cloudvip_takeover_ready", "gauge", text, [Sample(int(ready))])
-    text = "How many defects this node has, including lost VIPs and services that could not start."
-    defects = verdict.defects + [finding for finding in verdict.failures if finding.kind == BROKEN]
+    text = "How many defects this node has, including VIPs that it cannot serve and services that could not start."
+    defects = verdict.defects + [each for each in verdict.failures if each.kind in (BROKEN, UNSERVED, NOT_FORWARDING)]
     yield Family("cloudvip_defects", "gauge", text, [Sample(len(defects))])
     text = "Whether this node has missed a change of the configuration."
     yield Family("cloudvip_out_of_date", "gauge", text, [Sample(int(bool(missed_change(mover, config))))])

@@ -191,6 +191,12 @@ class AwsDriver(Ec2Client, Driver):
 
         return examine(self, node, lambda: self.holders(node.vips, node.at_most(20.0)))
 
+    def examine_source_checks(self, node: NodeView) -> "Iterator[Tuple[Sequence[Vip], Finding]]":
+        """Read all interfaces to which routes lead with one DescribeNetworkInterfaces call."""
+        from cloudvip.clouds.aws.examine import source_checks
+
+        return source_checks(self, node)
+
 
 def _location(vip: Vip, owners: Dict[Part, Optional[str]]) -> Location:
     own, parts = interface_of(vip), parts_of(vip)

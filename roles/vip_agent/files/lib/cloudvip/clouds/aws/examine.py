@@ -1,11 +1,12 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The AWS checks of `cloudvip doctor`."""
 
-from typing import Callable, Dict, Iterator, Tuple
+from typing import TYPE_CHECKING, Callable, Collection, Dict, Iterator, List, Sequence, Tuple
 
 from cloudvip.base.clock import Deadline, duration
 from cloudvip.base.errors import CloudError, ErrorKind, MissingFieldError
 from cloudvip.base.findings import PLAYBOOK, Finding, failure, ok, warning
+from cloudvip.base.model import Vip
 from cloudvip.clouds.aws.client import Ec2Client, items_in, text_in
 from cloudvip.clouds.aws.credentials import Ec2Metadata
 from cloudvip.clouds.aws.fencing import Ec2Instances, denial_finding
@@ -13,7 +14,11 @@ from cloudvip.clouds.aws.parts import ASSIGN, Part, filters, interface_of, is_no
 from cloudvip.clouds.driver import Location, NodeView
 from cloudvip.clouds.fencing import examine_fencing
 
+if TYPE_CHECKING:
+    from xml.etree.ElementTree import Element
+
 _SECONDS = 20.0
+_DESCRIBE = "DescribeNetworkInterfaces"
 # AssignPrivateIpAddresses has no dry run, so doctor requests this address, which is in no subnet. EC2 checks the
 # permission before it rejects the address.
 _NOWHERE = "198.51.100.1"
@@ -102,29 +107,49 @@ def _permissions(client: Ec2Client, node: NodeView, deadline: Deadline) -> Itera
         yield ok(f"{action} in {parent_id}", "allowed")
 
 
-def _interfaces(client: Ec2Client, node: NodeView, deadline: Deadline) -> Iterator[Finding]:
-    """Check that each network interface is attached here, and has no source/destination check if routes lead to it.
+def _described(client: Ec2Client, interfaces: Collection[str], deadline: Deadline) -> "Dict[str, Element]":
+    """Return the descriptions of those network interfaces that exist, by ID. Raises CloudError."""
+    answer = client.read(_DESCRIBE, filters(("network-interface-id", interfaces)), deadline)
+    items = items_in(answer, _DESCRIBE, "networkInterfaceSet")
+    return {text_in(item, _DESCRIBE, "networkInterfaceId"): item for item in items}
 
-    Raises CloudError.
-    """
+
+def _interfaces(client: Ec2Client, node: NodeView, deadline: Deadline) -> Iterator[Finding]:
+    """Check that each network interface is attached here. Raises CloudError."""
     vips = {interface_of(vip): vip for vip in node.vips}
-    routed = {interface_of(vip) for vip in node.vips if node.config.router or vip.cloud["routes"]}
-    action = "DescribeNetworkInterfaces"
-    answer = client.read(action, filters(("network-interface-id", vips)), deadline)
-    found = {
-        text_in(item, action, "networkInterfaceId"): item for item in items_in(answer, action, "networkInterfaceSet")
-    }
+    found = _described(client, vips, deadline)
     for interface, vip in vips.items():
         item = found.get(interface)
         if (
             item is None
             or item.findtext("status") == "available"
-            or text_in(item, action, "attachment/instanceId") != client.instance_id
+            or text_in(item, _DESCRIBE, "attachment/instanceId") != client.instance_id
         ):
             yield failure(vip.interface, f"{interface} is not attached to this instance", f"attach it, or {PLAYBOOK}")
-            continue
-        if interface in routed and text_in(item, action, "sourceDestCheck") != "false":
-            text = f"{interface} has the source/destination check, so AWS would drop the traffic that is routed to it"
-            yield failure(vip.interface, text, PLAYBOOK, temporary=True)
         else:
             yield ok(vip.interface, f"is {interface}")
+
+
+def source_checks(client: Ec2Client, node: NodeView) -> Iterator[Tuple[Sequence[Vip], Finding]]:
+    """Yield the VIPs of each interface that route or have routes, and the finding on its source/destination check."""
+    routing = node.routed_vips
+    routed: Dict[str, List[Vip]] = {}
+    for vip in node.vips:
+        if vip in routing or vip.cloud["routes"]:
+            routed.setdefault(interface_of(vip), []).append(vip)
+    problem: CloudError = MissingFieldError(_DESCRIBE, "sourceDestCheck")
+    try:
+        found = _described(client, routed, Deadline(client.clock, node.at_most(_SECONDS))) if routed else {}
+    except CloudError as error:
+        found, problem = {}, error
+    for interface, vips in routed.items():
+        subject = f"source/destination check of {vips[0].interface}"
+        value = found[interface].findtext("sourceDestCheck") if interface in found else None
+        if value == "true":
+            text = f"is on, so AWS drops the traffic that is routed to {interface}"
+            # Temporary, because EC2's reads lag behind a repair.
+            yield vips, failure(subject, text, PLAYBOOK, temporary=True)
+        elif value == "false":
+            yield vips, ok(subject, "is off, this node may forward")
+        else:
+            yield vips, warning(subject, f"cannot be read: {problem}", f"look at {interface} in the console")

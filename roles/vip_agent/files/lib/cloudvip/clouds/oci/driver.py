@@ -81,6 +81,12 @@ class OciDriver(OciClient, Driver):
 
         return examine(self, node)
 
+    def examine_source_checks(self, node: NodeView) -> "Iterator[Tuple[Sequence[Vip], Finding]]":
+        """Read each routed VNIC with one GetVnic call."""
+        from cloudvip.clouds.oci.examine import source_checks
+
+        return source_checks(self, node)
+
     def assign(
         self,
         vips: Sequence[Vip],

@@ -12,7 +12,7 @@ from cloudvip.base.clock import Deadline, duration
 from cloudvip.base.errors import CloudError, ErrorKind, MissingFieldError, required
 from cloudvip.base.findings import PLAYBOOK, Finding, Level, failure, ok, warning
 from cloudvip.base.model import Presence, Vip
-from cloudvip.base.netdev import find, sysctl
+from cloudvip.base.netdev import find
 from cloudvip.base.transport import Response
 from cloudvip.clouds.driver import Location, NodeView
 from cloudvip.clouds.oci.client import IpKind, OciClient, ids, kind_of, quote, vnic_of
@@ -89,10 +89,13 @@ def examine(client: OciClient, node: NodeView) -> Iterator[Finding]:
     yield _clock(client.skew)
     if node.state.claimed_groups():
         yield from _reboot(client, deadline)
-    # Check routers only. An ordinary server may have ip_forward on for its containers, which OCI does not see.
-    if node.config.router and sysctl("ip_forward") == "1":
-        for vip in node.by_interface.values():
-            yield _forwarding(client, vip, deadline)
+
+
+def source_checks(client: OciClient, node: NodeView) -> Iterator[Tuple[Sequence[Vip], Finding]]:
+    """Yield the routed VIPs of each VNIC, and the finding on its source/destination check."""
+    deadline, routed = Deadline(client.clock, node.at_most(_SECONDS)), node.routed_vips
+    for vnic_id, sample in {ids(vip).vnic_id: vip for vip in routed}.items():
+        yield [vip for vip in routed if ids(vip).vnic_id == vnic_id], _source_check(client, sample, deadline)
 
 
 def _deduplicated(client: OciClient, node: NodeView, findings: Sequence[Finding]) -> Iterator[Finding]:
@@ -302,7 +305,7 @@ def _clock(skew: float) -> Finding:
     return warning("clock", text, "synchronise it: chronyc tracking, timedatectl")
 
 
-def _forwarding(client: OciClient, vip: Vip, deadline: Deadline) -> Finding:
+def _source_check(client: OciClient, vip: Vip, deadline: Deadline) -> Finding:
     """Check that the source/destination check of the VIP's VNIC is off, so that a router can forward through it."""
     vnic_id, subject = ids(vip).vnic_id, f"source/destination check of {vip.interface}"
     try:
@@ -314,5 +317,5 @@ def _forwarding(client: OciClient, vip: Vip, deadline: Deadline) -> Finding:
         return warning(subject, f"cannot be read: {error}", "look at the VNIC in the console")
     if checked:
         text = "is on, so the cloud drops what this node forwards"
-        return warning(subject, text, f"set skipSourceDestCheck of {vnic_id}, as the playbook does for routers")
+        return failure(subject, text, f"{PLAYBOOK}, or set skipSourceDestCheck of {vnic_id}")
     return ok(subject, "is off, this node may forward")

@@ -37,6 +37,7 @@ from cloudvip.report.doctor import (
     router,
     routing,
     services,
+    source_check,
     staying,
 )
 from cloudvip.report.doctor.maintenance import with_maintenance
@@ -188,7 +189,7 @@ def _cloud(node: ExaminedNode) -> Iterator[Finding]:
     """Check that the cloud or network would let this node claim the VIPs, and report who has them now."""
     if not node.uses_cache:
         findings = _check_cloud(node)
-        if NodeVerdict(findings).failures:
+        if NodeVerdict(findings).failures or node.source_checks:
             cloud_cache.clear(node)
         yield from findings
         return
@@ -210,7 +211,11 @@ def _cached(node: ExaminedNode) -> List[Finding]:
 
 def _check_cloud(node: ExaminedNode) -> List[Finding]:
     node.locations = {}
-    return _with_unknown_holders(node, [*node.driver.examine(node), *_fencing(node), *_holders(node)])
+    findings = [*node.driver.examine(node), *_fencing(node), *_holders(node)]
+    # If the cloud has not answered, do not wait for another timeout.
+    if any(place.presence is not Presence.UNKNOWN or place.refused for place in node.locations.values()):
+        findings += source_check.read(node)
+    return _with_unknown_holders(node, findings)
 
 
 def _with_unknown_holders(node: ExaminedNode, findings: List[Finding]) -> List[Finding]:
@@ -296,14 +301,14 @@ def _stale(node: ExaminedNode) -> Iterator[Finding]:
         yield ok("addresses", "the interfaces have no unclaimed VIP")
 
 
-# The steps that detect VIPs which the node could claim but not serve. They query only the local kernel.
-SERVING = (links.examine, router.examine, forwarding.examine)
+_KERNEL = (links.examine, router.examine, forwarding.examine)
+# The steps that detect VIPs which the node could claim but not serve. They make no call to the cloud.
+SERVING = (*_KERNEL, source_check.examine)
 # The order matters: a step may use results that an earlier one has stored in the ExaminedNode.
 _STEPS: Tuple[Callable[[ExaminedNode], Iterator[Finding]], ...] = (
     _configuration,
     generation.examine,
-    *SERVING,
-    staying.examine,
+    *_KERNEL,
     prerequisites.examine,
     routing.examine,
     _engine,
@@ -315,6 +320,8 @@ _STEPS: Tuple[Callable[[ExaminedNode], Iterator[Finding]], ...] = (
     _checks,
     services.examine,
     _cloud,
+    source_check.examine,
+    staying.examine,
     claims.examine,
     limits.examine,
     _election,

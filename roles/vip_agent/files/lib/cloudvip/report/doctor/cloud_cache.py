@@ -26,7 +26,7 @@ def cached(node: ExaminedNode, check: Callable[[ExaminedNode], Iterable[Finding]
     if known.get("of") == _fingerprint(node) and clock.monotonic() < known["until"]:
         return [Finding(Level(level), *rest) for level, *rest in known["findings"]]
     findings = [finding for finding in check(node) if finding.level is not Level.OK]
-    failed = any(finding.level is Level.FAILURE for finding in findings)
+    failed = node.source_checks or any(finding.level is Level.FAILURE for finding in findings)
     record = {
         "of": _fingerprint(node),
         "until": clock.monotonic() + (_FAILED if failed else _PASSED),

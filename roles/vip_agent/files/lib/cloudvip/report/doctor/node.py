@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The context object that the steps of `cloudvip doctor` share."""
 
-from typing import Dict, Iterable, List, Set, Tuple
+from typing import Any, Dict, Iterable, List, Optional, Set, Tuple
 
 from cloudvip.base.clock import Deadline
 from cloudvip.base.config import Config
@@ -38,11 +38,8 @@ class ExaminedNode(NodeView):
         self.only_failures = False
         # The addresses of the VIPs whose clients this node could not serve, although it could claim them.
         self.unserved: Set[str] = set()
-
-    @property
-    def routed_vips(self) -> List[Vip]:
-        """Return the IPv4 VIPs of the groups that route packets."""
-        return [vip for name in self.config.routed for vip in self.config.groups[name].vips if not vip.ipv6]
+        # The interfaces with the cloud's source/destination check, if this examination has queried the cloud for them.
+        self.source_checks: Optional[Dict[str, Any]] = None
 
     @property
     def client_interfaces(self) -> Tuple[str, ...]:
