@@ -5,6 +5,7 @@ import hashlib
 import json
 
 import pytest
+from cloudvip.policy.fitness import probe
 from cloudvip.report.doctor import declared, doctor
 from cloudvip.report.metrics import metrics
 from cloudvip.report.verdict import NodeVerdict
@@ -71,3 +72,17 @@ def test_a_table_of_connections_that_is_nearly_full(bench, monkeypatch):
 
     assert "nf_conntrack_max" in remedies(bench)[0]
     assert 'cloudvip_connection_table_usage_ratio{vip_cluster=""} 0.95' in metrics(bench.mover)
+
+
+@pytest.mark.parametrize(
+    ("count", "holds", "is_fit"), [("95", False, True), ("100", False, False), ("100", True, True)]
+)
+def test_a_full_table_makes_a_standby_router_unfit_and_moves_no_load(router, monkeypatch, count, holds, is_fit):
+    monkeypatch.setattr("cloudvip.report.connections.sysctl", lambda name: count if name.endswith("count") else "100")
+    if holds:
+        router.mover.claim("main", 20)
+
+    verdict = NodeVerdict(doctor(router.mover))
+
+    assert (verdict.would_take_over, verdict.exit_status) == (is_fit, 1)
+    assert (not probe(router.mover, router.mover.config()).unserved) is is_fit

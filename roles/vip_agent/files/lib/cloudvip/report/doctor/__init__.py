@@ -301,7 +301,7 @@ def _stale(node: ExaminedNode) -> Iterator[Finding]:
         yield ok("addresses", "the interfaces have no unclaimed VIP")
 
 
-_KERNEL = (links.examine, router.examine, forwarding.examine)
+_KERNEL = (links.examine, router.examine, router.examine_capacity, forwarding.examine)
 # The steps that detect VIPs which the node could claim but not serve. They make no call to the cloud.
 SERVING = (*_KERNEL, source_check.examine)
 # The order matters: a step may use results that an earlier one has stored in the ExaminedNode.

@@ -13,7 +13,8 @@ from cloudvip.report.doctor.node import ExaminedNode
 from cloudvip.report.verdict import UNKNOWN
 
 _REPAIR = "cloudvip router apply; systemctl status cloudvip-router"
-_NEARLY_FULL = 0.9
+# The count of a full conntrack table wavers just below the limit, because entries expire.
+_NEARLY_FULL, _FULL = 0.9, 0.99
 _TABLE = "SNAT and isolation"
 
 
@@ -47,7 +48,7 @@ def _persists(node: ExaminedNode, is_wrong: Callable[[], object]) -> bool:
 
 
 def examine_connections(node: ExaminedNode) -> Iterator[Finding]:
-    """Check connection sync and the usage of the conntrack table. Problems are defects, which prevent no takeover."""
+    """Check connection sync. Its problems are defects, which prevent no takeover."""
     found = connections(node.mover, node.config)
     if found and found["unknown"]:
         yield probe_failure("connections", found["problem"])
@@ -56,10 +57,22 @@ def examine_connections(node: ExaminedNode) -> Iterator[Finding]:
         yield defect("connections", text, found["remedy"])
     elif found:
         yield ok("connections", describe_counts(found, node.config.node))
+
+
+def examine_capacity(node: ExaminedNode) -> Iterator[Finding]:
+    """Report a conntrack table that is nearly full as a defect, and a standby router's full one as a failure.
+
+    A holder does not give way: its load would fill the next node's table too, and a move can end every connection.
+    """
     usage = table_usage()
-    if usage and usage >= _NEARLY_FULL:
-        text = f"is {usage:.0%} full, and the kernel drops new connections when it is full"
-        yield defect("table of connections", text, "raise net.netfilter.nf_conntrack_max, also in /etc/sysctl.d")
+    if not usage or usage < _NEARLY_FULL:
+        return
+    subject, remedy = "table of connections", "raise net.netfilter.nf_conntrack_max, also in /etc/sysctl.d"
+    text = f"is {usage:.0%} full, and the kernel drops new connections when it is full"
+    if usage >= _FULL and node.routed_vips and not any(map(node.state.has_claim, node.config.routed)):
+        yield node.cannot_serve(node.routed_vips, failure(subject, text, remedy, temporary=True))
+    else:
+        yield defect(subject, text, remedy)
 
 
 def _missing(node: ExaminedNode, routing: Routing) -> Set[routes.StaticRoute]:
