@@ -10,15 +10,19 @@ from xml.etree.ElementTree import Element, ParseError, fromstring
 
 from ._peers import ALL_TRAFFIC, PCS
 
-# A built-in policy that holds the rules for peers until firewalld has loaded cloudvip's own policy. Every firewalld
-# with policies has it, and it too applies to packets from any zone to the host.
+# A built-in policy that holds the rules for peers and clients until firewalld has loaded cloudvip's own policies. Every
+# firewalld with policies has it, and it too applies to packets from any zone to the host.
 FALLBACK_POLICY = "allow-host-ipv6"
 _OPENED = "|".join(
     f'port port="{ports}" protocol="{protocol}"' if ports else f'protocol value="{protocol}"'
     for protocol, ports, _description in (*ALL_TRAFFIC, PCS)
 )
-# Matches the rules that the role firewall adds for peers. No other program puts such rules into FALLBACK_POLICY.
-_OF_PEERS = re.compile(rf'rule family="ipv[46]" source address="\S+" ({_OPENED}) accept')
+# Matches the rules that the role firewall adds. No other program puts such rules for peers into FALLBACK_POLICY. A rule
+# for a VIP's port looks like anybody's, so it has a priority as a mark: see cloudvip-ports.xml.j2.
+_OURS = re.compile(
+    rf'rule family="ipv[46]" source address="\S+" ({_OPENED}) accept'
+    r'|rule priority="25847" family="ipv[46]" source address="\S+" destination address="\S+" port .* accept'
+)
 _TEXT = re.compile(r'"((?:\\.|[^"\\])*)"')
 
 
@@ -49,7 +53,9 @@ def read(text: str) -> FirewalldPolicy:
 
 
 def _words(element: Element) -> List[str]:
-    own = [element.tag, *(f'{key}="{value}"' for key, value in element.attrib.items())]
+    # firewalld writes a rule's priority last in a file, and first in a rich rule.
+    attributes = sorted(element.attrib.items(), key=lambda each: each[0] != "priority")
+    own = [element.tag, *(f'{key}="{value}"' for key, value in attributes)]
     return [*own, *(word for child in element for word in _words(child))]
 
 
@@ -122,10 +128,17 @@ def plan(
         elif policy.rules:
             unknown.append(name)
     if loaded_fallback is not None:
-        changes += _change(
-            FALLBACK_POLICY, fallback_rules, [rule for rule in loaded_fallback if _OF_PEERS.fullmatch(rule)]
-        )
+        changes += _change(FALLBACK_POLICY, fallback_rules, list(filter(_OURS.fullmatch, loaded_fallback)))
     return changes, unknown
+
+
+def unsave(saved: FirewalldPolicy) -> List[List[str]]:
+    """Return the calls that remove cloudvip's rules from the permanent settings of `FALLBACK_POLICY`.
+
+    `firewall-cmd --runtime-to-permanent` copies them there. A port that is closed later would then open at each reload.
+    """
+    ours = list(filter(_OURS.fullmatch, saved.rules))
+    return [["--permanent", *options] for options in _change(FALLBACK_POLICY, (), ours)]
 
 
 def _change(name: str, wanted: Sequence[str], now: Sequence[str]) -> List[List[str]]:

@@ -1,18 +1,20 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This module util is PRIVATE to the collection.
-"""Plan the iptables, nftables and ufw rules that allow traffic between a cluster's nodes; pure functions.
+"""Plan the iptables, nftables and ufw rules that admit a cluster's nodes and its VIPs' clients; pure functions.
 
 cloudvip's rules are recognised by their comment. All other rules keep their text and position.
 """
 
 import re
 import zlib
-from ipaddress import ip_address
+from ipaddress import ip_address, ip_network
 from itertools import product
 from typing import Any, Dict, Iterable, List, Mapping, NamedTuple, Optional, Sequence, Set, Tuple
 
 MARK = "cloudvip"
+# The comment of the iptables rules for the ports of VIPs, which have another place in their chain.
+_PORT_MARK = "cloudvip-port"
 INCLUDE = "/etc/cloudvip/firewall.nft"
 # The wildcard makes nft tolerate a missing file. A missing file with a plain name would abort the whole ruleset.
 INCLUDE_LINE = f'include "{INCLUDE}*";'
@@ -28,19 +30,21 @@ NFTABLES = "nftables.service"
 FIREWALLD = "firewalld.service"
 
 # Edit ufw's rule files, as its manual recommends: the ufw command supports VRRP only since 0.36.2, and would replace a
-# user's rule for the same packets. Forwarding goes into after.rules, so that the user's rules take precedence.
+# user's rule for the same packets. Forwarding and the VIPs' ports go into after.rules, so that the user's rules take
+# precedence.
 UFW_SETTINGS = "/etc/ufw/ufw.conf"
 UFW_FILES = (
     *((4, "/etc/ufw/before.rules"), (4, "/etc/ufw/after.rules")),
     *((6, "/etc/ufw/before6.rules"), (6, "/etc/ufw/after6.rules")),
 )
-_UFW_CHAINS = {
-    4: {"INPUT": "ufw-before-input", "FORWARD": "ufw-after-forward"},
-    6: {"INPUT": "ufw6-before-input", "FORWARD": "ufw6-after-forward"},
-}
+_UFW_PREFIX = {4: "ufw", 6: "ufw6"}
+# after.rules refuses some ports, such as Samba's, by jumping to these chains, which the file does not define.
+_UFW_REFUSALS = ("ufw-skip-to-policy-input", "ufw6-skip-to-policy-input")
 
 _REFUSE = "refuse"
 _NUMBERS = {"vrrp": "112"}
+_Range = Tuple[int, int]
+_ALL_PORTS = ((0, 65535),)
 
 
 class OpenPort(NamedTuple):
@@ -50,8 +54,17 @@ class OpenPort(NamedTuple):
     ports: Optional[str]
 
 
+class VipPort(NamedTuple):
+    """A port or a range of ports that is open at one address, for the clients in the network `source`."""
+
+    address: str
+    protocol: str
+    ports: str
+    source: str
+
+
 class Openings(NamedTuple):
-    """The desired firewall openings: the allowed peers and services, and whether to allow forwarding.
+    """The desired firewall openings: the allowed peers and services, forwarding, and the ports of VIPs.
 
     :param interfaces: limits forwarding to IPv4 between these interfaces; if empty, all packets may be forwarded
     """
@@ -60,6 +73,7 @@ class Openings(NamedTuple):
     services: Sequence[OpenPort] = ()
     forward: bool = False
     interfaces: Sequence[str] = ()
+    ports: Sequence[VipPort] = ()
 
 
 class FilterRule(NamedTuple):
@@ -67,11 +81,16 @@ class FilterRule(NamedTuple):
 
     :param target: ``refuse`` for a drop or reject, otherwise the chain to jump to or another verdict
     :param own_id: a comparable identity if cloudvip has added the rule; None for other rules
+    :param ports: the ports at which the rule matches the new connections of ordinary clients. Empty for a rule that
+        selects other packets, such as a blocklist or a rate limit
+    :param leaves: whether a matching packet may skip the rest of the chain without having been accepted
     """
 
     target: Optional[str]
     conditional: bool
-    own_id: object = None
+    own_id: Optional[Sequence[str]] = None
+    ports: Sequence[_Range] = _ALL_PORTS
+    leaves: bool = False
 
 
 def blocks(rule: FilterRule, chains: Mapping[str, Sequence[FilterRule]], partly: bool) -> bool:
@@ -85,6 +104,39 @@ def blocks(rule: FilterRule, chains: Mapping[str, Sequence[FilterRule]], partly:
             seen.add(target)
             targets += [other.target for other in chains.get(target or "", ()) if not other.conditional]
     return _REFUSE in seen
+
+
+def closes(rule: FilterRule, chains: Mapping[str, Sequence[FilterRule]], ports: Sequence[_Range]) -> bool:
+    """Return whether a rule keeps ordinary clients from reaching a later rule that opens one of these ports."""
+    pending = [rule]
+    seen: Set[Optional[str]] = set()
+    while pending:
+        each = pending.pop()
+        if each.target not in seen and any(a <= d and c <= b for (a, b), (c, d) in product(each.ports, ports)):
+            if each.target in (_REFUSE, *_UFW_REFUSALS) or rule.leaves:
+                return True
+            seen.add(each.target)
+            pending += chains.get(each.target or "", ())
+    return False
+
+
+def _ranges(text: str) -> List[_Range]:
+    """Return the ports and ranges in a text such as ``22,8000:8010``; all ports if it names a service or a set."""
+    if not re.fullmatch(r"\d+([:,-]\d+)*", text):
+        return list(_ALL_PORTS)
+    return [(int(ends[0]), int(ends[-1])) for ends in (re.split("[:-]", part) for part in text.split(","))]
+
+
+def _ports_of(wanted: Openings, versions: Sequence[int]) -> List[VipPort]:
+    """Return the VIPs' ports of these IP versions in normal form; `source` is empty for everyone. Raises ValueError."""
+    found = []
+    for port in wanted.ports:
+        address, source = ip_address(port.address), ip_network(port.source)
+        if address.version != source.version or not re.fullmatch(r"\d+(-\d+)?", port.ports):
+            raise ValueError(f"ports: {dict(port._asdict())}: expected a port or a range, and one version of IP")
+        if address.version in versions:
+            found.append(port._replace(address=str(address), source=str(source) if source.prefixlen else ""))
+    return list(dict.fromkeys(found))
 
 
 # systemd units
@@ -138,6 +190,8 @@ class IptablesEdit(NamedTuple):
 _APPEND = re.compile(r"(?:\[\d+:\d+\]\s+)?-A\s+(\S+)\s*(.*?)\s*")
 _WORD = re.compile(r'"((?:\\.|[^"\\])*)"|(\S+)')
 _UNCONDITIONAL = {"-j", "-g", "-m", "--comment", "--reject-with"}
+# The options whose value does not decide whether a rule applies to ordinary clients.
+_FOR_ANY_CLIENT = {*_UNCONDITIONAL, "-i", "--dport", "--dports"}
 
 
 def iptables_rules(wanted: Openings, version: int) -> Dict[str, List[str]]:
@@ -145,21 +199,31 @@ def iptables_rules(wanted: Openings, version: int) -> Dict[str, List[str]]:
     end = f"-m comment --comment {MARK} -j ACCEPT"
     peers = [address for address in map(ip_address, wanted.peers) if address.version == version]
     between = [f"-i {one} -o {other} {end}" for one, other in product(wanted.interfaces, repeat=2) if version == 4]
+    of_peers = [
+        f"-s {peer}/{peer.max_prefixlen} {_iptables_match(service)} {end}"
+        for peer in peers
+        for service in wanted.services
+    ]
+    of_clients = [
+        f"{port.source and f'-s {port.source} '}-d {ip_network(port.address)} "
+        f"{_iptables_match(OpenPort(port.protocol, port.ports))} -m comment --comment {_PORT_MARK} -j ACCEPT"
+        for port in _ports_of(wanted, [version])
+    ]
     return {
-        "INPUT": [
-            f"-s {peer}/{peer.max_prefixlen} {_iptables_match(service)} {end}"
-            for peer in peers
-            for service in wanted.services
-        ],
+        "INPUT": [*of_peers, *of_clients],
         "FORWARD": (between if wanted.interfaces else [end]) if wanted.forward else [],
     }
 
 
 def ufw_rules(wanted: Openings, version: int, text: str) -> Dict[str, List[str]]:
     """Return cloudvip's rules for each ufw chain that `text` declares: a ufw rule file, or the loaded rules."""
-    declared = re.findall(r"^:(\S+)", text, re.MULTILINE)
-    chains = _UFW_CHAINS[version]
-    return {chains[name]: rules for name, rules in iptables_rules(wanted, version).items() if chains[name] in declared}
+    declared, ufw = re.findall(r"^:(\S+)", text, re.MULTILINE), _UFW_PREFIX[version]
+    chains = {
+        f"{ufw}-before-input": iptables_rules(wanted._replace(ports=()), version)["INPUT"],
+        f"{ufw}-after-input": iptables_rules(wanted._replace(peers=()), version)["INPUT"],
+        f"{ufw}-after-forward": iptables_rules(wanted, version)["FORWARD"],
+    }
+    return {name: rules for name, rules in chains.items() if name in declared}
 
 
 def is_ufw_enabled(settings: str) -> bool:
@@ -180,7 +244,7 @@ def _iptables_rule(specification: str) -> FilterRule:
     matches = {value for option, value in pairs if option == "-m"}
     target = next((value for option, value in pairs if option in ("-j", "-g")), None)
     own_id = None
-    if ("--comment", MARK) in pairs:
+    if ("--comment", MARK) in pairs or ("--comment", _PORT_MARK) in pairs:
         # Normalise the rule: iptables releases print its words in different orders, and some print protocol numbers.
         names = {number: name for name, number in _NUMBERS.items()}
         own_id = sorted(names.get(word, word) if before == "-p" else word for before, word in [("", words[0]), *pairs])
@@ -188,35 +252,63 @@ def _iptables_rule(specification: str) -> FilterRule:
         target=_REFUSE if target in ("DROP", "REJECT") else target,
         conditional=bool(options - _UNCONDITIONAL or matches - {"comment"}),
         own_id=own_id,
+        ports=_iptables_ports(words),
+        leaves=target == "RETURN" or "-g" in options,
     )
+
+
+def _iptables_ports(words: Sequence[str]) -> Sequence[_Range]:
+    """Return the `ports` of a FilterRule."""
+    ports: Sequence[_Range] = _ALL_PORTS
+    for before, option, value, after in zip(["", *words], words, [*words[1:], ""], [*words[2:], "", ""]):
+        is_negated = before == "!"
+        # Ordinary clients meet no other test. So they meet its negation, as in a rule that refuses all but one network.
+        is_met = {
+            "-p": value in ("tcp", "udp", "all"),
+            "--state": "NEW" in value,
+            "--ctstate": "NEW" in value,
+            "--syn": True,
+            "--tcp-flags": after == "SYN",
+        }.get(option)
+        if option in ("--dport", "--dports") and not is_negated:
+            ports = _ranges(value)
+        elif option.startswith("-") and option not in _FOR_ANY_CLIENT and bool(is_met) == is_negated:
+            return ()
+    return ports
 
 
 def edit_iptables(text: str, wanted: Mapping[str, Sequence[str]]) -> IptablesEdit:
     """Insert cloudvip's rules into the table ``filter`` of a text in the format of ``iptables-save``.
 
-    In INPUT, the rules allow only peers, so they go above the first rule that drops or rejects anything. In FORWARD,
-    they allow any source, so they go above the first rule that drops or rejects everything, and specific blocks keep
-    their effect. A text without the table blocks nothing, and is returned unchanged.
+    The rules for peers go above the first rule that drops or rejects anything. The others admit strangers, so specific
+    blocks keep their effect: a VIP's port goes above the first rule that would close it to ordinary clients, and
+    forwarding above the first rule that refuses everything. A text without the table is returned unchanged.
     """
     commands: List[str] = []
-    for chain, rules in wanted.items():
-        text, more = _edit_chain(text, chain, rules)
+    for (chain, rules), mark in product(wanted.items(), (MARK, _PORT_MARK)):
+        text, more = _edit_chain(text, chain, [rule for rule in rules if mark in rule.split()], mark)
         commands += more
     return IptablesEdit(text, commands)
 
 
-def _edit_chain(text: str, chain: str, rules: Sequence[str]) -> IptablesEdit:
+def _edit_chain(text: str, chain: str, rules: Sequence[str], mark: str) -> IptablesEdit:
+    """Make `rules` the only ones in the chain with the comment `mark`."""
     lines = text.splitlines(keepends=True)
     every, end = _filter(lines)
     if end is None:
         return IptablesEdit(text, [])
     chains = {name: [rule for _number, rule in numbered] for name, numbered in every.items()}
-    own = [number for number, rule in every.get(chain, ()) if rule.own_id]
-    others = [(number, rule) for number, rule in every.get(chain, ()) if not rule.own_id]
-    is_input = chain.upper().endswith("INPUT")
-    limit = next((number for number, rule in others if blocks(rule, chains, is_input)), len(lines))
-    own_ids = [rule.own_id for _number, rule in every.get(chain, ()) if rule.own_id]
-    if own_ids == [_iptables_rule(rule).own_id for rule in rules] and all(number < limit for number in own):
+    own = {number: rule.own_id for number, rule in every.get(chain, ()) if mark in (rule.own_id or ())}
+    others = [(number, rule) for number, rule in every.get(chain, ()) if number not in own]
+    new, is_input = [_iptables_rule(rule) for rule in rules], chain.upper().endswith("INPUT")
+    ports = _ranges(",".join(re.findall(r"--dport (\S+)", " ".join(rules))))
+    refusing = (
+        number
+        for number, rule in others
+        if (blocks(rule, chains, is_input) if mark == MARK else closes(rule, chains, ports))
+    )
+    limit = next(refusing, len(lines))
+    if list(own.values()) == [rule.own_id for rule in new] and all(number < limit for number in own):
         return IptablesEdit(text, [])
     before = [number for number, _rule in others if number < limit]
     position = limit if limit < len(lines) else before[-1] + 1 if before else end
@@ -266,7 +358,7 @@ _TABLE = re.compile(
 )
 _INCLUDED = re.compile(r"""(?:^|;)\s*include\s+["']([^"']+)["']""", re.MULTILINE)
 _HARMLESS = {"counter", "log", "drop", "reject", "jump", "goto"}
-_ADDRESS = {4: "ip saddr", 6: "ip6 saddr"}
+_HEADER = {4: "ip", 6: "ip6"}
 _VERSIONS = {"ip": (4,), "ip6": (6,), "inet": (4, 6)}
 
 
@@ -289,7 +381,7 @@ def edit_configuration(text: str, present: bool) -> str:
 
 
 def _nftables_rules(wanted: Openings, family: str, hook: str) -> Dict[str, str]:
-    """Return cloudvip's rules for an input or forward chain, keyed by the comment that identifies each."""
+    """Return the rules for peers or for forwarding, keyed by the comment that identifies each."""
     if hook == "forward" and wanted.forward and wanted.interfaces:
         names = "{ " + ", ".join(f'"{name}"' for name in wanted.interfaces) + " }"
         rule = f"{'meta nfproto ipv4 ' if family == 'inet' else ''}iifname {names} oifname {names} accept"
@@ -299,7 +391,7 @@ def _nftables_rules(wanted: Openings, family: str, hook: str) -> Dict[str, str]:
         return {MARK: "accept"} if wanted.forward else {}
     return {
         " ".join(filter(None, [MARK, str(peer), *service])): (
-            f"{_ADDRESS[peer.version]} {peer} "
+            f"{_HEADER[peer.version]} saddr {peer} "
             + (
                 f"meta l4proto {_NUMBERS[service.protocol]}"
                 if service.protocol in _NUMBERS
@@ -313,6 +405,43 @@ def _nftables_rules(wanted: Openings, family: str, hook: str) -> Dict[str, str]:
     }
 
 
+def _nftables_port_rules(ports: Iterable[VipPort]) -> Dict[str, str]:
+    """Return the rules that open the ports of VIPs, keyed by the comment that identifies each."""
+    found = {}
+    for port in ports:
+        header = _HEADER[ip_address(port.address).version]
+        source = port.source and f"{header} saddr {port.source} "
+        rule = f"{source}{header} daddr {port.address} {port.protocol} dport {port.ports} accept"
+        found[" ".join(filter(None, [MARK, "port", *port]))] = rule
+    return found
+
+
+def _nftables_ports(expressions: Sequence[Mapping[str, Any]]) -> Sequence[_Range]:
+    """Return the `ports` of a FilterRule."""
+    ports: Sequence[_Range] = _ALL_PORTS
+    for expression in expressions:
+        if "match" not in expression:
+            # The map of connection states decides nothing about new connections.
+            if expression.keys() - {*_HARMLESS, "return", "vmap"} or "'ct'" in str(expression.get("vmap")):
+                return ()
+            continue
+        left, right = (re.findall(r"\w+", str(expression["match"].get(side))) for side in ("left", "right"))
+        is_negated = expression["match"].get("op") == "!="
+        is_met = right == ["syn"] or not {"new", "tcp", "udp"}.isdisjoint(right)
+        if "dport" in left and not is_negated:
+            ports = _ranges(_port_list(expression["match"]["right"]))
+        elif not {"iif", "iifname", "nfproto", "dport"} & set(left) and is_met == is_negated:
+            return ()
+    return ports
+
+
+def _port_list(value: Any) -> str:
+    """Convert nft's JSON for a port, a range or a set to the syntax of iptables."""
+    if not isinstance(value, dict):
+        return str(value)
+    return (":" if "range" in value else ",").join(map(_port_list, value.get("range") or value.get("set") or ()))
+
+
 def _nftables_rule(rule: Mapping[str, Any]) -> FilterRule:
     kinds = {kind: value for expression in rule["expr"] for kind, value in expression.items()}
     jump = kinds.get("jump") or kinds.get("goto")
@@ -321,7 +450,22 @@ def _nftables_rule(rule: Mapping[str, Any]) -> FilterRule:
         target=_REFUSE if kinds.keys() & {"drop", "reject"} else jump["target"] if jump else None,
         conditional=bool(kinds.keys() - _HARMLESS),
         own_id=comment if comment.split(" ")[0] == MARK else None,
+        ports=_nftables_ports(rule["expr"]),
+        leaves=bool(kinds.keys() & {"goto", "return", "vmap"}),
     )
+
+
+def _placed_rules(
+    wanted: Openings, chain: Mapping[str, Any], chains: Mapping[str, Sequence[FilterRule]]
+) -> Tuple[Dict[str, str], Dict[str, str]]:
+    """Return cloudvip's rules for the start of a base chain, and those for its end."""
+    new = _nftables_rules(wanted, chain["family"], chain["hook"])
+    others = [rule for rule in chains.get(chain["name"], ()) if not rule.own_id]
+    if chain["hook"] == "forward":
+        return (new, {}) if any(blocks(rule, chains, False) for rule in others) else ({}, new)
+    ports = _ports_of(wanted, _VERSIONS[chain["family"]])
+    of_clients, ranges = _nftables_port_rules(ports), _ranges(",".join(port.ports for port in ports))
+    return ({**new, **of_clients}, {}) if any(closes(rule, chains, ranges) for rule in others) else (new, of_clients)
 
 
 def plan_nftables(
@@ -330,9 +474,9 @@ def plan_nftables(
     """Plan cloudvip's rules for every input and forward filter chain in the tables that nftables.service loads.
 
     A separate chain would not help, because a packet that one base chain accepts can still be dropped by another. A
-    file can only add rules at the start or the end of a chain. Input rules go to the start, because they allow only
-    peers. The forward rule allows any source, so it goes to the end, where earlier rules keep their effect. If one of
-    those drops everything, it goes to the start instead.
+    file can only add rules at the start or the end of a chain. The rules for peers go to the start. The VIPs' ports and
+    the forward rule admit strangers, so they go to the end, where earlier rules keep their effect. If one of those
+    would refuse everyone, they go to the start instead.
 
     :param ruleset: the output of ``nft --json list ruleset``
     """
@@ -350,17 +494,15 @@ def plan_nftables(
         if where not in known or chain.get("type") != "filter" or chain.get("hook") not in ("input", "forward"):
             continue
         name = " ".join((*where, chain["name"]))
-        new = _nftables_rules(wanted, chain["family"], chain["hook"])
-        if not new:
-            continue
         within = {other: [rule for _number, rule in entries] for other, entries in rules.get(where, {}).items()}
-        here = within.get(chain["name"], [])
-        first = chain["hook"] == "input" or any(blocks(rule, within, False) for rule in here if not rule.own_id)
-        statements = [f'{name} {rule} comment "{comment}"' for comment, rule in new.items()]
-        lines = [f"insert rule {s}" for s in reversed(statements)] if first else [f"add rule {s}" for s in statements]
+        head, tail = _placed_rules(wanted, chain, within)
+        if not head and not tail:
+            continue
+        lines = [f'insert rule {name} {head[comment]} comment "{comment}"' for comment in reversed(list(head))]
+        lines += [f'add rule {name} {rule} comment "{comment}"' for comment, rule in tail.items()]
         boot += [f"add table {' '.join(where)}", f"add chain {name}", *lines]
-        placed = here[: len(new)] if first else [rule for rule in here if rule.own_id]
-        if [rule.own_id for rule in placed] == list(new) and sum(bool(rule.own_id) for rule in here) == len(new):
+        own_ids = [rule.own_id for rule in within.get(chain["name"], [])]
+        if own_ids[: len(head)] == list(head) and list(filter(None, own_ids)) == [*head, *tail]:
             kept.add((*where, chain["name"]))
         else:
             added += lines

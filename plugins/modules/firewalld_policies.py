@@ -12,7 +12,7 @@ description:
     does not write the policies' files.
   - firewalld loads a new policy only when it reloads. A reload closes ports that were opened temporarily, and may
     remove rules of Docker or podman. So the module avoids it, and puts new rules for incoming packets into the policy
-    C(allow-host-ipv6) until the next reload or boot.
+    C(allow-host-ipv6) until the next reload or boot. It removes them from that policy's permanent settings.
   - Until then, the module enables forwarding in the zone of the interfaces. If they share no zone, it reloads
     firewalld. If the reload would close or remove anything, the module fails instead and lists those settings.
   - The module never reloads firewalld on a node with a disk that is attached over the network, as by iSCSI.
@@ -71,6 +71,7 @@ left:
 """
 
 import time
+from pathlib import Path
 from typing import Dict, List, Optional, Set
 
 from ansible.module_utils.basic import AnsibleModule
@@ -89,6 +90,7 @@ _START_TIMEOUT = 60.0
 _SPARES_IPTABLES = 2
 # The connections of iSCSI, NVMe over TCP and NBD.
 _DISKS = ("state", "established", "( dport = :3260 or dport = :4420 or dport = :10809 )")
+_SAVED_FALLBACK = Path(f"/etc/firewalld/policies/{firewalld.FALLBACK_POLICY}.xml")
 
 
 class Firewalld:
@@ -193,6 +195,14 @@ Reboot the node at a suitable time, or put the VIPs' interfaces into one zone. A
 _KEPT = "firewalld keeps the empty policies {} until its next reload, which {}"
 
 
+def saved_fallback() -> firewalld.FirewalldPolicy:
+    """Return the permanent fallback policy. It has no rules if nobody has changed it, or if its file is damaged."""
+    try:
+        return firewalld.read(_SAVED_FALLBACK.read_text(encoding="utf-8"))
+    except (OSError, ValueError):
+        return firewalld.FirewalldPolicy((), True)
+
+
 def main() -> None:
     module = AnsibleModule(
         argument_spec={
@@ -218,6 +228,7 @@ def main() -> None:
     commands, unknown = firewalld.plan(
         {**wanted, **dict.fromkeys(moved, firewalld.FirewalldPolicy((), False))}, rules_by_policy
     )
+    commands += firewalld.unsave(saved_fallback())
     unknown += moved
     closed: List[str] = []
     interfaces = module.params["interfaces"]

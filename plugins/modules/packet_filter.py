@@ -4,19 +4,21 @@
 
 DOCUMENTATION = r"""
 module: packet_filter
-short_description: Open iptables, nftables or ufw for the nodes of a cluster
+short_description: Open iptables, nftables or ufw for the nodes of a cluster and the clients of its VIPs
 version_added: "0.1.0"
 author: The cloudvip authors (!UNKNOWN)
 description:
-  - Adds rules for a cluster's peers to the loaded rules and to the files that are loaded at boot. All other rules
-    keep their text and place. The module recognises its own rules by their comment, C(cloudvip).
+  - Adds rules for a cluster's peers and for the ports of its VIPs to the loaded rules and to the files that are loaded
+    at boot. All other rules keep their text and place. The module recognises its own rules by their comment, which
+    begins with C(cloudvip).
   - Replaces the loaded rules atomically.
-  - With iptables, its rules are in C(INPUT) above the first rule that refuses anything, and in C(FORWARD) above the
-    first rule that refuses everything. Files such as C(/etc/iptables/rules.v4) get the same rules. The module reads
-    and writes only the table C(filter), and only for versions of IP that have such a file.
+  - With iptables, the rules for peers are in C(INPUT) above the first rule that refuses anything, and those for
+    O(ports) above the first rule that would close them to all clients. In C(FORWARD), its rules are above the first
+    rule that refuses everything. Files such as C(/etc/iptables/rules.v4) get the same rules. The module reads and
+    writes only the table C(filter), and only for versions of IP that have such a file.
   - With nftables, its rules are in every chain that filters incoming or forwarded packets, in the tables that the
     configuration of C(nftables.service) names. A line at the end of that file includes C(/etc/cloudvip/firewall.nft).
-  - With ufw, its rules are in C(/etc/ufw/before.rules), and the rule for forwarded packets is in
+  - With ufw, the rules for peers are in C(/etc/ufw/before.rules), and those for O(ports) and forwarded packets are in
     C(/etc/ufw/after.rules). C(ufw status) does not list the rules of these files.
 extends_documentation_fragment: cloudvip.ha.attributes
 options:
@@ -63,6 +65,30 @@ options:
     elements: str
     default: []
     version_added: "0.3.0"
+  ports:
+    description: The ports that the rules open for clients, each at one address of the node, on any interface.
+    type: list
+    elements: dict
+    default: []
+    version_added: "0.7.0"
+    suboptions:
+      address:
+        description: The IPv4 or IPv6 address to which the clients connect.
+        type: str
+        required: true
+      protocol:
+        description: The protocol.
+        type: str
+        choices: [tcp, udp]
+        required: true
+      ports:
+        description: A port, or a range such as V(8000-8010).
+        type: str
+        required: true
+      source:
+        description: The clients' network, such as V(0.0.0.0/0).
+        type: str
+        required: true
   state:
     description:
       - V(absent) removes what the module has added, and nothing else.
@@ -74,12 +100,14 @@ options:
 """
 
 EXAMPLES = r"""
-- name: Let the other node in
+- name: Let the other node in, and the clients of a web server
   cloudvip.ha.packet_filter:
     peers: [192.0.2.12]
     services:
       - {protocol: udp, ports: 5405-5412}
       - {protocol: vrrp}
+    ports:
+      - {address: 192.0.2.50, protocol: tcp, ports: "443", source: 0.0.0.0/0}
   register: filter
 
 - name: Remove the rules again
@@ -307,6 +335,15 @@ def main() -> None:
             },
             "forward": {"type": "bool", "default": False},
             "interfaces": {"type": "list", "elements": "str", "default": []},
+            "ports": {
+                "type": "list",
+                "elements": "dict",
+                "default": [],
+                "options": {
+                    "protocol": {"type": "str", "choices": ["tcp", "udp"], "required": True},
+                    **{name: {"type": "str", "required": True} for name in ("address", "ports", "source")},
+                },
+            },
             "state": {"type": "str", "choices": ["present", "absent"], "default": "present"},
         },
         supports_check_mode=True,
@@ -315,6 +352,7 @@ def main() -> None:
     if module.params["state"] == "present":
         services = [rules.OpenPort(**service) for service in module.params["services"]]
         wanted = rules.Openings(module.params["peers"], services, module.params["forward"], module.params["interfaces"])
+        wanted = wanted._replace(ports=[rules.VipPort(**port) for port in module.params["ports"]])
     try:
         provider = plan(changes, module.params["provider"], wanted)
         # Debian keeps ufw.conf when the packages are removed, so ignore the file if iptables is gone.

@@ -35,6 +35,7 @@ MARKS = {
     "firewall": {
         "/etc/firewalld/policies/cloudvip-peers.xml": "<short>cloudvip-peers</short>",
         "/etc/firewalld/policies/cloudvip-forward.xml": "<short>cloudvip-forward</short>",
+        "/etc/firewalld/policies/cloudvip-ports.xml": "<short>cloudvip-ports</short>",
     },
     "vip_agent": {
         "/usr/sbin/cloudvip": _ARCHIVE,

@@ -13,7 +13,7 @@ from typing import Any
 
 from ...module_utils._secrets import masked
 from .._base.paths import ROLES
-from .._base.types import Model
+from .._base.types import Model, PortAtVip
 from .._model.settings import VARIABLES
 from .bindings import vip_interfaces
 
@@ -28,7 +28,7 @@ _NOT_SITE_SETTINGS = (
     "interfaces",
 )
 # The keys that the section `site` stores in addition to the settings.
-_EXTRA_KEYS = ("program", "units", "behind", "agents", "tests", "files", "generations")
+_EXTRA_KEYS = ("program", "units", "behind", "agents", "tests", "files", "generations", "ports")
 
 
 def _site_settings(values: Mapping[str, Any]) -> dict[str, Any]:
@@ -67,7 +67,15 @@ def site(model: Model, node: str) -> dict[str, Any]:
         **({"services": service_digests(model)} if model.get("services") else {}),
         **({"has_routes": True} if model.get("has_routes") else {}),
         **({"behind": routing_summary(model)} if "routing" in model else {}),
+        **({"ports": ports} if (ports := vip_ports(model)) else {}),
     }
+
+
+def vip_ports(model: Model) -> list[PortAtVip]:
+    """Return the ports that all VIPs open, in an order that does not depend on the inventory's."""
+    vips = (vip for group in model.get("groups", ()) for vip in group["vips"])
+    ports: list[PortAtVip] = [{"address": vip["address"], **port} for vip in vips for port in vip.get("ports", ())]
+    return sorted(ports, key=lambda port: sorted(port.items()))
 
 
 def ocf_services(model: Model) -> list[str]:

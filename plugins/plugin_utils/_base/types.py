@@ -36,6 +36,12 @@ class ModelPort(TypedDict):
     source: str
 
 
+class PortAtVip(ModelPort):
+    """An open port with the address of its VIP."""
+
+    address: str
+
+
 class ModelVip(TypedDict, total=False):
     """An entry of `cloudvip_vips` or `cloudvip_pods`."""
 

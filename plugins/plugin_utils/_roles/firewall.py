@@ -30,7 +30,7 @@ class FirewallPlanner(RolePlanner):
     name = "firewall"
 
     def plan(self) -> dict[str, Any]:
-        """Return the node's firewall provider, the traffic to allow between the nodes, and the forwarding to allow."""
+        """Return the node's firewall provider, and the incoming and forwarded traffic to allow."""
         # In check mode, plan the final state, in which the old configuration's ports are closed.
         is_final = self.task.check_mode or self.internal("is_closing")
         return self._plan(keep_open=bool(switch(self.input("keep_open"))) and not is_final)
@@ -53,7 +53,12 @@ class FirewallPlanner(RolePlanner):
             plan["forwards_all"] = True
         if provider in ("firewalld", "none"):
             return {**plan, "provider": provider, "has_ufw": False, "lacks_rules": False}
-        rules = {"peers": plan["peers"], "services": plan["services"], "forward": plan["router"]}
+        rules = {
+            "peers": plan["peers"],
+            "services": plan["services"],
+            "forward": plan["router"],
+            "ports": plan["ports"],
+        }
         found = self._predict("packet_filter", provider=provider, interfaces=routed, **rules)
         has_ufw = provider in ("auto", "ufw") and found["has_ufw"]
         return {**plan, "provider": found["provider"], "has_ufw": has_ufw, "lacks_rules": found["changed"]}
@@ -75,7 +80,8 @@ class FirewallPlanner(RolePlanner):
         fact = task.variables["ansible_facts"].get("cloudvip_vnic", {})
         kept = firewall_opening.active_opening(stored, fact, task.node) if keep_open else None
         plan = firewall_opening.plan(self.model, task.node, states, bool(switch(self.input("pcs"))), kept)
-        return {**plan, "firewalld_runs": states[_FIREWALLD] == "active"}
+        priority = firewall_opening.ports_priority(task.variables["ansible_facts"])
+        return {**plan, "ports_priority": priority, "firewalld_runs": states[_FIREWALLD] == "active"}
 
     def other_work(self) -> Iterator[str]:
         """Yield a reason to run the role if the active firewall rules or firewalld policies differ from the plan."""

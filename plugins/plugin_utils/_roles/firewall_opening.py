@@ -13,7 +13,8 @@ from typing import Any, NamedTuple
 from ...module_utils import _firewalld
 from ...module_utils._peers import PCS, Traffic
 from .._agent.bindings import vip_interfaces
-from .._base.types import Model
+from .._agent.site import vip_ports
+from .._base.types import Model, PortAtVip
 from .._engines import ENGINES, traffic_of
 
 
@@ -22,6 +23,7 @@ class Opening(NamedTuple):
 
     :param services: the protocols and ports that are open to the peers
     :param interfaces: the interfaces between which a router forwards; with `forwards_all`, it forwards between any
+    :param ports: the ports that are open to the clients of VIPs
     """
 
     peers: Sequence[str] = ()
@@ -29,6 +31,7 @@ class Opening(NamedTuple):
     router: bool = False
     interfaces: Sequence[str] = ()
     forwards_all: bool = False
+    ports: Sequence[PortAtVip] = ()
 
     def union(self, other: Opening) -> Opening:
         """Return an opening that allows the traffic of both. The result equals `self` if `other` adds nothing."""
@@ -38,12 +41,14 @@ class Opening(NamedTuple):
             self.router or other.router,
             sorted({*self.interfaces, *other.interfaces}),
             self.forwards_all or other.forwards_all,
+            [*self.ports, *(port for port in other.ports if port not in self.ports)],
         )
 
 
 def plan(model: Model, node: str, states: Mapping[str, str], pcs: bool, kept: Opening | None = None) -> dict[str, Any]:
     """Return the traffic to allow: the fields of an `Opening`, both as top-level keys and under `opening`.
 
+    `needed` describes the incoming traffic in words.
     `closes_later` is true if the result includes traffic that the cleanup at the end of the run has to block again.
 
     :param states: the state of each engine's units on the node
@@ -63,14 +68,27 @@ def plan(model: Model, node: str, states: Mapping[str, str], pcs: bool, kept: Op
         model["router"],
         _routed(model, node) if model["router"] else [],
         model["router"] and model.get("forwarding") != "routed",
+        vip_ports(model),
     )
     opening = wanted.union(kept or wanted)
     return {
         **opening._asdict(),
-        "opening": opening._asdict(),
+        # Older versions cannot read a stored opening with the key `ports`.
+        "opening": {key: value for key, value in opening._asdict().items() if value or key != "ports"},
+        "needed": _needed(model, opening),
         "has_previous_engine": len(engines) > 1,
         "closes_later": len(engines) > 1 or opening != wanted,
     }
+
+
+def ports_priority(facts: Mapping[str, Any]) -> int:
+    """Return the priority of firewalld's policy for the VIPs' ports: after the zones' rules, where that is possible.
+
+    In firewalld 0.9, a zone with the target DROP or REJECT lets no packet reach a later policy. The platform decides,
+    because the role writes the policy before it installs firewalld.
+    """
+    platform = facts.get("os_family"), str(facts.get("distribution_major_version"))
+    return -100 if platform in (("RedHat", "8"), ("Debian", "11")) else 100
 
 
 def active_opening(stored: str, fact: Mapping[str, Any], node: str) -> Opening:
@@ -90,7 +108,16 @@ def active_opening(stored: str, fact: Mapping[str, Any], node: str) -> Opening:
         is_router,
         [*site.get("interfaces", ()), *first] if is_router else [],
         is_router and site.get("forwarding") != "routed",
+        site.get("ports", ()),
     )
+
+
+def _needed(model: Model, opening: Opening) -> str:
+    """Describe the incoming traffic for a person who has to open another firewall. The text is equal on all nodes."""
+    services = ", ".join(" ".join(service.values()) for service in opening.services)
+    parts = [f"from the other nodes ({', '.join(model['addresses'].values())}): {services}"] if services else []
+    parts += ["from {source} to {address}: {protocol} {ports}".format_map(port) for port in opening.ports]
+    return "; ".join(parts)
 
 
 def _services(traffic: Iterable[Traffic]) -> list[dict[str, str]]:

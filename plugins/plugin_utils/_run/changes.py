@@ -10,7 +10,7 @@ from collections.abc import Collection, Iterable, Iterator, Mapping
 from typing import Any
 
 from .._agent.network import taken_over
-from .._agent.site import ocf_services, routing_summary, service_digests
+from .._agent.site import ocf_services, routing_summary, service_digests, vip_ports
 from .._base.types import Model
 from .new_address import old_address
 
@@ -89,6 +89,7 @@ def _settings(model: Model, facts: Data) -> Iterator[str]:
         yield f"failback after {delay} s" if delay else "failback switched off"
     yield from (f"{text} changed" for key, text in _KEYS.items() if site and site.get(key) != model.get(key))
     yield from _vips(model, facts)
+    yield from _listed("port", _ports(site.get("ports", ())), _ports(vip_ports(model)), "opened", "closed")
     if "groups" in site:
         yield from _listed("VIP group", site["groups"], (group["name"] for group in model["groups"]))
     yield from _routing(site.get("behind") or routing_summary({}), routing_summary(model))
@@ -117,6 +118,10 @@ def _service_settings(before: Iterable[Data], after: Iterable[Data]) -> Iterator
 
 def _vips(model: Model, facts: Data) -> Iterator[str]:
     return _listed("VIP", facts.get("vips", ()), (vip["address"] for group in model["groups"] for vip in group["vips"]))
+
+
+def _ports(ports: Iterable[Data]) -> list[str]:
+    return ["{ports}/{protocol} of {address} for {source}".format_map(port) for port in ports]
 
 
 def _routing(had: Data, wanted: Data) -> Iterator[str]:

@@ -9,6 +9,7 @@
     services: "{{ __firewall_plan.services }}"
     forward: "{{ __firewall_plan.router }}"
     interfaces: "{{ __firewall_plan.routed }}"
+    ports: "{{ __firewall_plan.ports }}"
   when: __firewall_plan.lacks_rules
 
 # The message is the same on all nodes, so that the summary of the run shows it only once.
@@ -16,12 +17,10 @@
   ansible.builtin.debug:
     msg: >-
       This node has no firewall that the playbook knows how to open: neither firewalld nor ufw, nor iptables or nftables with rules that a
-      service loads. So nothing was changed. If other software filters packets here, it has to let in from the other nodes
-      ({{ firewall_model.addresses.values() | join(', ') }}):
-      {% for service in __firewall_plan.services %}{{ service.values() | join(' ') }}{{ '.' if loop.last else ', ' }}{% endfor %}
+      service loads. So nothing was changed. If other software filters packets here, it has to let in {{ __firewall_plan.needed }}.
   when:
     - firewall_provider == 'auto' and __firewall_plan.provider == 'none'
-    - __firewall_plan.services | length > 0
+    - __firewall_plan.needed | length > 0
     # If rules are still to be closed, the role runs again after the switch. Show the message then, with only the ports that stay open.
     - not __firewall_plan.closes_later
 

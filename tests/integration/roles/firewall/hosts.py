@@ -121,10 +121,14 @@ UFW_FRAME = """*filter
 :FORWARD DROP [0:0]
 :{ufw}-before-input - [0:0]
 :{ufw}-user-input - [0:0]
+:{ufw}-after-input - [0:0]
+:{ufw}-skip-to-policy-input - [0:0]
 :{ufw}-user-forward - [0:0]
 :{ufw}-after-forward - [0:0]
 -A INPUT -j {ufw}-before-input
 -A INPUT -j {ufw}-user-input
+-A INPUT -j {ufw}-after-input
+-A {ufw}-skip-to-policy-input -j DROP
 -A FORWARD -j {ufw}-user-forward
 -A FORWARD -j {ufw}-after-forward
 -A {ufw}-user-input -p tcp --dport 22 -j ACCEPT
@@ -138,7 +142,14 @@ UFW_FILES = {
 -A {ufw}-before-input -m conntrack --ctstate INVALID -j DROP
 COMMIT
 """,
-    "after": "*filter\n:{ufw}-after-forward - [0:0]\n\n# The last line.\nCOMMIT\n",
+    "after": """*filter
+:{ufw}-after-input - [0:0]
+:{ufw}-after-forward - [0:0]
+-A {ufw}-after-input -p tcp --dport 445 -j {ufw}-skip-to-policy-input
+
+# The last line.
+COMMIT
+""",
 }
 UNITS = {
     "iptables": ("netfilter-persistent.service", ""),

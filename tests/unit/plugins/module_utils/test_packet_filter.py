@@ -153,3 +153,67 @@ def test_chains_that_jump_to_each_other_are_followed_once() -> None:
     lines = ["-A one -j two", "-A two -j one", "-A INPUT -j one", "-A INPUT -j REJECT"]
 
     assert rules.edit_iptables(table(*lines), OURS).commands == [f"-I INPUT 2 {OURS['INPUT'][0]}"]
+
+
+SHOP = rules.Openings(ports=[rules.VipPort("192.0.2.50", "tcp", "443", "0.0.0.0/0")])
+
+
+@pytest.mark.parametrize(
+    ("rule", "is_above"),
+    [
+        ("-j REJECT", True),
+        ("-i ens3 -p tcp -m tcp --tcp-flags FIN,SYN,RST,ACK SYN -j REJECT --reject-with tcp-reset", True),
+        ("-m state --state NEW -j DROP", True),
+        ("-p tcp -m multiport --dports 23,400:500 -j DROP", True),
+        ("! -s 10.0.0.0/8 -j DROP", True),
+        ("-j refuse", True),
+        ("-j RETURN", True),
+        ("-s 203.0.113.7/32 -j DROP", False),
+        ("-m set --match-set banned src -j DROP", False),
+        ("-p tcp -m tcp --dport 443 -m connlimit --connlimit-above 9 -j REJECT", False),
+        ("-p tcp -m tcp --dport 443 -j banned", False),
+        ("-p tcp -m tcp --dport 23 -j DROP", False),
+        ("-p tcp -m tcp ! --tcp-flags FIN,SYN,RST,ACK SYN -m state --state NEW -j DROP", False),
+        ("-p icmp -j DROP", False),
+        ("! -i lo -d 127.0.0.0/8 -j REJECT", False),
+        ("-m conntrack --ctstate INVALID -j DROP", False),
+    ],
+)
+def test_a_port_of_a_vip_comes_before_the_rules_that_close_it_and_after_blocklists(rule: str, is_above: bool) -> None:
+    text = table("-A refuse -p tcp -j REJECT", "-A banned -s 203.0.113.7/32 -j DROP", f"-A INPUT {rule}")
+
+    (command,) = rules.edit_iptables(text, rules.iptables_rules(SHOP, 4)).commands
+
+    assert command.startswith(f"-I INPUT {1 if is_above else 2} -d 192.0.2.50/32 -p tcp")
+
+
+def match(left: object, right: object, op: str = "==") -> dict[str, object]:
+    return {"match": {"op": op, "left": left, "right": right}}
+
+
+DPORT, SADDR = ({"payload": {"protocol": p, "field": f}} for p, f in (("tcp", "dport"), ("ip", "saddr")))
+STATE, DROP = {"ct": {"key": "state"}}, {"drop": None}
+
+
+@pytest.mark.parametrize(
+    ("expressions", "verb"),
+    [
+        ([{"counter": None}, DROP], "insert"),
+        ([match({"meta": {"key": "l4proto"}}, "tcp"), match(STATE, "new", "in"), DROP], "insert"),
+        ([match(DPORT, {"set": [23, {"range": [400, 500]}]}), DROP], "insert"),
+        ([match(SADDR, "@office", "!="), DROP], "insert"),
+        ([{"vmap": {"key": {"meta": {"key": "iifname"}}, "data": "@zones"}}], "insert"),
+        ([match(SADDR, "@banned"), DROP], "add"),
+        ([match(DPORT, 23), DROP], "add"),
+        ([match(DPORT, 443), {"limit": {"rate": 9, "inv": True}}, DROP], "add"),
+        ([match(STATE, "invalid", "in"), DROP], "add"),
+        ([{"vmap": {"key": STATE, "data": {"set": [["invalid", DROP]]}}}], "add"),
+    ],
+)
+def test_a_port_of_a_vip_ends_a_chain_of_nftables_unless_a_rule_closes_it(expressions: list[object], verb: str) -> None:
+    where = {"family": "inet", "table": "t"}
+    chain = {"chain": {**where, "name": "i", "type": "filter", "hook": "input"}}
+
+    plan = rules.plan_nftables([chain, {"rule": {**where, "chain": "i", "expr": expressions}}], [("inet", "t")], SHOP)
+
+    assert plan.commands.startswith(f"{verb} rule inet t i ip daddr 192.0.2.50 tcp dport 443 accept")

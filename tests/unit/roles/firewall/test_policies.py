@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import json
 import xml.etree.ElementTree as ET
 from pathlib import Path
 
@@ -10,7 +11,12 @@ import pytest
 import yaml
 from ansible_collections.cloudvip.ha.plugins.module_utils import _firewalld as firewalld
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines import ENGINES
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._roles.firewall_opening import plan, rich_rules
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._roles.firewall_opening import (
+    active_opening,
+    plan,
+    ports_priority,
+    rich_rules,
+)
 from jinja2 import Environment, FileSystemLoader, StrictUndefined
 from jinja2.nativetypes import NativeEnvironment
 
@@ -20,10 +26,14 @@ COROSYNC = ("port", {"port": "5405-5412", "protocol": "udp"})
 VRRP = ("protocol", {"value": "vrrp"})
 
 
-def planned(engine, states, pcs=False, **more):
+def planned(engine, states, pcs=False, kept=None, **more):
     addresses = {"n1": "192.0.2.10", "n2": "192.0.2.11", "n3": "2001:db8::13"}
     return plan(
-        {"engine": engine, "nodes": list(addresses), "addresses": addresses, "router": False, **more}, "n1", states, pcs
+        {"engine": engine, "nodes": list(addresses), "addresses": addresses, "router": False, **more},
+        "n1",
+        states,
+        pcs,
+        kept,
     )
 
 
@@ -33,7 +43,7 @@ def rendered(name: str, router: bool = True, engines: tuple[str, ...] = ("pacema
     text = environment.get_template(f"{name}.xml.j2").render(
         ansible_managed="managed",
         __firewall_plan=planned(engines[0], {ENGINES[name].units[0]: "active" for name in engines}, **more)
-        | {"forwards_all": router, "closed_zones": []},
+        | {"forwards_all": router, "closed_zones": [], "ports_priority": 100},
     )
     return ET.fromstring(text)
 
@@ -132,3 +142,54 @@ def test_every_rule_for_peers_is_loaded_once_and_removed_again_before_firewalld_
 
     assert again == []
     assert removal == [[f"--policy={firewalld.FALLBACK_POLICY}", *(f"--remove-rich-rule={rule}" for rule in rules)]]
+
+
+SHOP = [{"vips": [{"address": "2001:db8::50", "ports": [{"protocol": "tcp", "ports": "80-81", "source": "::/0"}]}]}]
+SHOP_RULE = (
+    'rule priority="25847" family="ipv6" source address="::/0" destination address="2001:db8::50" '
+    'port port="80-81" protocol="tcp" accept'
+)
+
+
+def test_a_port_of_a_vip_is_a_rich_rule_as_firewall_cmd_lists_it() -> None:
+    assert rich_rules(ET.tostring(rendered("cloudvip-ports", groups=SHOP), "unicode")) == [SHOP_RULE]
+
+
+@pytest.mark.parametrize(
+    ("family", "version", "is_after"),
+    [("RedHat", "9", True), ("Debian", "22", True), ("RedHat", "8", False), ("Debian", "11", False)],
+)
+def test_ports_come_after_the_zones_unless_these_end_with_their_target(family, version, is_after) -> None:
+    assert (ports_priority({"os_family": family, "distribution_major_version": version}) > 0) is is_after
+
+
+def test_only_our_ports_are_removed_from_the_fallback_policy() -> None:
+    in_force = {"ports": None, firewalld.FALLBACK_POLICY: [SHOP_RULE.replace(' priority="25847"', ""), SHOP_RULE]}
+
+    assert firewalld.plan({"ports": firewalld.FirewalldPolicy([SHOP_RULE], True)}, in_force) == ([], [])
+    assert firewalld.plan({"ports": firewalld.FirewalldPolicy([], True)}, in_force)[0] == [
+        ["--policy=allow-host-ipv6", f"--remove-rich-rule={SHOP_RULE}"]
+    ]
+
+
+def test_a_port_that_somebody_has_made_permanent_in_the_fallback_policy_is_removed_there() -> None:
+    saved = """<policy><rule family="ipv6"><icmp-type name="redirect"/><accept/></rule>
+      <rule family="ipv6" priority="25847"><source address="::/0"/><destination address="2001:db8::50"/>
+      <port port="80-81" protocol="tcp"/><accept/></rule></policy>"""
+
+    assert firewalld.unsave(firewalld.read(saved)) == [
+        ["--permanent", "--policy=allow-host-ipv6", f"--remove-rich-rule={SHOP_RULE}"]
+    ]
+
+
+def test_a_cluster_without_ports_stores_what_older_versions_stored() -> None:
+    stored = planned("pacemaker", {})["opening"]
+
+    again = planned("pacemaker", {}, kept=active_opening(json.dumps(stored), {}, "n1"))
+
+    assert list(stored) == ["peers", "services", "router", "interfaces", "forwards_all"]
+    assert (again["opening"], again["closes_later"]) == (stored, False)
+
+
+def test_the_message_for_an_unknown_firewall_names_the_ports_of_vips() -> None:
+    assert planned("external", {}, groups=SHOP)["needed"] == "from ::/0 to 2001:db8::50: tcp 80-81"

@@ -133,3 +133,18 @@ def test_a_change_of_the_services_is_named_once(services, said):
     built = {**BUILT, "site": site({**MODEL, "services": [DISK, WEB]}, "a")}
 
     assert changes({**MODEL, "services": services}, {"a": built}, agent_fingerprint()) == [f"web: {said}"]
+
+
+def test_ports_are_named_when_they_open_and_when_they_close() -> None:
+    def with_port(ports: str) -> Any:
+        (group,) = vips(50)
+        group["vips"][0]["ports"] = [{"protocol": "tcp", "ports": ports, "source": "0.0.0.0/0"}]
+        return {**MODEL, "groups": [group]}
+
+    built = {"a": {**BUILT, "site": site(with_port("80"), "a")}}
+
+    assert changes(with_port("80"), built, agent_fingerprint()) == []
+    assert changes(with_port("443"), built, agent_fingerprint()) == [
+        "web: port 443/tcp of 192.0.2.50 for 0.0.0.0/0 opened",
+        "web: port 80/tcp of 192.0.2.50 for 0.0.0.0/0 closed",
+    ]

@@ -1,0 +1,158 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Which clients get to the ports of a VIP, with the rules of iptables, nftables and ufw."""
+
+from __future__ import annotations
+
+import socket
+from collections.abc import Iterator
+from contextlib import ExitStack, contextmanager, suppress
+from itertools import product
+from typing import Any
+
+import pytest
+from cloudvip.base.packet_filter import Packet, Ruleset
+
+from lab.fabric import ns
+from tests.integration.roles.firewall.hosts import ADDRESSES, HTTP, NODE, PEER, SSH, STRANGER, VIP, Host
+
+pytestmark = [pytest.mark.root]
+SAMBA, DNS = 445, 53
+PORTS = [
+    {"address": address, "protocol": protocol, "ports": ports, "source": source}
+    for address, stranger, everyone in zip(ADDRESSES[VIP], ADDRESSES[STRANGER], ("0.0.0.0/0", "::/0"), strict=True)
+    for protocol, ports, source in (
+        ("tcp", "440-445", everyone),
+        ("udp", "53", f"{stranger}/{128 if ':' in stranger else 32}"),
+    )
+]
+OPEN = {(STRANGER, VIP, "tcp", SAMBA), (PEER, VIP, "tcp", SAMBA), (STRANGER, VIP, "udp", DNS)}
+Way = tuple[str, str, str, int]
+
+
+@contextmanager
+def servers(host: Host) -> Iterator[socket.socket]:
+    """Listen at all addresses of the node, and yield the UDP socket."""
+    receiver = ns.socket_in(f"{host.name}-node", socket.AF_INET6, socket.SOCK_DGRAM)
+    with receiver, host.serve(NODE, SAMBA), host.serve(NODE, HTTP):
+        receiver.bind(("::", DNS))
+        receiver.setblocking(False)
+        yield receiver
+
+
+def reached(host: Host, versions: tuple[int, ...] = (4, 6)) -> set[Way]:
+    """Who gets to which address and port. Fails unless that is the same for the IP versions, and the agent knows it."""
+    ways = list(product((STRANGER, PEER), (VIP, NODE), ("tcp", "udp"), (SAMBA, HTTP, DNS)))
+    ways = [way for way in ways if (way[2] == "udp") == (way[3] == DNS)]
+    found = []
+    for version in versions:
+        with servers(host) as receiver, ExitStack() as stack:
+            clients = {way: stack.enter_context(_client(host, way, version)) for way in ways}
+            # By the time this answer is here, the earlier packets have been answered too.
+            assert host.connects(PEER, NODE, SSH, version)
+            found.append({way for way, client in clients.items() if way[2] == "tcp" and _is_connected(client)})
+            with suppress(BlockingIOError):
+                while True:
+                    who, where = receiver.recv(99).decode().split()
+                    found[-1].add((who, where, "udp", DNS))
+        with ns.enter(f"{host.name}-node"):
+            ruleset = Ruleset()
+            assert found[-1] == {way for way in ways if not _is_closed(ruleset, way, version)}
+    assert found[0] == found[-1]
+    return found[0]
+
+
+def _client(host: Host, way: Way, version: int) -> socket.socket:
+    who, where, protocol, port = way
+    kind = socket.SOCK_STREAM if protocol == "tcp" else socket.SOCK_DGRAM
+    client = ns.socket_in(f"{host.name}-near", socket.AF_INET6 if version == 6 else socket.AF_INET, kind)
+    client.bind((ADDRESSES[who][version == 6], 0))
+    client.setblocking(False)
+    client.connect_ex((ADDRESSES[where][version == 6], port))
+    if protocol == "udp":
+        client.send(f"{who} {where}".encode())
+    return client
+
+
+def _is_connected(client: socket.socket) -> bool:
+    with suppress(OSError):
+        return bool(client.getpeername())
+    return False
+
+
+def _is_closed(ruleset: Ruleset, way: Way, version: int) -> bool:
+    source, destination = (ADDRESSES[name][version == 6] for name in way[:2])
+    chains = ruleset.closed_ports(Packet("near", "", source, way[2], 0, destination))
+    return any(ports >> way[3] & 1 for ports, _chain in chains)
+
+
+def test_a_port_is_open_only_at_its_vip_and_for_its_clients_until_it_is_deleted(host: Host) -> None:
+    before = host.rules(), host.files()
+    host.filter()
+    without = host.rules(), host.files()
+    assert reached(host) == set()
+
+    assert host.filter(ports=PORTS, check=True)["changed"]
+    assert (host.rules(), host.files()) == without
+    host.filter(ports=PORTS)
+    assert reached(host) == OPEN
+    assert not host.filter(ports=PORTS)["changed"]
+    host.boot()
+    assert reached(host) == OPEN
+    assert not host.filter(ports=PORTS)["changed"]
+
+    host.filter()
+    assert (reached(host), (host.rules(), host.files())) == (set(), without)
+
+    host.filter(ports=PORTS)
+    host.filter(state="absent")
+    assert (host.rules(), host.files()) == before
+
+
+def test_a_blocked_client_stays_blocked_and_a_closed_port_is_opened_again(host: Host) -> None:
+    stranger = ADDRESSES[STRANGER][0]
+    block, close = {
+        "iptables": (
+            f"iptables -I INPUT 2 -s {stranger} -j DROP",
+            "iptables $(iptables -S | grep 440:445 | sed s/^-A/-D/)",
+        ),
+        "ufw": (f"iptables -A ufw-user-input -s {stranger} -j DROP", "iptables -F ufw-after-input"),
+        "nftables": (
+            f"nft add rule inet filter input ip saddr {stranger} drop",
+            "nft insert rule ip extra guard tcp dport 445 drop",
+        ),
+    }[host.provider]
+    host.run("sh", "-c", block)
+
+    host.filter(ports=PORTS)
+    assert reached(host, (4,)) == {(PEER, VIP, "tcp", SAMBA)}
+
+    host.run("sh", "-c", close)
+    assert reached(host, (4,)) == set()
+    assert host.filter(ports=PORTS)["changed"]
+    assert reached(host, (4,)) == {(PEER, VIP, "tcp", SAMBA)}
+
+
+@pytest.mark.parametrize("wrong", [{"source": "::/0"}, {"ports": "80 accept"}, {"address": "192.0.2.0/24"}])
+@pytest.mark.parametrize("host", ["nftables"], indirect=True)
+def test_a_port_that_makes_no_rule_is_refused(host: Host, wrong: dict[str, Any]) -> None:
+    before = host.rules()
+
+    assert host.filter(ports=[{**PORTS[0], **wrong}])["failed"]
+
+    assert host.rules() == before
+
+
+@pytest.mark.slow
+@pytest.mark.ansible
+@pytest.mark.parametrize("host", ["iptables"], indirect=True)
+def test_the_role_closes_a_deleted_port_only_after_the_switch(host: Host) -> None:
+    def model(ports: list[dict[str, str]]) -> dict[str, Any]:
+        vips = [{"address": port["address"], "ports": [port]} for port in ports]
+        return {"router": False, "groups": [{"vips": vips}]}
+
+    host.play("main", model=model(PORTS[::2]))
+
+    host.play("main", model=model(PORTS[1::2]), firewall_keep_open=True)
+    assert reached(host) == OPEN
+    host.play("close", model=model(PORTS[1::2]), firewall_keep_open=True)
+    assert reached(host) == {(STRANGER, VIP, "udp", DNS)}
