@@ -5,9 +5,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any, NamedTuple
 
+from ...module_utils._security_rules import parse_ports
 from .statuses import ClusterStatuses, Status
 
 _ANY_ADDRESS = {"0.0.0.0", "::", "*"}
@@ -83,7 +84,8 @@ def port_problems(cluster: ClusterStatuses, standby: Status, group: str = "") ->
 
 
 def _ports(group: Mapping[str, Any], holder: Status, standby: Status) -> Iterator[PortProblem]:
-    reached = {vip["address"] for vip in group.get("vips", ())} | _ANY_ADDRESS
+    vips = [vip["address"] for vip in group.get("vips", ())]
+    reached = {*vips, *_ANY_ADDRESS}
     for needed in (each for each in holder.get("listeners", ()) if each["address"] in reached):
         port, program = needed["port"], needed["program"]
         is_service = needed["unit"] in group.get("services", ())
@@ -91,8 +93,10 @@ def _ports(group: Mapping[str, Any], holder: Status, standby: Status) -> Iterato
         is_essential = bool(unit) and holder.get("units", {}).get(unit, {}).get("essential", True)
         others = [each for each in standby.get("listeners", ()) if each["port"] == port]
         twins = {each["address"] for each in others if each["program"] == program}
-        if (unit or twins) and _is_closed(port, standby) and not _is_closed(port, holder):
-            text = f"the firewall closes port {port} of {program}"
+        closed = [vip for vip in vips if _overlap(needed["address"], vip) and _only_closed(vip, port, holder, standby)]
+        if (unit or twins) and closed:
+            at = f" at {', '.join(closed)}" if len(closed) < len(vips) else ""
+            text = f"the firewall closes port {port} of {program}{at}"
             yield PortProblem(text, "open it, as on the holder", unit, is_essential)
         if twins and not is_service and not twins & reached:
             text = f"{program} does not listen for the VIPs at port {port}"
@@ -110,5 +114,18 @@ def _overlap(one: str, other: str) -> bool:
     return one == other or "*" in (one, other) or (is_same_version and bool({one, other} & _ANY_ADDRESS))
 
 
-def _is_closed(port: int, status: Status) -> bool:
-    return any(first <= port <= last for first, last in status.get("closed_ports", ()))
+def _only_closed(vip: str, port: int, holder: Status, standby: Status) -> bool:
+    """Return whether the standby's firewall closes a TCP port of a VIP that the holder's may leave open."""
+    declared = (each for each in standby.get("vip_ports", ()) if (each["address"], each["protocol"]) == (vip, "tcp"))
+    # A node reports the ports of the inventory itself.
+    if _is_among(port, filter(None, (parse_ports(each["ports"]) for each in declared))):
+        return False
+    if all(vip in status.get("closed_at_vips", ()) for status in (holder, standby)):
+        at_holder, at_standby = (status["closed_at_vips"][vip]["tcp"] for status in (holder, standby))
+    else:
+        at_holder, at_standby = (status.get("closed_ports", ()) for status in (holder, standby))
+    return _is_among(port, at_standby) and not _is_among(port, at_holder)
+
+
+def _is_among(port: int, ranges: Iterable[Sequence[int]]) -> bool:
+    return any(first <= port <= last for first, last in ranges)

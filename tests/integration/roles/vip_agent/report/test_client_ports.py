@@ -53,6 +53,7 @@ def nftables(rule: str) -> str:
         (nftables("iifname { near, far } reject; accept"), set()),
         (nftables("meta nfproto ipv6 tcp sport 1024-65535 accept"), {6}),
         (f"{nftables('ct status dnat accept')}; {NAT}", {4, 6}),
+        (nftables("counter").replace("chain", "flags dormant; chain"), {4, 6}),
     ],
 )
 def test_rules_of_nftables_are_judged_for_the_address_of_the_vip(node: Host, rules: str, versions: set[int]) -> None:

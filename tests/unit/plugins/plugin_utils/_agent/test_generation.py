@@ -23,6 +23,7 @@ def with_group(**changes):
 
 
 FEWER_VIPS = with_group(vips=MODEL["groups"][0]["vips"][:1])
+HTTPS = {"protocol": "tcp", "ports": "443", "source": "0.0.0.0/0"}
 CHECKED = {**MODEL, "checks": [{"name": "web", "tcp": 80}]}
 
 
@@ -53,6 +54,7 @@ def test_a_run_without_a_change_keeps_the_generation_and_all_nodes_get_the_same(
     [
         FEWER_VIPS,
         CHECKED,
+        with_group(vips=[{**vip, "ports": [HTTPS]} for vip in MODEL["groups"][0]["vips"]]),
         with_group(name="other"),
         with_group(virtual_router_id=78),
         {**MODEL, "router": False},

@@ -3,6 +3,11 @@
 
 import pytest
 from cloudvip.base import port_sets, process
+from cloudvip.base.fitness import DEGRADED
+from cloudvip.engines.registry import ENGINES
+from cloudvip.policy.decision import accepts
+from cloudvip.policy.fitness import fitness_of, probe
+from cloudvip.report.doctor import doctor
 from cloudvip.report.status import status
 from hypothesis import given
 from hypothesis import strategies as st
@@ -22,9 +27,11 @@ ACTIVATING = "0.0.0.0:53 Datagram dns.socket dns.service\n[::]:53    Stream   xf
 @pytest.fixture
 def rules(bench, monkeypatch):
     """The lines of iptables-save on a node whose group `main` has a service, and that drops what no rule accepts."""
-    lines = []
+    lines, real = [], process.run
 
-    def run(argv, *_arguments, **_options):
+    def run(argv, *arguments, **options):
+        if argv[0] == "openssl":
+            return real(argv, *arguments, **options)
         if argv[0] == "iptables-save":
             return "\n".join(["*filter", ":INPUT DROP [0:0]", *lines]).encode()
         if argv[0] == "systemctl":
@@ -79,3 +86,62 @@ def test_the_ranges_of_a_set_have_exactly_its_ports(ports):
     found = port_sets.ranges(port_sets.parse({"set": list(ports)}))
 
     assert [port for first, last in found for port in range(first, last + 1)] == sorted(ports)
+
+
+def declare(bench, *ports, source="10.0.0.0/8"):
+    bench.configure(TRANSIT, plain=[POD1])
+    bench.amend(site={"ports": [{"address": SHOP, "protocol": "tcp", "ports": p, "source": source} for p in ports]})
+
+
+def accept(ports, source="10.0.0.0/8", address=SHOP):
+    return f"-A INPUT -s {source} -d {address}/32 -p tcp --dport {ports} -j ACCEPT"
+
+
+@pytest.mark.parametrize(
+    ("lines", "expected"),
+    [
+        ([accept("80:81")], "ok"),
+        (["-A INPUT -s 10.9.9.9/32 -j DROP", "-A INPUT -m set --match-set banned src -j DROP", accept("80:81")], "ok"),
+        (["*nat", ":PREROUTING ACCEPT [0:0]", "-A PREROUTING -p tcp -j DNAT --to-destination 172.17.0.2"], "ok"),
+        ([], "closes"),
+        ([accept("80")], "closes"),
+        ([accept("80:81", source="192.0.2.0/24"), accept("80:81", address=OTHER)], "closes"),
+        ([accept("80:81"), "*mangle", ":INPUT DROP [0:0]"], "closes"),
+        ([accept("80:81", source="10.1.0.0/16")], "untested"),
+        (["-A INPUT -m set --match-set allowed src -j ACCEPT"], "untested"),
+        (["-A nowhere -j ACCEPT"], "untested"),
+    ],
+)
+def test_a_declared_port_fails_only_if_it_is_certainly_closed(bench, rules, lines, expected):
+    declare(bench, "80-81")
+    rules += lines
+
+    found = status(bench.mover)
+
+    reasons = [(each["text"].partition(" in ")[0], each["groups"]) for each in found["reasons"]]
+    closes = (f"the firewall closes port 80-81/tcp of {SHOP} for 10.0.0.0/8", ["main"])
+    assert (closes in reasons) is (expected == "closes")
+    assert any(each["subject"] == "ports" for each in found["untested"]) is (expected == "untested")
+
+
+@pytest.mark.usefixtures("rules")
+def test_a_closed_port_does_not_keep_a_run_from_starting_the_engine(bench):
+    declare(bench, "80")
+
+    assert [each.subject for each in doctor(bench.mover) if "closes port" in each.text] == ["cluster"]
+
+
+def test_a_group_moves_only_to_a_node_that_closes_no_further_port(bench, rules):
+    def fitness(*opened):
+        rules[:] = map(accept, opened)
+        config = bench.mover.config()
+        return fitness_of(bench.mover, config, ENGINES["pacemaker"], probe(bench.mover, config))
+
+    declare(bench, "80", "443")
+    none, only_80, only_443, both = (fitness(*opened)["main"] for opened in ([], [80], [443], [80, 443]))
+
+    assert (none.flaws, both.flaws, fitness()["plain"].flaws) == ((DEGRADED,), (), ())
+    assert set(both.unserved) < set(only_80.unserved) < set(none.unserved)
+    assert accepts(only_80, only_80)
+    assert not accepts(none, only_80)
+    assert not accepts(only_443, only_80)

@@ -37,7 +37,8 @@ class Fitness(NamedTuple):
     """How well one node could serve one group. The default is a fit node.
 
     flaws: some of the constants above. reason: their causes and remedies, for people.
-    unserved: one VIP of each interface that the node cannot serve. temporary: all flaws may go away by themselves.
+    unserved: one VIP of each interface that the node cannot serve, and a label for each port that its firewall closes.
+    temporary: all flaws may go away by themselves.
     """
 
     flaws: Tuple[str, ...] = ()

@@ -323,11 +323,13 @@ def _ruleset() -> List[Any]:
         return json.loads(nftables.run("list " + what, JSON | TERSE))["nftables"]
 
     with contextlib.closing(nftables):
+        text = nftables.run("list ruleset", TERSE)
         # Before 1.1, nftables garbles the JSON of a table with exactly one flag, such as `dormant` or `owner`.
-        would_garble = re.search(r"^\tflags \w+$", nftables.run("list ruleset", TERSE), re.MULTILINE)
+        would_garble = re.search(r"^\tflags \w+$", text, re.MULTILINE)
         entries = listed("chains" if would_garble else "ruleset")
         hooked = {_table_of(entry) for entry in entries if _is_evaluated(entry.get("chain", {}))}
-        tables = sorted(table for table in hooked if not table.startswith(OWN_TABLE))
+        dormant = re.findall(r"(?m)^table (\S+ \S+) \{.*\n\tflags .*dormant", text)
+        tables = sorted(table for table in hooked.difference(dormant) if not table.startswith(OWN_TABLE))
         if would_garble:
             return [entry for table in tables for entry in listed("table " + table)]
     return [entry for entry in entries if _table_of(entry) in tables]

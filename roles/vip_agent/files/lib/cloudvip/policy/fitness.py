@@ -2,7 +2,7 @@
 """Derive this node's fitness for each group from doctor's findings, maintenance, staleness and recent failures."""
 
 import math
-from typing import Dict, NamedTuple, Sequence, Set
+from typing import Dict, Mapping, NamedTuple, Sequence, Set
 
 from cloudvip.base.clock import Deadline
 from cloudvip.base.config import Config
@@ -45,10 +45,14 @@ _FAILURES_UNTIL_NO_PREEMPTION = 3
 
 
 class Probe(NamedTuple):
-    """The failures of doctor's quick steps, and the addresses of the VIPs that they keep this node from serving."""
+    """The failures of doctor's quick steps, and the addresses of the VIPs that they keep this node from serving.
+
+    closed_ports: see ExaminedNode.
+    """
 
     reasons: Sequence[VerdictReason]
     unserved: Set[str]
+    closed_ports: Mapping[str, Set[str]] = {}
 
 
 def probe(mover: Mover, config: Config) -> Probe:
@@ -57,7 +61,7 @@ def probe(mover: Mover, config: Config) -> Probe:
     node.only_failures = True
     reasons = NodeVerdict([finding for step in SERVING for finding in step(node)]).objections()
     # If the interfaces could not be read, the later findings wrongly report them as missing.
-    return Probe(reasons, node.unserved) if node.interfaces else Probe(reasons[:1], set())
+    return Probe(reasons, node.unserved, node.closed_ports) if node.interfaces else Probe(reasons[:1], set())
 
 
 def fitness_of(
@@ -93,7 +97,7 @@ def fitness_of(
         if failures.flapping():
             fitness = fitness.with_flaw(FLAPPING, "the group is flapping there")
         unserved = {vip.interface: vip.address for vip in group.vips if vip.address in probed.unserved}
-        found[name] = fitness._replace(unserved=tuple(sorted(unserved.values())))
+        found[name] = fitness._replace(unserved=tuple(sorted({*unserved.values(), *probed.closed_ports.get(name, ())})))
     return found
 
 

@@ -113,9 +113,9 @@ class HealthLoop:
     def _probe(self) -> None:
         before, self._probed = self._probed, probe(self._mover, self._config)
         self._probed_at = self._mover.clock.monotonic()
-        if self._probed.unserved and self._probed != before:
+        if (self._probed.unserved or self._probed.closed_ports) and self._probed != before:
             self._mover.log.warning(f"health: cannot serve all VIPs: {self._probed.reasons[0].text}")
-        elif before.unserved and not self._probed.reasons:
+        elif (before.unserved or before.closed_ports) and not self._probed.reasons:
             self._mover.log.info("health: can serve all groups again")
 
     def _fitness(self, others: Mapping[str, HealthMessage]) -> Dict[str, Fitness]:

@@ -27,9 +27,10 @@ def sockets(node: ExaminedNode) -> Dict[str, Any]:
 
     closed_ports: the TCP ports that are closed for IPv4 on all interfaces of VIPs, whatever the address.
     closed_at_vips: the ports by VIP and protocol, in groups with services. A missing VIP cannot be judged.
+    vip_ports: the ports that the inventory opens, which doctor judges.
     ports_problem: why some of these cannot be read.
     """
-    found: Dict[str, Any] = {}
+    found: Dict[str, Any] = {"vip_ports": node.config.site.get("ports", [])}
     try:
         found.update(_listeners())
         ruleset, names = Ruleset(), {name_of(node.interfaces, vip) for vip in node.vips}

@@ -39,6 +39,7 @@ from cloudvip.report.doctor import (
     services,
     source_check,
     staying,
+    vip_ports,
 )
 from cloudvip.report.doctor.maintenance import with_maintenance
 from cloudvip.report.doctor.node import ExaminedNode
@@ -301,7 +302,7 @@ def _stale(node: ExaminedNode) -> Iterator[Finding]:
         yield ok("addresses", "the interfaces have no unclaimed VIP")
 
 
-_KERNEL = (links.examine, router.examine, router.examine_capacity, forwarding.examine)
+_KERNEL = (links.examine, router.examine, router.examine_capacity, forwarding.examine, vip_ports.examine)
 # The steps that detect VIPs which the node could claim but not serve. They make no call to the cloud.
 SERVING = (*_KERNEL, source_check.examine)
 # The order matters: a step may use results that an earlier one has stored in the ExaminedNode.

@@ -40,6 +40,8 @@ class ExaminedNode(NodeView):
         self.unserved: Set[str] = set()
         # The interfaces with the cloud's source/destination check, if this examination has queried the cloud for them.
         self.source_checks: Optional[Dict[str, Any]] = None
+        # By group: labels for the VIPs' ports that the firewall closes. A port has the same label on all nodes.
+        self.closed_ports: Dict[str, Set[str]] = {}
 
     @property
     def client_interfaces(self) -> Tuple[str, ...]:

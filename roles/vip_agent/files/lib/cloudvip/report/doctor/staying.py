@@ -47,5 +47,7 @@ def examine(node: ExaminedNode) -> Iterator[Finding]:
         if decision.get("is_stuck") and decision["kind"] == FAILBACK:
             yield warning("failback of " + group, decision["reason"], BY_HAND + group)
         # Skip a node that is healthy again: the health service may take some seconds to notice.
-        elif decision.get("is_stuck") and (node.unserved or missed_change(node.mover, node.config)):
+        elif decision.get("is_stuck") and (
+            node.unserved or node.closed_ports or missed_change(node.mover, node.config)
+        ):
             yield defect(decision["kind"], f"{group} stays on this node: {decision['reason']}", BY_HAND + group)
