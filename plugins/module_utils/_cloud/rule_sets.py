@@ -73,17 +73,23 @@ def for_clients(rules: Iterable[Rule], group: str, members: Iterable[str], nodes
     return [rule for rule in rules if not (names_only_nodes and rule.peer == group)]
 
 
-def security_view(interfaces: Mapping[str, Sequence[RuleSet] | None], needs_stateless: bool = False) -> dict[str, Any]:
+def security_view(
+    interfaces: Mapping[str, Sequence[RuleSet] | None],
+    needs_stateless: bool = False,
+    address_pairs: Mapping[str, Sequence[str]] | None = None,
+) -> dict[str, Any]:
     """Return the key `security` of a module's result.
 
     :param interfaces: the lists and groups of each interface by its ID; None if the cloud does not filter its packets
     :param needs_stateless: whether only stateless rules are known to admit a connection that another interface began
+    :param address_pairs: the only foreign source addresses that an interface may send, for those that have a limit
     """
     every = {each.id: each for sets in interfaces.values() for each in sets or ()}
     return {
         "interfaces": {key: sets and [each.id for each in sets] for key, sets in interfaces.items()},
         "sets": {key: {**each._asdict(), "rules": list(map(_as_list, each.rules))} for key, each in every.items()},
         "needs_stateless": needs_stateless,
+        "address_pairs": dict(address_pairs or {}),
     }
 
 

@@ -213,7 +213,8 @@ class OpenStackProvider:
         read = cache(partial(self._security_groups().rule_set, nodes=[port.id for port in ports.values()]))
         serving = {key: ports[key] for key in self.cluster.serving if key in ports}
         return security_view(
-            {key: list(map(read, p.security_group_ids)) if p.port_security else None for key, p in serving.items()}
+            {key: list(map(read, p.security_group_ids)) if p.port_security else None for key, p in serving.items()},
+            address_pairs={key: [pair.ip_address for pair in p.pairs] for key, p in serving.items() if p.port_security},
         )
 
     def _plan_group(self) -> Plan:

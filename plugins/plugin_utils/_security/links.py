@@ -47,12 +47,16 @@ class RuleFinding(NamedTuple):
 
 
 class NodeInterface(NamedTuple):
-    """A node's interface with the security lists and groups that apply to it."""
+    """A node's interface with the security lists and groups that apply to it.
+
+    :param address_pairs: the networks whose packets it may forward; None if there is no such limit
+    """
 
     node: str
     name: str
     address: str
     sets: tuple[RuleSet, ...]
+    address_pairs: tuple[str, ...] | None = None
 
     def __str__(self) -> str:
         return f"{self.node}'s interface {self.name} ({self.address})"
@@ -125,10 +129,9 @@ class SecurityView:
         def interfaces(link: Data) -> Iterator[NodeInterface]:
             for node, (key, name, address) in link["interfaces"].items():
                 if key in data["interfaces"]:
-                    ids = data["interfaces"][key]
-                    yield NodeInterface(
-                        node, name, address, (_UNFILTERED,) if ids is None else tuple(map(sets.__getitem__, ids))
-                    )
+                    ids, pairs = data["interfaces"][key], data["address_pairs"].get(key)
+                    own = (_UNFILTERED,) if ids is None else tuple(map(sets.__getitem__, ids))
+                    yield NodeInterface(node, name, address, own, None if pairs is None else tuple(pairs))
 
         links = [Link(**{**link, "interfaces": {i.node: i for i in interfaces(link)}}) for link in data["links"]]
         own = between(each.address for link in links for each in link.interfaces.values())

@@ -6,11 +6,12 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from ipaddress import ip_network
 
 from ...module_utils._cloud.rule_sets import GROUP, Rule, RuleSet
 from .admission import EGRESS, INGRESS, admitted, names_group, requests_of
 from .links import NOT_FOR_CLIENTS, Link, NodeInterface, RuleFinding, SecurityView, matched_by, rules_for_ports
-from .traffic import WITH_PORTS, ConnectionSet
+from .traffic import WITH_PORTS, ConnectionSet, between
 from .wording import advice, listed, traffic_text, with_sets
 
 
@@ -26,6 +27,8 @@ def refused_by_other(
     if not set(nodes) <= set(link.interfaces):
         return
     wide, narrow = (link.interfaces[node] for node in nodes)
+    if link.is_routed:
+        yield from _missing_pairs(wide, narrow)
     if set(wide.sets) == set(narrow.sets):
         return
     opened = matched_by(link.opened)
@@ -38,6 +41,18 @@ def refused_by_other(
             if sources := _admitting(wide, narrow, direction, traffic):
                 yield _refusal(wide, narrow, sources, is_certain)
                 break
+
+
+def _missing_pairs(wide: NodeInterface, narrow: NodeInterface) -> Iterator[RuleFinding]:
+    """Yield a finding if `narrow` may not forward a network for which `wide` has an allowed address pair."""
+    if narrow.address_pairs is None:
+        return
+    # A pair for a single address is a VIP, possibly of another cluster.
+    networks = (each for each in wide.address_pairs or () if ip_network(each, strict=False).num_addresses > 1)
+    allowed = between(narrow.address_pairs)
+    if missing := [each for each in networks if between([each]) - allowed]:
+        text = f"{narrow} drops forwarded packets from {listed(missing)}, which {wide.node} may send"
+        yield RuleFinding(text, f"add {listed(missing)} to the allowed address pairs of the port of {narrow}")
 
 
 def _difference(wide: NodeInterface, narrow: NodeInterface, direction: str) -> tuple[ConnectionSet, ConnectionSet]:

@@ -117,6 +117,16 @@ def test_more_rules_than_the_cloud_allows_are_refused_before_any_change(cloud, r
     assert cloud.snapshot() == before
 
 
+@pytest.mark.parametrize("cloud", ["openstack"], indirect=True)
+def test_the_address_pairs_of_the_nodes_ports_are_read(cloud):
+    site = shop(cloud)
+    site.run()
+
+    (link,) = SecurityView.of(site.step("examine", site.model())["security"]).links
+
+    assert {each.address_pairs for each in link.interfaces.values()} == {(link.vips[0]["address"],)}
+
+
 @each_cloud
 def test_without_managed_security_the_run_prints_the_rules(cloud):
     site = shop(cloud, HTTPS, DNS)

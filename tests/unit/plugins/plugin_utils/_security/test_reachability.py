@@ -71,7 +71,7 @@ class Cloud:
         }  # fmt: skip
         self.model = vip_model(list(vips), cluster="web", nodes=list(self.facts), vnics=self.facts, **settings)
         self.lists, self.groups = [list(DEFAULT) for _ in range(3)], {name: [] for name in self.facts}
-        self.needs_stateless, self.services = needs_stateless, {}
+        self.needs_stateless, self.services, self.pairs = needs_stateless, {}, {}
         self.holder = {"listeners": [], "udp_listeners": []}
 
     @property
@@ -81,7 +81,7 @@ class Cloud:
             for name, groups in self.groups.items()
             for third, rules in enumerate(self.lists)
         }
-        security = describe(self.model, self.facts, security_view(interfaces, self.needs_stateless))
+        security = describe(self.model, self.facts, security_view(interfaces, self.needs_stateless, self.pairs))
         return json.loads(json.dumps({"security": security}))
 
     @property
@@ -288,6 +288,21 @@ def test_a_standby_that_would_refuse_forwarded_traffic_on_its_way_out_would_not_
         f"n2: would not take over: n2's interface eth1 (10.0.1.12) refuses all protocols to {CUSTOMER}"
         in cloud.verdict()
     )
+
+
+def test_a_standby_whose_port_lacks_the_holders_address_pair_would_not_take_over():
+    cloud = routers()
+    cloud.pairs = {"n1-1": [VENDOR, "10.0.1.99"], "n2-1": []}
+
+    assert (
+        f"n2: would not take over: n2's interface eth1 (10.0.1.12) drops forwarded packets from {VENDOR}, which"
+        in cloud.verdict()
+    )
+    for pairs in ([VENDOR], ["172.20.0.0/25", "172.20.0.128/25"]):
+        cloud.pairs["n2-1"] = pairs
+        assert cloud.is_well(), cloud.verdict()
+    del cloud.pairs["n2-1"]
+    assert cloud.is_well(), cloud.verdict()
 
 
 # Services
