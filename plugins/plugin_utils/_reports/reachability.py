@@ -22,17 +22,19 @@ from .statuses import ClusterStatuses, Status
 _SOCKETS = {TCP: ("listeners", "tcp"), UDP: ("udp_listeners", "udp")}
 # The addresses at which a socket accepts every VIP of an IP version. ss shows a socket for both versions as `*`.
 _ANY_ADDRESS = {4: ("0.0.0.0", "*"), 6: ("::", "*")}
-# From this port on, an unconnected UDP socket is probably one with which a program sends its own requests.
-_EPHEMERAL = 32768
 
 
 class _Socket(NamedTuple):
-    """A port at which a program on the holder listens for a VIP."""
+    """A port at which a program on the holder listens for a VIP.
+
+    :param is_ephemeral: whether it is probably a UDP socket with which the program sends its own requests
+    """
 
     vip: Mapping[str, Any]
     protocol: int
     port: int
     unit: str
+    is_ephemeral: bool
 
     def __str__(self) -> str:
         return f"{_SOCKETS[self.protocol][1].upper()} {self.port}"
@@ -63,7 +65,7 @@ def unreachable_services(cluster: ClusterStatuses) -> Iterator[RuleFinding]:
         group = status["groups"][name]
         sockets = [each for each in _sockets(status, group["vips"]) if each.unit in group.get("services", ())]
         closers = [_closers(cluster, holder, each) for each in sockets]
-        if any(each.protocol == TCP or each.port < _EPHEMERAL for each in sockets) and all(closers):
+        if any(not each.is_ephemeral for each in sockets) and all(closers):
             causes = listed((cause for each in closers for cause in each), " and by ")
             text = f"no client can reach {listed(s.unit for s in sockets)}: {listed(sockets)} is closed by {causes}"
             yield RuleFinding(text, _opening_advice(cluster, holder, sockets[0]))
@@ -125,7 +127,7 @@ def _sockets(status: Status, vips: Iterable[Mapping[str, Any]]) -> Iterator[_Soc
         reaching = (vip["address"], *_ANY_ADDRESS[ip_address(vip["address"]).version])
         for protocol, each in _all_sockets(status):
             if each["address"] in reaching:
-                yield _Socket(vip, protocol, each["port"], each["unit"])
+                yield _Socket(vip, protocol, each["port"], each["unit"], each.get("ephemeral", False))
 
 
 def _interface(cluster: ClusterStatuses, node: str, socket: _Socket) -> NodeInterface | None:

@@ -334,7 +334,7 @@ def test_one_port_for_one_client_is_enough_for_a_service(peer):
 )
 def test_a_service_that_does_not_listen_for_the_vip_needs_no_port(sockets):
     cloud = web_server()
-    cloud.holder |= {"listeners": sockets, "udp_listeners": [listener(41234)]}
+    cloud.holder |= {"listeners": sockets, "udp_listeners": [listener(41234) | {"ephemeral": True}]}
 
     assert cloud.is_well()
 
