@@ -140,11 +140,11 @@ class Pair:
         return self._playbooks().verdict()
 
     def _playbooks(self, absent: str = "") -> Upkeep:
+        each_vip = {"preferred_node": NODES[0], "ports": [{"port": app.PORT, "from": f"{self._site.network}.0/24"}]}
         variables: dict[str, object] = {
             "cloudvip_engine": self.engine_name,
             "cloudvip_vips": [
-                {"name": f"vip{vip.rpartition('.')[2]}", "address": f"{vip}/24", "preferred_node": NODES[0]}
-                for vip in self.vips
+                {"name": f"vip{vip.rpartition('.')[2]}", "address": f"{vip}/24", **each_vip} for vip in self.vips
             ],
             "cloudvip_checks": [{"name": "proxy", "type": "script", "command": "/usr/bin/test -d /run/proxy"}],
             "cloudvip_services": [{"name": "app", "unit": "app", "test": "/bin/sh /etc/app-test", "check": app.CHECK}],

@@ -14,7 +14,7 @@ from tests.lab.support.web import SERVICE, pid
 # Like many programs in Java, the service exits with 143 when it is stopped.
 UNIT = """[Service]
 ExecStartPre=/bin/cat /etc/web.pem
-ExecStart=/bin/sh -c 'trap "exit 143" TERM; python3 -m http.server 8088 & wait'
+ExecStart=/bin/sh -c 'trap "exit 143" TERM; python3 -m http.server 8087 & python3 -m http.server 8088 & wait'
 """
 DROP_IN = "/etc/systemd/system/web.service.d/mine.conf"
 LACKING = {
@@ -47,6 +47,7 @@ def test_the_verdict_follows_a_service_from_untested_to_failed_and_passed(cluste
     cluster.sh(holder, "touch /etc/web.pem")
     service = {"name": "site", "unit": "web"}
     cluster.settings["cloudvip_services"] = [service]
+    cluster.vips[0]["ports"] = [{"port": 8087, "from": "10.10.1.0/24"}]
     assert f"untested: web has never started on {standby}: give it a `test`" in cluster.run("site.yml").output
 
     # A failed start outlasts the engine's memory of it, and a power cut.
