@@ -30,7 +30,7 @@ def start_web_server(cluster):
 
 def add_service_and_then_its_check(cluster):
     closed = cluster.run("playbooks/vips.yml", *extra(**SERVICE, cloudvip_vips=[APP_VIP])).output
-    assert "no client can reach web.service: TCP 8088 is closed by the firewall of" in closed
+    assert "no client can reach web: TCP 8088 is closed by the firewall of" in closed
     assert "with the security list 'app'" in closed
     assert "All is well" not in closed
     cluster.run("playbooks/vips.yml")
