@@ -95,7 +95,8 @@ class Fabric:
             self._ip.addr("add", index=lo, address=address, prefixlen=32)
         # With a route for the whole subnet the fabric answers ARP for any address; what goes there is dropped.
         subprocess.run(["ip", "tuntap", "add", SINK, "mode", "tun"], check=True)
-        self._ip.link("set", ifname=SINK, state="up")
+        # With a smaller MTU, a sender would learn it while a node is down, and fragment its packets after that.
+        self._ip.link("set", ifname=SINK, mtu=MTU, state="up")
         for subnet in view.subnets:
             self._add_subnet(subnet)
         links.connect_uplink(self._ip)
