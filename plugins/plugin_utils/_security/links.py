@@ -174,7 +174,7 @@ def _link(model: Model, vips: Sequence[ModelVip], first: Mapping[str, list[str]]
         "subnets": _unique(str(ip_network((vip["address"], vip["prefix"]), strict=False)) for vip in ipv4),
         "networks": {f"{n['name']} ({n['destination']})": n["destination"] for s in settings for n in s["networks"]},
         "routes": _unique(route["destination"] for vip in vips for route in vip["routes"]),
-        "is_first": any(own[0] == first[node][0] for node, own in interfaces.items()),
+        "is_first": any(interfaces[node][0] == first[node][0] for node in first if node in interfaces),
         "is_routed": not vips or bool(model["router"] and ipv4 and vips[0]["group"] in model.get("routed_groups", ())),
         "is_isolated": any(each["isolated"] for each in settings),
         "has_snat": any(each["snat"] for each in settings),
