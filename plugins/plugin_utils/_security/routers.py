@@ -140,13 +140,17 @@ class Router:
         return _collapsed(private) or [str(each) for each in _PRIVATE if address in each] or list(link.subnets)
 
     def _advice(self, link: Link, networks: Iterable[str]) -> str:
-        """Return the advice to admit all traffic with these networks, so that its connections survive a failover."""
+        """Return the advice to admit all traffic with these networks, so that its connections survive a failover.
+
+        The inventory does not say which networks are beyond the first interface, so the advice for it may be too wide.
+        """
         interface, is_stateless = link.interfaces[self._node], self._view.needs_stateless
         rules = [Rule(INGRESS, "all", network, is_stateless=is_stateless) for network in networks]
         if not is_stateless:
             leaving = admitted(interface.sets, EGRESS).possibly
             rules += [answers_of(rule) for rule in rules if requests_of(rule) - leaving]
-        return advice(interface, rules)
+        hint = f"\nnarrow that to the networks beyond {interface.name}, such as a vendor's" if link.is_first else ""
+        return advice(interface, rules) + hint
 
     def _narrowed(self, link: Link, direction: str, traffic: ConnectionSet) -> Iterator[Rule]:
         """Yield the rules that admit some of the traffic. A POD's rules for any destination get its networks."""

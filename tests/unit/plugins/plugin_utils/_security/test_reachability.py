@@ -162,6 +162,7 @@ def test_routers_behind_the_default_lists_are_not_well_until_the_printed_rules_a
         "nothing but SSH and ICMP: n1's interface eth0 (10.0.0.11), with the security list 'subnet0' (list0)" in verdict
     )
     assert (f"ingress, all protocols from {VENDOR}" in verdict, f"from {WORLD}" in verdict) == (True, False)
+    assert ("networks beyond eth0" in verdict, "networks beyond eth1" in verdict) == (True, False)
     assert cloud.notices() == ""
     cloud.follow(verdict)
     assert cloud.is_well(), cloud.verdict()
