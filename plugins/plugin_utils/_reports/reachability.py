@@ -75,7 +75,9 @@ def defects(cluster: ClusterStatuses) -> Iterator[RuleFinding]:
     """Yield the other faults of the security rules, which cost only some clients or their connections."""
     view = cluster.security
     for holder, group in _held(cluster):
-        yield from (each for link in view.of_group(group) for each in servers.closed_ports(link, holder))
+        # If a run would restore the cluster's own group, a rule of the user's is the wrong remedy.
+        if not cluster.cloud_problems:
+            yield from (each for link in view.of_group(group) for each in servers.closed_ports(link, holder))
         # After a failover to a node with narrower rules, the former holder is the only evidence of the lost clients.
         for node in (node for node in cluster.nodes if node != holder):
             yield from (each for each in _compared(cluster, group, holder, (node, holder)) if each.is_certain)

@@ -365,6 +365,8 @@ def test_an_entry_of_ports_that_the_cloud_refuses_is_not_well():
     cloud.lists[0] += [HTTPS._replace(peer="10.0.0.0/8")]
 
     assert f"VIP shop has the port TCP 443 from {WORLD}, refused by n1's interface eth0" in cloud.verdict()
+    drifted = judge(ClusterStatuses.of(cloud.answers, "web", {**cloud.examined, "lacks": ["a run would add a rule"]}))
+    assert [line for line in drifted.lines() if "->" in line] == ["  -> run site.yml"]
     cloud.follow(cloud.verdict())
     assert cloud.is_well()
 
