@@ -173,7 +173,7 @@ def test_a_pod_and_a_power_cut_leave_nothing_to_plan(reader, lab):
 
     assert holders(lab) == {"first1"}
     assert "No changes." in output
-    assert not re.search("changed=[1-9]", output)
+    assert not re.search("changed=[1-9]", output), output
 
 
 @pytest.mark.usefixtures("_pod")
