@@ -119,7 +119,8 @@ class Lab:
     async def reshape(self, shape: topology.Topology) -> None:
         self.topology = shape
         for node in (node for node in shape.nodes if node.name not in self.machines):
-            self.machines[node.name] = Machine(node, self.site, self._node_state)
+            # The real-time budget covers the topology's nodes, and the kernel refuses a share beyond it.
+            self.machines[node.name] = Machine(node, self.site, self._node_state, has_realtime_share=False)
             self._background(self._first_boot(self.machines[node.name]))
         for machine in [self.machines.pop(name) for name in self.machines.keys() - {n.name for n in shape.nodes}]:
             await machine.power_off()
@@ -143,7 +144,7 @@ class Lab:
         self.ready = True
 
     async def _first_boot(self, machine: Machine) -> None:
-        await podman.create(machine.node.name, self.image, machine.node.cpus)
+        await machine.create(self.image)
         await machine.power_on()
 
     async def reset(self, *, fresh_cloud: bool) -> None:

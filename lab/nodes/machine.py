@@ -17,10 +17,16 @@ log = logging.getLogger("lab")
 
 
 class Machine:
-    """One node. `on_state` hears of every change, also of those that the node makes itself (poweroff, crash)."""
+    """One node. `on_state` hears of every change, also of those that the node makes itself (poweroff, crash).
 
-    def __init__(self, node: Instance, site: Site, on_state: Callable[[str, State], None]) -> None:
+    :param has_realtime_share: whether the lab's real-time budget, if there is one, includes this node
+    """
+
+    def __init__(
+        self, node: Instance, site: Site, on_state: Callable[[str, State], None], *, has_realtime_share: bool = True
+    ) -> None:
         self.node = node
+        self._has_realtime_share = has_realtime_share
         self.state: State = "STOPPED"
         self._site = site
         self._on_state = on_state
@@ -156,8 +162,12 @@ class Machine:
         if self._pid is not None:
             inside.open_way(self.node.name, self._pid)
 
+    async def create(self, image: str) -> None:
+        """Make the node's disk from `image`; the power is off afterwards."""
+        await podman.create(self.node.name, image, self.node.cpus, has_realtime_share=self._has_realtime_share)
+
     async def rebuild(self, image: str) -> None:
         """Throw the disk away and make a fresh one from `image`; the power is off afterwards."""
         await self.power_off()
         await podman.remove(self.node.name)
-        await podman.create(self.node.name, image, self.node.cpus)
+        await self.create(image)

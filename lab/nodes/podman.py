@@ -52,9 +52,9 @@ def obstacle() -> str | None:
     return None
 
 
-async def create(node: str, image: str, cpus: float) -> None:
+async def create(node: str, image: str, cpus: float, *, has_realtime_share: bool) -> None:
     """Make a node's container; it has no process yet. `cpus` does not limit real-time processes."""
-    realtime = [f"--cpu-rt-runtime={host.NODE_RT_RUNTIME_US}"] if host.realtime_budget() else []
+    realtime = [f"--cpu-rt-runtime={host.NODE_RT_RUNTIME_US}"] if has_realtime_share and host.realtime_budget() else []
     limit = [f"--cpus={cpus}"] if cpus else []
     await _podman(
         "create", "--name", paths.container(node), "--hostname", node, "--label", paths.PREFIX,

@@ -13,9 +13,11 @@ from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
+import oci
 import pytest
 
 from lab import host, paths, shell
+from lab.topology import ocid
 from tests.lab.support.lab import Lab, wait_until
 
 
@@ -131,6 +133,28 @@ def test_power_can_be_cut_and_given_without_a_pause(pair: Lab) -> None:
         for _ in range(10):
             list(pool.map(cycle, ["n1", "n2"]))
     assert {n.state for n in pair.control.status().nodes} == {"RUNNING"}
+
+
+def test_an_instance_can_be_launched_beside_the_nodes_of_a_topology(pair: Lab) -> None:
+    models, first = oci.core.models, pair.network().get_vnic(pair.control.status().node("n1").vnics[0].vnic_id).data
+    details = models.LaunchInstanceDetails(
+        compartment_id=first.compartment_id,
+        availability_domain=first.availability_domain,
+        display_name="n3",
+        shape="VM.Standard.E4.Flex",
+        source_details=models.InstanceSourceViaImageDetails(image_id=ocid("image", "x86_64")),
+        create_vnic_details=models.CreateVnicDetails(subnet_id=first.subnet_id, assign_public_ip=False),
+        instance_options=models.InstanceOptions(are_legacy_imds_endpoints_disabled=True),
+    )
+
+    launched = pair.compute().launch_instance(details).data
+
+    wait_until("n3 runs", lambda: pair.control.status().node("n3").state == "RUNNING", 60)
+    wait_until(
+        "n3 reaches n1", lambda: pair.sh("n3", f"bash -c 'head -1 < /dev/tcp/{first.private_ip}/22'", check=False)
+    )
+    pair.compute().terminate_instance(launched.id)
+    assert [node.name for node in pair.control.status().nodes] == ["n1", "n2"]
 
 
 def test_two_labs_stand_side_by_side_and_the_second_leaves_nothing(pair: Lab) -> None:
