@@ -28,6 +28,12 @@ def pytest_runtest_call() -> Generator[None]:
     assert (time.monotonic, time.sleep) == real, "replace the name `time` in the module under test instead"
 
 
+@pytest.fixture(autouse=True)
+def _no_named_lab(monkeypatch: pytest.MonkeyPatch) -> None:
+    """With LAB in the environment, the command `lab` would replace this process by one in that lab's network."""
+    monkeypatch.delenv("LAB", raising=False)
+
+
 @pytest.fixture(scope="session")
 def topology() -> Topology:
     return load("vrouters")

@@ -7,13 +7,13 @@ from pathlib import Path
 
 import pytest
 
-from lab import host
+from lab import host, paths
 
 
 @pytest.mark.parametrize("place", [".", "cpu"])
 def test_the_cgroups_of_the_nodes_go_whichever_version_it_is(tmp_path: Path, place: str) -> None:
-    (tmp_path / place / "cvl/libpod-1/init.scope").mkdir(parents=True)
-    (tmp_path / place / "system.slice/cvl.service").mkdir(parents=True)
+    (tmp_path / place / paths.PREFIX / "libpod-1/init.scope").mkdir(parents=True)
+    (tmp_path / place / f"system.slice/{paths.PREFIX}.service").mkdir(parents=True)
 
     host.remove_cgroups(tmp_path)
 
