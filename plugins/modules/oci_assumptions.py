@@ -75,11 +75,13 @@ def attempt(network: NetworkApi, made: PrivateIpRecord, vnic_ids: list[str]) -> 
         for turn in range(1, _MOVES + 1):
             target = vnic_ids[turn % 2]
             began = time.monotonic()
-            answer = network.update_private_ip(made, {"vnic_id": target})
+            network.update_private_ip(made, {"vnic_id": target})
             times.append(round((time.monotonic() - began) * 1000))
-            moved.append((answer.id, answer.vnic_id) == (made.id, target))
             found = network.private_ips_at(made.subnet_id, made.address)
             listed.append([(p.id, p.vnic_id) for p in found] == [(made.id, target)])
+            # The response to a move has no vnicId.
+            read = network.private_ip(made.id)
+            moved.append(read is not None and read.vnic_id == target)
         facts["one call moves an address to another VNIC, again and again, and its OCID stays"] = all(moved)
         facts["a list by address has the new VNIC at once"] = all(listed)
         if public:
