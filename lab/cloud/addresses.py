@@ -11,7 +11,7 @@ from typing import Any, Generic, TypeVar, cast, get_args
 
 from lab.cloud.call import Call, Operation, Reply, fields, filtered, page, single, typed
 from lab.cloud.errors import invalid, not_found
-from lab.cloud.records import find
+from lab.cloud.records import find, new_etag
 from lab.cloud.state import IPV6, PRIVATE_IP, AddressKind, Ipv6, Lifetime, PrivateIp
 
 _A = TypeVar("_A", PrivateIp, Ipv6)
@@ -187,7 +187,7 @@ async def _list(kind: _Kind[_A], call: Call) -> Reply:
         ("lifetime", lambda p: p.lifetime),
         ("ipState", _state),
     )
-    return page(call, [_shown(kind, call, p) for p in found])
+    return page(call, [_shown(kind, call, p) for p in found], ends_empty=True)
 
 
 async def _get(kind: _Kind[_A], call: Call) -> Reply:
@@ -216,6 +216,9 @@ async def _update(kind: _Kind[_A], call: Call) -> Reply:
     body = _given(call, *names)
     current = _found(kind, call, "update", *(["move"] if "vnicId" in body else []))
     record = await call.cloud.update_address(kind.kind, current.id, fields(body, names), call.if_match)
+    if "vnicId" in body:
+        # Oracle's answer to a move names no VNIC, and has another ETag than the next read.
+        return Reply({**_shown(kind, call, record), "vnicId": None}, headers={"etag": new_etag()})
     return single(record, _shown(kind, call, record))
 
 

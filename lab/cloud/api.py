@@ -6,6 +6,7 @@ from __future__ import annotations
 import asyncio
 import hashlib
 import json
+import re
 import secrets
 from collections.abc import Awaitable, Callable, Mapping
 from dataclasses import dataclass
@@ -37,6 +38,11 @@ OPERATIONS: tuple[Operation, ...] = (
     *nsg.OPERATIONS,
     *objectstorage.OPERATIONS,
     *scim.OPERATIONS,
+)
+# The paths of the network API, which omits null fields. The compute and identity APIs send them.
+_NETWORK = re.compile(
+    r"/20160918/(internetGateways|ipv6|networkSecurityGroups|privateIps|publicIps|routeTables|securityLists|subnets"
+    r"|vcns|vnics)\b"
 )
 
 
@@ -83,6 +89,12 @@ def _response(headers: Mapping[str, str], status: int, body: Any, extra: Mapping
     return Response(content, status, {**ids, **extra}, None if body is None else "application/json")
 
 
+def _without_nulls(data: Any) -> Any:
+    if isinstance(data, dict):
+        return {key: _without_nulls(value) for key, value in data.items() if value is not None}
+    return list(map(_without_nulls, data)) if isinstance(data, list) else data
+
+
 def _error(headers: Mapping[str, str], error: ApiError) -> Response:
     return _response(headers, error.status, body(error), {})
 
@@ -117,7 +129,8 @@ def _endpoint(
             reply = await (tokens.once(call, operation.handler) if once else operation.handler(call))
         except ApiError as error:
             return _response(request.headers, error.status, operation.error_body(error), {})
-        return _response(request.headers, reply.status, reply.body, reply.headers)
+        content = _without_nulls(reply.body) if _NETWORK.match(operation.path) else reply.body
+        return _response(request.headers, reply.status, content, reply.headers)
 
     return endpoint
 

@@ -142,8 +142,11 @@ def in_compartment(call: Call, *permissions: str) -> bool:
     return compartment_id == COMPARTMENT_ID
 
 
-def page(call: Call, items: Sequence[Any]) -> Reply:
-    """The page of `items` that `limit` and `page` ask for, with opc-next-page when there is more."""
+def page(call: Call, items: Sequence[Any], *, ends_empty: bool = False) -> Reply:
+    """The page of `items` that `limit` and `page` ask for, with opc-next-page when there is more.
+
+    ends_empty: the last items come with opc-next-page too, as in Oracle's lists of private IPs and of IAM objects.
+    """
     try:
         limit = int(call.query.get("limit", MAX_PAGE))
         token = call.query.get("page")
@@ -153,7 +156,8 @@ def page(call: Call, items: Sequence[Any]) -> Reply:
     if not 1 <= limit <= MAX_PAGE:
         raise invalid(f"The query parameter limit must be from 1 to {MAX_PAGE}.")
     end = start + limit
-    more = {"opc-next-page": base64.urlsafe_b64encode(str(end).encode()).decode()} if end < len(items) else {}
+    has_next = (start if ends_empty else end) < len(items)
+    more = {"opc-next-page": base64.urlsafe_b64encode(str(end).encode()).decode()} if has_next else {}
     return Reply([*items[start:end]], headers=more)
 
 

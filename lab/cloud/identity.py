@@ -101,7 +101,7 @@ def _tags(body: Mapping[str, Any]) -> dict[str, Any]:
 
 def _named(call: Call, items: list[dict[str, Any]]) -> Reply:
     wanted = {k: call.query[k] for k in ("name", "lifecycleState") if k in call.query}
-    return page(call, [i for i in items if all(i[k] == v for k, v in wanted.items())])
+    return page(call, [i for i in items if all(i[k] == v for k, v in wanted.items())], ends_empty=True)
 
 
 # ---- dynamic groups ----

@@ -26,8 +26,10 @@ from lab.topology import mac, ocid
 
 class Vnics(Addresses):
     async def update_vnic(self, vnic_id: str, changes: Mapping[str, Any], if_match: str | None = None) -> Vnic:
-        """`changes` are fields of Vnic."""
-        vnic = changed(find(self._state.vnics, vnic_id, if_match), **changes)
+        """`changes` are fields of Vnic. An update that changes nothing keeps the ETag, as Oracle's API does."""
+        vnic = find(self._state.vnics, vnic_id, if_match)
+        if replace(vnic, **changes) != vnic:
+            vnic = changed(vnic, **changes)
         await self._commit(replace(self._state, vnics=added(self._state.vnics, vnic)))
         return vnic
 

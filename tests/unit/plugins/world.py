@@ -85,7 +85,10 @@ class World:
         self.lab.cloud.reserved_private_ips = False
 
     def calls(self) -> list[tuple[str, str]]:
-        """What the client asked since the last time: HTTP method and kind of object."""
+        """What the client asked since the last time: HTTP method and kind of object.
+
+        A list of addresses or of IAM objects takes two calls, unless it is empty: the last page has no items.
+        """
         events = self.lab.call(self.lab.events.copy)
         self.lab.call(self.lab.events.clear)
         return [(e["method"], e["path"].split("/")[2]) for e in events]

@@ -13,6 +13,7 @@ from typing import Any
 import httpx
 import oci
 import pytest
+import requests
 from oci.core.models import (
     CreateIpv6Details,
     CreatePrivateIpDetails,
@@ -94,6 +95,43 @@ def test_lists_filter_and_refuse_conflicting_parameters(lab: Running, network: A
     for wrong in ({}, {"subnet_id": subnet, "page": "?"}, {"subnet_id": subnet, "limit": 1001}):
         assert refusal(partial(network.list_private_ips, **wrong)) == (400, "InvalidParameter")
     assert refusal(lambda: network.list_private_ips(vnic_id="ocid1.vnic.none")) == (404, "NotAuthorizedOrNotFound")
+
+
+def test_the_answer_to_a_move_has_no_vnic_and_another_etag_than_the_next_read(lab, network):
+    created = reserve(lab, network).data
+
+    moved = network.update_private_ip(created.id, UpdatePrivateIpDetails(vnic_id=vnic(lab, "vr1")))
+    read = network.get_private_ip(created.id)
+
+    assert (moved.data.vnic_id, read.data.vnic_id) == (None, vnic(lab, "vr1"))
+    assert moved.headers["etag"] != read.headers["etag"]
+
+
+def test_a_list_of_addresses_or_of_iam_objects_ends_with_an_empty_page(lab, network, identity):
+    for listing in (
+        partial(network.list_private_ips, vnic_id=vnic(lab, "vr1")),
+        partial(identity.list_compartments, TENANCY_ID),
+    ):
+        first = listing()
+        last = listing(page=first.next_page)
+        assert (bool(first.data), last.data, last.has_next_page) == (True, [], False)
+    assert not network.list_subnets(COMPARTMENT_ID).has_next_page
+
+
+def test_only_the_network_api_omits_null_fields(lab, network):
+    def read(path):
+        return requests.get(f"{lab.url}/20160918/{path}", auth=network.base_client.signer, timeout=10).json()
+
+    assert "vnicId" not in read(f"privateIps/{reserve(lab, network).data.id}")
+    assert None not in read(f"subnets?compartmentId={COMPARTMENT_ID}")[0].values()
+    assert read(f"vnicAttachments?compartmentId={COMPARTMENT_ID}")[0]["vlanId"] is None
+
+
+def test_an_update_that_changes_nothing_keeps_the_etag_of_a_vnic(lab, network):
+    def update(skips):
+        return network.update_vnic(vnic(lab, "vr1"), UpdateVnicDetails(skip_source_dest_check=skips)).headers["etag"]
+
+    assert network.get_vnic(vnic(lab, "vr1")).headers["etag"] == update(False) != update(True)
 
 
 def test_a_retry_token_creates_once(lab, network):
@@ -340,7 +378,8 @@ def test_a_node_may_do_what_its_policy_says_and_no_more(
     nothing = (404, "NotAuthorizedOrNotFound")
     assert refusal(lambda: node.update_private_ip(created.id, here)) == nothing
     let(lab, identity, "vr1", *MOVE)
-    assert node.update_private_ip(created.id, here).data.vnic_id == vnic(lab, "vr1")
+    node.update_private_ip(created.id, here)
+    assert node.get_private_ip(created.id).data.vnic_id == vnic(lab, "vr1")
     assert node.list_private_ips(vnic_id=vnic(lab, "vr1")).data[1].id == created.id
     assert refusal(lambda: node.delete_private_ip(created.id)) == nothing
     assert refusal(lambda: node.create_private_ip(CreatePrivateIpDetails(vnic_id=vnic(lab, "vr1")))) == nothing

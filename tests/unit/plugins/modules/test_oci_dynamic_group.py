@@ -23,7 +23,7 @@ def test_a_group_is_made_once(world: World, run: Run) -> None:
     second = run(main, world.connect, **WANTED)
 
     # The listing lacks the rule.
-    assert world.calls() == [("GET", "dynamicGroups")] * 2
+    assert world.calls() == [("GET", "dynamicGroups")] * 3
     made = world.cloud.identity.dynamic_groups(TENANCY_ID, None).find("nodes")
     assert made is not None
     assert predicted["changed"] is first["changed"] is True

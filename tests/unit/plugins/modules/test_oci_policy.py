@@ -29,7 +29,7 @@ def test_a_policy_is_made_once(world: World, run: Run, wanted: dict[str, Any]) -
     world.calls()
     second = run(main, world.connect, **{**wanted, "statements": wanted["statements"][::-1]})
 
-    assert world.calls() == [("GET", "policies")]
+    assert world.calls() == [("GET", "policies")] * 2
     made = world.cloud.identity.policies(COMPARTMENT_ID).find("move")
     assert made is not None
     assert predicted["changed"] is first["changed"] is True

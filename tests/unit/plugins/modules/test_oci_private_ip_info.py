@@ -38,7 +38,7 @@ def test_the_addresses_of_a_subnet_are_shown_as_the_other_module_does(
     assert answer["private_ips"].items() >= made.items()
     assert answer["private_ips"]["10.0.0.5"]["is_primary"] is True
     assert answer["private_ips"]["10.0.0.5"]["vnic_id"] == world.vnic("vr1", "ens5")
-    assert world.calls() == [("GET", "privateIps"), ("GET", "ipv6")]
+    assert world.calls() == [("GET", "privateIps")] * 2 + [("GET", "ipv6")] * 2
 
 
 def test_the_addresses_of_vnics_are_those_that_are_on_them(world: World, run: Run, made: dict[str, Any]) -> None:
@@ -62,7 +62,7 @@ def test_only_what_is_asked_for_is_looked_up(world: World, run: Run, made: dict[
 
     assert run(main, world.connect, **wanted)["private_ips"] == {VIP6: made[VIP6]}
     # What the listing lacks is asked for by its address.
-    assert world.calls() == [("GET", "ipv6"), ("GET", "ipv6")]
+    assert world.calls() == [("GET", "ipv6")] * 3
 
 
 def test_what_refers_to_an_address_is_looked_up_if_that_is_asked_for(

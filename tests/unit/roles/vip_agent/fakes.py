@@ -6,11 +6,13 @@ from __future__ import annotations
 import datetime
 import json
 import re
+import socket
 import threading
 import time
 from collections.abc import Callable, Collection, Sequence
 from typing import Any
 
+import pytest
 from cloudvip.base.clock import Clock, Deadline
 from cloudvip.base.errors import CloudError, ErrorKind
 from cloudvip.base.log import Log
@@ -222,3 +224,15 @@ class FakeIp:
 def shown_state(arguments: Sequence[str], state: str) -> bytes:
     """The output of `systemctl show` for a unit that has been in this state since the boot."""
     return (state if "--value" in arguments else f"ActiveState={state}").encode()
+
+
+def break_resolver(patch: pytest.MonkeyPatch) -> None:
+    """Have the lookup of the name localhost fail. Addresses need no resolver, and still work."""
+    resolve = socket.getaddrinfo
+
+    def broken(host: str, port: int, *rest: int, **more: int) -> object:
+        if host == "localhost":
+            raise socket.gaierror(-3, "Temporary failure in name resolution")
+        return resolve(host, port, *rest, **more)
+
+    patch.setattr(socket, "getaddrinfo", broken)

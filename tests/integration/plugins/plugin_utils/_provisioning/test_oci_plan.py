@@ -77,13 +77,14 @@ def test_with_nothing_to_do_the_cloud_is_asked_as_often_for_fifty_vips_as_for_on
     assert calls(wide, {**wide.model(*vips), "router": len(counts) > 1}) == {
         "vnics": 9,
         "subnets": 3,
-        "privateIps": 3,
+        # A list of addresses or of IAM objects ends with an empty page.
+        "privateIps": 6,
         "ipv6": 3,
         "publicIps": 1,
         # A table is read again if its rule to a private IP has no description, and the group for its rule.
         "routeTables": 2 if len(counts) == 1 else 3,
-        "dynamicGroups": 2,
-        "policies": 1,
+        "dynamicGroups": 3,
+        "policies": 2,
         "networkSecurityGroups": 6,
         "securityLists": len(counts),
     }

@@ -177,7 +177,8 @@ def test_a_listing_of_several_pages_is_read_to_its_end(world: World, monkeypatch
     listed = world.cloud.network.private_ips(subnet_id)
 
     assert {p.address for p in listed} >= {"10.0.0.5", "10.0.0.6", "10.0.0.7"}
-    assert len(world.calls()) == 2
+    # The last page is empty.
+    assert len(world.calls()) == 3
 
 
 def test_an_assignment_that_the_service_gives_up_is_an_error(world: World, monkeypatch: pytest.MonkeyPatch) -> None:

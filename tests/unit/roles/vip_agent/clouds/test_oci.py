@@ -17,11 +17,21 @@ from cloudvip.base.config import ConfigError
 from cloudvip.base.errors import ErrorKind
 from cloudvip.base.model import Presence, Vip
 from cloudvip.base.state import State
+from cloudvip.base.transport import Endpoint, Response
 from cloudvip.clouds.driver import AssignResult, Location
 from cloudvip.clouds.oci.driver import OciDriver
 from cloudvip.core.config_file import parse
 
-from tests.unit.roles.vip_agent.fakes import OTHER_VNIC, POD1, POD1_V6, TOKEN_LIFETIME, TRANSIT, FakeClock, vip
+from tests.unit.roles.vip_agent.fakes import (
+    OTHER_VNIC,
+    POD1,
+    POD1_V6,
+    TOKEN_LIFETIME,
+    TRANSIT,
+    FakeClock,
+    break_resolver,
+    vip,
+)
 from tests.unit.roles.vip_agent.tapped import Fault, TappedCloud
 
 VIP, VIP6 = Vip.from_json(POD1), Vip.from_json(POD1_V6)
@@ -139,17 +149,26 @@ def test_an_address_whose_object_is_another_one_now_is_still_here(client: Client
 def test_the_vnics_are_asked_at_the_same_time(client: Client, monkeypatch: pytest.MonkeyPatch) -> None:
     client.session.credential()
     together = threading.Barrier(3)
-    connect = socket.create_connection
+    call = Endpoint.call
 
-    def meet(address: tuple[str, int], timeout: float) -> socket.socket:
-        together.wait(timeout=10)
-        return connect(address, timeout)
+    def meet(endpoint: Endpoint, method: str, target: str, *rest: Any) -> Response:
+        # Only some lists have a second page.
+        if "&page=" not in target:
+            together.wait(timeout=10)
+        return call(endpoint, method, target, *rest)
 
-    monkeypatch.setattr(socket, "create_connection", meet)
+    monkeypatch.setattr(Endpoint, "call", meet)
 
     located = client.places(Vip.from_json(TRANSIT), VIP, VIP6)
 
     assert {place.presence for place in located.values()} == {Presence.ELSEWHERE}
+
+
+def test_a_list_that_has_shown_all_vips_is_not_read_to_its_empty_last_page(client: Client, cloud: TappedCloud) -> None:
+    client.claim(VIP)
+
+    assert client.places(VIP)[VIP.address].presence is Presence.HERE
+    assert len(cloud.of("GET", OBJECTS)) == 1
 
 
 def test_one_vnic_that_cannot_be_asked_leaves_the_others_known(client: Client, cloud: TappedCloud) -> None:
@@ -284,7 +303,7 @@ def test_an_object_that_was_made_anew_is_found_by_its_address_and_moved(
     assert result.vip == VIP
     assert NEW_ID in result.note
     assert cloud.vnic_of(ANEW) == VNIC_ID
-    assert len(cloud.of("GET", OBJECTS)) == 1 + failed_reads
+    assert len([call for call in cloud.of("GET", OBJECTS) if "page" not in call.query]) == 1 + failed_reads
 
 
 def test_an_object_that_does_not_exist_is_never_made(client: Client, cloud: TappedCloud) -> None:
@@ -449,15 +468,9 @@ def test_a_takeover_needs_no_dns(client: Client, cloud: TappedCloud, tmp_path: P
     warm.session.credential()
     warm.cache_addresses()
     cloud.metadata_down = True
-    resolve = socket.getaddrinfo
-
-    def broken(host: str, port: int, *rest: int, **more: int) -> object:
-        if host == "localhost":
-            raise socket.gaierror(-3, "Temporary failure in name resolution")
-        return resolve(host, port, *rest, **more)
 
     with pytest.MonkeyPatch.context() as patch:
-        patch.setattr(socket, "getaddrinfo", broken)
+        break_resolver(patch)
         (result,) = Client(settings, tmp_path, client.clock).claim(VIP)
 
     assert result.error is None

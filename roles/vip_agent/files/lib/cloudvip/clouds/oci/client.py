@@ -127,6 +127,7 @@ class OciClient:
         self.session = TokenCache(federation, state, clock)
         self._signing_clock = federation.signing_clock
         self._endpoint = Endpoint(self.settings.endpoint, self.settings.ca_bundle, state)
+        self.endpoints = (self._endpoint, federation.endpoint)
         self.clock = clock
 
     @property
@@ -164,9 +165,10 @@ class OciClient:
         ours: Collection[str] = (),
         skipped: Optional[List[CloudError]] = None,
     ) -> List[PrivateIp]:
-        """List all address objects that match the query, following pagination. Raises CloudError.
+        """List the address objects that match the query, following pagination. Raises CloudError.
 
-        ours: see as_private_ip().
+        ours: the OCIDs that the caller looks for; see as_private_ip(). The listing ends once it has shown them all,
+            because Oracle announces a further, empty page after the last items.
         skipped: if given, incomplete objects are skipped, and their errors are appended here instead of raised.
         """
         operation = f"List{kind.name}s"
@@ -186,7 +188,7 @@ class OciClient:
                         raise
                     skipped.append(error)
             page = response.headers.get("opc-next-page")
-            if not page:
+            if not page or (ours and {item.id for item in found}.issuperset(ours)):
                 return found
             query["page"] = page
 

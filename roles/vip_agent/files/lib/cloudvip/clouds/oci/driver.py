@@ -121,10 +121,10 @@ class OciDriver(OciClient, Driver):
         """
         present: Dict[Tuple[str, IpKind], FrozenSet[str]] = {}
         problems: Dict[Tuple[str, IpKind], str] = {}
-        ours = {ids(vip).private_ip_id for vip in vips}
 
         def look(key: Tuple[str, IpKind]) -> None:
             vnic_id, kind = key
+            ours = {ids(vip).private_ip_id for vip in vips if (ids(vip).vnic_id, kind_of(vip)) == key}
             try:
                 # Skip incomplete entries; confirm() below reads those VIPs individually.
                 found = self.find(kind, {"vnicId": vnic_id}, deadline, ours=ours, skipped=[])

@@ -78,7 +78,7 @@ class Federation:
 
     def __init__(self, settings: OciSettings, state: State, clock: Clock) -> None:
         self._settings = settings
-        self._endpoint = Endpoint(settings.federation_endpoint, settings.ca_bundle, state)
+        self.endpoint = Endpoint(settings.federation_endpoint, settings.ca_bundle, state)
         self._clock = clock
         self.signing_clock = SigningClock(clock, state)
 
@@ -107,7 +107,7 @@ class Federation:
     def _request_token(
         self, identity: "InstanceIdentity", body: Dict[str, Any], scheme: str, algorithm: str
     ) -> Response:
-        endpoint = self._endpoint
+        endpoint = self.endpoint
         request = OciRequest("POST", endpoint.path, endpoint.netloc, json.dumps(body).encode("ascii"))
         key_id = f"{self._settings.tenancy_id}/{scheme}/{fingerprint(identity.certificate, algorithm)}"
         try:
@@ -117,7 +117,7 @@ class Federation:
 
     def cache_addresses(self) -> None:
         """Cache the endpoint's addresses, so that a takeover needs no DNS."""
-        self._endpoint.cache_addresses()
+        self.endpoint.cache_addresses()
 
 
 class TokenCache:
