@@ -60,6 +60,8 @@ def summary(cluster: str, updates: Mapping[str, Mapping[str, Any]], check_mode: 
 
     :param updates: node -> whether it got `new_packages`, and the `reboot_reason`
     """
+    if not any(update["new_packages"] or update["reboot_reason"] for update in updates.values()):
+        return [f"Cluster '{cluster}' is up to date: no node needs new packages or a reboot."]
     state = "would be updated" if check_mode else "is updated, and all its nodes are back in service"
     lines = [f"Cluster '{cluster}' {state}."]
     for node, update in updates.items():

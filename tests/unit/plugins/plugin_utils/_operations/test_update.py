@@ -43,6 +43,17 @@ def test_nobody_waits_for_a_dead_node_or_for_one_without_the_program():
     assert [may_change(answer) for answer in ({"unreachable": True}, {"rc": 2}, {"rc": 1})] == [False, False, True]
 
 
+@pytest.mark.parametrize("check_mode", [False, True])
+def test_a_cluster_with_nothing_to_update_is_not_called_updated(check_mode):
+    updates = {node: {"new_packages": False, "reboot_reason": ""} for node in "ab"}
+
+    assert summary("web", updates, check_mode) == [
+        "Cluster 'web' is up to date: no node needs new packages or a reboot."
+    ]
+    updates["b"]["reboot_reason"] = "there is a new kernel"
+    assert " updated" in summary("web", updates, check_mode)[0]
+
+
 def test_the_summary_names_what_each_node_got():
     updates = {
         "a": {"new_packages": True, "reboot_reason": "there is a new kernel"},
