@@ -14,6 +14,7 @@ description:
     changes, the messages of C(debug) tasks and the reasons of failures, each text only once.
   - If the run succeeds and the inventory has changed, the summary describes the changes in the inventory's terms.
     Otherwise it lists the tasks that changed something.
+  - Each change in a cloud is also printed after the task that made it, because the summary shortens a long list.
   - With C(--diff), a change that is the same on several hosts is shown once.
   - With C(-v) failures are also shown in full where they happen.
 extends_documentation_fragment:
@@ -32,6 +33,7 @@ from ansible.plugins.callback.default import CallbackModule as Default
 
 # The maximum number of changes that the summary lists. A first run has far more than anybody reads.
 MAX_CHANGES = 15
+IN_CLOUD = 'listed above with "cloud:"'
 # The keys of a result that hold the output of a program.
 OUTPUT_KEYS = ("stderr", "stdout", "module_stderr", "module_stdout")
 DEBUG_ACTIONS = ("debug", "ansible.builtin.debug", "ansible.legacy.debug")
@@ -109,11 +111,12 @@ class CallbackModule(Default):
     def v2_runner_on_ok(self, result: Any) -> None:
         """Collect the task's changes and debug message for the summary."""
         host, task, outcome = _parts(result)
+        in_cloud = (outcome.get("changed") and outcome.get("cloud_changes")) or []
         if outcome.get("changed"):
             # A single task makes all changes in a cloud, so list its `cloud_changes` instead of the task's name.
-            if not outcome.get("cloud_changes"):
+            if not in_cloud:
                 _add(self._changes, _name(task), _target(task, host))
-            self._in_cloud += outcome.get("cloud_changes") or []
+            self._in_cloud += in_cloud
             self._minor.update(outcome.get("minor_cloud_changes") or [])
         self._planned += outcome.get("cluster_changes", [])
         if task.action in DEBUG_ACTIONS and "msg" in outcome and not task.loop and not self._display.verbosity:
@@ -121,6 +124,9 @@ class CallbackModule(Default):
             _add(self._messages, _text(outcome["msg"]), "" if task.run_once else host)
             outcome.pop("_ansible_verbose_always", None)
         super().v2_runner_on_ok(result)
+        # The summary shortens a long list, so the run's output has all of it.
+        for line in in_cloud:
+            self._display.display(f"  {line}", color=constants.COLOR_CHANGED)
 
     def v2_runner_on_failed(self, result: Any, ignore_errors: bool = False) -> None:
         """Collect the failure for the summary, unless the play ignores or rescues it."""
@@ -192,11 +198,12 @@ class CallbackModule(Default):
         every = list(dict.fromkeys(self._in_cloud))
         major, minor = ([line for line in every if (line in self._minor) is wanted] for wanted in (False, True))
         if len(every) > MAX_CHANGES and len(minor) > 1:
-            minor = [f"cloud: {len(minor)} changes of names and tags"]
-        return [*_first(major, "changes in the cloud"), *minor]
+            minor = [f"cloud: {len(minor)} changes of names and tags, {IN_CLOUD}"]
+        return [*_first(major, f"changes in the cloud, {IN_CLOUD}"), *minor]
 
     def _changed_tasks(self) -> list[str]:
-        return _first([f"{task} ({', '.join(sorted(hosts))})" for task, hosts in self._changes.items()], "tasks")
+        lines = [f"{task} ({', '.join(sorted(hosts))})" for task, hosts in self._changes.items()]
+        return _first(lines, 'tasks, listed above with "changed:"')
 
 
 def _first(lines: list[str], what: str) -> list[str]:

@@ -99,7 +99,7 @@ class AwsProvider:
         """
         snapshot = self._planned = self._cached_snapshot or self._read()
         self._cached_snapshot = None
-        aws, cluster, found, plan = self._aws, self._cluster, snapshot.vpc, Plan()
+        aws, cluster, found, plan = self._aws, self._cluster, snapshot.vpc, Plan(names=snapshot.vpc.names)
         own = {*self._instances, *cluster.former, *snapshot.members}
         request = self._request(snapshot, own)
         self._findings = self._findings or self._check_nodes(found)

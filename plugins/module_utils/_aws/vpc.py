@@ -10,6 +10,7 @@ from dataclasses import dataclass
 from functools import partial
 from ipaddress import IPv4Network, ip_address
 
+from .._cloud.names import described
 from .._cloud_errors import PlanError
 from .._fields import required
 from .._response import ApiResponse
@@ -50,6 +51,25 @@ class Vpc:
     def partition(self) -> str:
         """The AWS partition of the VPC as it appears in ARNs, such as `aws` or `aws-cn`."""
         return str(next(iter(self.subnets.values()))["SubnetArn"].split(":")[1])
+
+    @property
+    def names(self) -> dict[str, str]:
+        """The descriptions of the objects that a plan may change, by ID."""
+        kinds = (
+            ("reservation", self.reservations, "Cidr"),
+            ("interface", self.interfaces, "PrivateIpAddress"),
+            ("route table", self.tables, ""),
+            ("Elastic IP", self.elastic_ips, "PublicIp"),
+        )
+        names = {
+            key: described(kind, key, _name(each), each.get(address))
+            for kind, objects, address in kinds
+            for key, each in objects.items()
+        }
+        for each in self.interfaces.values():
+            if key := instance_of(each):
+                names.setdefault(key, described("instance", key, address=each.get("PrivateIpAddress")))
+        return names
 
     def tags(self, key: str) -> dict[str, str]:
         """Return the tags of the reservation, interface, route table or Elastic IP with the ID `key`."""
@@ -100,6 +120,12 @@ class Vpc:
         """Return a route table's route for `destination`, or None."""
         routes = self.tables[table]["Routes"] if table in self.tables else ()
         return next((route for route in routes if destination_of(route) == destination), None)
+
+
+def _name(found: Object) -> str | None:
+    """Return an object's tag `Name`. Unlike `tags_of`, this tolerates the incomplete tags of somebody else's object."""
+    tags = found.get("Tags") or found.get("TagSet") or ()
+    return next((tag.get("Value") for tag in tags if tag.get("Key") == "Name"), None)
 
 
 def destination_of(route: ApiResponse) -> str:

@@ -119,10 +119,13 @@ class ClusterSpec:
         carrying = (each.id for vip in self.wanted for each in vip.interfaces.values())
         return list(dict.fromkeys([*(node.interfaces[0].id for node in self.nodes), *carrying]))
 
-    def with_interface_names(self, text: str) -> str:
-        """Return `text` with each interface ID replaced by the node's name and the interface's address."""
-        names = {each.id: f"{node.name}'s interface {each.address}" for node in self.nodes for each in node.interfaces}
-        return " ".join(names.get(word, word) for word in text.split(" "))
+    @property
+    def names(self) -> dict[str, str]:
+        """The descriptions of the nodes' instances and interfaces for messages, by ID."""
+        return {
+            **{node.instance_id: f"{node.name} ({node.instance_id})" for node in self.nodes},
+            **{each.id: f"{node.name}'s interface {each.address}" for node in self.nodes for each in node.interfaces},
+        }
 
     @classmethod
     def of(cls, given: Mapping[str, Any]) -> ClusterSpec:

@@ -5,12 +5,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection
+from collections.abc import Collection, Iterable
 from typing import Any, Protocol
 
 from .._cloud_errors import PlanError
 from .._retry import RetryPolicy
 from .cluster import ClusterSpec
+from .names import with_names
 from .steps import PHASES, Plan, converge
 
 OPTIONS = {
@@ -50,12 +51,8 @@ def run_step(cluster: ClusterSpec, provider: Provider, step: str, check_mode: bo
     """Run `step`, one of the choices in OPTIONS, and return the module's result. Raises ModuleError."""
     if step == "examine":
         plan = provider.plan()
-        needed = [
-            cluster.with_interface_names(f"a run would {each}")
-            for each in (*plan.steps, *plan.references)
-            if each.affects_service
-        ]
-        missing = list(dict.fromkeys([*plan.problems, *needed]))
+        needed = (f"a run would {each}" for each in (*plan.steps, *plan.references) if each.affects_service)
+        missing = list(dict.fromkeys([*plan.problems, *_named(needed, cluster, plan)]))
         public = plan.result.get("public", {})
         return {"changed": False, "lacks": missing, "public": public, "security": provider.security()}
     if problems := membership_problems(cluster, provider):
@@ -65,21 +62,28 @@ def run_step(cluster: ClusterSpec, provider: Provider, step: str, check_mode: bo
     converged = converge(provider.plan, provider.retry, check_mode, [phase for phase in PHASES if phase == step])
     first, last = converged.first, converged.last
     public = first.result["public"]
+    minor = (f"cloud: {each}" for each in converged.steps if not each.affects_service)
     return {
         **converged.result,
-        "cloud_changes": [cluster.with_interface_names(f"cloud: {each}") for each in converged.steps],
+        "cloud_changes": _named((f"cloud: {each}" for each in converged.steps), cluster, first),
         # Changes that affect only names, tags or ownership marks. The run's summary lists them last.
-        "minor_cloud_changes": [
-            cluster.with_interface_names(f"cloud: {each}") for each in converged.steps if not each.affects_service
-        ],
+        "minor_cloud_changes": _named(minor, cluster, first),
         **({} if cluster.is_removed else {"security": provider.security()}),
         "pending": [phase for phase in PHASES if last.steps_of([phase])],
         # Include the first plan's notes: the last plan no longer sees an object that was returned to the user.
-        "notes": list(dict.fromkeys([*first.notes, *last.notes])),
+        "notes": _named(dict.fromkeys([*first.notes, *last.notes]), cluster, first, needs_ids=True),
         # Use the first plan: a later one may see a new object before its mark, and mistake it for the user's.
-        "brought": first.brought,
+        "brought": _named(first.brought, cluster, first, needs_ids=True),
         "new": [address for address, now in last.result["public"].items() if now and not public.get(address)],
     }
+
+
+def _named(texts: Iterable[str], cluster: ClusterSpec, plan: Plan, needs_ids: bool = False) -> list[str]:
+    """Describe the objects in `texts`. With `needs_ids`, a node's interface keeps its ID too."""
+    names = plan.names | cluster.names
+    if needs_ids:
+        names = {key: name if key in name else f"{name} ({key})" for key, name in names.items()}
+    return [with_names(text, names) for text in texts]
 
 
 def membership_problems(cluster: ClusterSpec, provider: Provider) -> list[str]:

@@ -235,7 +235,8 @@ def _mark(request: SecurityGroupRequest, is_made: bool, members: Collection[str]
 
 def _marking(api: SecurityGroupApi, group: SecurityGroupState, mark: Mark | None, subject: str) -> Step:
     before, after = (each and " ".join([each.cluster, *each.details]) for each in (group.mark, mark))
-    return Step(f"the mark of {subject}", before, after, partial(api.set_mark, group, mark), affects_service=False)
+    apply = partial(api.set_mark, group, mark)
+    return Step(f"the ownership tag of {subject}", before, after, apply, affects_service=False)
 
 
 def _leaving(

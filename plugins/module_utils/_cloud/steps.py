@@ -51,6 +51,7 @@ class Plan:
     :param problems: errors that prevent any change
     :param notes: notices for the user, such as which objects are not deleted and why
     :param brought: the wanted objects that exist without an ownership mark, and so count as brought by the user
+    :param names: descriptions by ID, which replace the IDs in the messages about a cluster's steps and notes
     :param result: the data that the module returns
     :param diff: `before` and `after` for diff mode, to use instead of the diff that is derived from the steps
     """
@@ -61,6 +62,7 @@ class Plan:
     problems: list[str] = field(default_factory=list)
     notes: list[str] = field(default_factory=list)
     brought: list[str] = field(default_factory=list)
+    names: dict[str, str] = field(default_factory=dict)
     result: dict[str, Any] = field(default_factory=dict)
     diff: Mapping[str, Any] | None = None
 
@@ -75,6 +77,7 @@ class Plan:
         self.problems += other.problems
         self.notes += other.notes
         self.brought += other.brought
+        self.names |= other.names
         return other.result
 
     def steps_of(self, phases: Iterable[Phase]) -> list[Step]:

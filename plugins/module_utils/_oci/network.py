@@ -158,8 +158,9 @@ class NetworkApi(Caller):
         if not cidrs:
             raise item.missing("cidr_block")
         is_private = bool(item.get("prohibit_public_ip_on_vnic"))
-        lists = item.get_or_unknown("security_list_ids")
-        return OciSubnet(subnet_id, item.require("vcn_id"), item.require("compartment_id"), is_private, cidrs, lists)
+        lists, name = item.get_or_unknown("security_list_ids"), item.get("display_name") or ""
+        vcn_id, compartment_id = item.require("vcn_id"), item.require("compartment_id")
+        return OciSubnet(subnet_id, vcn_id, compartment_id, is_private, cidrs, lists, name)
 
     def routes(self, vcn_id: str, compartment_id: str) -> list[ListedRouteRule]:
         """Return the rules of all route tables that a VCN has in a compartment."""

@@ -82,6 +82,7 @@ class OciSubnet:
     prohibits_public_ips: bool = False
     cidrs: tuple[str, ...] = ()
     security_list_ids: Sequence[str] = ()
+    name: str = ""
 
 
 @dataclass(frozen=True)

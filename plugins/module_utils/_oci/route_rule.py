@@ -33,6 +33,7 @@ class RouteTable:
     id: str
     rules: tuple[RouteRule, ...]
     etag: str | None
+    name: str = ""
 
 
 @dataclass(frozen=True)

@@ -25,7 +25,7 @@ class RouteTableApi(Caller):
         # descriptions from the listing.
         if any(rule.description is None for rule in rules):
             rules = described(rules, none_if_not_found(lambda: self._listed_rules(route_table_id, table)) or ())
-        return RouteTable(route_table_id, rules, table.etag)
+        return RouteTable(route_table_id, rules, table.etag, table.get("display_name") or "")
 
     def _listed_rules(self, route_table_id: str, table: Item) -> list[RouteRule]:
         compartment_id, vcn_id = table.require("compartment_id"), table.require("vcn_id")

@@ -69,7 +69,7 @@ class PairChange:
             if error.status == 403:
                 return [
                     f"{self.port}: expected permission to change its allowed address pairs: {error.message}. On a "
-                    f"network of another project, its operator can do it: {self._commands()}"
+                    f"network of another project, its operator can do it: `{self._commands()}`"
                 ]
             if error.code == "AllowedAddressPairExhausted":
                 return [

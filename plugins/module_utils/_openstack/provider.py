@@ -13,6 +13,7 @@ from typing import Any
 
 from .._cloud import security_group
 from .._cloud.cluster import ClusterSpec, VipSpec
+from .._cloud.names import described
 from .._cloud.port_groups import plan_port_groups
 from .._cloud.rule_sets import security_view
 from .._cloud.steps import Plan
@@ -99,6 +100,7 @@ class OpenStackProvider:
         plan.include(ending)
         plan.include(nodes.pairs)
         public = plan.include(self._plan_public(reserved, vips, users))
+        plan.names = self._names()
         plan.result = {
             "vips": vips,
             "public": {
@@ -112,6 +114,11 @@ class OpenStackProvider:
             "notices": self._notices(reserved),
         }
         return plan
+
+    def _names(self) -> dict[str, str]:
+        names = {port.id: described("port", port.id, port.name, ", ".join(port.addresses)) for port in self._ports}
+        of_nodes = self.cluster.names
+        return names | {port.id: of_nodes[key] for key, port in self._node_ports().items()}
 
     def missing_on_ports(self) -> dict[str, Any]:
         """Return the address pairs and group memberships that the nodes' ports lack, in the public modules' format."""

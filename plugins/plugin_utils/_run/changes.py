@@ -12,6 +12,7 @@ from typing import Any
 from .._agent.network import taken_over
 from .._agent.site import ocf_services, routing_summary, service_digests, vip_ports
 from .._base.types import Model
+from .._model.absence import is_same_machine
 from .new_address import old_address
 
 Data = Mapping[str, Any]
@@ -42,7 +43,9 @@ def changes(model: Model, nodes: Mapping[str, Data], program: str, drift: Collec
     if not built:
         lines = [f"new cluster of {', '.join(model['nodes'])} with the engine {model['engine']}", *_settings(model, {})]
     else:
-        lines = [f"node {name} added" for name in nodes if name not in built]
+        sites = [facts.get("site") or {} for facts in built.values()]
+        lines = [f"node {name} {_arrival(name, facts, sites)}" for name, facts in nodes.items() if name not in built]
+        lines += [f"node {name} replaced" for name, facts in built.items() if _is_clone(name, facts)]
         lines += [f"node {old} renamed to {name}" for old, name in renamed.items()]
         lines += [
             f"address of node {name} changed from {old} to {model['addresses'][name]}"
@@ -68,6 +71,22 @@ def _is_built(node: str, facts: Data) -> bool:
     """Return whether a run has configured the node. A cloned machine, whose configuration lacks its name, is new."""
     site = facts.get("site")
     return node in site.get("addresses", [node]) if site else bool(facts.get("vips"))
+
+
+def _arrival(node: str, facts: Data, sites: Iterable[Data]) -> str:
+    """Return what the run does with a machine that has no configuration, given the other nodes' sections `site`."""
+    knowing = [site for site in sites if node in site.get("addresses", ())]
+    if not knowing:
+        return "added"
+    return "set up again" if any(is_same_machine(node, facts, site) for site in knowing) else "replaced"
+
+
+def _is_clone(node: str, facts: Data) -> bool:
+    """Return whether the machine's own configuration knows another instance by the node's name."""
+    known = (facts.get("site") or {}).get("members", {}).get(node, {}).get("instance_id")
+    # Without a cloud, the instance ID is a MAC address, which may change on the same machine.
+    is_mac = any(vnic.get("mac") == facts.get("instance_id") for vnic in facts.get("vnics", ()))
+    return bool(known) and facts.get("instance_id", "") not in ("", known) and not is_mac
 
 
 def _former_name(node: str, facts: Data, model: Model) -> str:

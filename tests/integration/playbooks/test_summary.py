@@ -59,16 +59,22 @@ def test_a_task_s_name_loses_the_whole_prefix_of_its_file(tmp_path: Path) -> Non
     assert "\n  Bring them up (a)" in last_lines(play(tmp_path, plays, "a,"))
 
 
-def test_changes_of_tags_do_not_crowd_out_the_other_changes_in_the_cloud(tmp_path: Path) -> None:
+def test_a_long_list_of_changes_in_the_cloud_says_where_the_rest_is_and_tags_come_last(tmp_path: Path) -> None:
     tags = [f"cloud: change the tags of port {number}" for number in range(30)]
-    result = {"changed": True, "cloud_changes": [*tags, "cloud: add the route"], "minor_cloud_changes": tags}
+    routes = [f"cloud: add the route {number}" for number in range(23)]
+    result = {"changed": True, "cloud_changes": [*tags, *routes], "minor_cloud_changes": tags}
     (tmp_path / "library").mkdir()
     (tmp_path / "library/cloud").write_text(f"#!/bin/sh\n# WANT_JSON\necho '{json.dumps(result)}'\n")
     plays = [{"hosts": "a", "gather_facts": False, "connection": "local", "tasks": [{"cloud": {}}]}]
 
-    said = last_lines(play(tmp_path, plays, "a,"))
+    above, _, said = play(tmp_path, plays, "a,").output.partition("PLAY RECAP")
 
-    assert "\n  cloud: add the route\n  cloud: 30 changes of names and tags" in said
+    assert said.strip().splitlines()[-3:] == [
+        "  cloud: add the route 14",
+        '  and 8 more changes in the cloud, listed above with "cloud:"',
+        '  cloud: 30 changes of names and tags, listed above with "cloud:"',
+    ]
+    assert [line for line in (*tags, *routes) if f"  {line}\n" not in above] == []
 
 
 def test_a_difference_that_hosts_share_is_shown_once(tmp_path: Path) -> None:

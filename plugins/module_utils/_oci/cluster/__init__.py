@@ -10,8 +10,10 @@ from collections.abc import Collection
 from typing import Any
 
 from ..._cloud.cluster import ClusterSpec
+from ..._cloud.names import described
 from ..._cloud.steps import Plan
 from ..dynamic_group import instances_of
+from ..item import is_known
 from ..session import OciSession
 from . import addresses, iam, interfaces, public_ips, routes, security
 from .snapshot import TenancySnapshot
@@ -99,6 +101,7 @@ class OciProvider:
         public = plan.include(public_ips.plan(snapshot))
         plan.include(routes.plan(snapshot))
         plan.notes += self.unreadable_warnings
+        plan.names |= _names(snapshot)
         unlisted = [
             snapshot.with_prefix(*location) for location in dict.fromkeys([*snapshot.unlisted, *public["unlisted"]])
         ]
@@ -108,6 +111,14 @@ class OciProvider:
 
     def security(self) -> dict[str, Any]:
         return security.view(self._planned)
+
+
+def _names(snapshot: TenancySnapshot) -> dict[str, str]:
+    names = {key: described("subnet", key, subnet.name) for key, subnet in snapshot.subnets.items()}
+    for key, vnic in snapshot.vnics.items():
+        details = (each if is_known(each) else None for each in (vnic.display_name, vnic.private_ip))
+        names[key] = described("VNIC", key, *details)
+    return names
 
 
 def _region(ocid: str) -> list[str]:

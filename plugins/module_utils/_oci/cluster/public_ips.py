@@ -53,7 +53,7 @@ def plan(snapshot: TenancySnapshot) -> Plan:
         if location and (snapshot.cluster.is_removed or (line and (not line.is_wanted or line.public_ip is False))):
             _plan_removal(todo, snapshot, found, must_unassign=bool(line and line.is_wanted))
         elif location and line:
-            todo.notes.append(f"The public IP {found} has the cluster's mark, but VIP {line.name} does not use it.")
+            todo.notes.append(f"The public IP {found} has the cluster's tag, but VIP {line.name} does not use it.")
         elif location and (private or not found.private_ip_id):
             todo.result["unlisted"].append(location)
     return todo

@@ -11,6 +11,7 @@ from __future__ import annotations
 from functools import partial
 
 from ..._cloud.cluster import VipSpec
+from ..._cloud.names import described
 from ..._cloud.ownership import CLUSTER_TAG, Mark, plan_removal
 from ..._cloud.steps import Plan, Step
 from ..errors import OciError
@@ -24,6 +25,7 @@ _LONGEST_DESCRIPTION = 255
 def plan(snapshot: TenancySnapshot) -> Plan:
     todo, rules = Plan(), {(rule.table_id, rule.destination): rule for rule in snapshot.routes}
     listed = {table for table, _destination in rules}
+    todo.names = {rule.table_id: described("route table", rule.table_id, rule.table) for rule in snapshot.routes}
     for vip in snapshot.cluster.vips:
         for table in dict.fromkeys(route.table for route in vip.routes if route.table not in listed):
             listed.add(table)
@@ -49,14 +51,18 @@ def _mark(snapshot: TenancySnapshot) -> str:
 def _rules_of(todo: Plan, snapshot: TenancySnapshot, vip: VipSpec, table: str) -> list[ListedRouteRule]:
     """Fetch the rules of a route table that the survey lacks because it is empty or in another compartment."""
     try:
-        rules = snapshot.cloud.routing.route_table(table).rules
+        found = snapshot.cloud.routing.route_table(table)
     except OciError as error:
         if error.kind != "absent" and error.status != 400:
             raise
         if vip.is_wanted:
             todo.problems.append(f"{vip.label}.routes: {table}: {error}")
         return []
-    return [ListedRouteRule(table, table, r.destination, r.network_entity_id or "", r.description or "") for r in rules]
+    todo.names[table] = described("route table", table, found.name)
+    return [
+        ListedRouteRule(table, found.name, r.destination, r.network_entity_id or "", r.description or "")
+        for r in found.rules
+    ]
 
 
 def _foreign_target(snapshot: TenancySnapshot, rule: ListedRouteRule) -> str:

@@ -51,7 +51,7 @@ def _plan_pods(snapshot: TenancySnapshot) -> Plan:
         missing = [group for group in wanted if group not in vnic.group_ids]
         if not (mark := snapshot.pod_mark(vnic)):
             text = f"The run has not attached {key} for {own[0].label}, so nsg_ids does not apply to that interface."
-            todo.notes += [snapshot.cluster.with_interface_names(text)] if missing else []
+            todo.notes += [text] if missing else []
             continue
         ours = {*mark.details, *map(short_id, wanted)}
         if missing:
@@ -83,7 +83,7 @@ def _regroup(snapshot: TenancySnapshot, vnic: Vnic, mark: Mark, add: Sequence[st
         now = snapshot.cloud.network.vnic(vnic.id)
         snapshot.cloud.network.update_vnic(now, {"nsg_ids": groups(now), "tags": marked(now.tags, mark)})
 
-    subject = f"the {'security groups' if add or remove else 'mark'} of {vnic.id}"
+    subject = f"the {'security groups' if add or remove else 'ownership tag'} of {vnic.id}"
     before, after = (list(vnic.group_ids), groups(vnic)) if add or remove else (mark.cluster, list(mark.details))
     return Step(subject, before, after, apply, affects_service=bool(add or remove))
 

@@ -389,7 +389,7 @@ def test_what_0_2_0_has_left_is_taken_over_and_kept_from_a_namesake(pair, cloud,
 
     with pytest.raises(RefusalError, match="same name"):
         Site.full(cloud, machines=("m3", "m4"), first=60).run()
-    assert [change for change in site.run().changes if not re.search("the (tags|mark) ", change)] == []
+    assert [change for change in site.run().changes if not re.search("the (tags|ownership tag) ", change)] == []
     site.teardown()
     assert cloud.snapshot() == before
 

@@ -95,6 +95,26 @@ def test_a_node_that_replaces_another_is_named() -> None:
     assert said == ["web: node c added", "web: node b removed"]
 
 
+def member(instance_id: str, **members: str) -> dict[str, Any]:
+    """The facts of a machine whose configuration has these instance IDs for the nodes."""
+    known = {name: {"instance_id": key} for name, key in members.items()}
+    return {**BUILT, "instance_id": instance_id, "site": {**BUILT["site"], "members": known}}
+
+
+@pytest.mark.parametrize(
+    ("facts", "said"),
+    [
+        pytest.param({"instance_id": "new"}, ["web: node b replaced"], id="a new machine"),
+        pytest.param(member("new", a="i-a", b="i-b"), ["web: node b replaced"], id="a clone of its peer"),
+        pytest.param({"instance_id": "i-b"}, ["web: node b set up again"], id="a new disk"),
+        pytest.param(member("i-b", a="former", b="i-b"), [], id="it has missed the replacement of its peer"),
+        pytest.param({**member("02:01", a="i-a", b="02:00"), "vnics": [{"mac": "02:01"}]}, [], id="a new MAC address"),
+    ],
+)
+def test_a_machine_under_a_known_name_is_not_called_added(facts: dict[str, Any], said: list[str]) -> None:
+    assert changes(MODEL, {"a": member("i-a", a="i-a", b="i-b"), "b": facts}, agent_fingerprint()) == said
+
+
 def test_a_cluster_of_an_old_version_is_not_called_new() -> None:
     assert changes(MODEL, {"a": {"vips": ["192.0.2.50"]}}, agent_fingerprint()) == ["web: cloudvip updated"]
 

@@ -1,0 +1,28 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A run's summary names the objects that it changes as the user knows them."""
+
+import re
+
+import pytest
+
+from tests.integration.contract.tenancy import MACHINES, Site
+from tests.integration.contract.test_ownership import each_cloud
+
+pytestmark = pytest.mark.slow
+
+# An OCID, an ID of EC2 or a UUID, outside of the parentheses that follow a name.
+BARE_ID = re.compile(r"(?<= )(ocid1\.\S+|(eni|eipalloc|scr|sg|i)-[0-9a-f]{8,}|[0-9a-f]{8}(-[0-9a-f]{4}){3}-)")
+
+
+@each_cloud
+def test_no_change_has_a_bare_id_or_a_word_of_our_own(cloud):
+    site = Site.full(cloud)
+    site.vip("shop")["ports"] = [{"port": 443, "from": "0.0.0.0/0"}]
+    changes = site.run().changes
+    cloud.stop(site.nodes["n2"])
+    site.nodes["n2"] = MACHINES[2]
+    replacement = site.run().changes
+    changes += [*replacement, *site.teardown().changes]
+
+    assert any("n2's interface" in line for line in replacement)
+    assert [line for line in changes if BARE_ID.search(line) or " mark " in line] == []

@@ -1,0 +1,29 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""IDs in messages become descriptions, except where the ID itself is needed."""
+
+import pytest
+from ansible_collections.cloudvip.ha.plugins.module_utils._cloud.names import described, with_names
+
+NAMES = {"ocid1.vnic.a": "n1's interface 10.0.0.5", "rtb-1": described("route table", "rtb-1", "private")}
+
+
+@pytest.mark.parametrize(
+    ("text", "said"),
+    [
+        ("remove the VNIC ocid1.vnic.a", "remove n1's interface 10.0.0.5"),
+        ("It serves ocid1.vnic.a, rtb-1.", "It serves n1's interface 10.0.0.5, the route table 'private' (rtb-1)."),
+        ("remove the VNIC ocid1.vnic.ab in rtb-12", None),
+        ("route table 'private' (rtb-1)", None),
+        ("run `aws ec2 delete-route --route-table-id rtb-1`", None),
+    ],
+)
+def test_an_id_is_replaced_only_as_a_whole_word_of_the_prose(text, said):
+    assert with_names(text, NAMES) == (said or text)
+
+
+def test_a_description_has_the_parts_that_are_known():
+    assert [described("port", "p", *parts) for parts in (("a", "10.0.0.5"), ("", "10.0.0.5"), (None, None))] == [
+        "the port 'a' with 10.0.0.5 (p)",
+        "the port 10.0.0.5 (p)",
+        "the port p",
+    ]
