@@ -30,7 +30,7 @@ from lab.topology import REGION
 from tests.integration.contract.aws import Aws as Tenancy
 from tests.integration.contract.tenancy import Site
 from tests.unit.aws import CLIENT, INSTANCES, N1, N2, PRIVATE_TABLE, SHAPE
-from tests.unit.roles.vip_agent.fakes import TRANSIT, FakeClock, FakeIp, FakeLog
+from tests.unit.roles.vip_agent.fakes import TRANSIT, FakeClock, FakeIp, FakeLog, break_resolver
 
 ADDRESSES = ["10.10.1.50", "10.10.1.51", "10.99.0.1"]
 DEFAULT = {"table": PRIVATE_TABLE, "destination": "0.0.0.0/0"}
@@ -184,6 +184,33 @@ def test_the_status_does_not_remember_a_permission_that_doctor_has_found_missing
 
     assert len(found) == 1
     assert refused(doctor.cached_node(mover, config)) == found
+
+
+def test_a_deleted_interface_is_one_failure(node):
+    file = Path(node.mover.config_file)
+    file.write_text(file.read_text().replace(N2, "eni-00000000000000000"))
+    node.ip.missing.add(TRANSIT["interface"])
+
+    found = [finding for finding in doctor.doctor(node.mover) if finding.remedy and finding.subject != "cluster"]
+
+    assert [(finding.level, finding.subject) for finding in found] == [(Level.FAILURE, TRANSIT["interface"])]
+
+
+def test_doctor_warns_of_a_broken_resolver(node, account, monkeypatch):
+    file = Path(node.mover.config_file)
+    file.write_text(file.read_text().replace(account.endpoint, account.endpoint.replace("127.0.0.1", "localhost")))
+    assert node.examined() == []
+    break_resolver(monkeypatch)
+
+    assert [(finding.level, finding.subject) for finding in node.examined()] == [(Level.WARNING, "DNS")]
+
+
+def test_doctor_names_a_failing_metadata_service_once(node, account):
+    account.fault(effect="status", status=503, service="imds")
+
+    (finding,) = node.examined()
+
+    assert f"{finding.subject}: {finding.text}".count("metadata service") == 1
 
 
 def test_doctor_takes_a_full_interface_for_a_permission(node, account):

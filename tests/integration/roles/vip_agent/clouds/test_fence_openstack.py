@@ -19,9 +19,10 @@ from cloudvip.clouds.openstack.nova import Nova
 from cloudvip.core.fencing import Fencing
 from cloudvip.core.mover import Mover
 from cloudvip.engines.pacemaker import fence
+from cloudvip.report.doctor.node import ExaminedNode
 
 from tests.unit.hypervisor import SERVERS, Hypervisor
-from tests.unit.roles.vip_agent.fakes import FakeClock, FakeLog
+from tests.unit.roles.vip_agent.fakes import FakeClock, FakeLog, break_resolver
 from tests.unit.roles.vip_agent.nova import config, fencing
 
 # By the API's clock: the beginning of the seconds that belong to n1.
@@ -205,6 +206,19 @@ def test_doctor_says_why_nobody_could_be_fenced(agent: Agent, status: int, messa
     assert [finding.level for finding in found] == [Level.FAILURE] * 2
     assert said in found[0].text
     assert not found[0].temporary
+
+
+def test_doctor_warns_of_a_broken_resolver(agent: Agent, monkeypatch: pytest.MonkeyPatch) -> None:
+    def trouble() -> list[tuple[Level, str]]:
+        found = mover.cloud(mover.config()).examine(ExaminedNode(mover, mover.config(), Deadline(agent.clock, 30)))
+        return [(finding.level, finding.subject) for finding in found if finding.level is not Level.OK]
+
+    mover = Mover(str(agent.credential.with_name("config.json")), agent.state, log=agent.log, clock=agent.clock)
+    agent.credential.write_text(agent.credential.read_text().replace("127.0.0.1", "localhost"))
+    assert trouble() == []
+    break_resolver(monkeypatch)
+
+    assert trouble() == [(Level.WARNING, "DNS")]
 
 
 @pytest.mark.parametrize("status", ["SHELVED", "SHELVED_OFFLOADED"])

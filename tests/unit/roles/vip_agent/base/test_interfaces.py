@@ -37,7 +37,7 @@ from cloudvip.report.doctor.node import ExaminedNode
 
 from tests.unit.roles.vip_agent.alone import PACKAGE
 from tests.unit.roles.vip_agent.conftest import Bench
-from tests.unit.roles.vip_agent.fakes import FakeClock
+from tests.unit.roles.vip_agent.fakes import POD1, FakeClock
 
 MAC = "02:00:17:00:00:07"
 POD2 = VipInterface(MAC, "10.0.2.5", 28, "10.0.2.1", 7000, ("10.0.2.9",), 9000)
@@ -346,6 +346,19 @@ def test_doctor_names_everything_that_an_interface_lacks_and_the_remedy(bench: B
 
     assert [finding.text for finding in findings] == [f"not done: ip {line}" for line in ALL]
     assert {(f.level, f.remedy) for f in findings} == {(Level.FAILURE, "cloudvip interfaces apply")}
+
+
+def test_doctor_reports_a_missing_interface_with_a_vip_only_once(bench: Bench, kernel: FakeKernel) -> None:
+    pod = POD2._replace(vips=(POD1["address"],))
+    kernel.links["ens8"] = KernelLink("ens8", POD3.mac, 1500, False, frozenset())
+    configure(bench, pod, POD3)
+    InterfaceConfigurator(FakeClock(), kernel).apply([pod, POD3], 0)
+    # The kernel keeps the interface's rules.
+    del kernel.links["ens7"]
+    bench.ip.missing.add("ens5")
+
+    assert [finding.subject for finding in doctor(bench.mover) if "no interface has" in finding.text] == ["ens5"]
+    assert [finding.level for finding in own(bench)] == [Level.OK]
 
 
 def test_doctor_is_content_with_a_configured_interface_and_silent_without_one(bench: Bench, kernel: FakeKernel) -> None:

@@ -18,6 +18,7 @@ from cloudvip.engines.pacemaker import engine as pacemaker
 from cloudvip.engines.pacemaker.crm_mon import find_obstacles
 from cloudvip.engines.pacemaker.scheduler import Scheduler
 from cloudvip.engines.registry import engine_status
+from cloudvip.report.doctor import local_verdict
 
 from tests.unit.roles.vip_agent.conftest import Bench
 from tests.unit.roles.vip_agent.fakes import POD1, TRANSIT
@@ -91,6 +92,8 @@ def systemd(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> dict[str, str]:
             return units.get("file", "enabled").encode()
         if argv[1] == "meta-data" and "agent" in units:
             raise ProcessError(units["agent"])
+        if "list-jobs" in argv:
+            return units.get("jobs", "").encode()
         if argv[0] == "systemctl":
             return "\n\n".join(units[unit] for unit in argv if unit in units).encode()
         if "active" not in units["pacemaker.service"]:
@@ -123,6 +126,25 @@ def test_a_node_whose_pacemaker_was_stopped(bench: Bench, systemd: dict[str, str
 
     (obstacle,) = look(bench).obstacles
     assert obstacle.text == "pacemaker.service does not run (failed)"
+
+
+@pytest.mark.parametrize(
+    ("slow", "hint"), [("NetworkManager-wait-online.service", "nmcli device"), ("cloud-init.service", "list-jobs")]
+)
+def test_an_engine_that_waits_for_the_boot_is_not_to_be_started_by_hand(
+    bench: Bench, systemd: dict[str, str], slow: str, hint: str
+) -> None:
+    systemd.update(dict.fromkeys(pacemaker.UNITS, "inactive"))
+    systemd["jobs"] = (
+        f"7  corosync.service start waiting\n8  pacemaker.service start waiting\n91 {slow} start running\n"
+    )
+
+    found = look(bench).obstacles
+
+    assert [obstacle.text for obstacle in found] == [
+        f"{unit} waits for the start of {slow}" for unit in pacemaker.UNITS
+    ]
+    assert all(hint in obstacle.remedy and "systemctl start" not in obstacle.remedy for obstacle in found)
 
 
 def test_a_resource_agent_that_does_not_start(bench: Bench, systemd: dict[str, str]) -> None:
@@ -198,6 +220,18 @@ def test_a_node_that_keepalived_holds_for_faulty(bench: Bench, systemd: dict[str
 
     systemd["cloudvip-vrrp.service"] = "inactive"
     assert texts(bench) == ["cloudvip-vrrp.service does not run (inactive)"]
+
+
+@pytest.mark.usefixtures("adverts")
+@pytest.mark.parametrize(("missing", "subject"), [(["ens5"], "ens5"), ([], "cluster")])
+def test_doctor_reports_a_missing_interface_without_the_fault_that_follows(bench, monkeypatch, missing, subject):
+    monkeypatch.setattr("cloudvip.report.doctor.engine_status", engine_status)
+    bench.state.write("vrrp-main", {"word": "FAULT"})
+    bench.ip.missing.update(missing)
+
+    failures = local_verdict(bench.mover, bench.mover.config()).failures
+
+    assert [each.subject for each in failures if each.subject in ("ens5", "cluster")] == [subject]
 
 
 def test_a_firewall_that_drops_the_adverts_is_named_as_the_one_cause(

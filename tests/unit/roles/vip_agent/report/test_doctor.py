@@ -14,7 +14,7 @@ from typing import Any
 
 import pytest
 from cloudvip.base.clock import Clock
-from cloudvip.base.findings import Finding, Level
+from cloudvip.base.findings import PLAYBOOK, Finding, Level
 from cloudvip.base.model import Outcome
 from cloudvip.clouds.oci.permissions import statement
 from cloudvip.engines.engine import EngineStatus
@@ -27,7 +27,7 @@ from lab.cloud.testing import Running
 from lab.topology import ocid
 from tests.unit.roles.vip_agent.conftest import Bench
 from tests.unit.roles.vip_agent.emulated import READ, UPDATE, Node, holders, private_ip
-from tests.unit.roles.vip_agent.fakes import POD1, TRANSIT
+from tests.unit.roles.vip_agent.fakes import POD1, TRANSIT, break_resolver
 from tests.unit.roles.vip_agent.tapped import Fault
 
 POD1_ADDRESS = str(POD1["address"])
@@ -117,6 +117,7 @@ def test_no_metadata_service(node: Node) -> None:
     metadata, token = trouble(node)
 
     assert (metadata.level, metadata.subject) == (Level.FAILURE, "metadata service")
+    assert "metadata service" not in metadata.text
     assert "Bearer Oracle" in metadata.remedy
     assert (token.level, token.subject) == (Level.FAILURE, "token")
 
@@ -145,6 +146,33 @@ def test_a_vnic_of_another_instance(node: Node) -> None:
 
     assert (finding.level, finding.subject) == (Level.FAILURE, "ens5")
     assert "is not a VNIC of this instance" in finding.text
+
+
+@pytest.mark.parametrize("has_link", [False, True])
+def test_a_detached_vnic_is_one_failure(router: Node, has_link: bool) -> None:
+    cloud = router.lab.cloud
+    router.check_source("ens5", True)
+    doctor(router.mover)
+    attachment = next(each for each in cloud.attachments.values() if each.vnic_id == router.vnic("ens5"))
+    router.lab.do(cloud.detach_vnic(attachment.id))
+    router.ip.missing.update(() if has_link else ["ens5"])
+
+    finding = only(router)
+
+    assert (finding.level, finding.subject, finding.remedy) == (Level.FAILURE, "ens5", f"attach it, or {PLAYBOOK}")
+
+
+def test_a_broken_resolver_is_a_warning_although_the_cached_addresses_work(
+    node: Node, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    node.configure(endpoint=node.lab.url.replace("127.0.0.1", "localhost"))
+    assert trouble(node) == []
+    break_resolver(monkeypatch)
+
+    finding = only(node)
+
+    assert (finding.level, finding.subject) == (Level.WARNING, "DNS")
+    assert "cannot resolve localhost" in finding.text
 
 
 def test_a_vnic_with_another_mac_address(node: Node) -> None:

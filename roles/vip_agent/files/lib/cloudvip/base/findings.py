@@ -46,6 +46,11 @@ class Finding(NamedTuple):
     groups: Tuple[str, ...] = ()
 
 
+def without_subject(subject: str, error: Exception) -> str:
+    """Return an error's message as the text of a finding. A report prints the subject before the text."""
+    return str(error)[len(subject) + 2 :] if str(error).startswith(subject + ": ") else str(error)
+
+
 def ok(subject: str, text: str) -> Finding:
     """Return a finding for a check that passed."""
     return Finding(Level.OK, subject, text)

@@ -126,14 +126,16 @@ class Endpoint:
         self.netloc: str = netloc
         self.path: str = path.rstrip("/")
         self._tls = scheme == "https"
-        self._host = host.strip("[]")
+        self.host = host.strip("[]")
         self._port = int(port or (443 if self._tls else 80))
         self._ca_bundle = ca_bundle
         self._tls_options = tls_options or TlsOptions()
         self._state = state
-        self._cache_file = "endpoint-" + self._host
+        self._cache_file = "endpoint-" + self.host
         self._context: Optional[ssl.SSLContext] = None
         self._lock = threading.Lock()
+        # Why the last cache_addresses() had to keep the old addresses; empty if it did not.
+        self.dns_error = ""
 
     def call(
         self,
@@ -171,8 +173,12 @@ class Endpoint:
 
     def cache_addresses(self) -> None:
         """Resolve the host name and cache its addresses. If DNS fails, the cached addresses stay."""
-        with contextlib.suppress(OSError):
+        self.dns_error = ""
+        try:
             self._resolve(time.monotonic() + _CONNECT_TIMEOUT)
+        except OSError as error:
+            # Without cached addresses, every call reports the error itself.
+            self.dns_error = str(error) if self._cached_addresses() else ""
 
     def _establish(self, end: float) -> socket.socket:
         try:
@@ -204,7 +210,7 @@ class Endpoint:
             return raw
         try:
             raw.settimeout(min(_CONNECT_TIMEOUT, time_left(end)))
-            return self._tls_context().wrap_socket(raw, server_hostname=self._tls_options.server_name or self._host)
+            return self._tls_context().wrap_socket(raw, server_hostname=self._tls_options.server_name or self.host)
         except (OSError, ValueError, CloudError):
             raw.close()
             raise
@@ -225,13 +231,13 @@ class Endpoint:
 
         def look_up() -> None:
             try:
-                found.append(socket.getaddrinfo(self._host, self._port, type=socket.SOCK_STREAM))
+                found.append(socket.getaddrinfo(self.host, self._port, type=socket.SOCK_STREAM))
             except (OSError, UnicodeError) as error:
                 found.append(error)
 
         # Resolve in a thread, because getaddrinfo() has no timeout.
         crash.start_thread(look_up, lambda text: found.append(OSError(text))).join(time_left(end))
-        answer = found[0] if found else OSError(f"{self._host}: no answer from DNS in time")
+        answer = found[0] if found else OSError(f"{self.host}: no answer from DNS in time")
         if isinstance(answer, Exception):
             raise answer
         addresses = list(dict.fromkeys(str(entry[4][0]) for entry in answer))

@@ -14,6 +14,7 @@ from typing import (
     NamedTuple,
     Optional,
     Sequence,
+    Set,
     Tuple,
 )
 
@@ -101,6 +102,7 @@ class NodeView:
     config_file: the configuration under test, which during a trial is not the active one.
     by_interface: one VIP of each interface, by interface name.
     locations: the location of each VIP, by address; empty until a check has looked it up.
+    detached: the configured names of the interfaces that a check has reported as gone. Later checks skip these.
     """
 
     def __init__(self, config: Config, config_file: str, state: State, deadline: Deadline) -> None:
@@ -114,6 +116,20 @@ class NodeView:
             self.by_interface.setdefault(vip.interface, vip)
         self.interfaces: List[Interface] = []
         self.locations: Dict[str, Location] = {}
+        self.detached: Set[str] = set()
+
+    @property
+    def attached_vips(self) -> List[Vip]:
+        """Return the VIPs whose interfaces no check has reported as gone."""
+        return [vip for vip in self.vips if vip.interface not in self.detached]
+
+    def report_detached(self, vip: Vip, subject: str, text: str) -> "Iterator[Finding]":
+        """Yield the failure for a VIP's interface that is gone, unless an earlier check has reported that."""
+        from cloudvip.base.findings import PLAYBOOK, failure
+
+        if vip.interface not in self.detached:
+            self.detached.add(vip.interface)
+            yield failure(subject, text, f"attach it, or {PLAYBOOK}")
 
     @property
     def routed_vips(self) -> List[Vip]:

@@ -18,11 +18,14 @@ from cloudvip.engines.withdrawal import Withdrawal
 
 # Values of Obstacle.kind. STANDBY and MAINTENANCE are states that an administrator has requested.
 STANDBY, MAINTENANCE, NO_QUORUM, NO_MEMBER, SETUP = "standby", "maintenance", "no quorum", "no member", "setup"
+# The engine's own tracking of the health checks and interfaces bars this node.
+TRACKED = "tracked"
 # The kinds of obstacles that do not go away by themselves, so waiting does not help.
 PERMANENT_KINDS = (STANDBY, MAINTENANCE, SETUP)
 # The answers of an external elector. SILENT (no response) is also a value of Obstacle.kind.
 CHOSEN, NOT_CHOSEN, SILENT = "this node", "not this node", "silent"
 _SECONDS = 5.0
+_WAIT_ONLINE = "NetworkManager-wait-online.service"
 NO_SPARE = "if one more node is lost, all VIPs stop"
 
 
@@ -160,11 +163,28 @@ class Engine(abc.ABC):
 
 def stopped_units(*units: str) -> Dict[str, Obstacle]:
     """Return an obstacle for each of the given systemd units that is not running, by unit. Raises ProcessError."""
-    return {
-        unit: Obstacle(f"{unit} does not run ({state})", f"journalctl -u {unit}; systemctl start {unit}", NO_MEMBER)
-        for unit, state in zip(units, unit_property("ActiveState", *units))
-        if state not in ("active", "reloading")
-    }
+    states = zip(units, unit_property("ActiveState", *units))
+    stopped = {unit: state for unit, state in states if state not in ("active", "reloading")}
+    jobs = _start_jobs() if stopped else {}
+    return {unit: _stopped(unit, state, jobs) for unit, state in stopped.items()}
+
+
+def _start_jobs() -> Dict[str, str]:
+    """Return the state of systemd's start jobs by unit, "waiting" or "running". Raises ProcessError."""
+    listed = process.run(["systemctl", "list-jobs", "--no-legend", "--full"], timeout=_SECONDS)
+    rows = (line.split() for line in listed.decode("utf-8", "replace").splitlines())
+    return {row[1]: row[3] for row in rows if len(row) == 4 and row[2] == "start"}
+
+
+def _stopped(unit: str, state: str, jobs: Dict[str, str]) -> Obstacle:
+    if jobs.get(unit) != "waiting":
+        return Obstacle(f"{unit} does not run ({state})", f"journalctl -u {unit}; systemctl start {unit}", NO_MEMBER)
+    # A start by hand would only join the queued job.
+    running = sorted(name for name in jobs if jobs[name] == "running")
+    remedy = "it starts by itself; systemctl list-jobs shows the queue"
+    if _WAIT_ONLINE in running:
+        remedy = "it starts by itself when NetworkManager gives up on an interface without an address: see nmcli device"
+    return Obstacle(f"{unit} waits for the start of {', '.join(running) or 'other units'}", remedy, NO_MEMBER)
 
 
 def disabled_by_hand(unit: str) -> Optional[Obstacle]:

@@ -5,7 +5,7 @@ from typing import TYPE_CHECKING, Callable, Collection, Dict, Iterator, List, Se
 
 from cloudvip.base.clock import Deadline, duration
 from cloudvip.base.errors import CloudError, ErrorKind, MissingFieldError
-from cloudvip.base.findings import PLAYBOOK, Finding, failure, ok, warning
+from cloudvip.base.findings import PLAYBOOK, Finding, failure, ok, warning, without_subject
 from cloudvip.base.model import Vip
 from cloudvip.clouds.aws.client import Ec2Client, items_in, text_in
 from cloudvip.clouds.aws.credentials import Ec2Metadata
@@ -13,6 +13,7 @@ from cloudvip.clouds.aws.fencing import Ec2Instances, denial_finding
 from cloudvip.clouds.aws.parts import ASSIGN, Part, filters, interface_of, is_not_found, missing, parameters, parts_of
 from cloudvip.clouds.driver import Location, NodeView
 from cloudvip.clouds.fencing import examine_fencing
+from cloudvip.clouds.resolver import examine_resolver
 
 if TYPE_CHECKING:
     from xml.etree.ElementTree import Element
@@ -32,6 +33,8 @@ def examine(client: Ec2Client, node: NodeView, holders: Callable[[], Dict[str, L
     yield from _metadata(client)
     if not client.credentials.cached():
         return
+    client.endpoint.cache_addresses()
+    yield from examine_resolver([client.endpoint])
     deadline = Deadline(client.clock, node.at_most(_SECONDS))
     node.locations = holders()
     for text in sorted({place.detail for place in node.locations.values() if place.refused}):
@@ -64,13 +67,9 @@ def _metadata(client: Ec2Client) -> Iterator[Finding]:
     except CloudError as error:
         # Only a warning if credentials are cached, because takeovers then keep working for some hours.
         remedy = error.remedy or f"if it lasts: is the service switched on? If the instance has no profile, {PLAYBOOK}"
-        yield (
-            warning(subject, str(error), remedy)
-            if client.credentials.cached()
-            else failure(subject, str(error), remedy, True)
-        )
+        text = without_subject(subject, error)
+        yield warning(subject, text, remedy) if client.credentials.cached() else failure(subject, text, remedy, True)
         return
-    client.endpoint.cache_addresses()
     if instance != client.instance_id:
         yield failure(
             subject, f"this is instance {instance}, the configuration is that of {client.instance_id}", PLAYBOOK
@@ -83,7 +82,7 @@ def _permissions(client: Ec2Client, node: NodeView, deadline: Deadline) -> Itera
     """Try one harmless call for each object that the IAM policy must cover, and yield findings. Raises CloudError."""
     tried: Dict[Tuple[str, str, str], Part] = {
         (interface_of(vip), part.action, part.parent_id): part
-        for vip in node.vips
+        for vip in node.attached_vips
         for part in parts_of(vip)
         # Skip objects that do not exist; another check reports them.
         if missing([part]) not in node.locations[vip.address].missing
@@ -125,7 +124,7 @@ def _interfaces(client: Ec2Client, node: NodeView, deadline: Deadline) -> Iterat
             or item.findtext("status") == "available"
             or text_in(item, _DESCRIBE, "attachment/instanceId") != client.instance_id
         ):
-            yield failure(vip.interface, f"{interface} is not attached to this instance", f"attach it, or {PLAYBOOK}")
+            yield from node.report_detached(vip, vip.interface, f"{interface} is not attached to this instance")
         else:
             yield ok(vip.interface, f"is {interface}")
 

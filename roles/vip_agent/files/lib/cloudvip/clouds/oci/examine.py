@@ -10,7 +10,7 @@ from typing import Any, Dict, Iterator, Sequence, Tuple, Union
 from cloudvip.base import process, proxy
 from cloudvip.base.clock import Deadline, duration
 from cloudvip.base.errors import CloudError, ErrorKind, MissingFieldError, required
-from cloudvip.base.findings import PLAYBOOK, Finding, Level, failure, ok, warning
+from cloudvip.base.findings import PLAYBOOK, Finding, Level, failure, ok, warning, without_subject
 from cloudvip.base.model import Presence, Vip
 from cloudvip.base.netdev import find
 from cloudvip.base.transport import Response
@@ -19,6 +19,7 @@ from cloudvip.clouds.oci.client import IpKind, OciClient, ids, kind_of, quote, v
 from cloudvip.clouds.oci.lookup import holders, refresh_token, with_timeout
 from cloudvip.clouds.oci.metadata import OciMetadata
 from cloudvip.clouds.oci.permissions import MOVE, NEEDED, first_vnic_refused, refused, scope
+from cloudvip.clouds.resolver import examine_resolver
 
 # Timeouts in seconds: for all API calls together, for the metadata service, and for a new token.
 _SECONDS = 20.0
@@ -128,7 +129,7 @@ def _metadata(client: OciClient, node: NodeView) -> Iterator[Finding]:
     except CloudError as error:
         remedy = f"as root, curl -H 'Authorization: Bearer Oracle' {url}/instance/id has to print this instance's"
         remedy += " OCID: look at the route and the firewall, not at proxies"
-        yield failure(subject, str(error), error.remedy or remedy, temporary=True)
+        yield failure(subject, without_subject(subject, error), error.remedy or remedy, temporary=True)
         return
     attached = {vnic.get("vnicId") or "": vnic for vnic in listed}
     if instance != client.settings.instance_id:
@@ -145,8 +146,10 @@ def _vnic(node: NodeView, name: str, vip: Vip, attached: Dict[str, Any]) -> Iter
     """Check that the VIP's VNIC is attached to this instance, and has the expected MAC address and subnet."""
     vnic_id = ids(vip).vnic_id
     if vnic_id not in attached:
-        detached = failure(name, f"{vnic_id} is not a VNIC of this instance", f"attach it, or {PLAYBOOK}")
-        yield _unknown(name, _VNICS, "vnicId") if "" in attached else detached
+        if "" in attached:
+            yield _unknown(name, _VNICS, "vnicId")
+        else:
+            yield from node.report_detached(vip, name, f"{vnic_id} is not a VNIC of this instance")
         return
     vnic = attached[vnic_id]
     mac = str(vnic.get("macAddr") or "").lower()
@@ -202,6 +205,7 @@ def _token(client: OciClient, node: NodeView) -> Iterator[Finding]:
     left = credential.expires - client.clock.now() if credential else 0.0
     if not problem:
         yield ok("token", f"renewed, {duration(left)} left")
+        yield from examine_resolver(client.endpoints)
         return
     remedy = remedy or (
         f"does {client.settings.federation_endpoint} answer this node at all? Is its clock right, and the metadata "
@@ -274,7 +278,7 @@ def _allowed(client: OciClient, vip: Vip, holder: Location, deadline: Deadline) 
 
 def _first_claims(client: OciClient, node: NodeView, deadline: Deadline) -> Iterator[Finding]:
     """Test the permission to assign one unassigned VIP of each subnet, with a wrong ETag so that nothing moves."""
-    unassigned = (vip for vip in node.vips if node.locations[vip.address] == Location(Presence.ELSEWHERE))
+    unassigned = (vip for vip in node.attached_vips if node.locations[vip.address] == Location(Presence.ELSEWHERE))
     for vip in {(kind_of(vip), ids(vip).subnet_id): vip for vip in unassigned}.values():
         kind, known = kind_of(vip), ids(vip)
         operation, path = "Update" + kind.name, f"{kind.path}/{quote(known.private_ip_id)}"

@@ -40,6 +40,7 @@ class OpenStackDriver(L2Driver):
         from cloudvip.base.findings import PLAYBOOK, failure
         from cloudvip.clouds.fencing import examine_fencing
         from cloudvip.clouds.openstack.nova import FILE, Nova
+        from cloudvip.clouds.resolver import examine_resolver
 
         # Read the credential from the configuration's directory, so that a trial tests the staged file.
         file = os.path.join(os.path.dirname(node.config_file), os.path.basename(FILE))
@@ -48,4 +49,7 @@ class OpenStackDriver(L2Driver):
         except ConfigError as error:
             yield failure("fencing", str(error), PLAYBOOK)
             return
+        for endpoint in nova.endpoints:
+            endpoint.cache_addresses()
+        yield from examine_resolver(nova.endpoints)
         yield from examine_fencing(nova, self._instances, Deadline(self._clock, node.at_most(_EXAMINE_SECONDS)))

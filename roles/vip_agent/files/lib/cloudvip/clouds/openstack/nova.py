@@ -50,6 +50,7 @@ class Nova(InstancePower):
         ca_bundle = settings.optional_text("ca")
         self._keystone = Endpoint(settings.text("auth_url", _is_url, "a URL"), ca_bundle, state)
         self._nova = Endpoint(settings.text("endpoint", _is_url, "a URL"), ca_bundle, state)
+        self.endpoints = (self._keystone, self._nova)
         self._credential = {key: settings.text(key, bool, "a text") for key in ("id", "secret")}
         crash.register_secrets(self._credential["secret"])
         self._token = ""

@@ -10,6 +10,7 @@ from cloudvip.base.findings import PLAYBOOK
 from cloudvip.core.mover import Mover
 from cloudvip.engines.engine import (
     SETUP,
+    TRACKED,
     Engine,
     EngineStatus,
     Obstacle,
@@ -131,7 +132,7 @@ def _instance(mover: Mover, config: Config, group: str, router: int, adverts: Ad
         return [Obstacle(text, remedy, SETUP)]
     fault, journal = f"keepalived is in FAULT for group {group}: ", "journalctl -u keepalived -u cloudvip-vrrp"
     if vrrp_state == "FAULT" and not has_stepped_down(mover, group):
-        return [Obstacle(fault + "a health check fails, or an interface is down", journal, groups=(group,))]
+        return [Obstacle(fault + "a health check fails, or an interface is down", journal, TRACKED, (group,))]
     if vrrp_state != "MASTER" and others and not accepted:
         text = f"it does not hear {' or '.join(others.values())}: no VRRP advert of group {group} arrives at this node"
         return [Obstacle(text, f"unless the other nodes are down, {remedy}")]

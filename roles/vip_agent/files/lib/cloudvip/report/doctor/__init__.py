@@ -16,7 +16,7 @@ from cloudvip.clouds.driver import Location
 from cloudvip.core import checks
 from cloudvip.core.linger import permitted, would_answer_arp
 from cloudvip.core.mover import Mover
-from cloudvip.engines.engine import PERMANENT_KINDS
+from cloudvip.engines.engine import PERMANENT_KINDS, TRACKED
 from cloudvip.engines.registry import ENGINES, engine_status, quorum
 from cloudvip.report.doctor import (
     boot,
@@ -144,6 +144,9 @@ def _engine(node: ExaminedNode) -> Iterator[Finding]:
         remedy = f"the disk is full{' at ' + ', '.join(full) if full else ''}: free some space; see df -h and df -i"
         yield Finding(Level.FAILURE, ENGINE, text, remedy if is_full else _STARTING, not is_full, kind=UNKNOWN)
     for text, remedy, kind, groups in found.obstacles:
+        # links.py has reported the cause.
+        if kind == TRACKED and any(map(node.lacks_interface, groups)):
+            continue
         yield Finding(
             Level.FAILURE, ENGINE, WOULD_NOT + text, remedy, kind not in PERMANENT_KINDS, kind=kind, groups=groups
         )

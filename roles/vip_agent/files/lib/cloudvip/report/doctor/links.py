@@ -42,6 +42,7 @@ def _interface(node: ExaminedNode, vip: Vip) -> Iterator[Finding]:
     name = interface.name if interface else vip.interface
     vips, own = node.vips_on(name, node.vips), _own_address(node, vip)
     if interface is None:
+        node.detached.add(vip.interface)
         yield node.cannot_serve(vips, failure(name, vip.missing_interface, f"attach it, or {PLAYBOOK}"))
         return
     if interface.uplink_lost:

@@ -54,6 +54,11 @@ class ExaminedNode(NodeView):
         """Filter `vips` down to the ones that belong to an interface."""
         return [vip for vip in vips if name_of(self.interfaces, vip) == interface]
 
+    def lacks_interface(self, group: str) -> bool:
+        """Return whether a step has reported the interface of one of the group's VIPs as gone."""
+        vips = self.config.groups[group].vips if group in self.config.groups else ()
+        return any(vip.interface in self.detached for vip in vips)
+
     def cannot_serve(self, vips: Iterable[Vip], finding: Finding) -> Finding:
         """Add `vips` to `unserved`, and return the finding restricted to the groups of these VIPs."""
         addresses = {vip.address for vip in vips}

@@ -25,11 +25,15 @@ _APPLY = "cloudvip interfaces apply"
 
 def examine(node: ExaminedNode) -> Iterator[Finding]:
     """Report drift in the addresses, rules and tables that the agent configures; without any, check the reply paths."""
-    desired = vip_interfaces(node.config.file)
+    # links.py reports a missing interface. The timer removes its rules and routes, which no reply uses meanwhile.
+    gone = {vip.address for vip in node.vips if vip.interface in node.detached}
+    desired = [interface for interface in vip_interfaces(node.config.file) if gone.isdisjoint(interface.vips)]
     configured = [interface for interface in desired if interface.mtu or interface.vips]
     subject = "own interfaces" if any(interface.mtu for interface in configured) else "answers of the VIPs"
     try:
         current = InterfaceConfigurator(node.mover.clock).read() if configured else None
+        if current and gone:
+            current = without_leftovers(desired, current)
         wrong = differences(desired, current) if current else []
         harmful = set(wrong).intersection(differences(desired, without_leftovers(desired, current)) if current else ())
     except NetdevError as error:
@@ -39,7 +43,7 @@ def examine(node: ExaminedNode) -> Iterator[Finding]:
         # Temporary, because a systemd timer also runs `cloudvip interfaces apply`.
         yield failure(subject, text, _APPLY, temporary=True) if text in harmful else warning(subject, text, _APPLY)
     # Only a warning: the node may have no such client, and a move would not be faster than the timer's repair.
-    for text in reply_table_differences(desired, current) if current else ():
+    for text in reply_table_differences(desired, current) if current and not gone else ():
         yield warning(subject, text, f"{_APPLY}; if that does not help, journalctl -u cloudvip-interfaces says why")
     if harmful:
         return

@@ -28,7 +28,9 @@ def read(node: ExaminedNode) -> List[Finding]:
     than a holder with the same defect.
     """
     began = node.mover.clock.monotonic()
-    results = list(node.driver.examine_source_checks(node))
+    found = node.driver.examine_source_checks(node)
+    # A cloud may report a deleted interface as a denied call.
+    results = [(vips, finding) for vips, finding in found if vips[0].interface not in node.detached]
     before, interfaces, others = stored(node.state), {}, []
     for vips, finding in results:
         mac = vips[0].mac
@@ -53,6 +55,6 @@ def examine(node: ExaminedNode) -> Iterator[Finding]:
     """Yield a failure for each interface that had the check when it was last read. Makes no call to the cloud."""
     interfaces = stored(node.state) if node.source_checks is None else node.source_checks
     for mac, found in interfaces.items():
-        vips = [vip for vip in node.vips if vip.mac == mac and vip.address in found["addresses"]]
+        vips = [vip for vip in node.attached_vips if vip.mac == mac and vip.address in found["addresses"]]
         if vips:
             yield node.cannot_serve(vips, failure(*found["finding"])._replace(kind=NOT_FORWARDING))
