@@ -4,7 +4,7 @@
 import pytest
 from cloudvip.base import nftables, process, replies
 from cloudvip.base.findings import Level
-from cloudvip.base.interfaces import InterfaceConfigurator, reply_table_differences
+from cloudvip.base.interfaces import InterfaceConfigurator, KernelLink, reply_table_differences
 
 from tests.unit.roles.vip_agent.base.test_interfaces import BARE, CONFIGURED, POD2, FakeKernel, configure, own
 from tests.unit.roles.vip_agent.fakes import FakeClock
@@ -35,6 +35,17 @@ def test_a_node_that_is_no_router_never_asks_nftables(monkeypatch):
     interfaces.apply([POD2], 0)
 
     assert reply_table_differences([POD2], interfaces.read()) == []
+
+
+def test_the_table_from_early_in_the_boot_is_still_right_when_the_default_route_has_come(monkeypatch):
+    links = (KernelLink("lo", "", 65536, True, frozenset()), KernelLink("ens3", "", 9000, False, frozenset()))
+    booting = CONFIGURED._replace(links=(*links, *CONFIGURED.links), default_interface="")
+    monkeypatch.setattr(replies, "is_loaded", (asked := []).append)
+
+    for state in (booting, booting._replace(default_interface="ens3"), booting._replace(default_interface="ens9")):
+        reply_table_differences([ROUTER], state)
+
+    assert asked[0] == asked[1] != asked[2]
 
 
 def test_a_kernel_without_dup_gets_the_other_rules(monkeypatch):

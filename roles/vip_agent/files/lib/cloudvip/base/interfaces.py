@@ -362,7 +362,9 @@ def _reply_chains(desired: Sequence[VipInterface], current: KernelState) -> repl
         for link in filter(None, [current.link(interface)])
         if interface.vips and interface.via_main_table and interface.known_networks
     ]
-    return replies.chains_of(marking, current.default_interface)
+    # At boot, the table is loaded before the network manager has given the primary interface its default route.
+    others = (link.name for link in current.links if link.name not in ("lo", *(each.name for each in marking)))
+    return replies.chains_of(marking, current.default_interface or next(others, ""))
 
 
 def reply_table_differences(desired: Sequence[VipInterface], current: KernelState) -> List[str]:
