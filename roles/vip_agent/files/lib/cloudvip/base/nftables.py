@@ -2,7 +2,11 @@
 """A ctypes binding of libnftables. firewalld installs the library, but not the `nft` command."""
 
 import ctypes
+import socket
+from typing import Optional
 
+from cloudvip.base import process
+from cloudvip.base.netlink import NETLINK_NETFILTER
 from cloudvip.base.process import ProcessError
 
 # Output flags. TERSE omits the elements of named sets.
@@ -10,10 +14,20 @@ JSON, TERSE = 1 << 4, 1 << 11
 
 
 class Nftables:
-    """A libnftables context with its own netlink connection. Raises OSError if the library is not installed."""
+    """A libnftables context with its own netlink connection. Raises OSError if the node has no nftables.
+
+    SELinux denies that connection to a confined administrator, such as sysadm_t. The commands then go to `nft`, which
+    runs in a domain of its own.
+    """
 
     def __init__(self) -> None:
         library = self._library = ctypes.CDLL("libnftables.so.1")
+        self._context: Optional[ctypes.c_void_p] = None
+        try:
+            # The library ends the whole process if it cannot create this socket.
+            socket.socket(socket.AF_NETLINK, socket.SOCK_RAW, NETLINK_NETFILTER).close()
+        except PermissionError:
+            return
         library.nft_ctx_new.restype = ctypes.c_void_p
         library.nft_ctx_get_output_buffer.restype = library.nft_ctx_get_error_buffer.restype = ctypes.c_char_p
         self._context = ctypes.c_void_p(library.nft_ctx_new(0))
@@ -22,6 +36,8 @@ class Nftables:
 
     def run(self, commands: str, flags: int) -> str:
         """Run nft commands as one atomic transaction, and return their output. Raises ProcessError."""
+        if not self._context:
+            return _run_command(commands, flags)
         self._library.nft_ctx_output_set_flags(self._context, flags)
         failed = self._library.nft_run_cmd_from_buffer(self._context, commands.encode("utf-8"))
         output: bytes = self._library.nft_ctx_get_output_buffer(self._context) or b""
@@ -32,4 +48,13 @@ class Nftables:
 
     def close(self) -> None:
         """Close the connection. The kernel then deletes the tables that this connection owns."""
-        self._library.nft_ctx_free(self._context)
+        if self._context:
+            self._library.nft_ctx_free(self._context)
+
+
+def _run_command(commands: str, flags: int) -> str:
+    argv = ["nft", *(["--terse"] if flags & TERSE else [])]
+    if flags & JSON:
+        # With --json, nft would expect JSON on its standard input.
+        return process.run([*argv, "--json", commands]).decode("utf-8", "replace")
+    return process.run([*argv, "--file", "-"], commands.encode("utf-8") + b"\n").decode("utf-8", "replace")
