@@ -81,6 +81,23 @@ def copy(source: Path, target: Path) -> None:
     temporary.replace(target)
 
 
+def put_back(original: Path, target: Path) -> None:
+    """Replace `target` by its backup, and delete the backup."""
+    # A relabel gives a backup the SELinux type of its directory. Any other type is the one that the user's file had.
+    was_relabelled = _selinux_type(original) == _selinux_type(original.parent) != b""
+    copy(original, target)
+    if was_relabelled:
+        run("restorecon", "-R", str(target))
+    delete(original)
+
+
+def _selinux_type(path: Path) -> bytes:
+    try:
+        return b"".join(os.getxattr(path, "security.selinux", follow_symlinks=False).split(b":")[2:3])
+    except OSError:
+        return b""
+
+
 def delete(path: Path) -> None:
     """Delete a file, a link or a whole directory, if it exists."""
     if path.is_dir() and not path.is_symlink():

@@ -133,8 +133,7 @@ class Removal:
             elif os.path.exists(original):
                 self.done.append(f"put back {name}")
                 if self._applies:
-                    disk.copy(Path(original), Path(name))
-                    disk.delete(Path(original))
+                    disk.put_back(Path(original), Path(name))
             elif not original:
                 for path in sorted(Path(name).glob("*")):
                     self._delete(path)

@@ -159,8 +159,7 @@ class Record:
         if self.check_mode:
             return
         if original and os.path.lexists(original):
-            disk.copy(Path(original), path)
-            disk.delete(Path(original))
+            disk.put_back(Path(original), path)
         else:
             disk.delete(path)
 

@@ -37,6 +37,7 @@ PROGRAMS = {
     "systemctl": SYSTEMCTL,
     "sysctl": '#!/bin/sh\ncat "$CLOUDVIP_ROOT/../kernel"\n',
     "dpkg-query": "#!/bin/sh\ncase $2 in */packaged) exit 0;; esac; exit 1\n",
+    "restorecon": '#!/bin/sh\necho "$@" >> "$CLOUDVIP_ROOT/../relabelled"\n',
     "rpm": "#!/bin/sh\nexit 1\n",
 }
 CONF, KEY, CIB = "/etc/corosync/corosync.conf", "/etc/corosync/authkey", "/var/lib/pacemaker/cib/cib.xml"
@@ -122,6 +123,24 @@ def test_a_service_that_is_started_during_its_removal_does_not_stay(node: Node, 
     node.remove()
 
     assert list((node.units / "active").iterdir()) == []
+
+
+@pytest.mark.parametrize(("label", "is_reset"), [("var_lib_t", True), ("chosen_by_the_user_t", False)])
+def test_a_backup_that_was_relabelled_returns_with_the_default_label(node, tmp_path, monkeypatch, label, is_reset):
+    def getxattr(path, *_, **__):
+        return f"system_u:object_r:{label if path.name in ('keepalived.conf', 'cib') else 'var_lib_t'}:s0\0".encode()
+
+    node.put("/etc/keepalived/keepalived.conf", "theirs")
+    node.put(CIB, "theirs")
+    node.write("keepalived", {"/etc/keepalived/keepalived.conf": "ours"})
+    node.note("keepalived", contents=[os.path.dirname(CIB)])
+    monkeypatch.setattr(os, "getxattr", getxattr)
+    (tmp_path / "relabelled").touch()
+
+    node.remove()
+
+    calls = (tmp_path / "relabelled").read_text().replace(str(node.root), "").splitlines()
+    assert calls == ["-R /etc/keepalived/keepalived.conf", "-R /var/lib/pacemaker/cib"] * is_reset
 
 
 def test_only_what_we_wrote_goes_and_what_we_replaced_comes_back(node: Node) -> None:
