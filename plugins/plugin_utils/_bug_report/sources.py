@@ -17,10 +17,35 @@ _AGENT_TIMEOUT, _TIMEOUT = 120, 20
 _JOURNAL = ("journalctl", "--quiet", "--no-pager", "--no-hostname", "--utc", "--output=short-iso-precise")
 _OWN_UNITS = "cloudvip*"
 _ENGINE_UNITS = [unit for engine in ENGINES.values() for unit in engine.units]
+_PROTECTIONS = """
+echo "SELinux: $(getenforce 2>/dev/null || echo not installed)"
+id -Z 2>/dev/null | sed 's/^/context of this run: /'
+echo "fapolicyd: $(test -e /run/fapolicyd.pid && echo running || echo not running)"
+echo "FIPS mode: $(grep -qs 1 /proc/sys/crypto/fips_enabled && echo on || echo off)"
+"""
+# Reads the audit log or, without auditd, the journal. ausearch would add the command lines, in hex, where no secret can
+# be masked. A permissive keepalived logs all the time, so those records have a limit of their own. fapolicyd's denial
+# has its file in a later record of the same event.
+_DENIALS = r"""
+log=${1:-/var/log/audit/audit.log}
+if test -e "$log"; then tail --quiet --bytes=4M "$log.1" "$log" 2>/dev/null
+else journalctl --quiet --no-hostname --utc --lines=5000 _TRANSPORT=audit _TRANSPORT=kernel
+fi | awk '
+  { sub(/\035.*/, ""); sub(/ cmdline=.* scontext=/, " scontext="); sub(/^node=[^ ]* /, "") }
+  /^type=(EXECVE|PROCTITLE|USER_CMD) / { next }
+  /^type=FANOTIFY / { event = $2 }
+  /avc: +denied.* permissive=1/ { allowed[a++] = $0; next }
+  /avc: +denied|SELINUX_ERR|FANOTIFY/ || ($1 == "type=PATH" && $2 == event) { denied[d++] = $0 }
+  END {
+    for (i = d > 40 ? d - 40 : 0; i < d; i++) print denied[i]
+    for (i = a > 10 ? a - 10 : 0; i < a; i++) print allowed[i]
+  }'
+"""
 
 PACKAGES = [
     *(package for engine in ENGINES.values() for package in engine.packages),
     *("conntrackd", "conntrack-tools", "firewalld", "nftables", "NetworkManager", "network-manager", "systemd"),
+    *("selinux-policy", "fapolicyd"),
 ]
 
 
@@ -51,6 +76,7 @@ DOCTOR = Source("doctor", (_AGENT, "doctor", "--verbose"))
 # The journal to search for failed API calls. It reaches further back than the one that is shown, and has all
 # priorities, because a claim that succeeded after a retry is not logged as a warning.
 CALLS = Source("failed calls", (*_JOURNAL, "--identifier=cloudvip", "--lines=3000"), is_shown=False)
+DENIALS = Source("denials by SELinux and fapolicyd", ("sh", "-c", _DENIALS, "sh"))
 
 
 def _engine_sources() -> Iterator[Source]:
@@ -76,6 +102,8 @@ SOURCES = (
     # Limit the output, because a router may have a million routes.
     Source("routing", ("sh", "-c", "ip rule && ip route show table all | grep -vw 'table local' | head -n 200")),
     Source("clock", ("sh", "-c", "date --utc '+%F %T UTC' && echo \"up for $(cut -d. -f1 /proc/uptime) s\"")),
+    Source("protections", ("sh", "-c", _PROTECTIONS)),
+    DENIALS,
     Source("journal of the agent", (*_JOURNAL, "--identifier=cloudvip", "--lines=200")),
     Source("journal of the engine", (*_JOURNAL, *(f"--unit={unit}" for unit in _ENGINE_UNITS), "--lines=300")),
     # Priority `notice` and above, because systemd logs every timer run at `info`.

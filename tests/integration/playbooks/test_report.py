@@ -131,6 +131,7 @@ def test_the_report_has_the_state_of_a_cluster_that_runs(mixed):
     assert "main moved to a" in sections["Cluster web: history"]
     assert "site.yml would refuse it" in sections["Cluster web: inventory"]
     assert FAILED_CALL in sections["Node b: journal of the agent"]
+    assert sections["Node b: protections"].startswith("SELinux: ")
 
 
 def test_the_missing_parts_are_named_with_their_reasons(mixed):
