@@ -9,3 +9,5 @@
       && semodule --install="$directory/cloudvip_keepalived.cil"
     removes: /etc/selinux/config
     creates: "{{ __keepalived_selinux }}"
+  # A keepalived that has started without the module has not opened the FIFO.
+  notify: Keepalived | Reload keepalived

@@ -200,10 +200,12 @@ def test_lines_that_a_person_has_added_to_the_configuration_end_the_run_before_i
 def test_selinux_does_not_confine_keepalived_where_it_is_there(nodes: Nodes) -> None:
     (nodes.root / "vr1/etc/selinux").mkdir()
     (nodes.root / "vr1/etc/selinux/config").touch()
+    (nodes.root / "vr1/running/keepalived.service").touch()
 
-    assert nodes.play("keepalived", "selinux")[:2] == (True, 1)
-    (call,) = nodes.calls()
-    assert call.startswith("vr1 semodule --install=")
+    assert nodes.play("keepalived", "selinux", __keepalived_plan={"handover": 10})[:2] == (True, 2)
+    calls = nodes.calls()
+    assert calls[0].startswith("vr1 semodule --install=")
+    assert calls[-1] == "vr1 systemctl reload keepalived.service"
 
     # As semodule leaves it.
     (nodes.root / "vr1/var/lib/selinux/targeted/active/modules/400/cloudvip_keepalived").mkdir(parents=True)

@@ -51,6 +51,12 @@ def boot_order(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 @pytest.fixture(autouse=True)
+def no_selinux(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Keep doctor from querying this machine's SELinux."""
+    monkeypatch.setattr("cloudvip.base.selinux._SELINUXFS", "/nonexistent")
+
+
+@pytest.fixture(autouse=True)
 def durable_directory(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
     """Keep the movers out of this machine's /var/lib and /run."""
     monkeypatch.setattr("cloudvip.core.mover.DURABLE_DIRECTORY", str(tmp_path / "durable"))

@@ -20,6 +20,7 @@ from cloudvip.engines.pacemaker.scheduler import Scheduler
 from cloudvip.engines.registry import engine_status
 from cloudvip.report.doctor import local_verdict
 
+from tests.unit.roles.vip_agent.confined import SELinux
 from tests.unit.roles.vip_agent.conftest import Bench
 from tests.unit.roles.vip_agent.fakes import POD1, TRANSIT
 
@@ -90,6 +91,8 @@ def systemd(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> dict[str, str]:
             return f"Revised Cluster Status:\n  * cloudvip-main\t(ocf:cloudvip:vips):\t {then}".encode()
         if "--property=UnitFileState" in argv:
             return units.get("file", "enabled").encode()
+        if "--property=MainPID" in argv:
+            return b"77"
         if argv[1] == "meta-data" and "agent" in units:
             raise ProcessError(units["agent"])
         if "list-jobs" in argv:
@@ -232,6 +235,22 @@ def test_doctor_reports_a_missing_interface_without_the_fault_that_follows(bench
     failures = local_verdict(bench.mover, bench.mover.config()).failures
 
     assert [each.subject for each in failures if each.subject in ("ens5", "cluster")] == [subject]
+
+
+@pytest.mark.usefixtures("adverts")
+def test_a_keepalived_that_selinux_confines_again(bench, tmp_path, monkeypatch):
+    policy = SELinux(tmp_path / "selinux", monkeypatch)
+    policy.labels[Path(keepalived.FIFO)] = "var_run_t"
+    policy.start("77", "keepalived_t")
+
+    (obstacle,) = look(bench).obstacles
+    assert "the policy module cloudvip_keepalived is not loaded" in obstacle.text
+    assert obstacle.kind in PERMANENT_KINDS
+
+    policy.permissive.add("keepalived_t")
+    assert texts(bench) == []
+    policy.start("77", "unconfined_service_t")
+    assert texts(bench) == []
 
 
 def test_a_firewall_that_drops_the_adverts_is_named_as_the_one_cause(

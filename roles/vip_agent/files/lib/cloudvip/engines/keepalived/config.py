@@ -9,6 +9,7 @@ from cloudvip.base.netdev import find
 from cloudvip.core.mover import Mover
 
 KEEPALIVED = "/etc/keepalived/keepalived.conf"
+FIFO = "/run/cloudvip/vrrp.fifo"
 INTERFACES = "/run/cloudvip/interfaces.conf"
 # Patterns of the settings that determine how long keepalived waits for adverts before it becomes master.
 _DELAY = re.compile(r"vrrp_startup_delay (\d*\.?\d+)")

@@ -22,12 +22,11 @@ from cloudvip.base.netdev import LOOPBACK
 from cloudvip.base.process import leave
 from cloudvip.core.mover import Mover
 from cloudvip.engines.keepalived.address import AddressGuard
-from cloudvip.engines.keepalived.config import KEEPALIVED, election_seconds, tolerated_silence
+from cloudvip.engines.keepalived.config import FIFO, KEEPALIVED, election_seconds, tolerated_silence
 from cloudvip.engines.keepalived.fault import WORKER, has_stepped_down, set_fault
 from cloudvip.engines.keepalived.repair import repair
 from cloudvip.engines.keepalived.worker import VrrpWorker, held_until
 
-FIFO = "/run/cloudvip/vrrp.fifo"
 PROGRAM = "/usr/sbin/cloudvip"
 _MARKER = "192.0.2.{}"
 _LINE = re.compile(rb'INSTANCE "([^"]+)" ([A-Z_]+) -?\d+\Z')

@@ -20,7 +20,8 @@ from cloudvip.engines.engine import (
 )
 from cloudvip.engines.exchange import HealthExchange
 from cloudvip.engines.keepalived.adverts import Adverts, has_socket, listen
-from cloudvip.engines.keepalived.config import KEEPALIVED
+from cloudvip.engines.keepalived.config import FIFO, KEEPALIVED
+from cloudvip.engines.keepalived.confinement import confinement
 from cloudvip.engines.keepalived.exchange import VrrpHealthExchange
 from cloudvip.engines.keepalived.fault import has_stepped_down
 from cloudvip.engines.keepalived.steering import VrrpSteering, stand_aside
@@ -54,7 +55,8 @@ class KeepalivedEngine(Engine):
     def engine_status(self, mover: Mover, config: Config) -> EngineStatus:
         stopped, unit = stopped_units(*UNITS), _KEEPALIVED_UNIT
         if not stopped:
-            return _instances(mover, config)
+            confined = confinement(unit, FIFO)
+            return EngineStatus(self.name, (confined,)) if confined else _instances(mover, config)
         # keepalived has no standby mode, so a stopped and disabled unit counts as standby.
         standby = disabled_by_hand(unit)
         if standby:
