@@ -27,7 +27,7 @@ class ExaminedNode(NodeView):
         self.engine_status = EngineStatus("")
         self.failing_checks: Dict[str, str] = {}
         # By unit: the fingerprints of its files, and the time of its last start. The controller compares the nodes.
-        self.units: Dict[str, Dict[str, object]] = {}
+        self.units: Dict[str, Dict[str, Any]] = {}
         # The dates of the starts that are the only tests of their services.
         self.starts: Dict[str, str] = {}
         # The unit that answers at the URL of an external elector. Patroni's also has the database.

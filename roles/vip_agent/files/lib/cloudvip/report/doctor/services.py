@@ -17,6 +17,7 @@ from cloudvip.report.doctor.claims import date_of
 from cloudvip.report.doctor.disks import disk_problems
 from cloudvip.report.doctor.node import ExaminedNode
 from cloudvip.report.doctor.service_files import MAX_FILES, MAX_MEGABYTES, listed_fingerprints, unit_fingerprints
+from cloudvip.report.doctor.service_labels import label_problem
 from cloudvip.report.doctor.unit_file import UnitFile
 from cloudvip.report.verdict import BROKEN, ENGINE, WOULD_NOT
 
@@ -90,6 +91,18 @@ def _examine(node: ExaminedNode, placed: _Placed, failed_test: str) -> Iterator[
             yield warning("test of " + name, failed_test, "repair that before the service has to start here again")
     else:
         yield defect(subject, f"{state}, although this node serves {placed.group}", f"journalctl -u {name}")
+    if unit:
+        yield from _labels(node, placed, unit)
+
+
+def _labels(node: ExaminedNode, placed: _Placed, unit: UnitFile) -> Iterator[Finding]:
+    name = placed.service.unit
+    recorded = node.units[name]
+    problem = label_problem(name, unit, [*recorded["files"], *(recorded["listed_files"] or ())])
+    if problem and problem.is_certain and not placed.is_held:
+        yield _obstacle(placed, problem.text, problem.remedy)
+    elif problem:
+        yield defect("service " + name, problem.text, problem.remedy)
 
 
 def _unavailable(name: str, state: str) -> Finding:

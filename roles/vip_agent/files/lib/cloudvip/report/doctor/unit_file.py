@@ -14,6 +14,7 @@ from cloudvip.report.doctor.service_files import settings_in
 
 _SECONDS = 10.0
 _PROGRAM = r"^ExecStart(?:Pre|Post)?=\{ path=(.+?) ; .* ignore_errors=no"
+_OTHER_ROOT = "^(?:RootDirectory|RootImage|BindPaths|BindReadOnlyPaths|ExecSearchPath)=."
 _CONDITION = r"^(?:Condition|Assert)(?:PathExists|PathIsDirectory|FileNotEmpty|FileIsExecutable)=(/[^%\s]*)$"
 
 
@@ -25,6 +26,13 @@ class UnitFile:
         self.paths = self._words("FragmentPath|DropInPaths")
         # An ordinary stop by a playbook or an earlier version may leave the state `failed`, with this status.
         self.was_terminated = bool(self._find("^ExecMainStatus=143$"))
+        self.selinux_context = "".join(self._find("^SELinuxContext=-?(.*)"))
+
+    @property
+    def program(self) -> str:
+        """The path of the unit's main program; empty if it is missing, or is in another root directory."""
+        programs = [] if self._find(_OTHER_ROOT) else self._find(r"^ExecStart=\{ path=(.+?) ; ")
+        return (shutil.which(programs[0], path=PATH) or "") if programs else ""
 
     def lacking(self) -> Iterator[str]:
         """Yield the missing units, users and paths that the unit names. Raises ProcessError."""
@@ -41,7 +49,7 @@ class UnitFile:
         # An empty assignment cancels the earlier conditions.
         if not re.search(r"(?m)^(Condition|Assert)\w+=$", text):
             paths += re.findall(_CONDITION, text, re.MULTILINE)
-        if not self._find("^(?:RootDirectory|RootImage|BindPaths|BindReadOnlyPaths|ExecSearchPath)=."):
+        if not self._find(_OTHER_ROOT):
             yield from (program for program in self._find(_PROGRAM) if not shutil.which(program, path=PATH))
             paths += self._find("^WorkingDirectory=(/.*)")
         yield from (path for path in paths if not (path.startswith("/run/") or glob.glob(path)))

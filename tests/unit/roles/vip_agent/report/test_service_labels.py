@@ -1,0 +1,105 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A label that would keep a service from starting is named, and no other."""
+
+import pytest
+from cloudvip.base import process
+from cloudvip.report.doctor import doctor
+from cloudvip.report.verdict import NodeVerdict
+
+from tests.unit.roles.vip_agent.confined import SELinux
+
+
+@pytest.fixture
+def conf(tmp_path):
+    file = tmp_path / "etc/nginx/conf.d/shop.conf"
+    file.parent.mkdir(parents=True)
+    file.touch()
+    return file
+
+
+@pytest.fixture
+def policy(bench, conf, tmp_path, monkeypatch):
+    """SELinux on a standby whose service `web` runs nginx, and passes its test."""
+    program, run = tmp_path / "nginx", process.run
+    program.touch(0o755)
+    shown = f"LoadState=loaded\nActiveState=inactive\nExecStart={{ path={program} ; argv[]=nginx ; ignore_errors=no }}"
+
+    def systemctl(argv, *arguments, **options):
+        if argv[0] != "systemctl":
+            return run(argv, *arguments, **options)
+        return ("inactive" if "--value" in argv else shown).encode()
+
+    monkeypatch.setattr(process, "run", systemctl)
+    monkeypatch.setattr("cloudvip.report.doctor._check_cloud", lambda _: [])
+    monkeypatch.setattr("cloudvip.report.doctor.service_labels._ETC", str(tmp_path / "etc"))
+    bench.amend(services={"main": [{"unit": "web", "essential": True}]}, site={"tests": {"web": "true"}})
+    made = SELinux(tmp_path / "selinux", monkeypatch)
+    made.labels = {program: "httpd_exec_t", conf: "httpd_config_t"}
+    made.defaults = dict(made.labels)
+    return made
+
+
+def verdict(bench):
+    return NodeVerdict([each for each in doctor(bench.mover) if "service web" in each.subject + each.text])
+
+
+def test_right_labels_cost_no_restorecon(bench, policy):
+    assert (verdict(bench).exit_status, verdict(bench).untested, policy.restorecons) == (0, [], 0)
+
+
+def test_a_file_from_a_home_directory_is_a_defect_although_the_test_passes(bench, policy, conf):
+    policy.labels[conf] = "user_home_t"
+
+    (found,) = verdict(bench).defects
+
+    assert found.text.endswith(f"denies to httpd_t: {conf}, which has the label user_home_t instead of httpd_config_t")
+    assert found.remedy == f"restorecon -Rv {conf}"
+
+
+def test_a_listed_file_bars_a_standby_and_not_the_holder(bench, policy, conf):
+    bench.amend(site={"files": {"web": [str(conf.parent)]}})
+    policy.labels |= {conf: "user_home_t", conf.parent: "user_home_t"}
+
+    assert [each.remedy for each in verdict(bench).failures] == [f"restorecon -Rv {conf.parent}"]
+
+    bench.mover.claim("main", 20)
+    assert not verdict(bench).failures
+    assert f"restorecon -Rv {conf.parent}" in [each.remedy for each in verdict(bench).defects]
+
+
+def test_a_program_that_systemd_may_not_start_bars_a_standby(bench, policy, tmp_path):
+    policy.labels[tmp_path / "nginx"] = "user_home_t"
+
+    assert [each.remedy for each in verdict(bench).failures] == [f"restorecon -Rv {tmp_path}/nginx"]
+
+
+def test_a_link_counts_with_the_label_of_its_target(bench, policy, conf, tmp_path):
+    (tmp_path / "key.pem").touch()
+    conf.with_name("key.pem").symlink_to(tmp_path / "key.pem")
+    conf.with_name("dangling").symlink_to("/nowhere")
+    policy.labels[tmp_path / "key.pem"] = "user_home_t"
+
+    assert [each.remedy for each in verdict(bench).defects] == [f"restorecon -Rv {tmp_path}/key.pem"]
+
+
+HARMLESS = {
+    "another label that the service may read": lambda policy, conf: policy.labels.update({conf: "httpd_content_t"}),
+    "a file that is never meant for it": lambda policy, conf: policy.defaults.update({conf: "shadow_t"}),
+    "a permissive domain": lambda policy, _: policy.permissive.add("httpd_t"),
+    "a permissive node": lambda policy, _: (policy.directory / "enforce").write_text("0"),
+    "an unconfined service": lambda policy, conf: policy.labels.update({conf.parents[3] / "nginx": "bin_t"}),
+}
+
+
+@pytest.mark.parametrize("case", HARMLESS)
+def test_a_label_that_does_no_harm_is_no_alarm(bench, policy, conf, case):
+    policy.labels[conf] = "user_home_t"
+    HARMLESS[case](policy, conf)
+
+    assert (verdict(bench).exit_status, verdict(bench).untested) == (0, [])
+
+
+def test_a_kernel_that_cannot_be_asked_leaves_the_service_untested(bench, policy):
+    (policy.directory / "class/file/index").unlink()
+
+    assert (verdict(bench).exit_status, len(verdict(bench).untested)) == (0, 1)
