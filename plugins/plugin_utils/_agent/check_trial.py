@@ -27,7 +27,7 @@ Reports = Mapping[str, Mapping[str, Any]]
 _LIBRARY = ROLES / "vip_agent" / "files" / "lib"
 _MODULES = (
     *(f"cloudvip/base/{name}" for name in ("__init__", "clock", "config", "crash", "model")),
-    *(f"cloudvip/base/{name}" for name in ("process", "state", "systemd")),
+    *(f"cloudvip/base/{name}" for name in ("fapolicyd", "process", "state", "systemd")),
     "cloudvip/__init__",
     *(f"cloudvip/core/{name}" for name in ("__init__", "checks", "disks", "service_check", "service_test")),
     *(f"cloudvip_check_trial/{name}" for name in ("__init__", "dependencies", "script_permissions", "trial")),
@@ -225,11 +225,7 @@ def _mounted_at_boot(reports: Reports) -> Iterator[str]:
 def _locked_out(reports: Reports) -> Iterator[str]:
     for node, report in reports.items():
         if report["locked_out"] and report["new_checks"]:
-            yield (
-                f"cloudvip_checks: on {node}, {report['locked_out']}. keepalived would find every check failed. If "
-                "fapolicyd runs there, write `allow perm=any all : path=/usr/sbin/cloudvip` into "
-                "/etc/fapolicyd/rules.d/31-cloudvip.rules and run fagenrules --load."
-            )
+            yield f"cloudvip_checks: keepalived would find every check failed, because on {node} {report['locked_out']}"
 
 
 def _needs_holder_refusal(model: Model, check: Mapping[str, Any], reports: Reports) -> str:

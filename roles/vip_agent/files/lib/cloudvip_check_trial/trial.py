@@ -6,7 +6,7 @@ import shlex
 import time
 from typing import Any, Dict, List, Mapping, Optional, Sequence
 
-from cloudvip.base import process
+from cloudvip.base import fapolicyd, process
 from cloudvip.base.config import CONFIG_FILE, ConfigError, Reader, read
 from cloudvip.base.process import ProcessError
 from cloudvip.base.state import State
@@ -83,7 +83,10 @@ class CheckTrial:
         }
 
     def _results(self, safe: Sequence[checks.Check]) -> Dict[str, Any]:
-        reasons = checks.run_checks_as_user(safe)
+        reasons = {
+            name: "; ".join(filter(None, (reason, fapolicyd.remedy(reason))))
+            for name, reason in checks.run_checks_as_user(safe).items()
+        }
         return {
             "failing": reasons,
             "locked_out": next((reason for reason in reasons.values() if reason.startswith(checks.LOCKED_OUT)), ""),

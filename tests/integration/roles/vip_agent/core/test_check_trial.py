@@ -93,5 +93,5 @@ def test_the_user_of_the_checks_really_starts_the_program(
     program.chmod(0o700)
 
     assert run_checks_as_user(load(str(file))) == {
-        "ready": f"{LOCKED_OUT} for the user nobody: {program}: Permission denied"
+        "ready": f"{LOCKED_OUT} for the user nobody: {program} cannot be run: Permission denied"
     }

@@ -121,7 +121,7 @@ def test_two_checks_that_each_cost_one_standby_are_refused() -> None:
         ({"addresses": {"page": ["10.0.0.50"]}}, "asks the VIP 10.0.0.50"),
         ({"unsafe": {"page": "everybody may write to /opt"}, "new_checks": []}, "on n2 everybody may write to /opt"),
         ({"unsafe_services": {"nginx": "/opt belongs to the user app"}}, "root runs the script that checks web"),
-        ({"locked_out": "the program does not start"}, "fapolicyd"),
+        ({"locked_out": "the program does not start"}, "every check failed, because on n2 the program"),
     ],
 )
 def test_what_one_node_finds_is_enough(found, why) -> None:

@@ -87,6 +87,13 @@ def test_a_program_that_has_gone_is_a_warning(hooks: Hooks) -> None:
     assert hooks.warnings() == "hook /usr/local/bin/not-installed: there is no such program"
 
 
+def test_a_program_that_its_user_may_not_run_is_a_warning_before_the_first_message(hooks, tmp_path):
+    (tmp_path / "page").touch(0o644)
+    hooks.write(f"{tmp_path}/page --key c4n4ry")
+
+    assert hooks.warnings() == f"hook {tmp_path}/page: the user {history.USER} may not run it"
+
+
 def test_events_that_wait_are_a_warning(hooks: Hooks) -> None:
     hooks.write("/bin/true")
     hooks.running = False

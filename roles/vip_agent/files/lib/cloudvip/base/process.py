@@ -48,6 +48,40 @@ def run(
             status, output, errors = _run_with_spawn(argv, timeout)
     except OSError as error:
         raise ProcessError(f"{argv[0]} cannot be run: {error.strerror}") from error
+    return _checked(argv, timeout, status, output, errors)
+
+
+def run_as(user: str, argv: Sequence[str], timeout: float = 10.0) -> bytes:
+    """Run a program as a user, with that user's groups, and return its stdout. Raises ProcessError and KeyError."""
+    import pwd
+
+    # Look the user up before the fork, after which the lock of a name service may be held for ever.
+    account = pwd.getpwnam(user)
+    groups = os.getgrouplist(user, account.pw_gid)
+
+    def become() -> None:
+        os.chdir("/")
+        if os.getuid() != account.pw_uid:
+            os.setgroups(groups)
+            os.setgid(account.pw_gid)
+            os.setuid(account.pw_uid)
+
+    try:
+        return _checked(argv, timeout, *_run_with_subprocess(argv, b"", timeout, (), True, {}, become))
+    except OSError as error:
+        raise ProcessError(f"{argv[0]} cannot be run: {error.strerror}") from error
+
+
+def has_user(name: str) -> bool:
+    """Return whether a user exists."""
+    import pwd
+
+    with contextlib.suppress(KeyError):
+        return bool(pwd.getpwnam(name))
+    return False
+
+
+def _checked(argv: Sequence[str], timeout: float, status: Optional[int], output: bytes, errors: bytes) -> bytes:
     if status is None:
         raise TimedOutError(f"{argv[0]} did not finish within {timeout:g} s")
     if status != 0:
@@ -78,6 +112,7 @@ def _run_with_subprocess(
     fds: Sequence[int],
     session: bool,
     environment: Mapping[str, str],
+    before_exec: Optional[Callable[[], None]] = None,
 ) -> Tuple[Optional[int], bytes, bytes]:
     import subprocess
 
@@ -89,6 +124,7 @@ def _run_with_subprocess(
         env=dict(environment, **_ENVIRONMENT),
         pass_fds=tuple(fds),
         start_new_session=session,
+        preexec_fn=before_exec,
     )
     try:
         output, errors = child.communicate(data, timeout=timeout)

@@ -287,7 +287,7 @@ def _run_checks_in_program(checks: Sequence[Check], seconds: float, user: str) -
         program.kill()
         return {check.name: "no result in time" for check in checks}
     except OSError as error:
-        why = _why(error)
+        why = f"{PROGRAM} cannot be run: {_why(error)}"
     else:
         if b"unrecognized arguments" in errors:
             # The first release of cloudvip has no options for testing checks, so run the checks in this process.
@@ -295,7 +295,8 @@ def _run_checks_in_program(checks: Sequence[Check], seconds: float, user: str) -
         try:
             reasons: Dict[str, str] = json.loads(output.decode("utf-8"))["failing"]
         except ValueError:
-            why = errors.decode("utf-8", "replace").strip().rpartition("\n")[2] or f"status {program.returncode}"
+            last_line = errors.decode("utf-8", "replace").strip().rpartition("\n")[2]
+            why = f"{PROGRAM}: {last_line or f'status {program.returncode}'}"
         else:
             return reasons
-    return {check.name: f"{LOCKED_OUT} for the user {user}: {PROGRAM}: {why}" for check in checks}
+    return {check.name: f"{LOCKED_OUT} for the user {user}: {why}" for check in checks}

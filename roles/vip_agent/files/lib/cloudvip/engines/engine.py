@@ -2,7 +2,7 @@
 """The interface that every engine implements for status, doctor, planned moves and maintenance."""
 
 import abc
-from typing import Callable, Dict, Iterator, List, NamedTuple, Optional, Tuple
+from typing import Callable, Dict, Iterator, List, NamedTuple, Optional, Sequence, Tuple
 
 from cloudvip.base import process
 from cloudvip.base.config import Config
@@ -91,10 +91,13 @@ class Engine(abc.ABC):
 
     name: the engine's name in the inventory. has_membership: the engine has standby and quorum.
     chooses_target: a planned move can choose the target node.
+    unprivileged_commands: for each of our programs that the engine does not run as root, the user and a command that
+    has no effect. Health checks are not listed.
     """
 
     name = ""
     has_membership = chooses_target = False
+    unprivileged_commands: Sequence[Tuple[str, Sequence[str]]] = ()
 
     @abc.abstractmethod
     def is_set_up(self, config: Config) -> bool:

@@ -7,9 +7,7 @@ written. Interfaces, services and the engine are set up only after the activatio
 
 import importlib
 import os
-import pwd
 import shutil
-import subprocess
 import sys
 import zipfile
 from typing import Iterator, List, Optional
@@ -124,17 +122,10 @@ def _checks(file: str) -> Iterator[Finding]:
     """Check that a non-root user can run this Python, as keepalived's health checks must. Raises ConfigError."""
     if not checks.load(file) or read(file).get("user", "root") == "root":
         return
-    # Test as `nobody`, because keepalived's user may not exist yet.
-    nobody = pwd.getpwnam("nobody")
-
-    def drop_root() -> None:
-        os.setgroups([])
-        os.setgid(nobody.pw_gid)
-        os.setuid(nobody.pw_uid)
-
     try:
-        subprocess.run([sys.executable, "-ISc", "import json"], cwd="/", preexec_fn=drop_root, check=True)
-    except (OSError, subprocess.SubprocessError) as error:
+        # Test as `nobody`, because keepalived's user may not exist yet.
+        process.run_as("nobody", [sys.executable, "-ISc", "import json"], _SECONDS)
+    except process.ProcessError as error:
         yield failure("health checks", f"only root can run {sys.executable}: {error}", _PYTHON)
 
 

@@ -36,6 +36,13 @@ class PacemakerEngine(Engine):
 
     name = "pacemaker"
     has_membership = chooses_target = True
+    # Without an agent's metadata, the controller restarts a resource for a change that a reload would apply.
+    unprivileged_commands = (
+        ("hacluster", (_AGENT_FILE, "meta-data")),
+        ("hacluster", ("/usr/lib/ocf/resource.d/cloudvip/unit", "meta-data")),
+        ("hacluster", ("/usr/sbin/fence_cloudvip", "--action=metadata")),
+        ("hacluster", ("/usr/lib/cloudvip/alert",)),
+    )
 
     def is_set_up(self, config: Config) -> bool:
         """Return whether corosync.conf exists."""

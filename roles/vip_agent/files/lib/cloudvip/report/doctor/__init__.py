@@ -6,7 +6,7 @@ import math
 import os
 from typing import Callable, Dict, Iterator, List, Optional, Sequence, Tuple
 
-from cloudvip.base import crash
+from cloudvip.base import crash, fapolicyd
 from cloudvip.base.clock import Deadline
 from cloudvip.base.config import Config, ConfigError
 from cloudvip.base.findings import MISSING, PLAYBOOK, Finding, Level, defect, failure, ok, warning
@@ -34,6 +34,7 @@ from cloudvip.report.doctor import (
     own_address,
     ports,
     prerequisites,
+    programs,
     router,
     routing,
     services,
@@ -97,7 +98,9 @@ def _examine(mover: Mover, deadline: Deadline) -> List[Finding]:
 
 def local_verdict(mover: Mover, config: Config) -> NodeVerdict:
     """Return the verdict of the checks that make no call to the cloud. Raises ConfigError."""
-    return examine(ExaminedNode(mover, config, Deadline(mover.clock, _CACHED_SECONDS)), (_cloud, _election))
+    # The trial of the programs is costly, and finds no failures.
+    skipped = (_cloud, _election, programs.examine)
+    return examine(ExaminedNode(mover, config, Deadline(mover.clock, _CACHED_SECONDS)), skipped)
 
 
 def examine(node: ExaminedNode, skipped: Sequence[object] = ()) -> NodeVerdict:
@@ -183,7 +186,7 @@ def _checks(node: ExaminedNode) -> Iterator[Finding]:
     for name, reason in reasons.items():
         # Reported under ENGINE, which a run ignores at first: the engine is what bars this node, and the checked
         # service may start only after the engine.
-        remedy = f"cloudvip check {name}; until it passes, this node holds no group"
+        remedy = fapolicyd.remedy(reason) or f"cloudvip check {name}; until it passes, this node holds no group"
         yield Finding(Level.FAILURE, ENGINE, f"{WOULD_NOT}check {name} fails: {reason}", remedy, True, kind=CHECK)
     if configured and not reasons:
         yield ok("health checks", "all pass")
@@ -317,6 +320,7 @@ _STEPS: Tuple[Callable[[ExaminedNode], Iterator[Finding]], ...] = (
     routing.examine,
     _engine,
     declared.examine,
+    programs.examine,
     boot.examine,
     ports.examine,
     router.examine_connections,

@@ -4,14 +4,13 @@
 import contextlib
 import hashlib
 import os
-import pwd
 import re
 from typing import Any, Dict, Iterator, List, Sequence
 
 from cloudvip.base.config import ConfigError, read
 from cloudvip.base.findings import PLAYBOOK, Finding, defect, ok
 from cloudvip.base.netdev import swap_dots_and_slashes
-from cloudvip.base.process import ProcessError
+from cloudvip.base.process import ProcessError, has_user
 from cloudvip.base.systemd import RUNNING, systemctl
 from cloudvip.engines.engine import STANDBY
 from cloudvip.engines.registry import ENGINES
@@ -47,7 +46,7 @@ def _differences(node: ExaminedNode, record: Dict[str, Any]) -> Iterator[Finding
             # Skip a file that is not in the record, because its role has deleted it on purpose.
             if path in record["files"] or os.path.dirname(path) in record.get("trees", ()):
                 yield from _file(path, record["files"].get(path, {}).get("digests", ()))
-        yield from (defect("user " + name, "is missing", PLAYBOOK) for name in declared["users"] if not _is_user(name))
+        yield from (defect("user " + name, "is missing", PLAYBOOK) for name in declared["users"] if not has_user(name))
         if not (role in ENGINES and is_standby):
             units += declared["units"]
     yield from _units(units) if units else ()
@@ -76,12 +75,6 @@ def _sysctl_drift(text: str) -> Iterator[Finding]:
                 yield defect(
                     key, f"is {value} in the kernel, and the playbook has set {wanted}", f"sysctl -w {key}={wanted}"
                 )
-
-
-def _is_user(name: str) -> bool:
-    with contextlib.suppress(KeyError):
-        return bool(pwd.getpwnam(name))
-    return False
 
 
 def _units(units: Sequence[str]) -> Iterator[Finding]:

@@ -4,12 +4,14 @@
 No takeover depends on a hook, so all findings here are warnings at most.
 """
 
+import contextlib
 import json
 import os
 import pwd
 import shlex
-from typing import Any, Dict, Iterator, List, TextIO
+from typing import Any, Dict, Iterator, List, Optional, TextIO
 
+from cloudvip.base import fapolicyd, process
 from cloudvip.base.config import Config, ConfigError, read
 from cloudvip.base.findings import PLAYBOOK, Finding, ok, warning
 from cloudvip.base.state import State
@@ -67,8 +69,24 @@ def _advice(hook: Hook, config: Config) -> str:
     return advice and "; " + advice
 
 
+def _unusable_program(subject: str, program: str) -> Optional[Finding]:
+    """Return a warning if the hooks' user could not start a program. Running it would send a message."""
+    if not os.path.isfile(program):
+        return warning(subject, "there is no such program", f"install it, then: {_TRY}")
+    try:
+        # A missing user is reported elsewhere.
+        with contextlib.suppress(KeyError, process.TimedOutError), open(program, "rb") as stream:
+            process.run_as(history.USER, ["test", "-x", program])
+            if stream.read(2) == b"#!":
+                process.run_as(history.USER, ["head", "-c1", program])
+    except (OSError, process.ProcessError) as error:
+        remedy = fapolicyd.remedy(str(error)) or f"give it and its directories the mode 0755, then: {_TRY}"
+        return warning(subject, f"the user {history.USER} may not run it", remedy)
+    return None
+
+
 def examine(node: ExaminedNode) -> Iterator[Finding]:
-    """Warn of hooks whose program is missing or whose last message has failed, and of overdue events."""
+    """Warn of hooks whose program cannot start or whose last message has failed, and of overdue events."""
     try:
         hooks = _hooks()
     except ConfigError as error:
@@ -77,11 +95,13 @@ def examine(node: ExaminedNode) -> Iterator[Finding]:
     findings = []
     for hook in hooks:
         subject, failure = f"hook {hook.label}", _read_result(notify.LAST + hook.key).get("error")
-        if hook.kind == "command" and not os.access(shlex.split(hook.target)[0], os.X_OK):
-            findings.append(warning(subject, "there is no such program", f"install it, then: {_TRY}"))
+        unusable = _unusable_program(subject, shlex.split(hook.target)[0]) if hook.kind == "command" else None
+        if unusable:
+            findings.append(unusable)
         elif failure:
             text = f"the last message did not arrive: {failure}"
-            findings.append(warning(subject, text, f"repair the hook, then: {_TRY}{_advice(hook, node.config)}"))
+            remedy = fapolicyd.remedy(str(failure)) or f"repair the hook, then: {_TRY}{_advice(hook, node.config)}"
+            findings.append(warning(subject, text, remedy))
     ages = list(_ages(node.mover.clock.now()))
     if ages and (findings or max(ages) > _LATE):
         text = "1 event waits" if len(ages) == 1 else f"{len(ages)} events wait"
