@@ -65,6 +65,8 @@ class EngineRecord:
     :param control: how a playbook makes it move VIP groups; None if no playbook can
     :param objects: returns the IDs of the engine's objects for a model, so that nodes can detect missing ones
     :param check_user: the user that runs the health checks
+    :param unprivileged_commands: the user, the path and a harmless argument of each resource agent that it also runs
+        as another user than root
     :param fences: whether it can fence an unresponsive node, and so run services that must never run twice
     :param has_quorum: whether it can use a quorum device
     :param has_pcs: whether pcs can administer it from another node
@@ -83,6 +85,7 @@ class EngineRecord:
     control: Control | None = None
     objects: Callable[[Model], list[str]] = lambda _model: []
     check_user: str = "root"
+    unprivileged_commands: tuple[tuple[str, str, str], ...] = ()
     fences: bool = False
     has_quorum: bool = False
     has_pcs: bool = False

@@ -10,7 +10,7 @@ from typing import Any
 from urllib.parse import urlsplit
 
 from ...module_utils._maintenance import MAINTENANCE_FILE
-from .._agent import hooks, kernel_modules
+from .._agent import fapolicyd, hooks, kernel_modules
 from .._agent.routing import diverted_route_problems
 from .._base.action import Action
 from .._base.problems import RefusalError
@@ -30,6 +30,15 @@ def _hooks(task: Action, model: Model) -> None:
             raise RefusalError(f"The programs of cloudvip_notify could not be looked for: {answer['stderr']}")
         if problems := hooks.problems(task.node, programs, answer["stdout"]):
             raise RefusalError("\n- ".join(["A hook would never run; nothing was touched.", *problems]))
+
+
+def _fapolicyd(task: Action, model: Model) -> None:
+    """Refuse a node on which fapolicyd would keep a hook, a health check or a resource agent from starting."""
+    programs = hooks.programs(task.variable("vip_agent_notify")) if model.get("notify") else []
+    if trials := fapolicyd.trials(model, programs):
+        answer = task.command(fapolicyd.command(trials))
+        if problem := fapolicyd.problem(task.node, trials, answer["stdout"]):
+            raise RefusalError(problem)
 
 
 def _elector(task: Action, model: Model) -> None:
@@ -103,6 +112,7 @@ def check_model_on_node(task: Action, *, model: Model, probes_neighbours: bool) 
     """
     task.load_role("vip_agent")
     _hooks(task, model)
+    _fapolicyd(task, model)
     _elector(task, model)
     refuse_blocking_routes(task, model=model)
     _kernel(task, model)

@@ -32,6 +32,9 @@ ENGINE = EngineRecord(
         has_cib=True,
     ),
     objects=object_ids,
+    unprivileged_commands=tuple(
+        ("hacluster", f"/usr/lib/ocf/resource.d/cloudvip/{agent}", "meta-data") for agent in ("vips", "unit")
+    ),
     fences=True,
     has_quorum=True,
     has_pcs=True,
