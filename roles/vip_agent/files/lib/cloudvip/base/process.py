@@ -54,6 +54,7 @@ def run(
 def run_as(user: str, argv: Sequence[str], timeout: float = 10.0) -> bytes:
     """Run a program as a user, with that user's groups, and return its stdout. Raises ProcessError and KeyError."""
     import pwd
+    import subprocess
 
     # Look the user up before the fork, after which the lock of a name service may be held for ever.
     account = pwd.getpwnam(user)
@@ -70,6 +71,8 @@ def run_as(user: str, argv: Sequence[str], timeout: float = 10.0) -> bytes:
         return _checked(argv, timeout, *_run_with_subprocess(argv, b"", timeout, (), True, {}, become))
     except OSError as error:
         raise ProcessError(f"{argv[0]} cannot be run: {error.strerror}") from error
+    except subprocess.SubprocessError as error:
+        raise ProcessError(f"this process may not become the user {user}") from error
 
 
 def has_user(name: str) -> bool:
