@@ -61,6 +61,15 @@ def test_a_program_that_its_user_cannot_start_is_a_defect(bench, agent):
     assert "fapolicyd" not in found.remedy
 
 
+def test_an_archive_that_all_programs_need_is_one_defect(bench, agent, monkeypatch):
+    agent.write_text("#!/bin/sh\necho Traceback >&2; echo \"Permission denied: '/lib/a.zip'\" >&2; exit 1\n")
+    agent.with_name("unit").symlink_to(agent)
+    commands = [(ME, (str(agent.with_name(name)),)) for name in ("vips", "unit")]
+    monkeypatch.setattr(PacemakerEngine, "unprivileged_commands", commands)
+
+    assert [each.remedy.partition("see ")[2] for each in defects(bench)] == ["namei -l /lib/a.zip"]
+
+
 def test_status_and_metrics_repeat_a_passed_trial_only_after_ten_minutes(bench, agent):
     for pause in (0, 590, 20):
         bench.clock.sleep(pause)

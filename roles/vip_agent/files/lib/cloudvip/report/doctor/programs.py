@@ -6,6 +6,7 @@ The health checks and the hooks' own programs have steps of their own.
 
 import contextlib
 import os
+import re
 from typing import Dict, Iterator, List, Sequence, Tuple
 
 from cloudvip.base import fapolicyd, process, selinux
@@ -60,7 +61,7 @@ def _trials(node: ExaminedNode) -> Iterator[_Trial]:
 
 
 def _try(node: ExaminedNode, trials: Sequence[_Trial]) -> List[Finding]:
-    """Return one finding for each remedy, because one cause tends to hit all programs."""
+    """Return one finding for each reason, because one cause tends to hit all programs."""
     found: Dict[str, Finding] = {}
     for user, argv in trials:
         try:
@@ -70,6 +71,7 @@ def _try(node: ExaminedNode, trials: Sequence[_Trial]) -> List[Finding]:
         except process.ProcessError as error:
             # The last line of a traceback has the reason.
             reason = getattr(error.__cause__, "strerror", None) or str(error).splitlines()[-1]
-            remedy = fapolicyd.remedy(str(error)) or f"{PLAYBOOK}; if that does not help, see namei -l {argv[0]}"
-            found.setdefault(remedy, defect(argv[0], f"fails for the user {user}: {reason}", remedy))
+            path = next(iter(re.findall(r"'(/\S+)'$", reason)), argv[0])
+            remedy = fapolicyd.remedy(str(error)) or f"{PLAYBOOK}; if that does not help, see namei -l {path}"
+            found.setdefault(reason, defect(argv[0], f"fails for the user {user}: {reason}", remedy))
     return list(found.values())
