@@ -100,8 +100,8 @@ def follow_the_tutorials(cluster):
 
 
 def add_the_pod_and_its_rules(cluster):
-    """Run site.yml, and add the rules that it prints for the new customer to the security list that it names."""
-    output = cluster.run("site.yml").output
+    """Run vips.yml, and add the rules that it prints for the new customer to the security list that it names."""
+    output = cluster.run("playbooks/vips.yml").output
     assert "the customers in customer3 (172.16.3.0/24) can open no connection" in output
     assert ("All is well" in output, ask("customer3", VENDOR)) == (True, None)
     ((list_id, printed),) = re.findall(r"-> add to the security list 'pod3' \((\S+)\): (.*)", output)
