@@ -8,32 +8,29 @@ from __future__ import annotations
 import functools
 import hashlib
 import json
-from collections.abc import Mapping
+from collections.abc import Callable, Iterator, Mapping
 from typing import Any
 
 from ...module_utils._secrets import masked
 from .._base.paths import ROLES
+from .._base.settings import TABLE
 from .._base.types import Model, PortAtVip
-from .._model.settings import VARIABLES
 from .bindings import vip_interfaces
 
-# The model's keys that `site_changes` does not compare as settings. Every other key can be applied only by site.yml, so
-# vips.yml refuses to change a new setting until it is listed here.
-_NOT_SITE_SETTINGS = (
-    # vips.yml can apply changes of these keys.
-    *("groups", "absent", "router", "routing", "services", "notify", "members", "lingering", "strict_arp"),
-    # These keys are compared separately, or are derived from other keys.
-    *("nodes", "addresses", "checks", "exclusive", "routed_groups", "has_routes", "pace"),
-    # Interface names are facts of the nodes, and may change at a reboot.
-    "interfaces",
-)
-# The keys that the section `site` stores in addition to the settings.
-_EXTRA_KEYS = ("program", "units", "behind", "agents", "tests", "files", "generations", "ports")
-
-
-def _site_settings(values: Mapping[str, Any]) -> dict[str, Any]:
-    """Return the settings that only site.yml can apply, from a model or from a node's stored section `site`."""
-    return {key: value for key, value in values.items() if key not in (*_NOT_SITE_SETTINGS, *_EXTRA_KEYS)}
+# The settings that vips.yml refuses to change. The health checks are not in `site`, but in a file of their own.
+_GUARDED = tuple(name for name, row in TABLE.items() if row.needs_site and name != "checks")
+# Functions that return a node's value of a setting, if the model does not have that value under the setting's name.
+_READERS: Mapping[str, Callable[[Mapping[str, Any], str], object]] = {
+    "command_node_id": lambda values, node: values.get("node_ids", {}).get(node),
+    "command_packages": lambda values, _node: values.get("packages"),
+    "command_timeout": lambda values, _node: values.get("cloud_settings", {}).get("timeout"),
+    "elector": lambda values, node: values.get("electors", {}).get(node, values.get("elector")),
+    "elector_tls": lambda values, node: values.get("elector_tls", {}).get(node),
+    "fence_device": lambda values, node: {"agent": agent} if (agent := values.get("fence_agents", {}).get(node)) else None,
+    "forwarding": lambda values, _node: "auto" if values.get("forwarding") == "kept" else values.get("forwarding"),
+}
+# The model's keys that `site` stores unchanged.
+_STORED = ("cluster", *_GUARDED, "node_ids", "packages", "cloud_settings", "electors", "fence_agents", "instances")
 
 
 @functools.cache
@@ -52,7 +49,7 @@ def site(model: Model, node: str) -> dict[str, Any]:
     """Return the section `site` of a node's config.json: the applied settings, which later runs compare."""
     return {
         "program": agent_fingerprint(),
-        **_site_settings(model),
+        **{key: value for key, value in model.items() if key in _STORED},
         "router": model["router"],
         "routing": "routing" in model,
         "addresses": dict(model.get("addresses", {})),
@@ -119,16 +116,14 @@ def site_changes(model: Model, nodes: Mapping[str, Mapping[str, Any]]) -> list[s
         if not known:
             changes.append(f"{name} is new, or an earlier version of the playbook has configured it")
             continue
-        # Ignore keys that another version of the agent did not store. The version itself is reported below.
-        keys = {
-            **_site_settings(known),
-            **(_site_settings(model) if known.get("program") == agent_fingerprint() else {}),
-        }
-        changes += [
-            _change(name, key, model.get(key), known.get(key)) for key in keys if known.get(key) != model.get(key)
-        ]
+        changes += _changed_settings(model, known, name)
         if known["addresses"] != model["addresses"]:
             changes.append(f"the nodes are {_named(model['addresses'])}, and {name} knows {_named(known['addresses'])}")
+        changes += [
+            f"{node} is another instance than the one that {name} would fence"
+            for node, instance in model.get("instances", {}).items()
+            if known.get("instances", {}).get(node, instance) != instance
+        ]
         if known.get("program") != agent_fingerprint():
             changes.append(f"{name} has the program of another version of this playbook")
         if model["checks"] != nodes[name].get("health_checks", {}).get("checks", []):
@@ -136,9 +131,23 @@ def site_changes(model: Model, nodes: Mapping[str, Mapping[str, Any]]) -> list[s
     return changes
 
 
-def _change(node: str, key: str, wanted: object, known: object) -> str:
-    name = f"cloudvip_{key}" if key in VARIABLES else key
-    return f"{name} = {masked(name, wanted)!r}: on {node}, the cluster runs with {masked(name, known)!r}"
+def _changed_settings(model: Model, known: Mapping[str, Any], node: str) -> Iterator[str]:
+    """Yield a line for each variable whose value differs from the one in `known`, a node's section `site`."""
+    for name in ("cluster", *_GUARDED):
+        wanted, applied = _value(name, model, node), _value(name, known, node)
+        # Another version of cloudvip may not have stored the setting, so a missing value is unknown.
+        if applied is None and known.get("program") != agent_fingerprint():
+            continue
+        default = TABLE[name].default if name in TABLE else None
+        wanted, applied = (default if value is None else value for value in (wanted, applied))
+        if wanted != applied:
+            variable = f"cloudvip_{name}"
+            new, old = masked(variable, wanted), masked(variable, applied)
+            yield f"{variable} = {new!r}: on {node}, the cluster runs with {old!r}"
+
+
+def _value(name: str, values: Mapping[str, Any], node: str) -> object:
+    return _READERS[name](values, node) if name in _READERS else values.get(name)
 
 
 def _named(addresses: Mapping[str, str]) -> str:

@@ -23,6 +23,7 @@ class Setting(NamedTuple):
     :param choices: the allowed values of a string; empty allows any
     :param has_parser: whether a dedicated parser in `_model` validates the value and adds it to the model
     :param per_node: whether each node may have a value of its own
+    :param needs_site: whether only site.yml applies a change, so that vips.yml refuses it
     """
 
     default: Any
@@ -30,13 +31,12 @@ class Setting(NamedTuple):
     choices: tuple[str, ...] = ()
     has_parser: bool = False
     per_node: bool = False
+    needs_site: bool = True
 
 
-def setting(
-    default: Any, description: str, choices: tuple[str, ...] = (), has_parser: bool = False, per_node: bool = False
-) -> Any:
+def setting(default: Any, description: str, choices: tuple[str, ...] = (), **flags: bool) -> Any:
     """Return a dataclass field of `Settings` that carries the setting's definition for `TABLE`."""
-    row = Setting(default, description, choices, has_parser, per_node)
+    row = Setting(default, description, choices, **flags)
     return field(default_factory=lambda: copy.copy(default), metadata={"row": row})
 
 
@@ -67,8 +67,12 @@ class Settings:
         "The cloud in which the cluster runs, V(command) for any other provider, or V(none) for a plain network.",
         has_parser=True,
     )
-    command: object = setting("", "The absolute path on the controller of the script that moves VIPs.", has_parser=True)
-    command_secrets: object = setting({}, "The script's environment variables.", has_parser=True, per_node=True)
+    command: object = setting(
+        "", "The absolute path on the controller of the script that moves VIPs.", has_parser=True, needs_site=False
+    )
+    command_secrets: object = setting(
+        {}, "The script's environment variables.", has_parser=True, per_node=True, needs_site=False
+    )
     command_node_id: object = setting("", "The provider's ID or name of this node.", has_parser=True, per_node=True)
     command_packages: object = setting([], "The packages that the script needs.", has_parser=True)
     command_timeout: object = setting(20, "The seconds that the script may take to claim one VIP.", has_parser=True)
@@ -112,18 +116,21 @@ class Settings:
         "VIPs for which the playbook attaches VNICs. The same as O(node_vips), and each also has C(subnet_id), the "
         "OCID of its subnet.",
         has_parser=True,
+        needs_site=False,
     )
     generated_vips: object = setting(
         [],
         "VIPs that a program such as Terraform has written into the inventory. The cluster has them in addition to "
         "O(node_vips), where an entry with the same name or address replaces a generated one.",
         has_parser=True,
+        needs_site=False,
     )
     generated_pods: object = setting(
         [],
         "PODs that a program has written into the inventory, in addition to O(node_pods), where an entry with the "
         "same name or address replaces a generated one.",
         has_parser=True,
+        needs_site=False,
     )
     fencing: str = setting(
         "none",
@@ -145,6 +152,7 @@ class Settings:
         "The cloud in C(clouds.yaml) with the application credential with which the nodes fence each other. "
         "Only with C(cloudvip_fencing=openstack), which needs it.",
         has_parser=True,
+        needs_site=False,
     )
     fencing_tag: object = setting(
         "",
@@ -195,6 +203,7 @@ class Settings:
         "C(left), C(fenced), C(returned), C(maintenance_on) and C(maintenance_off). By default all but C(released), "
         "C(let_go) and the last two.",
         has_parser=True,
+        needs_site=False,
     )
     services: object = setting(
         [],
@@ -205,6 +214,7 @@ class Settings:
         "health check that counts only where the service runs. C(test) is a command that shows whether the "
         "service could start on a standby.",
         has_parser=True,
+        needs_site=False,
     )
     virtual_router_ids: object = setting(
         {},
@@ -212,6 +222,7 @@ class Settings:
         "subnet already uses the id that follows from the names of cluster and group. Only for the engine "
         "keepalived.",
         has_parser=True,
+        needs_site=False,
     )
 
     def of_nodes(self, name: str) -> dict[str, Any]:

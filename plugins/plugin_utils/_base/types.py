@@ -124,6 +124,7 @@ class Model(TypedDict, total=False):
     # Only with the user's script: the provider's ID of each node, the script's packages, and the driver's settings.
     node_ids: dict[str, str]
     packages: list[str]
+    command_rate_limit: int
     cloud_settings: dict[str, int]
     # The `claim_timeout` and the `audit_interval` that a slow or rate-limited cloud needs, in seconds.
     pace: dict[str, int]

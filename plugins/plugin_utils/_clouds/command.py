@@ -102,6 +102,7 @@ def _model_keys(settings: Settings, vips: int, problems: Problems) -> Model:
     return {
         "node_ids": _node_ids(settings, problems),
         "packages": packages,
+        "command_rate_limit": limit,
         "cloud_settings": {"timeout": timeout, "burst": burst, "per_hour": per_hour},
         # A node claims one VIP at a time, also across groups. The extra time allows for one retry.
         "pace": {"claim_timeout": timeout * (vips + 1), "audit_interval": math.ceil(2 * 3600 * vips / per_hour)},

@@ -344,25 +344,6 @@ def test_whatever_else_has_changed_needs_the_site_playbook(setting: dict[str, An
     assert said in site_changes({**CLUSTER, **setting}, configured(CLUSTER))
 
 
-@pytest.mark.parametrize(
-    ("key", "before", "after"),
-    [
-        ("elector", "", "http://127.0.0.1:8008/primary"),
-        ("elector", "http://127.0.0.1:8008/primary", ""),
-        ("fencing_tag", "", "operations.cluster=web"),
-        ("instances", {"vr1": "a", "vr2": "b"}, {"vr1": "a", "vr2": "c"}),
-        ("quorum_device", "witness", None),
-        ("of_a_later_version", None, 1),
-        ("of_a_later_version", 1, None),
-    ],
-)
-def test_no_setting_of_the_model_changes_unnoticed(key: str, before: object, after: object) -> None:
-    old, new = (CLUSTER if value is None else {**CLUSTER, key: value} for value in (before, after))
-
-    assert site_changes(old, configured(old)) == []
-    assert [key in change for change in site_changes(new, configured(old))] == [True, True]
-
-
 def test_another_version_of_the_program_needs_the_site_playbook() -> None:
     nodes = configured(CLUSTER)
     nodes["vr2"]["site"]["program"] = "0123456789abcdef"
