@@ -106,6 +106,10 @@ missing_users:
   returned: success
   type: list
   elements: str
+former_settings:
+  description: The value of each of O(settings) before the role first changed it. Empty if that is unknown.
+  returned: success
+  type: dict
 left:
   description: With O(state=absent), one line for each change that was not undone.
   returned: success
@@ -183,6 +187,9 @@ def main() -> None:
         changed=bool(removal.done),
         left=removal.leftovers,
         missing_users=[name for name in module.params["users"] if not has_user(name)],
+        former_settings={
+            key: record.entries["settings"].get(key, {}).get("before", "") for key in module.params["settings"]
+        },
         diff={"prepared": "".join(f"{step}\n" for step in removal.done)} if removal.done else [],
     )
 

@@ -32,21 +32,22 @@ class Node:
     def __init__(self, directory: Path) -> None:
         self.directory = directory
         self.namespace = f"cvnode-{os.getpid()}"
-        program = directory / "bin/sysctl"
-        program.parent.mkdir()
-        program.write_text(f'#!/bin/sh\nexec nsenter --net=/run/netns/{self.namespace} {shutil.which("sysctl")} "$@"\n')
-        program.chmod(0o755)
+        (directory / "bin").mkdir()
+        for name in ("sysctl", "ip"):
+            program = directory / "bin" / name
+            program.write_text(f'#!/bin/sh\nexec nsenter --net=/run/netns/{self.namespace} {shutil.which(name)} "$@"\n')
+            program.chmod(0o755)
 
     def sysctl(self, *arguments: str) -> list[str]:
         """What the kernel of the node says."""
         done = subprocess.run([self.directory / "bin/sysctl", *arguments], capture_output=True, text=True, check=True)
         return done.stdout.splitlines()
 
-    def play(self, *arguments: str, router: bool = True, entries: str = "forwarding") -> Played:
-        """Play the task files with these arguments of ansible-playbook."""
+    def play(self, *arguments: str, router: bool = True, entries: str = "forwarding", **model: str) -> Played:
+        """Play the task files with these arguments of ansible-playbook, and further keys of the model."""
         vips = [{"bindings": {NODE: {"interface": interface}}} for interface in INTERFACES]
         variables: dict[str, Any] = {
-            "node_model": {"router": router, "groups": [{"vips": vips}]},
+            "node_model": {"router": router, "groups": [{"vips": vips}], **model},
             "__node_kernel_file": {"src": "zz-cloudvip.conf.j2", "dest": str(self.directory / "zz-cloudvip.conf")},
             "__node_modules_file": {
                 "src": "modules.conf.j2",
@@ -109,6 +110,21 @@ def test_a_node_that_is_no_router_is_not_told_whether_to_forward(node: Node) -> 
     assert played.good, played.output
     assert node.sysctl(FORWARD, "net.ipv4.conf.all.rp_filter") == [f"{FORWARD} = 0", "net.ipv4.conf.all.rp_filter = 2"]
     assert node.play(router=False).changes == 0
+
+
+@pytest.mark.root
+@pytest.mark.parametrize(("before", "has_bridge", "after"), [("0", False, "0"), ("1", False, "1"), ("0", True, "1")])
+def test_a_former_router_forwards_as_it_did_before(node: Node, before: str, has_bridge: bool, after: str) -> None:
+    node.sysctl("--write", f"{FORWARD}={before}")
+    assert node.play().good
+    if has_bridge:
+        subprocess.run(["ip", "-n", node.namespace, "link", "add", "docker0", "type", "bridge"], check=True)
+
+    keeping = "--extra-vars=node_keep_settings=true"
+    played = node.play(keeping, router=False, entries="forwarding prune", forwarding="none")
+
+    assert played.good, played.output
+    assert node.sysctl("--values", FORWARD) == [after]
 
 
 def test_a_router_sends_no_redirects_from_the_interfaces_that_it_has() -> None:
