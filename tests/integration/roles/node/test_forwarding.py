@@ -69,6 +69,7 @@ def node(tmp_path: Path) -> Iterator[Node]:
     try:
         subprocess.run(["ip", "-n", node.namespace, "link", "add", INTERFACES[0], "type", "veth"], check=True)
         node.sysctl("--write", f"{FORWARD}=0", "net.ipv4.conf.all.rp_filter=1", f"{REDIRECT}=1")
+        node.sysctl("--write", "net.ipv4.conf.ens5/9.rp_filter=1")
         yield node
     finally:
         ns.delete(node.namespace)
@@ -109,6 +110,7 @@ def test_a_node_that_is_no_router_is_not_told_whether_to_forward(node: Node) -> 
 
     assert played.good, played.output
     assert node.sysctl(FORWARD, "net.ipv4.conf.all.rp_filter") == [f"{FORWARD} = 0", "net.ipv4.conf.all.rp_filter = 2"]
+    assert node.sysctl("--values", "net.ipv4.conf.ens5/9.rp_filter") == ["2"]
     assert node.play(router=False).changes == 0
 
 

@@ -1,24 +1,21 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Detect drift from the files, units, users and kernel settings that the roles have listed in the node's record."""
 
-import contextlib
 import hashlib
 import os
-import re
 from typing import Any, Dict, Iterator, List, Sequence
 
 from cloudvip.base.config import ConfigError, read
 from cloudvip.base.findings import PLAYBOOK, Finding, defect, ok
-from cloudvip.base.netdev import swap_dots_and_slashes
 from cloudvip.base.process import ProcessError, has_user
 from cloudvip.base.systemd import RUNNING, systemctl
 from cloudvip.engines.engine import STANDBY
 from cloudvip.engines.registry import ENGINES
+from cloudvip.report.doctor import kernel_settings
 from cloudvip.report.doctor.node import ExaminedNode
 
 RECORD = "/var/lib/cloudvip-record/record.json"
 _SUBJECT = "installation"
-_SETTING = re.compile(r"^([\w./-]+) = (.*)$", re.MULTILINE)
 _SECONDS = 5.0
 
 
@@ -61,20 +58,7 @@ def _file(path: str, digests: Sequence[str]) -> Iterator[Finding]:
     if digests and hashlib.sha256(content).hexdigest() not in digests:
         yield defect(path, "is not as the playbook has written it", PLAYBOOK)
     elif os.path.basename(os.path.dirname(path)) == "sysctl.d":
-        yield from _sysctl_drift(content.decode("utf-8", "replace"))
-
-
-def _sysctl_drift(text: str) -> Iterator[Finding]:
-    for key, wanted in _SETTING.findall(text):
-        # Ignore the settings of a missing interface, which links.py reports.
-        with contextlib.suppress(FileNotFoundError), open(
-            "/proc/sys/" + swap_dots_and_slashes(key), encoding="ascii"
-        ) as stream:
-            value = stream.read().strip()
-            if value != wanted:
-                yield defect(
-                    key, f"is {value} in the kernel, and the playbook has set {wanted}", f"sysctl -w {key}={wanted}"
-                )
+        yield from kernel_settings.differences(path, content.decode("utf-8", "replace"))
 
 
 def _units(units: Sequence[str]) -> Iterator[Finding]:

@@ -1,0 +1,92 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Compare a role's sysctl file with the kernel, and find the lines of other files that override it."""
+
+import fnmatch
+import glob
+import os
+import re
+from typing import Iterator, List, NamedTuple, Optional
+
+from cloudvip.base.findings import Finding, defect, warning
+from cloudvip.base.netdev import swap_dots_and_slashes
+
+_KERNEL = "/proc/sys/"
+# Of files with the same name, only the one in the first of these directories counts.
+_DIRECTORIES = ("/etc/sysctl.d", "/run/sysctl.d", "/usr/local/lib/sysctl.d", "/usr/lib/sysctl.d")
+# `sysctl -p`, `sysctl --system` and each start of tuned apply this file after all others. systemd-sysctl reads it only
+# through the link 99-sysctl.conf.
+_LAST = "/etc/sysctl.conf"
+_TUNED = "/etc/systemd/system/multi-user.target.wants/tuned.service"
+_ASSIGNMENT = re.compile(r"\s*-?(\w[^\s=]*)\s*=\s*(.*?)\s*")
+_ALIASES = {"net.ipv4.conf.all.forwarding": "net.ipv4.ip_forward"}
+# The VIPs do not depend on these, because each of their interfaces has a value of its own.
+_DISPENSABLE = ("net.ipv4.conf.all.rp_filter", "net.ipv4.conf.default.rp_filter")
+
+
+class _Line(NamedTuple):
+    """An assignment in a sysctl file. `key` has dots as separators, and may be a glob pattern."""
+
+    path: str
+    number: int
+    key: str
+    value: str
+
+    def __str__(self) -> str:
+        return f"line {self.number} of {self.path} ({self.key} = {self.value})"
+
+    def sets(self, key: str) -> bool:
+        # For systemd-sysctl, a pattern does not apply to a key that any file names.
+        return _ALIASES.get(self.key, self.key) == key or (self.path == _LAST and fnmatch.fnmatchcase(key, self.key))
+
+
+def differences(path: str, text: str) -> Iterator[Finding]:
+    """Report the settings of the file `path` that are not in force, or that another file would override."""
+    later = [line for each in _files_after(os.path.basename(path)) for line in _lines(each, _content(each))]
+    for own in _lines(path, text):
+        value = _content(_KERNEL + swap_dots_and_slashes(own.key)).strip()
+        last = next((line for line in reversed(later) if line.sets(own.key)), own)
+        # Ignore the settings of a missing interface, which links.py reports.
+        finding = _finding(own, value, last) if value else None
+        if finding:
+            yield finding
+
+
+def _finding(own: _Line, value: str, last: _Line) -> Optional[Finding]:
+    """Judge one setting. value: the kernel's; last: the line that wins when all files are loaded."""
+    is_overridden, is_needed = last.value != own.value, own.key not in _DISPENSABLE
+    if value != own.value:
+        text, remedy = (
+            f"is {value} in the kernel, and the playbook has set {own.value}",
+            f"sysctl -w {own.key}={own.value}",
+        )
+        if is_overridden:
+            text, remedy = f"{text}; {last} overrides that", f"delete that line, then: {remedy}"
+        return (defect if is_needed else warning)(own.key, text, remedy)
+    if not (is_overridden and is_needed):
+        return None
+    if last.path != _LAST or os.path.lexists(_TUNED):
+        return defect(own.key, f"has to be {own.value}, and {last} will override that at boot", "delete that line")
+    return warning(own.key, f"has to be {own.value}, and {last} would override that at sysctl -p", "delete that line")
+
+
+def _files_after(name: str) -> List[str]:
+    """Return the sysctl files that are applied after the one with this name, in their order."""
+    paths = {os.path.basename(path): path for each in reversed(_DIRECTORIES) for path in glob.glob(each + "/*.conf")}
+    return [*(paths[other] for other in sorted(paths) if other > name), _LAST]
+
+
+def _content(path: str) -> str:
+    try:
+        with open(path, encoding="utf-8", errors="replace") as stream:
+            return stream.read()
+    except OSError:
+        return ""
+
+
+def _lines(path: str, text: str) -> Iterator[_Line]:
+    for number, line in enumerate(text.split("\n"), 1):
+        found = _ASSIGNMENT.fullmatch(line)
+        if found:
+            key, value = found.groups()
+            # A key's first separator decides whether it is written with dots or with slashes.
+            yield _Line(path, number, swap_dots_and_slashes(key) if re.match(r"\w+/", key) else key, value)
