@@ -30,6 +30,14 @@ options:
     type: list
     elements: str
     default: []
+  former_interfaces:
+    description:
+      - Interfaces that were in O(interfaces) and are no longer needed.
+      - The module takes them out of the default zone, if that zone's permanent settings list them.
+    type: list
+    elements: str
+    default: []
+    version_added: "0.7.0"
   unload:
     description:
       - Whether to unload the policies whose text is empty. Their files must already be deleted.
@@ -130,12 +138,28 @@ class Firewalld:
         """Return whether a zone's runtime settings allow forwarding between its interfaces."""
         return '"forward" b true' in self.call(".zone", "getZoneSettings2", "s", zone)
 
-    def always_forwards(self, zone: str) -> bool:
-        """Return whether a zone's permanent settings allow forwarding between its interfaces."""
+    def _call_saved(self, zone: str, *words: str) -> str:
+        """Call a D-Bus method of a zone's permanent settings."""
         (path,) = firewalld.quoted_strings(
             self.run(*_CALL, f"{_PATH}/config", f"{_INTERFACE}.config", "getZoneByName", "s", zone)
         )
-        return '"forward" b true' in self.run(*_CALL, path, f"{_INTERFACE}.config.zone", "getSettings2")
+        return self.run(*_CALL, path, f"{_INTERFACE}.config.zone", *words)
+
+    def always_forwards(self, zone: str) -> bool:
+        """Return whether a zone's permanent settings allow forwarding between its interfaces."""
+        return '"forward" b true' in self._call_saved(zone, "getSettings2")
+
+    def unbind(self, interfaces: List[str]) -> List[str]:
+        """Take the interfaces out of the default zone, unless in check mode. Return a line for each change."""
+        where = self.zones()
+        saved = firewalld.list_setting(self._call_saved(where.default, "getSettings2"), "interfaces")
+        bound = [name for name in interfaces if name in saved]
+        for name in [] if self._module.check_mode else bound:
+            if name in where.interfaces.get(where.default, ()):
+                self.call(".zone", "removeInterface", "ss", where.default, name)
+            # If NetworkManager has the interface again, firewall-cmd would change its profile instead of the zone.
+            self._call_saved(where.default, "removeInterface", "s", name)
+        return [f"remove {name} from the zone {where.default}\n" for name in bound]
 
     def ingress(self, policy: str) -> List[str]:
         """Return the ingress zones of a loaded policy."""
@@ -208,6 +232,7 @@ def main() -> None:
         argument_spec={
             "policies": {"type": "dict", "required": True},
             "interfaces": {"type": "list", "elements": "str", "default": []},
+            "former_interfaces": {"type": "list", "elements": "str", "default": []},
             "unload": {"type": "bool", "default": False},
         },
         supports_check_mode=True,
@@ -266,8 +291,10 @@ def main() -> None:
             node.run("firewall-cmd", "--reload")
     left = [_KEPT.format(" and ".join(empty), harm)] if empty else []
     prepared = "".join(f"firewall-cmd {' '.join(command)}\n" for command in commands)
+    if module.params["former_interfaces"]:
+        prepared += "".join(node.unbind(module.params["former_interfaces"]))
     module.exit_json(
-        changed=bool(commands), commands=commands, closed_zones=closed, left=left, diff={"prepared": prepared}
+        changed=bool(prepared), commands=commands, closed_zones=closed, left=left, diff={"prepared": prepared}
     )
 
 

@@ -78,8 +78,10 @@ class FirewallPlanner(RolePlanner):
         """Return the traffic that the firewall must allow. With `keep_open`, include the traffic that it allows now."""
         task, (states, stored) = self.task, self._read_state()
         fact = task.variables["ansible_facts"].get("cloudvip_vnic", {})
-        kept = firewall_opening.active_opening(stored, fact, task.node) if keep_open else None
+        active = firewall_opening.active_opening(stored, fact, task.node)
+        kept = active if keep_open else None
         plan = firewall_opening.plan(self.model, task.node, states, bool(switch(self.input("pcs"))), kept)
+        plan["former_interfaces"] = firewall_opening.former_interfaces(active, plan["interfaces"], fact)
         priority = firewall_opening.ports_priority(task.variables["ansible_facts"])
         return {**plan, "ports_priority": priority, "firewalld_runs": states[_FIREWALLD] == "active"}
 

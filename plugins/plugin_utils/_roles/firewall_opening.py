@@ -81,6 +81,15 @@ def plan(model: Model, node: str, states: Mapping[str, str], pcs: bool, kept: Op
     }
 
 
+def former_interfaces(active: Opening, routed: Sequence[str], fact: Mapping[str, Any]) -> list[str]:
+    """Return the interfaces that the role has put into firewalld's default zone, and that are no longer `routed`.
+
+    Only those that cloudvip has configured count, because the zone of any other one may be the user's choice.
+    """
+    own = {each["interface"] for each in fact.get("vnics", ()) if each.get("owned")}
+    return [name for name in active.interfaces if name in own and name not in routed]
+
+
 def ports_priority(facts: Mapping[str, Any]) -> int:
     """Return the priority of firewalld's policy for the VIPs' ports: after the zones' rules, where that is possible.
 

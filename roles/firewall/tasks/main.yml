@@ -33,6 +33,7 @@
   cloudvip.ha.firewalld_policies:
     policies: "{{ __firewall_policies }}"
     interfaces: "{{ __firewall_plan.interfaces }}"
+    former_interfaces: "{{ __firewall_plan.former_interfaces }}"
   when: __firewall_has_firewalld and (__firewall_plan.firewalld_runs or not ansible_check_mode)
 
 - name: Warn that the firewall allows all forwarded traffic, and show how to restrict it

@@ -31,7 +31,10 @@ if arguments[0] == "call":
     elif "getZoneByName" in arguments:
         print('o "/org/fedoraproject/FirewallD1/config/zone/0"')
     elif "getZoneSettings2" in arguments or "getSettings2" in arguments:
-        print('a{{sv}} 1 "forward" b true')
+        print('a{{sv}} 2 "forward" b true "interfaces" as 2 "near" "far"')
+    elif "removeInterface" in arguments:
+        with (home / "calls").open("a") as calls:
+            print("removeInterface", arguments[-1], file=calls)
     elif arguments[-1] == "getPolicies":
         print("as", quoted([policy.name for policy in home.iterdir() if policy.name.startswith(("allow", "cloudvip"))]))
     else:
@@ -256,6 +259,19 @@ def test_firewalld_is_not_reloaded_and_what_is_open_stays_so(firewalld: Host) ->
         assert bound == [zone, f"--permanent {zone}"]
         assert [policies(firewalld, present=False, interfaces=())["changed"] for _ in range(2)] == [True, False]
         assert (firewalld.root / "in-force/allow-host-ipv6").read_text() == IPV6
+
+
+def test_the_interface_of_a_removed_pod_leaves_its_zone_after_the_switch(firewalld: Host) -> None:
+    facts = {"cloudvip_vnic": {"vnics": [{"interface": name, "owned": True} for name in ("near", "far")]}}
+    model = {"groups": [{"vips": [{"bindings": {NODE: {"interface": "near"}}}]}]}
+    removed = []
+    with firewalld.make():
+        firewalld.play("main")
+        for entries in ("main", "main close"):
+            firewalld.play(entries, model=model, ansible_facts=facts, firewall_keep_open=True)
+            removed.append({call for call in calls(firewalld) if call.startswith("removeInterface")})
+
+    assert removed == [set(), {"removeInterface far"}]
 
 
 def test_for_a_router_between_zones_firewalld_is_reloaded_if_that_closes_nothing(firewalld: Host) -> None:

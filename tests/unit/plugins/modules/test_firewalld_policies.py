@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Whether firewalld may be reloaded."""
+"""Whether firewalld may be reloaded, and which interfaces leave their zone."""
 
 import pytest
 from ansible_collections.cloudvip.ha.plugins.modules.firewalld_policies import Firewalld
@@ -53,3 +53,32 @@ def test_beside_oracles_passthroughs_only_the_rules_of_others_are_lost(version, 
         )
 
     assert [line.split()[0] for line in Firewalld(module).lost_by_reload()] == (["1"] if foreign else [])
+
+
+class Bus:
+    """A firewalld whose default zone has `gone` only permanently, and `automatic` only at runtime."""
+
+    def __init__(self, check_mode):
+        self.check_mode, self.removed = check_mode, []
+
+    def run_command(self, argv, **_):
+        method, *words = argv[5:]
+        if method == "removeInterface":
+            self.removed.append((argv[4].partition("FirewallD1.")[2], words[-1]))
+        answers = {
+            "getDefaultZone": 's "public"',
+            "getActiveZones": 'a{sa{sas}} 2 "dmz" 1 "interfaces" 1 "moved" "public" 1 "interfaces" 2 "pod" "automatic"',
+            "getZoneByName": 'o "/zone/0"',
+            "getSettings2": 'a{sv} 2 "interfaces" as 3 "pod" "gone" "stays" "forward" b true',
+        }
+        return 0, answers.get(method, ""), ""
+
+
+@pytest.mark.parametrize("check_mode", [False, True])
+def test_a_former_interface_leaves_only_the_default_zone_and_only_if_it_was_saved_there(check_mode):
+    bus = Bus(check_mode)
+
+    changes = Firewalld(bus).unbind(["pod", "gone", "automatic", "moved"])
+
+    assert changes == ["remove pod from the zone public\n", "remove gone from the zone public\n"]
+    assert bus.removed == ([] if check_mode else [("zone", "pod"), ("config.zone", "pod"), ("config.zone", "gone")])

@@ -12,7 +12,9 @@ import yaml
 from ansible_collections.cloudvip.ha.plugins.module_utils import _firewalld as firewalld
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines import ENGINES
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._roles.firewall_opening import (
+    Opening,
     active_opening,
+    former_interfaces,
     plan,
     ports_priority,
     rich_rules,
@@ -193,3 +195,9 @@ def test_a_cluster_without_ports_stores_what_older_versions_stored() -> None:
 
 def test_the_message_for_an_unknown_firewall_names_the_ports_of_vips() -> None:
     assert planned("external", {}, groups=SHOP)["needed"] == "from ::/0 to 2001:db8::50: tcp 80-81"
+
+
+def test_only_an_interface_that_cloudvip_has_configured_and_no_longer_routes_leaves_its_zone():
+    vnics = [{"interface": name, "owned": name != "theirs"} for name in ("kept", "pod", "theirs", "never")]
+
+    assert former_interfaces(Opening(interfaces=["kept", "pod", "theirs"]), ["kept"], {"vnics": vnics}) == ["pod"]
