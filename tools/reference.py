@@ -75,6 +75,7 @@ VIP = {
     "public_ip": "bool | | `true` creates a public IP for the VIP, `false` deletes it. If unset, nothing changes.",
     "routes": "list | `[]` | [Routes](inventory.md#routes) of the cloud whose next hop is the VIP.",
     "ports": "list | `[]` | [Ports](inventory.md#ports) to open for the VIP's clients.",
+    "mtu": "int | | The [MTU](interfaces.md#mtu) of the VIP's interface, unless that is the nodes' primary one.",
     "networks": "list | `[]` | Networks that [routers](routers.md) reach through the VIP's subnet.",
     "snat": "bool | `false` | Whether packets forwarded into the subnet get the VIP as their source.",
     "isolated": "bool | `false` | Whether traffic to other isolated subnets is blocked.",

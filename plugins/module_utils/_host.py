@@ -94,12 +94,13 @@ class Host(NamedTuple):
         """Return the keys of an interface's fact that say what a reboot would lose. Empty values are omitted."""
         is_transient = own in self.persistence.transient and mac not in self.configured
         unmanaged = self.persistence.unmanaged.intersection(self.addresses.get(name, ()))
+        entry = self.configured.get(mac, {})
         fact = {
             "transient": is_transient,
             "transient_routes": is_transient and list(self.persistence.routes.get(name, ())),
             "has_profile": is_transient and name in self.persistence.connected,
             "further_addresses": sorted(unmanaged - {own, *self.vips}),
-            "mtu": self.mtus.get(name) if is_transient else self.configured.get(mac, {}).get("mtu"),
+            "mtu": self.mtus.get(name) if is_transient else entry.get("default_mtu", entry.get("mtu")),
         }
         return {key: value for key, value in fact.items() if value}
 

@@ -188,7 +188,8 @@ ansible_facts:
               elements: str
             mtu:
               version_added: 0.6.0
-              description: The MTU of a C(transient) interface, or the one that cloudvip has configured.
+              description: The MTU of a C(transient) interface, or the one that cloudvip configures unless a VIP
+                has C(mtu).
               returned: for these interfaces
               type: int
             network_file:

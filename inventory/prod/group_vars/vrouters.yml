@@ -80,6 +80,7 @@ cloudvip_vips:
 #     prefix: 28
 #     subnet_id: ocid1.subnet.oc1.iad.bbbb
 #     nsg_ids: [ocid1.networksecuritygroup.oc1.iad.cccc]  # optional: groups of yours for the new VNICs
+#     mtu: 1500  # optional: for customers behind a VPN
 
 # Health checks, which the standbys have to pass too. If a check fails on the holder, the VIPs
 # move to a node on which all checks pass. Do not check a service of cloudvip_services here: it

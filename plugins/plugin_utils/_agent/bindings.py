@@ -23,6 +23,12 @@ def vip_interfaces(model: Model, node: str) -> list[str]:
     return sorted({binding["interface"] for group in model["groups"] for _vip, binding in bound_vips(group, node)})
 
 
+def interface_mtus(model: Model, node: str) -> dict[str, int]:
+    """Map the node's own address on each interface whose VIPs have the key `mtu` to that MTU."""
+    bound = (each for group in model["groups"] for each in bound_vips(group, node))
+    return {binding["primary"]: vip["mtu"] for vip, binding in bound if "mtu" in vip}
+
+
 def routed_networks(model: Model) -> list[str]:
     """Return the destinations of all VIPs' `networks`."""
     return [
@@ -46,7 +52,11 @@ def configured_interfaces(
             routed += [route["destination"] for route in vip.get("routes", ())]
             vips.setdefault((binding["vnic_id"], binding["interface"]), []).append(vip["address"])
     found = interfaces(ports, vips, model["router"], cloud_of(model).has_ports, routed_networks(model), routed)
-    return {**found, "router": model["router"]}
+    mtus = interface_mtus(model, node)
+    for own in (each for each in found["interfaces"] if each["address"] in mtus):
+        # A later run reads `default_mtu` from the node, to go back to it.
+        own.update(mtu=mtus[own["address"]], default_mtu=own["mtu"])
+    return {**found, **({"mtus": mtus} if mtus else {}), "router": model["router"]}
 
 
 def neighbours(model: Model, node: str) -> dict[str, dict[str, str]]:

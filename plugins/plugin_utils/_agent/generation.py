@@ -16,7 +16,7 @@ from typing import Any, TypedDict
 from .._base.types import Model
 from .._clouds import cloud_of
 from .bindings import bound_vips
-from .site import vip_ports
+from .site import vip_mtus, vip_ports
 
 # The model's keys that go into the digest besides the groups. With stale values, a node would fail over wrongly.
 _SERVING = (
@@ -69,6 +69,8 @@ def _digest(model: Model) -> str:
     serving = {key: value for key, value in model.items() if key in _SERVING and value}
     if ports := vip_ports(model):
         serving["ports"] = ports
+    if mtus := vip_mtus(model):
+        serving["mtus"] = mtus
     if "services" in serving:
         # An agent's timeouts are only in the CIB, which a returning node gets from its peers. The rest only reports.
         ignored = {"timeouts", "test", "files"}

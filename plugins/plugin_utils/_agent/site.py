@@ -26,7 +26,9 @@ _READERS: Mapping[str, Callable[[Mapping[str, Any], str], object]] = {
     "command_timeout": lambda values, _node: values.get("cloud_settings", {}).get("timeout"),
     "elector": lambda values, node: values.get("electors", {}).get(node, values.get("elector")),
     "elector_tls": lambda values, node: values.get("elector_tls", {}).get(node),
-    "fence_device": lambda values, node: {"agent": agent} if (agent := values.get("fence_agents", {}).get(node)) else None,
+    "fence_device": lambda values, node: (
+        {"agent": agent} if (agent := values.get("fence_agents", {}).get(node)) else None
+    ),
     "forwarding": lambda values, _node: "auto" if values.get("forwarding") == "kept" else values.get("forwarding"),
 }
 # The model's keys that `site` stores unchanged.
@@ -65,7 +67,13 @@ def site(model: Model, node: str) -> dict[str, Any]:
         **({"has_routes": True} if model.get("has_routes") else {}),
         **({"behind": routing_summary(model)} if "routing" in model else {}),
         **({"ports": ports} if (ports := vip_ports(model)) else {}),
+        **({"mtus": mtus} if (mtus := vip_mtus(model)) else {}),
     }
+
+
+def vip_mtus(model: Model) -> dict[str, int]:
+    """Return the `mtu` of each VIP that has one, by the VIP's address."""
+    return {vip["address"]: vip["mtu"] for group in model.get("groups", ()) for vip in group["vips"] if "mtu" in vip}
 
 
 def vip_ports(model: Model) -> list[PortAtVip]:

@@ -61,6 +61,8 @@ class ModelVip(TypedDict, total=False):
     routes: list[ModelRoute]
     # The key is missing if the VIP opens no port.
     ports: list[ModelPort]
+    # The MTU of the VIP's interface. The key is missing if the inventory has none.
+    mtu: int
     # The VIP's interface on each node, by node name.
     bindings: dict[str, Binding]
     # The interface of a VIP that is outside all of the nodes' subnets. Other VIPs lack this key.

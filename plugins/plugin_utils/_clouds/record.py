@@ -36,6 +36,7 @@ class CloudRecord:
     :param vip_keys: the keys of ``cloudvip_vips`` that only some clouds have
     :param pods: whether the playbook can attach interfaces for ``cloudvip_pods``
     :param most_vips: how many VIPs an interface can hold, by the version of IP
+    :param largest_mtu: the largest MTU that its networks carry
     :param check: validates the cloud's settings. It is also called for clusters in other clouds
     :param model_keys: given the number of VIPs, validates the cloud's settings and returns its keys of the model
     :param runs_script: whether the nodes get the user's script and its secrets, which the trial tests on new nodes too
@@ -69,6 +70,7 @@ class CloudRecord:
     vip_keys: tuple[str, ...] = ()
     pods: bool = False
     most_vips: Mapping[int, int] = field(default_factory=dict)
+    largest_mtu: int = 65535
     check: Callable[[Settings, Tags, Problems], None] = lambda _settings, _tags, _problems: None
     model_keys: Callable[[Settings, int, Problems], Model] = lambda _settings, _vips, _problems: {}
     runs_script: bool = False

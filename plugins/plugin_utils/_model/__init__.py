@@ -20,6 +20,7 @@ from .elector import parse_elector
 from .failback import parse_failback
 from .fencing import parse_fencing
 from .linger import linger_of
+from .mtu import check_mtus
 from .notify import parse_hooks
 from .ports import Port, bind, check_capacity, check_ipv6, is_routed, is_unattached, only_of_absent_pods, read_ports
 from .quorum import check_quorum_device
@@ -73,6 +74,7 @@ def build(raw: object, settings: Settings) -> Model:
     bindings = {vip.name: bind(vip, ports, settings.predicted, network, problems) for vip in vips}
     check_capacity(vips, bindings, settings, problems)
     check_ipv6(vips, bindings, settings, problems)
+    check_mtus([*vips, *unattached], bindings, ports, problems)
     present = [vip for vip in vips if vip.state == "present"]
     routing = routing_of(present, bindings, ports, settings, all_valid, problems)
     cloud_keys = network.model_keys(settings, len(present), problems)
@@ -232,6 +234,7 @@ def _as_data(vip: VipEntry, bindings: Mapping[str, Port]) -> ModelVip:
         **({"nsg_ids": list(vip.nsg_ids)} if vip.nsg_ids else {}),
         "routes": [{"route_table_id": r.route_table_id, "destination": str(r.destination)} for r in vip.routes],
         **({"ports": list(vip.ports)} if vip.ports else {}),
+        **({"mtu": vip.mtu} if vip.mtu else {}),
         "group": vip.group,
         **routed,
         "bindings": {

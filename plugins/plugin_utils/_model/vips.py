@@ -17,6 +17,7 @@ from .._base.values import switch
 from .._clouds import CLOUDS, cloud_named
 from .addresses import Address, read_address
 from .generated import combine
+from .mtu import read_mtu
 from .networks import ROUTER_KEYS, RouterSettings, parse_router_settings
 from .open_ports import parse_open_ports
 from .routes import CloudRoute, check_ocid, parse_routes, read_defined_tags, read_nsg_ids, read_tags
@@ -37,6 +38,7 @@ VIP_KEYS = (
     "public_ip",
     "routes",
     "ports",
+    "mtu",
     *ROUTER_KEYS,
 )
 REQUIRED_KEYS = {
@@ -77,6 +79,7 @@ class VipEntry:
     public_ip: bool | None
     routes: tuple[CloudRoute, ...]
     ports: tuple[ModelPort, ...]
+    mtu: int | None
     router_settings: RouterSettings
     subnet_id: str | None
     nsg_ids: tuple[str, ...]
@@ -167,6 +170,7 @@ def parse_vip(
     # The IP version of `from` depends on the address.
     ports = parse_open_ports(given.get("ports"), f"{label}.ports", version, problems) if address else ()
     nsg_ids = read_nsg_ids(given.get("nsg_ids"), f"{label}.nsg_ids", bool(ports), problems)
+    mtu = read_mtu(given["mtu"], f"{label}.mtu", cloud, problems) if "mtu" in given else None
     if len(problems.messages) > before or address is None:
         return None
     return VipEntry(
@@ -185,6 +189,7 @@ def parse_vip(
         public_ip=public_ip,
         routes=routes,
         ports=ports,
+        mtu=mtu,
         router_settings=router_settings,
         subnet_id=given.get("subnet_id"),
         nsg_ids=nsg_ids,

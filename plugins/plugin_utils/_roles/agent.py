@@ -47,7 +47,9 @@ class AgentPlanner(RolePlanner):
         return {
             **plan.features(model, fact, task.variable),
             "config": config,
-            "needs_timer": bool(config["interfaces"] or config["shared_interfaces"] or gets_ocid_rules),
+            "needs_timer": bool(
+                config["interfaces"] or config["shared_interfaces"] or "mtus" in config or gets_ocid_rules
+            ),
             "network": network.plan(model, node, fact, keep_retired=not is_released),
             "new_interfaces": network.new_interfaces(model, node, fact),
             "services": plan.services(model, fact),

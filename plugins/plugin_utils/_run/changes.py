@@ -10,7 +10,7 @@ from collections.abc import Collection, Iterable, Iterator, Mapping
 from typing import Any
 
 from .._agent.network import taken_over
-from .._agent.site import ocf_services, routing_summary, service_digests, vip_ports
+from .._agent.site import ocf_services, routing_summary, service_digests, vip_mtus, vip_ports
 from .._base.types import Model
 from .._model.absence import is_same_machine
 from .new_address import old_address
@@ -109,6 +109,7 @@ def _settings(model: Model, facts: Data) -> Iterator[str]:
     yield from (f"{text} changed" for key, text in _KEYS.items() if site and site.get(key) != model.get(key))
     yield from _vips(model, facts)
     yield from _listed("port", _ports(site.get("ports", ())), _ports(vip_ports(model)), "opened", "closed")
+    yield from _mtus(site.get("mtus", {}), vip_mtus(model))
     if "groups" in site:
         yield from _listed("VIP group", site["groups"], (group["name"] for group in model["groups"]))
     yield from _routing(site.get("behind") or routing_summary({}), routing_summary(model))
@@ -141,6 +142,11 @@ def _vips(model: Model, facts: Data) -> Iterator[str]:
 
 def _ports(ports: Iterable[Data]) -> list[str]:
     return ["{ports}/{protocol} of {address} for {source}".format_map(port) for port in ports]
+
+
+def _mtus(had: Mapping[str, int], wanted: Mapping[str, int]) -> Iterator[str]:
+    yield from (f"mtu of VIP {vip} set to {mtu}" for vip, mtu in wanted.items() if had.get(vip) != mtu)
+    yield from (f"mtu of VIP {vip} removed" for vip in had if vip not in wanted)
 
 
 def _routing(had: Data, wanted: Data) -> Iterator[str]:

@@ -10,7 +10,8 @@ from typing import Any
 from urllib.parse import urlsplit
 
 from ...module_utils._maintenance import MAINTENANCE_FILE
-from .._agent import fapolicyd, hooks, kernel_modules
+from .._agent import fapolicyd, hooks, kernel_modules, link_limits
+from .._agent.bindings import interface_mtus
 from .._agent.routing import diverted_route_problems
 from .._base.action import Action
 from .._base.problems import RefusalError
@@ -69,6 +70,12 @@ def _kernel(task: Action, model: Model) -> None:
             raise RefusalError(problem)
 
 
+def _mtus(task: Action, model: Model) -> None:
+    """Refuse an `mtu` that the VIP's interface cannot take."""
+    if interface_mtus(model, task.node):
+        refuse(link_limits.mtu_problems(model, task.node, task.command(link_limits.COMMAND)["stdout"]))
+
+
 def _maintenance(task: Action, model: Model) -> None:
     """Refuse to change the engine of a node in maintenance: the new engine would put it into service."""
     site = task.variables["ansible_facts"].get("cloudvip_vnic", {}).get("site") or {}
@@ -116,6 +123,7 @@ def check_model_on_node(task: Action, *, model: Model, probes_neighbours: bool) 
     _elector(task, model)
     refuse_blocking_routes(task, model=model)
     _kernel(task, model)
+    _mtus(task, model)
     _maintenance(task, model)
     if probes_neighbours:
         refuse_used_addresses(task, model=model)

@@ -10,4 +10,4 @@
 # `cloudvip interfaces apply` is idempotent, so it runs even without drift, to repair manual changes.
 - name: Repair the addresses, routing tables and rules of the interfaces that cloudvip configures
   ansible.builtin.include_tasks: addresses.yml
-  when: __vip_agent_plan.config.interfaces | length > 0
+  when: __vip_agent_plan.config.interfaces | length > 0 or 'mtus' in __vip_agent_plan.config

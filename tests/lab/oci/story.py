@@ -132,6 +132,7 @@ ORACLE = Recipe(
 _POD_WITH_CUSTOMER = {
     **NEW_POD,
     "subnet_id": ocid("subnet", "pod3"),
+    "mtu": 1500,
     "networks": [{"name": "customer3", "destination": "172.16.3.0/24"}],
     "routes": [{"route_table_id": ocid("routetable", "customer3"), "destination": VENDOR_NETWORK}],
 }

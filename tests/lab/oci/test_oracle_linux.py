@@ -22,6 +22,14 @@ def pod_addresses(cluster):
     return [address for node in cluster.nodes for address in cluster.lab.addresses(node) if address.startswith("10.")]
 
 
+def mtus(cluster):
+    """Return the MTU of each node's VNICs, of which the new POD's is the last."""
+    return [
+        [int(cluster.sh(node.name, f"cat /sys/class/net/{vnic.interface}/mtu")) for vnic in node.vnics]
+        for node in cluster.control.status().nodes
+    ]
+
+
 @builds(ORACLE)
 def test_the_first_run_serves_the_vips_and_the_customer(cluster, lab):
     assert pod_addresses(cluster) == []
@@ -54,6 +62,7 @@ def test_a_pod_is_served_with_the_rules_that_its_run_prints_and_the_others_lose_
 
     assert lab.holders()[POD3] == holder
     assert is_served_by(cluster, holder)
+    assert mtus(cluster) == [[9000, 9000, 9000, 1500]] * 2
 
 
 @on(WITH_POD)
@@ -61,6 +70,8 @@ def test_the_standby_reboots_without_loss_and_could_take_over(cluster):
     with without_loss(cluster):
         cluster.reboot(cluster.standby)
         cluster.wait_until_well()
+
+    assert mtus(cluster) == [[9000, 9000, 9000, 1500]] * 2
 
 
 @on(WITH_POD)

@@ -76,6 +76,7 @@ CLOUD = CloudRecord(
     routes_addresses=True,
     route_table="rtb-",
     vip_keys=("display_name", "tags", "public_ip", "routes"),
+    largest_mtu=9001,
     identity=lambda inputs: ("cloudvip.ha.ec2_facts", {"metadata_url": _metadata_url(inputs)}),
     on_node=_on_node,
     node_settings=_node_settings,

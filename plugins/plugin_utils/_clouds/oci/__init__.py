@@ -37,6 +37,7 @@ CLOUD = CloudRecord(
     pods=True,
     # A VNIC holds 64 IPv4 addresses, its own included, and 32 IPv6 addresses.
     most_vips={4: 63, 6: 32},
+    largest_mtu=9000,
     check=fencing.check,
     identity=lambda inputs: ("cloudvip.ha.vnic_facts", {"cloud": "oci", "metadata_url": inputs("node_metadata_url")}),
     on_node=private_ips.on_node,

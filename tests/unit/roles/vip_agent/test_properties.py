@@ -15,6 +15,7 @@ from cloudvip.base import interfaces, netdev, packet_filter, transport
 from cloudvip.base.config import ConfigError, Reader, read
 from cloudvip.base.errors import CloudError
 from cloudvip.base.model import LinkState, Observation, Operation, Outcome, Presence, Vip, decide
+from cloudvip.base.mtu import Mtus
 from cloudvip.base.process import ProcessError
 from cloudvip.base.state import State
 from cloudvip.base.systemd import Unit
@@ -306,6 +307,7 @@ CONFIG = {
     "services": {"main": [{"unit": "web"}]},
     "interfaces": [{**INTERFACE, "mtu": 1500}],
     "shared_interfaces": [{**INTERFACE, "ipv6_subnet": "2001:db8::/64"}],
+    "mtus": {"10.0.0.5": 1500},
 }
 
 
@@ -314,6 +316,7 @@ def test_any_configuration_is_understood_or_refused():
         with contextlib.suppress(ConfigError):
             config = config_file.parse(data, "config.json")
             interfaces.vip_interfaces(config.file)
+            Mtus(config.file, State())
             services.configured_services(config.file, "main")
 
 

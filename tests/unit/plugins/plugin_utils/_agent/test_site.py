@@ -2,7 +2,6 @@
 """The guard of vips.yml: it refuses a change of the settings that need site.yml, and of nothing else."""
 
 import json
-import re
 
 import pytest
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent.site import site, site_changes
@@ -10,20 +9,21 @@ from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.settings import 
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._model import build
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._model.vips import POD_KEYS
 
+from tests.unit.interpreter import ROOT
 from tests.unit.plugins.plugin_utils._model.test_routing import CUSTOMER, TRANSIT, vnics
 
 NODES = ["n0", "n1"]
 VIPS = [{**TRANSIT, "preferred_node": "n0"}, {"name": "inner", "address": "10.1.0.100/24"}]
 POD = {"name": "pod", "address": "10.1.0.101/24", "subnet_id": "ocid1.subnet.oc1..a"}
 NEW_POD = {**POD, "address": "10.2.0.100/24"}
-SCRIPT = {"cloud": "command", "command": "/bin/zcat"}
+SCRIPT = {"cloud": "command", "command": str(ROOT / "playbooks/files/hetzner-floating-ip")}
 EXTERNAL = {"engine": "external", "elector": "https://127.0.0.1:8008/primary"}
-DEVICE = {"agent": "fence_ipmilan", "options": {"ip": "192.0.2.1"}}
+DEVICES = {node: {"agent": "fence_ipmilan", "options": {"ip": f"192.0.2.1{n}"}} for n, node in enumerate(NODES)}
 # For each setting that has a parser or needs other settings: those other settings, and a new value.
 CHANGES = {
     "engine": ({}, "keepalived"),
     "cloud": ({}, "none"),
-    "command": (SCRIPT, "/bin/gunzip"),
+    "command": (SCRIPT, str(ROOT / "tools/in-lab")),
     "command_secrets": (SCRIPT, {"TOKEN": "secret"}),
     "command_node_id": (SCRIPT, {"n0": "4711", "n1": "4712"}),
     "command_packages": (SCRIPT, ["jq"]),
@@ -35,7 +35,10 @@ CHANGES = {
     "generated_vips": ({}, [{"name": "more", "address": "10.0.0.101/24"}]),
     "generated_pods": ({}, [NEW_POD]),
     "fencing": ({}, "oci"),
-    "fence_device": ({"fencing": "devices", "fence_device": DEVICE}, {**DEVICE, "agent": "fence_redfish"}),
+    "fence_device": (
+        {"fencing": "devices", "fence_device": DEVICES},
+        {node: {**device, "agent": "fence_redfish"} for node, device in DEVICES.items()},
+    ),
     "fencing_cloud": ({"cloud": "openstack", "fencing": "openstack", "fencing_cloud": "one"}, "two"),
     "fencing_tag": ({"fencing": "oci"}, "operations.cluster=web"),
     "quorum_device": ({}, "witness"),
@@ -60,6 +63,7 @@ KEYS = {
     "public_ip": True,
     "routes": [{"route_table_id": "ocid1.routetable.oc1..a", "destination": "172.16.0.0/16"}],
     "ports": [{"port": 443, "from": "0.0.0.0/0"}],
+    "mtu": 1500,
     "networks": [CUSTOMER],
     "snat": True,
     "isolated": True,
@@ -70,9 +74,8 @@ KEYS = {
 
 def model(vips=VIPS, cluster="routers", instance="first", **settings):
     facts = {node: {"vnics": vnics(n), "instance_id": f"{instance}-{node}"} for n, node in enumerate(NODES)}
-    if node_ids := settings.pop("command_node_id", None):
-        settings["differing"] = {"command_node_id": node_ids}
-    return build(vips, Settings(cluster, NODES, facts, predicted=True, **settings))
+    differing = {name: settings.pop(name) for name in ("command_node_id", "fence_device") if name in settings}
+    return build(vips, Settings(cluster, NODES, facts, predicted=True, differing=differing, **settings))
 
 
 def configured(applied):
@@ -144,7 +147,7 @@ def test_an_earlier_version_is_refused_for_the_version_and_for_the_settings_that
 
     lines = site_changes(model(give_way=False, pods=[NEW_POD]), nodes)
 
-    assert [line for line in lines if re.search(r"\bn1\b", line)] == [
+    assert [line for line in lines if "n1" in line] == [
         "cloudvip_profile = 'balanced': on n1, the cluster runs with 'fast'",
         "n1 has the program of another version of this playbook",
     ]

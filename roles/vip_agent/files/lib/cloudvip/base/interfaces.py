@@ -514,11 +514,17 @@ class InterfaceConfigurator(Ip):
             return []
         return [f"nft {'replace' if chains else 'delete'} table {replies.TABLE}"]
 
-    def apply(self, desired: Sequence[VipInterface], seconds: float) -> List[str]:
+    def apply(
+        self,
+        desired: Sequence[VipInterface],
+        seconds: float,
+        mtu_commands: Callable[[KernelState], List[str]] = lambda _current: [],
+    ) -> List[str]:
         """Bring the kernel to the desired state, and return the commands that were run; see as_command().
 
         seconds: how long to wait for missing interfaces, which may appear late at boot. The others are configured at
             once.
+        mtu_commands: returns the commands for the VIPs' key `mtu`; see Mtus.prepare().
         Raises NetdevError if differences remain, after applying all that it can.
         """
         deadline = Deadline(self._clock, seconds)
@@ -529,7 +535,9 @@ class InterfaceConfigurator(Ip):
             current = self.read()
             # Mark connections before the routes change, so that no reply takes the wrong interface meanwhile.
             done += self._put_reply_table(desired, current)
-            lines = plan(desired, current)
+            planned = plan(desired, current)
+            mtus = [line for line in mtu_commands(current) if line not in planned]
+            lines = mtus + planned
             if lines and lines != tried:
                 # `ip` infers the address family of a route, but needs -6 for an IPv6 rule.
                 ipv6 = [line for line in lines if line.startswith("rule ") and ":" in line]
@@ -540,7 +548,7 @@ class InterfaceConfigurator(Ip):
                 self._clock.sleep(_PAUSE)
             else:
                 break
-        wrong = differences(desired, current)
+        wrong = [f"not done: ip {line}" for line in mtus] + differences(desired, current)
         if wrong:
             raise NetdevError("; ".join(wrong) + problem)
         return done

@@ -206,16 +206,17 @@ def run_interfaces(call: Invocation) -> int:
         reply_table_differences,
         vip_interfaces,
     )
+    from cloudvip.base.mtu import Mtus
 
     mover, options, output = call.mover, call.options, call.output
     config = mover.config()
-    desired = vip_interfaces(config.file)
+    desired, mtus = vip_interfaces(config.file), Mtus(config.file, mover.state)
     interfaces = InterfaceConfigurator(mover.clock)
     if options.action == "apply":
         if options.periodic and mover.maintenance.in_force() and mover.state.read(_APPLIED) is not None:
             return 0
         mover.state.write(_APPLIED, {})
-        lines = interfaces.apply(desired, _INTERFACES_SECONDS)
+        lines = interfaces.apply(desired, _INTERFACES_SECONDS, mtus.prepare)
         if config.router:
             lines += interfaces.delete_oci_utils_rules({v.address for g in config.groups.values() for v in g.vips})
         if interfaces.reply_table_error:
@@ -232,7 +233,7 @@ def run_interfaces(call: Invocation) -> int:
         own_table = f" with table {interface.vip_table}" if interface.via_main_table else ""
         if interface.mtu or vips:
             output.write(f"{name}: {what} {interface.table}, VIPs {vips}{own_table}\n")
-    wrong = differences(desired, current) + reply_table_differences(desired, current)
+    wrong = differences(desired, current) + mtus.differences(current) + reply_table_differences(desired, current)
     output.write("".join(f"{text}\n" for text in wrong))
     return 1 if wrong else 0
 

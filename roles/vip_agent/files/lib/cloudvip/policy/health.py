@@ -17,6 +17,7 @@ from cloudvip.base.fitness import (
 )
 from cloudvip.base.generation import generation_of
 from cloudvip.base.interfaces import InterfaceConfigurator, as_command, vip_interfaces
+from cloudvip.base.mtu import Mtus
 from cloudvip.base.netdev import NetdevError
 from cloudvip.base.netlink import NetlinkWatcher
 from cloudvip.core.budget import MoveBudget
@@ -198,8 +199,11 @@ def _configure_interfaces(mover: Mover) -> None:
     """
     if mover.maintenance.in_force():
         return
+    file = mover.config().file
     try:
-        for line in InterfaceConfigurator(mover.clock).apply(vip_interfaces(mover.config().file), 0.0):
+        for line in InterfaceConfigurator(mover.clock).apply(
+            vip_interfaces(file), 0.0, Mtus(file, mover.state).prepare
+        ):
             mover.log.info(f"health: {as_command(line)}")
     except NetdevError as error:
         mover.log.warning(f"health: the interfaces are not as the new configuration says: {error}")

@@ -7,6 +7,7 @@ from typing import List
 from cloudvip.base.clock import Deadline
 from cloudvip.base.findings import Finding
 from cloudvip.base.interfaces import InterfaceConfigurator, vip_interfaces
+from cloudvip.base.mtu import Mtus
 from cloudvip.base.netdev import NetdevError
 from cloudvip.base.process import ProcessError
 from cloudvip.cli.maintenance.transition import UNCHANGED, MaintenanceTransition
@@ -68,8 +69,9 @@ class LeaveMaintenance(MaintenanceTransition):
 
     def _repair(self) -> None:
         """Run the interface and router repairs that maintenance has paused. Doctor later reports what they miss."""
+        mtus = Mtus(self._config.file, self._mover.state)
         with contextlib.suppress(NetdevError):
-            InterfaceConfigurator(self._mover.clock).apply(vip_interfaces(self._config.file), 0.0)
+            InterfaceConfigurator(self._mover.clock).apply(vip_interfaces(self._config.file), 0.0, mtus.prepare)
         if self._config.site.get("routing"):
             repair(self._mover)
 

@@ -4,7 +4,7 @@
 import json
 from typing import Iterator
 
-from cloudvip.base.findings import PLAYBOOK, Finding, failure, ok, warning
+from cloudvip.base.findings import PLAYBOOK, Finding, defect, failure, ok, warning
 from cloudvip.base.interfaces import (
     PRIORITY,
     InterfaceConfigurator,
@@ -13,6 +13,7 @@ from cloudvip.base.interfaces import (
     vip_interfaces,
     without_leftovers,
 )
+from cloudvip.base.mtu import Mtus
 from cloudvip.base.netdev import Ip, NetdevError, find
 from cloudvip.report.doctor.node import ExaminedNode
 from cloudvip.report.doctor.router import probe_failure
@@ -29,9 +30,10 @@ def examine(node: ExaminedNode) -> Iterator[Finding]:
     gone = {vip.address for vip in node.vips if vip.interface in node.detached}
     desired = [interface for interface in vip_interfaces(node.config.file) if gone.isdisjoint(interface.vips)]
     configured = [interface for interface in desired if interface.mtu or interface.vips]
+    mtus = Mtus(node.config.file, node.mover.state)
     subject = "own interfaces" if any(interface.mtu for interface in configured) else "answers of the VIPs"
     try:
-        current = InterfaceConfigurator(node.mover.clock).read() if configured else None
+        current = InterfaceConfigurator(node.mover.clock).read() if configured or mtus.wanted else None
         if current and gone:
             current = without_leftovers(desired, current)
         wrong = differences(desired, current) if current else []
@@ -42,6 +44,8 @@ def examine(node: ExaminedNode) -> Iterator[Finding]:
     for text in wrong:
         # Temporary, because a systemd timer also runs `cloudvip interfaces apply`.
         yield failure(subject, text, _APPLY, temporary=True) if text in harmful else warning(subject, text, _APPLY)
+    for text in mtus.differences(current) if current else ():
+        yield defect("MTU", text, f"{_APPLY}; if it changes again, set the same MTU in the node's network manager")
     # Only a warning: the node may have no such client, and a move would not be faster than the timer's repair.
     for text in reply_table_differences(desired, current) if current and not gone else ():
         yield warning(subject, text, f"{_APPLY}; if that does not help, journalctl -u cloudvip-interfaces says why")

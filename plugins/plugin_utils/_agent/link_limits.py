@@ -1,0 +1,44 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This plugin util is PRIVATE to the collection.
+"""Find the VIPs whose `mtu` a node's interface cannot take."""
+
+from __future__ import annotations
+
+import json
+
+from .._base.problems import Problems, RefusalError
+from .._base.types import Model
+from .bindings import bound_vips
+
+COMMAND = ("ip", "-json", "-details", "link", "show")
+
+
+def mtu_problems(model: Model, node: str, output: str) -> list[str]:
+    """Return an error for each `mtu` that the kernel would refuse, or would pass on to another interface.
+
+    :param output: that of `COMMAND`
+    """
+    try:
+        links = {link["ifname"]: link for link in json.loads(output)}
+    except (ValueError, KeyError, TypeError) as error:
+        raise RefusalError(f"{' '.join(COMMAND)}: the output is not understood: {error!r}") from error
+    problems = Problems()
+    bound = [(vip, at["interface"]) for group in model["groups"] for vip, at in bound_vips(group, node) if "mtu" in vip]
+    for vip, name in bound:
+        label = f"cloudvip_{'pods' if vip.get('subnet_id') else 'vips'} ({vip['name']}).mtu"
+        link = links.get(name, {})
+        # A VLAN cannot exceed its parent. The `link` of a veth is its peer, which sets no limit.
+        is_stacked = link.get("linkinfo", {}).get("info_kind") != "veth"
+        parent = links.get(link.get("link"), {}) if is_stacked else {}
+        largest = min(filter(None, [link.get("max_mtu"), parent.get("mtu")]), default=vip["mtu"])
+        # The kernel lowers the VLANs together with their parent, and does not raise them again.
+        above = [each for each in links.values() if is_stacked and each.get("link") == name]
+        if vip["mtu"] > largest:
+            problems.add(label, vip["mtu"], f"at most {largest}, the limit of {name} on {node}")
+        elif larger := next((each for each in above if each.get("mtu", 0) > vip["mtu"]), None):
+            expectation = (
+                f"at least {larger['mtu']}, the MTU of {larger['ifname']}, which is on top of {name} on {node}"
+            )
+            problems.add(label, vip["mtu"], expectation)
+    return problems.messages

@@ -1,0 +1,81 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The agent sets the MTU that the VIPs ask for, and gives the former one back."""
+
+import pytest
+from cloudvip.base.interfaces import KernelLink
+from cloudvip.report.doctor import doctor
+from cloudvip.report.verdict import NodeVerdict
+
+from tests.unit.roles.vip_agent.base.test_interfaces import POD2, configure, kernel
+
+__all__ = ["kernel"]
+
+OWN = "10.0.8.5"
+MANAGED = KernelLink("ens8", "02:00:17:00:00:09", 9000, True, frozenset({(OWN, 24)}))
+
+
+@pytest.fixture
+def apply(bench, kernel):
+    """A function that applies a section `mtus`, and returns the changes of MTUs. A network manager configures ens8."""
+    kernel.links["ens8"] = MANAGED
+
+    def apply(mtus):
+        bench.amend(mtus=mtus)
+        code, output, errors = bench.cloudvip("interfaces", "apply")
+        assert (code, errors) == (0, "")
+        return [line.removeprefix("ip link set dev ") for line in output.splitlines() if " mtu " in line]
+
+    return apply
+
+
+def test_an_interface_gets_its_first_mtu_back_after_several_values_and_a_repair(apply, kernel):
+    assert [apply({OWN: 1500}), apply({OWN: 1500}), apply({OWN: 1400})] == [["ens8 mtu 1500"], [], ["ens8 mtu 1400"]]
+    kernel.links["ens8"] = MANAGED._replace(mtu=1300)
+
+    assert [apply({OWN: 1400}), apply({}), apply({})] == [["ens8 mtu 1400"], ["ens8 mtu 9000"], []]
+
+
+def test_an_mtu_that_somebody_else_has_set_stays_when_the_key_is_deleted(apply, kernel):
+    apply({OWN: 1500})
+    kernel.links["ens8"] = MANAGED._replace(mtu=1400)
+
+    assert apply({}) == []
+
+
+def test_an_interrupted_return_to_the_former_mtu_fails_and_is_repeated(apply, bench, kernel):
+    apply({OWN: 1500})
+    bench.amend(mtus={})
+    kernel.stuck.add("link set dev ens8 mtu 9000")
+
+    code, _output, errors = bench.cloudvip("interfaces", "apply")
+    kernel.stuck.clear()
+
+    assert (code, "not done: ip link set dev ens8 mtu 9000" in errors) == (1, True)
+    assert apply({}) == ["ens8 mtu 9000"]
+
+
+def test_an_interface_whose_manager_has_not_configured_it_yet_waits(apply, kernel):
+    kernel.links["ens8"] = MANAGED._replace(addresses=frozenset())
+
+    assert apply({OWN: 1500}) == []
+
+
+@pytest.mark.parametrize(("remaining", "mtu"), [([POD2], 9000), ([], 1500)], ids=["key deleted", "teardown"])
+def test_an_own_interface_goes_back_to_its_default_or_at_a_teardown_to_its_bare_mtu(apply, bench, remaining, mtu):
+    configure(bench, POD2._replace(mtu=1400))
+    assert apply({POD2.address: 1400}) == ["ens7 mtu 1400"]
+
+    configure(bench, *remaining)
+
+    assert [apply({}), apply({})] == [[f"ens7 mtu {mtu}"], []]
+
+
+def test_a_network_managers_mtu_is_a_defect_until_the_repair(apply, bench, kernel):
+    def defects():
+        return [each.text for each in NodeVerdict(doctor(bench.mover)).defects if each.subject == "MTU"]
+
+    apply({OWN: 1500})
+    assert (defects(), bench.cloudvip("interfaces")[0]) == ([], 0)
+    kernel.links["ens8"] = MANAGED
+
+    assert (defects(), bench.cloudvip("interfaces")[0]) == (["ens8 has the MTU 9000, and the inventory says 1500"], 1)
