@@ -110,6 +110,12 @@ class Bench:
         """Set top-level keys of the node's configuration."""
         self.config_file.write_text(json.dumps({**json.loads(self.config_file.read_text()), **settings}))
 
+    def regroup(self, groups: dict[str, list[dict[str, Any]]], **settings: Any) -> None:
+        """Give the VIPs of `main` these groups, as a run does before it tells the engine. Keeps the other settings."""
+        left = [vip["address"] for name, vips in groups.items() if name != "main" for vip in vips]
+        written = {name: {"revision": f"{name}{len(vips)}", "vips": vips} for name, vips in groups.items()}
+        self.amend(groups=written, former_groups={"main": left}, **settings)
+
     def lose(self, *vips: dict[str, Any]) -> None:
         """Have somebody else take VIPs."""
         for lost in vips:

@@ -48,6 +48,8 @@ TRANSIT = vip("transit", "172.20.136.140", "ens3")
 POD1 = vip("pod1", "10.0.0.4", "ens5")
 POD1_V6 = vip("pod1-v6", "2001:db8::4", "ens5")
 ADDED = vip("pod9", "10.0.0.9", "ens5")
+# The groups after a run has changed the group `main`.
+REGROUPED = {"renamed": {"edge": [TRANSIT, POD1]}, "split": {"main": [TRANSIT], "edge": [POD1]}}
 
 
 def until(condition: Callable[[], object], seconds: float = 10) -> None:

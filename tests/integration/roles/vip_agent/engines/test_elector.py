@@ -26,7 +26,7 @@ from cloudvip.report.trial import configuration
 from tests.integration.roles.vip_agent.clouds.test_l2 import RUNNING
 from tests.integration.roles.vip_agent.network import network
 from tests.unit.roles.vip_agent.conftest import Bench
-from tests.unit.roles.vip_agent.fakes import OTHER_VNIC, POD1, TRANSIT, FakeClock, until
+from tests.unit.roles.vip_agent.fakes import OTHER_VNIC, POD1, REGROUPED, TRANSIT, FakeClock, until
 from tests.unit.roles.vip_agent.tapped import Fault
 
 MEMBERS = [{"name": "n1", "role": "leader"}, {"name": "n2", "role": "replica"}]
@@ -177,6 +177,18 @@ def test_while_the_elector_is_silent_nothing_is_taken_back_from_another_node(sce
     scene.hear(None)
 
     assert scene.bench.cloud.vnic_of(POD1) == OTHER_VNIC
+
+
+@pytest.mark.parametrize("change", REGROUPED)
+def test_a_vip_that_gets_a_new_group_never_leaves_the_leader(scene: Scene, change: str) -> None:
+    scene.hear(True)
+    scene.bench.ip.batches.clear()
+    scene.bench.regroup(REGROUPED[change])
+
+    scene.hear(True)
+    scene.hear(True)
+
+    assert (scene.bench.state.claimed_groups(), scene.bench.ip.batches) == (sorted(REGROUPED[change]), [])
 
 
 def test_what_a_person_claims_elsewhere_is_let_go(scene: Scene) -> None:

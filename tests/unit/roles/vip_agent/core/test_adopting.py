@@ -14,11 +14,12 @@ from cloudvip.base.errors import CloudError
 from cloudvip.base.model import Outcome, Vip
 from cloudvip.clouds.driver import Location
 from cloudvip.core.adopt import adopt, adopt_services
+from cloudvip.core.pins import Pin, load_pins, pin_group
 from cloudvip.engines.keepalived.worker import VrrpWorker
 from cloudvip.engines.pacemaker import ocf
 
 from tests.unit.roles.vip_agent.conftest import Bench
-from tests.unit.roles.vip_agent.fakes import POD1, TRANSIT, VNICS, FakeDriver
+from tests.unit.roles.vip_agent.fakes import POD1, REGROUPED, TRANSIT, VNICS, FakeDriver
 from tests.unit.roles.vip_agent.tapped import Fault
 
 
@@ -196,3 +197,58 @@ def test_the_service_of_a_new_group_goes_on_only_where_the_group_is(bench, holds
         list(adopt_services(bench.mover, "main"))
 
     assert (stopped, permit.exists()) == ([] if holds else [("stop", "web.service")], holds)
+
+
+@pytest.mark.parametrize("change", REGROUPED)
+@pytest.mark.parametrize("is_pinned", [False, True])
+def test_a_new_group_inherits_the_pin_of_its_vips(holder: Bench, change: str, is_pinned: bool) -> None:
+    holder.regroup(REGROUPED[change], node="vr1")
+    pin_group(holder.mover, "main", "vr1" if is_pinned else "")
+
+    adopt(holder.mover, "edge", 20)
+
+    assert load_pins(holder.mover).get("edge", Pin()).node == ("vr1" if is_pinned else "")
+
+
+@pytest.mark.usefixtures("root")
+def test_apply_releases_a_former_group_silently_once_its_successor_is_claimed(
+    holder: Bench, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    events = []
+    monkeypatch.setattr("cloudvip.core.mover.record_event", lambda *event, **_: events.append(event))
+    holder.regroup(REGROUPED["renamed"])
+    assert holder.cloudvip("apply") == (0, "", "")
+
+    holder.cloudvip("adopt")
+
+    assert holder.cloudvip("apply") == (0, "main: released\n", "")
+    assert (holder.state.claimed_groups(), holder.ip.batches, events) == (["edge"], [], [])
+
+
+@pytest.mark.usefixtures("root")
+@pytest.mark.parametrize("has_failed_over", [False, True])
+def test_the_next_run_drops_an_adoption_whose_vips_have_failed_over(holder: Bench, has_failed_over: bool) -> None:
+    holder.regroup(REGROUPED["renamed"])
+    holder.cloudvip("adopt")
+    holder.mover.release("main")
+    if has_failed_over:
+        holder.lose(TRANSIT, POD1)
+
+    holder.cloudvip("adopt")
+
+    assert holder.state.has_claim("edge") is holder.has(POD1["address"]) is not has_failed_over
+
+
+@pytest.mark.parametrize("change", REGROUPED)
+@pytest.mark.parametrize("engine_knows", [False, True])
+def test_an_adopted_group_leaves_with_its_former_group_until_keepalived_knows_it(
+    holder: Bench, change: str, engine_knows: bool
+) -> None:
+    holder.regroup(REGROUPED[change])
+    adopt(holder.mover, "edge", 20)
+    if engine_knows:
+        holder.state.write("vrrp-edge", {"word": "MASTER"})
+
+    VrrpWorker(holder.mover, "main").demote()
+
+    assert holder.has(POD1["address"]) is engine_knows

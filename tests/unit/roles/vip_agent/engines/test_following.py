@@ -9,12 +9,13 @@ from pathlib import Path
 import pytest
 from cloudvip.base.config import Reader
 from cloudvip.base.process import ProcessError
+from cloudvip.core.adopt import adopt
 from cloudvip.core.services import service_states
 from cloudvip.engines.keepalived.worker import VrrpWorker
 from cloudvip.engines.services import ServiceRunner
 
 from tests.unit.roles.vip_agent.conftest import Bench
-from tests.unit.roles.vip_agent.fakes import POD1, shown_state
+from tests.unit.roles.vip_agent.fakes import POD1, REGROUPED, shown_state
 
 
 class Systemd:
@@ -145,3 +146,36 @@ def test_the_states_of_a_group_say_what_cannot_run() -> None:
 
     assert found == {"web": "active", "old": "not-found"}
     assert service_states(file, "other") == {}
+
+
+@pytest.mark.parametrize("change", REGROUPED)
+def test_a_service_keeps_running_while_its_vip_gets_a_new_group(holder: Bench, systemd: Systemd, change: str) -> None:
+    configure(holder, "web")
+    old, new = (ServiceRunner(holder.mover, name, systemd) for name in ("main", "edge"))
+    old.converge(True)
+
+    holder.regroup(REGROUPED[change], services={"edge": [{"unit": "web"}]})
+    old.converge(True)
+    adopt(holder.mover, "edge", 20)
+    new.converge(True)
+    holder.mover.release("main")
+    old.converge(False)
+    assert systemd.done == ["start web"]
+
+    holder.mover.release("edge")
+    new.converge(False)
+    assert systemd.done == ["start web", "stop web"]
+
+
+@pytest.mark.parametrize("change", REGROUPED)
+def test_a_service_fails_over_with_the_former_group_until_the_engine_knows_the_new_one(
+    holder: Bench, systemd: Systemd, change: str
+) -> None:
+    holder.regroup(REGROUPED[change], services={"edge": [{"unit": "web"}]})
+    old = ServiceRunner(holder.mover, "main", systemd, engine_knows=lambda *_: False)
+
+    old.converge(True)
+    holder.mover.release("main")
+    old.converge(False)
+
+    assert systemd.done == ["start web", "stop web"]

@@ -11,17 +11,18 @@ from pathlib import Path
 import pytest
 from cloudvip.base.model import Outcome, Presence
 from cloudvip.clouds.driver import Location
+from cloudvip.core.adopt import adopt
 from cloudvip.core.locations import ClaimLocations
 from cloudvip.core.mover import Result
 from cloudvip.engines.keepalived import fault, ping
 from cloudvip.engines.keepalived.adverts import Adverts
 from cloudvip.engines.keepalived.config import name_interfaces
 from cloudvip.engines.keepalived.consumer import Consumer, VrrpEvent, latest_events
-from cloudvip.engines.keepalived.worker import VrrpWorker, handover
+from cloudvip.engines.keepalived.worker import VrrpWorker, handover, last_state
 from cloudvip.engines.schedule import GroupTask
 
 from tests.unit.roles.vip_agent.conftest import Bench
-from tests.unit.roles.vip_agent.fakes import ADDED, POD1, TRANSIT, VNICS, until
+from tests.unit.roles.vip_agent.fakes import ADDED, POD1, REGROUPED, TRANSIT, VNICS, until
 from tests.unit.roles.vip_agent.tapped import Fault
 
 ROUTER = 77
@@ -627,6 +628,45 @@ def test_a_group_with_another_name_under_the_same_router_id_is_found_after_the_r
     rig.reload()
 
     until(lambda: rig.bench.state.claim("edge") is not None)
+
+
+@pytest.mark.parametrize("word", ["MASTER", "BACKUP"])
+def test_a_renamed_instance_keeps_its_state_even_if_the_reload_goes_unnoticed(rig: Rig, word: str) -> None:
+    rig.open()
+    rig.hear(f'INSTANCE "main" {word} 240\n'.encode())
+    if word == "MASTER":
+        rig.keepalived.mark()
+        until(rig.held)
+    rig.bench.regroup(REGROUPED["renamed"], vrrp={"edge": ROUTER})
+
+    handover(rig.bench.mover, 10)
+    rig.consumer.step()
+
+    assert [last_state(rig.bench.state, name) for name in ("main", "edge")] == ["DELETED", word]
+    assert [rig.consumer.worker(name).schedule.master for name in ("main", "edge")] == [False, word == "MASTER"]
+
+
+@pytest.mark.parametrize("change", REGROUPED)
+def test_a_consumer_that_starts_before_keepalived_has_an_adopted_group_keeps_it(
+    rig: Rig, tmp_path: Path, change: str
+) -> None:
+    conf = tmp_path / "keepalived.conf"
+    conf.write_text(f"vrrp_instance main {{\n    virtual_router_id {ROUTER}\n}}\n")
+    rig.bench.mover.claim("main", 50)
+    rig.keepalived.start()
+    rig.keepalived.mark()
+    rig.bench.regroup(REGROUPED[change], vrrp={name: ROUTER + (name != "main") for name in REGROUPED[change]})
+    adopt(rig.bench.mover, "edge", 20)
+    consumer = Consumer(rig.bench.mover, str(rig.fifo), type(rig.consumer.worker("main")), str(conf))
+
+    consumer.open()
+
+    assert (rig.bench.state.claimed_groups(), rig.held()) == (["edge", "main"], True)
+    assert consumer.worker("main").schedule.master
+
+
+def test_the_instance_for_a_former_router_id_is_no_group() -> None:
+    assert latest_events([b'INSTANCE "main.former" FAULT 240']) == []
 
 
 def test_nothing_is_released_while_the_engines_are_switched(rig: Rig) -> None:

@@ -12,6 +12,7 @@ from cloudvip.base.model import Outcome
 from cloudvip.core.evidence import forget_failures
 from cloudvip.core.linger import permitted
 from cloudvip.core.mover import Mover, Result
+from cloudvip.core.succession import awaits_successor
 
 _CLAIM_SECONDS = 60.0
 _ADOPT_SECONDS = _SYSTEMD_SECONDS = 20.0
@@ -105,6 +106,11 @@ def run_apply(call: Invocation) -> int:
         if claim and claim.complete and (claim.pending or claim.revision != config.groups[name].revision):
             codes.append(_finish(mover.apply(name, config.pace("claim_timeout", _CLAIM_SECONDS)), call.errors))
             output.write(f"{name}: taken up\n")
+    # No engine releases a former group that it has never known, as after a change of the engine.
+    for name in [] if options.group else sorted(config.former_groups.keys() - config.groups.keys()):
+        if mover.state.has_claim(name) and not awaits_successor(config, mover.state, name):
+            codes.append(_finish(mover.release(name), call.errors))
+            output.write(f"{name}: released\n")
     return max(codes)
 
 
@@ -260,8 +266,10 @@ def run_token(call: Invocation) -> int:
 
 def run_adopt(call: Invocation) -> int:
     """Record a claim for each group that this node already serves without one, and settle the groups' services."""
-    from cloudvip.core.adopt import adopt, adopt_services
+    from cloudvip.core.adopt import adopt, adopt_services, drop_outdated_adoption
 
+    dropped = [name for name in call.mover.config().groups if drop_outdated_adoption(call.mover, name, _ADOPT_SECONDS)]
+    call.output.write("".join(f"{name}: released\n" for name in dropped))
     adopted = [name for name in call.mover.config().groups if adopt(call.mover, name, _ADOPT_SECONDS)]
     call.output.write("".join(f"{name}: adopted\n" for name in adopted))
     for name in call.mover.config().groups:

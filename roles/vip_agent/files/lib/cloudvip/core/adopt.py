@@ -10,7 +10,9 @@ from cloudvip.base.process import ProcessError
 from cloudvip.base.state import BusyError
 from cloudvip.base.systemd import Unit, systemctl
 from cloudvip.core.mover import Mover, observations
+from cloudvip.core.pins import Pin, load_pins, pin_group
 from cloudvip.core.services import configured_services
+from cloudvip.core.succession import predecessors
 
 # Timeout for stopping a service, in seconds. It is long because the unit has its own stop timeout.
 _STOP = 3600.0
@@ -53,11 +55,31 @@ def adopt(mover: Mover, name: str, seconds: float) -> bool:
         if lock.released():
             mover.state.remove_claim(name)
             return False
+    # Without the pin of its former group, a failback would undo the administrator's move.
+    pins = load_pins(mover)
+    if config.node and any(pins.get(old, Pin()).node == config.node for old in predecessors(config, mover.state, name)):
+        pin_group(mover, name, config.node)
     took = round((mover.clock.monotonic() - began) * 1000)
     mover.log.decision(Operation.ADOPT.value, name, Outcome.SUCCESS.name.lower(), vips=len(served), total_ms=took)
     if new:
         mover.apply(name, mover.pace("claim_timeout", seconds))
     return True
+
+
+def drop_outdated_adoption(mover: Mover, name: str, seconds: float) -> bool:
+    """Release a group that an interrupted run has adopted here, if its VIPs have failed over since. Return if it did.
+
+    The engine has released only their former group, and would find the new one on two nodes. Raises ConfigError.
+    """
+    config, claim = mover.config(), mover.state.claim(name)
+    regrouped = {address for old, left in config.former_groups.items() if old != name for address in left}
+    if claim is None or regrouped.isdisjoint(vip.address for vip in claim.vips):
+        return False
+    if predecessors(config, mover.state, name):
+        return False
+    places = mover.cloud(config).locate(claim.vips, Deadline(mover.clock, seconds)).values()
+    have_left = all(place.presence is Presence.ELSEWHERE and place.owner and not place.maybe_stale for place in places)
+    return have_left and mover.release(name).outcome is Outcome.SUCCESS
 
 
 def adopt_services(mover: Mover, name: str) -> Iterator[str]:

@@ -257,6 +257,8 @@ class Mover:
         began = self.clock.monotonic()
         fields: Dict[str, Any] = {}
         claim = self.state.claim(name)
+        # The VIPs of a renamed or merged group stay on this node, so its release is no event.
+        is_succeeded = bool(claim and claim.vips and not self._removable(name, claim.vips))
         failure = self.state.read(FAILURE_REASON + name) or {}
         self._mark(name)
         self._decide_linger(name, claim, planned and not failure and not self.state.read(FAILURES + name))
@@ -269,7 +271,7 @@ class Mover:
         lingering = self.lingering.get(name)
         seconds = round(lingering.seconds) if lingering else 0
         self.log_result(Operation.RELEASE, name, result, began, dict(fields, linger_s=seconds or ""))
-        if claim and claim.complete and result.outcome is Outcome.SUCCESS:
+        if claim and claim.complete and result.outcome is Outcome.SUCCESS and not is_succeeded:
             reason = self.reason or failure.get("reason", "") or self._moved_by_command(name)
             record_event(self.state, self.clock, RELEASED, name, len(claim.vips), reason, linger=seconds)
         return result

@@ -7,10 +7,10 @@ The election does not wait for services. So the VIPs move first, and the service
 import contextlib
 import math
 import threading
-from typing import Dict, List, Optional, Sequence
+from typing import Dict, List, Optional, Sequence, Set
 
 from cloudvip.base import crash
-from cloudvip.base.config import Config, ConfigError
+from cloudvip.base.config import Config, ConfigError, EngineKnows, engine_always_knows
 from cloudvip.base.process import ProcessError
 from cloudvip.base.systemd import RUNNING, Systemctl, Unit, systemctl
 from cloudvip.core.evidence import OF_SERVICE, record_evidence
@@ -19,6 +19,7 @@ from cloudvip.core.mover import Mover
 from cloudvip.core.service_check import CHECK_PAUSE, HealthState, ServiceHealth
 from cloudvip.core.service_watch import AFTER_EXIT, AFTER_START, ServiceWatch, UnitCondition
 from cloudvip.core.services import Service, configured_services
+from cloudvip.core.succession import successors, unknown_successors
 
 # Seconds: the timeout of a systemctl call, and the polling interval while a unit is starting or stopping.
 _TIMEOUT = 10.0
@@ -36,11 +37,17 @@ def starting_groups(mover: Mover, config: Config, held: Sequence[str]) -> List[s
 
 
 class ServiceRunner:
-    """Starts and stops the services of one group in a background thread."""
+    """Starts and stops the services of one group in a background thread.
 
-    def __init__(self, mover: Mover, group: str, run: Systemctl = systemctl) -> None:
+    engine_knows: see Config.group_to_start().
+    """
+
+    def __init__(
+        self, mover: Mover, group: str, run: Systemctl = systemctl, engine_knows: EngineKnows = engine_always_knows
+    ) -> None:
         self._mover = mover
         self._group = group
+        self._engine_knows = engine_knows
         self._run = run
         self._changed = threading.Condition()
         self._wanted: Optional[bool] = None
@@ -77,10 +84,23 @@ class ServiceRunner:
         return "" if failures.is_paced(SERVICE) else failed
 
     def _services(self) -> List[Service]:
+        """Return the group's services, and those of the groups that have got its VIPs and that the engine lacks."""
         try:
-            return configured_services(self._mover.config().file, self._group)
+            config = self._mover.config()
+            groups = [self._group, *unknown_successors(config, self._mover.state, self._group, self._engine_knows)]
+            return list(dict.fromkeys(each for name in groups for each in configured_services(config.file, name)))
         except ConfigError:
             return []
+
+    def _units_of_other_groups(self) -> Set[str]:
+        """Return the units that have to keep running for another group, whose VIPs this node serves."""
+        state = self._mover.state
+        try:
+            config, held = self._mover.config(), state.claimed_groups()
+            groups = {*held, *(new for old in held for new in successors(config, state, old))} - {self._group}
+            return {service.unit for name in groups for service in configured_services(config.file, name)}
+        except ConfigError:
+            return set()
 
     def _loop(self) -> None:
         while True:
@@ -106,13 +126,13 @@ class ServiceRunner:
 
         Return False if the attempt has to be repeated, as when systemd did not respond or the opposite was requested.
         """
-        services = self._services()
+        services, kept = self._services(), self._units_of_other_groups()
         names = [service.unit for service in services]
-        gone = [name for name in self._started if name not in names]
+        gone = [name for name in self._started if name not in names and name not in kept]
         try:
             if not wanted:
                 self._publish(is_ready=False)
-                return all(self._stop(name, wanted) for name in reversed(names + gone))
+                return all(self._stop(name, wanted) for name in reversed(names + gone) if name not in kept)
             return all(self._stop(name, wanted) for name in reversed(gone)) and self._run_all(services)
         except (ProcessError, OSError) as error:
             self._mover.log.warning(f"services of {self._group}: {error}")

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Claim and release one VIP group according to an election, for engines that do not call the mover themselves."""
 
+import contextlib
 import threading
 from typing import Set
 
@@ -13,6 +14,7 @@ from cloudvip.core.audit import audit, is_in_doubt
 from cloudvip.core.events import record_failure
 from cloudvip.core.locations import ClaimLocations
 from cloudvip.core.mover import Mover
+from cloudvip.core.succession import unknown_successors
 from cloudvip.engines.schedule import GroupTask, Schedule
 from cloudvip.engines.services import ServiceRunner
 
@@ -37,7 +39,7 @@ class GroupWorker:
         self._name = name
         self.schedule = Schedule()
         self._changed = threading.Condition()
-        self.services = ServiceRunner(mover, name)
+        self.services = ServiceRunner(mover, name, engine_knows=self._engine_knows)
         # The time at which an audit gave the group up to another master, in a network where both nodes can answer.
         self._yielded_at = -SPLIT_HOLD_DOWN
         self._alone = False
@@ -77,7 +79,7 @@ class GroupWorker:
             self._changed.notify()
         ends_linger = not planned and self._mover.lingering.get(self._name)
         if release_now and (self._mover.state.has_claim(self._name) or ends_linger):
-            success = self._mover.release(self._name, planned).outcome is Outcome.SUCCESS
+            success = self._release(planned)
             with self._changed:
                 if self.schedule.generation == generation:
                     self.schedule.released(self._now(), success)
@@ -85,6 +87,14 @@ class GroupWorker:
         if release_now:
             # Stop the services last: another master already has the VIPs, and a release must not wait.
             self.services.want(False)
+
+    def _release(self, planned: bool = False) -> bool:
+        """Release the group, and the new groups that a run has adopted for its VIPs and that the engine lacks."""
+        mover, names = self._mover, [self._name]
+        with contextlib.suppress(ConfigError):
+            adopted = unknown_successors(mover.config(), mover.state, self._name, self._engine_knows)
+            names += filter(mover.state.has_claim, adopted)
+        return {mover.release(name, planned).outcome for name in names} == {Outcome.SUCCESS}
 
     def _now(self) -> float:
         return self._mover.clock.monotonic()
@@ -119,7 +129,7 @@ class GroupWorker:
     def _do(self, task: GroupTask, generation: int) -> bool:
         mover, name = self._mover, self._name
         if task is GroupTask.RELEASE:
-            return mover.release(name).outcome is Outcome.SUCCESS
+            return self._release()
         if task is GroupTask.CLAIM:
             if self._now() < self._yielded_at + SPLIT_HOLD_DOWN and mover.taken_by(name):
                 # Another node still answers for the VIPs. This is not logged, because it is retried every few seconds.

@@ -14,6 +14,7 @@ from cloudvip.base import crash
 from cloudvip.base.clock import Deadline
 from cloudvip.base.config import Config, ConfigError
 from cloudvip.core.mover import Mover
+from cloudvip.core.succession import awaits_successor
 from cloudvip.engines.engine import CHOSEN, NOT_CHOSEN, SILENT
 from cloudvip.engines.external.engine import ELECTOR
 from cloudvip.engines.external.query import ElectorAnswer, query_elector
@@ -88,8 +89,8 @@ class ElectorService:
             self._record(config.elector, ElectorAnswer(SILENT) if self._is_starting(answer) else answer)
         if self._result:
             mover.reason = f"the elector says: {self._result}"
-            for name in {*config.groups, *mover.state.claimed_groups()}:
-                self._follow(name, name in config.groups, self._result != before)
+            for name in {*config.groups, *self._workers, *mover.state.claimed_groups()}:
+                self._follow(config, name, self._result != before)
         if self._result == SILENT:
             self._release_taken_groups(config)
         return True
@@ -120,16 +121,18 @@ class ElectorService:
         stored = {"word": self._result, "heard": self._has_responded, "paused": paused}
         self._mover.state.write(ELECTOR, dict(stored, refusal=tls_error) if tls_error else stored)
 
-    def _follow(self, name: str, configured: bool, changed: bool) -> None:
+    def _follow(self, config: Config, name: str, changed: bool) -> None:
         worker = self._worker(name)
         if self._result == SILENT:
             if changed:
                 # Keep the held VIPs for now, but stop taking VIPs back, because another node may be the leader.
                 worker.demote(_SILENCE_LIMIT if self._has_responded and not self._paused else math.inf)
-        elif self._result == CHOSEN and configured:
+        elif self._result == CHOSEN and name in config.groups:
             if not worker.schedule.master:
                 worker.promote(resumed=True)
-        elif changed or self._mover.state.has_claim(name):
+        elif self._result == CHOSEN and awaits_successor(config, self._mover.state, name):
+            return
+        elif changed or self._mover.state.has_claim(name) or worker.schedule.master:
             worker.demote()
 
     def _release_taken_groups(self, config: Config) -> None:

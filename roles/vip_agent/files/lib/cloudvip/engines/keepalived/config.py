@@ -50,9 +50,9 @@ def name_interfaces(mover: Mover, keepalived: str = KEEPALIVED, target: str = IN
     return True
 
 
-def router_ids() -> Dict[str, int]:
+def router_ids(path: str = "") -> Dict[str, int]:
     """Return the virtual router ID of each instance. During a run, config.json may already have newer ones."""
-    with contextlib.suppress(OSError), open(KEEPALIVED, encoding="utf-8", errors="replace") as stream:
+    with contextlib.suppress(OSError), open(path or KEEPALIVED, encoding="utf-8", errors="replace") as stream:
         return {name: int(number) for name, number in _ROUTER_ID.findall(stream.read())}
     return {}
 

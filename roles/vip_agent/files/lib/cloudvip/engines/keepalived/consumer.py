@@ -21,17 +21,20 @@ from cloudvip.base.config import ConfigError
 from cloudvip.base.netdev import LOOPBACK
 from cloudvip.base.process import leave
 from cloudvip.core.mover import Mover
+from cloudvip.core.succession import predecessors
 from cloudvip.engines.keepalived.address import AddressGuard
-from cloudvip.engines.keepalived.config import FIFO, KEEPALIVED, election_seconds, tolerated_silence
+from cloudvip.engines.keepalived.config import FIFO, KEEPALIVED, election_seconds, router_ids, tolerated_silence
 from cloudvip.engines.keepalived.fault import WORKER, has_stepped_down, set_fault
 from cloudvip.engines.keepalived.repair import repair
-from cloudvip.engines.keepalived.worker import VrrpWorker, held_until
+from cloudvip.engines.keepalived.worker import VrrpWorker, has_instance, held_until, instances, record_state
 
 PROGRAM = "/usr/sbin/cloudvip"
 _MARKER = "192.0.2.{}"
 _LINE = re.compile(rb'INSTANCE "([^"]+)" ([A-Z_]+) -?\d+\Z')
 _MASTER, _CONTESTED = "MASTER", "MASTER_RX_LOWER_PRI"
 _FAULT = "FAULT"
+# Suffix of the instance with which a holder advertises a group's old virtual router ID during a run. It has no worker.
+_FORMER = ".former"
 _NOT_MASTER = ("BACKUP", _FAULT, "STOP", "DELETED")
 # The part of the stall limit for which the FIFO may be without a writer, as during a reload, before keepalived counts
 # as dead. The rest is left for the release, before a peer takes over.
@@ -60,6 +63,8 @@ def latest_events(lines: List[bytes]) -> List[VrrpEvent]:
         if not found:
             continue
         instance, vrrp_state = found.group(1).decode("utf-8", "replace"), found.group(2).decode("ascii")
+        if instance.endswith(_FORMER):
+            continue
         if vrrp_state == _CONTESTED:
             before = events.get(instance, VrrpEvent(instance, "", False))
             events[instance] = before._replace(contested=True)
@@ -93,6 +98,7 @@ class Consumer:
         # The time at which keepalived started; far in the past if it was running before this process.
         self._began = -math.inf
         self._next_repair = 0.0
+        self._held_until = held_until(mover)
 
     def run(self) -> NoReturn:
         """Run the consumer's main loop until the process ends. Raises OSError, NetdevError and ConfigError."""
@@ -146,8 +152,12 @@ class Consumer:
         for event in latest_events(lines):
             self._handle(event)
         now = self._mover.clock.monotonic()
+        # A reload may close the FIFO too briefly to be noticed, but a run announces each one with a handover.
+        before, self._held_until = self._held_until, held_until(self._mover)
+        if self._held_until != before and self._present and self._markers_trusted_at is None:
+            self._follow_reload()
+            self._markers_trusted_at = now + _STALE_MARKER_SECONDS
         if present:
-            # Recheck the markers after a reload too: keepalived reports no event for an instance that was only renamed.
             if not self._present or self._vanished is not None:
                 self._markers_trusted_at = now + _STALE_MARKER_SECONDS
             # With a slow profile, a whole restart fits into the grace period.
@@ -165,7 +175,7 @@ class Consumer:
                 self._mover.clock.sleep(_ABSENT_PAUSE)
         if self._markers_trusted_at is not None and now >= self._markers_trusted_at:
             self._markers_trusted_at = None
-            self._resume()
+            self._follow_reload()
 
     def _read(self) -> Tuple[List[bytes], bool]:
         """Return the FIFO's new complete lines, and whether keepalived has the FIFO open for writing."""
@@ -194,9 +204,7 @@ class Consumer:
             # A FAULT that cloudvip did not cause means a failed health check or interface, so the release is unplanned.
             self._demote(event.instance, event.vrrp_state != _FAULT or has_stepped_down(self._mover, event.instance))
         if event.vrrp_state:
-            # Store the state, from which `cloudvip status` derives whether this node would take over.
-            with contextlib.suppress(OSError):
-                self._mover.state.write("vrrp-" + event.instance, {"word": event.vrrp_state})
+            record_state(self._mover.state, event.instance, event.vrrp_state)
         if event.contested:
             self.worker(event.instance).contest()
 
@@ -205,6 +213,25 @@ class Consumer:
             return election_seconds(self._keepalived)
         except OSError:
             return 0.0
+
+    def _routers(self) -> Dict[str, int]:
+        """Return each group's virtual router ID. A run writes config.json long before keepalived.conf."""
+        routers = router_ids(self._keepalived) or self._mover.config().vrrp
+        return {name: number for name, number in routers.items() if not name.endswith(_FORMER)}
+
+    def _follow_reload(self) -> None:
+        """Update the groups and their recorded states: keepalived reports no event for a renamed instance."""
+        self._resume()
+        state, routers = self._mover.state, self._routers()
+        gone = [name for name in instances(state) if name not in routers]
+        for name in routers if gone and self._present else ():
+            if not has_instance(state, name):
+                record_state(state, name, _MASTER if self._is_master(name) else "BACKUP")
+        for name in gone:
+            record_state(state, name, "DELETED")
+
+    def _is_master(self, name: str) -> bool:
+        return name in self._workers and self._workers[name].schedule.master
 
     def _resume(self) -> None:
         """Promote or demote the groups by keepalived's marker addresses, when the FIFO has reported no state."""
@@ -216,20 +243,23 @@ class Consumer:
         config = self._mover.config()
         # A VIP that lingers on the loopback interface must not be mistaken for a marker address.
         own -= {vip.address for group in config.groups.values() for vip in group.vips}
-        routers = config.vrrp
+        state, routers = self._mover.state, self._routers()
         known = {_MARKER.format(number) for number in routers.values()}
         # An unknown marker means that keepalived has not yet reloaded the new configuration. Until then its instances
         # cannot be mapped to groups, so nothing is released.
         has_unknown_marker = self._present and any(a.startswith(_MARKER.format("")) and a not in known for a in own)
-        for name in {*routers, *self._mover.state.claimed_groups()}:
-            master = name in self._workers and self._workers[name].schedule.master
+        for name in {*routers, *self._workers, *state.claimed_groups()}:
+            master = self._is_master(name)
             if self._present and name in routers and _MARKER.format(routers[name]) in own:
                 if not master:
                     self._mover.log.decision("vrrp", name, "master", note="found")
                     self.worker(name).promote(resumed=True)
             # Do not demote a master whose marker address was deleted. keepalived reports a real demotion in the FIFO.
-            elif self._mover.state.has_claim(name) and not has_unknown_marker and not (master and name in routers):
-                self._demote(name, planned=False)
+            elif (master or state.has_claim(name)) and not has_unknown_marker and not (master and name in routers):
+                # A run adopts a new group before keepalived has its instance. Until then, the former group serves it.
+                is_awaited = self._present and not has_instance(state, name) and predecessors(config, state, name)
+                if not is_awaited:
+                    self._demote(name, planned=False)
 
     def _demote(self, name: str, planned: bool = True) -> None:
         self.worker(name).demote(held_until(self._mover) - self._mover.clock.uptime(), planned=planned)

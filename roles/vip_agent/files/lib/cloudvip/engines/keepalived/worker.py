@@ -1,9 +1,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The group worker for keepalived. A master that cannot serve a group steps down by putting its instance into FAULT."""
 
+import contextlib
 import math
 import os
-from typing import Dict
+from typing import Dict, List
 
 from cloudvip.base.config import ConfigError
 from cloudvip.base.model import Group, Presence
@@ -30,6 +31,8 @@ _FAULT_SECONDS = 2.0
 _ALONE_SECONDS = 5.0
 # State file with the uptime until which the consumer defers releases.
 _HANDOVER = "handover"
+# Prefix of the state files with each group's last VRRP state.
+_VRRP_STATE = "vrrp-"
 _DEFERS = (
     "vrrp {}: {} has the group and sends no adverts to this node, which stays in FAULT: "
     "has it been removed from the cluster?"
@@ -130,7 +133,19 @@ class VrrpWorker(GroupWorker):
 
 def last_state(state: State, group: str) -> str:
     """Return the VRRP state, such as MASTER, that the consumer last recorded for a group; empty if there is none."""
-    return str((state.read("vrrp-" + group) or {}).get("word", ""))
+    return str((state.read(_VRRP_STATE + group) or {}).get("word", ""))
+
+
+def record_state(state: State, group: str, vrrp_state: str) -> None:
+    """Store a group's VRRP state, from which `cloudvip status` derives whether this node would take over."""
+    with contextlib.suppress(OSError):
+        state.write(_VRRP_STATE + group, {"word": vrrp_state})
+
+
+def instances(state: State) -> List[str]:
+    """Return the groups for which has_instance() is true."""
+    groups = (name[len(_VRRP_STATE) :] for name in state.names() if name.startswith(_VRRP_STATE))
+    return [group for group in groups if has_instance(state, group)]
 
 
 def has_instance(state: State, group: str) -> bool:
