@@ -8,18 +8,23 @@ from __future__ import annotations
 import json
 import math
 from collections.abc import Iterator
-from functools import cached_property
+from functools import cached_property, partial
 from pathlib import Path
 from typing import Any
 
 from .._base.action import Action
 from .._base.problems import RefusalError
+from .._base.types import Model
 from .._engines.keepalived import owner
 from .._engines.keepalived.instances import keepalived_first_groups, keepalived_instances
+from .._engines.keepalived.transition import RunningKeepalived, plan_transition
+from .._inventory.inputs import facts_of
 from .role import Result, RolePlanner
 
 # Seconds between keepalived's checks of the consumer.
 _CHECK_INTERVAL = 2
+# Fails unless keepalived runs. Prints the markers of the instances of which it is master, and the agent's claim files.
+_RUNNING = "systemctl is-active --quiet keepalived.service && ip -brief -4 address show dev lo && ls /run/cloudvip"
 
 
 class KeepalivedPlanner(RolePlanner):
@@ -43,13 +48,29 @@ class KeepalivedPlanner(RolePlanner):
         )
         return self._plan([features], {})
 
-    def _plan(self, features: list[dict[str, Any]], statuses: dict[str, Any]) -> dict[str, Any]:
-        task, model = self.task, self.model
+    def transition(self) -> Result:
+        """Return the steps from the running keepalived's instances to the planned ones: see `plan_transition`."""
+        answer = self.task.command(["sh", "-c", _RUNNING])
+        if answer["rc"] != 0 or self.task.check_mode:
+            return {"needs_steps": False, "held": [], "first": [], "second": []}
+        words = answer["stdout"].split()
+        claimed = [group["name"] for group in self.model["groups"] if f"claimed-{group['name']}.json" in words]
+        site = facts_of([self.task.node], self.task.hostvars, {})[self.task.node].get("site", {})
+        features = [self.task.variable_of(node, "__keepalived_features") for node in self.internal("present_nodes")]
+        running = RunningKeepalived(self.conf, words, claimed, site.get("groups", {}))
+        return plan_transition(self.model, running, partial(self._instances, features))
+
+    def _instances(self, features: list[dict[str, Any]], model: Model) -> list[dict[str, Any]]:
         interval, adverts = float(self.input("advert_int")), int(self.input("down_timer_adverts"))
         # Ignore nodes without a keepalived version: in check mode, keepalived is not yet installed on a new node.
         known = [found["keywords"] for found in features if found["version"]]
         delay = self.input("preempt_delay")
-        instances = keepalived_instances(model, task.node, interval, adverts, None if delay == "" else delay, known)
+        return keepalived_instances(model, self.task.node, interval, adverts, None if delay == "" else delay, known)
+
+    def _plan(self, features: list[dict[str, Any]], statuses: dict[str, Any]) -> dict[str, Any]:
+        task, model = self.task, self.model
+        interval, adverts = float(self.input("advert_int")), int(self.input("down_timer_adverts"))
+        instances = self._instances(features, model)
         first = keepalived_first_groups(model, task.node, statuses)
         directories = ["", *(f"{group['name']}/" for group in model["groups"])]
         # The consumer may hang or be away for 10 s more than the other nodes wait for a silent master.
@@ -101,6 +122,11 @@ def plan_keepalived(task: Action) -> Result:
     return {**task.gather_platform_facts(), **role.with_drift(role.plan())}
 
 
+def plan_keepalived_transition(task: Action) -> Result:
+    """Return the steps in which the node's running keepalived gets the planned VRRP instances."""
+    return KeepalivedPlanner(task).transition()
+
+
 def find_keepalived_owner(task: Action) -> Result:
     """Return in `is_foreign` whether somebody else has written the node's keepalived.conf."""
     return KeepalivedPlanner(task).ownership()
@@ -122,4 +148,10 @@ def preflight_keepalived(task: Action) -> Result:
     return role.ownership()
 
 
-FUNCTIONS = (plan_keepalived, find_keepalived_owner, refuse_foreign_keepalived, preflight_keepalived)
+FUNCTIONS = (
+    plan_keepalived,
+    plan_keepalived_transition,
+    find_keepalived_owner,
+    refuse_foreign_keepalived,
+    preflight_keepalived,
+)

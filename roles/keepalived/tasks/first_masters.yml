@@ -43,14 +43,5 @@
         enabled: true
         state: started
 
-    # Give up after 45 s without failing: a node whose health checks fail never becomes master, and another node should then get the group.
     - name: First_masters | Wait until this node is master of its initial groups
-      ansible.builtin.command:
-        argv: [ip, -brief, -4, address, show, dev, lo]
-      register: __keepalived_markers
-      changed_when: false
-      until: >-
-        __keepalived_instances | map(attribute='marker') | difference(__keepalived_markers.stdout.split()) | length == 0
-        or __keepalived_markers.attempts >= 45
-      retries: 45
-      delay: 1
+      ansible.builtin.import_tasks: elected.yml

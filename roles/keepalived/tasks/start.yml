@@ -1,4 +1,17 @@
 ---
+- name: Start | Compare the running VRRP instances with the planned ones
+  cloudvip.ha.call:
+    function: plan_keepalived_transition
+  register: __keepalived_transition
+
+- name: Start | Skip clusters with a failed node
+  ansible.builtin.meta: end_host
+  when: __keepalived_present_nodes is not subset(ansible_play_hosts)
+
+- name: Start | Change the VRRP instances in steps, so that each VIP stays on its holder
+  ansible.builtin.include_tasks: transition.yml
+  when: __keepalived_present_nodes | map('extract', hostvars, ['__keepalived_transition', 'needs_steps']) is any
+
 - name: Start | Write the configuration
   ansible.builtin.import_tasks: configure.yml
 

@@ -61,10 +61,13 @@ def other_engine(cluster):
 
 
 def renaming(cluster):
-    """Rename the group. The engine stops one group and starts another."""
+    """Rename the group, while its holder is not the node that an election would choose."""
+    if cluster.holder == "vr1":
+        cluster.sh("vr1", "cloudvip move")
+        cluster.wait_until_well()
     for vip in cluster.vips:
         vip["group"] = "renamed"
-    return Change(cluster, may_lose_packets=True)
+    return Change(cluster)
 
 
 def splitting(cluster):

@@ -28,7 +28,6 @@ class Change:
     call: tuple = ("site.yml",)
     # VIPs that must survive too, though perhaps on another node than the others.
     apart: tuple = ()
-    may_lose_packets: bool = False
     may_lack_an_engine: bool = False
     # corosync must run only on nodes that the others know, so they count a third one that is down after these steps.
     steps_without_a_vote: tuple = ()
@@ -117,7 +116,7 @@ class Change:
         targets = self.targets()
         with Probe(targets) as probe, counting_leaks() as leaks:
             yield
-        assert self.may_lose_packets or {probe.measure(target).lost for target in targets} == {0}
+        assert {probe.measure(target).lost for target in targets} == {0}
         assert (leaks.between_customers, leaks.untranslated) == (0, 0)
 
     def finish(self):

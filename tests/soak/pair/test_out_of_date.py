@@ -33,10 +33,6 @@ def miss_a_change(cluster, stale):
     cluster.sh(stale, f"tar -C / --ignore-failed-read -cf /root/snapshot.tar {DISK}")
     cluster.settings["cloudvip_vips"] = [*usual, *AFTER]
     cluster.run("playbooks/vips.yml")
-    # keepalived may elect either node for a new group.
-    for address, group in ((SPLIT, "apart"), (RENAMED, "new")):
-        if cluster.engine == "keepalived" and cluster.lab.holders()[address] == stale:
-            cluster.sh(stale, f"cloudvip move {group}")
     cluster.sh(stale, "tar -C / -xf /root/snapshot.tar")
 
 

@@ -18,7 +18,10 @@ ADDRESSES = {"vr1": "10.0.0.11", "vr2": "10.0.0.12"}
 
 def model(**preferred: str | None) -> dict[str, Any]:
     """A model with these groups, and for each the node that it prefers."""
-    vip = {"bindings": {name: {"interface": "ens3", "mac": "02:00:17:00:00:03"} for name in NAMES}}
+    vip = {
+        "address": "10.0.0.50",
+        "bindings": {name: {"interface": "ens3", "mac": "02:00:17:00:00:03"} for name in NAMES},
+    }
     groups = [
         {"name": name, "preferred_node": node, "virtual_router_id": number, "vips": [vip]}
         for number, (name, node) in enumerate(preferred.items(), 10)
@@ -99,7 +102,32 @@ def test_the_others_start_when_the_holder_is_master_and_a_second_run_changes_not
     assert holder < calls.index("vr2 ip") < calls.index("vr2 ip 192.0.2.10/32 192.0.2.11/32") < other
     changed, output = start(nodes, model(main=None, other="vr1"))
     assert changed == 0, output
-    assert sorted(nodes.calls()) == ["vr1 cloudvip apply", "vr2 cloudvip apply"]
+    assert sorted(call for call in nodes.calls() if "ip" not in call.split()) == [
+        "vr1 cloudvip apply",
+        "vr2 cloudvip apply",
+    ]
+
+
+def test_a_renamed_group_gets_its_instance_first_and_loses_the_old_one_last_on_its_holder(nodes: Nodes) -> None:
+    hold(nodes, "vr1")
+    hold(nodes, "vr2", "main")
+    start(nodes, model(main=None))
+    renamed = model(edge=None)
+    renamed["groups"][0]["virtual_router_id"] = 20
+    # Only the holder has claims and markers.
+    nodes.program("ls", '#!/bin/sh\ntest "$NODE" = vr1 || echo claimed-edge.json claimed-main.json\n')
+    (nodes.root / "bin/ip").rename(nodes.root / "ip")
+    nodes.program("ip", f'#!/bin/sh\ntest "$NODE" = vr1 || exec {nodes.root}/ip\n')
+    nodes.calls()
+
+    start(nodes, renamed)
+
+    assert [call for call in nodes.calls() if "reload" in call or "192.0.2.20" in call] == [
+        "vr2 systemctl reload keepalived.service edge main",
+        "vr2 ip 192.0.2.20/32 192.0.2.10/32",
+        "vr1 systemctl reload keepalived.service edge",
+        "vr2 systemctl reload keepalived.service edge",
+    ]
 
 
 def test_a_group_that_nobody_holds_begins_on_the_node_that_it_prefers(nodes: Nodes) -> None:
