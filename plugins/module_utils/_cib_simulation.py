@@ -6,7 +6,7 @@
 import copy
 import re
 import xml.etree.ElementTree as ET
-from typing import Callable, Collection, Dict, List, Optional
+from typing import Callable, Collection, Dict, List, Mapping, Optional
 
 # Returns the output of crm_simulate for one CIB. The argument is a node whose failure to simulate, or None.
 Simulate = Callable[[Optional[str]], str]
@@ -19,6 +19,21 @@ def without_constraints(cib: ET.Element, ids: Collection[str]) -> ET.Element:
     root = copy.deepcopy(cib)
     for constraints in root.iterfind("configuration/constraints"):
         constraints[:] = [each for each in constraints if each.get("id") not in ids]
+    return root
+
+
+def as_if_running(cib: ET.Element, nodes: Mapping[str, str]) -> ET.Element:
+    """Return a copy of a CIB in which the followers of new resources behave as if those ran on these nodes.
+
+    crm_simulate assumes that a new resource is stopped, and would restart every resource that is ordered after it.
+    """
+    root = copy.deepcopy(cib)
+    for constraints in root.iterfind("configuration/constraints"):
+        constraints[:] = [each for each in constraints if each.get("first") not in nodes]
+        for each in constraints:
+            if each.get("with-rsc") in nodes:
+                each.tag = "rsc_location"
+                each.set("node", nodes[each.attrib.pop("with-rsc")])
     return root
 
 

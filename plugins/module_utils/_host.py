@@ -6,6 +6,7 @@
 This runs on the nodes: Python 3.6 and the standard library only.
 """
 
+import glob
 import json
 import os
 import re
@@ -22,6 +23,7 @@ PROFILES = "/run/NetworkManager/system-connections"
 CHECKS_FILE = "/etc/cloudvip/checks.json"
 # Stores the newest generation (version) of the configuration that the node's peers have reported.
 _PEER_GENERATION_FILE = "/var/lib/cloudvip/generation.json"
+_CLAIM_FILES = "/run/cloudvip/claimed-*.json"
 _ROUTER_UNIT = "/etc/systemd/system/cloudvip-router.service"
 
 # The priority and the routing tables of the mover's `ip rule` entries. A rule with both counts as cloudvip's.
@@ -245,6 +247,17 @@ def _generations(config: Mapping[str, Any]) -> List[Dict[str, Any]]:
         {"number": each["number"], "digest": each["digest"]}
         for each in (config.get("generation", {}), _json_object(_PEER_GENERATION_FILE))
         if isinstance(each.get("number"), int) and each["number"] < 2**52 and isinstance(each.get("digest"), str)
+    ]
+
+
+def claims(config_file: str = CONFIG_FILE, files: str = _CLAIM_FILES) -> List[Dict[str, Any]]:
+    """Return each VIP group that the node serves, with its addresses and its virtual router ID."""
+    routers = _json_object(config_file).get("vrrp", {})
+    stored = {os.path.basename(path)[len("claimed-") : -len(".json")]: _json_object(path) for path in glob.glob(files)}
+    return [
+        {"group": name, "addresses": [vip["address"] for vip in claim["vips"]], "virtual_router_id": routers.get(name)}
+        for name, claim in sorted(stored.items())
+        if claim.get("complete")
     ]
 
 

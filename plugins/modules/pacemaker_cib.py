@@ -229,6 +229,13 @@ options:
       - The module does not simulate the failover if O(properties) sets C(maintenance-mode).
     type: str
     version_added: "0.2.0"
+  running:
+    description:
+      - The node on which each resource runs already, by id. Pacemaker finds that out by a probe, after the change.
+      - Changes nothing. RV(interrupted) then omits the resources that only follow such a new resource.
+    type: dict
+    default: {}
+    version_added: "0.7.0"
   nodes:
     description: Nodes that must be online in the cluster before anything is written.
     type: list
@@ -414,6 +421,7 @@ ARGUMENTS: Dict[str, Any] = {
     "purge_prefix": {"type": "str"},
     "purge_agent": {"type": "str"},
     "protected_agent": {"type": "str"},
+    "running": {"type": "dict", "default": {}},
     "nodes": {"type": "list", "elements": "str", "default": []},
     "purge_nodes": {"type": "bool", "default": False},
     "end_maintenance": {"type": "bool", "default": False},
@@ -624,7 +632,9 @@ def run(module: AnsibleModule, cluster: PacemakerClient) -> Dict[str, Any]:
         simulate_change(params, cluster, old, new)
         simulate_opt_in(module, cluster, before, after)
         removed = _cib.ids(before) - _cib.ids(after)
-        result["interrupted"] = _cib_groups.interrupted(cluster.simulate(new), removed)
+        adopted = {name: node for name, node in params["running"].items() if name not in _cib.ids(before)}
+        probed = write(module, "probed.xml", _cib.serialise(_cib_simulation.as_if_running(after, adopted)))
+        result["interrupted"] = _cib_groups.interrupted(cluster.simulate(probed), removed)
         if result["interrupted"]:
             module.warn(f"this change interrupts running resources: {'; '.join(result['interrupted'])}")
         if not module.check_mode:

@@ -103,6 +103,12 @@ ansible_facts:
           type: list
           elements: str
           version_added: "0.2.0"
+        claims:
+          description: The VIP groups that the node serves, each with C(group), C(addresses) and C(virtual_router_id).
+          returned: if there are any
+          type: list
+          elements: dict
+          version_added: "0.7.0"
         vnics:
           description: The VNICs, the primary one first.
           type: list
@@ -259,6 +265,9 @@ def main() -> None:
     except (_instance_metadata.MetadataError, _host.NodeError) as error:
         module.fail_json(msg=str(error))
     else:
+        claims = _host.claims()
+        if claims:
+            fact["claims"] = claims
         module.exit_json(changed=False, ansible_facts={"cloudvip_vnic": fact})
 
 

@@ -16,7 +16,8 @@ from .._base.types import Model
 from .._engines import systemd
 from .._engines.pacemaker import agents, devices, plan, repositories
 from .._engines.pacemaker.plan import PacemakerCluster
-from .._engines.pacemaker.resources import AGENT, pacemaker_resources
+from .._engines.pacemaker.resources import AGENT, pacemaker_resources, running_resources
+from .._inventory.inputs import facts_of
 from .._model.devices import fence_devices
 from .role import Result, RolePlanner
 
@@ -103,6 +104,7 @@ class PacemakerPlanner(RolePlanner):
             "resource_defaults": self.input("resource_defaults"),
             "properties": {**self.internal("properties"), **planned["properties"], **self.input("properties")},
             "protected_agent": AGENT,
+            "running": running_resources(self.model, facts_of(self.nodes, self.task.hostvars, {})),
             # An interrupted switch to another engine may have left the nodes in Pacemaker's maintenance mode.
             "end_maintenance": True,
             "wait_timeout": int(self.input("wait_timeout")),

@@ -92,6 +92,14 @@ def object_ids(model: Model) -> list[str]:
     return [entry["id"] for entry in entries if entry.get("state") != "absent"]
 
 
+def running_resources(model: Model, facts: Mapping[str, Mapping[str, Any]]) -> dict[str, str]:
+    """Return the node that serves the VIPs of each group's resource, from the nodes' fact ``cloudvip_vnic``."""
+    claims = ((node, claim) for node, fact in facts.items() for claim in fact.get("claims", ()))
+    holders = {address: node for node, claim in claims for address in claim["addresses"]}
+    vips = ((group["name"], vip["address"]) for group in model["groups"] for vip in group["vips"])
+    return {_resource_id(name): holders[address] for name, address in vips if address in holders}
+
+
 def unit_problems(shown: str, node: str, model: Model) -> list[str]:
     """Return the errors of the services' units on a node, given its output of ``systemctl show``."""
     return systemd.problems(node, systemd.service_units(model.get("services", ())), systemd.parse(shown))

@@ -1,8 +1,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A change of the CIB is compared with the configuration in force, by what crm_simulate prints for both."""
 
+import xml.etree.ElementTree as ET
+
 import pytest
-from ansible_collections.cloudvip.ha.plugins.module_utils._cib_simulation import regressions
+from ansible_collections.cloudvip.ha.plugins.module_utils._cib_simulation import as_if_running, regressions
 
 # Pacemaker 2.1 and 3.0; Pacemaker 2.0.
 FORMS = (
@@ -34,3 +36,16 @@ def test_only_what_the_change_makes_worse_is_a_loss(form, old, new, failover, fo
         return lambda failed: form.format(states[failed is not None])
 
     assert regressions(simulation(old), simulation(new), ["main"], failover) == found
+
+
+def test_the_services_of_a_group_that_runs_already_are_bound_to_its_node_and_wait_for_no_start():
+    constraints = "".join(
+        f'<rsc_colocation rsc="{name}.web" with-rsc="{name}" score="INFINITY"/><rsc_order first="{name}"/>'
+        for name in ("adopted", "other")
+    )
+    cib = ET.fromstring(f"<cib><configuration><constraints>{constraints}</constraints></configuration></cib>")
+
+    found = as_if_running(cib, {"adopted": "n2"}).findall("configuration/constraints/*")
+
+    assert [each.tag for each in found] == ["rsc_location", "rsc_colocation", "rsc_order"]
+    assert found[0].attrib == {"rsc": "adopted.web", "node": "n2", "score": "INFINITY"}
