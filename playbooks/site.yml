@@ -1,5 +1,5 @@
 ---
-# Build or extend every cluster of the inventory. The playbook is idempotent, and moves a VIP only if it gets a new group. If one cluster fails, the
+# Build or extend every cluster of the inventory. The playbook is idempotent, and moves no VIP. If one cluster fails, the
 # others continue; only errors in the inventory stop all clusters. The nodes of a cluster must run each task in lockstep, so every play sets the linear
 # strategy, overriding ansible.cfg. The first play validates the inputs of all roles, so later plays set `rolespec_validate: false`.
 

@@ -21,6 +21,7 @@ from .._engines import engine_of
 from .._engines.record import EngineRecord
 from .._inventory.inputs import facts_of, refuse
 from .new_address import units_to_stop
+from .regrouping import forced_moves
 
 
 def _hooks(task: Action, model: Model) -> None:
@@ -125,6 +126,7 @@ def check_model_on_node(task: Action, *, model: Model, probes_neighbours: bool) 
     _kernel(task, model)
     _mtus(task, model)
     _maintenance(task, model)
+    refuse(forced_moves(model, facts_of(task.in_play(model["nodes"]), task.hostvars, {})))
     if probes_neighbours:
         refuse_used_addresses(task, model=model)
     first = next(iter(task.in_play(model["nodes"])), task.node)

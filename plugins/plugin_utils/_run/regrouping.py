@@ -1,0 +1,64 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This plugin util is PRIVATE to the collection.
+"""Find the changes of VIP groups that would move a served VIP, because they join groups that have different holders."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from typing import Any, NamedTuple
+
+from .._base.types import Model, ModelGroup
+from .._engines import engine_of
+
+Facts = Mapping[str, Mapping[str, Any]]
+
+
+class _Claim(NamedTuple):
+    """A group that a node serves before the run."""
+
+    node: str
+    group: str
+    addresses: list[str]
+    virtual_router_id: int | None
+
+
+def forced_moves(model: Model, facts: Facts) -> Iterator[str]:
+    """Yield a refusal for each served group that the run would have to move, at least in part.
+
+    :param facts: the fact ``cloudvip_vnic`` of each node in the run
+    """
+    claims = [_Claim(node, **claim) for node, fact in facts.items() for claim in fact.get("claims", ())]
+    for group in model["groups"]:
+        # Skip the VIPs that an interrupted run has put into the group. Only a run can finish that, and no move.
+        placed = {a for fact in facts.values() for a in fact.get("site", {}).get("groups", {}).get(group["name"], ())}
+        joining = {vip["address"]: vip["name"] for vip in group["vips"] if vip["address"] not in placed}
+        sources = [claim for claim in claims if claim.group == group["name"] or joining.keys() & set(claim.addresses)]
+        if not sources:
+            continue
+        # Let the existing group stay, or else the one with the most VIPs.
+        staying = max(sources, key=lambda claim: (claim.group == group["name"], len(claim.addresses)))
+        here = {claim.group for claim in claims if claim.node == staying.node}
+        for claim in (each for each in claims if each.group not in here):
+            if mistake := _mistake(model, group, claim, [joining[a] for a in claim.addresses if a in joining]):
+                yield (
+                    f"{mistake}, but group '{claim.group}' is on {claim.node} and group '{staying.group}' on "
+                    f"{staying.node}. A run moves no VIP, so {_remedy(facts[claim.node], claim, staying.node)}"
+                )
+
+
+def _mistake(model: Model, group: ModelGroup, claim: _Claim, vips: list[str]) -> str:
+    """Return the variable that ties a group to a claim on another node, with what was expected; or an empty string."""
+    name, number = group["name"], group["virtual_router_id"]
+    if vips:
+        return f"cloudvip_vips ({', '.join(vips)}).group = '{name}': expected a group whose VIPs are all on one node"
+    # keepalived identifies an instance by its ID, so the ID's master would get the group.
+    if engine_of(model).has_virtual_routers and claim.virtual_router_id == number and claim.group != name:
+        return f"cloudvip_virtual_router_ids.{name} = {number}: expected an id that no group on another node has now"
+    return ""
+
+
+def _remedy(fact: Mapping[str, Any], claim: _Claim, target: str) -> str:
+    if engine_of(fact.get("site", {})).control is None:
+        return f"first have your elector give group '{claim.group}' to {target}"
+    return f"first run: ansible-playbook playbooks/move.yml -e move_group={claim.group} -e move_to={target}"

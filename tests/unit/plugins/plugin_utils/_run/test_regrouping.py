@@ -1,0 +1,110 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A run refuses the changes of groups that would move a served VIP, and no others."""
+
+from __future__ import annotations
+
+import json
+from pathlib import Path
+from typing import Any
+
+import pytest
+from ansible_collections.cloudvip.ha.plugins.module_utils import _host
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines.pacemaker.resources import running_resources
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._run.regrouping import forced_moves
+
+# Each letter is a VIP's name and address.
+BEFORE = {"main": "ab", "edge": "c", "near": "d", "idle": "e"}
+HELD = {"n1": ["main", "near"], "n2": ["edge"]}
+IDS = {"main": 1, "edge": 2, "near": 3, "idle": 4, "new": 5, "other": 6}
+
+
+def model(groups: dict[str, str], engine: str = "keepalived", **ids: int) -> Any:
+    return {
+        "engine": engine,
+        "groups": [
+            {"name": name, "virtual_router_id": (IDS | ids)[name], "vips": [{"name": v, "address": v} for v in vips]}
+            for name, vips in groups.items()
+        ],
+    }
+
+
+def facts(engine: str = "keepalived", configured: dict[str, str] = BEFORE) -> dict[str, Any]:
+    site = {"engine": engine, "groups": {name: list(vips) for name, vips in configured.items()}}
+    claims = {name: {"group": name, "addresses": list(BEFORE[name]), "virtual_router_id": IDS[name]} for name in BEFORE}
+    return {node: {"site": site, "claims": [claims[name] for name in held]} for node, held in HELD.items()}
+
+
+@pytest.mark.parametrize(
+    "groups",
+    [
+        pytest.param(BEFORE, id="no change"),
+        pytest.param({"new": "ab", "other": "c"}, id="renamed on both nodes"),
+        pytest.param({"main": "a", "new": "b", "edge": "c"}, id="split"),
+        pytest.param({"main": "abd", "edge": "c"}, id="merged on one node"),
+        pytest.param({"main": "a", "new": "bd", "edge": "c"}, id="a new group from one node"),
+        pytest.param({"main": "abz", "new": "cy"}, id="new VIPs"),
+        pytest.param({"main": "ab", "edge": "ce"}, id="a VIP that nobody serves"),
+    ],
+)
+def test_changes_that_need_no_move_pass(groups: dict[str, str]) -> None:
+    assert list(forced_moves(model(groups), facts())) == []
+
+
+@pytest.mark.parametrize(
+    ("groups", "variable", "move"),
+    [
+        ({"main": "a", "edge": "bc"}, "cloudvip_vips (b).group = 'edge'", "move_group=main -e move_to=n2"),
+        ({"main": "abc"}, "cloudvip_vips (c).group = 'main'", "move_group=edge -e move_to=n1"),
+        ({"new": "abc"}, "cloudvip_vips (c).group = 'new'", "move_group=edge -e move_to=n1"),
+        ({"edge": "ab"}, "cloudvip_vips (a, b).group = 'edge'", "move_group=main -e move_to=n2"),
+    ],
+)
+@pytest.mark.parametrize("engine", ["keepalived", "pacemaker"])
+def test_vips_of_two_nodes_cannot_join_before_a_move(
+    groups: dict[str, str], variable: str, move: str, engine: str
+) -> None:
+    (refusal,) = forced_moves(model(groups, engine), facts(engine))
+
+    assert refusal.startswith(variable)
+    assert refusal.endswith(move)
+
+
+def test_an_external_elector_has_to_make_the_move() -> None:
+    (refusal,) = forced_moves(model({"main": "abc"}, "external"), facts("external"))
+
+    assert refusal.endswith("have your elector give group 'edge' to n1")
+
+
+@pytest.mark.parametrize(
+    ("engine", "taken_from", "refusals"),
+    [("keepalived", "edge", 1), ("keepalived", "near", 0), ("pacemaker", "edge", 0)],
+)
+def test_a_group_cannot_get_the_router_id_of_a_master_on_another_node(
+    engine: str, taken_from: str, refusals: int
+) -> None:
+    assert len(list(forced_moves(model({"new": "ab"}, engine, new=IDS[taken_from]), facts(engine)))) == refusals
+
+
+def test_an_interrupted_merge_can_be_finished_after_one_of_its_groups_has_failed_over() -> None:
+    assert list(forced_moves(model({"main": "abc"}), facts(configured={"main": "abc", "edge": "c"}))) == []
+
+
+def test_a_new_cluster_passes() -> None:
+    assert list(forced_moves(model(BEFORE), {"n1": {"site": {}}, "n2": {}})) == []
+
+
+def test_pacemaker_finds_a_new_resource_on_the_holder_of_its_vips() -> None:
+    found = running_resources(model({"new": "zc", "main": "ab", "other": "y"}), facts())
+
+    assert found == {"cloudvip-new": "n2", "cloudvip-main": "n1"}
+
+
+def test_a_node_reports_only_its_complete_claims(tmp_path: Path) -> None:
+    (tmp_path / "config.json").write_text(json.dumps({"vrrp": IDS}))
+    (tmp_path / "claimed-broken.json").write_text("{")
+    for name, complete in (("main", True), ("edge", False)):
+        (tmp_path / f"claimed-{name}.json").write_text(json.dumps({"complete": complete, "vips": [{"address": "a"}]}))
+
+    found = _host.claims(str(tmp_path / "config.json"), str(tmp_path / "claimed-*.json"))
+
+    assert found == [{"group": "main", "addresses": ["a"], "virtual_router_id": 1}]
