@@ -497,3 +497,24 @@ def failed_probes(root: ET.Element) -> List[Tuple[str, str]]:
         for resource in node.iterfind(".//lrm_resource[@provider='cloudvip']")
         if resource.find("lrm_rsc_op[@operation='monitor'][@interval='0'][@rc-code='5']") is not None
     ]
+
+
+# The second entry that Pacemaker records for a probe which finds a VIP group running. It lacks the digest that permits
+# a reload, so the group's next change would restart it. The entry `_last_0` has the same result, with that digest.
+ADOPTION_ENTRIES = (
+    "//lrm_resource[@provider='cloudvip'][@type='vips']"
+    "/lrm_rsc_op[contains(@id,'_last_failure_0')][@operation='monitor'][@interval='0'][@rc-code='0']"
+)
+
+
+def remove_adoption_entries(root: ET.Element) -> bool:
+    """Remove the ADOPTION_ENTRIES from a CIB's status, and return whether it had any."""
+    found = [
+        (resource, entry)
+        for resource in root.iterfind("status//lrm_resource[@provider='cloudvip'][@type='vips']")
+        for entry in resource.iterfind("lrm_rsc_op[@operation='monitor'][@interval='0'][@rc-code='0']")
+        if entry.get("id", "").endswith("_last_failure_0")
+    ]
+    for resource, entry in found:
+        resource.remove(entry)
+    return bool(found)

@@ -597,6 +597,7 @@ def run(module: AnsibleModule, cluster: PacemakerClient) -> Dict[str, Any]:
             return {"changed": False, "awaited": missing.problems, "msg": "; ".join(missing.problems)}
     text = current_text(module, cluster)
     before = _cib.parse(text or _cib.EMPTY)
+    has_adoption_entries = _cib.remove_adoption_entries(before)
     after = _cib.apply(before, request)
     changed = _cib.serialise(before) != _cib.serialise(after)
     in_maintenance = _cib.in_maintenance(before, params["nodes"]) if params["end_maintenance"] else []
@@ -638,6 +639,8 @@ def run(module: AnsibleModule, cluster: PacemakerClient) -> Dict[str, Any]:
         if result["interrupted"]:
             module.warn(f"this change interrupts running resources: {'; '.join(result['interrupted'])}")
         if not module.check_mode:
+            if has_adoption_entries:
+                cluster.run("cibadmin", "--delete-all", "--force", f"--xpath={_cib.ADOPTION_ENTRIES}")
             prefix = request.extras.prefix
             timeout = params["wait_timeout"] + max(_cib_groups.restart_seconds(cib, prefix) for cib in (before, after))
             leaving = {name for name in removed if prefix and name.startswith(prefix)}

@@ -356,3 +356,16 @@ def test_a_node_that_has_booted_without_our_agent_is_probed_again(provider, code
     root = ET.fromstring(f'<cib><status><node_state uname="n1" crmd="online">{history}</node_state></status></cib>')
 
     assert _cib.failed_probes(root) == found
+
+
+@pytest.mark.parametrize(("code", "is_removed"), [("0", True), ("1", False)])
+def test_only_the_second_entry_of_a_probe_that_found_a_group_running_is_removed(code: str, is_removed: bool) -> None:
+    entries = "".join(
+        f'<lrm_rsc_op id="cloudvip-main_{name}_0" operation="monitor" interval="0" rc-code="{code}"/>'
+        for name in ("last", "last_failure")
+    )
+    resource = f'<lrm_resource provider="cloudvip" type="vips">{entries}</lrm_resource>'
+    root = _cib.parse(f"<cib><configuration/><status><node_state>{resource}</node_state></status></cib>")
+
+    assert _cib.remove_adoption_entries(root) is is_removed
+    assert len(root.findall(".//lrm_rsc_op")) == 2 - is_removed
