@@ -19,6 +19,8 @@ EMPTY = "<cib><configuration><crm_config/><nodes/><resources/><constraints/></co
 
 PROPERTIES_ID = "cib-bootstrap-options"
 DEFAULTS_ID = "rsc_defaults-options"
+# The id of the property `maintenance-mode` if the role `pacemaker` has set it, in its stop.yml.
+STOPPED_ID = "cloudvip-stopped"
 
 # Attributes by which a constraint refers to a resource.
 REFERENCES = ("rsc", "with-rsc", "first", "then")
@@ -395,6 +397,16 @@ def in_maintenance(root: ET.Element, nodes: List[str]) -> List[str]:
         if any(pair.get("value", "").lower() in _TRUE for pair in state.iterfind(attribute))
     ]
     return [node for node in nodes if node in found]
+
+
+def end_stop_mode(root: ET.Element) -> bool:
+    """Delete the maintenance mode in which the role has stopped the cluster, and return whether the CIB had it."""
+    for pairs in root.iterfind("configuration/crm_config/cluster_property_set"):
+        pair = pairs.find(f"nvpair[@id='{STOPPED_ID}']")
+        if pair is not None:
+            pairs.remove(pair)
+            return True
+    return False
 
 
 def membership_problems(status: str, nodes: List[str]) -> List[str]:

@@ -63,6 +63,12 @@ maintenance:
   description: Whether C(cloudvip maintenance on) has taken the node out of service.
   returned: success
   type: bool
+was_stopped:
+  version_added: 0.7.0
+  description: Whether the configuration has the maintenance mode in which the role P(cloudvip.ha.pacemaker#role) stops
+    the cluster.
+  returned: success
+  type: bool
 resources:
   description: The primitive resources of the configuration.
   returned: success
@@ -172,12 +178,14 @@ def main() -> None:
         "quorum": run("corosync-quorumtool", "-s", check_rc=False) if runs else "",
         "services": services,
         "maintenance": os.path.exists(MAINTENANCE_FILE),
+        "was_stopped": False,
         "resources": [],
         "references": [],
     }
     # A power cut may have damaged cib.xml. Treat it as empty, because Pacemaker would ignore it too.
     with contextlib.suppress(_cib.CibError):
-        result.update(_cib.contents(_cib.parse(cib)))
+        root = _cib.parse(cib)
+        result.update(_cib.contents(root), was_stopped=_cib.end_stop_mode(root))
     module.exit_json(changed=False, **result)
 
 

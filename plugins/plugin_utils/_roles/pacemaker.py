@@ -105,7 +105,7 @@ class PacemakerPlanner(RolePlanner):
             "properties": {**self.internal("properties"), **planned["properties"], **self.input("properties")},
             "protected_agent": AGENT,
             "running": running_resources(self.model, facts_of(self.nodes, self.task.hostvars, {})),
-            # An interrupted switch to another engine may have left the nodes in Pacemaker's maintenance mode.
+            # A switch to another engine, or an interrupted teardown, leaves Pacemaker in maintenance mode.
             "end_maintenance": True,
             "wait_timeout": int(self.input("wait_timeout")),
         }

@@ -1,24 +1,25 @@
 ---
-# `--lifetime reboot` ends the maintenance mode when Pacemaker stops. The cluster-wide mode would still be on if the cluster were started again.
-- name: Stop | Put the node into maintenance, so that the stop moves nothing
-  ansible.builtin.command:
-    argv: [crm_attribute, --name, maintenance, --lifetime, reboot, --update, "true"]
+# A node's own maintenance attribute would leave with the node, and the remaining nodes would fence it for the VIPs that it still has.
+# The mode outlasts the stop. By its id, the next run that starts Pacemaker ends it, and leaves an operator's mode on: see `end_maintenance` of pacemaker_cib.
+- name: Stop | Put the cluster into maintenance mode, so that the stop moves no VIP and fences no node
+  ansible.builtin.shell:
+    cmd: |
+      status=$(crm_mon --one-shot --output-as=xml) || exit
+      case $status in *'maintenance-mode="true"'*) exit ;; esac
+      crm_attribute --name maintenance-mode --delete && crm_attribute --name maintenance-mode --id cloudvip-stopped --update true
+  register: __pacemaker_paused
   changed_when: true
-  when: __pacemaker_state.services['pacemaker'].state == 'active'
-
-- name: Stop | Wait until all nodes are in maintenance
-  ansible.builtin.command:
-    argv: [crm_mon, --one-shot, --output-as=xml]
-  register: __pacemaker_status
-  changed_when: false
-  until: __pacemaker_status.stdout is not search('online="true"[^>]* maintenance="false"')
+  # A Pacemaker that has just started does not answer yet.
+  until: __pacemaker_paused.rc == 0
   retries: 30
   delay: 1
+  # Every node runs the command, because a split cluster has several CIBs.
+  throttle: 1
   when:
     - not ansible_check_mode
     - __pacemaker_state.services['pacemaker'].state == 'active'
 
-# A failed node may not be in maintenance, and would take over the VIPs when Pacemaker stops on the other nodes.
+# A failed node may not be in maintenance mode, and would take over the VIPs when Pacemaker stops on the other nodes.
 - name: Stop | Skip clusters with a failed node
   ansible.builtin.meta: end_host
   when: __pacemaker_present_nodes is not subset(ansible_play_hosts)

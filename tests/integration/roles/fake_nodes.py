@@ -67,9 +67,7 @@ elif me == "keepalived":
     file = args[1].partition("=")[2]
     sys.exit(0 if args[0] == "--config-test" and "vrrp_instance" in pathlib.Path(file).read_text() else 5)
 elif me == "crm_mon":
-    for name in sorted(path.name for path in root.iterdir() if (path / "running/pacemaker.service").exists()):
-        done = str((root / name / "maintenance").exists()).lower()
-        print(f'<node name="{{name}}" id="1" online="true" standby="false" maintenance="{{done}}" pending="false"/>')
+    print(f'<cluster_options maintenance-mode="{{str((root / "maintenance").exists()).lower()}}"/>')
 elif me == "corosync-quorumtool":
     print("Quorate: Yes")
 elif me == "corosync-cmapctl":
@@ -87,8 +85,8 @@ elif me == "corosync-cmapctl":
         print(f"nodelist.node.{{n}}.name (str) = {{name}}\\nnodelist.node.{{n}}.ring0_addr (str) = {{address}}")
 else:
     say(*args)
-    if me == "crm_attribute":
-        (home / "maintenance").touch()
+    if me == "crm_attribute" and "--update" in args:
+        (root / "maintenance").touch()
     elif me == "corosync-cfgtool":
         for read in root.glob("*/corosync.conf.read"):
             read.unlink()

@@ -36,7 +36,8 @@ def pacemaker_membership(
     deciding = {node: looks[node] for node in own if _manages_vips(looks[node])}
     keyed = {node: state for node, state in looks.items() if state["key"]}
     if model["engine"] != "pacemaker":
-        return _answer(keyed, [], own, deciding, _unsupervised_resources(deciding, model["engine"]))
+        forgotten = _forgotten(deciding, model.get("addresses", {}), leaving)
+        return _answer(keyed, [], own, deciding, [*_unsupervised_resources(deciding, model["engine"]), *forgotten])
     # Report a foreign cluster and nothing else, because the advice for the other problems would destroy that cluster.
     if foreign := list(owner.refusals(looks, mark, model["cluster"])):
         return _answer({}, [], own, deciding, foreign)

@@ -6,6 +6,7 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
+from ansible_collections.cloudvip.ha.plugins.module_utils._cib import STOPPED_ID
 
 from tests.integration.roles.fake_nodes import Nodes
 
@@ -40,14 +41,24 @@ def test_no_node_stops_before_all_leave_their_resources_alone(nodes: Nodes) -> N
 
     assert good, output
     calls = nodes.calls()
-    told = [calls.index(f"{name} crm_attribute --name maintenance --lifetime reboot --update true") for name in NAMES]
+    told = calls.index(f"vr1 crm_attribute --name maintenance-mode --id {STOPPED_ID} --update true")
     stopped = [calls.index(f"{name} systemctl stop pacemaker.service") for name in NAMES]
     left = [calls.index(f"{name} systemctl stop corosync.service") for name in NAMES]
-    assert max(told) < min(stopped)
+    assert told < min(stopped)
     assert max(stopped) < min(left)
     assert not list(nodes.root.glob("vr?/enabled/*"))
     good, changed, output = retire(nodes)
     assert (good, changed, nodes.calls()) == (True, 0, []), output
+
+
+def test_a_maintenance_mode_that_is_on_already_stays_the_operators(nodes: Nodes) -> None:
+    configure(nodes, OURS)
+    (nodes.root / "maintenance").touch()
+
+    good, _, output = retire(nodes)
+
+    assert good, output
+    assert {call.split()[1] for call in nodes.calls()} == {"systemctl"}
 
 
 def test_a_cluster_with_other_resources_is_refused(nodes: Nodes) -> None:

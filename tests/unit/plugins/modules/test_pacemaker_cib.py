@@ -55,6 +55,11 @@ elif tool == "crm_node":
     nodes = root.find("configuration/nodes")
     nodes.remove(nodes.find("node[@uname='" + args[1].split("=")[1] + "']"))
     "forgetful" in there or write("cib.xml", ET.tostring(root, "unicode"))
+elif tool == "crm_attribute" and args[0] == "--name=maintenance-mode":
+    root = ET.fromstring(read("cib.xml"))
+    pairs = root.find("configuration/crm_config/cluster_property_set")
+    pairs.remove(pairs.find("nvpair[@id='" + args[1].split("=")[1] + "']"))
+    write("cib.xml", ET.tostring(root, "unicode"))
 elif tool == "crm_attribute":
     assert args[1:] == ["--name=maintenance", "--lifetime=reboot", "--delete"]
     root = ET.fromstring(read("cib.xml"))
@@ -376,6 +381,25 @@ def test_maintenance_that_nobody_asks_to_end_is_left_alone(
 
     assert push(run, **options)["changed"] is False
     assert cluster.calls() == [READY, QUERY, READY]
+
+
+@pytest.mark.parametrize(
+    ("pair_id", "is_asked", "ends"),
+    [(_cib.STOPPED_ID, True, True), (_cib.STOPPED_ID, False, False), ("operator-maintenance-mode", True, False)],
+)
+def test_only_the_maintenance_mode_of_the_roles_own_stop_is_ended(
+    run: Run, cluster: Cluster, pair_id: str, is_asked: bool, ends: bool
+) -> None:
+    push(run)
+    end, pair = "</cluster_property_set>", f'<nvpair id="{pair_id}" name="maintenance-mode" value="true"/>'
+    cluster.cib.write_text(cluster.cib.read_text().replace(end, pair + end))
+
+    predicted = push(run, end_maintenance=is_asked, check=True)
+    assert pair in cluster.cib.read_text()
+    answer = push(run, end_maintenance=is_asked)
+
+    assert (predicted["changed"], answer["changed"], predicted["diff"]) == (ends, ends, answer["diff"])
+    assert (pair_id not in cluster.cib.read_text()) is ends
 
 
 def test_maintenance_that_does_not_end_is_an_error(run: Run, cluster: Cluster) -> None:

@@ -72,6 +72,14 @@ def test_a_member_tells_all_but_its_secrets(node: Path, run: Run) -> None:
     ]
 
 
+@pytest.mark.parametrize(("pair_id", "was_stopped"), [("cloudvip-stopped", True), ("of-an-operator", False)])
+def test_the_roles_own_stop_is_recognised(node: Path, run: Run, pair_id: str, was_stopped: bool) -> None:
+    mode = f'<cluster_property_set><nvpair id="{pair_id}" name="maintenance-mode" value="true"/></cluster_property_set>'
+    (node / "cib.xml").write_text(CIB.replace("<resources>", f"<crm_config>{mode}</crm_config><resources>"))
+
+    assert run(pacemaker_info.main, corosync=str(node), cib=str(node / "cib.xml"))["was_stopped"] is was_stopped
+
+
 def test_a_configuration_that_a_power_cut_has_spoilt_counts_as_none(node: Path, run: Run) -> None:
     (node / "cib.xml").write_text("<cib><confi")
 

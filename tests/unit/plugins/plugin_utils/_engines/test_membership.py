@@ -183,11 +183,12 @@ def test_if_all_addresses_are_new_corosync_has_to_stop_first(running: bool) -> N
 @pytest.mark.parametrize(
     ("state", "leaving", "refused"), [("joined", "", True), ("left", "", False), ("joined", "n3", False)]
 )
-def test_a_member_that_runs_is_not_forgotten(state: str, leaving: str, refused: bool) -> None:
+@pytest.mark.parametrize("engine", ["pacemaker", "keepalived", "none"])
+def test_a_member_that_runs_is_not_forgotten(engine: str, state: str, leaving: str, refused: bool) -> None:
     member = look("n1", "n2", "n3")
     member["running"] += f"runtime.members.3.status (str) = {state}\n"
 
-    found = judge({"n1": member, "n2": member}, leaving=leaving)
+    found = judge({"n1": member, "n2": member}, engine, leaving=leaving)
 
     assert ["cloudvip_removed_node=n3" in problem for problem in found["problems"]] == [True] * refused
 

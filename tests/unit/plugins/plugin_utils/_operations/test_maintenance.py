@@ -120,8 +120,9 @@ def look(state="active", *, enabled=True, agents=("ocf:cloudvip:vips",), **more)
         ({"a": look(), "b": look("inactive")}, []),
         ({"a": look(), "b": look("inactive", enabled=False, agents=())}, []),
         ({"a": look("inactive", enabled=False), "b": look("inactive", enabled=False)}, []),
+        ({"a": look(), "b": look("inactive", enabled=False, was_stopped=True)}, []),
     ],
-    ids=["disabled", "maintenance", "only stopped", "new node", "interrupted change of the engine"],
+    ids=["disabled", "maintenance", "only stopped", "new node", "interrupted change of the engine", "interrupted stop"],
 )
 def test_a_run_leaves_pacemaker_stopped_only_if_a_person_has_decided_that(members, expected):
     assert out_of_service.out_of_service(members) == expected
