@@ -1,12 +1,15 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The routers keep customers apart when their rules are damaged, and during a teardown."""
 
+import contextlib
+
 import pytest
 
 from tests.lab.routers.story import ALLOWED_PATHS, KEEPALIVED, PACEMAKER, leftovers, reachable
 from tests.lab.support.lab import wait_until
 from tests.lab.support.leaks import counting_leaks
 from tests.lab.support.recipe import on, soak
+from tests.lab.support.stopping import holder_stops_first
 from tests.lab.support.traffic import ask, held_connections
 
 INSTALL = "DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends"
@@ -86,8 +89,9 @@ def test_restarts_of_the_firewall_cause_no_leak_no_lost_connection_and_no_electi
 
 
 @on(soak(KEEPALIVED), PACEMAKER)
-def test_a_teardown_leaks_no_packet_and_leaves_nothing(cluster, lab):
-    with counting_leaks() as leaks:
+def test_a_teardown_leaks_no_packet_fences_nobody_and_leaves_nothing(cluster, lab):
+    order = holder_stops_first(cluster) if cluster.engine == "pacemaker" else contextlib.nullcontext()
+    with order, counting_leaks() as leaks:
         cluster.tear_down()
 
     assert (leaks.between_customers, leaks.untranslated) == (0, 0)
