@@ -35,6 +35,12 @@ key:
   description: Hash of the key that the cluster's nodes share, empty where there is none.
   returned: success
   type: str
+new_key:
+  version_added: 0.7.0
+  description: The C(hash) and the C(size) in bytes of C(authkey.new), which is to replace the key. Empty if there is no
+    such file.
+  returned: success
+  type: dict
 conf:
   description: Text of C(corosync.conf) without keys, empty where there is none.
   returned: success
@@ -128,6 +134,11 @@ def read(path: str) -> bytes:
         return b""
 
 
+def digest(key: bytes) -> str:
+    """Return a hash by which keys can be compared without revealing them."""
+    return hashlib.sha256(key).hexdigest()[:16]
+
+
 def without_keys(conf: str) -> str:
     """Return the text of a ``corosync.conf`` without its secret ``key:`` lines."""
     return _KEY.sub("", conf)
@@ -162,6 +173,8 @@ def main() -> None:
         return str(module.run_command(argv, check_rc=check_rc, environ_update={"LC_ALL": "C"})[1])
 
     key = read(f"{module.params['corosync']}/authkey")
+    new_path = f"{module.params['corosync']}/authkey.new"
+    new_key = read(new_path)
     cib = read(module.params["cib"]).decode("utf-8", "replace")
     units = [f"{name}.service" for name in SERVICES]
     try:
@@ -171,7 +184,8 @@ def main() -> None:
     # If corosync runs but corosync-cmapctl fails, the quorum is unknown, so the module fails.
     runs = services["corosync"]["state"] == "active"
     result: Dict[str, Any] = {
-        "key": hashlib.sha256(key).hexdigest()[:16] if key else "",
+        "key": digest(key) if key else "",
+        "new_key": {"hash": digest(new_key), "size": len(new_key)} if os.path.exists(new_path) else {},
         "conf": without_keys(read(f"{module.params['corosync']}/corosync.conf").decode("utf-8", "replace")),
         "running": run("corosync-cmapctl", *CMAP_KEYS) if runs else "",
         # Without quorum, the exit status is not 0.

@@ -56,6 +56,7 @@ argument_specs:
     description:
       - Run it on all nodes of a cluster at once. The first node makes the changes that concern the whole cluster.
       - A running cluster applies changes without a restart, and a run never moves a VIP.
+      - If a member has C(/etc/corosync/authkey.new), that file becomes the key of the cluster.
     author: The cloudvip authors
     version_added: "0.1.0"
     options:

@@ -15,6 +15,10 @@
     - name: Converge | Read the state of the nodes again
       ansible.builtin.include_tasks: plan.yml
 
+- name: Converge | Change the corosync authkey if a member has authkey.new
+  ansible.builtin.include_tasks: new_key.yml
+  when: __pacemaker_plan.new_key is truthy
+
 - name: Converge | Distribute the corosync authkey to all nodes
   ansible.builtin.include_tasks: key.yml
   when: __pacemaker_plan.needs_key

@@ -17,7 +17,7 @@
   ansible.builtin.shell:
     cmd: |
       install --directory --mode=0700 /var/lib/pacemaker/outdated || exit
-      for file in /var/lib/pacemaker/cib/* /etc/corosync/corosync.conf /etc/corosync/authkey; do
+      for file in /var/lib/pacemaker/cib/* /etc/corosync/corosync.conf /etc/corosync/authkey.new /etc/corosync/authkey; do
         test ! -f "$file" || mv -f "$file" /var/lib/pacemaker/outdated/ || exit
       done
     # With `removes`, check mode reports this command as a change instead of skipping it.

@@ -10,7 +10,7 @@ from typing import Any
 
 from ..._base.problems import RefusalError
 from ..._base.types import Model
-from . import combined, corosync, owner
+from . import combined, corosync, new_key, owner
 from .node_ids import corosync_ids
 from .resources import AGENT, FENCE
 from .services import PREFIX
@@ -136,13 +136,16 @@ def _unsupervised_resources(deciding: Mapping[str, NodeState], engine: str) -> I
 
 def _different_keys(members: Mapping[str, NodeState]) -> Iterator[str]:
     by_key: dict[str, list[str]] = {}
+    changed = new_key.installed_on(members)
     for node, state in members.items():
-        by_key.setdefault(state["key"], []).append(node)
+        if node not in changed:
+            by_key.setdefault(state["key"], []).append(node)
     if len(by_key) > 1:
         yield (
             "/etc/corosync/authkey: expected the same key on all nodes that have one; the keys of "
             f"{' and of '.join(', '.join(nodes) for nodes in by_key.values())} differ, because these nodes were in "
-            "different clusters. On each node with the wrong key, run: systemctl disable --now pacemaker corosync; "
+            "different clusters, or a node is from before a new key. On each node with the wrong key, run: "
+            "systemctl disable --now pacemaker corosync; "
             "rm -f /etc/corosync/authkey /etc/corosync/corosync.conf /var/lib/pacemaker/cib/cib*"
         )
 

@@ -11,7 +11,7 @@ from typing import Any
 
 from ..._base.problems import RefusalError
 from ..._base.types import Model
-from . import corosync, out_of_service, votes
+from . import corosync, new_key, out_of_service, votes
 from .membership import NodeState, pacemaker_membership
 from .node_ids import corosync_ids
 
@@ -44,7 +44,11 @@ class PacemakerCluster:
         self._stopped = [node for node in self._out_of_service if not out_of_service.runs(states[node])]
         self._is_forced = any(map(votes.is_forced, members.values()))
         self._needs_device = any(map(votes.depends_on_device, members.values()))
+        has_absent = not set(model.get("nodes", ())) <= set(states)
+        reload_costs_quorum = self._is_forced or self._needs_device
+        self._new_key = new_key.steps(members, has_absent, reload_costs_quorum)
         if model["engine"] == "pacemaker":
+            self.problems += new_key.problems(members, not (has_absent or leaving or reload_costs_quorum))
             self.problems += out_of_service.problems(members, self._stopped, model)
             self.problems += self._quorum_problems(device)
 
@@ -83,6 +87,7 @@ class PacemakerCluster:
             "serving": [name for name in self._states if name not in self._stopped] or list(self._states),
             "needs_key": not set(self._states) <= set(members),
             "key_source": [*members, *self._states][0],
+            "new_key": self._new_key,
             "uses_device": any("quorum.device." in state["running"] for state in self._states.values()),
         }
 
@@ -116,6 +121,7 @@ class PacemakerCluster:
         is_suspended = bool(self._model.get("quorum_device")) and votes.has_suspended_device(state)
         reasons = {
             "the node is no member": node not in self._membership["members"],
+            "corosync gets a new key": bool(self._new_key),
             "corosync has not read its file": missed_reload,
             "the cluster has or had a quorum device": needs_qdevice,
             "keepalived is in charge": state["services"]["cloudvip-vrrp"]["installed"],
@@ -125,7 +131,9 @@ class PacemakerCluster:
             "needs_reload": needs_reload and not is_postponed,
             "postpones_reload": is_postponed,
             "may_restart_qdevice": not self._needs_device,
-            "only_removes_node": all(self._only_removes_node(each["running"], conf) for each in self._states.values()),
+            # During a change of the key, the members' files may differ, and a reload would split the cluster.
+            "only_removes_node": not self._new_key
+            and all(self._only_removes_node(each["running"], conf) for each in self._states.values()),
             "needs_qdevice": needs_qdevice and not is_suspended,
             "pcs_hosts": [word for name in self._states for word in (name, f"addr={self._model['addresses'][name]}")],
             "reasons": [reason for reason, holds in reasons.items() if holds],

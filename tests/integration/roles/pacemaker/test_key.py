@@ -50,6 +50,24 @@ def test_only_the_cluster_of_a_new_node_is_stopped(nodes: Nodes) -> None:
     assert keys(nodes) == [b"of the cluster"] * 2
 
 
+def test_a_new_key_is_reloaded_only_when_all_members_have_it(nodes: Nodes) -> None:
+    build(nodes, OURS, conf=look("vr1@192.0.2.11", "vr2@192.0.2.12")["conf"], key=b"old")
+    new = b"never in a log " * 16
+    (nodes.root / "vr2/etc/corosync/authkey.new").write_bytes(new)
+    inputs = {"cloudvip_nodes": NAMES, "cloudvip_model": MODEL}
+
+    nodes.program("corosync", '#!/bin/sh\ntest "$NODE" = vr2\n')
+    good, _, output = nodes.play("pacemaker", "plan", "new_key", **inputs)
+    assert (good, keys(nodes), nodes.calls()) == (False, [b"old"] * 2, []), output
+
+    nodes.program("corosync", "#!/bin/sh\n")
+    (nodes.root / "vr1/etc/corosync/authkey").write_bytes(new)
+    good, _, output = nodes.play("pacemaker", "plan", "new_key", **inputs)
+    assert (good, keys(nodes), nodes.calls()) == (True, [new] * 2, ["vr2 corosync-cfgtool -R"]), output
+    files = nodes.root.glob("vr?/etc/corosync/authkey*")
+    assert [(path.name, path.stat().st_mode & 0o777) for path in files] == [("authkey", 0o400)] * 2
+
+
 THEIRS = '<primitive id="database" class="systemd" type="postgresql"/>'
 OURS = '<primitive id="cloudvip-main" class="ocf" provider="cloudvip" type="vips"/>'
 FOREIGN = "nodelist {\n  node {\n    ring0_addr: 10.0.0.11\n    name: a\n    nodeid: 1\n  }\n}\n"

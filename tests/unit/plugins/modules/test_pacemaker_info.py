@@ -80,6 +80,18 @@ def test_the_roles_own_stop_is_recognised(node: Path, run: Run, pair_id: str, wa
     assert run(pacemaker_info.main, corosync=str(node), cib=str(node / "cib.xml"))["was_stopped"] is was_stopped
 
 
+@pytest.mark.parametrize("content", [b"secret", b""])
+def test_a_new_key_is_described_without_its_content(node: Path, run: Run, content: bytes) -> None:
+    (node / "authkey").write_bytes(b"secret")
+    assert run(pacemaker_info.main, corosync=str(node), cib=str(node / "none"))["new_key"] == {}
+    (node / "authkey.new").write_bytes(content)
+
+    result = run(pacemaker_info.main, corosync=str(node), cib=str(node / "none"))
+
+    assert "secret" not in str(result)
+    assert (result["new_key"]["size"], result["new_key"]["hash"] == result["key"]) == (len(content), bool(content))
+
+
 def test_a_configuration_that_a_power_cut_has_spoilt_counts_as_none(node: Path, run: Run) -> None:
     (node / "cib.xml").write_text("<cib><confi")
 

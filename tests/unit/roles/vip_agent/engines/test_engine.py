@@ -122,6 +122,21 @@ def test_before_there_is_a_cluster_nothing_is_asked(bench: Bench, tmp_path: Path
     assert look(bench) == EngineStatus("")
 
 
+@pytest.mark.usefixtures("systemd")
+@pytest.mark.parametrize(("new", "is_reported"), [("", False), ("requested", False), ("installed", True)])
+def test_an_unfinished_change_of_the_key_is_a_defect(
+    bench: Bench, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, new: str, is_reported: bool
+) -> None:
+    monkeypatch.setattr(pacemaker, "_KEY", str(tmp_path / "authkey"))
+    (tmp_path / "authkey").write_text("installed")
+    if new:
+        (tmp_path / "authkey.new").write_text(new)
+
+    status = look(bench)
+
+    assert (status.obstacles, [each.subject for each in status.findings]) == ((), ["corosync's key"] * is_reported)
+
+
 def test_a_node_whose_pacemaker_was_stopped(bench: Bench, systemd: dict[str, str]) -> None:
     assert look(bench)[:3] == ("pacemaker", (), "")
 

@@ -23,12 +23,22 @@ from cloudvip.engines.withdrawal import Withdrawal
 
 UNITS = ("corosync.service", "pacemaker.service")
 _MARK = "/etc/corosync/corosync.conf"
+_KEY = "/etc/corosync/authkey"
 _AGENT_FILE = "/usr/lib/ocf/resource.d/cloudvip/vips"
 _SECONDS = 5.0
 _MANAGED = """cloudvip: the cluster manages group {0} as resource {1} and does not learn of this.
   {2}
   To move the group for good: cloudvip move {0} --to NODE
 """
+
+
+def _is_changing_key() -> bool:
+    """Return whether a run has installed a new key and not finished, so that a restarted node may not rejoin."""
+    try:
+        with open(_KEY + ".new", "rb") as new, open(_KEY, "rb") as installed:
+            return new.read() == installed.read()
+    except OSError:
+        return False
 
 
 class PacemakerEngine(Engine):
@@ -82,6 +92,8 @@ class PacemakerEngine(Engine):
         found += [Obstacle(problem.text, problem.remedy) for problem in problems if problem.is_vital]
         findings = [defect("failover", problem.text, problem.remedy) for problem in problems if not problem.is_vital]
         findings += regrouping_defects(former_names)
+        if _is_changing_key():
+            findings.append(defect("corosync's key", "its change is not finished on all nodes", PLAYBOOK))
         lacking = scheduler.missing_ids(objects)
         if lacking:
             findings.append(defect("CIB", "lacks " + ", ".join(lacking), PLAYBOOK))

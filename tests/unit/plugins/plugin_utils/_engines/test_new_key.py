@@ -1,0 +1,74 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A new key of corosync begins only with all nodes, and is finished from any state."""
+
+import pytest
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines.pacemaker.plan import PacemakerCluster
+
+from tests.unit.plugins.plugin_utils._engines.test_membership import ADDRESSES, MARK, MODEL, look
+
+NODES = ("n1", "n2", "n3")
+NEW = {"hash": "new", "size": 256}
+FORCED = "Nodes: 1\nQuorate: Yes\nExpected votes: 1\nQuorum: 1\n"
+
+
+def member(key="old", sees="123", **more):
+    state = look(*NODES, key=key, running=bool(sees), **more)
+    state["running"] += "".join(f"runtime.members.{number}.status (str) = joined\n" for number in sees)
+    state["services"] |= {"corosync-qdevice": {"enabled": False}, "cloudvip-vrrp": {"installed": False}}
+    return state
+
+
+def cluster(*members, leaving=""):
+    nodes = [node for node in NODES if node != leaving]
+    model = {**MODEL, "nodes": nodes, "addresses": {node: ADDRESSES[node] for node in nodes}}
+    return PacemakerCluster(model, dict(zip(NODES, members, strict=False)), MARK, leaving)
+
+
+def steps(*members):
+    planned = cluster(*members)
+    assert planned.problems == []
+    return planned.membership_of("n1")["new_key"]
+
+
+@pytest.mark.parametrize("new_key", [{}, NEW])
+def test_a_new_key_on_one_member_is_work_for_all(new_key):
+    members = member(), member(new_key=new_key), member(sees="")
+
+    assert steps(*members) == (new_key and {"source": "n2", "reloading": ["n2"], "is_final": True})
+    assert ("corosync gets a new key" in cluster(*members).work_on("n1", "")["reasons"]) is bool(new_key)
+
+
+def test_each_partition_reloads_after_a_restart_during_an_interrupted_change():
+    rest = member(sees="23", new_key=NEW)
+
+    assert steps(member("new", "1", new_key=NEW), rest, rest)["reloading"] == ["n1", "n3"]
+
+
+def test_a_change_that_has_begun_goes_on_without_an_absent_node_and_waits_for_it():
+    begun = member("new", "12", new_key=NEW), member(sees="12", new_key=NEW)
+
+    assert steps(*begun) == {"source": "n1", "reloading": ["n2"], "is_final": False}
+    assert steps(member("new", "1", new_key=NEW, quorum=FORCED))["reloading"] == []
+
+
+def test_a_leaving_node_is_not_forgotten_by_a_reload_while_the_keys_differ():
+    planned = cluster(member("new", new_key=NEW), member(new_key=NEW), leaving="n3")
+
+    assert (planned.problems, planned.work_on("n1", look("n1", "n2")["conf"])["only_removes_node"]) == ([], False)
+
+
+@pytest.mark.parametrize(
+    ("members", "leaving", "refusal"),
+    [
+        ([member(new_key={**NEW, "size": 127}), member(), member()], "", "on n1: expected a key of at least 128 bytes"),
+        ([member(new_key=NEW), member(new_key={**NEW, "hash": "other"}), member()], "", "the files differ"),
+        ([member(new_key=NEW), member()], "", "while a node is missing or leaves"),
+        ([member(new_key=NEW), member()], "n3", "while a node is missing or leaves"),
+        ([member(sees="1", new_key=NEW, quorum=FORCED), member(sees=""), member(sees="")], "", "a node is missing"),
+        ([member("new", new_key=NEW), member(), member("foreign")], "", "the keys of n2 and of n3 differ"),
+    ],
+)
+def test_what_is_refused(members, leaving, refusal):
+    (problem,) = cluster(*members, leaving=leaving).problems
+
+    assert refusal in problem
