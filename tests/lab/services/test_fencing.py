@@ -6,10 +6,11 @@ import re
 import time
 
 import pytest
+import yaml
 
 from tests.lab.services.story import DISK, DISK_STATE, FENCED, SLOW_POWER_OFF, disk_users, split
 from tests.lab.support.inventories import extra
-from tests.lab.support.lab import wait_until
+from tests.lab.support.lab import ROOT, wait_until
 from tests.lab.support.last_node import FORCE
 from tests.lab.support.recipe import builds, on
 
@@ -29,6 +30,24 @@ def test_fencing_and_a_disk_are_added_without_a_lost_packet(cluster, traffic):
 
     assert traffic.lost() == {}
     cluster.wait_until_well()
+
+
+@on(FENCED)
+@pytest.mark.parametrize("before", [":", "crm_attribute --name maintenance-mode --update false"])
+def test_the_scheduler_fences_no_node_that_leaves_with_its_vips_during_the_roles_stop(cluster, before):
+    pause = yaml.safe_load((ROOT / "roles/pacemaker/tasks/stop.yml").read_text())[0]["ansible.builtin.shell"]["cmd"]
+    holder, on_a_copy = cluster.holder, "export CIB_file=/run/copy.xml"
+
+    def planned():
+        events = ("--node-down", "--node-fail")
+        return [cluster.sh(holder, f"{on_a_copy}; crm_simulate -x $CIB_file --run {each} {holder}") for each in events]
+
+    cluster.sh(holder, f"cibadmin --query >/run/copy.xml; {on_a_copy}; {before}")
+    assert all("* Fence " in plan for plan in planned())
+
+    cluster.sh(holder, f"{on_a_copy}; {pause}")
+
+    assert [plan for plan in planned() if re.search(r"\* (Fence|Start|Stop|Move) ", plan)] == []
 
 
 @on(FENCED)

@@ -8,7 +8,7 @@ _DROP_IN = "/run/systemd/system/pacemaker.service.d/late.conf"
 # systemd runs ExecStop before it signals Pacemaker.
 _STOP_LATE = """mkdir -p $(dirname {drop_in}); cat >{drop_in} <<'END'
 [Service]
-ExecStop=/bin/sh -c 'while crm_mon --one-shot --output-as=xml | grep -q "name=.{holder}. .*online=.true"; do sleep 0.2; done'
+ExecStop=/bin/sh -c 'while crm_mon -1 --output-as=xml | grep -q "name=.{holder}. .*online=.true"; do sleep 0.2; done'
 END
 systemctl daemon-reload"""
 

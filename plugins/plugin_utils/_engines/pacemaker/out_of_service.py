@@ -37,8 +37,7 @@ def _is_disabled(state: NodeState) -> bool:
     # A new node's unit may be disabled too. It differs in that its CIB has no VIP group yet.
     has_served = any(resource["agent"] == AGENT for resource in state["resources"])
     is_off = services["pacemaker"]["state"] == "inactive" and not services["pacemaker"]["enabled"]
-    by_a_run = state.get("was_stopped") or services["cloudvip-vrrp"]["installed"]
-    return has_served and is_off and not by_a_run
+    return has_served and is_off and not (state.get("was_stopped") or services["cloudvip-vrrp"]["installed"])
 
 
 def problems(members: Mapping[str, NodeState], stopped: Sequence[str], model: Model) -> Iterator[str]:

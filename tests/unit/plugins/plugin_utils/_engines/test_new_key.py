@@ -14,7 +14,8 @@ FORCED = "Nodes: 1\nQuorate: Yes\nExpected votes: 1\nQuorum: 1\n"
 def member(key="old", sees="123", **more):
     state = look(*NODES, key=key, running=bool(sees), **more)
     state["running"] += "".join(f"runtime.members.{number}.status (str) = joined\n" for number in sees)
-    state["services"] |= {"corosync-qdevice": {"enabled": False}, "cloudvip-vrrp": {"installed": False}}
+    missing = {"state": "inactive", "enabled": False, "installed": False}
+    state["services"] |= {"corosync-qdevice": missing, "cloudvip-vrrp": missing}
     return state
 
 
