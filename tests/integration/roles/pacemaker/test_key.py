@@ -133,6 +133,23 @@ def test_only_the_step_after_the_preflight_stops_a_node_that_the_others_have_rem
     assert (nodes.root / "vr2/var/lib/pacemaker/outdated/authkey").exists()
 
 
+@pytest.mark.parametrize("expected", [{"vr1": "1s", "vr2": "1s"}, {"vr2": "20s"}], ids=["new cluster", "new node"])
+def test_no_node_starts_with_a_cib_without_properties(nodes: Nodes, expected: dict[str, str]) -> None:
+    build(nodes, OURS, conf=look("vr1@192.0.2.11", "vr2@192.0.2.12")["conf"], key=b"of the cluster")
+    for name in expected:
+        (nodes.root / name / "etc/corosync/authkey").unlink()
+        (nodes.root / name / "var/lib/pacemaker/cib/cib.xml").unlink()
+        (nodes.root / name / "etc/corosync/corosync.conf").write_text(SHIPPED)
+    for program in ("cibadmin", "install"):
+        nodes.program(program, "#!/bin/sh\n")
+    inputs = {"cloudvip_nodes": NAMES, "cloudvip_model": MODEL, "__pacemaker_installed": {"changed": False}}
+
+    good, _, output = nodes.play("pacemaker", "plan", "start", **inputs)
+
+    assert good, output
+    assert {call.split()[0]: call.split()[-1] for call in nodes.calls() if "dc-deadtime" in call} == expected
+
+
 def test_a_leaving_node_stops_only_a_cluster_of_ours(nodes: Nodes) -> None:
     build(nodes, key=b"of the hypervisors")
     (nodes.root / "vr2/etc/corosync/corosync.conf").write_text("# managed-by: cloudvip.ha.pacemaker\n")

@@ -1,0 +1,46 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A node that has just joined a cluster with fencing takes the VIPs over as fast as an old member."""
+
+from tests.lab.support.lab import wait_until
+from tests.lab.support.recipe import Recipe, on_bare, topology
+from tests.lab.support.traffic import Traffic
+
+SETTINGS = {"cloudvip_fencing": "oci", "cloudvip_profile": "balanced", "firewall_provider": "auto"}
+WITH_SPARE = Recipe("fenced-with-spare", "lab-pair", f"{topology('pairs')} --nodes 3 --preinstalled", SETTINGS)
+FENCING_DELAY_MS = 10_000
+BUSY = "echo '20.00 20.00 20.00 1/100 1' >/run/loadavg && mount --bind /run/loadavg /proc/loadavg"
+# Pacemaker logs this when it has first read the load, 30 s after its start.
+HAS_READ_LOAD = "grep 'New throttle mode' /var/log/pacemaker/pacemaker.log"
+
+
+def cut_the_power_for_good(cluster):
+    """Kill the holder, also after its fencing has started it again. Return it, and the longest outage in ms."""
+    with Traffic(cluster) as traffic:
+        dead = cluster.cut_the_power()
+        wait_until("answers", traffic.answers)
+        outage = max(traffic.outages().values())
+    wait_until("the restart by the fencing", lambda: cluster.control.power(dead) == "RUNNING", 60)
+    cluster.control.nemesis("kill", dead)
+    return dead, outage
+
+
+def replace_by_a_busy_machine(cluster, dead, machine):
+    """Give the name of a dead machine to a bare one with a high load average, as the manual replaces a node."""
+    old, new = (cluster.control.status().node(each).vnics[0].address for each in (dead, machine))
+    (host,) = (host for host in cluster.hosts.values() if host["ansible_host"] == old)
+    host["ansible_host"], cluster.nodes[cluster.nodes.index(dead)] = new, machine
+    cluster.sh(machine, BUSY)
+    cluster.run("site.yml")
+    wait_until("Pacemaker to read the load", lambda: cluster.succeeds(machine, HAS_READ_LOAD), 60)
+
+
+@on_bare(WITH_SPARE)
+def test_the_vips_do_not_wait_for_the_fencing_on_a_busy_node_that_has_replaced_another(cluster, show):
+    cluster.converge()
+    dead, _ = cut_the_power_for_good(cluster)
+    replace_by_a_busy_machine(cluster, dead, "n3")
+
+    _, outage = cut_the_power_for_good(cluster)
+
+    show(f"outage after a replacement: {outage:.0f} ms")
+    assert outage < FENCING_DELAY_MS
