@@ -4,6 +4,7 @@
 import functools
 import re
 import time
+import xml.etree.ElementTree as ET
 
 import pytest
 import yaml
@@ -16,6 +17,7 @@ from tests.lab.support.recipe import builds, on
 
 LATE = "/etc/systemd/system/corosync.service.d/late.conf"
 CRM_MON = "crm_mon --one-shot"
+LEFT = 'in_ccm="false" crmd="offline" join="down" expected="down"'
 
 
 def refuses(cluster, node, since):
@@ -34,20 +36,22 @@ def test_fencing_and_a_disk_are_added_without_a_lost_packet(cluster, traffic):
 
 @on(FENCED)
 @pytest.mark.parametrize("before", [":", "crm_attribute --name maintenance-mode --update false"])
-def test_the_scheduler_fences_no_node_that_leaves_with_its_vips_during_the_roles_stop(cluster, before):
+def test_the_scheduler_fences_no_holder_that_has_left_with_its_vips_during_the_roles_stop(cluster, before):
     pause = yaml.safe_load((ROOT / "roles/pacemaker/tasks/stop.yml").read_text())[0]["ansible.builtin.shell"]["cmd"]
-    holder, on_a_copy = cluster.holder, "export CIB_file=/run/copy.xml"
+    holder = cluster.holder
+    # A node that stops keeps its resources' history, which `crm_simulate --node-down` would delete.
+    cib = ET.fromstring(cluster.sh(holder, "cibadmin --query"))
+    state = cib.find(f"status/node_state[@uname='{holder}']").attrib
+    leave = f"""cibadmin --delete --xpath "//node_state[@uname='{holder}']/transient_attributes"
+        cibadmin --modify --xml-text '<node_state id="{state["id"]}" {LEFT}/>'"""
 
-    def planned():
-        events = ("--node-down", "--node-fail")
-        return [cluster.sh(holder, f"{on_a_copy}; crm_simulate -x $CIB_file --run {each} {holder}") for each in events]
+    def actions_after(command):
+        on_a_copy = "set -e; cibadmin --query >/run/copy.xml; export CIB_file=/run/copy.xml"
+        plan = cluster.sh(holder, f"{on_a_copy}; {before}; ({command}); {leave}; crm_simulate -x $CIB_file --run")
+        return re.findall(r"\* (Fence|Start|Stop|Move) ", plan)
 
-    cluster.sh(holder, f"cibadmin --query >/run/copy.xml; {on_a_copy}; {before}")
-    assert all("* Fence " in plan for plan in planned())
-
-    cluster.sh(holder, f"{on_a_copy}; {pause}")
-
-    assert [plan for plan in planned() if re.search(r"\* (Fence|Start|Stop|Move) ", plan)] == []
+    assert "Fence" in actions_after(":")
+    assert actions_after(pause) == []
 
 
 @on(FENCED)

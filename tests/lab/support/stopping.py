@@ -5,10 +5,12 @@ import contextlib
 import time
 
 _DROP_IN = "/run/systemd/system/pacemaker.service.d/late.conf"
+# A node whose Pacemaker has stopped is online and pending while its corosync runs.
+_RUNS = 'crm_mon -1 --output-as=xml | grep -q "name=.{holder}. .*online=.true.*pending=.false"'
 # systemd runs ExecStop before it signals Pacemaker.
 _STOP_LATE = """mkdir -p $(dirname {drop_in}); cat >{drop_in} <<'END'
 [Service]
-ExecStop=/bin/sh -c 'while crm_mon -1 --output-as=xml | grep -q "name=.{holder}. .*online=.true"; do sleep 0.2; done'
+ExecStop=/bin/sh -c 'while {runs}; do sleep 0.2; done'
 END
 systemctl daemon-reload"""
 
@@ -26,7 +28,7 @@ def holder_stops_first(cluster):
         cluster.sh(cluster.holder, "cloudvip move")
         cluster.wait_until_well()
     for node in cluster.standbys:
-        cluster.sh(node, _STOP_LATE.format(drop_in=_DROP_IN, holder=cluster.holder))
+        cluster.sh(node, _STOP_LATE.format(drop_in=_DROP_IN, runs=_RUNS.format(holder=cluster.holder)))
     since = time.time()
     yield
     cluster.everywhere(f"rm -f {_DROP_IN}; systemctl daemon-reload")
