@@ -17,7 +17,7 @@ from tests.lab.support.recipe import builds, on
 
 LATE = "/etc/systemd/system/corosync.service.d/late.conf"
 CRM_MON = "crm_mon --one-shot"
-LEFT = 'in_ccm="false" crmd="offline" join="down" expected="down"'
+LEFT = 'crmd="offline" join="down" expected="down"'
 
 
 def refuses(cluster, node, since):
@@ -39,11 +39,12 @@ def test_fencing_and_a_disk_are_added_without_a_lost_packet(cluster, traffic):
 def test_the_scheduler_fences_no_holder_that_has_left_with_its_vips_during_the_roles_stop(cluster, before):
     pause = yaml.safe_load((ROOT / "roles/pacemaker/tasks/stop.yml").read_text())[0]["ansible.builtin.shell"]["cmd"]
     holder = cluster.holder
-    # A node that stops keeps its resources' history, which `crm_simulate --node-down` would delete.
+    # The state that support/stopping.py describes. `crm_simulate --node-down` would also delete the resources' history.
     cib = ET.fromstring(cluster.sh(holder, "cibadmin --query"))
     state = cib.find(f"status/node_state[@uname='{holder}']").attrib
     leave = f"""cibadmin --delete --xpath "//node_state[@uname='{holder}']/transient_attributes"
-        cibadmin --modify --xml-text '<node_state id="{state["id"]}" {LEFT}/>'"""
+        cibadmin --modify --xml-text '<node_state id="{state["id"]}" {LEFT}/>'
+        crm_attribute --node {holder} --lifetime reboot --name shutdown --update 1"""
 
     def actions_after(command):
         on_a_copy = "set -e; cibadmin --query >/run/copy.xml; export CIB_file=/run/copy.xml"

@@ -1,18 +1,27 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Force the worst order in which the nodes' Pacemaker can stop."""
+"""Force the worst order in which the nodes' Pacemaker can stop.
+
+When a node's controller has left, the coordinator deletes the node's transient attributes. If another node asks for its
+shutdown before the first node's attribute daemon has left too, the first node's `shutdown` is written again. That node
+then counts as offline with active resources.
+"""
 
 import contextlib
 import time
 
-_DROP_IN = "/run/systemd/system/pacemaker.service.d/late.conf"
-# A node whose Pacemaker has stopped is online and pending while its corosync runs.
-_RUNS = 'crm_mon -1 --output-as=xml | grep -q "name=.{holder}. .*online=.true.*pending=.false"'
-# systemd runs ExecStop before it signals Pacemaker.
-_STOP_LATE = """mkdir -p $(dirname {drop_in}); cat >{drop_in} <<'END'
-[Service]
-ExecStop=/bin/sh -c 'while {runs}; do sleep 0.2; done'
-END
-systemctl daemon-reload"""
+_DROP_IN = "/run/systemd/system/pacemaker.service.d/order.conf"
+_SCRIPT = "/run/before-stop"
+# The scheduler stops between the controller and the attribute daemon.
+_LINGER = "pid=$(pidof pacemaker-schedulerd); kill -STOP $pid; (sleep 5; kill -CONT $pid) &"
+# A node whose controller has left is online and pending while its corosync runs.
+_WAIT = "while crm_mon -1 --output-as=xml | grep -q 'name=.{}. .*online=.true.*pending=.false'; do sleep 0.1; done"
+
+
+def _before_stop(cluster, node, script):
+    """Have systemd run a script before it signals Pacemaker."""
+    cluster.sh(node, f"cat >{_SCRIPT} <<'END'\n{script}\nEND")
+    unit = f"[Service]\\nExecStop=/bin/sh {_SCRIPT}\\n"
+    cluster.sh(node, f"mkdir -p $(dirname {_DROP_IN}); printf '{unit}' >{_DROP_IN}; systemctl daemon-reload")
 
 
 def fencing_requests(cluster, since):
@@ -23,13 +32,13 @@ def fencing_requests(cluster, since):
 
 @contextlib.contextmanager
 def holder_stops_first(cluster):
-    """Have a holder that is not the coordinator stop before the other nodes, and assert that nobody fences it."""
+    """Have a holder that is not the coordinator stop just before the other nodes, and assert that nobody fences it."""
     if cluster.holder in cluster.sh(cluster.holder, "crmadmin --dc_lookup").split():
         cluster.sh(cluster.holder, "cloudvip move")
         cluster.wait_until_well()
-    for node in cluster.standbys:
-        cluster.sh(node, _STOP_LATE.format(drop_in=_DROP_IN, runs=_RUNS.format(holder=cluster.holder)))
-    since = time.time()
+    holder, since = cluster.holder, time.time()
+    for node in cluster.nodes:
+        _before_stop(cluster, node, _LINGER if node == holder else _WAIT.format(holder))
     yield
-    cluster.everywhere(f"rm -f {_DROP_IN}; systemctl daemon-reload")
+    cluster.everywhere(f"rm {_DROP_IN} {_SCRIPT}; systemctl daemon-reload")
     assert (fencing_requests(cluster, since), cluster.powered_off()) == ([], [])
