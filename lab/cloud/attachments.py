@@ -5,12 +5,12 @@ from __future__ import annotations
 
 from typing import Any
 
-from lab.cloud.call import Call, Operation, Reply, fields, filtered, in_compartment, page, single, typed
+from lab.cloud.call import Call, Operation, Reply, fields, filtered, listed_compartment, page, single, typed
 from lab.cloud.errors import invalid, missing
 from lab.cloud.names import COMPARTMENT_ID
 from lab.cloud.records import find
 from lab.cloud.security import joined
-from lab.cloud.state import VnicAttachment
+from lab.cloud.state import Cloud, VnicAttachment
 
 _PATH = "/20160918/vnicAttachments"
 _VNIC_FIELDS: dict[str, tuple[str, type]] = {
@@ -23,11 +23,16 @@ _VNIC_FIELDS: dict[str, tuple[str, type]] = {
 }
 
 
-def _attachment(attachment: VnicAttachment) -> dict[str, Any]:
+def _compartment_of(cloud: Cloud, attachment: VnicAttachment) -> str:
+    instance = cloud.instances.get(attachment.instance_id)
+    return instance.compartment_id if instance else COMPARTMENT_ID
+
+
+def _attachment(cloud: Cloud, attachment: VnicAttachment) -> dict[str, Any]:
     return {
         "id": attachment.id,
         "availabilityDomain": attachment.availability_domain,
-        "compartmentId": COMPARTMENT_ID,
+        "compartmentId": _compartment_of(cloud, attachment),
         "displayName": attachment.display_name,
         "instanceId": attachment.instance_id,
         "lifecycleState": attachment.lifecycle_state,
@@ -42,23 +47,23 @@ def _attachment(attachment: VnicAttachment) -> dict[str, Any]:
 
 
 async def list_vnic_attachments(call: Call) -> Reply:
-    here = in_compartment(call, "VNIC_ATTACHMENT_READ", "INSTANCE_INSPECT")
+    here = listed_compartment(call, "VNIC_ATTACHMENT_READ", "INSTANCE_INSPECT")
     found = filtered(
         call,
-        call.cloud.attachments.values() if here else (),
+        (a for a in call.cloud.attachments.values() if _compartment_of(call.cloud, a) == here),
         ("instanceId", lambda a: a.instance_id),
         ("vnicId", lambda a: a.vnic_id),
         ("availabilityDomain", lambda a: a.availability_domain),
     )
     call.cloud.settle(found)
-    return page(call, [_attachment(a) for a in found])
+    return page(call, [_attachment(call.cloud, a) for a in found])
 
 
 async def get_vnic_attachment(call: Call) -> Reply:
     call.require(COMPARTMENT_ID, "VNIC_ATTACHMENT_READ")
     found = find(call.cloud.attachments, call.path["id"])
     call.cloud.settle([found])
-    return single(found, _attachment(found))
+    return single(found, _attachment(call.cloud, found))
 
 
 async def attach_vnic(call: Call) -> Reply:
@@ -84,7 +89,7 @@ async def attach_vnic(call: Call) -> Reply:
         nsg_ids=joined({}, nsg_ids or (), call.cloud.network_security_groups),
         **fields(details, _VNIC_FIELDS),
     )
-    return single(attachment, _attachment(attachment))
+    return single(attachment, _attachment(call.cloud, attachment))
 
 
 async def detach_vnic(call: Call) -> Reply:

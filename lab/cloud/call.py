@@ -135,11 +135,11 @@ def filtered(call: Call, records: Iterable[Any], *filters: tuple[str, Callable[[
     return [r for r in records if all(str(read(r)) == value for value, read in wanted)]
 
 
-def in_compartment(call: Call, *permissions: str) -> bool:
-    """Check a listing by compartment; False where there is nothing because everything is in the other one."""
+def listed_compartment(call: Call, *permissions: str) -> str:
+    """Return the compartment of a listing. Raises ApiError 404 unless the caller has the permissions there."""
     compartment_id = call.needed("compartmentId")
     call.require(compartment_id, *permissions)
-    return compartment_id == COMPARTMENT_ID
+    return compartment_id
 
 
 def page(call: Call, items: Sequence[Any], *, ends_empty: bool = False) -> Reply:

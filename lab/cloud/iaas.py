@@ -6,10 +6,10 @@ from __future__ import annotations
 from ipaddress import IPv4Network
 from typing import Any, cast, get_args
 
-from lab.cloud.call import Call, Operation, Reply, fields, filtered, in_compartment, page, single, typed
+from lab.cloud.call import Call, Operation, Reply, fields, filtered, listed_compartment, page, single, typed
 from lab.cloud.errors import invalid, missing, not_found
-from lab.cloud.names import COMPARTMENT_ID
-from lab.cloud.records import find
+from lab.cloud.names import COMPARTMENT_ID, COMPARTMENTS
+from lab.cloud.records import changed, find
 from lab.cloud.security import joined
 from lab.cloud.state import (
     VNICS_PER_INSTANCE,
@@ -61,7 +61,7 @@ def _public_ip(record: PublicIp, state: str | None = None) -> dict[str, Any]:
     return {
         "id": record.id,
         "availabilityDomain": None,
-        "compartmentId": COMPARTMENT_ID,
+        "compartmentId": record.compartment_id,
         "ipAddress": str(record.address),
         "lifetime": record.lifetime,
         "scope": "REGION" if record.lifetime == "RESERVED" else "AVAILABILITY_DOMAIN",
@@ -158,7 +158,7 @@ def _instance(cloud: Cloud, instance: Instance) -> dict[str, Any]:
     return {
         "id": instance.id,
         "availabilityDomain": instance.availability_domain,
-        "compartmentId": COMPARTMENT_ID,
+        "compartmentId": instance.compartment_id,
         "displayName": instance.name,
         "faultDomain": instance.fault_domain,
         "imageId": None,
@@ -221,8 +221,9 @@ async def list_public_ips(call: Call) -> Reply:
     scope = call.needed("scope")
     if scope not in ("REGION", "AVAILABILITY_DOMAIN"):
         raise invalid("The query parameter scope must be REGION or AVAILABILITY_DOMAIN.")
-    here = in_compartment(call, "PUBLIC_IP_READ") and scope == "REGION"
-    reserved = [p for p in call.cloud.public_ips.values() if here and p.lifetime == "RESERVED"]
+    here = listed_compartment(call, "PUBLIC_IP_READ")
+    regional = call.cloud.public_ips.values() if scope == "REGION" else ()
+    reserved = [p for p in regional if p.compartment_id == here and p.lifetime == "RESERVED"]
     found = filtered(call, reserved, ("lifetime", lambda _: "RESERVED"))
     return page(call, [_public_ip(p) for p in found])
 
@@ -250,12 +251,12 @@ _PUBLIC_IP_FIELDS = {k: v for k, v in _COMMON_FIELDS.items() if k != "hostnameLa
 async def create_public_ip(call: Call) -> Reply:
     call.require(COMPARTMENT_ID, "PUBLIC_IP_CREATE", "PUBLIC_IP_ASSIGN_PRIVATE_IP", "PRIVATE_IP_ASSIGN_PUBLIC_IP")
     body = call.body(*_PUBLIC_IP_FIELDS, "compartmentId", "lifetime", "privateIpId")
-    if typed(body, "compartmentId", str) != COMPARTMENT_ID:
+    if body.get("compartmentId") not in COMPARTMENTS:
         raise not_found()
     if typed(body, "lifetime", str) != "RESERVED":
         raise invalid("The attribute lifetime must be RESERVED: the lab has no ephemeral public IPs.")
     record = await call.cloud.create_public_ip(
-        typed(body, "privateIpId", str) or None, **fields(body, _PUBLIC_IP_FIELDS)
+        typed(body, "privateIpId", str) or None, compartment_id=body["compartmentId"], **fields(body, _PUBLIC_IP_FIELDS)
     )
     return single(record, _public_ip(record, "ASSIGNING" if record.private_ip_id else None))
 
@@ -315,7 +316,7 @@ async def get_vcn(call: Call) -> Reply:
 
 
 async def list_vcns(call: Call) -> Reply:
-    here = in_compartment(call, "VCN_READ")
+    here = listed_compartment(call, "VCN_READ") == COMPARTMENT_ID
     found = filtered(
         call, [call.cloud] if here and call.cloud.vcn_id else (), ("displayName", lambda c: c.topology.name)
     )
@@ -367,16 +368,16 @@ def route_rule(data: Any) -> RouteRule:
 
 
 async def get_instance(call: Call) -> Reply:
-    call.require(COMPARTMENT_ID, "INSTANCE_READ")
     instance = find(call.cloud.instances, call.path["id"])
+    call.require(instance.compartment_id, "INSTANCE_READ")
     return single(instance, _instance(call.cloud, instance))
 
 
 async def list_instances(call: Call) -> Reply:
-    here = in_compartment(call, "INSTANCE_READ")
+    here = listed_compartment(call, "INSTANCE_READ")
     found = filtered(
         call,
-        call.cloud.instances.values() if here else (),
+        (i for i in call.cloud.instances.values() if i.compartment_id == here),
         ("displayName", lambda i: i.name),
         ("lifecycleState", lambda i: i.lifecycle_state),
         ("availabilityDomain", lambda i: i.availability_domain),
@@ -385,13 +386,25 @@ async def list_instances(call: Call) -> Reply:
 
 
 async def instance_action(call: Call) -> Reply:
-    target = call.cloud.instances.get(call.path["id"])
-    call.require(COMPARTMENT_ID, "INSTANCE_POWER_ACTIONS", tags=target.defined_tags if target else {})
+    target = find(call.cloud.instances, call.path["id"])
+    call.require(target.compartment_id, "INSTANCE_POWER_ACTIONS", tags=target.defined_tags)
     action = call.needed("action").upper()
     if action not in get_args(Action):
         raise invalid(f"The query parameter action must be one of {', '.join(get_args(Action))}.")
     instance = await call.cloud.instance_action(call.path["id"], cast("Action", action), call.if_match)
     return single(instance, _instance(call.cloud, instance))
+
+
+async def change_instance_compartment(call: Call) -> Reply:
+    """Move an instance with its VNIC attachments. Its VNICs stay in their subnets' compartments."""
+    instance = find(call.cloud.instances, call.path["id"], call.if_match)
+    target = typed(call.body("compartmentId"), "compartmentId", str)
+    if target not in COMPARTMENTS:
+        raise not_found()
+    for compartment_id in (instance.compartment_id, target):
+        call.require(compartment_id, "INSTANCE_MOVE")
+    call.cloud.instances[instance.id] = changed(instance, compartment_id=target)
+    return Reply(None, 202)
 
 
 OPERATIONS = (
@@ -418,4 +431,10 @@ OPERATIONS = (
     Operation("ListInstances", "GET", f"{_BASE}/instances", list_instances),
     Operation("GetInstance", "GET", f"{_BASE}/instances/{{id}}", get_instance),
     Operation("InstanceAction", "POST", f"{_BASE}/instances/{{id}}", instance_action),
+    Operation(
+        "ChangeInstanceCompartment",
+        "POST",
+        f"{_BASE}/instances/{{id}}/actions/changeCompartment",
+        change_instance_compartment,
+    ),
 )

@@ -22,6 +22,7 @@ from lab.cloud.names import (
     COMPARTMENTS,
     DEFAULT_DOMAIN,
     FURTHER_COMPARTMENT_ID,
+    SPARE_COMPARTMENT_ID,
     TENANCY_ID,
     TENANCY_NAME,
     USER_ID,
@@ -146,7 +147,8 @@ class Iam:
         above = [(TENANCY_ID, TENANCY_NAME), *(c for c in COMPARTMENTS.items() if c[0] == compartment_id)]
         if caller_id == USER_ID:
             request = policy.Request(permission, frozenset({_OPERATORS}), tuple(above), variables)
-            return policy.permitted([operators_statement(text) for text in self.granted], request)
+            own = SPARE_COMPARTMENT_ID if compartment_id == SPARE_COMPARTMENT_ID else COMPARTMENT_ID
+            return policy.permitted([operators_statement(text, own) for text in self.granted], request)
         request = policy.Request(permission, self.groups_of(caller_id), tuple(above), variables)
         return any(
             policy.permitted([policy.parse_statement(s) for s in p.statements], request)
@@ -262,9 +264,9 @@ class Iam:
                 )
 
 
-def operators_statement(text: str) -> policy.Statement:
+def operators_statement(text: str, compartment_id: str) -> policy.Statement:
     """Parse a statement of lab.permissions, with the lab's compartments in place of the placeholders."""
-    compartments = {"COMPARTMENT": COMPARTMENT_ID, "NETWORK": FURTHER_COMPARTMENT_ID}
+    compartments = {"COMPARTMENT": compartment_id, "NETWORK": FURTHER_COMPARTMENT_ID}
     grant = " ".join(compartments.get(word, word) for word in text.split())
     return policy.parse_statement(f"allow group {_OPERATORS.name} to {grant}", "group")
 

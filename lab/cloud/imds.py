@@ -15,7 +15,6 @@ from starlette.types import ASGIApp
 
 from lab.cloud.faults import FaultMiddleware, Faults
 from lab.cloud.http import CALLER, Events, caller_by_address
-from lab.cloud.names import COMPARTMENT_ID
 from lab.cloud.pki import Pki
 from lab.cloud.state import Cloud, Instance, Subnet
 from lab.topology import REALM_DOMAIN, REALM_KEY, REGION, REGION_KEY
@@ -33,7 +32,7 @@ def document(cloud: Cloud, pki: Pki, instance: Instance) -> dict[str, Any]:
             "availabilityDomain": domain,
             "ociAdName": domain.split(":")[1].lower(),
             "faultDomain": instance.fault_domain,
-            "compartmentId": COMPARTMENT_ID,
+            "compartmentId": instance.compartment_id,
             "displayName": instance.name,
             "hostname": instance.name,
             "id": instance.id,

@@ -11,8 +11,14 @@ COMPARTMENT_NAME = "cloudvip"
 COMPARTMENT_ID = ocid("compartment", COMPARTMENT_NAME)
 FURTHER_COMPARTMENT_NAME = "network"
 FURTHER_COMPARTMENT_ID = ocid("compartment", FURTHER_COMPARTMENT_NAME)
-COMPARTMENTS = {COMPARTMENT_ID: COMPARTMENT_NAME, FURTHER_COMPARTMENT_ID: FURTHER_COMPARTMENT_NAME}
-"""Those below the root. Everything is in the first one, but a subnet and what is in it may be in the further one."""
+SPARE_COMPARTMENT_ID = ocid("compartment", "spare")
+"""The controller has the same permissions there as in the first compartment, so that instances can move there."""
+COMPARTMENTS = {
+    COMPARTMENT_ID: COMPARTMENT_NAME,
+    FURTHER_COMPARTMENT_ID: FURTHER_COMPARTMENT_NAME,
+    SPARE_COMPARTMENT_ID: "spare",
+}
+"""The compartments below the root. Every object of a topology starts in the first one."""
 USER_ID = ocid("user", "controller")
 """The controller, who has the permissions of lab.permissions."""
 ADMINISTRATOR_ID = ocid("user", "administrator")

@@ -9,9 +9,9 @@ from dataclasses import replace
 from ipaddress import ip_network
 from typing import Any, get_args
 
-from lab.cloud.call import Call, Operation, Reply, fields, filtered, in_compartment, page, single, typed
+from lab.cloud.call import Call, Operation, Reply, fields, filtered, listed_compartment, page, single, typed
 from lab.cloud.errors import ApiError, invalid, missing, not_found
-from lab.cloud.names import COMPARTMENT_ID
+from lab.cloud.names import COMPARTMENT_ID, COMPARTMENTS
 from lab.cloud.records import added, changed, find, now, without
 from lab.cloud.security import (
     RULES_PER_REQUEST,
@@ -52,7 +52,7 @@ _ICMP = ("type", "code")
 def _group(call: Call, group: NetworkSecurityGroup, state: str = "AVAILABLE") -> dict[str, Any]:
     return {
         "id": group.id,
-        "compartmentId": COMPARTMENT_ID,
+        "compartmentId": group.compartment_id,
         "vcnId": call.cloud.vcn_id,
         "displayName": group.name,
         "lifecycleState": state,
@@ -111,10 +111,10 @@ def _security_list(call: Call, found: SecurityList) -> dict[str, Any]:
 
 
 async def list_groups(call: Call) -> Reply:
-    here = in_compartment(call, "NETWORK_SECURITY_GROUP_READ")
+    here = listed_compartment(call, "NETWORK_SECURITY_GROUP_READ")
     found = filtered(
         call,
-        call.cloud.network_security_groups.values() if here else (),
+        (g for g in call.cloud.network_security_groups.values() if g.compartment_id == here),
         ("vcnId", lambda _: call.cloud.vcn_id),
         ("displayName", lambda g: g.name),
         ("lifecycleState", lambda _: "AVAILABLE"),
@@ -131,16 +131,17 @@ async def get_group(call: Call) -> Reply:
 async def create_group(call: Call) -> Reply:
     call.require(COMPARTMENT_ID, "NETWORK_SECURITY_GROUP_CREATE", "VCN_ATTACH")
     body = call.body("compartmentId", "vcnId", *_FIELDS)
-    for key, expected in (("compartmentId", COMPARTMENT_ID), ("vcnId", call.cloud.vcn_id)):
+    for key, known in (("compartmentId", {*COMPARTMENTS}), ("vcnId", {call.cloud.vcn_id})):
         given = typed(body, key, str)
         if not given:
             raise missing(f"The attribute {key} is missing.")
-        if given != expected:
+        if given not in known:
             raise not_found()
     created = now()
     name = f"networksecuritygroup{created.translate({ord(c): None for c in '-:.TZ'})}"
     key = ocid("networksecuritygroup", secrets.token_hex(8))
     group = NetworkSecurityGroup(**{"id": key, "name": name, "time_created": created, **fields(body, _FIELDS)})
+    group = replace(group, compartment_id=body["compartmentId"])
     await call.cloud.set_network_security_groups(added(call.cloud.network_security_groups, group))
     # It is there when it is answered, but a client that does not poll for it must not get away with that.
     return single(group, _group(call, group, "PROVISIONING"))

@@ -10,6 +10,7 @@ from ipaddress import ip_network
 from typing import Literal
 
 from lab.cloud.errors import invalid
+from lab.cloud.names import COMPARTMENT_ID
 from lab.cloud.records import Tags, find, new_etag, now
 from lab.fabric.view import Admission
 from lab.topology import Subnet
@@ -55,6 +56,7 @@ class NetworkSecurityGroup:
     rules: tuple[SecurityRule, ...] = ()
     freeform_tags: Tags = field(default_factory=dict)
     defined_tags: Tags = field(default_factory=dict)
+    compartment_id: str = COMPARTMENT_ID
     etag: str = field(default_factory=new_etag)
 
 

@@ -13,6 +13,7 @@ from dataclasses import replace
 from typing import Any
 
 from lab.cloud.errors import incorrect_state, invalid
+from lab.cloud.names import COMPARTMENT_ID
 from lab.cloud.records import Tags, added, changed, find
 from lab.cloud.security import Groups
 from lab.cloud.state.addresses import IPV6, PRIVATE_IP, AddressKind
@@ -137,7 +138,7 @@ class Cloud(Building):
         self.iam.reset()
         self.power.forget()
         for instance in list(self.instances.values()):
-            self.tag_instance(instance.name, {})
+            self.instances[instance.id] = changed(instance, defined_tags={}, compartment_id=COMPARTMENT_ID)
         self.reserved_private_ips = True
         self.subnets = self._fresh_subnets()
         self.security_lists |= self._fresh_lists()

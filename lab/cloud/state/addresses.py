@@ -11,6 +11,7 @@ from ipaddress import IPv4Address, IPv6Address
 from typing import Any, Generic, Literal, TypeAlias, TypeVar
 
 from lab.cloud.errors import ApiError, invalid, missing, not_found
+from lab.cloud.names import COMPARTMENT_ID
 from lab.cloud.records import Tags, added, changed, find, now, without
 from lab.cloud.state.network import Network, State
 from lab.cloud.state.objects import (
@@ -220,6 +221,7 @@ class Addresses(Network):
         freeform_tags: Tags | None = None,
         defined_tags: Tags | None = None,
         lifetime: Lifetime = "RESERVED",
+        compartment_id: str = COMPARTMENT_ID,
     ) -> PublicIp:
         """A public IP; the cloud picks the address. The API makes only reserved ones."""
         self._check_assignment(private_ip_id)
@@ -236,6 +238,7 @@ class Addresses(Network):
             freeform_tags or {},
             defined_tags or {},
             lifetime,
+            compartment_id,
         )
         await self._set_public_ips(added(self._state.public_ips, record))
         return record

@@ -32,6 +32,7 @@ class Instance:
     time_created: str
     fault_domain: str = "FAULT-DOMAIN-1"
     ssh_keys: str | None = None
+    compartment_id: str = COMPARTMENT_ID
     defined_tags: Tags = field(default_factory=dict)
     etag: str = field(default_factory=new_etag)
 
@@ -134,6 +135,7 @@ class PublicIp:
     freeform_tags: Tags = field(default_factory=dict)
     defined_tags: Tags = field(default_factory=dict)
     lifetime: Lifetime = "RESERVED"
+    compartment_id: str = COMPARTMENT_ID
     etag: str = field(default_factory=new_etag)
 
 

@@ -26,7 +26,7 @@ from oci.core.models import (
 )
 from oci.identity.models import CreateDynamicGroupDetails, CreatePolicyDetails
 
-from lab.cloud.names import COMPARTMENT_ID, FURTHER_COMPARTMENT_ID, TENANCY_ID
+from lab.cloud.names import COMPARTMENT_ID, COMPARTMENTS, FURTHER_COMPARTMENT_ID, TENANCY_ID
 from lab.cloud.state import IPV6_PER_VNIC
 from lab.cloud.testing import Running
 
@@ -289,7 +289,7 @@ def test_vnics_attachments_subnets_vcns_and_tables_are_what_the_topology_says(
 
 def test_the_tenancy_and_its_instances_are_listed(lab, identity, compute):
     assert [r.name for r in identity.list_regions().data] == ["lab-emu-1", "lab-emu-2"]
-    assert [c.id for c in identity.list_compartments(TENANCY_ID).data] == [COMPARTMENT_ID, FURTHER_COMPARTMENT_ID]
+    assert [c.id for c in identity.list_compartments(TENANCY_ID).data] == [*COMPARTMENTS]
     assert identity.get_compartment(COMPARTMENT_ID).data.compartment_id == TENANCY_ID
     assert len(identity.list_availability_domains(COMPARTMENT_ID).data) == 3
     stopped = lab.call(lab.cloud.set_instance_state, "vr2", "STOPPED")
