@@ -96,6 +96,8 @@ class ClusterSpec:
     :param former: the instance IDs of removed or replaced nodes; may also contain names from `cloudvip_former_nodes`
     :param model: the full cluster model, for data that only one cloud needs
     :param settings: the input variables of the cloud's role, without the role's prefix
+    :param compartments: the compartment of each current or former node, by instance ID; empty in a cloud without any
+    :param stored_compartments: the compartments in which the nodes were at the previous run
     """
 
     name: str
@@ -107,6 +109,8 @@ class ClusterSpec:
     former: Sequence[str]
     model: Mapping[str, Any]
     settings: Mapping[str, Any]
+    compartments: Mapping[str, str]
+    stored_compartments: Sequence[str]
 
     @property
     def wanted(self) -> list[VipSpec]:
@@ -145,4 +149,6 @@ class ClusterSpec:
             nodes,
             [VipSpec.of(vip, model["cluster"], is_removed) for vip in vips],
             **{key: given[key] for key in ("is_removed", "rules", "omitted", "former", "model", "settings")},
+            compartments=given.get("compartments", {}),
+            stored_compartments=given.get("stored_compartments", ()),
         )

@@ -15,7 +15,7 @@ from .._cloud.rule_sets import Rule, for_clients
 from .._cloud.security_group import SecurityGroupState
 from .._peers import SELF, is_peer_rule
 from .._security_rules import Ports, SecurityRule, port_range
-from .caller import Caller
+from .caller import Caller, none_if_not_found
 from .errors import OciError
 from .item import Item, is_known
 from .marks import mark_of, marked
@@ -29,9 +29,10 @@ _OPTIONS = {"6": "tcp_options", "17": "udp_options"}
 
 @dataclass(frozen=True)
 class VcnGroup(SecurityGroupState):
-    """A network security group, with the OCID of its VCN."""
+    """A network security group, with the OCIDs of its VCN and its compartment."""
 
     vcn_id: str = ""
+    compartment_id: str = ""
 
 
 def rule_of(
@@ -67,11 +68,18 @@ class SecurityApi(Caller):
     """
 
     def groups(
-        self, compartment_id: str, vcn_id: str | None, name: str | None = None, cluster: str | None = None
+        self,
+        compartment_id: str,
+        vcn_id: str | None,
+        name: str | None = None,
+        cluster: str | None = None,
+        joined: Collection[str] = (),
     ) -> list[VcnGroup]:
         """Return a compartment's network security groups, limited to one VCN if `vcn_id` is given.
 
         If `name` is given, return only the groups with that name or with the ownership tag of `cluster`.
+
+        :param joined: groups that count in any compartment, if they have the ownership tag
         """
         found = self._list(
             "ListNetworkSecurityGroups",
@@ -79,8 +87,10 @@ class SecurityApi(Caller):
             compartment_id=compartment_id,
             **({"vcn_id": vcn_id} if vcn_id else {}),
         )
+        others = sorted(set(joined) - {each.get("id") for each in found})
+        elsewhere = [item for key in others if (item := self._if_marked(key, cluster))]
         groups = []
-        for listed in (each for each in found if each.get("lifecycle_state") not in _GONE):
+        for listed in (each for each in [*found, *elsewhere] if each.get("lifecycle_state") not in _GONE):
             item = self._completed(listed, "GetNetworkSecurityGroup", "get_network_security_group")
             key, tags, own_name = (
                 item.require("id"),
@@ -94,8 +104,14 @@ class SecurityApi(Caller):
             mark = mark_of(tags)
             if is_named or (mark and mark.cluster == cluster):
                 shown, vcn = own_name if is_known(own_name) else "", vcn_id or item.require("vcn_id")
-                groups.append(VcnGroup(key, shown, self._rules(key), self._vnic_ids(key), mark, vcn_id=vcn))
+                group = VcnGroup(key, shown, self._rules(key), self._vnic_ids(key), mark, vcn_id=vcn)
+                groups.append(replace(group, compartment_id=listed.get("compartment_id") or ""))
         return groups
+
+    def _if_marked(self, group_id: str, cluster: str | None) -> Item | None:
+        item = none_if_not_found(lambda: self._get(group_id))
+        mark = mark_of(item.get("freeform_tags") or {}) if item else None
+        return item if mark and mark.cluster == cluster else None
 
     def vcn_of(self, group_id: str) -> str:
         """Return the OCID of a group's VCN."""

@@ -60,6 +60,7 @@ class CloudRequest:
         is_same = any(own & set(_instances(fact)) for fact in self.facts.values())
         replaced = [instance for instance, name in gone.items() if is_same and name in self.facts]
         former = {*self.former, *replaced, *(instance for instance, name in gone.items() if name in self.former)}
+        stored = [member for fact in self.facts.values() for member in _members(fact)]
         return {
             "model": self.model,
             "nodes": [
@@ -69,6 +70,8 @@ class CloudRequest:
             "rules": peer_rules(traffic_of(self.model, self.settings.get("engine", ""))),
             "omitted": {key: name for key, name in gone.items() if is_same and key not in former},
             "former": sorted(former - set(gone.values())),
+            "compartments": _compartments([*stored, *self.facts.values()]),
+            "stored_compartments": sorted({*_compartments(stored).values()}),
             "settings": self.settings,
         }
 
@@ -80,8 +83,16 @@ class CloudRequest:
         return hashlib.sha256(json.dumps(wanted, sort_keys=True).encode()).hexdigest()
 
 
+def _members(fact: Data) -> list[Data]:
+    return list(fact.get("site", {}).get("members", {}).values())
+
+
 def _instances(fact: Data) -> Iterator[str]:
-    return (member.get("instance_id", "") for member in fact.get("site", {}).get("members", {}).values())
+    return (member.get("instance_id", "") for member in _members(fact))
+
+
+def _compartments(facts: Sequence[Data]) -> dict[str, str]:
+    return {fact["instance_id"]: fact["compartment_id"] for fact in facts if fact.get("compartment_id")}
 
 
 @dataclass(frozen=True)

@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection
+from collections.abc import Collection, Mapping, Sequence
 from functools import partial
 from typing import TypeVar
 
@@ -28,23 +28,45 @@ def plan(snapshot: TenancySnapshot) -> Plan:
 
     If the run does not manage IAM, return instructions in `for_administrator`.
     """
-    own = snapshot.settings["compartment_id"]
     # Oracle does not document whether a VNIC is in its instance's or its subnet's compartment, so cover both.
-    needed = [own, *(snapshot.subnets[snapshot.subnet_of(vip)].compartment_id for vip in snapshot.cluster.wanted)]
+    needed = [
+        *(snapshot.node_compartments if _fences(snapshot) else [snapshot.settings["compartment_id"]]),
+        *(snapshot.subnets[snapshot.subnet_of(vip)].compartment_id for vip in snapshot.cluster.wanted),
+    ]
     if not snapshot.has_iam:
         return Plan(result={"for_administrator": _for_administrator(snapshot, dict.fromkeys(needed))})
     todo = _group(snapshot)
-    for compartment_id in dict.fromkeys([*needed, *(subnet.compartment_id for subnet in snapshot.subnets.values())]):
-        read = partial(snapshot.policies_in, compartment_id)
-        # Policy names must be unique in the tenancy, so policies in other compartments get a suffix.
-        name = snapshot.settings["policy"] + ("" if compartment_id == own else f"-{compartment_id[-8:]}")
-        policies = read() if compartment_id in needed else none_if_not_found(read) or []
-        found = next((policy for policy in policies if policy.name == name), None)
+    others = [*(subnet.compartment_id for subnet in snapshot.subnets.values()), *snapshot.node_compartments]
+    reads = {key: partial(snapshot.policies_in, key) for key in [*needed, *others, *snapshot.former_compartments]}
+    policies = {key: read() if key in needed else none_if_not_found(read) or [] for key, read in reads.items()}
+    for compartment_id in policies:
+        name, found = _find_policy(snapshot, compartment_id, policies)
         if compartment_id in needed and not snapshot.cluster.is_removed:
             todo.include(_policy(snapshot, compartment_id, name, found))
         elif found:
             todo.include(_plan_removal(snapshot, snapshot.policies(compartment_id), "policy", found))
     return todo
+
+
+def _find_policy(
+    snapshot: TenancySnapshot, compartment_id: str, policies: Mapping[str, Sequence[IamPolicy]]
+) -> tuple[str, IamPolicy | None]:
+    """Return the name of the cluster's policy in a compartment, and the policy if it exists.
+
+    A name must be unique in the tenancy, so only one policy has no suffix: that in the nodes' first compartment. OCI
+    can neither rename nor move a policy, so it keeps its name when the nodes move.
+    """
+    plain = snapshot.settings["policy"]
+    suffixed, here = f"{plain}-{compartment_id[-8:]}", {policy.name: policy for policy in policies[compartment_id]}
+    is_taken = any(each.name == plain for key in policies.keys() - {compartment_id} for each in policies[key])
+    name = plain if compartment_id == snapshot.settings["compartment_id"] and not is_taken else suffixed
+    own = [here[each] for each in (plain, suffixed) if each in here and snapshot.is_own(here[each])]
+    found = here.get(name) or next(iter(own), None)
+    return found.name if found else name, found
+
+
+def _fences(snapshot: TenancySnapshot) -> bool:
+    return "fence" in features_of(snapshot.cluster.model)
 
 
 def _for_administrator(snapshot: TenancySnapshot, compartments: Collection[str]) -> list[str]:
@@ -57,8 +79,8 @@ def _for_administrator(snapshot: TenancySnapshot, compartments: Collection[str])
 
 
 def _features(snapshot: TenancySnapshot, compartment_id: str) -> list[str]:
-    # The nodes only fence each other, so they need the fencing permissions in their own compartment only.
-    is_own = compartment_id == snapshot.settings["compartment_id"]
+    # The nodes only fence each other, so they need the fencing permissions in their own compartments only.
+    is_own = compartment_id in snapshot.node_compartments
     return [each for each in features_of(snapshot.cluster.model) if each != "fence" or is_own]
 
 

@@ -144,6 +144,6 @@ def _plan_detach(todo: Plan, snapshot: TenancySnapshot, vnic: Vnic) -> bool:
     own_ips = {p.id for p in carried if p.is_primary}
     users = [f"the private IP {p.address}" for p in secondary if p.id not in leaving]
     users += [str(rule) for rule in snapshot.routes if rule.network_entity_id in own_ips]
-    detach = partial(snapshot.cloud.compute.detach_from, snapshot.settings["compartment_id"], instance_id, vnic.id)
+    detach = partial(snapshot.cloud.compute.detach_from, snapshot.compartment_of(instance_id), instance_id, vnic.id)
     delete = [Step(f"the VNIC {vnic.id}", vnic.subnet_id, None, None if secondary else detach)]
     return plan_removal(todo, cluster.name, f"the VNIC {vnic.id}", mark, delete=delete, used_by=", ".join(users))

@@ -17,6 +17,7 @@ from ..caller import none_if_not_found
 from ..dynamic_group import DynamicGroup, instances_of
 from ..errors import PlanError
 from ..iam_object import Store
+from ..item import is_known
 from ..marks import mark_of
 from ..name_clashes import GROUP_DESCRIPTION, POLICY_DESCRIPTION, is_own
 from ..policy import IamPolicy
@@ -74,13 +75,30 @@ class TenancySnapshot:
         """The IDs of the instances in the dynamic group; empty unless the cluster created the group."""
         return instances_of(self.group.matching_rule) if self.group and self.is_own(self.group) else []
 
+    def compartment_of(self, instance_id: str) -> str:
+        """Return the compartment of a current or former node."""
+        return self.cluster.compartments.get(instance_id) or str(self.settings["compartment_id"])
+
+    @cached_property
+    def node_compartments(self) -> list[str]:
+        """The compartments of the current nodes. If `oci_compartment_id` names none of them, it stands for all."""
+        own, found = self.settings["compartment_id"], [*map(self.compartment_of, self.settings["instance_ids"])]
+        return list(dict.fromkeys([own, *found])) if own in found else [own]
+
+    @cached_property
+    def former_compartments(self) -> list[str]:
+        """The compartments that the nodes have left. An instance moves without the objects that a run has made."""
+        groups = (group.compartment_id for group in self.security_groups if self.has_mark(group.mark))
+        current = {*self.node_compartments, *map(self.compartment_of, self.settings["instance_ids"])}
+        return sorted({*self.cluster.stored_compartments, *filter(None, groups)} - current)
+
     @cached_property
     def instances(self) -> dict[str, str]:
         """The instance ID of each VNIC of the current and former nodes, by VNIC ID."""
         found = {interface.id: node.instance_id for node in self.cluster.nodes for interface in node.interfaces}
         known = {*self.group_instances, *(key for key in self.cluster.former if key.startswith("ocid1.instance."))}
         for instance_id in sorted(known - {*found.values(), *self.settings["instance_ids"]}):
-            read = partial(self.cloud.compute.vnic_attachments, self.settings["compartment_id"], instance_id)
+            read = partial(self.cloud.compute.vnic_attachments, self.compartment_of(instance_id), instance_id)
             if (attachments := none_if_not_found(read)) is None:
                 self.unread.add(instance_id)
             found.update({each.vnic_id: instance_id for each in attachments or () if each.vnic_id})
@@ -206,7 +224,7 @@ class TenancySnapshot:
         locations = dict.fromkeys(
             (subnet.vcn_id, compartment_id)
             for subnet in self.subnets.values()
-            for compartment_id in (subnet.compartment_id, self.settings["compartment_id"])
+            for compartment_id in (subnet.compartment_id, *self.node_compartments, *self.former_compartments)
         )
         # Where a private IP is to be deleted, the route tables must be readable, to find rules that point at it.
         needed = {
@@ -224,7 +242,7 @@ class TenancySnapshot:
         """The network security groups that have the cluster's ownership tag or the configured name."""
         cluster = self.cluster.name
         where = self.settings["compartment_id"], self.vcn_id, self.settings["network_security_group"], cluster
-        read = partial(self.cloud.security.groups, *where)
+        read = partial(self.cloud.security.groups, *where, joined=self._joined(self.vcn_id))
         found = read() if self.settings["security"] else none_if_not_found(read) or []
         return [replace(g, mark=Mark(cluster, True), is_marked=False) if self._is_old(g) else g for g in found]
 
@@ -233,9 +251,15 @@ class TenancySnapshot:
         """The groups that the cluster has made for its VIPs' `ports`, in the VCNs of all its subnets."""
         found = list(self.security_groups)
         for vcn_id in sorted({subnet.vcn_id for subnet in self.subnets.values()} - {self.vcn_id}):
-            read = partial(self.cloud.security.groups, self.settings["compartment_id"], vcn_id, "", self.cluster.name)
-            found += none_if_not_found(read) or ()
+            where = self.settings["compartment_id"], vcn_id, "", self.cluster.name
+            found += none_if_not_found(partial(self.cloud.security.groups, *where, joined=self._joined(vcn_id))) or ()
         return [group for group in found if group.is_for_ports and self.has_mark(group.mark)]
+
+    def _joined(self, vcn_id: str) -> set[str]:
+        """Return the OCIDs of the security groups that the nodes' VNICs in a VCN have joined."""
+        subnets = {key for key, subnet in self.subnets.items() if subnet.vcn_id == vcn_id}
+        vnics = (vnic for vnic in self.vnics.values() if vnic.subnet_id in subnets and is_known(vnic.group_ids))
+        return {key for vnic in vnics for key in vnic.group_ids}
 
     def pod_mark(self, vnic: Vnic) -> Mark | None:
         """Return the mark of a VNIC that the cluster has attached for a POD; None for any other VNIC."""

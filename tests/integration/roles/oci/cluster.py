@@ -10,7 +10,7 @@ from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.problems import 
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._provisioning.objects import CloudObjects, CloudRequest
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._provisioning.preview import succeeded
 
-from lab.cloud.names import COMPARTMENT_ID, FURTHER_COMPARTMENT_ID, TENANCY_ID
+from lab.cloud.names import FURTHER_COMPARTMENT_ID, TENANCY_ID
 from lab.cloud.testing import Running
 from lab.topology import REGION, Topology, ocid
 from tests.unit.plugins.plugin_utils._provisioning.running import STEPS, run_module
@@ -29,6 +29,8 @@ class Cluster:
 
     lab: Running
     topology: Topology
+    # The configuration that an earlier run has left on the nodes.
+    site: dict[str, Any] | None = None
 
     def vip(self, name: str, address: str, interface: str, state: str = "present") -> dict[str, Any]:
         bindings = {
@@ -75,8 +77,9 @@ class Cluster:
             }
             for v in instance.vnics
         ]
-        place = {"tenancy_id": TENANCY_ID, "compartment_id": COMPARTMENT_ID, "region": REGION}
-        return {"instance_id": instance.id, "vnics": vnics, **place}
+        compartment_id = self.lab.cloud.instances[instance.id].compartment_id
+        place = {"tenancy_id": TENANCY_ID, "compartment_id": compartment_id, "region": REGION}
+        return {"instance_id": instance.id, "vnics": vnics, **place, **({"site": self.site} if self.site else {})}
 
     def addresses(self) -> dict[str, Any]:
         """The secondary private IPs of the cloud, by address."""
@@ -99,7 +102,7 @@ class Cluster:
         facts = {node: self.facts(node) for node in NODES}
         defaults = {
             "tenancy_id": TENANCY_ID,
-            "compartment_id": COMPARTMENT_ID,
+            "compartment_id": facts[NODES[0]]["compartment_id"],
             "instance_ids": [fact["instance_id"] for fact in facts.values()],
             "domain": None,
             "whole_verbs": False,
