@@ -63,6 +63,16 @@ def test_a_changed_address_is_told_from_a_missing_one(bench, addresses, found):
     assert lost_address(bench.mover.config(), bench.mover.netdev.read()) == found
 
 
+def test_the_doctor_of_a_clone_does_not_advise_taking_the_address_of_the_original(bench):
+    bench.amend(site=site("vr1", mac="02:00:17:00:00:99"))
+    readdress(bench.ip, NEW)
+
+    (reason,) = doctor(bench.mover)
+
+    assert f"this machine at {NEW} may be a clone of the node at {OLD}" in reason.text
+    assert ("'Clone a node'" in reason.remedy, OLD in reason.remedy) == (True, False)
+
+
 def test_an_external_elector_does_not_depend_on_the_address(bench):
     bench.amend(elector="")
     readdress(bench.ip, NEW)

@@ -34,13 +34,17 @@ class LostAddress(NamedTuple):
     """The node's configured IP address (`old`), which is no longer on any interface.
 
     new: the address that has replaced it. Empty while there is none, as during a restart of the network manager.
+    may_be_clone: the interface has another MAC address too, as on a machine with a copy of the node's disk.
     """
 
     old: str
     new: str
     interface: str
+    may_be_clone: bool = False
 
     def __str__(self) -> str:
+        if self.may_be_clone:
+            return f"this machine at {self.new} may be a clone of the node at {self.old}, whose configuration it has"
         if self.new:
             return f"this node's address has changed from {self.old} to {self.new}"
         return f"this node has lost its address {self.old}"
@@ -69,7 +73,7 @@ def lost_address(config: Config, interfaces: Sequence[Interface]) -> Optional[Lo
         for address, prefixes in interface.addresses.items():
             is_ordinary = ":" not in address and not address.startswith(_LINK_LOCAL) and min(prefixes) <= longest
             if is_ordinary and address not in known:
-                return LostAddress(old, address, interface.name)
+                return LostAddress(old, address, interface.name, interface.mac != own["mac"].lower())
     return LostAddress(old, "", own["interface"])
 
 

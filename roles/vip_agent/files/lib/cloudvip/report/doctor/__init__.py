@@ -93,7 +93,9 @@ def _examine(mover: Mover, deadline: Deadline) -> List[Finding]:
         node = ExaminedNode(mover, mover.config(), deadline)
     except ConfigError as error:
         return [failure("configuration", str(error), PLAYBOOK)]
-    return examine(node).findings
+    findings, changed = examine(node).findings, own_address.changed(node)
+    # On a clone, the other findings compare this machine with the original, and advise becoming like it.
+    return list(own_address.examine(node)) if changed and changed.may_be_clone else findings
 
 
 def local_verdict(mover: Mover, config: Config) -> NodeVerdict:
