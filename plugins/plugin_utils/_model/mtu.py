@@ -1,32 +1,15 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""Validate a VIP's key `mtu`, which is the MTU of its interface on every node."""
+"""Check the VIPs' keys `mtu` against the nodes' interfaces."""
 
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from typing import TYPE_CHECKING
 
 from .._base.problems import Problems
-from .._base.values import parse_int
-from .._clouds.record import CloudRecord
-
-if TYPE_CHECKING:
-    from .ports import Port
-    from .vips import VipEntry
-
-# Below the minimum of IPv6, the kernel deletes all IPv6 addresses of the interface.
-_SMALLEST = 1280
-
-
-def read_mtu(value: object, label: str, cloud: CloudRecord, problems: Problems) -> int | None:
-    """Return the MTU, or None if it is invalid."""
-    mtu = parse_int(value, _SMALLEST, cloud.largest_mtu)
-    if mtu is None:
-        limits = f"from {_SMALLEST}, the minimum of IPv6, to {cloud.largest_mtu}, the maximum in {cloud.title}"
-        problems.add(label, value, f"a number of bytes {limits}, such as 1500")
-    return mtu
+from .ports import Port
+from .vips import VipEntry
 
 
 def check_mtus(

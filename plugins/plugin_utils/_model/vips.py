@@ -13,16 +13,18 @@ from .._base.problems import Entries, Problems, checked_entry, read_choice, read
 from .._base.settings import Settings
 from .._base.types import ModelPort
 from .._base.values import match_node as meant_node
-from .._base.values import switch
+from .._base.values import parse_int, switch
 from .._clouds import CLOUDS, cloud_named
+from .._clouds.record import CloudRecord
 from .addresses import Address, read_address
 from .generated import combine
-from .mtu import read_mtu
 from .networks import ROUTER_KEYS, RouterSettings, parse_router_settings
 from .open_ports import parse_open_ports
 from .routes import CloudRoute, check_ocid, parse_routes, read_defined_tags, read_nsg_ids, read_tags
 
 STATES = ("present", "absent")
+# Below the minimum of IPv6, the kernel deletes all IPv6 addresses of the interface.
+_SMALLEST_MTU = 1280
 VIP_KEYS = (
     "name",
     "address",
@@ -170,7 +172,7 @@ def parse_vip(
     # The IP version of `from` depends on the address.
     ports = parse_open_ports(given.get("ports"), f"{label}.ports", version, problems) if address else ()
     nsg_ids = read_nsg_ids(given.get("nsg_ids"), f"{label}.nsg_ids", bool(ports), problems)
-    mtu = read_mtu(given["mtu"], f"{label}.mtu", cloud, problems) if "mtu" in given else None
+    mtu = _read_mtu(given["mtu"], f"{label}.mtu", cloud, problems) if "mtu" in given else None
     if len(problems.messages) > before or address is None:
         return None
     return VipEntry(
@@ -242,3 +244,12 @@ def preferred_nodes(vips: Sequence[VipEntry], nodes: Sequence[str], problems: Pr
             expectation = f"'{first}' as for the other VIPs of group '{vip.group}', which move together"
             problems.add(f"{vip.label}.preferred_node", vip.preferred_node, expectation)
     return preferred
+
+
+def _read_mtu(value: object, label: str, cloud: CloudRecord, problems: Problems) -> int | None:
+    """Return the MTU, or None if it is invalid."""
+    mtu = parse_int(value, _SMALLEST_MTU, cloud.largest_mtu)
+    if mtu is None:
+        limits = f"from {_SMALLEST_MTU}, the minimum of IPv6, to {cloud.largest_mtu}, the maximum in {cloud.title}"
+        problems.add(label, value, f"a number of bytes {limits}, such as 1500")
+    return mtu
