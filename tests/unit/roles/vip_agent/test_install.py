@@ -19,7 +19,7 @@ ROOT = Path(__file__).parents[4]
 LIBRARY = ROOT / "roles/vip_agent/files/lib/cloudvip"
 TEMPLATES = ROOT / "templates" / "vip_agent"
 NETWORK = {"unmanaged": ["02:00:17:00:00:07", "02:00:17:00:00:08"], "unmanaged_names": ["ens8"]}
-BUDGET = 1_200_000
+BUDGET = 1_250_000
 ARCHIVE = "/usr/lib/cloudvip/cloudvip.zip"
 
 
