@@ -24,7 +24,7 @@ CHANGES: dict[str, Groups] = {
     "renamed with the same ID": {"web": (1, "ab"), "edge": (2, "c"), "near": (3, "d")},
     "another ID": {"main": (4, "ab"), "edge": (5, "c"), "near": (3, "d")},
     "split": {**BEFORE, "main": (1, "a"), "apart": (4, "b")},
-    "merged": {"main": (1, "abd"), "edge": (2, "c")},
+    "merged": {"main": (1, "dab"), "edge": (2, "c")},
     "a new group from two": {"main": (1, "a"), "both": (4, "bd"), "edge": (2, "c")},
 }
 

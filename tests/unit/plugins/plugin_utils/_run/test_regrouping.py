@@ -40,7 +40,7 @@ def facts(engine: str = "keepalived", configured: dict[str, str] = BEFORE) -> di
         pytest.param(BEFORE, id="no change"),
         pytest.param({"new": "ab", "other": "c"}, id="renamed on both nodes"),
         pytest.param({"main": "a", "new": "b", "edge": "c"}, id="split"),
-        pytest.param({"main": "abd", "edge": "c"}, id="merged on one node"),
+        pytest.param({"main": "dab", "edge": "c"}, id="merged on one node"),
         pytest.param({"main": "a", "new": "bd", "edge": "c"}, id="a new group from one node"),
         pytest.param({"main": "abz", "new": "cy"}, id="new VIPs"),
         pytest.param({"main": "ab", "edge": "ce"}, id="a VIP that nobody serves"),
