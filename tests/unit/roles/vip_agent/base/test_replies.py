@@ -13,6 +13,7 @@ ROUTER = POD2._replace(via_main_table=("10.0.0.0/8",), known_networks=("10.0.2.0
 INTERFACE = replies.ReplyInterface("ens7", ROUTER.vips, ROUTER.via_main_table, ROUTER.known_networks)
 
 
+@pytest.mark.usefixtures("root")
 def test_a_router_without_nftables_gets_a_warning_and_no_failure(bench, monkeypatch):
     def missing():
         raise OSError("libnftables.so.1: cannot open shared object file")

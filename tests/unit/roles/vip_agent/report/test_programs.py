@@ -99,7 +99,7 @@ def test_one_finding_has_the_rules_for_pacemaker_and_the_notifier(bench, monkeyp
     popen, exists = subprocess.Popen, os.path.exists
 
     def deny(argv, **options):
-        if "cloudvip" in argv[0]:
+        if argv[0] in (VIPS, programs.PROGRAM):
             raise PermissionError(errno.EPERM, os.strerror(errno.EPERM))
         return popen(argv, **options)
 
