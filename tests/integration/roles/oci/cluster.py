@@ -3,7 +3,7 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from typing import Any
 
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.problems import RefusalError
@@ -30,7 +30,7 @@ class Cluster:
     lab: Running
     topology: Topology
     # The configuration that an earlier run has left on the nodes.
-    site: dict[str, Any] | None = None
+    site: dict[str, Any] | None = field(default=None, kw_only=True)
 
     def vip(self, name: str, address: str, interface: str, state: str = "present") -> dict[str, Any]:
         bindings = {
