@@ -96,7 +96,7 @@ oracle-linux:
 	CLOUDVIP_TEST_OCI_CLI=no $(IN_LAB) tests/lab/oci/test_oracle_linux.py
 
 previous-release:
-	$(IN_LAB) tests/lab/upgrades/test_previous_release.py
+	$(IN_LAB) -m 'not soak' tests/lab/upgrades/test_previous_release.py
 
 integration-tests:
 	$(AS_USER) $(PYTEST) --quiet -m 'not slow and not soak and not root' tests/integration
