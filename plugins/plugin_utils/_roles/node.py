@@ -36,7 +36,7 @@ class NodePlanner(RolePlanner):
         needs_ocid = _OCID in found and network.needs_ocid(self.model, self.task.node, fact)
         cloud = cloud_of(self.model)
         # On the interfaces that it configures for a router, the agent marks connections with nftables.
-        needs_nftables = self.model["router"] and cloud.has_ports
+        needs_nftables = self.model.get("router", False) and cloud.has_ports
         return {**plan_for(found, needs_ocid, cloud.time_server), "needs_nftables": needs_nftables}
 
 
