@@ -8,7 +8,17 @@
         nodes: "{{ ansible_play_hosts_all }}"
 
 The function gets the action as its first argument, and the task's other arguments as keywords. It returns the task's
-result, or raises RefusalError. To add a function, list it in `FUNCTIONS` of its file.
+result, or raises RefusalError. To add a function, list it in `FUNCTIONS` of its file. The index is
+plugins/functions.md.
+
+A task that changes a node or a cloud lists in `runs` the modules and commands that make the change:
+
+    - name: Write the CIB
+      cloudvip.ha.call:
+        function: apply_cib
+        runs: [cloudvip.ha.pacemaker_cib]
+
+`runs` is for the reader, and has no effect. tests/unit/plugins/action/test_call_runs.py compares it with the code.
 """
 
 from __future__ import annotations
@@ -38,11 +48,16 @@ class ActionModule(Action):
     """Calls one of the `FUNCTIONS`."""
 
     def spec(self) -> dict[str, dict[str, Any]]:
-        """Return the argument spec: `function`, and the keyword-only parameters of the named function."""
+        """Return the argument spec: `function`, `runs`, and the keyword-only parameters of the named function."""
         function = FUNCTIONS.get(str(self._task.args.get("function")))
         parameters = argument_spec(function) if function else {}
-        return {"function": {"type": "str", "required": True, "choices": sorted(FUNCTIONS)}, **parameters}
+        return {
+            "function": {"type": "str", "required": True, "choices": sorted(FUNCTIONS)},
+            "runs": {"type": "list", "elements": "str", "required": False},
+            **parameters,
+        }
 
     def act(self, *, function: str, **arguments: Any) -> dict[str, Any]:
         """Return the function's result."""
+        arguments.pop("runs", None)
         return FUNCTIONS[function](self, **arguments)

@@ -3,6 +3,7 @@
 - name: "Call cloud | {{ __aws_title }}"
   cloudvip.ha.call:
     function: "{{ __aws_function }}"
+    runs: [cloudvip.ha.aws_cluster]
     cloud: aws
     model: "{{ aws_model }}"
     nodes: "{{ aws_nodes }}"

@@ -2,6 +2,7 @@
 - name: Call cloud | {{ __oci_title }}
   cloudvip.ha.call:
     function: "{{ __oci_function }}"
+    runs: [cloudvip.ha.oci_cluster]
     cloud: oci
     model: "{{ oci_model }}"
     nodes: "{{ oci_nodes }}"

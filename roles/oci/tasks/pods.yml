@@ -30,6 +30,7 @@
     - name: Pods | Attach the missing VNICs
       cloudvip.ha.call:
         function: attach_oci_vnics
+        runs: [cloudvip.ha.oci_vnic_attachment]
         connection: "{{ __oci_connection }}"
         compartment_id: "{{ oci_compartment_id }}"
         cluster: "{{ oci_cluster }}"

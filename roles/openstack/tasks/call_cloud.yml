@@ -2,6 +2,7 @@
 - name: "{{ __openstack_title }}"
   cloudvip.ha.call:
     function: "{{ __openstack_function }}"
+    runs: [cloudvip.ha.openstack_cluster]
     cloud: openstack
     model: "{{ openstack_model }}"
     nodes: "{{ openstack_nodes }}"

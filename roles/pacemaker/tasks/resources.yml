@@ -6,6 +6,8 @@
 - name: Resources | Write the cluster properties and VIP groups to the CIB in one transaction
   cloudvip.ha.call:
     function: apply_cib
+    # The method `cib` of `PacemakerPlanner` builds the module's options from the role's inputs.
+    runs: [cloudvip.ha.pacemaker_cib]
   register: __pacemaker_applied
   when: inventory_hostname == __pacemaker_first_node
 

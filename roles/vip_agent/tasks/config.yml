@@ -7,6 +7,8 @@
 - name: Config | Test the new config.json without replacing the installed file
   cloudvip.ha.call:
     function: try_configuration
+    # Both touch only the trial's temporary directory.
+    runs: [cloudvip.ha.files, rm -rf]
     python: "{{ vip_agent_python }}"
     files: "{{ __vip_agent_trial_files }}"
     timeout: "{{ vip_agent_prove_timeout }}"

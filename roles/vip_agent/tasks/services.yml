@@ -20,6 +20,7 @@
     - name: Services | If a health check needs a stopped service, start the services again and refuse the change
       cloudvip.ha.call:
         function: review_checks_without_services
+        runs: [systemctl start]
         model: "{{ vip_agent_model }}"
         registered: __vip_agent_stopped
 

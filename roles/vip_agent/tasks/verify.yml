@@ -2,6 +2,8 @@
 - name: Verify | Wait until the cloud and this node's interfaces agree on where each VIP is
   cloudvip.ha.call:
     function: verify_node
+    # The command runs only if the node's VIPs differ from the model.
+    runs: [/usr/sbin/cloudvip apply]
     model: "{{ vip_agent_model }}"
     node: "{{ vip_agent_node }}"
     fact: "{{ vip_agent_vnic }}"

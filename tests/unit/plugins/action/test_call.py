@@ -29,7 +29,7 @@ def calls():
     for call in values_of("cloudvip.ha.call"):
         variable = re.fullmatch(r"{{ (\w+) }}", call["function"])
         for name in values_of(variable[1]) if variable else [call["function"]]:
-            yield name, set(call) - {"function"}
+            yield name, set(call) - {"function", "runs"}
 
 
 def test_each_function_is_called_and_only_with_its_parameters():
