@@ -10,7 +10,7 @@ DOCUMENTATION:
   positional: _input, private_ips, predicted
   options:
     _input:
-      description: The model, see P(cloudvip.ha.vip_model#filter).
+      description: The cluster's model, which the role P(cloudvip.ha.node#role) builds.
       type: dict
       required: true
     private_ips:

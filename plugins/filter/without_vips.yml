@@ -9,7 +9,7 @@ DOCUMENTATION:
   positional: _input, node
   options:
     _input:
-      description: The model, see P(cloudvip.ha.vip_model#filter).
+      description: The cluster's model, which the role P(cloudvip.ha.node#role) builds.
       type: dict
       required: true
     node:

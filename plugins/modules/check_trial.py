@@ -24,7 +24,7 @@ options:
     choices: [before, without_services, by_engine]
     required: true
   model:
-    description: The model of the cluster, see P(cloudvip.ha.vip_model#filter).
+    description: The cluster's model, which the role P(cloudvip.ha.node#role) builds.
     type: dict
   installed:
     description: The health checks that the node has, see M(cloudvip.ha.vnic_facts).
