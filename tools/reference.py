@@ -1,13 +1,13 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Write docs/reference.md, and each role's variables into its README, from what the roles and the model declare.
+"""Generate docs/reference.md, plugins/functions.md, and the section "Variables" of each role's README.
 
-Also write the tables of `tables.py`, and the settings of `settings.py`.
-With --check, fail if any of them is not up to date.
+Also write the files of `tables.py` and `settings.py`. With --check, write nothing, and fail if a file is out of date.
 """
 
 from __future__ import annotations
 
+import ast
 import importlib
 import itertools
 import re
@@ -21,14 +21,26 @@ import yaml
 
 ROOT = Path(__file__).resolve().parent.parent
 REFERENCE = ROOT / "docs" / "reference.md"
+FUNCTION_INDEX = ROOT / "plugins" / "functions.md"
 SHARED = re.compile(r"\b(cloudvip_[a-z_]+)\b")
 MARKUP = re.compile(r"\b[CEVOMP]\(([^)#]*)(?:#\w+)?\)")
 
-# What is generated in a README stands between these.
+# The markers around the generated part of a README.
 BEGIN, END = "<!-- begin of what `make reference` writes -->", "<!-- end of what `make reference` writes -->"
 GENERATED = re.compile(f"(?<={re.escape(BEGIN)}\n).*(?={re.escape(END)}\n)", re.DOTALL)
 
-# Type, default and meaning of the variables that no input of a role has, or whose input is described for other readers.
+# The entry points that a README shows. The others are steps of the playbooks. A cloud's role needs several for its job.
+ENTRY_POINTS = {"main", "remove", "references", "absent", "pods", "removable", "fence"}
+FURTHER_ENTRY_POINTS = {"node": {"preflight", "fit", "model"}, "keepalived": {"preflight"}, "router": {"prepare"}}
+# The inputs, without the role's prefix, that the playbooks set or that follow from the model. A README omits them.
+INTERNAL_INPUTS = {
+    *("engine", "examine_cluster", "fencing", "fencing_credential", "free_address", "instance_ids", "keep_open"),
+    *("keep_settings", "leaving_node", "missing_permissions", "node", "private_ips", "revisions", "vnic"),
+}
+# The sentence of an input's description that explains a computed default.
+BY_DEFAULT = re.compile(r" By default (.+?)\.(?= |$)")
+
+# Type, default and description of the `cloudvip_*` variables that do not take them from a role's argument spec.
 OWN_WORDS = {
     "aws_metadata_url": "str | `http://169.254.169.254/latest` | Base address of the metadata service of AWS.",
     "aws_node_endpoint": "str | | The EC2 endpoint that the nodes call instead of the region's public one.",
@@ -59,7 +71,7 @@ OWN_WORDS = {
     "vips": "list | *required* | The [VIPs](#vips-and-pods).",
 }
 
-# Type, default and meaning of the keys of the lists' entries. The model says which keys there are.
+# Type, default and description of each key of a VIP, a route, and so on. `keys` compares the names with the model.
 VIP = {
     "name": "str | *required* | A lower-case letter, then up to 31 lower-case letters, digits or `-`.",
     "address": "str | *required* | An IPv4 or IPv6 address, with or without `/PREFIX`.",
@@ -114,7 +126,7 @@ HOOK = {
     "topic": "str | | The OCID of a topic of OCI Notifications.",
     "on": "list | all but `released`, `let_go`, `maintenance_*` | The hook's [events](notifications.md#events).",
 }
-# The model also has the defaults of the checks: type and meaning.
+# Only type and description: the defaults of a health check come from the model.
 CHECK = {
     "name": ("str", "A unique name."),
     "type": ("str", "`tcp`, `http`, `process` or `script`."),
@@ -133,7 +145,7 @@ CHECK = {
 
 
 def text(value: str | list[str]) -> str:
-    """A description as one line of Markdown."""
+    """Convert a description from Ansible's markup to one line of Markdown."""
     joined = " ".join(value) if isinstance(value, list) else value
     return MARKUP.sub(r"`\1`", joined).replace("|", "\\|")
 
@@ -148,17 +160,11 @@ def names(values: list[str]) -> str:
     return ", ".join(f"`{value}`" for value in values)
 
 
-def default(name: str, defaults: dict[str, Any]) -> str:
-    """An input's default as it stands in the role's defaults; what has none there is required."""
-    if name not in defaults:
-        return "*required*"
-    value = defaults[name]
-    literal = (
-        value
-        if isinstance(value, str) and value
-        else yaml.safe_dump(value, default_flow_style=True, width=sys.maxsize).split("\n")[0]
-    )
-    return f"`{literal}`".replace("|", "\\|")
+def literal(value: object) -> str:
+    """Format a value as YAML in a table cell."""
+    is_text = isinstance(value, str) and value
+    shown = value if is_text else yaml.safe_dump(value, default_flow_style=True, width=sys.maxsize).split("\n")[0]
+    return f"`{shown}`".replace("|", "\\|")
 
 
 def kind(option: dict[str, Any]) -> str:
@@ -171,7 +177,7 @@ def meaning(option: dict[str, Any]) -> str:
 
 
 def specs(directory: Path) -> dict[str, dict[str, Any]]:
-    """A role's entry points."""
+    """Return the argument specs of a role, by entry point."""
     found: dict[str, dict[str, Any]] = load(directory / "meta" / "argument_specs.yml")["argument_specs"]
     return found
 
@@ -180,30 +186,48 @@ def inputs(directory: Path) -> dict[str, dict[str, Any]]:
     return {name: option for spec in specs(directory).values() for name, option in spec.get("options", {}).items()}
 
 
-def takers(directory: Path, name: str) -> str:
-    """The entry points that have an input."""
-    found = [entry for entry, spec in specs(directory).items() if name in spec.get("options", {})]
-    return "all" if len(found) == len(specs(directory)) else names(found)
+def is_shown(role: str, name: str, default: object) -> bool:
+    """Return whether a README shows an input. It omits those that only pass on a `cloudvip_*` variable."""
+    is_passed_on = set(SHARED.findall(str(default))) - {"cloudvip_vnic"}
+    return not is_passed_on and name.removeprefix(f"{role}_") not in INTERNAL_INPUTS
+
+
+def input_row(name: str, option: dict[str, Any], default: object) -> str:
+    """Return an input's row of a README. Exit if the default is a template that the description does not explain."""
+    description, is_template = meaning(option), "{{" in str(default)
+    if (is_template or default is None) and (explained := BY_DEFAULT.search(description)):
+        return f"| `{name}` | {kind(option)} | {explained[1]} | {description.replace(explained[0], '')} |"
+    if is_template:
+        sys.exit(
+            f"{name}: its default is a template, so its description needs a sentence that begins with 'By default'"
+        )
+    return f"| `{name}` | {kind(option)} | {literal(default)} | {description} |"
 
 
 def variables(directory: Path) -> str:
-    """The entry points of a role and their inputs, as they stand in its README."""
-    defaults = load(directory / "defaults" / "main.yml")
+    """Return the generated part of a role's README: the entry points and inputs that are meant for users."""
+    role, defaults = directory.name, load(directory / "defaults" / "main.yml")
     lines = ["", "| `tasks_from` | does |", "|---|---|"]
     lines += [
         f"| `{entry}` | {text(spec['short_description'])}. {text(spec['description'])} |"
         for entry, spec in specs(directory).items()
+        if entry in ENTRY_POINTS | FURTHER_ENTRY_POINTS.get(role, set())
     ]
-    lines += ["", "| input | type | default | what it is | for |", "|---|---|---|---|---|"]
-    lines += [
-        f"| `{name}` | {kind(option)} | {default(name, defaults)} | {meaning(option)} | {takers(directory, name)} |"
+    if rows := [
+        input_row(name, option, defaults[name])
         for name, option in inputs(directory).items()
-    ]
-    return "\n".join([*lines, "", ""])
+        if is_shown(role, name, defaults.get(name))
+    ]:
+        lines += ["", "| input | type | default | what it is |", "|---|---|---|---|", *rows]
+    rest = (
+        "The role also follows the [cluster's variables](../../docs/reference.md#variables). "
+        f"`ansible-doc -t role cloudvip.ha.{role}` lists all entry points and inputs."
+    )
+    return "\n".join([*lines, "", rest, "", ""])
 
 
 def readme(directory: Path) -> str:
-    """A role's README with its variables as they are now."""
+    """Return a role's README with the generated part updated."""
     path = directory / "README.md"
     content, count = GENERATED.subn(
         lambda _: variables(directory), path.read_text(encoding="utf-8") if path.exists() else ""
@@ -214,14 +238,14 @@ def readme(directory: Path) -> str:
 
 
 def shared(roles: list[Path]) -> list[str]:
-    """The variables of the whole collection: each sets an input, switches a role on, or is read by a cloud's record."""
+    """Return the `cloudvip_*` variables, as found in the roles' defaults, in site.yml and in the clouds' records."""
     found = {name for role in roles for name in SHARED.findall(str(load(role / "defaults" / "main.yml")))}
     for play in yaml.safe_load((ROOT / "playbooks" / "site.yml").read_text(encoding="utf-8")):
-        # A task that ends the play for some nodes decides about the role after it.
+        # A variable enables a role if it is in the condition of the task before the role, which ends the play.
         for before, task in itertools.pairwise(play.get("tasks", [])):
             first = task.get("block", [task])[0]
             role = first.get("ansible.builtin.include_role", {}).get("name", "").rpartition(".")[2]
-            # That of the engine is played in any case.
+            # The engine's role has a templated name, and always runs.
             found.update(SHARED.findall(str(before.get("when"))) if role.isidentifier() else ())
     for record in ROOT.glob("plugins/plugin_utils/_clouds/*/__init__.py"):
         found.update(re.findall(r'inputs\("(cloudvip_\w+)"\)', record.read_text(encoding="utf-8")))
@@ -229,27 +253,27 @@ def shared(roles: list[Path]) -> list[str]:
 
 
 def model(module: str, table: str) -> Any:
-    """A table of the model, which reads the inventory. `settings.py` has put the collection on the path."""
+    """Return a constant of a module in `_model`. Importing `settings.py` has put the collection on the path."""
     package = "ansible_collections.cloudvip.ha.plugins.plugin_utils._model"
     return getattr(importlib.import_module(f"{package}.{module}"), table)
 
 
 def described(name: str, roles: list[Path]) -> str:
-    """Type, default and meaning of `cloudvip_NAME`, from the input that it sets. Ends the program if there is none."""
+    """Return the table cells of `cloudvip_NAME`, from `OWN_WORDS` or the role input that it sets. Exit without one."""
     if name in OWN_WORDS:
         return OWN_WORDS[name]
-    # The role `node` reads the inventory for all others.
+    # Several roles may have the input. Prefer the description of `node`, which validates the inventory.
     for directory in sorted(roles, key=lambda role: (role.name != "node", role.name != "vip_agent")):
         own = next((n for n in (f"{directory.name}_{name}", name) if n in inputs(directory)), "")
         if f"cloudvip_{name}" in SHARED.findall(str(load(directory / "defaults" / "main.yml").get(own))):
             option = inputs(directory)[own]
-            plain = default(own, {own: option["default"]}) if "{{" not in str(option.get("default", "{{")) else ""
+            plain = literal(option["default"]) if "{{" not in str(option.get("default", "{{")) else ""
             return f"{kind(option).replace('raw', 'mapping')} | {plain} | {meaning(option)}"
     sys.exit(f"cloudvip_{name}: expected an input of a role that it sets, or a row in OWN_WORDS of tools/reference.py")
 
 
 def keys(rows: Mapping[str, str], known: Iterable[str]) -> list[str]:
-    """The table of an entry's keys. Ends the program unless they are those that the model knows."""
+    """Return a table of keys. Exit if the documented keys differ from the `known` ones, which the model accepts."""
     if differing := set(rows) ^ set(known):
         sys.exit(f"tools/reference.py and the model do not agree on the keys {names(sorted(differing))}")
     head = ["| key | type | default | what it is |", "|---|---|---|---|"]
@@ -257,7 +281,7 @@ def keys(rows: Mapping[str, str], known: Iterable[str]) -> list[str]:
 
 
 def check_keys() -> list[str]:
-    """The table of a health check's keys, with the model's defaults."""
+    """Return the table of a health check's keys, with the model's defaults."""
     defaults = dict.fromkeys(model("checks", "KEYS"), "*required*")
     for known in (model("checks", "COMMON_OPTIONS"), *model("checks", "TYPE_OPTIONS").values()):
         defaults |= {key: "*required*" if row.default is None else f"`{row.default}`" for key, row in known.items()}
@@ -270,13 +294,13 @@ def check_keys() -> list[str]:
 
 
 def playbooks() -> dict[str, str]:
-    """What each playbook does: the first sentence of its first comment."""
+    """Return the first sentence of each playbook's first comment, by file name."""
     found = {path.name: path.read_text(encoding="utf-8") for path in sorted((ROOT / "playbooks").glob("*.yml"))}
     return {name: re.split(r"\.\s|: ", content.partition("# ")[2])[0] for name, content in found.items()}
 
 
 def reference(roles: list[Path]) -> str:
-    """The page about the inventory's variables, the playbooks and the roles."""
+    """Return the text of docs/reference.md."""
     return "\n".join(
         [
             "# Reference: variables, playbooks and roles",
@@ -337,8 +361,29 @@ def reference(roles: list[Path]) -> str:
     )
 
 
+def function_index() -> str:
+    """Return the text of plugins/functions.md: each function of `cloudvip.ha.call`, with its docstring's first line."""
+    called = importlib.import_module("ansible_collections.cloudvip.ha.plugins.action.call").FUNCTIONS
+    utils = FUNCTION_INDEX.parent / "plugin_utils"
+    # Search the source, because the clouds' functions are wrappers of methods that are defined in another file.
+    cells = {
+        node.name: f"[{path.relative_to(utils)}]({path.relative_to(utils.parent)}) | {summary(node)}"
+        for path in utils.rglob("*.py")
+        for node in ast.walk(ast.parse(path.read_text(encoding="utf-8")))
+        if isinstance(node, ast.FunctionDef) and node.name in called
+    }
+    head = ["# The functions of `cloudvip.ha.call`", "", "Generated by `make reference`.", ""]
+    head += ["| `function` | file in `plugin_utils` | does |", "|---|---|---|"]
+    return "\n".join([*head, *(f"| `{name}` | {cells[name]} |" for name in sorted(called)), ""])
+
+
+def summary(function: ast.FunctionDef) -> str:
+    docstring = ast.get_docstring(function) or sys.exit(f"{function.name}: expected a docstring")
+    return docstring.partition("\n")[0].replace("|", "\\|")
+
+
 def update(pages: dict[Path, str]) -> bool:
-    """Write the files that differ, or with --check name them; whether that has found any."""
+    """Write the outdated files. With --check, only print their names, and return whether there are any."""
     stale = [path for path, page in pages.items() if not path.exists() or path.read_text(encoding="utf-8") != page]
     if "--check" in sys.argv[1:]:
         for path in stale:
@@ -350,11 +395,12 @@ def update(pages: dict[Path, str]) -> bool:
 
 
 def main() -> int:
-    # Both are beside this program, where Python looks first. The pages read what the settings have written.
+    # Both modules are in this script's directory. Write the settings first, because the pages read the files of `node`.
     settings, tables = map(importlib.import_module, ("settings", "tables"))
     is_stale = update(settings.files())
     roles = sorted(p for p in (ROOT / "roles").iterdir())
-    pages = {REFERENCE: reference(roles), **{role / "README.md": readme(role) for role in roles}}
+    pages = {REFERENCE: reference(roles), FUNCTION_INDEX: function_index()}
+    pages |= {role / "README.md": readme(role) for role in roles}
     return int(update({**pages, **tables.pages()}) or is_stale)
 
 

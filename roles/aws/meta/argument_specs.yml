@@ -10,7 +10,7 @@ argument_specs:
     version_added: "0.2.0"
     options: &options
       aws_model:
-        description: The model of the cluster's VIPs, as P(cloudvip.ha.vip_model#filter) returns it.
+        description: The cluster's model, which the role P(cloudvip.ha.node#role) builds.
         type: dict
       aws_nodes: &nodes
         description: The cluster's nodes by inventory name.

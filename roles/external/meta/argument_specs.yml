@@ -9,7 +9,7 @@ argument_specs:
     version_added: "0.2.0"
     options:
       external_model: &model
-        description: The model, see P(cloudvip.ha.vip_model#filter).
+        description: The cluster's model, which the role P(cloudvip.ha.node#role) builds.
         type: dict
   vips:
     short_description: Apply changes of the VIP groups on their holder

@@ -10,7 +10,7 @@ argument_specs:
     version_added: "0.1.0"
     options: &options
       firewall_model:
-        description: The model, see P(cloudvip.ha.vip_model#filter).
+        description: The cluster's model, which the role P(cloudvip.ha.node#role) builds.
         type: dict
       firewall_provider:
         description:
@@ -23,7 +23,7 @@ argument_specs:
         choices: [auto, firewalld, nftables, iptables, ufw, none]
         default: auto
       firewall_pcs:
-        description: Open the port of C(pcsd) to the nodes as well. By default if C(pacemaker_pcs_password) is set.
+        description: Open the port of C(pcsd) to the nodes as well. By default true if C(pacemaker_pcs_password) is set.
         type: bool
         default: false
         version_added: "0.2.0"

@@ -9,7 +9,7 @@ argument_specs:
     version_added: "0.1.0"
     options: &main
       keepalived_model:
-        description: The model, see P(cloudvip.ha.vip_model#filter).
+        description: The cluster's model, which the role P(cloudvip.ha.node#role) builds.
         type: dict
       keepalived_nodes: &nodes
         description: The cluster's nodes by inventory name. A group without preferred nodes starts on the first node that is up.
@@ -21,17 +21,17 @@ argument_specs:
         elements: str
         version_added: "0.2.0"
       keepalived_profile:
-        description: How quickly the cluster fails over when a node stops responding. Sets the two timers below. By default from the model.
+        description: How quickly the cluster fails over when a node stops responding. Sets the two timers below. By default C(cloudvip_profile).
         type: str
         choices: [fast, balanced, tolerant]
       keepalived_advert_int:
         description:
-          - Time between two adverts of a master, in seconds. From 0.01 to 40.95.
+          - Time between two adverts of a master, in seconds. From 0.01 to 40.95. By default from the profile.
           - If the keepalived of a node does not support C(down_timer_adverts), all nodes use a third of the time after which a silent master
             is replaced.
         type: float
       keepalived_down_timer_adverts:
-        description: After how many missing adverts the other nodes replace a master. From 2 to 100.
+        description: After how many missing adverts the other nodes replace a master. From 2 to 100. By default from the profile.
         type: int
       keepalived_startup_delay:
         description: How long keepalived listens after its start before it takes part, in seconds. From 0 to 900.

@@ -261,7 +261,7 @@ argument_specs:
       node_nodes: *nodes
       node_absent_nodes: *absent_nodes
       node_model: &model
-        description: The model, see P(cloudvip.ha.vip_model#filter).
+        description: The cluster's model, which C(tasks_from=model) builds.
         type: dict
   forwarding:
     short_description: Let a cluster of routers forward packets
@@ -298,7 +298,7 @@ argument_specs:
       node_model: *model
       node_keep_settings: *keep_settings
       node_packages:
-        description: Packages to install on every node. By default those that the other roles use, under the platform's names.
+        description: Packages to install on every node. By default those that the other roles need.
         type: list
         elements: str
       node_time_sync:

@@ -14,7 +14,7 @@ argument_specs:
     version_added: "0.1.0"
     options: &all
       oci_model:
-        description: The model of the cluster's VIPs, as P(cloudvip.ha.vip_model#filter) returns it.
+        description: The cluster's model, which the role P(cloudvip.ha.node#role) builds.
         type: dict
       oci_nodes: &nodes
         description: The cluster's nodes by inventory name.
@@ -52,11 +52,11 @@ argument_specs:
         description: The CA bundle that the controller trusts.
         type: path
       oci_tenancy_id: &tenancy_id
-        description: The OCID of the tenancy. By default from the metadata service of the first node.
+        description: The OCID of the tenancy. By default the first node's.
         type: str
       oci_compartment_id: &compartment_id
         description:
-          - The OCID of the nodes' compartment. By default from the metadata service of the first node.
+          - The OCID of the nodes' compartment. By default the first node's.
           - The role creates the security group and the public IPs there, wherever the subnets are.
         type: str
       oci_instance_ids:
@@ -68,7 +68,7 @@ argument_specs:
         type: str
       oci_dynamic_group: &dynamic_group
         description:
-          - The name of the dynamic group in the identity domain, C(cloudvip-) and the name of the cluster by default.
+          - The name of the dynamic group in the identity domain. By default C(cloudvip-CLUSTER).
           - The role creates it if it is missing. It does not change a group that somebody else has made, which must contain all nodes.
         type: str
       oci_timeout: &timeout
@@ -83,7 +83,7 @@ argument_specs:
         type: bool
         default: true
       oci_network_security_group:
-        description: The name of the security group, C(cloudvip-) and the name of the cluster by default.
+        description: The name of the security group. By default C(cloudvip-CLUSTER).
         type: str
       oci_engine:
         description: The cluster's engine, which determines the ports to open between the nodes. By default from the model.
@@ -91,7 +91,7 @@ argument_specs:
         choices: [pacemaker, keepalived, external]
       oci_policy:
         description:
-          - The name of the policy, C(cloudvip-) and the name of the cluster by default.
+          - The name of the policy. By default C(cloudvip-CLUSTER).
           - In another compartment than the nodes', the name of the policy ends with the last eight characters of the compartment's OCID.
           - The role does not change a policy that somebody else has made, which must grant what the nodes need.
         type: str

@@ -14,7 +14,7 @@ argument_specs:
     version_added: "0.2.0"
     options:
       openstack_model: &model
-        description: The model of the cluster's VIPs, as P(cloudvip.ha.vip_model#filter) returns it.
+        description: The cluster's model, which the role P(cloudvip.ha.node#role) builds.
         type: dict
       openstack_nodes: &nodes
         description: The cluster's nodes by inventory name.
@@ -51,7 +51,7 @@ argument_specs:
         type: bool
         default: true
       openstack_security_group: &security_group
-        description: The name of the security group, C(cloudvip-) and the name of the cluster by default.
+        description: The name of the security group. By default C(cloudvip-CLUSTER).
         type: str
       openstack_fencing_cloud:
         description: The cloud in C(clouds.yaml) with the credential that the nodes get for fencing. Only fencing needs it.

@@ -11,7 +11,7 @@ argument_specs:
     version_added: "0.1.0"
     options:
       pacemaker_model: &model
-        description: The model, see P(cloudvip.ha.vip_model#filter).
+        description: The cluster's model, which the role P(cloudvip.ha.node#role) builds.
         type: dict
       pacemaker_absent_nodes: &absent_nodes
         description: Nodes of the cluster that are down, by inventory name. The run goes on without them, and they stay members.
@@ -41,7 +41,7 @@ argument_specs:
         version_added: "0.2.0"
       pacemaker_quorum_address: &quorum_address
         description:
-          - The address at which the nodes reach the quorum device, on TCP port 5403. By default its C(ansible_host).
+          - The address at which the nodes reach the quorum device, on TCP port 5403. By default the device's C(ansible_host).
           - C(cloudvip_quorum_device) selects the host.
         type: str
         version_added: "0.2.0"
@@ -67,6 +67,7 @@ argument_specs:
         description: >-
           Time in milliseconds in which the others agree on a new membership.
           A dead node is replaced after the token timeout plus this time. From 51 to 360000.
+          By default 120% of the token timeout; with two nodes 30%, or as little as 15% with a quorum device.
         type: int
       pacemaker_secure_logging:
         description: Keep the cluster's key out of Ansible's output.
@@ -83,10 +84,10 @@ argument_specs:
           description: The revision of each VIP group's addresses. When it changes, the holder applies the new addresses. By default from the model.
           type: dict
         pacemaker_token: &token
-          description: Time in milliseconds after which corosync suspects that a silent node has failed. From 200 to 300000.
+          description: Time in milliseconds after which corosync suspects that a silent node has failed. From 200 to 300000. By default from the profile.
           type: int
         pacemaker_profile: &profile
-          description: How quickly the cluster fails over when a node stops responding. Sets the timers below. By default from the model.
+          description: How quickly the cluster fails over when a node stops responding. Sets the timers. By default C(cloudvip_profile).
           type: str
           choices: [fast, balanced, tolerant]
         pacemaker_fencing:
@@ -96,7 +97,9 @@ argument_specs:
           type: str
           choices: [none, oci, openstack, aws, devices]
         pacemaker_dc_deadtime:
-          description: How many seconds a starting node looks for an existing coordinator before it takes part in an election. From 1 to 900.
+          description:
+            - How many seconds a starting node looks for an existing coordinator before it takes part in an election. From 1 to 900.
+            - By default from the profile, or 60 with fencing and three or more nodes.
           type: int
         pacemaker_properties:
           description: More cluster properties to set, by name.

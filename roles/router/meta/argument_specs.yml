@@ -8,7 +8,7 @@ argument_specs:
     version_added: "0.2.0"
     options:
       router_model:
-        description: The model, see P(cloudvip.ha.vip_model#filter).
+        description: The cluster's model, which the role P(cloudvip.ha.node#role) builds.
         type: dict
   prepare:
     short_description: Install the packages of a router
@@ -18,7 +18,7 @@ argument_specs:
     version_added: "0.4.0"
     options:
       router_model:
-        description: The model, see P(cloudvip.ha.vip_model#filter).
+        description: The cluster's model, which the role P(cloudvip.ha.node#role) builds.
         type: dict
   close:
     short_description: Stop forwarding traffic that needs SNAT or isolation

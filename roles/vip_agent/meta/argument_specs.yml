@@ -10,7 +10,7 @@ argument_specs:
     version_added: "0.1.0"
     options:
       vip_agent_model: &model
-        description: The model of the cluster, see P(cloudvip.ha.vip_model#filter).
+        description: The cluster's model, which the role P(cloudvip.ha.node#role) builds.
         type: dict
       vip_agent_node: &node
         description: The name of this node in the model.
@@ -28,13 +28,13 @@ argument_specs:
         description: The node's identity and interfaces, see M(cloudvip.ha.vnic_facts).
         type: dict
       vip_agent_oci_endpoint: &endpoint
-        description: Base address of the Core Services API.
+        description: Base address of the Core Services API. By default the region's.
         type: str
       vip_agent_oci_federation_endpoint: &federation_endpoint
-        description: Address at which the node exchanges its certificate for a token.
+        description: Address at which the node exchanges its certificate for a token. By default the region's.
         type: str
       vip_agent_oci_notification_endpoint: &notification_endpoint
-        description: Base address of the Notifications API, for topics in C(cloudvip_notify).
+        description: Base address of the Notifications API, for topics in C(cloudvip_notify). By default the region's.
         type: str
       vip_agent_oci_ca_bundle: &ca_bundle
         description: Path on the node of the CA certificates with which the program verifies the API. Empty for the system's own.

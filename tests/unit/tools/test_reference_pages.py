@@ -1,0 +1,45 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The generated parts of the roles' READMEs, and the index of the functions that tasks call."""
+
+import re
+
+import pytest
+from ansible_collections.cloudvip.ha.plugins.action.call import FUNCTIONS
+
+from tools import reference
+
+pytestmark = pytest.mark.ansible
+ROLES = sorted(reference.ROOT.glob("roles/*"))
+
+
+@pytest.mark.parametrize("role", ROLES, ids=lambda role: role.name)
+def test_a_readme_shows_no_jinja_and_a_role_names_no_deprecated_filter(role):
+    assert "{{" not in reference.variables(role)
+    assert "cloudvip.ha.vip_model" not in str(reference.specs(role))
+
+
+def test_a_readme_omits_the_steps_and_inputs_of_the_playbooks():
+    shown = set(re.findall(r"(?m)^\| `(\w+)`", reference.variables(reference.ROOT / "roles/pacemaker")))
+
+    assert {"main", "remove", "pacemaker_token", "pacemaker_shell"} <= shown
+    assert not {"forget", "pacemaker_leaving_node", "pacemaker_model", "pacemaker_absent_nodes"} & shown
+
+
+def test_a_templated_default_is_shown_in_the_words_of_its_description():
+    option = {"type": "float", "description": ["Seconds. By default 1.5 times C(x).", "At most 9."]}
+
+    row = reference.input_row("pause", option, "{{ x * 1.5 }}")
+
+    assert row == "| `pause` | float | 1.5 times `x` | Seconds. At most 9. |"
+
+
+def test_a_templated_default_without_an_explanation_is_refused():
+    with pytest.raises(SystemExit, match="pause: its default is a template"):
+        reference.input_row("pause", {"type": "float", "description": "Seconds."}, "{{ x * 1.5 }}")
+
+
+def test_the_index_has_each_function_once_with_a_link_to_its_definition():
+    rows = re.findall(r"(?m)^\| `(\w+)` \| \[.+?\]\((.+?)\) \| \w", reference.function_index())
+
+    assert [name for name, _ in rows] == sorted(FUNCTIONS)
+    assert all(f"def {name}(" in (reference.FUNCTION_INDEX.parent / path).read_text() for name, path in rows)
