@@ -199,9 +199,9 @@ class Settings:
         [],
         "Notification hooks for events such as a VIP move. Each entry has C(command), an absolute path with arguments, "
         "C(url), to which the node sends JSON, or C(topic), the OCID of a topic of OCI Notifications. C(on) lists "
-        "the events, some of C(moved), C(released), C(let_go), C(stayed), C(taken), C(missing), C(restored), C(lost), "
-        "C(left), C(fenced), C(returned), C(maintenance_on) and C(maintenance_off). By default all but C(released), "
-        "C(let_go) and the last two.",
+        "the events, some of C(moved), C(released), C(let_go), C(stayed), C(flapping), C(taken), C(missing), "
+        "C(restored), C(lost), C(left), C(fenced), C(returned), C(maintenance_on) and C(maintenance_off). By default "
+        "all but C(released), C(let_go) and the last two.",
         has_parser=True,
         needs_site=False,
     )
@@ -212,7 +212,7 @@ class Settings:
         "with C(options) can take the place of a unit. C(group) is the VIP group, by default C(main). With "
         "C(essential=false), the VIPs stay where they are if the service fails. A unit may have a C(check), a "
         "health check that counts only where the service runs. C(test) is a command that shows whether the "
-        "service could start on a standby.",
+        "service could start on a standby. C(files) must be equal on all nodes. An agent may have C(timeouts).",
         has_parser=True,
         needs_site=False,
     )

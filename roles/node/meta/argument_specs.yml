@@ -176,8 +176,8 @@ argument_specs:
           description: >-
             Notification hooks for events such as a VIP move. Each entry has C(command), an absolute path with arguments, C(url), to which the
             node sends JSON, or C(topic), the OCID of a topic of OCI Notifications. C(on) lists the events, some of C(moved), C(released),
-            C(let_go), C(stayed), C(taken), C(missing), C(restored), C(lost), C(left), C(fenced), C(returned), C(maintenance_on) and
-            C(maintenance_off). By default all but C(released), C(let_go) and the last two.
+            C(let_go), C(stayed), C(flapping), C(taken), C(missing), C(restored), C(lost), C(left), C(fenced), C(returned), C(maintenance_on)
+            and C(maintenance_off). By default all but C(released), C(let_go) and the last two.
           type: raw
           default: []
         node_services:
@@ -186,7 +186,7 @@ argument_specs:
             has a C(name) and a C(unit) of systemd. With fencing, an OCF C(agent) with C(options) can take the place of a unit. C(group) is
             the VIP group, by default C(main). With C(essential=false), the VIPs stay where they are if the service fails. A unit may have a
             C(check), a health check that counts only where the service runs. C(test) is a command that shows whether the service could start
-            on a standby.
+            on a standby. C(files) must be equal on all nodes. An agent may have C(timeouts).
           type: raw
           default: []
         node_virtual_router_ids:
