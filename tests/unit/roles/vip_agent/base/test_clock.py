@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The clocks, and who notices that a node stood still."""
+"""The clocks, and the StallGuard that detects a frozen node."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from tests.unit.roles.vip_agent.fakes import FakeClock
 
 
 class ObservedClock(FakeClock):
-    """Says when its uptime was read `reads` more times."""
+    """A fake clock that lets a test wait until its uptime has been read a number of times."""
 
     def __init__(self) -> None:
         super().__init__()
@@ -28,7 +28,7 @@ class ObservedClock(FakeClock):
             assert self._reads.acquire(timeout=10)
 
 
-def test_a_freeze_that_nobody_asked_about_is_not_forgotten() -> None:
+def test_a_freeze_is_remembered_until_the_guard_is_queried() -> None:
     clock = ObservedClock()
 
     with StallGuard(clock, 1.0) as guard:
@@ -38,7 +38,7 @@ def test_a_freeze_that_nobody_asked_about_is_not_forgotten() -> None:
         assert guard.stalled() == "this node stalled for 31 s"
 
 
-def test_many_short_waits_are_not_one_freeze() -> None:
+def test_several_short_pauses_do_not_add_up_to_a_stall() -> None:
     clock = ObservedClock()
 
     with StallGuard(clock, 1.0) as guard:
@@ -48,7 +48,7 @@ def test_many_short_waits_are_not_one_freeze() -> None:
         assert guard.stalled() == ""
 
 
-def test_time_before_the_claim_does_not_count() -> None:
+def test_a_freeze_before_the_guard_starts_is_ignored() -> None:
     clock = FakeClock()
     guard = StallGuard(clock, 1.0)
     clock.frozen += 31
@@ -57,7 +57,7 @@ def test_time_before_the_claim_does_not_count() -> None:
         assert guard.stalled() == ""
 
 
-def test_the_real_uptime_passes() -> None:
+def test_the_real_uptime_is_positive_and_never_decreases() -> None:
     clock = Clock()
     first = clock.uptime()
 

@@ -45,7 +45,9 @@ GOOD: dict[str, Any] = {
         (["groups", "../x"], {"revision": "x", "vips": []}, "groups: '../x': expected letters"),
     ],
 )
-def test_an_error_names_the_key_the_value_and_the_expectation(path: list[Any], value: Any, message: str) -> None:
+def test_a_config_error_names_the_key_the_value_and_the_expected_value(
+    path: list[Any], value: Any, message: str
+) -> None:
     data = copy.deepcopy(GOOD)
     target: Any = data
     for key in path[:-1]:
@@ -80,7 +82,7 @@ INTERFACE: dict[str, Any] = {
         ("mtu", 90000, "expected a whole number from 1280 to 65535"),
     ],
 )
-def test_an_interface_that_is_not_usable(key: str, value: Any, message: str) -> None:
+def test_an_invalid_interface_setting_is_refused_with_its_key_and_value(key: str, value: Any, message: str) -> None:
     config = parse({**GOOD, "interfaces": [{**INTERFACE, key: value}]}, "config.json")
 
     with pytest.raises(ConfigError) as error:
@@ -95,7 +97,7 @@ def test_a_missing_key_is_named() -> None:
 
 
 @pytest.mark.parametrize("text", ["", "{", "[]"])
-def test_a_file_that_is_no_configuration(tmp_path: Path, text: str) -> None:
+def test_a_file_that_is_not_a_json_object_is_refused(tmp_path: Path, text: str) -> None:
     file = tmp_path / "config.json"
     file.write_text(text)
 
@@ -106,5 +108,5 @@ def test_a_file_that_is_no_configuration(tmp_path: Path, text: str) -> None:
 @pytest.mark.parametrize(
     ("name", "good"), [("main", True), ("a.b-c_1", True), ("", False), ("../x", False), ("a\n", False)]
 )
-def test_group_names(name: str, good: bool) -> None:
+def test_group_names_allow_only_safe_characters(name: str, good: bool) -> None:
     assert is_group_name(name) is good

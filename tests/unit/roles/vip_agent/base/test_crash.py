@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""An unexpected exception shows its type, message and location, and no secret. test_install.py has the programs."""
+"""An unexpected exception is reported with its type, message and location, and without secrets."""
 
 import io
 import json
@@ -35,7 +35,7 @@ def bug(*_, **__):
 
 @pytest.fixture(autouse=True)
 def journal(monkeypatch, tmp_path):
-    """A file, so that child processes can write to it."""
+    """Redirect syslog to a file, which child processes can also write to."""
     file, owner = tmp_path / "journal", os.getuid()
     file.touch()
 
@@ -83,7 +83,7 @@ def test_every_command_reports_an_exception_and_fails(monkeypatch, journal, argu
     assert REPORT.search(journal.read_text())
 
 
-def test_the_controller_passes_the_report_on(monkeypatch):
+def test_the_controller_shows_the_agent_s_crash_report(monkeypatch):
     answer = crashed(monkeypatch, ["status", "--json"])
     task = SimpleNamespace(command=lambda _: answer, check_mode=False, wait=lambda awaited, *_: awaited(), node="n1")
 
@@ -105,21 +105,21 @@ def test_threads_and_child_processes_start_only_where_their_exceptions_are_repor
     assert having(r"\bos\.fork\(") == {"background.py", "checks.py", "process.py"}
 
 
-def test_a_background_move_reports_to_its_command():
+def test_a_crash_in_a_background_move_is_printed_by_the_command():
     errors = io.StringIO()
 
     assert background.run(bug, None, io.StringIO(), errors) == 1
     assert REPORT.search(errors.getvalue())
 
 
-def test_a_detached_process_reports_to_the_journal(journal):
+def test_a_crash_in_a_detached_process_is_logged_to_the_journal(journal):
     process.detach(bug)
 
     until(lambda: REPORT.search(journal.read_text()))
 
 
 @pytest.mark.parametrize("place", ["assign", "_update"])
-def test_a_claim_fails_with_the_report_and_leaves_no_address(bench, monkeypatch, place):
+def test_a_crash_fails_the_claim_with_a_report_and_leaves_no_address(bench, monkeypatch, place):
     monkeypatch.setattr("cloudvip.clouds.oci.driver.OciDriver." + place, bug)
 
     result = bench.mover.claim("main", 50)
@@ -132,7 +132,7 @@ def test_a_claim_fails_with_the_report_and_leaves_no_address(bench, monkeypatch,
 @pytest.mark.parametrize(
     "place", [*(f"clouds.oci.driver.OciDriver.{name}" for name in ("locate", "find", "get")), "core.audit._decide"]
 )
-def test_an_audit_causes_no_failover(bench, monkeypatch, journal, place):
+def test_a_crash_in_an_audit_causes_no_failover(bench, monkeypatch, journal, place):
     bench.mover.claim("main", 50)
     bench.lose(TRANSIT, POD1)
     monkeypatch.setattr("cloudvip." + place, bug)
@@ -145,7 +145,7 @@ def test_an_audit_causes_no_failover(bench, monkeypatch, journal, place):
 
 @pytest.mark.parametrize("place", ["client.OciClient.find", "token.Federation.fetch", "examine.ocid"])
 @pytest.mark.usefixtures("root")
-def test_doctor_has_the_report_as_a_finding(node, monkeypatch, place):
+def test_a_crash_in_doctor_becomes_a_failure_finding(node, monkeypatch, place):
     monkeypatch.setattr("cloudvip.clouds.oci." + place, bug)
 
     status, output, _ = node.run("doctor", "--json")
@@ -154,7 +154,7 @@ def test_doctor_has_the_report_as_a_finding(node, monkeypatch, place):
     assert any(REPORT.search(finding["text"]) for finding in json.loads(output) if finding["level"] == "failure")
 
 
-def test_the_elector_counts_as_silent(monkeypatch, journal):
+def test_a_crash_while_querying_the_elector_counts_as_no_answer(monkeypatch, journal):
     monkeypatch.setattr("cloudvip.engines.external.elector.query_elector", bug)
     asker, answers = _ElectorPoller(), []
 
@@ -164,7 +164,7 @@ def test_the_elector_counts_as_silent(monkeypatch, journal):
     assert "unexpected LookupError: a bug" in journal.read_text()
 
 
-def test_services_still_follow_their_group(bench, monkeypatch, journal):
+def test_the_service_runner_still_stops_services_after_a_crash(bench, monkeypatch, journal):
     runner, stopped = ServiceRunner(bench.mover, "main"), threading.Event()
     monkeypatch.setattr(runner, "_services", lambda: ["web"])
     monkeypatch.setattr(runner, "converge", lambda wanted: bug() if wanted else stopped.set() or True)
@@ -176,7 +176,7 @@ def test_services_still_follow_their_group(bench, monkeypatch, journal):
     assert stopped.wait(10)
 
 
-def test_a_broken_hook_shows_no_secret_and_holds_up_no_other(tmp_path, journal):
+def test_a_crashing_hook_leaks_no_secret_and_does_not_block_other_hooks(tmp_path, journal):
     hooks = [Hook("url", f"https://{name}.example.com/services/xyzzy-1", ("moved",)) for name in "ab"]
     spool, log, sent = State(str(tmp_path / "spool")), FakeLog(), []
     spool.write("1", {"event": "moved", "id": "1"})
@@ -218,7 +218,7 @@ def test_secrets_are_masked(message):
     assert "hunter2" not in crash.describe(ValueError(message))
 
 
-def test_the_ids_of_objects_stay():
+def test_resource_ids_are_not_masked_as_secrets():
     ids = f"{POD1['private_ip_id']}{'a1' * 30} eni-0123456789abcdef0 {'4C1F' * 8}/{'77A0' * 8}"
 
     assert ids in crash.describe(KeyError(ids))

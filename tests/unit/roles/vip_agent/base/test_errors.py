@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What kind an error is, and how long to wait for the next attempt."""
+"""The classification of cloud errors, and the back-off before the next attempt."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ from cloudvip.base.retry import backoff
         (503, "", ErrorKind.RETRYABLE),
     ],
 )
-def test_classify(status: int, code: str, kind: ErrorKind) -> None:
+def test_http_status_and_error_code_determine_the_error_kind(status: int, code: str, kind: ErrorKind) -> None:
     assert classify(status, code) is kind
 
 
@@ -44,27 +44,29 @@ def highest(low: float, high: float) -> float:
         (ErrorKind.FATAL, [None] * 6),
     ],
 )
-def test_delays(kind: ErrorKind, expected: list[float | None]) -> None:
+def test_the_backoff_and_the_number_of_attempts_depend_on_the_error_kind(
+    kind: ErrorKind, expected: list[float | None]
+) -> None:
     error = CloudError(kind, "x")
 
     assert [backoff(error, attempt, 50, highest) for attempt in range(1, 7)] == expected
 
 
-def test_the_server_may_ask_for_a_longer_wait_but_not_for_a_shorter_one() -> None:
+def test_retry_after_can_lengthen_the_backoff_but_not_shorten_it() -> None:
     assert backoff(CloudError(ErrorKind.RETRYABLE, "x", 9.0), 1, 1, highest) == 9.0
     assert backoff(CloudError(ErrorKind.RETRYABLE, "x", 0.1), 1, 1, highest) == 0.4
 
 
-def test_a_thousandth_attempt_waits_no_longer() -> None:
+def test_the_backoff_is_capped_however_many_attempts_failed() -> None:
     assert backoff(CloudError(ErrorKind.RETRYABLE, "x"), 1000, 500, highest) == 5.0
 
 
-def test_the_last_address_of_many_does_not_wait_as_long_as_many_must() -> None:
+def test_the_backoff_cap_shrinks_with_the_number_of_pending_calls() -> None:
     throttled = CloudError(ErrorKind.RETRYABLE, "x")
 
     assert [backoff(throttled, 9, calls, highest) for calls in (500, 50, 20, 10, 1)] == [5.0, 5.0, 2.0, 1.0, 1.0]
 
 
 @pytest.mark.parametrize("kind", [ErrorKind.CONFLICT, ErrorKind.PERMISSION])
-def test_attempts_that_are_counted_are_no_shorter_for_one_address_alone(kind: ErrorKind) -> None:
+def test_errors_with_limited_attempts_keep_the_full_backoff_for_a_single_call(kind: ErrorKind) -> None:
     assert backoff(CloudError(kind, "x"), 3, 1, highest) == 1.6

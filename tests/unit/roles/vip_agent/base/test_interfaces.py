@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The interfaces that the node configures itself: what has to be done, and that it is done."""
+"""Planning and applying the addresses, routes and rules of the interfaces that the agent configures itself."""
 
 from __future__ import annotations
 
@@ -48,7 +48,7 @@ ROUTES = frozenset(
 )
 RULES = frozenset({PolicyRule("10.0.2.5", 7000, PRIORITY), PolicyRule("10.0.2.9", 7000, PRIORITY)})
 CONFIGURED = KernelState((LINK,), ROUTES, RULES)
-# After the mover has taken its VIP off.
+# The state after the mover has removed the VIP.
 RELEASED = CONFIGURED._replace(links=(LINK._replace(addresses=frozenset({("10.0.2.5", 28)})),))
 BARE = KernelState((KernelLink("ens7", MAC, 1500, False, frozenset()),), frozenset(), frozenset())
 
@@ -64,7 +64,7 @@ ALL = [
 
 
 class FakeKernel:
-    """Does what iproute2 would do to one namespace in memory. stuck: lines that fail."""
+    """A fake `ip` command for one network namespace in memory. The command lines in `stuck` fail."""
 
     def __init__(self, current: KernelState) -> None:
         self.links = {link.name: link for link in current.links}
@@ -117,7 +117,7 @@ class FakeKernel:
         return [{"priority": 0, "src": "all", "table": "local"}, *own]
 
     def _apply(self, line: str) -> bool:
-        """Whether it fails."""
+        """Apply one line of a batch, and return whether it failed."""
         if m := re.fullmatch(r"link set dev (\S+) (?:mtu (\d+)|up)", line):
             link = self.links[m[1]]
             self.links[m[1]] = link._replace(mtu=int(m[2])) if m[2] else link._replace(up=True)
@@ -154,24 +154,24 @@ class FakeKernel:
         (CONFIGURED._replace(rules=frozenset({PolicyRule("10.0.2.5", 7000, PRIORITY)})), ALL[6:]),
     ],
 )
-def test_only_what_is_missing_is_done(current: KernelState, expected: list[str]) -> None:
+def test_the_plan_has_only_the_missing_settings(current: KernelState, expected: list[str]) -> None:
     assert plan([POD2], current) == expected
 
 
-def test_a_vip_that_is_gone_loses_its_rule_once_it_is_released() -> None:
+def test_a_removed_vip_loses_its_routing_rule_once_it_is_released() -> None:
     pod = POD2._replace(vips=())
 
     assert plan([pod], CONFIGURED) == []
     assert plan([pod], RELEASED) == ["rule delete from 10.0.2.9 lookup 7000 priority 7000"]
 
 
-def test_a_virtual_router_that_changed_is_replaced_in_one_step() -> None:
+def test_a_changed_gateway_is_replaced_in_one_step() -> None:
     assert plan([POD2._replace(gateway="10.0.2.14")], CONFIGURED) == [
         "route replace default via 10.0.2.14 dev ens7 table 7000 protocol kernel"
     ]
 
 
-def test_an_interface_that_is_configured_no_more_stays_until_its_vip_is_released() -> None:
+def test_an_interface_removed_from_the_configuration_stays_until_its_vip_is_released() -> None:
     assert plan([], CONFIGURED) == []
     assert plan([], RELEASED) == [
         "rule delete from 10.0.2.5 lookup 7000 priority 7000",
@@ -182,7 +182,7 @@ def test_an_interface_that_is_configured_no_more_stays_until_its_vip_is_released
     ]
 
 
-def test_one_that_is_still_in_use_keeps_no_other_from_being_cleared() -> None:
+def test_a_removed_interface_still_in_use_does_not_delay_the_cleanup_of_another() -> None:
     other = KernelLink("ens8", POD3.mac, 9000, True, frozenset({("10.0.3.5", 28)}))
     rule = PolicyRule("10.0.3.5", 7001, PRIORITY)
     current = CONFIGURED._replace(links=(LINK, other), rules=RULES | {rule})
@@ -198,7 +198,7 @@ def test_an_interface_that_gets_another_table_keeps_its_address() -> None:
     assert lines[-1] == "route delete default via 10.0.2.1 dev ens7 table 7000"
 
 
-def test_tables_rules_and_interfaces_of_others_do_not_count() -> None:
+def test_foreign_tables_rules_and_interfaces_are_ignored() -> None:
     links = [{"ifname": "ens3", "mtu": 9000, "flags": ["UP"], "addr_info": [{"local": "10.0.2.5", "prefixlen": 28}]}]
     routes = [
         {"dst": "default", "gateway": "10.9.9.1", "dev": "ens3"},
@@ -213,19 +213,19 @@ def test_tables_rules_and_interfaces_of_others_do_not_count() -> None:
     assert plan([], current) == []
 
 
-def test_a_rule_for_a_network_in_one_of_our_tables_goes() -> None:
+def test_a_rule_for_a_network_that_points_at_one_of_our_tables_is_deleted() -> None:
     rules = [{"priority": 9, "src": "10.9.0.0", "srclen": 16, "table": "7042"}]
 
     assert plan([], parse("[]", "[]", json.dumps(rules))) == ["rule delete from 10.9.0.0/16 lookup 7042 priority 9"]
 
 
 @pytest.mark.parametrize("text", ["", "{", "[{}]", '["x"]'])
-def test_output_that_is_not_understood(text: str) -> None:
+def test_unparsable_output_of_ip_raises_netdev_error(text: str) -> None:
     with pytest.raises(NetdevError, match="the output of ip is not understood"):
         parse(text, "[]", "[]")
 
 
-def test_an_interface_that_comes_late_is_waited_for_and_the_others_do_not_wait() -> None:
+def test_a_late_interface_is_waited_for_without_delaying_the_others() -> None:
     kernel = FakeKernel(BARE)
 
     class Clock(FakeClock):
@@ -243,7 +243,7 @@ def test_an_interface_that_comes_late_is_waited_for_and_the_others_do_not_wait()
     assert len(clock.sleeps) == 3
 
 
-def test_an_interface_that_does_not_come_is_an_error_after_the_time_and_the_others_are_configured() -> None:
+def test_an_interface_that_never_appears_fails_at_the_timeout_and_the_others_are_configured() -> None:
     kernel, clock = FakeKernel(BARE), FakeClock()
 
     with pytest.raises(
@@ -255,7 +255,7 @@ def test_an_interface_that_does_not_come_is_an_error_after_the_time_and_the_othe
     assert 29.5 <= clock.monotonic() <= 31
 
 
-def test_what_fails_is_named_with_the_words_of_ip_and_the_rest_is_done() -> None:
+def test_a_failed_command_is_reported_with_the_error_of_ip_and_the_others_are_applied() -> None:
     kernel, clock = FakeKernel(BARE), FakeClock()
     kernel.stuck = {ALL[0]}
 
@@ -269,7 +269,7 @@ def test_what_fails_is_named_with_the_words_of_ip_and_the_rest_is_done() -> None
 
 @pytest.fixture
 def kernel(monkeypatch: pytest.MonkeyPatch) -> FakeKernel:
-    """The kernel that the commands find."""
+    """A fake kernel that receives the agent's `ip` commands."""
     monkeypatch.setattr(os, "geteuid", lambda: 0)
     kernel = FakeKernel(BARE)
     original = process.run
@@ -295,7 +295,9 @@ def configure(bench: Bench, *interfaces: VipInterface) -> None:
     bench.amend(interfaces=[interface._asdict() for interface in interfaces])
 
 
-def test_the_command_says_what_is_not_as_it_should_be_and_changes_nothing(command: Command, kernel: FakeKernel) -> None:
+def test_the_interfaces_command_lists_pending_changes_without_applying_them(
+    command: Command, kernel: FakeKernel
+) -> None:
     code, output, errors = command("interfaces")
 
     assert (code, errors) == (1, "")
@@ -316,14 +318,14 @@ def test_in_maintenance_the_timer_applies_only_once_after_a_boot(command, kernel
     assert command("interfaces", "apply")[1]
 
 
-def test_the_command_says_what_it_did(command: Command, kernel: FakeKernel) -> None:
+def test_interfaces_apply_prints_its_changes_and_is_idempotent(command: Command, kernel: FakeKernel) -> None:
     assert command("interfaces", "apply") == (0, "".join(f"ip {line}\n" for line in ALL), "")
     assert command("interfaces", "apply") == (0, "", "")
     assert command("interfaces") == (0, "ens7: 10.0.2.5/28, table 7000, VIPs 10.0.2.9\n", "")
     assert len(kernel.batches) == 1
 
 
-def test_the_command_fails_with_the_reason(command: Command, kernel: FakeKernel) -> None:
+def test_the_interfaces_command_fails_and_names_a_missing_interface(command: Command, kernel: FakeKernel) -> None:
     kernel.links.clear()
 
     assert command("interfaces")[0] == 1
@@ -334,7 +336,7 @@ def test_the_command_fails_with_the_reason(command: Command, kernel: FakeKernel)
 
 
 def own(bench: Bench) -> list[Finding]:
-    """What doctor says of the interfaces that the node configures."""
+    """Return doctor's findings about the interfaces that the agent configures."""
     return [finding for finding in doctor(bench.mover) if finding.subject == "own interfaces"]
 
 
@@ -361,7 +363,7 @@ def test_doctor_reports_a_missing_interface_with_a_vip_only_once(bench: Bench, k
     assert [finding.level for finding in own(bench)] == [Level.OK]
 
 
-def test_doctor_is_content_with_a_configured_interface_and_silent_without_one(bench: Bench, kernel: FakeKernel) -> None:
+def test_doctor_passes_a_configured_interface_and_reports_nothing_without_one(bench: Bench, kernel: FakeKernel) -> None:
     assert own(bench) == []
 
     configure(bench, POD2)
@@ -410,8 +412,8 @@ def test_the_health_service_configures_a_new_interface_before_it_checks_the_node
     assert kernel.batches == ([] if in_maintenance else [ALL])
 
 
-def test_doctor_says_that_answers_leave_by_another_interface(bench: Bench, monkeypatch: pytest.MonkeyPatch) -> None:
-    """As they do where a VPN has taken the default route, or somebody else's rule comes first."""
+def test_doctor_fails_if_replies_leave_by_another_interface(bench: Bench, monkeypatch: pytest.MonkeyPatch) -> None:
+    """This happens if a VPN has taken the default route, or if a foreign rule has a higher priority."""
     bench.amend(router=False)
     bench.mover.claim("main", 5)
     original = process.run
@@ -443,7 +445,7 @@ def test_doctor_says_that_answers_leave_by_another_interface(bench: Bench, monke
 def test_doctor_warns_where_ocid_configures_vnics(
     bench: Bench, monkeypatch: pytest.MonkeyPatch, tmp_path: Path, files: dict[str, str], warned: bool
 ) -> None:
-    """On Oracle Linux, the daemon of oci-utils."""
+    """ocid is the daemon of oci-utils on Oracle Linux."""
     folder = tmp_path / "oci-utils.conf.d"
     folder.mkdir()
     for name, text in files.items():
@@ -464,7 +466,7 @@ def test_doctor_is_silent_where_ocid_does_not_run(bench: Bench, monkeypatch: pyt
     assert list(ocid(ExaminedNode(bench.mover, bench.mover.config(), Deadline(FakeClock(), 60)))) == []
 
 
-# In namespaces of its own, so that it takes no privileges where the kernel allows that to anybody.
+# A user namespace lets the program run without privileges, if the kernel allows unprivileged namespaces.
 NAMESPACES = ["unshare", "--user", "--map-root-user", "--net"]
 PROGRAM = """
 import json, subprocess, sys
@@ -508,7 +510,7 @@ def in_namespaces(script: str, program: str, argument: str) -> Any:
 
 
 def test_an_interface_that_comes_up_late_is_waited_for_and_not_touched() -> None:
-    """At boot, whatever configures it may begin after cloudvip."""
+    """At boot, the network manager may configure the interface after cloudvip has started."""
     kernel = FakeKernel(BARE)
     shared = POD2._replace(mtu=None)
 

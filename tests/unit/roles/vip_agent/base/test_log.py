@@ -8,7 +8,7 @@ import shlex
 from tests.unit.roles.vip_agent.fakes import FakeLog
 
 
-def test_a_decision_is_one_line_that_a_program_can_take_apart() -> None:
+def test_a_decision_is_logged_as_one_line_of_key_value_pairs() -> None:
     log = FakeLog()
     problem = 'a "quoted" word, an = and\na new line'
 

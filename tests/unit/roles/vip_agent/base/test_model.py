@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The function that decides, in tables."""
+"""Table-driven tests of `decide`, which chooses what a claim, release, monitor or audit does."""
 
 from __future__ import annotations
 
@@ -48,7 +48,7 @@ NO_INTERFACE = {**GONE, "link": LinkState.MISSING}
 UNCLAIMED = {"claimed": False}
 
 
-# What a recurring monitor puts back, and its result; then the result of a probe and of a person, who change nothing.
+# back: the VIPs that a recurring monitor restores. recurring: its outcome. probe: the outcome without repairs.
 @pytest.mark.parametrize(
     ("first", "second", "interrupted", "back", "recurring", "probe"),
     [
@@ -72,7 +72,7 @@ UNCLAIMED = {"claimed": False}
         pytest.param(UNCLAIMED | GONE, UNCLAIMED | GONE, True, (), NO, NO, id="claim cut short, nothing there"),
     ],
 )
-def test_monitor(
+def test_the_outcome_and_repairs_of_a_monitor_follow_the_state_of_the_interfaces(
     first: dict[str, object],
     second: dict[str, object],
     interrupted: bool,
@@ -106,7 +106,7 @@ def test_a_failed_monitor_names_the_address_and_what_is_wrong_with_it(observatio
     assert decide(Operation.MONITOR, [seen(A), observation]).reason == reason
 
 
-# The cloud's two answers, and what a recurring audit does about them while everything is well on the interfaces.
+# Where the cloud has each of two VIPs, and what a recurring audit then does if the interfaces are healthy.
 @pytest.mark.parametrize(
     ("first", "second", "outcome", "assign", "remove"),
     [
@@ -116,13 +116,13 @@ def test_a_failed_monitor_names_the_address_and_what_is_wrong_with_it(observatio
         (UNKNOWN, HERE, OK, (), ()),
         (HERE, ELSEWHERE, OK, (B,), ()),
         (ELSEWHERE, HERE, OK, (A,), ()),
-        # Nothing shows that this node still holds anything, nor that it lost all: neither take back nor let go.
+        # It is unknown whether the node holds any VIP or has lost all, so it neither reclaims nor releases.
         (ELSEWHERE, UNKNOWN, OK, (), ()),
         (UNKNOWN, ELSEWHERE, OK, (), ()),
         (ELSEWHERE, ELSEWHERE, NO, (), BOTH),
     ],
 )
-def test_audit(
+def test_the_outcome_and_repairs_of_an_audit_follow_where_the_cloud_has_the_vips(
     first: Presence, second: Presence, outcome: Outcome, assign: tuple[Vip, ...], remove: tuple[Vip, ...]
 ) -> None:
     observations = [seen(A, cloud=first), seen(B, cloud=second)]
@@ -136,7 +136,7 @@ def test_audit(
     assert ("10.0.0.36 on ens6" in acting.reason) == (second is ELSEWHERE)
 
 
-def test_audit_does_not_take_back_what_was_taken_back_too_often() -> None:
+def test_audit_does_not_reclaim_a_vip_that_was_reclaimed_too_often() -> None:
     observations = [seen(A, cloud=ELSEWHERE), seen(B, cloud=ELSEWHERE), seen(C, cloud=HERE)]
 
     decision = decide(Operation.AUDIT, observations, repair=True, no_reclaim=["10.0.0.4"])
@@ -145,14 +145,14 @@ def test_audit_does_not_take_back_what_was_taken_back_too_often() -> None:
     assert "10.0.0.4 on ens5" in decision.reason
 
 
-def test_audit_counts_what_is_claimed_and_not_what_is_configured() -> None:
+def test_audit_considers_the_claimed_vips_and_not_the_configured_ones() -> None:
     observations = [seen(A, cloud=ELSEWHERE), seen(B, claimed=False, local=ELSEWHERE, cloud=HERE)]
 
     assert decide(Operation.AUDIT, observations, repair=True).remove == (A,)
 
 
 @pytest.mark.parametrize(("cloud", "repair"), list(itertools.product(Presence, (True, False))))
-def test_audit_says_what_the_interfaces_say_first(cloud: Presence, repair: bool) -> None:
+def test_audit_reports_an_interface_failure_whatever_the_cloud_says(cloud: Presence, repair: bool) -> None:
     observations = [seen(A, cloud=cloud, link=LinkState.NO_CARRIER)]
 
     assert decide(Operation.AUDIT, observations, repair=repair) == decide(
@@ -161,7 +161,9 @@ def test_audit_says_what_the_interfaces_say_first(cloud: Presence, repair: bool)
 
 
 @pytest.mark.parametrize(("cloud", "local", "claimed"), list(itertools.product(Presence, Presence, (True, False))))
-def test_claim_assigns_always_and_adds_what_is_not_there(cloud: Presence, local: Presence, claimed: bool) -> None:
+def test_claim_always_assigns_in_the_cloud_and_adds_only_missing_addresses(
+    cloud: Presence, local: Presence, claimed: bool
+) -> None:
     decision = decide(Operation.CLAIM, [seen(A, claimed=claimed, cloud=cloud, local=local)])
 
     assert decision == Decision(Outcome.SUCCESS, assign=(A,), add=() if local is HERE else (A,))
@@ -178,7 +180,7 @@ def test_claim_is_refused_as_a_whole_if_one_interface_cannot_carry_it(link: Link
     assert (decision.assign == ()) == refused
 
 
-def test_claim_takes_off_what_is_no_longer_wanted() -> None:
+def test_claim_removes_vips_that_are_no_longer_configured() -> None:
     assert decide(Operation.CLAIM, [seen(A), seen(B, wanted=False)]).remove == (B,)
 
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The agent sets the MTU that the VIPs ask for, and gives the former one back."""
+"""The agent sets the MTU that is configured for the VIPs, and restores the previous one when the setting goes."""
 
 import pytest
 from cloudvip.base.interfaces import KernelLink
@@ -16,7 +16,7 @@ MANAGED = KernelLink("ens8", "02:00:17:00:00:09", 9000, True, frozenset({(OWN, 2
 
 @pytest.fixture
 def apply(bench, kernel):
-    """A function that applies a section `mtus`, and returns the changes of MTUs. A network manager configures ens8."""
+    """A function that applies the setting `mtus` and returns the MTU changes. A network manager configures ens8."""
     kernel.links["ens8"] = MANAGED
 
     def apply(mtus):
@@ -28,14 +28,14 @@ def apply(bench, kernel):
     return apply
 
 
-def test_an_interface_gets_its_first_mtu_back_after_several_values_and_a_repair(apply, kernel):
+def test_an_interface_gets_its_original_mtu_back_after_several_changes(apply, kernel):
     assert [apply({OWN: 1500}), apply({OWN: 1500}), apply({OWN: 1400})] == [["ens8 mtu 1500"], [], ["ens8 mtu 1400"]]
     kernel.links["ens8"] = MANAGED._replace(mtu=1300)
 
     assert [apply({OWN: 1400}), apply({}), apply({})] == [["ens8 mtu 1400"], ["ens8 mtu 9000"], []]
 
 
-def test_an_mtu_that_somebody_else_has_set_stays_when_the_key_is_deleted(apply, kernel):
+def test_an_externally_changed_mtu_is_kept_when_the_setting_is_deleted(apply, kernel):
     apply({OWN: 1500})
     kernel.links["ens8"] = MANAGED._replace(mtu=1400)
 
@@ -54,14 +54,14 @@ def test_an_interrupted_return_to_the_former_mtu_fails_and_is_repeated(apply, be
     assert apply({}) == ["ens8 mtu 9000"]
 
 
-def test_an_interface_whose_manager_has_not_configured_it_yet_waits(apply, kernel):
+def test_the_mtu_is_not_set_until_the_network_manager_has_configured_the_interface(apply, kernel):
     kernel.links["ens8"] = MANAGED._replace(addresses=frozenset())
 
     assert apply({OWN: 1500}) == []
 
 
 @pytest.mark.parametrize(("remaining", "mtu"), [([POD2], 9000), ([], 1500)], ids=["key deleted", "teardown"])
-def test_an_own_interface_goes_back_to_its_default_or_at_a_teardown_to_its_bare_mtu(apply, bench, remaining, mtu):
+def test_an_own_interface_returns_to_its_default_mtu_or_at_teardown_to_its_original_one(apply, bench, remaining, mtu):
     configure(bench, POD2._replace(mtu=1400))
     assert apply({POD2.address: 1400}) == ["ens7 mtu 1400"]
 
@@ -70,7 +70,7 @@ def test_an_own_interface_goes_back_to_its_default_or_at_a_teardown_to_its_bare_
     assert [apply({}), apply({})] == [[f"ens7 mtu {mtu}"], []]
 
 
-def test_a_network_managers_mtu_is_a_defect_until_the_repair(apply, bench, kernel):
+def test_an_mtu_reset_by_the_network_manager_is_a_defect_until_it_is_repaired(apply, bench, kernel):
     def defects():
         return [each.text for each in NodeVerdict(doctor(bench.mover)).defects if each.subject == "MTU"]
 

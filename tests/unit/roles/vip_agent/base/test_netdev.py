@@ -64,7 +64,7 @@ def test_parse_takes_addresses_carrier_and_mac() -> None:
 
 
 @pytest.mark.parametrize("text", ["", "Object not found", '{"a": 1}', '[{"flags": []}]'])
-def test_parse_refuses_what_it_does_not_know(text: str) -> None:
+def test_parse_rejects_unexpected_output(text: str) -> None:
     with pytest.raises(NetdevError):
         parse(text)
 
@@ -85,21 +85,21 @@ def test_the_interface_is_found_by_mac(interfaces: list[Interface], expected: st
     assert (found.name if found else None) == expected
 
 
-def test_sight_tells_unknown_from_absent() -> None:
+def test_observe_distinguishes_unknown_from_absent() -> None:
     assert observe(None, VIP) == (Presence.UNKNOWN, LinkState.UNKNOWN)
     assert observe([], VIP) == (Presence.ELSEWHERE, LinkState.MISSING)
     assert observe(parse(OUTPUT), VIP) == (Presence.HERE, LinkState.UP)
     assert observe([interface("ens5", carrier=False)], VIP) == (Presence.ELSEWHERE, LinkState.NO_CARRIER)
 
 
-def test_sight_compares_whole_addresses() -> None:
+def test_observe_compares_whole_addresses_and_not_substrings() -> None:
     near = Interface("ens5", VIP.mac, True, False, {"10.0.0.40": (32,), "110.0.0.4": (32,), "2001:db8::40": (128,)})
 
     assert observe([near], VIP) == (Presence.ELSEWHERE, LinkState.UP)
     assert observe([near], VIP6) == (Presence.ELSEWHERE, LinkState.UP)
 
 
-def test_change_puts_on_and_takes_off_both_families_in_one_process() -> None:
+def test_change_adds_and_removes_ipv4_and_ipv6_addresses_in_one_batch() -> None:
     ip = FakeIp()
     ip.addresses["ens3"][OTHER.address] = 28
     netdev = Netdev(ip)
@@ -117,7 +117,7 @@ def test_change_puts_on_and_takes_off_both_families_in_one_process() -> None:
     ]
 
 
-def test_change_does_not_believe_that_an_address_is_there_before_it_has_looked() -> None:
+def test_change_verifies_that_an_added_address_is_present() -> None:
     class Liar(FakeIp):
         def _apply(self, line: str) -> bool:
             return bool(line)
@@ -139,7 +139,7 @@ def test_change_moves_an_address_from_the_wrong_interface_to_its_own() -> None:
     assert ip.addresses["ens5"][VIP.address] == 32
 
 
-def test_change_does_not_mind_an_address_that_went_by_itself() -> None:
+def test_change_tolerates_an_address_that_has_already_disappeared() -> None:
     ip = FakeIp()
     ip.addresses["ens5"][VIP.address] = 32
     netdev = Netdev(ip)
@@ -151,7 +151,7 @@ def test_change_does_not_mind_an_address_that_went_by_itself() -> None:
     assert len(ip.batches) == 1
 
 
-def test_an_address_that_is_there_twice_goes_twice() -> None:
+def test_an_address_present_with_two_prefix_lengths_is_removed_for_both() -> None:
     def twice(argv: Sequence[str], data: bytes) -> bytes:
         if data:
             gone.extend(data.decode().splitlines())
@@ -168,7 +168,7 @@ def test_an_address_that_is_there_twice_goes_twice() -> None:
     assert VIP.address not in netdev.read()[0].addresses
 
 
-def test_a_removal_that_ip_reports_as_done_and_was_not_is_a_failure() -> None:
+def test_a_removal_fails_if_the_address_is_still_present_afterwards() -> None:
     link = {"ifname": "ens5", "address": VIP.mac, "addr_info": [{"local": VIP.address, "prefixlen": 32}]}
     netdev = Netdev(lambda argv, _: json.dumps([link]).encode() if "-json" in argv else b"")
 

@@ -20,16 +20,16 @@ def test_a_program_that_cannot_be_killed_is_not_waited_for(monkeypatch: pytest.M
     with pytest.raises(process.ProcessError, match="sleep did not finish"):
         process.run(["sleep", "30"], timeout=0.1)
 
-    # It is still there.
+    # The patched os.kill has left the process running.
     kill(killed[0], signal.SIGKILL)
 
 
-# Arguments alone take a shorter way than an input does.
+# `run` has separate code paths for a program with and without standard input.
 WAYS = pytest.mark.parametrize("data", [b"", b"read"])
 
 
 @WAYS
-def test_only_the_output_is_returned_however_long_it_is(data: bytes) -> None:
+def test_run_returns_only_stdout_however_long_it_is(data: bytes) -> None:
     program = "echo $PATH $LC_ALL; echo a warning >&2; head -c 300000 /dev/zero"
 
     said = process.run(["sh", "-c", program], data)
@@ -38,7 +38,7 @@ def test_only_the_output_is_returned_however_long_it_is(data: bytes) -> None:
 
 
 @WAYS
-def test_a_program_may_complain_at_length(data: bytes) -> None:
+def test_a_large_stderr_does_not_block_the_program(data: bytes) -> None:
     assert process.run(["sh", "-c", "head -c 300000 /dev/zero >&2; echo done"], data, timeout=5) == b"done\n"
 
 
@@ -54,7 +54,9 @@ def test_a_program_may_complain_at_length(data: bytes) -> None:
         (["sleep", "30"], "sleep did not finish within 0.5 s"),
     ],
 )
-def test_a_failure_is_told_in_the_words_of_the_program(data: bytes, argv: list[str], words: str) -> None:
+def test_a_failure_is_reported_with_its_cause_and_the_program_s_own_message(
+    data: bytes, argv: list[str], words: str
+) -> None:
     with pytest.raises(process.ProcessError) as failure:
         process.run(argv, data, timeout=0.5 if argv[0] == "sleep" else 10)
 
@@ -77,5 +79,5 @@ print(try_all() == try_all())
 """
 
 
-def test_nothing_is_left_open() -> None:
+def test_run_leaks_no_file_descriptors() -> None:
     assert run_alone(OPEN) == "True\n"

@@ -30,7 +30,7 @@ def environment(tmp_path, monkeypatch):
 
 @pytest.fixture
 def server(served, monkeypatch):
-    """A proxy that needs LOGIN, and answers in place of every web hook."""
+    """A proxy that requires the credentials LOGIN, and itself answers for every web hook."""
     got = []
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
     context.load_cert_chain(served.pki.server_certificate_file, served.pki.server_key_file)
@@ -91,7 +91,7 @@ def test_the_certificate_is_verified_in_the_tunnel(server, environment, tmp_path
     assert got == [("CONNECT", "hooks.invalid:443", LOGIN)]
 
 
-def test_http_is_sent_with_its_whole_url(server, tmp_path, monkeypatch):
+def test_a_plain_http_request_is_sent_to_the_proxy_with_its_absolute_url(server, tmp_path, monkeypatch):
     address, got = server
     monkeypatch.setenv("http_proxy", f"http://ops:c4n%40ry@{address}")
 
@@ -125,13 +125,13 @@ def test_an_error_without_a_proxy_says_how_to_set_one(server, tmp_path):
         *((host, False) for host in ("xcorp.test", "11.1.2.3", "b:9", "[2001:db8::1]")),
     ],
 )
-def test_no_proxy(host, is_direct):
+def test_no_proxy_and_loopback_hosts_bypass_the_proxy(host, is_direct):
     settings = {"https_proxy": "p", "no_proxy": ".corp.test, 10.0.0.0/8,b:8"}
 
     assert proxy.proxy_for(f"https://{host}", settings) == ("" if is_direct else "p")
 
 
-def test_a_command_gets_the_variables_and_its_error_no_password(environment, tmp_path):
+def test_a_command_hook_gets_the_proxy_variables_and_its_error_hides_the_password(environment, tmp_path):
     environment.write_text("https_proxy=http://ops:c4n4ry@proxy.invalid:3128\n")
 
     with pytest.raises(ProcessError, match=r"http://\.\.\.@proxy.invalid:3128"):

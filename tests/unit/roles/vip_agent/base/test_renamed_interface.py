@@ -32,7 +32,9 @@ def node(bench, monkeypatch):
         pytest.param("ens5", ["ens3"], False, id="one direction is closed on purpose"),
     ],
 )
-def test_the_node_cannot_serve_a_pod_that_its_new_name_has_closed(node, monkeypatch, name, zone, fails):
+def test_a_pod_is_unserved_if_the_firewall_knows_only_the_old_name_of_its_interface(
+    node, monkeypatch, name, zone, fails
+):
     # A zone of firewalld forwards by the name of the outgoing interface.
     rules = "*filter\n:FORWARD DROP [0:0]\n" + "".join(f"-A FORWARD -o {each} -j ACCEPT\n" for each in zone)
     monkeypatch.setattr("cloudvip.base.packet_filter._output_of", lambda _: rules)
@@ -48,7 +50,7 @@ def test_the_node_cannot_serve_a_pod_that_its_new_name_has_closed(node, monkeypa
     ("zone", "is_managed", "fails"),
     [(["ens3"], True, True), (["ens3"], False, False), (["ens3", "ens5"], True, False), (["ens*"], True, False)],
 )
-def test_an_interface_fails_outside_of_the_zones_if_the_playbook_manages_firewalld(
+def test_an_interface_in_no_firewalld_zone_fails_only_if_the_playbook_manages_firewalld(
     node, monkeypatch, tmp_path, zone, is_managed, fails
 ):
     def rule(key, names, verdict):

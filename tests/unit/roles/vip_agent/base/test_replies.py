@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The table for a router's replies on nodes that cannot load all of it. The integration tests send real packets."""
+"""The nftables table for a router's replies, where it cannot be loaded in full. Integration tests send real packets."""
 
 import pytest
 from cloudvip.base import nftables, process, replies
@@ -29,7 +29,7 @@ def test_a_router_without_nftables_gets_a_warning_and_no_failure(bench, monkeypa
     assert [finding.level for finding in own(bench)] == [Level.WARNING, Level.OK]
 
 
-def test_a_node_that_is_no_router_never_asks_nftables(monkeypatch):
+def test_a_node_that_is_not_a_router_never_calls_nftables(monkeypatch):
     monkeypatch.setattr(replies, "_nft", pytest.fail)
     interfaces = InterfaceConfigurator(FakeClock(), FakeKernel(BARE))
 
@@ -38,7 +38,7 @@ def test_a_node_that_is_no_router_never_asks_nftables(monkeypatch):
     assert reply_table_differences([POD2], interfaces.read()) == []
 
 
-def test_the_table_from_early_in_the_boot_is_still_right_when_the_default_route_has_come(monkeypatch):
+def test_the_reply_table_loaded_early_at_boot_stays_valid_when_the_default_route_appears(monkeypatch):
     links = (KernelLink("lo", "", 65536, True, frozenset()), KernelLink("ens3", "", 9000, False, frozenset()))
     booting = CONFIGURED._replace(links=(*links, *CONFIGURED.links), default_interface="")
     monkeypatch.setattr(replies, "is_loaded", (asked := []).append)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The runtime state."""
+"""The agent's state files and group locks in /run."""
 
 from __future__ import annotations
 
@@ -17,7 +17,9 @@ from cloudvip.base.state import BusyError, State
 from tests.unit.roles.vip_agent.fakes import POD1
 
 
-def test_a_write_that_fails_leaves_the_old_content_and_no_rest(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_failed_write_keeps_the_old_content_and_leaves_no_temporary_file(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     state = State(str(tmp_path))
     state.write("x", {"a": 1})
 
@@ -32,7 +34,7 @@ def test_a_write_that_fails_leaves_the_old_content_and_no_rest(tmp_path: Path, m
     assert [p.name for p in tmp_path.iterdir()] == ["x.json"]
 
 
-def test_threads_that_write_at_once_leave_the_content_of_one(tmp_path: Path) -> None:
+def test_concurrent_writes_leave_one_complete_version(tmp_path: Path) -> None:
     state = State(str(tmp_path))
     contents = [{"addresses": ["a" * 500 * n]} for n in range(16)]
 
@@ -43,7 +45,7 @@ def test_threads_that_write_at_once_leave_the_content_of_one(tmp_path: Path) -> 
     assert [p.name for p in tmp_path.iterdir()] == ["x.json"]
 
 
-def test_a_claim_of_a_version_that_knew_no_subnets_is_still_one(tmp_path: Path) -> None:
+def test_a_claim_written_by_a_version_without_subnet_ids_is_still_valid(tmp_path: Path) -> None:
     state = State(str(tmp_path))
     state.write_claim(Claim("main", "r1", True, (Vip.from_json(POD1),), {}, {}))
     data = state.read("claimed-main")
@@ -59,7 +61,7 @@ def test_a_claim_of_a_version_that_knew_no_subnets_is_still_one(tmp_path: Path) 
     assert not Vip.from_json({**POD1, "private_ip_id": "ocid1.privateip.x.new"}).is_same(claim.vips[0])
 
 
-def test_one_process_at_a_time_changes_a_group(tmp_path: Path) -> None:
+def test_a_group_s_lock_admits_one_process_at_a_time(tmp_path: Path) -> None:
     state = State(str(tmp_path / "run"))
 
     with state.lock("main") as lock:
@@ -72,7 +74,7 @@ def test_one_process_at_a_time_changes_a_group(tmp_path: Path) -> None:
     assert stat.S_IMODE((tmp_path / "run" / "lock-main").stat().st_mode) == 0o600
 
 
-def test_the_lock_ends_with_its_process(tmp_path: Path) -> None:
+def test_the_group_lock_is_released_when_its_process_dies(tmp_path: Path) -> None:
     script = "import sys, os; from cloudvip.base.state import State; lock = State(sys.argv[1]).lock('main'); os.abort()"
     package = str(Path(__file__).parents[5] / "roles" / "vip_agent" / "files" / "lib")
 

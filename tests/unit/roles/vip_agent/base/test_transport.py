@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""One HTTP call: TLS, remembered addresses, time limits."""
+"""One HTTP call: TLS, cached addresses and timeouts."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ def no_dns(*_: object, **__: object) -> None:
     raise socket.gaierror(-3, "Temporary failure in name resolution")
 
 
-def test_whoever_has_a_proxy_is_told_that_it_is_not_used(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_connection_error_says_that_the_configured_proxy_is_not_used(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("https_proxy", "http://proxy.example.com:3128")
     with socket.create_server(("127.0.0.1", 0)) as server:
         port = server.getsockname()[1]
@@ -49,14 +49,14 @@ def test_a_certificate_of_another_host_is_refused(cloud: TappedCloud, state: Sta
         get(Endpoint(f"https://iaas.example.com:{port}", str(cloud.ca_file), state))
 
 
-def test_a_remembered_address_that_is_dead_is_looked_up_again(cloud: TappedCloud, state: State) -> None:
+def test_a_dead_cached_address_causes_a_new_dns_lookup(cloud: TappedCloud, state: State) -> None:
     state.write("endpoint-127.0.0.1", {"addresses": ["127.0.0.255", "not an address"]})
 
     assert get(Endpoint(cloud.url, str(cloud.ca_file), state)).status == 401
     assert state.read("endpoint-127.0.0.1") == {"addresses": ["127.0.0.1"]}
 
 
-def test_a_remembered_address_where_somebody_else_answers_is_looked_up_again(cloud: TappedCloud, state: State) -> None:
+def test_a_cached_address_with_another_server_causes_a_new_dns_lookup(cloud: TappedCloud, state: State) -> None:
     state.write("endpoint-127.0.0.1", {"addresses": ["127.0.0.2"]})
     port = int(cloud.url.rsplit(":", 1)[1])
 
@@ -71,7 +71,7 @@ def test_a_remembered_address_where_somebody_else_answers_is_looked_up_again(clo
     assert state.read("endpoint-127.0.0.1") == {"addresses": ["127.0.0.1"]}
 
 
-def test_old_addresses_that_do_not_answer_leave_time_to_look_up_new_ones(
+def test_unresponsive_cached_addresses_leave_time_for_a_new_dns_lookup(
     cloud: TappedCloud, state: State, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     state.write("endpoint-127.0.0.1", {"addresses": ["192.0.2.1", "192.0.2.2", "192.0.2.3"]})
@@ -91,7 +91,7 @@ def test_old_addresses_that_do_not_answer_leave_time_to_look_up_new_ones(
     assert sum(waited) <= 3.0
 
 
-def test_a_failing_dns_keeps_what_is_remembered(state: State, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_dns_failure_keeps_the_cached_addresses(state: State, monkeypatch: pytest.MonkeyPatch) -> None:
     state.write("endpoint-iaas.example.com", {"addresses": ["192.0.2.1"]})
     monkeypatch.setattr(socket, "getaddrinfo", no_dns)
 
@@ -100,7 +100,9 @@ def test_a_failing_dns_keeps_what_is_remembered(state: State, monkeypatch: pytes
     assert state.read("endpoint-iaas.example.com") == {"addresses": ["192.0.2.1"]}
 
 
-def test_neither_dns_nor_a_dead_address_hides_the_other(state: State, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_dns_failure_does_not_hide_the_connection_error_of_a_cached_address(
+    state: State, monkeypatch: pytest.MonkeyPatch
+) -> None:
     state.write("endpoint-iaas.example.com", {"addresses": ["127.0.0.255"]})
     resolve = socket.getaddrinfo
 
@@ -115,7 +117,7 @@ def test_neither_dns_nor_a_dead_address_hides_the_other(state: State, monkeypatc
         get(Endpoint("https://iaas.example.com:1", None, state))
 
 
-def test_a_dns_that_never_answers_is_left_in_time(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_hanging_dns_lookup_times_out(monkeypatch: pytest.MonkeyPatch) -> None:
     over = threading.Event()
     monkeypatch.setattr(socket, "getaddrinfo", lambda *_, **__: over.wait(30))
 
@@ -136,7 +138,7 @@ def within(seconds: float) -> Iterator[None]:
 
 @contextlib.contextmanager
 def served(talk: Callable[[socket.socket], None], scheme: str = "http") -> Iterator[Endpoint]:
-    """An endpoint where `talk` does what it likes with each connection, until the client has gone."""
+    """Yield the endpoint of a local server that handles each connection with `talk`."""
 
     def serve() -> None:
         with contextlib.suppress(OSError):
@@ -190,14 +192,14 @@ def answer(*parts: bytes) -> Callable[[socket.socket], None]:
         ),
     ],
 )
-def test_a_slow_server_is_left_in_time(scheme: str, talk: Callable[[socket.socket], None]) -> None:
+def test_a_call_to_a_slow_server_times_out(scheme: str, talk: Callable[[socket.socket], None]) -> None:
     with within(5), served(talk, scheme) as endpoint, pytest.raises(CloudError, match="timed out") as error:
         get(endpoint, timeout=0.3)
 
     assert error.value.kind is ErrorKind.RETRYABLE
 
 
-def test_a_server_that_is_not_reached_in_time_is_left() -> None:
+def test_a_connection_that_is_never_accepted_times_out() -> None:
     with socket.create_server(("127.0.0.1", 0), backlog=0) as listener:
         address = listener.getsockname()
         # The queue is full: the next connection is never completed.
@@ -215,14 +217,14 @@ def test_a_server_that_is_not_reached_in_time_is_left() -> None:
         (b"HTTP/1.0 200 OK\r\n\r\nbo", b"dy"),
     ],
 )
-def test_the_ways_to_send_a_body(parts: tuple[bytes, ...]) -> None:
+def test_a_body_is_read_by_content_length_in_chunks_or_until_the_connection_closes(parts: tuple[bytes, ...]) -> None:
     with served(answer(*parts)) as endpoint:
         response = get(endpoint)
 
     assert (response.status, response.body) == (200, b"body")
 
 
-def test_an_answer_is_complete_before_the_server_hangs_up() -> None:
+def test_a_complete_response_is_returned_without_waiting_for_the_connection_to_close() -> None:
     def talk(connection: socket.socket) -> None:
         answer(b"HTTP/1.1 200 OK\r\nX: y\r\nContent-Length: 4\r\n\r\nbody")(connection)
         never_answer(connection)
@@ -247,14 +249,14 @@ def test_an_answer_is_complete_before_the_server_hangs_up() -> None:
         b"SSH-2.0-OpenSSH\r\n\r\n",
     ],
 )
-def test_half_an_answer_or_none_is_no_answer(data: bytes) -> None:
+def test_a_truncated_or_malformed_response_is_a_retryable_error(data: bytes) -> None:
     with served(answer(data)) as endpoint, pytest.raises(CloudError) as error:
         get(endpoint)
 
     assert error.value.kind is ErrorKind.RETRYABLE
 
 
-def test_an_answer_without_an_end_does_not_fill_the_memory() -> None:
+def test_an_endless_response_is_cut_off_at_the_size_limit() -> None:
     def talk(connection: socket.socket) -> None:
         connection.sendall(b"HTTP/1.1 200 OK\r\n\r\n")
         while True:
@@ -264,13 +266,13 @@ def test_an_answer_without_an_end_does_not_fill_the_memory() -> None:
         get(endpoint, timeout=20)
 
 
-def test_an_answer_has_no_body_where_there_can_be_none() -> None:
+def test_a_204_response_is_complete_without_a_body() -> None:
     response = parse(b"HTTP/1.1 204 No Content\r\n\r\n", False)
 
     assert response == Response(204, {}, b"")
 
 
-def test_a_request_that_may_not_be_sent_any_more_is_not_sent() -> None:
+def test_an_aborted_request_is_not_sent() -> None:
     received: queue.Queue[bytes] = queue.Queue()
 
     with served(lambda connection: received.put(connection.recv(1000))) as endpoint:
@@ -281,7 +283,7 @@ def test_a_request_that_may_not_be_sent_any_more_is_not_sent() -> None:
     assert error.value.kind is ErrorKind.FATAL
 
 
-def test_whether_a_request_may_be_sent_is_asked_when_the_connection_stands(
+def test_the_abort_condition_is_checked_after_the_tls_handshake(
     cloud: TappedCloud, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     order: list[str] = []
@@ -303,12 +305,12 @@ def test_whether_a_request_may_be_sent_is_asked_when_the_connection_stands(
     assert order == ["connected", "asked"]
 
 
-def test_a_line_break_does_not_become_a_header() -> None:
+def test_a_line_break_in_a_header_value_is_refused() -> None:
     with served(never_answer) as endpoint, pytest.raises(CloudError, match="line break"):
         endpoint.call("GET", "/", {"authorization": "x\r\nhost: other"}, b"", 5)
 
 
-def test_a_server_that_hangs_up_can_be_tried_again() -> None:
+def test_a_refused_connection_is_a_retryable_error() -> None:
     with socket.create_server(("127.0.0.1", 0)) as listener:
         url = f"http://127.0.0.1:{listener.getsockname()[1]}"
 
@@ -318,7 +320,7 @@ def test_a_server_that_hangs_up_can_be_tried_again() -> None:
     assert error.value.kind is ErrorKind.RETRYABLE
 
 
-def test_an_error_answer_says_what_the_server_said() -> None:
+def test_an_error_has_the_server_s_code_message_and_request_id() -> None:
     body = b'{"code": "TooManyRequests", "message": "slow down"}'
     response = Response(429, {"retry-after": "3", "opc-request-id": "R"}, body)
 
@@ -329,6 +331,6 @@ def test_an_error_answer_says_what_the_server_said() -> None:
 
 
 @pytest.mark.parametrize("body", [b"", b"<html>", b"[1]", b"\xff"])
-def test_an_error_answer_without_sense_is_still_one(body: bytes) -> None:
+def test_an_error_status_with_an_unparsable_body_still_raises(body: bytes) -> None:
     with pytest.raises(CloudError, match="502"):
         raise_for_status(Response(502, {}, body), "GetX")
