@@ -23,7 +23,7 @@ ROOT = Path(__file__).parents[5]
 pytestmark = pytest.mark.usefixtures("root")
 
 
-def test_audit_of_a_holder_and_of_a_standby(bench: Bench) -> None:
+def test_audit_passes_on_a_holder_and_on_a_standby(bench: Bench) -> None:
     assert bench.cloudvip("audit") == (0, "main: as it should be, not held by this node\n", "")
 
     bench.mover.claim("main", 50)
@@ -35,7 +35,7 @@ def test_audit_of_a_holder_and_of_a_standby(bench: Bench) -> None:
     )
 
 
-def test_audit_names_what_disagrees_with_the_claim_and_repairs_nothing(holder: Bench) -> None:
+def test_audit_reports_differences_from_the_claim_and_repairs_nothing(holder: Bench) -> None:
     holder.cloud.move(POD1, OTHER_VNIC)
     del holder.ip.addresses["ens3"][TRANSIT["address"]]
     holder.ip.no_carrier.add("ens5")
@@ -52,7 +52,7 @@ def test_audit_names_what_disagrees_with_the_claim_and_repairs_nothing(holder: B
     assert not holder.has(TRANSIT["address"])
 
 
-def test_adopt_says_what_it_has_adopted(bench: Bench) -> None:
+def test_adopt_prints_the_groups_that_it_has_adopted(bench: Bench) -> None:
     assert bench.cloudvip("adopt") == (0, "", "")
     for address in (TRANSIT, POD1):
         bench.ip.addresses[address["interface"]][address["address"]] = 28
@@ -62,7 +62,7 @@ def test_adopt_says_what_it_has_adopted(bench: Bench) -> None:
     assert bench.cloudvip("audit")[1] == "main: as it should be, held by this node\n"
 
 
-def test_apply_takes_up_what_has_changed_on_the_holder_and_does_nothing_elsewhere(bench: Bench) -> None:
+def test_apply_adds_a_new_vip_on_the_holder_and_does_nothing_on_a_standby(bench: Bench) -> None:
     bench.cloud.create(ADDED, OTHER_VNIC)
     assert bench.cloudvip("apply") == (0, "", "")
     bench.mover.claim("main", 50)
@@ -75,16 +75,16 @@ def test_apply_takes_up_what_has_changed_on_the_holder_and_does_nothing_elsewher
     assert bench.cloudvip("apply") == (0, "", "")
 
 
-def test_handover_tells_the_consumer_until_when(bench: Bench) -> None:
+def test_handover_stores_its_deadline_and_never_shortens_it(bench: Bench) -> None:
     assert bench.cloudvip("handover", "60") == (0, "", "")
 
     assert bench.state.read("handover") == {"until": bench.clock.uptime() + 60}
-    # Whoever wants less does not end it.
+    # A shorter handover does not cut the longer one short.
     bench.cloudvip("handover", "3")
     assert bench.state.read("handover") == {"until": bench.clock.uptime() + 60}
 
 
-def test_audit_names_what_is_here_without_a_claim(bench: Bench) -> None:
+def test_audit_reports_vips_that_are_on_the_node_without_a_claim(bench: Bench) -> None:
     bench.cloud.move(POD1, VNICS["ens5"])
     bench.ip.addresses["ens3"][TRANSIT["address"]] = 32
 
@@ -106,7 +106,7 @@ def test_audit_names_an_address_without_a_claim_once(bench: Bench) -> None:
     assert output == "main: 172.20.136.140 is on ens3, but not claimed\n"
 
 
-def test_audit_exits_with_3_for_what_is_unknown_and_with_1_if_something_is_wrong_too(holder: Bench) -> None:
+def test_audit_exits_with_3_if_the_state_is_unknown_and_with_1_if_there_is_also_a_failure(holder: Bench) -> None:
     holder.cloud.faults.append(Fault("GET", "/privateIps", 503, None, count=100))
 
     code, output, _ = holder.cloudvip("audit")
@@ -125,7 +125,7 @@ def test_audit_exits_with_3_for_what_is_unknown_and_with_1_if_something_is_wrong
 
 @pytest.mark.parametrize("command", ["claim", "release", "apply", "audit"])
 @pytest.mark.parametrize("group", ["other", "../main"])
-def test_an_unknown_group_says_what_there_is(bench: Bench, command: str, group: str) -> None:
+def test_the_error_for_an_unknown_group_lists_the_configured_groups(bench: Bench, command: str, group: str) -> None:
     code, _, errors = bench.cloudvip(command, group)
 
     assert code == 1
@@ -133,7 +133,7 @@ def test_an_unknown_group_says_what_there_is(bench: Bench, command: str, group: 
     assert "expected one of: main" in errors
 
 
-def test_what_was_claimed_can_be_released_without_a_configuration(holder: Bench) -> None:
+def test_a_claimed_group_can_be_released_without_a_configuration(holder: Bench) -> None:
     holder.config_file.unlink()
 
     assert holder.cloudvip("release", "main") == (0, "", "")
@@ -142,7 +142,7 @@ def test_what_was_claimed_can_be_released_without_a_configuration(holder: Bench)
 
 @pytest.fixture
 def pacemaker(monkeypatch: pytest.MonkeyPatch) -> list[list[str]]:
-    """A cluster that manages the group `main`; the queries that it was asked."""
+    """Fake a Pacemaker that manages the group `main`, and return the list of cibadmin queries that it receives."""
     cib = (ROOT / "tests/unit/plugins/cluster/converged.xml").read_text()
     asked: list[list[str]] = []
     original = process.run
@@ -163,7 +163,7 @@ def pacemaker(monkeypatch: pytest.MonkeyPatch) -> list[list[str]]:
     ("command", "consequence"),
     [("claim", "that node releases it at its next audit"), ("release", "the next monitor finds it gone")],
 )
-def test_a_group_that_the_cluster_manages(
+def test_a_manual_claim_or_release_warns_if_pacemaker_manages_the_group(
     bench: Bench, pacemaker: list[list[str]], command: str, consequence: str
 ) -> None:
     code, _, errors = bench.cloudvip(command, "main")
@@ -175,7 +175,9 @@ def test_a_group_that_the_cluster_manages(
     assert len(pacemaker) == 1
 
 
-def test_a_group_that_the_cluster_does_not_manage(bench: Bench, pacemaker: list[list[str]]) -> None:
+def test_a_manual_claim_does_not_warn_if_pacemaker_does_not_manage_the_group(
+    bench: Bench, pacemaker: list[list[str]]
+) -> None:
     groups = json.loads(bench.config_file.read_text())
     groups["groups"] = {"byhand": groups["groups"]["main"]}
     bench.config_file.write_text(json.dumps(groups))
@@ -186,7 +188,7 @@ def test_a_group_that_the_cluster_does_not_manage(bench: Bench, pacemaker: list[
 
 @pytest.fixture
 def checks_file(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
-    """That of the command `check`, which anybody may run."""
+    """The file of health checks that `cloudvip check` reads. The command runs as an unprivileged user."""
     file = tmp_path / "checks.json"
     monkeypatch.setattr("cloudvip.cli.usage.CHECKS_FILE", str(file))
     monkeypatch.setattr(os, "geteuid", lambda: 1000)
@@ -213,7 +215,7 @@ def test_checks_can_be_tried_before_they_are_in_effect(bench: Bench, checks_file
     assert (code, json.loads(output)["failing"]) == (1, {"web": "/bin/false failed with status 1"})
 
 
-def test_check_of_an_unknown_name_says_what_there_is(bench: Bench, checks_file: Path) -> None:
+def test_the_error_for_an_unknown_check_lists_the_configured_checks(bench: Bench, checks_file: Path) -> None:
     expected = "cloudvip: check 'wbe' is not configured on this node; expected one of: {}\n"
     assert bench.cloudvip("check", "wbe") == (2, "", expected.format("none is configured"))
 
@@ -222,13 +224,13 @@ def test_check_of_an_unknown_name_says_what_there_is(bench: Bench, checks_file: 
     assert bench.cloudvip("check", "wbe") == (2, "", expected.format("web, own"))
 
 
-def test_a_check_that_was_taken_away_passes_for_whoever_does_not_know_it_yet(bench: Bench, checks_file: Path) -> None:
+def test_check_optional_passes_for_a_check_that_is_not_configured(bench: Bench, checks_file: Path) -> None:
     write(checks_file, script("web", "/bin/false"))
 
     assert bench.cloudvip("check", "--optional", "wbe") == (0, "", "")
 
 
-def test_check_of_checks_that_cannot_be_read_does_not_pass(bench: Bench, checks_file: Path) -> None:
+def test_check_fails_if_the_checks_file_is_invalid(bench: Bench, checks_file: Path) -> None:
     checks_file.write_text("{}")
 
     code, output, errors = bench.cloudvip("check", "web")
@@ -257,7 +259,7 @@ def test_doctor_prints_one_line_when_all_is_well(bench: Bench, monkeypatch: pyte
     assert bench.cloudvip("doctor", "--verbose")[1].splitlines()[1] == "ok      clock: right"
 
 
-def test_doctor_as_json(bench: Bench) -> None:
+def test_doctor_prints_findings_as_json(bench: Bench) -> None:
     bench.config_file.unlink()
 
     code, output, _ = bench.cloudvip("doctor", "--json")
@@ -271,7 +273,7 @@ def test_doctor_as_json(bench: Bench) -> None:
     )
 
 
-def test_doctor_names_what_was_refused_and_a_statement_on_a_line_of_its_own(bench: Bench) -> None:
+def test_doctor_names_denied_operations_and_prints_the_policy_statement_on_its_own_line(bench: Bench) -> None:
     refusal = {"code": "NotAuthorizedOrNotFound", "message": "no"}
     bench.cloud.faults.append(Fault("GET", "/20160918/privateIps", 404, refusal, count=100))
 
@@ -284,7 +286,7 @@ def test_doctor_names_what_was_refused_and_a_statement_on_a_line_of_its_own(benc
     assert [line.strip() for line in lines].count(statement) == 2
 
 
-def test_doctor_waits_for_as_long_as_it_is_told(bench: Bench) -> None:
+def test_doctor_retries_only_for_the_time_given_with_wait(bench: Bench) -> None:
     bench.cloud.metadata_down = True
 
     assert bench.cloudvip("doctor")[0] == 1
@@ -297,7 +299,7 @@ def test_doctor_waits_for_as_long_as_it_is_told(bench: Bench) -> None:
 
 
 @pytest.mark.parametrize("seconds", ["-1", "soon", "nan", "inf"])
-def test_doctor_waits_for_a_number_of_seconds_only(
+def test_doctor_rejects_a_wait_that_is_not_a_number_of_seconds(
     bench: Bench, capsys: pytest.CaptureFixture[str], seconds: str
 ) -> None:
     with pytest.raises(SystemExit) as ended:
@@ -315,7 +317,7 @@ def test_help_says_what_the_exit_status_means(bench: Bench, capsys: pytest.Captu
         assert "3  audit: the cloud could not be asked" in capsys.readouterr().out
 
 
-def test_token_refresh_and_show(bench: Bench) -> None:
+def test_token_show_prints_the_age_of_a_refreshed_token(bench: Bench) -> None:
     assert bench.cloudvip("token", "show")[0] == 1
 
     assert bench.cloudvip("token", "refresh")[0] == 0
@@ -325,7 +327,7 @@ def test_token_refresh_and_show(bench: Bench) -> None:
     assert (bench.run / "endpoint-127.0.0.1.json").exists()
 
 
-def test_token_refresh_waits_for_half_life_if_told_so(bench: Bench) -> None:
+def test_token_refresh_due_renews_only_after_half_of_the_lifetime(bench: Bench) -> None:
     bench.cloudvip("token", "refresh", "--due")
     bench.cloudvip("token", "refresh", "--due")
     assert len(bench.cloud.of("POST", "/v1/x509")) == 1
@@ -335,7 +337,7 @@ def test_token_refresh_waits_for_half_life_if_told_so(bench: Bench) -> None:
     assert len(bench.cloud.of("POST", "/v1/x509")) == 2
 
 
-def test_token_refresh_keeps_the_old_one_if_the_api_does_not_take_the_new_one(bench: Bench) -> None:
+def test_token_refresh_keeps_the_old_token_if_the_api_rejects_the_new_one(bench: Bench) -> None:
     bench.cloudvip("token", "refresh")
     old = (bench.run / "token.json").read_text()
     bench.cloud.faults.append(Fault("GET", "/privateIps", 401, {"code": "NotAuthenticated", "message": "x"}))
@@ -353,12 +355,12 @@ def test_token_refresh_does_not_need_the_api_to_be_up(bench: Bench) -> None:
     assert bench.cloudvip("token", "refresh")[0] == 0
 
 
-def test_no_command_is_wrong_usage(bench: Bench) -> None:
+def test_a_missing_subcommand_is_a_usage_error(bench: Bench) -> None:
     assert bench.cloudvip()[0] == 2
     assert bench.cloudvip("token")[0] == 2
 
 
-def test_only_root_may(bench: Bench, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_status_is_refused_without_root(bench: Bench, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(os, "geteuid", lambda: 1000)
 
     assert bench.cloudvip("status") == (1, "", "cloudvip: this needs root\n")

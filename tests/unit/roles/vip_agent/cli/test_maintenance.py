@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""`cloudvip maintenance` with an engine that the test scripts, and what the state does to claims and reports."""
+"""`cloudvip maintenance` with a fake engine, and the effect of maintenance on claims and reports."""
 
 import io
 from pathlib import Path
@@ -88,7 +88,7 @@ def person(bench, monkeypatch):
     return Person(bench, monkeypatch)
 
 
-def test_both_commands_are_idempotent_and_a_new_reason_keeps_the_time(person, bench):
+def test_on_and_off_are_idempotent_and_a_new_reason_keeps_the_start_time(person, bench):
     assert (person.runs("on", "--check"), person.state) == (0, (None, False))
     assert (person.runs("on", "--reason", "disk"), person.state) == (0, ("disk", True))
     assert "even if the holder fails" in person.saw
@@ -101,7 +101,7 @@ def test_both_commands_are_idempotent_and_a_new_reason_keeps_the_time(person, be
     assert (person.runs("off"), person.saw.endswith("Nothing was changed.\n")) == (0, True)
 
 
-def test_the_last_node_that_could_serve_is_refused(person):
+def test_maintenance_is_refused_on_the_last_node_that_could_serve(person):
     person.eligible.side_effect = MoveError("vr2 does not answer")
 
     assert (person.runs("on"), person.state) == (4, (None, False))
@@ -109,7 +109,7 @@ def test_the_last_node_that_could_serve_is_refused(person):
 
 
 @pytest.mark.parametrize("had_standby", [False, True])
-def test_a_node_backs_off_if_the_other_one_enters_at_the_same_time(person, bench, had_standby):
+def test_a_node_backs_off_if_its_peer_enters_maintenance_at_the_same_time(person, bench, had_standby):
     def fit(*_):
         if bench.mover.maintenance.read():
             raise MoveError("vr2 is in maintenance")
@@ -120,7 +120,7 @@ def test_a_node_backs_off_if_the_other_one_enters_at_the_same_time(person, bench
     assert (person.runs("on"), person.state) == (1, (None, had_standby))
 
 
-def test_a_holder_enters_only_if_its_move_succeeds(person, bench):
+def test_a_holder_enters_maintenance_only_if_its_move_succeeds(person, bench):
     bench.mover.claim("main", 50)
     person.steering.progress.return_value = MoveProgress("vr1", "503")
     assert (person.runs("on"), person.state) == (1, (None, False))
@@ -131,7 +131,7 @@ def test_a_holder_enters_only_if_its_move_succeeds(person, bench):
 
 
 @pytest.mark.parametrize("subject", ["nftables", "cluster"])
-def test_a_node_whose_proof_fails_stays_in_maintenance_unless_a_person_insists(person, subject):
+def test_a_node_that_fails_doctor_stays_in_maintenance_unless_forced(person, subject):
     person.runs("on", "--reason", "disk")
     person.doctor.return_value = [failure(subject, "the cause", "the remedy")]
 
@@ -158,25 +158,25 @@ def test_only_force_overrides_the_quorum_of_a_node_in_service_and_it_states_the_
     person.withdrawal.resume.assert_called_once_with(True)
 
 
-def test_a_node_that_was_taken_out_by_hand_returns_too(person):
+def test_off_also_restores_a_node_that_was_put_in_standby_by_hand(person):
     person.withdrawal.out = True
 
     assert (person.runs("off"), person.state, person.doctor.call_count) == (0, (None, False), 2)
 
 
-def test_an_external_election_is_refused_by_name(person):
+def test_maintenance_is_refused_with_the_external_engine(person):
     person.engine = ExternalEngine()
 
     assert (person.runs("on"), "'external'" in person.saw) == (4, True)
 
 
 @pytest.mark.parametrize("reason", ["two\nlines", "\x1b[2J", "x" * 201])
-def test_a_reason_is_one_line_of_text(person, reason):
+def test_a_reason_with_control_characters_or_too_many_characters_is_refused(person, reason):
     with pytest.raises(SystemExit, match="2"):
         person.runs("on", "--reason", reason)
 
 
-def test_a_node_in_maintenance_claims_only_what_it_is_still_handing_over(bench):
+def test_a_node_in_maintenance_claims_only_a_group_that_it_is_still_handing_over(bench):
     bench.mover.maintenance.enter(PERIOD)
 
     assert LEAVE_COMMAND in bench.mover.claim("main", 50).reason
@@ -185,7 +185,7 @@ def test_a_node_in_maintenance_claims_only_what_it_is_still_handing_over(bench):
         assert bench.mover.claim("main", 50).outcome is Outcome.SUCCESS
 
 
-def test_the_state_outlasts_a_damaged_file_and_a_proof_that_was_killed(bench):
+def test_maintenance_stays_in_force_after_a_damaged_file_or_a_killed_maintenance_off(bench):
     maintenance = bench.mover.maintenance
     maintenance.enter(PERIOD)
     Path(bench.mover.durable.path("maintenance")).write_text("{")
@@ -198,7 +198,7 @@ def test_the_state_outlasts_a_damaged_file_and_a_proof_that_was_killed(bench):
             assert maintenance.in_force()
 
 
-def test_the_roles_look_for_the_files_that_the_program_writes():
+def test_the_roles_use_the_same_maintenance_file_paths_as_the_agent():
     durable, runtime = Mock(), Mock()
     with Maintenance(runtime, durable).suspended():
         Maintenance(runtime, durable).enter(PERIOD)
@@ -209,7 +209,7 @@ def test_the_roles_look_for_the_files_that_the_program_writes():
     assert f"=|{State().path(runtime.write.call_args[0][0])}\n" in unit
 
 
-def test_the_reports_show_the_reason_the_time_and_an_engine_that_disagrees(bench):
+def test_the_reports_show_the_reason_and_start_of_maintenance_and_an_engine_still_in_service(bench):
     assert status(bench.mover)["maintenance"] is None
     bench.mover.maintenance.enter(PERIOD)
 
@@ -250,7 +250,7 @@ def test_the_quorum_must_survive_a_reboot_of_all_nodes_in_maintenance(
 
 
 def leave_alone_with_pacemaker(person, bench, monkeypatch, is_granted):
-    """Put the node into maintenance as the last one that lives. is_granted: corosync accepts a forced quorum."""
+    """Put the only surviving node into maintenance. `is_granted`: whether corosync accepts a forced quorum."""
 
     def seen():
         dc = f'<current_dc with_quorum="{str(is_granted and pacemaker.force_quorum.called).lower()}"/>'
@@ -263,7 +263,7 @@ def leave_alone_with_pacemaker(person, bench, monkeypatch, is_granted):
     person.engine.withdrawal.return_value = pacemaker.PacemakerWithdrawal(bench.mover, bench.mover.config())
 
 
-def test_without_quorum_the_way_to_force_is_named_within_seconds(person, bench, monkeypatch):
+def test_without_quorum_off_fails_within_seconds_and_suggests_force(person, bench, monkeypatch):
     leave_alone_with_pacemaker(person, bench, monkeypatch, True)
     began = bench.clock.monotonic()
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A planned move, with an engine that a test scripts: when it ends, what lingers meanwhile, and what is left behind."""
+"""A planned move with a fake engine: when it ends, how the VIPs linger on the old holder, and the cleanup."""
 
 import io
 import os
@@ -29,7 +29,7 @@ def holder(bench):
 
 
 class Scripted(Steering):
-    """An engine that stops the group, and then says what `script` makes of the seconds since."""
+    """A fake engine that releases the group, and then reports `script(seconds since the release)` as its progress."""
 
     source, target = "vr1", "vr2"
 
@@ -55,7 +55,7 @@ def moved(bench, script):
     return ended[0]
 
 
-def test_it_ends_only_when_the_cloud_delivers_every_vip_to_the_target(holder):
+def test_a_move_ends_only_when_the_cloud_delivers_every_vip_to_the_target(holder):
     def script(seconds):
         holder.lose(TRANSIT, *[POD1] * (seconds > 8))
         return MoveProgress("vr2")
@@ -65,7 +65,7 @@ def test_it_ends_only_when_the_cloud_delivers_every_vip_to_the_target(holder):
     assert (ended.failure, ended.result) == ("", "main has moved from vr1 to vr2 in 8.8 s")
 
 
-def test_the_group_lingers_for_as_long_as_a_claim_takes_to_fail_and_then_comes_back(holder):
+def test_the_group_lingers_until_the_target_s_claim_fails_and_then_returns_to_the_source(holder):
     def script(seconds):
         assert holder.mover.lingering.get("main")
         if seconds < 100:
@@ -76,20 +76,20 @@ def test_the_group_lingers_for_as_long_as_a_claim_takes_to_fail_and_then_comes_b
     assert moved(holder, script).result == "the move of main has failed, and vr1 serves it: 503"
 
 
-def test_a_move_that_gets_nowhere_is_given_up(holder):
+def test_a_move_that_makes_no_progress_times_out(holder):
     ended = moved(holder, lambda _: MoveProgress())
 
     assert "no node is known to serve it: it has not arrived within 62 s" in ended.result
 
 
-def test_a_cloud_that_does_not_answer_refuses_a_move(holder):
+def test_a_move_is_refused_if_the_cloud_does_not_answer(holder):
     holder.cloud.down = True
 
     with pytest.raises(MoveError, match="the cloud does not say where group main is"):
         delivered_to(holder.mover, holder.mover.config(), "main")
 
 
-def test_a_failed_claim_and_the_stop_after_it_give_the_linger_back_with_the_time_that_it_had(holder):
+def test_after_a_failed_claim_the_vips_linger_again_for_their_remaining_time(holder):
     holder.mover.release("main", planned=True)
     holder.clock.sleep(10)
     holder.cloud.faults.append(Fault("PUT", "privateIps", 503, count=1000))
@@ -102,7 +102,7 @@ def test_a_failed_claim_and_the_stop_after_it_give_the_linger_back_with_the_time
     assert all("valid_lft 2" in line for line in holder.ip.batches[-1])
 
 
-def test_a_release_works_although_nothing_can_linger(holder):
+def test_a_release_succeeds_even_if_the_vips_cannot_linger_on_loopback(holder):
     def without_lo(argv, data):
         return holder.ip(argv, b"\n".join(line for line in data.splitlines() if b" dev lo " not in line))
 
@@ -117,7 +117,7 @@ def in_background(work, seconds=None):
     return background.run(work, seconds, output, errors), output.getvalue(), errors.getvalue()
 
 
-def test_the_command_says_what_its_background_process_says():
+def test_the_command_relays_the_output_and_status_of_its_background_process():
     def work(person):
         person.print_line("one has moved", False)
         person.print_line("one has not", True)
@@ -126,11 +126,11 @@ def test_the_command_says_what_its_background_process_says():
     assert in_background(work) == (1, "one has moved\n", "cloudvip: one has not\n")
 
 
-def test_the_command_learns_that_its_background_process_was_killed():
+def test_the_command_detects_that_its_background_process_was_killed():
     assert in_background(lambda _: os.kill(os.getpid(), signal.SIGKILL))[0] is None
 
 
-def test_the_work_goes_on_after_the_command_has_stopped_waiting():
+def test_the_background_process_continues_after_the_command_stops_waiting():
     (go, let_go), (done, say_done) = os.pipe(), os.pipe()
 
     status, _, errors = in_background(lambda _: os.write(say_done, os.read(go, 1)), 0)
@@ -150,7 +150,7 @@ def test_doctor_warns_the_holder_of_a_reboot_that_oracle_has_scheduled(holder):
     assert warnings() == ["Oracle reboots this instance at 2030-01-02T03:00:00Z, and it holds VIPs"]
 
 
-def test_an_address_that_the_kernel_is_about_to_take_off_is_not_stale(holder):
+def test_a_lingering_address_that_is_about_to_expire_is_not_reported_as_stale(holder):
     holder.mover.release("main", planned=True)
     holder.clock.sleep(31)
 

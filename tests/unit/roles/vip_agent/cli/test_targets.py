@@ -15,7 +15,7 @@ def target(cluster, group="main", at_shutdown=False):
     return cluster.n1.targets(at_shutdown).steering(group, "").target
 
 
-def test_one_examination_decides_about_all_groups_and_each_by_its_own_causes(trio):
+def test_each_node_is_examined_once_and_a_target_is_chosen_for_each_group(trio):
     trio.n2.unserved, targets = {POD1["address"]}, trio.n1.targets()
 
     assert [targets.steering(group, "").target for group in ("main", "other")] == ["n3", "n2"]
@@ -35,7 +35,7 @@ def test_a_rejected_node_is_the_last_choice_of_the_election_that_follows(trio, c
     assert (trio.n2.last_choice, trio.n2.examinations) == (set(), 1)
 
 
-def test_each_command_gets_a_new_verdict(pair):
+def test_each_move_command_examines_the_target_again(pair):
     target(pair)
     pair.n2.findings = [BROKEN]
 
@@ -46,7 +46,7 @@ def test_each_command_gets_a_new_verdict(pair):
 
 
 @pytest.mark.parametrize(("is_temporary", "least", "most"), [(False, 3, 5), (True, 20, 25)])
-def test_only_a_temporary_cause_is_awaited(pair, is_temporary, least, most):
+def test_a_move_waits_for_an_unfit_target_only_if_the_cause_is_temporary(pair, is_temporary, least, most):
     pair.n2.findings, began = [BROKEN._replace(temporary=is_temporary)], pair.time
 
     with pytest.raises(MoveError):
@@ -61,7 +61,7 @@ def test_a_node_whose_examination_hangs_is_no_target(trio):
     assert target(trio) == "n3"
 
 
-def test_a_slow_examination_is_awaited_while_the_unfit_node_stays_the_last_choice_but_not_at_shutdown(trio):
+def test_a_move_waits_for_a_slow_examination_of_a_target_except_at_shutdown(trio):
     trio.n2.findings, trio.n3.seconds = [BROKEN], 50
 
     assert target(trio) == "n3"
@@ -70,13 +70,13 @@ def test_a_slow_examination_is_awaited_while_the_unfit_node_stays_the_last_choic
         target(trio, at_shutdown=True)
 
 
-def test_a_defect_that_the_holder_has_too_is_no_objection(pair):
+def test_a_defect_that_the_holder_shares_does_not_rule_out_a_target(pair):
     pair.n1.unserved = pair.n2.unserved = {POD1["address"]}
 
     assert target(pair) == "n2"
 
 
-def test_only_a_routed_group_needs_the_connections_and_at_the_end_of_the_examination(pair):
+def test_only_a_routed_group_needs_the_target_s_connections_synced_when_the_examination_ends(pair):
     pair.n2.seconds = 25
     pair.after(10, lambda: setattr(pair.n2, "sync", BEHIND))
 
@@ -87,14 +87,14 @@ def test_only_a_routed_group_needs_the_connections_and_at_the_end_of_the_examina
     assert target(pair) == "n2"
 
 
-def test_an_election_is_not_left_to_an_unfit_node_and_a_dead_one(trio):
+def test_a_move_by_election_is_refused_if_the_only_candidates_are_unfit_or_dead(trio):
     trio.chooses_target, trio.n2.findings, trio.n3.is_alive = False, [BROKEN], False
 
     with pytest.raises(MoveError, match=r"n3 .*does not answer"):
         target(trio)
 
 
-def test_an_answer_fits_into_one_packet(pair):
+def test_a_node_s_verdict_fits_into_one_packet(pair):
     pair.n2.findings = [failure("x" * 999, "y", "z" * 999)._replace(kind=str(n % 4)) for n in range(40)]
 
     with pytest.raises(MoveError):

@@ -102,7 +102,7 @@ def having(request, tmp_path, monkeypatch):
 
 @pytest.mark.parametrize("state", UNFIT)
 @pytest.mark.parametrize("operation", OPERATIONS)
-def test_the_refusal_names_the_node_the_cause_and_the_way_out(having, operation, state):
+def test_the_refusal_names_the_node_the_cause_and_the_remedy(having, operation, state):
     refusal = having(n2="in maintenance", n3=state).refusal(operation)
 
     assert UNFIT[state].is_named("n3", refusal), refusal
