@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The driver for the user's script, with real scripts that work, hang, lie or print their secret."""
+"""The driver that calls the user's script, tested with real scripts that work, hang, lie or print their secret."""
 
 import os
 import re
@@ -107,7 +107,7 @@ def test_the_script_gets_the_documented_environment_and_nothing_else(make, monke
 
 
 @pytest.mark.parametrize(("locate", "message"), BAD_LOCATES.values(), ids=BAD_LOCATES)
-def test_a_bad_locate_is_unknown_and_moves_nothing(holder, locate, message):
+def test_invalid_output_of_locate_counts_as_unknown_and_moves_nothing(holder, locate, message):
     holder.install(locate=locate)
 
     assert audit(holder.mover, "main", 20, repair=True).outcome is Outcome.SUCCESS
@@ -127,7 +127,7 @@ def test_a_bad_locate_fails_the_trial_before_any_claim(make, holder, locate, mes
 
 
 @pytest.mark.parametrize(("answer", "addresses", "owner"), [("n2", 0, "n2"), ("nobody", 1, "n1"), ("other", 1, "n1")])
-def test_an_audit_yields_to_a_peer_and_takes_back_from_others(holder, answer, addresses, owner):
+def test_an_audit_yields_a_vip_to_a_peer_but_reclaims_it_from_any_other_owner(holder, answer, addresses, owner):
     holder.assign("vip1", answer)
 
     audit(holder.mover, "main", 20, repair=True)
@@ -166,7 +166,7 @@ def test_a_claim_that_returns_before_the_move_is_awaited_and_not_repeated(make):
     assert node.calls() == ["claim vip1", *["locate vip1"] * 3]
 
 
-def test_a_claim_stands_if_its_confirmation_is_unknown(make):
+def test_a_claim_succeeds_if_locate_cannot_confirm_it(make):
     node = make()
     node.install(locate="exit 1")
 
@@ -198,7 +198,7 @@ def test_a_failed_claim_is_retried_unless_it_is_final_and_shows_no_secret(make, 
 
 @pytest.mark.parametrize("locate", [LOCATE, LOCATE_OR_GONE], ids=["fails", "prints gone"])
 @pytest.mark.parametrize("status", [1, 78])
-def test_a_vip_that_the_provider_has_lost_does_not_cost_the_others(make, status, locate):
+def test_a_vip_deleted_at_the_provider_does_not_block_the_claim_of_the_others(make, status, locate):
     node = make(count=3)
     (node.provider / "vip1").unlink()
     node.install(claim=f"{LOCATE} || exit {status}; {CLAIM}", locate=locate)
@@ -234,7 +234,7 @@ def test_a_standby_reports_deleted_vips_as_gone_but_as_unknown_in_an_outage(make
     assert gone() == [False] * 3
 
 
-def test_a_vip_whose_locate_fails_twice_is_not_gone(make):
+def test_a_vip_is_not_reported_as_gone_after_two_transient_locate_failures(make):
     node = make(count=2)
     node.install(locate=f'test $CLOUDVIP_VIP = vip2 || test $(grep -c vip1 "$HOSTER/calls") -gt 2; {LOCATE}')
 
@@ -242,7 +242,7 @@ def test_a_vip_whose_locate_fails_twice_is_not_gone(make):
 
 
 @pytest.mark.parametrize("number", [1, 2])
-def test_a_vip_whose_claim_is_refused_for_good_stays_pending_beside_the_others(make, number):
+def test_a_permanently_refused_vip_stays_pending_while_the_others_are_served(make, number):
     node = make(count=2)
     node.install(claim=f"test $CLOUDVIP_VIP != vip{number} || exit 78; {CLAIM}")
 
@@ -252,7 +252,7 @@ def test_a_vip_whose_claim_is_refused_for_good_stays_pending_beside_the_others(m
         assert list(node.state.claim("main").pending) == [f"203.0.113.{number}"]
 
 
-def test_a_vip_that_exists_and_cannot_be_claimed_leaves_the_group_to_another_node(make):
+def test_the_claim_of_a_group_fails_if_an_existing_vip_cannot_be_claimed(make):
     node = make(count=2)
     node.install(claim=f'test "$CLOUDVIP_VIP" = vip2; {CLAIM}')
 
@@ -336,7 +336,7 @@ def test_a_script_that_others_may_change_is_not_run(holder, file):
 @pytest.mark.parametrize(
     ("owner", "expected"), [("nobody", ""), ("n1", ""), ("n2", ""), ("other", "is assigned to a server outside")]
 )
-def test_the_first_trial_refuses_only_a_stranger_s_address_and_claims_nothing(make, owner, expected):
+def test_the_first_trial_refuses_only_a_foreign_server_s_address_and_claims_nothing(make, owner, expected):
     node = make()
     node.assign("vip1", owner)
 
@@ -353,7 +353,7 @@ def test_a_first_run_adopts_an_address_that_the_node_serves_already(make):
     assert node.calls() == ["locate vip1"]
 
 
-def test_a_new_vip_is_not_taken_from_a_stranger_but_a_stolen_one_blocks_no_run(make, holder):
+def test_the_trial_refuses_a_new_vip_on_a_foreign_server_but_not_a_stolen_existing_one(make, holder):
     new = make("new", count=2)
     holder.assign("vip1", "other")
     assert trial(new, holder) == ""
@@ -402,7 +402,9 @@ def test_a_new_secret_replaces_a_revoked_one_and_only_the_holder_tries_a_claim(m
 @pytest.mark.parametrize(
     ("old_answer", "expected"), [("exit 1", ""), ("echo n1", "is served here, but the script's locate names nobody")]
 )
-def test_a_served_vip_may_get_a_free_object_only_if_its_old_one_is_gone(make, holder, old_answer, expected):
+def test_the_trial_accepts_an_unassigned_new_id_for_a_served_vip_only_if_the_old_id_is_gone(
+    make, holder, old_answer, expected
+):
     new = make("new", vip_id=7)
     new.install(locate="echo nobody")
     holder.install(locate=old_answer)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Fencing through the distribution's agents, and the module that tries them before they count."""
+"""Fencing through the distribution's fence agents, and the module that tests the devices before they are used."""
 
 import io
 import json
@@ -24,7 +24,7 @@ from tests.unit.roles.vip_agent.fakes import FakeClock, FakeLog
 
 pytestmark = pytest.mark.usefixtures("root")
 PASSWORD = "canary = 7"
-# Its machines are files beside it. It is as careless with its options as some real agents are.
+# A fake fence agent. Each machine's power state is a file beside it. Like some real agents, it prints its password.
 AGENT = """#!{python} -IS
 import pathlib, sys
 given = dict(line.rstrip("\\n").split("=", 1) for line in sys.stdin)
@@ -110,7 +110,7 @@ def rack(tmp_path, monkeypatch):
     return Rack(tmp_path)
 
 
-def test_a_node_is_seen_off_before_it_is_started_and_the_own_device_is_not_needed(rack):
+def test_a_reboot_confirms_power_off_before_power_on_and_does_not_use_the_local_device(rack):
     (rack.sbin / "n1").unlink()
 
     assert rack.run("reboot") == (0, "")
@@ -118,7 +118,7 @@ def test_a_node_is_seen_off_before_it_is_started_and_the_own_device_is_not_neede
     assert rack.calls() == [f"{action} n2" for action in ("status", "off", "status", "status", "on", "status")]
 
 
-def test_a_failure_with_the_exit_status_of_off_proves_nothing_and_shows_no_password(rack):
+def test_an_agent_error_with_the_exit_status_of_off_fails_the_fencing_and_hides_the_password(rack):
     rack.configure(password="canary-wrong")
 
     code, said = rack.run("off")
@@ -128,11 +128,11 @@ def test_a_failure_with_the_exit_status_of_off_proves_nothing_and_shows_no_passw
     assert "canary" not in said
 
 
-def test_after_a_failed_attempt_a_node_waits_for_its_own_seconds(rack):
+def test_after_a_failed_attempt_a_node_waits_for_its_own_time_slot_to_fence(rack):
     (rack.sbin / "n2").unlink()
     assert rack.run("off")[0] == 1
     (rack.sbin / "n2").write_text("on")
-    # The seconds of n2 begin.
+    # Advance to the start of the time slot of n2.
     rack.clock.sleep((20 - rack.clock.now()) % 40)
     began = rack.clock.now()
 
@@ -153,7 +153,7 @@ def test_a_broken_device_does_not_fail_the_monitor_but_a_missing_agent_does(rack
     ("has_disk", "unheard", "level"),
     [(True, (), Level.FAILURE), (False, (), Level.WARNING), (True, ("n2",), Level.WARNING)],
 )
-def test_a_broken_device_counts_against_a_takeover_that_would_wait_for_it(rack, has_disk, unheard, level):
+def test_a_broken_fence_device_is_a_failure_only_if_a_disk_s_takeover_depends_on_it(rack, has_disk, unheard, level):
     node = ExaminedNode(rack.mover, rack.mover.config(), Deadline(rack.clock, 60))
     agents = (AgentResource("disk", "ocf:heartbeat:Filesystem", "n2", "Started"),) if has_disk else ()
     node.engine_status = EngineStatus("pacemaker", unreachable=unheard, agents=agents)
@@ -174,7 +174,7 @@ def test_a_broken_device_counts_against_a_takeover_that_would_wait_for_it(rack, 
         ({}, "off", "says that its machine is off, but n2 runs"),
     ],
 )
-def test_the_proof_names_what_is_wrong_and_switches_nothing(rack, change, power, expected):
+def test_the_device_test_names_the_problem_and_changes_no_power_state(rack, change, power, expected):
     rack.configure(**change)
     (rack.sbin / "n2").write_text(power)
 
@@ -185,7 +185,7 @@ def test_the_proof_names_what_is_wrong_and_switches_nothing(rack, change, power,
     assert set(rack.calls()) <= {"status n2"}
 
 
-def test_a_password_that_is_part_of_the_agents_answer_does_not_hide_that_a_node_is_off(rack):
+def test_masking_a_password_that_occurs_in_the_agent_s_output_does_not_hide_the_off_state(rack):
     (rack.sbin / "fence_toy").write_text(AGENT.format(python=sys.executable, password="a"))
     rack.configure(password="a")
 
@@ -205,7 +205,7 @@ def given(rack):
 
 
 @pytest.mark.parametrize("word", [False, 0, "no", "Off", "false"])
-def test_an_agent_gets_no_flag_that_is_off_unless_it_is_on_by_default(rack, word):
+def test_a_disabled_flag_is_passed_to_the_fence_agent_only_if_its_default_is_on(rack, word):
     found = from_inventory(password=PASSWORD, **dict.fromkeys(("ssl_insecure", "quick", "lanplus", "power_wait"), word))
     rack.file.write_text(json.dumps(found))
 
@@ -217,7 +217,7 @@ def test_an_agent_gets_no_flag_that_is_off_unless_it_is_on_by_default(rack, word
 
 
 @pytest.mark.parametrize("metadata", [METADATA, ""], ids=["described", "without metadata"])
-def test_nor_does_it_from_a_file_that_an_older_version_has_written(rack, metadata):
+def test_disabled_flags_in_a_file_of_an_older_version_are_not_passed_to_the_agent(rack, metadata):
     (rack.sbin / "metadata").write_text(metadata)
     rack.configure(ssl_insecure="0", quick="1", power_wait="0")
 
@@ -227,7 +227,7 @@ def test_nor_does_it_from_a_file_that_an_older_version_has_written(rack, metadat
 
 
 @pytest.mark.parametrize(("flag", "is_proved"), [("0", False), ("1", True)])
-def test_an_upgrade_proves_a_device_again_whose_flag_no_longer_acts_as_true(rack, flag, is_proved):
+def test_an_upgrade_tests_a_device_again_if_its_flag_is_no_longer_treated_as_true(rack, flag, is_proved):
     rack.configure(ssl_insecure=flag)
     (rack.directory / "etc/cloudvip").mkdir(parents=True)
     rack.file.rename(rack.directory / "etc/cloudvip/fence-devices.json")

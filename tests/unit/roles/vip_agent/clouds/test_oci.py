@@ -49,7 +49,7 @@ CONFLICT = {"code": "Conflict", "message": "busy"}
 
 
 class Client(OciDriver):
-    """With the claims of one node at hand."""
+    """An OciDriver with helpers to claim and locate VIPs."""
 
     def __init__(self, settings: dict[str, Any], directory: Path, clock: Clock) -> None:
         self.state = State(str(directory / "run"))
@@ -59,7 +59,7 @@ class Client(OciDriver):
         self.refusals: list[str] = []
 
     def claim(self, *vips: Vip, seconds: float = 50) -> list[AssignResult]:
-        """What becomes of a claim. `refusals` are the answers to "may this still be sent?", then it may."""
+        """Claim the VIPs and return the results. The abort check returns the entries of `refusals`, then ""."""
         results: list[AssignResult] = []
         self.assign(
             vips, Deadline(self.clock, seconds), results.append, lambda: self.refusals.pop(0) if self.refusals else ""
@@ -77,7 +77,7 @@ def client(cloud: TappedCloud, clock: FakeClock, tmp_path: Path) -> Client:
 
 
 def replace_object(cloud: TappedCloud) -> None:
-    """The VIP's object was deleted and made anew: its address has another OCID."""
+    """Delete and recreate the VIP's private IP, so that its address has a new OCID."""
     cloud.delete(POD1)
     cloud.create(ANEW, OTHER_VNIC)
 
@@ -91,7 +91,7 @@ def replace_object(cloud: TappedCloud) -> None:
         ("vip", "private_ip_id", "known after creation", "expected the OCID of a private IP"),
     ],
 )
-def test_a_configuration_that_lacks_something_of_oci_is_refused(
+def test_a_configuration_with_an_invalid_oci_setting_is_refused(
     cloud: TappedCloud, clock: FakeClock, tmp_path: Path, place: str, key: str, value: object, message: str
 ) -> None:
     data = {"oci": cloud.settings(), "vip": dict(POD1)}
@@ -121,7 +121,7 @@ def test_a_missing_ipv6_permission_is_named(client: Client, cloud: TappedCloud) 
         ((VIP, VIP6), {"/20160918/privateIps", "/20160918/ipv6"}),
     ],
 )
-def test_only_the_lists_that_are_needed_are_asked_for(
+def test_locate_lists_only_the_ip_families_that_the_vips_use(
     client: Client, cloud: TappedCloud, vips: tuple[Vip, ...], lists: set[str]
 ) -> None:
     client.claim(*vips)
@@ -132,21 +132,21 @@ def test_only_the_lists_that_are_needed_are_asked_for(
     assert len(cloud.calls) == len(lists)
 
 
-def test_an_address_is_not_taken_for_another_that_begins_like_it(client: Client, cloud: TappedCloud) -> None:
+def test_locate_does_not_confuse_an_address_with_a_similar_one(client: Client, cloud: TappedCloud) -> None:
     for address in ("10.0.0.40", "10.0.0.14", "110.0.0.4"):
         cloud.create(vip(address, address, "ens5"), VNIC_ID)
 
     assert client.places(VIP)[VIP.address].presence is Presence.ELSEWHERE
 
 
-def test_an_address_whose_object_is_another_one_now_is_still_here(client: Client, cloud: TappedCloud) -> None:
+def test_locate_finds_a_vip_whose_private_ip_was_recreated(client: Client, cloud: TappedCloud) -> None:
     replace_object(cloud)
     cloud.move(ANEW, VNIC_ID)
 
     assert client.places(VIP)[VIP.address].presence is Presence.HERE
 
 
-def test_the_vnics_are_asked_at_the_same_time(client: Client, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_locate_queries_the_vnics_in_parallel(client: Client, monkeypatch: pytest.MonkeyPatch) -> None:
     client.session.credential()
     together = threading.Barrier(3)
     call = Endpoint.call
@@ -164,14 +164,14 @@ def test_the_vnics_are_asked_at_the_same_time(client: Client, monkeypatch: pytes
     assert {place.presence for place in located.values()} == {Presence.ELSEWHERE}
 
 
-def test_a_list_that_has_shown_all_vips_is_not_read_to_its_empty_last_page(client: Client, cloud: TappedCloud) -> None:
+def test_locate_stops_paging_once_it_has_found_all_vips(client: Client, cloud: TappedCloud) -> None:
     client.claim(VIP)
 
     assert client.places(VIP)[VIP.address].presence is Presence.HERE
     assert len(cloud.of("GET", OBJECTS)) == 1
 
 
-def test_one_vnic_that_cannot_be_asked_leaves_the_others_known(client: Client, cloud: TappedCloud) -> None:
+def test_a_failed_list_call_makes_only_its_own_vips_unknown(client: Client, cloud: TappedCloud) -> None:
     client.claim(VIP, VIP6)
     cloud.faults.append(Fault("GET", "/ipv6", 503, count=9))
 
@@ -184,14 +184,14 @@ def test_one_vnic_that_cannot_be_asked_leaves_the_others_known(client: Client, c
 
 @pytest.fixture
 def deaf(client: Client, cloud: TappedCloud, tmp_path: Path) -> Iterator[Client]:
-    """A client with real time, a good token and an API that accepts connections and never says anything."""
+    """A client with a real clock and a valid token, whose API accepts connections and never responds."""
     client.session.credential()
     with socket.create_server(("127.0.0.1", 0)) as listener:
         settings = {**cloud.settings(), "endpoint": f"https://127.0.0.1:{listener.getsockname()[1]}"}
         yield Client(settings, tmp_path, Clock())
 
 
-def test_a_list_that_lags_behind_a_move_is_not_believed(client: Client, cloud: TappedCloud) -> None:
+def test_locate_does_not_trust_a_list_that_lags_behind_a_move(client: Client, cloud: TappedCloud) -> None:
     client.claim(VIP, VIP6)
     cloud.faults.append(Fault("GET", OBJECTS, 200, []))
 
@@ -205,7 +205,7 @@ def test_a_list_that_lags_behind_a_move_is_not_believed(client: Client, cloud: T
     ("status", "presence"),
     [(200, Presence.ELSEWHERE), (404, Presence.ELSEWHERE), (500, Presence.UNKNOWN), (429, Presence.UNKNOWN)],
 )
-def test_what_a_list_misses_is_elsewhere_only_by_the_object_s_own_word(
+def test_a_vip_missing_from_the_list_is_elsewhere_only_if_a_direct_read_confirms_it(
     client: Client, cloud: TappedCloud, status: int, presence: Presence
 ) -> None:
     if status != 200:
@@ -244,9 +244,7 @@ def test_a_claim_ends_at_its_deadline_when_the_metadata_service_hangs(cloud: Tap
     assert cloud.calls == []
 
 
-def test_a_node_that_stood_still_between_two_attempts_does_not_make_the_second(
-    client: Client, cloud: TappedCloud
-) -> None:
+def test_a_node_that_stalled_between_two_attempts_does_not_make_the_second(client: Client, cloud: TappedCloud) -> None:
     cloud.faults.append(Fault("PUT", "", 503))
     client.refusals = ["", "this node stalled for 31 s"]
 
@@ -279,19 +277,19 @@ def test_after_a_conflict_the_move_is_repeated_unless_a_read_shows_the_vip_here(
     assert cloud.vnic_of(POD1) == VNIC_ID
 
 
-def test_a_storm_of_one_kind_uses_up_no_attempts_of_another(client: Client, cloud: TappedCloud) -> None:
+def test_retries_are_counted_separately_for_each_kind_of_error(client: Client, cloud: TappedCloud) -> None:
     cloud.faults += [Fault("PUT", "", 429, count=6), Fault("PUT", "", 409, CONFLICT), Fault("PUT", "", 404, NOT_FOUND)]
 
     (result,) = client.claim(VIP)
 
     assert result.error is None
     assert result.attempts == 9
-    # The conflict is looked into, and the address is looked up after the 404.
+    # After the 409 the client reads the object, and after the 404 it looks the address up.
     assert [c.path for c in cloud.of("GET", OBJECTS)] == [f"{OBJECTS}/{VIP_ID}", OBJECTS]
 
 
 @pytest.mark.parametrize("failed_reads", [0, 1])
-def test_an_object_that_was_made_anew_is_found_by_its_address_and_moved(
+def test_a_recreated_private_ip_is_found_by_its_address_and_moved(
     client: Client, cloud: TappedCloud, failed_reads: int
 ) -> None:
     replace_object(cloud)
@@ -306,7 +304,7 @@ def test_an_object_that_was_made_anew_is_found_by_its_address_and_moved(
     assert len([call for call in cloud.of("GET", OBJECTS) if "page" not in call.query]) == 1 + failed_reads
 
 
-def test_an_object_that_does_not_exist_is_never_made(client: Client, cloud: TappedCloud) -> None:
+def test_a_claim_never_creates_a_missing_private_ip(client: Client, cloud: TappedCloud) -> None:
     cloud.delete(POD1)
 
     (result,) = client.claim(VIP)
@@ -317,7 +315,7 @@ def test_an_object_that_does_not_exist_is_never_made(client: Client, cloud: Tapp
 
 
 @pytest.mark.parametrize("listed", [True, False])
-def test_a_permission_that_is_missing_is_told_from_an_object_that_is(
+def test_a_missing_permission_is_distinguished_from_a_missing_object(
     client: Client, cloud: TappedCloud, listed: bool
 ) -> None:
     if not listed:
@@ -332,7 +330,9 @@ def test_a_permission_that_is_missing_is_told_from_an_object_that_is(
     assert f"the object exists, so it is the permission or this node's VNIC {VNIC_ID}" in str(result.error)
 
 
-def test_without_any_permission_the_policy_for_the_move_is_named(client: Client, cloud: TappedCloud) -> None:
+def test_without_any_permission_the_error_names_the_policy_needed_to_move_the_vip(
+    client: Client, cloud: TappedCloud
+) -> None:
     cloud.faults += [Fault("PUT", "", 404, NOT_FOUND, count=9), Fault("GET", OBJECTS, 404, NOT_FOUND, count=9)]
 
     (result,) = client.claim(VIP)
@@ -354,7 +354,7 @@ def test_a_vip_without_a_known_subnet_is_not_looked_up(client: Client, cloud: Ta
     assert cloud.of("GET", OBJECTS) == []
 
 
-def test_a_node_that_gets_no_token_leaves_the_claim_to_another_one_soon(
+def test_a_claim_without_a_token_fails_fast_so_that_another_node_can_try(
     client: Client, cloud: TappedCloud, clock: FakeClock
 ) -> None:
     cloud.faults.append(Fault("POST", "/v1/x509", 503, count=99))
@@ -367,7 +367,7 @@ def test_a_node_that_gets_no_token_leaves_the_claim_to_another_one_soon(
     assert clock.monotonic() < 5
 
 
-def test_a_token_serves_to_its_last_second_when_there_is_no_new_one(
+def test_a_token_is_used_until_it_expires_if_it_cannot_be_renewed(
     client: Client, cloud: TappedCloud, clock: FakeClock
 ) -> None:
     client.session.credential()
@@ -435,7 +435,7 @@ def test_a_node_whose_clock_is_six_minutes_off_gets_its_first_token(
 
     credential = client.session.credential()
 
-    # By this node's own clock, right or wrong.
+    # The token's times follow the node's own clock, even if that clock is wrong.
     assert credential.issued == clock.now()
     assert credential.expires == clock.now() + TOKEN_LIFETIME
     assert client.claim(VIP)[0].error is None
@@ -443,7 +443,9 @@ def test_a_node_whose_clock_is_six_minutes_off_gets_its_first_token(
     assert len(cloud.of("PUT", "")) == 1
 
 
-def test_a_clock_that_was_put_right_is_believed_again(client: Client, cloud: TappedCloud, tmp_path: Path) -> None:
+def test_the_stored_skew_is_dropped_once_the_clock_is_corrected(
+    client: Client, cloud: TappedCloud, tmp_path: Path
+) -> None:
     cloud.ahead = 360.0
     client.claim(VIP)
     cloud.ahead = 0.0
@@ -454,7 +456,7 @@ def test_a_clock_that_was_put_right_is_believed_again(client: Client, cloud: Tap
     assert len(cloud.of("POST", "/v1/x509")) == 2
 
 
-def test_a_401_with_the_right_time_is_answered_with_a_new_token(client: Client, cloud: TappedCloud) -> None:
+def test_a_401_without_clock_skew_is_retried_with_a_new_token(client: Client, cloud: TappedCloud) -> None:
     cloud.faults.append(Fault("PUT", "", 401, {"code": "NotAuthenticated", "message": "no"}))
 
     assert client.claim(VIP)[0].error is None
@@ -477,7 +479,9 @@ def test_a_takeover_needs_no_dns(client: Client, cloud: TappedCloud, tmp_path: P
     assert cloud.vnic_of(POD1) == VNIC_ID
 
 
-def test_the_claim_of_many_addresses_keeps_them_apart(client: Client, cloud: TappedCloud) -> None:
+def test_one_failure_in_a_claim_of_many_addresses_does_not_affect_the_others(
+    client: Client, cloud: TappedCloud
+) -> None:
     vips = []
     for number in range(40):
         key, address = f"ocid1.privateip.oc99.lab.{number}", f"10.0.0.{number}"

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Signatures, checked with another implementation than the one that made them."""
+"""OCI request signatures, verified with the independent library `cryptography`."""
 
 from __future__ import annotations
 
@@ -41,19 +41,19 @@ def needs_tls() -> bool:
     return True
 
 
-def test_federation_leaves_the_host_out() -> None:
+def test_a_federation_request_does_not_sign_the_host_header() -> None:
     headers = signed_headers(OciRequest("POST", "/v1/x509", "auth.example.com", b"{}"), "k", PEM, NOW, sign_host=False)
 
     assert 'headers="date (request-target) content-length content-type x-content-sha256"' in headers["authorization"]
 
 
-def test_a_signature_needs_no_process(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_signing_starts_no_subprocess(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("cloudvip.base.process.run", None)
 
     PUBLIC.verify(base64.b64decode(sign(PEM, b"message")), b"message", PKCS1v15(), SHA256())
 
 
-def test_threads_that_sign_together_get_each_its_own_signature() -> None:
+def test_concurrent_threads_each_get_a_valid_signature() -> None:
     messages = [str(number).encode() * 100 for number in range(64)]
 
     with ThreadPoolExecutor(32) as pool:
@@ -64,7 +64,7 @@ def test_threads_that_sign_together_get_each_its_own_signature() -> None:
 
 
 @pytest.mark.parametrize("error", [ImportError, OSError, AttributeError, MemoryError])
-def test_a_python_without_a_way_to_libcrypto_signs_with_the_program(
+def test_signing_falls_back_to_the_openssl_command_without_libcrypto(
     monkeypatch: pytest.MonkeyPatch, error: type[Exception]
 ) -> None:
     def no_library() -> None:
@@ -83,12 +83,12 @@ def test_a_python_without_a_way_to_libcrypto_signs_with_the_program(
 
     PUBLIC.verify(base64.b64decode(sign(PEM, b"message")), b"message", PKCS1v15(), SHA256())
 
-    # The key stands neither in the arguments nor on a disk.
+    # The key is passed by file descriptor, so it is neither in the arguments nor on disk.
     assert re.fullmatch(r"openssl dgst -sha256 -sign /dev/fd/\d+", " ".join(started[0]))
 
 
 @pytest.mark.parametrize("key", ["", "not a key", PEM[: len(PEM) // 2], ENCRYPTED])
-def test_a_key_that_cannot_be_read_is_a_reason_to_try_again(key: str) -> None:
+def test_an_unreadable_key_is_a_retryable_error(key: str) -> None:
     with pytest.raises(CloudError, match="the private key cannot sign") as error:
         sign(key, b"message")
 
@@ -103,7 +103,7 @@ def test_a_key_that_cannot_be_read_does_not_break_the_next_connection(cloud: Tap
     assert endpoint.call("GET", "/20160918/privateIps/x", {"host": endpoint.netloc}, b"", 5).status == 401
 
 
-def test_a_failing_openssl_is_a_reason_to_try_again() -> None:
+def test_a_failing_openssl_is_a_retryable_error() -> None:
     with pytest.raises(CloudError, match="openssl failed with status") as error:
         run_openssl(["pkey", "-pubout"], b"not a key")
 
@@ -122,7 +122,7 @@ def test_a_clock_that_is_off_is_corrected_and_remembered(state: State, ahead: in
 
 
 @pytest.mark.parametrize("ahead", [-60, -3, 0, 3, 60])
-def test_a_difference_that_does_not_matter_is_none(state: State, ahead: int) -> None:
+def test_a_clock_skew_of_up_to_a_minute_is_ignored(state: State, ahead: int) -> None:
     clock = SigningClock(FakeClock(NOW), state)
 
     clock.learn(http_date(NOW + ahead))
@@ -131,7 +131,7 @@ def test_a_difference_that_does_not_matter_is_none(state: State, ahead: int) -> 
     assert state.read("clock") is None
 
 
-def test_a_clock_that_was_set_wrong_the_other_way_is_corrected_anew(state: State) -> None:
+def test_a_new_clock_skew_replaces_the_previous_one(state: State) -> None:
     clock = SigningClock(FakeClock(NOW), state)
 
     clock.learn(http_date(NOW + 360))
@@ -141,7 +141,7 @@ def test_a_clock_that_was_set_wrong_the_other_way_is_corrected_anew(state: State
 
 
 @pytest.mark.parametrize("date", ["", "soon", "Sat, 21 Nov 2026 07:41", "Sat, 99 Nov 2026 07:41:57 GMT"])
-def test_a_date_that_is_none_changes_nothing(state: State, date: str) -> None:
+def test_an_invalid_date_header_does_not_change_the_skew(state: State, date: str) -> None:
     clock = SigningClock(FakeClock(NOW + 1000), state)
 
     clock.learn(date)
@@ -150,13 +150,13 @@ def test_a_date_that_is_none_changes_nothing(state: State, date: str) -> None:
 
 
 @pytest.mark.parametrize("skew", ["x", None, []])
-def test_a_broken_memory_of_the_skew_is_none(state: State, skew: object) -> None:
+def test_an_invalid_stored_skew_is_ignored(state: State, skew: object) -> None:
     state.write("clock", {"skew": skew})
 
     assert SigningClock(FakeClock(NOW), state).now() == NOW
 
 
-def test_a_skew_that_cannot_be_remembered_is_used(tmp_path: Path) -> None:
+def test_a_skew_is_applied_even_if_it_cannot_be_stored(tmp_path: Path) -> None:
     (tmp_path / "run").write_text("a file where the directory should be")
     clock = SigningClock(FakeClock(NOW), State(str(tmp_path / "run")))
 
@@ -180,5 +180,5 @@ print(pages_after(range(50, 350)) - before)
 
 
 def test_the_keys_of_old_tokens_do_not_stay_in_memory() -> None:
-    # It would be a page or more for each.
+    # A leak would cost at least one page for each of the 300 keys.
     assert int(run_alone(GROWTH, PEM)) < 150

@@ -27,7 +27,7 @@ def session(federation: Federation, state: State, clock: FakeClock) -> TokenCach
     return TokenCache(federation, state, clock)
 
 
-def test_a_token_is_used_until_half_a_minute_before_its_end(
+def test_a_token_is_reused_until_30_seconds_before_it_expires(
     session: TokenCache, cloud: TappedCloud, clock: FakeClock
 ) -> None:
     session.credential()
@@ -47,7 +47,7 @@ def test_a_refresh_is_due_when_the_clock_was_set_back(session: TokenCache, clock
     assert session.due()
 
 
-def test_the_old_token_stays_if_there_is_no_new_one(session: TokenCache, cloud: TappedCloud) -> None:
+def test_the_old_token_is_kept_if_a_refresh_fails(session: TokenCache, cloud: TappedCloud) -> None:
     old = session.credential()
     cloud.metadata_down = True
 
@@ -81,7 +81,7 @@ def test_a_refused_token_is_replaced_once_per_process(session: TokenCache, cloud
 
 
 @pytest.mark.parametrize("content", ["", "{}", '{"token": "t", "key": "k", "issued": "x", "expires": 1}', "[]"])
-def test_a_broken_cache_is_no_cache(session: TokenCache, tmp_path: Path, content: str) -> None:
+def test_a_damaged_token_cache_is_ignored(session: TokenCache, tmp_path: Path, content: str) -> None:
     (tmp_path / "run").mkdir()
     (tmp_path / "run" / "token.json").write_text(content)
 
@@ -105,7 +105,7 @@ def test_a_cache_that_cannot_be_written_does_not_stop_a_claim(session: TokenCach
         (200, ["token"], ErrorKind.RETRYABLE),
     ],
 )
-def test_what_the_federation_may_answer(
+def test_a_bad_federation_response_raises_the_matching_error_kind(
     session: TokenCache, cloud: TappedCloud, status: int, body: object, kind: ErrorKind
 ) -> None:
     cloud.faults.append(Fault("POST", "/v1/x509", status, body, count=2))
@@ -116,7 +116,7 @@ def test_what_the_federation_may_answer(
     assert error.value.kind is kind
 
 
-def test_a_federation_that_knows_only_the_old_fingerprint_is_asked_with_that(
+def test_federation_is_retried_with_the_old_fingerprint_algorithm_after_a_401(
     session: TokenCache, cloud: TappedCloud
 ) -> None:
     cloud.faults.append(Fault("POST", "/v1/x509", 401, {"code": "NotAuthenticated", "message": "no"}))
@@ -128,6 +128,6 @@ def test_a_federation_that_knows_only_the_old_fingerprint_is_asked_with_that(
 
 
 @pytest.mark.parametrize("token", ["", "a.b", "a.e30.c", "a.!!!.c"])
-def test_a_text_that_is_no_token(token: str) -> None:
+def test_a_malformed_token_raises_cloud_error(token: str) -> None:
     with pytest.raises(CloudError):
         lifetime(token)
