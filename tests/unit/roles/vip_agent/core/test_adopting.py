@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Adopting what a node serves before a cluster is there."""
+"""Adopting the VIPs that a node already serves, before the cluster exists or after the groups change."""
 
 from __future__ import annotations
 
@@ -24,13 +24,13 @@ from tests.unit.roles.vip_agent.tapped import Fault
 
 
 def served_without_a_claim(bench: Bench) -> None:
-    """As a cluster before this one left it: with a prefix that the mover would not have chosen."""
+    """Put the VIPs on the node as a previous cluster would, with a prefix length that the mover does not use."""
     for address in (TRANSIT, POD1):
         bench.ip.addresses[address["interface"]][address["address"]] = 28
         bench.cloud.move(address, VNICS[address["interface"]])
 
 
-def test_adopting_takes_what_is_served_here_for_claimed_and_changes_nothing(bench: Bench) -> None:
+def test_adopt_records_served_vips_as_claimed_without_changing_interfaces_or_cloud(bench: Bench) -> None:
     served_without_a_claim(bench)
 
     assert adopt(bench.mover, "main", 20)
@@ -45,7 +45,7 @@ def test_adopting_takes_what_is_served_here_for_claimed_and_changes_nothing(benc
 
 @pytest.mark.parametrize("first", ["main", "edge"])
 def test_a_vip_that_changes_groups_never_leaves_its_interface(holder: Bench, first: str) -> None:
-    """The cluster tells both groups at the same moment, in any order."""
+    """The engine applies the change to both groups at once, so they can act in either order."""
     holder.configure(TRANSIT, edge=[POD1])
     assert adopt(holder.mover, "edge", 20)
     assert holder.mover.apply("main", 20).outcome is Outcome.SUCCESS
@@ -87,7 +87,7 @@ def test_a_served_group_is_adopted_and_gets_its_new_vip_without_a_restart(bench,
     assert bench.state.claim("main").pending == {}
 
 
-def test_a_new_vip_that_the_cloud_refuses_does_not_cost_the_served_ones(bench):
+def test_a_new_vip_that_the_cloud_refuses_does_not_prevent_adopting_the_served_ones(bench):
     served_without_a_claim(bench)
     del bench.ip.addresses["ens5"][POD1["address"]]
     bench.cloud.move(POD1, None)
@@ -111,7 +111,7 @@ def test_a_group_of_which_another_machine_has_a_vip_is_not_adopted(bench: Bench,
     assert bench.ip.batches == []
 
 
-def test_what_the_cloud_does_not_tell_is_no_reason_to_leave_the_cluster_to_it(bench: Bench) -> None:
+def test_adopt_raises_if_the_cloud_cannot_confirm_a_served_group(bench: Bench) -> None:
     served_without_a_claim(bench)
     bench.cloud.faults.append(Fault("GET", "/privateIps", 500, None, count=100))
 
@@ -121,7 +121,7 @@ def test_what_the_cloud_does_not_tell_is_no_reason_to_leave_the_cluster_to_it(be
 
 
 @pytest.mark.parametrize("by", ["a release", "whatever served it"])
-def test_what_is_let_go_while_the_cloud_is_asked_is_not_adopted(bench: Bench, by: str) -> None:
+def test_a_vip_removed_during_the_cloud_query_is_not_adopted(bench: Bench, by: str) -> None:
     served_without_a_claim(bench)
 
     class Slow(FakeDriver):
@@ -138,7 +138,7 @@ def test_what_is_let_go_while_the_cloud_is_asked_is_not_adopted(bench: Bench, by
     assert bench.state.claim("main") is None
 
 
-def test_where_nothing_is_served_adopting_asks_nobody(bench: Bench) -> None:
+def test_adopt_makes_no_cloud_call_if_no_vip_is_served(bench: Bench) -> None:
     assert not adopt(bench.mover, "main", 20)
     assert bench.cloud.calls == []
 
@@ -184,7 +184,7 @@ def test_a_vip_fails_over_with_its_old_group_until_the_engine_knows_the_new_one(
 
 
 @pytest.mark.parametrize("holds", [True, False])
-def test_the_service_of_a_new_group_goes_on_only_where_the_group_is(bench, holds, tmp_path, monkeypatch):
+def test_the_service_of_a_new_group_keeps_running_only_on_the_holder(bench, holds, tmp_path, monkeypatch):
     stopped, permit = [], tmp_path / "web.service"
     permit.write_text("until adoption")
     monkeypatch.setattr("cloudvip.base.systemd.PERMITS", str(tmp_path))
@@ -241,7 +241,7 @@ def test_the_next_run_drops_an_adoption_whose_vips_have_failed_over(holder: Benc
 
 @pytest.mark.parametrize("change", REGROUPED)
 @pytest.mark.parametrize("engine_knows", [False, True])
-def test_an_adopted_group_leaves_with_its_former_group_until_keepalived_knows_it(
+def test_an_adopted_group_is_released_with_its_former_group_until_keepalived_knows_it(
     holder: Bench, change: str, engine_knows: bool
 ) -> None:
     holder.regroup(REGROUPED[change])

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Taking up a changed configuration of a group that is held."""
+"""Applying a changed configuration to a group that the node holds."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from tests.unit.roles.vip_agent.fakes import ADDED, POD1, TRANSIT, VNICS
 from tests.unit.roles.vip_agent.tapped import Fault
 
 
-def test_apply_claims_what_is_added_and_leaves_the_rest_alone(holder: Bench) -> None:
+def test_apply_claims_added_vips_and_leaves_the_others_alone(holder: Bench) -> None:
     holder.cloud.create(ADDED)
     holder.configure(TRANSIT, POD1, ADDED)
 
@@ -25,7 +25,7 @@ def test_apply_claims_what_is_added_and_leaves_the_rest_alone(holder: Bench) -> 
     assert [v.name for v in claim.vips] == ["transit", "pod1", "pod9"]
 
 
-def test_apply_releases_what_is_gone_without_asking_the_cloud(holder: Bench) -> None:
+def test_apply_releases_removed_vips_without_calling_the_cloud(holder: Bench) -> None:
     holder.configure(TRANSIT)
 
     assert holder.mover.apply("main", 50).outcome is Outcome.SUCCESS
@@ -48,7 +48,7 @@ def test_apply_leaves_an_address_pending_that_cannot_be_claimed(holder: Bench) -
 
 
 @pytest.mark.parametrize("cause", ["no configuration", "no ip"])
-def test_apply_that_cannot_look_fails_nothing_and_the_audit_makes_up_for_it(holder: Bench, cause: str) -> None:
+def test_apply_that_cannot_read_its_inputs_succeeds_and_the_next_audit_catches_up(holder: Bench, cause: str) -> None:
     content = holder.config_file.read_text()
     if cause == "no ip":
         holder.ip.broken = "ip did not finish within 10 s"
@@ -68,7 +68,7 @@ def test_apply_that_cannot_look_fails_nothing_and_the_audit_makes_up_for_it(hold
     assert holder.has(TRANSIT["address"])
 
 
-def test_apply_that_cannot_take_an_address_off_fails_and_still_knows_it(holder: Bench) -> None:
+def test_apply_fails_if_it_cannot_remove_an_address_and_a_later_release_removes_it(holder: Bench) -> None:
     holder.configure(TRANSIT)
     holder.ip.stuck.add(POD1["address"])
 
@@ -78,7 +78,7 @@ def test_apply_that_cannot_take_an_address_off_fails_and_still_knows_it(holder: 
     assert not holder.has(POD1["address"])
 
 
-def test_a_changed_object_is_claimed_anew_and_a_changed_name_is_not(holder: Bench) -> None:
+def test_a_vip_is_claimed_again_if_its_ocid_changes_but_not_if_its_name_does(holder: Bench) -> None:
     holder.cloud.create({**POD1, "private_ip_id": "ocid1.privateip.oc99.lab.new"})
     holder.configure({**TRANSIT, "name": "renamed"}, {**POD1, "private_ip_id": "ocid1.privateip.oc99.lab.new"})
 

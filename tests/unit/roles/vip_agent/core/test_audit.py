@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The cluster's audit: whether the cloud agrees, and what follows if it does not."""
+"""The recurring audit: whether the cloud delivers the claimed VIPs to this node, and what happens if not."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from tests.unit.roles.vip_agent.tapped import Fault
 POD1_ID = POD1["private_ip_id"]
 
 
-def test_audit_agrees_with_the_cloud_by_one_call_per_vnic(holder: Bench) -> None:
+def test_audit_makes_one_list_call_per_vnic(holder: Bench) -> None:
     assert audit(holder.mover, "main", 25, True).outcome is Outcome.SUCCESS
     asked = [(c.method, c.query["vnicId"][0]) for c in holder.cloud.calls]
     assert sorted(asked) == [("GET", VNICS["ens3"]), ("GET", VNICS["ens5"])]
@@ -34,7 +34,7 @@ def test_audit_reads_every_page(holder: Bench, monkeypatch: pytest.MonkeyPatch) 
 
 
 @pytest.mark.parametrize("status", [401, 404, 429, 500])
-def test_audit_takes_a_refusing_cloud_for_unknown_and_logs_it_once(holder: Bench, status: int) -> None:
+def test_audit_treats_a_cloud_error_as_unknown_and_logs_it_once(holder: Bench, status: int) -> None:
     holder.cloud.faults.append(Fault("GET", "/privateIps", status, {"code": "X", "message": "y"}, count=1000))
 
     assert holder.audits(3) == [Outcome.SUCCESS] * 3
@@ -43,7 +43,7 @@ def test_audit_takes_a_refusing_cloud_for_unknown_and_logs_it_once(holder: Bench
     assert set(holder.state.read("audit-main")["cloud"].values()) == {"unknown"}
 
 
-def test_an_outage_whose_errors_change_is_one_line_and_its_end_another(holder: Bench) -> None:
+def test_an_outage_with_changing_errors_logs_one_warning_and_one_recovery(holder: Bench) -> None:
     for status in (429, 500, 404, 503):
         holder.cloud.faults.append(Fault("GET", "/privateIps", status, {"code": f"X{status}", "message": "y"}, count=2))
         holder.audits(1)
@@ -54,14 +54,14 @@ def test_an_outage_whose_errors_change_is_one_line_and_its_end_another(holder: B
     assert [line.partition(" ")[0] for line in holder.log.lines] == ["warning:", "info:"]
 
 
-def test_audit_with_the_cloud_metadata_and_token_gone_is_no_failure(holder: Bench) -> None:
+def test_audit_succeeds_without_cloud_metadata_service_and_token(holder: Bench) -> None:
     holder.state.remove("token")
     holder.cloud.down = True
 
     assert audit(holder.mover, "main", 25, True).outcome is Outcome.SUCCESS
 
 
-def test_audit_takes_back_a_part_of_the_group_that_is_elsewhere(holder: Bench) -> None:
+def test_audit_reclaims_a_single_vip_that_the_cloud_delivers_elsewhere(holder: Bench) -> None:
     holder.lose(POD1)
 
     assert holder.audits(1) == [Outcome.SUCCESS]
@@ -73,7 +73,7 @@ def test_audit_takes_back_a_part_of_the_group_that_is_elsewhere(holder: Bench) -
     assert holder.state.read("audit-main")["cloud"] == {TRANSIT["address"]: "here", POD1["address"]: "here"}
 
 
-def test_taking_back_cannot_become_a_fight(holder: Bench) -> None:
+def test_a_vip_that_is_stolen_repeatedly_is_reclaimed_only_every_ten_minutes(holder: Bench) -> None:
     began = holder.clock.now()
     taken_back = []
     for _ in range(120):
@@ -87,7 +87,7 @@ def test_taking_back_cannot_become_a_fight(holder: Bench) -> None:
 
 
 @pytest.mark.parametrize("reset", ["claim", "apply"])
-def test_a_claim_or_an_apply_allows_taking_back_again(holder: Bench, reset: str) -> None:
+def test_a_claim_or_an_apply_resets_the_hold_down_of_reclaims(holder: Bench, reset: str) -> None:
     holder.lose(POD1)
     holder.audits(1)
     getattr(holder.mover, reset)("main", 50)
@@ -98,7 +98,7 @@ def test_a_claim_or_an_apply_allows_taking_back_again(holder: Bench, reset: str)
     assert holder.cloud.vnic_of(POD1) == VNICS["ens5"]
 
 
-def test_retrying_a_pending_address_does_not_allow_taking_back_again(holder: Bench) -> None:
+def test_retrying_a_pending_address_does_not_reset_the_hold_down_of_reclaims(holder: Bench) -> None:
     holder.configure(TRANSIT, POD1, ADDED)
     holder.mover.apply("main", 20)
     holder.lose(POD1)
@@ -110,7 +110,7 @@ def test_retrying_a_pending_address_does_not_allow_taking_back_again(holder: Ben
     assert holder.cloud.vnic_of(POD1) == OTHER_VNIC
 
 
-def test_audit_that_cannot_take_back_fails_nothing_and_the_next_one_tries_again(holder: Bench) -> None:
+def test_a_failed_reclaim_does_not_fail_the_audit_and_is_retried_by_the_next_one(holder: Bench) -> None:
     holder.lose(POD1)
     holder.cloud.faults.append(Fault("PUT", POD1_ID, 503, {"code": "X", "message": "y"}, count=1000))
 
@@ -123,7 +123,7 @@ def test_audit_that_cannot_take_back_fails_nothing_and_the_next_one_tries_again(
     assert holder.cloud.vnic_of(POD1) == VNICS["ens5"]
 
 
-def test_audit_lets_go_when_the_whole_group_is_elsewhere_and_never_takes_it_back(holder: Bench) -> None:
+def test_audit_releases_the_group_instead_of_reclaiming_it_if_all_its_vips_are_elsewhere(holder: Bench) -> None:
     holder.lose(TRANSIT, POD1)
 
     result = audit(holder.mover, "main", 25, True)
@@ -141,14 +141,14 @@ def test_audit_lets_go_when_the_whole_group_is_elsewhere_and_never_takes_it_back
 
 
 def yielded(bench: Bench, split: dict[str, int]) -> None:
-    """An audit let go of the group while the cluster was split like that."""
+    """Make an audit release the group while the node cannot see the peers in `split`."""
     bench.mover.claim("main", 50)
     bench.lose(TRANSIT, POD1)
     assert audit(bench.mover, "main", 25, True, lambda: split).outcome is Outcome.NOT_RUNNING
     bench.cloud.calls.clear()
 
 
-def test_what_a_split_cluster_let_go_is_not_taken_back_for_a_while(bench: Bench) -> None:
+def test_a_group_released_during_a_split_is_not_reclaimed_for_ten_minutes(bench: Bench) -> None:
     yielded(bench, {"vr2": 1})
 
     result = bench.mover.claim("main", 50, lambda: {"vr2": 1})
@@ -161,7 +161,7 @@ def test_what_a_split_cluster_let_go_is_not_taken_back_for_a_while(bench: Bench)
     assert not bench.has(POD1["address"])
     bench.clock.sleep(601)
     assert bench.mover.claim("main", 50, lambda: {"vr2": 1}).outcome is Outcome.SUCCESS
-    # And so does the other half, now and then: that is slow enough.
+    # The other half of the cluster may reclaim the group too, but at this slow rate that is acceptable.
     assert audit(bench.mover, "main", 25, True, lambda: {"vr2": 1}).outcome is Outcome.SUCCESS
 
 
@@ -177,7 +177,7 @@ def test_what_a_split_cluster_let_go_is_not_taken_back_for_a_while(bench: Bench)
     ],
     ids=["healed", "healed before the other one died", "another one", "one more", "split since", "never split"],
 )
-def test_what_was_let_go_is_claimed_at_once_when_the_cluster_is_another(
+def test_a_released_group_is_claimed_at_once_if_the_split_has_changed(
     bench: Bench, at_audit: dict[str, int], at_claim: dict[str, int]
 ) -> None:
     yielded(bench, at_audit)
@@ -185,17 +185,17 @@ def test_what_was_let_go_is_claimed_at_once_when_the_cluster_is_another(
     assert bench.mover.claim("main", 50, lambda: at_claim).outcome is Outcome.SUCCESS
 
 
-def test_what_is_with_nobody_is_no_matter_of_a_split(holder: Bench) -> None:
+def test_releasing_unassigned_vips_during_a_split_starts_no_hold_down(holder: Bench) -> None:
     for address in (TRANSIT, POD1):
         holder.cloud.move(address, None)
-    # It is let go only if this node cannot take it back.
+    # The audit releases the group only if this node cannot reclaim it.
     holder.cloud.faults.append(Fault("PUT", "", 400, {"code": "X", "message": "y"}, count=2))
     assert audit(holder.mover, "main", 25, True, lambda: {"vr2": 1}).outcome is Outcome.NOT_RUNNING
 
     assert holder.mover.claim("main", 50, lambda: {"vr2": 1}).outcome is Outcome.SUCCESS
 
 
-def test_a_person_takes_back_what_a_split_cluster_let_go(bench: Bench) -> None:
+def test_a_manual_claim_overrides_and_clears_the_hold_down_of_a_split(bench: Bench) -> None:
     yielded(bench, {"vr2": 1})
 
     assert bench.mover.claim("main", 50).outcome is Outcome.SUCCESS
@@ -203,7 +203,7 @@ def test_a_person_takes_back_what_a_split_cluster_let_go(bench: Bench) -> None:
     assert bench.mover.claim("main", 50, lambda: {"vr2": 1}).outcome is Outcome.SUCCESS
 
 
-def test_audit_that_cannot_let_go_says_which_address_is_stuck(holder: Bench) -> None:
+def test_an_audit_that_cannot_release_names_the_stuck_address(holder: Bench) -> None:
     holder.lose(TRANSIT, POD1)
     holder.ip.stuck.add(POD1["address"])
 
@@ -213,7 +213,7 @@ def test_audit_that_cannot_let_go_says_which_address_is_stuck(holder: Bench) -> 
     assert "still there: 10.0.0.4/32" in result.reason
 
 
-def test_audit_for_a_probe_or_a_person_changes_nothing(holder: Bench) -> None:
+def test_an_audit_without_repair_changes_nothing(holder: Bench) -> None:
     def files() -> dict[str, bytes]:
         return {p.name: p.read_bytes() for p in holder.run.rglob("*.json") if p.name != "token.json"}
 
@@ -228,10 +228,10 @@ def test_audit_for_a_probe_or_a_person_changes_nothing(holder: Bench) -> None:
     assert files() == before
 
 
-def test_recurring_audits_wait_a_moment_and_answer_from_a_fresh_one(holder: Bench) -> None:
+def test_recurring_audits_add_jitter_and_reuse_a_recent_result(holder: Bench) -> None:
     holder.clock.sleeps.clear()
 
-    # The first one does not wait: the cluster may have to start something else when it has ended.
+    # The first audit does not wait, because the engine may have further actions queued behind it.
     assert audit(holder.mover, "main", 25, True).outcome is Outcome.SUCCESS
     assert holder.clock.sleeps == []
     assert len(holder.cloud.calls) == 2
@@ -247,7 +247,7 @@ def test_recurring_audits_wait_a_moment_and_answer_from_a_fresh_one(holder: Benc
     assert len(holder.cloud.calls) == 6
 
 
-def test_audit_that_cannot_be_stored_is_no_failure(holder: Bench, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_an_audit_succeeds_even_if_its_result_cannot_be_stored(holder: Bench, monkeypatch: pytest.MonkeyPatch) -> None:
     def full(*_: object) -> None:
         raise OSError("No space left on device")
 
@@ -267,7 +267,7 @@ def test_audit_claims_a_pending_address_when_it_can(holder: Bench) -> None:
 
 
 @pytest.mark.parametrize("pending", [False, True])
-def test_audit_drops_no_address_before_the_cluster_says_so(holder: Bench, pending: bool) -> None:
+def test_audit_keeps_a_removed_vip_until_the_engine_applies_the_change(holder: Bench, pending: bool) -> None:
     if pending:
         holder.configure(TRANSIT, POD1, ADDED)
         holder.mover.apply("main", 20)
@@ -296,7 +296,7 @@ def test_audit_claims_nothing_for_a_group_that_another_node_has_taken_over(holde
     assert {holder.cloud.vnic_of(address) for address in (TRANSIT, POD1, ADDED)} == {OTHER_VNIC}
 
 
-def test_where_two_nodes_can_answer_what_was_let_go_is_claimed_as_soon_as_nobody_else_does(bench: Bench) -> None:
+def test_on_a_plain_network_a_released_group_is_claimed_as_soon_as_no_other_node_answers(bench: Bench) -> None:
     driver = bench.share()
     bench.mover.claim("main", 50)
     driver.elsewhere = {TRANSIT["address"], POD1["address"]}
@@ -308,7 +308,7 @@ def test_where_two_nodes_can_answer_what_was_let_go_is_claimed_as_soon_as_nobody
     assert bench.mover.claim("main", 50, lambda: {"vr2": 1}).outcome is Outcome.SUCCESS
 
 
-def test_where_two_nodes_can_answer_a_part_is_not_taken_from_another_one(bench: Bench) -> None:
+def test_on_a_plain_network_audit_does_not_reclaim_a_vip_from_another_node(bench: Bench) -> None:
     driver = bench.share()
     bench.mover.claim("main", 50)
     driver.sent.clear()

@@ -25,7 +25,7 @@ def ages(budget):
 
 
 @pytest.mark.parametrize("uptime", [0, 600])
-def test_a_reboot_neither_ages_a_move_nor_renews_it(tmp_path, uptime):
+def test_the_age_of_a_move_survives_a_reboot_and_counts_only_uptime(tmp_path, uptime):
     budget, clock = boot(tmp_path)
     budget.spend("main", "n1")
     clock.sleep(1800)
@@ -37,7 +37,7 @@ def test_a_reboot_neither_ages_a_move_nor_renews_it(tmp_path, uptime):
     assert ages(budget) == [1800 + uptime]
 
 
-def test_a_node_that_was_switched_off_for_long_does_not_bring_old_moves_back(tmp_path):
+def test_expired_moves_reported_by_a_peer_that_was_off_for_long_are_ignored(tmp_path):
     budget, clock = boot(tmp_path)
     budget.spend("main", "n1")
     remembered = budget.moves()
@@ -48,14 +48,14 @@ def test_a_node_that_was_switched_off_for_long_does_not_bring_old_moves_back(tmp
     assert budget.moves() == ()
 
 
-def test_the_recent_moves_in_a_file_of_version_0_4_count(tmp_path):
+def test_recent_moves_in_a_file_of_version_0_4_count_against_the_budget(tmp_path):
     moves = [["main", 1, "n1", 14400, True], ["main", 2, "n2", 600, False]]
     State(str(tmp_path / "disk")).write("moves", {"at": 9999, "moves": moves})
 
     assert ages(boot(tmp_path)[0]) == [600]
 
 
-def test_it_holds_without_a_disk(tmp_path):
+def test_moves_are_counted_even_if_they_cannot_be_written_to_disk(tmp_path):
     (tmp_path / "disk").write_text("not a directory")
     budget, _ = boot(tmp_path)
     budget.spend("main", "n1")

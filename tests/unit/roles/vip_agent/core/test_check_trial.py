@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a node finds out about health checks before they count."""
+"""The trial of health checks on a node, before they take effect."""
 
 from __future__ import annotations
 

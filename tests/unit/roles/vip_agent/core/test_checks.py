@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Health checks on a node: what passes, and what a person reads of what does not."""
+"""Health checks on a node: when each type passes, and the reason that it gives when it fails."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ Answer = Callable[[socket.socket], None]
 
 @pytest.fixture(autouse=True)
 def patient(monkeypatch: pytest.MonkeyPatch) -> None:
-    """A busy machine may be slow to say that the time is over; tests that are about that set it themselves."""
+    """Lengthen the grace period, since a busy machine may report a timeout late. Tests of the grace override it."""
     monkeypatch.setattr("cloudvip.core.checks._GRACE", 5.0)
 
 
@@ -55,7 +55,7 @@ def serve() -> Iterator[Callable[[Answer], int]]:
 
 @pytest.fixture
 def deaf() -> Iterator[int]:
-    """A port whose listener has no room for one more connection, so that none is made."""
+    """A port whose listen queue is full, so that connections to it hang."""
     with socket.create_server(("127.0.0.1", 0), backlog=0) as listener, socket.socket() as last:
         last.connect(listener.getsockname())
         yield listener.getsockname()[1]
@@ -113,7 +113,7 @@ def test_a_bad_check_is_named_with_its_file_key_and_value(tmp_path: Path, change
 
 
 @pytest.mark.parametrize("text", ["", "[]", "{}", '{"checks": {}}', '{"checks": [1]}'])
-def test_a_file_that_has_no_list_of_checks_is_named(tmp_path: Path, text: str) -> None:
+def test_a_checks_file_without_a_list_of_checks_is_refused(tmp_path: Path, text: str) -> None:
     file = tmp_path / "checks.json"
     file.write_text(text)
 
@@ -121,7 +121,7 @@ def test_a_file_that_has_no_list_of_checks_is_named(tmp_path: Path, text: str) -
         load(str(file))
 
 
-def test_what_the_inventory_allows_is_what_a_node_takes(tmp_path: Path) -> None:
+def test_every_check_that_the_inventory_accepts_loads_on_the_node(tmp_path: Path) -> None:
     problems = Problems()
     checks = parse_checks(
         [
@@ -145,17 +145,19 @@ def test_what_the_inventory_allows_is_what_a_node_takes(tmp_path: Path) -> None:
     assert [check.name for check in load(str(file))] == ["a", "b", "c0", "c1", "c2", "c3", "d", "e"]
 
 
-def test_tcp_needs_somebody_who_listens(tmp_path: Path, serve: Callable[[Answer], int], closed: int) -> None:
+def test_a_tcp_check_passes_only_if_the_port_is_listening(
+    tmp_path: Path, serve: Callable[[Answer], int], closed: int
+) -> None:
     assert run(tmp_path, tcp("db", serve(lambda _: None))) == {}
     assert run(tmp_path, tcp("db", closed)) == {"db": f"port {closed} of 127.0.0.1: Connection refused"}
 
 
-def test_tcp_does_not_wait_for_a_listener_that_is_stuck(tmp_path: Path, deaf: int) -> None:
+def test_a_tcp_check_times_out_on_a_stuck_listener(tmp_path: Path, deaf: int) -> None:
     assert run(tmp_path, tcp("db", deaf), seconds=0.1) == {"db": f"port {deaf} of 127.0.0.1: timed out"}
 
 
 @pytest.mark.parametrize("host", ["a..b", "a" * 64])
-def test_a_name_that_cannot_be_one_fails_with_a_reason(tmp_path: Path, host: str) -> None:
+def test_an_invalid_host_name_fails_the_check_with_a_reason(tmp_path: Path, host: str) -> None:
     assert "label" in run(tmp_path, tcp("db", 80, host=host))["db"]
 
 
@@ -170,7 +172,7 @@ def test_a_name_that_takes_too_long_to_resolve_fails_in_time(tmp_path: Path, mon
     assert reasons == {"db": "no result within 0.1 s"}
 
 
-def test_http_compares_the_status(tmp_path: Path, serve: Callable[[Answer], int]) -> None:
+def test_an_http_check_compares_the_status_code(tmp_path: Path, serve: Callable[[Answer], int]) -> None:
     port = serve(answering(b"HTTP/1.1 503 Service Unavailable\r\n\r\n"))
     url = f"http://127.0.0.1:{port}/health"
 
@@ -179,7 +181,7 @@ def test_http_compares_the_status(tmp_path: Path, serve: Callable[[Answer], int]
     assert run(tmp_path, http("web", f"{url}?key=secret")) == {"web": f"{url}: status 503, expected 200"}
 
 
-def test_http_asks_for_what_the_url_says_whatever_proxies_are_set(
+def test_an_http_check_requests_the_url_directly_and_ignores_proxies(
     tmp_path: Path, serve: Callable[[Answer], int], closed: int, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setenv("http_proxy", f"http://127.0.0.1:{closed}")
@@ -195,7 +197,7 @@ def test_http_asks_for_what_the_url_says_whatever_proxies_are_set(
 
 
 @pytest.mark.parametrize("answer", [b"", b"SSH-2.0-OpenSSH_9.2\r\n", b"HTTP/1.1 2000\r\n", b"x" * 5000])
-def test_http_of_something_that_does_not_speak_it(
+def test_an_http_check_fails_if_the_server_does_not_speak_http(
     tmp_path: Path, serve: Callable[[Answer], int], answer: bytes
 ) -> None:
     url = f"http://127.0.0.1:{serve(answering(answer))}/"
@@ -203,7 +205,7 @@ def test_http_of_something_that_does_not_speak_it(
     assert run(tmp_path, http("web", url)) == {"web": f"{url}: no answer in HTTP"}
 
 
-def test_http_of_a_server_that_is_stuck_or_not_there(
+def test_an_http_check_fails_if_the_server_hangs_or_refuses_the_connection(
     tmp_path: Path, serve: Callable[[Answer], int], closed: int
 ) -> None:
     over = threading.Event()
@@ -219,7 +221,7 @@ def test_http_of_a_server_that_is_stuck_or_not_there(
     assert run(tmp_path, http("web", gone)) == {"web": f"{gone}: Connection refused"}
 
 
-def test_http_that_comes_byte_by_byte_is_left_in_time(
+def test_an_http_check_times_out_if_the_response_trickles_in(
     tmp_path: Path, serve: Callable[[Answer], int], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr("cloudvip.core.checks._GRACE", 0.0)
@@ -240,7 +242,7 @@ def test_http_that_comes_byte_by_byte_is_left_in_time(
 
 @pytest.fixture
 def proc(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Callable[[int, str, bytes], None]:
-    """A /proc of its own; adds a process with its comm and its command line."""
+    """Replace /proc by a directory, and return a function that adds a process with its comm and command line."""
     directory = tmp_path / "proc"
     (directory / "sys").mkdir(parents=True)
     monkeypatch.setattr("cloudvip.core.checks._PROC", str(directory))
@@ -277,11 +279,11 @@ def test_a_process_is_found_by_its_name_or_its_program(
     [
         ("haproxy-exporte", b"/usr/bin/haproxy-exporter\0"),
         ("tail", b"tail\0/var/log/haproxy\0"),
-        # Ended, and nobody has waited for it.
+        # A zombie has an empty command line.
         ("haproxy", b""),
     ],
 )
-def test_a_process_that_only_looks_like_it(
+def test_a_process_check_ignores_similar_names_and_zombies(
     tmp_path: Path, proc: Callable[[int, str, bytes], None], comm: str, cmdline: bytes
 ) -> None:
     proc(77, comm, cmdline)
@@ -289,7 +291,7 @@ def test_a_process_that_only_looks_like_it(
     assert "lb" in run(tmp_path, process("lb", "haproxy"))
 
 
-def test_a_real_process_counts_until_it_ends(tmp_path: Path) -> None:
+def test_a_process_check_passes_until_the_real_process_exits(tmp_path: Path) -> None:
     program = tmp_path / "a-program-with-a-long-name"
     shutil.copy("/bin/sleep", program)
     with subprocess.Popen([program, "60"]) as child:
@@ -312,7 +314,7 @@ def test_a_script_passes_with_status_0_and_says_why_otherwise(tmp_path: Path) ->
         assert found.endswith(reason) or (found.startswith(reason) and len(found) == 300)
 
 
-def test_a_script_has_its_arguments_without_a_shell_and_an_environment_of_its_own(
+def test_a_script_check_runs_without_a_shell_and_with_a_clean_environment(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setenv("SECRET", "x")
@@ -326,7 +328,7 @@ def test_a_script_has_its_arguments_without_a_shell_and_an_environment_of_its_ow
     assert said.read_text() == "a b|$HOME;c||/usr/sbin:/usr/bin:/sbin:/bin|"
 
 
-def test_a_script_that_takes_too_long_ends_with_all_that_it_has_started(tmp_path: Path) -> None:
+def test_a_script_that_times_out_is_killed_with_its_children(tmp_path: Path) -> None:
     fifo = tmp_path / "fifo"
     os.mkfifo(fifo)
     reader = os.open(fifo, os.O_RDONLY | os.O_NONBLOCK)
@@ -334,7 +336,7 @@ def test_a_script_that_takes_too_long_ends_with_all_that_it_has_started(tmp_path
     reasons = run(tmp_path, script("own", f"/bin/sh -c 'sleep 60 > {fifo} & wait'"), seconds=0.5)
 
     assert reasons == {"own": "/bin/sh did not finish within 0.5 s"}
-    # At its end once the last writer is gone.
+    # The FIFO reaches end of file only when its last writer has exited.
     assert select.select([reader], [], [], 20)[0]
     os.close(reader)
 
@@ -349,7 +351,7 @@ def test_all_checks_run_at_the_same_time() -> None:
     assert run_checks([Check(name, 20, 2, wait) for name in "abc"]) == dict.fromkeys("abc", "seen")
 
 
-def test_a_check_may_take_its_own_time_and_no_more_than_the_caller_has() -> None:
+def test_a_check_gets_the_smaller_of_its_own_timeout_and_the_caller_s() -> None:
     given: list[float] = []
 
     def note(seconds: float) -> str:

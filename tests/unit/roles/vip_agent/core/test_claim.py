@@ -67,7 +67,7 @@ def test_a_failed_claim_says_which_address_and_what_to_do(bench: Bench) -> None:
 
 
 @pytest.mark.parametrize("status", [429, 500, 502, 503])
-def test_claim_retries_what_can_become_right_by_itself(bench: Bench, status: int) -> None:
+def test_claim_retries_after_throttling_and_server_errors(bench: Bench, status: int) -> None:
     bench.cloud.faults.append(Fault("PUT", POD1_ID, status, {"code": "Some", "message": "later"}, count=3))
 
     assert bench.mover.claim("main", 50).outcome is Outcome.SUCCESS
@@ -83,7 +83,7 @@ def test_claim_honours_retry_after(bench: Bench) -> None:
     assert bench.clock.sleeps == [7.0]
 
 
-def test_claim_that_cannot_succeed_before_its_deadline_fails_and_takes_the_addresses_off(bench: Bench) -> None:
+def test_a_claim_that_cannot_succeed_before_its_deadline_fails_and_removes_the_addresses(bench: Bench) -> None:
     bench.cloud.faults.append(Fault("PUT", POD1_ID, 503, {"code": "ServiceUnavailable", "message": "x"}, count=1000))
 
     result = bench.mover.claim("main", 10)
@@ -124,7 +124,7 @@ def test_claim_refuses_before_it_moves_anything_when_an_interface_has_no_carrier
 
 
 @pytest.mark.parametrize(("operation", "outcome"), [("claim", Outcome.FAILED), ("apply", Outcome.SUCCESS)])
-def test_a_second_claim_or_apply_waits_and_then_says_why_it_does_not_work(
+def test_a_claim_or_apply_waits_for_a_locked_group_and_then_reports_the_lock(
     holder: Bench, operation: str, outcome: Outcome
 ) -> None:
     with holder.state.lock("main"):
@@ -136,7 +136,9 @@ def test_a_second_claim_or_apply_waits_and_then_says_why_it_does_not_work(
     assert holder.mover.monitor("main", False).outcome is Outcome.SUCCESS
 
 
-def test_a_second_claim_goes_on_when_the_first_is_done(bench: Bench, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_second_claim_proceeds_when_the_first_releases_the_lock(
+    bench: Bench, monkeypatch: pytest.MonkeyPatch
+) -> None:
     lock = bench.state.lock("main")
     monkeypatch.setattr(bench.clock, "sleep", lambda _: lock.__exit__())
 
@@ -154,7 +156,7 @@ def test_claiming_a_held_group_again_does_not_disturb_a_monitor(bench: Bench) ->
     assert seen == [Outcome.SUCCESS]
 
 
-def test_a_failed_second_claim_takes_off_only_what_is_new(holder: Bench) -> None:
+def test_a_failed_second_claim_removes_only_the_new_addresses(holder: Bench) -> None:
     holder.configure(TRANSIT, POD1, ADDED)
     holder.cloud.faults.append(Fault("PUT", ADDED["private_ip_id"], 400, {"code": "LimitExceeded", "message": "x"}))
 
@@ -164,7 +166,7 @@ def test_a_failed_second_claim_takes_off_only_what_is_new(holder: Bench) -> None
     assert holder.mover.monitor("main", False).outcome is Outcome.SUCCESS
 
 
-def test_a_node_that_stood_still_claims_nothing_on_waking(bench: Bench) -> None:
+def test_a_node_that_stalled_during_a_claim_sends_no_request_afterwards(bench: Bench) -> None:
     client = bench.use(FakeDriver())
     client.meanwhile = lambda: setattr(bench.clock, "frozen", 31.0)
 
@@ -176,7 +178,7 @@ def test_a_node_that_stood_still_claims_nothing_on_waking(bench: Bench) -> None:
     assert not bench.has(POD1["address"])
 
 
-def test_a_node_that_stood_still_while_it_waited_for_its_turn_claims_nothing(
+def test_a_node_that_stalled_while_waiting_for_the_lock_claims_nothing(
     bench: Bench, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     lock = bench.state.lock("main")
@@ -194,7 +196,7 @@ def test_a_node_that_stood_still_while_it_waited_for_its_turn_claims_nothing(
     assert bench.cloud.of("PUT", "") == []
 
 
-def test_an_address_that_the_interface_does_not_take_is_left_where_it_is(bench: Bench) -> None:
+def test_a_vip_that_cannot_be_added_to_the_interface_is_not_moved_in_the_cloud(bench: Bench) -> None:
     bench.ip.stuck.add(POD1["address"])
     client = bench.use(FakeDriver())
     client.meanwhile = lambda: until(client.abort_reason)
@@ -207,14 +209,14 @@ def test_an_address_that_the_interface_does_not_take_is_left_where_it_is(bench: 
     assert not bench.has(TRANSIT["address"])
 
 
-def test_a_note_of_the_cloud_is_in_the_log(bench: Bench) -> None:
+def test_the_driver_s_note_on_a_claim_is_logged(bench: Bench) -> None:
     bench.use(FakeDriver(note="found again under another OCID"))
 
     assert bench.mover.claim("main", 50).outcome is Outcome.SUCCESS
     assert 'note="found again under another OCID; found again under another OCID"' in bench.log.lines[-1]
 
 
-def test_both_families_are_claimed_and_released_alike(bench: Bench) -> None:
+def test_ipv4_and_ipv6_vips_are_claimed_and_released_alike(bench: Bench) -> None:
     client = bench.use(FakeDriver())
     bench.configure(POD1, {**POD1_V6, "address": "2001:DB8:0::4"})
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The verdict claims only what was tested, and a failure stands until a success replaces it."""
+"""The verdict reports only what was tested, and keeps a failure until a later success replaces it."""
 
 import io
 import shutil
@@ -33,7 +33,7 @@ def verdict(mover):
 
 
 def said(mover):
-    """The untested things with their remedies, or else the summary."""
+    """Return the untested items with their remedies, or the verdict's summary if there are none."""
     found = verdict(mover)
     return "; ".join(f"{each.text}: {each.remedy}" for each in found.untested) or found.summary()
 
@@ -75,7 +75,7 @@ def start(web, state):
     web["ActiveState"] = "inactive"
 
 
-def test_a_failed_claim_is_logged_at_once_and_stands_until_one_succeeds(scripted, tmp_path):
+def test_a_failed_claim_is_logged_at_once_and_reported_until_a_claim_succeeds(scripted, tmp_path):
     mover = scripted.mover
     scripted.install(claim=READ_ONLY)
     mover.claim("main", 5)
@@ -93,7 +93,7 @@ def test_a_failed_claim_is_logged_at_once_and_stands_until_one_succeeds(scripted
     assert said(mover) == WELL
 
 
-def test_a_forgotten_failure_and_a_cancelled_claim_leave_the_script_untested(scripted, tmp_path):
+def test_a_reset_failure_and_a_cancelled_claim_leave_the_script_reported_as_untested(scripted, tmp_path):
     mover = scripted.mover
     scripted.install(claim=READ_ONLY)
     mover.claim("main", 5)
@@ -107,7 +107,7 @@ def test_a_forgotten_failure_and_a_cancelled_claim_leave_the_script_untested(scr
 
 
 @pytest.mark.parametrize("was_unreachable", [True, False])
-def test_an_answer_of_the_api_clears_only_a_claim_that_could_not_reach_it(scripted, was_unreachable):
+def test_a_reachable_api_clears_a_failed_claim_only_if_it_failed_for_being_unreachable(scripted, was_unreachable):
     mover, review = scripted.mover, ClaimReview(scripted.mover, scripted.config)
     scripted.install(claim=READ_ONLY, **({"locate": "exit 1"} if was_unreachable else {}))
     mover.claim("main", 5)
@@ -121,7 +121,7 @@ def test_an_answer_of_the_api_clears_only_a_claim_that_could_not_reach_it(script
     assert (mover.evidence("tried-claim-main") is None) is was_unreachable
 
 
-def test_a_claim_that_the_end_of_a_short_isolation_cancels_is_no_standing_failure(scripted):
+def test_a_claim_cancelled_by_the_end_of_a_short_isolation_does_not_fail_the_verdict(scripted):
     end = scripted.clock.monotonic() + 8
     scripted.install(claim="exit 1")
 
@@ -166,7 +166,7 @@ def test_a_service_on_a_standby_is_passed_failed_or_untested(bench, web, shown, 
     assert (verdict(bench.mover).exit_status, said(bench.mover)) == (status, summary)
 
 
-def test_a_start_counts_as_a_test_until_the_unit_changes(bench, web, tmp_path, monkeypatch):
+def test_a_successful_start_counts_as_the_service_s_test_until_its_unit_changes(bench, web, tmp_path, monkeypatch):
     monkeypatch.setattr("cloudvip.base.systemd.PERMITS", str(tmp_path / "permits"))
     monkeypatch.setattr(unit_agent, "Clock", lambda: Mock(now=lambda: 1e9, monotonic=lambda: 9))
     start(web, "failed")
@@ -230,7 +230,7 @@ def test_a_new_section_of_the_configuration_starts_as_untested(bench):
     assert "nothing tests the setting tunnels" in said(bench.mover)
 
 
-def test_a_service_that_has_failed_on_its_holder_is_not_well(bench, web):
+def test_a_failed_service_on_the_holder_is_a_defect(bench, web):
     bench.mover.claim("main", 20)
     web["ActiveState"] = "failed"
 
@@ -238,7 +238,7 @@ def test_a_service_that_has_failed_on_its_holder_is_not_well(bench, web):
 
 
 @pytest.mark.usefixtures("web")
-def test_a_node_whose_claim_is_still_being_tried_is_not_said_to_serve(bench):
+def test_a_node_with_an_incomplete_claim_is_not_reported_as_serving(bench):
     bench.mover.claim("main", 20)
     bench.state.write_claim(bench.state.claim("main")._replace(complete=False))
 
@@ -246,14 +246,14 @@ def test_a_node_whose_claim_is_still_being_tried_is_not_said_to_serve(bench):
 
 
 @pytest.mark.usefixtures("web")
-def test_a_slow_test_is_no_failure(bench, monkeypatch):
+def test_a_service_test_that_times_out_counts_as_untested_and_not_as_failed(bench, monkeypatch):
     monkeypatch.setattr("cloudvip.report.doctor.services.TEST_SECONDS", 0.1)
     bench.amend(site={"tests": {"web": "sleep 60"}})
 
     assert said(bench.mover).startswith("the test of web gives no result")
 
 
-def test_the_status_has_the_ports_that_no_client_reaches(bench, monkeypatch):
+def test_the_status_lists_the_ports_that_the_firewall_closes_to_all_clients(bench, monkeypatch):
     rules = ("-p udp --dport 53", "-p tcp -m multiport --dports 22,8000:8100", "-s 10.0.0.0/8 -p tcp --dport 443")
     saved = "*filter\n:INPUT DROP [0:0]\n" + "".join(f"-A INPUT {rule} -j ACCEPT\n" for rule in rules)
     monkeypatch.setattr("cloudvip.base.packet_filter._output_of", lambda _: saved)

@@ -78,7 +78,7 @@ def test_rolling_restarts_are_never_delayed(flapping):
     assert flapping.flap(10, after=21) == [0] * 10
 
 
-def test_a_check_that_fails_right_after_each_claim_on_every_node_is_paced_but_not_for_a_person(flapping, bench):
+def test_claims_are_delayed_if_a_check_fails_after_each_claim_on_all_nodes_but_manual_ones_are_not(flapping, bench):
     assert flapping.flap(5) == [0, 0, 0, 45, 45]
     assert bench.cloudvip("claim", "main")[0] == 0
 
@@ -105,7 +105,9 @@ def test_doctor_the_metrics_and_one_event_report_flapping_until_it_ends(flapping
 
 
 @pytest.mark.parametrize(("unstable", "expected"), [({"main": False}, [0, 5, 55, 105]), ({}, list(range(0, 110, 5)))])
-def test_with_keepalived_a_broken_service_waits_only_without_a_stable_peer(bench, systemd, unstable, expected):
+def test_with_keepalived_the_move_for_a_broken_service_is_delayed_only_without_a_stable_peer(
+    bench, systemd, unstable, expected
+):
     configure(bench, "web")
     bench.share()
     systemd.broken.add("web")
@@ -143,7 +145,7 @@ def test_a_claim_waits_only_while_the_group_is_flapping_on_every_living_node(tri
 
 
 @pytest.mark.parametrize(("preempts", "count", "seconds"), [(True, 1, 45), (False, 3, 45), (True, 3, HOUR)])
-def test_after_a_failure_the_other_nodes_get_their_turn_and_preemption_has_a_budget(pair, preempts, count, seconds):
+def test_a_node_whose_claims_failed_is_the_last_choice_for_a_limited_time(pair, preempts, count, seconds):
     pair.preempts = lambda: preempts
     for _ in range(count):
         pair.n2.mover.failures("main").count(CLAIM)
@@ -173,7 +175,7 @@ def test_with_pacemaker_a_failed_start_of_an_essential_service_counts_as_a_failu
     assert bench.mover.failures("main").within(1) == [SERVICE]
 
 
-def test_the_third_node_gets_its_turn_although_a_service_takes_minutes_to_fail(trio):
+def test_the_third_node_stays_the_first_choice_even_if_a_service_takes_minutes_to_fail(trio):
     for _ in range(2):
         trio.run(HOUR)
         trio.n1.mover.failures("main").count(SERVICE)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the code on the nodes may use: the standard library, and of that no more than it needs."""
+"""The agent imports only the standard library, and its frequent commands import only what they need."""
 
 from __future__ import annotations
 
@@ -61,5 +61,5 @@ print(*loaded | {"ssl", "http", "email", "urllib", "random", "socket", "subproce
 
 
 @pytest.mark.parametrize("program", [_MONITOR_AND_RELEASE, _RECURRING_MONITOR, _CHECK])
-def test_what_runs_every_few_seconds_loads_nothing_that_it_does_not_need(tmp_path: Path, program: str) -> None:
+def test_monitor_release_and_check_load_no_unneeded_modules(tmp_path: Path, program: str) -> None:
     assert run_alone(program, str(tmp_path)) == "\n"

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The cluster's monitor, every few seconds."""
+"""The monitor operation, which the engine runs every few seconds."""
 
 from __future__ import annotations
 
@@ -19,13 +19,13 @@ def test_monitor_makes_no_network_call(holder: Bench) -> None:
     assert holder.cloud.calls == []
 
 
-def test_monitor_that_cannot_look_says_nothing_against_the_claim(holder: Bench) -> None:
+def test_monitor_succeeds_if_it_cannot_read_the_interfaces(holder: Bench) -> None:
     holder.ip.broken = "ip cannot be run: Cannot allocate memory"
 
     assert holder.mover.monitor("main", False).outcome is Outcome.SUCCESS
 
 
-def test_monitor_does_not_trust_a_claim_that_was_cut_short(holder: Bench) -> None:
+def test_monitor_fails_if_the_claim_is_incomplete(holder: Bench) -> None:
     file = holder.run / "claimed-main.json"
     file.write_text(json.dumps({**json.loads(file.read_text()), "complete": False}))
 
@@ -58,7 +58,7 @@ def test_recurring_monitor_that_cannot_put_an_address_back_fails(holder: Bench) 
     )
 
 
-def test_after_a_reboot_of_the_holder_nothing_runs_although_the_cloud_still_delivers_here(holder: Bench) -> None:
+def test_after_a_reboot_the_holder_reports_not_running_although_the_cloud_still_delivers_to_it(holder: Bench) -> None:
     shutil.rmtree(holder.run)
     for address in (TRANSIT, POD1):
         del holder.ip.addresses[address["interface"]][address["address"]]
@@ -79,7 +79,7 @@ def test_recurring_monitor_leaves_a_group_alone_that_another_process_works_on(ho
     assert not holder.has(POD1["address"])
 
 
-def test_putting_back_is_undone_when_the_group_was_released_meanwhile(holder: Bench) -> None:
+def test_a_restored_address_is_removed_again_if_the_group_was_released_meanwhile(holder: Bench) -> None:
     del holder.ip.addresses["ens5"][POD1["address"]]
     holder.ip.meanwhile = lambda: holder.mover.release("main")
 

@@ -32,7 +32,7 @@ def test_release_works_without_a_usable_configuration(holder: Bench, config: str
 
 
 @pytest.mark.parametrize("claim", [None, "", "{", '{"vips": 1}', '{"revision": "r", "complete": true, "vips": [{}]}'])
-def test_release_without_a_readable_claim_takes_off_what_is_configured(bench: Bench, claim: str | None) -> None:
+def test_release_without_a_readable_claim_removes_the_configured_vips(bench: Bench, claim: str | None) -> None:
     bench.ip.addresses["ens5"][POD1["address"]] = 28
     if claim is not None:
         bench.run.mkdir()
@@ -43,7 +43,7 @@ def test_release_without_a_readable_claim_takes_off_what_is_configured(bench: Be
     assert not bench.state.has_claim("main")
 
 
-def test_release_that_can_read_nothing_says_so(holder: Bench) -> None:
+def test_release_warns_if_neither_the_claim_nor_the_configuration_is_readable(holder: Bench) -> None:
     (holder.run / "claimed-main.json").write_text("{")
     holder.config_file.unlink()
 
@@ -51,7 +51,7 @@ def test_release_that_can_read_nothing_says_so(holder: Bench) -> None:
     assert "warning: release main: neither the claim nor the configuration can be read" in holder.log.lines
 
 
-def test_without_a_working_ip_only_a_release_of_what_was_claimed_fails(bench: Bench) -> None:
+def test_without_a_working_ip_command_a_release_fails_only_if_the_group_was_claimed(bench: Bench) -> None:
     bench.ip.broken = "ip cannot be run: No such file or directory"
     assert bench.mover.monitor("main", False).outcome is Outcome.NOT_RUNNING
     assert bench.mover.claim("main", 50).outcome is Outcome.FAILED
@@ -74,7 +74,7 @@ def test_release_works_when_nothing_can_be_written(holder: Bench, monkeypatch: p
     assert not holder.has(POD1["address"])
 
 
-def test_release_takes_an_address_off_an_interface_that_is_not_its_own(bench: Bench) -> None:
+def test_release_removes_a_vip_from_the_wrong_interface_too(bench: Bench) -> None:
     bench.ip.addresses["ens3"][POD1["address"]] = 32
 
     assert bench.mover.release("main").outcome is Outcome.SUCCESS
@@ -96,7 +96,7 @@ def test_release_fails_only_if_an_address_is_still_there(holder: Bench) -> None:
     assert not holder.has(TRANSIT["address"])
 
 
-def test_release_waits_for_nobody(holder: Bench) -> None:
+def test_release_does_not_wait_for_the_group_s_lock(holder: Bench) -> None:
     with holder.state.lock("main"):
         assert holder.mover.release("main").outcome is Outcome.SUCCESS
 
@@ -106,7 +106,7 @@ def test_release_waits_for_nobody(holder: Bench) -> None:
 
 
 @pytest.mark.parametrize("operation", ["claim", "claim again", "apply", "audit"])
-def test_what_was_under_way_when_the_group_was_released_is_undone(bench: Bench, operation: str) -> None:
+def test_an_operation_in_progress_is_undone_if_the_group_is_released_meanwhile(bench: Bench, operation: str) -> None:
     client = bench.use(FakeDriver())
     if operation != "claim":
         bench.mover.claim("main", 50)

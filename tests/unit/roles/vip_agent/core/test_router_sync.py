@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a node tells its conntrackds, one for each of the other nodes a and b."""
+"""The commands that the connection sync service sends to conntrackd, of which each peer (a and b) has one."""
 
 import json
 
@@ -69,7 +69,7 @@ class Node:
         self.mover.state.write_claim(Claim("main", "r1", complete, (), {}, {"vip": self.mover.clock.now()}))
 
     def run(self, seconds, **holders):
-        """Let time pass, in which these nodes say that they are the holder, with so many connections."""
+        """Run the service while the named peers report as holders with that many connections (negative: unsettled)."""
         for _ in range(round(seconds * 2)):
             for name, count in holders.items():
                 self.service.receive_heartbeat(
@@ -107,7 +107,7 @@ def test_the_holder_of_a_renamed_group_shares_its_connections_under_either_name(
     assert (node.status["holder"], node.status["problem"]) == ("c", "")
 
 
-def test_it_commits_while_the_cloud_is_asked_and_again_what_the_old_holder_accepts_meanwhile(node):
+def test_a_new_holder_commits_the_cache_during_the_claim_and_again_if_it_has_grown(node):
     node.cached["a"] = 100
     node.claim(complete=False)
     node.run(2)
@@ -126,7 +126,7 @@ def test_it_commits_while_the_cloud_is_asked_and_again_what_the_old_holder_accep
     assert json.loads(node.sent[-1][0]) == {"connections": 500, "settled": True}
 
 
-def test_a_claim_that_fails_forgets_nothing(node):
+def test_a_failed_claim_keeps_the_cached_connections(node):
     node.cached["a"] = 100
     node.claim(complete=False)
     node.run(5)
@@ -137,7 +137,7 @@ def test_a_claim_that_fails_forgets_nothing(node):
     assert node.sent == []
 
 
-def test_a_standby_keeps_what_the_old_holder_knew_until_the_new_one_has_sent_everything(node):
+def test_a_standby_keeps_the_old_holder_s_cache_until_the_new_holder_has_sent_everything(node):
     node.cached.update(a=100, b=3)
     node.run(20, b=-100)
     assert node.cached == {"a": 100, "b": 3}
@@ -160,7 +160,7 @@ def test_if_the_new_holder_dies_at_once_its_connections_are_committed_last(node,
     assert node.commands("-c") == [(first, "-c"), (last, "-c")]
 
 
-def test_in_a_split_brain_a_standby_keeps_what_both_holders_know(node):
+def test_in_a_split_brain_a_standby_keeps_the_caches_of_both_holders(node):
     node.cached.update(a=100, b=100)
     node.run(20, a=100, b=100)
 
@@ -168,7 +168,7 @@ def test_in_a_split_brain_a_standby_keeps_what_both_holders_know(node):
 
 
 @pytest.mark.parametrize(("known", "told"), [(100, ["-n"]), (5000, ["-f external", "-n"]), (990, [])])
-def test_a_standby_whose_connections_differ_asks_for_all_of_them_once_more(node, known, told):
+def test_a_standby_whose_connection_count_differs_requests_a_full_resync(node, known, told):
     node.cached["a"] = known
     node.run(20, a=1000)
 
@@ -176,7 +176,7 @@ def test_a_standby_whose_connections_differ_asks_for_all_of_them_once_more(node,
     assert bool(node.status["problem"]) is bool(told)
 
 
-def test_a_daemon_that_is_dead_keeps_nothing_else_from_being_done(node):
+def test_a_dead_conntrackd_does_not_block_the_commands_to_the_others(node):
     node.cached["b"], node.dead = 100, {"a"}
     node.claim(complete=True)
     node.run(5)
@@ -185,7 +185,7 @@ def test_a_daemon_that_is_dead_keeps_nothing_else_from_being_done(node):
     assert node.status["problem"] == "conntrackd for a does not answer"
 
 
-def test_a_daemon_that_answers_too_late_is_unknown_and_not_stopped(node):
+def test_a_conntrackd_that_times_out_is_reported_as_unknown_and_not_as_stopped(node):
     node.slow.add("a")
     node.run(5)
     assert (node.status["running"], node.status["unknown"]) == (True, True)
@@ -195,7 +195,7 @@ def test_a_daemon_that_answers_too_late_is_unknown_and_not_stopped(node):
     assert (node.status["running"], node.status["unknown"]) == (False, False)
 
 
-def test_a_service_that_runs_and_is_late_with_its_report_is_unknown(node):
+def test_a_running_sync_service_with_a_stale_report_is_reported_as_unknown(node):
     node.run(5)
     node.mover.clock.sleep(40)
     with node.mover.state.lock(sync.RUNNING):
@@ -204,7 +204,7 @@ def test_a_service_that_runs_and_is_late_with_its_report_is_unknown(node):
     assert (node.status["running"], node.status["unknown"]) == (False, False)
 
 
-def test_a_restart_on_the_holder_commits_nothing_again(node):
+def test_a_restart_of_the_sync_service_on_the_holder_does_not_commit_the_cache_again(node):
     node.claim(complete=True)
     node.run(5)
     node.cached["a"] = 7
@@ -214,7 +214,7 @@ def test_a_restart_on_the_holder_commits_nothing_again(node):
     assert node.commands("-c") == []
 
 
-def test_a_former_holder_purges_once_when_it_has_stopped_lingering_and_only_if_another_node_holds(node):
+def test_a_former_holder_purges_its_connections_once_after_lingering_if_another_node_is_holder(node):
     node.claim(complete=True)
     node.run(5)
     node.mover.state.remove_claim("main")
@@ -230,7 +230,7 @@ def test_a_former_holder_purges_once_when_it_has_stopped_lingering_and_only_if_a
 @pytest.mark.parametrize(
     "message", [b"", b"[]", b"{}", b"\xff", b'{"connections": 1e999, "settled": true}', b"[" * 500]
 )
-def test_nonsense_and_strangers_are_no_holders(node, message):
+def test_invalid_heartbeats_and_those_from_unknown_addresses_are_ignored(node, message):
     node.service.receive_heartbeat(message, PEERS["a"])
     node.service.receive_heartbeat(b'{"connections": 1, "settled": true}', "10.9.9.9")
     node.run(1)
@@ -238,7 +238,7 @@ def test_nonsense_and_strangers_are_no_holders(node, message):
     assert node.status["problem"] == "this node hears no holder"
 
 
-def test_the_status_does_not_believe_a_service_that_has_stopped(node):
+def test_the_status_ignores_the_last_report_of_a_stopped_sync_service(node):
     node.cached["a"] = 100
     node.run(3, a=100)
     assert (node.status["holder"], node.status["known"], node.status["problem"]) == ("a", 100, "")
@@ -248,7 +248,7 @@ def test_the_status_does_not_believe_a_service_that_has_stopped(node):
     assert (node.status["known"], node.status["problem"]) == (None, "the service cloudvip-sync does not run")
 
 
-def test_a_daemon_that_was_restarted_asks_for_all_connections_however_few_they_are(node):
+def test_a_restarted_conntrackd_requests_a_full_resync_even_for_a_few_connections(node):
     node.cached["a"] = 3
     node.run(10, a=3)
     node.cached["a"] = 0
@@ -265,7 +265,7 @@ def test_a_standby_gets_some_seconds_to_catch_up_before_that_is_a_defect(node):
     assert not node.status["catching_up"]
 
 
-def test_the_holder_sends_all_connections_again_long_before_a_standby_takes_them_for_expired(node, monkeypatch):
+def test_the_holder_resends_all_connections_well_before_they_expire_on_a_standby(node, monkeypatch):
     monkeypatch.setattr(sync, "sysctl", lambda _: "600")
     node.claim(complete=True)
     node.run(130)
