@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What Pacemaker and keepalived say of a node that may have to take over."""
+"""The obstacles to a takeover that the agent derives from the state of Pacemaker and keepalived."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ from tests.unit.roles.vip_agent.confined import SELinux
 from tests.unit.roles.vip_agent.conftest import Bench
 from tests.unit.roles.vip_agent.fakes import POD1, TRANSIT
 
-# What `crm_mon --one-shot --include=all --output-as=xml` prints of a pair, less what nobody asks.
+# The output of `crm_mon --one-shot --include=all --output-as=xml` for a pair, without the parts that are not read.
 WELL = """<pacemaker-result>
   <summary>
     <current_dc present="true" name="n1" with_quorum="true"/>
@@ -74,7 +74,7 @@ def obstacles(text: str, node: str = "n2") -> list[str]:
         ('fail-count="0"', 'fail-count="INFINITY"', "cloudvip-main has failed on this node"),
     ],
 )
-def test_what_keeps_pacemaker_from_starting_the_vips_here(well: str, forgotten: str, said: str) -> None:
+def test_each_pacemaker_state_that_prevents_a_takeover_is_an_obstacle(well: str, forgotten: str, said: str) -> None:
     assert well in WELL
     (found,) = obstacles(WELL.replace(well, forgotten))
     assert found.startswith(said)
@@ -116,7 +116,7 @@ def look(bench: Bench) -> EngineStatus:
 
 
 @pytest.mark.usefixtures("systemd")
-def test_before_there_is_a_cluster_nothing_is_asked(bench: Bench, tmp_path: Path) -> None:
+def test_the_engine_status_is_empty_before_an_engine_is_installed(bench: Bench, tmp_path: Path) -> None:
     (tmp_path / "_PACEMAKER_MARK").unlink()
 
     assert look(bench) == EngineStatus("")
@@ -124,7 +124,7 @@ def test_before_there_is_a_cluster_nothing_is_asked(bench: Bench, tmp_path: Path
 
 @pytest.mark.usefixtures("systemd")
 @pytest.mark.parametrize(("new", "is_reported"), [("", False), ("requested", False), ("installed", True)])
-def test_an_unfinished_change_of_the_key_is_a_defect(
+def test_an_unfinished_change_of_corosync_s_key_is_a_defect(
     bench: Bench, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, new: str, is_reported: bool
 ) -> None:
     monkeypatch.setattr(pacemaker, "_KEY", str(tmp_path / "authkey"))
@@ -137,7 +137,7 @@ def test_an_unfinished_change_of_the_key_is_a_defect(
     assert (status.obstacles, [each.subject for each in status.findings]) == ((), ["corosync's key"] * is_reported)
 
 
-def test_a_node_whose_pacemaker_was_stopped(bench: Bench, systemd: dict[str, str]) -> None:
+def test_a_stopped_pacemaker_is_an_obstacle(bench: Bench, systemd: dict[str, str]) -> None:
     assert look(bench)[:3] == ("pacemaker", (), "")
 
     systemd["pacemaker.service"] = "failed"
@@ -149,7 +149,7 @@ def test_a_node_whose_pacemaker_was_stopped(bench: Bench, systemd: dict[str, str
 @pytest.mark.parametrize(
     ("slow", "hint"), [("NetworkManager-wait-online.service", "nmcli device"), ("cloud-init.service", "list-jobs")]
 )
-def test_an_engine_that_waits_for_the_boot_is_not_to_be_started_by_hand(
+def test_an_engine_waiting_for_a_boot_job_names_that_job_instead_of_suggesting_a_start(
     bench: Bench, systemd: dict[str, str], slow: str, hint: str
 ) -> None:
     systemd.update(dict.fromkeys(pacemaker.UNITS, "inactive"))
@@ -165,14 +165,14 @@ def test_an_engine_that_waits_for_the_boot_is_not_to_be_started_by_hand(
     assert all(hint in obstacle.remedy and "systemctl start" not in obstacle.remedy for obstacle in found)
 
 
-def test_a_resource_agent_that_does_not_start(bench: Bench, systemd: dict[str, str]) -> None:
+def test_a_resource_agent_that_cannot_run_is_an_obstacle(bench: Bench, systemd: dict[str, str]) -> None:
     systemd["agent"] = "vips cannot be run: Permission denied"
 
     assert texts(bench) == ["Pacemaker could not run the resource agent: vips cannot be run: Permission denied"]
 
 
 @pytest.mark.usefixtures("systemd")
-def test_a_group_that_pacemaker_does_not_know(bench: Bench) -> None:
+def test_a_group_without_a_pacemaker_resource_is_an_obstacle(bench: Bench) -> None:
     bench.configure(TRANSIT, second=[POD1])
 
     assert texts(bench) == ["Pacemaker does not have a resource for each VIP group"]
@@ -189,7 +189,7 @@ SERVICES = WELL.replace(
 )
 
 
-def test_an_essential_service_that_has_failed_here_keeps_the_vips_away() -> None:
+def test_a_failed_essential_service_is_an_obstacle() -> None:
     history = '<resource_history id="cloudvip.service.web" migration-threshold="2" fail-count="2"/><resource_history'
 
     assert obstacles(SERVICES) == []
@@ -197,7 +197,7 @@ def test_an_essential_service_that_has_failed_here_keeps_the_vips_away() -> None
 
 
 @pytest.mark.usefixtures("systemd")
-def test_pacemaker_names_its_agents_and_the_nodes_that_it_does_not_hear(
+def test_the_engine_status_lists_pacemaker_s_agent_resources_and_unreachable_nodes(
     bench: Bench, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setitem(globals(), "WELL", SERVICES.replace('id="1" online="true"', 'id="1" online="false"'))
@@ -212,9 +212,9 @@ def texts(bench: Bench) -> list[str]:
 
 @pytest.fixture
 def adverts(bench: Bench, systemd: dict[str, str], tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Adverts:
-    """What the backup n2 hears of keepalived; at first the master n1."""
+    """Make the node n2 a keepalived backup, and return the adverts that it receives, at first from the master n1."""
     del systemd
-    # The mark that Pacemaker has left there before does not count.
+    # Pacemaker's marker file also exists, but keepalived's takes precedence.
     (tmp_path / "_KEEPALIVED_MARK").touch()
     (tmp_path / "_KEEPALIVED_FILE").write_text("vrrp_instance main {\n    advert_int 0.1\n}\n")
     site = {"addresses": {"n1": "10.0.0.1", "n2": "10.0.0.2"}}
@@ -227,7 +227,7 @@ def adverts(bench: Bench, systemd: dict[str, str], tmp_path: Path, monkeypatch: 
 
 
 @pytest.mark.usefixtures("adverts")
-def test_a_node_that_keepalived_holds_for_faulty(bench: Bench, systemd: dict[str, str]) -> None:
+def test_a_keepalived_in_fault_or_a_stopped_consumer_is_an_obstacle(bench: Bench, systemd: dict[str, str]) -> None:
     assert look(bench)[:3] == ("keepalived", (), "")
 
     bench.state.write("vrrp-main", {"word": "FAULT"})
@@ -242,7 +242,7 @@ def test_a_node_that_keepalived_holds_for_faulty(bench: Bench, systemd: dict[str
 
 @pytest.mark.usefixtures("adverts")
 @pytest.mark.parametrize(("missing", "subject"), [(["ens5"], "ens5"), ([], "cluster")])
-def test_doctor_reports_a_missing_interface_without_the_fault_that_follows(bench, monkeypatch, missing, subject):
+def test_doctor_reports_a_missing_interface_but_not_the_resulting_vrrp_fault(bench, monkeypatch, missing, subject):
     monkeypatch.setattr("cloudvip.report.doctor.engine_status", engine_status)
     bench.state.write("vrrp-main", {"word": "FAULT"})
     bench.ip.missing.update(missing)
@@ -253,7 +253,7 @@ def test_doctor_reports_a_missing_interface_without_the_fault_that_follows(bench
 
 
 @pytest.mark.usefixtures("adverts")
-def test_a_keepalived_that_selinux_confines_again(bench, tmp_path, monkeypatch):
+def test_a_keepalived_confined_by_selinux_is_an_obstacle(bench, tmp_path, monkeypatch):
     policy = SELinux(tmp_path / "selinux", monkeypatch)
     policy.labels[Path(keepalived.FIFO)] = "var_run_t"
     policy.start("77", "keepalived_t")
@@ -305,7 +305,7 @@ def test_adverts_that_do_not_arrive_matter_only_to_a_backup(bench: Bench, advert
 
 
 @pytest.mark.usefixtures("adverts")
-def test_a_keepalived_that_a_person_has_disabled_is_a_standby(bench: Bench, systemd: dict[str, str]) -> None:
+def test_a_stopped_and_disabled_keepalived_counts_as_standby(bench: Bench, systemd: dict[str, str]) -> None:
     systemd["keepalived.service"] = "inactive"
     assert look(bench).obstacles[0].kind != STANDBY
 
@@ -313,7 +313,7 @@ def test_a_keepalived_that_a_person_has_disabled_is_a_standby(bench: Bench, syst
     assert look(bench).obstacles[0].kind == STANDBY
 
 
-def test_a_node_on_which_the_scheduler_would_not_start_the_group_for_any_reason(bench, systemd):
+def test_a_simulated_failover_that_leaves_the_group_stopped_is_an_obstacle(bench, systemd):
     systemd["then"] = "Stopped"
 
     (found,) = look(bench).obstacles
@@ -375,7 +375,7 @@ def engine_with_main(request, bench, systemd, tmp_path):
 
 @pytest.mark.usefixtures("engine_with_main")
 @pytest.mark.parametrize("change", [SPLIT, RENAMED])
-def test_a_group_that_fails_over_with_its_former_group_is_a_defect_and_no_obstacle(bench, change):
+def test_a_new_group_that_still_fails_over_with_its_former_group_is_a_defect_but_no_obstacle(bench, change):
     regroup(bench, *change)
 
     assert texts(bench) == []

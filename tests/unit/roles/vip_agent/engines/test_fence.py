@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The fence agent against the emulated cloud, whose instances are off only when their time has come."""
+"""The fence agent against the emulated OCI, whose instances take time to power off."""
 
 from __future__ import annotations
 
@@ -42,7 +42,7 @@ POWER = ("INSTANCE_READ", "INSTANCE_POWER_ACTIONS")
 
 
 class Hypervisor(FakeClock):
-    """Carries out what the API has accepted, `seconds` later by the agent's clock. None: never."""
+    """A clock that completes each accepted power action after `seconds` (None: never)."""
 
     def __init__(self, lab: Running, seconds: float | None) -> None:
         super().__init__()
@@ -70,13 +70,13 @@ class Hypervisor(FakeClock):
             act()
 
     def after(self, seconds: float, name: str, state: str) -> None:
-        """Have an instance in that state after so much time."""
+        """Schedule an instance to reach `state` after `seconds`."""
         act = partial(self._lab.call, self._lab.cloud.set_instance_state, name, state)
         self._due.append((self.monotonic() + seconds, act))
 
 
 class Agent:
-    """The agent on a node, which its cluster tells to fence vr2."""
+    """The fence agent on one node. Its default target is vr2."""
 
     def __init__(self, lab: Running, directory: Path, seconds: float | None = 5.0, name: str = "vr1") -> None:
         self.lab = lab
@@ -86,7 +86,7 @@ class Agent:
         self.configure("vr1", "vr2")
 
     def configure(self, *nodes: str) -> None:
-        """Tell the node which ones are in its cluster."""
+        """Write a configuration in which these nodes form the cluster."""
         self.node.configure(instances={name: ocid("instance", name) for name in nodes})
         vnics = {ocid("vnic", f"{name}/{interface}"): name for name in nodes for interface in SUBNETS}
         self.file.write_text(json.dumps({**json.loads(self.file.read_text()), "nodes": vnics}))
@@ -125,7 +125,7 @@ def permit(lab: Running, *permissions: str) -> None:
     lab.call(lab.cloud.iam.create_policy, TENANCY_ID, "fence", "fence", [statement])
 
 
-def test_off_succeeds_only_when_the_cloud_says_that_it_is(agent: Agent) -> None:
+def test_off_succeeds_only_when_the_cloud_reports_the_instance_as_stopped(agent: Agent) -> None:
     assert agent.run("off") == (0, "", "")
 
     assert agent.victim == "STOPPED"
@@ -140,7 +140,7 @@ def test_a_reboot_starts_the_node_again_and_does_not_wait_for_the_boot(agent: Ag
     assert agent.victim == "STARTING"
 
 
-def test_a_node_that_cannot_be_started_again_has_been_fenced(agent: Agent) -> None:
+def test_a_reboot_succeeds_if_the_node_is_off_but_cannot_be_started_again(agent: Agent) -> None:
     agent.lab.fault(effect="status", status=500, code="InternalError", method="POST", path="instances")
     agent.lab.call(agent.lab.cloud.set_instance_state, "vr2", "STOPPED")
 
@@ -172,7 +172,7 @@ def test_a_node_that_is_found_off_is_started_unless_it_is_in_maintenance(
 @pytest.mark.parametrize(
     ("slow", "code", "state"), [("maintenance", 1, "RUNNING"), (MAINTENANCE_ATTRIBUTE, 0, "STOPPED")]
 )
-def test_a_timeout_does_not_count_as_not_in_maintenance(
+def test_a_timeout_of_the_maintenance_query_is_treated_as_maintenance(
     agent: Agent, monkeypatch: pytest.MonkeyPatch, slow: str, code: int, state: str
 ) -> None:
     def crm_attribute(argv: list[str], **_: object) -> bytes:
@@ -183,14 +183,14 @@ def test_a_timeout_does_not_count_as_not_in_maintenance(
     assert (agent.run("reboot")[0], agent.victim) == (code, state)
 
 
-def test_after_maintenance_on_only_a_person_fences_from_this_node(agent: Agent) -> None:
+def test_a_node_in_maintenance_fences_only_on_a_manual_command(agent: Agent) -> None:
     agent.node.mover.maintenance.enter(MaintenancePeriod("", 0))
 
     assert (agent.run("reboot")[0], agent.clock.actions) == (1, [])
     assert (agent.run("", "-o", "off", "-n", VICTIM)[0], agent.victim) == (0, "STOPPED")
 
 
-def test_a_node_that_is_fenced_again_and_again_stays_off(agent: Agent) -> None:
+def test_a_node_that_is_fenced_repeatedly_is_restarted_only_three_times(agent: Agent) -> None:
     for _ in range(4):
         assert agent.run("reboot")[0] == 0
         agent.clock.sleep(120)
@@ -207,7 +207,7 @@ def test_a_node_that_is_fenced_again_and_again_stays_off(agent: Agent) -> None:
     assert agent.clock.actions.count(("vr2", "START")) == 5
 
 
-def test_an_instance_that_never_stops_is_not_off(lab: Running, tmp_path: Path) -> None:
+def test_off_fails_if_the_instance_never_stops(lab: Running, tmp_path: Path) -> None:
     permit(lab)
     agent = Agent(lab, tmp_path, None)
 
@@ -231,7 +231,7 @@ def test_an_instance_that_never_stops_is_not_off(lab: Running, tmp_path: Path) -
     ],
 )
 @pytest.mark.parametrize("action", ["off", "status"])
-def test_what_the_api_does_not_say_proves_nothing(agent: Agent, fault: dict[str, Any], action: str) -> None:
+def test_off_and_status_fail_if_the_api_gives_no_valid_answer(agent: Agent, fault: dict[str, Any], action: str) -> None:
     agent.lab.fault(**fault, service="api")
 
     assert agent.run(action)[0] == 1
@@ -239,14 +239,14 @@ def test_what_the_api_does_not_say_proves_nothing(agent: Agent, fault: dict[str,
     assert agent.clock.actions == []
 
 
-def test_fencing_goes_on_when_the_api_is_back(agent: Agent) -> None:
+def test_fencing_succeeds_when_the_api_recovers(agent: Agent) -> None:
     agent.lab.fault(effect="status", status=503, service="api", count=20)
 
     assert agent.run("off")[0] == 0
     assert agent.victim == "STOPPED"
 
 
-def test_a_stop_whose_answer_is_lost_counts_when_the_instance_is_off(agent: Agent) -> None:
+def test_off_succeeds_if_the_response_to_the_stop_is_lost_but_the_instance_stops(agent: Agent) -> None:
     agent.lab.fault(effect="apply_then_fail", method="POST", path="instances", count=1)
 
     assert agent.run("off")[0] == 0
@@ -266,14 +266,14 @@ def test_a_stop_that_is_refused_is_sent_again(agent: Agent, state: str) -> None:
     ("state", "code"),
     [("RUNNING", 0), ("STOPPING", 0), ("STARTING", 0), ("TERMINATING", 0), ("STOPPED", 2), ("TERMINATED", 2)],
 )
-def test_status(agent: Agent, state: str, code: int) -> None:
+def test_status_reports_off_only_for_stopped_and_terminated_instances(agent: Agent, state: str, code: int) -> None:
     agent.lab.call(agent.lab.cloud.set_instance_state, "vr2", state)
 
     assert agent.run("status")[0] == code
 
 
-def test_a_node_that_is_switched_off_itself_switches_off_nobody(agent: Agent) -> None:
-    """The other half of a split pair was faster, and its cloud is slow: this node still runs."""
+def test_a_node_that_is_being_stopped_itself_does_not_fence_its_peer(agent: Agent) -> None:
+    """The peer fenced first, but the cloud is slow to power this node off."""
     agent.lab.call(agent.lab.cloud.set_instance_state, "vr1", "STOPPING")
 
     code, _, errors = agent.run("off")
@@ -287,10 +287,10 @@ def test_a_node_that_is_switched_off_itself_switches_off_nobody(agent: Agent) ->
     ("method", "path"),
     [("GET", "privateIps/"), ("PUT", "privateIps/"), ("GET", ocid("instance", "vr1")), ("POST", "instances/")],
 )
-def test_of_two_nodes_that_switch_off_each_other_one_stays(
+def test_one_of_two_nodes_that_fence_each_other_stays_on(
     lab: Running, agent: Agent, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, method: str, path: str
 ) -> None:
-    """The first one stands still right before one of its requests, while the other one does all of its work."""
+    """The first node freezes just before one of its requests, while the other completes its fencing."""
     other = Agent(lab, tmp_path, name="vr2")
     other.clock = agent.clock
     waiting = [method]
@@ -311,7 +311,7 @@ def test_of_two_nodes_that_switch_off_each_other_one_stays(
 
 
 @pytest.mark.parametrize("let_go", [False, True])
-def test_the_loser_of_a_split_has_taken_the_vips_and_the_holder_has_them_back(
+def test_after_fencing_the_holder_reclaims_the_vips_that_the_fenced_node_had_taken(
     lab: Running, agent: Agent, tmp_path: Path, let_go: bool
 ) -> None:
     loser = Node(lab, "vr2", tmp_path)
@@ -345,7 +345,7 @@ def set_maintenance(monkeypatch: pytest.MonkeyPatch, node: str, **by_lifetime: s
     [*({"forever": value} for value in ("true", "on", "Yes", "y", "1")), {"reboot": "on", "forever": "off"}],
     ids=str,
 )
-def test_a_node_in_maintenance_stays_on_and_leaves_the_others_on(
+def test_a_node_in_maintenance_is_not_fenced_and_does_not_fence(
     agent: Agent, monkeypatch: pytest.MonkeyPatch, node: str, said: str, attribute: dict[str, str]
 ) -> None:
     set_maintenance(monkeypatch, node, **attribute)
@@ -366,7 +366,9 @@ def test_a_node_whose_maintenance_has_ended_is_fenced(
     assert agent.run("off")[0] == 0
 
 
-def test_a_node_without_the_vips_takes_none(lab: Running, agent: Agent, tmp_path: Path) -> None:
+def test_fencing_does_not_claim_vips_for_a_node_that_was_not_the_holder(
+    lab: Running, agent: Agent, tmp_path: Path
+) -> None:
     holder = Node(lab, "vr2", tmp_path)
     assert holder.run("claim", "main")[0] == 0
 
@@ -391,7 +393,7 @@ def test_a_missing_permission_is_named(lab: Running, tmp_path: Path) -> None:
     assert "{INSTANCE_POWER_ACTIONS}" in errors
 
 
-def test_the_monitor_asks_for_every_node_and_names_the_one_that_is_gone(agent: Agent) -> None:
+def test_monitor_queries_every_node_and_names_one_that_does_not_exist(agent: Agent) -> None:
     assert agent.run("monitor") == (0, "", "")
     assert agent.run("list")[1] == "".join(f"{ocid('instance', n)},{n}\n" for n in ("vr1", "vr2"))
 
@@ -402,17 +404,17 @@ def test_the_monitor_asks_for_every_node_and_names_the_one_that_is_gone(agent: A
     assert "vr9: " in errors
 
 
-def test_an_instance_without_our_cluster_needs_no_configuration(agent: Agent) -> None:
+def test_the_fence_agent_works_without_a_configuration_file(agent: Agent) -> None:
     settings = json.loads(agent.file.read_text())["oci"]
     agent.file.unlink()
-    # What the metadata service says leads to Oracle's own endpoints.
+    # Cache the lab's settings: those derived from the metadata service would name Oracle's real endpoints.
     agent.node.state.write("instance", settings)
 
     assert agent.run("off")[0] == 0
     assert agent.victim == "STOPPED"
 
 
-def test_the_metadata_need_nothing_but_the_program() -> None:
+def test_the_metadata_action_needs_neither_configuration_nor_cloud() -> None:
     def connect() -> Fencing:
         raise AssertionError("the cluster's controller may not read the configuration")
 
@@ -428,7 +430,7 @@ def test_the_metadata_need_nothing_but_the_program() -> None:
 
 
 @pytest.mark.parametrize("options", [["-o"], ["--help"], ["-o", "explode"], ["-o", "status"], ["status"]])
-def test_wrong_usage_is_no_answer_about_an_instance(options: list[str]) -> None:
+def test_wrong_usage_fails_without_calling_the_cloud(options: list[str]) -> None:
     def connect() -> Fencing:
         raise AssertionError("nothing may be asked")
 
@@ -438,11 +440,11 @@ def test_wrong_usage_is_no_answer_about_an_instance(options: list[str]) -> None:
     assert errors.getvalue()
 
 
-def test_people_can_write_the_parameters_as_options(agent: Agent) -> None:
+def test_parameters_can_be_given_as_command_line_options(agent: Agent) -> None:
     assert agent.run("ignored", "-o", "status", f"--plug={VICTIM}") == (0, "Status: ON\n", "")
 
 
-def test_a_tag_decides_who_can_be_stopped(lab: Running, tmp_path: Path) -> None:
+def test_a_policy_with_a_tag_condition_allows_stopping_only_tagged_instances(lab: Running, tmp_path: Path) -> None:
     lab.call(lab.cloud.tag_instance, "vr2", {"operations": {"cluster": "web"}})
     allow(lab)
     texts = statements(group_id(lab), COMPARTMENT_ID, {"fence"}, tag="operations.cluster=web")
@@ -458,7 +460,7 @@ def group_id(lab: Running) -> str:
     return next(iter(lab.cloud.iam.dynamic_groups))
 
 
-def test_doctor_says_who_could_not_be_fenced_and_status_how_it_is_done(agent: Agent) -> None:
+def test_doctor_names_the_nodes_that_cannot_be_fenced_and_status_describes_the_fencing(agent: Agent) -> None:
     agent.configure("vr1", "vr2", "vr9")
     agent.lab.call(agent.lab.cloud.set_instance_state, "vr2", "STOPPED")
 
@@ -476,13 +478,13 @@ STUCK = b"""<pacemaker-result>
 </pacemaker-result>"""
 
 
-def test_doctor_says_for_which_fencing_the_cluster_waits() -> None:
+def test_doctor_reports_the_failed_fencing_that_the_cluster_waits_for() -> None:
     assert [finding.text for finding in fencing_findings(ElementTree.fromstring(STUCK))] == [
         "its services stay down until it is known to be off: it is STOPPING",
     ]
 
 
-def test_doctor_tries_the_permission_to_stop_a_node_and_names_the_doubt_about_tags(
+def test_doctor_tests_the_permission_to_stop_a_node_and_warns_that_tags_cannot_limit_it(
     lab: Running, tmp_path: Path
 ) -> None:
     permit(lab, "INSTANCE_READ")
@@ -495,7 +497,7 @@ def test_doctor_tries_the_permission_to_stop_a_node_and_names_the_doubt_about_ta
     assert agent.clock.actions == []
 
 
-def test_a_node_that_is_being_stopped_gently_is_sent_one_hard_stop(agent: Agent) -> None:
+def test_a_node_in_a_graceful_shutdown_is_sent_one_hard_stop(agent: Agent) -> None:
     agent.lab.call(agent.lab.cloud.set_instance_state, "vr2", "STOPPING")
     agent.clock.after(20, "vr2", "STOPPED")
 
@@ -515,7 +517,7 @@ def test_a_node_that_is_being_stopped_itself_sends_no_hard_stop(agent: Agent) ->
 
 
 def vip_ids(agent: Agent) -> list[str]:
-    """In the order in which the nodes try them for the tie-break."""
+    """Return the VIPs' OCIDs in the order in which the nodes try them for the tie-break."""
     return sorted(private_ip(agent.lab, vip).id for vip in agent.node.vips)
 
 
@@ -535,12 +537,12 @@ def test_the_tie_break_uses_the_first_vip_that_can_take_its_tag(agent: Agent, fi
 
     assert agent.run("off") == (0, "", "")
 
-    # It takes the turn, and gives it back.
+    # One PUT sets the tie-break tag, and one removes it.
     assert agent.node.calls("PUT", second) == 2
 
 
 @pytest.mark.parametrize("all_are", ["full of tags", "deleted"])
-def test_a_node_that_fences_without_the_tie_break_says_so(agent: Agent, all_are: str) -> None:
+def test_fencing_without_a_usable_tie_break_logs_a_warning(agent: Agent, all_are: str) -> None:
     if all_are == "deleted":
         agent.lab.fault(effect="status", status=404, path="privateIps/")
     else:
@@ -551,7 +553,7 @@ def test_a_node_that_fences_without_the_tie_break_says_so(agent: Agent, all_are:
     assert sum("both nodes may switch each other off" in line for line in agent.node.log.lines) == 1
 
 
-def test_doctor_says_that_no_vip_has_room_for_the_tie_break(agent: Agent) -> None:
+def test_doctor_warns_if_no_vip_has_room_for_the_tie_break_tag(agent: Agent) -> None:
     def warned() -> list[str]:
         return [f.text for f in doctor(agent.node.mover) if f.level is Level.WARNING and f.subject == "fencing"]
 
@@ -565,7 +567,7 @@ def test_doctor_says_that_no_vip_has_room_for_the_tie_break(agent: Agent) -> Non
     assert "has 10 free-form tags" in text
 
 
-def test_an_instance_without_our_cluster_finds_its_tenancy_in_its_certificate(agent: Agent) -> None:
+def test_without_a_configuration_the_tenancy_is_read_from_the_instance_certificate(agent: Agent) -> None:
     agent.file.unlink()
 
     agent.connect()
@@ -577,7 +579,7 @@ def test_an_instance_without_our_cluster_finds_its_tenancy_in_its_certificate(ag
     ("cloud", "expected"),
     [("oci", ("oci", True)), ("openstack", ("openstack", True)), ("none", ("oci", False)), (None, ("oci", False))],
 )
-def test_a_node_fences_in_its_own_cloud_and_any_other_instance_in_oracle_cloud(tmp_path, monkeypatch, cloud, expected):
+def test_fencing_uses_the_configured_cloud_and_falls_back_to_oci(tmp_path, monkeypatch, cloud, expected):
     file, asked = tmp_path / "config.json", []
     if cloud:
         file.write_text(json.dumps({"version": 1, "cloud": cloud, "groups": {}}))

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Two nodes in OpenStack that have lost sight of each other: whenever their API comes back, one of them stays.
+"""Two OpenStack nodes in a split fence each other. Exactly one stays on, whenever their API becomes reachable.
 
-Time is simulated: it passes only while both agents wait, and each call takes its time.
+Time is simulated: it advances only while both agents wait, and each API call has a latency.
 """
 
 from __future__ import annotations
@@ -29,18 +29,18 @@ from tests.unit.roles.vip_agent.fakes import FakeClock, FakeLog
 from tests.unit.roles.vip_agent.nova import config, fencing
 
 pytestmark = pytest.mark.usefixtures("root")
-# What Pacemaker has the node wait that does not serve.
+# The fencing delay that Pacemaker applies to the node that is not the holder.
 DELAY = 10.0
-# How many seconds one node may notice the split after the other one.
+# The longest time, in seconds, between the two nodes noticing the split.
 APART = 1.0
 
 
 class Off(BaseException):
-    """The power of the node is gone."""
+    """Raised in a node's thread when the node is powered off."""
 
 
 class Split(NamedTuple):
-    """down: the seconds in which the API does not answer each of the nodes. hang: whether it keeps them waiting."""
+    """A split. down: each node's interval of API outage. hang: whether calls then hang instead of failing."""
 
     holder: str
     down: dict[str, tuple[float, float]]
@@ -49,7 +49,7 @@ class Split(NamedTuple):
 
 
 class World(FakeClock):
-    """Time, Nova, and the two nodes, each of which is a thread. One of them runs at a time."""
+    """Simulates the clock, Nova and two nodes. Each node is a thread, and only one runs at a time."""
 
     def __init__(self, split: Split) -> None:
         super().__init__(0.0)
@@ -83,13 +83,13 @@ class World(FakeClock):
         return wake
 
     def proceed(self) -> None:
-        """Let whoever waits for the least time go on."""
+        """Advance the time to the earliest wake-up, and resume that thread."""
         if self._waiting:
             self.time, _, wake = heapq.heappop(self._waiting)
             wake.set()
 
     def run(self, *nodes: Callable[[], None]) -> None:
-        """Run them to their ends."""
+        """Run each node's function in a thread until all have ended."""
 
         def live(node: Callable[[], None], wake: threading.Event) -> None:
             wake.wait()
@@ -121,7 +121,7 @@ class World(FakeClock):
         timeout: float,
         abort_reason: Callable[[], str] | None = None,
     ) -> Response:
-        """A call of Keystone or Nova, in the place of `Endpoint.call`."""
+        """Replacement for `Endpoint.call` that simulates Keystone and Nova."""
         began, (down, up) = self.time, self.split.down[threading.current_thread().name]
         self.sleep(self.chance.uniform(0, 0.3))
         if down <= self.time < up:
@@ -166,7 +166,7 @@ def left(split: Split, directory: Path, monkeypatch: pytest.MonkeyPatch) -> set[
         def live() -> None:
             world.sleep(world.chance.uniform(0, APART) + (0 if name == split.holder else DELAY))
             data = f"action=off\nnodename={other}\nplug={SERVERS[other]}\n"
-            # Pacemaker tries again for as long as it takes.
+            # Pacemaker retries until the fencing succeeds.
             while fence.main(["fence_cloudvip"], io.StringIO(data), io.StringIO(), io.StringIO(), connect):
                 world.sleep(1)
 
@@ -185,21 +185,23 @@ def directory(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
 
 
 @pytest.mark.parametrize("holder", SERVERS)
-def test_the_holder_stays_while_the_api_answers(directory: Path, monkeypatch: pytest.MonkeyPatch, holder: str) -> None:
+def test_the_holder_wins_the_fence_race_if_the_api_is_reachable(
+    directory: Path, monkeypatch: pytest.MonkeyPatch, holder: str
+) -> None:
     for seed in range(20):
         split = Split(holder, dict.fromkeys(SERVERS, (0.0, 0.0)), False, seed)
         assert left(split, directory, monkeypatch) == {holder}
 
 
 @pytest.mark.parametrize("seeds", [range(80), pytest.param(range(80, 400), marks=pytest.mark.slow)], ids=str)
-def test_one_node_stays_whenever_the_api_comes_back(
+def test_exactly_one_node_stays_on_whenever_the_api_recovers(
     directory: Path, monkeypatch: pytest.MonkeyPatch, seeds: range
 ) -> None:
     for seed in seeds:
         chance = random.Random(seed)
         since = chance.choice([0.0, chance.uniform(0, 20)])
         until = since + chance.choice([chance.uniform(0, 30), chance.uniform(0, 400)])
-        # One may reach it again before the other.
+        # One node may regain the API before the other.
         down = {name: (since, until + chance.choice([0, chance.uniform(0, 10)])) for name in SERVERS}
         split = Split(chance.choice(list(SERVERS)), down, chance.random() < 0.5, seed)
         assert len(left(split, directory, monkeypatch)) == 1, split

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""With keepalived: the services of a group, where the group is."""
+"""With keepalived, the ServiceRunner starts a group's services on the holder and stops them on release."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ from tests.unit.roles.vip_agent.fakes import POD1, REGROUPED, shown_state
 
 
 class Systemd:
-    """The states of units. broken: those that cannot be started."""
+    """A fake systemctl. The units in `broken` fail to start."""
 
     def __init__(self) -> None:
         self.states: dict[str, str] = {}
@@ -49,7 +49,7 @@ def configure(bench: Bench, *units: str, essential: bool = True) -> None:
     bench.amend(services={"main": [{"unit": unit, "essential": essential} for unit in units]})
 
 
-def test_they_start_in_their_order_and_stop_in_the_reverse(bench: Bench, systemd: Systemd) -> None:
+def test_services_start_in_the_listed_order_and_stop_in_reverse(bench: Bench, systemd: Systemd) -> None:
     configure(bench, "db", "web")
     follower = ServiceRunner(bench.mover, "main", systemd)
 
@@ -71,17 +71,19 @@ def test_a_service_that_is_no_longer_listed_stops(bench: Bench, systemd: Systemd
     assert systemd.done[2:] == ["stop db"]
 
 
-def test_a_broken_service_gives_another_node_its_turn(bench: Bench, systemd: Systemd) -> None:
+def test_a_broken_essential_service_is_reported_as_failed_so_that_the_group_moves(
+    bench: Bench, systemd: Systemd
+) -> None:
     configure(bench, "db", "web")
     systemd.broken.add("db")
     follower = ServiceRunner(bench.mover, "main", systemd)
 
     follower.converge(True)
     follower.converge(True)
-    # systemd decides how often it is started again.
+    # The runner does not retry the start: restarts are left to systemd.
     assert systemd.done == ["start db"]
     assert follower.failed() == "db"
-    # Nobody has taken over, or the group is back.
+    # No other node has taken over, or the group has come back.
     follower.converge(True)
     assert systemd.done == ["start db", "start db"]
     assert follower.failed() == "db"
@@ -101,7 +103,7 @@ def test_a_service_that_failed_where_the_group_stays_is_started_again(bench: Ben
 
 
 @pytest.mark.usefixtures("systemd")
-def test_a_systemd_that_does_not_answer_moves_nothing(bench: Bench) -> None:
+def test_a_systemctl_timeout_does_not_count_as_a_service_failure(bench: Bench) -> None:
     configure(bench, "web")
 
     def busy(*_: object) -> bytes:
@@ -113,7 +115,7 @@ def test_a_systemd_that_does_not_answer_moves_nothing(bench: Bench) -> None:
     assert follower.failed() == ""
 
 
-def test_a_service_that_is_not_essential_moves_nothing(bench: Bench, systemd: Systemd) -> None:
+def test_a_failed_non_essential_service_does_not_move_the_group(bench: Bench, systemd: Systemd) -> None:
     configure(bench, "reports", "web", essential=False)
     systemd.broken.add("reports")
     follower = ServiceRunner(bench.mover, "main", systemd)
@@ -124,7 +126,7 @@ def test_a_service_that_is_not_essential_moves_nothing(bench: Bench, systemd: Sy
     assert systemd.states["web"] == "active"
 
 
-def test_they_are_wanted_after_the_claim_and_no_release_waits_for_them(
+def test_services_are_started_after_the_claim_and_stopped_after_the_release(
     bench: Bench, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     worker = VrrpWorker(bench.mover, "main")
@@ -138,7 +140,7 @@ def test_they_are_wanted_after_the_claim_and_no_release_waits_for_them(
     assert wanted == [(True, True), (False, False)]
 
 
-def test_the_states_of_a_group_say_what_cannot_run() -> None:
+def test_service_states_reports_a_missing_unit_as_not_found() -> None:
     shown = {"web": "LoadState=loaded\nActiveState=active\n", "old": "LoadState=not-found\nActiveState=inactive\n"}
     file = Reader({"services": {"main": [{"unit": unit, "essential": True} for unit in shown]}}, "config.json")
 

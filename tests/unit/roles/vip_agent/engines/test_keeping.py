@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What is to be done for a group, and when."""
+"""The Schedule that decides when a group's worker claims, checks, monitors, audits and releases."""
 
 from __future__ import annotations
 
@@ -8,19 +8,19 @@ from cloudvip.engines.schedule import GroupTask, Schedule
 
 
 class World:
-    """A group on a node, and what it does in a time of which nothing passes by itself."""
+    """Runs the tasks of a Schedule in simulated time."""
 
     def __init__(self) -> None:
         self.schedule = Schedule()
         self.now = 100.0
         self.done: list[tuple[float, GroupTask]] = []
-        # So many claims fail; whether the cloud delivers elsewhere, for which an audit lets go; whether a claim stands.
+        # failures: how many claims fail. elsewhere: the cloud delivers to another node. held: the node has a claim.
         self.failures = 0
         self.elsewhere = False
         self.held = True
 
     def pass_time(self, seconds: float) -> list[tuple[float, GroupTask]]:
-        """Do what is due within so many seconds; when, from the start of them, and what."""
+        """Run the tasks that are due within `seconds`, and return each with its time from the start."""
         start, end = self.now, self.now + seconds
         done: list[tuple[float, GroupTask]] = []
         while (due := self.schedule.next()) is not None and due[0] <= end:
@@ -58,19 +58,19 @@ def world() -> World:
 
 @pytest.fixture
 def holder(world: World) -> World:
-    """Master for a minute already."""
+    """A node that has been master for a minute."""
     world.schedule.promote(world.now)
     world.pass_time(60)
     return world
 
 
-def test_a_backup_has_nothing_to_do(world: World) -> None:
+def test_a_backup_has_no_scheduled_tasks(world: World) -> None:
     assert world.schedule.next() is None
     world.schedule.contest(world.now)
     assert world.pass_time(1000) == []
 
 
-def test_a_new_master_claims_at_once_and_looks_again_while_the_old_one_may_still_have_a_request_under_way(
+def test_a_new_master_claims_at_once_and_rechecks_for_late_requests_of_the_old_master(
     world: World,
 ) -> None:
     world.schedule.promote(world.now)
@@ -82,7 +82,7 @@ def test_a_new_master_claims_at_once_and_looks_again_while_the_old_one_may_still
     assert times(done, GroupTask.CHECK) == [1.0, 3.0, 9.0]
 
 
-def test_a_holder_looks_at_its_interfaces_often_and_at_the_cloud_rarely(holder: World) -> None:
+def test_a_holder_monitors_every_5_seconds_and_audits_every_30(holder: World) -> None:
     done = holder.pass_time(60)
 
     assert len(times(done, GroupTask.MONITOR)) == 12
@@ -90,14 +90,14 @@ def test_a_holder_looks_at_its_interfaces_often_and_at_the_cloud_rarely(holder: 
     assert len(done) == 14
 
 
-def test_a_claim_that_fails_is_tried_for_as_long_as_it_is_master(world: World) -> None:
+def test_a_master_retries_a_failed_claim_with_backoff(world: World) -> None:
     world.failures = 6
     world.schedule.promote(world.now)
 
     assert times(world.pass_time(60), GroupTask.CLAIM) == [0.0, 1.0, 3.0, 7.0, 12.0, 17.0, 22.0]
 
 
-def test_what_was_due_is_void_when_it_is_not_master_any_more(world: World) -> None:
+def test_a_demotion_cancels_the_pending_tasks(world: World) -> None:
     world.failures = 100
     world.schedule.promote(world.now)
     world.pass_time(5)
@@ -109,7 +109,7 @@ def test_what_was_due_is_void_when_it_is_not_master_any_more(world: World) -> No
     assert world.pass_time(1000) == []
 
 
-def test_a_request_of_the_other_master_that_lands_late_is_noticed(holder: World) -> None:
+def test_a_late_request_of_the_other_master_triggers_a_new_claim(holder: World) -> None:
     holder.schedule.contest(holder.now)
     assert times(holder.pass_time(2), GroupTask.CLAIM) == []
 
@@ -119,18 +119,18 @@ def test_a_request_of_the_other_master_that_lands_late_is_noticed(holder: World)
     assert times(done, GroupTask.CLAIM) == [1.0]
 
 
-def test_adverts_of_another_master_that_come_all_the_time_do_not_become_as_many_calls(holder: World) -> None:
+def test_constant_adverts_of_another_master_cause_only_rate_limited_cloud_checks(holder: World) -> None:
     checks = 0
     for _ in range(600):
         holder.schedule.contest(holder.now)
         checks += len(times(holder.pass_time(0.1), GroupTask.CHECK))
 
-    # Each second for a quarter of a minute, then each five.
+    # One check a second for 15 seconds, then one every five seconds.
     assert 20 <= checks <= 26
 
 
 @pytest.mark.parametrize("words", [300, 310, 320, 330, 340])
-def test_what_was_taken_in_the_last_of_many_flaps_is_taken_back_as_soon(holder: World, words: int) -> None:
+def test_a_group_lost_in_the_last_of_many_flaps_is_reclaimed_within_a_second(holder: World, words: int) -> None:
     for _ in range(words):
         holder.schedule.contest(holder.now)
         holder.pass_time(0.1)
@@ -139,8 +139,8 @@ def test_what_was_taken_in_the_last_of_many_flaps_is_taken_back_as_soon(holder: 
     assert times(holder.pass_time(5), GroupTask.CLAIM)[0] <= 1.0
 
 
-def test_two_masters_that_do_not_see_each_other_do_not_fight(holder: World) -> None:
-    """The other half takes back whatever this one takes."""
+def test_a_master_that_loses_the_group_in_a_split_reclaims_it_only_once(holder: World) -> None:
+    """The other master reclaims the group after each claim of this one."""
     claims = 0
     holder.elsewhere = True
     for _ in range(570):
@@ -149,7 +149,7 @@ def test_two_masters_that_do_not_see_each_other_do_not_fight(holder: World) -> N
     assert claims == 1
 
 
-def test_a_fight_that_was_given_up_is_settled_when_they_see_each_other(holder: World) -> None:
+def test_a_master_claims_at_once_when_it_hears_the_other_master_after_a_split(holder: World) -> None:
     holder.elsewhere = True
     holder.pass_time(125)
     holder.schedule.contest(holder.now)
@@ -157,7 +157,7 @@ def test_a_fight_that_was_given_up_is_settled_when_they_see_each_other(holder: W
     assert times(holder.pass_time(5), GroupTask.CLAIM)[:1] == [0.0]
 
 
-def test_a_group_that_was_let_go_is_tried_again_when_the_other_half_may_be_gone(holder: World) -> None:
+def test_a_group_released_in_a_split_is_claimed_again_after_the_hold_down(holder: World) -> None:
     holder.elsewhere = True
     holder.pass_time(120)
     holder.elsewhere = False
@@ -165,8 +165,8 @@ def test_a_group_that_was_let_go_is_tried_again_when_the_other_half_may_be_gone(
     assert len(times(holder.pass_time(600), GroupTask.CLAIM)) == 1
 
 
-def test_what_is_lost_each_time_is_claimed_every_ten_minutes(holder: World) -> None:
-    """The other half takes it back 40 seconds after each claim."""
+def test_a_group_that_is_lost_after_each_claim_is_claimed_every_ten_minutes(holder: World) -> None:
+    """The other master reclaims the group 40 seconds after each claim."""
     claims: list[float] = []
     for second in range(2000):
         holder.elsewhere = not claims or second >= claims[-1] + 40
@@ -193,19 +193,19 @@ def test_a_release_that_failed_is_tried_again(holder: World) -> None:
     assert holder.pass_time(60) == [(1.0, GroupTask.RELEASE)]
 
 
-def test_what_a_person_released_is_claimed_again(holder: World) -> None:
+def test_a_master_claims_a_manually_released_group_again(holder: World) -> None:
     holder.held = False
 
     assert len(times(holder.pass_time(6), GroupTask.CLAIM)) == 1
 
 
-def test_while_the_engines_are_switched_a_release_waits_for_the_other_one(holder: World) -> None:
+def test_during_a_change_of_engine_the_release_is_delayed(holder: World) -> None:
     assert not holder.schedule.demote(holder.now, delay=30)
 
     assert holder.pass_time(60) == [(30.0, GroupTask.RELEASE)]
 
 
-def test_a_release_that_waits_is_void_when_it_is_master_again(holder: World) -> None:
+def test_a_delayed_release_is_cancelled_when_the_node_becomes_master_again(holder: World) -> None:
     holder.schedule.demote(holder.now, delay=30)
     holder.pass_time(2)
     holder.schedule.promote(holder.now)

@@ -27,7 +27,7 @@ RECURRING = {"OCF_RESKEY_CRM_meta_interval": "5000", "OCF_RESKEY_CRM_meta_timeou
 
 
 class FakeMover(Mover):
-    """Answers every operation with the same result and notes what was asked."""
+    """Returns the same result for every operation, and records the calls in `asked`."""
 
     def __init__(self, result: Result) -> None:
         self.result, self.netdev = result, Netdev()
@@ -100,9 +100,7 @@ def test_actions_call_the_mover_and_return_its_result(
         ({}, False),
     ],
 )
-def test_only_what_the_cluster_repeats_may_repair_and_a_probe_or_a_person_may_not(
-    environment: dict[str, str], repair: bool
-) -> None:
+def test_only_recurring_monitors_may_repair(environment: dict[str, str], repair: bool) -> None:
     mover = FakeMover(Result(Outcome.SUCCESS))
 
     run("monitor", mover, **environment)
@@ -112,7 +110,7 @@ def test_only_what_the_cluster_repeats_may_repair_and_a_probe_or_a_person_may_no
 
 
 @pytest.mark.parametrize(("timeout", "seconds"), [("60000", 56.0), ("5000", 2.5), ("x", 56.0)])
-def test_work_ends_before_the_timeout_of_the_cluster(timeout: str, seconds: float) -> None:
+def test_an_operation_s_deadline_is_shorter_than_pacemaker_s_timeout(timeout: str, seconds: float) -> None:
     mover = FakeMover(Result(Outcome.SUCCESS))
 
     run("start", mover, OCF_RESKEY_CRM_meta_timeout=timeout)
@@ -125,14 +123,14 @@ def test_work_ends_before_the_timeout_of_the_cluster(timeout: str, seconds: floa
     [
         (b"1 vr1 member\n2 vr2 lost\n3 vr3 lost\n", {"vr2": 4, "vr3": 0}),
         (b"1 vr1 member\n2 vr2 member\n", {}),
-        # Two of three have quorum, and the third one has not.
+        # Two of three nodes have quorum and the third has none, so this is not a split.
         (b"1 vr1 member\n2 vr2 member\n3 vr3 lost\n", {}),
         (b"", {}),
         (None, {}),
     ],
 )
 @pytest.mark.parametrize("environment", [{}, {"OCF_CHECK_LEVEL": "10"}])
-def test_the_mover_can_ask_which_nodes_are_out_of_sight_and_how_often_they_had_joined(
+def test_the_mover_can_query_the_lost_nodes_of_a_split_and_their_join_counts(
     monkeypatch: pytest.MonkeyPatch, said: bytes | None, missing: dict[str, int], environment: dict[str, str]
 ) -> None:
     answers = {
@@ -161,12 +159,12 @@ runtime.members.2.status (str) = left
 
 
 @pytest.mark.parametrize("outcome", [Outcome.FAILED, Outcome.NOT_RUNNING])
-def test_a_reason_is_given_in_one_line(outcome: Outcome) -> None:
+def test_the_exit_reason_is_printed_on_one_line(outcome: Outcome) -> None:
     assert run("start", FakeMover(Result(outcome, "one\ntwo")))[1] == "ocf-exit-reason:one two\n"
 
 
 @pytest.mark.parametrize("result", [Result(Outcome.SUCCESS, "put back"), Result(Outcome.NOT_RUNNING)])
-def test_what_needs_no_explanation_gets_none(result: Result) -> None:
+def test_a_success_or_a_plain_not_running_prints_no_exit_reason(result: Result) -> None:
     assert run("monitor", FakeMover(result))[1] == ""
 
 
@@ -184,7 +182,7 @@ def test_a_deleted_resource_that_was_found_running_is_stopped_without_its_parame
 
 
 @pytest.mark.parametrize("group", ["", "../../etc/passwd"])
-def test_a_bad_group_is_a_bad_argument(group: str) -> None:
+def test_an_invalid_group_name_is_an_argument_error(group: str) -> None:
     code, errors = run("start", FakeMover(Result(Outcome.SUCCESS)), OCF_RESKEY_group=group)
 
     assert code == 2
@@ -210,7 +208,7 @@ def test_validate_all_knows_the_configured_groups(bench: Bench) -> None:
     assert run("validate-all", bench.mover, OCF_RESKEY_group="other")[0] == 1
 
 
-def test_a_life_of_the_resource(bench: Bench) -> None:
+def test_a_sequence_of_actions_returns_the_ocf_codes_that_pacemaker_expects(bench: Bench) -> None:
     actions = ["stop", "monitor", "start", "start", "monitor", "reload", "reload-agent", "monitor", "stop", "monitor"]
 
     assert [run(action, bench.mover)[0] for action in [*actions, "stop"]] == [0, 7, 0, 0, 0, 0, 0, 0, 0, 7, 0]
@@ -235,7 +233,7 @@ def test_one_address_is_never_taken_for_another_that_contains_it(bench: Bench, f
     assert bench.has(second)
 
 
-def test_a_probe_before_the_network_is_up_finds_nothing_and_blocks_nothing(bench: Bench) -> None:
+def test_a_probe_before_the_network_is_up_reports_not_running_and_stop_still_succeeds(bench: Bench) -> None:
     bench.ip.addresses.clear()
 
     assert run("monitor", bench.mover) == (7, "")
@@ -275,7 +273,7 @@ def test_a_group_moves_when_a_check_has_failed_often_enough_in_a_row(bench: Benc
     assert "failure 2 in a row" in bench.log.lines[-2]
 
 
-def test_failures_of_before_a_release_count_no_more(bench: Bench, tmp_path: Path) -> None:
+def test_a_stop_resets_the_failure_counts_of_the_checks(bench: Bench, tmp_path: Path) -> None:
     write(bench.checks_file, exists("web", tmp_path / "up"))
     (tmp_path / "up").touch()
     run("start", bench.mover)
@@ -299,7 +297,7 @@ def test_neither_a_probe_nor_an_audit_runs_checks(bench: Bench, tmp_path: Path, 
     assert (tmp_path / "ran").exists()
 
 
-def test_a_monitor_that_fails_anyway_and_a_stop_wait_for_no_check(bench: Bench, tmp_path: Path) -> None:
+def test_a_stop_and_the_monitor_of_a_stopped_group_run_no_checks(bench: Bench, tmp_path: Path) -> None:
     write(bench.checks_file, script("own", f"/usr/bin/touch {tmp_path}/ran", fall=1))
 
     assert run("monitor", bench.mover, **RECURRING)[0] == 7
@@ -307,7 +305,7 @@ def test_a_monitor_that_fails_anyway_and_a_stop_wait_for_no_check(bench: Bench, 
     assert not (tmp_path / "ran").exists()
 
 
-def test_checks_that_cannot_be_read_refuse_a_start_and_move_nothing_that_runs(bench: Bench) -> None:
+def test_an_invalid_checks_file_refuses_a_start_but_does_not_fail_a_running_group(bench: Bench) -> None:
     run("start", bench.mover)
     bench.checks_file.write_text("{}")
 
@@ -319,7 +317,7 @@ def test_checks_that_cannot_be_read_refuse_a_start_and_move_nothing_that_runs(be
     assert errors == f"ocf-exit-reason:{bench.checks_file}.checks: missing; expected a list\n"
 
 
-def test_failures_that_cannot_be_counted_move_nothing(bench: Bench, tmp_path: Path) -> None:
+def test_a_check_failure_that_cannot_be_stored_does_not_fail_the_monitor(bench: Bench, tmp_path: Path) -> None:
     run("start", bench.mover)
     write(bench.checks_file, exists("web", tmp_path / "up", fall=1))
     (bench.run / "checks-main.json").mkdir()
@@ -328,7 +326,7 @@ def test_failures_that_cannot_be_counted_move_nothing(bench: Bench, tmp_path: Pa
     assert "the checks are not known to pass" in bench.log.lines[-1]
 
 
-def test_checks_leave_an_operation_the_time_that_it_needs(
+def test_checks_get_only_a_part_of_the_operation_s_timeout(
     bench: Bench, monkeypatch: pytest.MonkeyPatch, tmp_path: Path
 ) -> None:
     clock, given = FakeClock(), []
@@ -352,7 +350,7 @@ def test_checks_leave_an_operation_the_time_that_it_needs(
 
 
 @pytest.mark.parametrize(("token", "limit"), [(1000, 1.0), (10000, 8.0)])
-def test_the_stall_limit_follows_the_token(
+def test_the_stall_limit_follows_corosync_s_token_timeout(
     bench: Bench, monkeypatch: pytest.MonkeyPatch, tmp_path: Path, token: int, limit: float
 ) -> None:
     conf = tmp_path / "corosync.conf"
@@ -364,7 +362,7 @@ def test_the_stall_limit_follows_the_token(
     assert bench.mover.stall_limit == limit
 
 
-def test_a_node_that_stood_still_while_its_checks_ran_claims_nothing(
+def test_a_node_that_stalled_while_its_checks_ran_claims_nothing(
     bench: Bench, monkeypatch: pytest.MonkeyPatch, tmp_path: Path
 ) -> None:
     def freeze(checks: object, seconds: float) -> dict[str, str]:
@@ -385,7 +383,7 @@ def metadata() -> str:
     return output.getvalue()
 
 
-def test_metadata_declares_what_the_older_dtd_of_ocf_tester_does_not_know() -> None:
+def test_metadata_declares_the_attributes_that_the_old_dtd_of_ocf_tester_lacks() -> None:
     known = {
         "resource-agent": {"name", "version"},
         "parameter": {"name", "required", "unique"},
@@ -403,7 +401,7 @@ def test_metadata_declares_what_the_older_dtd_of_ocf_tester_does_not_know() -> N
     assert [(name, attribute) for name, attribute in used if attribute not in known[name]] == []
 
 
-def test_metadata_has_what_pacemaker_reads() -> None:
+def test_metadata_has_the_parameters_and_actions_that_pacemaker_needs() -> None:
     root = ElementTree.fromstring(metadata())
 
     # Pacemaker 2.1 and later reload an agent of OCF 1.1 for `reloadable` parameters, 2.0 for those with unique="0".
@@ -417,7 +415,7 @@ def test_metadata_has_what_pacemaker_reads() -> None:
     assert {a.get("depth") for a in root.iter("action") if a.get("name") == "monitor"} == {"0", "10"}
 
 
-def test_a_stop_outlasts_a_slow_ip(bench, monkeypatch):
+def test_a_stop_allows_a_slow_ip_command_more_than_the_default_timeout(bench, monkeypatch):
     def slow(argv, data, timeout=10):
         if timeout < 15:
             raise process.TimedOutError("ip did not finish")
@@ -431,7 +429,7 @@ def test_a_stop_outlasts_a_slow_ip(bench, monkeypatch):
     assert not bench.has(POD1["address"])
 
 
-def test_a_failing_monitor_changes_its_result_only_between_a_start_and_a_stop():
+def test_a_failing_monitor_alternates_its_exit_code_only_between_a_start_and_a_stop():
     def monitors():
         return [run("monitor", FakeMover(Result(Outcome.NOT_RUNNING)), **RECURRING)[0] for _ in range(3)]
 

@@ -34,7 +34,7 @@ def bench(bench):
 
 @pytest.fixture
 def plain(bench):
-    """The driver of the node, which is in a plain network."""
+    """Put the node on a plain network, and return its fake driver."""
     bench.amend(groups={"main": {"revision": "r1", "vips": [{**TRANSIT, "primary": OLD}]}})
     return bench.share()
 
@@ -57,7 +57,7 @@ def readdress(ip, *addresses):
         ),
     ],
 )
-def test_a_changed_address_is_told_from_a_missing_one(bench, addresses, found):
+def test_a_changed_address_is_distinguished_from_a_missing_one(bench, addresses, found):
     bench.ip.addresses["ens3"] = addresses
 
     assert lost_address(bench.mover.config(), bench.mover.netdev.read()) == found
@@ -81,7 +81,7 @@ def test_an_external_elector_does_not_depend_on_the_address(bench):
 
 
 @pytest.mark.usefixtures("plain")
-def test_the_doctor_names_both_addresses_and_no_command_that_would_keep_the_new_one(bench, monkeypatch):
+def test_doctor_names_the_old_and_new_address_and_does_not_suggest_starting_the_engine(bench, monkeypatch):
     stopped = EngineStatus("keepalived", (Obstacle("keepalived.service does not run", "systemctl start keepalived"),))
     monkeypatch.setattr("cloudvip.report.doctor.engine_status", lambda *_: stopped)
     readdress(bench.ip, NEW)
@@ -108,7 +108,7 @@ def test_in_a_cloud_a_standby_claims_nothing_until_its_address_is_back(bench, ne
     assert bench.mover.claim("main", 10).outcome is Outcome.SUCCESS
 
 
-def test_in_a_plain_network_a_standby_whose_address_is_just_back_claims_only_what_nobody_serves(bench, plain):
+def test_in_a_plain_network_a_standby_whose_address_has_just_returned_claims_only_unserved_vips(bench, plain):
     plain.elsewhere.add(TRANSIT["address"])
     readdress(bench.ip, NEW)
     bench.mover.claim("main", 10)
@@ -161,7 +161,9 @@ def test_a_master_stays_master_without_its_address(bench):
     ("addresses", "holds", "fences"),
     [((OLD,), False, True), ((), False, False), ((NEW,), False, False), ((), True, True), ((NEW,), True, False)],
 )
-def test_only_a_holder_fences_without_its_address_and_only_until_it_has_another_one(rack, addresses, holds, fences):
+def test_a_node_without_its_address_fences_only_if_it_is_the_holder_and_has_no_new_address(
+    rack, addresses, holds, fences
+):
     file = rack.directory / "config.json"
     file.write_text(json.dumps({**json.loads(file.read_text()), "site": site("n1")}))
     ip = FakeIp()

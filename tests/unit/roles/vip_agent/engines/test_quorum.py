@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What corosync's votes mean for the next failure."""
+"""Whether the cluster survives the loss of one more node, derived from corosync's votes."""
 
 from __future__ import annotations
 
@@ -46,7 +46,7 @@ SILENT = "the quorum device qd1 does not answer this node; " + NONE
         (2, 2, "Quorate WaitForAll", "        NR", "qd1", SILENT, False),
     ],
 )
-def test_what_the_next_loss_means(
+def test_the_quorum_status_says_whether_one_more_node_can_be_lost(
     votes: int, quorum: int, flags: str, column: str, device: str, said: str, answers: bool | None
 ) -> None:
     found = read(SHOWN.format(votes, quorum, flags, column), device)
@@ -55,7 +55,7 @@ def test_what_the_next_loss_means(
     assert bool(found.remedy) == (said != SPARE)
 
 
-def test_without_votes_nothing_is_said() -> None:
+def test_the_quorum_status_is_empty_if_the_output_has_no_votes() -> None:
     assert read("Cannot initialize QUORUM service\n", "qd1") == QuorumStatus()
 
 

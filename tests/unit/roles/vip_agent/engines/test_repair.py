@@ -17,7 +17,7 @@ TABLE = "  sl  local_address rem_address   st\n   1: 00000000:0001 00000000:0000
         ("", False, False, False),
     ],
 )
-def test_a_reload_is_for_a_lost_socket_or_a_new_name(
+def test_keepalived_is_reloaded_only_after_a_lost_socket_or_a_renamed_interface(
     bench, monkeypatch, tmp_path, state, has_socket, is_renamed, reloads
 ):
     bench.amend(vrrp={"main": 51})

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The notify consumer on a real FIFO, with everything else of a node replaced."""
+"""The consumer of keepalived's notify FIFO, with a real FIFO and a fake node."""
 
 from __future__ import annotations
 
@@ -32,14 +32,14 @@ MASTER, BACKUP, CONTESTED = (
 )
 
 
-def test_of_events_that_come_together_only_the_last_one_counts() -> None:
+def test_only_the_last_event_of_each_instance_in_a_batch_counts() -> None:
     lines = (MASTER + BACKUP + b'INSTANCE "pods" MASTER 160\n' + MASTER + CONTESTED).split(b"\n")
 
     assert latest_events(lines) == [VrrpEvent("main", "MASTER", True), VrrpEvent("pods", "MASTER", False)]
     assert latest_events((CONTESTED + MASTER + BACKUP).split(b"\n")) == [VrrpEvent("main", "BACKUP", False)]
 
 
-def test_lines_that_are_not_about_an_instance_s_state_are_passed_over() -> None:
+def test_lines_that_are_not_instance_state_changes_are_ignored() -> None:
     assert (
         latest_events([b'GROUP "main" MASTER 0', b'INSTANCE "main" MASTER_PRIORITY 100', b"", b'INSTANCE "x" MAST'])
         == []
@@ -47,7 +47,7 @@ def test_lines_that_are_not_about_an_instance_s_state_are_passed_over() -> None:
 
 
 def work(bench: Bench, worker: VrrpWorker, seconds: float) -> None:
-    """Have a keeper do what is due within so many seconds, as soon as it is."""
+    """Run the worker's tasks as they become due during the next `seconds`."""
     end = bench.clock.monotonic() + seconds
     while True:
         due = worker.schedule.next()
@@ -59,7 +59,7 @@ def work(bench: Bench, worker: VrrpWorker, seconds: float) -> None:
 
 
 class Keepalived:
-    """What keepalived is to the consumer: somebody who writes into a FIFO, and has a marker on the loopback."""
+    """A fake keepalived that writes to the FIFO and puts its marker address on the loopback interface."""
 
     def __init__(self, bench: Bench, fifo: Path) -> None:
         self._bench = bench
@@ -83,7 +83,7 @@ class Keepalived:
 
 
 class Rig:
-    """A node whose groups keepalived decides about."""
+    """A test node with a real consumer and a fake keepalived."""
 
     def __init__(self, bench: Bench, fifo: Path) -> None:
         self.bench = bench
@@ -93,7 +93,7 @@ class Rig:
         self.route(main=ROUTER)
 
         class Ending(VrrpWorker):
-            """Does nothing any more when the test is over."""
+            """A worker that blocks forever once the test is over."""
 
             def step(self) -> None:
                 if bench.clock.over.is_set():
@@ -133,7 +133,7 @@ class Rig:
         return bool(self.bench.cloud.vnic_of(POD1) == VNICS["ens5"])
 
     def settle(self) -> None:
-        """Start as master, and hold the group until only the regular looks are due, the next one in some time."""
+        """Become master, claim the group, and advance the clock until only the periodic tasks remain."""
         self.open()
         self.hear(MASTER)
         until(lambda: self.held() and self.next() is GroupTask.CHECK)
@@ -148,7 +148,7 @@ class Rig:
 
 @pytest.fixture
 def left(monkeypatch: pytest.MonkeyPatch) -> threading.Event:
-    """That the process would have ended."""
+    """An event that is set when a worker would have ended the process."""
     event = threading.Event()
     monkeypatch.setattr("cloudvip.engines.worker.leave", lambda _: event.set())
     return event
@@ -163,7 +163,7 @@ def rig(bench: Bench, tmp_path: Path, left: threading.Event) -> Iterator[Rig]:
     assert left.is_set() == rig.broken, rig.bench.log.lines
 
 
-def test_a_master_claims_and_a_backup_has_released_when_its_word_has_been_read(rig: Rig) -> None:
+def test_a_master_event_claims_and_a_backup_event_releases_synchronously(rig: Rig) -> None:
     rig.open()
     rig.hear(BACKUP)
     assert not rig.held()
@@ -188,7 +188,7 @@ def test_a_master_that_fails_or_stops_releases(rig: Rig, word: str) -> None:
     assert not rig.bench.has(POD1["address"])
 
 
-def test_a_word_that_comes_in_two_parts_is_understood(rig: Rig) -> None:
+def test_an_event_split_across_two_reads_is_parsed(rig: Rig) -> None:
     rig.open()
     rig.hear(MASTER[:9])
     rig.hear(MASTER[9:])
@@ -196,7 +196,7 @@ def test_a_word_that_comes_in_two_parts_is_understood(rig: Rig) -> None:
     until(rig.held)
 
 
-def test_a_claim_under_way_is_given_up_when_it_is_overtaken(rig: Rig) -> None:
+def test_a_claim_in_progress_is_abandoned_on_a_backup_event(rig: Rig) -> None:
     rig.open()
     rig.bench.ip.meanwhile = lambda: rig.hear(BACKUP)
     rig.hear(MASTER)
@@ -207,7 +207,7 @@ def test_a_claim_under_way_is_given_up_when_it_is_overtaken(rig: Rig) -> None:
 
 
 def test_a_claim_that_begins_after_its_release_sends_nothing(rig: Rig, monkeypatch: pytest.MonkeyPatch) -> None:
-    """The word comes between the decision to claim and the claim's first look at the mark of a release."""
+    """BACKUP arrives after the decision to claim, but before the claim first checks the release marker."""
     rig.open()
     claim = rig.bench.mover.claim
 
@@ -223,7 +223,7 @@ def test_a_claim_that_begins_after_its_release_sends_nothing(rig: Rig, monkeypat
     until(lambda: not rig.bench.state.has_claim("main"))
 
 
-def test_a_master_that_the_cloud_does_not_let_claim_gives_another_node_its_turn(
+def test_a_master_whose_claim_is_refused_lowers_its_weight_so_that_another_node_is_elected(
     rig: Rig, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     weight = rig.bench.run / "weight-main.json"
@@ -244,7 +244,7 @@ def test_a_master_that_the_cloud_does_not_let_claim_gives_another_node_its_turn(
     until(lambda: (2.0, "-254") in weights and weight.read_text() == "0")
 
 
-def test_it_does_not_stand_again_before_the_cloud_answers_it(rig: Rig) -> None:
+def test_a_node_that_stepped_down_stays_in_fault_until_the_cloud_answers_again(rig: Rig) -> None:
     weight = rig.bench.run / "weight-main.json"
     rig.open()
     rig.bench.cloud.faults += [Fault(method, "", 500, None, count=10_000) for method in ("GET", "PUT")]
@@ -262,7 +262,7 @@ def test_it_does_not_stand_again_before_the_cloud_answers_it(rig: Rig) -> None:
     until(lambda: weight.read_text() == "0")
 
 
-def test_a_holder_whose_claim_is_only_renewed_keeps_what_it_has(rig: Rig) -> None:
+def test_a_holder_keeps_its_group_if_a_repeated_claim_fails(rig: Rig) -> None:
     rig.settle()
     rig.bench.lose(TRANSIT, POD1)
     rig.bench.cloud.faults.append(Fault("PUT", "", 400, None, count=2))
@@ -275,7 +275,7 @@ def test_a_holder_whose_claim_is_only_renewed_keeps_what_it_has(rig: Rig) -> Non
 
 
 @pytest.mark.parametrize("resumed", [False, True])
-def test_for_a_vip_that_stays_pending_the_others_are_not_claimed_again_and_again(bench: Bench, resumed: bool) -> None:
+def test_a_pending_vip_does_not_cause_repeated_claims_of_the_others(bench: Bench, resumed: bool) -> None:
     bench.mover.claim("main", 50)
     bench.configure(TRANSIT, POD1, ADDED)
     bench.mover.apply("main", 20)
@@ -289,7 +289,7 @@ def test_for_a_vip_that_stays_pending_the_others_are_not_claimed_again_and_again
     assert len(bench.cloud.of("PUT", POD1["private_ip_id"])) == (0 if resumed else 1)
 
 
-def test_the_survivor_of_a_split_tells_the_neighbours_at_once(bench: Bench) -> None:
+def test_the_survivor_of_a_split_announces_its_vips_at_once(bench: Bench) -> None:
     driver = bench.share()
     worker = VrrpWorker(bench.mover, "main")
     worker.promote()
@@ -302,8 +302,8 @@ def test_the_survivor_of_a_split_tells_the_neighbours_at_once(bench: Bench) -> N
     assert driver.told == [0.0]
 
 
-def test_a_master_that_let_go_to_another_one_is_back_when_that_has_died_and_not_before(bench: Bench) -> None:
-    """Neither hears the other one's advertisements, and both would answer."""
+def test_a_master_that_released_to_another_master_claims_again_only_after_that_one_dies(bench: Bench) -> None:
+    """Neither master receives the other's adverts, and both would answer for the VIPs."""
     driver = bench.share()
     worker = VrrpWorker(bench.mover, "main")
     worker.promote()
@@ -322,10 +322,10 @@ def test_a_master_that_let_go_to_another_one_is_back_when_that_has_died_and_not_
     assert bench.has(POD1["address"])
 
 
-def test_a_master_that_has_heard_nobody_keeps_off_while_others_serve(
+def test_a_master_without_adverts_from_peers_does_not_claim_while_another_node_serves(
     bench: Bench, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """It was removed from the cluster while it was down. Nobody answers while the others hand over."""
+    """The node was removed from the cluster while it was down. The empty answers are a handover between the others."""
     bench.share()
     answers = iter([*["n2"] * 6, "", "", "n3", "", "", ""])
     weight = bench.run / "weight-main.json"
@@ -349,10 +349,10 @@ def test_a_master_that_has_heard_nobody_keeps_off_while_others_serve(
     assert bench.has(POD1["address"])
 
 
-def test_a_node_that_keeps_off_is_a_backup_again_as_soon_as_it_hears_the_master(
+def test_a_deferring_node_leaves_fault_as_soon_as_it_receives_the_master_s_adverts(
     bench: Bench, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """Somebody has opened its firewall. The holder goes on serving."""
+    """The node's firewall has been opened for VRRP. The holder keeps serving."""
     bench.share()
     site = {"addresses": {"n2": "10.0.0.2"}}
     bench.amend(vrrp={"main": 51}, site=site)
@@ -369,10 +369,10 @@ def test_a_node_that_keeps_off_is_a_backup_again_as_soon_as_it_hears_the_master(
     assert not bench.has(POD1["address"])
 
 
-def test_a_master_that_has_heard_nobody_serves_as_soon_as_the_holder_has_let_go(
+def test_a_master_without_adverts_from_peers_claims_as_soon_as_the_holder_has_released(
     bench: Bench, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """Its keepalived has just started, and the holder stops and is slow to take its addresses off."""
+    """The node's keepalived has just started, while the holder is stopping and is slow to remove its addresses."""
     bench.share()
     answers = iter(["n2", "n2"])
     monkeypatch.setattr(bench.mover, "taken_by", lambda _: next(answers, ""))
@@ -391,7 +391,9 @@ def test_a_master_that_has_heard_nobody_serves_as_soon_as_the_holder_has_let_go(
 @pytest.mark.parametrize(
     ("holders", "outdated"), [(["n2"], {}), (["n2"] * 20, {"n2": True})], ids=["a move", "out of date"]
 )
-def test_a_node_that_has_just_started_defers_to_no_leaving_or_stale_holder(bench, monkeypatch, holders, outdated):
+def test_a_node_that_has_just_started_does_not_defer_to_a_leaving_or_stale_holder(
+    bench, monkeypatch, holders, outdated
+):
     bench.share()
     answers = iter(holders)
     monkeypatch.setattr(bench.mover, "taken_by", lambda _: next(answers, ""))
@@ -404,7 +406,7 @@ def test_a_node_that_has_just_started_defers_to_no_leaving_or_stale_holder(bench
     assert not (bench.run / "weight-main.json").exists()
 
 
-def test_the_first_master_of_all_claims_at_once(bench: Bench) -> None:
+def test_the_first_master_of_a_new_cluster_claims_at_once(bench: Bench) -> None:
     bench.share()
     worker = VrrpWorker(bench.mover, "main")
     worker.promote(alone=True)
@@ -417,7 +419,9 @@ def test_the_first_master_of_all_claims_at_once(bench: Bench) -> None:
     ("owners", "state", "defers"),
     [("aa", "", True), ("xy", "", True), ("ax", "", False), ("aa", "heard-peer", False), ("aa", "handover", False)],
 )
-def test_in_a_cloud_a_node_without_peers_defers_while_one_machine_serves_all(bench, monkeypatch, owners, state, defers):
+def test_in_a_cloud_a_node_without_peers_does_not_claim_while_another_machine_serves_all_vips(
+    bench, monkeypatch, owners, state, defers
+):
     bench.amend(nodes={"a": "vr2"})
     bench.state.write(state, {"until": bench.clock.uptime() + 60})
     places = {str(number): Location(Presence.ELSEWHERE, owner=owner) for number, owner in enumerate(owners)}
@@ -444,7 +448,7 @@ def test_a_fault_lasts_until_each_owner_has_withdrawn_it_or_it_has_expired(bench
 
 
 @pytest.mark.parametrize(("seconds", "alone"), [(2.6, True), (4.0, False)])
-def test_a_master_has_heard_another_one_if_it_was_a_backup_for_long(
+def test_a_new_master_counts_as_alone_only_if_it_was_backup_just_for_the_startup_time(
     rig: Rig, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, seconds: float, alone: bool
 ) -> None:
     conf = tmp_path / "keepalived.conf"
@@ -462,7 +466,7 @@ def test_a_master_has_heard_another_one_if_it_was_a_backup_for_long(
     assert told == [alone]
 
 
-def test_a_master_that_cannot_have_an_address_on_its_interface_gives_another_node_its_turn(rig: Rig) -> None:
+def test_a_master_whose_vip_interface_is_missing_steps_down(rig: Rig) -> None:
     rig.settle()
     rig.bench.ip.missing.add("ens5")
 
@@ -486,7 +490,7 @@ def test_a_node_that_is_alone_keeps_its_addresses_although_a_service_is_broken(
     assert rig.held()
 
 
-def test_addresses_that_could_not_be_taken_off_are_taken_off_later(rig: Rig) -> None:
+def test_a_failed_removal_of_addresses_is_retried(rig: Rig) -> None:
     rig.settle()
     rig.bench.ip.stuck.add(POD1["address"])
     rig.hear(BACKUP)
@@ -499,7 +503,7 @@ def test_addresses_that_could_not_be_taken_off_are_taken_off_later(rig: Rig) -> 
     until(lambda: not rig.bench.has(POD1["address"]))
 
 
-def test_what_another_master_took_is_taken_back_when_it_has_given_way(rig: Rig) -> None:
+def test_vips_taken_by_another_master_are_reclaimed_when_it_gives_way(rig: Rig) -> None:
     rig.settle()
     rig.bench.lose(TRANSIT, POD1)
 
@@ -508,7 +512,7 @@ def test_what_another_master_took_is_taken_back_when_it_has_given_way(rig: Rig) 
     until(rig.here)
 
 
-def test_a_consumer_that_starts_beside_a_master_goes_on_without_a_word(rig: Rig) -> None:
+def test_a_consumer_that_starts_while_keepalived_is_master_claims_without_a_new_event(rig: Rig) -> None:
     rig.keepalived.start()
     rig.keepalived.mark()
     rig.keepalived.say(MASTER)
@@ -518,7 +522,7 @@ def test_a_consumer_that_starts_beside_a_master_goes_on_without_a_word(rig: Rig)
     until(rig.held)
 
 
-def test_a_consumer_that_starts_again_beside_a_master_lets_go_of_nothing_and_repairs(rig: Rig) -> None:
+def test_a_consumer_restarted_on_a_master_releases_nothing_and_reclaims_lost_vips(rig: Rig) -> None:
     rig.bench.mover.claim("main", 50)
     rig.keepalived.start()
     rig.keepalived.mark()
@@ -530,7 +534,7 @@ def test_a_consumer_that_starts_again_beside_a_master_lets_go_of_nothing_and_rep
     until(rig.here)
 
 
-def test_a_consumer_that_starts_beside_a_backup_releases_what_the_last_one_left(rig: Rig) -> None:
+def test_a_consumer_that_starts_on_a_backup_releases_the_claim_of_its_predecessor(rig: Rig) -> None:
     rig.bench.mover.claim("main", 50)
     rig.keepalived.start()
     rig.keepalived.say(MASTER, BACKUP)
@@ -540,7 +544,7 @@ def test_a_consumer_that_starts_beside_a_backup_releases_what_the_last_one_left(
     assert not rig.bench.has(POD1["address"])
 
 
-def test_a_marker_without_keepalived_means_nothing(rig: Rig) -> None:
+def test_a_marker_address_is_ignored_if_keepalived_is_not_running(rig: Rig) -> None:
     rig.bench.mover.claim("main", 50)
     rig.keepalived.mark()
 
@@ -563,8 +567,8 @@ def test_a_keepalived_that_was_killed_is_noticed_and_everything_released(rig: Ri
     assert rig.bench.clock.monotonic() < 0.5
 
 
-def test_a_reload_lets_go_of_nothing(rig: Rig) -> None:
-    """Not even if somebody has taken the marker away: keepalived goes on, so nobody else would take the group over."""
+def test_a_reload_of_keepalived_releases_nothing(rig: Rig) -> None:
+    """This holds even without the marker address: keepalived stays master, so no other node would take over."""
     rig.settle()
 
     rig.reload()
@@ -572,7 +576,7 @@ def test_a_reload_lets_go_of_nothing(rig: Rig) -> None:
     assert rig.held()
 
 
-def test_a_slow_reload_lets_go_of_nothing_while_the_peers_wait(rig: Rig) -> None:
+def test_a_slow_reload_releases_nothing_until_the_stall_limit(rig: Rig) -> None:
     rig.settle()
     rig.bench.mover.stall_limit = 19
     rig.keepalived.die()
@@ -583,7 +587,7 @@ def test_a_slow_reload_lets_go_of_nothing_while_the_peers_wait(rig: Rig) -> None
         assert rig.held() == is_held
 
 
-def test_the_marker_that_a_killed_keepalived_left_is_not_believed_at_once(rig: Rig) -> None:
+def test_a_marker_left_by_a_killed_keepalived_is_trusted_only_after_a_delay(rig: Rig) -> None:
     rig.consumer.open()
     rig.keepalived.mark()
     rig.keepalived.start()
@@ -598,7 +602,7 @@ def test_the_marker_that_a_killed_keepalived_left_is_not_believed_at_once(rig: R
     assert rig.consumer.worker("main").schedule.master
 
 
-def test_a_group_that_is_not_keepalived_s_any_more_is_released(rig: Rig) -> None:
+def test_a_claimed_group_is_released_if_keepalived_has_no_marker_for_it(rig: Rig) -> None:
     rig.bench.mover.claim("main", 50)
     rig.bench.configure(TRANSIT, POD1)
     rig.keepalived.start()
@@ -608,7 +612,7 @@ def test_a_group_that_is_not_keepalived_s_any_more_is_released(rig: Rig) -> None
     assert not rig.bench.has(POD1["address"])
 
 
-def test_a_consumer_that_starts_while_keepalived_has_the_old_router_id_lets_go_of_nothing(rig: Rig) -> None:
+def test_a_consumer_that_starts_while_keepalived_has_the_old_router_id_releases_nothing(rig: Rig) -> None:
     rig.bench.mover.claim("main", 50)
     rig.keepalived.start()
     rig.keepalived.mark()
@@ -665,7 +669,7 @@ def test_a_consumer_that_starts_before_keepalived_has_an_adopted_group_keeps_it(
     assert consumer.worker("main").schedule.master
 
 
-def test_the_instance_for_a_former_router_id_is_no_group() -> None:
+def test_events_of_a_former_instance_are_ignored() -> None:
     assert latest_events([b'INSTANCE "main.former" FAULT 240']) == []
 
 
@@ -683,7 +687,7 @@ def test_nothing_is_released_while_the_engines_are_switched(rig: Rig) -> None:
     assert rig.held()
 
 
-def test_what_it_did_not_expect_ends_the_process(
+def test_an_unexpected_exception_in_a_worker_ends_the_process(
     rig: Rig, left: threading.Event, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     rig.broken = True
@@ -695,7 +699,7 @@ def test_what_it_did_not_expect_ends_the_process(
     assert left.wait(10)
 
 
-def test_what_a_person_released_is_claimed_again_when_somebody_looks(rig: Rig) -> None:
+def test_a_manually_released_group_is_claimed_again_at_the_next_check(rig: Rig) -> None:
     rig.settle()
     assert rig.bench.mover.release("main").outcome is Outcome.SUCCESS
 
@@ -704,9 +708,7 @@ def test_what_a_person_released_is_claimed_again_when_somebody_looks(rig: Rig) -
     until(rig.held)
 
 
-def test_keepalived_is_told_what_the_kernel_calls_its_interfaces_since_the_last_boot(
-    bench: Bench, tmp_path: Path
-) -> None:
+def test_interfaces_conf_gives_keepalived_the_current_names_of_renamed_interfaces(bench: Bench, tmp_path: Path) -> None:
     mac = str(POD1["mac"]).replace(":", "")
     conf, target = tmp_path / "keepalived.conf", tmp_path / "interfaces.conf"
     conf.write_text(f"$address_172_20_136_131=ens3\n$mac_{mac}=enp0s5\n$mac_ffffffffffff=ens9\nglobal_defs {{\n}}\n")
@@ -725,7 +727,7 @@ def test_keepalived_is_told_what_the_kernel_calls_its_interfaces_since_the_last_
     [(["STOP"], 0, True), (["FAULT"], -254, True), (["FAULT"], 0, False), (["BACKUP", "FAULT"], 0, False)],
     ids=["a stop", "a planned move", "a failed check", "a check that fails later"],
 )
-def test_only_a_node_that_is_well_lingers(rig, words, weight, lingers):
+def test_vips_linger_after_a_stop_or_a_planned_move_but_not_after_a_failed_check(rig, words, weight, lingers):
     rig.bench.amend(lingering=["main"])
     rig.settle()
     rig.bench.state.write("weight-main", weight)
@@ -738,7 +740,7 @@ def test_only_a_node_that_is_well_lingers(rig, words, weight, lingers):
 
 
 @pytest.mark.parametrize(("timers", "limit"), [("0.1\ndown_timer_adverts 5", 0.45), ("1\ndown_timer_adverts 20", 19)])
-def test_the_stall_limit_follows_the_timers(rig: Rig, tmp_path: Path, timers: str, limit: float) -> None:
+def test_the_stall_limit_follows_the_vrrp_timers(rig: Rig, tmp_path: Path, timers: str, limit: float) -> None:
     conf = tmp_path / "keepalived.conf"
     conf.write_text(f"advert_int {timers}\n")
 
