@@ -67,7 +67,7 @@ OBSTACLES = {
 
 
 @pytest.mark.parametrize(("cause", "text"), OBSTACLES.values(), ids=OBSTACLES)
-def test_an_obstacle_is_shown_and_restarts_the_delay(cluster, cause, text):
+def test_an_obstacle_to_failback_is_shown_and_restarts_the_delay(cluster, cause, text):
     cluster.run(DELAY - 20)
     cause(cluster)
     assert cluster.run(ENOUGH) == "n2"
@@ -80,7 +80,7 @@ def test_an_obstacle_is_shown_and_restarts_the_delay(cluster, cause, text):
     assert cluster.run(40) == "n1"
 
 
-def test_the_attempt_waits_for_a_node_that_is_catching_up_on_connections(cluster):
+def test_a_failback_waits_for_a_node_that_is_catching_up_on_connections(cluster):
     cluster.n1.seconds = 10
     cluster.run(DELAY + 8)
     cluster.n1.sync = {"problem": "behind", "running": True}
@@ -97,7 +97,7 @@ def test_a_holder_that_enters_maintenance_moves_the_group_itself(cluster):
     assert "n2 is in maintenance" in cluster.n2.failback()["text"]
 
 
-def test_a_playbook_postpones_the_failback_beyond_its_end_but_scheduled_runs_cannot_prevent_it(cluster):
+def test_a_playbook_run_postpones_the_failback_only_until_shortly_after_its_end(cluster):
     cluster.in_run = True
     assert (cluster.run(2 * ENOUGH), cluster.n1.examinations) == ("n2", 0)
 
@@ -106,7 +106,7 @@ def test_a_playbook_postpones_the_failback_beyond_its_end_but_scheduled_runs_can
 
 
 @pytest.mark.parametrize("event", ["run", "sick"])
-def test_an_obstacle_that_arises_during_the_verdict_cancels_the_attempt(cluster, event):
+def test_an_obstacle_that_arises_during_the_examination_cancels_the_failback(cluster, event):
     cluster.n1.seconds = 30
     cluster.run(DELAY + 16)
     assert cluster.n1.examinations == 1
@@ -131,12 +131,12 @@ def test_a_group_that_was_moved_by_hand_stays_through_reboots_until_it_fails_ove
     assert cluster.run(ENOUGH) == "n1"
 
 
-def test_the_delay_does_not_run_while_an_administrators_move_is_still_starting_services(cluster):
+def test_the_failback_delay_does_not_run_during_a_manual_move(cluster):
     with cluster.n1.mover.state.lock(MOVING + "main"):
         assert cluster.run(2 * ENOUGH) == "n2"
 
 
-def test_a_defect_that_follows_the_failback_leaves_the_group_on_a_healthy_node(cluster):
+def test_a_defect_that_appears_after_each_failback_leaves_the_group_on_a_healthy_node(cluster):
     for _ in range(4):
         cluster.n1.defects = {"any"} if cluster.run(ENOUGH) == "n1" else set()
 
@@ -145,7 +145,7 @@ def test_a_defect_that_follows_the_failback_leaves_the_group_on_a_healthy_node(c
     assert cluster.run(HOUR) == "n1"
 
 
-def test_a_preferred_node_that_keeps_crashing_gets_the_group_twice(cluster):
+def test_a_preferred_node_that_keeps_crashing_gets_the_group_back_only_twice(cluster):
     for _ in range(4):
         cluster.run(ENOUGH)
         cluster.n1.boot()
@@ -155,7 +155,7 @@ def test_a_preferred_node_that_keeps_crashing_gets_the_group_twice(cluster):
 
 
 @pytest.mark.parametrize("cause", ["verdict", "cloud"])
-def test_a_refusal_spends_no_move_is_reported_once_and_restarts_the_delay(cluster, cause):
+def test_a_refused_failback_uses_no_budget_is_reported_once_and_restarts_the_delay(cluster, cause):
     if cause == "verdict":
         cluster.n1.cloud_findings = [failure("cloud", "403", "")]
     else:
@@ -168,7 +168,7 @@ def test_a_refusal_spends_no_move_is_reported_once_and_restarts_the_delay(cluste
     assert all("403" in text for text in (cluster.n2.failback()["text"], event))
 
 
-def test_a_failed_move_counts(cluster):
+def test_a_failed_failback_counts_against_the_budget(cluster):
     cluster.failing_moves = 1
     cluster.run(HOUR)
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""When a node that cannot serve gives way, and when it is the last choice."""
+"""When a holder with a defect gives way to another node, and when a node is the last choice in an election."""
 
 import json
 import os
@@ -37,7 +37,7 @@ MASKED = failure("service web", "cannot run here: masked", "install it")
 @pytest.mark.parametrize(
     "worse", [{"unserved": {A}}, {"sync": {"problem": "none", "running": True}}, {"findings": [MASKED]}]
 )
-def test_it_gives_way_to_the_fittest_node(trio, worse):
+def test_a_holder_with_a_defect_gives_way_to_the_fittest_node(trio, worse):
     trio.n1.unserved = {A, B}
     vars(trio.n2).update(worse)
 
@@ -64,14 +64,14 @@ NO_BETTER = {
 
 
 @pytest.mark.parametrize("cause", NO_BETTER)
-def test_it_keeps_the_group_unless_another_node_is_known_to_do_better(pair, cause):
+def test_a_holder_keeps_the_group_unless_another_node_is_known_to_be_fitter(pair, cause):
     pair.n1.unserved = {A}
     NO_BETTER[cause](pair.n2)
 
     assert (pair.run(300), pair.moves["main"]) == ("n1", [])
 
 
-def test_refusals_spend_no_move_and_the_repaired_standby_gets_the_group(pair):
+def test_refused_moves_use_no_budget_and_the_repaired_standby_gets_the_group(pair):
     pair.n1.unserved, pair.n2.findings = {A}, [MASKED]
     pair.run(600)
     (event,) = pair.n1.events("stayed")
@@ -91,19 +91,19 @@ def test_a_repair_that_reaches_the_standby_some_seconds_earlier_moves_nothing(pa
     assert pair.run(60) == "n1"
 
 
-def test_it_keeps_what_it_still_serves_while_the_cloud_does_not_answer(pair):
+def test_a_holder_does_not_give_way_while_the_cloud_does_not_answer(pair):
     pair.n1.unserved, pair.cloud.side_effect = {A}, MoveError("the cloud does not say")
 
     assert pair.run(120) == "n1"
 
 
-def test_a_run_delays_it_by_a_minute_at_most(pair):
+def test_a_playbook_run_delays_giving_way_by_a_minute_at_most(pair):
     pair.n1.unserved, pair.in_run = {A}, True
 
     assert (pair.run(58), pair.run(20)) == ("n1", "n2")
 
 
-def test_the_lease_of_a_dead_controller_is_no_run(bench, tmp_path, monkeypatch):
+def test_an_expired_lease_does_not_count_as_a_running_playbook(bench, tmp_path, monkeypatch):
     monkeypatch.setattr("cloudvip.core.run_lease.FILE", str(tmp_path / "lease"))
     (tmp_path / "lease").write_text("a run\n60\n")
     assert is_playbook_running(bench.clock)
@@ -113,7 +113,7 @@ def test_the_lease_of_a_dead_controller_is_no_run(bench, tmp_path, monkeypatch):
 
 
 @pytest.mark.parametrize(("groups", "holder"), [(ADDED, "n2"), (GROUPS, "n1")])
-def test_a_stale_holder_hands_over_for_a_new_vip_without_a_budget_or_an_off_switch(pair, groups, holder):
+def test_an_outdated_holder_hands_over_for_a_new_vip_regardless_of_budget_and_give_way(pair, groups, holder):
     pair.configure(site={"give_way": False}, generation={"number": 1, "digest": "old"})
     pair.n2.configure(groups, generation={"number": 2, "digest": "new"})
 
@@ -123,7 +123,7 @@ def test_a_stale_holder_hands_over_for_a_new_vip_without_a_budget_or_an_off_swit
     assert pair.moves["other"] == []
 
 
-def test_old_moves_leave_the_health_message(pair):
+def test_moves_older_than_an_hour_are_dropped_from_the_health_message(pair):
     pair.follows_after = 6
     pair.run(300)
     pair.follows_after = None
@@ -154,7 +154,7 @@ def test_nodes_with_other_routing_or_another_program_have_another_revision(bench
     ("site", "moves", "cause"),
     [({}, 3, "too often"), ({"give_way": False}, 0, "cloudvip_give_way is false")],
 )
-def test_a_group_that_has_to_stay_is_reported_once_and_until_the_holder_is_well(pair, site, moves, cause):
+def test_a_stuck_group_is_reported_once_and_until_the_holder_recovers(pair, site, moves, cause):
     pair.configure(site=site)
     pair.n1.unserved, pair.failing_moves = {A}, 1
     pair.run(300)
@@ -172,7 +172,7 @@ def test_a_group_that_has_to_stay_is_reported_once_and_until_the_holder_is_well(
     assert not staying.is_stuck(pair.n1.mover, "main")
 
 
-def test_the_verdict_and_the_metrics_show_a_group_that_has_to_stay(bench):
+def test_the_verdict_and_the_metrics_show_a_stuck_group(bench):
     bench.mover.claim("main", 50)
     bench.state.write("decision-main", {"kind": GIVING_WAY, "reason": "too often", "is_stuck": True})
     assert status(bench.mover)["defects"] == []
@@ -192,7 +192,7 @@ def test_interfaces_that_cannot_be_read_in_time_are_unknown(bench):
 
 
 @pytest.mark.parametrize("offset", [0, 3600, -3600])
-def test_with_pacemaker_a_peer_counts_while_it_renews_its_attribute_whatever_its_clock_says(bench, monkeypatch, offset):
+def test_with_pacemaker_a_peer_is_alive_while_it_renews_its_attribute_despite_clock_skew(bench, monkeypatch, offset):
     clock, attributes = bench.mover.clock, exchange.AttributeHealthExchange(bench.mover, bench.mover.config())
     query = Mock()
     monkeypatch.setattr("cloudvip.base.process.run", query)
@@ -206,7 +206,7 @@ def test_with_pacemaker_a_peer_counts_while_it_renews_its_attribute_whatever_its
     assert attributes.cached() == {}
 
 
-def test_with_pacemaker_a_calm_cluster_is_polled_rarely_until_a_peer_asks(bench, monkeypatch):
+def test_with_pacemaker_an_idle_cluster_is_polled_rarely_until_a_peer_requests_an_examination(bench, monkeypatch):
     clock, attributes = bench.mover.clock, exchange.AttributeHealthExchange(bench.mover, bench.mover.config())
     values = {}
     run = Mock(side_effect=lambda argv, **_: f'host="n2" value="{values.get(argv[2])}"'.encode())
@@ -254,7 +254,7 @@ def test_a_probe_that_times_out_neither_makes_a_standby_the_last_choice_nor_clea
 
 
 @given(st.integers(0, 400), st.integers(0, 9), st.binary(max_size=9))
-def test_a_damaged_message_is_a_health_or_nothing(at, length, instead):
+def test_a_damaged_health_message_decodes_to_a_message_or_none(at, length, instead):
     said = WELL._replace(
         fitness={"main": Fitness(("degraded",), "why", (A,))}, moves=(VoluntaryMove("main", 1, "n1", 60),)
     )
@@ -264,7 +264,7 @@ def test_a_damaged_message_is_a_health_or_nothing(at, length, instead):
     assert isinstance(decode(message[:at] + instead + message[at + length :]), HealthMessage | None)
 
 
-def test_a_stale_holder_hands_back_within_a_minute_of_the_failure_that_gave_it_the_group(pair):
+def test_an_outdated_holder_hands_the_group_back_within_a_minute_of_the_peer_s_failure(pair):
     pair.configure(generation={"number": 1, "digest": "old"})
     pair.n2.configure(ADDED, generation={"number": 2, "digest": "new"})
     pair.n2.mover.failures("main").count("a health check")
@@ -288,7 +288,7 @@ def test_a_peer_whose_probe_times_out_raises_no_alarm(pair):
     assert pair.n1.events("stayed") == []
 
 
-def test_the_engine_prefers_an_up_to_date_node_without_connections_to_a_second_stale_one(trio):
+def test_an_up_to_date_node_without_synced_connections_is_preferred_to_an_outdated_standby(trio):
     trio.configure(generation={"number": 1, "digest": "old"})
     trio.n3.configure(ADDED, generation={"number": 2, "digest": "new"})
     trio.n3.sync = {"problem": "stopped", "running": False}
@@ -297,7 +297,7 @@ def test_the_engine_prefers_an_up_to_date_node_without_connections_to_a_second_s
     assert ["main" in node.last_choice for node in trio.nodes] == [False, True, False]
 
 
-def test_the_service_does_not_exit_while_its_unit_would_not_restart_for_lack_of_the_configuration(bench, monkeypatch):
+def test_the_health_service_waits_for_a_missing_configuration_to_return_before_it_exits(bench, monkeypatch):
     file = bench.mover.config_file
     os.rename(file, f"{file}.away")
     monkeypatch.setattr(bench.mover.clock, "sleep", lambda _: os.rename(f"{file}.away", file))

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The health services of routers on whose interfaces the cloud's source/destination check is switched on and off."""
+"""How the routers' health services react when the cloud's source/destination check is switched on and off."""
 
 import math
 from functools import partial
@@ -64,21 +64,21 @@ def switch(nodes, check):
 
 
 @pytest.mark.parametrize("phase", range(0, 30, 8))
-def test_a_holder_gives_way_within_a_minute_and_not_to_a_node_that_has_the_check_too(routers, phase):
+def test_a_holder_with_the_source_check_on_gives_way_within_a_minute_to_a_node_without_it(routers, phase):
     routers.run(phase)
     switch(routers.nodes[:2], "on")
 
     assert (routers.run(60), len(routers.moves["main"]), routers.moves["other"]) == ("n3", 1, [])
 
 
-def test_a_move_to_a_standby_is_refused_at_once(routers):
+def test_a_move_to_a_standby_with_the_source_check_on_is_refused_at_once(routers):
     routers.n2.check = "on"
 
     with pytest.raises(MoveError, match="n2 would not take over: source/destination check: is on"):
         routers.n1.targets().steering("main", "n2")
 
 
-def test_a_standby_is_the_last_choice_and_still_takes_over_if_no_other_node_is_left(routers):
+def test_a_standby_with_the_source_check_on_is_the_last_choice_but_takes_over_if_alone(routers):
     routers.n2.check = "on"
     routers.run(66)
     assert set(routers.n2.last_choice) == {"main"}
@@ -89,7 +89,7 @@ def test_a_standby_is_the_last_choice_and_still_takes_over_if_no_other_node_is_l
 
 
 @pytest.mark.parametrize("phase", range(0, 60, 14))
-def test_a_check_that_all_nodes_get_and_lose_again_moves_nothing(routers, phase):
+def test_a_source_check_switched_on_and_off_on_all_nodes_moves_nothing(routers, phase):
     routers.run(phase)
     switch(routers.nodes, "on")
     routers.run(120 + phase)
@@ -114,7 +114,7 @@ def test_a_cloud_that_does_not_answer_moves_nothing(routers):
 
 
 @pytest.mark.parametrize("check", ["off", "on", "unknown"])
-def test_the_holder_reads_twice_a_minute_and_a_standby_once(routers, check):
+def test_the_holder_reads_the_source_check_twice_a_minute_and_a_standby_once(routers, check):
     switch(routers.nodes, check)
     routers.run(240)
     for node in routers.nodes:
