@@ -1,8 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""systemd computes a boot with all our units and drop-ins, beside cloud-init.
-
-A further unit can only add cycles, so one boot has every engine, network manager and firewall at once.
-"""
+"""Doctor's search for ordering cycles in the boot, which systemd computes."""
 
 import pytest
 from cloudvip.base import process
@@ -10,7 +7,7 @@ from cloudvip.report.doctor import boot
 
 
 @pytest.mark.parametrize("result", [(127, "env: not found"), (-9, ""), (1, "Failed to initialize manager: No space")])
-def test_a_computation_that_fails_is_not_taken_for_a_boot_without_cycles(monkeypatch, result):
+def test_a_failed_computation_of_the_boot_raises_instead_of_reporting_no_cycles(monkeypatch, result):
     monkeypatch.setattr(process, "run_unchecked", lambda *_: result)
 
     with pytest.raises(process.ProcessError):

@@ -57,14 +57,14 @@ def test_a_port_that_is_open_for_one_vip_is_closed_at_the_other(bench, rules):
 
 
 @pytest.mark.usefixtures("rules")
-def test_only_the_vips_of_groups_with_services_are_judged(bench):
+def test_closed_ports_are_reported_only_for_the_vips_of_groups_with_services(bench):
     bench.configure(TRANSIT, plain=[POD1])
     bench.amend(services={"main": [{"unit": "web", "essential": True}]})
 
     assert list(status(bench.mover)["closed_at_vips"]) == [SHOP]
 
 
-def test_a_vip_whose_packets_are_redirected_is_not_judged(bench, rules):
+def test_closed_ports_are_not_reported_for_a_vip_whose_packets_are_redirected(bench, rules):
     rules += ["*nat", ":PREROUTING ACCEPT [0:0]", f"-A PREROUTING -d {SHOP}/32 -p tcp --dport 80 -j REDIRECT --to 8080"]
 
     assert list(status(bench.mover)["closed_at_vips"]) == [OTHER]
@@ -82,7 +82,7 @@ def test_a_socket_of_systemd_belongs_to_the_service_that_it_activates(bench):
 
 
 @given(st.sets(st.sampled_from([1, 2, 3, 5, 65534, 65535])))
-def test_the_ranges_of_a_set_have_exactly_its_ports(ports):
+def test_the_ranges_of_a_port_set_cover_exactly_its_ports(ports):
     found = port_sets.ranges(port_sets.parse({"set": list(ports)}))
 
     assert [port for first, last in found for port in range(first, last + 1)] == sorted(ports)
@@ -131,7 +131,7 @@ def test_a_closed_port_does_not_keep_a_run_from_starting_the_engine(bench):
     assert [each.subject for each in doctor(bench.mover) if "closes port" in each.text] == ["cluster"]
 
 
-def test_a_group_moves_only_to_a_node_that_closes_no_further_port(bench, rules):
+def test_a_group_moves_only_to_a_node_that_closes_no_additional_declared_port(bench, rules):
     def fitness(*opened):
         rules[:] = map(accept, opened)
         config = bench.mover.config()

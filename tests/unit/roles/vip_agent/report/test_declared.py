@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the roles have declared is looked for, whatever it is."""
+"""Doctor checks the files, settings and units that the roles have declared in the node's record."""
 
 import hashlib
 import json
@@ -15,7 +15,7 @@ WELL = "ActiveState=active\nUnitFileState=enabled\nJob=\n"
 
 @pytest.fixture
 def file(bench, tmp_path, monkeypatch):
-    """The file of a new role, which also has a unit. A former engine has lost its file."""
+    """Declare a file and a unit of a role `toy`, and return the file. The unused engine's declared file is missing."""
     file = tmp_path / "sysctl.d/toy.conf"
     file.parent.mkdir()
     texts = ["kernel.ostype = Plan9\n", "kernel.ostype = Linux\n"]
@@ -39,7 +39,7 @@ def remedies(bench):
     return [finding.remedy for finding in NodeVerdict(doctor(bench.mover)).defects]
 
 
-def test_a_file_that_is_edited_or_missing_and_a_setting_that_is_not_in_force(bench, file):
+def test_an_edited_or_missing_file_and_a_sysctl_not_in_force_are_defects(bench, file):
     assert remedies(bench) == []
 
     file.write_text("kernel.ostype = Plan9\n")
@@ -61,13 +61,13 @@ def test_a_file_that_is_edited_or_missing_and_a_setting_that_is_not_in_force(ben
         ("ActiveState=inactive\nJob=7", []),
     ],
 )
-def test_a_unit_that_is_disabled_missing_or_stopped(bench, monkeypatch, state, expected):
+def test_a_disabled_missing_or_failed_unit_is_a_defect(bench, monkeypatch, state, expected):
     monkeypatch.setattr(declared, "systemctl", lambda *_: (WELL + state).encode())
 
     assert remedies(bench) == expected
 
 
-def test_a_table_of_connections_that_is_nearly_full(bench, monkeypatch):
+def test_a_nearly_full_conntrack_table_is_a_defect(bench, monkeypatch):
     monkeypatch.setattr("cloudvip.report.connections.sysctl", lambda name: "95" if name.endswith("count") else "100")
 
     assert "nf_conntrack_max" in remedies(bench)[0]
@@ -77,7 +77,9 @@ def test_a_table_of_connections_that_is_nearly_full(bench, monkeypatch):
 @pytest.mark.parametrize(
     ("count", "holds", "is_fit"), [("95", False, True), ("100", False, False), ("100", True, True)]
 )
-def test_a_full_table_makes_a_standby_router_unfit_and_moves_no_load(router, monkeypatch, count, holds, is_fit):
+def test_a_full_conntrack_table_makes_a_standby_router_unfit_but_not_the_holder(
+    router, monkeypatch, count, holds, is_fit
+):
     monkeypatch.setattr("cloudvip.report.connections.sysctl", lambda name: count if name.endswith("count") else "100")
     if holds:
         router.mover.claim("main", 20)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""`cloudvip doctor`: each finding on a node where all is well, and on one where just that is not."""
+"""`cloudvip doctor`: the findings on a healthy node, and for each single fault."""
 
 from __future__ import annotations
 
@@ -46,20 +46,20 @@ def kernel(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
 
 
 def trouble(node: Node) -> list[Finding]:
-    """What doctor is not content with. Each such finding has a remedy."""
+    """Return the findings that are not OK, and assert that each has a remedy."""
     findings = [f for f in doctor(node.mover) if f.level is not Level.OK]
     assert all(f.remedy for f in findings)
     return findings
 
 
 def only(node: Node) -> Finding:
-    """The one thing that is wrong."""
+    """Return the only finding that is not OK."""
     findings = trouble(node)
     assert len(findings) == 1, findings
     return findings[0]
 
 
-def test_a_node_on_which_all_is_well(node: Node) -> None:
+def test_a_healthy_node_passes_every_check(node: Node) -> None:
     findings = doctor(node.mover)
 
     assert {f.level for f in findings} == {Level.OK}
@@ -78,7 +78,7 @@ def test_a_node_on_which_all_is_well(node: Node) -> None:
     ]
 
 
-def test_it_asks_three_things_of_each_subnet_and_moves_nothing(node: Node, tmp_path: Path) -> None:
+def test_doctor_makes_three_calls_per_subnet_and_moves_no_vip(node: Node, tmp_path: Path) -> None:
     other = Node(node.lab, "vr2", tmp_path)
     other.mover.claim("main", 20)
     node.lab.events.clear()
@@ -86,11 +86,11 @@ def test_it_asks_three_things_of_each_subnet_and_moves_nothing(node: Node, tmp_p
     assert trouble(node) == []
 
     assert holders(node.lab) == {other.vnic("ens3"), other.vnic("ens5")}
-    # One more: whether the API accepts the renewed token.
+    # The fifth GET tests whether the API accepts the renewed token.
     assert (node.calls("GET", "/20160918/"), node.calls("PUT", "/20160918/")) == (5, 2)
 
 
-def test_a_run_that_waits_for_permissions_does_not_wait_for_the_cluster_that_it_forms_later(
+def test_doctor_waits_for_permissions_but_not_for_an_engine_that_is_not_installed_yet(
     node: Node, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr("cloudvip.report.doctor.engine_status", lambda *_: EngineStatus(""))
@@ -101,7 +101,7 @@ def test_a_run_that_waits_for_permissions_does_not_wait_for_the_cluster_that_it_
     assert len(node.clock.sleeps) == 2
 
 
-def test_health_checks_that_cannot_be_read(node: Node) -> None:
+def test_an_invalid_checks_file_is_a_failure(node: Node) -> None:
     node.checks_file.write_text("{}")
 
     finding = only(node)
@@ -110,7 +110,7 @@ def test_health_checks_that_cannot_be_read(node: Node) -> None:
     assert f"{node.checks_file}.checks: missing" in finding.text
 
 
-def test_no_metadata_service(node: Node) -> None:
+def test_an_unreachable_metadata_service_fails_its_own_check_and_the_token_check(node: Node) -> None:
     node.mover.claim("main", 20)
     node.lab.fault(effect="drop", service="imds")
 
@@ -122,13 +122,13 @@ def test_no_metadata_service(node: Node) -> None:
     assert (token.level, token.subject) == (Level.FAILURE, "token")
 
 
-def test_a_metadata_service_that_refuses(node: Node) -> None:
+def test_an_error_status_of_the_metadata_service_is_reported(node: Node) -> None:
     node.lab.fault(effect="status", status=404, service="imds", path="instance/id")
 
     assert "404" in only(node).text
 
 
-def test_the_metadata_service_of_another_instance(node: Node) -> None:
+def test_metadata_of_another_instance_is_a_failure(node: Node) -> None:
     node.configure(instance_id=ocid("instance", "vr2"))
 
     finding = only(node)
@@ -138,7 +138,7 @@ def test_the_metadata_service_of_another_instance(node: Node) -> None:
     assert ocid("instance", "vr2") in finding.text
 
 
-def test_a_vnic_of_another_instance(node: Node) -> None:
+def test_a_vnic_of_another_instance_is_a_failure(node: Node) -> None:
     node.vips[1]["vnic_id"] = ocid("vnic", "vr2/ens5")
     node.configure()
 
@@ -175,7 +175,7 @@ def test_a_broken_resolver_is_a_warning_although_the_cached_addresses_work(
     assert "cannot resolve localhost" in finding.text
 
 
-def test_a_vnic_with_another_mac_address(node: Node) -> None:
+def test_a_vnic_whose_mac_address_differs_from_the_configuration_is_a_failure(node: Node) -> None:
     node.vips[1]["mac"] = "02:00:17:99:99:99"
     node.configure()
 
@@ -186,7 +186,7 @@ def test_a_vnic_with_another_mac_address(node: Node) -> None:
     assert f"has the MAC address {node.macs[POD1['mac']]}" in findings[1].text
 
 
-def test_a_vip_outside_the_subnet_of_its_vnic(node: Node) -> None:
+def test_a_vip_outside_the_subnet_of_its_vnic_is_a_failure(node: Node) -> None:
     node.vips[1]["vnic_id"] = node.vnic("ens3")
     node.vips[1]["mac"] = node.vips[0]["mac"]
     node.vips[1]["interface"] = "ens3"
@@ -198,7 +198,7 @@ def test_a_vip_outside_the_subnet_of_its_vnic(node: Node) -> None:
     assert "10.0.0.4 is not in the VNIC's subnet 172.20.136.128/28" in finding.text
 
 
-def test_an_interface_that_was_renamed(node: Node) -> None:
+def test_a_renamed_interface_is_a_warning(node: Node) -> None:
     node.vips[1]["interface"] = "eth1"
     node.configure()
 
@@ -212,7 +212,7 @@ def test_an_interface_that_was_renamed(node: Node) -> None:
 
 
 @pytest.mark.parametrize(("everywhere", "here", "strict"), [(1, 0, True), (0, 1, True), (2, 1, False), (1, 2, False)])
-def test_a_strict_reverse_path_check(node: Node, kernel: Path, everywhere: int, here: int, strict: bool) -> None:
+def test_a_strict_rp_filter_is_a_warning(node: Node, kernel: Path, everywhere: int, here: int, strict: bool) -> None:
     (kernel / "conf/all/rp_filter").write_text(f"{everywhere}\n")
     for name in ("ens3", "ens5"):
         (kernel / "conf" / name / "rp_filter").write_text(f"{here if name == 'ens5' else 2}\n")
@@ -223,7 +223,7 @@ def test_a_strict_reverse_path_check(node: Node, kernel: Path, everywhere: int, 
     assert all("net.ipv4.conf.ens5.rp_filter=2" in f.remedy for f in findings)
 
 
-def test_a_token_that_cannot_be_renewed_while_the_old_one_lives(node: Node) -> None:
+def test_a_token_that_cannot_be_renewed_is_a_failure_even_while_the_old_one_is_valid(node: Node) -> None:
     node.mover.claim("main", 20)
     node.lab.fault(effect="status", status=503, service="federation")
     node.clock.sleep(20)
@@ -234,7 +234,7 @@ def test_a_token_that_cannot_be_renewed_while_the_old_one_lives(node: Node) -> N
     assert "the present one has 20 min left" in finding.text
 
 
-def test_no_token_at_all(node: Node) -> None:
+def test_without_a_token_the_holders_of_the_vips_are_reported_as_unknown(node: Node) -> None:
     node.lab.fault(effect="status", status=503, service="federation")
 
     findings = trouble(node)
@@ -285,7 +285,7 @@ def reserve_ipv6(node: Node, vnic_id: str | None) -> Ipv6:
 @pytest.mark.parametrize("missing", V4)
 @pytest.mark.parametrize("held", [True, False])
 @pytest.mark.usefixtures("router")
-def test_a_missing_permission(node: Node, missing: str, held: bool) -> None:
+def test_a_missing_permission_is_named_with_the_operations_that_need_it(node: Node, missing: str, held: bool) -> None:
     for interface, vip in (("ens3", TRANSIT), ("ens5", POD1)):
         if held:
             change = {"vnic_id": ocid("vnic", f"vr2/{interface}")}
@@ -302,7 +302,7 @@ def test_a_missing_permission(node: Node, missing: str, held: bool) -> None:
 
 
 @pytest.mark.parametrize("missing", V6)
-def test_a_missing_permission_for_ipv6(node: Node, missing: str) -> None:
+def test_a_missing_ipv6_permission_is_named_with_the_operations_that_need_it(node: Node, missing: str) -> None:
     record = reserve_ipv6(node, ocid("vnic", "vr2/ens5"))
     node.vips[1:] = []
     node.configure()
@@ -314,7 +314,7 @@ def test_a_missing_permission_for_ipv6(node: Node, missing: str) -> None:
     assert node.lab.cloud.ipv6s[record.id] == replace(record, etag=node.lab.cloud.ipv6s[record.id].etag)
 
 
-def test_an_ipv6_vip_that_no_vnic_has(node: Node) -> None:
+def test_the_update_permission_is_tested_on_an_unassigned_ipv6_vip_without_assigning_it(node: Node) -> None:
     record = reserve_ipv6(node, None)
     node.configure()
     grant(node.lab, *V4, *V6)
@@ -329,7 +329,7 @@ def test_an_ipv6_vip_that_no_vnic_has(node: Node) -> None:
 
 
 @pytest.mark.parametrize("lacking", [(READ,), (UPDATE,), tuple(V4)])
-def test_what_is_said_of_a_refusal_can_be_pasted_into_a_policy(node: Node, lacking: tuple[str, ...]) -> None:
+def test_the_suggested_policy_statements_grant_the_missing_permissions(node: Node, lacking: tuple[str, ...]) -> None:
     grant(node.lab, *(V4.keys() - set(lacking)))
     statements = set()
     while failures := [f for f in trouble(node) if f.level is Level.FAILURE]:
@@ -344,12 +344,12 @@ def test_what_is_said_of_a_refusal_can_be_pasted_into_a_policy(node: Node, lacki
     assert statements
 
 
-def test_the_root_compartment_is_called_tenancy() -> None:
+def test_a_policy_statement_for_the_root_compartment_says_in_tenancy() -> None:
     assert statement([READ], TENANCY_ID) == "allow dynamic-group <group> to {PRIVATE_IP_READ} in tenancy"
 
 
 def meanwhile(node: Node, monkeypatch: pytest.MonkeyPatch, change: Callable[[], object]) -> None:
-    """Have something happen while doctor waits for the second time."""
+    """Call `change` during doctor's second pause."""
     sleep = node.clock.sleep
 
     def asleep(seconds: float) -> None:
@@ -365,11 +365,13 @@ def renewals(node: Node) -> int:
     return node.calls("POST", "/v1/x509")
 
 
-def test_it_waits_with_a_token_of_after_the_dynamic_group(node: Node, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_doctor_renews_the_token_while_it_waits_for_the_dynamic_group(
+    node: Node, monkeypatch: pytest.MonkeyPatch
+) -> None:
     joined: list[int] = []
     iam = node.lab.cloud.iam
     permitted = iam.permitted
-    # As the service does it: what an instance may do is decided when its token is issued.
+    # As in OCI, an instance's permissions are fixed when its token is issued.
     monkeypatch.setattr(
         iam, "permitted", lambda *call: bool(joined) and renewals(node) > joined[0] and permitted(*call)
     )
@@ -381,14 +383,16 @@ def test_it_waits_with_a_token_of_after_the_dynamic_group(node: Node, monkeypatc
 @pytest.mark.parametrize(
     "away", [{"service": "imds", "path": "/vnics"}, {"service": "federation"}, {"service": "api", "path": "/2016"}]
 )
-def test_it_waits_for_a_service_that_is_away(node: Node, monkeypatch: pytest.MonkeyPatch, away: dict[str, str]) -> None:
+def test_doctor_waits_for_an_unreachable_service_to_return(
+    node: Node, monkeypatch: pytest.MonkeyPatch, away: dict[str, str]
+) -> None:
     node.lab.fault(effect="drop", **away)
     meanwhile(node, monkeypatch, lambda: node.lab.call(node.lab.faults.clear))
 
     assert {f.level for f in doctor(node.mover, wait=300)} == {Level.OK}
 
 
-def test_it_stops_waiting_in_time_and_says_what_it_saw_last(node: Node) -> None:
+def test_doctor_stops_waiting_in_time_and_reports_its_last_findings(node: Node) -> None:
     grant(node.lab)
 
     findings = doctor(node.mover, wait=20)
@@ -397,7 +401,7 @@ def test_it_stops_waiting_in_time_and_says_what_it_saw_last(node: Node) -> None:
     assert 12 <= node.clock.monotonic() <= 20
 
 
-def test_it_does_not_wait_for_what_cannot_pass(node: Node) -> None:
+def test_doctor_does_not_wait_for_permanent_failures(node: Node) -> None:
     node.ip.missing.add("ens5")
     node.vips[0]["mac"] = "02:00:17:99:99:99"
     node.configure(instance_id=ocid("instance", "vr2"))
@@ -421,7 +425,7 @@ def test_a_missing_object_is_not_taken_for_a_missing_permission(node: Node) -> N
 
 
 @pytest.mark.parametrize("service", ["imds", "federation", "api"])
-def test_a_service_that_never_answers_does_not_stretch_the_time(
+def test_a_hanging_service_does_not_make_doctor_exceed_its_time_limit(
     node: Node, service: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     node.lab.fault(effect="hang", service=service)
@@ -436,7 +440,7 @@ def test_a_service_that_never_answers_does_not_stretch_the_time(
     assert Level.FAILURE in {f.level for f in findings}
 
 
-def test_a_slow_cloud_gets_the_time_that_one_round_needs(node: Node) -> None:
+def test_doctor_completes_one_round_on_a_slow_cloud_even_with_a_short_wait(node: Node) -> None:
     node.lab.fault(effect="latency", latency_ms=50, service="api")
     node.mover.clock = Clock()
 
@@ -458,7 +462,7 @@ def test_a_proxy_that_is_set_and_not_used_is_named_where_a_service_does_not_answ
     assert re.search("(?i)https?_proxy is set on this node, but cloudvip uses no proxy", token.remedy)
 
 
-def test_an_api_that_does_not_answer(node: Node) -> None:
+def test_an_unavailable_api_is_a_failure_that_names_the_endpoint(node: Node) -> None:
     node.mover.claim("main", 20)
     node.lab.fault(effect="status", status=503, service="api", path="/20160918/")
 
@@ -468,13 +472,13 @@ def test_an_api_that_does_not_answer(node: Node) -> None:
     assert all("503" in f.text and f"does {node.lab.url} answer" in f.remedy for f in failures)
 
 
-def test_a_read_that_is_refused_for_one_object(node: Node) -> None:
+def test_a_denied_read_of_one_private_ip_is_a_failure(node: Node) -> None:
     node.lab.fault(effect="status", status=404, service="api", method="GET", path=node.vips[1]["private_ip_id"])
 
     assert (only(node).level, only(node).subject) == (Level.FAILURE, "GetPrivateIp")
 
 
-def test_a_vip_that_moves_while_the_write_is_tried_stays_where_it_went(
+def test_the_write_test_does_not_move_back_a_vip_that_another_node_takes_meanwhile(
     node: Node, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     def move(interface_of: str) -> None:
@@ -500,7 +504,7 @@ def test_a_vip_that_moves_while_the_write_is_tried_stays_where_it_went(
     assert "UpdatePrivateIp" not in {f.subject for f in findings if f.level is not Level.OK}
 
 
-def test_a_clock_that_is_off(node: Node) -> None:
+def test_a_clock_skew_is_a_warning(node: Node) -> None:
     node.clock.sleep(-200)
 
     finding = only(node)
@@ -509,7 +513,7 @@ def test_a_clock_that_is_off(node: Node) -> None:
     assert finding.text.startswith("3 min behind the API's")
 
 
-def test_a_vip_that_somebody_took_away(node: Node) -> None:
+def test_a_claimed_vip_that_the_cloud_delivers_elsewhere_is_a_warning(node: Node) -> None:
     assert node.mover.claim("main", 20).outcome is Outcome.SUCCESS
     vnic_id = ocid("vnic", "vr2/ens5")
     node.lab.do(node.lab.cloud.update_private_ip(node.vips[1]["private_ip_id"], {"vnic_id": vnic_id}))
@@ -520,7 +524,7 @@ def test_a_vip_that_somebody_took_away(node: Node) -> None:
     assert finding.text == f"{vnic_id}, although this node has claimed it"
 
 
-def test_vips_that_nobody_serves_although_the_cloud_delivers_them_here(node: Node) -> None:
+def test_unclaimed_vips_that_the_cloud_delivers_to_this_node_are_warnings(node: Node) -> None:
     node.mover.claim("main", 20)
     node.mover.release("main")
 
@@ -530,7 +534,7 @@ def test_vips_that_nobody_serves_although_the_cloud_delivers_them_here(node: Nod
     assert all("cloudvip claim main" in f.remedy for f in findings)
 
 
-def test_an_object_that_was_made_anew(node: Node) -> None:
+def test_a_recreated_private_ip_is_reported_with_its_new_ocid(node: Node) -> None:
     node.lab.do(node.lab.cloud.delete_private_ip(node.vips[1]["private_ip_id"]))
     node.lab.do(node.lab.cloud.create_private_ip(vnic_id=ocid("vnic", "vr2/ens5"), address=POD1_ADDRESS))
 
@@ -549,13 +553,13 @@ def test_an_unclaimed_vip_is_stale_and_an_ordinary_secondary_ip_is_not(node: Nod
     assert configured.remedy == "cloudvip release main"
 
 
-def test_a_vip_that_somebody_else_put_on_is_stale_whatever_its_prefix(node: Node) -> None:
+def test_an_unclaimed_vip_on_an_interface_is_stale_whatever_its_prefix(node: Node) -> None:
     node.ip.addresses["ens5"][POD1_ADDRESS] = 28
 
     assert only(node).subject == f"stale {POD1_ADDRESS}"
 
 
-def test_a_group_that_is_held_and_no_longer_configured(node: Node) -> None:
+def test_a_held_group_that_is_no_longer_configured_is_a_warning(node: Node) -> None:
     node.mover.claim("main", 20)
     node.configure(groups={"other": {"revision": "r1", "vips": node.vips[:1]}})
 
@@ -586,7 +590,7 @@ def test_a_full_disk_is_named(node: Node, monkeypatch: pytest.MonkeyPatch, said:
     ("method", "path"),
     [("GET", "privateIps?subnetId"), ("GET", "privateIps/"), ("PUT", "privateIps/"), ("POST", "x509")],
 )
-def test_a_throttled_call_is_not_called_unreachable(bench: Bench, method: str, path: str) -> None:
+def test_a_throttled_call_is_not_reported_as_an_unreachable_api(bench: Bench, method: str, path: str) -> None:
     bench.cloud.faults.append(Fault(method, path, 429, {"code": "TooManyRequests"}, count=99))
 
     remedies = [f.remedy for f in doctor(bench.mover) if f.level is Level.FAILURE and "429" in f.text]
@@ -607,10 +611,10 @@ def test_the_name_of_the_dynamic_group_is_not_guessed(node: Node) -> None:
 
 
 @pytest.mark.parametrize("needed", [(), ("PRIVATE_IP_ASSIGN",), ("SUBNET_ATTACH",)])
-def test_the_proof_agrees_with_the_first_claim(
+def test_doctor_predicts_whether_the_first_claim_has_the_permissions_it_needs(
     node: Node, monkeypatch: pytest.MonkeyPatch, needed: tuple[str, ...]
 ) -> None:
-    """Oracle does not document what the first VNIC of a reserved private IP needs."""
+    """Oracle does not document which permissions the first assignment of a reserved private IP needs."""
     found = vars(addresses)["_found"]
 
     def stricter(kind: Any, call: Any, *what: str) -> Any:

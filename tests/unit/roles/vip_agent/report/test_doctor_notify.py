@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What `cloudvip doctor` and `cloudvip notify --test` say of hooks."""
+"""How `cloudvip doctor` and `cloudvip notify --test` report on hooks."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ from tests.unit.roles.vip_agent.fakes import FakeLog
 
 
 class Hooks:
-    """A node whose notifier runs whenever the program waits."""
+    """A node whose notifier runs whenever the agent sleeps."""
 
     def __init__(self, bench: Bench) -> None:
         self.bench = bench
@@ -81,7 +81,7 @@ def test_a_hook_that_fails_is_a_warning_until_it_works(hooks: Hooks, tmp_path: P
     assert hooks.warnings() == ""
 
 
-def test_a_program_that_has_gone_is_a_warning(hooks: Hooks) -> None:
+def test_a_missing_hook_program_is_a_warning(hooks: Hooks) -> None:
     hooks.write("/usr/local/bin/not-installed --key c4n4ry")
 
     assert hooks.warnings() == "hook /usr/local/bin/not-installed: there is no such program"
@@ -94,7 +94,7 @@ def test_a_program_that_its_user_may_not_run_is_a_warning_before_the_first_messa
     assert hooks.warnings() == f"hook {tmp_path}/page: the user {history.USER} may not run it"
 
 
-def test_events_that_wait_are_a_warning(hooks: Hooks) -> None:
+def test_events_stuck_in_the_spool_are_a_warning(hooks: Hooks) -> None:
     hooks.write("/bin/true")
     hooks.running = False
     spool = State(history.SPOOL)
@@ -104,7 +104,7 @@ def test_events_that_wait_are_a_warning(hooks: Hooks) -> None:
     assert hooks.warnings() == "notifications: 1 event waits to be sent"
 
 
-def test_a_test_says_that_the_notifier_does_not_run(hooks: Hooks) -> None:
+def test_notify_test_reports_that_the_notifier_is_not_running(hooks: Hooks) -> None:
     hooks.write("/bin/true")
     hooks.running = False
 
@@ -115,5 +115,5 @@ def test_a_test_says_that_the_notifier_does_not_run(hooks: Hooks) -> None:
     assert State(history.SPOOL).names() == []
 
 
-def test_a_test_needs_a_hook(hooks: Hooks) -> None:
+def test_notify_test_fails_if_no_hook_is_configured(hooks: Hooks) -> None:
     assert hooks.test() == (1, "This node has no hooks. Set cloudvip_notify, and run the playbook again.\n")

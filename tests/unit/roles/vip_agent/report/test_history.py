@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a node remembers of its moves, and why they happened."""
+"""The node's history of events, such as moves and lost nodes, with their reasons."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ from tests.unit.roles.vip_agent.fakes import POD1, TRANSIT
 
 
 class Kept:
-    """The node's history and whom it tells, in a directory."""
+    """A node's history writer, with its alerts and its spool for hooks in a temporary directory."""
 
     def __init__(self, bench: Bench, directory: Path) -> None:
         self.bench = bench
@@ -63,7 +63,7 @@ class Kept:
         subprocess.run(["sh", "-c", script], env=environment, check=True)
 
     def told(self) -> list[str]:
-        """The events that wait for the hooks."""
+        """Return the kinds of the events in the spool for hooks."""
         return [json.loads(file.read_text())["event"] for file in sorted(self.spool.glob("*.json"))]
 
 
@@ -72,7 +72,7 @@ def history(bench: Bench, tmp_path: Path) -> Kept:
     return Kept(bench, tmp_path)
 
 
-def test_a_takeover_is_kept_with_the_lost_node_and_the_outage(bench: Bench, history: Kept) -> None:
+def test_a_takeover_is_recorded_with_the_lost_node_and_the_outage(bench: Bench, history: Kept) -> None:
     history.members = "1 vr1 lost\n2 vr2 member\n"
     bench.mover.claim("main", 50)
 
@@ -93,7 +93,7 @@ def test_a_node_that_was_shut_down_is_not_called_lost(bench, history):
     assert history.events()[0]["reason"] == "the cluster started it here, without vr1"
 
 
-def test_a_release_names_the_service_that_has_failed(bench: Bench, history: Kept) -> None:
+def test_a_release_records_the_service_that_has_failed(bench: Bench, history: Kept) -> None:
     bench.amend(services={"main": [{"unit": "web", "essential": True}]})
     history.members = "1 vr1 member\n2 vr2 member\n"
     bench.mover.claim("main", 50)
@@ -117,7 +117,7 @@ def test_a_failed_claim_is_no_event(bench: Bench, history: Kept) -> None:
     assert history.events() == []
 
 
-def test_a_release_tells_what_was_wrong(bench: Bench, history: Kept) -> None:
+def test_a_release_records_the_monitor_failure_that_caused_it(bench: Bench, history: Kept) -> None:
     history.members = "1 vr1 member\n2 vr2 member\n"
     bench.mover.claim("main", 50)
     bench.ip.no_carrier.add("ens5")
@@ -134,7 +134,7 @@ def test_a_release_tells_what_was_wrong(bench: Bench, history: Kept) -> None:
     assert reasons[1] == "the cluster stopped it here"
 
 
-def test_a_release_tells_which_check_has_failed(bench: Bench, history: Kept) -> None:
+def test_a_release_records_which_check_has_failed(bench: Bench, history: Kept) -> None:
     times = {"interval": 1, "timeout": 9, "fall": 1, "rise": 1}
     check = {"name": "web", "type": "script", "command": "/bin/false", **times}
     bench.mover.claim("main", 50)
@@ -147,7 +147,7 @@ def test_a_release_tells_which_check_has_failed(bench: Bench, history: Kept) -> 
     assert history.events()[-1]["reason"].startswith("check web, failure 1 in a row")
 
 
-def test_a_group_that_was_taken_away_is_let_go(bench: Bench, history: Kept) -> None:
+def test_a_release_after_the_cloud_delivers_the_group_elsewhere_is_recorded(bench: Bench, history: Kept) -> None:
     bench.mover.claim("main", 50)
     bench.lose(TRANSIT, POD1)
     bench.audits(1)
@@ -158,7 +158,7 @@ def test_a_group_that_was_taken_away_is_let_go(bench: Bench, history: Kept) -> N
     assert "the cloud delivers 10.0.0.4 to" in reasons["taken"]
 
 
-def test_a_lost_node_is_kept_everywhere_and_told_by_one(history: Kept) -> None:
+def test_every_node_records_a_lost_node_but_only_the_first_member_notifies(history: Kept) -> None:
     history.notify.write_text(json.dumps({"hooks": [{"kind": "command", "target": "/bin/true", "on": ["lost"]}]}))
     node = os.uname().nodename
     for first, told in (("a", []), (node, ["lost"])):
@@ -184,7 +184,7 @@ LOST, MEMBER, FENCED = ("node", "lost"), ("node", "member"), ("fencing", "Operat
     ],
     ids=["a power cut", "a planned reboot", "a fencing", "a fencing of a member", "a fencing that fails"],
 )
-def test_the_hooks_hear_what_has_become_of_a_node(
+def test_hooks_are_notified_when_a_node_is_lost_leaves_is_fenced_or_returns(
     history: Kept, alerts: list[tuple[str, ...]], expected_down: bool, said: list[str]
 ) -> None:
     hook = {"kind": "command", "target": "/bin/true", "on": ["lost", "left", "fenced", "returned"]}
@@ -200,7 +200,7 @@ def test_the_hooks_hear_what_has_become_of_a_node(
     assert [event.get("lost") for event in events] == ["vr3" if text == "is lost" else None for text in said]
 
 
-def test_a_return_is_told_although_the_node_that_is_back_comes_first(history: Kept) -> None:
+def test_a_return_is_notified_even_if_the_returning_node_is_the_first_member(history: Kept) -> None:
     history.notify.write_text(json.dumps({"hooks": [{"kind": "command", "target": "/bin/true", "on": ["returned"]}]}))
     history.state.write("history", {"events": [{"id": "x", "at": 1, "event": "lost", "lost": "0first"}]})
     history.members = f"1 0first member\n2 {os.uname().nodename} member\n"
@@ -210,7 +210,7 @@ def test_a_return_is_told_although_the_node_that_is_back_comes_first(history: Ke
     assert history.told() == ["returned"]
 
 
-def test_only_alerts_are_deleted(history: Kept) -> None:
+def test_other_files_in_the_alerts_directory_are_not_deleted(history: Kept) -> None:
     (history.alerts / "notes").touch()
     history.alert(*LOST)
     history.events()
@@ -218,7 +218,7 @@ def test_only_alerts_are_deleted(history: Kept) -> None:
     assert [file.name for file in history.alerts.iterdir()] == ["notes"]
 
 
-def test_a_link_in_place_of_the_alerts_is_not_followed(history: Kept, tmp_path: Path) -> None:
+def test_a_symlink_in_place_of_the_alerts_directory_is_not_followed(history: Kept, tmp_path: Path) -> None:
     other = history.alerts.rename(tmp_path / "other")
     (other / "90-mine.conf").touch()
     history.alerts.symlink_to(other)
@@ -227,7 +227,7 @@ def test_a_link_in_place_of_the_alerts_is_not_followed(history: Kept, tmp_path: 
     assert (other / "90-mine.conf").exists()
 
 
-def test_only_what_a_hook_wants_waits_for_it(bench: Bench, history: Kept) -> None:
+def test_only_events_that_a_hook_subscribes_to_are_spooled(bench: Bench, history: Kept) -> None:
     history.notify.write_text(json.dumps({"hooks": [{"kind": "command", "target": "/bin/true", "on": ["moved"]}]}))
     bench.mover.claim("main", 50)
     bench.mover.release("main")
@@ -236,7 +236,7 @@ def test_only_what_a_hook_wants_waits_for_it(bench: Bench, history: Kept) -> Non
     assert history.told() == ["moved"]
 
 
-def test_the_history_ends_somewhere(bench: Bench, history: Kept) -> None:
+def test_the_history_keeps_the_last_1000_events(bench: Bench, history: Kept) -> None:
     history.state.write("history", {"events": [{"id": str(number), "at": number} for number in range(1000)]})
     bench.mover.claim("main", 50)
 
@@ -246,7 +246,7 @@ def test_the_history_ends_somewhere(bench: Bench, history: Kept) -> None:
     assert (events[0]["id"], events[-1]["event"]) == ("1", "moved")
 
 
-def test_an_event_is_kept_once_although_its_file_was_left(bench: Bench, history: Kept) -> None:
+def test_an_event_is_recorded_once_even_if_its_queue_file_was_not_deleted(bench: Bench, history: Kept) -> None:
     bench.mover.claim("main", 50)
     (file,) = (bench.run / "events").iterdir()
     content = file.read_text()

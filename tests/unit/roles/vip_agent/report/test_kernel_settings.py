@@ -31,7 +31,7 @@ def examine(tmp_path, monkeypatch):
     return examine
 
 
-def test_a_strict_filter_for_all_interfaces_is_named_and_is_no_defect(examine):
+def test_a_strict_rp_filter_for_all_interfaces_is_reported_but_is_not_a_defect(examine):
     files = {"sysctl.conf": f"# CIS\n{ALL}=1"}
 
     assert examine(files) == []
@@ -51,13 +51,13 @@ def test_a_strict_filter_for_all_interfaces_is_named_and_is_no_defect(examine):
     ],
 )
 @pytest.mark.parametrize(("tuned", "kind"), [({}, ""), ({"tuned": ""}, DEFECT)])
-def test_a_line_that_is_not_in_force_yet_is_a_defect_if_the_next_boot_applies_it(examine, line, key, tuned, kind):
+def test_a_conflicting_sysctl_line_is_a_defect_if_the_next_boot_applies_it(examine, line, key, tuned, kind):
     ((subject, found, text),) = examine({"sysctl.conf": line, **tuned})
 
     assert (subject, found, "line 1 of sysctl.conf" in text) == (key, kind, True)
 
 
-def test_a_file_that_sorts_after_ours_is_named(examine):
+def test_a_conflicting_sysctl_file_that_sorts_after_ours_is_reported(examine):
     ((_subject, kind, text),) = examine({"lib/zzz.conf": f"{FORWARD} = 0"})
 
     assert (kind, "line 1 of lib/zzz.conf" in text) == (DEFECT, True)
@@ -74,7 +74,7 @@ def test_a_file_that_sorts_after_ours_is_named(examine):
         {"etc/zzz.conf": "net.ipv4.conf.*.rp_filter = 1"},
     ],
 )
-def test_a_line_that_loses_or_agrees_is_not_named(examine, files):
+def test_a_sysctl_line_that_is_overridden_or_agrees_with_ours_is_not_reported(examine, files):
     assert examine({**files, "tuned": ""}) == []
     assert examine({}, {FORWARD: "0"}) == [(FORWARD, DEFECT, "is 0 in the kernel, and the playbook has set 1")]
 

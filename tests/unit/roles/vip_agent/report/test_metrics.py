@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""`cloudvip metrics`: what monitoring gets to know of a node, and what it is never told wrongly."""
+"""`cloudvip metrics`: the values that a node exports to Prometheus. Unknown values are omitted."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ SAMPLE = re.compile(r'([a-z_]+)\{((?:[a-z_]+="(?:[^"\\]|\\.)*",?)*)\} (\S+)')
 def engine_status(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(os, "geteuid", lambda: 0)
     stand(monkeypatch, EngineStatus("pacemaker"))
-    # What the cloud adds to the verdict is in test_verdict.py.
+    # test_verdict.py tests the cloud's part of the verdict.
     monkeypatch.setattr("cloudvip.report.doctor.cloud_cache.cached", lambda *_: [])
 
 
@@ -44,7 +44,7 @@ def values(text: str, name: str, **labels: str) -> list[float]:
     return found
 
 
-def test_the_holder(bench: Bench) -> None:
+def test_the_holder_exports_its_claim_and_audit_metrics(bench: Bench) -> None:
     bench.mover.claim("main", 20)
     claimed = bench.clock.now()
     bench.audits(1)
@@ -58,17 +58,17 @@ def test_the_holder(bench: Bench) -> None:
     assert values(text, "cloudvip_audit_success") == [1]
 
 
-def test_a_standby(bench: Bench) -> None:
+def test_a_standby_exports_that_it_holds_nothing_and_is_ready(bench: Bench) -> None:
     text = metrics(bench.mover)
 
     assert values(text, "cloudvip_group_held") == [0]
     assert values(text, "cloudvip_vip_held") == [0, 0]
     assert values(text, "cloudvip_takeover_ready") == [1]
-    # Nobody audits what a node does not hold.
+    # A standby runs no audits.
     assert values(text, "cloudvip_audit_timestamp_seconds") == []
 
 
-def test_claims_by_outcome_and_duration(bench: Bench) -> None:
+def test_claims_are_counted_and_timed_by_outcome(bench: Bench) -> None:
     def take_a_second() -> str:
         bench.clock.sleep(1)
         return ""
@@ -87,7 +87,7 @@ def test_claims_by_outcome_and_duration(bench: Bench) -> None:
     assert 1 <= seconds < 20
 
 
-def test_a_series_is_there_before_its_first_claim_which_is_an_increase_then(bench: Bench) -> None:
+def test_the_claim_counters_start_at_zero_so_that_the_first_claim_is_an_increase(bench: Bench) -> None:
     assert values(metrics(bench.mover), "cloudvip_claim_duration_seconds_count") == [0, 0]
 
 
@@ -110,14 +110,14 @@ def test_a_claim_that_cannot_be_counted_succeeds_all_the_same(bench: Bench, monk
         (EngineStatus("pacemaker"), 1, [0], [1]),
         (EngineStatus("pacemaker", (Obstacle("", "", STANDBY),)), 0, [1], [1]),
         (EngineStatus("pacemaker", (Obstacle("", "", NO_QUORUM),)), 0, [0], [0]),
-        # Whoever is not a member cannot tell.
+        # A node that is not a member knows neither its standby state nor the quorum.
         (EngineStatus("pacemaker", (Obstacle("", "", NO_MEMBER),)), 0, [], []),
         (EngineStatus("pacemaker", (), "crm_mon does not answer"), 0, [], []),
         (EngineStatus("keepalived"), 1, [], []),
         (EngineStatus(""), 0, [], []),
     ],
 )
-def test_what_the_engine_says(
+def test_the_ready_standby_and_quorum_metrics_follow_the_engine_status(
     bench: Bench,
     monkeypatch: pytest.MonkeyPatch,
     engine: EngineStatus,
@@ -135,7 +135,7 @@ def test_what_the_engine_says(
 
 
 @pytest.mark.parametrize(("answers", "expected"), [(True, [1]), (False, [0]), (None, [])])
-def test_whether_the_quorum_device_answers(
+def test_the_quorum_device_metric_shows_whether_the_device_answers(
     bench: Bench, monkeypatch: pytest.MonkeyPatch, answers: bool | None, expected: list[int]
 ) -> None:
     monkeypatch.setattr(module, "quorum", lambda _: QuorumStatus(device=answers))
@@ -143,7 +143,7 @@ def test_whether_the_quorum_device_answers(
     assert values(metrics(bench.mover), "cloudvip_quorum_device") == expected
 
 
-def test_a_check_that_fails(bench: Bench) -> None:
+def test_a_failing_check_is_exported_and_makes_the_node_not_ready(bench: Bench) -> None:
     one = {"type": "process", "process": "no-such-program", "timeout": 1, "fall": 2}
     bench.checks_file.write_text(json.dumps({"checks": [{"name": "web", **one}]}))
 
@@ -153,7 +153,7 @@ def test_a_check_that_fails(bench: Bench) -> None:
     assert values(text, "cloudvip_takeover_ready") == [0]
 
 
-def test_the_token(node: Node) -> None:
+def test_the_issue_and_expiry_times_of_the_token_are_exported(node: Node) -> None:
     assert values(node.run("metrics")[1], "cloudvip_token_expiry_timestamp_seconds") == [0]
 
     node.run("token", "refresh")
@@ -164,7 +164,7 @@ def test_the_token(node: Node) -> None:
     assert values(text, "cloudvip_token_expiry_timestamp_seconds") > issued
 
 
-def test_names_and_units_are_as_prometheus_wants_them(bench: Bench) -> None:
+def test_metric_names_follow_the_prometheus_conventions(bench: Bench) -> None:
     lines = [line.split() for line in metrics(bench.mover).splitlines()]
 
     kinds = {line[2]: line[3] for line in lines if line[1] == "TYPE"}
@@ -173,13 +173,13 @@ def test_names_and_units_are_as_prometheus_wants_them(bench: Bench) -> None:
     assert all(name.endswith("_total") == (kind == "counter") for name, kind in kinds.items())
 
 
-def test_a_label_with_any_text() -> None:
+def test_label_values_are_escaped() -> None:
     family = Family("a", "gauge", "A.", [Sample(1, {"name": 'back\\slash "quoted"\nnext'})])
 
     assert render(iter([family]), {}).splitlines()[-1] == 'a{name="back\\\\slash \\"quoted\\"\\nnext"} 1'
 
 
-def test_the_file_of_the_collector(node: Node, tmp_path: Path) -> None:
+def test_textfile_writes_one_world_readable_prom_file(node: Node, tmp_path: Path) -> None:
     directory = tmp_path / "collector"
     directory.mkdir()
 
@@ -192,7 +192,7 @@ def test_the_file_of_the_collector(node: Node, tmp_path: Path) -> None:
     assert values(file.read_text(), "cloudvip_takeover_ready") == [1]
 
 
-def test_a_directory_that_is_not_there(node: Node, tmp_path: Path) -> None:
+def test_textfile_fails_if_the_directory_does_not_exist(node: Node, tmp_path: Path) -> None:
     code, output, errors = node.run("metrics", "--textfile", str(tmp_path / "mistyped"))
 
     assert (code, output) == (1, "")

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Who is told of a move: everybody, in order, and once."""
+"""Notifications: every hook receives its events once and in order."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ def event(number: int, kind: str = "moved") -> dict[str, Any]:
 
 
 class World:
-    """Hooks that can be down. got: what each has been told."""
+    """A notifier with fake hooks. down: until when each hook fails. got: the events delivered so far."""
 
     def __init__(self, directory: Path) -> None:
         self.spool = State(str(directory / "spool"))
@@ -57,7 +57,7 @@ def world(tmp_path: Path) -> World:
     return made
 
 
-def test_everybody_is_told_once_and_in_order_what_they_want(world: World) -> None:
+def test_each_hook_gets_its_subscribed_events_once_and_in_order(world: World) -> None:
     world.run(URL, COMMAND)
 
     assert world.got == [
@@ -66,7 +66,7 @@ def test_everybody_is_told_once_and_in_order_what_they_want(world: World) -> Non
     assert world.spool.names() == []
 
 
-def test_a_hook_that_is_down_for_a_minute_is_told_then_and_holds_nobody_up(world: World) -> None:
+def test_a_hook_that_is_down_for_a_minute_gets_its_events_later_and_delays_no_other_hook(world: World) -> None:
     world.down[URL] = 60
 
     world.run(URL, COMMAND)
@@ -87,7 +87,7 @@ def test_a_hook_that_never_answers_is_given_up(world: World) -> None:
     assert "given up" in world.log.lines[-1]
 
 
-def test_nobody_is_told_twice_although_the_service_was_interrupted(
+def test_no_event_is_delivered_twice_after_the_notifier_is_interrupted(
     world: World, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     world.down[URL] = 1e9
@@ -106,7 +106,7 @@ def test_nobody_is_told_twice_although_the_service_was_interrupted(
     assert len(world.got) == 5
 
 
-def test_what_nobody_wants_any_more_is_dropped(world: World) -> None:
+def test_events_without_a_subscribed_hook_are_dropped(world: World) -> None:
     world.run()
 
     assert world.spool.names() == []
@@ -160,12 +160,12 @@ def test_a_web_hook_gets_a_text_and_the_event(server: tuple[str, list[tuple[str,
     assert got[1] == ("/a/b/?c=d", {**event(1), "text": "main moved to vr1: vr2 is lost"})
 
 
-def test_a_topic_gets_a_signed_message(cloud: TappedCloud, tmp_path: Path) -> None:
+def test_an_oci_notification_topic_gets_a_signed_message(cloud: TappedCloud, tmp_path: Path) -> None:
     settings = {"oci": {**cloud.settings(), "notification_endpoint": cloud.url}}
     sender = HookSender(settings, State(str(tmp_path / "run")), cloud.clock)
 
     with pytest.raises(CloudError):
-        # This cloud has no topics, and says so.
+        # The emulated cloud has no topics, and returns an error.
         sender.send(Hook("topic", "ocid1.onstopic.oc1..x", ()), event(1))
     (call,) = cloud.of("POST", "/20181201/topics/ocid1.onstopic.oc1..x/messages")
 
@@ -174,7 +174,7 @@ def test_a_topic_gets_a_signed_message(cloud: TappedCloud, tmp_path: Path) -> No
     assert "vr2 is lost" in call.body["body"]
 
 
-def test_a_web_hook_may_have_its_key_right_after_the_host(
+def test_a_web_hook_url_may_have_a_secret_query_without_a_path(
     server: tuple[str, list[tuple[str, Any]]], tmp_path: Path
 ) -> None:
     url, got = server
@@ -207,7 +207,7 @@ def test_the_journal_has_no_secret_although_the_error_repeats_it(world: World, h
     assert "c4n4ry" not in "".join(world.log.lines)
 
 
-def test_the_service_lets_mail_programs_work() -> None:
+def test_the_notifier_unit_allows_setuid_mail_programs() -> None:
     unit = Path(__file__).parents[5] / "templates/vip_agent/cloudvip-notify.service.j2"
     settings = dict(line.split("=", 1) for line in unit.read_text().splitlines() if re.match(r"\w+=", line))
     # For a user other than root, systemd sets NoNewPrivileges with each of these.
@@ -217,7 +217,9 @@ def test_the_service_lets_mail_programs_work() -> None:
     assert settings["KillMode"] == "process"
 
 
-def test_the_service_tells_what_is_in_the_spool_and_clears_up(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_the_notifier_delivers_the_spooled_events_and_cleans_the_spool(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     monkeypatch.setattr("cloudvip.report.notify.RUN_DIRECTORY", str(tmp_path / "run"))
     spool = State(str(tmp_path / "spool"))
     spool.write("vr1-1", event(1))

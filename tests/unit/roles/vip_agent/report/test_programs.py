@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Doctor tries our programs as their users, and names fapolicyd or SELinux if that is the cause."""
+"""Doctor test-runs the agent's programs as the users that run them, and names fapolicyd or SELinux as a cause."""
 
 import errno
 import os
@@ -37,7 +37,7 @@ def agent(bench, tmp_path, monkeypatch):
 
 @pytest.fixture
 def pid_file(tmp_path, monkeypatch):
-    """The sign of a running fapolicyd."""
+    """A PID file that makes fapolicyd appear to be running."""
     (tmp_path / "fapolicyd.pid").touch()
     monkeypatch.setattr(fapolicyd, "PID_FILE", str(tmp_path / "fapolicyd.pid"))
     return tmp_path / "fapolicyd.pid"
@@ -61,7 +61,7 @@ def test_a_program_that_its_user_cannot_start_is_a_defect(bench, agent):
     assert "fapolicyd" not in found.remedy
 
 
-def test_an_archive_that_all_programs_need_is_one_defect(bench, agent, monkeypatch):
+def test_an_unreadable_archive_is_one_defect_for_all_programs(bench, agent, monkeypatch):
     agent.write_text("#!/bin/sh\necho Traceback >&2; echo \"Permission denied: '/lib/a.zip'\" >&2; exit 1\n")
     agent.with_name("unit").symlink_to(agent)
     commands = [(ME, (str(agent.with_name(name)),)) for name in ("vips", "unit")]
@@ -95,7 +95,7 @@ def test_a_slow_start_is_no_defect(bench, agent, monkeypatch):
 
 
 @pytest.mark.usefixtures("pid_file", "agent")
-def test_one_finding_has_the_rules_for_pacemaker_and_the_notifier(bench, monkeypatch):
+def test_fapolicyd_denials_for_pacemaker_and_the_notifier_give_one_finding(bench, monkeypatch):
     popen, exists = subprocess.Popen, os.path.exists
 
     def deny(argv, **options):
@@ -134,7 +134,7 @@ def test_fapolicyd_is_named_only_for_its_own_error_and_while_it_runs(pid_file, e
 
 
 @pytest.mark.usefixtures("pid_file")
-def test_a_check_that_fapolicyd_denies(bench, monkeypatch):
+def test_a_check_that_fapolicyd_denies_gets_the_allow_command_as_its_remedy(bench, monkeypatch):
     write(bench.checks_file, script("ready", "/opt/ready"))
     failing = {"ready": "/opt/ready cannot be run: Operation not permitted"}
     monkeypatch.setattr("cloudvip.core.checks.run_checks_as_user", lambda *_: failing)
@@ -144,7 +144,7 @@ def test_a_check_that_fapolicyd_denies(bench, monkeypatch):
     assert "fapolicyd-cli --file add /opt/ready" in found.remedy
 
 
-def test_a_label_that_keeps_systemd_from_starting_our_units(bench, agent, tmp_path, monkeypatch):
+def test_an_selinux_label_that_keeps_systemd_from_starting_the_agent_is_a_defect(bench, agent, tmp_path, monkeypatch):
     monkeypatch.setattr(programs, "PROGRAM", str(agent))
     policy = SELinux(tmp_path / "selinux", monkeypatch)
     policy.labels[agent] = policy.defaults[agent] = "bin_t"
@@ -154,7 +154,7 @@ def test_a_label_that_keeps_systemd_from_starting_our_units(bench, agent, tmp_pa
     assert [each.remedy for each in defects(bench)] == [f"restorecon -Rv {agent}"]
 
 
-def test_every_entry_point_has_a_rule_and_a_trial():
+def test_every_entry_point_has_a_fapolicyd_rule_and_a_test_run():
     commands = [argv[0] for _user, argv in PacemakerEngine.unprivileged_commands]
     declared = (ROOT / "roles/vip_agent/vars/main.yml").read_text()
     entry_points = re.findall(r'dest: (\S+), mode: "0755"', declared)

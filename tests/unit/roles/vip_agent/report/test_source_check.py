@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Routers of the emulated Oracle Cloud whose VNICs have the source/destination check again."""
+"""Routers in the emulated OCI on whose VNICs the source/destination check has been switched back on."""
 
 import json
 from types import SimpleNamespace
@@ -75,7 +75,7 @@ def test_the_probes_of_the_health_service_do_not_call_the_cloud(router):
 
 
 @pytest.mark.parametrize("is_on", [False, True])
-def test_a_check_that_cannot_be_read_stays_as_it_was_last_seen(router, is_on):
+def test_a_source_check_that_cannot_be_read_keeps_its_last_known_state(router, is_on):
     router.check_source("ens5", is_on)
     doctor(router.mover)
     router.check_source("ens5", not is_on)
@@ -87,7 +87,7 @@ def test_a_check_that_cannot_be_read_stays_as_it_was_last_seen(router, is_on):
     assert (NodeVerdict(findings).would_take_over, fitness(router).has(DEGRADED)) == (not is_on, is_on)
 
 
-def test_a_slow_read_does_not_overwrite_a_later_one(router, monkeypatch):
+def test_a_slow_read_of_the_source_check_does_not_overwrite_a_later_result(router, monkeypatch):
     def repair_meanwhile(*arguments):
         monkeypatch.setattr(router.mover, "cloud", connect)
         yield from list(driver.examine_source_checks(*arguments))
@@ -106,7 +106,7 @@ def test_a_slow_read_does_not_overwrite_a_later_one(router, monkeypatch):
 
 
 @pytest.mark.parametrize("routed", [[], ["main"]], ids=["a server", "a router"])
-def test_an_interface_that_routes_nothing_may_have_the_check(router, routed):
+def test_an_interface_that_routes_nothing_may_have_the_source_check_on(router, routed):
     router.check_source("ens5", True)
     doctor(router.mover)
     router.routing = {"router": bool(routed), "routed_groups": routed}

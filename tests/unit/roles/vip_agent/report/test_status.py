@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""`cloudvip status`: what a person sees, above all when something is out of order."""
+"""The table and the JSON of `cloudvip status`, especially when something is wrong."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ def data(node: Node) -> dict[str, Any]:
 
 
 def columns(node: Node) -> list[dict[str, str]]:
-    """The table's rows by its heads."""
+    """Return the first two rows of the status table, as dictionaries keyed by column heading."""
     lines = node.run("status")[1].splitlines()
     heads = lines[0].split()
     ends = [lines[0].index(head) for head in heads[1:]] + [None]
@@ -38,7 +38,7 @@ def columns(node: Node) -> list[dict[str, str]]:
     ]
 
 
-def test_the_holder(node: Node) -> None:
+def test_the_holder_shows_its_vips_as_claimed_and_present(node: Node) -> None:
     node.mover.claim("main", 20)
     node.clock.sleep(7300)
 
@@ -52,10 +52,10 @@ def test_the_holder(node: Node) -> None:
     assert {v["claimed_seconds_ago"] for v in group["vips"]} == {7300}
 
 
-def test_a_standby_sees_who_has_what_with_one_call_per_subnet(node: Node, tmp_path: Path) -> None:
+def test_a_standby_shows_the_holder_of_each_vip_with_one_call_per_subnet(node: Node, tmp_path: Path) -> None:
     other = Node(node.lab, "vr2", tmp_path)
     other.mover.claim("main", 20)
-    # The first one tries the calls of a takeover.
+    # The first status also tests the API calls of a takeover, and caches the result.
     data(node)
     node.lab.events.clear()
 
@@ -69,7 +69,7 @@ def test_a_standby_sees_who_has_what_with_one_call_per_subnet(node: Node, tmp_pa
     assert [node.calls(m, "/20160918/") for m in ("GET", "PUT")] == [2, 0]
 
 
-def test_an_address_that_a_list_leaves_out_is_not_missing(bench: Bench) -> None:
+def test_a_vip_omitted_from_a_list_response_is_not_reported_as_missing(bench: Bench) -> None:
     bench.cloud.faults.append(Fault("GET", "/privateIps?", 200, [], count=9))
     bench.cloud.move(POD1, None)
     bench.cloud.delete(TRANSIT)
@@ -80,7 +80,7 @@ def test_an_address_that_a_list_leaves_out_is_not_missing(bench: Bench) -> None:
     assert "does not exist" in vips[TRANSIT["address"]][1]
 
 
-def test_a_page_token_of_any_letters(bench: Bench) -> None:
+def test_a_page_token_with_special_characters_is_url_encoded(bench: Bench) -> None:
     bench.configure(POD1)
     bench.cloud.faults.append(Fault("GET", "/privateIps", 200, [], {"opc-next-page": "a+b/c="}))
     bench.cloud.faults.append(Fault("GET", "/privateIps", 200, []))
@@ -90,7 +90,7 @@ def test_a_page_token_of_any_letters(bench: Bench) -> None:
     assert [call.query.get("page") for call in bench.cloud.of("GET", "/privateIps")][:2] == [None, ["a+b/c="]]
 
 
-def test_an_ipv6_object_that_was_made_anew_is_found_however_it_is_written(bench: Bench) -> None:
+def test_a_recreated_ipv6_object_is_found_in_any_notation(bench: Bench) -> None:
     bench.configure(POD1_V6)
     anew = {"id": "ocid1.ipv6.oc99.lab.new", "ipAddress": "2001:0DB8:0:0:0:0:0:4", "vnicId": OTHER_VNIC}
     bench.cloud.faults.append(Fault("GET", "/ipv6?", 200, [anew], count=9))
@@ -100,7 +100,7 @@ def test_an_ipv6_object_that_was_made_anew_is_found_however_it_is_written(bench:
     ]
 
 
-def test_the_table(node: Node) -> None:
+def test_the_table_has_a_row_per_vip_the_token_s_age_and_the_verdict(node: Node) -> None:
     node.mover.claim("main", 20)
     data(node)
     node.clock.sleep(50)
@@ -113,7 +113,7 @@ def test_the_table(node: Node) -> None:
     assert lines[-1] == "this node would take over"
 
 
-def test_the_note_says_who_holds_it_and_what_is_odd(node: Node, tmp_path: Path) -> None:
+def test_the_note_column_names_the_holder_and_a_missing_or_recreated_object(node: Node, tmp_path: Path) -> None:
     assert [row["NOTE"] for row in columns(node)] == ["held by nobody"] * 2
 
     other = Node(node.lab, "vr2", tmp_path)
@@ -128,7 +128,7 @@ def test_the_note_says_who_holds_it_and_what_is_odd(node: Node, tmp_path: Path) 
     assert f"its object is {private_ip(node.lab, POD1).id} now" in columns(node)[1]["NOTE"]
 
 
-def test_an_api_that_refuses_connections_is_unknown_and_said_once(node: Node) -> None:
+def test_an_api_that_refuses_connections_is_reported_once_as_unknown(node: Node) -> None:
     node.mover.claim("main", 20)
     node.configure(endpoint="https://127.0.0.1:9")
 
@@ -164,7 +164,7 @@ def test_interfaces_that_cannot_be_read_are_unknown(node: Node) -> None:
     assert "interfaces: unknown: ip cannot be run" in node.run("status")[1]
 
 
-def test_checks_that_fail(node: Node, tmp_path: Path) -> None:
+def test_failing_checks_are_listed_with_their_reasons(node: Node, tmp_path: Path) -> None:
     write(node.checks_file, exists("web", tmp_path / "up"), script("own", "/bin/true"))
 
     assert data(node)["failing_checks"] == {"web": "/usr/bin/test failed with status 1"}
@@ -174,7 +174,9 @@ def test_checks_that_fail(node: Node, tmp_path: Path) -> None:
     assert data(node)["failing_checks"] == {}
 
 
-def test_services(node: Node, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_missing_service_is_always_shown_and_an_inactive_one_only_on_the_holder(
+    node: Node, monkeypatch: pytest.MonkeyPatch
+) -> None:
     said = {"nginx": "inactive", "old": "not-found"}
     monkeypatch.setattr("cloudvip.report.status.service_states", lambda _config, _group: said)
     assert "service nginx" not in node.run("status")[1]
@@ -186,7 +188,7 @@ def test_services(node: Node, monkeypatch: pytest.MonkeyPatch) -> None:
     assert data(node)["groups"]["main"]["services"] == said
 
 
-def test_the_last_audit(node: Node) -> None:
+def test_the_age_and_result_of_the_last_audit_are_shown(node: Node) -> None:
     assert "audit" not in node.run("status")[1]
     node.mover.claim("main", 20)
     assert "audit of main: none since it was claimed" in node.run("status")[1]
@@ -200,7 +202,7 @@ def test_the_last_audit(node: Node) -> None:
 
 
 @pytest.mark.parametrize(("skew", "side"), [(400.0, "7 min behind"), (-400.0, "7 min ahead of")])
-def test_a_clock_that_is_off(node: Node, skew: float, side: str) -> None:
+def test_a_clock_skew_is_shown_with_its_direction(node: Node, skew: float, side: str) -> None:
     assert "clock" not in node.run("status")[1]
 
     node.configure(endpoint="https://127.0.0.1:9")
@@ -210,7 +212,7 @@ def test_a_clock_that_is_off(node: Node, skew: float, side: str) -> None:
     assert f"clock: {side} the cloud's" in node.run("status")[1]
 
 
-def test_a_vip_that_is_no_longer_configured_and_one_that_is_pending(node: Node) -> None:
+def test_removed_and_pending_vips_have_a_note(node: Node) -> None:
     node.mover.claim("main", 20)
     gone = node.vips.pop()
     node.configure()
@@ -224,7 +226,7 @@ def test_a_vip_that_is_no_longer_configured_and_one_that_is_pending(node: Node) 
     assert pending["NOTE"] == "404 no such object"
 
 
-def test_a_group_that_is_held_and_no_longer_configured(node: Node) -> None:
+def test_a_held_group_that_is_no_longer_configured_is_still_shown(node: Node) -> None:
     node.mover.claim("main", 20)
     node.configure(groups={})
 
@@ -237,14 +239,14 @@ def test_a_group_that_is_held_and_no_longer_configured(node: Node) -> None:
     assert node.run("audit")[0] == 0
 
 
-def test_no_token_and_a_claim_of_unknown_age(node: Node) -> None:
+def test_a_missing_token_is_shown_as_none(node: Node) -> None:
     node.configure(endpoint="https://127.0.0.1:9", metadata_url="http://127.0.0.1:9/opc/v2")
 
     assert "token: none" in node.run("status")[1].splitlines()
     assert data(node)["token_seconds_left"] is None
 
 
-def test_without_a_configuration(node: Node) -> None:
+def test_status_fails_with_a_hint_if_the_configuration_is_missing(node: Node) -> None:
     node.unconfigure()
 
     code, output, errors = node.run("status")
@@ -257,5 +259,5 @@ def test_without_a_configuration(node: Node) -> None:
 @pytest.mark.parametrize(
     ("seconds", "text"), [(0, "0 s"), (119, "119 s"), (120, "2 min"), (7199, "120 min"), (7200, "2 h"), (400000, "5 d")]
 )
-def test_a_duration_has_one_unit(seconds: float, text: str) -> None:
+def test_a_duration_is_formatted_with_a_single_unit(seconds: float, text: str) -> None:
     assert duration(seconds) == text

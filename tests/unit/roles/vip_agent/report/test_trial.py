@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A new program or configuration is tried before it counts, and what time cannot mend is not waited for."""
+"""A new program or configuration is tested before it takes effect. Permanent failures are not waited out."""
 
 import pytest
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent import trial as _trial
@@ -32,7 +32,7 @@ def test_a_setting_that_cannot_work_fails_and_is_not_waited_for(node, wrong, sai
     assert said in " ".join(lasting)
 
 
-def test_doctor_does_not_wait_for_a_certificate(node):
+def test_doctor_does_not_wait_after_a_certificate_error(node):
     node.configure(ca_bundle=None)
     began = node.clock.monotonic()
 
@@ -42,7 +42,7 @@ def test_doctor_does_not_wait_for_a_certificate(node):
     assert node.clock.monotonic() - began < 3
 
 
-def test_nor_for_a_program_that_is_missing(node, monkeypatch):
+def test_a_missing_openssl_is_a_permanent_failure(node, monkeypatch):
     monkeypatch.setattr("cloudvip.base.process._ENVIRONMENT", {"PATH": "/nowhere"})
     monkeypatch.setenv("PATH", "/nowhere")
 
@@ -53,12 +53,12 @@ def test_nor_for_a_program_that_is_missing(node, monkeypatch):
     ("wrong", "said"),
     [({"private_ip_id": "ocid1.privateip.oc1..gone"}, "its object is"), ({"mac": "02:00:00:00:00:99"}, "no interface")],
 )
-def test_each_vip_is_looked_at(node, wrong, said):
+def test_the_trial_finds_a_wrong_ocid_or_mac_address_of_any_vip(node, wrong, said):
     node.configure({"main": {"revision": "r1", "vips": [node.vips[0], {**node.vips[1], **wrong}]}})
 
     assert said in " ".join(finding.text for finding in configuration(node.mover))
 
 
 @pytest.mark.parametrize(("rc", "stdout"), [(0, ""), (1, "[]"), (0, "{}"), (139, "")])
-def test_only_a_clear_answer_passes(rc, stdout):
+def test_a_trial_with_unexpected_output_or_exit_status_fails(rc, stdout):
     assert _trial.failures({"rc": rc, "stdout": stdout, "stderr": ""}) != []

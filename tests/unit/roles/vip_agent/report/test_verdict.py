@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""`status`, `doctor`, their exit statuses and the metrics say the same, and spare the cloud."""
+"""`status`, `doctor`, their exit statuses and the metrics agree, and make few calls to the cloud."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ def ready(node: Node) -> bool:
 
 
 def answers(node: Node) -> set[bool]:
-    """Whether the node would take over, according to each that tells."""
+    """Return the set of answers that the metrics, `status` and `doctor` give to whether the node would take over."""
     metric = ready(node)
     code, output, _ = node.run("status", "--json")
     assert code == 0
@@ -46,7 +46,7 @@ BREAKS: dict[str, Callable[[Node], object]] = {
 
 
 @pytest.mark.parametrize("fault", BREAKS)
-def test_what_would_fail_a_claim_is_a_no_of_all(node: Node, fault: str) -> None:
+def test_all_reports_say_not_ready_after_a_fault_that_would_fail_a_claim(node: Node, fault: str) -> None:
     BREAKS[fault](node)
 
     assert answers(node) == {False}
@@ -56,7 +56,7 @@ def test_what_would_fail_a_claim_is_a_no_of_all(node: Node, fault: str) -> None:
     "engine",
     [EngineStatus("pacemaker", (Obstacle("this node is in standby", "end it"),)), EngineStatus("pacemaker", (), "?")],
 )
-def test_so_is_an_engine_that_would_not_choose_it(
+def test_all_reports_say_not_ready_if_the_engine_would_not_choose_the_node(
     node: Node, monkeypatch: pytest.MonkeyPatch, engine: EngineStatus
 ) -> None:
     monkeypatch.setattr("cloudvip.report.doctor.engine_status", lambda *_: engine)
@@ -64,13 +64,15 @@ def test_so_is_an_engine_that_would_not_choose_it(
     assert answers(node) == {False}
 
 
-def test_so_is_a_process_that_hangs_with_the_lock(node: Node) -> None:
+def test_all_reports_say_not_ready_while_a_process_holds_the_group_s_lock(node: Node) -> None:
     with node.state.lock("main"):
         assert answers(node) == {False}
     assert answers(node) == {True}
 
 
-def test_so_is_an_interface_without_ipv6(node: Node, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_doctor_fails_if_the_interface_of_an_ipv6_vip_has_ipv6_disabled(
+    node: Node, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     node.vips[1] = {**node.vips[1], "address": "2001:db8::4", "prefix": 64}
     node.configure()
     (tmp_path / "ens5").write_text("1\n")
@@ -117,7 +119,9 @@ def test_monitoring_asks_the_cloud_once_in_ten_minutes(node: Node) -> None:
 
 
 @pytest.mark.parametrize(("command", "refused"), [("doctor", "PUT"), ("status", "GET")])
-def test_nobody_goes_by_an_older_answer_of_the_cloud_than_a_command(node: Node, command: str, refused: str) -> None:
+def test_the_metrics_reflect_a_cloud_failure_as_soon_as_a_command_has_seen_it(
+    node: Node, command: str, refused: str
+) -> None:
     assert ready(node)
     node.lab.fault(effect="status", status=404, service="api", method=refused)
 
@@ -125,7 +129,7 @@ def test_nobody_goes_by_an_older_answer_of_the_cloud_than_a_command(node: Node, 
     assert not ready(node)
 
 
-def test_doctor_leaves_nothing_but_the_token(node: Node) -> None:
+def test_doctor_creates_no_state_file_besides_the_token(node: Node) -> None:
     node.run("token", "refresh")
     directory = Path(node.state.path("any")).parent
     before = sorted(directory.iterdir())
