@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Every role: its inputs in the argument specs, the defaults, the README and what its tasks really use."""
+"""Each role's inputs agree between its argument specs, defaults, README and tasks."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ from tests.unit.sources import parse_yaml
 
 ROOT = Path(__file__).parents[3]
 ROLES = sorted(p.name for p in ROOT.glob("roles/*"))
-# What Ansible evaluates without braces.
+# The keywords whose values Ansible evaluates as Jinja without braces.
 CONDITIONS = ("when", "until", "changed_when", "failed_when", "that")
 
 
@@ -54,13 +54,13 @@ def inputs(role: str) -> dict[str, Any]:
 
 
 def commented(role: str) -> set[str]:
-    """The inputs that the defaults only mention, as they have none."""
+    """Return the inputs that have no default, and appear in the defaults file only as comments."""
     text = (ROOT / "roles" / role / "defaults/main.yml").read_text(encoding="utf-8")
     return set(re.findall(rf"^# ({role}_\w+):", text, re.MULTILINE))
 
 
 def rendered(role: str, name: str) -> Any:
-    """A default as it is where an inventory sets nothing; None where it has to."""
+    """Render a default for an inventory that sets nothing. Returns None if the default needs other variables."""
     literals = {n: v for n, v in defaults(role).items() if not isinstance(v, str) or "{{" not in v}
     if name in literals:
         return literals[name]
@@ -91,7 +91,7 @@ def parsed(text: str) -> nodes.Template:
 
 @cache
 def published(role: str) -> set[str]:
-    """The facts and results that the role sets for whoever comes after it."""
+    """Return the names of the facts and registered results that the role sets."""
 
     def facts(value: Any) -> Iterator[str]:
         for item in value if isinstance(value, list) else value.values() if isinstance(value, dict) else ():
@@ -105,9 +105,9 @@ def published(role: str) -> set[str]:
 
 
 def used(role: str, entry: str, *, optional: bool) -> set[str]:
-    """The inputs that an entry point comes to evaluate: in its tasks and templates, and in what their variables are.
+    """Return the inputs that an entry point evaluates, in its tasks and templates or through other variables.
 
-    Those are optional that it reads only through the filter `default`.
+    An input is optional if it is read only through the filter `default`.
     """
     folder = ROOT / "roles" / role
     variables: dict[str, list[Any]] = {}
@@ -156,7 +156,7 @@ def test_every_input_is_in_the_specs_and_in_the_defaults(role: str) -> None:
 
 
 @pytest.mark.parametrize("role", ROLES)
-def test_the_defaults_are_those_of_the_specs(role: str) -> None:
+def test_the_role_defaults_match_the_argument_specs(role: str) -> None:
     assert {name: rendered(role, name) for name in defaults(role)} == {
         name: inputs(role)[name].get("default") for name in defaults(role)
     }
@@ -168,13 +168,13 @@ def test_an_input_is_the_same_at_all_entry_points(role: str) -> None:
 
 
 @pytest.mark.parametrize(("role", "entry"), ENTRIES)
-def test_an_entry_point_declares_what_it_uses(role: str, entry: str) -> None:
-    """It may omit an optional one: Ansible insists on a value for what is declared, and not every caller has one."""
+def test_an_entry_point_declares_every_input_that_it_uses(role: str, entry: str) -> None:
+    """Optional inputs may be omitted: Ansible evaluates every declared input, and not every caller can supply it."""
     assert used(role, entry, optional=False) <= set(specs(role)[entry])
 
 
 def test_every_input_is_used() -> None:
-    """By a task or a template, by an action that reads it by its name, or as a row of the table of settings."""
+    """An input is used by a task, a template, an action that reads it by name, or a row of the settings table."""
     python = "".join(path.read_text(encoding="utf-8") for path in ROOT.glob("plugins/**/*.py"))
     read = {*re.findall(r'(?:inputs|variable)\("(\w+)"\)', python), *(f"node_{name}" for name in TABLE)}
 
@@ -183,8 +183,8 @@ def test_every_input_is_used() -> None:
 
 
 @pytest.mark.parametrize("role", ROLES)
-def test_a_switch_may_be_given_as_text(role: str) -> None:
-    """As extra variables and inventories in INI have it: `false` is a text that is not empty."""
+def test_every_boolean_input_is_read_through_the_bool_filter(role: str) -> None:
+    """Extra variables and INI inventories give the string `false`, which is true without the filter."""
     switches = {name for name, option in inputs(role).items() if option["type"] == "bool"}
     for path in (ROOT / "roles" / role / "tasks").iterdir():
         for text in templates(load(path)):
@@ -195,7 +195,7 @@ def test_a_switch_may_be_given_as_text(role: str) -> None:
 
 
 def meant(name: str, entry: str) -> Iterable[str]:
-    """The roles that a playbook plays by this name, which may be a template for that of the cloud or the engine."""
+    """Return the roles that a role name in a playbook can mean. It may be a template for the cloud or the engine."""
     if name.isidentifier():
         return [name]
     if "preflight_entry" in name:
@@ -211,7 +211,7 @@ def meant(name: str, entry: str) -> Iterable[str]:
     return [cloud.role for cloud in CLOUDS.values() if getattr(cloud, flag)]
 
 
-def test_what_is_played_is_an_entry_point_with_a_specification() -> None:
+def test_every_included_entry_point_has_an_argument_spec() -> None:
     played = {
         (role, entry or "main")
         for path in [*ROOT.glob("playbooks/**/*.yml"), *ROOT.glob("roles/*/tasks/*.yml")]
@@ -241,8 +241,8 @@ def test_the_example_of_the_readme_uses_inputs_that_exist(role: str) -> None:
 
 
 @pytest.mark.parametrize("role", ["pacemaker", "keepalived"])
-def test_an_engine_has_the_profile_that_the_model_has_understood(role: str) -> None:
-    """The inventory may write it as FAST."""
+def test_an_engine_role_takes_its_profile_from_the_normalized_model(role: str) -> None:
+    """The inventory may spell the profile in upper case."""
     profile = NativeEnvironment(undefined=StrictUndefined).from_string(defaults(role)[f"{role}_profile"])
 
     assert profile.render({f"{role}_model": {"profile": "fast"}, "cloudvip_profile": "FAST"}) == "fast"

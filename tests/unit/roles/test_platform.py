@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the roles call things on each platform."""
+"""The names of packages, services and repositories that the roles use on each platform."""
 
 import pytest
 from ansible_collections.cloudvip.ha.plugins.filter.cluster import for_platform
@@ -19,7 +19,7 @@ def called(role, table, platform):
     return for_platform(parse_yaml(text)[f"__{role}_{table}_by_platform"], facts)
 
 
-def test_debian_has_its_own_names():
+def test_debian_has_its_own_package_and_service_names():
     assert called("node", "base_packages", DEBIAN) == ["ca-certificates", "iproute2", "openssl", "procps"]
     assert called("node", "time_service", DEBIAN) == "chrony.service"
     assert "pacemaker-cli-utils" in called("pacemaker", "packages", DEBIAN)
@@ -27,7 +27,7 @@ def test_debian_has_its_own_names():
     assert called("pacemaker", "shells", DEBIAN) == ["pcs", "crmsh"]
 
 
-def test_ubuntu_differs_from_debian_in_the_packages_of_the_agents():
+def test_ubuntu_differs_from_debian_in_the_packages_of_the_resource_agents():
     debian, ubuntu = (called("pacemaker", "packages", platform) for platform in (DEBIAN, UBUNTU))
 
     assert [name.replace("resource-agents", "resource-agents-base") for name in debian] == ubuntu
@@ -35,7 +35,7 @@ def test_ubuntu_differs_from_debian_in_the_packages_of_the_agents():
 
 
 @pytest.mark.parametrize("platform", ENTERPRISE)
-def test_enterprise_linux_has_others(platform):
+def test_enterprise_linux_has_its_own_package_and_service_names(platform):
     assert called("node", "base_packages", platform) == ["ca-certificates", "iproute", "openssl", "procps-ng"]
     assert called("node", "time_service", platform) == "chronyd.service"
     assert called("pacemaker", "shells", platform) == ["pcs"]
@@ -49,12 +49,12 @@ def test_the_repository_of_the_cluster_packages_is_enabled(major):
 
     assert repositories("OracleLinux") == [f"ol{major}_addons"]
     assert repositories("AlmaLinux") == repositories("Rocky") == ["ha" if major == "8" else "highavailability"]
-    # By a subscription, which is for its owner to arrange.
+    # On RHEL, the repository needs a subscription, which the user has to enable.
     assert repositories("RedHat") == []
 
 
 @pytest.mark.parametrize("platform", [DEBIAN, *ENTERPRISE])
-def test_the_program_runs_with_the_python_of_the_platform(platform):
+def test_the_agent_runs_with_the_python_of_the_platform(platform):
     expected = "/usr/libexec/platform-python" if platform[2] == "8" else "/usr/bin/python3"
 
     assert called("vip_agent", "python", platform) == expected

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""No task of a role changes a node unless the node's record learns of it."""
+"""Every change that a role's tasks make on a node is entered in the node's record, so that removal can undo it."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ HARMLESS = {
     "apt", "assert", "async_status", "debug", "fail", "import_role", "import_tasks", "include_role", "include_tasks",
     "include_vars", "meta", "package", "pause", "set_fact", "setup", "slurp", "stat", "wait_for", "find",
 }  # fmt: skip
-# The option that names what a module leaves, and the options of cloudvip.ha.record that may note it.
+# For each module: the option that names the object it creates, and the options of cloudvip.ha.record that can list it.
 PATHS = ("files", "trees", "contents")
 LEAVES = {
     "copy": ("dest", PATHS),
@@ -53,7 +53,7 @@ def tasks(value: Any) -> Iterator[tuple[str, str, dict[str, Any]]]:
             yield from (found for part in ("block", "rescue", "always") for found in tasks(task.get(part)))
             for module in (key for key in task if "." in key):
                 options = task[module] if isinstance(task[module], dict) else {}
-                # A loop stands for the list that it goes through.
+                # If the name is the loop variable, use the looped list as the name.
                 item = f"{{{{ {task.get('loop_control', {}).get('loop_var')} }}}}"
                 is_list = options.get("name") == item and isinstance(task["loop"], str)
                 yield task["name"], module, {**options, "name": task["loop"]} if is_list else options
@@ -65,7 +65,7 @@ def of_role(role: str) -> list[tuple[str, str, dict[str, Any]]]:
 
 
 def expanded(role: str, text: str) -> PurePosixPath:
-    """A path with the role's own variables in their places, as far as they begin it."""
+    """Return a path with the role's variables at its beginning replaced by their values."""
     variables = parse_yaml((ROOT / f"roles/{role}/vars/main.yml").read_text())
     while (first := re.match(r"{{ (\w+)(\.dest)?( \| dirname)? }}", text)) and first[1] in variables:
         value = variables[first[1]]["dest"] if first[2] else variables[first[1]]
@@ -76,7 +76,7 @@ def expanded(role: str, text: str) -> PurePosixPath:
 
 
 def is_in_a_noted_list(role: str, name: str, notes: list[dict[str, Any]]) -> bool:
-    """Whether a note names a unit or a user, or a variable of the role that does."""
+    """Return whether a record task lists a unit or user, directly or through a variable of the role."""
     variables = parse_yaml((ROOT / f"roles/{role}/vars/main.yml").read_text())
     noted = str([note.get(kind) for note in notes for kind in ("units", "report_only_units", "users")])
     return name.strip("{ }") in noted + str([value for variable, value in variables.items() if variable in noted])
@@ -92,11 +92,11 @@ def left_by(module: str, options: dict[str, Any]) -> list[str]:
 
 
 @pytest.mark.parametrize("role", ROLES)
-def test_the_module_files_records_what_a_role_writes(role: str) -> None:
+def test_every_task_that_writes_files_names_its_role_as_the_record(role: str) -> None:
     unrecorded = [
         name
         for name, module, options in of_role(role)
-        # A candidate is tried beside what is in force, and deleted in the same run.
+        # A candidate file is only tested next to the active one, and is deleted in the same run.
         if module in ("cloudvip.ha.files", "cloudvip.ha.templates")
         and options.get("record") != role
         and "candidate" not in name
@@ -106,7 +106,7 @@ def test_the_module_files_records_what_a_role_writes(role: str) -> None:
 
 
 @pytest.mark.parametrize("role", ROLES)
-def test_all_else_that_a_role_leaves_on_a_node_is_noted(role: str) -> None:
+def test_changes_made_with_other_modules_are_entered_in_the_record(role: str) -> None:
     notes = [options for _, module, options in of_role(role) if module == "cloudvip.ha.record"]
     unnoted = []
     for name, module, options in of_role(role):

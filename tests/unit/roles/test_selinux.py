@@ -10,11 +10,11 @@ ROOT = Path(__file__).parents[3]
 LIB = ROOT / "roles/vip_agent/files/lib"
 
 
-def test_conntrackd_starts_through_env_because_its_own_domain_may_not_use_our_ports():
+def test_conntrackd_starts_through_env_because_its_selinux_domain_may_not_use_our_ports():
     assert "\nExecStart=/usr/bin/env " in (ROOT / "templates/router/cloudvip-conntrackd@.service.j2").read_text()
 
 
-def test_pacemaker_s_agents_run_neither_nft_nor_conntrackd_which_would_be_confined():
+def test_pacemaker_s_agents_run_neither_nft_nor_conntrackd_which_selinux_would_confine():
     imports = ImportGraph(LIB / "cloudvip").imports
     reached = [f"cloudvip.engines.pacemaker.{agent}" for agent in ("ocf", "unit", "fence")]
     for module in reached:

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The firewall's policies: peers only, what the engines need only, and forwarding for routers only."""
+"""firewalld's policies open only the engines' ports, only to peers, and allow forwarding only on routers."""
 
 from __future__ import annotations
 
@@ -58,7 +58,7 @@ def rendered(name: str, router: bool = True, engines: tuple[str, ...] = ("pacema
         (("keepalived", "pacemaker"), [COROSYNC, VRRP]),
     ],
 )
-def test_what_the_engine_needs_is_open_to_the_peers_only(
+def test_the_ports_of_the_engine_are_open_only_to_the_peers(
     engines: tuple[str, ...], needed: list[tuple[str, dict[str, str]]]
 ) -> None:
     rules = list(rendered("cloudvip-peers", engines=engines).iterfind("rule"))
@@ -79,7 +79,9 @@ def test_what_the_engine_needs_is_open_to_the_peers_only(
         ("pacemaker", ["failed", "unknown"], ["pacemaker"]),
     ],
 )
-def test_an_engine_that_still_runs_is_not_shut_out(engine: str, running: list[str], engines: list[str]) -> None:
+def test_the_ports_of_a_previous_engine_stay_open_while_it_runs(
+    engine: str, running: list[str], engines: list[str]
+) -> None:
     found = planned(engine, dict(zip(("corosync.service", "keepalived.service"), running, strict=True)))
 
     assert {s["protocol"] for s in found["services"]} == {ENGINES[name].traffic[0].protocol for name in engines}
@@ -90,7 +92,9 @@ def test_an_engine_that_still_runs_is_not_shut_out(engine: str, running: list[st
     ("engine", "password", "opened"),
     [("pacemaker", "", ["udp"]), ("pacemaker", 123456, ["udp", "tcp"]), ("keepalived", "secret", ["vrrp"])],
 )
-def test_pcs_has_its_port_where_it_may_command_the_nodes(engine: str, password: object, opened: list[str]) -> None:
+def test_the_port_of_pcs_is_open_only_with_pacemaker_and_a_pcs_password(
+    engine: str, password: object, opened: list[str]
+) -> None:
     environment = NativeEnvironment(undefined=StrictUndefined)
     default = yaml.safe_load((ROLE / "defaults/main.yml").read_text(encoding="utf-8"))["firewall_pcs"]
 
@@ -115,7 +119,7 @@ def test_only_a_router_forwards(router: bool, rules: list[str]) -> None:
     policy = rendered("cloudvip-forward", router)
 
     assert rich_rules(ET.tostring(policy, "unicode")) == rules
-    # What firewalld can change while it runs: the rules of a policy, and neither its target nor its priority.
+    # At runtime, firewalld can change the rules of a policy, but neither its target nor its priority.
     assert policy.attrib == rendered("cloudvip-forward", not router).attrib
     assert (policy.attrib["target"], int(policy.attrib["priority"]) < 0) == ("CONTINUE", True)
 
@@ -161,7 +165,7 @@ def test_a_port_of_a_vip_is_a_rich_rule_as_firewall_cmd_lists_it() -> None:
     ("family", "version", "is_after"),
     [("RedHat", "9", True), ("Debian", "22", True), ("RedHat", "8", False), ("Debian", "11", False)],
 )
-def test_ports_come_after_the_zones_unless_these_end_with_their_target(family, version, is_after) -> None:
+def test_vip_ports_have_a_priority_after_the_zones_except_on_older_platforms(family, version, is_after) -> None:
     assert (ports_priority({"os_family": family, "distribution_major_version": version}) > 0) is is_after
 
 
@@ -174,7 +178,7 @@ def test_only_our_ports_are_removed_from_the_fallback_policy() -> None:
     ]
 
 
-def test_a_port_that_somebody_has_made_permanent_in_the_fallback_policy_is_removed_there() -> None:
+def test_a_vip_port_saved_permanently_in_the_fallback_policy_is_removed() -> None:
     saved = """<policy><rule family="ipv6"><icmp-type name="redirect"/><accept/></rule>
       <rule family="ipv6" priority="25847"><source address="::/0"/><destination address="2001:db8::50"/>
       <port port="80-81" protocol="tcp"/><accept/></rule></policy>"""
@@ -184,7 +188,7 @@ def test_a_port_that_somebody_has_made_permanent_in_the_fallback_policy_is_remov
     ]
 
 
-def test_a_cluster_without_ports_stores_what_older_versions_stored() -> None:
+def test_a_cluster_without_vip_ports_stores_the_same_format_as_older_versions() -> None:
     stored = planned("pacemaker", {})["opening"]
 
     again = planned("pacemaker", {}, kept=active_opening(json.dumps(stored), {}, "n1"))

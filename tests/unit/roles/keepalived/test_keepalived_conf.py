@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What keepalived and systemd are told."""
+"""The rendered keepalived.conf and the systemd units of the role `keepalived`."""
 
 from __future__ import annotations
 
@@ -71,7 +71,7 @@ def written(
 
 
 def conf(wanted: Block, **options: Any) -> Block:
-    """keepalived.conf as blocks: what a word says, and the blocks by their first line."""
+    """Parse the rendered keepalived.conf into nested dictionaries, keyed by keyword or by a block's first line."""
     text = written(wanted, **options)
     lines = [line.strip() for line in text.splitlines()]
     top: Block = {}
@@ -98,35 +98,33 @@ def main(wanted: Block | None = None, **options: Any) -> Block:
 
 @pytest.mark.parametrize(("profile", "seconds"), [("fast", 0.5), ("balanced", 1.2), ("tolerant", 20)])
 @pytest.mark.parametrize("known", [KEYWORDS, []])
-def test_a_silent_master_is_given_up_after_the_time_of_the_profile(
-    profile: str, seconds: float, known: list[str]
-) -> None:
+def test_the_master_down_interval_matches_the_profile(profile: str, seconds: float, known: list[str]) -> None:
     found = main(profile=profile, known=known)
 
     silence = float(found["advert_int"]) * int(found.get("down_timer_adverts", 3))
     assert seconds <= round(silence, 6) < seconds + 0.03
 
 
-def test_nobody_is_born_master_and_a_group_stays_where_it_is() -> None:
+def test_every_instance_starts_as_backup_and_does_not_preempt() -> None:
     found = [main(node=node) for node in NODES]
 
     assert {instance["state"] for instance in found} == {"BACKUP"}
     assert all("nopreempt" in instance and "preempt_delay" not in instance for instance in found)
 
 
-def test_a_preferred_node_takes_its_group_back_if_it_is_told_to() -> None:
+def test_preempt_delay_replaces_nopreempt() -> None:
     found = main(preempt_delay=300)
 
     assert found["preempt_delay"] == "300"
     assert "nopreempt" not in found
 
 
-def test_a_release_gets_only_what_it_knows() -> None:
+def test_keywords_that_the_installed_keepalived_lacks_are_omitted() -> None:
     assert main().keys() >= set(KEYWORDS)
     assert not main(known=[]).keys() & set(KEYWORDS)
 
 
-def test_the_only_address_of_an_instance_is_its_marker() -> None:
+def test_the_only_virtual_address_of_an_instance_is_its_marker_on_loopback() -> None:
     found = conf(model())
 
     assert {name: list(block["virtual_ipaddress"].items()) for name, block in found.items() if "instance" in name} == {
@@ -136,7 +134,7 @@ def test_the_only_address_of_an_instance_is_its_marker() -> None:
     assert found["vrrp_instance main"]["virtual_router_id"] == "77"
 
 
-def test_only_the_other_nodes_are_spoken_to_and_heard() -> None:
+def test_adverts_are_exchanged_by_unicast_with_the_other_nodes_only() -> None:
     found = conf(model(), node="vr2")
 
     assert list(found["vrrp_instance main"]["unicast_peer"]) == ["10.0.0.11", "10.0.0.13"]
@@ -145,23 +143,23 @@ def test_only_the_other_nodes_are_spoken_to_and_heard() -> None:
     assert found["global_defs"]["vrrp_version"] == "3"
 
 
-def test_what_becomes_of_an_instance_is_written_where_the_consumer_reads() -> None:
+def test_state_changes_are_written_to_the_fifo_of_the_consumer() -> None:
     assert conf(model())["global_defs"]["vrrp_notify_fifo"] == "/run/cloudvip/vrrp.fifo"
 
 
-def test_a_node_that_lacks_an_interface_holds_nothing() -> None:
+def test_an_instance_tracks_the_vip_interfaces_other_than_its_own() -> None:
     assert list(main()["track_interface"]) == ["$mac_020017000005"]
     assert "track_interface" not in main(model(interfaces=("ens3",)))
 
 
-def test_interfaces_are_known_by_what_stays_when_the_kernel_renames_them() -> None:
+def test_interfaces_are_identified_by_ip_or_mac_address_to_survive_a_rename() -> None:
     found = conf(model())
 
     assert list(found) >= ["$address_10_0_0_11=ens3", "$mac_020017000005=ens5", "include /run/cloudvip/interfaces.conf"]
     assert found["vrrp_instance main"]["interface"] == "$address_10_0_0_11"
 
 
-def test_a_node_that_fails_a_check_holds_nothing() -> None:
+def test_every_instance_tracks_a_script_for_each_health_check() -> None:
     found = conf(model(CHECK))
 
     assert found["vrrp_script web"] == {
@@ -178,27 +176,27 @@ def test_a_node_that_fails_a_check_holds_nothing() -> None:
     )
 
 
-def test_a_node_without_the_consumer_holds_nothing() -> None:
+def test_every_instance_tracks_whether_the_fifo_consumer_is_running() -> None:
     script = conf(model())["vrrp_script cloudvip_consumer"]["script"]
 
     assert script == '"/usr/bin/env systemctl is-active --quiet cloudvip-vrrp.service"'
     assert list(main()["track_script"]) == ["cloudvip_consumer"]
 
 
-def test_a_slow_consumer_gets_the_time_of_the_profile() -> None:
+def test_the_consumer_s_track_script_and_watchdog_use_the_timeout_of_the_profile() -> None:
     check = conf(model())["vrrp_script cloudvip_consumer"]
 
     assert int(check["timeout"]) == int(check["interval"]) * int(check["fall"]) == 30
     assert settings("cloudvip-vrrp.service.j2")["WatchdogSec"] == ["30"]
 
 
-def test_checks_run_without_rights() -> None:
+def test_check_scripts_run_as_an_unprivileged_user() -> None:
     assert conf(model(CHECK))["global_defs"].keys() >= {"enable_script_security"}
     assert conf(model(CHECK))["global_defs"]["script_user"] == "keepalived_script"
 
 
 def settings(name: str, **extra: object) -> dict[str, list[str]]:
-    """What a unit says, each setting with all that it is set to."""
+    """Render a unit, and return the list of values of each setting."""
     found: dict[str, list[str]] = {}
     for line in template(name, keepalived_model={**model(), **extra}, inventory_hostname="vr1").splitlines():
         key, separator, value = line.partition("=")
@@ -207,7 +205,7 @@ def settings(name: str, **extra: object) -> dict[str, list[str]]:
     return found
 
 
-def test_a_consumer_that_ends_is_started_again_and_takes_keepalived_along_in_nothing() -> None:
+def test_the_consumer_is_always_restarted_and_its_exit_does_not_stop_keepalived() -> None:
     unit, keepalived = settings("cloudvip-vrrp.service.j2"), settings("cloudvip.conf.j2")
 
     assert (unit["Restart"], unit["StartLimitIntervalSec"]) == (["always"], ["0"])
@@ -215,14 +213,14 @@ def test_a_consumer_that_ends_is_started_again_and_takes_keepalived_along_in_not
     assert not keepalived.keys() & {"Requires", "BindsTo", "PartOf", "Requisite"}
 
 
-def test_keepalived_does_not_start_without_a_consumer_and_does_not_stay_away() -> None:
+def test_keepalived_starts_only_with_the_consumer_and_is_always_restarted() -> None:
     keepalived = settings("cloudvip.conf.j2")
 
     assert "cloudvip-vrrp.service" in keepalived["ExecStartPre"]
     assert (keepalived["Restart"], keepalived["StartLimitIntervalSec"]) == (["always"], ["0"])
 
 
-def test_a_keepalived_that_may_not_raise_limits_sets_none_that_a_reload_would_make_deadly() -> None:
+def test_the_unit_s_rttime_limit_is_below_keepalived_s_own_so_that_a_reload_cannot_get_it_killed() -> None:
     soft, hard = settings("cloudvip.conf.j2")["LimitRTTIME"][0].split(":")
 
     assert (soft, hard) == ("500ms", "1s")
@@ -237,7 +235,7 @@ def test_keepalived_2_2_8_keeps_the_track_files_and_is_not_reloaded_during_its_s
     assert "/run/cloudvip/vrrp-reloadable" in " ".join(unit["ExecReload"][: unit["ExecReload"].index("-HUP")])
 
 
-def test_the_consumer_may_change_and_probe_addresses_and_nothing_else() -> None:
+def test_the_consumer_has_only_network_capabilities_and_a_read_only_file_system() -> None:
     unit = settings("cloudvip-vrrp.service.j2")
 
     assert unit["CapabilityBoundingSet"] == ["CAP_NET_ADMIN", "CAP_NET_RAW"]

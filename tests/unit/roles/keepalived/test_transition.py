@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The reloads in which keepalived gets other groups, played on a model of VRRP with the worst order of the nodes."""
+"""Reloads that change keepalived's groups keep each VIP on its node, simulated for every order of the nodes."""
 
 from __future__ import annotations
 

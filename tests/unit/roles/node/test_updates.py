@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What automatic updates are told to leave alone, read as needrestart and apt read it."""
+"""The configuration that excludes the engines from automatic updates, parsed as needrestart and apt parse it."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from jinja2 import Environment
 
 from tests.unit.interpreter import ROOT
 
-# As needrestart decides: the first expression that fits a unit says whether it is restarted.
+# The logic of needrestart: the first pattern that matches a unit decides whether it is restarted.
 RESTARTED = """
 our %nrconf = (override_rc => {qr(^dbus) => 0});
 do $ARGV[0]; die $@ if $@;
@@ -39,7 +39,7 @@ def written(folder, name):
         ("corosync-qnetd.service", True),
     ],
 )
-def test_needrestart_leaves_the_engines_alone_and_nothing_else(unit: str, restarted: bool, tmp_path) -> None:
+def test_needrestart_excludes_the_engines_and_no_other_unit(unit: str, restarted: bool, tmp_path) -> None:
     path = written(tmp_path, "needrestart.conf")
 
     done = subprocess.run(["perl", "-e", RESTARTED, str(path), unit], check=False, capture_output=True, text=True)

@@ -32,7 +32,7 @@ def source(distribution: str, major: str, **given: Any) -> tuple[str, str]:
 
 
 @pytest.mark.parametrize("major", ["8", "9"])
-def test_the_package_of_the_distribution_is_for_those_who_name_no_wheels(major: str) -> None:
+def test_oracle_linux_uses_its_package_unless_wheels_or_a_python_are_configured(major: str) -> None:
     assert source("OracleLinux", major) == ("package", "/usr/bin/oci")
     for given in ({"wheel_dir": "/tmp"}, {"has_index": True}, {"python": "/usr/bin/python3.11"}):
         assert source("OracleLinux", major, **given) == WHEELS

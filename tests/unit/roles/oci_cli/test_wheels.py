@@ -23,14 +23,14 @@ def listed() -> list[Requirement]:
     return [Requirement(found["pin"]) for found in PIN.finditer(WHEELS.read_text(encoding="utf-8"))]
 
 
-def test_nothing_is_in_the_list_but_pins_with_hashes() -> None:
+def test_the_list_has_only_pinned_versions_with_hashes() -> None:
     rest = PIN.sub("", WHEELS.read_text(encoding="utf-8"))
 
     assert [line for line in rest.splitlines() if not line.startswith("#")] == []
     assert all(str(r.specifier).startswith("==") for r in listed())
 
 
-def test_the_role_takes_the_nodes_that_the_list_is_made_for() -> None:
+def test_the_role_supports_the_pythons_and_architectures_of_the_list() -> None:
     constants = yaml.safe_load((ROLE / "vars/main.yml").read_text(encoding="utf-8"))
 
     assert constants["__oci_cli_pythons"] == [f"cpython {python.rpartition('.')[0]}" for python in PYTHONS]
@@ -38,7 +38,7 @@ def test_the_role_takes_the_nodes_that_the_list_is_made_for() -> None:
 
 
 def package(*wheels: str, marker: str = "") -> dict[str, Any]:
-    """A package as uv resolves it, whose wheels have their number as hash."""
+    """Return a package as uv resolves it. The hash of each wheel is its index."""
     files = [{"url": f"https://example.org/{w}", "hashes": {"sha256": str(n)}} for n, w in enumerate(wheels)]
     return {"name": "example", "version": "1.0", "wheels": files} | ({"marker": marker} if marker else {})
 

@@ -53,7 +53,7 @@ def value(text: str, key: str) -> int:
 
 
 @pytest.mark.parametrize("profile", PROFILES)
-def test_two_nodes_agree_faster_than_the_token(profile: str) -> None:
+def test_with_two_nodes_the_consensus_timeout_is_below_the_token_timeout(profile: str) -> None:
     text = rendered(2, profile)
 
     # Longer than the join timeout of 50 ms and shorter than the token is what corosync.conf(5) calls safe.
@@ -62,7 +62,7 @@ def test_two_nodes_agree_faster_than_the_token(profile: str) -> None:
 
 
 @pytest.mark.parametrize("profile", PROFILES)
-def test_two_nodes_leave_a_quorum_device_time_to_decide(profile: str) -> None:
+def test_a_quorum_device_shortens_the_consensus_timeout_of_two_nodes(profile: str) -> None:
     alone, text = rendered(2, profile), rendered(2, profile, "witness")
 
     assert 50 < value(text, "consensus") <= value(alone, "consensus") - 150
@@ -70,7 +70,7 @@ def test_two_nodes_leave_a_quorum_device_time_to_decide(profile: str) -> None:
 
 @pytest.mark.parametrize("nodes", [3, 16])
 @pytest.mark.parametrize("profile", PROFILES)
-def test_more_nodes_need_a_consensus_above_the_token(profile: str, nodes: int) -> None:
+def test_with_three_or_more_nodes_the_consensus_timeout_exceeds_the_token_timeout(profile: str, nodes: int) -> None:
     text = rendered(nodes, profile)
 
     assert value(text, "consensus") >= 1.2 * value(text, "token")
@@ -79,7 +79,7 @@ def test_more_nodes_need_a_consensus_above_the_token(profile: str, nodes: int) -
 
 @pytest.mark.parametrize("profile", PROFILES)
 @pytest.mark.parametrize(("nodes", "tokens"), [(2, 2), (3, 0.5), (8, 0.5)])
-def test_the_pings_follow_the_token(profile: str, nodes: int, tokens: float) -> None:
+def test_the_knet_ping_timers_scale_with_the_token_timeout(profile: str, nodes: int, tokens: float) -> None:
     text = rendered(nodes, profile)
 
     assert value(text, "knet_ping_interval") * 4 == value(text, "token")
@@ -112,10 +112,10 @@ def test_each_node_has_its_name_address_and_number() -> None:
 
 
 @pytest.mark.parametrize(("profile", "timeout"), [("fast", 1250), ("balanced", 2000), ("tolerant", 10000)])
-def test_a_quorum_device_gives_a_silent_node_up_when_the_others_do(profile: str, timeout: int) -> None:
+def test_the_timeout_of_the_quorum_device_follows_the_profile(profile: str, timeout: int) -> None:
     text = rendered(2, profile, "qd1")
 
-    # Corosync does not start with both.
+    # Corosync does not start with both two_node and a quorum device.
     assert "two_node" not in text
     assert (value(text, "expected_votes"), value(text, "wait_for_all")) == (3, 1)
     assert value(text, "timeout") == timeout
@@ -123,7 +123,7 @@ def test_a_quorum_device_gives_a_silent_node_up_when_the_others_do(profile: str,
     assert text.count("{") == text.count("}")
 
 
-def test_half_of_four_nodes_and_the_device_may_start() -> None:
+def test_four_nodes_with_a_quorum_device_do_not_wait_for_all() -> None:
     assert "wait_for_all" not in rendered(4, "fast", "qd1")
 
 

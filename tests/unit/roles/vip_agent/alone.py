@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Run a program in a process of its own. That of the tests also has the modules, files and memory of other tests."""
+"""Run Python code in a fresh process, without the modules, open files and memory of other tests."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ PACKAGE = Path(__file__).parents[4] / "roles" / "vip_agent" / "files" / "lib" / 
 
 
 def run_alone(program: str, *arguments: str) -> str:
-    """What `program` prints, errors included. It has `sys`, and can import the node's program."""
+    """Return the stdout and stderr of `program`, which has `sys` imported and can import the agent."""
     program = f"import sys\nsys.path.insert(0, {str(PACKAGE.parent)!r})\n{program}"
     done = subprocess.run(
         [sys.executable, "-IS", "-c", program, *arguments],

@@ -27,7 +27,7 @@ def script(name: str, command: str, **other: Any) -> dict[str, Any]:
 
 
 def exists(name: str, file: Path, **other: Any) -> dict[str, Any]:
-    """A check that passes as long as a file is there."""
+    """Return a check that passes while `file` exists."""
     return script(name, f"/usr/bin/test -e {file}", **other)
 
 

@@ -26,7 +26,11 @@ def context(name: str) -> str:
 
 
 class SELinux:
-    """labels, defaults: the present and the default type of files that are not etc_t. restorecons: how often it ran."""
+    """A fake SELinux policy.
+
+    `labels` and `defaults` hold the current and the default type of each file that is not etc_t. `restorecons` counts
+    the runs of restorecon.
+    """
 
     def __init__(self, directory: Path, monkeypatch: pytest.MonkeyPatch) -> None:
         self.directory = directory

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The mover with everything around it replaced."""
+"""Fixtures for the agent's tests: a real Mover with a fake clock, log and network, and an emulated cloud."""
 
 from __future__ import annotations
 
@@ -34,7 +34,7 @@ from tests.unit.roles.vip_agent.tapped import TappedCloud
 
 @pytest.fixture(autouse=True)
 def engine(monkeypatch: pytest.MonkeyPatch) -> None:
-    """An engine that would have the node take over, whatever runs on this machine."""
+    """Make doctor see a healthy engine, whatever runs on this machine."""
     monkeypatch.setattr("cloudvip.report.doctor.engine_status", lambda *_: EngineStatus("pacemaker"))
 
 
@@ -77,14 +77,14 @@ def no_pings(monkeypatch: pytest.MonkeyPatch) -> None:
 
 @pytest.fixture(autouse=True)
 def after_fencing(monkeypatch: pytest.MonkeyPatch) -> list[Callable[[], object]]:
-    """What the fence agent leaves to a process of its own."""
+    """Collect the functions that the fence agent would run in a detached process."""
     left: list[Callable[[], object]] = []
     monkeypatch.setattr("cloudvip.core.fencing.detach", left.append, raising=False)
     return left
 
 
 class Bench:
-    """A node: its mover and what surrounds it."""
+    """A test bench for one node: a real Mover, with a fake clock, log and `ip`, and an emulated cloud."""
 
     def __init__(self, directory: Path, cloud: TappedCloud) -> None:
         self.cloud = cloud
@@ -111,18 +111,18 @@ class Bench:
         self.config_file.write_text(json.dumps({**json.loads(self.config_file.read_text()), **settings}))
 
     def regroup(self, groups: dict[str, list[dict[str, Any]]], **settings: Any) -> None:
-        """Give the VIPs of `main` these groups, as a run does before it tells the engine. Keeps the other settings."""
+        """Split the VIPs of `main` into these groups in the configuration, as a run does before the engine knows."""
         left = [vip["address"] for name, vips in groups.items() if name != "main" for vip in vips]
         written = {name: {"revision": f"{name}{len(vips)}", "vips": vips} for name, vips in groups.items()}
         self.amend(groups=written, former_groups={"main": left}, **settings)
 
     def lose(self, *vips: dict[str, Any]) -> None:
-        """Have somebody else take VIPs."""
+        """Move VIPs to another node's VNIC in the cloud."""
         for lost in vips:
             self.cloud.move(lost, OTHER_VNIC)
 
     def audits(self, count: int) -> list[Outcome]:
-        """What the audits say that the cluster asks for, one a minute."""
+        """Run `count` audits, about one a minute, and return their outcomes."""
         outcomes = []
         for _ in range(count):
             self.clock.sleep(57)
@@ -159,7 +159,7 @@ def made(arguments: tuple[str, ...]) -> Iterator[bytes]:
 
 @pytest.fixture(autouse=True)
 def keys_of_tokens(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Have each token's key again after two others: to make one takes longer than most tests."""
+    """Cycle through three cached token keys, because generating a key takes longer than most tests."""
 
     def run(arguments: list[str], data: bytes = b"") -> bytes:
         return next(made(tuple(arguments))) if arguments[0] == "genpkey" else run_openssl(arguments, data)
@@ -196,7 +196,7 @@ def cloud(reachable: Running, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -
     monkeypatch.setattr(reachable.authenticator, "clock", tapped.now)
     monkeypatch.setattr("cloudvip.base.transport.Endpoint.call", lambda *arguments: tapped.send(*arguments))
     yield tapped
-    # Without it, the threads that the test leaves behind cannot reach the cloud of the next one.
+    # Without the CA file, threads that this test leaves running cannot reach the cloud during the next test.
     tapped.ca_file.unlink()
 
 
@@ -249,7 +249,7 @@ def served(topology: Topology, keys: Path) -> Iterator[Running]:
 
 @pytest.fixture
 def lab(reachable: Running) -> Running:
-    """The lab's cloud with the objects of the VIPs; nobody has been allowed anything."""
+    """The emulated OCI with the VIPs' private IPs reserved, and without any policy."""
     reachable.reset()
     reserve(reachable)
     return reachable
@@ -264,7 +264,7 @@ def node(lab: Running, tmp_path: Path) -> Node:
 
 @pytest.fixture
 def router(node: Node, monkeypatch: pytest.MonkeyPatch) -> Node:
-    """That node as a router. Doctor skips its kernel's forwarding, which would be this machine's."""
+    """The fixture `node` as a router. Doctor skips the forwarding test, which would examine this machine's kernel."""
     monkeypatch.setattr("cloudvip.report.doctor.forwarding._partners", lambda *_: {})
     node.become_router()
     return node

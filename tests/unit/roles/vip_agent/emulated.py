@@ -26,7 +26,7 @@ VNIC = ("VNIC_READ", "VNIC_ASSIGN", "VNIC_UNASSIGN")
 
 
 def allow(lab: Running, *permissions: str) -> None:
-    """Do what the role oci does: a dynamic group of the nodes, and a policy with the least that they need."""
+    """Create a dynamic group of the nodes and a policy with the least permissions, as the role `oci` does."""
     rule = "ANY {" + ", ".join(f"instance.id = '{ocid('instance', n)}'" for n in ("vr1", "vr2")) + "}"
     lab.call(lab.cloud.iam.create_dynamic_group, "nodes", rule, "nodes")
     statements = [
@@ -38,14 +38,14 @@ def allow(lab: Running, *permissions: str) -> None:
 
 
 def reserve(lab: Running) -> None:
-    """Make the objects of the VIPs, on no VNIC."""
+    """Create the VIPs' reserved private IPs, unassigned."""
     for vip in (TRANSIT, POD1):
         subnet = ocid("subnet", SUBNETS[vip["interface"]])
         lab.do(lab.cloud.create_private_ip(subnet_id=subnet, address=vip["address"], lifetime="RESERVED"))
 
 
 def private_ip(lab: Running, vip: dict[str, Any]) -> PrivateIp:
-    """The object of a VIP."""
+    """Return the private IP object of a VIP."""
     return next(p for p in lab.cloud.private_ips.values() if str(p.address) == vip["address"])
 
 
@@ -114,17 +114,17 @@ class Node:
         self.lab.do(self.lab.cloud.update_vnic(self.vnic(interface), {"skip_source_dest_check": not is_on}))
 
     def unconfigure(self) -> None:
-        """Take the configuration away."""
+        """Delete the node's configuration file."""
         self._file.unlink()
 
     def run(self, *arguments: str) -> tuple[int, str, str]:
-        """What the command `cloudvip` returns and prints."""
+        """Run the command `cloudvip`, and return its exit status, its output and its errors."""
         output, errors = io.StringIO(), io.StringIO()
         code = main(["cloudvip", *arguments], output, errors, lambda: self.mover)
         return code, output.getvalue(), errors.getvalue()
 
     def calls(self, method: str, path: str) -> int:
-        """How many calls of that method the API got whose path contains `path`."""
+        """Count the API calls with this method whose path contains `path`."""
         return sum(e["kind"] == "api" and e["method"] == method and path in e["path"] for e in self.lab.events)
 
     def _run(self, argv: Sequence[str], data: bytes) -> bytes:

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""VIPs, a clock that stands still, a scripted driver and interfaces in memory, for the tests of the mover."""
+"""Sample VIPs, and a fake clock, log, cloud driver and `ip` command, for the tests of the mover."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ OTHER_VNIC = ocid("vnic", "vr2/ens5")
 
 
 def vip(name: str, address: str, interface: str) -> dict[str, Any]:
-    """One VIP as it stands in config.json."""
+    """Return a VIP in the format of config.json."""
     return {
         "name": name,
         "address": address,
@@ -61,11 +61,12 @@ def until(condition: Callable[[], object], seconds: float = 10) -> None:
 
 
 class FakeClock(Clock):
-    """Time that passes only when somebody sleeps. `sleeps` has every sleep that was asked for.
+    """A clock that advances only when `sleep` is called.
 
-    frozen: for how long the node stood still, which is what uptime() shows of it.
-    over: once it is set, whoever sleeps does not wake up. A thread that waits for something by it would never end, and
-    as no time passes meanwhile it would take a processor for itself.
+    sleeps: the duration of every sleep.
+    frozen: the value of uptime(). Tests raise it to simulate a frozen node.
+    over: once this event is set, `sleep` blocks forever. Otherwise a polling thread that a test leaves behind would
+    spin and occupy a CPU.
     """
 
     def __init__(self, now: float | None = None) -> None:
@@ -97,7 +98,7 @@ class FakeClock(Clock):
 
 
 class FakeLog(Log):
-    """Keeps the lines."""
+    """Collects the log lines in `lines`."""
 
     def __init__(self) -> None:
         self.lines: list[str] = []
@@ -110,10 +111,10 @@ class FakeLog(Log):
 
 
 class FakeDriver(Driver):
-    """A cloud that lets something happen before it sends.
+    """A fake cloud driver that calls `meanwhile` before it sends its requests.
 
-    sent: the addresses that it was allowed to send. elsewhere: those that another node has. told: how often the
-    neighbours were told, and for how long it is to be repeated.
+    sent: the addresses whose requests were not aborted. elsewhere: the addresses that another node has.
+    told: for each announcement to the neighbours, the number of seconds for which it is to be repeated.
     """
 
     def __init__(self, note: str = "") -> None:
@@ -153,10 +154,10 @@ class FakeDriver(Driver):
 
 
 class FakeIp:
-    """Does what iproute2 would do to interfaces in memory.
+    """A fake `ip` command that works on interfaces in memory.
 
-    broken: makes every call fail with that text. stuck: addresses that cannot be put on or taken off. meanwhile: done
-    once right before the next change. batches: what was asked of it.
+    broken: every call fails with this text. stuck: addresses that cannot be added or removed.
+    meanwhile: called once, right before the next change. batches: the batches of commands received.
     """
 
     def __init__(self) -> None:
@@ -229,7 +230,7 @@ def shown_state(arguments: Sequence[str], state: str) -> bytes:
 
 
 def break_resolver(patch: pytest.MonkeyPatch) -> None:
-    """Have the lookup of the name localhost fail. Addresses need no resolver, and still work."""
+    """Make the lookup of the name localhost fail. Numeric addresses still work."""
     resolve = socket.getaddrinfo
 
     def broken(host: str, port: int, *rest: int, **more: int) -> object:

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A node that fences through Nova."""
+"""Helpers for a node that fences through Nova."""
 
 from pathlib import Path
 from typing import Any
@@ -17,7 +17,7 @@ def fencing(mover: Mover, credential: Path) -> Fencing:
 
 
 def config(node: str) -> dict[str, Any]:
-    """What the role writes for a node of a cluster without VIPs."""
+    """Return the config.json that the role writes for a node of a cluster without VIPs."""
     return {
         "version": 1, "cluster": "web", "node": node, "cloud": "openstack", "openstack": {"instances": SERVERS},
         "groups": {}, "vrrp": {}, "nodes": {}, "router": False,

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Nodes with `cloudvip_cloud: command`, configured by the controller's code, and a provider that is a directory."""
+"""Nodes with `cloudvip_cloud: command`, configured by the controller's code. A directory simulates the provider."""
 
 import json
 import time
@@ -24,7 +24,7 @@ _FACTS = {
 
 
 class SkippingClock(Clock):
-    """Real time, in which a script can time out, plus the sleeps, which take none."""
+    """A real clock, so that a script can time out, whose sleeps advance the time without waiting."""
 
     def __init__(self):
         self.skipped = 0.0
@@ -60,7 +60,7 @@ class ScriptedNode:
         (directory / "config.json").write_text(json.dumps(agent_config(model, "n1", interfaces, oci=paths)))
         self.clock, self.ip, self.log, self.state = SkippingClock(), FakeIp(), FakeLog(), State(str(directory / "run"))
         self.mover = Mover(str(directory / "config.json"), self.state, Netdev(self.ip), self.log, self.clock)
-        # Only the tests of stalls expect one, however busy this machine is.
+        # Raise the limit, so that a busy machine is not taken for a stalled node. The tests of stalls lower it.
         self.mover.stall_limit = 1000.0
         self.config = self.mover.config()
         self.vips = self.config.groups["main"].vips
@@ -81,7 +81,7 @@ class ScriptedNode:
         return (self.provider / vip).read_text().strip()
 
     def calls(self):
-        """Return the script's calls since the last time."""
+        """Return the script's calls since the last call of this method."""
         log = self.provider / "calls"
         lines = log.read_text().splitlines() if log.exists() else []
         log.write_text("")

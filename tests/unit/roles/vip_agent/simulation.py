@@ -28,7 +28,7 @@ HOUR = 3600
 GROUPS = {"main": [TRANSIT, POD1], "other": [vip("other", "10.0.0.9", "ens5")]}
 # Seconds. To save time, the rounds are far apart when nothing has happened for a while.
 ROUND, IDLE_ROUND, BUSY = 2, 120, 40
-# Rounds for which a peer's message counts.
+# The number of rounds for which a peer's message stays valid.
 REMEMBERED = 3
 
 
@@ -83,9 +83,11 @@ class NodeClock(Clock):
 
 
 class Node(HealthExchange):
-    """defects: any keeps it from serving all VIPs; `unserved` has single addresses. is_unknown: the probes time out.
+    """A simulated node, whose attributes inject faults.
 
-    findings, cloud_findings: doctor's, which takes `seconds`. loss: the share of its messages that are lost.
+    defects: if not empty, the node can serve no VIP. unserved: single addresses that it cannot serve.
+    is_unknown: its probes time out. findings, cloud_findings: the results of doctor, which takes `seconds`.
+    loss: the fraction of its messages that are lost.
     """
 
     def __init__(self, cluster, name, directory):
@@ -179,9 +181,10 @@ class Node(HealthExchange):
 
 
 class Cluster:
-    """Also the engine. n1 holds the groups at first. moves: for each group, the times at which a holder began one.
+    """A simulated cluster that also acts as the engine. At first, n1 holds all groups.
 
-    A seed also draws the kind of engine, and whether a defect causes a netlink event.
+    moves: for each group, the times at which a holder began to move it.
+    A seed also chooses the kind of engine, and whether a defect causes a netlink event.
     """
 
     def __init__(self, directory, monkeypatch, count, seed=None):
@@ -254,7 +257,7 @@ class Cluster:
         self._events.clear()
 
     def run(self, seconds):
-        """Return the name of the holder of `main` after so many seconds."""
+        """Simulate `seconds` of time, and return the name of the node that then holds `main`."""
         end = self.time + seconds
         self._busy_until = self.time + min(seconds, 300)
         while self.time < end:

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The lab's cloud as the node vr1 reaches it, with a record of its calls and canned answers for some of them."""
+"""Intercept the node vr1's calls to the emulated OCI, to record them and to inject responses."""
 
 from __future__ import annotations
 
@@ -40,9 +40,9 @@ class Call:
 
 @dataclass
 class Fault:
-    """An answer that replaces the real one for the next `count` calls that match.
+    """A response that replaces the real one for the next `count` matching calls.
 
-    token: only calls that are signed with it match.
+    If `token` is set, only calls that are signed with that token match.
     """
 
     method: str
@@ -55,9 +55,9 @@ class Fault:
 
 
 class TappedCloud:
-    """The node may do everything in the network. At first, another node has TRANSIT, POD1 and POD1_V6.
+    """The emulated OCI, in which vr1 may manage the network. At first, another node has TRANSIT, POD1 and POD1_V6.
 
-    clock, ahead: whose time the cloud goes by, and by how many seconds it is ahead of that.
+    The cloud's time is that of `clock` plus `ahead` seconds.
     """
 
     def __init__(self, lab: Running, directory: Path) -> None:
@@ -93,7 +93,7 @@ class TappedCloud:
         }
 
     def of(self, method: str, path: str) -> list[Call]:
-        """The calls of that method whose path contains `path`."""
+        """Return the recorded calls with this method whose path contains `path`."""
         return [call for call in self.calls if call.method == method and path in call.path]
 
     def vnic_of(self, vip: dict[str, Any]) -> str | None:
@@ -101,7 +101,7 @@ class TappedCloud:
         return self._object(vip).vnic_id
 
     def create(self, vip: dict[str, Any], vnic_id: str | None = None, is_primary: bool = False) -> None:
-        """Make the object of a VIP, with the OCID that the VIP names."""
+        """Create a VIP's private IP or IPv6 object, with the OCID that the VIP names."""
         kind = Ipv6 if ":" in vip["address"] else PrivateIp
         place = {"address": ip_address(vip["address"]), "subnet_id": vip["subnet_id"], "vnic_id": vnic_id}
         names = {"id": vip["private_ip_id"], "display_name": vip["name"]}
@@ -110,7 +110,7 @@ class TappedCloud:
         self._store(vip, kind(**place, **names, lifetime="RESERVED", time_created="2026-01-01T00:00:00.000Z"))
 
     def move(self, vip: dict[str, Any], vnic_id: str | None) -> None:
-        """Give a VIP to a VNIC behind the node's back."""
+        """Assign a VIP to a VNIC directly in the cloud, without the node's knowledge."""
         self._store(vip, replace(self._object(vip), vnic_id=vnic_id))
 
     def delete(self, vip: dict[str, Any]) -> None:
@@ -120,7 +120,7 @@ class TappedCloud:
         return {**self.lab.cloud.private_ips, **self.lab.cloud.ipv6s}[vip["private_ip_id"]]
 
     def _store(self, vip: dict[str, Any], record: PrivateIp | Ipv6 | None) -> None:
-        """Not by the API, which chooses the OCID and refuses more addresses than the lab's small subnets have."""
+        """Write the cloud's state directly: the API would choose the OCID, and the lab's subnets are too small."""
         table = "ipv6s" if ":" in vip["address"] else "private_ips"
 
         def store() -> None:
@@ -140,12 +140,12 @@ class TappedCloud:
         timeout: float,
         abort_reason: Callable[[], str] | None = None,
     ) -> Response:
-        """Stands in for Endpoint.call."""
+        """Replacement for Endpoint.call that records the call and applies the faults."""
         if endpoint.netloc == urlsplit(self.lab.metadata_url("vr1")).netloc:
             self.metadata_calls.append(target)
             if self.metadata_down or self.down:
                 return Response(404, {}, b"")
-        # Threads that an earlier test has left behind use the same cloud, but the authority in their own directory.
+        # Threads left over from an earlier test call the same cloud. Their different CA path identifies them.
         if vars(endpoint)["_ca_bundle"] != str(self.ca_file):
             return _SEND(endpoint, method, target, headers, body, timeout, abort_reason)
         if self.down:

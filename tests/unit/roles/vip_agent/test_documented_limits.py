@@ -37,7 +37,7 @@ def setting(unit, name):
     return int(re.match(r"\d+", value)[0])
 
 
-def test_a_shutdown_waits_for_the_verdicts_and_the_slowest_claim():
+def test_the_shutdown_timeout_covers_the_examination_and_the_slowest_claim():
     assert shutdown_timeout({"pace": {"claim_timeout": 240}}) > 20 + 240
 
 
@@ -56,7 +56,7 @@ FIGURES = {
 
 
 @pytest.mark.parametrize("action", FIGURES)
-def test_the_table_has_the_figures_of_the_code(action):
+def test_the_table_of_automatic_actions_matches_the_limits_in_the_code(action):
     assert figures(action) == FIGURES[action]
 
 
@@ -65,7 +65,7 @@ class StopError(Exception):
 
 
 def times_of_calls(bench, count):
-    """A list of the times of calls, and the function that fills it and ends the caller when it is full."""
+    """Return a list of call times, and a function that appends to it and raises StopError at the `count`th call."""
     times = []
 
     def call(*_, **__):
@@ -90,7 +90,7 @@ def test_a_router_that_never_stops_changing_is_repaired_at_the_documented_rate(b
     assert [*{b - a for a, b in pairwise(times)}] == figures("repair a router's")
 
 
-def test_a_keepalived_that_stays_deaf_is_reloaded_at_the_documented_rate(rig, monkeypatch):
+def test_a_keepalived_that_keeps_ignoring_adverts_is_reloaded_at_the_documented_rate(rig, monkeypatch):
     times, call = times_of_calls(rig.bench, 4)
     monkeypatch.setattr(consumer, "repair", call)
     monkeypatch.setattr(consumer, "signal", Mock())

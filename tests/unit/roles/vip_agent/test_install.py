@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the role puts on a node."""
+"""The programs, units and configuration files that the role `vip_agent` installs on a node."""
 
 from __future__ import annotations
 
@@ -25,11 +25,11 @@ ARCHIVE = "/usr/lib/cloudvip/cloudvip.zip"
 
 @pytest.fixture(scope="module")
 def node(tmp_path_factory: pytest.TempPathFactory) -> Path:
-    """A directory with everything that the role's templates and its program become, all in one place."""
+    """A directory with the role's rendered templates and the agent's packed archive."""
     directory = tmp_path_factory.mktemp("node")
     sources = {f["path"]: f["content"] for f in file_tree(str(LIBRARY), "cloudvip")}
     archive = directory / "cloudvip.zip"
-    # The place that it is made for is in each of its parts.
+    # The archive's installation path is compiled into each of its modules.
     archive.write_bytes(pack(Path(ARCHIVE), Program(sources, sys.executable)))
     environment = Environment(loader=FileSystemLoader(TEMPLATES), undefined=StrictUndefined, keep_trailing_newline=True)
     environment.filters["comment"] = lambda text: f"# {text}"
@@ -53,7 +53,7 @@ def run(*argv: object) -> str:
     return subprocess.run([str(a) for a in argv], capture_output=True, text=True, timeout=60, check=True).stdout
 
 
-def test_all_of_it_fits_into_the_budget(node: Path) -> None:
+def test_the_installed_files_fit_into_the_size_budget(node: Path) -> None:
     files = [p for p in node.iterdir() if p.is_file()]
 
     assert {"cloudvip.zip", "cloudvip", "vips", "cloudvip-token.service"} <= {p.name for p in files}
@@ -89,14 +89,14 @@ def test_every_program_reports_an_exception_and_fails(node: Path, name: str) -> 
     prefix = "ocf-exit-reason:" if name in ("vips", "unit") else f"{name}: "
     assert re.fullmatch(f"{prefix}{report}.*\n", done.stderr)
     assert re.fullmatch(f"journal: {report}.*\n", done.stdout)
-    # Neither "not running" nor "switched off", and no error that blocks a resource.
+    # Status 1 is a generic error: it means neither "not running" nor "switched off", and blocks no resource.
     assert done.returncode == 1
 
 
-def test_a_process_goes_on_with_its_own_version_when_the_program_is_replaced(node: Path, tmp_path: Path) -> None:
+def test_a_running_process_keeps_its_own_version_when_the_archive_is_replaced(node: Path, tmp_path: Path) -> None:
     archive = shutil.copy(node / "cloudvip.zip", tmp_path)
     imports = (node / "vips").read_text().rpartition("leave(")[0].replace(f"{node}/cloudvip.zip", str(archive))
-    # As the module does it; nothing in the new file is where it was in the old one.
+    # Replace the archive by a rename, as the module does, with a file that has nothing at the old offsets.
     replace = f"open('{archive}.new', 'wb').write(bytes(100_000))\nos.replace('{archive}.new', '{archive}')"
 
     run(sys.executable, "-IS", "-c", f"{imports}\n{replace}\nimport cloudvip.clouds.oci")
@@ -107,7 +107,7 @@ def test_network_managers_are_kept_off_every_interface_that_the_node_configures(
 
     assert "\nMACAddress=02:00:17:00:00:07 02:00:17:00:00:08\n" in network
     assert network.endswith("[Link]\nUnmanaged=yes\n")
-    # Added to what others have set, not put in its place.
+    # `+=` extends the list of unmanaged devices that other files have set, instead of replacing it.
     devices = "mac:02:00:17:00:00:07;mac:02:00:17:00:00:08;interface-name:ens8"
     assert manager.endswith(f"[keyfile]\nunmanaged-devices+={devices}\n")
 
@@ -120,7 +120,7 @@ def test_interfaces_are_configured_before_the_cluster_starts(node: Path) -> None
     assert {"systemd-networkd.service", "NetworkManager.service"} <= set(order["After"].split())
 
 
-def test_a_program_that_ends_flushes_what_it_said_and_waits_for_no_thread(node: Path) -> None:
+def test_leave_flushes_the_output_and_does_not_wait_for_threads(node: Path) -> None:
     program = (
         f"import sys; sys.path.insert(0, '{node}/cloudvip.zip/src')\n"
         "import threading; from cloudvip.base.process import leave\n"
@@ -135,7 +135,9 @@ def test_a_program_that_ends_flushes_what_it_said_and_waits_for_no_thread(node: 
     assert (done.returncode, done.stdout, done.stderr) == (3, "said\n", "why\n")
 
 
-def test_an_upgraded_python_runs_the_sources(node: Path, tmp_path: Path) -> None:
+def test_after_a_python_upgrade_the_agent_runs_from_its_sources_instead_of_the_bytecode(
+    node: Path, tmp_path: Path
+) -> None:
     command = (node / "cloudvip").read_text().replace("sys.implementation.cache_tag", "'cpython-26'")
     (tmp_path / "cloudvip").write_text(command)
 

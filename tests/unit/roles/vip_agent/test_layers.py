@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The program's packages are layers, and only the folder of a cloud or an engine knows its name."""
+"""The agent's packages form layers, and the name of a cloud or an engine appears only in its own package."""
 
 from __future__ import annotations
 
@@ -34,11 +34,11 @@ def test_no_import_is_relative():
     assert [name for name, tree in TREES.items() for node in ast.walk(tree) if getattr(node, "level", 0)] == []
 
 
-def test_no_import_leads_in_a_circle():
+def test_there_are_no_circular_imports():
     GRAPH.check_no_cycle()
 
 
-def test_only_the_registration_imports_a_cloud():
+def test_only_the_registry_imports_a_cloud_s_package():
     # A cloud may build on the driver of a plain network.
     outside = [
         (name, other)
@@ -51,7 +51,7 @@ def test_only_the_registration_imports_a_cloud():
     assert outside == []
 
 
-def test_only_the_registration_the_commands_and_the_history_import_an_engine():
+def test_only_the_registry_the_commands_and_the_history_import_an_engine():
     # The commands start the engines' services. The history reads Pacemaker's alerts, and why an engine moved a group.
     outside = {
         name for folder in folders("engines") for name, other in EDGES if is_in(other, folder) > is_in(name, folder)
@@ -61,13 +61,13 @@ def test_only_the_registration_the_commands_and_the_history_import_an_engine():
 
 
 def names_in(tree, names):
-    """The lines where one of the names is a whole text. Only that can be compared with a name, or listed as one."""
+    """Return the lines with a string constant that equals one of `names`, as in a comparison or a list of names."""
     return [node.lineno for node in ast.walk(tree) if isinstance(node, ast.Constant) and node.value in names]
 
 
 # "command" is also a key of hooks and checks.
 @pytest.mark.parametrize("cloud", [name for name in CLOUDS if name != "command"])
-def test_only_the_registration_has_the_name_of_a_cloud(cloud):
+def test_the_name_of_a_cloud_appears_only_in_its_package_and_the_registry(cloud):
     folder = CLOUDS[cloud].driver.__module__.removeprefix("cloudvip.")
     # Within a cloud, "none" is an ordinary word.
     own = folders("clouds") if cloud == "none" else [folder]
@@ -77,7 +77,7 @@ def test_only_the_registration_has_the_name_of_a_cloud(cloud):
 
 
 @pytest.mark.parametrize("engine", ENGINES)
-def test_only_its_package_has_the_name_of_an_engine(engine):
+def test_the_name_of_an_engine_appears_only_in_its_package(engine):
     found = {name: names_in(tree, {engine}) for name, tree in TREES.items() if not is_in(name, f"engines.{engine}")}
     if engine == "external":
         # conntrackd has a cache of that name.

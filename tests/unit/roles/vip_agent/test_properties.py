@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What holds for every input: of `decide`, and of each parser, which gives a result or its own error."""
+"""Property tests: invariants of `decide`, and that each parser returns a result or raises its own error."""
 
 from __future__ import annotations
 
@@ -37,12 +37,12 @@ quick = settings(max_examples=60)
 
 
 def pieces(*words, most=12):
-    """Texts that are put together from the words of a format, because random ones do not get far into a parser."""
+    """A strategy for texts made of a format's tokens. A parser would reject purely random text at once."""
     return st.lists(st.sampled_from(words) | st.text(max_size=2), max_size=most).map("".join)
 
 
 def mutations(value):
-    """Decoded JSON in which one part is missing, or is something else."""
+    """Yield variants of a JSON value in which one part is missing or replaced by an odd value."""
     odd = (None, True, -1, 0, 1.5, 1e999, 10**400, "", "x", "\0", "é", ":", [], [[]], [None], {}, {"x": 1})
     yield from odd
     if isinstance(value, dict):
@@ -72,7 +72,7 @@ WATCHING = st.sampled_from([Operation.MONITOR, Operation.AUDIT])
 
 
 @given(st.sampled_from(Operation), GROUPS, OPTIONS)
-def test_no_vip_is_both_put_on_and_taken_off_and_a_failure_has_a_reason(operation, group, options):
+def test_no_vip_is_both_added_and_removed_and_a_failure_has_a_reason(operation, group, options):
     decision = decide(operation, group, **options)
 
     assert not {vip.address for vip in decision.assign + decision.add} & {vip.address for vip in decision.remove}
@@ -82,7 +82,7 @@ def test_no_vip_is_both_put_on_and_taken_off_and_a_failure_has_a_reason(operatio
 
 
 @given(GROUPS, OPTIONS)
-def test_a_release_always_succeeds_and_takes_everything_off(group, options):
+def test_a_release_always_succeeds_and_removes_every_vip(group, options):
     decision = decide(Operation.RELEASE, group, **options)
 
     assert (decision.outcome, decision.assign, decision.add) == (Outcome.SUCCESS, (), ())
@@ -90,7 +90,7 @@ def test_a_release_always_succeeds_and_takes_everything_off(group, options):
 
 
 @given(GROUPS, OPTIONS)
-def test_a_claim_is_for_all_vips_or_for_none(group, options):
+def test_a_claim_assigns_all_vips_or_none(group, options):
     decision = decide(Operation.CLAIM, group, **options)
 
     wanted = tuple(seen.vip for seen in group if seen.wanted)
@@ -98,7 +98,7 @@ def test_a_claim_is_for_all_vips_or_for_none(group, options):
 
 
 @given(GROUPS, OPTIONS)
-def test_an_apply_never_fails_and_leaves_alone_what_is_served(group, options):
+def test_an_apply_never_fails_and_does_not_touch_served_vips(group, options):
     decision = decide(Operation.APPLY, group, **options)
 
     assert decision.outcome is Outcome.SUCCESS
@@ -106,7 +106,7 @@ def test_an_apply_never_fails_and_leaves_alone_what_is_served(group, options):
 
 
 @given(GROUPS, OPTIONS)
-def test_a_cloud_that_does_not_answer_changes_no_verdict(group, options):
+def test_an_audit_treats_an_unknown_cloud_location_like_here(group, options):
     unknown = [seen._replace(cloud=Presence.UNKNOWN) for seen in group]
     here = [seen._replace(cloud=Presence.HERE) for seen in group]
 
@@ -134,7 +134,7 @@ HEADS = st.sampled_from([b"", b"HTTP/1.1 200 OK\r\n", b"HTTP/1.1 200 OK\r\nconte
 @given(HEADS, HTTP, st.booleans())
 @example(b"HTTP/1.1\r\n\r\n", b"", True)
 @example(b"HTTP/1.1 100 Continue\r\n\r\n" * 2000, b"", False)
-def test_any_answer_is_a_response_unfinished_or_refused(head, rest, ended):
+def test_any_http_response_is_parsed_or_incomplete_or_raises_value_error(head, rest, ended):
     with contextlib.suppress(ValueError):
         transport.parse(head + rest, ended)
 
@@ -147,7 +147,7 @@ def test_a_negative_length_is_refused(answer):
 
 @quick
 @given(st.lists(st.binary(min_size=1, max_size=20), max_size=4), st.booleans(), st.data())
-def test_a_body_arrives_whole_or_not_at_all(parts, chunked, data):
+def test_a_complete_body_is_parsed_and_a_truncated_one_is_not(parts, chunked, data):
     body = b"".join(parts)
     if chunked:
         answer = CHUNKED + b"".join(b"%x\r\n%s\r\n" % (len(part), part) for part in parts) + b"0\r\n"
@@ -165,7 +165,7 @@ def test_a_body_arrives_whole_or_not_at_all(parts, chunked, data):
     pieces("1", "e9", "inf", "nan", "-"),
 )
 @example(500, b"[" * 100_000, "nan")
-def test_any_body_is_json_or_an_error_of_the_cloud(status, body, retry_after):
+def test_any_response_body_parses_as_json_or_raises_cloud_error(status, body, retry_after):
     response = transport.Response(status, {"retry-after": retry_after}, body)
     with contextlib.suppress(CloudError):
         response.json()
@@ -175,19 +175,19 @@ def test_any_body_is_json_or_an_error_of_the_cloud(status, body, retry_after):
 
 @quick
 @given(pieces(".", "e30", "W10", "eyJleHAiOjF9", "="))
-def test_any_token_has_a_lifetime_or_is_refused(token):
+def test_any_token_yields_a_lifetime_or_raises_cloud_error(token):
     with contextlib.suppress(CloudError):
         lifetime(token)
 
 
-# What programs print, and what arrives from the network
+# Output of programs, and packets from the network
 
 LINK = {**json.loads(FakeIp()(["ip", "-json", "address", "show"], b""))[1], "mtu": 1500}
 ROUTE = {"dst": "default", "gateway": "10.0.0.1", "dev": "ens5", "table": "7001"}
 RULE = {"src": "10.0.0.4", "table": "7001", "priority": 7000}
 
 
-def test_any_output_of_ip_is_understood_or_refused():
+def test_any_output_of_ip_parses_or_raises_netdev_error():
     vip = Vip.from_json({**POD1, "interface": "renamed", "by_mac": False})
     for links in mutations([LINK]):
         with contextlib.suppress(netdev.NetdevError):
@@ -203,7 +203,7 @@ WORDS = ("MASTER", "BACKUP", "FAULT", "STOP", "DELETED")
 
 @quick
 @given(st.lists(st.tuples(st.sampled_from("ab"), st.sampled_from(WORDS)) | st.binary(max_size=8), max_size=8))
-def test_of_the_lines_in_the_fifo_the_last_state_of_each_instance_counts(items):
+def test_the_last_state_of_each_instance_in_the_fifo_wins(items):
     lines = [item if isinstance(item, bytes) else 'INSTANCE "{}" {} 100'.format(*item).encode() for item in items]
 
     events = latest_events(lines)
@@ -222,7 +222,7 @@ def test_any_line_in_the_fifo_is_an_event_or_ignored(line, noise):
 @quick
 @given(pieces("advert_int ", "vrrp_startup_delay ", " down_timer_adverts ", "1", ".", "0.1", "\n"))
 @example("advert_int 1.2.3")
-def test_any_configuration_of_keepalived_has_an_election_time(directory, text):
+def test_any_keepalived_conf_yields_a_positive_election_time(directory, text):
     (directory / "keepalived.conf").write_bytes(text.encode() + b"\n# Z\xfcrich\n")
 
     assert election_seconds(str(directory / "keepalived.conf")) > 0
@@ -230,7 +230,7 @@ def test_any_configuration_of_keepalived_has_an_election_time(directory, text):
 
 @quick
 @given(st.binary(max_size=64))
-def test_any_packet_is_read_or_ignored(packet):
+def test_no_arp_ndp_or_vrrp_packet_crashes_its_parser(packet):
     neighbours.parse_arp(packet)
     neighbours.parse_advertisement(packet)
     adverts.record_advert(packet, {})
@@ -238,7 +238,7 @@ def test_any_packet_is_read_or_ignored(packet):
 
 @quick
 @given(pieces("LoadState", "ActiveState", "=", "loaded", "active", "\n", "12").map(str.encode) | st.binary(max_size=4))
-def test_any_output_of_systemctl_is_understood_or_refused(shown):
+def test_any_output_of_systemctl_parses_or_raises_process_error(shown):
     file = Reader({"services": {"main": [{"unit": "no-such-unit"}]}}, "config")
     unit = Unit("web", 1, lambda *_: shown)
 
@@ -253,14 +253,14 @@ def test_any_output_of_systemctl_is_understood_or_refused(shown):
     pieces("Total votes: ", "Quorum: ", "Flags: ", "2Node", "2", "\n", "A,V,NMW ", "(local)"),
     pieces("1", ".", "-", "n1", "+fenced"),
 )
-def test_any_votes_and_any_name_of_an_alert_are_read_or_ignored(shown, name):
+def test_no_quorum_output_or_alert_name_crashes_its_parser(shown, name):
     quorum.read(shown, "device")
     alerts.events([name], [], lambda _: b"")
 
 
 @quick
 @given(pieces("INFINITY", "-", "+", "1", most=3))
-def test_any_fail_count_of_crm_mon_is_understood(count):
+def test_any_fail_count_of_crm_mon_parses(count):
     seen = ElementTree.fromstring(WELL)
     seen.find(".//resource_history").set("fail-count", count)
 
@@ -271,7 +271,7 @@ def test_any_fail_count_of_crm_mon_is_understood(count):
 @given(st.lists(pieces(":", "-A ", "FORWARD ", "own ", "DROP ", "-j ", "-g ", "-i a ", "! ", "'", most=5), max_size=4))
 @example([":own - [0:0]", "-A FORWARD -j own", "-A own -j own"])
 @example(["-A FORWARD -m comment --comment it's -j ACCEPT"])
-def test_any_rules_of_iptables_are_understood_or_refused(lines):
+def test_any_rules_of_iptables_parse_or_raise_process_error(lines):
     text = "\n".join(["*filter", ":FORWARD DROP [0:0]", *lines]).encode()
     with (
         patch("cloudvip.base.process.run", lambda _: text),
@@ -281,7 +281,7 @@ def test_any_rules_of_iptables_are_understood_or_refused(lines):
         packet_filter.dropped_packets(["a", "b"])
 
 
-def test_any_rules_of_nftables_are_understood_or_refused():
+def test_any_rules_of_nftables_parse_or_raise_process_error():
     place = {"family": "inet", "table": "t"}
     match = {"match": {"op": "==", "left": {"meta": {"key": "iifname"}}, "right": "a"}}
     ruleset = [
@@ -311,7 +311,7 @@ CONFIG = {
 }
 
 
-def test_any_configuration_is_understood_or_refused():
+def test_any_configuration_parses_or_raises_config_error():
     for data in mutations(CONFIG):
         with contextlib.suppress(ConfigError):
             config = config_file.parse(data, "config.json")
@@ -329,7 +329,7 @@ def test_any_configuration_is_understood_or_refused():
         {"type": "script", "command": "/bin/true"},
     ],
 )
-def test_any_health_check_is_understood_or_refused(own):
+def test_any_health_check_parses_or_raises_config_error(own):
     for data in mutations({"name": "web", "timeout": 1, "fall": 1, **own}):
         with contextlib.suppress(ConfigError):
             checks.parse(Reader(data, "check"))
@@ -338,7 +338,7 @@ def test_any_health_check_is_understood_or_refused(own):
 @quick
 @given(st.binary(max_size=8) | pieces("{", "}", "[", '"a"', ":", "1").map(str.encode))
 @example(b"[" * 100_000)
-def test_any_file_is_json_or_refused(directory, content):
+def test_any_file_parses_as_json_or_raises_config_error(directory, content):
     (directory / "any.json").write_bytes(content)
 
     State(str(directory)).read("any")
@@ -346,7 +346,7 @@ def test_any_file_is_json_or_refused(directory, content):
         read(str(directory / "any.json"))
 
 
-def test_any_claim_is_ignored_or_can_be_released(directory):
+def test_any_damaged_claim_file_is_ignored_or_can_be_released(directory):
     state, ip = State(str(directory)), netdev.Netdev(FakeIp())
     found = ip.read()
     vip = {**POD1, "interface": "renamed", "by_mac": False}
