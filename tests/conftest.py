@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Options, markers, timeouts and the order of the tests. CI may skip none."""
+"""Options, markers, timeouts and the order of the tests. In CI, a skipped test fails."""
 
 import os
 import subprocess

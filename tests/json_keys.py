@@ -5,7 +5,7 @@ from collections.abc import Iterator
 
 
 def paths(value: object, path: str = "") -> Iterator[str]:
-    """The path of every key in an answer."""
+    """Yield the dotted path of every key in a JSON value."""
     if isinstance(value, dict):
         for name, item in value.items():
             step = f"{path}.{'*' if path == 'groups' else name}".removeprefix(".")

@@ -12,7 +12,7 @@ OPERATIONS = ("move.yml", "drill.yml", "update.yml", "remove_node.yml", "mainten
 
 
 class Unfit(NamedTuple):
-    """The patterns of the cause and of the way out, which a refusal has after the node's name."""
+    """Regular expressions for the cause and the remedy that a refusal must state after the node's name."""
 
     cause: str
     way_out: str

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Wrong values for the inputs of the roles. tests/unit/roles/test_wrong_inputs.py checks that no input lacks one."""
 
-# Nothing listens there.
+# Nothing listens on this port.
 CLOSED = "127.0.0.1:9"
 # The input, its value, and a part of the failed run's message. None: the value does no harm, and the run may succeed.
 WRONG = [

@@ -27,12 +27,12 @@ OWN_TABLE, PRIVATE_TABLE = stable_id("rtb", "app"), stable_id("rtb", "private")
 SUBNET = stable_id("subnet", "app")
 _PAIR = topology.load("pair")
 SHAPE = replace(_PAIR, subnets=(*_PAIR.subnets, topology.Subnet("private", IPv4Network("10.10.2.0/24"), (), (), ())))
-# Each session would read the model of EC2 anew, which takes longer than most tests.
+# Without the cache, each session would load the model of EC2 again, which takes longer than most tests.
 _LOADER = functools.cache(botocore.loaders.create_loader)
 
 
 class Account:
-    """Every caller of the metadata service is n2."""
+    """An emulated AWS account. Its metadata service treats every caller as the instance n2."""
 
     def __init__(self, directory):
         async def changed(*_):
@@ -66,7 +66,7 @@ class Account:
         self.faults.add(Fault.from_json(fault))
 
     def calls(self):
-        """The actions since the last time."""
+        """Return the names of the API actions that were called since the last call of this method."""
         found = [event["path"][1:] for event in self.events if event["service"] == "api"]
         self.events.clear()
         return found

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What tests with an emulated cloud share."""
+"""Fixtures for the tests that use an emulated cloud."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ if typing.TYPE_CHECKING:
 
 @pytest.hookimpl(wrapper=True)
 def pytest_runtest_call() -> Generator[None]:
-    """Emulated clouds run in threads of this process. One that reads a test's clock may sleep for hours."""
+    """Fail a test that patches `time` globally: the threads of emulated clouds could then sleep for hours."""
     real = (time.monotonic, time.sleep)
     yield
     assert (time.monotonic, time.sleep) == real, "replace the name `time` in the module under test instead"
@@ -41,7 +41,7 @@ def topology() -> Topology:
 
 @pytest.fixture(scope="session")
 def keys(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Path]:
-    """Where emulated clouds have their keys: making them takes a second."""
+    """The shared directory of the emulated clouds' keys, which take a second to generate."""
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr(serialization, "load_pem_private_key", UNPROVED)
         yield tmp_path_factory.mktemp("lab")
@@ -49,7 +49,7 @@ def keys(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Path]:
 
 @pytest.fixture(scope="session")
 def aws_account(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Account]:
-    """Made once; tests use `account`."""
+    """The emulated AWS account, started once. Tests use the fixture `account`, which resets it."""
     from tests.unit.aws import Account, serving
 
     with serving(Account(tmp_path_factory.mktemp("aws"))) as account:
@@ -66,8 +66,8 @@ def account(aws_account: Account, monkeypatch: pytest.MonkeyPatch) -> Account:
 
 @pytest.fixture(scope="session")
 def control_plane(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Plane]:
-    """Real Keystone and Neutron. All tests have the same ones, and begin with `restore`."""
-    # It imports the SDK, for which most tests do not have to wait.
+    """Real Keystone and Neutron, shared by all tests. Each test must begin with `restore`."""
+    # Imported here because it loads the OpenStack SDK, which is slow and which most tests do not need.
     from lab.openstack.plane import running
 
     with running(tmp_path_factory.mktemp("openstack")) as plane:
@@ -77,7 +77,7 @@ def control_plane(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Plane]:
 
 @pytest.fixture(scope="session")
 def nova(control_plane: Plane) -> Iterator[Hypervisor]:
-    """Made once; tests use `hypervisor`."""
+    """The emulated Nova, started once. Tests use the fixture `hypervisor`, which resets it."""
     from tests.unit.hypervisor import running
 
     with running(control_plane) as hypervisor:
@@ -86,6 +86,6 @@ def nova(control_plane: Plane) -> Iterator[Hypervisor]:
 
 @pytest.fixture
 def hypervisor(nova: Hypervisor) -> Hypervisor:
-    """Nova, with two servers that run."""
+    """The emulated Nova, with two running servers."""
     nova.reset()
     return nova

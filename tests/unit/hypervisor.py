@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Nova's API behind a real Keystone, for servers that have no machines."""
+"""An emulated Nova API behind a real Keystone. Its servers have a power state, but no virtual machines."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ SERVERS = {"n1": "11111111-1111-4111-8111-111111111111", "n2": "22222222-2222-42
 
 
 class _Faults(Faults):
-    """With a clock of the services that is ahead by as much as the tests want."""
+    """Faults that also put the API's clock ahead by `ahead` seconds."""
 
     ahead = 0.0
 
@@ -34,7 +34,7 @@ class _Faults(Faults):
 
 
 class Hypervisor:
-    """Carries out what the API has accepted `seconds` later, by a clock that only `advance` moves. None: never."""
+    """Completes each accepted power action after `seconds` (None: never), on a clock that only `advance` moves."""
 
     def __init__(self, plane: Plane) -> None:
         self.plane = plane
@@ -45,7 +45,7 @@ class Hypervisor:
         self.reset()
 
     def reset(self, servers: Mapping[str, str] = SERVERS) -> None:
-        """All run, and nobody has asked for anything. servers: their IDs by name."""
+        """Start all servers, and clear the recorded actions and faults. `servers` maps names to IDs."""
         known = [Server(number, name, self._project_id, ()) for name, number in servers.items()]
         self.compute = Compute(known, self._power)
         self.actions: list[tuple[str, PowerAction]] = []
@@ -62,12 +62,12 @@ class Hypervisor:
             self.after(self.seconds, name, "STOPPED" if action == "STOP" else "RUNNING")
 
     def after(self, seconds: float, name: str, state: State) -> None:
-        """Have a server in that state after so much time."""
+        """Schedule a server to reach `state` after `seconds`."""
         self._due.append((self._now + seconds, name, state))
         self.advance(0)
 
     def advance(self, seconds: float) -> None:
-        """Let time pass."""
+        """Advance the clock, and apply the state changes that are due."""
         self._now += seconds
         due, self._due = self._due, []
         for when, name, state in due:
@@ -80,24 +80,24 @@ class Hypervisor:
         self.compute.set_state(name, state)
 
     def fault(self, **fault: Any) -> None:
-        """Add a fault, in the words of lab.cloud.faults."""
+        """Add a fault, given in the JSON format of lab.cloud.faults."""
         self.faults.add(Fault.from_json(fault))
 
     def credential(self, cloud: str) -> dict[str, str]:
-        """What the nodes get of an application credential."""
+        """Return an application credential in the form in which the nodes store it."""
         connection = self.plane.connect(cloud)
         auth: Any = connection.session.auth
         number = auth.get_access(connection.session).application_credential_id
         auth_url = connection.config.auth["auth_url"]
         return {"auth_url": auth_url, "endpoint": self.url, "id": number, "secret": cloud}
 
-    # -- what a client sees --------------------------------------------------------------------------------------------
+    # -- requests of a client ------------------------------------------------------------------------------------------
 
     def token(self, cloud: str) -> str:
         return str(self.plane.connect(cloud).auth_token)
 
     def get(self, name: str, cloud: str = "power") -> int:
-        """The status of the answer."""
+        """Request a server's details, and return the HTTP status."""
         return self._ask(name, cloud)[0]
 
     def state(self, name: str) -> tuple[str, str | None]:
@@ -106,7 +106,7 @@ class Hypervisor:
         return found["status"], found["OS-EXT-STS:task_state"]
 
     def post(self, name: str, action: str, cloud: str = "power") -> int:
-        """The status of the answer to a power action."""
+        """Request a power action, and return the HTTP status."""
         return self._ask(name, cloud, "/action", json.dumps({action: None}).encode())[0]
 
     def _ask(self, name: str, cloud: str, path: str = "", data: bytes | None = None) -> tuple[int, bytes]:
@@ -121,11 +121,11 @@ class Hypervisor:
 
 @contextlib.contextmanager
 def running(plane: Plane) -> Iterator[Hypervisor]:
-    """Serve it where the catalogue says, in a thread."""
+    """Serve the Nova API in a thread, at the address in Keystone's catalogue."""
     hypervisor = Hypervisor(plane)
 
     async def app(scope: Any, receive: Any, send: Any) -> None:
-        # Each test has a fresh one.
+        # Build the application for each request, because `reset` replaces `hypervisor.compute`.
         await create_compute(hypervisor.compute, plane.gate.admit, hypervisor.faults, hypervisor.events.append, {})(
             scope, receive, send
         )

@@ -1,9 +1,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A Python interpreter for ansible-playbook and its modules that has imported already what they import.
+"""A fork server that replaces the Python interpreter of ansible-playbook and its modules.
 
-Starting Python and importing takes a module many times as long as its work, and a play has dozens of modules. Here one
-process has imported everything and forks for each: the program that is run in place of Python only asks it to. What
-is forked has the program's files, directory, environment and umask, and sees its network and its mounts.
+Starting Python and importing take a module much longer than its work, and a play has dozens of modules. The server
+imports everything once. A small client program runs in place of Python and asks the server to fork. The child takes
+over the client's standard streams, working directory, environment, umask, and network and mount namespaces.
 """
 
 from __future__ import annotations
@@ -30,8 +30,8 @@ from typing import NoReturn
 from cryptography.hazmat.primitives import serialization
 
 ROOT = Path(__file__).parents[2]
-# The settings are the repository's, whatever the machine's are; but ansible-core before 2.19 folds the lines of YAML.
-# With pipelining, modules come on the standard input.
+# Use the repository's Ansible settings instead of the machine's. Results are printed as JSON, because ansible-core
+# before 2.19 folds long lines of YAML. With pipelining, modules arrive on the standard input.
 ENVIRONMENT = {
     **{name: value for name, value in os.environ.items() if not name.startswith(("ANSIBLE_", "OCI_", "PIP_", "SSH_"))},
     "ANSIBLE_CALLBACK_RESULT_FORMAT": "json",
@@ -47,14 +47,14 @@ OCI_SDK = (
     "ansible_collections.cloudvip.ha.plugins.module_utils._oci.session",
 )
 OPENSTACK_SDK = ("openstack.connection",)
-# Not those for variables: Ansible makes them ready only if nobody has looked for them yet.
+# Vars plugins are omitted: Ansible initializes them only if they have not been looked up before.
 PLUGINS = (
     "action", "become", "cache", "callback", "connection", "filter", "inventory", "lookup", "shell", "strategy", "test",
 )  # fmt: skip
-# The SDK has each key that it reads proved, which takes longer than most of what is done with it.
+# The OCI SDK validates each RSA key that it loads, which takes longer than most calls. Skip that validation.
 UNPROVED = partial(serialization.load_pem_private_key, unsafe_skip_rsa_key_validation=True)
 LIBC = ctypes.CDLL(None, use_errno=True)
-# Of Python itself it has only what costs nothing to import.
+# The client program. It imports only built-in modules, so that it starts quickly.
 PROGRAM = """#!{python} -IS
 import _socket, os, sys
 
@@ -73,7 +73,7 @@ sys.exit(server.recv(1)[0])
 
 @cache
 def interpreter(*sdk: str) -> Path:
-    """The program, for as long as this process is there. It runs what comes on its standard input."""
+    """Start the fork server, and return the path of the client program, which runs the code on its standard input."""
     lasting = ExitStack()
     atexit.register(lasting.close)
     # Not the directory of a test: the path of a socket must be short.
@@ -96,7 +96,7 @@ def interpreter(*sdk: str) -> Path:
 
 
 def serve(listener: socket.socket) -> None:
-    """Fork for each who asks, until the standard input ends."""
+    """Fork a child for each client that connects, until the standard input is closed."""
     signal.signal(signal.SIGCHLD, signal.SIG_IGN)
     signal.signal(signal.SIGINT, signal.SIG_DFL)
     gc.disable()
@@ -112,7 +112,7 @@ def serve(listener: socket.socket) -> None:
 
 
 def adopt(request: bytes, descriptors: list[int]) -> None:
-    """Become what the program would be."""
+    """Take over the client's namespaces, standard streams, working directory, environment and umask."""
     *files, network, mounts = descriptors
     for kind, namespace in (("net", network), ("mnt", mounts)):
         # Only root may call setns, even for the namespace that it is in.
@@ -131,16 +131,16 @@ def adopt(request: bytes, descriptors: list[int]) -> None:
 
 
 def run(client: socket.socket) -> NoReturn:
-    """Run what stands on the standard input, and tell the program its exit status."""
+    """Run the code on the standard input, and send its exit status to the client."""
     code = 1
 
     def end() -> None:
         sys.stdout.flush()
         client.send(bytes([code]))
-        # The interpreter's own end would visit every object, and so copy the memory of the server.
+        # A normal shutdown of Python would touch every object, and so copy the server's memory pages.
         os._exit(0)
 
-    # Comes after whatever is registered from here on.
+    # Handlers run in reverse order, so this one runs after those that the code registers.
     atexit.register(end)
     try:
         exec(compile(sys.stdin.read(), "<stdin>", "exec"), {"__name__": "__main__"})
@@ -156,13 +156,13 @@ def prepare(program: str, *sdk: str) -> None:
     """Import the modules that every play needs, and those of an SDK."""
     importlib.import_module("ansible.cli.playbook")
     serialization.load_pem_private_key = UNPROVED
-    # A play reads the options of all plugins, and once more what Ansible calls otherwise by now.
+    # Preload all plugins, because every play reads their options and resolves their redirected names.
     loader = importlib.import_module("ansible.plugins.loader")
     loader.init_plugin_loader()
     warnings.filterwarnings("ignore", "AnsibleCollectionFinder has already been configured")
     for kind in PLUGINS:
         list(getattr(loader, f"{kind}_loader").all(class_only=True))
-    # One brings the others of the collection with it.
+    # Loading one filter also loads the collection's other filters.
     loader.filter_loader.get("cloudvip.ha.cluster_of")
     for action in (ROOT / "plugins/action").glob("*.py"):
         importlib.import_module(f"ansible_collections.cloudvip.ha.plugins.action.{action.stem}")

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The sweep of responses: record the fields that a playbook's steps read, then repeat the steps without each field.
+"""Test that playbooks cope with missing fields: record which fields of a cloud's responses they read, then omit each.
 
 A cloud takes part with a subclass of `Subject`. CLOUDVIP_SWEEP is a regular expression that selects cases by their
 name, such as `ListPrivateIps vnicId absent`.
@@ -33,7 +33,7 @@ class Omission(NamedTuple):
 
 
 class Tap:
-    """Sits between a cloud and the collection's readers during one run."""
+    """Intercepts a cloud's responses during one run, to omit a field and to record which fields are read."""
 
     def __init__(self, omission=None):
         self.omission, self.read = omission, set()
@@ -87,7 +87,7 @@ def _omit(body, path, form):
 
 
 def instant_patience(timeout):
-    """Return a Patience whose pauses take no time, so that a case that waits in vain ends at once."""
+    """Return a RetryPolicy whose pauses take no time, so that a wait that cannot succeed ends at once."""
     slept = []
     return RetryPolicy(timeout, lambda: sum(slept), slept.append, lambda: 0)
 
@@ -206,7 +206,7 @@ class _Trial:
         return False
 
     def _harmless(self):
-        """Return a snapshot, unless an object has suffered that the clean run keeps, or there is one too many."""
+        """Return a snapshot. Raises if an object that the clean run keeps was changed or deleted, or is duplicated."""
         now = self.cloud.snapshot()
         if deleted := [key for key in self.before if key in self.clean and key not in now]:
             raise _WrongError(f"deleted {deleted}")

@@ -1,5 +1,5 @@
 ---
-# What users can call in the released versions, commits d1d1889, 766c948, 00ddd675, 41aa3d85, 9108459b and 8c6c1723.
+# The public interface of the released versions, commits d1d1889, 766c948, 00ddd675, 41aa3d85, 9108459b and 8c6c1723.
 # An input that is `required` there may become optional, and not the reverse. NAME=VALUE is a value that an input may have. What is
 # documented as internal is not promised, nor are the options of `cloudvip health` that only the agent itself passes.
 variables:
@@ -26,7 +26,7 @@ playbooks:
    playbooks/history.yml, playbooks/move.yml, playbooks/remove_node.yml, playbooks/site.yml,
    playbooks/status.yml, playbooks/teardown.yml, playbooks/update.yml, playbooks/vips.yml,
    playbooks/maintenance.yml, playbooks/report.yml, playbooks/files/hetzner-floating-ip]
-# What a playbook is told with -e.
+# The extra variables (-e) of each playbook.
 extra_variables:
   drill.yml:
     [drill_connections, drill_flows, drill_group, drill_kind, drill_port, drill_prober, drill_report,
@@ -1072,8 +1072,8 @@ commands:
     - lab restore mine
     - lab saved
     - lab forget mine
-# The keys of what is printed with --json; [] stands for each entry of a list, * for each VIP group.
-# Those that need an engine or a router's kernel are compared on real nodes, by tests/lab/upgrades.
+# The keys of the --json output; [] stands for each entry of a list, * for each VIP group.
+# Keys that need an engine or a router's kernel are compared on real nodes, by tests/lab/upgrades.
 answers:
   cloudvip status --json:
     [clock_skew_seconds, failing_checks, groups, 'groups.*', 'groups.*.audit', 'groups.*.claimed',
@@ -1106,7 +1106,7 @@ metrics:
    cloudvip_defects, cloudvip_group_pending_vips, cloudvip_out_of_date, cloudvip_maintenance,
    cloudvip_maintenance_since_timestamp_seconds, cloudvip_cluster_nodes, cloudvip_group_stuck,
    cloudvip_group_flapping]
-# Those of a cloud that asks for a token.
+# The metrics that exist only in a cloud whose API needs a token.
 token_metrics: [cloudvip_token_issued_timestamp_seconds, cloudvip_token_expiry_timestamp_seconds]
 # Users route and silence alerts by these names.
 alerts:
@@ -1121,7 +1121,7 @@ terraform:
     [compartment_id, ssh_sources, ssh_public_key_file, pods, name, region, availability_domain, shape,
      ocpus, fault_domains]
   output: [next]
-# A cluster that uses every key there is.
+# An inventory that uses every key.
 inventory:
   vips:
     - {name: shop, address: 192.0.2.50, prefix: 24}
@@ -1145,7 +1145,7 @@ inventory:
     - {name: dns, type: tcp, port: 53, host: 127.0.0.1}
     - {name: disk, type: script, command: /usr/local/bin/disk-ok /srv}
   virtual_router_ids: {main: 51}
-# Clusters with what 766c948 has added.
+# Clusters that use the features added in 766c948.
 clusters:
   - engine: pacemaker
     fencing: oci
@@ -1162,7 +1162,7 @@ clusters:
   - {cloud: none, engine: keepalived, services: [{name: web, unit: nginx}]}
   - {cloud: none, engine: external, elector: "http://127.0.0.1:8008/primary"}
   - {cloud: oci, engine: external, elector: ""}
-# Clusters with what the later releases have added: the variables of both nodes without `cloudvip_`, and those of each.
+# Clusters that use the features of later releases: common variables without the prefix `cloudvip_`, and each node's own.
 later_clusters:
   - cloud: aws
     fencing: aws
@@ -1225,7 +1225,7 @@ later_clusters:
     vips: [{name: web, address: 192.0.2.50/24}]
     services: [{name: web, unit: nginx, test: nginx -t}]
     notify: [{command: /usr/local/bin/page, "on": [flapping]}]
-# What a node of d1d1889 has, here one with Pacemaker that serves a VIP.
+# The files on a node of d1d1889 that runs Pacemaker and serves a VIP.
 files:
   /etc/cloudvip/config.json:
     version: 1
@@ -1261,7 +1261,7 @@ files:
   /etc/cloudvip/checks.json:
     checks:
       - {name: ssh, type: tcp, interval: 2, timeout: 1, fall: 2, rise: 2, port: 22, host: 127.0.0.1}
-# What a node of 766c948 keeps through a reboot, in /var/lib/cloudvip/history.json.
+# The file /var/lib/cloudvip/history.json of a node of 766c948.
 history:
   events:
     - {event: lost, at: 1797757845.0, lost: n1, reason: the cluster does not hear it any more, node: n2,

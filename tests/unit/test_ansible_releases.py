@@ -10,7 +10,7 @@ from tests.unit.interpreter import ROOT
 TESTED = re.findall(r"CORE = (\S+)", (ROOT / "tox.ini").read_text())
 
 
-def test_the_oldest_tested_release_is_the_oldest_that_is_allowed():
+def test_the_oldest_tested_ansible_core_is_the_declared_minimum():
     oldest = TESTED[0].rpartition(".")[0]
 
     assert yaml.safe_load((ROOT / "meta/runtime.yml").read_text())["requires_ansible"] == f">={oldest}.0"
@@ -18,7 +18,7 @@ def test_the_oldest_tested_release_is_the_oldest_that_is_allowed():
         assert yaml.safe_load(file.read_text())["galaxy_info"]["min_ansible_version"] == oldest
 
 
-def test_the_release_of_development_is_tested():
+def test_the_ansible_core_pinned_for_development_is_tested():
     assert re.search(r"ansible-core==([\d.]+)", (ROOT / "pyproject.toml").read_text())[1] in TESTED
 
 

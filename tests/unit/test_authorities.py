@@ -1,7 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""An authority that a user names counts with every Python, also one made by a plain `openssl req -x509`.
+"""A CA that the user configures is trusted with every Python, also if a plain `openssl req -x509` created it.
 
-It has no key usage, which the strict checks of Python 3.13 ask for. Older Pythons are made as strict here.
+Such a CA has no key usage extension, which the strict checks of Python 3.13 require. The tests make older Pythons
+equally strict.
 """
 
 import http.server
@@ -31,7 +32,7 @@ class Empty(http.server.BaseHTTPRequestHandler):
 
 @pytest.fixture
 def url(tmp_path, monkeypatch):
-    """Of a server whose certificate is signed by ca.pem, and not by other.pem."""
+    """The URL of a server whose certificate is signed by ca.pem, and not by other.pem."""
     for command in (
         f"req -x509 {KEY} -subj /CN=ca -keyout ca.key -out ca.pem",
         f"req -x509 {KEY} -subj /CN=ca -keyout other.key -out other.pem",
@@ -49,7 +50,7 @@ def url(tmp_path, monkeypatch):
     monkeypatch.setattr(urllib3.util.ssl_, "sys", SimpleNamespace(version_info=(3, 13)))
     monkeypatch.setattr(urllib3.util.ssl_, "VERIFY_X509_STRICT", ssl.VERIFY_X509_STRICT)
     monkeypatch.setenv("no_proxy", "127.0.0.1")
-    # So that what a session sets is undone.
+    # The OCI session sets this variable. Setting it here makes monkeypatch restore it.
     monkeypatch.setenv("REQUESTS_CA_BUNDLE", "")
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
     context.load_cert_chain(tmp_path / "server.pem", tmp_path / "server.key")
@@ -83,7 +84,7 @@ def from_a_module_for_oci(url, authority):
 
 
 @pytest.mark.parametrize("ask", [from_a_node, from_a_module_for_openstack, from_a_module_for_oci])
-def test_the_named_authority_is_trusted_and_no_other(url, tmp_path, ask):
+def test_only_the_configured_ca_is_trusted(url, tmp_path, ask):
     assert ask(url, tmp_path / "ca.pem") == 204
 
     with pytest.raises((CloudError, requests.exceptions.SSLError), match="CERTIFICATE_VERIFY_FAILED"):

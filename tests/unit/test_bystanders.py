@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The comparison of a node before and after a cluster excuses only packages and what the run lists."""
+"""The comparison of a node before installation and after teardown excuses only packages and reported leftovers."""
 
 from __future__ import annotations
 
@@ -42,7 +42,9 @@ def state(kind: str, name: str, value: str, **packages: str) -> dict[str, Any]:
         ("settings", "net.ipv4.conf.all.rp_filter", "1", "2", False),
     ],
 )
-def test_what_is_explained(kind: str, name: str, old: str, now: str, explained: bool) -> None:
+def test_only_leftovers_of_packages_and_those_that_the_run_reports_are_excused(
+    kind: str, name: str, old: str, now: str, explained: bool
+) -> None:
     found = unexplained(state(kind, name, old), state(kind, name, now, corosync="3"), OUTPUT)
 
     assert (found == []) == explained

@@ -47,7 +47,7 @@ def test_every_task_on_the_controller_overrides_ansible_become(delegated):
     assert [name for name, become in local.items() if become is not False] == []
 
 
-def test_every_task_that_may_be_on_the_controller_asks_the_plan(delegated):
+def test_every_task_that_may_run_on_the_controller_takes_become_from_the_plan(delegated):
     wrong = [
         name
         for name, delegate, become in delegated

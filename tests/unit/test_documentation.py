@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Every module, filter and role: what its documentation says is what it takes, and says it all."""
+"""The documentation of every module, filter and role is complete and matches its real arguments."""
 
 from __future__ import annotations
 
@@ -29,14 +29,14 @@ FILTERS: dict[str, Callable[..., Any]] = {
 }
 ROLES = sorted(p.name for p in ROOT.glob("roles/*"))
 
-# What all documentation has.
+# The sections that every documentation must have.
 PARTS = ("short_description", "description", "author", "version_added")
-# What ansible-test takes for a secret by its name.
+# The option names that ansible-test regards as secrets.
 SECRET = re.compile(r"pass(?!ive)|secret|token|cryptkey")
 
 
 def ansible_doc(kind: str, names: list[str]) -> dict[str, Any]:
-    """What ansible-doc makes of the collection's plugins of a kind, by name, fragments included."""
+    """Return the JSON output of ansible-doc for each named plugin, with the fragments merged in."""
     command = ["ansible-doc", "--json", f"--type={kind}", *(f"cloudvip.ha.{name}" for name in names)]
     done = subprocess.run(
         [interpreter()],
@@ -88,14 +88,14 @@ def spec(name: str, monkeypatch: pytest.MonkeyPatch) -> dict[str, Any]:
 
 
 def below(options: Mapping[str, Any] | None, nested: str, prefix: str = "") -> Iterator[tuple[str, dict[str, Any]]]:
-    """Every option by its path, those below other options too."""
+    """Yield the dotted path and the definition of every option, including nested ones."""
     for name, option in (options or {}).items():
         yield f"{prefix}{name}", option
         yield from below(option.get(nested), nested, f"{prefix}{name}.")
 
 
 def flat(options: Mapping[str, Any], nested: str) -> dict[str, dict[str, Any]]:
-    """Of every option what the specification and the documentation have in common."""
+    """Return, for each option, the attributes that both the argument spec and the documentation have."""
     return {
         path: {
             "type": option.get("type", "str"),
@@ -114,7 +114,7 @@ def prose(description: str | list[str]) -> str:
 
 
 def default(value: object) -> object:
-    """A filter's default in the words of its documentation, in which nothing is as good as an empty one."""
+    """Normalize a filter's default for a comparison: an empty container becomes None, and a tuple a list."""
     return None if value in ((), [], {}) else list(value) if isinstance(value, tuple) else value
 
 
@@ -123,7 +123,7 @@ def described(options: Mapping[str, Any] | None, nested: str) -> bool:
 
 
 @pytest.mark.parametrize("name", NAMES)
-def test_the_options_are_those_of_the_documentation(
+def test_a_module_s_options_match_its_documentation(
     name: str, documented: dict[str, Any], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     options = flat(documented[name]["doc"].get("options", {}), "suboptions")
@@ -148,7 +148,7 @@ def test_check_mode_is_supported_as_documented(
 
 
 @pytest.mark.parametrize("name", NAMES)
-def test_the_documentation_is_complete(name: str, documented: dict[str, Any]) -> None:
+def test_the_documentation_of_a_module_is_complete(name: str, documented: dict[str, Any]) -> None:
     found = documented[name]
 
     assert not [part for part in (*PARTS, "attributes") if not found["doc"].get(part)]
@@ -169,7 +169,7 @@ def test_the_examples_use_options_that_exist(name: str, documented: dict[str, An
     assert all(set(task[f"cloudvip.ha.{name}"] or {}) <= options for task in tasks)
 
 
-def test_one_group_has_the_modules_that_reach_the_cloud_alike(documented: dict[str, Any]) -> None:
+def test_each_cloud_has_one_action_group_with_all_its_modules(documented: dict[str, Any]) -> None:
     groups = parse_yaml((ROOT / "meta/runtime.yml").read_text())["action_groups"]
     membership = {n: documented[n]["doc"]["attributes"].get("action_group", {}).get("membership") for n in NAMES}
 
@@ -191,15 +191,13 @@ def test_the_documentation_of_a_filter_is_complete(name: str, documented_filters
 
 
 @pytest.mark.parametrize("name", FILTERS)
-def test_the_parameters_of_a_filter_are_those_of_the_documentation(
-    name: str, documented_filters: dict[str, Any]
-) -> None:
+def test_a_filter_s_parameters_match_its_documentation(name: str, documented_filters: dict[str, Any]) -> None:
     # Jinja itself passes the context.
     _, *parameters = (p for p in inspect.signature(FILTERS[name]).parameters.values() if p.name != "context")
     options = dict(documented_filters[name]["doc"]["options"])
     options.pop("_input")
     if any(parameter.kind is parameter.VAR_KEYWORD for parameter in parameters):
-        # It hands them on to a function that refuses what it does not know.
+        # The filter passes its keyword arguments to a function that rejects unknown ones.
         with pytest.raises(TypeError, match="unexpected keyword argument 'unknown'"):
             FILTERS[name](None, unknown=None, **dict.fromkeys(options))
         return
@@ -240,7 +238,7 @@ def test_the_changelog_lists_no_internal_plugin():
 
 
 @pytest.mark.parametrize("file", ["pyproject.toml", "README.md", "roles/vip_agent/files/lib/cloudvip/__init__.py"])
-def test_a_file_that_names_the_version_has_that_of_the_collection(file):
+def test_version_numbers_in_other_files_match_galaxy_yml(file):
     named = re.findall(r'(?im)(?:^version = "|describe version )(\d+\.\d+\.\d+)', (ROOT / file).read_text())
 
     assert named == [parse_yaml((ROOT / "galaxy.yml").read_text())["version"]]

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What users could call in the released versions can still be called in the same way; `released.yml` lists it.
+"""The public interface of the released versions, which `released.yml` lists, is still supported.
 
-A failure says which promise is broken. The way out is that the old name works beside the new one, not another list.
+If a test fails, keep the old name working beside the new one. Do not edit the list.
 """
 
 from __future__ import annotations
@@ -44,7 +44,7 @@ RELEASED: dict[str, Any] = parse_yaml((Path(__file__).parent / "released.yml").r
 
 
 def inputs(options: Mapping[str, Any] | None, nested: str) -> dict[str, bool]:
-    """What a specification of Ansible's takes, and whether it has to be given: options by their paths, and choices."""
+    """Map the path of each option in an argument spec, and each of its choices, to whether it is required."""
     found = {}
     for path, option in below(options, nested):
         found[path] = bool(option.get("required"))
@@ -53,9 +53,9 @@ def inputs(options: Mapping[str, Any] | None, nested: str) -> dict[str, bool]:
 
 
 def broken(released: Mapping[str, Sequence[str]], today: Mapping[str, bool]) -> list[str]:
-    """Why a call that worked with the release may fail today."""
+    """Return the incompatibilities between a release's inputs and the present ones."""
     required, optional = released.get("required", []), released.get("optional", [])
-    # Options below a new one concern nobody who does not use that.
+    # A required option inside a new optional one does not affect existing callers.
     parents = {"", *required, *optional}
     return [
         *(f"{name} was released and is gone" for name in (*required, *optional) if name not in today),
@@ -67,7 +67,7 @@ def broken(released: Mapping[str, Sequence[str]], today: Mapping[str, bool]) -> 
     ]
 
 
-def test_the_released_variables_do_something() -> None:
+def test_the_released_variables_are_still_read_by_a_role() -> None:
     today = reference.shared(sorted((ROOT / "roles").iterdir()))
 
     assert [f"{name} was released and is gone" for name in RELEASED["variables"] if name not in today] == []
@@ -82,14 +82,14 @@ def test_a_released_inventory_is_accepted(engine: str, profile: str) -> None:
 
 
 @pytest.mark.parametrize("cluster", RELEASED["clusters"])
-def test_a_released_cluster_is_accepted(cluster):
+def test_the_cluster_settings_of_a_released_version_are_accepted(cluster):
     vips = [{"name": "shop", "address": "192.0.2.50", "prefix": 24}]
 
     assert vip_problems(vips, cluster="shop", nodes=["n1", "n2"], **cluster) == []
 
 
 @pytest.mark.parametrize("cluster", RELEASED["later_clusters"])
-def test_a_released_cluster_whose_nodes_may_differ_is_accepted(cluster):
+def test_released_cluster_settings_with_values_per_node_are_accepted(cluster):
     nodes = {node: {**cluster, **cluster.get(node, {})} for node in ("n1", "n2")}
     hostvars = {node: {f"cloudvip_{name}": value for name, value in own.items()} for node, own in nodes.items()}
     given = {f"node_{name}": nodes["n1"].get(name, row.default) for name, row in TABLE.items()}
@@ -119,7 +119,7 @@ def test_a_released_module_returns_the_same_keys(name):
 
 
 @pytest.mark.parametrize("name", RELEASED["plugins"])
-def test_a_released_plugin_is_there(name):
+def test_a_released_plugin_still_exists(name):
     assert (ROOT / "plugins" / name).exists(), f"the plugin {name} was released and is gone"
 
 
@@ -137,7 +137,7 @@ def test_a_released_filter_takes_the_same_parameters(name: str) -> None:
 
 
 @pytest.mark.parametrize("name", RELEASED["playbooks"])
-def test_a_released_playbook_is_there(name: str) -> None:
+def test_a_released_playbook_still_exists(name: str) -> None:
     assert (ROOT / name).exists(), f"the playbook {name} was released and is gone"
 
 
@@ -154,11 +154,11 @@ def test_a_released_playbook_reads_the_same_variables(name):
 
 
 @pytest.mark.parametrize("line", RELEASED["commands"]["cloudvip"])
-def test_a_released_call_of_cloudvip_is_understood(line: str, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_released_command_line_of_cloudvip_still_parses(line: str, monkeypatch: pytest.MonkeyPatch) -> None:
     parse = argparse.ArgumentParser.parse_args
 
     class Understood(BaseException):
-        """Ends the command where it would begin to do something."""
+        """Stops the command right after it has parsed its arguments."""
 
     def only_parse(*arguments: Any) -> NoReturn:
         parse(*arguments)
@@ -171,7 +171,7 @@ def test_a_released_call_of_cloudvip_is_understood(line: str, monkeypatch: pytes
 
 
 @pytest.mark.parametrize("line", RELEASED["commands"]["lab"])
-def test_a_released_call_of_lab_is_understood(line: str) -> None:
+def test_a_released_command_line_of_lab_still_parses(line: str) -> None:
     command: Any = typer.main.get_command(lab.app)
     _, *words = shlex.split(line)
     while hasattr(command, "commands"):
@@ -199,7 +199,7 @@ def holder(topology: Topology, keys: Path, tmp_path_factory: pytest.TempPathFact
 
 
 @pytest.mark.parametrize("line", RELEASED["answers"])
-def test_an_answer_has_the_released_keys(holder: Node, line: str, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_the_json_output_still_has_the_released_keys(holder: Node, line: str, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(os, "geteuid", lambda: 0)
     for name in ("HistoryWriter", "history"):
         monkeypatch.setattr(history, name, partial(getattr(history, name), directory=str(holder.checks_file.parent)))
@@ -210,7 +210,7 @@ def test_an_answer_has_the_released_keys(holder: Node, line: str, monkeypatch: p
     assert [f"{key} was released and is gone" for key in RELEASED["answers"][line] if key not in today] == []
 
 
-def test_the_files_of_a_released_node_are_understood(tmp_path: Path) -> None:
+def test_the_config_and_state_files_of_a_released_node_can_be_read(tmp_path: Path) -> None:
     for path, content in RELEASED["files"].items():
         (tmp_path / Path(path).name).write_text(json.dumps(content), encoding="utf-8")
 
@@ -222,14 +222,14 @@ def test_the_files_of_a_released_node_are_understood(tmp_path: Path) -> None:
     assert [check.name for check in checks.load(str(tmp_path / "checks.json"))] == ["ssh"]
 
 
-def test_the_released_metrics_are_there():
+def test_the_released_metrics_still_exist_and_are_documented():
     documented = (ROOT / "docs/monitoring.md").read_text(encoding="utf-8")
     source = (ROOT / "roles/vip_agent/files/lib/cloudvip/report/metrics.py").read_text(encoding="utf-8")
 
     assert [name for name in RELEASED["metrics"] if f'"{name}"' not in source or name not in documented] == []
 
 
-def test_the_released_metrics_of_the_token_are_there(holder, monkeypatch):
+def test_the_released_token_metrics_still_exist(holder, monkeypatch):
     monkeypatch.setattr(os, "geteuid", lambda: 0)
 
     _, output, _ = holder.run("metrics")
@@ -237,7 +237,7 @@ def test_the_released_metrics_of_the_token_are_there(holder, monkeypatch):
     assert [name for name in RELEASED["token_metrics"] if f"# TYPE {name} " not in output] == []
 
 
-def test_the_released_alerts_are_there():
+def test_the_released_alerts_still_exist():
     groups = parse_yaml((ROOT / "docs/monitoring/alerts.yml").read_text(encoding="utf-8"))["groups"]
 
     assert set(RELEASED["alerts"]) - {rule.get("alert") for group in groups for rule in group["rules"]} == set()
@@ -250,7 +250,7 @@ def test_terraform_has_the_released_variables_and_outputs(block):
     assert set(RELEASED["terraform"][block]) - set(re.findall(rf'^{block} "(\w+)"', source, re.MULTILINE)) == set()
 
 
-def test_the_history_of_a_released_node_is_whole(tmp_path):
+def test_the_history_file_of_a_released_node_is_read_without_loss(tmp_path):
     (tmp_path / "history.json").write_text(json.dumps(RELEASED["history"]), encoding="utf-8")
 
     events = history.history(str(tmp_path))

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The molecule scenarios test what they seem to: molecule goes past what it does not find, and calls that a success."""
+"""The molecule scenarios run all their playbooks and tests. Molecule skips a missing file and reports success."""
 
 from __future__ import annotations
 
@@ -14,13 +14,13 @@ import yaml
 
 ROOT = Path(__file__).parents[2]
 BASE = ROOT / "extensions/molecule/config.yml"
-# Those of the actions that play a playbook of another one.
+# These actions run the playbook of another action.
 PLAYED_BY = {"check": "converge", "idempotence": "converge"}
 ACTIONS = {"cleanup", "converge", "create", "destroy", "prepare", "side_effect"}
 
 
 def merged(base: Mapping[str, Any], own: Mapping[str, Any]) -> dict[str, Any]:
-    """The base with what a scenario says otherwise. A list takes the place of a list."""
+    """Merge a scenario's settings into the base configuration. Lists are replaced, not merged."""
     result = dict(base)
     for key, value in own.items():
         below = result.get(key)
@@ -47,7 +47,7 @@ class Scenario:
 
     @property
     def steps(self) -> list[tuple[str, list[str]]]:
-        """What `molecule test` does: actions, each with its arguments."""
+        """The actions of `molecule test`, each with its arguments."""
         return [(action, rest) for action, *rest in map(str.split, self.config["scenario"]["test_sequence"])]
 
     @property
@@ -58,17 +58,17 @@ class Scenario:
         return (self.directory / name).resolve()
 
     def playbook(self, action: str) -> Path:
-        """The playbook of an action. Without it the action is passed over, whatever its arguments are."""
+        """Return an action's playbook. If the file is missing, molecule skips the action, whatever its arguments."""
         name = PLAYED_BY.get(action, action)
         return self.path(self.config["ansible"]["playbooks"].get(name, f"{name}.yml"))
 
     def playbooks(self) -> set[Path]:
-        """Those that are played, and those that must be there for that."""
+        """Return the playbooks that must exist: the default one of each action, and the side effects' arguments."""
         played = {self.playbook(action) for action in self.actions if PLAYED_BY.get(action, action) in ACTIONS}
         return played | {self.path(file) for action, files in self.steps if action == "side_effect" for file in files}
 
     def tests(self) -> Iterator[dict[Path, set[Path]]]:
-        """For each verification, the files with tests by the place where they are looked for."""
+        """Yield, for each verify step, the test files by the directory or pattern in which molecule finds them."""
         verifier = self.config["verifier"]
         for places in (places for action, places in self.steps if action == "verify"):
             found = {self.path(d): set(self.path(d).rglob("test_*.py")) for d in places or [verifier["directory"]]}
@@ -86,20 +86,20 @@ each = pytest.mark.parametrize("scenario", SCENARIOS, ids=str)
 def test_every_role_has_a_scenario_and_every_scenario_a_role() -> None:
     roles = {directory.name for directory in ROOT.glob("roles/*")}
 
-    # What follows a hyphen is a variant.
+    # The part of a name after a hyphen denotes a variant.
     assert {str(scenario).split("-")[0] for scenario in OF_ROLES} == roles
     assert roles <= {str(scenario) for scenario in OF_ROLES}
 
 
 @pytest.mark.parametrize("scenario", OF_ROLES, ids=str)
-def test_it_looks_at_what_was_played_and_played_again(scenario: Scenario) -> None:
+def test_a_scenario_verifies_after_check_mode_converge_and_idempotence(scenario: Scenario) -> None:
     first = ["cleanup", "check", "converge", "idempotence", "verify"]
 
     assert scenario.actions[: len(first)] == first
 
 
 @each
-def test_it_begins_with_bare_nodes(scenario: Scenario) -> None:
+def test_a_scenario_begins_by_resetting_the_nodes(scenario: Scenario) -> None:
     playbook, reset = scenario.playbook("cleanup"), ROOT / "molecule/shared/reset.yml"
 
     while playbook != reset:
@@ -107,13 +107,13 @@ def test_it_begins_with_bare_nodes(scenario: Scenario) -> None:
         assert "ansible.builtin.import_playbook" in first, f"{playbook}: expected to begin with {reset.name}"
         playbook = (playbook.parent / first["ansible.builtin.import_playbook"]).resolve()
 
-    # Molecule does it once for all scenarios that share the machines.
+    # Molecule runs `prepare` only once for all scenarios that share the machines.
     assert "prepare" not in scenario.actions
 
 
 @each
-def test_it_plays_on_the_nodes_of_the_lab(scenario: Scenario) -> None:
-    # A list of more arguments takes the place of the base's. On no nodes, every playbook is a success.
+def test_a_scenario_uses_the_inventory_of_its_lab(scenario: Scenario) -> None:
+    # A scenario's argument list replaces that of the base. Without an inventory, every playbook would succeed.
     cloud = scenario.config["ansible"]["env"].get("CLOUDVIP_MOLECULE_CLOUD", "pair")
     inventory = f"${{MOLECULE_PROJECT_DIRECTORY}}/inventory/lab-{cloud}"
 
@@ -122,7 +122,7 @@ def test_it_plays_on_the_nodes_of_the_lab(scenario: Scenario) -> None:
 
 
 @each
-def test_the_playbooks_that_it_plays_are_there_and_the_others_are_not(scenario: Scenario) -> None:
+def test_a_scenario_has_every_playbook_that_it_runs_and_no_unused_one(scenario: Scenario) -> None:
     own = {scenario.path(f"{action}.yml") for action in ACTIONS}
 
     assert {playbook for playbook in scenario.playbooks() if not playbook.is_file()} == set()
@@ -130,14 +130,14 @@ def test_the_playbooks_that_it_plays_are_there_and_the_others_are_not(scenario: 
 
 
 @each
-def test_the_playbooks_that_it_names_are_there(scenario: Scenario) -> None:
+def test_the_playbooks_named_in_molecule_yml_exist(scenario: Scenario) -> None:
     named = (load(scenario.directory / "molecule.yml").get("ansible") or {}).get("playbooks") or {}
 
     assert {name for name in named.values() if not scenario.path(name).is_file()} == set()
 
 
 @each
-def test_every_verification_has_tests_wherever_it_looks_for_them(scenario: Scenario) -> None:
+def test_every_path_of_a_verify_step_contains_tests(scenario: Scenario) -> None:
     for found in scenario.tests():
         for place, files in found.items():
             assert files, f"{place}: expected test_*.py"
@@ -146,11 +146,11 @@ def test_every_verification_has_tests_wherever_it_looks_for_them(scenario: Scena
 
 
 @each
-def test_it_looks_at_what_a_side_effect_has_left(scenario: Scenario) -> None:
+def test_a_scenario_ends_with_a_verify_step(scenario: Scenario) -> None:
     assert [action for action in scenario.actions if action != "destroy"][-1] == "verify"
 
 
-def test_no_test_is_left_out() -> None:
+def test_every_molecule_test_file_is_run_by_a_scenario() -> None:
     run = {file for scenario in SCENARIOS for found in scenario.tests() for files in found.values() for file in files}
 
     assert set(ROOT.glob("molecule/**/test_*.py")) - run == set()

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The walls between the parts of the controller's code and between the roles. The nodes' program has its own test."""
+"""Boundaries between the controller's packages and between the roles. The agent has its own test_layers.py."""
 
 import ast
 import re
@@ -26,8 +26,8 @@ TEXTS = {
 NAMES = (set(CLOUDS) | set(ENGINES)) - {"none", "command"}
 
 
-def test_the_controller_s_reasoning_does_not_use_ansible():
-    """So it is tested without Ansible, and a new release of ansible-core concerns three files."""
+def test_only_three_files_of_plugin_utils_import_ansible():
+    """The rest can then be tested without Ansible, and a new ansible-core affects only these files."""
     users = {
         path.name
         for path, tree in SOURCES.items()
@@ -41,7 +41,7 @@ def test_the_controller_s_reasoning_does_not_use_ansible():
 
 
 def compared(tree):
-    """The names of clouds and engines in comparisons, and those that are the keys of a table."""
+    """Yield the names of clouds and engines that appear in comparisons or as dictionary keys."""
     for node in ast.walk(tree):
         parts = [node.left, *node.comparators] if isinstance(node, ast.Compare) else []
         parts += [item for part in parts if isinstance(part, (ast.Tuple, ast.List, ast.Set)) for item in part.elts]
@@ -49,8 +49,8 @@ def compared(tree):
         yield from (part.value for part in parts if isinstance(part, ast.Constant) and part.value in NAMES)
 
 
-def test_no_python_compares_the_name_of_a_cloud_or_an_engine_outside_of_its_place():
-    """Modules cannot import the records: they are told what to do, or are those of one cloud or engine."""
+def test_no_python_outside_of_clouds_and_engines_compares_their_names():
+    """Modules are exempt: they cannot import the records of the clouds and engines."""
     wrong = [
         f"{path}: {name}"
         for path, tree in SOURCES.items()
@@ -61,7 +61,7 @@ def test_no_python_compares_the_name_of_a_cloud_or_an_engine_outside_of_its_plac
     assert wrong == []
 
 
-def test_no_role_or_playbook_does():
+def test_no_role_or_playbook_compares_the_name_of_a_cloud_or_an_engine():
     name = rf"['\"](?:{'|'.join(NAMES)})['\"]"
     comparison = re.compile(
         rf"(?:[=!]=|'(?:eq|ne)',|\bin [\[(][^\])]*) *{name}|{name} *(?:[=!]=|(?:not )?in\b)|cloud *[=!]= *'none'"
@@ -69,12 +69,12 @@ def test_no_role_or_playbook_does():
 
     found = [(path, text) for path, whole in TEXTS.items() for text in comparison.findall(whole)]
 
-    # A role may know its own name.
+    # A role may compare its own name.
     assert [f"{path}: {text}" for path, text in found if f"'{path.parts[1]}'" not in text] == []
 
 
 @pytest.mark.parametrize("role", ROLES)
-def test_nobody_reads_the_internals_of_a_role(role):
+def test_the_internal_variables_of_a_role_are_not_read_outside_of_it(role):
     longer = "".join(f"(?!{other.removeprefix(f'{role}_')}_)" for other in ROLES if other.startswith(f"{role}_"))
     outside = {path: text for path, text in TEXTS.items() if path.parts[1] != role}
 
@@ -109,8 +109,8 @@ def test_no_task_file_includes_itself_or_is_named_after_how_often_it_runs():
 
 
 @pytest.mark.parametrize("role", ROLES)
-def test_a_role_compares_the_node_in_one_task(role):
-    """The cleanup after VIPs have gone has a comparison of its own."""
+def test_a_role_checks_the_node_for_drift_in_exactly_one_task(role):
+    """The cleanup after the removal of VIPs has a drift check of its own, and is not counted."""
     comparing = {name for name, function in FUNCTIONS.items() if "with_drift" in function.__code__.co_names}
     texts = [text for path, text in TEXTS.items() if path.parts[:2] == ("roles", role)]
     called = [name for text in texts for name in re.findall(r"function: (\w+)", text)]
@@ -130,7 +130,7 @@ def test_the_filters_that_are_kept_for_compatibility_are_deprecated_and_not_used
 
 
 def test_only_one_file_reads_whether_a_node_would_take_over():
-    """Whoever else reads these keys of a status, or the level of doctor's findings, forms a second opinion."""
+    """Other code that read these status keys, or the level of doctor's findings, could reach a different verdict."""
     keys = {"would_take_over", "reasons", "obstacles", "failing_checks", "engine_problem", "catching_up", "level"}
     in_python = {
         str(path)
