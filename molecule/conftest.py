@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the scenarios' tests share: the cloud as its administrator sees it, and the node as its kernel does."""
+"""Fixtures for the scenarios' tests: the state of the emulated cloud, and the node's name and addresses."""
 
 from __future__ import annotations
 
@@ -14,8 +14,8 @@ from lab.control import Control, Status
 
 
 def pytest_configure(config: pytest.Config) -> None:
-    """Have all commands on a node share a connection: to make one takes longer than most of them."""
-    # In a place of this run's own: one from before the node's power was cut would answer nobody.
+    """Share one SSH connection per node, because connecting takes longer than most commands."""
+    # Use a new directory for each run: a control socket from before a node's power cut would be dead.
     place = tempfile.TemporaryDirectory()
     config.add_cleanup(place.cleanup)
     os.environ["ANSIBLE_SSH_EXTRA_ARGS"] = f"-o ControlPath={place.name}/%C"
@@ -23,7 +23,7 @@ def pytest_configure(config: pytest.Config) -> None:
 
 @pytest.fixture
 def cloud() -> Status:
-    """The nodes, and where the cloud delivers the VIPs."""
+    """The lab's status: its nodes, and where the cloud delivers the VIPs."""
     return Control().status()
 
 
@@ -50,6 +50,6 @@ def name(host: Host) -> str:
 
 @pytest.fixture
 def addresses(host: Host) -> set[str]:
-    """The addresses on the node's interfaces, without what lingers on lo."""
+    """The addresses on the node's interfaces, except those that linger on lo."""
     said = json.loads(host.check_output("ip -json address"))
     return {address["local"] for link in said if link["ifname"] != "lo" for address in link["addr_info"]}

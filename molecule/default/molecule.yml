@@ -1,6 +1,6 @@
 ---
 # Builds a pair with site.yml, and cuts the holder's power under a probe.
-# Its create and destroy also make and remove the machines of the other scenarios.
+# Its create and destroy steps also create and remove the machines of the other scenarios.
 ansible:
   playbooks:
     converge: ../shared/site.yml

@@ -1,5 +1,5 @@
 ---
-# Where nobody elects, no node serves the VIPs.
+# The external engine needs an elector. Without one, no node serves the VIPs.
 - name: Elect the first node for good
   hosts: cloudvip
   gather_facts: false

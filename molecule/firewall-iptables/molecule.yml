@@ -1,6 +1,6 @@
 ---
-# With the rules of Ubuntu's images for OCI, which the role has to find.
-# For Debian and Ubuntu; an Enterprise Linux comes with firewalld, which the scenario firewall has.
+# With the iptables rules of Ubuntu's images for OCI, which the role has to detect.
+# For Debian and Ubuntu. Enterprise Linux comes with firewalld, which the scenario `firewall` covers.
 ansible:
   executor:
     args:

@@ -1,6 +1,6 @@
 ---
-# With rules that nftables.service loads, which the role has to find, and the engine keepalived.
-# For Debian and Ubuntu; an Enterprise Linux comes with firewalld, which the scenario firewall has.
+# With keepalived as the engine, and rules loaded by nftables.service, which the role has to detect.
+# For Debian and Ubuntu. Enterprise Linux comes with firewalld, which the scenario `firewall` covers.
 ansible:
   executor:
     args:

@@ -1,6 +1,6 @@
 ---
-# With ufw, which lets in only SSH, and which the role has to find.
-# For Debian and Ubuntu; an Enterprise Linux comes with firewalld, which the scenario firewall has.
+# With ufw, which allows only SSH, and which the role has to detect.
+# For Debian and Ubuntu. Enterprise Linux comes with firewalld, which the scenario `firewall` covers.
 ansible:
   executor:
     args:

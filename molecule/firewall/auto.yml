@@ -1,5 +1,5 @@
 ---
-# As it is on nodes of a cloud: the lab's inventory says firewalld, which its nodes lack at first.
+# Detect the firewall, as on real cloud nodes. The lab's inventory names firewalld, which its nodes lack at first.
 - name: Build the model
   ansible.builtin.import_playbook: ../shared/model.yml
 

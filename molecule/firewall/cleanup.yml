@@ -15,7 +15,7 @@
       vars:
         node_model: "{{ hostvars[groups['cloudvip'] | first]['node_built_model'] }}"
 
-# What does not get in has then been refused by the node itself.
+# With the cloud's security rules open, any packet that is blocked was blocked by the node's firewall.
 - name: Have the cloud refuse nothing
   hosts: localhost
   gather_facts: false

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Packets to a node: which of them arrive there, and which of these its firewall lets in.
+"""Fixtures that send packets to a node, and report which of them its firewall accepts.
 
-A way in is named `udp 5405` or `tcp 2224` by protocol and port, or `vrrp`, which has no ports.
+A "way" is a protocol and a port, such as `udp 5405` or `tcp 2224`, or `vrrp`, which has no ports.
 """
 
 from __future__ import annotations
@@ -26,9 +26,9 @@ from lab.nodes import podman
 from tests.integration.roles.firewall.hosts import socket_of
 
 Ways = Callable[..., set[str]]
-"""Tries the ways that it is given, and returns those by which packets get in."""
+"""A function that sends a packet for each given way, and returns the ways that the firewall accepts."""
 
-# A packet socket for one protocol alone would not see what goes out.
+# A packet socket sees outgoing packets only if it is bound to all protocols.
 _ETH_P_ALL, _ETH_P_IP = 0x0003, 0x0800
 _SSH = 22
 _NUMBERS = {"tcp": socket.IPPROTO_TCP, "udp": socket.IPPROTO_UDP, "vrrp": 112}
@@ -38,7 +38,7 @@ _KINDS = {"tcp": socket.SOCK_STREAM, "udp": socket.SOCK_DGRAM, "vrrp": socket.SO
 
 @dataclass(frozen=True)
 class Packet:
-    """What a header says."""
+    """The direction, addresses, protocol and port of a captured packet."""
 
     outgoing: bool
     source: str
@@ -47,8 +47,7 @@ class Packet:
 
 
 class Tap:
-    """Every packet of IPv4 on the interfaces of a network namespace: those that come in before a firewall has them,
-    those that go out after it."""
+    """Captures the IPv4 packets of a network namespace: incoming ones before the firewall, outgoing ones after it."""
 
     def __init__(self, netns: Path | str) -> None:
         self._socket = ns.socket_in(netns, socket.AF_PACKET, socket.SOCK_DGRAM, socket.htons(_ETH_P_ALL))
@@ -60,7 +59,7 @@ class Tap:
         self._socket.close()
 
     def packets(self, seconds: float) -> Iterator[Packet]:
-        """Those of the time from its beginning until now, and of the next seconds."""
+        """Yield the packets captured so far, and those of the next `seconds`."""
         deadline = time.monotonic() + seconds
         while (left := deadline - time.monotonic()) > 0 and select.select([self._socket], [], [], left)[0]:
             data, (_, protocol, kind, *_) = self._socket.recvfrom(2048)
@@ -78,19 +77,19 @@ class Tap:
 
 @dataclass(frozen=True)
 class Place:
-    """Where packets come from and go to: a machine, and its address."""
+    """A machine's network namespace and address, as the source or destination of packets."""
 
     netns: Path | str
     address: str
 
     def lets_in(self, sender: Place, *ways: str) -> set[str]:
-        """By which of these ways a sender gets in. Fails unless the sender's packets arrive here by all of them."""
+        """Return the ways by which the firewall accepts the sender's packets. Fails if a packet does not arrive."""
         with ExitStack() as stack:
             tap = stack.enter_context(Tap(self.netns))
             listening = {way: stack.enter_context(self._listen(way)) for way in ways}
             for way in ways:
                 stack.enter_context(sender.send(way, self.address))
-            # When this connection stands, the firewall has decided on all that was sent before.
+            # Once this connection is established, the firewall has processed all earlier packets.
             with sender.open("tcp") as ssh:
                 ssh.settimeout(10)
                 ssh.connect((self.address, _SSH))
@@ -111,7 +110,7 @@ class Place:
         return opened
 
     def send(self, way: str, address: str) -> socket.socket:
-        """Send one packet; of TCP it is the first one of a connection. Returns the socket, which is still needed."""
+        """Send one packet, which for TCP is a SYN. Returns the socket, which the caller must keep open."""
         protocol, _, port = way.partition(" ")
         sender = self.open(protocol)
         sender.setblocking(False)
@@ -122,7 +121,7 @@ class Place:
         return sender
 
     def lets_out(self, user: int, address: str, port: int) -> bool:
-        """Whether a user of the machine gets a packet out by TCP."""
+        """Return whether the firewall lets this user send a TCP packet to the address and port."""
         with Tap(self.netns) as tap, socket_of(user, self.netns) as sender:
             sender.setblocking(False)
             sender.connect_ex((address, port))
@@ -139,7 +138,7 @@ class Place:
 
 
 def _has_heard(listener: socket.socket) -> bool:
-    """Whether a packet, or a connection, waits there."""
+    """Return whether a packet or a connection is waiting on the socket."""
     return bool(select.select([listener], [], [], 0)[0])
 
 
@@ -151,14 +150,14 @@ def _node(machine: Machine) -> Place:
 
 @pytest.fixture
 def from_peer(cloud: Status, name: str) -> Ways:
-    """By which ways the node lets in the other one."""
+    """A function that returns which of the given ways the node accepts from its peer."""
     (other,) = (machine for machine in cloud.nodes if machine.name != name)
     return partial(_node(cloud.node(name)).lets_in, _node(other))
 
 
 @pytest.fixture
 def from_stranger(cloud: Status, name: str) -> Ways:
-    """By which ways the node lets in somebody else of its subnet."""
+    """A function that returns which of the given ways the node accepts from another host of its subnet."""
     (client,) = cloud.clients
     stranger = Place(paths.client_netns(client.name), client.vnics[0].address)
     return partial(_node(cloud.node(name)).lets_in, stranger)
@@ -166,14 +165,15 @@ def from_stranger(cloud: Status, name: str) -> Ways:
 
 @pytest.fixture
 def one_way(cloud: Status) -> Ways:
-    """By which ways the first node lets in the last one. Nothing must be sent the other way before.
+    """A function that returns which of the given ways the first node accepts from the last one.
 
-    VRRP has no ports. Who has sent some takes what comes back for answers, which a firewall lets in.
+    Nothing may be sent in the other direction first. VRRP has no ports, so conntrack would take the packets for
+    replies, which a firewall accepts.
     """
     return partial(_node(cloud.nodes[0]).lets_in, _node(cloud.nodes[-1]))
 
 
 @pytest.fixture
 def lets_out(cloud: Status, name: str) -> Callable[[int, str, int], bool]:
-    """Whether a user of the node gets a packet out by TCP, by the user's number, to an address and a port."""
+    """A function of a UID, an address and a port that returns whether that user of the node may send TCP there."""
     return _node(cloud.node(name)).lets_out

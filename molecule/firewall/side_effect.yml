@@ -7,7 +7,7 @@
   gather_facts: false
   become: true
   tasks:
-    # Its service counts as started long before its rules are loaded.
+    # firewalld.service is active long before its rules are loaded.
     - name: Ask whether its rules are loaded
       ansible.builtin.command:
         argv: [firewall-cmd, --state]

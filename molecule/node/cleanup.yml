@@ -14,7 +14,7 @@
           && find /var/lib/apt -maxdepth 2 -exec touch --date='2 days ago' {} +
         removes: /var/lib/apt
 
-    # Without it a node has what the machine has that the lab runs on, which may forward. The name is that of guides to harden a system.
+    # Otherwise a node inherits the settings of the lab's host, which may forward. The file name is the one that hardening guides use.
     - name: Kernel settings of a host that is no router
       ansible.builtin.copy:
         dest: /etc/sysctl.d/60-netipv4_sysctl.conf

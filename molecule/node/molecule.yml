@@ -1,5 +1,5 @@
 ---
-# Two nodes in one subnet route nothing. They are told to, so that there is forwarding to look at. The lab's inventory leaves the clock alone.
+# Two nodes in one subnet are no routers, so force the setting to test forwarding. Also enable time sync, which the lab's inventory disables.
 ansible:
   executor:
     args:

@@ -1,5 +1,5 @@
 ---
-# What somebody deletes in the console is back after the next run, and the VIPs are what and where they were.
+# A policy that is deleted outside of Ansible is recreated by the next run, and the VIPs stay unchanged.
 - name: Delete the policy
   hosts: cloudvip[0]
   gather_facts: false

@@ -2,7 +2,7 @@
 - name: Begin with bare nodes and an empty cloud
   ansible.builtin.import_playbook: ../shared/reset.yml
 
-# No node needs an index of packages of its own.
+# Download the wheels on the controller, so that the nodes need no package index.
 - name: Fetch the wheels
   hosts: cloudvip[0]
   gather_facts: false

@@ -15,7 +15,7 @@ from tools.oci_cli_wheels import WHEELS, environment
 
 
 def pins(requirements: str, python: str, machine: str) -> Iterator[str]:
-    """The lines for such a node, without their markers, which pip takes to be about the Python that runs it."""
+    """Yield the pins that apply to the node, without their markers, which pip would evaluate for its own Python."""
     for line in requirements.replace("\\\n", "").splitlines():
         found = re.fullmatch(r"(\S+==\S+)(?: ; (.+?))?((?: +--hash=\S+)+)", line)
         if found and (found[2] is None or Marker(found[2]).evaluate(environment(python, machine))):
@@ -23,7 +23,7 @@ def pins(requirements: str, python: str, machine: str) -> Iterator[str]:
 
 
 def platforms(machine: str, libc: str) -> list[str]:
-    """The wheels' platforms that a node with this release of glibc takes."""
+    """Return the wheel platform tags that a node with this glibc version supports."""
     minor = int(libc.removeprefix("2."))
     return [*(f"manylinux_2_{n}_{machine}" for n in range(minor, 4, -1)), f"manylinux2014_{machine}"]
 

@@ -1,5 +1,5 @@
 ---
-# What somebody removes in the dashboard is back after the next run, and what they have added is still there.
+# The next run restores an allowed address pair that was removed outside of Ansible, and keeps one that was added.
 - name: Change the address pairs of a node
   hosts: cloudvip[0]
   gather_facts: false

@@ -12,7 +12,7 @@
       ansible.builtin.apt:
         name: [pacemaker, pacemaker-cli-utils]
         update_cache: true
-        # Those are all fence agents, and take minutes.
+        # The recommended packages are all the fence agents, which take minutes to install.
         install_recommends: false
       when: ansible_facts.pkg_mgr == 'apt'
 

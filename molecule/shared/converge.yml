@@ -1,5 +1,5 @@
 ---
-# Applies the role that the scenario is named after; what follows a hyphen is a variant of it.
+# Applies the role that the scenario is named after. The part of the name after a hyphen denotes a variant.
 - name: Build the model
   ansible.builtin.import_playbook: model.yml
 

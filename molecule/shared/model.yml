@@ -1,5 +1,5 @@
 ---
-# What every role gets from the beginning of site.yml.
+# The first steps of site.yml, which build the model that every role needs.
 - name: Validate the inventory and build the model
   hosts: cloudvip
   gather_facts: false

@@ -1,5 +1,5 @@
 ---
-# The mover without an engine: what it moves exists, and nobody tells it to.
+# Installs the agent and creates its VIPs, without an engine that would claim them.
 - name: Build the model
   ansible.builtin.import_playbook: model.yml
 

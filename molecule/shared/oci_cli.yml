@@ -1,5 +1,5 @@
 ---
-# The role ends with a call that takes the cluster's own policy.
+# The role ends with an API call that needs the cluster's policy, so the role `oci` runs first.
 - name: Build the model
   ansible.builtin.import_playbook: model.yml
 
@@ -16,9 +16,9 @@
   gather_subset: ["!all", "!min", distribution, pkg_mgr]
   become: true
   vars:
-    # Whoever names wheels does not get the package that Oracle Linux 8 and 9 have.
+    # Oracle Linux 8 and 9 install the CLI from a package, unless wheels are configured.
     from_package: "{{ ansible_facts.distribution == 'OracleLinux' and ansible_facts.distribution_major_version in ['8', '9'] }}"
-    # What it holds on these is called like the CLI, and is not it.
+    # On these images, the package has a placeholder instead of the real CLI.
     stand_in: "{{ lookup('ansible.builtin.env', 'CLOUDVIP_RELEASE') in ['el8-shaped', 'el9-shaped'] }}"
   roles:
     - role: cloudvip.ha.oci_cli

@@ -1,5 +1,5 @@
 ---
-# What a role configures is there after a boot.
+# Reboots the nodes, so that the next verify step shows that the role's configuration persists.
 - name: Reboot the nodes
   hosts: cloudvip
   gather_facts: false

@@ -1,5 +1,5 @@
 ---
-# Molecule makes the machines only once, however they are to be. A lab that is up as it is to be stays up.
+# Molecule creates the machines only once, but a scenario may need another lab. A running lab that matches is kept.
 - name: Have the machines that are asked for
   ansible.builtin.import_playbook: up.yml
 

@@ -16,7 +16,7 @@ NODES = ("n1", "n2")
 
 @pytest.fixture
 def client(monkeypatch: pytest.MonkeyPatch) -> Any:
-    """Makes clients of the lab's administrator."""
+    """A function that creates a boto3 client as the lab's administrator."""
     monkeypatch.setenv("AWS_CONFIG_FILE", str(paths.STATE / "aws/config"))
     return lambda service: boto3.Session(profile_name="admin").client(service, verify=str(paths.STATE / "pki/ca.pem"))
 

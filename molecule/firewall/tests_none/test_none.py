@@ -8,5 +8,5 @@ from collections.abc import Callable
 WAYS = {"udp 5404", "udp 5405", "tcp 2224", "vrrp"}
 
 
-def test_everybody_gets_in(from_stranger: Callable[..., set[str]]) -> None:
+def test_all_ports_stay_open_to_any_host(from_stranger: Callable[..., set[str]]) -> None:
     assert from_stranger(*WAYS) == WAYS

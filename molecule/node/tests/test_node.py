@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What every node needs: it forwards if it is a router, and has what the other roles use."""
+"""The role `node` enables forwarding on a router, and installs the programs that the other roles need."""
 
 from __future__ import annotations
 
@@ -16,27 +16,27 @@ def interface(cloud: Status, name: str) -> str:
     return vnic.interface
 
 
-def test_it_forwards_now_and_after_a_boot(host: Host) -> None:
+def test_forwarding_is_on_now_and_after_sysctl_is_reloaded(host: Host) -> None:
     assert host.sysctl("net.ipv4.ip_forward") == 1
     host.run_test("systemctl restart systemd-sysctl.service")
     assert host.sysctl("net.ipv4.ip_forward") == 1
 
 
-def test_answers_may_leave_by_another_interface(host: Host, interface: str) -> None:
-    # The kernel takes the greater one. 1 is strict, 2 is loose.
+def test_the_reverse_path_filter_is_loose(host: Host, interface: str) -> None:
+    # The kernel uses the greater of the two values. 1 is strict, 2 is loose.
     assert max(host.sysctl(f"net.ipv4.conf.{where}.rp_filter") for where in ("all", interface)) == 2
 
 
-def test_it_sends_nobody_past_itself(host: Host, interface: str) -> None:
-    # One of them is enough for a redirect.
+def test_icmp_redirects_are_off(host: Host, interface: str) -> None:
+    # The kernel sends redirects if either of the two settings is on.
     assert [host.sysctl(f"net.ipv4.conf.{where}.send_redirects") for where in ("all", interface)] == [0, 0]
 
 
 @pytest.mark.parametrize("program", ["ip", "openssl", "sysctl"])
-def test_what_the_other_roles_use_is_there(host: Host, program: str) -> None:
+def test_the_programs_that_other_roles_need_are_installed(host: Host, program: str) -> None:
     assert host.exists(program)
 
 
-def test_the_clock_is_kept_now_and_after_a_boot(host: Host) -> None:
+def test_chronyd_is_running_and_enabled(host: Host) -> None:
     assert host.service("chronyd").is_running
     assert host.service("chronyd").is_enabled

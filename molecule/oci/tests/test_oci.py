@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a cluster needs of the cloud is there, and grants no more than the documentation says."""
+"""The role creates the cloud objects that a cluster needs, and grants only the documented permissions."""
 
 from __future__ import annotations
 
@@ -13,13 +13,13 @@ from lab.control import Control, Status
 from tests.lab.support.lab import Lab
 
 PERMISSIONS = Path(__file__).parents[3] / "docs/permissions.md"
-# Those of inventory/lab-pair.
+# The VIPs of inventory/lab-pair.
 VIPS = {"10.10.1.50"}
 
 
 @pytest.fixture
 def lab() -> Lab:
-    """The cloud's administrator."""
+    """API clients with the rights of the cloud's administrator."""
     return Lab()
 
 
@@ -28,7 +28,7 @@ def test_the_vips_are_reserved() -> None:
     assert lifetimes == dict.fromkeys(VIPS, "RESERVED")
 
 
-def test_the_group_has_the_nodes_and_no_other_instance(lab: Lab, cloud: Status) -> None:
+def test_the_dynamic_group_has_the_nodes_and_no_other_instance(lab: Lab, cloud: Status) -> None:
     (listed,) = lab.identity().list_dynamic_groups(TENANCY_ID).data
     group = lab.identity().get_dynamic_group(listed.id).data
     condition = r"instance\.id = '([^']+)'"

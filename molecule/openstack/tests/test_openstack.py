@@ -11,7 +11,7 @@ from lab import paths
 from lab.control import Status
 from lab.openstack import clouds
 
-# Those of inventory/lab-openstack.
+# The VIPs of inventory/lab-openstack.
 VIPS = {"10.30.1.50", "10.30.1.51"}
 
 

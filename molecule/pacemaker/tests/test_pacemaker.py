@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A cluster of Pacemaker's: it starts with the nodes, strangers do not get in, and nothing in it has failed."""
+"""A Pacemaker cluster starts at boot, has only the nodes as members, and has no failed actions."""
 
 from __future__ import annotations
 
@@ -17,20 +17,20 @@ def monitor(host: Host) -> ElementTree.Element:
     return ElementTree.fromstring(host.check_output("crm_mon --one-shot --output-as=xml"))
 
 
-def test_it_runs_and_starts_with_the_node(host: Host) -> None:
+def test_the_cluster_is_running_and_enabled_at_boot(host: Host) -> None:
     assert host.service("corosync").is_running
     assert host.service("pacemaker").is_running
-    # Which takes corosync with it.
+    # pacemaker.service pulls in corosync.service.
     assert host.service("pacemaker").is_enabled
 
 
 def test_the_nodes_and_nobody_else_are_members(monitor: ElementTree.Element, cloud: Status) -> None:
-    """Not even the member of the cluster that Debian's packages have started."""
+    """The node of the default cluster that Debian's packages start must be gone too."""
     members = {node.get("name"): node.get("online") for node in monitor.findall("nodes/node")}
     assert members == {node.name: "true" for node in cloud.nodes}
 
 
-def test_what_the_nodes_say_to_each_other_is_encrypted(host: Host) -> None:
+def test_corosync_traffic_is_encrypted(host: Host) -> None:
     assert host.check_output("corosync-cmapctl -g totem.crypto_cipher").endswith("= aes256")
 
 
@@ -44,12 +44,12 @@ def test_the_group_runs_where_the_cloud_delivers_its_vips(monitor: ElementTree.E
     assert running == [holder]
 
 
-def test_the_group_s_agent_is_ours(host: Host, monitor: ElementTree.Element) -> None:
+def test_the_group_uses_the_resource_agent_cloudvip_vips(host: Host, monitor: ElementTree.Element) -> None:
     (resource,) = monitor.findall(".//resource[@id='cloudvip-main']")
     # Pacemaker 2.0 says ocf::cloudvip:vips.
     assert str(resource.get("resource_agent")).split(":")[-2:] == ["cloudvip", "vips"]
     assert host.file("/usr/lib/ocf/resource.d/cloudvip/vips").mode == 0o755
 
 
-def test_nothing_has_failed(monitor: ElementTree.Element) -> None:
+def test_no_resource_action_has_failed(monitor: ElementTree.Element) -> None:
     assert monitor.findall("failures/failure") == []

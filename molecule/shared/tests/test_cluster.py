@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a cluster owes its users whatever the engine: the VIPs are where the cloud delivers them, and answer."""
+"""With any engine, the VIPs are on the node to which the cloud delivers them, and they answer."""
 
 from __future__ import annotations
 
@@ -23,6 +23,6 @@ def test_the_vips_answer(vips: set[str]) -> None:
     assert all(target["sent"] > 0 for target in targets.values())
 
 
-def test_the_clock_is_left_to_whom_it_was_left_to(host: Host) -> None:
+def test_chrony_is_not_installed_if_time_sync_is_off(host: Host) -> None:
     # The lab's inventory has node_time_sync: false.
     assert not host.exists("chronyd")
