@@ -76,13 +76,13 @@ class Tap:
 
 
 @dataclass(frozen=True)
-class Place:
+class PacketEndpoint:
     """A machine's network namespace and address, as the source or destination of packets."""
 
     netns: Path | str
     address: str
 
-    def lets_in(self, sender: Place, *ways: str) -> set[str]:
+    def lets_in(self, sender: PacketEndpoint, *ways: str) -> set[str]:
         """Return the ways by which the firewall accepts the sender's packets. Fails if a packet does not arrive."""
         with ExitStack() as stack:
             tap = stack.enter_context(Tap(self.netns))
@@ -142,10 +142,10 @@ def _has_heard(listener: socket.socket) -> bool:
     return bool(select.select([listener], [], [], 0)[0])
 
 
-def _node(machine: Machine) -> Place:
+def _node(machine: Machine) -> PacketEndpoint:
     argv = ["podman", "--runtime", "runc", "inspect", paths.container(machine.name), "--format", "{{.State.Pid}}"]
     pid = int(subprocess.run(argv, capture_output=True, text=True, check=True).stdout)
-    return Place(podman.netns(pid), machine.vnics[0].address)
+    return PacketEndpoint(podman.netns(pid), machine.vnics[0].address)
 
 
 @pytest.fixture
@@ -159,7 +159,7 @@ def from_peer(cloud: Status, name: str) -> Ways:
 def from_stranger(cloud: Status, name: str) -> Ways:
     """A function that returns which of the given ways the node accepts from another host of its subnet."""
     (client,) = cloud.clients
-    stranger = Place(paths.client_netns(client.name), client.vnics[0].address)
+    stranger = PacketEndpoint(paths.client_netns(client.name), client.vnics[0].address)
     return partial(_node(cloud.node(name)).lets_in, stranger)
 
 

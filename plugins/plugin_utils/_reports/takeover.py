@@ -4,7 +4,7 @@
 """Decide whether a node can take over a VIP group. All playbooks use `objections` for that.
 
 Each node reports its own verdict in its status. This file adds only the checks that need data from other nodes. No
-other file of the controller may read a node's verdict, which tests/unit/test_walls.py checks.
+other file of the controller may read a node's verdict, which tests/unit/test_boundaries.py checks.
 """
 
 from __future__ import annotations

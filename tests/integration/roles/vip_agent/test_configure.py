@@ -8,7 +8,7 @@ import pytest
 from cloudvip.core.checks import load
 
 from tests.integration.roles.fake_nodes import Nodes
-from tests.unit.roles.vip_agent.checking import process, tcp
+from tests.unit.roles.vip_agent.health_checks import process, tcp
 
 pytestmark = [pytest.mark.root, pytest.mark.ansible]
 MODEL = {"nodes": ["vr1"], "groups": [], "router": False, "engine": "pacemaker"}

@@ -6,7 +6,7 @@ from __future__ import annotations
 import json
 import shutil
 
-from tests.unit.roles.vip_agent.alone import PACKAGE, run_alone
+from tests.unit.roles.vip_agent.fresh_process import PACKAGE, run_alone
 
 TOY = '''"""A cloud that behaves like a plain network."""
 

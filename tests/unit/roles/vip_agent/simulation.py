@@ -32,7 +32,7 @@ ROUND, IDLE_ROUND, BUSY = 2, 120, 40
 REMEMBERED = 3
 
 
-class Files(State):
+class InMemoryState(State):
     def __init__(self):
         # No directory can be made below this path, so nothing reaches this machine's disk.
         super().__init__(os.devnull)
@@ -91,7 +91,7 @@ class Node(HealthExchange):
     """
 
     def __init__(self, cluster, name, directory):
-        self._cluster, self.name, self._directory, self._disk = cluster, name, directory, Files()
+        self._cluster, self.name, self._directory, self._disk = cluster, name, directory, InMemoryState()
         self.defects, self.unserved, self.is_unknown, self.loss, self.last_choice = set(), set(), False, 0, ()
         self.findings, self.cloud_findings, self.seconds, self.examinations, self.sync = [], [], 0, 0, None
         self._seen = self._recorded = None
@@ -100,7 +100,7 @@ class Node(HealthExchange):
 
     def boot(self):
         file = self._directory / f"{self.name}.json"
-        self.mover = Mover(str(file), Files(), log=FakeLog(), clock=NodeClock(self._cluster))
+        self.mover = Mover(str(file), InMemoryState(), log=FakeLog(), clock=NodeClock(self._cluster))
         self.mover.maintenance = Maintenance(self.mover.state, State(str(self._directory / self.name)))
         self.mover.durable, self.mover.node, self.is_alive = self._disk, self, True
         self.configure()

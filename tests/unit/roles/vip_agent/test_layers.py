@@ -10,7 +10,7 @@ from cloudvip.clouds import CLOUDS
 from cloudvip.engines.registry import ENGINES
 
 from tests.unit.layers import ImportGraph
-from tests.unit.roles.vip_agent.alone import PACKAGE
+from tests.unit.roles.vip_agent.fresh_process import PACKAGE
 
 LAYERS = ("base", "clouds", "core", "engines", "report", "policy", "cli")
 GRAPH = ImportGraph(PACKAGE)

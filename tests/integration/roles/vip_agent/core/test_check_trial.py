@@ -17,7 +17,7 @@ from cloudvip.core.checks import LOCKED_OUT, load, parse, run_checks_as_user
 from cloudvip_check_trial.script_permissions import problem
 from cloudvip_check_trial.trial import CheckTrial
 
-from tests.unit.roles.vip_agent.checking import script
+from tests.unit.roles.vip_agent.health_checks import script
 
 NOBODY = 65534
 

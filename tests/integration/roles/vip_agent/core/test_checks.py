@@ -9,8 +9,8 @@ from pathlib import Path
 import pytest
 from cloudvip.core.checks import load, run_checks_as_user
 
-from tests.unit.roles.vip_agent.checking import script
 from tests.unit.roles.vip_agent.core.test_checks import patient
+from tests.unit.roles.vip_agent.health_checks import script
 
 __all__ = ["patient"]
 

@@ -7,7 +7,7 @@ import sys
 import pytest
 
 from tests.integration.roles.vip_agent.network import PROGRAM, mac, network
-from tests.unit.roles.vip_agent.alone import PACKAGE
+from tests.unit.roles.vip_agent.fresh_process import PACKAGE
 
 POD_VIP = "10.1.0.4"
 CUSTOMERS = [{"name": f"c{n}", "destination": f"172.16.{n}.0/24", "via": "10.1.0.9"} for n in (1, 2)]

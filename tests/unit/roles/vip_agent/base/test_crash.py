@@ -23,8 +23,8 @@ from cloudvip.engines.external.elector import _ElectorPoller
 from cloudvip.engines.services import ServiceRunner
 from cloudvip.report.notify import Hook, Notifier
 
-from tests.unit.roles.vip_agent.alone import PACKAGE
 from tests.unit.roles.vip_agent.fakes import POD1, TRANSIT, FakeClock, FakeLog, until
+from tests.unit.roles.vip_agent.fresh_process import PACKAGE
 
 REPORT = re.compile(r"unexpected LookupError: a bug \(at \S+test_crash.py:\d+ in bug, from cloudvip/[\w/]+\.py:\d+ in")
 

@@ -35,9 +35,9 @@ from cloudvip.policy import health
 from cloudvip.report.doctor import doctor
 from cloudvip.report.doctor.node import ExaminedNode
 
-from tests.unit.roles.vip_agent.alone import PACKAGE
 from tests.unit.roles.vip_agent.conftest import Bench
 from tests.unit.roles.vip_agent.fakes import POD1, FakeClock
+from tests.unit.roles.vip_agent.fresh_process import PACKAGE
 
 MAC = "02:00:17:00:00:07"
 POD2 = VipInterface(MAC, "10.0.2.5", 28, "10.0.2.1", 7000, ("10.0.2.9",), 9000)

@@ -118,11 +118,11 @@ def test_change_adds_and_removes_ipv4_and_ipv6_addresses_in_one_batch() -> None:
 
 
 def test_change_verifies_that_an_added_address_is_present() -> None:
-    class Liar(FakeIp):
+    class IneffectiveIp(FakeIp):
         def _apply(self, line: str) -> bool:
             return bool(line)
 
-    netdev = Netdev(Liar())
+    netdev = Netdev(IneffectiveIp())
 
     with pytest.raises(NetdevError, match=r"10\.0\.0\.4 is not on ens5"):
         netdev.change(netdev.read(), add=[VIP])

@@ -9,7 +9,7 @@ import signal
 import pytest
 from cloudvip.base import process
 
-from tests.unit.roles.vip_agent.alone import run_alone
+from tests.unit.roles.vip_agent.fresh_process import run_alone
 
 
 def test_a_program_that_cannot_be_killed_is_not_waited_for(monkeypatch: pytest.MonkeyPatch) -> None:

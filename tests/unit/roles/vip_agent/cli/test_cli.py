@@ -14,9 +14,9 @@ from cloudvip.base import process
 from cloudvip.base.findings import ok
 
 from lab.cloud.names import COMPARTMENT_ID
-from tests.unit.roles.vip_agent.checking import exists, script, write
 from tests.unit.roles.vip_agent.conftest import Bench
 from tests.unit.roles.vip_agent.fakes import ADDED, OTHER_VNIC, POD1, TOKEN_LIFETIME, TRANSIT, VNICS
+from tests.unit.roles.vip_agent.health_checks import exists, script, write
 from tests.unit.roles.vip_agent.tapped import Fault
 
 ROOT = Path(__file__).parents[5]

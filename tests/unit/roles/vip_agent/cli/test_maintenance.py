@@ -31,7 +31,7 @@ from tests.unit.roles.vip_agent.fakes import OTHER_VNIC, POD1, TRANSIT
 PERIOD = MaintenancePeriod('disk "2" \\ ü', 1700000000)
 
 
-class Scripted(Withdrawal):
+class FakeWithdrawal(Withdrawal):
     out = False
 
     def is_running(self):
@@ -53,10 +53,10 @@ class Scripted(Withdrawal):
         self.out = False
 
 
-class Person:
+class Operator:
     def __init__(self, bench, monkeypatch):
         bench.amend(node="vr1", nodes={OTHER_VNIC: "vr2"})
-        self.bench, self.withdrawal, self.engine = bench, Scripted(), Mock(chooses_target=False)
+        self.bench, self.withdrawal, self.engine = bench, FakeWithdrawal(), Mock(chooses_target=False)
         self.engine.withdrawal.return_value = self.withdrawal
         self.engine.steering.return_value = self.steering = Mock(source="vr1", target="")
         self.eligible, self.doctor = Mock(return_value=["vr2"]), Mock(return_value=[])
@@ -84,96 +84,96 @@ class Person:
 
 
 @pytest.fixture
-def person(bench, monkeypatch):
-    return Person(bench, monkeypatch)
+def operator(bench, monkeypatch):
+    return Operator(bench, monkeypatch)
 
 
-def test_on_and_off_are_idempotent_and_a_new_reason_keeps_the_start_time(person, bench):
-    assert (person.runs("on", "--check"), person.state) == (0, (None, False))
-    assert (person.runs("on", "--reason", "disk"), person.state) == (0, ("disk", True))
-    assert "even if the holder fails" in person.saw
+def test_on_and_off_are_idempotent_and_a_new_reason_keeps_the_start_time(operator, bench):
+    assert (operator.runs("on", "--check"), operator.state) == (0, (None, False))
+    assert (operator.runs("on", "--reason", "disk"), operator.state) == (0, ("disk", True))
+    assert "even if the holder fails" in operator.saw
     since = bench.mover.maintenance.read().since
     bench.clock.sleep(60)
-    assert (person.runs("on"), person.saw.endswith("Nothing was changed.\n")) == (0, True)
-    assert (person.runs("on", "--reason", "fan"), bench.mover.maintenance.read()) == (0, ("fan", since))
-    assert (person.runs("off", "--check"), person.state) == (0, ("fan", True))
-    assert (person.runs("off"), person.state) == (0, (None, False))
-    assert (person.runs("off"), person.saw.endswith("Nothing was changed.\n")) == (0, True)
+    assert (operator.runs("on"), operator.saw.endswith("Nothing was changed.\n")) == (0, True)
+    assert (operator.runs("on", "--reason", "fan"), bench.mover.maintenance.read()) == (0, ("fan", since))
+    assert (operator.runs("off", "--check"), operator.state) == (0, ("fan", True))
+    assert (operator.runs("off"), operator.state) == (0, (None, False))
+    assert (operator.runs("off"), operator.saw.endswith("Nothing was changed.\n")) == (0, True)
 
 
-def test_maintenance_is_refused_on_the_last_node_that_could_serve(person):
-    person.eligible.side_effect = MoveError("vr2 does not answer")
+def test_maintenance_is_refused_on_the_last_node_that_could_serve(operator):
+    operator.eligible.side_effect = MoveError("vr2 does not answer")
 
-    assert (person.runs("on"), person.state) == (4, (None, False))
-    assert "no other node could serve group main: vr2 does not answer" in person.saw
+    assert (operator.runs("on"), operator.state) == (4, (None, False))
+    assert "no other node could serve group main: vr2 does not answer" in operator.saw
 
 
 @pytest.mark.parametrize("had_standby", [False, True])
-def test_a_node_backs_off_if_its_peer_enters_maintenance_at_the_same_time(person, bench, had_standby):
+def test_a_node_backs_off_if_its_peer_enters_maintenance_at_the_same_time(operator, bench, had_standby):
     def fit(*_):
         if bench.mover.maintenance.read():
             raise MoveError("vr2 is in maintenance")
         return ["vr2"]
 
-    person.eligible.side_effect, person.withdrawal.out = fit, had_standby
+    operator.eligible.side_effect, operator.withdrawal.out = fit, had_standby
 
-    assert (person.runs("on"), person.state) == (1, (None, had_standby))
+    assert (operator.runs("on"), operator.state) == (1, (None, had_standby))
 
 
-def test_a_holder_enters_maintenance_only_if_its_move_succeeds(person, bench):
+def test_a_holder_enters_maintenance_only_if_its_move_succeeds(operator, bench):
     bench.mover.claim("main", 50)
-    person.steering.progress.return_value = MoveProgress("vr1", "503")
-    assert (person.runs("on"), person.state) == (1, (None, False))
+    operator.steering.progress.return_value = MoveProgress("vr1", "503")
+    assert (operator.runs("on"), operator.state) == (1, (None, False))
 
-    person.steering.begin.side_effect = lambda: (bench.mover.release("main"), bench.lose(TRANSIT, POD1))
-    person.steering.progress.return_value = MoveProgress("vr2")
-    assert (person.runs("on"), person.state) == (0, ("", True))
+    operator.steering.begin.side_effect = lambda: (bench.mover.release("main"), bench.lose(TRANSIT, POD1))
+    operator.steering.progress.return_value = MoveProgress("vr2")
+    assert (operator.runs("on"), operator.state) == (0, ("", True))
 
 
 @pytest.mark.parametrize("subject", ["nftables", "cluster"])
-def test_a_node_that_fails_doctor_stays_in_maintenance_unless_forced(person, subject):
-    person.runs("on", "--reason", "disk")
-    person.doctor.return_value = [failure(subject, "the cause", "the remedy")]
+def test_a_node_that_fails_doctor_stays_in_maintenance_unless_forced(operator, subject):
+    operator.runs("on", "--reason", "disk")
+    operator.doctor.return_value = [failure(subject, "the cause", "the remedy")]
 
-    assert (person.runs("off"), person.state) == (1, ("disk", True))
-    assert "the cause\n  -> the remedy" in person.saw
-    assert (person.runs("off", "--force"), person.state) == (0, (None, False))
+    assert (operator.runs("off"), operator.state) == (1, ("disk", True))
+    assert "the cause\n  -> the remedy" in operator.saw
+    assert (operator.runs("off", "--force"), operator.state) == (0, (None, False))
 
 
-def test_after_force_a_claim_works_even_if_the_engine_does_not_start(person, bench):
-    person.runs("on")
-    person.withdrawal.resume = Mock(side_effect=MoveError("corosync has failed"))
+def test_after_force_a_claim_works_even_if_the_engine_does_not_start(operator, bench):
+    operator.runs("on")
+    operator.withdrawal.resume = Mock(side_effect=MoveError("corosync has failed"))
 
-    assert (person.runs("off", "--force"), "corosync has failed" in person.saw) == (1, True)
+    assert (operator.runs("off", "--force"), "corosync has failed" in operator.saw) == (1, True)
     assert bench.mover.claim("main", 50).outcome is Outcome.SUCCESS
 
 
-def test_only_force_overrides_the_quorum_of_a_node_in_service_and_it_states_the_risk(person):
-    person.withdrawal.resume = Mock()
-    assert (person.runs("off", "--force"), "Nothing was changed" in person.saw) == (0, True)
-    person.withdrawal.lacks_quorum = lambda: True
-    assert (person.runs("off"), "Nothing was changed" in person.saw) == (0, True)
+def test_only_force_overrides_the_quorum_of_a_node_in_service_and_it_states_the_risk(operator):
+    operator.withdrawal.resume = Mock()
+    assert (operator.runs("off", "--force"), "Nothing was changed" in operator.saw) == (0, True)
+    operator.withdrawal.lacks_quorum = lambda: True
+    assert (operator.runs("off"), "Nothing was changed" in operator.saw) == (0, True)
 
-    assert (person.runs("off", "--force"), "split brain" in person.saw) == (0, True)
-    person.withdrawal.resume.assert_called_once_with(True)
-
-
-def test_off_also_restores_a_node_that_was_put_in_standby_by_hand(person):
-    person.withdrawal.out = True
-
-    assert (person.runs("off"), person.state, person.doctor.call_count) == (0, (None, False), 2)
+    assert (operator.runs("off", "--force"), "split brain" in operator.saw) == (0, True)
+    operator.withdrawal.resume.assert_called_once_with(True)
 
 
-def test_maintenance_is_refused_with_the_external_engine(person):
-    person.engine = ExternalEngine()
+def test_off_also_restores_a_node_that_was_put_in_standby_by_hand(operator):
+    operator.withdrawal.out = True
 
-    assert (person.runs("on"), "'external'" in person.saw) == (4, True)
+    assert (operator.runs("off"), operator.state, operator.doctor.call_count) == (0, (None, False), 2)
+
+
+def test_maintenance_is_refused_with_the_external_engine(operator):
+    operator.engine = ExternalEngine()
+
+    assert (operator.runs("on"), "'external'" in operator.saw) == (4, True)
 
 
 @pytest.mark.parametrize("reason", ["two\nlines", "\x1b[2J", "x" * 201])
-def test_a_reason_with_control_characters_or_too_many_characters_is_refused(person, reason):
+def test_a_reason_with_control_characters_or_too_many_characters_is_refused(operator, reason):
     with pytest.raises(SystemExit, match="2"):
-        person.runs("on", "--reason", reason)
+        operator.runs("on", "--reason", reason)
 
 
 def test_a_node_in_maintenance_claims_only_a_group_that_it_is_still_handing_over(bench):
@@ -249,32 +249,32 @@ def test_the_quorum_must_survive_a_reboot_of_all_nodes_in_maintenance(
     assert bool(withdrawal.quorum_problem()) == is_refused
 
 
-def leave_alone_with_pacemaker(person, bench, monkeypatch, is_granted):
+def leave_alone_with_pacemaker(operator, bench, monkeypatch, is_granted):
     """Put the only surviving node into maintenance. `is_granted`: whether corosync accepts a forced quorum."""
 
     def seen():
         dc = f'<current_dc with_quorum="{str(is_granted and pacemaker.force_quorum.called).lower()}"/>'
         return ElementTree.fromstring(f'<r><summary>{dc}</summary><nodes><node name="vr1" online="true"/></nodes></r>')
 
-    person.runs("on")
+    operator.runs("on")
     monkeypatch.setattr(pacemaker, "force_quorum", Mock())
     monkeypatch.setattr(pacemaker.process, "run", Mock(return_value=b""))
     monkeypatch.setattr(pacemaker.crm_mon, "query", seen)
-    person.engine.withdrawal.return_value = pacemaker.PacemakerWithdrawal(bench.mover, bench.mover.config())
+    operator.engine.withdrawal.return_value = pacemaker.PacemakerWithdrawal(bench.mover, bench.mover.config())
 
 
-def test_without_quorum_off_fails_within_seconds_and_suggests_force(person, bench, monkeypatch):
-    leave_alone_with_pacemaker(person, bench, monkeypatch, True)
+def test_without_quorum_off_fails_within_seconds_and_suggests_force(operator, bench, monkeypatch):
+    leave_alone_with_pacemaker(operator, bench, monkeypatch, True)
     began = bench.clock.monotonic()
 
-    assert person.runs("off") == 1
+    assert operator.runs("off") == 1
     assert bench.clock.monotonic() - began < 30
-    assert "--force skips the proof and needs no quorum, so first make sure" in person.saw
+    assert "--force skips the proof and needs no quorum, so first make sure" in operator.saw
 
 
 @pytest.mark.parametrize("is_granted", [True, False])
-def test_force_succeeds_only_if_corosync_grants_the_quorum(person, bench, monkeypatch, is_granted):
-    leave_alone_with_pacemaker(person, bench, monkeypatch, is_granted)
+def test_force_succeeds_only_if_corosync_grants_the_quorum(operator, bench, monkeypatch, is_granted):
+    leave_alone_with_pacemaker(operator, bench, monkeypatch, is_granted)
 
-    assert (person.runs("off", "--force") == 0, bench.mover.maintenance.read()) == (is_granted, None)
-    assert ("cloudvip claim" in person.saw) != is_granted
+    assert (operator.runs("off", "--force") == 0, bench.mover.maintenance.read()) == (is_granted, None)
+    assert ("cloudvip claim" in operator.saw) != is_granted

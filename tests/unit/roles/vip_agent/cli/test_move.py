@@ -28,7 +28,7 @@ def holder(bench):
     return bench
 
 
-class Scripted(Steering):
+class FakeSteering(Steering):
     """A fake engine that releases the group, and then reports `script(seconds since the release)` as its progress."""
 
     source, target = "vr1", "vr2"
@@ -49,7 +49,7 @@ class Scripted(Steering):
 
 
 def moved(bench, script):
-    steering, ended = Scripted(bench, script), []
+    steering, ended = FakeSteering(bench, script), []
     move(bench.mover, bench.mover.config(), {"main": steering}, ended.append)
     assert not steering.is_told
     return ended[0]
@@ -162,7 +162,7 @@ def test_the_command_starts_no_thread_before_it_forks(holder, monkeypatch):
     monkeypatch.setattr("os.geteuid", lambda: 0)
     monkeypatch.setattr("threading.Thread.start", lambda _: pytest.fail("a thread"))
     monkeypatch.setattr(
-        "cloudvip.cli.move.active_engine", lambda _: SimpleNamespace(steering=lambda *_: Scripted(holder, None))
+        "cloudvip.cli.move.active_engine", lambda _: SimpleNamespace(steering=lambda *_: FakeSteering(holder, None))
     )
     monkeypatch.setattr(background, "run", lambda *_: forks.append(1) or 0)
 

@@ -25,8 +25,8 @@ from cryptography.hazmat.primitives.serialization import (
     PrivateFormat,
 )
 
-from tests.unit.roles.vip_agent.alone import run_alone
 from tests.unit.roles.vip_agent.fakes import FakeClock
+from tests.unit.roles.vip_agent.fresh_process import run_alone
 from tests.unit.roles.vip_agent.tapped import TappedCloud
 
 PRIVATE = generate_private_key(65537, 2048)

@@ -15,7 +15,7 @@ from cloudvip.core.checks import parse
 from cloudvip_check_trial import dependencies
 from cloudvip_check_trial.trial import CheckTrial
 
-from tests.unit.roles.vip_agent.checking import exists, http, script, tcp
+from tests.unit.roles.vip_agent.health_checks import exists, http, script, tcp
 
 
 @pytest.mark.parametrize("bound", ["127.0.0.1", "127.0.0.2"])

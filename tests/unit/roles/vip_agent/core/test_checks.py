@@ -20,7 +20,7 @@ from ansible_collections.cloudvip.ha.plugins.plugin_utils._model.checks import p
 from cloudvip.base.config import ConfigError
 from cloudvip.core.checks import Check, load, run_checks
 
-from tests.unit.roles.vip_agent.checking import http, process, script, tcp, write
+from tests.unit.roles.vip_agent.health_checks import http, process, script, tcp, write
 
 Answer = Callable[[socket.socket], None]
 

@@ -10,9 +10,9 @@ from cloudvip.engines.services import ServiceRunner
 from cloudvip.report.doctor import doctor
 from cloudvip.report.metrics import metrics
 
-from tests.unit.roles.vip_agent.checking import write
 from tests.unit.roles.vip_agent.engines import test_ocf, test_unit
-from tests.unit.roles.vip_agent.engines.test_following import configure, systemd
+from tests.unit.roles.vip_agent.engines.test_service_runner import configure, systemd
+from tests.unit.roles.vip_agent.health_checks import write
 from tests.unit.roles.vip_agent.simulation import HOUR
 from tests.unit.roles.vip_agent.tapped import Fault
 

@@ -17,9 +17,9 @@ from cloudvip.engines.pacemaker import unit
 from cloudvip.engines.services import ServiceRunner
 from cloudvip_check_trial.trial import CheckTrial
 
-from tests.unit.roles.vip_agent.checking import exists
 from tests.unit.roles.vip_agent.conftest import Bench
 from tests.unit.roles.vip_agent.fakes import shown_state
+from tests.unit.roles.vip_agent.health_checks import exists
 
 
 class Web:

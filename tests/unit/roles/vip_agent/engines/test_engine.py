@@ -20,8 +20,8 @@ from cloudvip.engines.pacemaker.scheduler import Scheduler
 from cloudvip.engines.registry import engine_status
 from cloudvip.report.doctor import local_verdict
 
-from tests.unit.roles.vip_agent.confined import SELinux
 from tests.unit.roles.vip_agent.conftest import Bench
+from tests.unit.roles.vip_agent.fake_selinux import SELinux
 from tests.unit.roles.vip_agent.fakes import POD1, TRANSIT
 
 # The output of `crm_mon --one-shot --include=all --output-as=xml` for a pair, without the parts that are not read.

@@ -35,7 +35,7 @@ DELAY = 10.0
 APART = 1.0
 
 
-class Off(BaseException):
+class PoweredOff(BaseException):
     """Raised in a node's thread when the node is powered off."""
 
 
@@ -48,7 +48,7 @@ class Split(NamedTuple):
     seed: int
 
 
-class World(FakeClock):
+class Simulation(FakeClock):
     """Simulates the clock, Nova and two nodes. Each node is a thread, and only one runs at a time."""
 
     def __init__(self, split: Split) -> None:
@@ -74,7 +74,7 @@ class World(FakeClock):
         assert wake.wait(60)
         node = threading.current_thread().name
         if self.time >= self.stopped.get(node, self.time + 1) + 3:
-            raise Off
+            raise PoweredOff
 
     def _wake_after(self, seconds: float) -> threading.Event:
         wake = threading.Event()
@@ -95,7 +95,7 @@ class World(FakeClock):
             wake.wait()
             try:
                 node()
-            except Off:
+            except PoweredOff:
                 pass
             finally:
                 self.proceed()
@@ -152,8 +152,8 @@ class World(FakeClock):
 
 def left(split: Split, directory: Path, monkeypatch: pytest.MonkeyPatch) -> set[str]:
     """The nodes that stay on after a split."""
-    world = World(split)
-    monkeypatch.setattr(Endpoint, "call", lambda *arguments: world.call(*arguments))
+    simulation = Simulation(split)
+    monkeypatch.setattr(Endpoint, "call", lambda *arguments: simulation.call(*arguments))
 
     def node(name: str, other: str) -> Callable[[], None]:
         file = directory / f"{name}.json"
@@ -161,19 +161,19 @@ def left(split: Split, directory: Path, monkeypatch: pytest.MonkeyPatch) -> set[
         state = State(str(directory / f"{split.seed}-{name}"))
 
         def connect() -> Fencing:
-            return fencing(Mover(str(file), state, log=FakeLog(), clock=world), directory / "fencing.json")
+            return fencing(Mover(str(file), state, log=FakeLog(), clock=simulation), directory / "fencing.json")
 
         def live() -> None:
-            world.sleep(world.chance.uniform(0, APART) + (0 if name == split.holder else DELAY))
+            simulation.sleep(simulation.chance.uniform(0, APART) + (0 if name == split.holder else DELAY))
             data = f"action=off\nnodename={other}\nplug={SERVERS[other]}\n"
             # Pacemaker retries until the fencing succeeds.
             while fence.main(["fence_cloudvip"], io.StringIO(data), io.StringIO(), io.StringIO(), connect):
-                world.sleep(1)
+                simulation.sleep(1)
 
         return live
 
-    world.run(node("n1", "n2"), node("n2", "n1"))
-    return set(SERVERS) - set(world.stopped)
+    simulation.run(node("n1", "n2"), node("n2", "n1"))
+    return set(SERVERS) - set(simulation.stopped)
 
 
 @pytest.fixture

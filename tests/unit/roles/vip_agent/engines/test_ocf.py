@@ -18,9 +18,9 @@ from cloudvip.core.audit import audit
 from cloudvip.core.mover import Mover, Result
 from cloudvip.engines.pacemaker.ocf import main
 
-from tests.unit.roles.vip_agent.checking import exists, script, write
 from tests.unit.roles.vip_agent.conftest import Bench
 from tests.unit.roles.vip_agent.fakes import POD1, FakeClock, vip
+from tests.unit.roles.vip_agent.health_checks import exists, script, write
 
 ENVIRONMENT = {"OCF_RESKEY_group": "main", "OCF_RESKEY_CRM_meta_timeout": "60000"}
 RECURRING = {"OCF_RESKEY_CRM_meta_interval": "5000", "OCF_RESKEY_CRM_meta_timeout": "20000"}

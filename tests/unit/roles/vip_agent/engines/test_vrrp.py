@@ -92,7 +92,7 @@ class Rig:
         bench.ip.addresses["lo"] = {"127.0.0.1": 8}
         self.route(main=ROUTER)
 
-        class Ending(VrrpWorker):
+        class StoppableWorker(VrrpWorker):
             """A worker that blocks forever once the test is over."""
 
             def step(self) -> None:
@@ -100,7 +100,7 @@ class Rig:
                     threading.Event().wait()
                 super().step()
 
-        self.consumer = Consumer(bench.mover, str(fifo), Ending)
+        self.consumer = Consumer(bench.mover, str(fifo), StoppableWorker)
         # Whether the consumer's process is meant to end.
         self.broken = False
 

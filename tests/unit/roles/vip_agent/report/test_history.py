@@ -22,7 +22,7 @@ from tests.unit.roles.vip_agent.conftest import Bench
 from tests.unit.roles.vip_agent.fakes import POD1, TRANSIT
 
 
-class Kept:
+class NodeHistory:
     """A node's history writer, with its alerts and its spool for hooks in a temporary directory."""
 
     def __init__(self, bench: Bench, directory: Path) -> None:
@@ -68,11 +68,11 @@ class Kept:
 
 
 @pytest.fixture
-def history(bench: Bench, tmp_path: Path) -> Kept:
-    return Kept(bench, tmp_path)
+def history(bench: Bench, tmp_path: Path) -> NodeHistory:
+    return NodeHistory(bench, tmp_path)
 
 
-def test_a_takeover_is_recorded_with_the_lost_node_and_the_outage(bench: Bench, history: Kept) -> None:
+def test_a_takeover_is_recorded_with_the_lost_node_and_the_outage(bench: Bench, history: NodeHistory) -> None:
     history.members = "1 vr1 lost\n2 vr2 member\n"
     bench.mover.claim("main", 50)
 
@@ -93,7 +93,7 @@ def test_a_node_that_was_shut_down_is_not_called_lost(bench, history):
     assert history.events()[0]["reason"] == "the cluster started it here, without vr1"
 
 
-def test_a_release_records_the_service_that_has_failed(bench: Bench, history: Kept) -> None:
+def test_a_release_records_the_service_that_has_failed(bench: Bench, history: NodeHistory) -> None:
     bench.amend(services={"main": [{"unit": "web", "essential": True}]})
     history.members = "1 vr1 member\n2 vr2 member\n"
     bench.mover.claim("main", 50)
@@ -102,7 +102,7 @@ def test_a_release_records_the_service_that_has_failed(bench: Bench, history: Ke
     assert history.events()[-1]["reason"] == "the cluster stopped it here; web has failed"
 
 
-def test_a_second_claim_and_an_idle_release_are_no_events(bench: Bench, history: Kept) -> None:
+def test_a_second_claim_and_an_idle_release_are_no_events(bench: Bench, history: NodeHistory) -> None:
     bench.mover.release("main")
     bench.mover.claim("main", 50)
     bench.mover.claim("main", 50)
@@ -110,14 +110,14 @@ def test_a_second_claim_and_an_idle_release_are_no_events(bench: Bench, history:
     assert [event["event"] for event in history.events()] == ["moved"]
 
 
-def test_a_failed_claim_is_no_event(bench: Bench, history: Kept) -> None:
+def test_a_failed_claim_is_no_event(bench: Bench, history: NodeHistory) -> None:
     bench.ip.missing.add("ens5")
 
     assert bench.mover.claim("main", 50).outcome is Outcome.FAILED
     assert history.events() == []
 
 
-def test_a_release_records_the_monitor_failure_that_caused_it(bench: Bench, history: Kept) -> None:
+def test_a_release_records_the_monitor_failure_that_caused_it(bench: Bench, history: NodeHistory) -> None:
     history.members = "1 vr1 member\n2 vr2 member\n"
     bench.mover.claim("main", 50)
     bench.ip.no_carrier.add("ens5")
@@ -134,7 +134,7 @@ def test_a_release_records_the_monitor_failure_that_caused_it(bench: Bench, hist
     assert reasons[1] == "the cluster stopped it here"
 
 
-def test_a_release_records_which_check_has_failed(bench: Bench, history: Kept) -> None:
+def test_a_release_records_which_check_has_failed(bench: Bench, history: NodeHistory) -> None:
     times = {"interval": 1, "timeout": 9, "fall": 1, "rise": 1}
     check = {"name": "web", "type": "script", "command": "/bin/false", **times}
     bench.mover.claim("main", 50)
@@ -147,7 +147,7 @@ def test_a_release_records_which_check_has_failed(bench: Bench, history: Kept) -
     assert history.events()[-1]["reason"].startswith("check web, failure 1 in a row")
 
 
-def test_a_release_after_the_cloud_delivers_the_group_elsewhere_is_recorded(bench: Bench, history: Kept) -> None:
+def test_a_release_after_the_cloud_delivers_the_group_elsewhere_is_recorded(bench: Bench, history: NodeHistory) -> None:
     bench.mover.claim("main", 50)
     bench.lose(TRANSIT, POD1)
     bench.audits(1)
@@ -158,7 +158,7 @@ def test_a_release_after_the_cloud_delivers_the_group_elsewhere_is_recorded(benc
     assert "the cloud delivers 10.0.0.4 to" in reasons["taken"]
 
 
-def test_every_node_records_a_lost_node_but_only_the_first_member_notifies(history: Kept) -> None:
+def test_every_node_records_a_lost_node_but_only_the_first_member_notifies(history: NodeHistory) -> None:
     history.notify.write_text(json.dumps({"hooks": [{"kind": "command", "target": "/bin/true", "on": ["lost"]}]}))
     node = os.uname().nodename
     for first, told in (("a", []), (node, ["lost"])):
@@ -185,7 +185,7 @@ LOST, MEMBER, FENCED = ("node", "lost"), ("node", "member"), ("fencing", "Operat
     ids=["a power cut", "a planned reboot", "a fencing", "a fencing of a member", "a fencing that fails"],
 )
 def test_hooks_are_notified_when_a_node_is_lost_leaves_is_fenced_or_returns(
-    history: Kept, alerts: list[tuple[str, ...]], expected_down: bool, said: list[str]
+    history: NodeHistory, alerts: list[tuple[str, ...]], expected_down: bool, said: list[str]
 ) -> None:
     hook = {"kind": "command", "target": "/bin/true", "on": ["lost", "left", "fenced", "returned"]}
     history.notify.write_text(json.dumps({"hooks": [hook]}))
@@ -200,7 +200,7 @@ def test_hooks_are_notified_when_a_node_is_lost_leaves_is_fenced_or_returns(
     assert [event.get("lost") for event in events] == ["vr3" if text == "is lost" else None for text in said]
 
 
-def test_a_return_is_notified_even_if_the_returning_node_is_the_first_member(history: Kept) -> None:
+def test_a_return_is_notified_even_if_the_returning_node_is_the_first_member(history: NodeHistory) -> None:
     history.notify.write_text(json.dumps({"hooks": [{"kind": "command", "target": "/bin/true", "on": ["returned"]}]}))
     history.state.write("history", {"events": [{"id": "x", "at": 1, "event": "lost", "lost": "0first"}]})
     history.members = f"1 0first member\n2 {os.uname().nodename} member\n"
@@ -210,7 +210,7 @@ def test_a_return_is_notified_even_if_the_returning_node_is_the_first_member(his
     assert history.told() == ["returned"]
 
 
-def test_other_files_in_the_alerts_directory_are_not_deleted(history: Kept) -> None:
+def test_other_files_in_the_alerts_directory_are_not_deleted(history: NodeHistory) -> None:
     (history.alerts / "notes").touch()
     history.alert(*LOST)
     history.events()
@@ -218,7 +218,7 @@ def test_other_files_in_the_alerts_directory_are_not_deleted(history: Kept) -> N
     assert [file.name for file in history.alerts.iterdir()] == ["notes"]
 
 
-def test_a_symlink_in_place_of_the_alerts_directory_is_not_followed(history: Kept, tmp_path: Path) -> None:
+def test_a_symlink_in_place_of_the_alerts_directory_is_not_followed(history: NodeHistory, tmp_path: Path) -> None:
     other = history.alerts.rename(tmp_path / "other")
     (other / "90-mine.conf").touch()
     history.alerts.symlink_to(other)
@@ -227,7 +227,7 @@ def test_a_symlink_in_place_of_the_alerts_directory_is_not_followed(history: Kep
     assert (other / "90-mine.conf").exists()
 
 
-def test_only_events_that_a_hook_subscribes_to_are_spooled(bench: Bench, history: Kept) -> None:
+def test_only_events_that_a_hook_subscribes_to_are_spooled(bench: Bench, history: NodeHistory) -> None:
     history.notify.write_text(json.dumps({"hooks": [{"kind": "command", "target": "/bin/true", "on": ["moved"]}]}))
     bench.mover.claim("main", 50)
     bench.mover.release("main")
@@ -236,7 +236,7 @@ def test_only_events_that_a_hook_subscribes_to_are_spooled(bench: Bench, history
     assert history.told() == ["moved"]
 
 
-def test_the_history_keeps_the_last_1000_events(bench: Bench, history: Kept) -> None:
+def test_the_history_keeps_the_last_1000_events(bench: Bench, history: NodeHistory) -> None:
     history.state.write("history", {"events": [{"id": str(number), "at": number} for number in range(1000)]})
     bench.mover.claim("main", 50)
 
@@ -246,7 +246,7 @@ def test_the_history_keeps_the_last_1000_events(bench: Bench, history: Kept) -> 
     assert (events[0]["id"], events[-1]["event"]) == ("1", "moved")
 
 
-def test_an_event_is_recorded_once_even_if_its_queue_file_was_not_deleted(bench: Bench, history: Kept) -> None:
+def test_an_event_is_recorded_once_even_if_its_queue_file_was_not_deleted(bench: Bench, history: NodeHistory) -> None:
     bench.mover.claim("main", 50)
     (file,) = (bench.run / "events").iterdir()
     content = file.read_text()

@@ -29,7 +29,7 @@ def event(number: int, kind: str = "moved") -> dict[str, Any]:
     return {"id": f"vr1-{number}", "event": kind, "at": number, "group": "main", "node": "vr1", "reason": "vr2 is lost"}
 
 
-class World:
+class FakeHooks:
     """A notifier with fake hooks. down: until when each hook fails. got: the events delivered so far."""
 
     def __init__(self, directory: Path) -> None:
@@ -50,66 +50,66 @@ class World:
 
 
 @pytest.fixture
-def world(tmp_path: Path) -> World:
-    made = World(tmp_path)
+def fake_hooks(tmp_path: Path) -> FakeHooks:
+    made = FakeHooks(tmp_path)
     for number, kind in enumerate(("moved", "lost", "moved")):
         made.spool.write(f"vr1-{number}", event(number, kind))
     return made
 
 
-def test_each_hook_gets_its_subscribed_events_once_and_in_order(world: World) -> None:
-    world.run(URL, COMMAND)
+def test_each_hook_gets_its_subscribed_events_once_and_in_order(fake_hooks: FakeHooks) -> None:
+    fake_hooks.run(URL, COMMAND)
 
-    assert world.got == [
+    assert fake_hooks.got == [
         ("url", "vr1-0"), ("url", "vr1-1"), ("url", "vr1-2"), ("command", "vr1-0"), ("command", "vr1-2"),
     ]  # fmt: skip
-    assert world.spool.names() == []
+    assert fake_hooks.spool.names() == []
 
 
-def test_a_hook_that_is_down_for_a_minute_gets_its_events_later_and_delays_no_other_hook(world: World) -> None:
-    world.down[URL] = 60
+def test_a_hook_that_is_down_for_a_minute_gets_its_events_later_and_delays_no_other_hook(fake_hooks: FakeHooks) -> None:
+    fake_hooks.down[URL] = 60
 
-    world.run(URL, COMMAND)
+    fake_hooks.run(URL, COMMAND)
 
-    assert [kind for kind, _ in world.got] == ["command"] * 2 + ["url"] * 3
-    assert 60 <= world.clock.monotonic() < 90
-    assert len(world.log.lines) == 1
-    assert "secret" not in "".join(world.log.lines)
+    assert [kind for kind, _ in fake_hooks.got] == ["command"] * 2 + ["url"] * 3
+    assert 60 <= fake_hooks.clock.monotonic() < 90
+    assert len(fake_hooks.log.lines) == 1
+    assert "secret" not in "".join(fake_hooks.log.lines)
 
 
-def test_a_hook_that_never_answers_is_given_up(world: World) -> None:
-    world.down[URL] = 1e9
+def test_a_hook_that_never_answers_is_given_up(fake_hooks: FakeHooks) -> None:
+    fake_hooks.down[URL] = 1e9
 
-    world.run(URL)
+    fake_hooks.run(URL)
 
-    assert world.got == []
-    assert world.spool.names() == []
-    assert "given up" in world.log.lines[-1]
+    assert fake_hooks.got == []
+    assert fake_hooks.spool.names() == []
+    assert "given up" in fake_hooks.log.lines[-1]
 
 
 def test_no_event_is_delivered_twice_after_the_notifier_is_interrupted(
-    world: World, monkeypatch: pytest.MonkeyPatch
+    fake_hooks: FakeHooks, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    world.down[URL] = 1e9
+    fake_hooks.down[URL] = 1e9
 
     def interrupted(*_: object) -> None:
         raise KeyboardInterrupt
 
     with monkeypatch.context() as patch:
-        patch.setattr(world.clock, "sleep", interrupted)
+        patch.setattr(fake_hooks.clock, "sleep", interrupted)
         with pytest.raises(KeyboardInterrupt):
-            world.run(COMMAND, URL)
-    world.down.clear()
-    world.run(COMMAND, URL)
+            fake_hooks.run(COMMAND, URL)
+    fake_hooks.down.clear()
+    fake_hooks.run(COMMAND, URL)
 
-    assert sorted(world.got) == sorted(set(world.got))
-    assert len(world.got) == 5
+    assert sorted(fake_hooks.got) == sorted(set(fake_hooks.got))
+    assert len(fake_hooks.got) == 5
 
 
-def test_events_without_a_subscribed_hook_are_dropped(world: World) -> None:
-    world.run()
+def test_events_without_a_subscribed_hook_are_dropped(fake_hooks: FakeHooks) -> None:
+    fake_hooks.run()
 
-    assert world.spool.names() == []
+    assert fake_hooks.spool.names() == []
 
 
 def test_a_command_gets_the_event_in_its_environment_and_its_input(tmp_path: Path) -> None:
@@ -196,15 +196,15 @@ def test_a_web_hook_url_may_have_a_secret_query_without_a_path(
         Hook("command", "/usr/local/bin/page --key=c4n4ry", ("moved",)),
     ],
 )
-def test_the_journal_has_no_secret_although_the_error_repeats_it(world: World, hook: Hook) -> None:
+def test_the_journal_has_no_secret_although_the_error_repeats_it(fake_hooks: FakeHooks, hook: Hook) -> None:
     def refuse(*_: object) -> None:
         raise ProcessError(f"{hook.target}: c4n4ry is not valid")
 
-    world.send = refuse
-    world.run(hook)
+    fake_hooks.send = refuse
+    fake_hooks.run(hook)
 
-    assert "is not valid" in world.log.lines[0]
-    assert "c4n4ry" not in "".join(world.log.lines)
+    assert "is not valid" in fake_hooks.log.lines[0]
+    assert "c4n4ry" not in "".join(fake_hooks.log.lines)
 
 
 def test_the_notifier_unit_allows_setuid_mail_programs() -> None:

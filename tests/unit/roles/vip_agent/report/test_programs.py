@@ -15,8 +15,8 @@ from cloudvip.report.doctor import cached_node, doctor, examine, local_verdict, 
 from cloudvip.report.verdict import NodeVerdict
 
 from tests.unit.interpreter import ROOT
-from tests.unit.roles.vip_agent.checking import script, write
-from tests.unit.roles.vip_agent.confined import SELinux
+from tests.unit.roles.vip_agent.fake_selinux import SELinux
+from tests.unit.roles.vip_agent.health_checks import script, write
 
 ME = pwd.getpwuid(os.getuid()).pw_name
 VIPS = "/usr/lib/ocf/resource.d/cloudvip/vips"

@@ -6,7 +6,7 @@ from cloudvip.base import process
 from cloudvip.report.doctor import doctor
 from cloudvip.report.verdict import NodeVerdict
 
-from tests.unit.roles.vip_agent.confined import SELinux
+from tests.unit.roles.vip_agent.fake_selinux import SELinux
 
 
 @pytest.fixture

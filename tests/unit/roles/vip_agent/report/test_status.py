@@ -12,10 +12,10 @@ import pytest
 from cloudvip.base.clock import duration
 from cloudvip.report.status import status
 
-from tests.unit.roles.vip_agent.checking import exists, script, write
 from tests.unit.roles.vip_agent.conftest import Bench
 from tests.unit.roles.vip_agent.emulated import Node, private_ip
 from tests.unit.roles.vip_agent.fakes import OTHER_VNIC, POD1, POD1_V6, TRANSIT
+from tests.unit.roles.vip_agent.health_checks import exists, script, write
 from tests.unit.roles.vip_agent.tapped import Fault
 
 pytestmark = pytest.mark.usefixtures("root")

@@ -11,8 +11,8 @@ import pytest
 from cloudvip.core.services import Service
 from cloudvip.engines.engine import EngineStatus, Obstacle
 
-from tests.unit.roles.vip_agent.checking import exists, write
 from tests.unit.roles.vip_agent.emulated import Node
+from tests.unit.roles.vip_agent.health_checks import exists, write
 
 pytestmark = pytest.mark.usefixtures("root")
 

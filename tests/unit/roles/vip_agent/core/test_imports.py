@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.unit.roles.vip_agent.alone import PACKAGE, run_alone
+from tests.unit.roles.vip_agent.fresh_process import PACKAGE, run_alone
 
 
 def test_nothing_but_the_standard_library_is_imported() -> None:

@@ -7,7 +7,7 @@ import pytest
 from cloudvip.engines.schedule import GroupTask, Schedule
 
 
-class World:
+class Simulation:
     """Runs the tasks of a Schedule in simulated time."""
 
     def __init__(self) -> None:
@@ -52,37 +52,37 @@ def times(done: list[tuple[float, GroupTask]], task: GroupTask) -> list[float]:
 
 
 @pytest.fixture
-def world() -> World:
-    return World()
+def simulation() -> Simulation:
+    return Simulation()
 
 
 @pytest.fixture
-def holder(world: World) -> World:
+def holder(simulation: Simulation) -> Simulation:
     """A node that has been master for a minute."""
-    world.schedule.promote(world.now)
-    world.pass_time(60)
-    return world
+    simulation.schedule.promote(simulation.now)
+    simulation.pass_time(60)
+    return simulation
 
 
-def test_a_backup_has_no_scheduled_tasks(world: World) -> None:
-    assert world.schedule.next() is None
-    world.schedule.contest(world.now)
-    assert world.pass_time(1000) == []
+def test_a_backup_has_no_scheduled_tasks(simulation: Simulation) -> None:
+    assert simulation.schedule.next() is None
+    simulation.schedule.contest(simulation.now)
+    assert simulation.pass_time(1000) == []
 
 
 def test_a_new_master_claims_at_once_and_rechecks_for_late_requests_of_the_old_master(
-    world: World,
+    simulation: Simulation,
 ) -> None:
-    world.schedule.promote(world.now)
+    simulation.schedule.promote(simulation.now)
 
-    done = world.pass_time(20)
+    done = simulation.pass_time(20)
 
     assert done[0] == (0.0, GroupTask.CLAIM)
     assert times(done, GroupTask.CLAIM) == [0.0]
     assert times(done, GroupTask.CHECK) == [1.0, 3.0, 9.0]
 
 
-def test_a_holder_monitors_every_5_seconds_and_audits_every_30(holder: World) -> None:
+def test_a_holder_monitors_every_5_seconds_and_audits_every_30(holder: Simulation) -> None:
     done = holder.pass_time(60)
 
     assert len(times(done, GroupTask.MONITOR)) == 12
@@ -90,26 +90,26 @@ def test_a_holder_monitors_every_5_seconds_and_audits_every_30(holder: World) ->
     assert len(done) == 14
 
 
-def test_a_master_retries_a_failed_claim_with_backoff(world: World) -> None:
-    world.failures = 6
-    world.schedule.promote(world.now)
+def test_a_master_retries_a_failed_claim_with_backoff(simulation: Simulation) -> None:
+    simulation.failures = 6
+    simulation.schedule.promote(simulation.now)
 
-    assert times(world.pass_time(60), GroupTask.CLAIM) == [0.0, 1.0, 3.0, 7.0, 12.0, 17.0, 22.0]
-
-
-def test_a_demotion_cancels_the_pending_tasks(world: World) -> None:
-    world.failures = 100
-    world.schedule.promote(world.now)
-    world.pass_time(5)
-    before = world.schedule.generation
-
-    assert world.schedule.demote(world.now)
-
-    assert world.schedule.generation > before
-    assert world.pass_time(1000) == []
+    assert times(simulation.pass_time(60), GroupTask.CLAIM) == [0.0, 1.0, 3.0, 7.0, 12.0, 17.0, 22.0]
 
 
-def test_a_late_request_of_the_other_master_triggers_a_new_claim(holder: World) -> None:
+def test_a_demotion_cancels_the_pending_tasks(simulation: Simulation) -> None:
+    simulation.failures = 100
+    simulation.schedule.promote(simulation.now)
+    simulation.pass_time(5)
+    before = simulation.schedule.generation
+
+    assert simulation.schedule.demote(simulation.now)
+
+    assert simulation.schedule.generation > before
+    assert simulation.pass_time(1000) == []
+
+
+def test_a_late_request_of_the_other_master_triggers_a_new_claim(holder: Simulation) -> None:
     holder.schedule.contest(holder.now)
     assert times(holder.pass_time(2), GroupTask.CLAIM) == []
 
@@ -119,7 +119,7 @@ def test_a_late_request_of_the_other_master_triggers_a_new_claim(holder: World) 
     assert times(done, GroupTask.CLAIM) == [1.0]
 
 
-def test_constant_adverts_of_another_master_cause_only_rate_limited_cloud_checks(holder: World) -> None:
+def test_constant_adverts_of_another_master_cause_only_rate_limited_cloud_checks(holder: Simulation) -> None:
     checks = 0
     for _ in range(600):
         holder.schedule.contest(holder.now)
@@ -130,7 +130,7 @@ def test_constant_adverts_of_another_master_cause_only_rate_limited_cloud_checks
 
 
 @pytest.mark.parametrize("words", [300, 310, 320, 330, 340])
-def test_a_group_lost_in_the_last_of_many_flaps_is_reclaimed_within_a_second(holder: World, words: int) -> None:
+def test_a_group_lost_in_the_last_of_many_flaps_is_reclaimed_within_a_second(holder: Simulation, words: int) -> None:
     for _ in range(words):
         holder.schedule.contest(holder.now)
         holder.pass_time(0.1)
@@ -139,7 +139,7 @@ def test_a_group_lost_in_the_last_of_many_flaps_is_reclaimed_within_a_second(hol
     assert times(holder.pass_time(5), GroupTask.CLAIM)[0] <= 1.0
 
 
-def test_a_master_that_loses_the_group_in_a_split_reclaims_it_only_once(holder: World) -> None:
+def test_a_master_that_loses_the_group_in_a_split_reclaims_it_only_once(holder: Simulation) -> None:
     """The other master reclaims the group after each claim of this one."""
     claims = 0
     holder.elsewhere = True
@@ -149,7 +149,7 @@ def test_a_master_that_loses_the_group_in_a_split_reclaims_it_only_once(holder: 
     assert claims == 1
 
 
-def test_a_master_claims_at_once_when_it_hears_the_other_master_after_a_split(holder: World) -> None:
+def test_a_master_claims_at_once_when_it_hears_the_other_master_after_a_split(holder: Simulation) -> None:
     holder.elsewhere = True
     holder.pass_time(125)
     holder.schedule.contest(holder.now)
@@ -157,7 +157,7 @@ def test_a_master_claims_at_once_when_it_hears_the_other_master_after_a_split(ho
     assert times(holder.pass_time(5), GroupTask.CLAIM)[:1] == [0.0]
 
 
-def test_a_group_released_in_a_split_is_claimed_again_after_the_hold_down(holder: World) -> None:
+def test_a_group_released_in_a_split_is_claimed_again_after_the_hold_down(holder: Simulation) -> None:
     holder.elsewhere = True
     holder.pass_time(120)
     holder.elsewhere = False
@@ -165,7 +165,7 @@ def test_a_group_released_in_a_split_is_claimed_again_after_the_hold_down(holder
     assert len(times(holder.pass_time(600), GroupTask.CLAIM)) == 1
 
 
-def test_a_group_that_is_lost_after_each_claim_is_claimed_every_ten_minutes(holder: World) -> None:
+def test_a_group_that_is_lost_after_each_claim_is_claimed_every_ten_minutes(holder: Simulation) -> None:
     """The other master reclaims the group 40 seconds after each claim."""
     claims: list[float] = []
     for second in range(2000):
@@ -175,7 +175,7 @@ def test_a_group_that_is_lost_after_each_claim_is_claimed_every_ten_minutes(hold
     assert [later - claims[0] for later in claims] == [0, 600, 1200, 1800]
 
 
-def test_a_group_that_is_lost_again_much_later_is_taken_back_at_once(holder: World) -> None:
+def test_a_group_that_is_lost_again_much_later_is_taken_back_at_once(holder: Simulation) -> None:
     for _ in range(2):
         holder.elsewhere = True
         holder.pass_time(30)
@@ -186,26 +186,26 @@ def test_a_group_that_is_lost_again_much_later_is_taken_back_at_once(holder: Wor
     assert len(times(holder.pass_time(31), GroupTask.CLAIM)) == 1
 
 
-def test_a_release_that_failed_is_tried_again(holder: World) -> None:
+def test_a_release_that_failed_is_tried_again(holder: Simulation) -> None:
     holder.schedule.demote(holder.now)
     holder.schedule.released(holder.now, success=False)
 
     assert holder.pass_time(60) == [(1.0, GroupTask.RELEASE)]
 
 
-def test_a_master_claims_a_manually_released_group_again(holder: World) -> None:
+def test_a_master_claims_a_manually_released_group_again(holder: Simulation) -> None:
     holder.held = False
 
     assert len(times(holder.pass_time(6), GroupTask.CLAIM)) == 1
 
 
-def test_during_a_change_of_engine_the_release_is_delayed(holder: World) -> None:
+def test_during_a_change_of_engine_the_release_is_delayed(holder: Simulation) -> None:
     assert not holder.schedule.demote(holder.now, delay=30)
 
     assert holder.pass_time(60) == [(30.0, GroupTask.RELEASE)]
 
 
-def test_a_delayed_release_is_cancelled_when_the_node_becomes_master_again(holder: World) -> None:
+def test_a_delayed_release_is_cancelled_when_the_node_becomes_master_again(holder: Simulation) -> None:
     holder.schedule.demote(holder.now, delay=30)
     holder.pass_time(2)
     holder.schedule.promote(holder.now)
