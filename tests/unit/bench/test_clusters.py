@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The benchmark of many clusters gives each the answers that its own nodes would give."""
+"""The benchmark of many clusters replays, for each cluster, the answers that its own nodes would give."""
 
 import json
 

@@ -22,7 +22,7 @@ def packets(*answered_by: str | None) -> list[Sample]:
 
 
 def found(first: dict[str, float], last: dict[str, float]) -> list[Failovers]:
-    """Failovers of every contender with every number of VIPs."""
+    """Return failover results for each contender and number of VIPs, from its outages of the first and last VIP."""
     return [
         Failovers(name, count, ((first[name], last[name]), (first[name] + 2, last[name] + 2)))
         for name in first
@@ -37,7 +37,7 @@ def test_an_outage_is_from_the_first_lost_packet_to_the_first_that_the_successor
     assert failover.outages([slow, quick, again]) == (10, 20, 30)
 
 
-def test_packets_that_are_still_on_their_way_at_the_end_are_no_outage() -> None:
+def test_packets_still_in_flight_at_the_end_do_not_count_as_an_outage() -> None:
     assert failover.outages([packets(HOLDER, None, SUCCESSOR, *[None] * 9)]) == (10,)
 
 
@@ -50,12 +50,12 @@ def test_packets_that_are_still_on_their_way_at_the_end_are_no_outage() -> None:
     ],
     ids=["nothing lost", "not back", "back on the holder"],
 )
-def test_what_is_no_failover_is_no_figure(samples: Sequence[Sample]) -> None:
+def test_samples_without_a_failover_to_the_successor_raise_an_error(samples: Sequence[Sample]) -> None:
     with pytest.raises(BenchError, match=SUCCESSOR):
         failover.outages([packets(HOLDER, None, SUCCESSOR), samples])
 
 
-def test_each_budget_compares_the_vip_and_the_number_of_vips_that_it_names() -> None:
+def test_each_failover_budget_compares_the_outages_of_the_right_vip_and_vip_count() -> None:
     outages = {
         (TUTORIAL, 1): ((4000.0,), (4400.0,)),
         (TUTORIAL, 10): ((5000.0, 20000.0), (5000.0, 20000.0)),

@@ -19,7 +19,7 @@ def run(name, *arguments, **options):
     return subprocess.run(command, capture_output=True, text=True, check=False, **options)
 
 
-def test_the_figures_include_the_children_of_the_program_and_not_the_measuring_process(tmp_path):
+def test_cpu_time_and_peak_memory_include_child_processes_but_not_the_measuring_process(tmp_path):
     child = f"{sys.executable} -IS -c 'x = bytearray(b\"x\") * 100_000_000; sum(range(10_000_000))'"
     with (tmp_path / "cgroup.procs").open("w") as procs:
         script = f"cat {procs.name}; test -e /proc/self/fd/{procs.fileno()} && echo leaked; {child}; exit 7"
@@ -33,7 +33,7 @@ def test_the_figures_include_the_children_of_the_program_and_not_the_measuring_p
 
 
 @pytest.mark.parametrize("end", ["os._exit", "sys.exit"])
-def test_a_trace_lists_the_modules_and_the_programs_that_were_found(tmp_path, end):
+def test_a_trace_lists_the_imported_modules_and_the_executed_programs_that_exist(tmp_path, end):
     (tmp_path / "program").write_text(
         "import contextlib, os, subprocess, sys\nsubprocess.run(['false'])\nwith contextlib.suppress(OSError):\n"
         f"    for path in ('/bin/true', '/no/such/true'): os.posix_spawn(path, ['true'], {{}})\n{end}(int(sys.argv[1]))"
@@ -46,7 +46,7 @@ def test_a_trace_lists_the_modules_and_the_programs_that_were_found(tmp_path, en
     assert "/no/such/true" not in files
 
 
-def test_each_answer_is_replayed_once_with_the_names_and_checksums_of_the_cluster_that_is_asked(tmp_path):
+def test_recorded_answers_are_replayed_in_order_with_the_names_and_checksums_of_the_target_cluster(tmp_path):
     def ask(command):
         environment = {**os.environ, answers.FOLDER: str(tmp_path), answers.MODE: "replay"}
         argv = [answers.__file__, "-o", "ControlPersist=60s", f"{answers.network(3)}136.131", command]

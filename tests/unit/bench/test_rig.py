@@ -27,7 +27,7 @@ CONFIG = {"vrrp": {"main": 77}, "groups": {"main": {"revision": "a", "vips": [{"
     ("inventory", "group", "by_subnet"),
     [("inventory", "steady", [11, 11, 10]), ("inventory_failover", "failover", [max(COUNTS)])],
 )
-def test_an_inventory_fits_the_topology(inventory, group, by_subnet):
+def test_each_benchmark_inventory_matches_the_addresses_of_the_topology(inventory, group, by_subnet):
     folder = rig.ROOT / "bench" / inventory
     hosts = yaml.safe_load((folder / "hosts.yml").read_text())["cloudvip"]["children"][group]["hosts"]
     variables = yaml.safe_load((folder / f"group_vars/{group}.yml").read_text())
@@ -40,13 +40,13 @@ def test_an_inventory_fits_the_topology(inventory, group, by_subnet):
     assert all(host["ansible_host"] == str(SHAPE.instance(name).vnics[0].address) for name, host in hosts.items())
 
 
-def test_neither_contender_is_always_first():
+def test_the_contenders_take_turns_to_run_first():
     order = []
     turns(4, lambda: order.append("ours"), lambda: order.append("theirs"))
     assert order == ["ours", "theirs", "theirs", "ours"] * 2
 
 
-def test_the_latency_ends_with_a_measure_that_times_out(monkeypatch, tmp_path):
+def test_injected_latency_is_cleared_when_a_measurement_times_out(monkeypatch, tmp_path):
     monkeypatch.setattr(rig, "CACHE", tmp_path)
     bench, faults, seen = rig.Rig(), [], []
     bench.control = SimpleNamespace(add_fault=faults.append, clear_faults=faults.clear)
@@ -60,7 +60,7 @@ def test_the_latency_ends_with_a_measure_that_times_out(monkeypatch, tmp_path):
 @pytest.mark.parametrize(
     ("node", "peer", "role"), [(HOLDER, SUCCESSOR, ("MASTER", 200)), (SUCCESSOR, HOLDER, ("BACKUP", 100))]
 )
-def test_the_tutorial_has_a_fixed_master_and_leaves_the_vips_to_its_script(node, peer, role):
+def test_the_baseline_keepalived_conf_has_a_fixed_master_and_moves_the_vips_by_a_notify_script(node, peer, role):
     text = " ".join(failover.tutorial_configuration(MACHINES[node], MACHINES[peer]).split())
     own, other = (MACHINES[name].vnics[0].address for name in (node, peer))
 
@@ -71,14 +71,14 @@ def test_the_tutorial_has_a_fixed_master_and_leaves_the_vips_to_its_script(node,
     assert "virtual_ipaddress" not in text
 
 
-def test_the_script_of_the_tutorial_moves_one_vip_after_the_other():
+def test_the_baseline_script_moves_one_vip_after_the_other_with_the_oci_cli():
     script = failover.tutorial_script("vnic-n2", VIPS).replace(rig.CLI, "echo $OCI_CLI_AUTH")
     said = subprocess.check_output(["/bin/sh", "-c", script], env={}, text=True)
     command = "instance_principal network vnic assign-private-ip --vnic-id vnic-n2 --ip-address"
     assert said.splitlines() == [f"{command} {vip} --unassign-if-already-assigned" for vip in VIPS]
 
 
-def test_fewer_vips_make_another_revision_and_change_nothing_else():
+def test_a_configuration_with_fewer_vips_gets_a_new_revision_and_keeps_its_vrrp_settings():
     cut = [json.loads(failover.with_vips(json.dumps(CONFIG), VIPS[:count])) for count in COUNTS]
     assert len({config["groups"]["main"]["revision"] for config in cut}) == len(COUNTS)
     assert (cut[0]["vrrp"], cut[0]["groups"]["main"]["vips"]) == (CONFIG["vrrp"], [{"address": VIPS[0]}])
@@ -116,7 +116,7 @@ def test_the_contenders_run_one_at_a_time_and_are_ready_before_each_failover():
         assert verb or not running, "a contender was configured while another one ran"
         (running.add if "start" in verb else running.discard)(name)
     assert not running
-    # The tutorial's successor would claim the VIPs if its holder ended first.
+    # In the tutorial's set-up, the standby would claim the VIPs if keepalived stopped on the holder first.
     assert re.findall(r"(n.): systemctl stop keepalived\n", text) == [SUCCESSOR, HOLDER] * 2
     tutorial = r"(?:.* && systemctl stop cloudvip-vrrp\n){2}heard\n(?:.* pgrep .*\n){2}gets (\d+)\nfails with \1\n"
     ours = r"\[(\d+)\]\n.* \[\1\]\n(?:.* start keepalived\n){2}.* apply\nholds \1\nfails with \1\n"

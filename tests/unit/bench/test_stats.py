@@ -15,7 +15,7 @@ VIP = "/20160918/privateIps/ocid1.privateip.x"
 
 
 def request(started_ms: int, **changes: Any) -> dict[str, Any]:
-    """An event of the lab: n3's UpdatePrivateIp, unless told otherwise."""
+    """Return the lab's event for an API request, by default an UpdatePrivateIp call from n3."""
     event = {"kind": "api", "service": "api", "method": "PUT", "path": VIP, "instance": "n3"}
     return {**event, "started": started_ms * MS, **changes}
 
@@ -24,7 +24,7 @@ def ms(*values: float) -> Series:
     return Series(values, "ms")
 
 
-def test_the_median_is_of_the_middle_and_the_p95_of_the_tail() -> None:
+def test_a_series_computes_its_median_and_95th_percentile() -> None:
     ten = ms(*range(1, 11))
     assert (ten.median, ten.p95) == (5.5, 10)
     twenty = ms(*range(20, 0, -1))
@@ -32,19 +32,19 @@ def test_the_median_is_of_the_middle_and_the_p95_of_the_tail() -> None:
 
 
 @pytest.mark.parametrize(("ours", "ok"), [(99, True), (100, True), (101, False)])
-def test_a_budget_is_the_quotient_of_the_medians(ours: float, ok: bool) -> None:
-    # The same budget on a machine ten times as slow has the same answer.
+def test_a_budget_limits_the_ratio_of_our_median_to_the_median_of_the_baseline(ours: float, ok: bool) -> None:
+    # The result is the same on a machine that is ten times as slow.
     for slow in (1, 10):
         measure = Measure("", "", ms(1, ours * slow, 9999), ms(800 * slow, 1, 99999), 1 / 8)
         assert measure.ok is ok
 
 
 @pytest.mark.parametrize(("ours", "ok"), [(6, True), (6.1, False)])
-def test_without_a_baseline_the_budget_is_the_figure_itself(ours: float, ok: bool) -> None:
+def test_without_a_baseline_the_budget_is_an_absolute_limit(ours: float, ok: bool) -> None:
     assert Measure("", "", Series((ours,), "calls/min"), None, 6).ok is ok
 
 
-def test_the_first_put_is_the_first_move_by_the_node_after_its_start() -> None:
+def test_first_put_returns_the_delay_until_the_nodes_first_update_of_a_private_ip() -> None:
     events = [
         request(5),
         request(20, method="GET"),
@@ -57,24 +57,24 @@ def test_the_first_put_is_the_first_move_by_the_node_after_its_start() -> None:
     assert first_put(events, "n3", 10 * MS) == 20
 
 
-def test_no_move_is_no_figure() -> None:
+def test_first_put_returns_none_if_the_node_sent_no_update_after_the_start() -> None:
     assert first_put([request(5)], "n3", 10 * MS) is None
 
 
-def test_calls_to_every_service_count_in_the_window_only() -> None:
+def test_calls_to_all_cloud_services_are_counted_only_inside_the_time_window() -> None:
     inside = [request(10), request(15, service="imds"), request(19, service="federation")]
     outside = [request(9), request(20), request(15, instance="n9"), {"kind": "power", "t": 15 * MS}]
     assert calls([*outside, *inside], ["n3"], 10 * MS, 20 * MS) == inside
 
 
-def test_a_window_without_a_renewal_of_the_token_gets_its_share_of_one() -> None:
+def test_the_call_rate_includes_a_share_of_a_token_renewal_if_the_window_has_none() -> None:
     audits = [request(n) for n in range(9)]
     assert per_minute(audits, 180, renewal=6, renewal_every=600) == pytest.approx(3.6)
     renewal = [request(10, service="imds"), request(11, service="federation"), request(12)]
     assert per_minute([*audits, *renewal], 180, renewal=6, renewal_every=600) == pytest.approx(4)
 
 
-def test_a_package_brings_its_installed_dependencies_and_theirs():
+def test_the_required_packages_include_installed_transitive_dependencies():
     depends = parse_depends("python3.11:any (>= 3.5~), debconf | debconf-2.0, ")
     assert depends == ["python3.11", "debconf", "debconf-2.0"]
     packages = {"python3": depends, "python3.11": ["libc6"], "libc6": [], "jq": []}
