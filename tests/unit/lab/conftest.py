@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A test of the lab may be a coroutine."""
+"""Support for `async def` tests of the lab."""
 
 import asyncio
 import inspect

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Campaigns: the same seed is the same campaign, what counts as well, and a whole one against a made-up lab."""
+"""Fault campaigns: reproducible draws, the health criteria, and whole runs against a fake lab."""
 
 from __future__ import annotations
 
@@ -78,15 +78,15 @@ def test_what_is_wrong_is_said(sight: Sight, expected: str) -> None:
     assert any(expected in problem for problem in problems(sight, IDS)), problems(sight, IDS)
 
 
-# -- what is drawn -----------------------------------------------------------------------------------------------------
+# -- random faults -----------------------------------------------------------------------------------------------------
 
 
-def test_a_seed_says_what_happens_whichever_strike_is_the_first() -> None:
+def test_the_seed_and_the_round_number_determine_the_drawn_fault() -> None:
     assert [draw(7, n) for n in range(1, 30)] == [draw(7, n) for n in range(1, 30)]
     assert [draw(7, n) for n in range(1, 30)] != [draw(8, n) for n in range(1, 30)]
 
 
-def test_two_hundred_strikes_have_every_fault():
+def test_two_hundred_rounds_cover_every_kind_of_fault():
     strikes = [draw(1, n) for n in range(1, 201)]
     assert {s.kind for s in strikes} == {None, *get_args(Kind)}
     assert {s.direction for s in strikes if s.kind == "partition"} == set(get_args(Direction))
@@ -101,11 +101,11 @@ def test_two_hundred_strikes_have_every_fault():
     assert min(s.seconds for s in strikes) < 2 < 15 < max(s.seconds for s in strikes)
 
 
-def test_without_a_cloud_only_nodes_are_struck():
+def test_without_a_cloud_only_node_faults_are_drawn():
     assert all(s.kind and not s.faults for s in (draw(7, n, cloud=False) for n in range(1, 30)))
 
 
-def test_with_playbooks_every_fiftieth_strike_is_a_run_and_the_others_stay_the_same():
+def test_with_playbooks_every_fiftieth_round_runs_a_playbook_and_the_others_are_unchanged():
     changed = [s for n in range(1, 101) if (s := draw(7, n, work=True)) != draw(7, n)]
     assert [(s.number, s.work) for s in changed] == [(50, "leave"), (100, "rerun")]
     assert not any(s.kind or s.faults for s in changed)
@@ -116,7 +116,10 @@ def test_with_playbooks_every_fiftieth_strike_is_a_run_and_the_others_stay_the_s
 
 @dataclass
 class World:
-    """A lab, its nodes, its probe and its clock. `recovers` seconds after the healing all is well again, or never."""
+    """A fake lab with nodes, probe and clock.
+
+    It is healthy `recovers` seconds after a fault is healed (None: never).
+    """
 
     recovers: float | None = 3.0
     engine: str = "pacemaker"
@@ -201,7 +204,7 @@ class World:
 
     def start(self) -> None:
         self.probing += 1
-        # A real one has sent for a while when the first answer counts.
+        # A real probe has been sending for a while before its first answer is evaluated.
         self.sleep(2)
 
     def stop(self) -> None:
@@ -239,7 +242,9 @@ def strikes(monkeypatch: pytest.MonkeyPatch, *kinds: Kind | None, **changes: Any
     monkeypatch.setattr("lab.campaign.strikes.draw", lambda seed, number, **_: drawn[number - 1] if seed == 7 else None)
 
 
-def test_faults_come_and_go_and_each_ends_well(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
+def test_a_campaign_injects_and_heals_each_fault_and_measures_the_recovery(
+    monkeypatch: pytest.MonkeyPatch, tmp_path: Path
+) -> None:
     strikes(monkeypatch, "kill", "partition", "linkdown", None)
     world, drawn = World(), []
     outcomes = world.run([1, 2, 3, 4], tmp_path / "evidence", draw_in=drawn)
@@ -276,7 +281,7 @@ def test_faults_come_and_go_and_each_ends_well(monkeypatch: pytest.MonkeyPatch, 
         ("pacemaker", None, {"work": "rerun"}, "clear, build, clear"),
     ],
 )
-def test_the_steps_of_a_strike(monkeypatch, tmp_path, engine, kind, changes, steps):
+def test_each_kind_of_round_performs_its_actions_in_order(monkeypatch, tmp_path, engine, kind, changes, steps):
     strikes(monkeypatch, kind, **changes)
     world = World(engine=engine)
     (outcome,) = world.run([1], tmp_path, upkeep=world)
@@ -284,7 +289,9 @@ def test_the_steps_of_a_strike(monkeypatch, tmp_path, engine, kind, changes, ste
     assert ", ".join(" ".join(act[:2]) for act in world.done[1:]) == steps
 
 
-def test_what_does_not_end_well_ends_the_campaign_and_is_kept(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
+def test_a_round_without_recovery_ends_the_campaign_and_saves_evidence(
+    monkeypatch: pytest.MonkeyPatch, tmp_path: Path
+) -> None:
     strikes(monkeypatch, "hang", "kill")
     world = World(recovers=None)
     evidence = tmp_path / "evidence"
@@ -302,7 +309,7 @@ def test_what_does_not_end_well_ends_the_campaign_and_is_kept(monkeypatch: pytes
     assert kept["problems"] == list(outcome.problems)
 
 
-def test_with_keepalived_its_own_state_and_configuration_are_kept(monkeypatch, tmp_path):
+def test_the_evidence_of_a_keepalived_cluster_includes_its_vrrp_state_and_configuration(monkeypatch, tmp_path):
     strikes(monkeypatch, "kill")
     (outcome,) = World(engine="keepalived", recovers=None).run([1], tmp_path)
     assert "vr2: main is in state FAULT" in outcome.problems
@@ -317,7 +324,7 @@ def test_with_keepalived_its_own_state_and_configuration_are_kept(monkeypatch, t
         ({"refused": "kill"}, "the fabric said no", ["kill", "start"]),
     ],
 )
-def test_a_campaign_that_cannot_go_on_leaves_no_fault_and_no_probe(monkeypatch, tmp_path, changes, reason, acts):
+def test_an_aborted_campaign_clears_its_faults_and_stops_its_probe(monkeypatch, tmp_path, changes, reason, acts):
     strikes(monkeypatch, "kill")
     world = World()
     vars(world).update(changes)

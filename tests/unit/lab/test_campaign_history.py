@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Histories: what a seed draws, which nodes have to serve, and when clients count as served."""
+"""Generated fault histories: the steps for a seed, the nodes that must serve, and when clients count as served."""
 
 from typing import get_args
 from unittest.mock import MagicMock
@@ -24,7 +24,7 @@ def after(engine, text):
     return model
 
 
-def test_a_part_of_a_history_has_the_same_steps_from_the_start_of_its_episode_and_ends_with_a_repair():
+def test_a_slice_of_a_history_starts_at_its_episode_has_the_same_steps_and_ends_with_a_repair():
     whole, part = steps(7, range(1, 151)), steps(7, range(42, 60))
     assert list(whole) == list(range(1, 151))
     assert whole != steps(8, range(1, 151))
@@ -44,9 +44,9 @@ def test_a_part_of_a_history_has_the_same_steps_from_the_start_of_its_episode_an
         ),
     ],
 )
-def test_histories_have_every_action_that_applies(engine, cloud, unused):
+def test_histories_draw_every_action_that_applies_to_the_engine_and_the_cloud(engine, cloud, unused):
     drawn = {step.action for step in steps(1, range(1, 1001), engine, cloud).values()}
-    # Polling lasts until the repair.
+    # "end polling" is never drawn, because only a repair step ends the polling.
     assert drawn == {*get_args(Action)} - unused - {*map(MENDS.get, unused)} - {"end polling"}
 
 
@@ -58,7 +58,9 @@ def test_the_first_100_steps_ask_for_the_verdict_with_and_without_each_latent_fa
 
 
 @pytest.mark.parametrize(("verdict", "cut"), [("All is well: yes", True), ("All is well, but", False), ("No", False)])
-def test_a_broken_standby_is_no_excuse_after_a_verdict_without_reservation(monkeypatch, tmp_path, verdict, cut):
+def test_a_broken_standby_must_survive_a_power_cut_of_the_holder_if_the_verdict_was_all_is_well(
+    monkeypatch, tmp_path, verdict, cut
+):
     pair = MagicMock(engine_name="keepalived", vips=[], holder=lambda: "n1", verdict=lambda: verdict)
     for name in ("Probe", "Player._wait_until_well", "save_evidence"):
         monkeypatch.setattr(f"lab.campaign.player.{name}", MagicMock())
@@ -71,7 +73,7 @@ def test_a_broken_standby_is_no_excuse_after_a_verdict_without_reservation(monke
 
 
 @pytest.mark.parametrize("engine", get_args(EngineName))
-def test_most_steps_require_service_and_a_repair_undoes_everything(engine):
+def test_most_steps_leave_a_node_that_must_serve_and_a_repair_step_undoes_all_faults(engine):
     model, required = Model(engine), 0
     for step in steps(1, range(1, 1001), engine).values():
         for each in [*model.repairs(), step] if step.action == "repair" else [step]:
@@ -100,17 +102,17 @@ def test_most_steps_require_service_and_a_repair_undoes_everything(engine):
         ("kill 0, add VIP 1, revive 0, stop proxy 1", [0], [0]),
     ],
 )
-def test_the_nodes_that_have_to_serve(text, keepalived, pacemaker):
+def test_the_model_derives_from_the_past_steps_which_nodes_must_be_able_to_serve(text, keepalived, pacemaker):
     assert (after("keepalived", text).servers(), after("pacemaker", text).servers()) == (keepalived, pacemaker)
 
 
 @pytest.mark.parametrize(("fault", "servers"), [({"effect": "drop"}, []), ({"effect": "drop", "count": 2}, [0, 1])])
-def test_only_a_lasting_fault_of_the_cloud_is_an_excuse(fault, servers):
+def test_only_a_permanent_cloud_fault_excuses_the_nodes_from_serving(fault, servers):
     assert Model("keepalived", cloud_fault=fault).servers() == servers
 
 
 @pytest.mark.parametrize(("more", "owed"), [("", ["old", "new"]), (", kill 1", ["old"])])
-def test_a_stale_node_owes_only_the_vips_that_it_knows(more, owed):
+def test_a_node_with_an_outdated_configuration_must_serve_only_the_vips_that_it_knows(more, owed):
     assert oracle.owed_vips(after("keepalived", f"kill 0, add VIP 1, revive 0{more}"), ["old", "new"]) == owed
 
 
@@ -132,7 +134,7 @@ def test_an_answer_counts_only_from_a_node_that_can_serve(samples, problems):
     ("action", "begin", "end", "passes"),
     [("kill", 0, 61, True), ("kill", 0, 64, False), ("stop proxy", 0, 71, True), ("revive", 4, 64, False)],
 )
-def test_an_outage_may_last_for_the_timers_and_a_minute(action, begin, end, passes):
+def test_an_outage_is_tolerated_for_the_detection_time_plus_one_minute(action, begin, end, passes):
     clock = World(now_ns=0)
 
     def look():

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A lab is saved when it is quiet."""
+"""Saving a lab waits until the lab is idle."""
 
 import asyncio
 import math
@@ -9,7 +9,7 @@ from unittest.mock import AsyncMock
 from lab import capture
 
 
-def test_a_quiet_lab_is_saved_although_its_disks_take_minutes_to_copy(monkeypatch, tmp_path):
+def test_an_idle_lab_is_saved_even_if_copying_its_disks_takes_minutes(monkeypatch, tmp_path):
     clock = SimpleNamespace(monotonic=lambda: 0)
 
     async def copy_slowly(_mirrors):

@@ -32,7 +32,7 @@ def lab(command, status=0):
 
 @pytest.fixture
 def labs(monkeypatch, tmp_path):
-    """The status of each lab that `lab up` has started. None stands for a teardown."""
+    """A list with the status of each lab that `lab up` has started, and None for each teardown."""
     labs = []
 
     def start(shape, nodes, node_image, cloud):
@@ -85,7 +85,7 @@ def test_up_replaces_the_lab_only_for_another_image_cloud_or_topology(labs):
         ("--topology none.yml", "No such file or directory"),
     ],
 )
-def test_an_up_that_is_refused_tears_nothing_down(labs, options, reason):
+def test_a_refused_lab_up_does_not_tear_down_the_running_lab(labs, options, reason):
     assert reason in lab(f"up {options}", status=1)
     assert labs == []
 
@@ -143,7 +143,7 @@ def test_a_command_with_bad_input_or_without_a_lab_says_why(monkeypatch, tmp_pat
 
 
 @pytest.mark.usefixtures("faults")
-def test_a_drill_is_drawn(monkeypatch, tmp_path):
+def test_a_drill_with_the_report_option_writes_an_html_timeline(monkeypatch, tmp_path):
     world, run = World(), drill.run
     fakes = {"control": world, "exec_on": world.exec_on, "probe_of": world.probe, "clock": world}
     monkeypatch.setattr(drill, "run", lambda *arguments, **options: run(*arguments, **options | fakes))
@@ -151,13 +151,15 @@ def test_a_drill_is_drawn(monkeypatch, tmp_path):
     assert "The VIPs moved from vr1 to vr2" in (tmp_path / "drill.html").read_text()
 
 
-def test_a_measurement_as_json():
+def test_the_json_of_a_measurement_has_its_packet_counts_and_outages():
     data = cli_drill.measurement_to_json(Target("vip", "pod1", "c", "10.0.0.4"), analyse(samples("aa..a")))
     assert (data["name"], data["sent"], data["lost"], data["longest_outage_ms"]) == ("pod1", 5, 2, 20)
     assert [(o["lost"], o["ms"]) for o in json.loads(json.dumps(data))["outages"]] == [(2, 20)]
 
 
-def test_nothing_runs_beside_a_lab_that_is_down(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
+def test_lab_run_refuses_to_start_a_program_while_the_lab_is_down(
+    monkeypatch: pytest.MonkeyPatch, tmp_path: Path
+) -> None:
     monkeypatch.setattr(cli, "Control", lambda: control.Control(tmp_path / "nobody.sock"))
     monkeypatch.setattr(os, "execvp", lambda *_: pytest.fail("the program reaches whoever has the lab's addresses"))
     result = CliRunner().invoke(cli.app, ["run", "--", "true"])
@@ -165,7 +167,7 @@ def test_nothing_runs_beside_a_lab_that_is_down(monkeypatch: pytest.MonkeyPatch,
     assert "run `lab up`" in result.stderr
 
 
-def test_the_help_of_a_program_on_a_node_is_asked_for_in_the_lab_that_is_named(monkeypatch):
+def test_a_help_option_for_a_program_on_a_node_does_not_stop_exec_from_entering_the_named_lab(monkeypatch):
     arguments = ["--name", "other", "exec", "n1", "--", "cloudvip", "--help"]
     monkeypatch.setattr("sys.argv", ["lab", *arguments])
     entered = []

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The client of the daemon's control API, in the cases that the lab's tests do not meet."""
+"""The client of the daemon's control API, in cases that the tests with a real lab do not cover."""
 
 import json
 
@@ -26,7 +26,7 @@ def test_a_failed_call_says_why(answer, reason):
         Control(transport=httpx.MockTransport(answer)).nemesis("kill", "n1")
 
 
-def test_a_lab_that_has_ended_by_itself_names_its_log(tmp_path):
+def test_the_error_for_a_dead_daemon_names_its_log_file(tmp_path):
     (tmp_path / "server.log").touch()
     with pytest.raises(LabError, match=f"see {tmp_path}/server.log"):
         Control(tmp_path / "control.sock").status()

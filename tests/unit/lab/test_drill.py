@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The course, the verdict and the timeline of a drill, against a fake lab with a fake clock."""
+"""The steps, the result and the timeline of a drill, against a fake lab with a fake clock."""
 
 from __future__ import annotations
 
@@ -58,7 +58,7 @@ class World:
     refuses: bool = False
     rejoin_after: float = 4.0
     blip_after_heal: float | None = None
-    # The seconds after the healing at which the cloud moves one more address.
+    # The times, in seconds after healing, at which the cloud moves another address.
     moves_after_heal: tuple[float, ...] = ()
     stale_address: bool = False
     # The nodes whose power goes off 3 s after the fault.
@@ -136,7 +136,7 @@ class World:
             case ["systemctl", "is-active", *names]:
                 return "".join("active\n" if name == self.engine else "inactive\n" for name in names)
             case ["journalctl", *_, "--identifier=Keepalived_vrrp"]:
-                # A node that was away takes itself for the master, until it hears of the one that there is.
+                # A returning node considers itself master until it receives an advert from the current master.
                 back = self.healed is None or self._since_heal() >= self.rejoin_after
                 states = {"vr1": "BACKUP" if back and self.fault is not None else "MASTER", "vr2": "MASTER"}
                 return f"(main) Entering {states.get(node, 'BACKUP')} STATE\n"
@@ -144,7 +144,7 @@ class World:
                 return "vrrp_instance main {\n"
             case ["crm_mon", *_]:
                 back = self.healed is None or self._since_heal() >= self.rejoin_after
-                # The node that failed does not know that it was away.
+                # The failed node's own view shows all nodes online.
                 return crm_mon(offline="" if back or node == "vr1" else "vr1")
             case ["crm_resource", *_, "--move"]:
                 self.fault = self.now_ns
@@ -199,7 +199,7 @@ class World:
         return drill.run(kind, node, control=self, exec_on=self.exec_on, probe_of=self.probe, clock=self, **options)
 
 
-def test_a_kill() -> None:
+def test_a_kill_drill_reports_the_new_holder_the_outage_and_its_breakdown() -> None:
     world = World()
     result = world.drill("kill")
     assert result.ok, result.problems
@@ -256,13 +256,13 @@ def test_the_fault_has_the_chosen_interface_and_direction(kind, options, interfa
     assert (result.interface, result.direction) == (interface, direction)
 
 
-def test_the_constraint_of_a_move_is_cleared():
+def test_a_move_drill_clears_its_location_constraint():
     world = World()
     assert world.drill("move").ok
     assert world.healed > world.fault
 
 
-def test_what_never_answers_again_is_healed_and_reported() -> None:
+def test_a_fault_without_recovery_is_still_healed_and_the_drill_fails() -> None:
     world = World(back_after=None, moves=False)
     result = world.drill("freeze", within=10.0)
     assert not result.ok
@@ -272,7 +272,7 @@ def test_what_never_answers_again_is_healed_and_reported() -> None:
 
 
 @pytest.mark.parametrize(("engine", "kind"), [("pacemaker", "hang"), ("keepalived", "freeze")])
-def test_the_node_is_back_only_when_all_others_see_it_and_there_is_one_master(engine: str, kind: Kind) -> None:
+def test_a_drill_waits_until_all_nodes_see_the_healed_node_and_there_is_one_master(engine: str, kind: Kind) -> None:
     world = World(rejoin_after=8.0, engine=engine)
 
     result = world.drill(kind)
@@ -282,13 +282,13 @@ def test_the_node_is_back_only_when_all_others_see_it_and_there_is_one_master(en
 
 
 def drawn(world):
-    """The report of a power cut, and its timeline."""
+    """Run a power cut drill, and return its report and its timeline."""
     records = []
     result = world.drill("kill", keep=records.append, within=20)
     return result, timeline.of_drill(records[0], result)
 
 
-def test_an_outage_that_healing_causes() -> None:
+def test_an_outage_caused_by_healing_is_reported_separately_from_the_failover() -> None:
     result, picture = drawn(World(blip_after_heal=5.0))
     assert result.rejoined
     assert [v.healing_ms for v in result.vips] == [pytest.approx(300, abs=10)] * 2
@@ -300,7 +300,7 @@ def test_an_outage_that_healing_causes() -> None:
     assert {(line.node, line.at) for line in picture.journal} == {("vr2", 1000), ("vr3", 1000)}
 
 
-def test_an_outage_that_does_not_end_is_drawn_as_a_problem():
+def test_an_outage_that_does_not_end_is_a_problem_in_the_timeline():
     _, picture = drawn(World(back_after=None))
     assert picture.lanes[0].outages == (Outage(0, None),)
     assert picture.problems
@@ -314,7 +314,7 @@ def test_an_outage_that_does_not_end_is_drawn_as_a_problem():
         (World(refuses=True), None, "the fabric said no", ["start"]),
     ],
 )
-def test_a_drill_that_cannot_be_done_leaves_no_fault_and_no_probe(world, node, reason, acts):
+def test_an_aborted_drill_heals_its_fault_and_stops_its_probe(world, node, reason, acts):
     with pytest.raises(LabError, match=reason):
         world.drill("kill", node, within=5.0)
     assert [act[0] for act in world.acts] == acts
@@ -329,13 +329,13 @@ def test_a_drill_that_cannot_be_done_leaves_no_fault_and_no_probe(world, node, r
     ],
     ids=["a new object", "on two nodes"],
 )
-def test_problems(world: World, problem: str) -> None:
+def test_a_recreated_private_ip_or_a_vip_on_two_nodes_fails_the_drill(world: World, problem: str) -> None:
     result = world.drill("kill")
     assert problem in result.problems
     assert not result.ok
 
 
-def test_an_address_on_two_vnics_is_a_problem(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_packets_answered_by_two_hosts_are_a_problem(monkeypatch: pytest.MonkeyPatch) -> None:
     world = World()
     single: Callable[..., list[Sample]] = world.samples
 
@@ -357,12 +357,12 @@ def test_a_holder_that_fences_the_other_node_keeps_the_vips() -> None:
     assert "vr2 was fenced, vr1 kept the VIPs." in text.getvalue()
 
 
-def test_a_fencing_does_not_excuse_vips_that_stay_silent() -> None:
+def test_a_drill_fails_if_the_vips_do_not_answer_after_a_fencing() -> None:
     assert not World(moves=False, back_after=None, off=("vr2",)).drill("partition").ok
 
 
 @pytest.mark.parametrize(("kind", "fenced"), [("kill", ()), ("stop", ()), ("freeze", ("vr1",))])
-def test_a_node_that_the_drill_switches_off_was_not_fenced(kind: Kind, fenced: tuple[str, ...]) -> None:
+def test_a_node_that_the_drill_powers_off_is_not_reported_as_fenced(kind: Kind, fenced: tuple[str, ...]) -> None:
     assert World(off=("vr1",)).drill(kind).fenced == fenced
 
 
@@ -398,7 +398,7 @@ UNRELATED = [api(5), api(22, "vr3"), moved(24, ip="ip2"), moved(26, "cv-vr3-ens5
         pytest.param([api(30), moved(45)], [20], 40, (20, 10, 15, 0), id="answered before the move"),
     ],
 )
-def test_the_breakdown_of_a_takeover(events, noticed, answered, expected):
+def test_a_takeover_is_broken_down_into_detection_decision_api_and_data_plane_time(events, noticed, answered, expected):
     result = breakdown(events, [(ms, "vr2", MEMBERSHIP) for ms in noticed], answered)
     assert (result.detection_ms, result.decision_ms, result.api_ms, result.data_plane_ms) == expected
 
@@ -417,5 +417,5 @@ def test_the_breakdown_of_a_takeover(events, noticed, answered, expected):
         ("vr3", "State transition S_POLICY_ENGINE -> S_TRANSITION_ENGINE", False),
     ],
 )
-def test_which_journal_lines_count_as_detection(node, message, counts):
+def test_only_journal_lines_that_show_the_failure_count_as_its_detection(node, message, counts):
     assert breakdown([], [(20, node, message)], 50).detected_by == (f"{node} x: {message}" if counts else None)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The cluster engines, by what their own commands and their journals say."""
+"""Reading the state of Pacemaker and keepalived from their commands and journals."""
 
 from __future__ import annotations
 
@@ -39,7 +39,7 @@ def pacemaker(views: Mapping[str, str | None], constraints: str = "<constraints/
 WELL: Mapping[str, str | None] = dict.fromkeys(NODES, crm_mon())
 
 
-def test_a_pacemaker_that_is_well_says_who_serves_and_no_more() -> None:
+def test_a_healthy_pacemaker_cluster_reports_its_serving_node_and_no_problems() -> None:
     view = pacemaker(WELL).view(NODES)
     assert view.problems == ()
     assert view.serving == {"vr1"}
@@ -70,11 +70,11 @@ _COUNT = (
         ({"vr1": crm_mon(more=_COUNT)}, "vr1 sees a fail count of INFINITY for main"),
     ],
 )
-def test_what_is_wrong_with_pacemaker_is_said(views: Mapping[str, str | None], expected: str) -> None:
+def test_each_kind_of_pacemaker_problem_is_reported(views: Mapping[str, str | None], expected: str) -> None:
     assert expected in pacemaker({**WELL, **views}).view(NODES).problems
 
 
-def test_a_constraint_that_a_move_has_left_is_wrong_and_one_of_the_configuration_is_not() -> None:
+def test_a_constraint_left_by_a_move_is_a_problem_but_a_configured_one_is_not() -> None:
     left = '<constraints><rsc_location id="cli-ban-main-on-vr1"/><rsc_location id="main-prefers"/></constraints>'
     assert pacemaker(WELL, left).view(NODES).problems == ("constraint cli-ban-main-on-vr1 is left",)
 
@@ -83,7 +83,7 @@ def test_a_constraint_that_a_move_has_left_is_wrong_and_one_of_the_configuration
     ("views", "whole"),
     [
         ({}, True),
-        # A failure that has yet to expire keeps no node away.
+        # A failed action that has not expired yet does not affect membership.
         ({"vr1": crm_mon(more=_FAILURE)}, True),
         ({"vr1": crm_mon(offline="vr2")}, False),
         ({"vr1": crm_mon(more=_FENCING.format("pending"))}, False),
@@ -91,7 +91,9 @@ def test_a_constraint_that_a_move_has_left_is_wrong_and_one_of_the_configuration
         ({"vr3": None}, False),
     ],
 )
-def test_pacemaker_is_whole_when_every_node_sees_every_other(views: Mapping[str, str | None], whole: bool) -> None:
+def test_pacemaker_membership_is_complete_when_all_nodes_see_each_other_and_no_fencing_is_pending(
+    views: Mapping[str, str | None], whole: bool
+) -> None:
     assert pacemaker({**WELL, **views}).whole(NODES) is whole
 
 
@@ -117,11 +119,11 @@ LISTED = f"""<pacemaker-result>
         ('online="true" pending="false" unclean="true"', False),
     ],
 )
-def test_whether_all_are_members(vr1: str, expected: bool) -> None:
+def test_all_online_is_false_if_a_node_is_offline_pending_or_unclean(vr1: str, expected: bool) -> None:
     assert engines.all_online(LISTED.replace(f'{ONLINE} type="member"', vr1)) is expected
 
 
-def test_a_move_spares_clones_and_fence_devices_and_is_cleared_once():
+def test_a_move_skips_clones_and_fence_devices_and_its_constraint_is_cleared_once():
     commands = []
     engine = Pacemaker(lambda node, argv: commands.append((node, *argv[2:])) or LISTED)
     engine.move("vr1")
@@ -132,7 +134,7 @@ def test_a_move_spares_clones_and_fence_devices_and_is_cleared_once():
 
 # -- keepalived --------------------------------------------------------------------------------------------------------
 
-# The words of 2.1.5, 2.2.7 and 2.3.3.
+# Log messages of keepalived 2.1.5, 2.2.7 and 2.3.3.
 MASTER = """Registering Kernel netlink reflector
 (main) Entering BACKUP STATE (init)
 VRRP sockpool: [ifindex(  2), family(IPv4), proto(112), fd(12,13) unicast, address(172.20.136.131)]
@@ -156,7 +158,7 @@ NO_INTERFACE = "(main): entering FAULT state (interface ens5 down)\n(main) Enter
         ("Starting VRRP child process, pid=716\n", {}),
     ],
 )
-def test_the_state_of_an_instance_is_the_last_one_that_keepalived_has_written(
+def test_the_state_of_a_vrrp_instance_is_the_last_one_that_keepalived_logged(
     journal: str, state: dict[str, str]
 ) -> None:
     assert engines.vrrp_states(journal) == state
@@ -175,7 +177,7 @@ def keepalived(journals: Mapping[str, str | None], stopped: str = "") -> Keepali
 ONE_MASTER: Mapping[str, str | None] = {"vr1": BACKUP, "vr2": MASTER, "vr3": BACKUP}
 
 
-def test_a_keepalived_that_is_well_says_who_serves_and_no_more() -> None:
+def test_a_healthy_keepalived_cluster_reports_its_master_and_no_problems() -> None:
     engine = keepalived(ONE_MASTER)
     assert engine.view(NODES).problems == ()
     assert engine.view(NODES).serving == {"vr2"}
@@ -189,30 +191,32 @@ def test_a_keepalived_that_is_well_says_who_serves_and_no_more() -> None:
         ({"vr2": BACKUP}, "", "main is MASTER on no node"),
         ({"vr3": FAULT}, "", "vr3: main is in state FAULT"),
         ({"vr3": None}, "", "vr3: keepalived does not run, or cannot be asked"),
-        # Its journal goes on saying that it is master.
+        # The last state in the journal of the stopped keepalived is still MASTER.
         ({}, "vr2", "vr2: keepalived does not run, or cannot be asked"),
         ({}, "vr2", "main is MASTER on no node"),
     ],
 )
-def test_what_is_wrong_with_keepalived_is_said(journals: Mapping[str, str | None], stopped: str, expected: str) -> None:
+def test_each_kind_of_keepalived_problem_is_reported(
+    journals: Mapping[str, str | None], stopped: str, expected: str
+) -> None:
     engine = keepalived({**ONE_MASTER, **journals}, stopped)
     assert expected in engine.view(NODES).problems
     assert not engine.whole(NODES)
 
 
-def test_an_instance_that_is_not_configured_any_more_has_no_state() -> None:
+def test_a_vrrp_instance_that_is_no_longer_configured_has_no_state() -> None:
     engine = keepalived({**ONE_MASTER, "vr1": BACKUP + "(edge) Entering MASTER STATE\n"})
     assert engine.states("vr1") == {"main": "BACKUP"}
 
 
-# -- which one ---------------------------------------------------------------------------------------------------------
+# -- engine detection --------------------------------------------------------------------------------------------------
 
 
 @pytest.mark.parametrize(
     ("states", "name"),
     [("failed\nactive\n", "keepalived"), ("active\nactive\n", "pacemaker"), ("inactive\nreloading\n", None)],
 )
-def test_the_engine_is_the_active_service_of_a_node_that_answers(states, name):
+def test_the_engine_is_detected_from_the_active_service_on_a_reachable_node(states, name):
     def exec_on(node, _argv):
         if node == "vr1":
             raise LabError("off")
@@ -221,7 +225,7 @@ def test_the_engine_is_the_active_service_of_a_node_that_answers(states, name):
     assert engines.find(NODES, exec_on).name == name
 
 
-def test_where_no_engine_runs_nothing_is_well_and_nothing_is_missing() -> None:
+def test_a_cluster_without_an_engine_reports_a_problem_but_no_missing_member() -> None:
     view = NoEngine().view(NODES)
     assert view.problems == ("none of vr1, vr2, vr3 runs a cluster engine",)
     assert view.serving == frozenset()
@@ -233,7 +237,9 @@ def test_where_no_engine_runs_nothing_is_well_and_nothing_is_missing() -> None:
 # -- commands on nodes -------------------------------------------------------------------------------------------------
 
 
-def test_a_command_that_fails_says_where_and_why(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_the_error_of_a_failed_command_names_the_node_the_command_and_its_stderr(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
     monkeypatch.setattr("lab.nodes.inside.argv", lambda node, argv: ["sh", "-c", f"echo {node} >&2; exit {argv[1]}"])
     assert exec_in("vr1", ["exit", "0"]) == ""
     with pytest.raises(LabError, match="vr1: exit 3: vr1"):

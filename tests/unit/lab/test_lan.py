@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a lab without a cloud says of its addresses, on a network that is made up."""
+"""How a lab without a cloud locates its floating addresses, on a fake network."""
 
 from __future__ import annotations
 
@@ -23,7 +23,10 @@ MACS = {node.name: node.vnics[0].mac for node in SHAPE.nodes}
 
 
 class World:
-    """`has`: node -> the addresses on its interfaces; `hosts`: client -> who answers it for the VIP."""
+    """A fake network.
+
+    `has` maps a node to its addresses, and `hosts` maps a client to the node that answers its requests to the VIP.
+    """
 
     def __init__(self, monkeypatch: pytest.MonkeyPatch) -> None:
         self.has = {n.name: {n.vnics[0].address, IPv4Address("127.0.0.1")} for n in SHAPE.nodes}
@@ -41,13 +44,13 @@ class World:
         return self
 
     async def plug(self, *_: object) -> None:
-        """There are no links."""
+        """Do nothing: the fake network has no links."""
 
     async def follow(self) -> None:
-        """No interface comes later."""
+        """Do nothing: no interface is added after boot."""
 
     async def power(self, *_: object) -> None:
-        """Nobody asks for it."""
+        """Do nothing: no test requests a power action."""
 
     def event(self, event: dict[str, Any]) -> None:
         self.events.append(event)
@@ -82,7 +85,9 @@ def world(monkeypatch: pytest.MonkeyPatch) -> World:
     ],
     ids=["all agree", "one has not heard of a move", "one gets no answer", "none does"],
 )
-async def test_an_address_is_where_all_clients_find_it(world: World, hosts: dict[str, str], holder: str | None) -> None:
+async def test_an_address_has_a_holder_only_if_all_clients_reach_the_same_node(
+    world: World, hosts: dict[str, str], holder: str | None
+) -> None:
     world.has["n1"].add(VIP)
     world.hosts = hosts
 
@@ -94,7 +99,7 @@ async def test_an_address_is_where_all_clients_find_it(world: World, hosts: dict
     assert found["answers"] == {"neighbour": None, "office": None, **hosts}
 
 
-async def test_an_address_is_missed_as_long_as_a_node_is_off_that_may_have_it(world: World) -> None:
+async def test_an_address_stays_listed_without_a_holder_while_its_last_node_is_off(world: World) -> None:
     world.has["n1"].add(VIP)
 
     await world.boot()
@@ -106,7 +111,7 @@ async def test_an_address_is_missed_as_long_as_a_node_is_off_that_may_have_it(wo
     assert await world.holders() == {}
 
 
-def test_an_address_has_moved_when_another_node_says_to_have_it(world: World) -> None:
+def test_an_arp_announcement_from_another_node_is_reported_as_a_move(world: World) -> None:
     stranger = "02:00:00:00:00:01"
     for at, mac in enumerate([MACS["n1"], MACS["n1"], MACS["n2"], stranger, MACS["n2"]]):
         world.say(VIP, mac, at)
@@ -118,7 +123,7 @@ def test_an_address_has_moved_when_another_node_says_to_have_it(world: World) ->
     ]
 
 
-def test_only_the_dns_can_fail(world: World) -> None:
+def test_a_lab_without_a_cloud_accepts_only_dns_faults(world: World) -> None:
     world.site.check(Fault("drop", service="dns"))
     for fault in (Fault("drop"), Fault("status", service="api", status=429), Fault("clock", shift_s=60)):
         with pytest.raises(ValueError, match="this lab has no cloud"):

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The names of labs that stand side by side, and the network that each has of its own."""
+"""The names and the network namespaces of labs that run side by side."""
 
 from __future__ import annotations
 
@@ -14,12 +14,14 @@ from lab.fabric import ns
 
 
 @pytest.mark.parametrize("name", ["B", "lab-2", "ninechars", "ä", "b/../c"])
-def test_a_name_that_does_not_fit_into_that_of_a_link_is_refused(name: str) -> None:
+def test_a_lab_name_that_cannot_be_part_of_an_interface_name_is_refused(name: str) -> None:
     with pytest.raises(LabError, match=f"--name {name}: expected 1 to 8 small letters and digits"):
         network.check_name(name)
 
 
-def test_a_lab_that_is_not_up_is_not_made_by_looking_at_it(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_the_status_of_a_lab_that_is_not_up_fails_without_creating_its_namespace(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
     monkeypatch.setattr(os, "geteuid", lambda: 0)
 
     result = CliRunner().invoke(cli.app, ["--name", "nosuch", "status"])

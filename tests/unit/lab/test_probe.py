@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The probe: its judgement on made-up samples, and the whole of it over loopback."""
+"""The probe: its analysis of synthetic samples, and complete runs over loopback."""
 
 from __future__ import annotations
 
@@ -41,7 +41,9 @@ def samples(line: str) -> list[Sample]:
         ("....", [(0, None, 4, None, None)], ""),
     ],
 )
-def test_outages(line: str, outages: list[tuple[int, int | None, int, str, str]], hosts: str) -> None:
+def test_each_run_of_lost_packets_is_an_outage_with_the_hosts_before_and_after_it(
+    line: str, outages: list[tuple[int, int | None, int, str, str]], hosts: str
+) -> None:
     measured = probe.analyse(samples(line))
     assert [
         (o.start // NS_PER_MS, None if o.end is None else o.end // NS_PER_MS, o.lost, o.before, o.after)
@@ -54,12 +56,12 @@ def test_outages(line: str, outages: list[tuple[int, int | None, int, str, str]]
 @pytest.mark.parametrize(
     ("line", "longest"), [("aaa", None), ("a.b..a", 20.0), ("a.b....", 30.0), ("...b.", 30.0)], ids=str
 )
-def test_the_longest_outage_in_ms(line: str, longest: float | None) -> None:
+def test_the_longest_outage_is_reported_in_milliseconds(line: str, longest: float | None) -> None:
     outage = probe.analyse(samples(line)).longest
     assert (outage.ms if outage else None) == longest
 
 
-def test_an_answer_after_a_second_is_a_loss() -> None:
+def test_an_answer_that_takes_more_than_a_second_counts_as_lost() -> None:
     in_time = Sample(1, TICK, TICK + NS_PER_S, "a")
     too_late = Sample(2, 2 * TICK, 2 * TICK + NS_PER_S + 1, "a")
     measured = probe.analyse([in_time, too_late, Sample(3, 3 * TICK, 3 * TICK + 1, "a")])
@@ -83,11 +85,11 @@ def test_the_resolution_is_the_longest_gap_between_packets() -> None:
     ],
     ids=["all answered", "lost in the window", "lost before it", "still on their way", "too short", "nothing sent"],
 )
-def test_steady_for_200_ms(line: str, expected: bool) -> None:
+def test_a_target_is_steady_only_if_a_full_window_of_packets_was_answered(line: str, expected: bool) -> None:
     assert probe.steady(samples(line), len(line) * TICK, 200 * NS_PER_MS) is expected
 
 
-def test_steady_looks_at_nothing_before_since() -> None:
+def test_steady_ignores_samples_before_the_since_argument() -> None:
     line = samples("a" * 60)
     assert probe.steady(line, 60 * TICK, 200 * NS_PER_MS, 20 * TICK)
     assert not probe.steady(line, 60 * TICK, 200 * NS_PER_MS, 21 * TICK)
@@ -111,7 +113,9 @@ NEIGHBOUR, OUTSIDE = machine("neighbour", pod="10.0.2.9"), machine("outside", is
     ],
     ids=["a neighbour", "away from the nodes", "whoever is there"],
 )
-def test_who_asks(subnet: str, clients: tuple[Machine, ...], source: str) -> None:
+def test_a_vip_is_probed_from_its_own_subnet_or_else_preferably_from_outside_the_nodes_subnets(
+    subnet: str, clients: tuple[Machine, ...], source: str
+) -> None:
     status = Status("t", (NODE,), clients, (FloatingIp("ip", "10.0.7.7", "n1-0", subnet, "vip"),), ())
     assert probe.plan_targets(status) == [Target("vip", "vip", source, "10.0.7.7")]
 
@@ -123,7 +127,7 @@ def test_a_probe_without_its_client_is_refused():
         probe.client_socket("no-such-client")
 
 
-def test_without_a_cloud_every_client_that_knows_the_way_asks() -> None:
+def test_without_a_cloud_a_vip_is_probed_from_every_client_that_has_a_route_to_it() -> None:
     vip = FloatingIp("ip", "10.0.7.7", None, "pod", "", {"neighbour": "n1", "outside": None})
     status = Status("t", (NODE,), (NEIGHBOUR, OUTSIDE), (vip,), (), "none")
     assert probe.plan_targets(status) == [
@@ -132,7 +136,7 @@ def test_without_a_cloud_every_client_that_knows_the_way_asks() -> None:
     ]
 
 
-# -- the whole of it, over loopback ------------------------------------------------------------------------------------
+# -- complete runs over loopback ---------------------------------------------------------------------------------------
 
 
 def udp(_: str = "", family: int = socket.AF_INET) -> socket.socket:
@@ -161,7 +165,7 @@ def wait_until(condition: Callable[[], bool]) -> None:
         tick.wait(0.01)
 
 
-def test_the_echo_server_survives_a_refused_answer_and_answers_from_the_address_that_was_asked():
+def test_the_echo_server_survives_a_failed_send_and_replies_from_the_destination_address():
     class Firewalled(socket.socket):
         def sendmsg(self, buffers, *more):
             if buffers[0].startswith(b"refused"):
@@ -175,7 +179,7 @@ def test_the_echo_server_survives_a_refused_answer_and_answers_from_the_address_
         assert client.recvfrom(2048) == (b"0 17 vr9", ("127.0.0.9", port))
 
 
-def test_who_answers_before_and_after_an_outage() -> None:
+def test_the_probe_records_which_host_answers_before_and_after_an_outage() -> None:
     moving = Target("vip", "moving", "c1", "127.0.0.21")
     still = Target("vip", "still", "c2", "127.0.0.22")
     with contextlib.ExitStack() as stack:
@@ -189,7 +193,7 @@ def test_who_answers_before_and_after_an_outage() -> None:
         wait_until(lambda: len(running.samples(moving, lost_from)) > 20)
         with echo_server("127.0.0.21", "host-b", port):
             back_from = time.monotonic_ns()
-            # On a busy machine no packet may be sent for a while, and none is lost then.
+            # On a busy machine the probe may send nothing for a while, which `steady` would take for no loss.
             wait_until(lambda: len(running.samples(moving, back_from)) > 20)
             wait_until(lambda: running.steady(moving, time.monotonic_ns(), 50 * NS_PER_MS))
             running.stop()
@@ -205,7 +209,7 @@ def test_who_answers_before_and_after_an_outage() -> None:
 def test_an_answer_from_another_address_does_not_count() -> None:
     target = Target("vip", "t", "c", "127.0.0.31")
     with udp() as server:
-        # A plain socket: it answers from whatever the kernel picks, here from the address of the one who asks.
+        # A plain socket receives the probe's packets, so that the test can reply from another address.
         server.bind(("0.0.0.0", 0))
         server.settimeout(10)
         with probe.Probe([target], port=server.getsockname()[1], socket_for=udp) as running:
@@ -218,7 +222,7 @@ def test_an_answer_from_another_address_does_not_count() -> None:
     assert running.measure(target).hosts == ()
 
 
-def test_a_probe_that_has_failed_has_no_samples_that_could_pass_for_all_there_is() -> None:
+def test_a_failed_probe_raises_instead_of_returning_incomplete_samples() -> None:
     class Dead(socket.socket):
         def recvfrom(self, *_: Any, **__: Any) -> Any:
             raise OSError("the network is down")
@@ -234,7 +238,7 @@ def test_a_probe_that_has_failed_has_no_samples_that_could_pass_for_all_there_is
         running.measure(target)
 
 
-def test_two_hosts_behind_one_address_are_seen() -> None:
+def test_answers_from_two_hosts_to_one_packet_are_reported_as_duplicates() -> None:
     target = Target("vip", "t", "c", "127.0.0.41")
     with udp() as server:
         server.bind((target.address, 0))
@@ -247,7 +251,7 @@ def test_two_hosts_behind_one_address_are_seen() -> None:
     assert running.measure(target).duplicates == ((0, ("a", "b")),)
 
 
-def test_a_target_that_cannot_be_sent_to_is_lost_and_harms_no_other() -> None:
+def test_send_errors_count_as_losses_and_do_not_affect_other_targets() -> None:
     with echo_server("127.0.0.51", "host") as port:
         # 255.255.255.255 needs SO_BROADCAST: sendto refuses.
         refused, well = Target("vip", "r", "c", "255.255.255.255"), Target("vip", "w", "c", "127.0.0.51")

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Saved labs: which ones are refused, and that one appears whole or not at all."""
+"""Saved labs: invalid names, incompatible saves, and atomic saving."""
 
 import json
 
@@ -42,7 +42,7 @@ def test_a_save_that_fails_leaves_nothing(tmp_path):
     assert list((tmp_path / "saved").iterdir()) == []
 
 
-def test_of_two_labs_that_save_under_one_name_the_second_is_refused(monkeypatch):
+def test_the_second_of_two_labs_that_save_under_the_same_name_is_refused(monkeypatch):
     with saved.Draft("mine") as slower:
         monkeypatch.setattr(paths, "PREFIX", "cvlother")
         save("mine")

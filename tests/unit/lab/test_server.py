@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The daemon: nothing of it fails unheard, and a change that fails leaves nothing of itself."""
+"""The lab's daemon logs every failure, and rolls back a change that fails."""
 
 from __future__ import annotations
 
@@ -16,20 +16,20 @@ from lab.nodes import podman
 from lab.topology import load
 from tests.unit.lab.nodes.test_machine import world
 
-# Seconds for each coroutine test.
+# The timeout of each coroutine test, in seconds.
 DEADLINE = 10
 
 __all__ = ["world"]
 
 
 async def started() -> server.Lab:
-    """The daemon of the topology `pair`, whose first node is up."""
+    """Return a daemon for the topology `pair`, with its first node powered on."""
     lab = server.Lab(load("pair"), "image", "oci")
     await lab.machines["n1"].power_on()
     return lab
 
 
-async def test_a_vnic_that_a_node_cannot_get_is_in_the_fabric_no_more_than_in_the_cloud(world) -> None:
+async def test_a_vnic_that_cannot_be_plugged_is_rolled_back_in_the_fabric_and_the_cloud(world) -> None:
     lab = await started()
     before = lab.site.cloud.view()
     attach = (lab.topology.instance("n1").id, lab.topology.subnet("app").id)
@@ -65,7 +65,7 @@ class Stop(asyncio.Event):
 
 
 @pytest.mark.parametrize("where", ["callback", "task", "thread"])
-async def test_a_failure_that_nobody_waits_for_is_logged_and_ends_the_lab(
+async def test_an_unhandled_exception_in_the_background_is_logged_and_stops_the_lab(
     where: Literal["callback", "task", "thread"], caplog: pytest.LogCaptureFixture
 ) -> None:
     def fail() -> None:
@@ -98,9 +98,7 @@ async def part(failure: str) -> None:
 
 
 @pytest.mark.parametrize("failure", ["the kernel said no", ""])
-async def test_the_lab_ends_with_any_part_that_it_cannot_be_without(
-    failure: str, caplog: pytest.LogCaptureFixture
-) -> None:
+async def test_the_lab_stops_when_one_of_its_vital_tasks_ends(failure: str, caplog: pytest.LogCaptureFixture) -> None:
     stop = asyncio.Event()
     await server.vital("DNS", part(failure), stop)
     assert stop.is_set()
@@ -109,7 +107,7 @@ async def test_the_lab_ends_with_any_part_that_it_cannot_be_without(
     assert failure in caplog.text
 
 
-async def test_the_parts_of_a_lab_that_is_ending_end_in_silence(caplog: pytest.LogCaptureFixture) -> None:
+async def test_a_vital_task_that_ends_during_shutdown_logs_nothing(caplog: pytest.LogCaptureFixture) -> None:
     stop = asyncio.Event()
     stop.set()
     await server.vital("DNS", part(""), stop)

@@ -57,7 +57,7 @@ def test_a_bad_topology_is_refused_with_the_place_and_the_value(path: str, value
     assert any(w in str(caught.value) for w in words.split("|"))
 
 
-def test_a_subnet_lets_everything_in_unless_it_says_what() -> None:
+def test_a_subnet_admits_all_traffic_unless_it_has_ingress_rules() -> None:
     assert [(str(r.peer), r.protocol, r.ports) for r in topology.parse(SMALL).subnet("a").ingress] == [
         ("0.0.0.0/0", "all", None)
     ]
@@ -102,12 +102,12 @@ def test_a_security_list_has_defaults_for_what_the_file_leaves_out(keys, ingress
     assert (shown(subnet.ingress), shown(subnet.egress)) == (ingress, egress)
 
 
-def test_between_the_nodes_of_a_pair_passes_nothing_that_a_cluster_says() -> None:
+def test_the_pair_topology_admits_only_ssh_icmp_and_echo_and_no_cluster_traffic() -> None:
     allowed = {(str(r.peer), r.protocol, r.ports) for r in topology.load("pair").subnet("app").ingress}
     assert allowed == {("0.0.0.0/0", "6", (22, 22)), ("0.0.0.0/0", "1", None), ("0.0.0.0/0", "17", (7, 7))}
 
 
-def test_more_nodes_are_like_the_last_one() -> None:
+def test_added_nodes_copy_the_layout_of_the_last_node() -> None:
     more = topology.load("vrouters").with_nodes(4)
     assert [n.name for n in more.nodes] == ["vr1", "vr2", "vr3", "vr4"]
     assert [str(v.address) for v in more.instance("vr4").vnics] == ["172.20.136.134", "10.0.0.8", "10.0.0.40"]
@@ -116,11 +116,11 @@ def test_more_nodes_are_like_the_last_one() -> None:
     assert more.with_nodes(3) == topology.load("vrouters")
 
 
-def test_more_nodes_than_a_subnet_takes_are_refused() -> None:
+def test_more_nodes_than_a_subnet_has_free_addresses_for_are_refused() -> None:
     with pytest.raises(topology.TopologyError, match=r"address 10\.0\.0\.10 is already that of vr6\.ens5"):
         topology.load("vrouters").with_nodes(6)
 
 
-def test_an_unknown_name_lists_the_known_ones() -> None:
+def test_the_error_for_an_unknown_topology_lists_the_known_ones() -> None:
     with pytest.raises(topology.TopologyError, match="vrouters"):
         topology.load("nope")

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The packets of a private IP turn after the API has moved it."""
+"""The delay between the API's move of a private IP and the rerouting of its packets."""
 
 from ipaddress import IPv4Address
 from types import SimpleNamespace

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Failovers to draw."""
+"""Sample failovers for the tests of the HTML report."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ HOSTILE = "<script>alert(1)</script><img src=x onerror=alert(1)> \"'&"
 
 
 def failover(outage: float = 3400, *, ends: bool = True, problems: tuple[str, ...] = (), name: str = "web") -> Failover:
-    """vr1 is lost, and vr2 takes over."""
+    """Return a failover in which vr1 loses power and vr2 takes over."""
     lanes = [
         Lane(
             name,

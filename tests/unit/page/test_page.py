@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The picture of a failover: what it says, and that text stays text."""
+"""The HTML report of a failover: its contents, and the escaping of untrusted text."""
 
 from __future__ import annotations
 
@@ -71,7 +71,7 @@ class Parsed(HTMLParser):
         ),
     ],
 )
-def test_the_verdict_is_a_sentence(seen: Failover, said: str) -> None:
+def test_the_page_summarises_each_kind_of_failover_in_one_sentence(seen: Failover, said: str) -> None:
     assert verdict(seen) == said
     for failovers in ([seen], [seen, seen]):
         text = Parsed(page("Drill", failovers)).text
@@ -79,14 +79,14 @@ def test_the_verdict_is_a_sentence(seen: Failover, said: str) -> None:
         assert "2023-11-14 22:13:20 UTC" in text
 
 
-def test_a_problem_is_said_and_all_is_not_well() -> None:
+def test_a_page_with_a_problem_names_it_and_says_that_not_all_is_well() -> None:
     text = Parsed(page("Drill", [failover(problems=("vr1 did not come back",))])).text
 
     assert "Not all is well" in text
     assert "vr1 did not come back" in text
 
 
-def test_text_from_inventories_and_journals_stays_text() -> None:
+def test_text_from_inventories_and_journals_is_escaped() -> None:
     seen = failover(name=HOSTILE, problems=(HOSTILE,))
     seen = replace(
         seen,
@@ -104,7 +104,7 @@ def test_text_from_inventories_and_journals_stays_text() -> None:
         assert parsed.text.count(HOSTILE) > 5
 
 
-def test_it_needs_no_network_and_every_link_leads_somewhere() -> None:
+def test_the_page_loads_no_external_resources_and_every_link_has_a_target() -> None:
     parsed = Parsed(page("Campaign", [failover(), failover()]))
 
     links = parsed.values("href")
@@ -114,7 +114,7 @@ def test_it_needs_no_network_and_every_link_leads_somewhere() -> None:
     assert "default-src 'none'" in parsed.values("content")[1]
 
 
-def test_of_many_the_bad_ones_are_open() -> None:
+def test_a_page_with_several_failovers_expands_only_the_failed_ones() -> None:
     parsed = Parsed(page("Campaign", [failover(), failover(ends=False), failover(500)]))
 
     assert "1 of 3 ended badly. The longest outage that ended took 3400 ms." in parsed.text
@@ -138,5 +138,7 @@ def test_of_many_the_bad_ones_are_open() -> None:
         ("sshd", "operation=claim", False),
     ],
 )
-def test_what_counts_as_a_decision(program: str, text: str, is_one: bool) -> None:
+def test_only_journal_lines_about_membership_failures_and_takeovers_count_as_decisions(
+    program: str, text: str, is_one: bool
+) -> None:
     assert is_decision(program, text) is is_one

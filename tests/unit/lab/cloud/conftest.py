@@ -27,14 +27,14 @@ def served(keys: Path, topology: Topology) -> Iterator[Running]:
 
 @pytest.fixture
 def lab(served: Running) -> Running:
-    """A fresh cloud."""
+    """The emulated cloud, reset to its initial state."""
     served.reset()
     return served
 
 
 @pytest.fixture
 def network(lab: Running) -> Any:
-    """The administrator's client, as the others here are."""
+    """A client with the administrator's credentials, like the `compute` and `identity` fixtures."""
     return oci.core.VirtualNetworkClient(lab.sdk_config, service_endpoint=lab.url, retry_strategy=NoneRetryStrategy())
 
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The unmodified SDK and CLI against the server."""
+"""The emulated OCI API, called through the unmodified SDK."""
 
 from __future__ import annotations
 
@@ -50,7 +50,7 @@ def refusal(act: Callable[[], Any]) -> tuple[int, str]:
 
 
 def let(lab: Running, identity: Any, instance: str, *grants: str, compartment_id: str = COMPARTMENT_ID) -> None:
-    """Allow the instance what the grants say, in the compartment, and what was granted before."""
+    """Add a dynamic group and a policy in the compartment that give the instance these additional grants."""
     name = f"{instance}-{len(lab.cloud.iam.policies)}"
     group = identity.create_dynamic_group(
         CreateDynamicGroupDetails(
@@ -81,7 +81,7 @@ MOVE = (
 # ---- private IPs ----
 
 
-def test_lists_filter_and_refuse_conflicting_parameters(lab: Running, network: Any) -> None:
+def test_listing_private_ips_applies_filters_and_refuses_conflicting_parameters(lab: Running, network: Any) -> None:
     created = reserve(lab, network).data
     subnet = lab.cloud.topology.subnet("transit").id
     found = network.list_private_ips(subnet_id=subnet, ip_address=VIP).data
@@ -134,7 +134,7 @@ def test_an_update_that_changes_nothing_keeps_the_etag_of_a_vnic(lab, network):
     assert network.get_vnic(vnic(lab, "vr1")).headers["etag"] == update(False) != update(True)
 
 
-def test_a_retry_token_creates_once(lab, network):
+def test_a_repeated_request_with_the_same_retry_token_creates_only_one_private_ip(lab, network):
     def create(node):
         return network.create_private_ip(CreatePrivateIpDetails(vnic_id=vnic(lab, node)), opc_retry_token="once")
 
@@ -142,14 +142,14 @@ def test_a_retry_token_creates_once(lab, network):
     assert refusal(lambda: create("vr2")) == (409, "InvalidatedRetryToken")
 
 
-def test_a_region_without_reserved_addresses_refuses_to_reserve_an_existing_one(lab, network):
+def test_a_region_without_reserved_private_ips_refuses_to_make_an_existing_address_reserved(lab, network):
     lab.cloud.reserved_private_ips = False
     made = network.create_private_ip(CreatePrivateIpDetails(vnic_id=vnic(lab, "vr1"))).data
     reserved = UpdatePrivateIpDetails(lifetime="RESERVED")
     assert refusal(lambda: network.update_private_ip(made.id, reserved)) == (400, "InvalidParameter")
 
 
-def test_what_the_lab_cannot_do_is_refused(lab: Running, network: Any) -> None:
+def test_parameters_and_operations_that_are_not_emulated_are_refused(lab: Running, network: Any) -> None:
     created = reserve(lab, network).data
     details = UpdatePrivateIpDetails(route_table_id="ocid1.routetable.x")
     assert refusal(lambda: network.update_private_ip(created.id, details)) == (400, "InvalidParameter")
@@ -160,7 +160,7 @@ def test_what_the_lab_cannot_do_is_refused(lab: Running, network: Any) -> None:
 
 
 def publish(network: Any, private_ip_id: str | None = None, **details: Any) -> Any:
-    """A reserved public IP as it is once its assignment is over."""
+    """Create a reserved public IP, and return it after its assignment has finished."""
     given = {"compartment_id": COMPARTMENT_ID, "lifetime": "RESERVED", "private_ip_id": private_ip_id, **details}
     return network.get_public_ip(network.create_public_ip(CreatePublicIpDetails(**given)).data.id)
 
@@ -169,7 +169,7 @@ def public_ip_of(network: Any, private_ip_id: str) -> Any:
     return network.get_public_ip_by_private_ip_id(GetPublicIpByPrivateIpIdDetails(private_ip_id=private_ip_id)).data
 
 
-def test_a_public_ip_is_lost_by_deleting_its_private_ip_and_can_be_given_to_another(lab: Running, network: Any) -> None:
+def test_deleting_a_private_ip_unassigns_its_public_ip_which_can_then_be_reassigned(lab: Running, network: Any) -> None:
     first, second = reserve(lab, network).data, reserve(lab, network, ip_address="172.20.136.141").data
     public = publish(network, first.id).data
     network.delete_private_ip(first.id)
@@ -183,7 +183,9 @@ def test_a_public_ip_is_lost_by_deleting_its_private_ip_and_can_be_given_to_anot
     assert refusal(lambda: public_ip_of(network, second.id)) == (404, "NotAuthorizedOrNotFound")
 
 
-def test_a_public_ip_that_cannot_be_had_is_refused(lab: Running, network: Any) -> None:
+def test_a_public_ip_is_refused_if_it_is_ephemeral_or_its_private_ip_is_missing_or_has_one(
+    lab: Running, network: Any
+) -> None:
     vip = reserve(lab, network).data
     publish(network, vip.id)
     assert refusal(lambda: publish(network, vip.id)) == (409, "Conflict")
@@ -191,7 +193,9 @@ def test_a_public_ip_that_cannot_be_had_is_refused(lab: Running, network: Any) -
     assert refusal(lambda: publish(network, lifetime="EPHEMERAL")) == (400, "InvalidParameter")
 
 
-def test_a_public_ip_shows_only_in_its_own_listing_and_on_the_vnic_of_a_primary(lab: Running, network: Any) -> None:
+def test_a_vnic_shows_only_the_public_ip_of_its_primary_address_and_listings_are_filtered(
+    lab: Running, network: Any
+) -> None:
     primary = network.list_private_ips(vnic_id=vnic(lab, "vr1")).data[0]
     vip = reserve(lab, network, vnic_id=vnic(lab, "vr1"), subnet_id=None).data
     publish(network, vip.id)
@@ -239,7 +243,9 @@ def test_a_stale_etag_is_refused_for_each_kind_of_address(lab, network):
     assert refusal(lambda: network.delete_public_ip(created.data.id, if_match="old")) == (412, "NoEtagMatch")
 
 
-def test_an_ipv6_that_cannot_be_had_is_refused(lab: Running, network: Any) -> None:
+def test_creating_or_moving_an_ipv6_with_a_taken_address_or_a_wrong_subnet_is_refused(
+    lab: Running, network: Any
+) -> None:
     created = reserve6(lab, network).data
     assert refusal(lambda: reserve6(lab, network)) == (409, "Conflict")
     assert refusal(lambda: reserve6(lab, network, ip_address="2001:db8:0:a02::1")) == (400, "InvalidParameter")
@@ -249,7 +255,7 @@ def test_an_ipv6_that_cannot_be_had_is_refused(lab: Running, network: Any) -> No
     assert refusal(lambda: network.update_ipv6(created.id, elsewhere)) == (400, "InvalidParameter")
 
 
-def test_a_vnic_takes_32_ipv6s(lab: Running, network: Any) -> None:
+def test_a_vnic_accepts_at_most_32_ipv6_addresses(lab: Running, network: Any) -> None:
     for _ in range(IPV6_PER_VNIC):
         lab.do(lab.cloud.create_ipv6(vnic_id=vnic(lab, "vr1")))
     created = reserve6(lab, network).data
@@ -266,7 +272,7 @@ def test_the_subnet_and_the_vcn_show_their_ipv6_prefixes(lab: Running, network: 
 # ---- the rest of the network, and instances ----
 
 
-def test_vnics_attachments_subnets_vcns_and_tables_are_what_the_topology_says(
+def test_vnics_attachments_subnets_vcns_and_route_tables_match_the_topology(
     lab: Running, network: Any, compute: Any
 ) -> None:
     topology = lab.cloud.topology
@@ -300,7 +306,7 @@ def test_the_tenancy_and_its_instances_are_listed(lab, identity, compute):
 # ---- authentication and faults on the wire ----
 
 
-def test_an_unsigned_request_gets_the_services_401(lab: Running) -> None:
+def test_an_unsigned_request_gets_a_401_in_the_error_format_of_oci(lab: Running) -> None:
     answer = httpx.get(f"{lab.url}/20160918/vnics/x")
     assert answer.status_code == 401
     assert set(answer.json()) == {"code", "message"}
@@ -309,7 +315,7 @@ def test_an_unsigned_request_gets_the_services_401(lab: Running) -> None:
     assert httpx.delete(f"{lab.url}/20160918/privateIps").json()["code"] == "MethodNotAllowed"
 
 
-def test_a_dropped_request_changes_nothing_and_an_applied_one_does(lab: Running, network: Any) -> None:
+def test_a_dropped_request_changes_nothing_but_apply_then_fail_applies_the_change(lab: Running, network: Any) -> None:
     created = reserve(lab, network).data
     details = UpdatePrivateIpDetails(vnic_id=vnic(lab, "vr1"))
     lab.fault(effect="drop", method="PUT", count=1)
@@ -327,12 +333,12 @@ def test_a_dropped_request_changes_nothing_and_an_applied_one_does(lab: Running,
 
 
 def seconds_ahead(headers: Any) -> float:
-    """How far the server's clock is ahead of ours, by the Date of its answer."""
+    """Return how far the server's clock is ahead of the local one, according to the response's Date header."""
     return parsedate_to_datetime(headers["date"]).timestamp() - time.time()
 
 
 @pytest.mark.parametrize("shift", [-3600, 3600])
-def test_a_server_whose_clock_is_off_refuses_the_signature_and_tells_the_time(
+def test_a_server_with_clock_skew_refuses_the_signature_and_sends_its_time_in_the_date_header(
     lab: Running, network: Any, shift: int
 ) -> None:
     assert abs(seconds_ahead(network.get_vnic(vnic(lab, "vr1")).headers)) < 5
@@ -345,7 +351,7 @@ def test_a_server_whose_clock_is_off_refuses_the_signature_and_tells_the_time(
     network.get_vnic(vnic(lab, "vr1"))
 
 
-def test_a_fault_of_the_clock_or_the_metadata_can_hit_one_node(lab: Running) -> None:
+def test_clock_and_metadata_faults_can_be_limited_to_one_node(lab: Running) -> None:
     lab.fault(effect="clock", shift_s=3600, node="vr1")
     lab.fault(effect="status", status=503, service="imds", node="vr2")
 
@@ -355,7 +361,7 @@ def test_a_fault_of_the_clock_or_the_metadata_can_hit_one_node(lab: Running) -> 
     )
 
     assert (first.status_code, second.status_code) == (200, 503)
-    # On loopback the API takes everybody for the user.
+    # The API attributes requests from loopback to the user, not to a node.
     for answer, shift in ((first, 3600), (second, 0), (httpx.get(f"{lab.url}/20160918/vnics/x"), 0)):
         assert abs(seconds_ahead(answer.headers) - shift) < 5
 
@@ -393,7 +399,9 @@ def test_a_node_may_do_what_its_policy_says_and_no_more(
     assert {e["instance"] for e in lab.events if e["method"] == "PUT" and e["status"] == 200} == {"vr1"}
 
 
-def test_a_node_that_may_manage_ipv6s_needs_more_to_move_one_or_to_list_a_subnet(lab, network, identity, monkeypatch):
+def test_manage_ipv6s_alone_does_not_permit_moving_an_ipv6_or_listing_those_of_a_subnet(
+    lab, network, identity, monkeypatch
+):
     created, node = reserve6(lab, network).data, principal(lab, monkeypatch, "vr1")
     nothing = (404, "NotAuthorizedOrNotFound")
     assert refusal(lambda: node.delete_ipv6(created.id)) == nothing
@@ -403,7 +411,7 @@ def test_a_node_that_may_manage_ipv6s_needs_more_to_move_one_or_to_list_a_subnet
     assert refusal(lambda: node.list_ipv6s(subnet_id=created.subnet_id)) == nothing
 
 
-def test_a_subnet_of_another_compartment_takes_a_policy_there(
+def test_moving_an_address_in_another_compartments_subnet_needs_a_policy_in_that_compartment(
     lab: Running, network: Any, identity: Any, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     subnet_id = lab.cloud.topology.subnet("transit").id
@@ -422,7 +430,7 @@ def test_a_subnet_of_another_compartment_takes_a_policy_there(
     assert [t.display_name for t in network.list_route_tables(FURTHER_COMPARTMENT_ID).data] == ["transit"]
 
 
-def test_to_move_an_address_with_a_public_ip_takes_no_permission_on_the_public_ip(
+def test_moving_a_private_ip_needs_no_permission_on_its_public_ip(
     lab: Running, network: Any, identity: Any, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     vip = reserve(lab, network).data

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""VNICs that come and go, as the SDK sees it."""
+"""Attaching and detaching VNICs in the emulated OCI, through the SDK."""
 
 from __future__ import annotations
 
@@ -34,7 +34,7 @@ def attach(lab: Running, compute: Any, node: str = "vr1", subnet: str = "pod1", 
 
 
 def attached(lab: Running, compute: Any, *place: str, **details: Any) -> Any:
-    """An attachment that is complete."""
+    """Attach a VNIC, and return the attachment once it is ATTACHED."""
     begun = attach(lab, compute, *place, **details)
     compute.get_vnic_attachment(begun.id)
     return compute.get_vnic_attachment(begun.id).data
@@ -48,7 +48,9 @@ def in_view(lab: Running, vnic_id: str) -> list[Any]:
     return [p for p in lab.cloud.view().ports if p.vnic_id == vnic_id]
 
 
-def test_a_vnic_is_there_when_its_attachment_says_so(lab: Running, compute: Any, network: Any) -> None:
+def test_an_attached_vnic_appears_in_the_api_the_fabric_and_the_instance_metadata(
+    lab: Running, compute: Any, network: Any
+) -> None:
     begun = attach(lab, compute, private_ip=FREE, display_name="pod1", skip_source_dest_check=True)
     assert (begun.lifecycle_state, begun.vnic_id) == ("ATTACHING", None)
     assert compute.get_vnic_attachment(begun.id).data.lifecycle_state == "ATTACHING"
@@ -68,7 +70,7 @@ def test_a_vnic_is_there_when_its_attachment_says_so(lab: Running, compute: Any,
     assert (shown["vnicId"], shown["privateIp"], shown["subnetCidrBlock"]) == (vnic.id, FREE, "10.0.0.0/28")
 
 
-def test_a_vnic_can_be_in_security_groups_from_the_beginning(lab: Running, compute: Any, network: Any) -> None:
+def test_a_vnic_can_be_created_as_a_member_of_security_groups(lab: Running, compute: Any, network: Any) -> None:
     details = CreateNetworkSecurityGroupDetails(compartment_id=COMPARTMENT_ID, vcn_id=lab.cloud.vcn_id)
     group = network.create_network_security_group(details).data
 
@@ -86,7 +88,7 @@ def test_each_vnic_gets_a_mac_address_and_an_interface_of_its_own(lab: Running, 
     assert a.address != b.address
 
 
-def test_an_instance_that_gets_a_vnic_is_busy(lab: Running, compute: Any) -> None:
+def test_an_instance_refuses_a_second_attachment_while_one_is_in_progress(lab: Running, compute: Any) -> None:
     attach(lab, compute)
 
     assert refusal(lambda: attach(lab, compute)) == (409, "Conflict")
@@ -113,20 +115,20 @@ def test_the_vnics_of_an_instance_are_limited(lab: Running, compute: Any) -> Non
         ({"subnet_id": None}, (400, "MissingParameter")),
     ],
 )
-def test_what_cannot_be_attached_is_refused(
+def test_an_attachment_with_invalid_details_is_refused_and_creates_nothing(
     lab: Running, compute: Any, change: dict[str, Any], answer: tuple[int, str]
 ) -> None:
     assert refusal(lambda: attach(lab, compute, **change)) == answer
     assert set(lab.cloud.vnics) == {a.vnic_id for a in lab.cloud.attachments.values()} == of_topology(lab)
 
 
-def test_an_instance_in_transition_takes_no_vnic(lab: Running, compute: Any) -> None:
+def test_attaching_a_vnic_to_a_stopping_instance_is_refused(lab: Running, compute: Any) -> None:
     lab.call(lab.cloud.set_instance_state, "vr1", "STOPPING")
 
     assert refusal(lambda: attach(lab, compute)) == (409, "IncorrectState")
 
 
-def test_a_vnic_is_gone_when_its_attachment_says_so(lab: Running, compute: Any, network: Any) -> None:
+def test_a_detached_vnic_disappears_from_the_api_and_the_fabric(lab: Running, compute: Any, network: Any) -> None:
     done = attached(lab, compute, private_ip=FREE)
     assert refusal(lambda: compute.detach_vnic(done.id, if_match="old")) == (412, "NoEtagMatch")
 
@@ -140,7 +142,9 @@ def test_a_vnic_is_gone_when_its_attachment_says_so(lab: Running, compute: Any, 
     assert in_view(lab, done.vnic_id) == []
 
 
-def test_the_addresses_of_a_vnic_go_with_it_but_for_the_reserved_ones(lab: Running, compute: Any, network: Any) -> None:
+def test_detaching_a_vnic_deletes_its_addresses_except_the_reserved_ones(
+    lab: Running, compute: Any, network: Any
+) -> None:
     done = attached(lab, compute)
     subnet_id = lab.cloud.topology.subnet("pod1").id
     primary = network.list_private_ips(vnic_id=done.vnic_id).data[0]
@@ -172,7 +176,9 @@ def test_a_primary_vnic_cannot_be_detached(lab: Running, compute: Any) -> None:
     assert refusal(lambda: compute.detach_vnic(primary.id)) == (400, "InvalidParameter")
 
 
-def test_each_call_needs_its_permissions(lab: Running, identity: Any, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_attaching_a_vnic_needs_the_permission_to_manage_instances(
+    lab: Running, identity: Any, monkeypatch: pytest.MonkeyPatch
+) -> None:
     compute = principal(lab, monkeypatch, "vr1", oci.core.ComputeClient)
     where = f"in compartment id {COMPARTMENT_ID}"
     let(lab, identity, "vr1", f"use vnics {where}", f"use subnets {where}", f"inspect vnic-attachments {where}")

@@ -58,7 +58,7 @@ def session() -> rsa.RSAPrivateKey:
 
 @pytest.fixture
 def as_user(pki: Pki) -> Callable[..., Request]:
-    """`signed`, with the user's API key."""
+    """A function that signs a request with the user's API key."""
     key = serialization.load_pem_private_key((pki.sdk_config_file.parent / "api_key.pem").read_bytes(), None)
     return partial(signed, key=key, key_id=f"{TENANCY_ID}/{USER_ID}/{pki.user_fingerprint}")
 
@@ -161,7 +161,7 @@ def test_an_instance_gets_a_token_with_the_claims_of_a_real_one(
     assert authenticator.authenticate(request) == principal
 
 
-def test_a_token_ends_with_its_time(
+def test_a_token_is_refused_once_its_lifetime_is_over(
     authenticator: Authenticator, pki: Pki, session: rsa.RSAPrivateKey, clock: Clock
 ) -> None:
     authenticator.token_ttl = 60
@@ -174,7 +174,7 @@ def test_a_token_ends_with_its_time(
 
 
 @pytest.mark.parametrize("shift", [3600.0, -3600.0])
-def test_a_shifted_clock_decides_which_signature_is_too_old_and_dates_the_token(
+def test_a_shifted_server_clock_applies_to_signature_dates_and_token_times(
     authenticator: Authenticator, pki: Pki, session: rsa.RSAPrivateKey, shift: float
 ) -> None:
     ours = replace(token_request(pki, session), shift=shift)
@@ -193,7 +193,9 @@ def test_a_shifted_clock_decides_which_signature_is_too_old_and_dates_the_token(
     assert refused(authenticator.authenticate, expired) == 401
 
 
-def test_a_token_is_worth_nothing_without_its_session_key(authenticator: Authenticator, pki: Pki, token: str) -> None:
+def test_a_token_is_refused_if_the_request_is_not_signed_with_its_session_key(
+    authenticator: Authenticator, pki: Pki, token: str
+) -> None:
     assert refused(authenticator.authenticate, signed(READ, leaf_key(pki, "vr1"), f"ST${token}", NAMES)) == 401
 
 
@@ -213,7 +215,9 @@ def test_a_token_from_another_issuer_is_refused(
 @pytest.mark.parametrize(
     "header", ["date", "host", "content-length", "content-type", "x-content-sha256", "authorization"]
 )
-def test_a_changed_or_missing_header_is_refused(authenticator: Authenticator, as_user, header: str) -> None:
+def test_a_request_with_a_changed_or_missing_signed_header_is_refused(
+    authenticator: Authenticator, as_user, header: str
+) -> None:
     good = as_user(MOVE, names=NAMES_WITH_BODY)
     changed = {**good.headers, header: formatdate(NOW + 1, usegmt=True) if header == "date" else "other"}
     missing = {k: v for k, v in good.headers.items() if k != header}
@@ -234,7 +238,9 @@ def test_a_changed_or_missing_header_is_refused(authenticator: Authenticator, as
         {"body": b""},
     ],
 )
-def test_a_changed_request_is_refused(authenticator: Authenticator, as_user, change: dict[str, Any]) -> None:
+def test_a_request_that_was_changed_after_signing_is_refused(
+    authenticator: Authenticator, as_user, change: dict[str, Any]
+) -> None:
     good = as_user(MOVE, names=NAMES_WITH_BODY)
     assert refused(authenticator.authenticate, replace(good, **change)) == 401
 
@@ -253,18 +259,22 @@ def test_a_changed_request_is_refused(authenticator: Authenticator, as_user, cha
         {"headers": "date host"},
     ],
 )
-def test_a_changed_authorization_is_refused(authenticator: Authenticator, as_user, field: dict[str, str]) -> None:
+def test_an_authorization_header_with_an_invalid_field_is_refused(
+    authenticator: Authenticator, as_user, field: dict[str, str]
+) -> None:
     bad = as_user(READ, names=NAMES, field=field)
     assert refused(authenticator.authenticate, bad) == 401
 
 
 @pytest.mark.parametrize("left_out", NAMES_WITH_BODY.split())
-def test_every_header_that_matters_must_be_signed(authenticator: Authenticator, as_user, left_out: str) -> None:
+def test_a_signature_that_omits_a_required_header_is_refused(
+    authenticator: Authenticator, as_user, left_out: str
+) -> None:
     names = " ".join(n for n in NAMES_WITH_BODY.split() if n != left_out)
     assert refused(authenticator.authenticate, as_user(MOVE, names=names)) == 401
 
 
-def test_federation_wants_the_leaf_key_of_the_certificate_shown(
+def test_federation_requires_the_key_and_fingerprint_of_the_presented_certificate(
     authenticator: Authenticator, pki: Pki, session: rsa.RSAPrivateKey
 ) -> None:
     good = token_request(pki, session)
@@ -276,7 +286,7 @@ def test_federation_wants_the_leaf_key_of_the_certificate_shown(
         assert refused(authenticator.federate, bad) == 401
 
 
-def test_federation_takes_the_fingerprint_that_the_request_names(
+def test_federation_uses_the_fingerprint_algorithm_that_the_request_names(
     authenticator: Authenticator, pki: Pki, session: rsa.RSAPrivateKey
 ) -> None:
     leaf = pki.instances["vr1"].certificate
@@ -291,7 +301,7 @@ def test_federation_takes_the_fingerprint_that_the_request_names(
         assert refused(authenticator.federate, bad) == 401
 
 
-def test_federation_wants_a_chain_to_the_labs_root(
+def test_federation_requires_a_certificate_chain_to_the_labs_root(
     authenticator: Authenticator, pki: Pki, session: rsa.RSAPrivateKey
 ) -> None:
     ca = x509.load_pem_x509_certificate(pki.ca_file.read_bytes())
@@ -301,7 +311,7 @@ def test_federation_wants_a_chain_to_the_labs_root(
         assert refused(authenticator.federate, bad) == 401
 
 
-def test_a_certificate_that_is_not_valid_now_is_refused(
+def test_an_expired_instance_certificate_is_refused(
     authenticator: Authenticator, pki: Pki, session: rsa.RSAPrivateKey, clock: Clock
 ) -> None:
     clock.now = pki.instances["vr1"].certificate.not_valid_after_utc.timestamp() + 1
@@ -321,7 +331,7 @@ def test_an_instance_that_the_cloud_does_not_have_gets_no_token(
     "change",
     [{"certificate": "AAAA"}, {"publicKey": "AAAA"}, {"intermediateCertificates": ["AAAA"]}, {"certificate": 1}],
 )
-def test_a_malformed_token_request_is_told_so(
+def test_a_malformed_token_request_gets_a_400(
     authenticator: Authenticator, pki: Pki, session: rsa.RSAPrivateKey, change: dict[str, Any]
 ) -> None:
     bad = token_request(pki, session, **change)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The stub between the nodes and the VCN's real name server."""
+"""The DNS proxy that injects faults between the nodes and the VCN's name server."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ def query(name: str = NAME) -> bytes:
 
 
 class Upstream(asyncio.DatagramProtocol):
-    """A name server that answers every query with itself and a mark."""
+    """A name server that echoes each query with " answered" appended."""
 
     def connection_made(self, transport: Any) -> None:
         self.transport = transport
@@ -41,7 +41,7 @@ def udp(address: str = "127.0.0.1") -> socket.socket:
 
 
 async def resolve(faults: Faults, message: bytes, *, upstream: bool = True) -> bytes | None:
-    """What a client at 127.0.0.1, which is the node vr1, gets for its query within 0.2 s."""
+    """Send a query from 127.0.0.1, which counts as node vr1, and return the answer, or None after 0.2 s."""
     loop = asyncio.get_running_loop()
     real, listener = udp(), udp()
     if upstream:
@@ -84,7 +84,7 @@ def rcode(answer: bytes | None) -> int:
 
 
 @pytest.mark.parametrize("effect", ["drop", "hang"])
-def test_a_blackhole_answers_nothing_and_is_over_when_it_is_cleared(effect: str) -> None:
+def test_a_drop_or_hang_fault_suppresses_dns_answers_until_it_is_cleared(effect: str) -> None:
     faults = Faults()
     faults.add(Fault.from_json({"effect": effect, "service": "dns"}))
     assert asyncio.run(resolve(faults, query())) is None
@@ -95,12 +95,12 @@ def test_a_blackhole_answers_nothing_and_is_over_when_it_is_cleared(effect: str)
 @pytest.mark.parametrize(
     ("code", "expected"), [(None, SERVFAIL), ("SERVFAIL", SERVFAIL), ("REFUSED", REFUSED), ("NXDOMAIN", NXDOMAIN)]
 )
-def test_a_refusal_says_why(code: str | None, expected: int) -> None:
+def test_a_status_fault_answers_with_its_response_code_or_servfail_by_default(code: str | None, expected: int) -> None:
     fault = {"effect": "status", "service": "dns"} | ({"code": code} if code else {})
     assert rcode(ask(fault)) == expected
 
 
-def test_a_fault_can_be_for_one_node_and_for_some_names() -> None:
+def test_a_dns_fault_can_be_limited_to_one_node_or_to_matching_names() -> None:
     answered = query() + b" answered"
     assert ask({"effect": "drop", "service": "dns", "node": "vr2"}) == answered
     assert ask({"effect": "drop", "service": "dns", "node": "vr1"}) is None
@@ -108,12 +108,12 @@ def test_a_fault_can_be_for_one_node_and_for_some_names() -> None:
     assert ask({"effect": "drop", "service": "dns", "path": "[.]ocilab[.]internal$"}) is None
 
 
-def test_what_is_done_to_the_api_is_not_done_to_dns() -> None:
+def test_api_and_clock_faults_do_not_affect_dns() -> None:
     others = ({"effect": "drop", "service": "api"}, {"effect": "drop"}, {"effect": "clock", "shift_s": 3600})
     assert ask(*others) == query() + b" answered"
 
 
-def test_a_server_that_is_not_there_and_a_malformed_query_end_in_silence() -> None:
+def test_no_answer_is_sent_if_the_upstream_server_is_down_or_the_query_is_malformed() -> None:
     assert asyncio.run(resolve(Faults(), query(), upstream=False)) is None
     for broken in (b"", b"\0" * 12, query()[:20], query()[:12] + b"\xc0\x0c\0\1\0\1"):
         assert asyncio.run(resolve(Faults(), broken)) is None

@@ -40,20 +40,22 @@ def decided(
         ({"service": "api", "method": "PUT", "path": "privateIps", "node": "vr2"}, False),
     ],
 )
-def test_a_fault_hits_what_it_names(match: dict[str, Any], hit: bool) -> None:
+def test_a_fault_hits_only_requests_that_match_its_service_method_path_and_node(
+    match: dict[str, Any], hit: bool
+) -> None:
     listed = faults()
     listed.add(Fault.from_json({"effect": "drop", **match}))
     assert decided(listed) == ("drop" if hit else None)
     assert [f.hits for f in listed.items()] == [int(hit)]
 
 
-def test_a_probability_is_asked_for_each_request() -> None:
+def test_a_fault_with_a_probability_is_drawn_anew_for_each_request() -> None:
     listed = faults(0.3, 0.29, 0.0, 0.9)
     listed.add(Fault.from_json({"effect": "drop", "probability": 0.3}))
     assert [decided(listed) for _ in range(3)] == [None, "drop", None]
 
 
-def test_latencies_add_up_and_the_first_other_effect_decides() -> None:
+def test_latencies_add_up_and_the_first_fault_with_another_effect_determines_the_response() -> None:
     listed = faults(0.0, 0.5, 0.0, 0.0, 0.0, 0.0)
     listed.add(Fault.from_json({"effect": "latency", "latency_ms": 100, "jitter_ms": 40}))
     listed.add(Fault.from_json({"effect": "status", "status": 500, "latency_ms": 1000}))
@@ -65,7 +67,7 @@ def test_latencies_add_up_and_the_first_other_effect_decides() -> None:
     assert [f.hits for f in listed.items()] == [1, 1, 0]
 
 
-def test_clock_shifts_add_up_for_a_node_and_decide_no_answer() -> None:
+def test_clock_shifts_add_up_for_a_node_and_do_not_fail_requests() -> None:
     listed = faults()
     listed.add(Fault.from_json({"effect": "clock", "shift_s": 3600, "node": "vr1"}))
     everybody = listed.add(Fault.from_json({"effect": "clock", "shift_s": -60}))
@@ -75,7 +77,7 @@ def test_clock_shifts_add_up_for_a_node_and_decide_no_answer() -> None:
     assert (listed.shift("vr1"), listed.shift("vr2")) == (3600, 0)
 
 
-def test_the_longest_lag_of_iam_counts_and_decides_no_answer() -> None:
+def test_the_longest_iam_lag_applies_and_does_not_fail_requests() -> None:
     listed = faults()
     assert listed.lag() == 0
     listed.add(Fault.from_json({"effect": "iam_lag", "lag_s": 5}))
@@ -110,7 +112,7 @@ def test_the_longest_lag_of_iam_counts_and_decides_no_answer() -> None:
         ({"effect": "slow_power", "delay_s": 3601}, "delay_s from 0 to 3600"),
     ],
 )
-def test_a_fault_that_makes_no_sense_is_refused(fault: dict[str, Any], complaint: str) -> None:
+def test_an_invalid_fault_definition_is_refused_with_the_reason(fault: dict[str, Any], complaint: str) -> None:
     with pytest.raises(ValueError, match="fault: ") as caught:
         Fault.from_json(fault)
     assert complaint in str(caught.value)

@@ -14,7 +14,10 @@ TAIL: Message = {"type": "http.response.body", "body": b""}
 
 
 def events_of(app: Any, sent: list[Message]) -> list[dict[str, Any]]:
-    """Run one request of vr1's through the middleware; `sent` also gets each event where it was reported."""
+    """Send one request from vr1 through the middleware, and return the events.
+
+    `sent` collects the response's messages and the events in the order in which they occur.
+    """
     events: list[dict[str, Any]] = []
 
     def report(event: dict[str, Any]) -> None:
@@ -34,7 +37,7 @@ def events_of(app: Any, sent: list[Message]) -> list[dict[str, Any]]:
     return events
 
 
-def test_an_event_is_reported_before_the_client_can_have_the_answer() -> None:
+def test_the_event_of_a_request_is_reported_before_the_response_is_complete() -> None:
     async def app(_scope: Scope, _receive: Receive, send: Send) -> None:
         await send(HEAD)
         await send(TAIL)
@@ -52,7 +55,7 @@ def test_a_request_without_an_answer_is_reported_with_status_0() -> None:
     assert [e["status"] for e in events_of(app, [])] == [0]
 
 
-def test_a_crash_is_reported_too() -> None:
+def test_a_request_whose_handler_raises_is_reported_with_status_0() -> None:
     async def app(_scope: Scope, _receive: Receive, _send: Send) -> None:
         raise RuntimeError("crash")
 
@@ -62,7 +65,7 @@ def test_a_crash_is_reported_too() -> None:
     assert [m["status"] for m in sent] == [0]
 
 
-def test_an_unknown_address_is_called_what_it_is_told() -> None:
+def test_a_caller_with_an_unknown_address_gets_the_default_name() -> None:
     by_address = caller_by_address({"10.0.0.5": "vr1"}.get, "user")
     assert by_address({"client": ("10.0.0.5", 1)}) == "vr1"
     assert by_address({"client": ("192.0.2.1", 1)}) == "user"

@@ -43,7 +43,7 @@ def may(iam: Iam, instance_id: str) -> bool:
     return iam.permitted(instance_id, "VNIC_READ", COMPARTMENT_ID, {})
 
 
-def test_membership_and_policies_decide_at_the_time_of_the_request(iam: Iam) -> None:
+def test_changes_of_dynamic_groups_and_policies_apply_to_the_next_request(iam: Iam) -> None:
     group = iam.create_dynamic_group("g", "instance.id = 'one'", "d")
     record = iam.create_policy(COMPARTMENT_ID, "p", "d", [f"allow dynamic-group id {group.id} {VNICS}"])
     assert (may(iam, "one"), may(iam, "two")) == (True, False)
@@ -74,7 +74,7 @@ def test_a_policy_with_a_bad_statement_is_refused(iam: Iam, compartment: str, st
     assert not iam.policies
 
 
-def test_names_are_unique_and_rules_are_checked(iam: Iam) -> None:
+def test_duplicate_group_or_policy_names_and_invalid_matching_rules_are_refused(iam: Iam) -> None:
     group = iam.create_dynamic_group("g", "instance.id = 'x'", "d")
     assert refusal(iam.create_dynamic_group, "G", "instance.id = 'x'", "d") == (409, "IdcsConversionError")
     assert refusal(iam.create_dynamic_group, "h", "instance.name = 'x'", "d") == (400, "InvalidParameter")
@@ -85,7 +85,7 @@ def test_names_are_unique_and_rules_are_checked(iam: Iam) -> None:
 
 
 @pytest.mark.parametrize("by", ["name", "id"])
-def test_a_group_of_another_domain_is_named_with_it(iam: Iam, by: str) -> None:
+def test_a_policy_can_name_a_group_of_another_identity_domain_by_qualified_name_or_id(iam: Iam, by: str) -> None:
     iam.create_dynamic_group("g", "instance.id = 'classic'", "d")
     group = iam.create_dynamic_group("g", "instance.id = 'one'", "d", domain=FURTHER_DOMAIN)
     subject = {"name": f"'{FURTHER_DOMAIN.upper()}'/'g'", "id": f"id {group.id}"}[by]
@@ -93,7 +93,7 @@ def test_a_group_of_another_domain_is_named_with_it(iam: Iam, by: str) -> None:
     assert (may(iam, "one"), may(iam, "classic")) == (True, False)
 
 
-def test_a_change_is_read_at_once_and_in_force_later(iam: Iam, clock: Clock) -> None:
+def test_an_iam_change_is_visible_at_once_but_takes_effect_only_after_the_lag(iam: Iam, clock: Clock) -> None:
     group = iam.create_dynamic_group("g", "instance.id = 'one'", "d")
     iam.lag = lambda: 30.0
     statement = f"allow dynamic-group id {group.id} {VNICS}"
@@ -113,7 +113,7 @@ def test_a_change_is_read_at_once_and_in_force_later(iam: Iam, clock: Clock) -> 
     assert (may(iam, "one"), may(iam, "two")) == (False, True)
 
 
-def test_what_was_before_is_kept_as_long_as_a_lag_can_be(iam: Iam, clock: Clock) -> None:
+def test_earlier_iam_states_are_kept_for_the_maximum_lag(iam: Iam, clock: Clock) -> None:
     group = iam.create_dynamic_group("g", "instance.id = 'old'", "d")
     iam.create_policy(COMPARTMENT_ID, "p", "d", [f"allow dynamic-group id {group.id} {VNICS}"])
     iam.lag = lambda: MAX_LAG

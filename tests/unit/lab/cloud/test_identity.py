@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the identity service has beyond groups and policies: a home region, and identity domains."""
+"""The home region and the identity domains of the emulated identity service."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ RULE = "ANY {instance.id = 'x'}"
 
 @pytest.fixture
 def domain(lab: Running, identity: Any) -> Any:
-    """A client of the further domain."""
+    """A client of the identity domain that is not the default one."""
     found = identity.list_domains(TENANCY_ID, display_name=FURTHER_DOMAIN).data
     return oci.identity_domains.IdentityDomainsClient(lab.sdk_config, service_endpoint=found[0].url)
 
@@ -38,7 +38,7 @@ def refusal(act: Callable[..., Any], *args: Any, **kwargs: Any) -> Any:
 
 @pytest.fixture
 def regional(lab: Running, monkeypatch: pytest.MonkeyPatch) -> Iterator[Callable[[str], Any]]:
-    """Clients that reach the service by the name of a region, as they do where there is a DNS."""
+    """A factory of clients whose endpoint has a region in its host name, but which connect to the emulator."""
     port = int(lab.url.rpartition(":")[2])
     connect = urllib3.util.connection.create_connection
     monkeypatch.setattr(
@@ -58,7 +58,7 @@ def group_details(name: str = "g") -> CreateDynamicGroupDetails:
     return CreateDynamicGroupDetails(compartment_id=TENANCY_ID, name=name, description="d", matching_rule=RULE)
 
 
-def test_changes_are_taken_in_the_home_region_only(lab: Running, regional: Callable[[str], Any]) -> None:
+def test_iam_changes_are_accepted_only_in_the_home_region(lab: Running, regional: Callable[[str], Any]) -> None:
     lab.cloud.iam.home_region = FURTHER_REGION
     here, home = regional(REGION), regional(FURTHER_REGION)
     group = home.create_dynamic_group(group_details()).data
@@ -85,7 +85,9 @@ def test_changes_are_taken_in_the_home_region_only(lab: Running, regional: Calla
     assert [r.region_name for r in subscriptions if r.is_home_region] == [FURTHER_REGION]
 
 
-def test_a_url_without_a_region_is_home(lab: Running, regional: Callable[[str], Any], identity: Any) -> None:
+def test_an_endpoint_without_a_region_counts_as_the_home_region(
+    lab: Running, regional: Callable[[str], Any], identity: Any
+) -> None:
     regional(REGION)
     lab.cloud.iam.home_region = FURTHER_REGION
     assert identity.create_dynamic_group(group_details()).data.name == "g"
@@ -98,7 +100,7 @@ def new(name: str, **fields: Any) -> DynamicResourceGroup:
     return DynamicResourceGroup(schemas=[SCHEMA], display_name=name, matching_rule=RULE, **fields)
 
 
-def test_a_group_of_a_domain_is_not_one_of_the_classic_api(identity: Any, domain: Any) -> None:
+def test_a_dynamic_group_of_an_identity_domain_is_invisible_to_the_classic_api(identity: Any, domain: Any) -> None:
     made = domain.create_dynamic_resource_group(dynamic_resource_group=new("g", description="d")).data
     assert made.ocid.startswith("ocid1.dynamicgroup.")
     assert identity.list_dynamic_groups(TENANCY_ID).data == []
@@ -107,7 +109,7 @@ def test_a_group_of_a_domain_is_not_one_of_the_classic_api(identity: Any, domain
     assert identity.create_dynamic_group(group_details()).data.name == "g"
 
 
-def test_the_rule_is_returned_only_when_it_is_asked_for(domain: Any) -> None:
+def test_the_matching_rule_is_returned_only_if_the_request_asks_for_that_attribute(domain: Any) -> None:
     made = domain.create_dynamic_resource_group(dynamic_resource_group=new("g")).data
     assert (made.display_name, made.matching_rule) == ("g", None)
     assert domain.get_dynamic_resource_group(made.id).data.matching_rule is None
@@ -120,7 +122,7 @@ def test_the_rule_is_returned_only_when_it_is_asked_for(domain: Any) -> None:
     assert [g.matching_rule for g in listed.resources] == [RULE]
 
 
-def test_a_group_is_found_by_a_quoted_name_and_replaced_but_not_renamed(domain):
+def test_a_domain_group_is_found_by_a_quoted_name_and_can_be_replaced_but_not_renamed(domain):
     name, listed, put = 'b "two"', domain.list_dynamic_resource_groups, domain.put_dynamic_resource_group
     for each in ("a", name):
         domain.create_dynamic_resource_group(dynamic_resource_group=new(each, description="d"))
@@ -139,7 +141,7 @@ def test_a_group_is_found_by_a_quoted_name_and_replaced_but_not_renamed(domain):
         (DynamicResourceGroup(schemas=[SCHEMA], display_name="h", matching_rule="?"), 400, "Invalid matching rule"),
     ],
 )
-def test_an_error_of_a_domain_is_in_the_words_of_scim(
+def test_an_identity_domain_returns_errors_in_the_scim_format(
     domain: Any, group: DynamicResourceGroup, status: int, detail: str
 ) -> None:
     domain.create_dynamic_resource_group(dynamic_resource_group=new("g"))

@@ -41,12 +41,12 @@ def ask(
     return asyncio.run(request())
 
 
-def test_a_document_that_cannot_be_made_is_no_wrong_path(cloud: Cloud, pki: Pki) -> None:
+def test_an_internal_key_error_is_raised_and_not_reported_as_an_unknown_path(cloud: Cloud, pki: Pki) -> None:
     with pytest.raises(KeyError, match="vr1"):
         ask(cloud, replace(pki, instances={}), "/opc/v2/instance/region")
 
 
-def test_each_instance_is_told_of_itself(cloud: Cloud, pki: Pki, topology: Topology) -> None:
+def test_each_instance_gets_its_own_metadata_by_its_source_address(cloud: Cloud, pki: Pki, topology: Topology) -> None:
     for name, source in (("vr1", "172.20.136.131"), ("vr2", "172.20.136.132"), ("vr2", "10.0.0.6")):
         body = ask(cloud, pki, "/opc/v2/instance/", source=source).json()
         assert (body["id"], body["displayName"]) == (topology.instance(name).id, name)
@@ -72,7 +72,9 @@ def test_each_instance_is_told_of_itself(cloud: Cloud, pki: Pki, topology: Topol
         ("instance/ociAdName", "lab-emu-1-ad-1"),
     ],
 )
-def test_every_key_is_a_path(cloud: Cloud, pki: Pki, path: str, expected: str) -> None:
+def test_each_metadata_key_is_served_as_plain_text_under_its_own_path(
+    cloud: Cloud, pki: Pki, path: str, expected: str
+) -> None:
     for slash in ("", "/"):
         answer = ask(cloud, pki, f"/opc/v2/{path}{slash}")
         assert (answer.status_code, answer.text) == (200, expected)
@@ -107,7 +109,9 @@ def test_vnics_are_listed_with_their_primary_addresses_only(cloud: Cloud, pki: P
         {**AUTHORIZED, "X-Forwarded-Host": "example.org"},
     ],
 )
-def test_requests_without_the_header_or_by_proxy_are_refused(cloud: Cloud, pki: Pki, headers: dict[str, str]) -> None:
+def test_requests_without_the_authorization_header_or_through_a_proxy_are_refused(
+    cloud: Cloud, pki: Pki, headers: dict[str, str]
+) -> None:
     assert ask(cloud, pki, "/opc/v2/instance/id", headers).status_code == 404
 
 
@@ -123,15 +127,15 @@ def test_requests_without_the_header_or_by_proxy_are_refused(cloud: Cloud, pki: 
         "/",
     ],
 )
-def test_there_is_nothing_else(cloud: Cloud, pki: Pki, path: str) -> None:
+def test_unknown_metadata_paths_return_404(cloud: Cloud, pki: Pki, path: str) -> None:
     assert ask(cloud, pki, path).status_code == 404
 
 
-def test_a_stranger_learns_nothing(cloud: Cloud, pki: Pki) -> None:
+def test_a_request_from_an_unknown_address_gets_a_404(cloud: Cloud, pki: Pki) -> None:
     assert ask(cloud, pki, "/opc/v2/instance/id", source="192.0.2.1").status_code == 404
 
 
-def test_an_event_names_the_caller(topology: Topology, pki: Pki) -> None:
+def test_the_event_of_a_metadata_request_names_the_calling_instance(topology: Topology, pki: Pki) -> None:
     events: list[dict[str, Any]] = []
     cloud = Cloud(topology, NullEffects(), events.append)
     ask(cloud, pki, "/opc/v2/instance/id", source="172.20.136.133")

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Network security groups: the unmodified SDK against the server, and what the fabric is told of them."""
+"""Emulated network security groups: the API through the unmodified SDK, and the rules passed to the fabric."""
 
 from __future__ import annotations
 
@@ -51,7 +51,7 @@ def join(network: Any, vnic_id: str, *group_ids: str) -> Any:
 
 
 def admitted(lab: Running, instance: str) -> tuple[Admission, ...]:
-    """What the fabric was told last about the instance's primary VNIC."""
+    """Return the ingress rules that the fabric last received for the instance's primary VNIC."""
     assert isinstance(lab.effects, NullEffects)
     view: View = lab.effects.views[-1]
     return next(p.admits for p in view.ports if p.vnic_id == vnic(lab, instance))
@@ -60,7 +60,7 @@ def admitted(lab: Running, instance: str) -> tuple[Admission, ...]:
 # ---- groups ----
 
 
-def test_a_group_is_provisioning_when_it_is_answered_and_available_after(lab: Running, network: Any) -> None:
+def test_a_new_group_is_provisioning_in_the_response_and_available_on_the_next_read(lab: Running, network: Any) -> None:
     created = create(lab, network)
 
     found = network.get_network_security_group(created.data.id)
@@ -70,7 +70,7 @@ def test_a_group_is_provisioning_when_it_is_answered_and_available_after(lab: Ru
     assert found.headers["etag"] == created.headers["etag"]
 
 
-def test_an_etag_guards_a_group(lab: Running, network: Any) -> None:
+def test_deleting_a_group_with_a_stale_etag_is_refused(lab: Running, network: Any) -> None:
     created = create(lab, network)
     details = UpdateNetworkSecurityGroupDetails(display_name="renamed", freeform_tags={"a": "b"})
     stale = created.headers["etag"]
@@ -93,7 +93,7 @@ def test_groups_are_listed_by_name_vcn_and_compartment(lab, network):
 # ---- members ----
 
 
-def test_a_change_of_something_else_keeps_the_groups(lab: Running, network: Any) -> None:
+def test_updating_other_attributes_of_a_vnic_keeps_its_group_memberships(lab: Running, network: Any) -> None:
     group = create(lab, network).data.id
     join(network, vnic(lab, "vr1"), group)
     members = network.list_network_security_group_vnics(group).data
@@ -105,7 +105,7 @@ def test_a_change_of_something_else_keeps_the_groups(lab: Running, network: Any)
     assert network.list_network_security_group_vnics(group).data == members
 
 
-def test_a_vnic_takes_five_groups(lab: Running, network: Any) -> None:
+def test_a_vnic_can_be_in_at_most_five_groups(lab: Running, network: Any) -> None:
     groups = [create(lab, network).data.id for _ in range(6)]
 
     assert len(join(network, vnic(lab, "vr1"), *groups[:5]).data.nsg_ids) == 5
@@ -153,7 +153,7 @@ def test_rules_are_listed_by_direction(lab: Running, network: Any) -> None:
     assert (found.destination, found.source, found.protocol) == ("10.0.0.0/8", None, "all")
 
 
-def test_a_group_takes_120_rules_25_at_a_time(lab: Running, network: Any) -> None:
+def test_a_group_accepts_at_most_120_rules_and_25_in_one_request(lab: Running, network: Any) -> None:
     group = create(lab, network).data.id
     rules = [{**ANYWHERE, "protocol": str(n)} for n in range(121)]
     for start in range(0, 120, 24):
@@ -185,14 +185,16 @@ def test_a_group_takes_120_rules_25_at_a_time(lab: Running, network: Any) -> Non
         ),
     ],
 )
-def test_what_is_no_rule_is_refused(lab: Running, network: Any, rule: dict[str, Any], answer: tuple[int, str]) -> None:
+def test_an_invalid_security_rule_is_refused_and_not_stored(
+    lab: Running, network: Any, rule: dict[str, Any], answer: tuple[int, str]
+) -> None:
     group = create(lab, network).data.id
 
     assert refusal(lambda: add(network, group, rule)) == answer
     assert network.list_network_security_group_security_rules(group).data == []
 
 
-def test_a_rule_about_a_group_that_is_deleted_is_not_valid_any_more(lab: Running, network: Any) -> None:
+def test_a_rule_that_refers_to_a_deleted_group_becomes_invalid(lab: Running, network: Any) -> None:
     group, other = create(lab, network).data.id, create(lab, network).data.id
     add(network, group, {**ANYWHERE, "source": other, "source_type": "NETWORK_SECURITY_GROUP", "protocol": "all"})
 
@@ -203,10 +205,10 @@ def test_a_rule_about_a_group_that_is_deleted_is_not_valid_any_more(lab: Running
     add(network, group, {**ANYWHERE, "protocol": "all"})
 
 
-# ---- what it means ----
+# ---- security lists, and the rules that the fabric enforces ----
 
 
-def test_a_subnet_has_a_security_list_that_people_can_look_at(network: Any) -> None:
+def test_the_security_list_of_a_subnet_can_be_read_through_the_api(network: Any) -> None:
     (list_id,) = network.get_subnet(ocid("subnet", "transit")).data.security_list_ids
 
     found = network.get_security_list(list_id).data
@@ -237,7 +239,7 @@ def test_a_rule_that_is_appended_to_a_list_takes_effect_and_the_list_reads_back_
         network.update_security_list(list_id, details, if_match=before.headers["etag"])
 
 
-def test_an_update_keeps_the_direction_that_it_leaves_out_and_a_reset_undoes_it(lab, network) -> None:
+def test_updating_only_the_ingress_rules_keeps_the_egress_rules_and_a_reset_restores_the_list(lab, network) -> None:
     list_id = ocid("securitylist", "transit")
     before = network.get_security_list(list_id).data
 
@@ -259,7 +261,7 @@ def test_a_subnet_has_the_rules_of_up_to_five_lists(lab, network) -> None:
         network.update_subnet(subnet.id, {"securityListIds": [*lists, lists[0]]})
 
 
-def test_the_fabric_is_told_what_list_and_groups_let_in(lab: Running, network: Any) -> None:
+def test_the_fabric_gets_the_ingress_rules_of_the_security_list_and_the_groups(lab: Running, network: Any) -> None:
     group = create(lab, network).data.id
     peers = {"direction": "INGRESS", "source": group, "source_type": "NETWORK_SECURITY_GROUP"}
     corosync = UdpOptions(destination_port_range=PortRange(min=5405, max=5412))

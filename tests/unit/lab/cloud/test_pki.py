@@ -15,7 +15,7 @@ from lab.topology import Topology, load
 
 @pytest.fixture
 def own_base(keys: Path, pki: Pki, tmp_path: Path) -> Path:
-    """A copy that a test may damage."""
+    """A copy of the keys' directory that a test may modify."""
     assert pki.ca_file.is_relative_to(keys)
     return Path(shutil.copytree(keys, tmp_path / "own"))
 
@@ -24,7 +24,7 @@ def contents(base: Path) -> dict[str, bytes]:
     return {str(p.relative_to(base)): p.read_bytes() for p in base.rglob("*") if p.is_file() and p.name != "config"}
 
 
-def test_a_second_call_changes_nothing_and_another_topology_adds_its_instances(own_base, topology):
+def test_ensure_is_idempotent_and_adds_certificates_for_the_instances_of_another_topology(own_base, topology):
     before = contents(own_base)
     ensure(own_base, topology)
     assert contents(own_base) == before
@@ -35,7 +35,9 @@ def test_a_second_call_changes_nothing_and_another_topology_adds_its_instances(o
 
 
 @pytest.mark.parametrize("lost", ["ca.key", "server.pem", "server.key", "instance-root.pem", "instances/vr1.key"])
-def test_what_was_lost_is_made_anew_with_what_depends_on_it(own_base: Path, topology: Topology, lost: str) -> None:
+def test_a_missing_key_or_certificate_is_regenerated_with_the_certificates_that_depend_on_it(
+    own_base: Path, topology: Topology, lost: str
+) -> None:
     (own_base / "pki" / lost).unlink()
     pki = ensure(own_base, topology)
     server = x509.load_pem_x509_certificate(pki.server_certificate_file.read_bytes())
@@ -46,7 +48,7 @@ def test_what_was_lost_is_made_anew_with_what_depends_on_it(own_base: Path, topo
         identity.certificate.verify_directly_issued_by(intermediate)
 
 
-def test_private_keys_are_private(own_base: Path) -> None:
+def test_private_keys_are_readable_only_by_their_owner(own_base: Path) -> None:
     keys = [*own_base.rglob("*.key"), own_base / "oci" / "api_key.pem", own_base / "oci" / "config"]
     assert len(keys) > 8
     assert {k.stat().st_mode & 0o777 for k in keys} == {0o600}
@@ -54,7 +56,7 @@ def test_private_keys_are_private(own_base: Path) -> None:
     assert (own_base / "oci").stat().st_mode & 0o777 == 0o700
 
 
-def test_an_instances_subject_is_that_of_a_real_one(pki: Pki, topology: Topology) -> None:
+def test_the_subject_of_an_instance_certificate_has_the_same_fields_as_in_oci(pki: Pki, topology: Topology) -> None:
     subject = pki.instances["vr1"].certificate.subject
     instance = topology.instance("vr1").id
     assert [a.value for a in subject.get_attributes_for_oid(NameOID.COMMON_NAME)] == [instance]

@@ -31,7 +31,7 @@ INSTANCE = {
         ("tag.ops.other.value != 'router'", False),
     ],
 )
-def test_a_matching_rule_tells_members_from_others(rule: str, matches: bool) -> None:
+def test_a_matching_rule_is_evaluated_against_the_attributes_of_an_instance(rule: str, matches: bool) -> None:
     assert parse_rule(rule).holds(INSTANCE) is matches
 
 
@@ -127,7 +127,7 @@ def test_a_statement_grants_what_its_verb_and_conditions_say(statement: str, per
         ("others", False),
     ],
 )
-def test_a_statement_speaks_of_its_group_only(subject: str, allowed: bool) -> None:
+def test_a_statement_applies_only_to_the_dynamic_group_that_it_names(subject: str, allowed: bool) -> None:
     parsed = parse_statement(f"allow dynamic-group {subject} to use vnics in tenancy")
     request = Request("VNIC_ASSIGN", frozenset({GROUP}), (TENANCY, COMPARTMENT), {})
     assert permitted([parsed], request) is allowed

@@ -50,7 +50,7 @@ def refusal(change: Coroutine[Any, Any, Any]) -> tuple[int, str]:
 
 
 class Slow(NullEffects):
-    """A world that takes its time, and `fails` when an address is to go to that VNIC."""
+    """Effects that take 10 ms to apply, and raise if an address is assigned to the VNIC `fails`."""
 
     def __init__(self, fails: str = "") -> None:
         super().__init__()
@@ -68,7 +68,7 @@ class Slow(NullEffects):
         await super().apply(view)
 
 
-def test_changes_that_come_while_others_are_applied_are_applied_together_afterwards(topology: Topology) -> None:
+def test_changes_that_arrive_during_an_apply_are_batched_into_the_next_one(topology: Topology) -> None:
     effects = Slow()
     cloud = Cloud(topology, effects)
     vip, other = reserve(cloud), reserve(cloud, "172.20.136.141")
@@ -87,7 +87,7 @@ def test_changes_that_come_while_others_are_applied_are_applied_together_afterwa
     ]
 
 
-def test_a_failed_round_undoes_all_that_is_not_in_force_and_nothing_else(topology: Topology) -> None:
+def test_a_failed_apply_rolls_back_only_the_changes_that_have_not_taken_effect(topology: Topology) -> None:
     effects = Slow()
     cloud = Cloud(topology, effects)
     vip, other = reserve(cloud), reserve(cloud, "172.20.136.141")
@@ -110,7 +110,7 @@ def test_a_failed_round_undoes_all_that_is_not_in_force_and_nothing_else(topolog
     assert [f.vnic_id for f in effects.views[-1].floatings] == [vnic(cloud, "vr1"), vnic(cloud, "vr3")]
 
 
-def test_route_rules_bind_to_the_first_private_ip_at_their_address_and_keep_it(cloud: Cloud) -> None:
+def test_route_rules_bind_to_the_first_private_ip_at_their_target_address_even_after_its_deletion(cloud: Cloud) -> None:
     first = reserve(cloud, "10.0.0.4", "pod1")
     other = reserve(cloud, "10.0.0.9", "pod1")
     expected = (
@@ -136,12 +136,14 @@ def test_route_rules_bind_to_the_first_private_ip_at_their_address_and_keep_it(c
         ("172.20.136.131", (409, "Conflict")),
     ],
 )
-def test_an_address_that_cannot_be_had_is_refused(cloud: Cloud, address: str, expected: tuple[int, str]) -> None:
+def test_a_reserved_foreign_malformed_or_taken_address_is_refused(
+    cloud: Cloud, address: str, expected: tuple[int, str]
+) -> None:
     subnet = cloud.topology.subnet("transit").id
     assert refusal(cloud.create_private_ip(subnet_id=subnet, address=address)) == expected
 
 
-def test_a_taken_address_is_refused_while_it_is_taken_only(cloud: Cloud) -> None:
+def test_an_address_can_be_used_again_after_its_private_ip_is_deleted(cloud: Cloud) -> None:
     vip = reserve(cloud)
     subnet = cloud.topology.subnet("transit").id
     assert refusal(cloud.create_private_ip(subnet_id=subnet, address=TRANSIT_VIP)) == (409, "Conflict")
@@ -156,7 +158,7 @@ def test_the_cloud_picks_the_first_free_address(cloud: Cloud) -> None:
     assert {p.availability_domain for p in picked} == {None}
 
 
-def test_a_vnic_holds_64_addresses() -> None:
+def test_a_vnic_accepts_at_most_64_addresses() -> None:
     cloud = Cloud(load("pair"), NullEffects())
     first, second = vnic(cloud, "n1"), vnic(cloud, "n2")
 
@@ -171,7 +173,7 @@ def test_a_vnic_holds_64_addresses() -> None:
     run(cloud.update_private_ip(extra, {"vnic_id": second}))
 
 
-def test_a_full_subnet_is_refused(cloud: Cloud) -> None:
+def test_creating_a_private_ip_in_a_full_subnet_is_refused(cloud: Cloud) -> None:
     async def fill() -> None:
         for _ in range(10):
             await cloud.create_private_ip(vnic_id=vnic(cloud, "vr1"))
@@ -180,7 +182,7 @@ def test_a_full_subnet_is_refused(cloud: Cloud) -> None:
     assert refusal(cloud.create_private_ip(vnic_id=vnic(cloud, "vr1"))) == (400, "LimitExceeded")
 
 
-def test_creation_needs_a_place(cloud: Cloud) -> None:
+def test_creating_a_private_ip_needs_a_valid_vnic_or_subnet(cloud: Cloud) -> None:
     transit, pod1 = cloud.topology.subnet("transit").id, cloud.topology.subnet("pod1").id
     assert refusal(cloud.create_private_ip()) == (400, "MissingParameter")
     assert refusal(cloud.create_private_ip(vnic_id="ocid1.vnic.none")) == (404, "NotAuthorizedOrNotFound")
@@ -189,21 +191,21 @@ def test_creation_needs_a_place(cloud: Cloud) -> None:
     assert refusal(cloud.create_private_ip(vnic_id=vnic(cloud, "vr1"), subnet_id=pod1)) == (400, "InvalidParameter")
 
 
-def test_a_move_to_another_subnet_or_to_nowhere_is_refused(cloud: Cloud) -> None:
+def test_a_move_to_another_subnet_or_with_an_unknown_id_is_refused(cloud: Cloud) -> None:
     vip = reserve(cloud)
     assert refusal(cloud.update_private_ip(vip.id, {"vnic_id": vnic(cloud, "vr1", 1)})) == (400, "InvalidParameter")
     assert refusal(cloud.update_private_ip(vip.id, {"vnic_id": "ocid1.vnic.none"})) == (404, "NotAuthorizedOrNotFound")
     assert refusal(cloud.update_private_ip("ocid1.privateip.none", {})) == (404, "NotAuthorizedOrNotFound")
 
 
-def test_primaries_can_not_be_moved_detached_or_deleted(cloud: Cloud) -> None:
+def test_a_primary_private_ip_cannot_be_moved_detached_or_deleted(cloud: Cloud) -> None:
     own = primary(cloud, "vr1").id
     assert refusal(cloud.update_private_ip(own, {"vnic_id": vnic(cloud, "vr2")})) == (400, "InvalidParameter")
     assert refusal(cloud.detach_private_ip(own)) == (400, "InvalidParameter")
     assert refusal(cloud.delete_private_ip(own)) == (400, "InvalidParameter")
 
 
-def test_detach_keeps_a_reserved_address_and_refuses_others(cloud: Cloud) -> None:
+def test_only_an_assigned_reserved_address_can_be_detached_and_it_keeps_its_id(cloud: Cloud) -> None:
     vip = reserve(cloud)
     assert refusal(cloud.detach_private_ip(vip.id)) == (400, "InvalidParameter")
     run(cloud.update_private_ip(vip.id, {"vnic_id": vnic(cloud, "vr1")}))
@@ -226,7 +228,7 @@ def test_a_stale_etag_is_refused(cloud: Cloud) -> None:
     run(cloud.delete_private_ip(vip.id, moved.etag))
 
 
-def test_the_fabric_hears_where_an_ipv6_is(cloud: Cloud, effects: NullEffects) -> None:
+def test_each_change_of_an_ipv6_assignment_is_applied_to_the_fabric(cloud: Cloud, effects: NullEffects) -> None:
     effects.views.clear()
     created = run(cloud.create_ipv6(vnic_id=vnic(cloud, "vr1"), lifetime="RESERVED"))
     run(cloud.update_ipv6(created.id, {"vnic_id": vnic(cloud, "vr2")}))
@@ -263,7 +265,7 @@ def test_power_actions_need_the_right_state(
         assert effects.actions == [("vr1", action)]
 
 
-def test_a_power_action_that_cannot_begin_leaves_the_state(topology: Topology) -> None:
+def test_a_power_action_that_fails_to_start_leaves_the_instance_state_unchanged(topology: Topology) -> None:
     class Broken(NullEffects):
         async def power(self, instance: str, action: Action) -> None:
             raise OSError(f"{action} of {instance} failed")
@@ -275,7 +277,7 @@ def test_a_power_action_that_cannot_begin_leaves_the_state(topology: Topology) -
     assert cloud.instance_named("vr1").lifecycle_state == "RUNNING"
 
 
-async def test_a_slow_power_action_is_accepted_at_once_and_carried_out_when_its_time_is_over(
+async def test_a_slow_power_action_is_accepted_at_once_and_carried_out_after_its_delay(
     cloud: Cloud, effects: NullEffects
 ) -> None:
     instance = cloud.instance_named("vr1")
@@ -290,7 +292,7 @@ async def test_a_slow_power_action_is_accepted_at_once_and_carried_out_when_its_
         await asyncio.sleep(0)
 
 
-async def test_a_reset_forgets_what_still_waits(cloud: Cloud, effects: NullEffects) -> None:
+async def test_a_reset_of_the_cloud_cancels_delayed_power_actions(cloud: Cloud, effects: NullEffects) -> None:
     cloud.power.delay = lambda _: 3600.0
 
     await cloud.instance_action(cloud.instance_named("vr1").id, "STOP")
@@ -301,7 +303,7 @@ async def test_a_reset_forgets_what_still_waits(cloud: Cloud, effects: NullEffec
     assert effects.actions == []
 
 
-def test_a_route_table_takes_private_ips_only(cloud: Cloud) -> None:
+def test_a_route_rule_needs_an_existing_private_ip_and_a_unique_destination(cloud: Cloud) -> None:
     vip = reserve(cloud)
     table = ocid("routetable", "transit")
     destination = IPv4Network("10.0.0.0/28")
@@ -316,7 +318,7 @@ def test_a_route_table_takes_private_ips_only(cloud: Cloud) -> None:
     assert refusal(cloud.update_route_table(table, twice)) == (400, "InvalidParameter")
 
 
-def test_a_route_leads_to_a_vnic_only_if_that_forwards(cloud: Cloud) -> None:
+def test_a_route_target_is_refused_unless_its_vnic_skips_the_source_destination_check(cloud: Cloud) -> None:
     vnic_id, table = vnic(cloud, "vr1"), ocid("routetable", "isv")
     vip = run(cloud.create_private_ip(vnic_id=vnic_id))
     rules = [RouteRule(IPv4Network("192.0.2.0/24"), vip.id)]

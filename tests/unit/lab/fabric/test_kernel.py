@@ -1,6 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A node that dies takes its links with it at a moment of the kernel's own choosing, rules change all at once, and what
-the kernel refuses leaves nothing behind."""
+"""The fabric's changes in the kernel: links that vanish, atomic rule updates, and recovery from refused changes."""
 
 from __future__ import annotations
 
@@ -23,7 +22,7 @@ from lab.fabric.view import Admission, Floating, Port, Rule, SubnetView, View
 
 
 class Vanishing:
-    """An IPRoute whose link is there when looked up and gone when used."""
+    """A fake IPRoute that finds a link, but raises the given error when the link is used."""
 
     def __init__(self, code: int) -> None:
         self.code = code
@@ -36,7 +35,7 @@ class Vanishing:
 
 
 class Steady:
-    """An IPRoute whose links are all there and up. It refuses to add a rule twice, and to delete one that it lacks."""
+    """A fake IPRoute whose links all exist and are up. It refuses to add a rule twice, or to delete a missing one."""
 
     def __init__(self) -> None:
         self.rules: list[dict[str, Any]] = []
@@ -54,7 +53,7 @@ class Steady:
 
 
 class Commands(Nft):
-    """An nftables that keeps what it was told, one string a transaction, and refuses what begins with `refused`."""
+    """A fake nftables that records each transaction, and refuses those that start with `refused`."""
 
     def __init__(self) -> None:
         self.transactions: list[str] = []
@@ -66,7 +65,7 @@ class Commands(Nft):
         self.transactions.append(commands)
 
     def members(self, name: str) -> set[str]:
-        """What is in a set by now."""
+        """Return the elements of a set after all transactions so far."""
         found: set[str] = set()
         for line in "\n".join(self.transactions).splitlines():
             verb, _, rest = line.partition(f" element inet cvl {name} {{ ")
@@ -76,7 +75,7 @@ class Commands(Nft):
         return found
 
     def admitted(self, port: str) -> list[str]:
-        """The rules for ingress by now."""
+        """Return the port's ingress rules after all transactions so far."""
         found: list[str] = []
         for line in "\n".join(self.transactions).splitlines():
             if line == f"flush chain inet cvl {port}-ingress":
@@ -87,7 +86,7 @@ class Commands(Nft):
 
 
 class Routes(RouteSocket):
-    """A kernel's nexthops and routes. It refuses to set those of `refused`."""
+    """A fake route socket that stores nexthops and routes, and refuses to set the keys in `refused`."""
 
     def __init__(self) -> None:
         self.kept: dict[Any, Any] = {}
@@ -121,7 +120,7 @@ class Routes(RouteSocket):
 
 
 class News(LinkWatch):
-    """A watch that heard of one link's carrier, or lost what it heard."""
+    """A fake link watch that returns the given carrier states or, for None, raises a buffer overflow."""
 
     def __init__(self, carriers: dict[int, bool] | None) -> None:
         self._carriers = carriers
@@ -133,7 +132,7 @@ class News(LinkWatch):
 
 
 class Keeping(ThreadPoolExecutor):
-    """A worker thread whose results are never collected: what nobody reads of them is not reported by itself."""
+    """An executor that keeps its futures, so that garbage collection does not report their unread exceptions."""
 
     def __init__(self) -> None:
         super().__init__(max_workers=1)
@@ -145,7 +144,7 @@ class Keeping(ThreadPoolExecutor):
 
 
 class Fabric(kernel.Fabric):
-    """A fabric without a namespace, whose kernel is `ip`."""
+    """A fabric without a network namespace, which uses `ip` as its IPRoute."""
 
     def __init__(self, ip: Any, *up: str) -> None:
         self._ip = ip
@@ -165,7 +164,7 @@ class Fabric(kernel.Fabric):
         self._executor = Keeping()
 
     def unplug_link(self) -> dict[str, int]:
-        """Returns the links that are up afterwards."""
+        """Unplug vr1's link, and return the links that are still up."""
         self._unplug("cv-vr1-0")
         return self._up
 
@@ -173,13 +172,13 @@ class Fabric(kernel.Fabric):
         return self._is_up("cv-vr1-0")
 
     def hear(self, port: Port, carrier: bool) -> set[str]:
-        """Let the kernel say that a plugged port's carrier came or went. Returns the links that are up afterwards."""
+        """Report a change of a plugged port's carrier, and return the links that are up afterwards."""
         self._plugged = {9: port}
         self._follow_carriers({4: True, 9: carrier})
         return set(self._up)
 
     async def failure(self, port: Port, carriers: dict[int, bool] | None) -> str:
-        """Let a plugged port's carrier come, or its news be lost. Returns what the event loop then has to report."""
+        """Deliver carrier events, or an overflow for None, and return the exception that the event loop reports."""
         reported: asyncio.Queue[str] = asyncio.Queue()
         loop = asyncio.get_running_loop()
         loop.set_exception_handler(lambda _, context: reported.put_nowait(str(context["exception"])))
@@ -189,15 +188,15 @@ class Fabric(kernel.Fabric):
         return await asyncio.wait_for(reported.get(), 10)
 
 
-def test_a_link_that_goes_while_it_is_unplugged_is_unplugged() -> None:
+def test_unplugging_succeeds_if_the_link_vanishes_meanwhile() -> None:
     assert Fabric(Vanishing(errno.ENODEV)).unplug_link() == {}
 
 
-def test_a_link_that_goes_while_it_is_looked_at_is_down() -> None:
+def test_a_link_that_vanishes_during_a_query_counts_as_down() -> None:
     assert not Fabric(Vanishing(errno.ENODEV)).link_is_up()
 
 
-def test_what_else_the_kernel_refuses_is_not_swallowed() -> None:
+def test_netlink_errors_other_than_enodev_are_raised() -> None:
     with pytest.raises(NetlinkError):
         Fabric(Vanishing(errno.EPERM)).unplug_link()
 
@@ -210,7 +209,7 @@ def test_a_port_is_up_as_long_as_its_instance_has_the_interface_up() -> None:
 
 
 def attached(*places: str) -> View:
-    """A view with these ports, each a node and an interface."""
+    """Return a view with one port for each argument, which has the form "node interface"."""
     ports = tuple(
         Port(place, node, interface, f"02:00:17:00:00:0{n}", IPv4Address(f"10.0.0.{n}"), "s", False)
         for n, place in enumerate(places, 2)
@@ -219,7 +218,7 @@ def attached(*places: str) -> View:
     return View((SubnetView("s", IPv4Network("10.0.0.0/28"), IPv4Address("10.0.0.1")),), ports, (), ())
 
 
-async def test_a_silence_and_a_partition_hold_for_a_port_that_comes_and_leave_nothing_of_one_that_went() -> None:
+async def test_silence_and_partition_faults_cover_new_ports_and_drop_removed_ones() -> None:
     fabric = Fabric(Steady())
 
     await fabric.apply(attached("vr1 ens3", "vr1 ens5", "vr2 ens3"))
@@ -235,7 +234,7 @@ async def test_a_silence_and_a_partition_hold_for_a_port_that_comes_and_leave_no
     assert fabric.nft.members("silent") == fabric.nft.members("cut") == set()
 
 
-async def test_faults_that_are_there_or_not_there_already_change_nothing() -> None:
+async def test_setting_or_clearing_a_silence_or_partition_twice_is_harmless() -> None:
     fabric = Fabric(Steady())
 
     await fabric.apply(attached("vr1 ens3", "vr2 ens3"))
@@ -245,7 +244,7 @@ async def test_faults_that_are_there_or_not_there_already_change_nothing() -> No
         assert bool(fabric.nft.members("silent")) is bool(fabric.nft.members("cut")) is broken
 
 
-async def test_a_port_is_cut_off_before_anything_is_routed_to_it() -> None:
+async def test_a_new_port_of_a_partitioned_node_is_blocked_before_its_routes_are_added() -> None:
     fabric = Fabric(Steady(), "cv-vr1-ens3", "cv-vr2-ens3", "cv-vr1-ens7")
 
     await fabric.apply(attached("vr1 ens3", "vr2 ens3"))
@@ -282,7 +281,7 @@ OTHER = replace(
     ],
     ids=["the first step", "the second nexthop", "a route", "the last step"],
 )
-async def test_after_a_refusal_what_was_in_force_before_can_be_put_in_force_again(
+async def test_the_previous_view_can_be_restored_after_the_kernel_refuses_a_step(
     before: View, after: View, words: str, keys: set[Any]
 ) -> None:
     ip = Steady()
@@ -303,7 +302,9 @@ async def test_after_a_refusal_what_was_in_force_before_can_be_put_in_force_agai
 
 
 @pytest.mark.parametrize(("carriers", "failure"), [({9: True}, "refused"), (None, "lost")])
-async def test_a_link_that_cannot_be_followed_is_reported(carriers: dict[int, bool] | None, failure: str) -> None:
+async def test_an_error_while_handling_a_carrier_change_is_reported_to_the_event_loop(
+    carriers: dict[int, bool] | None, failure: str
+) -> None:
     view = attached("vr1 ens3")
     fabric = Fabric(Steady())
     fabric.routes.refused = {(254, IPv4Network("10.0.0.2/32"))}

@@ -30,7 +30,7 @@ def view(holder: str | None) -> View:
     )
 
 
-def test_every_interface_has_a_port_of_its_own_whatever_its_node_is_called() -> None:
+def test_port_names_are_unique_and_fit_the_15_character_limit_even_for_long_node_names() -> None:
     instances, interfaces = ["vr1", "router-1", "router-2", "router-10"], ["ens3", "ens5", "enp0s31f6", "enp0s31f7"]
     names = {port_name(instance, interface) for instance in instances for interface in interfaces}
 
@@ -48,14 +48,14 @@ def test_a_move_replaces_one_nexthop_and_touches_no_route() -> None:
     assert todo.del_members["owned"] == {("cv-a-ens3", VIP)}
 
 
-def test_a_reserved_address_on_no_vnic_is_delivered_nowhere_and_rules_on_it_are_a_black_hole() -> None:
+def test_an_unassigned_address_has_no_route_and_rules_that_target_it_are_blackholed() -> None:
     desired = plan(view(None), UP, IDS)
     assert VIP_ROUTE not in desired.routes
     assert desired.routes[RULE_ROUTE] == Target()
     assert not desired.nexthops
 
 
-def test_a_rule_on_a_deleted_address_is_a_black_hole() -> None:
+def test_a_route_rule_that_targets_a_deleted_address_is_blackholed() -> None:
     assert plan(replace(view("a"), floatings=()), UP, IDS).routes[RULE_ROUTE] == Target()
 
 
@@ -66,7 +66,7 @@ def test_an_address_on_a_port_without_link_is_not_delivered() -> None:
     assert (MAIN, IPv4Network("10.0.0.6/32")) in desired.routes
 
 
-def test_what_the_kernel_drops_with_a_link_is_put_back_when_the_link_returns() -> None:
+def test_routes_and_nexthops_lost_with_a_link_are_restored_when_it_returns() -> None:
     full = plan(view("a"), UP, IDS)
     todo = steps(full.without_device("cv-a-ens3"), full)
     assert todo.set_nexthops.keys() == {7}
@@ -79,7 +79,7 @@ def test_losing_the_link_of_another_port_changes_nothing_for_the_holder() -> Non
 
 
 def admitting(*admissions: Admission) -> View:
-    """The view when port a admits only this."""
+    """Return a view in which port a has only these ingress rules."""
     return replace(view("a"), ports=(replace(port("a", 5), admits=admissions), port("b", 6)))
 
 
@@ -87,7 +87,7 @@ def test_a_port_that_lets_everything_pass_has_no_rules() -> None:
     assert plan(admitting(Admission(CIDR, 6), *ANYTHING), UP, IDS).chains["cv-a-ens3"] == OPEN
 
 
-def test_a_group_without_members_lets_nobody_in() -> None:
+def test_a_rule_whose_source_group_is_empty_admits_no_traffic() -> None:
     assert plan(admitting(Admission(frozenset())), UP, IDS).chains == plan(admitting(), UP, IDS).chains
 
 
@@ -99,7 +99,7 @@ def test_only_ports_whose_rules_changed_are_touched_and_a_move_touches_none() ->
     assert not steps(before, plan(view("b"), UP, IDS)).set_chains
 
 
-def test_a_port_that_is_gone_leaves_no_rules_to_the_next_of_its_name() -> None:
+def test_the_rules_of_a_removed_port_are_cleared_before_its_name_is_reused() -> None:
     strict = admitting(Admission(CIDR, 6))
     gone = plan(replace(strict, ports=strict.ports[1:], floatings=()), UP, IDS)
 

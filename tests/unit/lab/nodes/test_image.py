@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What goes into the image of a node, and which images are kept."""
+"""The contents of node images, and the removal of old images."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ SPEC = (ROOT / "lab/nodes/enterprise/packages.spec").read_text(encoding="utf-8")
 
 @pytest.fixture
 def ca(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
-    """The CA of a lab that has its keys."""
+    """The path of a fake CA certificate. The fixture also creates fake SSH keys."""
     for name in ("SSH_KEY", "SSH_HOST_KEY"):
         key = tmp_path / name
         for file in (key, key.with_suffix(".pub")):
@@ -32,7 +32,7 @@ def ca(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     return tmp_path / "ca.pem"
 
 
-def test_an_image_of_which_another_labs_nodes_are_made_stays(ca: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_an_image_that_another_lab_uses_is_not_removed_by_force(ca: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     calls: list[list[str]] = []
     old = f"{image.REPOSITORY}:bookworm-000000000000"
 
@@ -47,11 +47,11 @@ def test_an_image_of_which_another_labs_nodes_are_made_stays(ca: Path, monkeypat
     image.build("bookworm", image.tag("bookworm", ca), ca)
     image.remove_all()
 
-    # Podman refuses to remove what is in use, as long as it is not forced to.
+    # Without --force, Podman refuses to remove an image that is in use.
     assert calls == [["podman", "rmi", old]] * 2
 
 
-def test_an_image_is_named_by_what_goes_into_it(ca: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_the_tag_of_an_image_changes_only_with_its_own_inputs(ca: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     before = {release: image.tag(release, ca) for release in image.RELEASES}
     assert len({name.rpartition("-")[2] for name in before.values()}) == len(image.RELEASES)
 
@@ -64,7 +64,7 @@ ORACLE = image.Base("registry.example/os/oraclelinux:9", "0d163dfa5b98")
 
 
 def built(source, ca, monkeypatch):
-    """The command that builds the image, and the files in its scratch directory."""
+    """Build an image with fake commands, and return the build command and the files in its scratch directory."""
     calls, files = [], {}
 
     def run(*argv):
@@ -80,17 +80,17 @@ def built(source, ca, monkeypatch):
 
 
 @pytest.mark.parametrize(("major", "debian"), [(8, "bookworm"), (9, "bookworm"), (10, "trixie")])
-def test_a_shape_is_a_debian_with_one_more_step(ca, monkeypatch, major, debian):
+def test_an_el_shaped_image_is_built_as_debian_plus_the_enterprise_script(ca, monkeypatch, major, debian):
     for release, more in ((debian, []), (f"el{major}-shaped", [f"/enterprise/build.sh {major}"])):
         command, files = built(release, ca, monkeypatch)
         assert command[-2] == debian
         assert [word.split(" sh ")[1] for word in command if "hook=chroot" in word] == ["/lab/customize.sh", *more]
-    # That step has no network, so the first one has to fetch its packages.
+    # The enterprise script runs without a network, so the Debian step has to download its packages.
     assert files["enterprise/debian-packages"] == files["lab/cached-packages"]
     assert set(re.findall(r"/(enterprise/[\w.-]+)", files["enterprise/build.sh"])) <= {*files, "enterprise/rpmbuild"}
 
 
-def test_a_container_image_becomes_a_machine_with_the_packages_of_a_debian(ca, monkeypatch):
+def test_a_node_image_built_from_a_container_image_gets_the_same_packages_as_debian(ca, monkeypatch):
     bootstrap, debian = built("bookworm", ca, monkeypatch)
     command, files = built(ORACLE, ca, monkeypatch)
 
@@ -100,7 +100,7 @@ def test_a_container_image_becomes_a_machine_with_the_packages_of_a_debian(ca, m
     used = re.findall(r"/(lab/[\w.-]+)", files["lab/install.sh"] + files["lab/customize.sh"])
     assert set(used) <= {*files, "lab/network.sh"}
     assert f"--include={','.join(files['lab/debian-packages'].split())},cloud-init" in bootstrap
-    # Ubuntu 24.04 has the agents in parts, and Enterprise Linux has no crmsh.
+    # Ubuntu 24.04 splits resource-agents into several packages, and Enterprise Linux has no crmsh.
     left_out = {*debian["lab/cached-packages"].split()} - {*files["lab/cached-packages"].split()}
     assert left_out == {"crmsh", "resource-agents"}
 
@@ -126,7 +126,7 @@ def test_only_a_missing_image_is_pulled_and_a_failure_names_the_image(ca, monkey
         image.build(ORACLE, "name", ca)
 
 
-def test_the_installer_needs_a_package_manager_and_keeps_the_curl_of_the_image(tmp_path):
+def test_the_install_script_needs_a_package_manager_and_does_not_replace_the_images_curl(tmp_path):
     def install():
         command = ["/bin/sh", ROOT / "lab/nodes/rootfs/install.sh"]
         done = subprocess.run(command, env={"PATH": str(tmp_path)}, capture_output=True, text=True, check=False)
@@ -142,7 +142,7 @@ def test_the_installer_needs_a_package_manager_and_keeps_the_curl_of_the_image(t
     assert "curl" not in asked
 
 
-def test_only_predecessors_of_the_same_source_are_dropped(ca: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_build_removes_only_older_images_of_the_same_source(ca: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     old, *others = (
         "localhost/cloudvip-lab:from-registry.example-os-oraclelinux-9-000000000000",
         "localhost/cloudvip-lab:from-registry.example-os-oraclelinux-9-slim-000000000000",
@@ -159,7 +159,7 @@ def test_only_predecessors_of_the_same_source_are_dropped(ca: Path, monkeypatch:
 
 
 def repositories(major: int) -> dict[str, str]:
-    """By package of a shape the repository that has it."""
+    """Map each package of an EL-shaped image to the repository that provides it."""
     names = re.findall(r"^%(?:shaped|stub) (\w+) (\S+)", SPEC, re.MULTILINE)
     cli = {8: "python36-oci-cli", 9: "python39-oci-cli"}
     return {
@@ -170,7 +170,7 @@ def repositories(major: int) -> dict[str, str]:
 
 
 @pytest.mark.parametrize("major", [8, 9, 10])
-def test_a_shape_has_the_packages_that_the_roles_name(major: int) -> None:
+def test_an_el_shaped_image_offers_all_packages_that_the_roles_install(major: int) -> None:
     platform = ("RedHat", "OracleLinux", str(major))
     wanted = {
         *called("node", "base_packages", platform), "chrony", "firewalld", "keepalived",

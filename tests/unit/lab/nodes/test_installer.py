@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What an installer leaves on a disk, for whichever network manager is there."""
+"""The network configuration that the emulated OS installer writes to a node's disk."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ def disk(tmp_path: Path) -> Path:
     return tmp_path
 
 
-def test_where_there_is_networkmanager_it_does(disk: Path) -> None:
+def test_networkmanager_gets_the_configuration_if_it_is_installed(disk: Path) -> None:
     (disk / "usr/sbin/NetworkManager").touch()
 
     install(disk, [FIRST])
@@ -33,7 +33,7 @@ def test_where_there_is_networkmanager_it_does(disk: Path) -> None:
     assert not (disk / "etc/systemd/system/multi-user.target.wants").exists()
 
 
-def test_a_disk_that_was_booted_from_stays_as_its_owner_has_left_it(disk: Path) -> None:
+def test_a_disk_that_has_already_been_booted_is_not_reconfigured(disk: Path) -> None:
     (disk / "etc/machine-id").write_text("0123456789abcdef0123456789abcdef\n")
 
     install(disk, [FIRST])

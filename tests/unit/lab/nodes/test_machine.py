@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A machine's power, on a podman and a fabric that do and refuse what the test says."""
+"""Power transitions of a machine, with a fake Podman and a fake fabric."""
 
 from __future__ import annotations
 
@@ -23,12 +23,12 @@ from lab.nodes.machine import Machine
 from lab.site import State
 from lab.topology import load
 
-# Seconds for each coroutine test.
+# The timeout of each coroutine test, in seconds.
 DEADLINE = 10
 
 
 class World(kernel.Fabric):
-    """What is below a machine. A step in `refused` fails; one in `held` waits until the test lets it go on."""
+    """A fake of Podman and the fabric. Steps in `refused` raise, and steps in `held` block until their event is set."""
 
     def __init__(self, monkeypatch: pytest.MonkeyPatch) -> None:
         self.steps: list[str] = []
@@ -72,13 +72,13 @@ class World(kernel.Fabric):
             raise podman.NodeError(f"{name} refused")
 
     def event(self, event: dict[str, Any]) -> None:
-        """Nobody draws up a time table."""
+        """Ignore the event."""
 
     async def follow(self) -> None:
-        """The test says when the machine gets a VNIC."""
+        """Do nothing: the tests call `Machine.follow` themselves."""
 
     async def power(self, *_: Any) -> None:
-        """The test sees to it."""
+        """Do nothing: the tests switch the machine on and off themselves."""
 
     async def apply(self, view: View, _commands: str) -> None:
         self.view = view
@@ -171,7 +171,7 @@ async def test_a_start_while_a_node_reboots_does_not_boot_it_twice(world: World)
 
 
 @pytest.mark.parametrize("how", ["power_off", "shut_down"])
-async def test_power_goes_off_while_a_node_reboots(world: World, how: str) -> None:
+async def test_a_power_off_during_a_reboot_leaves_the_node_stopped(world: World, how: str) -> None:
     await reboot_until_init(world)
     off = asyncio.create_task(getattr(world.machine, how)())
     await asyncio.sleep(0.01)
@@ -181,7 +181,7 @@ async def test_power_goes_off_while_a_node_reboots(world: World, how: str) -> No
     assert (world.boots, world.machine.state) == (2, "STOPPED")
 
 
-async def test_a_power_cut_at_the_moment_of_a_reboot_is_final(world: World) -> None:
+async def test_a_power_cut_that_coincides_with_a_reboot_does_not_restart_the_node(world: World) -> None:
     world.code_of_a_kill = podman.EXIT_REBOOT
 
     await world.machine.power_on()
@@ -220,7 +220,7 @@ async def test_a_reboot_that_fails_leaves_the_power_off_and_can_be_tried_again(
     assert "n1 did not end or reboot as it should: start refused" in caplog.text
 
 
-async def test_a_shutdown_that_is_refused_leaves_a_node_whose_power_can_be_cut(world: World) -> None:
+async def test_a_node_can_be_powered_off_after_a_failed_shutdown(world: World) -> None:
     world.refused = {"stop"}
 
     await world.machine.power_on()
@@ -232,7 +232,9 @@ async def test_a_shutdown_that_is_refused_leaves_a_node_whose_power_can_be_cut(w
     assert world.machine.state == "STOPPED"
 
 
-async def test_a_node_without_power_gets_its_new_vnic_bare_at_every_boot_until_it_is_detached(world: World) -> None:
+async def test_a_vnic_attached_while_off_is_plugged_unconfigured_at_each_boot_until_it_is_detached(
+    world: World,
+) -> None:
     attachment_id = await world.attach()
     await world.machine.follow()
     assert world.plugged == {}
@@ -247,7 +249,7 @@ async def test_a_node_without_power_gets_its_new_vnic_bare_at_every_boot_until_i
     assert world.plugged == {"ens3": "addressed"}
 
 
-async def test_a_node_that_dies_while_it_gets_a_vnic_gets_it_at_its_next_boot(world: World) -> None:
+async def test_a_node_that_dies_during_a_vnic_attachment_gets_the_vnic_at_its_next_boot(world: World) -> None:
     await world.machine.power_on()
     await world.attach()
     world.held["plug_bare"] = asyncio.Event()
@@ -279,7 +281,7 @@ async def test_a_vnic_that_the_kernel_refuses_can_be_tried_again_and_detached(wo
     assert world.plugged == {"ens3": "addressed"}
 
 
-async def test_a_vnic_is_attached_during_a_shutdown_that_takes_its_time(world: World) -> None:
+async def test_a_vnic_can_be_attached_during_a_slow_shutdown(world: World) -> None:
     world.held["stop"] = asyncio.Event()
 
     await world.machine.power_on()
@@ -294,7 +296,7 @@ async def test_a_vnic_is_attached_during_a_shutdown_that_takes_its_time(world: W
     assert world.plugged == {}
 
 
-async def test_commands_run_on_a_node_that_is_on_and_does_not_stand_still(world: World) -> None:
+async def test_commands_run_only_on_a_node_that_is_on_and_neither_hung_nor_frozen(world: World) -> None:
     def reachable() -> bool:
         with contextlib.suppress(LabError):
             return bool(inside.argv("n1", ["true"]))
@@ -309,7 +311,7 @@ async def test_commands_run_on_a_node_that_is_on_and_does_not_stand_still(world:
 
 
 @pytest.mark.parametrize("text", ["{pid} 1", "{pid}", ""])
-def test_no_command_enters_before_it_is_certain_that_the_pid_is_the_nodes(
+def test_a_command_is_refused_if_the_pid_file_lacks_the_right_process_start_time(
     monkeypatch: pytest.MonkeyPatch, tmp_path: Path, text: str
 ) -> None:
     monkeypatch.setattr(paths, "RUN", tmp_path)

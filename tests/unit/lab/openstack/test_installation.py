@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What is made once on a machine is made once, and whole."""
+"""The parts of the OpenStack installation are built once per machine, and a partial build is never used."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ def home(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     return tmp_path
 
 
-def test_of_two_who_need_it_at_once_one_makes_it_and_the_other_waits(home: Path) -> None:
+def test_concurrent_callers_build_a_directory_only_once_and_both_wait_for_it(home: Path) -> None:
     made = []
     waiting = threading.Barrier(2)
 
@@ -36,7 +36,7 @@ def test_of_two_who_need_it_at_once_one_makes_it_and_the_other_waits(home: Path)
     assert made == [home / "it"]
 
 
-def test_what_was_not_finished_is_made_anew() -> None:
+def test_a_directory_whose_build_failed_is_rebuilt_from_scratch() -> None:
     def fail(directory: Path) -> None:
         (directory / "half").touch()
         installation.run("sh", "-c", "echo no network >&2; exit 1")
@@ -46,7 +46,9 @@ def test_what_was_not_finished_is_made_anew() -> None:
     assert not (installation.once("it", lambda _: None) / "half").exists()
 
 
-def test_a_user_who_may_not_write_there_has_it_in_the_own_cache(home: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_user_without_write_access_to_the_state_directory_installs_into_the_xdg_cache(
+    home: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     monkeypatch.undo()
     monkeypatch.setattr(paths, "STATE", home / "state")
     monkeypatch.setenv("XDG_CACHE_HOME", str(home))

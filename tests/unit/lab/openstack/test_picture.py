@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the fabric makes of Neutron's ports and rules."""
+"""The packet filter that the fabric derives from Neutron's ports and security group rules."""
 
 from __future__ import annotations
 
@@ -38,12 +38,12 @@ def rule(**changes: Any) -> dict[str, Any]:
 
 
 def guard(*ports: dict[str, Any], rules: tuple[dict[str, Any], ...] = ()) -> Guard:
-    """That of the only port which is plugged in."""
+    """Return the guard of the port with the address MAC, the only one that is plugged in."""
     (found,) = guards({"ports": ports, "rules": rules}, {MAC: "n1"})
     return found
 
 
-def test_a_port_sends_from_its_own_addresses_and_those_of_its_pairs() -> None:
+def test_a_port_may_send_from_its_own_addresses_and_its_allowed_address_pairs() -> None:
     pairs = [
         {"ip_address": "10.0.0.50", "mac_address": MAC},
         {"ip_address": "10.0.9.7/24", "mac_address": OTHER},
@@ -72,15 +72,17 @@ def test_a_port_sends_from_its_own_addresses_and_those_of_its_pairs() -> None:
         ),
     ],
 )
-def test_a_rule_says_what_gets_in(changes: dict[str, Any], expected: Entry) -> None:
+def test_an_ingress_rule_becomes_an_entry_with_its_sources_protocol_and_ports(
+    changes: dict[str, Any], expected: Entry
+) -> None:
     assert guard(port(), rules=(rule(**changes),)).entries == (expected,)
 
 
-def test_what_goes_out_and_the_rules_of_other_groups_let_nothing_in() -> None:
+def test_egress_rules_and_the_rules_of_other_groups_admit_no_traffic() -> None:
     assert guard(port(), rules=(rule(direction="egress"), rule(security_group_id="other"))).entries == ()
 
 
-def test_a_rule_about_a_group_is_about_its_members_and_their_vips() -> None:
+def test_a_remote_group_covers_the_addresses_and_address_pairs_of_its_members() -> None:
     vip = {"ip_address": "10.0.0.50", "mac_address": OTHER}
     member = port(OTHER, "10.0.0.12", allowed_address_pairs=[vip], security_groups=["peers"])
     (entry,) = guard(port(), member, rules=(rule(remote_group_id="peers"),)).entries
@@ -92,12 +94,12 @@ def test_a_port_without_port_security_has_no_rules() -> None:
     assert not [command for command in commands([free]) if command.startswith("add rule")]
 
 
-def test_a_group_without_members_lets_nobody_in() -> None:
+def test_a_rule_whose_remote_group_is_empty_admits_no_traffic() -> None:
     lonely = guard(port(), rules=(rule(remote_group_id="nobody"),))
     assert [c for c in commands([lonely]) if "n1-takes" in c and c.endswith("accept")] == []
 
 
-def test_a_port_that_neutron_does_not_know_sends_and_takes_nothing() -> None:
+def test_a_port_that_neutron_does_not_know_drops_traffic_in_both_directions() -> None:
     (unknown,) = guards({"ports": [], "rules": []}, {MAC: "n1"})
     rules = [command.partition("n1-")[2] for command in commands([unknown]) if command.startswith("add rule")]
     assert rules == [
