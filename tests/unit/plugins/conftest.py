@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the tests of the plugins share."""
+"""Shared fixtures of the plugins' tests."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ if typing.TYPE_CHECKING:
 
 
 def give(monkeypatch: pytest.MonkeyPatch, arguments: Mapping[str, Any]) -> None:
-    """Have AnsibleModule find these arguments. ansible-core has a function for it, but not before 2.19."""
+    """Pass these arguments to the next AnsibleModule. ansible-core has a helper for this only since 2.19."""
     monkeypatch.setattr(basic, "_ANSIBLE_ARGS", json.dumps({"ANSIBLE_MODULE_ARGS": arguments}).encode())
     monkeypatch.setattr(basic, "_ANSIBLE_PROFILE", "legacy", raising=False)
 
@@ -36,10 +36,10 @@ def lab_server(topology: Topology, keys: Path) -> Iterator[Running]:
 
 @pytest.fixture
 def world(topology: Topology, lab_server: Running, monkeypatch: pytest.MonkeyPatch) -> World:
-    # The host's own settings must not lead the SDK, or a module's fallbacks, anywhere else.
+    # The host's environment must not redirect the SDK, or a module's fallbacks, to another endpoint.
     for name in ("OCI_CLI_CONFIG_FILE", "OCI_CONFIG_FILE", "OCI_CLI_ENDPOINT", "OCI_CLI_CERT_BUNDLE", "OCI_CLI_AUTH"):
         monkeypatch.delenv(name, raising=False)
-    # Nor may a proxy, for which the SDK looks in each call: a quarter of what a call costs.
+    # Ignore proxies too. The SDK looks them up in each call, which takes a quarter of the call's time.
     monkeypatch.setattr("oci._vendor.requests.sessions.get_environ_proxies", lambda *_args, **_options: {})
     lab_server.do(lab_server.cloud.reset())
     lab_server.call(lab_server.faults.clear)
@@ -49,8 +49,8 @@ def world(topology: Topology, lab_server: Running, monkeypatch: pytest.MonkeyPat
 
 @pytest.fixture(scope="session")
 def only_tenant(control_plane: Plane) -> Tenant:
-    """Made once. Neutron's state with nothing else is saved as `tenant`."""
-    # It imports the SDK, for which most tests do not have to wait.
+    """The OpenStack tenant, created once per session. Neutron's initial state is saved under the name `tenant`."""
+    # Imported here because it loads the OpenStack SDK, which is slow and which most tests do not need.
     from tests.unit.plugins.tenant import Tenant
 
     control_plane.restore()

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Try a planner without a cloud."""
+"""Run a planner against a mock API."""
 
 from typing import NamedTuple
 from unittest import mock
@@ -20,7 +20,7 @@ class Planned(NamedTuple):
 
 
 def planned(planner, *arguments, **answers):
-    """Give a planner an API that notes its calls, and take the steps. Raises PlanError as a module does."""
+    """Run a planner and its steps against a mock API that records the calls. Raise PlanError as a module does."""
     api = mock.Mock(**{f"{name}.return_value": answer for name, answer in answers.items()})
     plan, calls = planner(api, *arguments), []
     if plan.problems:

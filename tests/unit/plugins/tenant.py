@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A project in a real Neutron, with a network."""
+"""A project with one network in a real Neutron."""
 
 from __future__ import annotations
 
@@ -39,7 +39,7 @@ class Tenant:
         return network
 
     def node(self, address: str, network: Network | None = None, **attributes: Any) -> dict[str, Any]:
-        """Launch an instance, unless it is `NODE`, and return what it knows of its port."""
+        """Launch an instance at the address, unless it is `NODE`, and return its instance ID and address."""
         if network is None and address == NODE:
             return dict(self._node)
         return self._launch(address, network or self.lan, **attributes)
@@ -64,12 +64,12 @@ class Tenant:
         return port
 
     def access(self, cloud: str = "controller") -> dict[str, Any]:
-        """Return the options with which a module reaches the cloud as somebody."""
+        """Return the module options that authenticate as the given entry of clouds.yaml."""
         return {"config_file": str(self.plane.clouds), "cloud": cloud}
 
 
 def connecting(kind: type[Neutron]) -> Callable[[AnsibleModule], Neutron]:
-    """Have the module use a client that behaves differently."""
+    """Return a connect function that gives a module this subclass of the Neutron client."""
 
     def connect(module: AnsibleModule) -> Neutron:
         neutron = session.connect(module)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The lab's Oracle Cloud, spoken to by the real SDK, as the controller and with only the topology's VNICs."""
+"""The emulated OCI with the topology's initial VNICs, accessed through the real SDK as the controller's user."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ from tests.unit.omissions import instant_patience
 
 
 class World:
-    """A cloud under test, and what happens to it behind the client's back. Pauses take no time."""
+    """A session with the emulated OCI that retries without pauses, and helpers that change the cloud directly."""
 
     def __init__(self, lab: Running, topology: Topology) -> None:
         self.lab = lab
@@ -36,11 +36,11 @@ class World:
         self.cloud: OciSession = self.session()
 
     def session(self, **params: Any) -> OciSession:
-        """Another session with other options."""
+        """Return a new session in which `params` override the default options."""
         return OciSession(oci, {**self.params, **params}, instant_patience(120))
 
     def connect(self, _module: AnsibleModule) -> OciSession:
-        """What a module's main() may be given to reach the cloud."""
+        """Return the session. Tests pass this method to a module's main() in place of the real connect function."""
         return self.cloud
 
     def vnic(self, node: str, interface: str) -> str:
@@ -62,7 +62,7 @@ class World:
         self.lab.do(self.lab.cloud.update_vnic(vnic_id, {"skip_source_dest_check": True}))
 
     def route(self, private_ip_id: str) -> None:
-        """Have the route table of the subnet `transit` lead 198.51.100.0/24 to a private IP."""
+        """Route 198.51.100.0/24 to a private IP in the route table of the subnet `transit`."""
         rule = RouteRule(IPv4Network("198.51.100.0/24"), private_ip_id)
         self.lab.do(self.lab.cloud.update_route_table(ocid("routetable", "transit"), [rule]))
 
@@ -76,18 +76,18 @@ class World:
         return self.cloud.identity.dynamic_groups(TENANCY_ID, domain).create("nodes", fields).id
 
     def change_subnet(self, name: str, **changes: Any) -> None:
-        """Change what a subnet is like: fields of `Subnet`."""
+        """Replace fields of the named subnet in the emulated cloud."""
         subnets, key = self.lab.cloud.subnets, self.topology.subnet(name).id
         subnets[key] = replace(subnets[key], **changes)
 
     def reserve_nothing(self) -> None:
-        """From now on it is a region whose API does not know reserved private IPs."""
+        """Make the emulated region one that does not support reserved private IPs."""
         self.lab.cloud.reserved_private_ips = False
 
     def calls(self) -> list[tuple[str, str]]:
-        """What the client asked since the last time: HTTP method and kind of object.
+        """Return the HTTP method and resource type of each API call since the last call of this method.
 
-        A list of addresses or of IAM objects takes two calls, unless it is empty: the last page has no items.
+        A non-empty listing of addresses or IAM objects takes two calls, because its last page is empty.
         """
         events = self.lab.call(self.lab.events.copy)
         self.lab.call(self.lab.events.clear)

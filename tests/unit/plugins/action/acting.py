@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Run an action without Ansible, on a node whose commands a test answers."""
+"""Run an action without Ansible, with fake results for its commands on the node."""
 
 import json
 from types import SimpleNamespace
@@ -9,12 +9,15 @@ from ansible_collections.cloudvip.ha.plugins.plugin_utils._base import action as
 
 
 def said(value, rc=0):
-    """The answer of a command that prints JSON."""
+    """Return the result of a command that prints `value` as JSON."""
     return {"rc": rc, "stdout": json.dumps(value), "stderr": ""}
 
 
 def action(monkeypatch, answer, node="vr1"):
-    """The action `call`, whose commands `answer` gets. It keeps them in `calls`, and its progress in `told`."""
+    """Return the `call` action with a fake clock, whose commands are answered by `answer`.
+
+    The action records its commands in `calls`, and its progress messages in `told`.
+    """
     clock = SimpleNamespace(now=0)
 
     def sleep(seconds):

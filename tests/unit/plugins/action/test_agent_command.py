@@ -11,7 +11,9 @@ pytestmark = pytest.mark.ansible
 @pytest.mark.parametrize(
     ("rc", "stdout", "changed", "failed"), [(0, "", False, False), (0, "main", True, False), (1, "", False, True)]
 )
-def test_output_is_a_change_and_a_failure_keeps_its_reason(monkeypatch, rc, stdout, changed, failed):
+def test_a_command_with_output_reports_changed_and_a_failed_one_keeps_its_stderr(
+    monkeypatch, rc, stdout, changed, failed
+):
     task = action(monkeypatch, lambda _calls: {"rc": rc, "stdout": stdout, "stderr": "why"})
 
     result = task.act(function="run_agent_command", argv=["cloudvip", "adopt"])

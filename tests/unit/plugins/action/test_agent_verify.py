@@ -19,7 +19,10 @@ def status(revision="r1", **changes):
 
 
 def verify(monkeypatch, *answers, had=("10.0.0.4",)):
-    """The action and its result, if the commands give these answers, and the last one for ever."""
+    """Run `verify_node`, and return the action and its result.
+
+    The commands get `answers` in order, and the last answer repeats.
+    """
     made = action(monkeypatch, lambda calls: answers[min(len(calls), len(answers)) - 1])
     monkeypatch.setattr(network, "retired", lambda *_: set())
     vnic = {"vips": had}
@@ -27,7 +30,7 @@ def verify(monkeypatch, *answers, had=("10.0.0.4",)):
 
 
 @pytest.mark.parametrize(("had", "leftovers"), [(("10.0.0.4",), False), ((), False), (("10.0.0.9",), True)])
-def test_a_vip_that_is_where_it_should_be_needs_one_look(monkeypatch, had, leftovers):
+def test_a_correctly_placed_vip_is_verified_with_one_status_call(monkeypatch, had, leftovers):
     made, result = verify(monkeypatch, status(), had=had)
 
     assert (made.calls, result["changed"], result["has_leftovers"]) == (["status --json"], False, leftovers)
@@ -39,7 +42,7 @@ def test_a_holder_that_has_missed_a_change_applies_it(monkeypatch):
     assert (made.calls, result["changed"]) == (["status --json", "apply", "status --json"], True)
 
 
-def test_while_it_waits_it_says_what_does_not_agree_yet(monkeypatch):
+def test_the_progress_message_names_the_mismatch_that_verification_waits_for(monkeypatch):
     early = status(local="elsewhere")
 
     made, _ = verify(monkeypatch, early, NOTHING, early, status())
@@ -56,6 +59,6 @@ def test_while_it_waits_it_says_what_does_not_agree_yet(monkeypatch):
         (({"rc": 1, "stdout": "", "stderr": "no configuration"},), "vr1: no configuration"),
     ],
 )
-def test_it_fails_with_what_does_not_agree(monkeypatch, answers, problem):
+def test_verification_fails_with_the_mismatch_or_the_error_of_the_command(monkeypatch, answers, problem):
     with pytest.raises(RefusalError, match=problem):
         verify(monkeypatch, *answers)

@@ -32,7 +32,7 @@ def calls():
             yield name, set(call) - {"function", "runs"}
 
 
-def test_each_function_is_called_and_only_with_its_parameters():
+def test_each_function_is_used_by_a_task_and_every_call_matches_its_signature():
     assert {name for name, _ in calls()} == set(FUNCTIONS)
     for name, arguments in calls():
         spec = argument_spec(FUNCTIONS[name])
@@ -41,7 +41,7 @@ def test_each_function_is_called_and_only_with_its_parameters():
         assert types <= set(DEFAULT_TYPE_VALIDATORS), name
 
 
-def test_a_search_for_the_name_in_a_task_finds_one_definition():
+def test_the_name_of_each_callable_function_is_defined_only_once_in_plugin_utils():
     sources = "".join(path.read_text() for path in ROOT.glob("plugins/plugin_utils/**/*.py"))
     definitions = Counter(re.findall(r"def (\w+)\(", sources))
 

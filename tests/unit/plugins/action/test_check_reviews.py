@@ -29,7 +29,7 @@ def test_a_node_restarts_its_services_if_a_check_fails_without_them_on_another_n
     assert task.calls == ["start web.service"]
 
 
-def test_a_service_check_gets_its_file_only_if_it_has_passed_where_the_service_runs(monkeypatch):
+def test_a_service_check_is_installed_only_if_it_has_passed_where_the_service_runs(monkeypatch):
     def review(problem):
         task = with_reports(monkeypatch, vr1={"tried": {}}, vr2={"tried": {"web": problem}})
         return task.act(function="review_service_checks", model=MODEL, registered="tried")

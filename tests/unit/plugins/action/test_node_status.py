@@ -9,7 +9,7 @@ pytestmark = pytest.mark.ansible
 
 
 @pytest.mark.parametrize(("kind", "polls"), [("standby", 8), ("maintenance", 8), ("no member", 61)])
-def test_a_node_in_standby_is_not_awaited_for_minutes(monkeypatch, kind, polls):
+def test_the_wait_for_a_node_in_standby_or_maintenance_is_cut_short(monkeypatch, kind, polls):
     reasons = [{"text": "why", "remedy": "how", "temporary": True, "kind": kind}]
     status = {"would_take_over": False, "reasons": reasons, "groups": {}}
     task = action(monkeypatch, lambda _calls: said(status))

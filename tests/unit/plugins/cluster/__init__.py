@@ -1,2 +1,2 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a real cluster's tools say, and a stand-in for them."""
+"""Output of a real Pacemaker cluster's tools, as XML files."""

@@ -7,7 +7,7 @@ pytestmark = pytest.mark.ansible
 TABLE = {"default": "any", "RedHat": "family", "RedHat 8": "family 8", "Rocky": "Rocky", "Rocky 8": "Rocky 8"}
 
 
-def test_a_released_filter_answers_and_refuses_as_a_filter():
+def test_a_deprecated_filter_still_returns_its_result_and_raises_filter_errors():
     filters = compat.FilterModule().filters()
 
     assert filters["corosync_ids"](["n1", "n2"], files={}, running={}) == {"n1": 1, "n2": 2}
@@ -25,13 +25,13 @@ def test_a_released_filter_answers_and_refuses_as_a_filter():
         ("Debian", "Debian", "12", "any"),
     ],
 )
-def test_the_most_specific_entry_counts(distribution, family, version, entry):
+def test_for_platform_picks_the_most_specific_entry(distribution, family, version, entry):
     facts = {"distribution": distribution, "os_family": family, "distribution_major_version": version}
 
     assert cluster.for_platform(TABLE, facts) == entry
 
 
-def test_a_record_is_found_as_people_write_its_name():
+def test_cloud_record_ignores_case_and_spaces_in_the_name_and_defaults_to_oci():
     assert cluster.cloud_record(" OpenStack ")["role"] == "openstack"
     assert cluster.cloud_record("")["role"] == "oci"
     assert cluster.cloud_record("none")["role"] == ""

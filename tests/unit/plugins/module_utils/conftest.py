@@ -9,7 +9,7 @@ import pytest
 
 
 class Service:
-    """A metadata service that answers what the test puts into it, and keeps what it was asked."""
+    """A fake metadata service that serves `bodies`, and records the requests in `asked`."""
 
     def __init__(self) -> None:
         self.bodies: dict[str, str] = {}

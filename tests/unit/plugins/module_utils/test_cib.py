@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""From the configuration a cluster has to the one it is to have."""
+"""Computing the desired Pacemaker CIB from the current one, and reading the cluster's status."""
 
 from __future__ import annotations
 
@@ -50,7 +50,7 @@ def absent(resource_id: str) -> dict[str, Any]:
 
 
 @pytest.mark.parametrize("xml", [FRESH, CONVERGED, _cib.EMPTY])
-def test_a_second_application_changes_nothing(xml: str) -> None:
+def test_applying_the_same_request_twice_changes_nothing(xml: str) -> None:
     wanted = request(
         properties={"stonith-enabled": False},
         resource_defaults={"resource-stickiness": 100},
@@ -70,7 +70,7 @@ def test_a_converged_cluster_is_left_alone() -> None:
     assert _cib.serialise(applied(CONVERGED, **wanted)) == _cib.serialise(_cib.parse(CONVERGED))
 
 
-def test_a_new_resource_is_what_pcs_would_have_made() -> None:
+def test_a_new_resource_has_the_same_xml_that_pcs_creates() -> None:
     (primitive,) = applied(FRESH, resources=[MAIN], locations=[PREFERS]).iterfind(".//primitive")
     known = _cib.parse(CONVERGED).find(".//primitive[@id='cloudvip-main']")
     assert known is not None
@@ -96,7 +96,7 @@ def test_properties_are_set_beside_those_that_exist() -> None:
     assert pairs["dc-version"].get("value") == "2.1.5-a3f44794f94"
 
 
-def test_a_set_with_a_rule_is_not_taken_for_the_one_that_always_holds() -> None:
+def test_properties_are_not_written_into_a_property_set_that_has_a_rule() -> None:
     ruled = FRESH.replace(
         "<crm_config>", '<crm_config><cluster_property_set id="at-night"><rule id="r"/></cluster_property_set>'
     )
@@ -110,14 +110,14 @@ def test_a_set_with_a_rule_is_not_taken_for_the_one_that_always_holds() -> None:
     )
 
 
-def test_a_parameter_that_is_not_wanted_any_more_goes() -> None:
+def test_a_resource_parameter_that_is_no_longer_requested_is_removed() -> None:
     root = applied(CONVERGED, resources=[{**MAIN, "params": {"group": "main"}}])
 
     names = [pair.get("name") for pair in root.iterfind(".//*[@id='cloudvip-main-instance_attributes']/nvpair")]
     assert names == ["group"]
 
 
-def test_an_operator_s_decision_in_the_meta_attributes_stays() -> None:
+def test_meta_attributes_that_an_operator_has_set_are_kept() -> None:
     root = applied(CONVERGED, resources=[{**MAIN, "meta": {"migration-threshold": 3}}])
 
     meta = root.iterfind(".//*[@id='cloudvip-main-meta_attributes']/nvpair")
@@ -142,7 +142,7 @@ def test_the_operations_are_exactly_the_wanted_ones() -> None:
     assert ops[0].find("instance_attributes") is None
 
 
-def test_an_attribute_of_an_operation_that_is_not_wanted_goes() -> None:
+def test_an_operation_attribute_that_is_not_requested_is_removed() -> None:
     odd = CONVERGED.replace('name="start" interval="0s"', 'name="start" interval="0s" on-fail="block"')
 
     op = applied(odd, resources=[MAIN]).find(".//op[@name='start']")
@@ -163,7 +163,7 @@ def test_a_resource_that_an_operator_put_into_a_group_is_found_there() -> None:
     assert root.find(".//group/primitive[@id='x']/operations/op") is not None
 
 
-def test_a_removed_resource_takes_its_constraints_along() -> None:
+def test_removing_a_resource_also_removes_its_constraints() -> None:
     root = applied(CONVERGED, resources=[absent("cloudvip-main")])
 
     assert [primitive.get("id") for primitive in root.iterfind(".//primitive")] == ["theirs"]
@@ -174,14 +174,14 @@ VIPS = "ocf:cloudvip:vips"
 RENAMED = {**MAIN, "id": "cloudvip-web", "params": {"group": "web"}}
 
 
-def test_the_description_shows_what_is_purged() -> None:
+def test_the_description_includes_the_resources_that_will_be_purged() -> None:
     text = _cib.describe(_cib.parse(CONVERGED), request(resources=[RENAMED], purge_agent=VIPS))
 
     assert text.splitlines()[0] == "resource cloudvip-main ocf:cloudvip:vips"
     assert text.splitlines()[-1] == "rsc_colocation id=together rsc=theirs score=INFINITY with-rsc=cloudvip-main"
 
 
-def test_removing_what_is_not_there_changes_nothing() -> None:
+def test_removing_a_missing_resource_or_constraint_changes_nothing() -> None:
     gone = {**PREFERS, "state": "absent", "id": "never"}
 
     root = applied(CONVERGED, resources=[absent("never")], locations=[gone])
@@ -189,13 +189,13 @@ def test_removing_what_is_not_there_changes_nothing() -> None:
     assert _cib.serialise(root) == _cib.serialise(_cib.parse(CONVERGED))
 
 
-def test_another_agent_under_the_same_id_is_refused() -> None:
+def test_a_resource_id_that_exists_with_another_agent_is_refused() -> None:
     with pytest.raises(_cib.CibError, match=r"resource 'theirs' exists with .*Dummy.*: expected .*vips"):
         applied(CONVERGED, resources=[{**MAIN, "id": "theirs"}])
 
 
 @pytest.mark.parametrize("agent", ["ocf:vips", "ocf::vips", "vips"])
-def test_an_agent_has_three_parts(agent: str) -> None:
+def test_an_agent_name_without_class_provider_and_type_is_refused(agent: str) -> None:
     with pytest.raises(_cib.CibError, match=f"agent of resource 'cloudvip-main' = '{agent}'"):
         request(resources=[{**MAIN, "agent": agent}])
     with pytest.raises(_cib.CibError, match=f"purge_agent = '{agent}': expected class:provider:type"):
@@ -211,12 +211,12 @@ def test_an_agent_has_three_parts(agent: str) -> None:
         pytest.param(FRESH.replace("vrouters", "\udcff"), "is not XML", id="not UTF-8"),
     ],
 )
-def test_what_is_no_configuration_is_refused(xml: str, problem: str) -> None:
+def test_text_that_is_not_a_cib_is_refused(xml: str, problem: str) -> None:
     with pytest.raises(_cib.CibError, match=problem):
         _cib.parse(xml)
 
 
-def test_the_description_shows_what_is_asked_for_and_no_more() -> None:
+def test_the_description_covers_only_the_requested_properties_and_resources_with_their_constraints() -> None:
     wanted = request(properties={"stonith-enabled": False}, resources=[MAIN], locations=[PREFERS])
 
     text = _cib.describe(_cib.parse(CONVERGED), wanted)
@@ -246,7 +246,9 @@ def test_the_description_shows_what_is_asked_for_and_no_more() -> None:
         ('<node name="vr2" id="2" online', '<node name="vr9" id="2" online', "node 'vr2'"),
     ],
 )
-def test_what_keeps_a_cluster_from_being_ready_is_named(old: str, new: str, problem: str) -> None:
+def test_a_missing_coordinator_quorum_or_node_is_reported_as_a_membership_problem(
+    old: str, new: str, problem: str
+) -> None:
     assert old in STATUS
 
     (found,) = _cib.membership_problems(STATUS.replace(old, new), ["vr1", "vr2"])
@@ -263,14 +265,14 @@ def test_what_keeps_a_cluster_from_being_ready_is_named(old: str, new: str, prob
         ('nodes_running_on="1"', 'nodes_running_on="2"'),
     ],
 )
-def test_a_resource_that_is_not_started_once_is_named(old: str, new: str) -> None:
+def test_a_resource_that_is_not_started_on_exactly_one_node_is_reported(old: str, new: str) -> None:
     (found,) = _cib.resource_problems(STATUS.replace(old, new), request(resources=[MAIN]))
 
     assert found.startswith("resource 'cloudvip-main' is not started on exactly one node")
     assert new.replace('"', "") in found
 
 
-def test_the_failures_are_told_with_the_problem() -> None:
+def test_the_problems_of_a_stopped_resource_include_its_failed_operations() -> None:
     failure = '<failure op_key="cloudvip-main_start_0" node="vr1" exitstatus="error" exitreason="no token"/>'
     told = f"<failures>{failure}</failures><status code"
     status = STATUS.replace('role="Started"', 'role="Stopped"').replace("<status code", told)
@@ -280,7 +282,7 @@ def test_the_failures_are_told_with_the_problem() -> None:
     )
 
 
-def test_a_resource_is_missing_or_still_there() -> None:
+def test_a_missing_resource_and_a_removed_one_that_is_still_active_are_reported() -> None:
     assert _cib.resource_problems(STATUS, request(resources=[{**MAIN, "id": "new"}])) == [
         "resource 'new' is not known to the cluster"
     ]
@@ -294,7 +296,7 @@ def test_a_resource_is_missing_or_still_there() -> None:
     assert _cib.resource_problems(STATUS.replace('active="true"', 'active="false"'), request(purge_agent=VIPS)) == []
 
 
-def test_the_maintenance_mode_is_told_and_nothing_that_comes_of_it() -> None:
+def test_maintenance_mode_gives_one_warning_and_none_for_each_unmanaged_resource() -> None:
     options = '<cluster_options stonith-enabled="false" maintenance-mode="{}"/></summary>'
     on, off = (STATUS.replace("</summary>", options.format(mode)) for mode in ("true", "false"))
 
@@ -305,13 +307,13 @@ def test_the_maintenance_mode_is_told_and_nothing_that_comes_of_it() -> None:
     assert _cib.maintenance_warnings(off, request(resources=[MAIN])) == []
 
 
-def test_a_status_that_is_no_xml_is_refused() -> None:
+def test_a_status_that_is_not_xml_is_refused() -> None:
     with pytest.raises(_cib.CibError, match="status is not XML"):
         _cib.membership_problems("Connection failed", [])
 
 
 @pytest.mark.parametrize(("value", "found"), [("true", ["n1"]), ("on", ["n1"]), ("YES", ["n1"]), ("off", [])])
-def test_maintenance_is_read_as_pacemaker_reads_it(value: str, found: list[str]) -> None:
+def test_the_maintenance_attribute_accepts_pacemakers_boolean_spellings(value: str, found: list[str]) -> None:
     attributes = f'<instance_attributes><nvpair name="maintenance" value="{value}"/></instance_attributes>'
     state = f'<node_state uname="n1"><transient_attributes>{attributes}</transient_attributes></node_state>'
 
@@ -321,7 +323,7 @@ def test_maintenance_is_read_as_pacemaker_reads_it(value: str, found: list[str])
 
 
 def properties_after(existing: dict[str, str], wanted: dict[str, object]) -> dict[str | None, str | None]:
-    """The properties of a cluster after a request, less its version."""
+    """Return the cluster's properties after the request, without dc-version."""
     before = _cib.serialise(applied(_cib.EMPTY, properties=existing))
     pairs = applied(before, properties=wanted).iterfind("configuration/crm_config/*/nvpair")
     return {pair.get("name"): pair.get("value") for pair in pairs if pair.get("name") != "dc-version"}
@@ -337,7 +339,9 @@ def properties_after(existing: dict[str, str], wanted: dict[str, object]) -> dic
         ({"fencing-enabled": "false"}, ["stonith-enabled", "fencing-enabled"]),
     ],
 )
-def test_fencing_is_switched_on_by_every_name_that_pacemaker_reads(existing: dict[str, str], names: list[str]) -> None:
+def test_fencing_is_enabled_under_both_property_names_where_pacemaker_knows_the_new_one(
+    existing: dict[str, str], names: list[str]
+) -> None:
     assert properties_after(existing, {"stonith-enabled": True}) == dict.fromkeys(names, "true")
 
 
@@ -359,7 +363,9 @@ def test_a_node_that_has_booted_without_our_agent_is_probed_again(provider, code
 
 
 @pytest.mark.parametrize(("code", "is_removed"), [("0", True), ("1", False)])
-def test_only_the_second_entry_of_a_probe_that_found_a_group_running_is_removed(code: str, is_removed: bool) -> None:
+def test_only_the_last_failure_entry_of_a_probe_that_found_the_group_running_is_removed(
+    code: str, is_removed: bool
+) -> None:
     entries = "".join(
         f'<lrm_rsc_op id="cloudvip-main_{name}_0" operation="monitor" interval="0" rc-code="{code}"/>'
         for name in ("last", "last_failure")

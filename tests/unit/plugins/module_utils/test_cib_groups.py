@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Services beside a VIP group in a cluster's configuration, and what a person has added there."""
+"""Service groups and alerts in the CIB, and the preservation of an operator's own entries."""
 
 from __future__ import annotations
 
@@ -57,7 +57,7 @@ def after(xml: str | ET.Element, wanted: _cib.CibRequest) -> ET.Element:
 
 
 def members(root: ET.Element) -> dict[str, list[str]]:
-    """The groups that are not the operators' own."""
+    """Return the members of each resource group, except the operator's own group."""
     return {
         str(group.get("id")): [str(found.get("id")).rpartition(".")[2] for found in group.findall("primitive")]
         for group in root.iterfind("configuration/resources/group")
@@ -65,7 +65,7 @@ def members(root: ET.Element) -> dict[str, list[str]]:
     }
 
 
-def test_services_are_one_group_after_and_beside_the_vip() -> None:
+def test_services_form_one_group_that_is_ordered_after_and_colocated_with_the_vips() -> None:
     root = after(CONVERGED, request("data", "db"))
 
     assert members(root) == {SERVICES: ["data", "db"]}
@@ -77,7 +77,7 @@ def test_services_are_one_group_after_and_beside_the_vip() -> None:
     )
 
 
-def test_what_a_person_has_added_stays() -> None:
+def test_resources_and_constraints_that_an_operator_has_added_are_kept() -> None:
     root = after(CONVERGED, request("db"))
     group = root.find(f"configuration/resources/group[@id='{SERVICES}']")
     section = root.find("configuration/constraints")
@@ -94,7 +94,7 @@ def test_what_a_person_has_added_stays() -> None:
     assert [found.get("id") for found in last.iter("resource_ref")] == ["mine"]
 
 
-def test_an_alert_is_set_beside_others_and_goes_without_them() -> None:
+def test_our_alert_is_added_and_removed_without_touching_other_alerts() -> None:
     root = after(CONVERGED, request(alerts=[{"id": "mine", "path": "/bin/mine", "events": ["fencing"]}]))
 
     root = after(
@@ -131,7 +131,7 @@ Executing Cluster Transition:
 
 
 @pytest.mark.parametrize(("text", "count"), [(SIMULATION, 1), ("Current cluster status:\n", 0)])
-def test_a_change_says_what_it_interrupts_but_not_what_it_was_to_remove(text: str, count: int) -> None:
+def test_the_interrupted_resources_of_a_change_exclude_those_that_it_removes(text: str, count: int) -> None:
     found = interrupted(text, {"cloudvip.service.old"})
 
     assert len(found) == count
@@ -139,7 +139,7 @@ def test_a_change_says_what_it_interrupts_but_not_what_it_was_to_remove(text: st
 
 
 @pytest.mark.parametrize("kept", [(), ("db",)])
-def test_removed_services_stop_in_their_order_and_apart_from_the_others(kept):
+def test_removed_services_are_stopped_in_order_in_a_separate_banned_group(kept):
     everything, wanted = request("data", "db", "web"), request(*kept)
     before = after(CONVERGED, everything)
     removed = [name for name in ("data", "db", "web") if name not in kept]

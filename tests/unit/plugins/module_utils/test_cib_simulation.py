@@ -1,12 +1,12 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A change of the CIB is compared with the configuration in force, by what crm_simulate prints for both."""
+"""Detecting harmful CIB changes by comparing crm_simulate's output for the old and the new configuration."""
 
 import xml.etree.ElementTree as ET
 
 import pytest
 from ansible_collections.cloudvip.ha.plugins.module_utils._cib_simulation import as_if_running, regressions
 
-# Pacemaker 2.1 and 3.0; Pacemaker 2.0.
+# The output format of Pacemaker 2.1 and 3.0, and that of Pacemaker 2.0.
 FORMS = (
     "Current cluster status:\n    * main\t(ocf:cloudvip:vips):\t Started n1\n\nRevised Cluster Status:\n"
     "  * Full List of Resources:\n    * main\t(ocf:cloudvip:vips):\t {}\n",
@@ -26,19 +26,20 @@ WELL = ("Started n1", "Started n2")
         (WELL, ("Started n1 (unmanaged)", "Stopped (unmanaged)"), True, ["no node would take over main if n1 failed"]),
         (WELL, ("Started n1", "Started n1 (UNCLEAN)"), True, ["no node would take over main if n1 failed"]),
         (WELL, ("Started n1 (maintenance)", "Stopped"), False, []),
-        # The other node is down, or nobody serves: the change is not to blame, and may be the repair.
+        # A standby that is already down, or a group that is already stopped, is no regression: the change may be the
+        # repair.
         (("Started n1", "Stopped"), ("Started n1", "Stopped"), True, []),
         (("Stopped", "Stopped"), ("Stopped", "Stopped"), True, []),
     ],
 )
-def test_only_what_the_change_makes_worse_is_a_loss(form, old, new, failover, found):
+def test_only_a_stop_or_a_lost_failover_that_the_change_causes_is_a_regression(form, old, new, failover, found):
     def simulation(states):
         return lambda failed: form.format(states[failed is not None])
 
     assert regressions(simulation(old), simulation(new), ["main"], failover) == found
 
 
-def test_the_services_of_a_group_that_runs_already_are_bound_to_its_node_and_wait_for_no_start():
+def test_the_simulation_pins_the_services_of_a_running_group_to_its_node_and_drops_their_ordering():
     constraints = "".join(
         f'<rsc_colocation rsc="{name}.web" with-rsc="{name}" score="INFINITY"/><rsc_order first="{name}"/>'
         for name in ("adopted", "other")

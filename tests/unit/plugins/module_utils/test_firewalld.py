@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What firewalld is told, and what a reload would cost. Its answers are copied from 1.3.3 and 2.3.1."""
+"""The planned firewall-cmd calls, and the settings that a reload would lose. Outputs are from 1.3.3 and 2.3.1."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ trusted
 """
 
 
-def test_rules_for_peers_stand_in_a_policy_that_is_there_until_firewalld_knows_theirs() -> None:
+def test_peer_rules_go_into_the_fallback_policy_until_firewalld_has_loaded_their_own_policy() -> None:
     wanted = {"peers": FirewalldPolicy([VRRP], True)}
 
     first = firewalld.plan(wanted, {"peers": None, FALLBACK_POLICY: [OTHER, GONE]})
@@ -43,7 +43,7 @@ def test_rules_for_peers_stand_in_a_policy_that_is_there_until_firewalld_knows_t
     assert later == ([[f"--policy={FALLBACK_POLICY}", f"--remove-rich-rule={VRRP}"]], [])
 
 
-def test_what_is_forwarded_has_no_such_place() -> None:
+def test_forwarding_rules_have_no_fallback_policy_and_need_a_reload() -> None:
     assert firewalld.plan(
         {"forward": FirewalldPolicy(["rule accept"], False)}, {"forward": None, FALLBACK_POLICY: []}
     ) == (
@@ -52,7 +52,7 @@ def test_what_is_forwarded_has_no_such_place() -> None:
     )
 
 
-def test_the_answers_of_busctl_are_understood() -> None:
+def test_rich_rules_and_zones_are_parsed_from_the_output_of_busctl() -> None:
     assert firewalld.rules(SETTINGS) == [OTHER]
     assert firewalld.rules('a{sv} 1 "short" s "Public"') == []
     assert firewalld.zones('a{sa{sas}} 1 "public" 2 "interfaces" 0 "sources" 0') == {"public": []}
@@ -69,7 +69,7 @@ def test_the_answers_of_busctl_are_understood() -> None:
         ({"dmz": ["ens3"]}, ["ens5"], ""),
     ],
 )
-def test_a_router_s_interfaces_get_into_the_zone_that_applies_to_them(
+def test_a_routers_unbound_interfaces_are_bound_to_the_default_zone(
     zones: dict[str, list[str]], bound: list[str], common: str
 ) -> None:
     where = Zones(zones, "public")
@@ -81,7 +81,7 @@ def test_a_router_s_interfaces_get_into_the_zone_that_applies_to_them(
     assert firewalld.common_zone(["ens3", "ens5"], where) == common
 
 
-def test_what_a_reload_would_close_is_named() -> None:
+def test_runtime_only_settings_that_a_reload_would_lose_are_listed() -> None:
     permanent = LISTED.format(ports="", masquerade="no", rules="", space=" ")
     running = LISTED.format(ports=" 8080/tcp", masquerade="yes", rules="\n\trule accept", space="")
 

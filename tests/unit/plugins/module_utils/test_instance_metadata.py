@@ -41,7 +41,7 @@ def client(service: Service, pauses: list[float] | None = None, retries: int = 3
     )
 
 
-def test_a_request_has_the_header_of_version_2_and_uses_no_proxy(
+def test_a_request_has_the_imds_v2_authorization_header_and_uses_no_proxy(
     service: Service, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setenv("http_proxy", "http://127.0.0.1:9")
@@ -52,7 +52,7 @@ def test_a_request_has_the_header_of_version_2_and_uses_no_proxy(
 
 
 @pytest.mark.parametrize("status", [404, 429, 500, 503])
-def test_a_moment_s_trouble_is_waited_out(service: Service, status: int) -> None:
+def test_transient_http_errors_are_retried_after_a_pause(service: Service, status: int) -> None:
     service.bodies["/opc/v2/x"] = "answer"
     service.failures = [status, status]
     pauses: list[float] = []
@@ -71,7 +71,7 @@ def test_the_attempts_are_bounded_and_the_last_problem_is_named(service: Service
     assert len(pauses) == 2
 
 
-def test_a_refusal_is_not_repeated(service: Service) -> None:
+def test_a_401_is_not_retried(service: Service) -> None:
     service.bodies["/opc/v2/x"] = "answer"
     service.failures = [401]
 
@@ -103,7 +103,7 @@ def gather(service: Service, instance: dict[str, Any]) -> dict[str, Any]:
     return _instance_metadata.gather(client(service), HOST)
 
 
-def test_the_fact_is_complete(service: Service) -> None:
+def test_the_gathered_fact_has_all_fields_of_the_instance_and_its_vnics(service: Service) -> None:
     assert gather(service, INSTANCE) == {
         "instance_id": "ocid1.instance.a",
         "tenancy_id": "ocid1.tenancy.a",
@@ -136,8 +136,8 @@ def test_the_fact_is_complete(service: Service) -> None:
     }
 
 
-def test_the_certificate_names_the_tenancy_where_the_instance_does_not(service: Service) -> None:
-    # The byte after the text begins the next part of the subject, and is a digit as well.
+def test_the_tenancy_is_read_from_the_certificate_if_the_instance_metadata_lacks_it(service: Service) -> None:
+    # The byte after the OCID starts the next part of the subject, but is also an ASCII digit.
     der = b"0\x82\x01\x02CN=x\x13\x22opc-tenant:ocid1.tenancy.oc1..aaaa\x31\x0b"
     service.bodies["/opc/v2/identity/cert.pem"] = PEM.format(base64.encodebytes(der).decode())
 
@@ -171,7 +171,7 @@ def test_a_vnic_without_ipv4_is_left_out(shape: dict[str, Any]) -> None:
 
 
 @pytest.mark.parametrize("form", ["absent", "null"])
-def test_each_missing_field_is_named_or_changes_nothing_that_a_failover_needs(form: str) -> None:
+def test_each_missing_metadata_field_is_either_reported_or_irrelevant_to_a_failover(form: str) -> None:
     def read(tap: Tap) -> dict[str, Any]:
         bodies = {"instance/": INSTANCE, "vnics/": [VNIC]}
         instance, vnics = (tap.watch(path, tap.edit(path, copy.deepcopy(body))) for path, body in bodies.items())
@@ -198,7 +198,7 @@ def interface(root: Path, name: str, mac: str | None, lower: str | None = None) 
         (directory / f"lower_{lower}").symlink_to(root / lower)
 
 
-def test_interfaces_are_found_by_mac_below_what_stands_on_them(tmp_path: Path) -> None:
+def test_a_mac_address_maps_to_the_physical_interface_and_not_to_a_bridge_on_it(tmp_path: Path) -> None:
     interface(tmp_path, "br0", "02:00:17:aa:bb:cc", lower="ens3")
     interface(tmp_path, "ens3", "02:00:17:AA:BB:CC")
     interface(tmp_path, "ens5", "02:00:17:aa:bb:dd")
@@ -208,7 +208,7 @@ def test_interfaces_are_found_by_mac_below_what_stands_on_them(tmp_path: Path) -
     assert _host.interfaces_by_mac(str(tmp_path)) == {"02:00:17:aa:bb:cc": "ens3", "02:00:17:aa:bb:dd": "ens5"}
 
 
-def test_an_interface_that_was_given_its_mac_address_is_told_from_one_that_was_made_with_it(tmp_path: Path) -> None:
+def test_only_interfaces_with_their_original_mac_address_count_as_permanent(tmp_path: Path) -> None:
     for name, assigned in {"ens3": "0", "ens5": "3"}.items():
         interface(tmp_path, name, "02:00:17:aa:bb:cc")
         (tmp_path / name / "addr_assign_type").write_text(f"{assigned}\n")
@@ -217,12 +217,12 @@ def test_an_interface_that_was_given_its_mac_address_is_told_from_one_that_was_m
 
 
 def vnic(host: _host.Host) -> dict[str, Any]:
-    """The fact of the one VNIC on a node that knows that much."""
+    """Return the fact of the only VNIC on the given host."""
     found: dict[str, Any] = _instance_metadata.facts(INSTANCE, [VNIC], "t", host)["vnics"][0]
     return found
 
 
-def test_a_vnic_without_an_interface_says_so() -> None:
+def test_a_vnic_without_an_interface_is_reported_as_unconfigured() -> None:
     found = vnic(HOST._replace(interfaces={}))
 
     assert (found["interface"], found["addressed"], found["owned"]) == (None, False, False)
@@ -230,14 +230,14 @@ def test_a_vnic_without_an_interface_says_so() -> None:
 
 
 @pytest.mark.parametrize("addresses", [{}, {"ens3": {"192.0.2.111", "10.0.0.4"}}, {"ens5": {"192.0.2.11"}}])
-def test_only_its_primary_address_on_its_interface_counts(addresses: dict[str, set[str]]) -> None:
+def test_a_vnic_is_addressed_only_if_its_own_interface_has_its_primary_address(addresses: dict[str, set[str]]) -> None:
     host = HOST._replace(addresses={name: frozenset(found) for name, found in addresses.items()})
 
     assert vnic(host)["addressed"] is False
 
 
 @pytest.mark.parametrize(("kind", "owned"), [("tables", True), ("shared", False)])
-def test_an_interface_with_a_table_is_owned_unless_the_table_is_only_for_its_vips(kind: str, owned: bool) -> None:
+def test_an_interface_with_a_routing_table_is_managed_by_cloudvip_unless_it_is_shared(kind: str, owned: bool) -> None:
     found = vnic(HOST._replace(**{kind: {MAC: 7004}}))
 
     assert (found["owned"], found["table"]) == (owned, 7004)
@@ -246,11 +246,11 @@ def test_an_interface_with_a_table_is_owned_unless_the_table_is_only_for_its_vip
 @pytest.mark.parametrize(
     ("text", "expected"), [('[{"dst":"198.51.100.1","gateway":"10.8.0.1","dev":"tun0","flags":[]}]', False), ("", True)]
 )
-def test_a_vpn_that_takes_the_default_route_shows(text: str, expected: bool) -> None:
+def test_way_out_is_false_if_a_vpn_has_taken_the_default_route(text: str, expected: bool) -> None:
     assert vnic(HOST._replace(default_route_interface=_host.default_route_interface(text)))["way_out"] is expected
 
 
-# From iproute2 6.1. Only the second is cloudvip's.
+# Output of iproute2 6.1. Only the second rule is cloudvip's.
 RULES = json.dumps(
     [
         {"priority": 0, "src": "all", "table": "local"},
@@ -263,13 +263,13 @@ RULES = json.dumps(
 )
 
 
-def test_an_interface_that_a_broken_off_run_has_not_cleared_is_known_by_its_rule() -> None:
+def test_an_interface_left_over_by_an_interrupted_run_is_recognised_by_its_routing_rule() -> None:
     rules = _host.tables_by_source(RULES)
     found = vnic(HOST._replace(rules=rules))
 
     assert rules == {"192.0.2.11": 7004}
     assert (found["owned"], found["table"]) == (True, 7004)
-    # What is configured counts.
+    # The table in the configuration takes precedence over that of the rule.
     assert vnic(HOST._replace(rules=rules, tables={MAC: 7001}))["table"] == 7001
 
 
@@ -292,7 +292,7 @@ def test_output_of_ip_that_is_not_understood_names_the_command(kind: str, read: 
         read(text)
 
 
-def test_the_tables_are_those_of_the_configuration(tmp_path: Path) -> None:
+def test_the_routing_tables_of_interfaces_are_read_from_the_agents_configuration(tmp_path: Path) -> None:
     file = tmp_path / "config.json"
     assert _host.read_config(str(file)).tables == {}
 
@@ -303,7 +303,7 @@ def test_the_tables_are_those_of_the_configuration(tmp_path: Path) -> None:
     assert _host.read_config(str(file)).tables == {MAC: 7001}
 
 
-def test_the_vips_are_those_of_all_groups(tmp_path: Path) -> None:
+def test_the_vips_of_all_groups_are_read_from_the_agents_configuration(tmp_path: Path) -> None:
     file = tmp_path / "config.json"
     vips = {"main": "192.0.2.50", "other": "2001:db8::50"}
     file.write_text(json.dumps({"groups": {g: {"vips": [{"mac": MAC, "address": a}]} for g, a in vips.items()}}))
@@ -312,7 +312,7 @@ def test_the_vips_are_those_of_all_groups(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize("text", ["", "[]", '{"interfaces": [{}]}'])
-def test_a_configuration_that_cannot_be_read_is_not_taken_for_none(tmp_path: Path, text: str) -> None:
+def test_a_malformed_agent_configuration_is_an_error_and_not_treated_as_absent(tmp_path: Path, text: str) -> None:
     file = tmp_path / "config.json"
     file.write_text(text)
 
@@ -320,12 +320,12 @@ def test_a_configuration_that_cannot_be_read_is_not_taken_for_none(tmp_path: Pat
         _host.read_config(str(file))
 
 
-def test_a_configuration_that_may_not_be_read_is_not_taken_for_none(tmp_path: Path) -> None:
+def test_an_unreadable_agent_configuration_is_an_error_and_not_treated_as_absent(tmp_path: Path) -> None:
     with pytest.raises(_host.NodeError, match="expected to be able to read it, which needs root"):
         _host.read_config(str(tmp_path))
 
 
-# From NetworkManager 1.42: made for an interface that nobody has written a profile for, and for one that it watches.
+# Profiles that NetworkManager 1.42 generates: for an interface without one, and for one that is configured externally.
 WIRED = """\
 [connection]
 id=Wired connection 2
@@ -351,13 +351,15 @@ WATCHED = WIRED.replace("Wired connection 2", "ens5") + "volatile=true\nexternal
         ("netplan-ens5", WIRED.replace("nm-generated=true", ""), "netplan-ens5", set()),
     ],
 )
-def test_a_profile_that_nobody_wrote(tmp_path: Path, name: str, text: str, active: str, expected: set[str]) -> None:
+def test_only_an_active_default_profile_generated_by_networkmanager_counts_as_automatic(
+    tmp_path: Path, name: str, text: str, active: str, expected: set[str]
+) -> None:
     (tmp_path / f"{name}.nmconnection").write_text(text)
 
     assert _host.automatic_profiles(lambda _: f"{active}\n", str(tmp_path)) == expected
 
 
-def test_an_interface_that_only_networkmanager_wanted_is_nobodys_until_it_serves_a_vip() -> None:
+def test_an_interface_with_only_an_automatic_profile_counts_as_unaddressed_unless_it_serves_a_vip() -> None:
     host = HOST._replace(auto_profile_interfaces=frozenset({"ens3"}), default_route_interface="ens5")
 
     assert vnic(host)["addressed"] is False
@@ -368,7 +370,7 @@ def test_the_interface_of_the_default_route_stays_with_networkmanager_whatever_i
     assert vnic(HOST._replace(auto_profile_interfaces=frozenset({"ens3"})))["addressed"] is True
 
 
-# From systemd 247, which fills the names up with blanks, and 257, which lists drop-ins.
+# Output of systemd 247, which pads the names with spaces, and of systemd 257, which lists drop-ins.
 LINKS_247 = """\
 * 1: lo                        \x20
                      Link File: n/a
@@ -403,14 +405,14 @@ LINKS_257 = """\
 
 
 @pytest.mark.parametrize("text", [LINKS_247, LINKS_257], ids=["systemd 247", "systemd 257"])
-def test_the_files_by_which_systemd_networkd_configures_interfaces(text: str) -> None:
+def test_the_network_file_of_each_interface_is_parsed_from_networkctl(text: str) -> None:
     assert _host.network_files_by_interface(text) == {"ens3": FILE}
 
 
 @pytest.mark.parametrize(
     ("networkd", "managers", "files"), [("active", ["systemd-networkd"], {"ens3": FILE}), ("inactive", [], {})]
 )
-def test_the_network_managers_are_those_that_run(
+def test_only_active_network_managers_are_listed_and_queried(
     tmp_path: Path, monkeypatch, networkd: str, managers: list[str], files: dict[str, str]
 ) -> None:
     monkeypatch.setattr(f"{_host.__package__}._persistence.read", lambda *_: HOST.persistence)
@@ -422,7 +424,7 @@ def test_the_network_managers_are_those_that_run(
         "systemctl is-active systemd-networkd.service": f"{networkd}\n",
     }
     if managers:
-        # Where systemd-networkd does not run, there may be no such program.
+        # networkctl may not be installed where systemd-networkd is inactive.
         said["networkctl --no-pager --all status"] = LINKS_257
 
     host = _host.read_host(lambda argv: said[" ".join(argv)], str(tmp_path / "none"))
@@ -433,7 +435,7 @@ def test_the_network_managers_are_those_that_run(
     assert host.rules == {"192.0.2.11": 7004}
 
 
-def test_the_health_checks_in_effect(tmp_path: Path) -> None:
+def test_the_installed_health_checks_are_read_and_a_missing_or_broken_file_means_none(tmp_path: Path) -> None:
     file = tmp_path / "checks.json"
     assert _host.health_checks(str(file)) == {}
 
@@ -445,7 +447,7 @@ def test_the_health_checks_in_effect(tmp_path: Path) -> None:
 @pytest.mark.parametrize(
     ("instance", "vnics"), [(None, [VNIC]), (INSTANCE, None), (INSTANCE, [{**VNIC, "macAddr": 1}])]
 )
-def test_an_answer_of_another_form_is_an_error(service: Service, instance: Any, vnics: Any) -> None:
+def test_metadata_with_an_unexpected_structure_is_an_error(service: Service, instance: Any, vnics: Any) -> None:
     service.bodies = {"/opc/v2/instance/": json.dumps(instance), "/opc/v2/vnics/": json.dumps(vnics)}
 
     with pytest.raises(_instance_metadata.MetadataError, match="the answer is not understood"):
@@ -453,9 +455,7 @@ def test_an_answer_of_another_form_is_an_error(service: Service, instance: Any, 
 
 
 @pytest.mark.parametrize("length", [100, 10**18, 10**20])
-def test_an_answer_that_breaks_off_is_asked_for_again(
-    service: Service, monkeypatch: pytest.MonkeyPatch, length: int
-) -> None:
+def test_a_truncated_response_is_retried(service: Service, monkeypatch: pytest.MonkeyPatch, length: int) -> None:
     service.bodies["/opc/v2/x"] = "answer"
     monkeypatch.setattr(BaseHTTPRequestHandler, "version_string", lambda _: f"lab\r\nContent-Length: {length}")
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a node in a plain network says of its interfaces."""
+"""The interface facts of a node in a network without a cloud."""
 
 from __future__ import annotations
 
@@ -57,7 +57,7 @@ def test_a_vip_is_not_taken_for_the_address_of_the_node() -> None:
     assert gather(served)["vnics"][0]["private_ip"] == "10.0.0.11"
 
 
-def test_all_subnets_of_an_interface_count_but_not_in_a_cloud() -> None:
+def test_additional_subnets_of_an_interface_are_reported_except_in_a_cloud() -> None:
     further = address("10.0.9.11", 24), address("2001:db8:9::11", 64), address("2001:db8:9::abc", 64, temporary=True)
     links = (
         {**ETH0, "addr_info": [*ETH0["addr_info"], *further]},
@@ -71,23 +71,23 @@ def test_all_subnets_of_an_interface_count_but_not_in_a_cloud() -> None:
     assert gather(*links, has_ports=True) == gather(ETH0)
 
 
-def test_a_server_without_a_subnet_has_the_address_that_is_no_vip() -> None:
+def test_a_node_with_only_host_addresses_uses_the_one_that_is_not_a_vip() -> None:
     own = link("eth0", "02:aa:00:00:00:01", address("10.0.0.50", 32), address("10.0.0.11", 32))
     overlay = link("flannel.1", "02:aa:00:00:00:07", address("10.42.0.0", 32))
 
     assert [port["subnet_cidr"] for port in gather(overlay, own)["vnics"]] == ["10.0.0.11/32"]
 
 
-def test_a_node_without_a_router_can_serve_its_own_network() -> None:
+def test_a_node_without_a_default_route_is_accepted_and_has_no_router() -> None:
     assert gather(ETH0, routes=[])["vnics"][0]["virtual_router_ip"] is None
 
 
-def test_a_node_without_an_address_is_told_so() -> None:
+def test_a_node_without_an_ipv4_address_is_an_error() -> None:
     with pytest.raises(_host.NodeError, match="no interface has an IPv4 address"):
         gather(link("eth0", "02:aa:00:00:00:01"))
 
 
-def test_an_address_is_asked_for_where_its_subnet_is() -> None:
+def test_an_address_is_probed_on_the_interface_of_its_subnet() -> None:
     def run(_argv: Sequence[str]) -> str:
         return json.dumps([LOOPBACK, ETH0, ETH1])
 
@@ -97,13 +97,13 @@ def test_an_address_is_asked_for_where_its_subnet_is() -> None:
     ]
 
 
-def test_a_routed_address_is_asked_for_on_its_interface() -> None:
+def test_a_routed_address_is_probed_on_its_configured_interface() -> None:
     found = _l2.probe_targets(["192.0.2.1"], lambda _: json.dumps([ETH0, ETH1]), {"192.0.2.1": "eth1"})
 
     assert found == [("eth1", "02:aa:00:00:00:02", "192.0.2.1", "0.0.0.0")]
 
 
-def test_output_of_another_form_is_an_error() -> None:
+def test_malformed_output_of_ip_is_an_error() -> None:
     with pytest.raises(_host.NodeError, match="the output of ip is not understood"):
         gather(link("eth0", "02:aa:00:00:00:01", address("10.0.0", 24)))
 
@@ -120,5 +120,5 @@ def test_output_of_another_form_is_an_error() -> None:
     ],
     ids=["lo", "dummy", "same subnet", "tunnel", "our VIP", "another subnet"],
 )
-def test_it_tells_whether_an_interface_may_have_to_answer_arp_for_another(other, answers):
+def test_the_fact_says_whether_an_interface_may_have_to_answer_arp_for_other_interfaces(other, answers):
     assert gather(ETH0, other)["vnics"][0].get("answers_for_others", False) is answers

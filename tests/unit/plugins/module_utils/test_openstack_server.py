@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Which OpenStack server a node is, from whatever source the node has."""
+"""Identifying a node's OpenStack server by the metadata service, the config drive or the firmware."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ NOBODY = "http://127.0.0.1:1/openstack/latest"
 
 @pytest.fixture
 def dmi(tmp_path: Path) -> Path:
-    """What the firmware of a machine says that Nova has made."""
+    """The DMI data of a virtual machine created by Nova."""
     folder = tmp_path / "dmi"
     folder.mkdir()
     (folder / "product_name").write_text("OpenStack Nova\n")
@@ -41,14 +41,16 @@ def identify(url: str, drive: Path | None = None, dmi: Path | None = None) -> Se
     return _openstack_server.identify(metadata, run, [str(drive)] if drive else [], str(dmi))
 
 
-def test_the_metadata_service_is_believed_first(service: Service, dmi: Path) -> None:
+def test_the_metadata_service_takes_precedence_over_the_firmware(service: Service, dmi: Path) -> None:
     service.bodies["/openstack/latest/meta_data.json"] = DESCRIPTION
 
     assert identify(f"{service.origin}/openstack/latest", dmi=dmi) == (UUID, PROJECT, ())
 
 
 @pytest.mark.parametrize("body", [None, "", "<html>", "[]", "{}", '{"uuid": "i-1"}'])
-def test_a_service_that_does_not_know_the_server_is_passed_over(service: Service, dmi: Path, body: str | None) -> None:
+def test_the_firmware_is_used_if_the_metadata_service_returns_no_valid_uuid(
+    service: Service, dmi: Path, body: str | None
+) -> None:
     if body is not None:
         service.bodies["/openstack/latest/meta_data.json"] = body
 
@@ -57,7 +59,7 @@ def test_a_service_that_does_not_know_the_server_is_passed_over(service: Service
 
 @pytest.fixture
 def drive(tmp_path: Path) -> Path:
-    """An image of a config drive, which mount takes like a device."""
+    """An image file of a config drive, which can be mounted like a device."""
     folder = tmp_path / "drive/openstack/latest"
     folder.mkdir(parents=True)
     (folder / "meta_data.json").write_text(DESCRIPTION)
@@ -66,14 +68,14 @@ def drive(tmp_path: Path) -> Path:
     return image
 
 
-def test_a_config_drive_without_a_server_is_passed_over(tmp_path: Path, dmi: Path) -> None:
+def test_the_firmware_is_used_if_the_config_drive_is_empty(tmp_path: Path, dmi: Path) -> None:
     empty = tmp_path / "config-2"
     empty.write_bytes(bytes(4096))
 
     assert identify(NOBODY, empty, dmi) == (OTHER, "", ())
 
 
-def test_the_firmware_of_another_machine_does_not_count(dmi: Path) -> None:
+def test_the_firmware_uuid_is_ignored_unless_the_machine_was_created_by_nova(dmi: Path) -> None:
     """A bare-metal server or a container has the UUID of its hardware, which OpenStack does not know."""
     (dmi / "product_name").write_text("PowerEdge R650\n")
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Where our rules go between those of others, and what is found out about a node. Packets prove the rest."""
+"""The position of our rules among existing iptables and nftables rules, and the detection of a node's firewall."""
 
 from __future__ import annotations
 
@@ -31,7 +31,9 @@ def table(*lines: str) -> str:
         (["-A guard -s 203.0.113.7/32 -j DROP", "-A INPUT -i ens3 -j guard", "-A INPUT -j REJECT"], 2),
     ],
 )
-def test_peers_come_before_the_first_rule_that_refuses_anything(lines: list[str], place: int) -> None:
+def test_peer_rules_are_inserted_before_the_first_rule_that_drops_or_rejects_anything(
+    lines: list[str], place: int
+) -> None:
     edit = rules.edit_iptables(table(*lines), OURS)
 
     assert edit.text == table(*lines[:place], f"-A INPUT {OURS['INPUT'][0]}", *lines[place:])
@@ -41,7 +43,7 @@ def test_peers_come_before_the_first_rule_that_refuses_anything(lines: list[str]
     assert rules.edit_iptables(edit.text, {"INPUT": []}).text == table(*lines)
 
 
-def test_what_everybody_may_comes_before_the_first_rule_that_refuses_everything() -> None:
+def test_the_forward_rule_is_inserted_before_the_first_unconditional_drop_or_reject() -> None:
     lines = [
         "-A FORWARD -d 198.51.100.0/24 -j DROP",
         "-A guard -j DROP",
@@ -67,7 +69,7 @@ def test_a_table_that_is_not_loaded_gets_no_rules(text: str) -> None:
         "-s 192.0.2.12/32 -m comment --comment cloudvip -p vrrp -j ACCEPT",
     ],
 )
-def test_releases_that_spell_our_rules_in_other_ways_are_understood(found: str) -> None:
+def test_our_rules_are_recognised_in_the_spellings_of_other_iptables_versions(found: str) -> None:
     text = table(f"-A INPUT {found}", "-A INPUT -j DROP")
 
     assert rules.edit_iptables(text, OURS).commands == []
@@ -131,20 +133,20 @@ NFTABLES = "Id=nftables.service\nActiveState={}\nUnitFileState={}\nExecStart={{ 
         ([NFTABLES.format("inactive", "disabled")], "none"),
     ],
 )
-def test_what_loads_the_rules_is_found_by_its_service(output: list[str], provider: str) -> None:
+def test_the_firewall_provider_is_detected_from_the_states_of_its_services(output: list[str], provider: str) -> None:
     known = rules.units("\n".join(output))
 
     assert rules.detect(known, rules.saved_rule_files(known)) == provider
 
 
-def test_a_service_without_its_file_loads_nothing() -> None:
+def test_netfilter_persistent_without_a_rules_file_does_not_count_as_a_firewall() -> None:
     known = rules.units(PERSISTENT.format("active"))
 
     assert rules.saved_rule_files(known) == [(4, "/etc/iptables/rules.v4"), (6, "/etc/iptables/rules.v6")]
     assert rules.detect(known, []) == "none"
 
 
-def test_the_file_that_nftables_loads_is_the_service_s() -> None:
+def test_the_nftables_configuration_file_is_taken_from_the_units_exec_start() -> None:
     assert rules.configuration(rules.units(NFTABLES.format("active", "enabled"))) == "/etc/x.conf"
     assert rules.configuration({}) is None
 
@@ -210,7 +212,9 @@ STATE, DROP = {"ct": {"key": "state"}}, {"drop": None}
         ([{"vmap": {"key": STATE, "data": {"set": [["invalid", DROP]]}}}], "add"),
     ],
 )
-def test_a_port_of_a_vip_ends_a_chain_of_nftables_unless_a_rule_closes_it(expressions: list[object], verb: str) -> None:
+def test_a_vip_port_is_appended_to_an_nftables_chain_unless_an_existing_rule_would_block_it(
+    expressions: list[object], verb: str
+) -> None:
     where = {"family": "inet", "table": "t"}
     chain = {"chain": {**where, "name": "i", "type": "filter", "hook": "input"}}
 

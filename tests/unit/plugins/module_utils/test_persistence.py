@@ -43,7 +43,7 @@ PERSISTENT = {
 
 
 @pytest.mark.parametrize("case", [*TRANSIENT, *PERSISTENT])
-def test_an_address_from_after_the_boot_is_transient_unless_a_manager_has_it(read, case):
+def test_an_address_added_after_boot_is_transient_unless_a_network_manager_would_restore_it(read, case):
     assert read({**TRANSIENT, **PERSISTENT}[case]).transient == ({OWN} if case in TRANSIENT else set())
 
 

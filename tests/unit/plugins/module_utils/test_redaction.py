@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Free text loses its secrets, and keeps what explains a failure."""
+"""Redaction masks secrets in free text, and keeps the details that explain a failure."""
 
 import json
 
@@ -38,7 +38,7 @@ def test_the_usual_forms_of_secrets_are_masked(text):
     assert "CANARY" not in redact(text)
 
 
-def test_an_ordinary_message_stays():
+def test_an_ordinary_message_is_not_redacted():
     text = "KeyError: 'PrivateIpAddress' (in plugins/module_utils/_oci/token.py:73, _token) at https://example.com"
 
     assert redact(text, ["", " ", "Key"]) == text
@@ -57,7 +57,7 @@ def test_an_ordinary_message_stays():
         "ansible_ssh_private_key_file: /root/key",
     ],
 )
-def test_the_words_of_a_diagnosis_stay(text):
+def test_diagnostic_text_that_mentions_tokens_passwords_or_urls_is_not_redacted(text):
     assert redact(text) == text
 
 
@@ -101,7 +101,7 @@ def test_the_secrets_of_services_and_of_unusual_hooks_are_found():
     assert redact("for-option for-service eo1a2b3c4d5e6f mytopic for-vault", secret_values(variables)) == "… … … … …"
 
 
-def test_the_ordinary_words_beside_a_secret_are_none():
+def test_ordinary_values_next_to_a_secret_in_the_inventory_are_not_redacted():
     variables = {
         "cloudvip_fence_device": {"options": {"ip": "10.0.0.9", "plug": "n1", "lanplus": 1, "password": "x9y8"}},
         "cloudvip_notify": [

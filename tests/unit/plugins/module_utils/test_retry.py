@@ -11,7 +11,7 @@ from ansible_collections.cloudvip.ha.plugins.module_utils._retry import RetryPol
 
 
 class Time:
-    """A clock that only sleeping moves on."""
+    """A fake clock that advances only during `sleep`."""
 
     def __init__(self) -> None:
         self.now = 1000.0
@@ -39,7 +39,7 @@ def test_pauses_double_up_to_half_a_minute() -> None:
     assert time.sleeps == [1, 2, 4, 8, 16, 30, 30]
 
 
-def test_half_of_a_pause_is_jitter() -> None:
+def test_jitter_shortens_a_pause_by_at_most_half() -> None:
     time, call = Time(), Mock(side_effect=[BUSY, BUSY, "done"])
 
     patience(time, chance=0.0).call(call, lambda _error: True)

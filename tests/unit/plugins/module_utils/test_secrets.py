@@ -106,7 +106,7 @@ WRONG: list[dict[str, Any]] = [
 
 
 @pytest.mark.parametrize("inputs", WRONG, ids=json.dumps)
-def test_wrong_input_is_refused_without_its_secret(inputs: dict[str, Any]) -> None:
+def test_the_error_for_invalid_input_does_not_show_its_secret(inputs: dict[str, Any]) -> None:
     problems = vip_problems(VIPS, cluster="web", nodes=["a", "b"], **inputs)
 
     assert problems
@@ -122,7 +122,9 @@ def test_wrong_input_is_refused_without_its_secret(inputs: dict[str, Any]) -> No
     ],
     ids=json.dumps,
 )
-def test_nodes_that_differ_are_refused_without_the_secret(variable: str, value: object) -> None:
+def test_the_error_for_a_variable_that_differs_between_nodes_does_not_show_its_secret(
+    variable: str, value: object
+) -> None:
     for other in (None, json.loads(json.dumps(value).replace(MARK, f"{MARK}2"))):
         for nodes in (["a", "b"], ["b", "a"]):
             problems = _clusters.differences(nodes, {"a": {variable: value}, "b": {variable: other}}, [variable])
@@ -153,7 +155,7 @@ def test_a_refusal_still_says_which_hook_is_meant() -> None:
         ("oci_cli", "oci_cli_index_url"),
     ],
 )
-def test_the_input_of_a_role_is_validated_without_its_secret(role: str, name: str) -> None:
+def test_the_validation_of_a_role_input_does_not_show_its_secret(role: str, name: str) -> None:
     specs = yaml.safe_load((ROOT / "roles" / role / "meta/argument_specs.yml").read_text())["argument_specs"]
     option = next(entry["options"][name] for entry in specs.values() if name in entry.get("options", {}))
     for value in (MARK, LOGIN, [MARK], {"x": MARK}, [{"x": MARK}], f'{{"x": "{MARK}"'):
@@ -164,7 +166,7 @@ def test_the_input_of_a_role_is_validated_without_its_secret(role: str, name: st
 
 
 @pytest.mark.parametrize("text", [f"cloudvip_notify:\n  - url:\n\t{HOOK}\n", f"pacemaker_pcs_password:\n\t{MARK}\n"])
-def test_a_file_that_is_no_yaml_is_refused_without_its_secret(tmp_path: Path, text: str) -> None:
+def test_the_error_for_an_invalid_yaml_file_does_not_show_its_secret(tmp_path: Path, text: str) -> None:
     (tmp_path / "hosts.yml").write_text(text)
 
     (problem,) = _inventory.problems([str(tmp_path / "hosts.yml")], {})

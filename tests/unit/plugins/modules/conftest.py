@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""To run a module's main() as Ansible does: arguments in, JSON and an exit out."""
+"""Fixtures that run a module's main() as Ansible does, and return its JSON result."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ Run = Callable[..., dict[str, Any]]
 
 @pytest.fixture
 def run(capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch) -> Run:
-    """Run `main(*injected)` with options, and return what it answered; `check` for check mode."""
+    """A function that runs `main(*injected)` with module options and returns the result. `check` sets check mode."""
 
     def run(main: Callable[..., None], *injected: Any, check: bool = False, **options: Any) -> dict[str, Any]:
         arguments = {**options, "_ansible_check_mode": check, "_ansible_diff": True}
@@ -33,7 +33,7 @@ def run(capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch) -> 
 
 @pytest.fixture
 def warnings(monkeypatch: pytest.MonkeyPatch) -> list[str]:
-    """The warnings of modules. Whether a result has them depends on whether the process has loaded the controller."""
+    """The modules' warnings, captured here because results lack them once Ansible's controller code is imported."""
     texts: list[str] = []
     monkeypatch.setattr(AnsibleModule, "warn", lambda _module, text: texts.append(text))
     return texts

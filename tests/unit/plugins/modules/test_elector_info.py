@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Each node has to ask an elector of its own."""
+"""The module elector_info accepts only an elector that runs on the node itself."""
 
 from __future__ import annotations
 
@@ -39,7 +39,7 @@ def test_every_way_to_name_the_node_itself_is_accepted(run: Run, host: str) -> N
 
 
 @pytest.mark.parametrize("host", ["10.0.0.12", "n2", "all", "2001:db8::12", "unknown"])
-def test_any_other_host_is_refused_with_the_way_on(run: Run, host: str) -> None:
+def test_any_other_host_is_refused_with_an_example_of_a_local_url(run: Run, host: str) -> None:
     answer = run(elector_info.main, check=True, host=host)
 
     assert answer["failed"]
@@ -47,7 +47,7 @@ def test_any_other_host_is_refused_with_the_way_on(run: Run, host: str) -> None:
     assert "http://127.0.0.1:8008/primary" in answer["msg"]
 
 
-def test_the_message_about_a_wrong_url_names_the_one_for_a_standby_cluster() -> None:
+def test_the_error_for_an_invalid_elector_url_mentions_the_leader_endpoint() -> None:
     vips = [{"name": "db", "address": "10.0.0.50/24"}]
 
     (problem,) = vip_problems(vips, cluster="db", nodes=["n1", "n2"], engine="external", elector="patroni")

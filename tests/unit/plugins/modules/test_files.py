@@ -32,7 +32,7 @@ def run(path: Path, files: dict[str, str], *, check: bool = False, mode: str = "
 
 
 def run_module(options: dict[str, Any], *, check: bool = False) -> dict[str, Any]:
-    # What the module leaves to the umask would be closed.
+    # A strict umask exposes any file mode that the module does not set explicitly.
     umask = os.umask(0o077)
     try:
         return running.run_module("files", options, check)
@@ -58,7 +58,7 @@ def content(path: Path) -> dict[str, str]:
 
 
 def test_the_journal_gets_the_paths_and_not_the_contents(tmp_path: Path) -> None:
-    # In place of systemd's library.
+    # A fake of systemd's Python library.
     (tmp_path / "systemd").mkdir()
     journal = f"def sendv(): pass\ndef send(**entry): print(entry, file=open({str(tmp_path / 'journal')!r}, 'a'))\n"
     (tmp_path / "systemd/journal.py").write_text(journal)
@@ -75,7 +75,7 @@ def test_the_journal_gets_the_paths_and_not_the_contents(tmp_path: Path) -> None
     assert "Welcome" not in logged
 
 
-def test_a_directory_comes_to_hold_exactly_the_files(tmp_path: Path) -> None:
+def test_an_exact_directory_is_created_with_the_listed_files_and_modes(tmp_path: Path) -> None:
     target = tmp_path / "new" / "tree"
 
     first, second = run(target, FILES), run(target, FILES)
@@ -86,7 +86,7 @@ def test_a_directory_comes_to_hold_exactly_the_files(tmp_path: Path) -> None:
     assert stat.S_IMODE((target / "sub").stat().st_mode) == 0o755
 
 
-def test_what_is_not_listed_goes_and_compiled_files_stay(tmp_path: Path) -> None:
+def test_unlisted_files_are_removed_from_an_exact_directory_except_compiled_ones(tmp_path: Path) -> None:
     run(tmp_path, FILES)
     (tmp_path / "__pycache__").mkdir()
     (tmp_path / "__pycache__" / "a.pyc").write_text("compiled")
@@ -98,7 +98,7 @@ def test_what_is_not_listed_goes_and_compiled_files_stay(tmp_path: Path) -> None
     assert not (tmp_path / "sub").exists()
 
 
-def test_files_that_are_not_to_be_there_go_and_nothing_else_does(tmp_path: Path) -> None:
+def test_files_listed_as_absent_are_removed_and_other_files_are_kept(tmp_path: Path) -> None:
     gone, other = tmp_path / "conf.d" / "90-ours.conf", tmp_path / "other.conf"
     gone.parent.mkdir()
     gone.write_text("ours\n")
@@ -116,14 +116,14 @@ def test_files_that_are_not_to_be_there_go_and_nothing_else_does(tmp_path: Path)
     assert gone.parent.is_dir()
 
 
-def test_directories_that_become_empty_go_with_their_last_file_below_the_top(
+def test_removing_the_last_file_removes_its_empty_parents_below_the_top_directory(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     parents: Any = type(tmp_path.parents)
     item = parents.__getitem__
 
     def before_3_10(self: Any, index: Any) -> Any:
-        """Until then the parents of a path could not be sliced."""
+        """Imitate Python before 3.10, where `Path.parents` cannot be sliced."""
         if isinstance(index, slice):
             raise TypeError("'<' not supported between instances of 'slice' and 'int'")
         return item(self, index)
@@ -159,21 +159,21 @@ def test_check_mode_on_a_bare_node_writes_and_packs_nothing(tmp_path: Path) -> N
 
 
 @pytest.mark.parametrize("path", ["etc/passwd", "/a/../../x"])
-def test_a_path_is_absolute_and_plain(path: str) -> None:
+def test_a_relative_path_or_one_with_dot_dot_is_refused(path: str) -> None:
     result = run_module({"files": [{"path": path, "content": "x"}]})
 
     assert result["failed"] is True
     assert path in result["msg"]
 
 
-def test_a_mode_is_octal(tmp_path: Path) -> None:
+def test_a_mode_that_is_not_octal_is_refused(tmp_path: Path) -> None:
     result = run(tmp_path, FILES, mode="rwx")
 
     assert result["failed"] is True
     assert "'rwx'" in result["msg"]
 
 
-def test_files_outside_the_exact_directories_have_neighbours_and_modes_of_their_own(tmp_path: Path) -> None:
+def test_a_file_outside_the_exact_directories_gets_its_mode_and_leaves_other_files_alone(tmp_path: Path) -> None:
     (tmp_path / "neighbour").write_text("stays")
     entry = {"path": str(tmp_path / "bin" / "command"), "content": "#!/bin/sh\n", "mode": "0755"}
 
@@ -184,7 +184,7 @@ def test_files_outside_the_exact_directories_have_neighbours_and_modes_of_their_
     assert content(tmp_path) == {"neighbour": "stays", "bin/command": "#!/bin/sh\n"}
 
 
-def test_a_directory_that_cannot_be_made_is_named(tmp_path: Path) -> None:
+def test_the_error_names_a_directory_that_cannot_be_created(tmp_path: Path) -> None:
     (tmp_path / "file").write_text("x")
 
     result = run(tmp_path / "file" / "tree", FILES)
@@ -222,7 +222,9 @@ def test_a_write_that_fails_leaves_no_copy(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize(("old", "new"), [("0600", "0600"), ("0640", "0644"), ("0644", "0600")])
-def test_a_file_that_others_may_not_read_is_never_shown(tmp_path: Path, old: str, new: str) -> None:
+def test_the_diff_never_shows_the_content_of_a_file_that_is_not_world_readable(
+    tmp_path: Path, old: str, new: str
+) -> None:
     run(tmp_path, {"a": "canary 1"}, mode=old)
 
     results = [
@@ -240,20 +242,20 @@ SOURCES = {"pkg/__init__.py": "", "pkg/main.py": '"""Docs."""\n\n\ndef answer():
 
 
 def program(path: Path, sources: dict[str, str], *, check: bool = False, python: str = sys.executable) -> Any:
-    """Make an archive hold a program, and nothing else stand beside it."""
+    """Pack the sources into `pkg.zip` as the only file of the directory."""
     entry = {"path": str(path / "pkg.zip"), "sources": sources, "python": python}
     return run_module({"files": [], "programs": [entry], "exact": [str(path)]}, check=check)
 
 
 def answer(path: Path, *parts: str, python: str = sys.executable) -> str:
-    """What the program says when it is found in those parts of its archive."""
+    """Import the program from these directories of its archive, and return its output."""
     script = f"import sys; sys.path[:0] = {[f'{path}/pkg.zip/{part}' for part in parts]}; import pkg.main as m; "
     script += "print(m.answer(), m.__file__)"
     done = subprocess.run([python, "-IS", "-c", script], capture_output=True, text=True, timeout=60, check=True)
     return done.stdout.strip()
 
 
-def test_a_program_becomes_one_file_that_runs_without_compiling(tmp_path: Path) -> None:
+def test_a_program_is_packed_into_one_zip_archive_with_precompiled_bytecode(tmp_path: Path) -> None:
     first, second = program(tmp_path, SOURCES), program(tmp_path, SOURCES)
 
     assert (first["changed"], second["changed"]) == (True, False)
@@ -307,13 +309,15 @@ def test_a_broken_archive_is_replaced(tmp_path: Path) -> None:
 
 
 def interpreter(path: Path, script: str) -> files.Program:
-    """A program without sources, and a shell script for its interpreter."""
+    """Return a program without sources whose interpreter is the given shell script."""
     path.write_text(f"#!/bin/sh\n{script}\n")
     path.chmod(0o755)
     return files.Program({}, str(path))
 
 
-def test_an_interpreter_that_hangs_is_named(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_an_interpreter_that_hangs_times_out_and_is_named_in_the_error(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     monkeypatch.setattr(_program, "_TIMEOUT", 0.2)
     hanging = interpreter(tmp_path / "python", "exec sleep 30")
 
@@ -323,7 +327,7 @@ def test_an_interpreter_that_hangs_is_named(tmp_path: Path, monkeypatch: pytest.
     assert raised.value.filename == hanging.python
 
 
-def test_an_interpreter_speaks_no_language_but_keeps_its_environment(
+def test_the_interpreter_runs_in_the_c_locale_and_keeps_the_rest_of_the_environment(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setenv("LC_ALL", "de_DE.UTF-8")

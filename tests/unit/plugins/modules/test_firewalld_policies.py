@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Whether firewalld may be reloaded, and which interfaces leave their zone."""
+"""When firewalld may be reloaded, and which interfaces are removed from their zone."""
 
 import pytest
 from ansible_collections.cloudvip.ha.plugins.modules.firewalld_policies import Firewalld
@@ -8,7 +8,7 @@ THEIRS = "theirs (active)\n  ports: {}\n"
 
 
 class Module:
-    """Its firewalld still names our policy among the saved ones, and has forgotten it when asked for its settings."""
+    """A fake module whose firewalld lists our policy as permanent, but fails when asked for its settings."""
 
     def __init__(self, saved_port):
         self.answers = {
@@ -32,7 +32,7 @@ class Module:
 
 
 @pytest.mark.parametrize(("saved_port", "may_reload"), [("80/tcp", True), ("443/tcp", False)])
-def test_only_the_policies_of_others_decide(saved_port, may_reload):
+def test_only_unsaved_changes_in_foreign_policies_prevent_a_reload(saved_port, may_reload):
     assert Firewalld(Module(saved_port)).runtime_is_permanent(["cloudvip-forward"]) is may_reload
 
 
@@ -41,7 +41,9 @@ def test_only_the_policies_of_others_decide(saved_port, may_reload):
     ("program", "foreign"),
     [("", ""), ("iptables-save", "-A DOCKER-USER -j DROP"), ("ip6tables-save", "-A Bare -j DROP")],
 )
-def test_beside_oracles_passthroughs_only_the_rules_of_others_are_lost(version, program, foreign):
+def test_a_reload_loses_only_iptables_rules_that_are_not_permanent_direct_rules_or_passthroughs(
+    version, program, foreign
+):
     module = Module("80/tcp")
     answers = module.answers
     answers.update({"--version": version, "iptables-save": "-A INPUT -j LOG\n-A OUTPUT -j Bare\n-A Bare -j DROP\n"})
@@ -56,7 +58,7 @@ def test_beside_oracles_passthroughs_only_the_rules_of_others_are_lost(version, 
 
 
 class Bus:
-    """A firewalld whose default zone has `gone` only permanently, and `automatic` only at runtime."""
+    """A fake firewalld whose default zone has the interface `gone` only permanently and `automatic` only at runtime."""
 
     def __init__(self, check_mode):
         self.check_mode, self.removed = check_mode, []
@@ -75,7 +77,7 @@ class Bus:
 
 
 @pytest.mark.parametrize("check_mode", [False, True])
-def test_a_former_interface_leaves_only_the_default_zone_and_only_if_it_was_saved_there(check_mode):
+def test_a_retired_interface_is_removed_only_from_the_default_zone_and_only_if_it_is_permanent_there(check_mode):
     bus = Bus(check_mode)
 
     changes = Firewalld(bus).unbind(["pod", "gone", "automatic", "moved"])

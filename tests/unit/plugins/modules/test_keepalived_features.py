@@ -14,7 +14,7 @@ from ansible_collections.cloudvip.ha.plugins.modules import keepalived_features
 from tests.unit.plugins.modules.conftest import Run
 
 KEYWORDS = ["down_timer_adverts", "timer_expired_backup"]
-# Knows the keywords that it is made with; what it says is what the releases say.
+# A fake keepalived that knows only the keywords in `known`, and prints the messages of real releases.
 KEEPALIVED = """#!{python}
 import sys
 if sys.argv[1] == "--version":
@@ -32,7 +32,7 @@ sys.exit({status})
 
 @pytest.fixture
 def path(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
-    """The PATH, on which there is no keepalived but one that a test puts here."""
+    """The only directory on the PATH, so that the module finds only a keepalived that a test installs there."""
     monkeypatch.setenv("PATH", str(tmp_path))
     monkeypatch.setattr(AnsibleModule, "get_bin_path", find)
     return tmp_path
@@ -62,7 +62,7 @@ def install(
         ("v2.3.3 (03/30,2025)", KEYWORDS, "/tmp/keepalived.conf: ", 5),
     ],
 )
-def test_what_a_release_knows_is_found_out(
+def test_the_version_and_the_supported_keywords_are_detected_for_each_release(
     path: Path, run: Run, release: str, known: list[str], where: str, status: int, check: bool
 ) -> None:
     install(path, *known, version=f"Keepalived {release}", where=where, status=status)
@@ -74,14 +74,14 @@ def test_what_a_release_knows_is_found_out(
 
 
 @pytest.mark.usefixtures("path")
-def test_a_node_without_keepalived_knows_nothing(run: Run) -> None:
+def test_a_node_without_keepalived_reports_no_version_and_no_keywords(run: Run) -> None:
     answer = run(keepalived_features.main, check=True, keywords=KEYWORDS)
 
     assert (answer["version"], answer["keywords"]) == (None, [])
     assert answer["msg"] == "keepalived is not installed"
 
 
-def test_a_keepalived_that_calls_nothing_unknown_is_not_believed(path: Path, run: Run) -> None:
+def test_detection_fails_if_keepalived_accepts_even_a_nonexistent_keyword(path: Path, run: Run) -> None:
     install(path, *KEYWORDS, keepalived_features.NO_KEYWORD)
 
     answer = run(keepalived_features.main, keywords=KEYWORDS)
@@ -90,7 +90,7 @@ def test_a_keepalived_that_calls_nothing_unknown_is_not_believed(path: Path, run
     assert "the virtual router id must be set" in answer["msg"]
 
 
-def test_something_else_of_that_name_is_not_believed(path: Path, run: Run) -> None:
+def test_detection_fails_if_the_program_prints_no_keepalived_version(path: Path, run: Run) -> None:
     install(path, version="usage: keepalived FILE")
 
     assert "but it printed: usage: keepalived FILE" in run(keepalived_features.main, keywords=KEYWORDS)["msg"]

@@ -48,7 +48,7 @@ def test_instances_and_virtual_servers_are_found_in_included_files_too(tmp_path:
         pytest.param("active enabled", ["consumer", "conf"], "runs", id="ours has got a person's file"),
     ],
 )
-def test_whether_it_is_at_work(
+def test_a_foreign_keepalived_is_reported_if_it_runs_or_would_start_at_boot(
     tmp_path: Path, run: Run, monkeypatch: pytest.MonkeyPatch, state: str, files: list[str], work: str
 ) -> None:
     systemctl = tmp_path / "systemctl"
@@ -62,12 +62,12 @@ def test_whether_it_is_at_work(
     assert run(keepalived_info.main, conf=str(tmp_path / "conf"), consumer=str(tmp_path / "consumer"))["work"] == work
 
 
-def test_a_state_that_systemctl_does_not_tell_is_not_guessed() -> None:
+def test_systemctl_output_without_an_active_state_is_an_error() -> None:
     with pytest.raises(ValueError, match="expected ActiveState and UnitFileState"):
         keepalived_info.activity("UnitFileState=enabled\n", True)
 
 
-def test_an_include_of_an_impossible_name_includes_nothing(tmp_path: Path) -> None:
+def test_an_include_pattern_with_a_null_byte_is_ignored(tmp_path: Path) -> None:
     (tmp_path / "keepalived.conf").write_text("include a\0/*\nvrrp_instance dns {\n}\n")
 
     assert keepalived_info.served(str(tmp_path / "keepalived.conf")) == ["vrrp_instance dns"]

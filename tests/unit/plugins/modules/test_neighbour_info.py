@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The module neighbour_info: who answers, and who may."""
+"""The module neighbour_info reports unexpected hosts that answer for an address."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from tests.unit.plugins.modules.conftest import Run
 PRINTER, NODE = "02:aa:00:00:00:99", "02:aa:00:00:00:01"
 
 
-def test_only_strangers_are_named(run: Run, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_only_unexpected_mac_addresses_are_reported(run: Run, monkeypatch: pytest.MonkeyPatch) -> None:
     heard = {"10.0.0.50": {PRINTER, NODE}, "10.0.0.51": {NODE}, "10.0.0.52": set()}
     monkeypatch.setattr(_l2, "probe_targets", lambda addresses, **_: [("eth0", NODE, address) for address in addresses])
     monkeypatch.setattr(

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A role does not repair what the module node_info lists, so the module may list only what is right."""
+"""The module node_info lists only packages, units and files that need no repair, because roles skip those."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from tests.unit.plugins.modules.conftest import Run
 
 @pytest.fixture(autouse=True)
 def node(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    """The node has its programs and apt's files in the test's directory."""
+    """Put fake programs and apt's state files into the test's directory."""
     monkeypatch.setenv("PATH", f"{tmp_path}:{os.environ['PATH']}")
     monkeypatch.setattr(node_info, "APT", tmp_path)
     for name in ("systemctl", "rpm"):
@@ -28,7 +28,7 @@ def program(path: Path, output: str, status: int = 0) -> None:
     path.chmod(0o755)
 
 
-def test_packages_count_if_they_are_whole_and_stay(tmp_path: Path, run: Run) -> None:
+def test_apt_packages_are_listed_only_if_fully_installed_and_not_marked_automatic(tmp_path: Path, run: Run) -> None:
     states = {
         "corosync": "install ok installed",
         "pacemaker": "hold ok installed",
@@ -45,13 +45,15 @@ def test_packages_count_if_they_are_whole_and_stay(tmp_path: Path, run: Run) -> 
 
 
 @pytest.mark.parametrize(("status", "packages"), [(0, ["corosync", "pcs"]), (1, [])])
-def test_rpm_is_believed_unless_it_fails(tmp_path: Path, run: Run, status: int, packages: list[str]) -> None:
+def test_the_packages_from_rpm_are_listed_unless_rpm_fails(
+    tmp_path: Path, run: Run, status: int, packages: list[str]
+) -> None:
     program(tmp_path / "rpm", "corosync\npcs", status)
 
     assert run(node_info.main, package_manager="dnf")["packages"] == packages
 
 
-def test_an_empty_directory_is_no_package_list(tmp_path: Path) -> None:
+def test_an_empty_apt_lists_directory_has_no_age(tmp_path: Path) -> None:
     (tmp_path / "lists").mkdir()
     assert node_info.lists_age(tmp_path, 1000) is None
 
@@ -60,7 +62,7 @@ def test_an_empty_directory_is_no_package_list(tmp_path: Path) -> None:
     assert node_info.lists_age(tmp_path, 1000) == 600
 
 
-def test_units_count_if_a_reboot_would_leave_them_as_they_are(tmp_path: Path, run: Run) -> None:
+def test_units_count_as_started_or_stopped_only_if_a_reboot_would_keep_that_state(tmp_path: Path, run: Run) -> None:
     states = {
         "missing": ("inactive", ""),
         "on": ("active", "enabled"),
@@ -95,7 +97,7 @@ def test_units_have_no_state_if_systemd_does_not_answer(tmp_path: Path, run: Run
     ],
     ids=["content", "mode", "deleted", "link", "unwanted file", "unwanted link"],
 )
-def test_files_count_until_there_is_something_to_repair(
+def test_a_file_counts_as_written_only_while_the_files_module_has_nothing_to_repair(
     tmp_path: Path, run: Run, harm: Callable[[Path], object]
 ) -> None:
     path, old = tmp_path / "conf", str(tmp_path / "old")
@@ -113,7 +115,7 @@ def test_files_count_until_there_is_something_to_repair(
     assert written()
 
 
-def test_a_file_that_nobody_has_looked_at_does_not_count() -> None:
+def test_a_file_that_was_not_surveyed_does_not_count_as_written() -> None:
     assert not is_written([{"path": "/etc/example", "content": ""}], {})
     assert not is_written([], {"files": {}}, ["/etc/example"])
 
@@ -124,7 +126,7 @@ def test_a_file_that_only_root_may_read_is_not_shown(tmp_path: Path, run: Run) -
     assert run(node_info.main, package_manager="dnf", files=[str(tmp_path / "key")])["files"] == {}
 
 
-def test_a_pattern_finds_the_files_that_exist_and_vouches_for_no_other(tmp_path: Path, run: Run) -> None:
+def test_a_glob_pattern_reports_only_the_files_that_exist(tmp_path: Path, run: Run) -> None:
     old, new = ([{"path": f"{tmp_path}/{name}.d/keep.conf", "content": "keep\n"}] for name in ("eth0", "eth1"))
     run(files.main, files=old)
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The module `oci_assumptions`: what is taken for granted is so in the lab's cloud too, and nothing is left behind."""
+"""The module `oci_assumptions`: our assumptions about OCI hold in the emulator, and the check cleans up."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from tests.unit.plugins.world import World
 ADDRESS = "10.0.0.8"
 
 
-def test_all_of_it_is_so_and_nothing_is_left(world: World, run: Run) -> None:
+def test_all_assumptions_hold_in_the_emulator_and_no_objects_are_left_behind(world: World, run: Run) -> None:
     vnics = [world.vnic(node, "ens5") for node in ("vr1", "vr2")]
     before = world.cloud.network.private_ips(world.topology.subnet("pod1").id)
 
@@ -39,7 +39,7 @@ def test_an_address_of_somebody_else_is_left_alone(world: World, run: Run) -> No
 
 
 @pytest.mark.parametrize("count", [1, 3])
-def test_two_vnics_are_needed(world: World, run: Run, count: int) -> None:
+def test_the_module_requires_exactly_two_vnics(world: World, run: Run, count: int) -> None:
     vnics = [world.vnic(node, "ens5") for node in ("vr1", "vr2", "vr3")][:count]
 
     assert "expected two VNICs" in run(main, world.connect, vnic_ids=vnics, address=ADDRESS)["msg"]

@@ -22,7 +22,7 @@ def test_a_group_is_made_once(world: World, run: Run) -> None:
     world.calls()
     second = run(main, world.connect, **WANTED)
 
-    # The listing lacks the rule.
+    # A listing omits the matching rule, so the group is also read by its ID.
     assert world.calls() == [("GET", "dynamicGroups")] * 3
     made = world.cloud.identity.dynamic_groups(TENANCY_ID, None).find("nodes")
     assert made is not None
@@ -39,7 +39,7 @@ def test_a_group_is_made_once(world: World, run: Run) -> None:
     assert (second["changed"], second["dynamic_group"]) == (False, first["dynamic_group"])
 
 
-def test_members_follow_the_list(world: World, run: Run) -> None:
+def test_the_matching_rule_is_updated_when_instance_ids_changes(world: World, run: Run) -> None:
     first = run(main, world.connect, **WANTED)
 
     second = run(main, world.connect, name="nodes", instance_ids=["c", "a", "b"])
@@ -60,7 +60,9 @@ def test_members_follow_the_list(world: World, run: Run) -> None:
         ({"member_tag": {"namespace": "ops", "key": "role", "value": "web"}}, "ALL {tag.ops.role.value = 'web'}"),
     ],
 )
-def test_members_can_be_said_in_other_ways(world: World, run: Run, members: dict[str, Any], rule: str | None) -> None:
+def test_members_can_be_given_by_matching_rule_compartment_or_tag(
+    world: World, run: Run, members: dict[str, Any], rule: str | None
+) -> None:
     first = run(main, world.connect, name="nodes", **members)
     second = run(main, world.connect, name="nodes", **members)
 
@@ -70,7 +72,7 @@ def test_members_can_be_said_in_other_ways(world: World, run: Run, members: dict
     assert (first["changed"], second["changed"]) == (True, False)
 
 
-def test_a_rule_that_says_the_same_is_left_as_it_is(world: World, run: Run) -> None:
+def test_an_equivalent_matching_rule_is_not_rewritten(world: World, run: Run) -> None:
     theirs = run(main, world.connect, name="nodes", matching_rule="Any {instance.id='b',instance.id='a'}")
 
     again = run(main, world.connect, name="nodes", instance_ids=["a", "b"])
@@ -97,7 +99,7 @@ def test_a_group_of_another_domain_is_made_changed_and_deleted(world: World, run
     assert groups.find("nodes") is None
 
 
-def test_an_unknown_domain_is_named(world: World, run: Run) -> None:
+def test_the_error_names_an_unknown_identity_domain(world: World, run: Run) -> None:
     assert "domain = 'Nowhere'" in run(main, world.connect, **WANTED, domain="Nowhere")["msg"]
 
 
@@ -113,11 +115,13 @@ def test_an_unknown_domain_is_named(world: World, run: Run) -> None:
         ({"member_tag": {"namespace": "ops", "key": "role"}}, "missing required arguments: value found in member_tag"),
     ],
 )
-def test_a_group_without_clear_members_is_refused(world: World, run: Run, options: dict[str, Any], text: str) -> None:
+def test_missing_empty_or_conflicting_member_options_are_refused(
+    world: World, run: Run, options: dict[str, Any], text: str
+) -> None:
     assert text in run(main, world.connect, name="nodes", **options)["msg"]
 
 
-def test_every_part_of_a_tag_that_no_rule_can_hold_is_named(world: World, run: Run) -> None:
+def test_each_empty_or_quoted_part_of_the_member_tag_is_reported(world: World, run: Run) -> None:
     answer = run(main, world.connect, name="nodes", member_tag={"namespace": "ops", "key": "", "value": "it's"})
 
     assert answer["problems"] == [
@@ -138,7 +142,9 @@ def test_a_name_that_differs_by_case_alone_is_refused(world: World, run: Run, ch
     )
 
 
-def test_whoever_may_not_make_a_group_is_told_what_to_ask_for(world: World, run: Run) -> None:
+def test_without_permission_the_error_describes_the_group_that_an_administrator_must_create(
+    world: World, run: Run
+) -> None:
     world.lab.fault(effect="status", status=404, method="POST", path="/dynamicGroups")
 
     answer = run(main, world.connect, **WANTED)

@@ -12,7 +12,9 @@ from tests.unit.plugins.world import World
 
 
 @pytest.mark.parametrize("domain", [DEFAULT_DOMAIN, FURTHER_DOMAIN])
-def test_groups_are_read_as_they_were_made(world: World, run: Run, domain: str) -> None:
+def test_the_info_module_returns_groups_in_the_same_form_as_oci_dynamic_group(
+    world: World, run: Run, domain: str
+) -> None:
     made = [
         run(oci_dynamic_group.main, world.connect, name=name, domain=domain, member_compartment_id="c")["dynamic_group"]
         for name in ("nodes", "others")

@@ -56,12 +56,12 @@ def test_a_group_is_made_once_with_rules_and_members(
     assert listed(world, run, place) == [first["network_security_group"]]
     assert [r["peer"] for r in first["network_security_group"]["rules"]] == ["self"] * 2
     assert first["network_security_group"]["vnic_ids"] == sorted(wanted["vnic_ids"])
-    # Rules and VNICs that are not given stay.
+    # Omitting `rules` and `vnic_ids` keeps the existing ones.
     bare = run(main, world.connect, **place, name="web")
     assert (bare["changed"], bare["network_security_group"]) == (False, first["network_security_group"])
 
 
-def test_only_what_differs_is_changed(world: World, run: Run, wanted: dict[str, Any]) -> None:
+def test_an_update_changes_only_the_rules_that_differ(world: World, run: Run, wanted: dict[str, Any]) -> None:
     before = run(main, world.connect, **{**wanted, "rules": [*wanted["rules"][1:], FOR_ALL]})
     world.calls()
     predicted = run(main, world.connect, **wanted, check=True)
@@ -77,7 +77,7 @@ def test_only_what_differs_is_changed(world: World, run: Run, wanted: dict[str, 
     assert run(main, world.connect, **wanted)["changed"] is False
 
 
-def test_the_rules_of_one_engine_make_way_for_those_of_the_other_in_two_steps(
+def test_an_engine_change_adds_the_new_rules_first_and_removes_the_old_ones_in_a_second_call(
     world: World, run: Run, wanted: dict[str, Any]
 ) -> None:
     run(main, world.connect, **wanted)
@@ -93,7 +93,7 @@ def test_the_rules_of_one_engine_make_way_for_those_of_the_other_in_two_steps(
     assert {r["protocol"] for r in one["network_security_group"]["rules"]} == {"vrrp"}
 
 
-def test_a_node_that_is_gone_loses_its_access_and_keeps_its_other_groups(
+def test_a_removed_vnic_leaves_the_group_and_keeps_its_other_groups(
     world: World, run: Run, wanted: dict[str, Any], vnic_ids: list[str]
 ) -> None:
     other = run(main, world.connect, **{**wanted, "name": "other"})["network_security_group"]["id"]
@@ -106,7 +106,7 @@ def test_a_node_that_is_gone_loses_its_access_and_keeps_its_other_groups(
     assert set(world.cloud.network.vnic(vnic_ids[1]).group_ids) == {other, web}
 
 
-def test_the_vcn_is_that_of_the_subnet(world: World, run: Run, place: dict[str, str]) -> None:
+def test_the_vcn_is_derived_from_subnet_id(world: World, run: Run, place: dict[str, str]) -> None:
     given = {"compartment_id": COMPARTMENT_ID, "subnet_id": world.topology.subnet("pod1").id}
 
     made = run(main, world.connect, **given, name="web")["network_security_group"]
@@ -115,7 +115,9 @@ def test_the_vcn_is_that_of_the_subnet(world: World, run: Run, place: dict[str, 
     assert run(info, world.connect, **given)["network_security_groups"] == [made]
 
 
-def test_the_vcn_is_that_of_the_first_vnic(world: World, run: Run, place: dict[str, str], vnic_ids: list[str]) -> None:
+def test_the_vcn_is_derived_from_the_first_vnic(
+    world: World, run: Run, place: dict[str, str], vnic_ids: list[str]
+) -> None:
     answer = run(main, world.connect, compartment_id=COMPARTMENT_ID, name="web", vnic_ids=vnic_ids)
 
     assert answer["network_security_group"]["vcn_id"] == place["vcn_id"]
@@ -127,7 +129,7 @@ def test_without_a_vnic_the_vcn_has_to_be_given(world: World, run: Run) -> None:
     assert answer["msg"].startswith("vnic_ids = []: expected at least one VNIC")
 
 
-def test_a_group_is_deleted_once_its_vnics_are_out(
+def test_deleting_a_group_removes_its_vnics_first_and_is_idempotent(
     world: World, run: Run, place: dict[str, str], wanted: dict[str, Any], vnic_ids: list[str]
 ) -> None:
     made = run(main, world.connect, **wanted)["network_security_group"]
@@ -155,7 +157,7 @@ def test_a_group_that_others_use_is_not_deleted(
     assert listed(world, run, place) == [made]
 
 
-def test_two_groups_of_one_name_are_not_told_apart(world: World, run: Run, place: dict[str, str]) -> None:
+def test_two_groups_with_the_same_name_are_refused_as_ambiguous(world: World, run: Run, place: dict[str, str]) -> None:
     keys = [world.cloud.security.create_group(place["compartment_id"], place["vcn_id"], "web") for _ in range(2)]
 
     answer = run(main, world.connect, **place, name="web")
@@ -164,7 +166,7 @@ def test_two_groups_of_one_name_are_not_told_apart(world: World, run: Run, place
     assert len(run(info, world.connect, **place, name="web")["network_security_groups"]) == 2
 
 
-def test_every_problem_is_reported_before_anything_is_asked(world: World, run: Run, wanted: dict[str, Any]) -> None:
+def test_all_invalid_rules_are_reported_before_any_api_call(world: World, run: Run, wanted: dict[str, Any]) -> None:
     rules = [{**FOR_ALL, "ports": "https"}, {**FOR_ALL, "peer": "me"}]
     world.calls()
 

@@ -18,7 +18,7 @@ GONE = {"name": "move", "compartment_id": COMPARTMENT_ID, "state": "absent"}
 
 @pytest.fixture
 def wanted(world: World) -> dict[str, Any]:
-    """A policy for a group that exists."""
+    """The module's options for a policy whose dynamic group exists."""
     texts = statements(world.dynamic_group(), COMPARTMENT_ID, {"move"})
     return {"name": "move", "compartment_id": COMPARTMENT_ID, "description": "Move", "statements": texts}
 
@@ -61,7 +61,7 @@ def test_a_wide_policy_is_narrowed(world: World, run: Run, wanted: dict[str, Any
     assert (list(made.statements), made.description) == (wanted["statements"], "Move")
 
 
-def test_what_someone_else_changes_after_the_listing_is_seen_before_the_change(
+def test_a_policy_is_read_again_before_an_update_so_a_concurrent_change_is_seen(
     world: World, run: Run, wanted: dict[str, Any], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     run(main, world.connect, **{**wanted, "description": "Old"})

@@ -37,7 +37,9 @@ def test_policies_are_read(world: World, run: Run) -> None:
     assert run(main, world.connect, compartment_id=TENANCY_ID)["policies"] == []
 
 
-def test_what_no_policy_of_the_compartment_or_above_it_grants_is_named(world: World, run: Run) -> None:
+def test_permissions_that_no_policy_in_or_above_the_compartment_grants_are_reported_as_missing(
+    world: World, run: Run
+) -> None:
     group_id = world.dynamic_group()
     allow(world, "above", f"id {group_id} to inspect private-ips in compartment cloudvip", TENANCY_ID)
     allow(world, "here", "nodes to {VNIC_ASSIGN} in compartment cloudvip")
@@ -80,5 +82,7 @@ def test_a_group_of_another_domain_is_found_by_its_name(world: World, run: Run) 
         ),
     ],
 )
-def test_a_question_that_makes_no_sense_is_refused(world: World, run: Run, options: dict[str, Any], text: str) -> None:
+def test_incomplete_options_and_unknown_permissions_are_refused(
+    world: World, run: Run, options: dict[str, Any], text: str
+) -> None:
     assert text in run(main, world.connect, compartment_id=COMPARTMENT_ID, **options)["msg"]

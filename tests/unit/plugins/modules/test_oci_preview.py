@@ -28,7 +28,7 @@ MODULES = {
 
 @pytest.fixture
 def options(world: World) -> dict[str, dict[str, Any]]:
-    """What a cluster needs, by module."""
+    """The options for a typical cluster, by module name."""
     vnic_ids = [world.vnic("vr1", "ens5"), world.vnic("vr2", "ens5")]
     return {
         "oci_dynamic_group": {"name": "web", "instance_ids": ["ocid1.instance.one"]},
@@ -38,7 +38,7 @@ def options(world: World) -> dict[str, dict[str, Any]]:
     }
 
 
-def test_it_returns_what_each_module_returns_in_check_mode_and_changes_nothing(
+def test_the_preview_returns_each_modules_check_mode_result_and_changes_nothing(
     world: World, run: Run, options: dict[str, dict[str, Any]]
 ) -> None:
     answer = run(oci_preview.main, world.connect, modules=options)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The module `oci_private_ip`, from its options to what it answers and what it leaves in the cloud."""
+"""The module `oci_private_ip`: its results and its changes in the emulated cloud."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from lab.cloud.names import COMPARTMENT_ID, FURTHER_COMPARTMENT_ID
 from tests.unit.plugins.modules.conftest import Run
 from tests.unit.plugins.world import World
 
-# No route of the topology leads to these.
+# No route rule of the topology targets these addresses.
 POD1, POD2 = "10.0.0.8", "10.0.0.40"
 POD1_V6 = "2001:db8:0:a02::8"
 NODES = ("vr1", "vr2", "vr3")
@@ -79,7 +79,9 @@ def test_check_mode_predicts_and_creates_nothing(world: World, run: Run, both: l
     assert answer["diff"]["after"] == run(main, world.connect, private_ips=both)["diff"]["after"]
 
 
-def test_an_address_stays_where_the_cluster_put_it(world: World, run: Run, both: list[dict[str, Any]]) -> None:
+def test_an_update_does_not_move_an_address_from_the_vnic_where_the_cluster_put_it(
+    world: World, run: Run, both: list[dict[str, Any]]
+) -> None:
     first = run(main, world.connect, private_ips=both)
     world.move(first["private_ips"][POD1]["id"], world.vnic("vr3", "ens5"))
     both[0]["display_name"] = "renamed"
@@ -156,7 +158,7 @@ def test_an_address_of_someone_else_is_not_deleted(world: World, run: Run) -> No
     assert len(in_cloud(world, "ens5", POD1)) == 1
 
 
-def test_an_ipv6_is_reserved_like_any_other(world: World, run: Run) -> None:
+def test_an_ipv6_address_is_reserved_like_an_ipv4_address(world: World, run: Run) -> None:
     wanted = entry(world, POD1_V6.upper(), "ens5", display_name="vrouters-pod1", tags={"team": "x"})
 
     predicted = run(main, world.connect, private_ips=[wanted], check=True)
@@ -175,7 +177,7 @@ def test_an_ipv6_is_reserved_like_any_other(world: World, run: Run) -> None:
 
 
 @pytest.mark.parametrize(("address", "path"), [(POD1, "privateIps"), (POD1_V6, "ipv6")])
-def test_where_nothing_can_be_reserved_an_address_goes_to_the_first_node(
+def test_in_a_region_without_reserved_private_ips_a_new_address_goes_to_the_first_node(
     world: World, run: Run, address: str, path: str
 ) -> None:
     world.reserve_nothing()
@@ -198,7 +200,9 @@ def test_where_nothing_can_be_reserved_an_address_goes_to_the_first_node(
     assert in_cloud(world, "ens5", address) == []
 
 
-def test_check_mode_predicts_that_nothing_can_be_reserved(world: World, run: Run) -> None:
+def test_check_mode_predicts_an_ephemeral_address_in_a_region_without_reserved_private_ips(
+    world: World, run: Run
+) -> None:
     world.reserve_nothing()
     wanted = [entry(world, POD1, "ens5")]
 
@@ -208,7 +212,7 @@ def test_check_mode_predicts_that_nothing_can_be_reserved(world: World, run: Run
 
 
 @pytest.mark.parametrize("address", ["10.0.0.99", "2001:db8:0:aff::1"])
-def test_an_address_that_cannot_be_had_is_refused_as_it_is(world: World, run: Run, address: str) -> None:
+def test_an_address_outside_the_subnet_fails_with_the_error_from_oci(world: World, run: Run, address: str) -> None:
     answer = run(main, world.connect, private_ips=[entry(world, address, "ens5")])
 
     assert answer["msg"].startswith(f"the private IP {address}: Create")
@@ -216,7 +220,9 @@ def test_an_address_that_cannot_be_had_is_refused_as_it_is(world: World, run: Ru
 
 
 @pytest.mark.parametrize("address", [POD1, POD1_V6])
-def test_an_address_is_placed_where_that_was_asked_for(world: World, run: Run, address: str) -> None:
+def test_vnic_id_places_an_address_but_moves_it_only_with_allow_reassociation(
+    world: World, run: Run, address: str
+) -> None:
     here, there = world.vnic("vr1", "ens5"), world.vnic("vr2", "ens5")
 
     new = run(main, world.connect, private_ips=[entry(world, address, "ens5", vnic_id=here)])
@@ -238,7 +244,7 @@ def test_an_address_is_placed_where_that_was_asked_for(world: World, run: Run, a
     assert moved["diff"]["before"][address]["vnic_id"] == here
 
 
-def test_what_something_refers_to_is_not_deleted(
+def test_an_address_that_a_route_or_a_public_ip_refers_to_is_not_deleted(
     world: World, run: Run, both: list[dict[str, Any]], warnings: list[str]
 ) -> None:
     made = run(main, world.connect, private_ips=both)["private_ips"]
@@ -249,7 +255,7 @@ def test_what_something_refers_to_is_not_deleted(
     predicted = run(main, world.connect, private_ips=absent, check=True)
     answer = run(main, world.connect, private_ips=absent)
 
-    # A task before this one may remove the reference, and check mode has not done that.
+    # Check mode only warns: an earlier task may remove the reference in a real run.
     assert predicted["changed"] is True
     refusal = "can only be deleted once these references are removed"
     assert warnings[0].startswith(
@@ -266,9 +272,7 @@ def test_what_something_refers_to_is_not_deleted(
     assert in_cloud(world, "ens6", POD2) != []
 
 
-def test_what_something_refers_to_is_deleted_if_that_was_asked_for(
-    world: World, run: Run, both: list[dict[str, Any]]
-) -> None:
+def test_a_referenced_address_is_deleted_with_delete_in_use(world: World, run: Run, both: list[dict[str, Any]]) -> None:
     made = run(main, world.connect, private_ips=both)["private_ips"]
     world.route(made[POD1]["id"])
     world.publish("front", made[POD2]["id"])
@@ -282,7 +286,7 @@ def test_what_something_refers_to_is_deleted_if_that_was_asked_for(
     assert in_cloud(world, "ens6", POD2) == []
 
 
-def test_references_are_looked_up_once_and_for_deletions_only(
+def test_routes_and_public_ips_are_looked_up_once_and_only_for_deletions(
     world: World, run: Run, both: list[dict[str, Any]]
 ) -> None:
     both.append(entry(world, POD1_V6, "ens5"))
@@ -302,11 +306,11 @@ def test_references_are_looked_up_once_and_for_deletions_only(
         "publicIps",
         "publicIps",
     ]
-    # What a listing lacks is asked for by its address.
+    # An address that is missing from the listing is looked up individually.
     assert sorted(second) == ["ipv6", "ipv6", *["privateIps"] * 6, "vnics", "vnics"]
 
 
-def test_a_missing_permission_is_named(world: World, run: Run) -> None:
+def test_the_error_names_a_missing_permission(world: World, run: Run) -> None:
     world.lab.fault(effect="status", status=404, method="GET", path="/routeTables$")
     made = world.add(POD1, world.vnic("vr1", "ens5"))
 
@@ -317,7 +321,7 @@ def test_a_missing_permission_is_named(world: World, run: Run) -> None:
     assert [p.id for p in in_cloud(world, "ens5", POD1)] == [made]
 
 
-def test_a_run_that_breaks_off_is_finished_by_the_next(world: World, run: Run) -> None:
+def test_the_next_run_completes_a_run_that_failed(world: World, run: Run) -> None:
     private_ips = [entry(world, POD1, "ens5"), entry(world, POD2, "ens6")]
     subnet_id = world.topology.subnet("pod2").id
     world.lab.fault(effect="status", status=400, method="POST", path="/privateIps$", count=1)
@@ -341,7 +345,7 @@ def test_an_address_can_be_reserved_before_the_subnet_has_a_vnic(world: World, r
     assert again["changed"] is False
 
 
-def test_what_cannot_be_reserved_needs_a_vnic(world: World, run: Run) -> None:
+def test_a_vnic_is_required_in_a_region_without_reserved_private_ips(world: World, run: Run) -> None:
     world.reserve_nothing()
     entry = {"address": "10.0.0.9", "subnet_id": world.topology.subnet("pod1").id}
 

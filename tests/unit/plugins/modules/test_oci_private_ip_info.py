@@ -18,7 +18,7 @@ VIP, VIP6 = "10.0.0.8", "2001:db8:0:a02::8"
 
 @pytest.fixture
 def made(world: World, run: Run) -> dict[str, Any]:
-    """Two addresses of POD 1, as the module that made them shows them: one on vr1, one on no VNIC."""
+    """Two private IPs of POD 1, as `oci_private_ip` returns them: one on vr1, and one unassigned."""
     vnic_id = world.vnic("vr1", "ens5")
     entries = [
         {"address": VIP, "vnic_ids": [vnic_id], "vnic_id": vnic_id, "display_name": "web", "tags": {"team": "x"}},
@@ -29,7 +29,7 @@ def made(world: World, run: Run) -> dict[str, Any]:
     return found
 
 
-def test_the_addresses_of_a_subnet_are_shown_as_the_other_module_does(
+def test_the_addresses_of_a_subnet_are_returned_in_the_same_form_as_by_oci_private_ip(
     world: World, run: Run, made: dict[str, Any]
 ) -> None:
     answer = run(main, world.connect, subnet_id=world.topology.subnet("pod1").id)
@@ -41,31 +41,35 @@ def test_the_addresses_of_a_subnet_are_shown_as_the_other_module_does(
     assert world.calls() == [("GET", "privateIps")] * 2 + [("GET", "ipv6")] * 2
 
 
-def test_the_addresses_of_vnics_are_those_that_are_on_them(world: World, run: Run, made: dict[str, Any]) -> None:
+def test_vnic_ids_returns_only_the_addresses_assigned_to_those_vnics(
+    world: World, run: Run, made: dict[str, Any]
+) -> None:
     answer = run(main, world.connect, vnic_ids=[world.vnic("vr1", "ens5"), world.vnic("vr2", "ens6")])
 
     assert set(answer["private_ips"]) == {"10.0.0.5", VIP, "10.0.0.38"}
     assert answer["private_ips"][VIP] == made[VIP]
 
 
-def test_those_on_no_vnic_are_found_through_the_subnets_of_vnics(world: World, run: Run, made: dict[str, Any]) -> None:
+def test_unassigned_addresses_are_found_through_the_subnets_of_the_vnics(
+    world: World, run: Run, made: dict[str, Any]
+) -> None:
     answer = run(main, world.connect, vnic_ids=[world.vnic("vr1", "ens5")], unassigned=True)
 
-    # Those of other VNICs in the subnet are not among them.
+    # The addresses of other VNICs in the subnet are not included.
     assert set(answer["private_ips"]) == {"10.0.0.5", VIP, VIP6}
     assert answer["private_ips"][VIP6] == made[VIP6]
 
 
-def test_only_what_is_asked_for_is_looked_up(world: World, run: Run, made: dict[str, Any]) -> None:
+def test_the_addresses_option_limits_the_result_and_the_api_calls(world: World, run: Run, made: dict[str, Any]) -> None:
     world.add("2001:db8:0:a02::9", world.vnic("vr1", "ens5"))
     wanted = {"subnet_id": world.topology.subnet("pod1").id, "addresses": [VIP6.upper(), "2001:db8:0:a02::99"]}
 
     assert run(main, world.connect, **wanted)["private_ips"] == {VIP6: made[VIP6]}
-    # What the listing lacks is asked for by its address.
+    # An address that is missing from the listing is looked up individually.
     assert world.calls() == [("GET", "ipv6")] * 3
 
 
-def test_what_refers_to_an_address_is_looked_up_if_that_is_asked_for(
+def test_the_references_option_lists_the_route_rules_and_the_public_ip_of_an_address(
     world: World, run: Run, made: dict[str, Any]
 ) -> None:
     world.forward(world.vnic("vr1", "ens5"))

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The modules `oci_public_ip` and `oci_public_ip_info`, from their options to what they leave in the cloud."""
+"""The modules `oci_public_ip` and `oci_public_ip_info`: their results and their changes in the emulated cloud."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ def vip(world: World) -> str:
 
 @pytest.fixture
 def other(world: World) -> str:
-    """The OCID of another one."""
+    """The OCID of a second private IP."""
     return world.add("10.0.0.9", world.vnic("vr1", "ens5"), "RESERVED")
 
 
@@ -78,7 +78,7 @@ def test_a_private_ip_is_needed_outside_check_mode(world: World, run: Run) -> No
     ]
 
 
-def test_a_free_one_of_the_name_is_taken(world: World, run: Run, vip: str) -> None:
+def test_an_unassigned_public_ip_with_the_same_name_is_reused(world: World, run: Run, vip: str) -> None:
     key = world.publish("web")
 
     unborn = run(main, world.connect, **options(web(None)), check=True)
@@ -90,7 +90,9 @@ def test_a_free_one_of_the_name_is_taken(world: World, run: Run, vip: str) -> No
     assert len(world.cloud.network.public_ips(COMPARTMENT_ID)) == 1
 
 
-def test_one_that_is_assigned_elsewhere_is_left_there(world: World, run: Run, vip: str, other: str) -> None:
+def test_a_public_ip_that_is_assigned_to_another_private_ip_is_neither_moved_nor_deleted(
+    world: World, run: Run, vip: str, other: str
+) -> None:
     world.publish("web", other)
 
     present = run(
@@ -103,7 +105,7 @@ def test_one_that_is_assigned_elsewhere_is_left_there(world: World, run: Run, vi
     assert [p.private_ip_id for p in world.cloud.network.public_ips(COMPARTMENT_ID)] == [other]
 
 
-def test_an_ephemeral_public_ip_is_in_the_way(world: World, run: Run, vip: str) -> None:
+def test_a_private_ip_that_has_an_ephemeral_public_ip_is_refused(world: World, run: Run, vip: str) -> None:
     key = world.publish("front", vip, "EPHEMERAL")
 
     answer = run(main, world.connect, **options(web(vip)))
@@ -113,7 +115,7 @@ def test_an_ephemeral_public_ip_is_in_the_way(world: World, run: Run, vip: str) 
 
 
 @pytest.mark.parametrize("check", [True, False])
-def test_a_subnet_that_prohibits_public_ips_is_named(world: World, run: Run, vip: str, check: bool) -> None:
+def test_a_subnet_that_prohibits_public_ips_is_refused(world: World, run: Run, vip: str, check: bool) -> None:
     subnet_id = world.topology.subnet("pod1").id
     world.publish("web")
     world.change_subnet("pod1", prohibits_public_ips=True)
@@ -130,7 +132,7 @@ def test_a_subnet_that_prohibits_public_ips_is_named(world: World, run: Run, vip
     ]
 
 
-def test_the_subnet_is_looked_at_for_a_new_public_ip_only(world: World, run: Run, vip: str) -> None:
+def test_the_subnet_is_not_read_if_the_public_ip_is_already_assigned(world: World, run: Run, vip: str) -> None:
     wanted = options(web(vip, subnet_id=world.topology.subnet("pod1").id))
     assert run(main, world.connect, **wanted)["changed"] is True
     world.calls()
@@ -139,7 +141,7 @@ def test_the_subnet_is_looked_at_for_a_new_public_ip_only(world: World, run: Run
     assert world.calls() == [("GET", "publicIps")]
 
 
-def test_a_public_ip_is_given_back_once(world: World, run: Run, vip: str, other: str) -> None:
+def test_an_absent_public_ip_is_deleted_once(world: World, run: Run, vip: str, other: str) -> None:
     run(main, world.connect, **options(web(vip), {"display_name": "db", "private_ip_id": other}))
     gone = options(web(vip, state="absent"))
 
@@ -153,7 +155,7 @@ def test_a_public_ip_is_given_back_once(world: World, run: Run, vip: str, other:
     assert run(main, world.connect, **gone)["changed"] is False
 
 
-def test_without_its_private_ip_only_a_free_one_is_given_back(world: World, run: Run, vip: str) -> None:
+def test_without_private_ip_id_only_an_unassigned_public_ip_is_deleted(world: World, run: Run, vip: str) -> None:
     used = world.publish("web", vip)
     gone = options(web(None, state="absent"))
     assert run(main, world.connect, **gone)["changed"] is False
@@ -164,7 +166,7 @@ def test_without_its_private_ip_only_a_free_one_is_given_back(world: World, run:
     assert [p.id for p in world.cloud.network.public_ips(COMPARTMENT_ID)] == [used]
 
 
-def test_what_another_name_owns_is_not_given_back(world: World, run: Run, vip: str) -> None:
+def test_a_public_ip_with_another_name_is_not_deleted(world: World, run: Run, vip: str) -> None:
     key = world.publish("theirs", vip)
 
     assert (
@@ -173,7 +175,9 @@ def test_what_another_name_owns_is_not_given_back(world: World, run: Run, vip: s
     assert [p.id for p in world.cloud.network.public_ips(COMPARTMENT_ID)] == [key]
 
 
-def test_both_modules_show_the_same(world: World, run: Run, vip: str, other: str) -> None:
+def test_the_info_module_returns_public_ips_in_the_same_form_as_oci_public_ip(
+    world: World, run: Run, vip: str, other: str
+) -> None:
     made = run(main, world.connect, **options(web(vip)))["public_ips"]["web"]
     free = world.publish("web")
 
@@ -186,7 +190,7 @@ def test_both_modules_show_the_same(world: World, run: Run, vip: str, other: str
     assert one["public_ips"] == [made]
 
 
-def test_a_run_that_breaks_off_is_finished_by_the_next(world: World, run: Run) -> None:
+def test_the_next_run_completes_a_run_that_failed(world: World, run: Run) -> None:
     vips = [world.add(a, world.vnic("vr1", "ens5"), "RESERVED") for a in ("10.0.0.8", "10.0.0.9")]
     wanted = options(web(vips[0]), {"display_name": "db", "private_ip_id": vips[1]})
     world.lab.fault(effect="status", status=404, method="PUT", path="/publicIps/", count=1)

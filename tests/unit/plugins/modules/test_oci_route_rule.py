@@ -17,7 +17,7 @@ READ, WRITE = ("GET", "routeTables"), ("PUT", "routeTables")
 
 
 def target(world: World, address: str, node: str) -> str:
-    """The OCID of an address to lead to, on a VNIC that forwards."""
+    """Create a route target on a VNIC that skips the source/destination check, and return its OCID."""
     vnic_id = world.vnic(node, "ens5")
     world.forward(vnic_id)
     return world.add(address, vnic_id)
@@ -30,7 +30,7 @@ def vip(world: World) -> str:
 
 @pytest.fixture
 def other(world: World) -> str:
-    """The OCID of an address that the rules of someone else lead to."""
+    """The OCID of a private IP that two foreign route rules target."""
     key = target(world, "10.0.0.11", "vr2")
     routing = world.cloud.routing
     routing.set_rules(routing.route_table(TABLE), [foreign("198.51.100.0/24", key), foreign("203.0.113.0/24", key)])
@@ -47,7 +47,7 @@ def table(world: World, run: Run) -> list[tuple[str, str]]:
     return [(r["destination"], r["network_entity_id"]) for r in rules]
 
 
-def test_a_rule_is_added_behind_the_others(world: World, run: Run, vip: str, other: str) -> None:
+def test_a_new_rule_is_appended_after_the_existing_ones(world: World, run: Run, vip: str, other: str) -> None:
     rule = {"destination": "10.0.0.0/28", "private_ip_id": vip, "description": "POD 1"}
 
     answer = run(main, world.connect, route_table_id=TABLE, rules=[rule])
@@ -140,7 +140,7 @@ def test_a_change_whose_answer_is_lost_succeeds(world: World, run: Run) -> None:
     assert table(world, run) == [("10.0.0.0/28", vip)]
 
 
-def test_a_target_that_does_not_forward_is_refused(world: World, run: Run) -> None:
+def test_a_target_whose_vnic_has_the_source_destination_check_is_refused(world: World, run: Run) -> None:
     vip = world.add("10.0.0.9", world.vnic("vr1", "ens5"))
 
     answer = run(

@@ -31,14 +31,14 @@ def vnics_of(world: World, run: Run, node: str) -> list[dict[str, Any]]:
 
 @pytest.fixture
 def attachments(world: World) -> list[dict[str, Any]]:
-    """A VNIC in the subnet of the ISV for two nodes, which have none there."""
+    """Requests for a new VNIC in the subnet `isv`, for each of two nodes."""
     return [
         entry(world, "vr1", private_ip="172.20.136.21", skip_source_dest_check=True, label="vr1 isv"),
         entry(world, "vr2", label="vr2 isv"),
     ]
 
 
-def test_a_subnet_that_does_not_have_the_vip_gets_no_vnic(
+def test_no_vnic_is_attached_if_the_subnet_does_not_contain_the_vip(
     world: World, run: Run, attachments: list[dict[str, Any]]
 ) -> None:
     attachments[1]["vip"] = "10.0.0.68"
@@ -97,7 +97,9 @@ def test_all_attachments_are_begun_before_one_is_waited_for_and_a_second_run_lis
     assert world.calls() == [SUBNET, LIST, VNIC, LIST, VNIC]
 
 
-def test_any_vnic_in_the_subnet_will_do(world: World, run: Run) -> None:
+def test_an_existing_vnic_in_the_subnet_satisfies_the_request_whatever_its_name_or_address(
+    world: World, run: Run
+) -> None:
     wanted = entry(world, "vr1", "pod1", private_ip="10.0.0.9", label="pod1")
 
     answer = run(main, world.connect, compartment_id=COMPARTMENT_ID, attachments=[wanted])
@@ -135,7 +137,7 @@ def test_a_vnic_is_detached_once(world: World, run: Run, attachments: list[dict[
     assert again["changed"] is False
 
 
-def test_what_must_stay_is_named_and_nothing_is_changed(
+def test_detaching_a_primary_vnic_or_one_with_secondary_ips_is_refused_and_nothing_is_changed(
     world: World, run: Run, attachments: list[dict[str, Any]]
 ) -> None:
     vip = "10.0.0.9"
@@ -154,7 +156,9 @@ def test_what_must_stay_is_named_and_nothing_is_changed(
     assert len(vnics_of(world, run, "vr1")) == 3
 
 
-def test_a_refusal_names_its_entry(world: World, run: Run, attachments: list[dict[str, Any]]) -> None:
+def test_an_api_error_names_the_label_of_the_failed_attachment(
+    world: World, run: Run, attachments: list[dict[str, Any]]
+) -> None:
     attachments[1]["private_ip"] = "172.20.136.21"
 
     answer = run(main, world.connect, compartment_id=COMPARTMENT_ID, attachments=attachments)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What an OpenStack module says when it does not reach the cloud, or is not let in."""
+"""The errors of an OpenStack module whose configuration or SDK is missing or broken."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ def test_a_file_with_a_mistake_is_reported_without_the_secret_in_it(run: Run, tm
     assert SECRET not in json.dumps(answer)
 
 
-def test_a_missing_sdk_is_named(run: Run, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_missing_sdk_fails_the_module_with_the_librarys_name(run: Run, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(session, "_IMPORT_ERROR", "ImportError: openstack")
 
     assert "Failed to import the required Python library (openstacksdk)" in run(main, cluster="web")["msg"]

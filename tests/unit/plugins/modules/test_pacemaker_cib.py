@@ -25,9 +25,9 @@ RESOURCE = {
     "params": {"group": "main", "revision": "084410478403"},
     "operations": [{"name": "monitor", "interval": "5s", "attributes": {"timeout": "20s"}}],
 }
-# The patch is the new configuration itself. A file named after a tool makes it fail with the file's content. In `finds`
-# the checker has what to say of a configuration, and before a colon what that must have in it.
-# It starts hundreds of times, so it imports as little as it can.
+# A fake of Pacemaker's tools, in which a patch is the whole new configuration. A state file named after a tool makes
+# that tool fail with the file's content. Each line of the file `finds` is "TEXT:MESSAGE": crm_verify prints MESSAGE if
+# the configuration contains TEXT. The script starts hundreds of times, so it imports as little as possible.
 TOOL = """#!{python} -IS
 import posix, sys
 tool, args = sys.argv[0].rpartition("/")[2], sys.argv[1:]
@@ -98,7 +98,7 @@ elif tool == "crm_diff":
 
 
 class Cluster:
-    """The state behind the tools."""
+    """The state files of the fake Pacemaker tools."""
 
     def __init__(self, root: Path) -> None:
         self.state = root / "state"
@@ -107,7 +107,7 @@ class Cluster:
         self.bin.mkdir()
         self.cib = self.state / "cib.xml"
         self.cib.write_text((DATA / "fresh.xml").read_text())
-        # Each look at the live cluster finds the next line.
+        # Each `crm_simulate --live-check` consumes one line of this file as its pending action.
         self.to_do = self.state / "to_do"
         self.to_do.touch()
         self.status = self.state / "status.xml"
@@ -131,7 +131,7 @@ class Cluster:
 def cluster(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Cluster:
     cluster = Cluster(tmp_path)
     monkeypatch.setenv("PATH", str(cluster.bin))
-    # With Ansible's hook, Python forks all of pytest for each call of a tool.
+    # With Ansible's `preexec_fn`, Python would fork the whole pytest process for each call of a tool.
     start = subprocess.Popen
     monkeypatch.setattr(subprocess, "Popen", lambda argv, **options: start(argv, **{**options, "preexec_fn": None}))
     return cluster
@@ -168,13 +168,13 @@ def test_a_change_is_checked_and_sent_as_one_patch(run: Run, cluster: Cluster) -
     assert cluster.calls() == [READY, QUERY, READY]
 
 
-def test_what_the_cluster_writes_otherwise_than_python_is_no_change(run: Run, cluster: Cluster) -> None:
+def test_a_cib_with_other_xml_quoting_than_pythons_is_still_patched(run: Run, cluster: Cluster) -> None:
     cluster.cib.write_text(cluster.cib.read_text().replace('"', "'"))
 
     assert push(run)["changed"] is True
 
 
-def test_check_mode_on_a_bare_node_starts_from_nothing(
+def test_check_mode_assumes_an_empty_cib_if_pacemaker_is_not_installed(
     run: Run, cluster: Cluster, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(pacemaker_cib, "TOOLS", ("tool-that-no-system-has",))
@@ -187,7 +187,9 @@ def test_check_mode_on_a_bare_node_starts_from_nothing(
     assert cluster.calls() == []
 
 
-def test_check_mode_where_no_cluster_runs_starts_from_nothing(run: Run, cluster: Cluster, warnings: list[str]) -> None:
+def test_check_mode_assumes_an_empty_cib_and_warns_if_the_cluster_is_not_running(
+    run: Run, cluster: Cluster, warnings: list[str]
+) -> None:
     cluster.breaks("cibadmin", "Transport endpoint is not connected")
 
     answer = push(run, check=True)
@@ -204,14 +206,14 @@ def test_missing_tools_are_named(run: Run, cluster: Cluster, monkeypatch: pytest
     assert cluster.calls() == []
 
 
-def test_nothing_is_written_before_all_nodes_are_there(run: Run, cluster: Cluster) -> None:
+def test_nothing_is_written_before_all_nodes_are_online(run: Run, cluster: Cluster) -> None:
     answer = push(run, nodes=["vr1", "vr2", "vr3"])
 
     assert answer["msg"] == "after 0 s: node 'vr3' is not online in the cluster"
     assert cluster.calls() == [READY]
 
 
-def test_whoever_waits_is_told_for_what(run: Run, cluster: Cluster) -> None:
+def test_with_patience_the_module_returns_the_awaited_conditions_instead_of_failing(run: Run, cluster: Cluster) -> None:
     answer = push(run, nodes=["vr1", "vr2", "vr3"], patience=0)
 
     assert answer["awaited"] == ["node 'vr3' is not online in the cluster"]
@@ -235,7 +237,7 @@ def test_the_wait_goes_on_until_the_cluster_is_ready(
     assert pauses == [pacemaker_cib.PAUSE]
 
 
-def test_a_checker_that_breaks_off_lets_nothing_through(run: Run, cluster: Cluster) -> None:
+def test_no_patch_is_sent_if_crm_verify_itself_fails(run: Run, cluster: Cluster) -> None:
     cluster.breaks("crm_verify", "no such library")
 
     assert push(run)["msg"] == "crm_verify --xml-file failed with status 1: no such library"
@@ -255,11 +257,11 @@ NEW = "cloudvip-main:warning: of the change\n"
         (NEW, ["crm_verify: warning: of the change; Configuration invalid (with warnings)"]),
         (OLD.replace("error", "warning") + NEW, ["crm_verify: warning: of the change"]),
         (OLD + NEW, ["crm_verify: warning: of the change"]),
-        # Some releases tell in the last line only what it is.
+        # Some releases print the severity only in the last line.
         (NEW.replace("warning: ", ""), ["crm_verify: of the change; Configuration invalid (with warnings)"]),
     ],
 )
-def test_neither_warnings_nor_what_was_wrong_before_keep_a_change_off(
+def test_warnings_and_preexisting_errors_of_crm_verify_do_not_block_a_change(
     run: Run, cluster: Cluster, warnings: list[str], finds: str, told: list[str]
 ) -> None:
     (cluster.state / "finds").write_text(finds)
@@ -271,10 +273,10 @@ def test_neither_warnings_nor_what_was_wrong_before_keep_a_change_off(
     assert warnings == told
 
 
-def test_the_first_warning_of_pacemaker_3_0_2_keeps_no_change_off(
+def test_a_new_warning_in_the_format_of_pacemaker_3_0_2_does_not_block_a_change(
     run: Run, cluster: Cluster, warnings: list[str]
 ) -> None:
-    """Its last line no longer has the word "warnings"."""
+    """The last line from crm_verify 3.0.2 does not contain the word "warnings"."""
     (cluster.state / "finds").write_text(NEW)
     (cluster.state / "warnings").write_text("Configuration may need attention")
 
@@ -283,7 +285,7 @@ def test_the_first_warning_of_pacemaker_3_0_2_keeps_no_change_off(
 
 
 @pytest.mark.parametrize("before", ["", OLD, OLD.replace("error", "warning")])
-def test_an_error_that_is_new_keeps_the_change_off(run: Run, cluster: Cluster, before: str) -> None:
+def test_a_new_error_of_crm_verify_blocks_the_change(run: Run, cluster: Cluster, before: str) -> None:
     (cluster.state / "finds").write_text(before + NEW.replace("warning", "error"))
 
     new = "error: of the change" + ("" if before == OLD else "; Configuration invalid (with errors)")
@@ -291,9 +293,7 @@ def test_an_error_that_is_new_keeps_the_change_off(run: Run, cluster: Cluster, b
     assert PATCH not in cluster.calls()
 
 
-def test_a_cluster_that_is_told_to_leave_the_group_alone_is_warned_of(
-    run: Run, cluster: Cluster, warnings: list[str]
-) -> None:
+def test_an_unmanaged_resource_causes_a_warning(run: Run, cluster: Cluster, warnings: list[str]) -> None:
     push(run)
     assert warnings == []
     cluster.status.write_text(cluster.status.read_text().replace('managed="true"', 'managed="false"'))
@@ -304,7 +304,7 @@ def test_a_cluster_that_is_told_to_leave_the_group_alone_is_warned_of(
     assert [text.partition(":")[0] for text in warnings] == ["resource 'cloudvip-main' is unmanaged"]
 
 
-def test_a_group_of_another_name_takes_the_place_of_the_old_one(run: Run, cluster: Cluster) -> None:
+def test_a_renamed_group_replaces_the_old_resource(run: Run, cluster: Cluster) -> None:
     push(run, purge_agent="ocf:cloudvip:vips")
     status = cluster.status.read_text()
     cluster.status.write_text(status.replace('id="cloudvip-main"', 'id="cloudvip-web"'))
@@ -317,7 +317,7 @@ def test_a_group_of_another_name_takes_the_place_of_the_old_one(run: Run, cluste
     assert push(run, **renamed)["changed"] is False
 
 
-def test_a_patch_that_did_not_take_is_an_error(run: Run, cluster: Cluster) -> None:
+def test_a_patch_that_has_no_effect_on_the_cib_is_an_error(run: Run, cluster: Cluster) -> None:
     (cluster.state / "forgetful").touch()
 
     assert "its configuration is not the wanted one" in push(run)["msg"]
@@ -332,7 +332,7 @@ def test_a_resource_that_does_not_start_is_an_error(run: Run, cluster: Cluster) 
 
 
 def maintenance(cluster: Cluster, node: str, value: str = "true") -> None:
-    """Set the attribute with which a change of the engine begins."""
+    """Set the transient node attribute `maintenance`, as the first step of an engine change does."""
     root = ET.fromstring(cluster.cib.read_text())
     states = {state.get("uname"): state for state in root.iterfind("status/node_state")}
     state = states[node] if node in states else ET.SubElement(root[-1], "node_state", {"uname": node})
@@ -344,7 +344,7 @@ def maintenance(cluster: Cluster, node: str, value: str = "true") -> None:
 ATTRIBUTE = "crm_attribute --node --name --lifetime --delete"
 
 
-def test_maintenance_that_a_broken_off_change_of_the_engine_left_is_ended(run: Run, cluster: Cluster) -> None:
+def test_node_maintenance_left_by_an_interrupted_engine_change_is_ended(run: Run, cluster: Cluster) -> None:
     push(run)
     for node in ("vr1", "vr2"):
         maintenance(cluster, node)
@@ -372,7 +372,7 @@ def test_maintenance_is_ended_before_the_change(run: Run, cluster: Cluster) -> N
 
 
 @pytest.mark.parametrize(("value", "options"), [("false", {"end_maintenance": True}), ("true", {})])
-def test_maintenance_that_nobody_asks_to_end_is_left_alone(
+def test_node_maintenance_is_changed_only_if_it_is_on_and_end_maintenance_is_set(
     run: Run, cluster: Cluster, value: str, options: dict[str, Any]
 ) -> None:
     push(run)
@@ -387,7 +387,7 @@ def test_maintenance_that_nobody_asks_to_end_is_left_alone(
     ("pair_id", "is_asked", "ends"),
     [(_cib.STOPPED_ID, True, True), (_cib.STOPPED_ID, False, False), ("operator-maintenance-mode", True, False)],
 )
-def test_only_the_maintenance_mode_of_the_roles_own_stop_is_ended(
+def test_cluster_maintenance_mode_is_ended_only_if_the_role_itself_has_set_it(
     run: Run, cluster: Cluster, pair_id: str, is_asked: bool, ends: bool
 ) -> None:
     push(run)
@@ -409,9 +409,9 @@ def test_maintenance_that_does_not_end_is_an_error(run: Run, cluster: Cluster) -
     assert push(run, end_maintenance=True)["msg"] == "after 0 s: node 'vr1' is still in maintenance"
 
 
-def test_a_node_that_has_left_is_forgotten(run: Run, cluster: Cluster) -> None:
+def test_purge_nodes_removes_a_departed_node_but_keeps_remote_nodes(run: Run, cluster: Cluster) -> None:
     push(run)
-    # Pacemaker's remote daemon runs there, which is a resource of the cluster.
+    # A Pacemaker Remote node is a resource of the cluster, not a Corosync member.
     remote = '<node id="far" uname="far" type="remote"/>'
     cluster.cib.write_text(cluster.cib.read_text().replace("</nodes>", f"{remote}</nodes>"))
     cluster.calls()
@@ -430,7 +430,7 @@ def test_a_node_that_has_left_is_forgotten(run: Run, cluster: Cluster) -> None:
     assert push(run, purge_nodes=True)["changed"] is False
 
 
-def test_a_resource_needs_its_agent(run: Run, cluster: Cluster) -> None:
+def test_a_resource_without_an_agent_is_refused(run: Run, cluster: Cluster) -> None:
     answer = push(run, resources=[{"id": "x"}])
 
     assert "agent" in answer["msg"]
@@ -438,7 +438,7 @@ def test_a_resource_needs_its_agent(run: Run, cluster: Cluster) -> None:
 
 
 @pytest.mark.parametrize("check", [True, False])
-def test_what_a_change_interrupts_is_said(run: Run, cluster: Cluster, check: bool) -> None:
+def test_the_result_lists_the_resources_that_a_change_interrupts(run: Run, cluster: Cluster, check: bool) -> None:
     shutil.copy(cluster.bin / "crm_mon", cluster.bin / "crm_simulate")
     line = "Restart    cloudvip.service.db   ( vr1 )  due to required cloudvip.service.data start"
     (cluster.state / "simulated").write_text(f"Transition Summary:\n  * {line}\n")
@@ -449,7 +449,7 @@ def test_what_a_change_interrupts_is_said(run: Run, cluster: Cluster, check: boo
 
 
 @pytest.mark.parametrize("locations", [[], [{"id": "mine", "resource": "cloudvip-main", "node": "vr1", "score": "1"}]])
-def test_an_opt_in_cluster_is_refused_if_only_their_health_permits_the_nodes(run, cluster, locations):
+def test_an_opt_in_cluster_is_refused_if_only_the_health_rule_would_allow_the_group_on_a_node(run, cluster, locations):
     shutil.copy(cluster.bin / "crm_mon", cluster.bin / "crm_simulate")
     health = {"id": "health", "resource": "cloudvip-main", "attribute": "unhealthy", "score": "75"}
     options = {"last_choices": [health], "locations": locations, "protected_agent": RESOURCE["agent"]}
@@ -478,7 +478,9 @@ def test_a_harmful_change_is_refused_in_a_cluster_that_is_opt_in_already(run, cl
         "Fencing vr2 (reboot)",
     ],
 )
-def test_the_module_goes_on_as_soon_as_the_cluster_is_done(run: Run, cluster: Cluster, action: str) -> None:
+def test_the_wait_ends_as_soon_as_the_simulation_shows_no_pending_action(
+    run: Run, cluster: Cluster, action: str
+) -> None:
     shutil.copy(cluster.bin / "crm_mon", cluster.bin / "crm_simulate")
     cluster.to_do.write_text(f"  * {action}\n" * 2)
 
@@ -487,7 +489,7 @@ def test_the_module_goes_on_as_soon_as_the_cluster_is_done(run: Run, cluster: Cl
     assert cluster.calls()[-6:] == [PATCH, LOOK, LOOK, LOOK, QUERY, READY]
 
 
-def test_a_cluster_that_stays_at_work_is_left_to_crm_resource(run: Run, cluster: Cluster) -> None:
+def test_a_cluster_that_stays_busy_fails_with_the_pending_actions_from_crm_resource(run: Run, cluster: Cluster) -> None:
     shutil.copy(cluster.bin / "crm_mon", cluster.bin / "crm_simulate")
     cluster.to_do.write_text("  * Resource action: cloudvip-main   start on vr1\n" * 100)
     cluster.breaks("crm_resource", "Pending actions: cloudvip-main_start_0")
@@ -495,7 +497,7 @@ def test_a_cluster_that_stays_at_work_is_left_to_crm_resource(run: Run, cluster:
     assert "Pending actions: cloudvip-main_start_0" in push(run, wait_timeout=1)["msg"]
 
 
-def test_a_simulation_that_fails_is_not_taken_for_a_cluster_that_is_done(run: Run, cluster: Cluster) -> None:
+def test_the_wait_falls_back_to_crm_resource_if_the_simulation_fails(run: Run, cluster: Cluster) -> None:
     shutil.copy(cluster.bin / "crm_mon", cluster.bin / "crm_simulate")
     cluster.breaks("crm_simulate", "no connection")
 
@@ -519,7 +521,7 @@ def test_a_slow_service_gets_its_own_timeouts_when_it_is_added_and_when_it_is_re
     push(run, resources=[RESOURCE, service], purge_prefix="cloudvip.", wait_timeout=7)
     push(run, purge_prefix="cloudvip.", wait_timeout=7)
 
-    # The wait, whether the CIB has the service's timeouts, and whether the service is banned.
+    # Each entry has the wait's timeout, whether the CIB has the service's timeouts, and whether the service is banned.
     assert waits == [(1207, True, False), (1207, True, True), (1207, False, False)]
 
 

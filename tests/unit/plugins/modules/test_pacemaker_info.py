@@ -28,7 +28,7 @@ CIB = """<cib><configuration><resources>
 
 @pytest.fixture
 def node(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
-    """A node, below a directory, on which corosync is in the state that the file `state` has."""
+    """The directory of a fake node, whose file `state` holds the state of the cluster's units."""
     shown = f"for unit in state state state consumer; do cat {tmp_path}/$unit; echo; done"
     scripts = {"corosync-cmapctl": "echo 'nodelist.node.0.name (str) = n1'", "corosync-quorumtool": "echo No; exit 2"}
     for name, script in {"systemctl": shown, **scripts}.items():
@@ -49,7 +49,7 @@ def test_a_bare_machine_is_in_no_cluster(node: Path, run: Run) -> None:
     assert result["services"]["cloudvip-vrrp"] == {"state": "inactive", "enabled": False, "installed": True}
 
 
-def test_a_member_tells_all_but_its_secrets(node: Path, run: Run) -> None:
+def test_a_cluster_member_reports_its_configuration_and_resources_without_secrets(node: Path, run: Run) -> None:
     (node / "state").write_text("ActiveState=active\nUnitFileState=enabled\n")
     (node / "authkey").write_bytes(b"secret")
     (node / "corosync.conf").write_text(CONF)
@@ -73,7 +73,9 @@ def test_a_member_tells_all_but_its_secrets(node: Path, run: Run) -> None:
 
 
 @pytest.mark.parametrize(("pair_id", "was_stopped"), [("cloudvip-stopped", True), ("of-an-operator", False)])
-def test_the_roles_own_stop_is_recognised(node: Path, run: Run, pair_id: str, was_stopped: bool) -> None:
+def test_maintenance_mode_set_by_the_roles_stop_is_distinguished_from_an_operators(
+    node: Path, run: Run, pair_id: str, was_stopped: bool
+) -> None:
     mode = f'<cluster_property_set><nvpair id="{pair_id}" name="maintenance-mode" value="true"/></cluster_property_set>'
     (node / "cib.xml").write_text(CIB.replace("<resources>", f"<crm_config>{mode}</crm_config><resources>"))
 
@@ -81,7 +83,9 @@ def test_the_roles_own_stop_is_recognised(node: Path, run: Run, pair_id: str, wa
 
 
 @pytest.mark.parametrize("content", [b"secret", b""])
-def test_a_new_key_is_described_without_its_content(node: Path, run: Run, content: bytes) -> None:
+def test_a_new_corosync_key_is_reported_by_size_and_hash_without_its_content(
+    node: Path, run: Run, content: bytes
+) -> None:
     (node / "authkey").write_bytes(b"secret")
     assert run(pacemaker_info.main, corosync=str(node), cib=str(node / "none"))["new_key"] == {}
     (node / "authkey.new").write_bytes(content)
@@ -92,13 +96,13 @@ def test_a_new_key_is_described_without_its_content(node: Path, run: Run, conten
     assert (result["new_key"]["size"], result["new_key"]["hash"] == result["key"]) == (len(content), bool(content))
 
 
-def test_a_configuration_that_a_power_cut_has_spoilt_counts_as_none(node: Path, run: Run) -> None:
+def test_a_truncated_cib_file_is_treated_as_having_no_resources(node: Path, run: Run) -> None:
     (node / "cib.xml").write_text("<cib><confi")
 
     assert run(pacemaker_info.main, corosync=str(node), cib=str(node / "cib.xml"))["resources"] == []
 
 
-def test_a_state_that_systemctl_does_not_tell_is_not_guessed(node: Path, run: Run) -> None:
+def test_systemctl_output_without_an_active_state_is_an_error(node: Path, run: Run) -> None:
     (node / "state").write_text("UnitFileState=enabled\n")
 
     assert "expected ActiveState and UnitFileState" in run(pacemaker_info.main, corosync=str(node))["msg"]

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The module probe: to whom it sends how much, and what counts as an outage."""
+"""The module probe: how many pings it sends and where, and what counts as an outage."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ TIMES = [n / 100 for n in range(10)]
 
 
 class Wire:
-    """Stands for a socket for pings: what is sent stays here, and is answered as long as `answers`."""
+    """A fake ICMP socket that records each ping, and answers it while `answers` is true."""
 
     # The bytes before the ICMP message of a reply.
     header = b""
@@ -49,18 +49,18 @@ def wires(monkeypatch: pytest.MonkeyPatch) -> list[Wire]:
         return opened[-1]
 
     monkeypatch.setattr(sockets, "open_socket", open_socket)
-    # Or all later tests of this process would have a higher priority than what they wait for.
+    # Otherwise all later tests in this process would run at a higher priority than the processes that they wait for.
     monkeypatch.setattr(os, "setpriority", lambda *_: None)
     return opened
 
 
-def test_only_a_few_pings_go_where_nobody_has_seen_them(
+def test_only_a_few_pings_are_sent_until_a_node_confirms_that_they_reach_it(
     run: Run, wires: list[Wire], monkeypatch: pytest.MonkeyPatch, tmp_path: Path
 ) -> None:
     file = tmp_path / "probing"
     file.touch()
     turns = iter(range(100))
-    # Somebody else answers all the time.
+    # No node ever confirms the pings, as if another host answered them.
     monkeypatch.setattr(probe.Prober, "receive", lambda *_: None if next(turns) < 99 else file.unlink())
 
     answer = run(probe.main, addresses=[VIP, "2001:db8::50"], token=TOKEN, file=str(file))
@@ -70,7 +70,7 @@ def test_only_a_few_pings_go_where_nobody_has_seen_them(
 
 
 @pytest.mark.parametrize("header", [b"", bytes([0x45, *bytes(19)])], ids=["Linux", "macOS"])
-def test_it_measures_once_they_were_seen(
+def test_outages_are_measured_once_a_node_has_confirmed_the_pings(
     run: Run, wires: list[Wire], monkeypatch: pytest.MonkeyPatch, tmp_path: Path, header: bytes
 ) -> None:
     monkeypatch.setattr(Wire, "header", header)
@@ -79,7 +79,7 @@ def test_it_measures_once_they_were_seen(
     read, answered_until = probe.read, []
 
     def then_lose_it(path: str) -> str | None:
-        """The module looks at the file before it begins, and now and then."""
+        """Stop the replies after the first pings, then delete the control file, which the module reads periodically."""
         if not wires[0].answers:
             file.unlink()
         else:
@@ -100,7 +100,7 @@ def test_it_measures_once_they_were_seen(
 
 
 @pytest.mark.parametrize("round_trip", [0.001, 0.22, 0.4, 1.2])
-def test_it_is_well_when_the_last_second_was_answered(round_trip: float) -> None:
+def test_a_target_is_answering_only_if_all_pings_of_the_last_second_were_answered(round_trip: float) -> None:
     pings = series.Series(0.01)
     pings.sent = [n / 100 for n in range(1000)]
     pings.answered = {n: at + round_trip for n, at in enumerate(pings.sent) if at + round_trip <= 10}
@@ -116,12 +116,14 @@ def test_it_is_well_when_the_last_second_was_answered(round_trip: float) -> None
         ([], [], []),
         ([3, 4], [], [[0.03, 0.05]]),
         ([0, 8, 9], [], [[0.0, 0.01], [0.08, None]]),
-        # A machine that hung answers all that has piled up when it wakes.
+        # A machine that was frozen answers all queued pings late, when it resumes.
         ([], [5], [[0.05, 0.06]]),
     ],
 )
 @pytest.mark.parametrize("round_trip", [0.0, 0.4, 1.2])
-def test_outages(lost: list[int], late: list[int], expected: list[list[float | None]], round_trip: float) -> None:
+def test_lost_and_late_replies_count_as_outages_at_any_round_trip_time(
+    lost: list[int], late: list[int], expected: list[list[float | None]], round_trip: float
+) -> None:
     pings = series.Series(0.01)
     pings.sent = [at - round_trip / 2 for at in TIMES]
     pings.answered = {n: at + round_trip + (2 if n in late else 0) for n, at in enumerate(pings.sent) if n not in lost}
@@ -129,7 +131,7 @@ def test_outages(lost: list[int], late: list[int], expected: list[list[float | N
     assert pings.outages() == [pytest.approx(outage) for outage in expected]
 
 
-def test_a_user_who_cannot_ping_at_all_learns_the_ways_out(run: Run, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_the_error_for_a_user_who_cannot_ping_lists_the_remedies(run: Run, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(sockets, "open_socket", lambda _: None)
     monkeypatch.setattr(program, "source_for", lambda _: "192.0.2.9")
     monkeypatch.setattr(program.shutil, "which", lambda *_, **__: None)
@@ -154,7 +156,7 @@ def test_a_dry_run_sends_nothing_and_needs_no_route(
 
 @pytest.mark.parametrize(("address", "client"), [(VIP, "192.0.2.9"), ("2001:db8::50", "2001:db8::9")])
 @pytest.mark.parametrize("sender_kind", ["socket", "iputils", "busybox"])
-def test_a_node_has_seen_the_pings_of_others_with_the_token(
+def test_a_node_confirms_only_pings_from_another_host_that_carry_the_token(
     address: str, client: str, sender_kind: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     family = series.family_of(address)
@@ -180,7 +182,7 @@ def test_a_node_has_seen_the_pings_of_others_with_the_token(
 
 
 @pytest.mark.parametrize("token", [b"even", b"odd"])
-def test_a_ping_with_its_checksum_adds_up_to_nothing(token: bytes) -> None:
+def test_a_ping_has_a_valid_icmp_checksum(token: bytes) -> None:
     ping = sockets.message(8, token, 1, 70_000)
     ping += bytes(len(ping) % 2)
     total = sum(int.from_bytes(ping[n : n + 2], "big") for n in range(0, len(ping), 2))

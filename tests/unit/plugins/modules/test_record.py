@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The record of a node that is a directory: what a removal deletes, puts back, leaves alone and reports."""
+"""The record of changes on a node, in a temporary root: what a removal deletes, restores, keeps and reports."""
 
 from __future__ import annotations
 
@@ -20,8 +20,8 @@ from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines.keepalived im
 from tests.unit.interpreter import ROOT
 from tests.unit.plugins.modules.test_files import run_module
 
-# A unit is enabled, active or failed if a file of its name is in that directory. A unit that is called `due` starts
-# its service at the last moment before it is stopped.
+# A fake systemctl. A unit is enabled, active or failed if the directory of that name has a file for it. The units
+# `due.timer` and `due.path` start their service just before they are stopped.
 SYSTEMCTL = """#!/bin/sh
 cd "$CLOUDVIP_ROOT/../units" || exit
 action=$1; shift
@@ -95,7 +95,7 @@ class Node:
         return left
 
     def build_cluster(self) -> None:
-        """Do what the role pacemaker does."""
+        """Make and record the same changes as the role pacemaker."""
         self.note(**NOTED)
         if not self.at(KEY).exists():
             self.put(KEY, "our key")
@@ -116,7 +116,7 @@ def node(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Node:
 
 
 @pytest.mark.parametrize("trigger", ["due.timer", "due.path"])
-def test_a_service_that_is_started_during_its_removal_does_not_stay(node: Node, trigger: str) -> None:
+def test_a_service_that_its_timer_or_path_unit_starts_during_the_removal_is_stopped(node: Node, trigger: str) -> None:
     node.write("vip_agent", {f"/etc/systemd/system/{unit}": "ours" for unit in ("due.service", trigger)})
     node.unit(trigger, "active", "enabled")
 
@@ -126,7 +126,9 @@ def test_a_service_that_is_started_during_its_removal_does_not_stay(node: Node, 
 
 
 @pytest.mark.parametrize(("label", "is_reset"), [("var_lib_t", True), ("chosen_by_the_user_t", False)])
-def test_a_backup_that_was_relabelled_returns_with_the_default_label(node, tmp_path, monkeypatch, label, is_reset):
+def test_a_backup_that_selinux_has_relabelled_is_restored_with_the_default_label(
+    node, tmp_path, monkeypatch, label, is_reset
+):
     def getxattr(path, *_, **__):
         return f"system_u:object_r:{label if path.name in ('keepalived.conf', 'cib') else 'var_lib_t'}:s0\0".encode()
 
@@ -143,7 +145,7 @@ def test_a_backup_that_was_relabelled_returns_with_the_default_label(node, tmp_p
     assert calls == ["-R /etc/keepalived/keepalived.conf", "-R /var/lib/pacemaker/cib"] * is_reset
 
 
-def test_only_what_we_wrote_goes_and_what_we_replaced_comes_back(node: Node) -> None:
+def test_a_removal_deletes_only_our_files_and_restores_those_that_we_replaced(node: Node) -> None:
     for path in THEIRS:
         node.put(path, "about cloudvip\n")
     node.put("/etc/needrestart/conf.d/cloudvip.conf", "theirs\n", 0o600)
@@ -161,7 +163,7 @@ def test_only_what_we_wrote_goes_and_what_we_replaced_comes_back(node: Node) -> 
     assert (node.remove(), node.state()) == ([], before)
 
 
-def test_files_that_a_user_writes_with_the_module_stay(node: Node) -> None:
+def test_files_written_without_a_record_are_kept_by_a_removal(node: Node) -> None:
     node.write(None, {"/etc/cloudvip-app.conf": "mine"})
     before = node.state()
 
@@ -171,7 +173,7 @@ def test_files_that_a_user_writes_with_the_module_stay(node: Node) -> None:
     assert not node.at("/var/lib/cloudvip-record").exists()
 
 
-def test_a_file_that_a_role_no_longer_needs_makes_room_for_what_it_replaced(node: Node) -> None:
+def test_the_original_file_is_restored_when_a_role_no_longer_needs_its_replacement(node: Node) -> None:
     node.put(THEIRS[4], "theirs")
     node.write("vip_agent", {THEIRS[4]: "ours"})
 
@@ -180,7 +182,7 @@ def test_a_file_that_a_role_no_longer_needs_makes_room_for_what_it_replaced(node
     assert (changed, node.at(THEIRS[4]).read_text()) == ([True, False], "theirs")
 
 
-def test_what_stays_is_reported(node: Node) -> None:
+def test_a_removal_reports_everything_that_it_leaves_behind(node: Node) -> None:
     node.kernel.write_text("1\n")
     node.note(
         "node", settings=["net.ipv4.conf.all.rp_filter"], report_only_units=["chrony.service"], watched={"/w": "why"}
@@ -203,7 +205,7 @@ def test_what_stays_is_reported(node: Node) -> None:
 
 
 @pytest.mark.parametrize("had_cluster", [False, True])
-def test_a_cluster_goes_and_the_one_before_it_comes_back_with_its_key(node: Node, had_cluster: bool) -> None:
+def test_removing_our_cluster_restores_the_previous_configuration_and_key(node: Node, had_cluster: bool) -> None:
     node.at(CIB).parent.mkdir(parents=True)
     if had_cluster:
         for path in (CONF, KEY, CIB):
@@ -213,13 +215,13 @@ def test_a_cluster_goes_and_the_one_before_it_comes_back_with_its_key(node: Node
 
     node.build_cluster()
     node.build_cluster()
-    # As pcs leaves it.
+    # pcs rewrites corosync.conf without our marker comment.
     node.put(CONF, "cluster_name: web\n")
 
     assert (node.remove(), node.state()) == ([], before)
 
 
-def test_a_key_that_somebody_has_renewed_stays(node: Node) -> None:
+def test_a_corosync_key_that_was_replaced_after_we_wrote_it_is_kept(node: Node) -> None:
     node.build_cluster()
     node.put(KEY, "renewed")
 
@@ -227,7 +229,7 @@ def test_a_key_that_somebody_has_renewed_stays(node: Node) -> None:
     assert node.at(KEY).read_text() == "renewed"
 
 
-def test_a_cluster_that_somebody_has_built_in_the_place_of_ours_goes_on(node: Node) -> None:
+def test_a_foreign_cluster_that_has_replaced_ours_is_left_running(node: Node) -> None:
     node.build_cluster()
     node.put(CONF, "cluster_name: theirs\n")
     node.put(KEY, "theirs")
@@ -250,7 +252,9 @@ def older_program(node: Node) -> None:
 
 
 @pytest.mark.parametrize("updated", [False, True])
-def test_a_node_of_a_release_without_a_record_is_recognised_by_paths_and_marks(node: Node, updated: bool) -> None:
+def test_files_from_a_release_without_a_record_are_recognised_by_their_paths_and_markers(
+    node: Node, updated: bool
+) -> None:
     for path in (*THEIRS, "/usr/sbin/x", "/usr/lib/x", "/srv/100%/x"):
         node.put(path, "about cloudvip\n")
     node.put("/etc/hosts", "127.0.0.1 localhost\n")
@@ -266,7 +270,9 @@ def test_a_node_of_a_release_without_a_record_is_recognised_by_paths_and_marks(n
 
 @pytest.mark.parametrize("updated", [False, True])
 @pytest.mark.parametrize(("replaced", "key"), [("", f"{KEY}.old"), ("ring0_addr: 192.0.2.1", KEY)])
-def test_the_key_of_such_a_node_is_never_deleted(node: Node, replaced: str, key: str, updated: bool) -> None:
+def test_the_corosync_key_of_a_node_from_a_release_without_a_record_is_never_deleted(
+    node: Node, replaced: str, key: str, updated: bool
+) -> None:
     for path, text in {CONF: OLDER, KEY: "whose?", CIB: "ours", f"{CONF}.dist": replaced}.items():
         if text:
             node.put(path, text)
@@ -282,7 +288,7 @@ def test_the_key_of_such_a_node_is_never_deleted(node: Node, replaced: str, key:
 
 
 @pytest.mark.parametrize("role", marks.CONFIGURATIONS)
-def test_the_record_knows_the_mark_of_each_engine(node: Node, role: str) -> None:
+def test_the_record_recognises_the_marker_comment_in_each_engines_configuration(node: Node, role: str) -> None:
     pacemaker = yaml.safe_load((ROOT / "roles/pacemaker/vars/main.yml").read_text())["__pacemaker_mark"]
     mark = {"pacemaker": pacemaker, "keepalived": lines.MARK}[role]
     node.put(marks.CONFIGURATIONS[role], mark)

@@ -24,7 +24,7 @@ def test_macos_gets_the_highest_limit_of_open_files_that_it_accepts(monkeypatch)
     assert limits[-1][0] == 10240
 
 
-def test_connections_do_not_wait_for_each_other_s_round_trips(monkeypatch):
+def test_connections_are_opened_concurrently(monkeypatch):
     together, opened = threading.Barrier(50, timeout=20), []
 
     def create_connection(where, _timeout):

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The module vnic_facts: arguments in, a fact or an error out."""
+"""The facts and the errors of the module vnic_facts."""
 
 from __future__ import annotations
 
@@ -30,14 +30,16 @@ def test_the_fact_is_returned_and_nothing_changes(run: Run, monkeypatch: pytest.
     assert answer["changed"] is False
 
 
-def test_a_silent_service_fails_with_its_address(run: Run) -> None:
+def test_the_error_for_an_unreachable_metadata_service_names_its_url(run: Run) -> None:
     answer = run(vnic_facts.main, metadata_url="http://127.0.0.1:1/opc/v2", timeout=1, retries=0)
 
     assert answer["failed"]
     assert "http://127.0.0.1:1/opc/v2/instance/" in answer["msg"]
 
 
-def test_a_node_that_cannot_be_looked_at_fails_with_the_reason(run: Run, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_an_error_while_reading_the_host_fails_the_module_with_the_reason(
+    run: Run, monkeypatch: pytest.MonkeyPatch
+) -> None:
     def refuse() -> None:
         raise _host.NodeError("/etc/cloudvip/config.json: Permission denied")
 
@@ -59,7 +61,9 @@ def server(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 @pytest.mark.usefixtures("server")
-def test_an_openstack_server_that_nothing_identifies_has_its_interfaces(run: Run, warnings: list[str]) -> None:
+def test_an_openstack_server_without_a_known_uuid_still_reports_its_interfaces_and_warns(
+    run: Run, warnings: list[str]
+) -> None:
     answer = run(vnic_facts.main, cloud="openstack", metadata_url="http://127.0.0.1:1/openstack/latest")
 
     fact = answer["ansible_facts"]["cloudvip_vnic"]
@@ -71,7 +75,7 @@ def test_an_openstack_server_that_nothing_identifies_has_its_interfaces(run: Run
 
 
 @pytest.mark.usefixtures("server")
-def test_an_openstack_server_is_called_by_its_uuid(
+def test_the_instance_id_of_an_openstack_server_is_its_uuid(
     run: Run, warnings: list[str], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(_openstack_server, "identify", lambda _: _openstack_server.Server("uuid", "project"))

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Strategies for input that nobody has planned for: real input with a few mistakes, and input without any order."""
+"""Hypothesis strategies for malformed input: real samples with a few edits, and random input."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from typing import Any
 
 from hypothesis import strategies as st
 
-# What means something to one parser or another, and what looks like a number but is none for Python.
+# Characters that are special to some parser, and text that looks like a number but that Python cannot convert.
 _ODD = (*"{}[]\"'\\#!=:;.,*&-/@% \t\n\0", "", "\r\n", "\n\n", "..", "0", "-1", "x", "²", "ü", "\udcff")
 _PIECE = st.sampled_from(_ODD) | st.text(max_size=4) | st.sampled_from((20, 5000)).map("9".__mul__)
 
@@ -23,7 +23,7 @@ JSON = st.recursive(
 
 _SPLITS = (r"\w+|\W", r"\S+|\s", r"[^\n]*\n|[^\n]+")
 _PLACE = st.integers(0, 999)
-# How the text is split, where what happens, and the new part: a piece, or the number of one that the text has.
+# Each edit has a split pattern, a position, an operation, and the new part: a string, or the index of an existing part.
 _EDITS = st.lists(
     st.tuples(st.sampled_from(_SPLITS), _PLACE, st.sampled_from(("replace", "add", "lose", "end")), _PIECE | _PLACE),
     min_size=1,

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Whatever a cluster has and is to have: one change is enough, and what belongs to others stays as it is."""
+"""Property tests of the CIB: one update reaches any desired state, and leaves foreign entries unchanged."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from tests.unit.plugins.module_utils.test_cib import CONVERGED, FRESH, MAIN, STA
 from tests.unit.plugins.properties.damage import damaged
 
 DUMMY = 'class="ocf" provider="heartbeat" type="Dummy"'
-# What an operator may have, with names that are nearly ours. It refers to the VIP group `main`, which always stays.
+# An operator's own entries, some with IDs similar to ours. They refer to the VIP group `main`, which is never removed.
 RESOURCES = f"""
 <primitive id="cloudvip-theirs" {DUMMY}><meta_attributes id="m"><nvpair id="n" name="a" value="b"/></meta_attributes>
 </primitive>
@@ -50,7 +50,7 @@ THEIRS = [
 
 @st.composite
 def requests(draw: st.DrawFn) -> _cib.CibRequest:
-    """What the role asks for, for some VIP groups, services and hooks."""
+    """Draw the role's CIB request for random VIP groups, services and hooks."""
     groups = ["main", *draw(st.lists(st.sampled_from(["a", "b"]), unique=True))]
     preferred = st.sampled_from([None, "vr1", "vr2"])
     services = [
@@ -86,7 +86,7 @@ def entries(root: ET.Element) -> list[tuple[str, str]]:
 
 
 @given(requests(), requests(), st.lists(st.sampled_from(THEIRS), unique=True))
-def test_one_change_leads_from_any_cluster_to_any_other(
+def test_one_update_turns_any_cib_into_the_requested_one_and_keeps_the_operators_entries(
     old: _cib.CibRequest, new: _cib.CibRequest, theirs: list[tuple[str, str]]
 ) -> None:
     before = beside(_cib.apply(_cib.parse(FRESH), old), theirs)
@@ -101,7 +101,7 @@ def test_one_change_leads_from_any_cluster_to_any_other(
 
 
 @given(damaged(CONVERGED), damaged(STATUS))
-def test_what_the_tools_print_is_understood_or_refused(cib: str, status: str) -> None:
+def test_a_damaged_cib_or_status_is_parsed_or_refused_without_a_traceback(cib: str, status: str) -> None:
     wanted: Any = request(properties={"stonith-enabled": False}, resources=[MAIN], purge_agent=MAIN["agent"])
     with contextlib.suppress(_cib.CibError):
         root = _cib.parse(cib)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Whatever stands in the files of corosync and keepalived, or systemctl prints: a result or a clear error."""
+"""Any corosync.conf, keepalived.conf or output of systemctl gives a result or a clear error."""
 
 from __future__ import annotations
 
@@ -68,7 +68,7 @@ STATE = "ActiveState=active\nUnitFileState=enabled\n"
 
 
 @given(damaged(COROSYNC), st.just("") | damaged(CMAPCTL))
-def test_a_member_with_any_corosync_gets_a_verdict_and_an_id_of_its_own(conf: str, running: str) -> None:
+def test_a_damaged_corosync_configuration_is_refused_or_still_gives_distinct_node_ids(conf: str, running: str) -> None:
     state = {"state": "active", "enabled": True}
     good = {
         "key": "k",
@@ -93,22 +93,22 @@ def conf(tmp_path_factory: pytest.TempPathFactory) -> Path:
 
 
 @given(damaged(THEIR_KEEPALIVED, OUR_KEEPALIVED))
-def test_any_keepalived_conf_is_read(conf: Path, text: str) -> None:
-    # No pattern may lead out of the directory.
+def test_a_damaged_keepalived_conf_is_parsed_without_a_traceback(conf: Path, text: str) -> None:
+    # Remove slashes, so that no `include` pattern can leave the test's directory.
     conf.write_text(text.replace("/", "_"), errors="surrogateescape")
 
     assert all(line.startswith(("vrrp_instance", "virtual_server")) for line in keepalived_info.served(str(conf)))
 
 
 @given(damaged(OUR_KEEPALIVED))
-def test_a_line_of_a_person_is_found_whatever_follows_it(text: str) -> None:
+def test_a_manually_added_keepalived_block_is_found_whatever_text_follows_it(text: str) -> None:
     conf = f"static_routes {{\n}}\n{OUR_KEEPALIVED}{text}"
 
     assert target("keepalived_own_lines")({"n1": conf}, TEMPLATE)[0] == "n1: static_routes"
 
 
 @given(damaged(UNIT, f"{UNIT}\n{UNIT}"))
-def test_a_service_gets_its_timeouts_or_a_problem(shown: str) -> None:
+def test_a_service_gets_bounded_timeouts_from_any_damaged_output_of_systemctl(shown: str) -> None:
     service = {"name": "web", "unit": "nginx", "agent": None, "group": "main", "essential": True}
     model = {"groups": [{"name": "main", "preferred_node": None}], "services": [service]}
 
@@ -133,5 +133,5 @@ def test_a_node_id_that_is_no_number_is_refused() -> None:
         target("corosync_ids")(list(ADDRESSES), {"n1": COROSYNC.replace("nodeid: 2", "nodeid: two")}, {})
 
 
-def test_a_time_that_is_no_number_counts_as_endless() -> None:
+def test_an_unparsable_or_huge_timeout_becomes_the_maximum_timeout() -> None:
     assert systemd.seconds("..s") == systemd.seconds("9" * 400 + "s") == systemd.MAX_TIMEOUT

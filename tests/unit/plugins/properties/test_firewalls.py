@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Whatever rules a node has: ours get in once, the others stay, and no text ends in a traceback."""
+"""For any existing firewall rules, ours are added once, the others are kept, and no input causes a traceback."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ ZONES = 'a{sa{sas}} 2 "lan" 1 "sources" 1 "10.0.0.0/8" "public" 2 "interfaces" 2
 
 
 @given(st.lists(RULE, max_size=8).map(lambda lines: table(*lines)) | damaged(SAVED))
-def test_our_iptables_rules_come_and_go_without_a_trace(text: str) -> None:
+def test_adding_our_iptables_rules_is_idempotent_and_removing_them_restores_the_original(text: str) -> None:
     ours = rules.iptables_rules(WANTED, 4)
 
     edited = rules.edit_iptables(text, ours).text
@@ -67,7 +67,7 @@ def test_only_our_nftables_rules_are_deleted(listed: list[tuple[str, list[Any], 
 
 
 @given(damaged(NFTABLES))
-def test_our_file_is_included_once_and_leaves_no_trace(text: str) -> None:
+def test_our_nftables_include_is_added_once_and_removing_it_restores_the_original(text: str) -> None:
     edited = rules.edit_configuration(text, True)
 
     assert rules.INCLUDE_LINE in edited.split("\n")
@@ -78,7 +78,7 @@ def test_our_file_is_included_once_and_leaves_no_trace(text: str) -> None:
 
 
 @given(damaged(SETTINGS, ZONES, LISTED))
-def test_any_answer_of_firewalld_is_read(answer: str) -> None:
+def test_damaged_output_of_firewalld_is_parsed_without_a_traceback(answer: str) -> None:
     firewalld.rules(answer)
     firewalld.zones(answer)
 
@@ -86,6 +86,6 @@ def test_any_answer_of_firewalld_is_read(answer: str) -> None:
 
 
 @given(damaged(POLICY))
-def test_a_policy_is_read_or_refused(text: str) -> None:
+def test_a_damaged_firewalld_policy_is_parsed_or_refused_with_a_value_error(text: str) -> None:
     with contextlib.suppress(ValueError):
         assert all(rule.startswith("rule") for rule in firewalld.read(text).rules)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Whatever a metadata service or `ip` answers: facts that the model can judge, or a clear error."""
+"""Any response of a metadata service or output of `ip` gives facts that the model can validate, or a clear error."""
 
 from __future__ import annotations
 
@@ -41,7 +41,7 @@ def judge(fact: dict[str, Any]) -> None:
 
 
 class Canned(_instance_metadata.MetadataClient):
-    """A service that has these bodies."""
+    """A metadata client that returns these bodies without a network."""
 
     def __init__(self, bodies: dict[str, str]) -> None:
         super().__init__("http://127.0.0.1:1")
@@ -70,7 +70,7 @@ def service() -> Iterator[SimpleNamespace]:
 
 
 @given(damaged(ANSWER, CHUNKED))
-def test_any_http_answer_is_a_body_or_an_error(service: SimpleNamespace, answer: str) -> None:
+def test_a_damaged_http_response_gives_a_body_or_a_metadata_error(service: SimpleNamespace, answer: str) -> None:
     service.answer = answer.encode(errors="surrogateescape")
 
     with contextlib.suppress(_instance_metadata.MetadataError):
@@ -82,7 +82,9 @@ def test_any_http_answer_is_a_body_or_an_error(service: SimpleNamespace, answer:
     [("instance/", printed(INSTANCE)), ("vnics/", printed([VNIC])), ("identity/cert.pem", damaged(CERTIFICATE))],
 )
 @given(data=st.data())
-def test_any_metadata_of_oracle_cloud(path: str, bodies: st.SearchStrategy[str], data: st.DataObject) -> None:
+def test_damaged_oci_metadata_gives_facts_or_a_metadata_error(
+    path: str, bodies: st.SearchStrategy[str], data: st.DataObject
+) -> None:
     instance = json.dumps({**INSTANCE, "tenantId": None})
     good = {"instance/": instance, "vnics/": json.dumps([VNIC]), "identity/cert.pem": CERTIFICATE}
 
@@ -91,14 +93,14 @@ def test_any_metadata_of_oracle_cloud(path: str, bodies: st.SearchStrategy[str],
 
 
 @given(printed(SERVER))
-def test_any_metadata_of_openstack(body: str) -> None:
+def test_damaged_openstack_metadata_gives_either_an_instance_id_or_problems(body: str) -> None:
     server = _openstack_server.identify(Canned({"meta_data.json": body}), drives=(), dmi="/nonexistent")
 
     assert bool(server.instance_id) != bool(server.problems)
 
 
 @given(printed(LINKS), st.just(json.dumps(ROUTES)) | printed(ROUTES), printed(RULES))
-def test_any_output_of_ip(links: str, routes: str, rules: str) -> None:
+def test_damaged_output_of_ip_gives_facts_or_a_node_error(links: str, routes: str, rules: str) -> None:
     with contextlib.suppress(_host.NodeError):
         _host.addresses_by_interface(links)
     with contextlib.suppress(_host.NodeError):

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Whatever an inventory says, there is a sound model or a refusal, and neither shows the secret of a web hook."""
+"""Any inventory gives a consistent model or a refusal, and neither shows the secret of a web hook."""
 
 from __future__ import annotations
 
@@ -47,7 +47,7 @@ VARIABLES: dict[str, Any] = {
     "fence_device": {},
 }
 LISTS = ("vips", "pods", "checks", "services", "notify", "virtual_router_ids")
-# YAML has dates, keys of every type, and texts that are read as YAML once more.
+# YAML also yields dates, keys that are not strings, and strings that cloudvip parses as YAML again.
 WORDS = ("keepalived", "external", "openstack", "none", "absent", "CHANGE_ME", "&a [*a]", "!!bool x")
 VALUES = JSON | st.sampled_from(WORDS) | st.dates() | st.dictionaries(st.booleans() | st.integers(), JSON, max_size=2)
 
@@ -64,7 +64,7 @@ def review(**changes: Any) -> dict[str, Any]:
 
 
 def assert_sound(model: dict[str, Any]) -> None:
-    """What the roles rely on."""
+    """Assert the invariants of the model that the roles rely on."""
     assert json.loads(json.dumps(model)) == model
     present = [vip for group in model["groups"] for vip in group["vips"]]
     for key in ("name", "address"):
@@ -85,13 +85,13 @@ def assert_sound(model: dict[str, Any]) -> None:
     assert all(check["timeout"] <= check["interval"] for check in model["checks"])
 
 
-def test_the_inventory_that_the_others_spoil_is_good() -> None:
+def test_the_base_inventory_of_the_mutation_tests_is_valid() -> None:
     assert review()["problems"] == []
 
 
 @pytest.mark.parametrize("name", LISTS)
 @given(data=st.data())
-def test_any_list_gives_a_model_or_problems(name: str, data: st.DataObject) -> None:
+def test_any_malformed_list_variable_gives_a_model_or_problems(name: str, data: st.DataObject) -> None:
     review(**{name: data.draw(mutated(VARIABLES[name], VALUES) | damaged(json.dumps(VARIABLES[name])))})
 
 

@@ -37,7 +37,7 @@ THERE = SecurityGroupState("group-1", "web", {"1": SSH, "2": VRRP}, ["b", "a"], 
 
 
 def calls(request: SecurityGroupRequest, *found: SecurityGroupState, obstacle: str = "") -> list[Any]:
-    """The calls without their group."""
+    """Return the planned API calls, without the group among their arguments."""
     made = planned(plan_group, request, found, obstacle=obstacle).calls
     return [each and getattr(call, each[0])(*(a for a in each.args if a not in found)) for each in made]
 
@@ -92,7 +92,9 @@ def option(**changes: Any) -> dict[str, Any]:
         pytest.param(UNWANTED, [replace(THERE, mark=Mark("db", True))], [], id="another cluster's"),
     ],
 )
-def test_steps(request_: SecurityGroupRequest, found: list[SecurityGroupState], expected: list[Any]) -> None:
+def test_the_plan_makes_the_right_calls_for_each_state_of_the_group(
+    request_: SecurityGroupRequest, found: list[SecurityGroupState], expected: list[Any]
+) -> None:
     assert calls(request_, *found) == expected
 
 
@@ -101,11 +103,12 @@ def test_the_group_of_another_cluster_is_refused() -> None:
         calls(WANTED, replace(THERE, mark=Mark("db", True)))
 
 
-def test_the_mark_counts_before_the_name() -> None:
+def test_a_group_is_chosen_by_its_ownership_mark_before_its_name() -> None:
     renamed, theirs = replace(THERE, name="other"), SecurityGroupState("group-2", "web", {}, ["z"])
 
     assert choose(WANTED, [theirs, renamed]) == [renamed]
-    # Its nodes were lost, or it is the group of a second cluster of this name.
+    # A marked group with no members has lost its nodes. One with only other members belongs to a second cluster of the
+    # same name.
     assert choose(WANTED, [theirs, replace(renamed, members=[])]) == [replace(renamed, members=[])]
     assert choose(replace(WANTED, members=["c"]), [renamed]) == []
 
@@ -124,7 +127,7 @@ def test_the_mark_counts_before_the_name() -> None:
         (option(description="web"), SecurityRule("ingress", "6", "self", None, "web")),
     ],
 )
-def test_a_rule_is_read_as_the_service_says_it_and_shown_as_it_was_given(
+def test_a_rule_is_parsed_into_the_apis_form_and_survives_a_round_trip_through_its_output(
     given: dict[str, Any], rule: SecurityRule
 ) -> None:
     assert parse([given]) == (rule,)
@@ -158,13 +161,13 @@ def test_every_problem_of_every_rule_is_reported_at_once() -> None:
     ]
 
 
-def test_a_group_takes_120_rules() -> None:
+def test_more_than_120_rules_are_refused() -> None:
     assert len(parse([option(ports=str(n)) for n in range(1, 121)])) == 120
     with pytest.raises(PlanError, match="expected at most 120, there are 121"):
         parse([option(ports=str(n)) for n in range(1, 122)])
 
 
-# ---- what a cluster needs ----
+# ---- the rules for a cluster's own traffic ----
 
 
 @pytest.mark.parametrize(
@@ -174,7 +177,7 @@ def test_a_group_takes_120_rules() -> None:
         ("keepalived", {("112", None)}),
     ],
 )
-def test_the_nodes_of_a_cluster_reach_each_other_and_nobody_else_reaches_them(
+def test_the_peer_rules_allow_the_engines_traffic_only_between_members_of_the_group(
     engine: str, needed: set[tuple[str, tuple[int, int] | None]]
 ) -> None:
     rules = parse(peer_rules(ENGINES[engine].traffic))
@@ -184,7 +187,7 @@ def test_the_nodes_of_a_cluster_reach_each_other_and_nobody_else_reaches_them(
         assert {(r.protocol, r.ports) for r in rules if r.direction == direction} == needed
 
 
-def test_of_the_rules_of_a_group_those_are_old_that_only_another_engine_needs() -> None:
+def test_only_the_peer_rules_of_another_engine_are_marked_for_removal() -> None:
     shown = [
         {**rule.shown(), "is_stateless": False} for rule in (SSH, *parse(peer_rules(ENGINES["pacemaker"].traffic)))
     ]

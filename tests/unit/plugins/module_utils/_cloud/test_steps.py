@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The loop that carries plans out."""
+"""The loop that plans and applies changes until the cloud has converged."""
 
 import itertools
 
@@ -10,7 +10,7 @@ from ansible_collections.cloudvip.ha.plugins.module_utils._retry import RetryPol
 
 
 def settled(plans, check_mode=False, **options):
-    """Settle with these plans, of which the last one repeats. Each look at the clock takes a second."""
+    """Converge with these plans in turn, repeating the last one. Each read of the clock advances it by a second."""
     reads = itertools.chain(plans, itertools.repeat(plans[-1]))
     return converge(reads.__next__, RetryPolicy(60, itertools.count().__next__, lambda _: None), check_mode, **options)
 
@@ -22,7 +22,7 @@ def failing(kind):
     return Plan([Step("the address", None, "new", take)])
 
 
-def test_a_step_that_a_stale_read_plans_again_is_taken_once():
+def test_a_step_that_is_planned_again_after_a_stale_read_is_applied_only_once():
     taken = []
     plan = Plan([Step("the address", None, "new", lambda: taken.append(1))])
 
@@ -32,12 +32,12 @@ def test_a_step_that_a_stale_read_plans_again_is_taken_once():
     assert result == {"id": 7, "changed": True, "diff": {"before": {}, "after": {"the address": "new"}}}
 
 
-def test_check_mode_and_other_phases_take_no_step():
+def test_no_step_is_applied_in_check_mode_or_outside_the_selected_phases():
     assert settled([failing("refused")], check_mode=True).result["changed"] is True
     assert settled([failing("refused")], phases=["leftovers"]).result["changed"] is False
 
 
-def test_a_problem_prevents_every_step():
+def test_a_plan_with_a_problem_applies_no_step():
     with pytest.raises(PlanError, match="1 problem"):
         settled([Plan(failing("refused").steps, problems=["taken", "taken"])])
 
@@ -46,6 +46,6 @@ def test_a_problem_prevents_every_step():
     ("plan", "awaited"),
     [(failing("changed"), "others to stop changing"), (Plan([Step("the address", 1, 2, dict)]), "the cloud to show")],
 )
-def test_what_never_settles_ends(plan, awaited):
+def test_a_plan_that_never_converges_times_out_with_the_reason(plan, awaited):
     with pytest.raises(WaitError, match=awaited):
         settled([plan])

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What only a service can do to an attachment."""
+"""VNIC attachments and detachments that fail or are delayed in OCI."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ def test_an_attachment_that_fails_is_an_error(world: World) -> None:
         world.cloud.compute.attached(begun)
 
 
-def test_a_detachment_is_repeated_until_the_service_takes_it(world: World) -> None:
+def test_a_detachment_is_retried_while_oci_answers_incorrect_state(world: World) -> None:
     compute = world.cloud.compute
     vnic = compute.attached(begin(world))
     world.lab.fault(effect="status", status=409, code="IncorrectState", method="DELETE", count=2)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The rules of dynamic groups."""
+"""The comparison of dynamic groups' matching rules."""
 
 from __future__ import annotations
 
@@ -30,5 +30,7 @@ RULE = "ANY {instance.id = 'a', instance.id = 'b'}"
         ("ALL {any {instance.id = 'a'}}", "ALL {any {instance.id = 'b'}}", False),
     ],
 )
-def test_rules_are_compared_by_meaning(left: str, right: str, same: bool) -> None:
+def test_matching_rules_are_compared_regardless_of_order_case_and_white_space(
+    left: str, right: str, same: bool
+) -> None:
     assert same_rule(left, right) is same

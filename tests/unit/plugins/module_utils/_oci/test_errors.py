@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the SDK's exceptions become."""
+"""The classification of the OCI SDK's exceptions, and their messages."""
 
 from __future__ import annotations
 
@@ -38,7 +38,9 @@ def refused(status: int, code: str, message: str = "No.") -> Exception:
         (oci.exceptions.ConnectTimeout("slow"), "retryable"),
     ],
 )
-def test_every_failure_has_a_kind(error: Exception, kind: CloudErrorKind) -> None:
+def test_each_sdk_error_is_classified_as_refused_absent_changed_or_retryable(
+    error: Exception, kind: CloudErrorKind
+) -> None:
     known = classify(oci, "GetVnic", error)
 
     assert known is not None
@@ -49,7 +51,7 @@ def test_a_programming_error_is_not_taken_for_a_failure_of_the_cloud() -> None:
     assert classify(oci, "GetVnic", TypeError("no such argument")) is None
 
 
-def test_the_text_names_the_operation_and_what_the_service_said() -> None:
+def test_the_message_has_the_operation_the_response_and_the_request_id() -> None:
     known = classify(oci, "CreatePrivateIp", refused(400, "InvalidParameter", "Not in the subnet."))
 
     assert str(known) == "CreatePrivateIp failed: 400 InvalidParameter: Not in the subnet. Request ID: REQ"
@@ -57,7 +59,7 @@ def test_the_text_names_the_operation_and_what_the_service_said() -> None:
     assert known.request_id == "REQ"
 
 
-def test_no_answer_is_told_apart_from_a_refusal() -> None:
+def test_the_message_for_a_connection_error_names_the_exception_instead_of_a_status() -> None:
     known = classify(oci, "GetVnic", oci.exceptions.RequestException("Connection refused"))
 
     assert str(known) == "GetVnic failed: RequestException: Connection refused."
@@ -81,5 +83,5 @@ def test_not_found_names_the_permissions_that_may_be_missing(operation: str) -> 
         (OciError("CreatePublicIp", "refused", 400, "QuotaExceeded", "Full"), "raise the quota"),
     ],
 )
-def test_the_text_says_what_to_do(error: OciError, hint: str) -> None:
+def test_the_message_of_a_known_error_includes_a_remedy(error: OciError, hint: str) -> None:
     assert hint in str(error)

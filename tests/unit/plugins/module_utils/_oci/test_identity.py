@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The client, with the real SDK against the lab's server."""
+"""The OCI identity client, with the real SDK against the emulated API."""
 
 from __future__ import annotations
 
@@ -69,7 +69,7 @@ def test_a_group_that_someone_else_changed_is_left_alone(groups: Store[DynamicGr
 
 
 def move(world: World) -> list[str]:
-    """The statements for a group that exists."""
+    """Create a dynamic group, and return the policy statements that let it move VIPs."""
     return statements(world.dynamic_group(), COMPARTMENT_ID, {"move"})
 
 
@@ -87,7 +87,7 @@ def test_a_policy_that_someone_else_changed_is_left_alone(world: World) -> None:
     assert kept.description == "Theirs"
 
 
-# What only a service can do: learn late, be elsewhere.
+# ---- eventual consistency, errors, paging and the home region ----
 
 
 def test_a_group_that_iam_does_not_find_yet_is_waited_for(world: World) -> None:
@@ -117,7 +117,7 @@ def test_a_policy_that_iam_cannot_parse_is_refused_at_once(world: World) -> None
     assert world.calls() == [("POST", "policies")]
 
 
-def test_an_identity_domain_is_quoted(world: World) -> None:
+def test_the_error_detail_of_an_identity_domain_appears_in_the_message(world: World) -> None:
     groups = world.cloud.identity.dynamic_groups(TENANCY_ID, FURTHER_DOMAIN)
 
     with pytest.raises(OciError, match=r"failed: 400: Invalid matching rule '\?': .*"):
@@ -135,7 +135,7 @@ def test_all_pages_of_a_domain_are_read(world: World) -> None:
 
 @pytest.fixture
 def abroad(topology: Topology, keys: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[World]:
-    """A world whose home region is another one, with names for both regions as the DNS has them."""
+    """An emulated tenancy whose home region is not the configured one. Both regions' names lead to the emulator."""
     connect = urllib3.util.connection.create_connection
     with running(topology, keys, tls=True) as lab:
         port = int(lab.url.rpartition(":")[2])
@@ -155,7 +155,7 @@ def local(world: World, **params: Any) -> IdentityApi:
 
 
 def asked(world: World, act: Callable[[], Any]) -> list[tuple[str, str]]:
-    """What `act` asked."""
+    """Run `act`, and return the API calls that it made."""
     world.calls()
     act()
     return world.calls()
@@ -177,14 +177,14 @@ def test_changes_go_to_the_home_region_and_reads_do_not(abroad: World) -> None:
     assert asked(abroad, lambda: groups.update(latest, {"description": "Theirs"})) == [("PUT", "dynamicGroups")]
 
 
-def test_the_permission_to_find_the_home_region_is_named(abroad: World) -> None:
+def test_the_error_names_the_permission_needed_to_look_up_the_home_region(abroad: World) -> None:
     abroad.lab.cloud.iam.granted = permissions.OCI["iam"].permissions
 
     with pytest.raises(OciError, match="`inspect tenancies`"):
         local(abroad).dynamic_groups(TENANCY_ID, None).create("nodes", GROUP)
 
 
-def test_an_endpoint_of_the_users_choice_is_kept(abroad: World) -> None:
+def test_an_explicit_identity_endpoint_is_not_replaced_by_the_home_region(abroad: World) -> None:
     elsewhere = local(abroad, identity_endpoint=f"https://identity.{REGION}.oci.{REALM_DOMAIN}")
 
     with pytest.raises(OciError, match=r"go to your home region LA2 .* set `identity_endpoint` to that region's"):

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What somebody else has made is left as it is, and refused only where it is in the way."""
+"""OCI objects that cloudvip did not create are never changed, and are refused only if they conflict with ours."""
 
 from __future__ import annotations
 
@@ -40,7 +40,9 @@ def group(rule: str, description: str = "x") -> dict[str, Any]:
         ("ALL {any {instance.id = 'i'}}", None),
     ],
 )
-def test_whom_a_rule_lets_in(rule: str, inside: bool | None) -> None:
+def test_covers_says_whether_a_matching_rule_includes_an_instance_or_none_if_unknown(
+    rule: str, inside: bool | None
+) -> None:
     assert covers(rule, "i", "c") is inside
 
 
@@ -51,7 +53,7 @@ def test_whom_a_rule_lets_in(rule: str, inside: bool | None) -> None:
         (group(instances_rule(NODES.values()), OURS), True),
         (group("Any {instance.id='ocid1.instance.oc1.a'}", OURS), True),
         (group(instances_rule(NODES.values())), False),
-        # An administrator has widened it.
+        # An administrator has extended the matching rule.
         (group("ANY {instance.id = 'ocid1.instance.oc1.a', instance.compartment.id = 'c'}", OURS), False),
         ({"description": OURS, "statements": statements("g", "c", list(FEATURES))}, True),
         (
@@ -62,11 +64,13 @@ def test_whom_a_rule_lets_in(rule: str, inside: bool | None) -> None:
         ({"description": OURS, "statements": ["allow dynamic-group id g to read buckets in tenancy"]}, False),
     ],
 )
-def test_what_the_role_has_made_is_known_by_description_and_form(found: dict[str, Any], own: bool) -> None:
+def test_the_roles_own_groups_and_policies_are_recognised_by_description_and_content(
+    found: dict[str, Any], own: bool
+) -> None:
     assert is_own(found, OURS) is own
 
 
-def test_a_group_has_to_let_all_nodes_in() -> None:
+def test_an_existing_dynamic_group_is_refused_if_it_does_not_include_all_nodes() -> None:
     def problems(found: dict[str, Any]) -> list[str]:
         return group_problems(found, "all-servers", OURS, NODES, "c")
 
@@ -93,7 +97,7 @@ def test_a_policy_that_is_not_enough_is_refused_with_the_statements_to_add() -> 
     assert problem.endswith("add these statements:\n    allow x\n    allow y")
 
 
-def test_only_a_cluster_s_own_security_group_loses_vnics() -> None:
+def test_vnics_are_removed_only_from_the_clusters_own_security_group() -> None:
     after = {"rules": [], "vnic_ids": ["a", "b"]}
     theirs = {"rules": [], "vnic_ids": ["a", "db"]}
 
@@ -112,7 +116,9 @@ def test_only_a_cluster_s_own_security_group_loses_vnics() -> None:
         ("ocid1.internetgateway.x", None, True),
     ],
 )
-def test_a_route_of_somebody_else_is_not_turned(target: str, description: str | None, refused: bool) -> None:
+def test_a_foreign_route_rule_is_refused_instead_of_redirected_to_the_vip(
+    target: str, description: str | None, refused: bool
+) -> None:
     route = {"route_table_id": "table", "destination": "0.0.0.0/0"}
     vips: list[dict[str, Any]] = [
         {"name": "shop", "display_name": "web-shop", "state": "present", "routes": [route]},

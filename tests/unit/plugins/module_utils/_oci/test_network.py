@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The client, with the real SDK against the lab's server."""
+"""The OCI network client, with the real SDK against the emulated API."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ POD1_V6 = "2001:db8:0:a02::4"
 
 
 def wanted(subnet_id: str, address: str = POD1, **more: Any) -> NewPrivateIp:
-    """A private IP that is reserved and on no VNIC, unless `more` says otherwise."""
+    """Return a request for a reserved, unassigned private IP. `more` overrides its fields."""
     return NewPrivateIp(
         **{
             "subnet_id": subnet_id,
@@ -36,7 +36,7 @@ def wanted(subnet_id: str, address: str = POD1, **more: Any) -> NewPrivateIp:
 
 
 def there(world: World, subnet_id: str, private_ip_id: str) -> PrivateIpRecord:
-    """The private IP of this OCID."""
+    """Return the private IP with this OCID."""
     found = [*world.cloud.network.private_ips(subnet_id), *world.cloud.network.private_ips(subnet_id, "IPv6")]
     return next(p for p in found if p.id == private_ip_id)
 
@@ -48,7 +48,9 @@ def pod1(world: World) -> str:
 
 
 @pytest.mark.parametrize("address", [POD1, POD1_V6])
-def test_where_nothing_can_be_reserved_an_address_is_on_a_vnic(world: World, pod1: str, address: str) -> None:
+def test_in_a_region_without_reserved_private_ips_an_address_is_created_on_the_fallback_vnic(
+    world: World, pod1: str, address: str
+) -> None:
     world.reserve_nothing()
     vnic_id = world.vnic("vr2", "ens5")
     reserved = wanted(pod1, address, fallback_vnic_id=vnic_id)
@@ -64,7 +66,7 @@ def test_where_nothing_can_be_reserved_an_address_is_on_a_vnic(world: World, pod
 
 
 @pytest.mark.parametrize("address", [POD1, POD1_V6])
-def test_an_update_keeps_the_placement_and_what_it_does_not_name(world: World, pod1: str, address: str) -> None:
+def test_an_update_keeps_the_vnic_and_all_fields_that_it_does_not_name(world: World, pod1: str, address: str) -> None:
     vnic_id = world.vnic("vr2", "ens5")
     found = there(world, pod1, world.add(address, vnic_id))
 
@@ -88,7 +90,9 @@ def test_an_assigned_address_is_deleted(world: World, pod1: str, lifetime: str, 
     assert found not in world.cloud.network.private_ips(pod1, found.family)
 
 
-def test_an_ipv6_is_from_the_prefix_that_holds_it(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_an_ipv6_is_created_in_the_subnet_prefix_that_contains_its_address(
+    world: World, monkeypatch: pytest.MonkeyPatch
+) -> None:
     subnets, subnet_id = world.lab.cloud.subnets, world.topology.subnet("pod1").id
     prefixes = (IPv6Network("fd00:1::/64"), *subnets[subnet_id].ipv6)
     monkeypatch.setitem(subnets, subnet_id, replace(subnets[subnet_id], ipv6=prefixes))
@@ -98,7 +102,7 @@ def test_an_ipv6_is_from_the_prefix_that_holds_it(world: World, monkeypatch: pyt
     assert [p.address for p in made] == [POD1_V6, "fd00:1::4"]
 
 
-# What only a service can do: fail, lose an answer, cut a list into pages.
+# ---- API failures, lost responses and paging ----
 
 
 @pytest.mark.parametrize(
@@ -136,7 +140,7 @@ def test_a_deletion_whose_answer_is_lost_succeeds(world: World, pod1: str) -> No
     assert made not in world.cloud.network.private_ips(pod1)
 
 
-def test_a_deletion_that_is_not_allowed_is_no_success(world: World, pod1: str) -> None:
+def test_a_deletion_without_permission_raises_and_names_the_permission(world: World, pod1: str) -> None:
     made = world.cloud.network.create_private_ip(wanted(pod1))
     world.lab.fault(effect="status", status=404, method="DELETE")
 
@@ -145,7 +149,7 @@ def test_a_deletion_that_is_not_allowed_is_no_success(world: World, pod1: str) -
 
 
 def assigned(world: World) -> PrivateIpRecord:
-    """A reserved private IP on a VNIC."""
+    """Create a reserved private IP, and assign it to a VNIC."""
     made = world.cloud.network.create_private_ip(wanted(world.topology.subnet("pod1").id))
     return world.cloud.network.update_private_ip(made, {"vnic_id": world.vnic("vr1", "ens5")})
 
@@ -181,7 +185,7 @@ def test_a_listing_of_several_pages_is_read_to_its_end(world: World, monkeypatch
     assert len(world.calls()) == 3
 
 
-def test_an_assignment_that_the_service_gives_up_is_an_error(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_public_ip_assignment_that_oci_abandons_is_an_error(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
     private_ip = world.cloud.network.create_private_ip(wanted(world.topology.subnet("pod1").id))
     public_ip = world.cloud.network.create_public_ip(COMPARTMENT_ID, None, "web", {})
     read = oci.core.VirtualNetworkClient.get_public_ip
@@ -201,9 +205,7 @@ def test_an_assignment_that_the_service_gives_up_is_an_error(world: World, monke
     )
 
 
-def test_an_assignment_that_does_not_end_is_not_waited_for_forever(
-    world: World, monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_the_wait_for_a_public_ip_assignment_times_out(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
     private_ip = world.cloud.network.create_private_ip(wanted(world.topology.subnet("pod1").id))
     read = oci.core.VirtualNetworkClient.get_public_ip
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the nodes are permitted, and what is said to be missing."""
+"""The policy statements for the nodes, and the detection of missing permissions."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ MOVE = {"PRIVATE_IP_READ", "PRIVATE_IP_UPDATE", "VNIC_READ", "VNIC_ASSIGN", "VNI
 
 
 def granted(texts: list[str]) -> set[str]:
-    """What the lab's IAM makes of the statements, of everything that there is."""
+    """Return all permissions that the statements grant, according to the lab's IAM emulator."""
     parsed = [evaluator.parse_statement(s) for s in texts]
     return {
         permission
@@ -45,11 +45,13 @@ def granted(texts: list[str]) -> set[str]:
         (set(), set()),
     ],
 )
-def test_the_nodes_get_what_the_features_need_and_nothing_else(features: set[str], permissions: set[str]) -> None:
+def test_the_nodes_get_only_the_permissions_that_the_enabled_features_need(
+    features: set[str], permissions: set[str]
+) -> None:
     assert granted(statements(GROUP, COMPARTMENT, features)) == permissions
 
 
-def test_each_type_of_resource_has_one_statement_by_the_weakest_verb_that_will_do() -> None:
+def test_each_resource_type_gets_one_statement_with_the_weakest_sufficient_verb() -> None:
     texts = statements(GROUP, COMPARTMENT, FEATURES)
 
     assert [s.split(" where ")[0].removeprefix(f"allow dynamic-group id {GROUP} to ") for s in texts] == [
@@ -62,7 +64,7 @@ def test_each_type_of_resource_has_one_statement_by_the_weakest_verb_that_will_d
     ]
 
 
-def test_the_root_compartment_is_called_tenancy() -> None:
+def test_statements_for_the_root_compartment_say_in_tenancy() -> None:
     assert all(" in tenancy where " in s for s in statements(GROUP, "ocid1.tenancy.oc1..x", {"move"}))
 
 
@@ -80,7 +82,7 @@ def test_the_root_compartment_is_called_tenancy() -> None:
         "all-resources",
     ],
 )
-def test_the_verbs_grant_what_the_service_says(verb: str, resource: str) -> None:
+def test_the_permissions_of_each_verb_match_those_of_the_iam_emulator(verb: str, resource: str) -> None:
     assert permissions_of(verb, resource) == evaluator.permissions_of(verb, resource) & PERMISSIONS
 
 
@@ -89,7 +91,7 @@ def missing(*texts: str, needed: tuple[str, ...] = tuple(sorted(MOVE))) -> list[
 
 
 @pytest.mark.parametrize("features", [{f} for f in FEATURES])
-def test_nothing_is_missing_from_the_statements_of_a_feature(features: set[str]) -> None:
+def test_the_statements_of_a_feature_grant_all_permissions_that_it_needs(features: set[str]) -> None:
     needed = tuple(p for f in features for them in FEATURES[f].values() for p in them)
 
     assert missing(*statements(GROUP, COMPARTMENT, features), needed=needed) == []
@@ -125,7 +127,7 @@ IPS = ["PRIVATE_IP_READ", "PRIVATE_IP_UPDATE"]
         ),
     ],
 )
-def test_what_a_statement_grants_is_not_missing(statement: str, lacking: list[str]) -> None:
+def test_permissions_that_a_statement_grants_are_not_reported_as_missing(statement: str, lacking: list[str]) -> None:
     assert missing(statement) == sorted(lacking)
 
 
@@ -149,7 +151,7 @@ def test_what_a_statement_grants_is_not_missing(statement: str, lacking: list[st
         "define tenancy other as ocid1.tenancy.y",
     ],
 )
-def test_what_cannot_be_told_to_be_granted_is_missing(statement: str) -> None:
+def test_a_statement_that_does_not_provably_apply_leaves_all_permissions_missing(statement: str) -> None:
     assert missing(statement) == sorted(MOVE)
 
 
@@ -170,7 +172,7 @@ def test_a_tag_limits_which_instances_may_be_stopped_and_its_statement_is_recogn
     assert missing_permissions([stop], GROUP, {}, COMPARTMENT, needed) == ["INSTANCE_READ"]
 
 
-def test_whole_verbs_do_not_let_a_node_change_instances() -> None:
+def test_the_fencing_statement_keeps_its_permission_condition_even_with_whole_verbs() -> None:
     (statement,) = statements(GROUP, COMPARTMENT, {"fence"}, whole_verbs=True)
 
     assert "where any {request.permission='INSTANCE_READ'" in statement

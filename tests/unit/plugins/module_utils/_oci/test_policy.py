@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""When two policies say the same."""
+"""The comparison of two policies' statements."""
 
 from __future__ import annotations
 
@@ -18,5 +18,5 @@ ONE, TWO = "allow group a to inspect vnics in tenancy", "allow group a to inspec
         ((ONE, TWO, TWO), False),
     ],
 )
-def test_neither_order_nor_white_space_counts(there: tuple[str, ...], same: bool) -> None:
+def test_statements_are_compared_regardless_of_order_and_white_space(there: tuple[str, ...], same: bool) -> None:
     assert same_statements([ONE, TWO], there) is same

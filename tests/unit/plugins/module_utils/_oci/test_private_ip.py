@@ -76,7 +76,9 @@ OTHER = replace(WANTED, address="192.0.2.51", label="cloudvip_vips (db).address"
         ),
     ],
 )
-def test_actions(request_: PrivateIpRequest, current: list[PrivateIpRecord], actions: list[Any]) -> None:
+def test_the_plan_makes_the_right_calls_for_each_state_of_the_private_ip(
+    request_: PrivateIpRequest, current: list[PrivateIpRecord], actions: list[Any]
+) -> None:
     assert planned(plan, [request_], current, {}, {}).calls == [
         call.create_private_ip(a) if isinstance(a, NewPrivateIp) else a for a in actions
     ]
@@ -86,7 +88,7 @@ def test_actions(request_: PrivateIpRequest, current: list[PrivateIpRecord], act
     "current", [[], [OURS], [replace(OURS, lifetime="EPHEMERAL", tags={})], [replace(OURS, lifetime=None)]]
 )
 @pytest.mark.parametrize("request_", [WANTED, UNWANTED, replace(ON_A, allow_reassociation=True)])
-def test_something_is_done_exactly_when_before_and_after_differ(
+def test_the_plan_makes_calls_exactly_when_its_diff_shows_a_change(
     request_: PrivateIpRequest, current: list[PrivateIpRecord]
 ) -> None:
     todo = planned(plan, [request_], current, {}, {})
@@ -95,19 +97,19 @@ def test_something_is_done_exactly_when_before_and_after_differ(
 
 
 @pytest.mark.parametrize("request_", [WANTED, UNWANTED])
-def test_a_primary_one_is_left_alone_also_on_a_vnic_of_ours(request_: PrivateIpRequest) -> None:
+def test_a_primary_private_ip_is_refused_even_on_a_vnic_of_the_cluster(request_: PrivateIpRequest) -> None:
     with pytest.raises(PlanError, match="the primary private IP of VNIC vnic-b"):
         planned(plan, [request_], [replace(OURS, is_primary=True)], {}, {})
 
 
 def occupied(count: int) -> list[PrivateIpRecord]:
-    """So many addresses on vnic-b that are none of the cluster's VIPs."""
+    """Return `count` private IPs on vnic-b that are not VIPs of the cluster."""
     return [
         PrivateIpRecord(f"x{i}", f"198.51.100.{i}", "subnet", "vnic-b", i == 0, "EPHEMERAL", "x") for i in range(count)
     ]
 
 
-def test_more_than_a_vnic_can_hold_is_refused() -> None:
+def test_more_addresses_than_a_vnic_can_hold_are_refused() -> None:
     with pytest.raises(PlanError) as caught:
         planned(plan, [WANTED, OTHER], occupied(63), {}, {})
 
@@ -117,7 +119,7 @@ def test_more_than_a_vnic_can_hold_is_refused() -> None:
     ]
 
 
-def test_the_families_have_limits_of_their_own() -> None:
+def test_ipv4_and_ipv6_addresses_have_separate_limits_per_vnic() -> None:
     wanted = [replace(WANTED, address="2001:db8::50"), replace(OTHER, address="2001:db8::51")]
     sixes = [PrivateIpRecord(f"y{i}", f"2001:db8::{i}", "subnet", "vnic-b", False, "RESERVED", "y") for i in range(31)]
 
@@ -126,13 +128,13 @@ def test_the_families_have_limits_of_their_own() -> None:
         planned(plan, wanted, [*occupied(64), *sixes], {}, {})
 
 
-def test_a_vip_that_is_there_already_counts_once() -> None:
+def test_an_existing_vip_counts_only_once_towards_the_limit_of_a_vnic() -> None:
     there = [*occupied(62), OURS, replace(OURS, id="ip-2", address="192.0.2.51")]
 
     assert planned(plan, [WANTED, OTHER], there, {}, {}).calls == []
 
 
-def test_a_vip_that_goes_leaves_room() -> None:
+def test_a_vip_that_is_being_deleted_does_not_count_towards_the_limit_of_a_vnic() -> None:
     there = [*occupied(63), OURS]
 
     assert len(planned(plan, [UNWANTED, OTHER], there, {}, {}).calls) == 2
@@ -150,7 +152,7 @@ def param(**changes: Any) -> dict[str, Any]:
     return {**given, **placement, "tags": None, "label": None, **changes}
 
 
-def test_all_that_is_wrong_with_the_options_comes_at_once() -> None:
+def test_all_invalid_options_are_reported_at_once() -> None:
     with pytest.raises(PlanError) as caught:
         parse([param(address="here", vnic_ids=[]), param(vnic_id="vnic-x")])
 
@@ -184,7 +186,7 @@ OF_SHOP = replace(WANTED, cluster="shop", display_name="shop-web", tags={}, rena
 
 
 @pytest.mark.parametrize("name", ["shop-web", "sales-web", "privateip2026"])
-def test_an_address_without_a_mark_is_brought_whatever_its_name_is(name: str) -> None:
+def test_an_untagged_address_is_tagged_as_user_supplied_and_never_deleted_whatever_its_name(name: str) -> None:
     found = replace(OURS, display_name=name, tags={}, vnic_id=None)
 
     assert planned(plan, [OF_SHOP], [found], {}, {}).calls == [
@@ -193,7 +195,7 @@ def test_an_address_without_a_mark_is_brought_whatever_its_name_is(name: str) ->
     assert not is_deleted(replace(OF_SHOP, state="absent"), found)
 
 
-def test_an_address_without_room_for_the_mark_is_used_without_one() -> None:
+def test_an_address_that_has_the_maximum_number_of_tags_is_used_without_an_ownership_tag() -> None:
     assert planned(plan, [OF_SHOP], [replace(OURS, tags=dict.fromkeys("abcdefghij", "x"))], {}, {}).calls == []
 
 

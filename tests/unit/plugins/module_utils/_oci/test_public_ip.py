@@ -46,13 +46,15 @@ ELSEWHERE = replace(OURS, id="pip-2", address="203.0.113.8", private_ip_id="ip-2
         pytest.param(UNWANTED, [FREE], None, id="a free one may be for something else"),
     ],
 )
-def test_actions(request_: PublicIpRequest, current: list[PublicIp], action: Any) -> None:
+def test_the_plan_makes_the_right_call_for_each_state_of_the_public_ip(
+    request_: PublicIpRequest, current: list[PublicIp], action: Any
+) -> None:
     assert [each or WAITS for each in planned(plan, "c", [request_], current).calls] == ([action] if action else [])
 
 
 @pytest.mark.parametrize("current", [[], [OURS], [FREE], [replace(OURS, tags={})]])
 @pytest.mark.parametrize("request_", [WANTED, UNWANTED])
-def test_something_is_done_exactly_when_before_and_after_differ(
+def test_the_plan_makes_calls_exactly_when_its_diff_shows_a_change(
     request_: PublicIpRequest, current: list[PublicIp]
 ) -> None:
     todo = planned(plan, "c", [request_], current)
@@ -83,14 +85,16 @@ def test_something_is_done_exactly_when_before_and_after_differ(
         ),
     ],
 )
-def test_what_is_in_the_way_is_named(request_: PublicIpRequest, current: list[PublicIp], problem: str) -> None:
+def test_a_public_ip_that_is_assigned_elsewhere_or_ambiguous_is_refused_and_named(
+    request_: PublicIpRequest, current: list[PublicIp], problem: str
+) -> None:
     with pytest.raises(PlanError) as caught:
         planned(plan, "c", [request_], current)
 
     assert caught.value.problems == [f"cloudvip_vips (web).public_ip = 'web': expected {problem}"]
 
 
-def test_all_problems_come_at_once() -> None:
+def test_the_problems_of_all_requests_are_reported_at_once() -> None:
     other = replace(WANTED, display_name="db", private_ip_id="ip-3")
 
     with pytest.raises(PlanError) as caught:

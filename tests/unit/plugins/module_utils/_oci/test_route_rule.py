@@ -43,7 +43,7 @@ NEW = RouteRule("192.0.2.0/28", "CIDR_BLOCK", "vip", None, None)
         pytest.param(replace(WANTED, state="absent"), [DEFAULT], [DEFAULT], id="absent already"),
     ],
 )
-def test_only_the_rules_asked_for_change(
+def test_only_the_requested_route_rules_change(
     request_: RouteRuleRequest, rules: list[RouteRule], after: list[RouteRule]
 ) -> None:
     assert list(merge([request_], rules)) == after

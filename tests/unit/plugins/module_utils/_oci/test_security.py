@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The client, with the real SDK against the lab's server."""
+"""The OCI client for security groups, with the real SDK against the emulated API."""
 
 from __future__ import annotations
 
@@ -42,7 +42,7 @@ def rules_of(world: World, group_id: str) -> dict[str, SecurityRule]:
     return dict(next(g.rules for g in groups if g.id == group_id))
 
 
-def test_a_group_in_no_vcn_is_refused_with_the_permissions(world: World) -> None:
+def test_creating_a_group_in_an_unknown_vcn_fails_and_names_the_required_permissions(world: World) -> None:
     with pytest.raises(OciError, match="NETWORK_SECURITY_GROUP_CREATE, VCN_ATTACH"):
         world.cloud.security.create_group(COMPARTMENT_ID, "ocid1.vcn.oc99.lab.nowhere", "web")
 
@@ -77,7 +77,7 @@ def test_a_group_with_a_vnic_is_not_deleted(world: World, key: str) -> None:
     assert caught.value.status == 412
 
 
-# What only a service can do: lose an answer, be late, and know more than the model says.
+# ---- lost responses, eventual consistency, and rules that the modules cannot express ----
 
 
 @pytest.mark.parametrize("lost", [{}, {"status": 500}])
@@ -98,7 +98,7 @@ def test_rules_are_removed_though_the_answer_is_lost(world: World, key: str) -> 
     assert rules_of(world, key) == {}
 
 
-def test_a_group_that_the_service_still_thinks_has_vnics_is_deleted_after_a_while(world: World, key: str) -> None:
+def test_deleting_a_group_is_retried_while_oci_still_reports_members(world: World, key: str) -> None:
     world.lab.fault(effect="status", status=412, code="PreconditionFailed", method="DELETE", count=2)
 
     world.cloud.security.delete_group(key)
@@ -106,10 +106,12 @@ def test_a_group_that_the_service_still_thinks_has_vnics_is_deleted_after_a_whil
     assert world.cloud.security.groups(COMPARTMENT_ID, vcn_id(world)) == []
 
 
-def test_what_the_modules_cannot_say_is_read_all_the_same(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_rules_with_options_that_the_modules_do_not_offer_are_still_read(
+    world: World, monkeypatch: pytest.MonkeyPatch
+) -> None:
     models = oci.core.models
     ports = models.PortRange(min=1, max=1023)
-    # The lab takes no such rules, so its answer is made up.
+    # The emulator does not accept such rules, so the response is faked.
     listed = [
         models.SecurityRule(
             id="1",

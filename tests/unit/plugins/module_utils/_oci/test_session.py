@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""How a session authenticates and where it goes."""
+"""The authentication and the endpoints of an OCI session."""
 
 from __future__ import annotations
 
@@ -31,8 +31,10 @@ def reaches_the_cloud(cloud: session.OciSession, world: World) -> bool:
     return cloud.network.vnic(vnic_id).id == vnic_id
 
 
-def test_all_services_share_one_reading_of_the_key(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
-    """The SDK proves each key that it reads, which takes longer than a call."""
+def test_the_private_key_is_loaded_only_once_for_all_service_clients(
+    world: World, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """The SDK validates each key that it loads, which takes longer than an API call."""
     load = Mock(wraps=oci.signer.load_private_key)
     monkeypatch.setattr(oci.signer, "load_private_key", load)
 
@@ -42,7 +44,7 @@ def test_all_services_share_one_reading_of_the_key(world: World, monkeypatch: py
     assert load.call_count == 1
 
 
-def test_a_key_that_cannot_be_used_is_named(world: World, tmp_path: Path) -> None:
+def test_an_invalid_private_key_gives_an_authentication_error(world: World, tmp_path: Path) -> None:
     (tmp_path / "key.pem").write_text("no key")
     config = re.sub("key_file *=.*", f"key_file={tmp_path}/key.pem", world.lab.sdk_config_file.read_text())
     (tmp_path / "config").write_text(config)
@@ -53,7 +55,7 @@ def test_a_key_that_cannot_be_used_is_named(world: World, tmp_path: Path) -> Non
 
 @pytest.fixture
 def on_vr1(world: World, monkeypatch: pytest.MonkeyPatch) -> World:
-    """As if on the instance vr1, which may read VNICs."""
+    """The environment of the instance vr1, with a policy that lets it read VNICs and move VIPs."""
     monkeypatch.setenv("OCI_METADATA_BASE_URL", world.lab.metadata_url("vr1"))
     monkeypatch.setattr("oci.regions.endpoint_for", lambda *_args, **_kwargs: world.lab.url)
     rule = instances_rule([world.topology.instance("vr1").id])
@@ -71,7 +73,7 @@ def test_an_instance_authenticates_by_its_certificate(on_vr1: World) -> None:
     assert reaches_the_cloud(cloud, on_vr1)
 
 
-def test_an_instance_is_told_which_permission_it_lacks(on_vr1: World) -> None:
+def test_the_error_for_an_instance_principal_names_the_missing_permission(on_vr1: World) -> None:
     cloud = on_vr1.session(auth_type="instance_principal")
 
     vnic = on_vr1.cloud.network.vnic(on_vr1.vnic("vr1", "ens5"))
@@ -80,7 +82,7 @@ def test_an_instance_is_told_which_permission_it_lacks(on_vr1: World) -> None:
         cloud.network.update_vnic(vnic, {"skip_source_dest_check": True})
 
 
-# The profile has no user, as `oci session authenticate` writes it, so that it can be used without saying how.
+# A profile from `oci session authenticate` has no user, so it is also recognised with the default `auth_type`.
 @pytest.mark.parametrize("auth_type", ["security_token", "api_key"])
 def test_a_token_authenticates_with_the_key_of_its_session(on_vr1: World, tmp_path: Path, auth_type: str) -> None:
     federated = oci.auth.signers.InstancePrincipalsSecurityTokenSigner().federation_client
@@ -95,7 +97,7 @@ def test_a_token_authenticates_with_the_key_of_its_session(on_vr1: World, tmp_pa
     assert reaches_the_cloud(cloud, on_vr1)
 
 
-def test_cloud_shell_signs_as_its_machine_and_sends_the_token_of_its_user(on_vr1, tmp_path):
+def test_cloud_shell_signs_as_its_instance_and_sends_the_users_delegation_token(on_vr1, tmp_path):
     (tmp_path / "token").write_text("of-the-user\n")
     profile = f"[DEFAULT]\ntenancy={TENANCY_ID}\nregion=lab-emu-1\ndelegation_token_file={tmp_path}/token\n"
     (tmp_path / "config").write_text(profile)
@@ -115,12 +117,14 @@ def test_cloud_shell_signs_as_its_machine_and_sends_the_token_of_its_user(on_vr1
         ({"ca_bundle": "/nonexistent/ca.pem"}, "ca_bundle = '/nonexistent/ca.pem': expected a file"),
     ],
 )
-def test_an_unusable_configuration_is_named(world: World, params: dict[str, Any], text: str) -> None:
+def test_the_error_for_an_unusable_configuration_names_the_missing_file_profile_or_key(
+    world: World, params: dict[str, Any], text: str
+) -> None:
     with pytest.raises(ModuleError, match=text):
         world.session(**params)
 
 
-def test_a_private_authority_is_trusted_whatever_the_environment_says(
+def test_the_ca_bundle_option_overrides_the_environment(
     topology: Topology, keys: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setenv("REQUESTS_CA_BUNDLE", "/nonexistent/ca.pem")
@@ -130,7 +134,7 @@ def test_a_private_authority_is_trusted_whatever_the_environment_says(
         assert reaches_the_cloud(world.session(ca_bundle=str(lab.pki.ca_file)), world)
 
 
-def test_an_authority_that_is_not_trusted_is_named_at_once(
+def test_an_untrusted_certificate_fails_without_retries_and_suggests_ca_bundle(
     topology: Topology, keys: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     for name in ("REQUESTS_CA_BUNDLE", "CURL_CA_BUNDLE"):
@@ -161,7 +165,9 @@ def test_options_come_from_the_environment_when_they_are_not_given(
     assert reaches_the_cloud(session.connect(module), world)
 
 
-def test_a_missing_sdk_is_named(monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> None:
+def test_a_missing_sdk_fails_the_module_with_the_librarys_name(
+    monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+) -> None:
     monkeypatch.setattr(session, "_IMPORT_ERROR", "ImportError: oci")
     give(monkeypatch, {})
     module = AnsibleModule(session.argument_spec())

@@ -35,7 +35,7 @@ OTHER = replace(OURS, id="vnic-2", display_name="someone's")
         pytest.param(UNWANTED, [OTHER], None, id="another name stays"),
     ],
 )
-def test_which_vnic_a_request_means(
+def test_a_request_matches_a_vnic_of_its_instance_and_subnet_preferably_by_name(
     request_: VnicAttachmentRequest, vnics: list[AttachedVnic], meant: AttachedVnic | None
 ) -> None:
     assert find(request_, vnics) == meant
@@ -67,7 +67,7 @@ def test_unusable_options_are_refused(params: list[dict[str, Any]], problem: str
     assert caught.value.problems == [problem]
 
 
-def test_an_address_is_in_the_block_of_the_subnet_that_it_is_in() -> None:
+def test_cidr_of_returns_the_block_that_contains_the_address_or_else_the_first() -> None:
     cidrs = ["192.0.2.0/28", "198.51.100.0/28"]
 
     assert [cidr_of(a, cidrs) for a in ("198.51.100.3", "192.0.2.3", None)] == [cidrs[1], cidrs[0], cidrs[0]]

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""How addresses are merged into what a port has."""
+"""Merging VIPs into the allowed address pairs of a Neutron port."""
 
 from __future__ import annotations
 
@@ -30,14 +30,16 @@ def port(*pairs: tuple[str, str], **more: Any) -> NeutronPort:
         (("0.0.0.0/0", MAC), (VIP,)),
     ],
 )
-def test_an_address_is_there_only_with_a_pair_of_its_own(stored: tuple[str, str], added: tuple[str, ...]) -> None:
+def test_a_pair_is_added_unless_one_has_exactly_the_address_and_the_ports_mac(
+    stored: tuple[str, str], added: tuple[str, ...]
+) -> None:
     change = merge(port(stored), [VIP], [])
 
     assert change.added == added
     assert change.pairs == (Pair(*stored), *(Pair(address, MAC) for address in added))
 
 
-def test_an_absent_address_takes_only_its_own_pairs_along() -> None:
+def test_removing_an_address_removes_only_its_own_pairs() -> None:
     stays = [("192.0.2.0/24", MAC), (VIP, OTHER_MAC), ("192.0.2.51", MAC)]
 
     change = merge(port((VIP, MAC), *stays, (f"{VIP}/32", MAC)), [], [VIP])
@@ -52,13 +54,13 @@ def test_a_port_without_port_security_is_left_alone() -> None:
     assert (change.added, change.removed) == ((), ())
 
 
-def test_pairs_are_shown_in_one_spelling() -> None:
+def test_pairs_are_shown_normalised_and_without_duplicates() -> None:
     pairs = [("2001:DB8:0::0050/128", MAC), ("192.0.2.50/26", MAC), (VIP, MAC), (f"{VIP}/32", MAC), (VIP, OTHER_MAC)]
 
     assert shown(port(*pairs)) == ["192.0.2.0/26", VIP, f"{VIP} {OTHER_MAC}", "2001:db8::50"]
 
 
-def test_every_entry_that_cannot_be_read_is_reported() -> None:
+def test_all_invalid_entries_are_reported_at_once() -> None:
     node = {"address": "node1", "instance_id": None, "mac_address": None}
     entries = [("192.0.2.50/32", []), (VIP, [node]), ("192.0.2.51", []), ("192.0.2.51", [])]
 

@@ -45,5 +45,5 @@ def test_a_free_floating_ip_of_a_vip_is_deleted_with_it():
     assert planned(shop("absent"), port_id=None) == [REMOVAL]
 
 
-def test_a_brought_floating_ip_only_leaves_a_vip_that_is_no_longer_public():
+def test_a_user_supplied_floating_ip_is_only_unassigned_when_its_vip_is_no_longer_public():
     assert planned(store("absent"), is_made=False) == ["remove the assignment of the floating IP 203.0.113.7"]

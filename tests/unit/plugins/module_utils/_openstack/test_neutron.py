@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the client sends to Neutron. The modules' tests have a real one."""
+"""The requests that the client sends to Neutron. The modules' tests use a real Neutron."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ PORT = {
 
 
 class Network:
-    """Stands for the SDK's client. It returns `pages` for lists of ports, and notes the queries and the changes."""
+    """A fake of the SDK's client that returns `pages` for port listings, and records queries and changes."""
 
     def __init__(self, *extensions: str, pages: Iterable[dict[str, Any]] = ()) -> None:
         self.known, self.pages = [{"alias": alias} for alias in extensions], list(pages)
@@ -55,7 +55,7 @@ def neutron(network: Any) -> Neutron:
         (("standard-attr-revisions",), 3, 0),
     ],
 )
-def test_a_change_is_only_tried_where_neutron_compares_revisions(
+def test_the_trial_update_of_address_pairs_is_sent_only_if_neutron_supports_if_match(
     extensions: tuple[str, ...], revision: int | None, tries: int
 ) -> None:
     network = Network(*extensions)
@@ -104,7 +104,7 @@ def test_the_field_of_an_extension_may_be_missing_only_if_neutron_lacks_the_exte
     assert getattr(port, attribute) == default
 
 
-def test_a_port_of_somebody_else_may_have_neither_a_name_nor_a_description() -> None:
+def test_a_null_name_or_description_of_a_port_is_read_as_empty() -> None:
     (port,) = neutron(Network(pages=[{"ports": [{**PORT, "name": None, "description": None}]}])).ports()
 
     assert (port.name, port.description) == ("", "")

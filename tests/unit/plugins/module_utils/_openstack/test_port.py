@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Which port is a node's."""
+"""Finding the Neutron ports of the nodes."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ TWINS = [port("01", A), port("02", B, instance="two"), port("03", A, "twin"), po
     ],
     ids=["instance", "interface", "MAC address", "network of the other node", "network of both"],
 )
-def test_a_port_is_found_by_what_the_node_knows(
+def test_a_nodes_port_is_identified_by_instance_address_mac_or_common_network(
     ports: list[NeutronPort], nodes: list[NodePort], found: list[str]
 ) -> None:
     node_ports = NodePorts(ports, "demo")
@@ -37,7 +37,7 @@ def test_a_port_is_found_by_what_the_node_knows(
     assert node_ports.problems == []
 
 
-def test_each_port_that_is_not_clear_or_not_there_is_reported_once() -> None:
+def test_each_ambiguous_or_missing_port_is_reported_once() -> None:
     node_ports = NodePorts(TWINS, "demo")
     nodes = [NodePort(A, "one"), NodePort("192.0.2.99", "two"), NodePort(B, "three")]
 

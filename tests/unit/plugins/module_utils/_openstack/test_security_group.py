@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Which rules of a security group are the same."""
+"""The comparison of our security group rules with those that Neutron stores."""
 
 from __future__ import annotations
 
@@ -52,5 +52,5 @@ def test_a_rule_is_the_same_however_neutron_stores_it(neutron: dict[str, Any], o
     assert stored(**neutron) == written(**ours)
 
 
-def test_another_group_or_version_of_ip_makes_another_rule() -> None:
+def test_rules_with_another_remote_group_or_ip_version_are_different() -> None:
     assert len({written(), stored(remote_group_id="h"), stored(ethertype="IPv6")}) == 3

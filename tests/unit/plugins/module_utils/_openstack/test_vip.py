@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""How the port of a VIP follows the VIP's name."""
+"""Renaming the Neutron port of a renamed VIP."""
 
 from unittest.mock import Mock
 
@@ -13,7 +13,7 @@ MARKS = ("cloudvip-cluster=web", "cloudvip-vip=shop")
 
 
 @pytest.mark.parametrize(("before", "after"), [("web-shop", "web-store"), ("front door", "front door")])
-def test_the_port_of_a_renamed_vip_has_only_the_new_name(before, after):
+def test_the_port_of_a_renamed_vip_gets_the_new_tag_and_name_unless_a_user_named_it(before, after):
     neutron = Mock(subnets=lambda _: [NeutronSubnet("s", "lan", "192.0.2.0/24", None, automatic=False)])
     port = NeutronPort("p", before, "lan", "demo", "", {VIP: "s"}, description=" ".join(MARKS), tags=(*MARKS, "mine"))
     nodes = NodePorts([NeutronPort("n", "", "lan", "demo", "", {NODE: "s"})], "demo")

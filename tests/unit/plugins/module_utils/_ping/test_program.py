@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Pinging with the program ping. Scripts imitate its variants, and send nothing."""
+"""Probing with the `ping` command. Scripts imitate its variants, and send no packets."""
 
 import os
 import select
@@ -65,7 +65,7 @@ def test_the_shortest_interval_that_the_program_permits_is_used(install, shortes
     assert program.find(socket.AF_INET).interval == chosen
 
 
-def test_busybox_is_given_no_pattern(install, tmp_path):
+def test_busybox_ping_is_detected_as_not_supporting_payload_patterns(install, tmp_path):
     install()
     assert program.find(socket.AF_INET).has_patterns
     (tmp_path / "ping").write_text('#!/bin/sh\ncase "$*" in *"-p "???*) echo "ping: invalid number"; exit 1;; esac\n')
@@ -79,7 +79,7 @@ def test_ipv6_uses_ping6_where_it_exists(install):
     assert [program.find(family).path for family in (socket.AF_INET, socket.AF_INET6)] == [ping.path, ping6.path]
 
 
-def test_a_program_without_privileges_is_reported_in_its_own_words(install, tmp_path):
+def test_the_error_message_of_an_unprivileged_ping_is_passed_on(install, tmp_path):
     install()
     (tmp_path / "ping").write_text("#!/bin/sh\necho PING; echo 'ping: permission denied' >&2; exit 1\n")
 
@@ -105,7 +105,7 @@ def test_a_program_that_exits_is_started_again(install):
     series.close()
 
 
-def test_no_ping_goes_another_way_when_the_source_address_is_gone(install, monkeypatch):
+def test_pinging_stops_when_the_source_address_of_the_route_changes(install, monkeypatch):
     series = program.ProgramSeries(install(lines=[REPLIES["iputils"].format(1)]), VIP, b"token", 0)
     run_until(series, lambda: series.answered)
 
@@ -150,7 +150,7 @@ sys.stdin.read()
     ],
 )
 @pytest.mark.parametrize("first", [0, 65533])
-def test_outages_follow_from_the_replies(install, sequences, expected, first):
+def test_outages_are_derived_from_gaps_in_the_sequence_numbers_of_replies(install, sequences, expected, first):
     series = program.ProgramSeries(install(), VIP, b"token", 0)
     for n in sequences:
         series.record((first + n) % 65536, 0.4, n / 10 + 0.2)
@@ -161,7 +161,7 @@ def test_outages_follow_from_the_replies(install, sequences, expected, first):
     assert series.resolution() == pytest.approx(0.1)
 
 
-def test_silence_is_not_well_although_the_program_prints_no_loss(install):
+def test_a_target_stops_counting_as_answering_when_ping_prints_no_more_replies(install):
     series = program.ProgramSeries(install(), VIP, b"token", 0)
     for n in range(30):
         series.record(n, 0.0, n / 10)

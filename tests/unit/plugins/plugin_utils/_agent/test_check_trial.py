@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Which health checks a run refuses, by what they gave on the nodes of a cluster."""
+"""Which health checks a run refuses, given the results of their trial on each node."""
 
 from __future__ import annotations
 
@@ -60,7 +60,9 @@ def reports(*nodes: dict[str, Any], **all_nodes: Any) -> dict[str, Any]:
         ([SICK, SICK], {}, "fails on every node"),
     ],
 )
-def test_a_check_that_needs_a_service_is_refused_with_an_entry_that_works(nodes, all_nodes, why) -> None:
+def test_a_check_that_depends_on_a_managed_service_is_refused_with_a_valid_service_entry_to_use(
+    nodes, all_nodes, why
+) -> None:
     (refusal,) = review_before_run(model(WEB), reports(*nodes, **all_nodes)).refusals
 
     assert why in refusal
@@ -78,14 +80,14 @@ def test_a_check_that_needs_a_service_is_refused_with_an_entry_that_works(nodes,
         ([WEB], [HOLDS], {}),
         ([WEB], [HOLDS, {}], {"answered_by": {"page": ["haproxy"]}, "new_units": ["nginx"]}),
         ([WEB], [HOLDS, {}], {"answered_by": {"page": ["", "nginx"]}, "new_units": ["nginx"]}),
-        # Nothing is new, or only the second node is.
+        # The check is new on no node, or only on the second one.
         ([WEB], [HOLDS, SICK], {"new_checks": []}),
         ([WEB], [{**HOLDS, "new_checks": []}, SICK], {}),
         ([], [SICK, SICK], {}),
         ([WEB], [{}, SICK], {}),
     ],
 )
-def test_honest_checks_are_accepted(services, nodes, all_nodes) -> None:
+def test_checks_that_do_not_depend_on_a_managed_service_are_accepted(services, nodes, all_nodes) -> None:
     assert review_before_run(model(*services), reports(*nodes, **all_nodes)).refusals == []
 
 
@@ -103,13 +105,13 @@ def test_a_refusal_does_not_show_the_query_of_a_url() -> None:
     assert "canary" not in refusal
 
 
-def test_a_sick_standby_beside_a_healthy_one_is_named() -> None:
+def test_a_check_that_fails_on_one_of_two_standbys_only_causes_a_warning() -> None:
     (warning,) = review_before_run(model(), reports(HOLDS, {}, SICK)).warnings
 
     assert "n3 cannot hold a group" in warning
 
 
-def test_two_checks_that_each_cost_one_standby_are_refused() -> None:
+def test_two_checks_that_together_fail_on_all_standbys_are_refused() -> None:
     found = reports(HOLDS, SICK, {"failing": {"disk": "status 1"}}, new_checks=["page", "disk"])
 
     assert len(review_before_run(model(checks=(PAGE, script("disk", "/bin/true"))), found).refusals) == 2
@@ -124,13 +126,13 @@ def test_two_checks_that_each_cost_one_standby_are_refused() -> None:
         ({"locked_out": "the program does not start"}, "every check failed, because on n2 the program"),
     ],
 )
-def test_what_one_node_finds_is_enough(found, why) -> None:
+def test_a_check_is_refused_if_a_single_node_finds_it_unsafe_or_unusable(found, why) -> None:
     (refusal,) = review_before_run(model(WEB), reports(HOLDS, found, {})).refusals
 
     assert why in refusal
 
 
-def test_a_script_that_fails_once_the_service_has_stopped_is_refused() -> None:
+def test_a_check_that_fails_once_the_service_has_stopped_is_refused() -> None:
     found = {"n1": {"stopped": [], "broken": {}}, "n2": {"stopped": ["nginx"], "broken": {"page": "status 7"}}}
 
     (refusal,) = review_without_services(model(WEB), found).refusals
@@ -139,7 +141,7 @@ def test_a_script_that_fails_once_the_service_has_stopped_is_refused() -> None:
     assert review_without_services(model(WEB), {"n2": {"stopped": ["nginx"], "broken": {}}}).refusals == []
 
 
-def test_the_check_of_a_running_service_is_refused_at_once_and_the_old_one_stays() -> None:
+def test_a_new_check_that_fails_on_a_running_service_is_refused_and_the_old_check_is_kept() -> None:
     found = reports({**HOLDS, "tried": {"nginx": "timed out"}}, {}, pending=["nginx"])
 
     review = review_before_run(model({**WEB, "check": OWN}, checks=()), found)
@@ -148,20 +150,20 @@ def test_the_check_of_a_running_service_is_refused_at_once_and_the_old_one_stays
     assert review.outdated == []
 
 
-def test_a_replaced_check_cannot_keep_its_service_from_starting() -> None:
+def test_the_old_check_of_a_service_that_is_not_running_is_removed_when_it_is_replaced() -> None:
     review = review_before_run(model({**WEB, "check": OWN}, checks=()), reports(HOLDS, {}, pending=["nginx"]))
 
     assert (review.refusals, review.pending, review.outdated) == ([], True, [FILE])
 
 
-def test_another_engine_has_to_prove_the_check_of_a_service_again() -> None:
+def test_the_check_of_a_service_has_to_pass_its_trial_again_after_an_engine_change() -> None:
     found = reports({**HOLDS, "tried": {"nginx": ""}}, {}, pending=["nginx"], of_other_engine=["nginx"])
 
     assert review_before_run(model({**WEB, "check": OWN}, checks=()), found).outdated == [FILE]
 
 
 @pytest.mark.parametrize(("tried", "accepted"), [({"nginx": ""}, True), ({"nginx": "timed out"}, False), ({}, False)])
-def test_the_check_of_a_service_comes_into_force_only_after_it_has_passed(tried, accepted) -> None:
+def test_the_check_of_a_service_is_installed_only_after_it_has_passed_its_trial(tried, accepted) -> None:
     wanted = model({**WEB, "check": OWN})
 
     review = review_by_engine(wanted, {"n1": {"tried": tried}, "n2": {"tried": {}}})
@@ -170,7 +172,7 @@ def test_the_check_of_a_service_comes_into_force_only_after_it_has_passed(tried,
     assert json.loads(review.files[0]["content"]) == request(wanted)["services"][0]["check"]
 
 
-def test_the_code_of_a_trial_runs_without_the_rest_of_the_program(tmp_path: Path) -> None:
+def test_the_check_trial_archive_runs_without_the_rest_of_the_agent(tmp_path: Path) -> None:
     (tmp_path / "trial.zip").write_bytes(archive())
     code = (
         "import sys; sys.path.insert(0, 'trial.zip'); from cloudvip_check_trial.trial import CheckTrial, State;"
@@ -185,7 +187,7 @@ def test_the_code_of_a_trial_runs_without_the_rest_of_the_program(tmp_path: Path
 @pytest.mark.parametrize(
     ("results", "refusals"), [(["", "bad"], 1), (["bad", ""], 0), (["", "bad", ""], 0), ([None, "bad"], 0)]
 )
-def test_a_new_test_of_a_service_has_to_pass_on_a_standby(results, refusals):
+def test_a_new_test_command_of_a_service_has_to_pass_on_at_least_one_standby(results, refusals):
     found = reports(*({"tests": {} if result is None else {"nginx": result}} for result in results))
     found["n1"].update(HOLDS)
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The filters of the role vip_agent."""
+"""The agent's configuration that the controller generates for each node."""
 
 from __future__ import annotations
 
@@ -77,7 +77,7 @@ MODEL: dict[str, Any] = {
 
 
 def vnic_fact(interface: str, address: str, **values: Any) -> dict[str, Any]:
-    """One of the VNICs of vr1 in its fact."""
+    """Return the entry for one of vr1's VNICs in the fact `cloudvip_vnic`."""
     return {
         "vnic_id": vnic("vr1", interface),
         "mac": f"02:00:17:00:00:{interface.removeprefix('ens'):0>2}",
@@ -117,7 +117,7 @@ def interfaces(*vnics: dict[str, Any], vips: Any = VIPS, kind: str = "interfaces
     return agent_config(model, "vr1", vnics, private_ips, OCI)[kind]
 
 
-def test_the_configuration_is_one_that_the_node_accepts() -> None:
+def test_the_agent_parses_the_generated_configuration() -> None:
     config = parse(agent_config(MODEL, "vr2", VNICS, PRIVATE_IPS, OCI), "config.json")
 
     assert [v.to_json() for v in config.group("main").vips] == [
@@ -166,7 +166,9 @@ def test_the_revision_changes_with_the_addresses_and_not_with_their_order_or_nam
         ({**PRIVATE_IPS, "10.0.0.4": {"id": "ocid1.privateip.oc99..pod1"}}, "subnet_id"),
     ],
 )
-def test_an_object_may_be_missing_only_when_it_is_predicted(private_ips: dict[str, Any], missing: str) -> None:
+def test_a_missing_private_ip_or_subnet_id_is_refused_except_in_a_prediction(
+    private_ips: dict[str, Any], missing: str
+) -> None:
     with pytest.raises(RefusalError, match=f"private_ips has no {missing} for "):
         agent_config(MODEL, "vr1", VNICS, private_ips, OCI)
 
@@ -174,7 +176,7 @@ def test_an_object_may_be_missing_only_when_it_is_predicted(private_ips: dict[st
     assert "known after creation" in json.dumps(config)
 
 
-def test_a_vnic_that_is_yet_to_be_attached_changes_only_its_name_for_the_other_nodes() -> None:
+def test_a_vnic_that_is_not_attached_yet_is_only_missing_from_the_other_nodes_vnic_map() -> None:
     model = copy.deepcopy(MODEL)
     del model["groups"][0]["vips"][1]["bindings"]["vr2"]
 
@@ -187,7 +189,7 @@ def test_a_vnic_that_is_yet_to_be_attached_changes_only_its_name_for_the_other_n
     assert [vip["name"] for vip in config("vr2", model)["groups"]["main"]["vips"]] == ["transit"]
 
 
-def test_the_node_learns_by_which_virtual_router_keepalived_decides() -> None:
+def test_the_configuration_maps_each_group_to_its_vrrp_router_id() -> None:
     config = agent_config(MODEL, "vr1", VNICS, PRIVATE_IPS, OCI)
 
     assert config["vrrp"] == parse(config, "config.json").vrrp == {"main": 77}
@@ -198,7 +200,7 @@ def test_an_unknown_node_is_refused() -> None:
         agent_config(MODEL, "vr9", VNICS, PRIVATE_IPS, OCI)
 
 
-def test_a_vnic_that_nothing_configures_is_the_node_s_to_configure() -> None:
+def test_the_agent_configures_a_vnic_that_nothing_else_has_addressed() -> None:
     expected = {
         "mac": "02:00:17:00:00:05",
         "address": "10.0.0.5",
@@ -212,7 +214,7 @@ def test_a_vnic_that_nothing_configures_is_the_node_s_to_configure() -> None:
     }
 
     assert interfaces(PRIMARY, BARE) == [expected]
-    # And remains it once it is configured.
+    # The agent keeps the VNIC after it has configured it.
     assert interfaces(PRIMARY, {**BARE, "addressed": True, "owned": True, "table": 7000}) == [expected]
 
 
@@ -225,11 +227,13 @@ def test_a_vnic_that_nothing_configures_is_the_node_s_to_configure() -> None:
     ],
     ids=["something else configures it", "it is the primary one", "it carries no VIP"],
 )
-def test_any_other_vnic_is_left_alone(vnics: tuple[dict[str, Any], ...]) -> None:
+def test_a_vnic_that_is_primary_already_addressed_or_without_vips_is_left_alone(
+    vnics: tuple[dict[str, Any], ...],
+) -> None:
     assert interfaces(*vnics) == []
 
 
-def test_a_vnic_keeps_its_table_while_others_come_and_go() -> None:
+def test_a_vnic_keeps_its_routing_table_when_other_vnics_are_added_or_removed() -> None:
     vips = {f"pod{n}": (f"10.0.{n}.4", f"ens{n}") for n in (5, 6, 7)}
     kept = vnic_fact("ens6", "10.0.6.5", owned=True, table=7001)
     new = [vnic_fact(f"ens{n}", f"10.0.{n}.5", addressed=False) for n in (7, 5)]
@@ -241,7 +245,7 @@ def test_a_vnic_keeps_its_table_while_others_come_and_go() -> None:
         "10.0.6.5": 7001,
         "10.0.7.5": 7002,
     }
-    # The table of one that goes is not given away in the run that takes it down.
+    # The table of a removed VNIC is not reused in the run that removes it.
     assert [e["table"] for e in interfaces(PRIMARY, kept, new[1], vips={"pod5": vips["pod5"]})] == [7000]
     gone = {**kept, "table": 7000}
     assert [e["table"] for e in interfaces(PRIMARY, gone, new[1], vips={"pod5": vips["pod5"]})] == [7001]
@@ -251,11 +255,11 @@ POD = {"pod1": VIPS["pod1"]}
 SHARED: dict[str, Any] = {"kind": "shared_interfaces", "router": False}
 
 
-def test_a_vip_on_an_interface_that_something_else_has_addressed_gets_its_way_out() -> None:
+def test_a_vip_on_an_externally_configured_interface_gets_a_routing_table_for_its_replies() -> None:
     found = interfaces(*VNICS, vips=POD, **SHARED)
 
     assert [(entry["address"], entry["vips"]) for entry in found] == [
-        # Its subnet is one that the answers must not leave by.
+        # The primary interface is listed too, because replies from the VIP must not leave through it.
         ("172.20.136.131", []),
         ("10.0.0.5", ["10.0.0.4"]),
     ]
@@ -265,13 +269,13 @@ def test_a_vip_on_an_interface_that_something_else_has_addressed_gets_its_way_ou
     assert interfaces(*again, vips=POD, **SHARED) == found
 
 
-def test_answers_of_routers_take_the_main_table() -> None:
-    """A route of the VIP's subnet may lead to the VIP, and its answer would come back."""
+def test_a_router_has_no_shared_interfaces_and_replies_through_the_main_table() -> None:
+    """A route of the VIP's subnet may target the VIP, so a reply sent to that subnet's gateway would loop back."""
     assert interfaces(*VNICS, kind="shared_interfaces", router=True) == []
 
 
 @pytest.mark.parametrize(("changes", "count"), [({}, 0), ({"way_out": False}, 1), ({"table": 7000}, 1)])
-def test_the_only_vnic_needs_nothing_unless_something_has_taken_its_default_route(
+def test_a_single_vnic_gets_a_routing_table_only_if_it_has_lost_the_default_route_or_already_has_one(
     changes: dict[str, Any], count: int
 ) -> None:
     vips = {"transit": VIPS["transit"]}
@@ -279,7 +283,7 @@ def test_the_only_vnic_needs_nothing_unless_something_has_taken_its_default_rout
     assert len(interfaces({**PRIMARY, **changes}, vips=vips, **SHARED)) == count
 
 
-def test_the_node_accepts_its_interfaces() -> None:
+def test_the_agent_parses_the_generated_interface_entries() -> None:
     model = copy.deepcopy(MODEL)
     model["groups"][0]["vips"][1]["bindings"]["vr1"]["vnic_id"] = BARE["vnic_id"]
 
@@ -320,7 +324,7 @@ def configured(model: dict[str, Any]) -> dict[str, dict[str, Any]]:
     }
 
 
-def test_vips_come_and_go_without_the_site_playbook() -> None:
+def test_adding_or_removing_vips_does_not_need_the_site_playbook() -> None:
     fewer = copy.deepcopy(CLUSTER)
     del fewer["groups"][0]["vips"][0]
 
@@ -340,7 +344,9 @@ def test_vips_come_and_go_without_the_site_playbook() -> None:
         ),
     ],
 )
-def test_whatever_else_has_changed_needs_the_site_playbook(setting: dict[str, Any], said: str) -> None:
+def test_a_changed_engine_profile_check_or_node_address_needs_the_site_playbook(
+    setting: dict[str, Any], said: str
+) -> None:
     assert said in site_changes({**CLUSTER, **setting}, configured(CLUSTER))
 
 
@@ -357,7 +363,7 @@ def test_a_new_node_needs_the_site_playbook() -> None:
     assert site_changes(CLUSTER, nodes) == ["vr2 is new, or an earlier version of the playbook has configured it"]
 
 
-def test_a_node_in_openstack_knows_which_servers_it_may_have_to_switch_off() -> None:
+def test_an_openstack_node_gets_the_server_ids_that_it_needs_for_fencing() -> None:
     without = {**MODEL, "cloud": "openstack", "groups": []}
     model = {**without, "instances": {"vr1": "id1", "vr2": "id2"}}
 
@@ -384,13 +390,13 @@ def test_a_node_gets_the_units_of_each_group_in_their_order() -> None:
 
 
 @pytest.mark.parametrize("engine", ["pacemaker", "keepalived"])
-def test_nodes_that_are_no_routers_exchange_their_health_too(engine):
+def test_nodes_that_are_not_routers_also_exchange_health_messages(engine):
     model = {**MODEL, "engine": engine, "router": False}
 
     assert agent_config(model, "vr1", VNICS, PRIVATE_IPS, OCI)["watches_health"]
 
 
-def test_no_reply_takes_the_default_route_through_a_vnic_that_checks_its_source():
+def test_a_routers_replies_avoid_a_default_route_through_a_vnic_with_the_source_check():
     pods = [{**BARE, "way_out": False}, vnic_fact("ens6", "10.0.0.37", subnet_cidr="10.0.0.32/28", way_out=False)]
 
     (router,) = interfaces(PRIMARY, *pods, vips={"pod1": VIPS["pod1"], "pod2": ("10.0.0.36", "ens6")})

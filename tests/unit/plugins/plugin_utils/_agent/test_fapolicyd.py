@@ -12,7 +12,7 @@ from ansible_collections.cloudvip.ha.plugins.plugin_utils._run.refusals import _
 from cloudvip.base.fapolicyd import ALLOW_OWN
 
 AGENT, VIPS, UNIT = "/usr/sbin/cloudvip", *(f"/usr/lib/ocf/resource.d/cloudvip/{name}" for name in ("vips", "unit"))
-# fapolicyd's default rules: no Python script for other users, unless the file `allowed` has a pattern for it.
+# A fake runuser with fapolicyd's default rules: Python scripts are denied unless the file `allowed` matches them.
 RUNUSER = """#!/bin/sh
 test "$4" = head && file=$6 || file=$4
 grep -q python "$file" && ! echo "$file" | grep -qf "${0%/*}/allowed" && echo "$file: Operation not permitted" >&2
@@ -26,7 +26,7 @@ USES = {
 
 @pytest.fixture
 def put(tmp_path, monkeypatch):
-    """Writes a file on a node that runs fapolicyd."""
+    """A function that writes a file on a fake node that runs fapolicyd."""
 
     def write(path, text="#!/usr/bin/python3\n"):
         file = tmp_path / path.lstrip("/")
@@ -55,7 +55,7 @@ def refusal(model, *hooks):
 
 @pytest.mark.parametrize("is_installed", [False, True])
 @pytest.mark.parametrize("user", USES)
-def test_each_use_gets_the_rules_that_cure_all(put, user, is_installed):
+def test_each_denial_is_refused_with_the_same_rules_that_allow_all_our_programs(put, user, is_installed):
     for path in (AGENT, VIPS, UNIT) if is_installed else ():
         put(path)
 
@@ -64,7 +64,7 @@ def test_each_use_gets_the_rules_that_cure_all(put, user, is_installed):
 
 
 @pytest.mark.parametrize("user", USES)
-def test_the_printed_rules_admit_a_new_node(put, tmp_path, user):
+def test_a_new_node_is_accepted_after_the_suggested_rules_are_installed(put, tmp_path, user):
     put("/etc/fapolicyd/rules.d/31-cloudvip.rules", "")
     put("systemctl", "#!/bin/sh\n")
     subprocess.run(["sh", "-ec", ALLOW_OWN.replace("> /etc", f"> {tmp_path}/etc")], check=True)
@@ -72,14 +72,14 @@ def test_the_printed_rules_admit_a_new_node(put, tmp_path, user):
     assert refusal(USES[user]) == ""
 
 
-def test_a_rule_for_the_command_alone_does_not_admit_pacemaker(put):
+def test_a_rule_for_only_the_cloudvip_command_does_not_cover_the_resource_agents(put):
     rules = f"allow perm=any all : path={AGENT}\n# allow perm=any all : path={VIPS}\n"
     put("/etc/fapolicyd/rules.d/31-cloudvip.rules", rules)
 
     assert f"denies {VIPS} to hacluster, {UNIT} to hacluster:" in refusal(USES["hacluster"])
 
 
-def test_an_installed_program_is_judged_by_the_daemon_and_not_by_its_files(put):
+def test_an_installed_program_is_checked_by_running_it_and_not_by_reading_the_rule_files(put):
     put(AGENT)
     put("/etc/fapolicyd/rules.d/31-cloudvip.rules", f"allow perm=any all : path={AGENT}\n")
     assert refusal(USES["cloudvip-notify"])
@@ -100,7 +100,7 @@ def test_a_hook_in_python_needs_trust_and_a_shell_script_does_not(put):
     assert "c4n4ry" not in found
 
 
-def test_nothing_is_refused_where_fapolicyd_does_no_harm(put, tmp_path):
+def test_nothing_is_refused_if_fapolicyd_is_stopped_or_denies_no_needed_program(put, tmp_path):
     assert refusal({"engine": "keepalived"}) == ""
 
     put("allowed", ".")

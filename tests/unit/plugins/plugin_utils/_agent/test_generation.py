@@ -28,13 +28,13 @@ CHECKED = {**MODEL, "checks": [{"name": "web", "tcp": 80}]}
 
 
 def run(model, *configs, node="vr1"):
-    """Return the configuration that a run writes after it has found these."""
+    """Return the configuration that a run writes when the nodes currently have `configs`."""
     known = [config["generation"] for config in configs if "generation" in config]
     return agent_config(model, node, VNICS, PRIVATE_IPS, OCI, known=known)
 
 
 def released(config):
-    """Return a configuration as a release without generations has written it."""
+    """Return the configuration as a release without generation numbers would have written it."""
     return {key: value for key, value in config.items() if key != "generation"}
 
 
@@ -63,11 +63,11 @@ def test_a_run_without_a_change_keeps_the_generation_and_all_nodes_get_the_same(
         {**MODEL, "services": [{"name": "web", "unit": "web.service", "group": "main", "essential": True}]},
     ],
 )
-def test_a_change_of_what_nodes_serve_is_a_new_generation(model):
+def test_a_change_of_vips_groups_nodes_checks_or_services_starts_a_new_generation(model):
     assert run(model, FIRST)["generation"]["number"] == 2
 
 
-def test_other_changes_are_not():
+def test_changes_of_preferences_hooks_tags_or_interface_names_keep_the_generation():
     model = copy.deepcopy({**with_group(preferred_node="vr2"), "notify": ["webhook"], "lingering": ["main"]})
     vip = model["groups"][0]["vips"][0]
     vip["tags"], vip["bindings"]["vr2"]["interface"] = {"team": "network"}, "eth0"
@@ -75,12 +75,14 @@ def test_other_changes_are_not():
     assert run(model, FIRST)["generation"] == FIRST["generation"]
 
 
-def test_a_run_overtakes_both_of_two_parts_that_were_changed_separately():
+def test_a_run_gets_a_higher_generation_than_both_of_two_diverged_configurations():
     assert run(CHECKED, run(CHECKED, FIRST), run(FEWER_VIPS, FIRST))["generation"]["number"] == 3
 
 
 @pytest.mark.parametrize(("heard", "number"), [('{"number": 7, "digest": "x"}', 8), ("[", 1), ('{"number": "7"}', 1)])
-def test_a_run_overtakes_the_generation_that_a_node_has_heard_from_a_lost_peer(tmp_path, monkeypatch, heard, number):
+def test_a_run_gets_a_higher_generation_than_one_that_a_node_received_from_a_lost_peer(
+    tmp_path, monkeypatch, heard, number
+):
     (tmp_path / "config.json").write_text(json.dumps(FIRST))
     (tmp_path / "generation.json").write_text(heard)
     monkeypatch.setattr(_host, "_PEER_GENERATION_FILE", str(tmp_path / "generation.json"))

@@ -6,5 +6,5 @@ from __future__ import annotations
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent import hooks as _hooks
 
 
-def test_a_program_that_the_service_does_not_see_is_refused() -> None:
+def test_a_hook_program_in_tmp_is_refused_because_the_service_cannot_see_it() -> None:
     assert "outside of /tmp" in _hooks.problems("n1", ["/tmp/hook"], "runs\n")[0]

@@ -21,7 +21,7 @@ esac"""
 
 @pytest.fixture
 def ask(tmp_path, monkeypatch):
-    """Runs the preflight on a node that lacks nft_nat, and has disabled nf_conntrack_netlink."""
+    """A function that runs the preflight on a node that lacks nft_nat and has disabled nf_conntrack_netlink."""
     (tmp_path / "lib/modules" / UEK).mkdir(parents=True)
     for name, script in (("uname", f"echo {UEK}"), ("modprobe", MODPROBE)):
         (tmp_path / name).write_text(f"#!/bin/sh\n{script}\n")
@@ -46,17 +46,17 @@ def test_the_refusal_names_the_modules_and_the_package(ask):
         ask(snat=True, synced_group="main")
 
 
-def test_only_the_modules_of_features_in_use_count(ask):
+def test_missing_modules_are_ignored_if_no_enabled_feature_needs_them(ask):
     ask()
 
 
-def test_a_loaded_module_counts_without_its_file(ask, tmp_path):
+def test_a_loaded_module_is_accepted_even_if_its_file_is_missing(ask, tmp_path):
     (tmp_path / "sys/module/nft_nat").mkdir(parents=True)
 
     ask(snat=True)
 
 
-def test_a_container_is_not_refused(ask, tmp_path):
+def test_a_container_without_a_modules_directory_is_not_refused(ask, tmp_path):
     (tmp_path / "lib/modules" / UEK).rmdir()
 
     ask(snat=True)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The guard of vips.yml: it refuses a change of the settings that need site.yml, and of nothing else."""
+"""vips.yml refuses exactly those changes of settings that need site.yml."""
 
 import json
 
@@ -19,7 +19,7 @@ NEW_POD = {**POD, "address": "10.2.0.100/24"}
 SCRIPT = {"cloud": "command", "command": str(ROOT / "playbooks/files/hetzner-floating-ip")}
 EXTERNAL = {"engine": "external", "elector": "https://127.0.0.1:8008/primary"}
 DEVICES = {node: {"agent": "fence_ipmilan", "options": {"ip": f"192.0.2.1{n}"}} for n, node in enumerate(NODES)}
-# For each setting that has a parser or needs other settings: those other settings, and a new value.
+# Maps each setting that has a parser or prerequisites to those prerequisite settings and a changed value.
 CHANGES = {
     "engine": ({}, "keepalived"),
     "cloud": ({}, "none"),
@@ -97,7 +97,7 @@ def change_of(name):
 
 
 @pytest.mark.parametrize("name", TABLE)
-def test_the_table_decides_which_setting_is_refused_and_the_refusal_names_its_variable(name):
+def test_a_changed_setting_is_refused_by_name_exactly_if_it_is_marked_needs_site(name):
     others, value = change_of(name)
 
     lines = both_ways(model(**others), model(**{**others, name: value}))
@@ -107,20 +107,20 @@ def test_the_table_decides_which_setting_is_refused_and_the_refusal_names_its_va
 
 @pytest.mark.parametrize("pod", [POD, NEW_POD], ids=["attached", "new"])
 @pytest.mark.parametrize("key", [key for key in POD_KEYS if key != "id"])
-def test_no_key_of_a_pod_is_refused(key, pod):
+def test_no_change_of_a_pod_needs_the_site_playbook(key, pod):
     changed = model(pods=[{**pod, key: KEYS[key]}])
 
     assert both_ways(model(pods=[pod]), changed) == both_ways(model(), changed) == []
 
 
-def test_a_new_key_of_the_model_is_neither_refused_nor_stored():
+def test_an_unknown_key_of_the_model_neither_needs_the_site_playbook_nor_is_stored():
     later = {**model(), "of_a_later_version": [{"bindings": {}}]}
 
     assert both_ways(model(), later) == []
     assert site(later, "n0") == site(model(), "n0")
 
 
-def test_a_vip_is_not_refused_because_it_changes_the_share_of_a_tight_rate_limit():
+def test_a_new_vip_does_not_need_the_site_playbook_although_it_changes_the_rate_limit_share():
     one, two = (model(vips, **SCRIPT, command_rate_limit=300) for vips in (VIPS[:1], VIPS))
 
     assert one["cloud_settings"] != two["cloud_settings"]
@@ -136,11 +136,11 @@ def test_a_vip_is_not_refused_because_it_changes_the_share_of_a_tight_rate_limit
         ({"fencing": "oci"}, {"instance": "second"}, "n0 is another instance than the one that n0 would fence"),
     ],
 )
-def test_a_refusal_has_the_values_of_the_inventory(before, after, said):
+def test_a_refusal_shows_the_new_value_and_the_value_that_the_cluster_runs_with(before, after, said):
     assert site_changes(model(**before, **after), configured(model(**before)))[0] == said
 
 
-def test_an_earlier_version_is_refused_for_the_version_and_for_the_settings_that_it_has_stored():
+def test_a_node_with_an_older_agent_is_refused_for_its_version_and_its_stored_settings():
     nodes = configured(model())
     stored = {"cluster": "routers", "engine": "pacemaker", "profile": "fast", "unattached": [{"bindings": {}}]}
     nodes["n1"]["site"] = {**stored, "program": "0123456789abcdef", "addresses": model()["addresses"]}

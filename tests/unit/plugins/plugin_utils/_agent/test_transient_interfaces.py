@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""From a node's state to the run's plan, for an interface whose address no boot would restore."""
+"""The run's plan for an interface whose address would not be restored after a reboot."""
 
 import json
 
@@ -16,7 +16,7 @@ NONE, POD = frozenset(), frozenset({"ens5"})
 
 
 def host(*further, routes=(), connected=NONE, **fields):
-    """A node on which somebody has given ens5 its address by hand. 10.0.N.0/24 is the subnet of ensN."""
+    """Return a node whose ens5 was given its address by hand. The subnet of ensN is 10.0.N.0/24."""
     by_hand = frozenset({OWN, *further})
     addresses = {f"ens{n}": {a for a in ("10.0.3.5", *by_hand) if a.startswith(f"10.0.{n}.")} for n in (3, 5)}
     plain = Host({"02:00:17:00:00:03": "ens3", MAC: "ens5"}, addresses, {}, {}, [], {}, NONE, {}, "ens3", NONE, NONE)
@@ -83,11 +83,11 @@ def test_the_run_warns_if_it_cannot_take_the_interface_over(arguments):
     assert (plan.configured, plan.changes) == ([], [])
 
 
-def test_an_unused_interface_is_taken_from_a_profile_that_does_not_start_at_boot():
+def test_an_interface_without_vips_is_taken_over_from_a_profile_that_does_not_start_at_boot():
     assert [entry["address"] for entry in Plan(host(connected=POD)).configured] == [OWN]
 
 
-def test_a_takeover_names_the_addresses_and_routes_that_it_does_not_restore():
+def test_taking_over_an_interface_warns_of_the_addresses_and_routes_that_a_reboot_would_lose():
     (warning,) = Plan(host("10.0.5.77", VIP, routes=["198.51.100.0/24"])).warnings
 
     assert "would lack the address 10.0.5.77, the route to 198.51.100.0/24." in warning

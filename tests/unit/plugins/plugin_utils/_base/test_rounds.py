@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The rounds of a wait for several nodes."""
+"""The polling rounds of a wait for several nodes."""
 
 import pytest
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.rounds import pause, rounds

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a value means, however a person wrote it."""
+"""Parsing and formatting of inventory values in their various spellings."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ pytestmark = pytest.mark.ansible
 VIPS = [{"name": "shop", "public_ip": True}]
 
 
-def test_what_nobody_sees_around_a_text_goes() -> None:
+def test_surrounding_white_space_and_invisible_characters_are_stripped() -> None:
     pasted = {"\ufeffaddress ": ["\u00a010.0.0.4\t", "\u200b10.0.0.5"], "note": "a\u00a0b", "prefix": 24}
 
     assert strip_strings(pasted) == {"address": ["10.0.0.4", "10.0.0.5"], "note": "a\u00a0b", "prefix": 24}
@@ -39,12 +39,12 @@ def test_what_nobody_sees_around_a_text_goes() -> None:
     ],
     ids=["JSON", "Python", "YAML on one line", "YAML", "a list"],
 )
-def test_a_list_that_has_become_a_text_is_a_list(written: object) -> None:
+def test_a_list_written_as_a_json_python_or_yaml_string_is_parsed(written: object) -> None:
     assert parse_collection(written) == VIPS
 
 
 @pytest.mark.parametrize("written", ["shop", "[shop", "2026-13-45", "!!bool x", "&a [*a]", "", None])
-def test_any_other_text_stays_one(written: object) -> None:
+def test_a_value_that_is_not_a_serialised_collection_is_returned_unchanged(written: object) -> None:
     assert parse_collection(written) == written
 
 
@@ -60,14 +60,14 @@ def test_any_other_text_stays_one(written: object) -> None:
         ("", None),
     ],
 )
-def test_a_text_is_taken_where_yaml_has_left_it_as_it_was(written: str, meant: str | None) -> None:
+def test_a_scalar_is_accepted_as_text_only_if_yaml_has_preserved_its_spelling(written: str, meant: str | None) -> None:
     assert text(yaml.safe_load(written)) == meant
 
 
 @pytest.mark.parametrize(
     ("value", "number"), [(24, 24), ("24", 24), (24.0, 24), (0.5, None), (True, None), ("-1", None), (256, None)]
 )
-def test_a_number_may_be_a_text(value: object, number: int | None) -> None:
+def test_parse_int_accepts_whole_numbers_in_range_also_as_strings(value: object, number: int | None) -> None:
     assert parse_int(value, 1, 255) == number
 
 
@@ -83,13 +83,13 @@ def test_a_number_may_be_a_text(value: object, number: int | None) -> None:
         (101, ["101", "102"], "101"),
     ],
 )
-def test_a_node_is_known_by_its_short_and_by_its_full_name(
+def test_a_node_is_matched_by_its_short_or_its_full_name_if_that_is_unambiguous(
     written: object, nodes: list[str], meant: str | None
 ) -> None:
     assert match_node(written, nodes) == meant
 
 
-def test_a_value_is_shown_as_one_writes_it() -> None:
+def test_a_value_is_formatted_in_yaml_flow_style() -> None:
     value = {"a": [None, True, 1.5], "b": "x", "c": date(2026, 1, 31)}
 
     assert format_value(value) == "{a: [null, true, 1.5], b: 'x', c: 2026-01-31}"
@@ -99,7 +99,7 @@ def test_a_value_is_shown_as_one_writes_it() -> None:
     ("value", "written"),
     [(True, "'true'"), (1.1, "'1.1'"), (None, "''"), (datetime(2026, 1, 31, 10), "'2026-01-31 10:00:00'")],
 )
-def test_quotes_are_put_around_what_yaml_would_change(value: object, written: str) -> None:
+def test_a_value_that_yaml_would_convert_is_suggested_in_quotes(value: object, written: str) -> None:
     assert quoted(value) == written
 
 

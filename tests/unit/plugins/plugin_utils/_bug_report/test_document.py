@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The sections of a report and their size."""
+"""The sections of a bug report, and the limits on its size."""
 
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._bug_report import contents, document
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._bug_report.document import Section, render
@@ -49,7 +49,7 @@ def test_the_failed_calls_of_the_controller_and_the_nodes_are_listed():
     ]
 
 
-def test_a_status_that_cannot_be_judged_costs_only_the_verdict():
+def test_an_incomplete_status_breaks_only_the_verdict_section_of_the_report():
     outputs = [(VERDICT, '{"engine": "pacemaker"}'), (DOCTOR, "all is well")]
 
     assert section("Cluster web: verdict", outputs).startswith("Unexpected KeyError: 'groups'")

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Addresses and cloud IDs are replaced consistently, and the rest of a text stays."""
+"""Addresses and cloud IDs are replaced with consistent pseudonyms, and all other text is kept."""
 
 import ipaddress
 import itertools
@@ -52,7 +52,7 @@ def test_well_known_addresses_times_versions_and_request_ids_stay(text):
     assert Pseudonyms(kept=["5.15.153.1-microsoft", "2.1"]).replace(text) == text
 
 
-def test_a_wide_network_names_the_subnets_inside_it():
+def test_the_legend_lists_the_pseudonyms_of_the_subnets_inside_a_larger_network():
     pseudonyms = Pseudonyms()
 
     assert pseudonyms.replace("10.1.7.4 10.2.0.4 10.1.0.0/16") == "net1.4 net2.4 net3.0/16"
@@ -80,7 +80,7 @@ SURROUNDINGS = st.sampled_from(
 
 
 @given(st.lists(ADDRESSES.map(str) | IDS, min_size=1, max_size=8, unique=True), st.lists(SURROUNDINGS, max_size=4))
-def test_each_value_has_one_pseudonym_of_its_own_wherever_it_stands(values, surroundings):
+def test_each_value_gets_one_unique_pseudonym_in_any_context(values, surroundings):
     pseudonyms = Pseudonyms()
 
     names = [pseudonyms.replace(value) for value in values]
@@ -108,5 +108,5 @@ def test_two_addresses_have_the_same_network_name_exactly_if_they_are_in_one_net
 
 
 @given(st.text("0123456789abcdef.:/- ٣") | st.text())
-def test_no_text_raises(text):
+def test_pseudonymisation_never_raises_on_arbitrary_text(text):
     Pseudonyms().replace(text)

@@ -26,13 +26,13 @@ def denials(tmp_path, *lines):
     return subprocess.check_output([*DENIALS.argv, tmp_path / "audit.log"], text=True).splitlines()
 
 
-def test_a_permissive_domain_does_not_crowd_out_the_real_denials(tmp_path):
+def test_denials_of_a_permissive_selinux_domain_do_not_crowd_out_enforced_ones(tmp_path):
     (tmp_path / "audit.log.1").write_text(f"node=n1 {AVC}0\x1dUID=root\n")
 
     assert denials(tmp_path, *FAPOLICYD, *OTHERS, *[AVC + "1"] * 500) == [AVC + "0", *FAPOLICYD, *[AVC + "1"] * 10]
 
 
-def test_a_denial_has_no_command_line_and_no_address(tmp_path):
+def test_a_reported_denial_has_no_command_line_and_no_real_ip_address(tmp_path):
     of_systemd = f"type=USER_AVC msg='avc:  denied  {{ status }} for cmdline=\"ask -p c4n4ry\" {CONTEXTS}'"
 
     shown = Pseudonyms().replace("\n".join(denials(tmp_path, AVC + "0", of_systemd))).splitlines()

@@ -64,11 +64,11 @@ def test_a_node_id_may_be_pasted_with_invisible_characters(given):
     assert model["node_ids"] == {"n1": "4711", "n2": "4712"}
 
 
-def test_another_id_makes_the_holder_claim_again(given):
+def test_a_changed_vip_id_changes_the_revision_so_that_the_holder_claims_again(given):
     assert vip_revisions(vip_model([WEB], **given)) != vip_revisions(vip_model([{**WEB, "id": 124}], **given))
 
 
-def test_a_further_vip_is_no_change_that_only_the_site_playbook_can_apply(given):
+def test_adding_a_vip_does_not_need_the_site_playbook(given):
     before = vip_model(vips(1), **given)
     nodes = {node: {"site": agent_config(before, node, facts(1)["vnics"])["site"]} for node in before["nodes"]}
 
@@ -76,7 +76,7 @@ def test_a_further_vip_is_no_change_that_only_the_site_playbook_can_apply(given)
 
 
 @pytest.mark.parametrize(("timeout", "count", "expected"), [(20, 1, "60s"), (20, 5, "120s"), (90, 2, "270s")])
-def test_pacemaker_waits_for_a_slow_provider(given, timeout, count, expected):
+def test_pacemakers_timeouts_grow_with_the_command_timeout_and_the_number_of_vips(given, timeout, count, expected):
     model = vip_model(vips(count), **given, command_timeout=timeout)
 
     operations = pacemaker_resources(model, vip_revisions(model))["resources"][-1]["operations"]
@@ -113,7 +113,7 @@ def test_pacemaker_waits_for_a_slow_provider(given, timeout, count, expected):
         ([WEB], {"cloud": "none"}, "id = 123: expected nothing, as this key is not supported"),
     ],
 )
-def test_an_inventory_that_cannot_work_is_refused_by_name(given, entries, settings, expected):
+def test_invalid_settings_for_the_command_cloud_are_refused_by_variable_name(given, entries, settings, expected):
     found = "\n".join(vip_problems(entries, **{**given, **settings}))
 
     assert expected in found

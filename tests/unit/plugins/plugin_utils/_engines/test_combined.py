@@ -10,7 +10,7 @@ WITNESS, OTHER = "192.0.2.8", "192.0.2.9"
 
 
 def problems(before, after, dead="", devices=("", ""), leaving=""):
-    """Judge a change. A node of `after` is a name, or `name@node` for one at the address of another node."""
+    """Return the problems of a change. In `after`, `name@node` is a node that has the address of another node."""
     member = look(*before.split())
     member["running"] += "".join(
         f"runtime.members.{node[1]}.status (str) = {'left' if node in dead else 'joined'}\n" for node in before.split()
@@ -64,5 +64,5 @@ def test_a_combined_change_is_refused_with_the_two_runs_to_make(change, first, s
         ),
     ],
 )
-def test_other_changes_take_one_run(change):
+def test_a_single_change_or_a_node_replacement_is_accepted_in_one_run(change):
     assert problems(**change) == []

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The filters of the role keepalived."""
+"""The VRRP instances that the role keepalived plans, and the detection of manual edits in keepalived.conf."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines.keepalived.li
 
 ALL = ["down_timer_adverts"]
 TEMPLATE = (Path(__file__).parents[5] / "templates/keepalived/keepalived.conf.j2").read_text()
-# As version 0.1.0 has written it.
+# A keepalived.conf as written by version 0.1.0.
 WRITTEN = """#
 # Ansible managed
 #
@@ -90,7 +90,7 @@ vrrp_instance main {
 
 
 def model(nodes: int = 3, **preferred: str | None) -> dict[str, Any]:
-    """A model with these groups, and for each the node that it prefers."""
+    """Return a model with one group for each keyword argument, whose value is the group's preferred node."""
     names = [f"vr{number}" for number in range(1, nodes + 1)]
     vips = [
         {"bindings": {name: {"interface": interface, "mac": f"02:00:17:00:00:0{interface[-1]}"} for name in names}}
@@ -125,7 +125,7 @@ def status(*held: str, cloud: str = "here") -> dict[str, Any]:
     }
 
 
-def test_vlans_that_share_a_mac_address_are_tracked_each_by_itself() -> None:
+def test_vlans_that_share_a_mac_address_are_tracked_separately() -> None:
     wanted = model()
     wanted["groups"][0]["vips"] = [
         {"bindings": {"vr1": {"interface": f"ens3.{tag}", "mac": "02:00:17:00:00:03", "primary": f"10.0.{tag}.11"}}}
@@ -146,7 +146,7 @@ def test_a_vnic_that_is_yet_to_be_attached_is_not_tracked() -> None:
     assert instance(wanted)["tracked"] == ["ens5"]
 
 
-def test_the_preferred_node_comes_first_and_the_others_in_their_order() -> None:
+def test_the_preferred_node_has_the_highest_priority_and_the_others_follow_in_inventory_order() -> None:
     assert priorities(model()) == {"vr1": 240, "vr2": 160, "vr3": 80}
     assert priorities(model(main="vr3")) == {"vr3": 240, "vr1": 160, "vr2": 80}
     assert priorities(model(2)) == {"vr1": 240, "vr2": 160}
@@ -161,7 +161,7 @@ def test_sixteen_nodes_have_priorities_of_their_own() -> None:
 
 @pytest.mark.parametrize("known", [[], [ALL, []]])
 @pytest.mark.parametrize(("advert_int", "adverts", "third"), [(0.1, 5, 0.17), (0.1, 12, 0.4), (1, 20, 6.67)])
-def test_where_it_cannot_be_set_three_adverts_take_as_long(
+def test_without_down_timer_adverts_the_interval_is_stretched_so_that_three_adverts_take_as_long(
     known: list[list[str]], advert_int: float, adverts: int, third: float
 ) -> None:
     found = instance(model(), advert_int=advert_int, adverts=adverts, known=known)
@@ -174,7 +174,7 @@ def test_an_unknown_node_is_refused() -> None:
         instance(model(), "vr9")
 
 
-def test_a_node_begins_with_what_it_holds() -> None:
+def test_keepalived_starts_first_on_the_node_that_already_holds_a_group() -> None:
     statuses = {"vr1": status(), "vr2": status("main"), "vr3": status()}
 
     found = {node: keepalived_first_groups(model(main="vr1", other=None), node, statuses) for node in statuses}
@@ -182,7 +182,7 @@ def test_a_node_begins_with_what_it_holds() -> None:
     assert found == {"vr1": [], "vr2": ["main"], "vr3": []}
 
 
-def test_what_nobody_holds_begins_where_it_prefers_to_be() -> None:
+def test_a_group_without_a_holder_starts_on_its_preferred_node() -> None:
     statuses = {"vr1": status("other"), "vr2": status(), "vr3": status()}
     wanted = model(main="vr2", other="vr2")
 
@@ -198,13 +198,15 @@ def test_what_nobody_holds_begins_where_it_prefers_to_be() -> None:
         pytest.param("vr2", {}, [], id="keepalived runs everywhere"),
     ],
 )
-def test_the_groups_with_which_a_single_node_begins(preferred, statuses, groups):
+def test_a_node_that_joins_a_running_cluster_starts_only_with_groups_that_it_may_still_hold(
+    preferred, statuses, groups
+):
     assert keepalived_first_groups(model(main=preferred), "vr2", statuses) == groups
 
 
-def test_what_the_role_has_written_is_nobody_s_own_whatever_the_inventory_says_by_now() -> None:
+def test_lines_that_the_role_has_written_are_not_reported_as_manual_edits() -> None:
     assert keepalived_own_lines({"n1": WRITTEN, "n2": ""}, TEMPLATE) == []
-    # Nor is a line that the template no longer has.
+    # A line that only an older template had is not a manual edit either.
     assert keepalived_own_lines({"n1": WRITTEN}, TEMPLATE.replace("    dynamic_interfaces\n", "")) == []
 
 
@@ -226,7 +228,7 @@ def test_what_the_role_has_written_is_nobody_s_own_whatever_the_inventory_says_b
         ("global_defs {\n", "    notification_email {\n  a@b\n}\n", "global_defs > notification_email"),
     ],
 )
-def test_what_a_person_has_added_is_named(after: str, added: str, named: str) -> None:
+def test_lines_that_a_user_has_added_to_keepalived_conf_are_reported(after: str, added: str, named: str) -> None:
     edited = WRITTEN.replace(after, after + added, 1) if after else WRITTEN + added
 
     assert keepalived_own_lines({"n1": WRITTEN, "n2": edited}, TEMPLATE) == [f"n2: {named}"]
@@ -236,11 +238,11 @@ def test_what_a_person_has_added_is_named(after: str, added: str, named: str) ->
     "conf",
     ["vrrp_instance VI_1 {\n  notify_master /x\n}\n", "# Not for cloudvip-vrrp\nvirtual_server 10.0.0.9 80 {\n}\n"],
 )
-def test_a_configuration_that_is_not_from_the_role_has_no_lines_of_it_whatever_its_comments_say(conf: str) -> None:
+def test_a_foreign_configuration_is_not_checked_for_manual_edits_even_if_it_mentions_cloudvip(conf: str) -> None:
     assert keepalived_own_lines({"n1": conf}, TEMPLATE) == []
 
 
-def test_each_line_of_the_template_is_recorded_for_later_versions() -> None:
+def test_each_line_of_the_template_is_listed_so_that_later_versions_recognise_it() -> None:
     """If this fails, add the line to EVER_WRITTEN."""
     written = re.sub(r"{{.*?}}", "x", re.sub(r"{%.*?%}|{#.*?#}|{{ ansible_managed .*?}}", "", TEMPLATE))
 

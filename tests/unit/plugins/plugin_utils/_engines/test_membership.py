@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a run finds out about the cluster that is there, before it changes anything."""
+"""The checks of an existing Corosync cluster's membership before a run changes anything."""
 
 from __future__ import annotations
 
@@ -20,7 +20,10 @@ Look = dict[str, Any]
 
 
 def look(*nodes: str, running: bool = True, key: str = "k", cluster: str = "web", **more: Any) -> Look:
-    """What a member knows that has these nodes in its cluster, each `name` or `name@address`, with its number as id."""
+    """Return the pacemaker_info result of a member of a cluster with these nodes.
+
+    Each node is `name` or `name@address`. Its ID is the last digit of its address.
+    """
     known = [(node.partition("@")[0], node.partition("@")[2] or ADDRESSES[node]) for node in nodes]
     conf = "".join(f"node {{\n name: {n}\n nodeid: {a[-1]}\n ring0_addr: {a}\n}}\n" for n, a in known)
     lines = [
@@ -41,7 +44,7 @@ def look(*nodes: str, running: bool = True, key: str = "k", cluster: str = "web"
 
 
 def fresh() -> Look:
-    """A machine that has been in no cluster."""
+    """Return the pacemaker_info result of a machine that has never been in a cluster."""
     return {**look(running=False, key=""), "conf": "", "resources": []}
 
 
@@ -86,14 +89,14 @@ def judge(
         ),
     ],
 )
-def test_whoever_the_others_have_gone_on_without_is_outdated(looks: dict[str, Look], outdated: list[str]) -> None:
+def test_a_node_that_the_other_members_no_longer_list_is_outdated(looks: dict[str, Look], outdated: list[str]) -> None:
     found = judge(looks)
 
     assert (found["outdated"], found["problems"]) == (outdated, [])
 
 
-def test_only_members_have_a_say_in_the_ids() -> None:
-    """Neither a machine that the others have removed nor a new one; and one that has only got the key has no file."""
+def test_node_ids_are_taken_only_from_the_configurations_of_current_members() -> None:
+    """Removed and new machines are ignored, and a machine that has only received the key has no corosync.conf."""
     member = look("n1", "n3")
     looks = {"n1": member, "n2": look("n1", "n2"), "n3": member, "n4": fresh(), "n5": {**fresh(), "key": "k"}}
 
@@ -117,7 +120,7 @@ def test_members_with_new_names_are_refused() -> None:
 
 
 @pytest.mark.parametrize("peer_runs", [True, False])
-def test_a_stopped_member_with_a_new_name_joins_anew_only_beside_a_running_one(peer_runs: bool) -> None:
+def test_a_renamed_stopped_member_may_rejoin_only_if_another_member_is_running(peer_runs: bool) -> None:
     members = "n1", "old@192.0.2.12"
 
     found = judge({"n1": look(*members, running=peer_runs), "n2": look(*members, running=False)})
@@ -163,7 +166,7 @@ def test_a_member_with_a_new_address_joins_under_a_new_id_and_the_others_keep_th
     assert cluster.node_ids() == {"n1": 1, "n2": 10, "n3": 3}
 
 
-def test_a_member_that_has_missed_the_new_address_of_another_one_is_no_obstacle() -> None:
+def test_a_member_that_has_missed_the_new_address_of_a_peer_is_not_refused() -> None:
     informed = look("n1", "n2", "n3")
 
     found = judge({"n1": informed, "n2": informed, "n3": look("n1", "n2@192.0.2.99", "n3")})
@@ -184,7 +187,9 @@ def test_if_all_addresses_are_new_corosync_has_to_stop_first(running: bool) -> N
     ("state", "leaving", "refused"), [("joined", "", True), ("left", "", False), ("joined", "n3", False)]
 )
 @pytest.mark.parametrize("engine", ["pacemaker", "keepalived", "none"])
-def test_a_member_that_runs_is_not_forgotten(engine: str, state: str, leaving: str, refused: bool) -> None:
+def test_a_running_member_that_is_missing_from_the_inventory_is_refused_unless_it_is_being_removed(
+    engine: str, state: str, leaving: str, refused: bool
+) -> None:
     member = look("n1", "n2", "n3")
     member["running"] += f"runtime.members.3.status (str) = {state}\n"
 
@@ -200,7 +205,7 @@ def test_members_of_different_clusters_are_refused_by_name() -> None:
 
 
 @pytest.mark.parametrize("engine", ["pacemaker", "keepalived"])
-def test_a_pacemaker_with_resources_of_a_person_stays(engine: str) -> None:
+def test_a_change_to_keepalived_is_refused_if_pacemaker_has_user_resources(engine: str) -> None:
     member = look("n1", "n2", resources=[OURS, THEIRS])
 
     found = judge({"n1": member, "n2": member}, engine)
@@ -211,7 +216,7 @@ def test_a_pacemaker_with_resources_of_a_person_stays(engine: str) -> None:
     )
 
 
-def test_the_services_of_the_inventory_go_with_their_cluster_or_their_group() -> None:
+def test_services_from_the_inventory_do_not_block_the_removal_of_their_group_or_cluster() -> None:
     disk = {"id": "cloudvip.service.disk", "agent": "ocf:heartbeat:Filesystem"}
     references = [{"id": "cloudvip.services.main.with", "resources": ["cloudvip.services.main", "cloudvip-main"]}]
     looks = dict.fromkeys(("n1", "n2"), look("n1", "n2", resources=[OURS, disk], references=references))
@@ -220,7 +225,7 @@ def test_the_services_of_the_inventory_go_with_their_cluster_or_their_group() ->
     assert judge(looks, "none", groups=[])["problems"] == []
 
 
-def test_a_cluster_with_resources_of_a_person_is_not_removed() -> None:
+def test_a_cluster_with_user_resources_is_not_removed() -> None:
     looks = dict.fromkeys(("n1", "n2"), look("n1", "n2", resources=[OURS, THEIRS]))
 
     (problem,) = judge(looks, "none", groups=[])["problems"]
@@ -228,7 +233,7 @@ def test_a_cluster_with_resources_of_a_person_is_not_removed() -> None:
     assert "resources of yours" in problem
 
 
-def test_a_person_s_constraints_are_not_lost_with_a_group() -> None:
+def test_removing_a_group_is_refused_if_user_constraints_refer_to_it() -> None:
     references = [
         {"id": "colocation-web", "resources": ["database", "cloudvip-old"]},
         {"id": "cli-prefer-cloudvip-old", "resources": ["cloudvip-old"]},
@@ -245,7 +250,7 @@ def test_a_person_s_constraints_are_not_lost_with_a_group() -> None:
     assert judge({"n1": member, "n2": member}, groups=[{"name": "main"}, {"name": "old"}])["problems"] == []
 
 
-def test_more_new_nodes_than_the_quorum_survives_are_refused() -> None:
+def test_adding_so_many_nodes_that_the_members_would_lose_quorum_is_refused() -> None:
     member = look("n1", "n2")
 
     (problem,) = judge({"n1": member, "n2": member, "n3": fresh(), "n4": fresh()})["problems"]
@@ -253,14 +258,14 @@ def test_more_new_nodes_than_the_quorum_survives_are_refused() -> None:
     assert "expected that to be more than half of the nodes" in problem
 
 
-def test_our_fence_device_keeps_nobody_from_another_engine() -> None:
+def test_our_own_fence_device_does_not_block_a_change_to_keepalived() -> None:
     looks = {node: look("n1", "n2", resources=[OURS, DEVICE]) for node in ("n1", "n2")}
 
     assert judge(looks, engine="keepalived")["problems"] == []
 
 
 def theirs(*, running: bool = True, enabled: bool = True, **more: Any) -> Look:
-    """A node of a corosync cluster without Pacemaker, as Proxmox has it."""
+    """Return the pacemaker_info result of a node in a foreign Corosync cluster without Pacemaker, as on Proxmox."""
     found = look("n1", "n2", running=running, cluster="hypervisors", key="p", resources=[])
     found["conf"] = found["conf"].replace(MARK, "")
     found["services"] = {
@@ -280,7 +285,7 @@ def theirs(*, running: bool = True, enabled: bool = True, **more: Any) -> Look:
         pytest.param(theirs(resources=[OURS]), "(it runs;", id="an old CIB of ours lies beside it"),
     ],
 )
-def test_a_cluster_of_somebody_else_that_is_at_work_is_refused(node: Look, said: str) -> None:
+def test_a_foreign_corosync_cluster_that_runs_or_starts_at_boot_is_refused(node: Look, said: str) -> None:
     (problem,) = judge({"n1": node, "n2": node, "n3": look("n3", "n4")})["problems"]
 
     assert "n1, n2 are in the corosync cluster 'hypervisors'" in problem
@@ -289,7 +294,7 @@ def test_a_cluster_of_somebody_else_that_is_at_work_is_refused(node: Look, said:
 
 
 @pytest.mark.parametrize("engine", ["keepalived", "external", "none"])
-def test_other_engines_and_teardown_leave_such_a_cluster_alone(engine: str) -> None:
+def test_other_engines_and_teardown_leave_a_foreign_corosync_cluster_alone(engine: str) -> None:
     found = judge({"n1": theirs(), "n2": theirs(resources=[OURS])}, engine)
 
     assert (found["deciding"], found["problems"], found["own"]) == ([], [], [])
@@ -308,7 +313,9 @@ def test_a_cluster_that_is_disabled_or_as_debian_ships_it_is_replaced() -> None:
         pytest.param("", [OURS], id="pcs has dropped the comments"),
     ],
 )
-def test_a_cluster_of_ours_is_recognised_without_the_mark(comment: str, resources: list[Look]) -> None:
+def test_our_cluster_is_recognised_by_an_old_comment_or_its_resources_if_the_marker_is_missing(
+    comment: str, resources: list[Look]
+) -> None:
     member = look("n1", "n2", resources=resources)
     member["conf"] = member["conf"].replace("# " + MARK, comment and f"# {comment}")
 
@@ -327,7 +334,7 @@ def test_a_cluster_of_ours_is_recognised_without_the_mark(comment: str, resource
         pytest.param("n1 n2 n3", "n1 n2", " host: 192.0.2.9\n", False, id="a new quorum device"),
     ],
 )
-def test_a_leaving_node_is_forgotten_at_once_unless_corosync_needs_more(before, after, more, at_once):
+def test_a_leaving_node_is_removed_at_once_only_if_corosync_conf_gains_no_new_peer(before, after, more, at_once):
     member = look(*before.split())
     member["services"] |= {"corosync-qdevice": {"enabled": False}, "cloudvip-vrrp": {"installed": False}}
 
@@ -338,7 +345,7 @@ def test_a_leaving_node_is_forgotten_at_once_unless_corosync_needs_more(before, 
     assert work["only_removes_node"] is at_once
 
 
-def test_a_leaving_node_is_forgotten_only_when_it_has_stopped():
+def test_a_leaving_node_is_removed_from_the_cluster_only_after_its_corosync_has_stopped():
     def cluster(status):
         member = look("n1", "n2", "n3")
         member["running"] += f"runtime.members.3.status (str) = {status}\n"

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A new key of corosync begins only with all nodes, and is finished from any state."""
+"""A rotation of the Corosync key starts only with all nodes present, and can be resumed from any state."""
 
 import pytest
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines.pacemaker.plan import PacemakerCluster
@@ -32,27 +32,27 @@ def steps(*members):
 
 
 @pytest.mark.parametrize("new_key", [{}, NEW])
-def test_a_new_key_on_one_member_is_work_for_all(new_key):
+def test_a_new_key_file_on_one_member_starts_the_rotation_on_all_members(new_key):
     members = member(), member(new_key=new_key), member(sees="")
 
     assert steps(*members) == (new_key and {"source": "n2", "reloading": ["n2"], "is_final": True})
     assert ("corosync gets a new key" in cluster(*members).work_on("n1", "")["reasons"]) is bool(new_key)
 
 
-def test_each_partition_reloads_after_a_restart_during_an_interrupted_change():
+def test_each_partition_reloads_after_a_restart_during_an_interrupted_key_rotation():
     rest = member(sees="23", new_key=NEW)
 
     assert steps(member("new", "1", new_key=NEW), rest, rest)["reloading"] == ["n1", "n3"]
 
 
-def test_a_change_that_has_begun_goes_on_without_an_absent_node_and_waits_for_it():
+def test_a_started_key_rotation_continues_without_an_absent_node_but_is_not_finalised():
     begun = member("new", "12", new_key=NEW), member(sees="12", new_key=NEW)
 
     assert steps(*begun) == {"source": "n1", "reloading": ["n2"], "is_final": False}
     assert steps(member("new", "1", new_key=NEW, quorum=FORCED))["reloading"] == []
 
 
-def test_a_leaving_node_is_not_forgotten_by_a_reload_while_the_keys_differ():
+def test_a_leaving_node_is_not_removed_by_a_reload_while_the_keys_differ():
     planned = cluster(member("new", new_key=NEW), member(new_key=NEW), leaving="n3")
 
     assert (planned.problems, planned.work_on("n1", look("n1", "n2")["conf"])["only_removes_node"]) == ([], False)
@@ -69,7 +69,7 @@ def test_a_leaving_node_is_not_forgotten_by_a_reload_while_the_keys_differ():
         ([member("new", new_key=NEW), member(), member("foreign")], "", "the keys of n2 and of n3 differ"),
     ],
 )
-def test_what_is_refused(members, leaving, refusal):
+def test_a_key_rotation_is_refused_with_a_short_key_differing_keys_or_a_missing_node(members, leaving, refusal):
     (problem,) = cluster(*members, leaving=leaving).problems
 
     assert refusal in problem

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The filters that list the cluster resources of the VIP groups, and the node ids."""
+"""The Pacemaker resources planned for the VIP groups, and the assignment of Corosync node IDs."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ def test_a_group_is_one_resource_with_its_revision() -> None:
     assert resource["params"] == {"group": "main", "revision": "0f3c2a9b71de"}
 
 
-def test_the_operations_leave_time_for_the_cloud() -> None:
+def test_the_operation_timeouts_allow_for_slow_cloud_api_calls() -> None:
     (resource,) = pacemaker_resources(model("main"), {"main": "r"})["resources"]
 
     timers = {
@@ -42,26 +42,26 @@ def test_the_operations_leave_time_for_the_cloud() -> None:
     }
 
 
-def test_no_operation_fails_for_a_pause_that_corosync_tolerates() -> None:
+def test_every_operation_timeout_is_longer_than_the_corosync_token_timeout() -> None:
     (resource,) = pacemaker_resources(model("main"), {"main": "r"}, token=90_000)["resources"]
 
     assert min(int(op["attributes"]["timeout"][:-1]) for op in resource["operations"]) > 90
 
 
-def test_a_node_that_failed_is_left_at_once_and_allowed_again_soon() -> None:
+def test_a_group_moves_after_one_failure_and_the_failure_expires_after_five_seconds() -> None:
     (resource,) = pacemaker_resources(model("main"), {"main": "r"})["resources"]
 
     assert resource["meta"]["migration-threshold"] == "1"
     assert resource["meta"]["failure-timeout"] == "5s"
 
 
-def test_of_several_holders_one_claims_anew() -> None:
+def test_a_group_that_is_active_on_several_nodes_is_stopped_and_started_again() -> None:
     (resource,) = pacemaker_resources(model("main"), {"main": "r"})["resources"]
 
     assert resource["meta"]["multiple-active"] == "stop_start"
 
 
-def test_a_preference_is_weaker_than_the_stickiness() -> None:
+def test_the_score_of_the_preferred_node_is_lower_than_the_stickiness() -> None:
     plan = pacemaker_resources(model("main", preferred="vr2"), {"main": "r"})
 
     (location,) = plan["locations"]
@@ -74,7 +74,7 @@ def test_a_preference_is_weaker_than_the_stickiness() -> None:
     assert 0 < int(location["score"]) < int(plan["resources"][0]["meta"]["resource-stickiness"])
 
 
-def test_no_resource_but_those_of_the_groups_may_have_the_agent() -> None:
+def test_resources_of_our_agent_that_belong_to_no_group_are_purged() -> None:
     plan = pacemaker_resources(model("main", absent=("main", "old")), {"main": "r"})
 
     assert [resource["id"] for resource in plan["resources"]] == ["cloudvip-main"]
@@ -99,7 +99,7 @@ def corosync_conf(**ids: int) -> str:
     return "nodelist {\n" + "".join(node.format(name, number, number) for name, number in ids.items()) + "}\n"
 
 
-# As Debian's package brings it.
+# The default corosync.conf of Debian's package.
 DEFAULT = (
     "totem {\n\tversion: 2\n}\nnodelist {\n\t# Change/uncomment/add node sections\n\n\tnode {\n"
     "\t\t# Hostname of the node\n\t\tname: node1\n\t\t# Cluster membership node identifier\n\t\tnodeid: 1\n"
@@ -121,7 +121,7 @@ def test_the_nodes_of_a_new_cluster_are_numbered_in_their_order(files: dict[str,
         (["vr1", "vr4"], {"vr1": 1, "vr4": 4}),
     ],
 )
-def test_a_node_keeps_its_id_whoever_comes_and_goes(nodes: list[str], ids: dict[str, int]) -> None:
+def test_a_node_keeps_its_id_when_other_nodes_are_added_or_removed(nodes: list[str], ids: dict[str, int]) -> None:
     files = {name: corosync_conf(vr1=1, vr2=2, vr3=3) for name in nodes if name in ("vr1", "vr2", "vr3")}
 
     assert corosync_ids(nodes, files, {}) == ids
@@ -129,7 +129,7 @@ def test_a_node_keeps_its_id_whoever_comes_and_goes(nodes: list[str], ids: dict[
 
 @pytest.mark.parametrize("told", [["vr1"], ["vr1", "vr2"]])
 def test_a_machine_that_replaces_another_gets_an_id_of_its_own(told: list[str]) -> None:
-    """Also if the last run ended before all members had heard of it."""
+    """The ID stays the same if the last run ended before all members had the new corosync.conf."""
     old = corosync_conf(vr1=1, vr2=2, vr3=3)
     files = {"vr1": old, "vr2": old}
     addresses = {"vr1": "192.0.2.11", "vr2": "192.0.2.12", "vr3": "192.0.2.30"}
@@ -157,10 +157,10 @@ def test_a_machine_that_replaces_another_gets_an_id_of_its_own(told: list[str]) 
         pytest.param("12", "", "1234", True, id="it is not the engine, or not yet"),
     ],
 )
-def test_members_do_not_lose_their_quorum_to_nodes_that_have_yet_to_join(
+def test_adding_nodes_is_refused_if_the_running_members_would_lose_quorum(
     counted: str, up: str, nodes: str, good: bool
 ) -> None:
-    # An earlier run may have ended when the files were written, and before corosync was told.
+    # An earlier run may have ended after it wrote the files, but before corosync reloaded them.
     files = dict.fromkeys(up, corosync_conf(**{name: int(name) for name in sorted({*counted, *nodes})}))
     nodelist = "".join(
         f"nodelist.node.{n}.name (str) = {name}\nnodelist.node.{n}.nodeid (u32) = {name}\n"
@@ -190,7 +190,7 @@ def test_a_pair_needs_both_nodes_until_its_new_quorum_device_votes(up: str, voti
             corosync_ids("12", files, running, device=True)
 
 
-def test_a_member_that_lacks_the_others_counts_too() -> None:
+def test_node_ids_are_merged_from_members_whose_node_lists_are_incomplete() -> None:
     files = {"vr1": corosync_conf(vr1=1, vr2=2), "vr3": corosync_conf(vr1=1, vr2=2, vr3=7), "vr2": DEFAULT}
 
     assert corosync_ids(["vr1", "vr2", "vr3", "vr4"], files, {}) == {"vr1": 1, "vr2": 2, "vr3": 7, "vr4": 8}
@@ -210,7 +210,7 @@ def test_a_member_that_lacks_the_others_counts_too() -> None:
         ({"web": corosync_conf(vr1=1, vr2=2)}, r"corosync.conf of web has the nodes \['vr1', 'vr2'\]: expected web"),
     ],
 )
-def test_members_that_do_not_agree_are_refused(files: dict[str, str], problem: str) -> None:
+def test_members_whose_node_ids_conflict_are_refused(files: dict[str, str], problem: str) -> None:
     with pytest.raises(RefusalError, match=problem):
         corosync_ids(["vr1", "vr2"], files, {})
 
@@ -223,14 +223,14 @@ def fenced(*nodes: str) -> dict[str, Any]:
     return {**model("main", "web", "mail"), "nodes": [*nodes], "fencing": "oci", "instances": instances}
 
 
-def test_one_device_fences_every_node() -> None:
+def test_a_single_fence_device_covers_all_nodes() -> None:
     device = pacemaker_resources(fenced("vr1", "vr2"), REVISIONS)["resources"][0]
 
     assert (device["id"], device["agent"]) == ("cloudvip-fence", "stonith:fence_cloudvip")
     assert device["params"]["pcmk_host_map"] == "vr1:ocid1.instance.vr1;vr2:ocid1.instance.vr2"
 
 
-def test_a_cluster_without_fencing_loses_an_earlier_device_and_nothing_else_changes() -> None:
+def test_switching_fencing_off_removes_the_fence_device_and_changes_nothing_else() -> None:
     plan = pacemaker_resources({**model("main"), "fencing": "none"}, {"main": "r"})
 
     assert plan["resources"][0] == {"id": "cloudvip-fence", "state": "absent"}
@@ -238,14 +238,14 @@ def test_a_cluster_without_fencing_loses_an_earlier_device_and_nothing_else_chan
     assert plan["properties"] == {}
 
 
-def test_vips_do_not_wait_for_the_fencing_on_a_busy_node_either() -> None:
+def test_a_takeover_waits_neither_for_fencing_nor_for_the_load_on_a_node_to_drop() -> None:
     plan = pacemaker_resources(fenced("vr1", "vr2"), REVISIONS)
 
     assert {group["meta"]["requires"] for group in plan["resources"][1:]} == {"quorum"}
     assert plan["properties"]["load-threshold"] == "10000%"
 
 
-def test_a_service_does_not_wait_for_the_monitor_of_another_on_a_busy_node() -> None:
+def test_pacemakers_load_throttling_is_disabled_for_a_cluster_with_services() -> None:
     web = {"name": "web", "unit": "web", "agent": None, "group": "main", "essential": True}
 
     plan = pacemaker_resources({**model("main"), "services": [web]}, {"main": "r"})
@@ -259,7 +259,7 @@ def test_the_cluster_tries_to_fence_through_an_outage_of_the_api_of_four_hours()
     assert attempts * 150 >= 4 * 3600
 
 
-def test_of_two_nodes_the_one_with_the_first_group_fences_at_once_wherever_the_others_are() -> None:
+def test_in_a_pair_the_holder_of_the_first_group_wins_the_fence_race_wherever_the_others_run() -> None:
     plan = pacemaker_resources(fenced("vr1", "vr2"), REVISIONS)
 
     first, *others = (int(group["meta"]["priority"]) for group in plan["resources"][1:])
@@ -268,7 +268,7 @@ def test_of_two_nodes_the_one_with_the_first_group_fences_at_once_wherever_the_o
     assert plan["properties"]["priority-fencing-delay"] == "10s"
 
 
-def test_of_a_hundred_groups_the_first_is_still_worth_more_than_all_others_and_none_is_worth_nothing() -> None:
+def test_with_a_hundred_groups_the_first_priority_outweighs_all_others_and_none_is_zero() -> None:
     names = [f"g{number}" for number in range(100)]
     plan = pacemaker_resources({**fenced("vr1", "vr2"), **model(*names)}, dict.fromkeys(names, "r"))
 
@@ -278,7 +278,7 @@ def test_of_a_hundred_groups_the_first_is_still_worth_more_than_all_others_and_n
     assert first + sum(others) < 1_000_000
 
 
-def test_with_a_quorum_device_only_one_node_can_fence_and_it_does_not_wait() -> None:
+def test_with_a_quorum_device_there_is_no_fencing_delay() -> None:
     plan = pacemaker_resources({**fenced("vr1", "vr2"), "quorum_device": "qd1"}, REVISIONS)
 
     assert plan["properties"]["priority-fencing-delay"] == "0s"

@@ -1,4 +1,4 @@
-"""A run takes away no vote on which the quorum depends."""
+"""A run never removes a vote that the quorum depends on."""
 
 import pytest
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines.pacemaker.plan import PacemakerCluster
@@ -17,7 +17,7 @@ WHOLE, WITH_DEVICE, FORCED = (2, 3, 2, 1), (1, 3, 2, 1), (1, 1, 1, 0)
 
 
 def cluster(votes, device=DEVICE):
-    """A pair whose file has another ping timeout than its running corosync."""
+    """Return a pair whose corosync.conf has another ping timeout than the running corosync."""
     unit = {"state": "active", "enabled": True, "installed": False}
     state = {
         "key": "same", "conf": CONF, "resources": [], "references": [],
@@ -29,20 +29,20 @@ def cluster(votes, device=DEVICE):
 
 
 @pytest.mark.parametrize("votes", [WHOLE, WITH_DEVICE, FORCED])
-def test_a_missed_reload_is_made_up_for_only_when_the_nodes_have_quorum_by_themselves(votes):
+def test_a_missed_reload_is_postponed_unless_the_nodes_have_quorum_without_the_device(votes):
     work = cluster(votes).work_on("n1", CONF)
 
     assert (work["needs_reload"], work["postpones_reload"]) == (votes == WHOLE, votes != WHOLE)
     assert work["needs_qdevice"] is (votes != FORCED)
 
 
-def test_a_dead_node_is_replaced_without_a_restart_of_the_devices_daemon():
+def test_a_dead_node_is_replaced_without_restarting_corosync_qdevice():
     work = cluster(WITH_DEVICE).work_on("n1", CONF.replace(ADDRESSES["n2"], "192.0.2.13"))
 
     assert (work["needs_reload"], work["may_restart_qdevice"]) == (True, False)
 
 
 @pytest.mark.parametrize("votes", [WHOLE, WITH_DEVICE, FORCED])
-def test_another_device_is_refused_while_a_node_is_missing(votes):
+def test_changing_the_quorum_device_is_refused_while_a_node_is_missing(votes):
     assert cluster(votes).problems == []
     assert any("The VIPs would stop" in each for each in cluster(votes, "192.0.2.98").problems) is (votes != WHOLE)

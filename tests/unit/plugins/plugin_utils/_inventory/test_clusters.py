@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the nodes of a cluster, and the clusters of an inventory, are not at one about."""
+"""Variables that differ between the nodes of a cluster, and VRRP router IDs that conflict between clusters."""
 
 from __future__ import annotations
 
@@ -27,7 +27,9 @@ def different(first: dict[str, Any], second: dict[str, Any], third: dict[str, An
         ({"cloudvip_engine": "pacemaker", "ansible_host": "a"}, {"cloudvip_engine": "pacemaker", "ansible_host": "b"}),
     ],
 )
-def test_what_is_the_same_or_the_host_s_own_is_no_difference(first: dict[str, Any], second: dict[str, Any]) -> None:
+def test_list_order_null_keys_and_host_variables_do_not_count_as_differences(
+    first: dict[str, Any], second: dict[str, Any]
+) -> None:
     assert different(first, second) == []
 
 
@@ -61,7 +63,9 @@ def test_what_is_the_same_or_the_host_s_own_is_no_difference(first: dict[str, An
         ),
     ],
 )
-def test_a_difference_is_named_where_it_is(first: dict[str, Any], second: dict[str, Any], problem: str) -> None:
+def test_a_difference_is_reported_with_its_variable_key_node_and_values(
+    first: dict[str, Any], second: dict[str, Any], problem: str
+) -> None:
     assert different(first, second) == [problem]
 
 
@@ -75,7 +79,7 @@ def test_every_node_is_compared_with_the_first() -> None:
 
 
 def routers(cluster: str, subnet: str, addresses: str, region: str = "r", **ids: int) -> dict[str, Any]:
-    """What the filter says of a cluster with nodes in one subnet, whose addresses end with these numbers."""
+    """Return the VRRP router IDs and VNICs of a cluster in one subnet. `addresses` has the nodes' last octets."""
     place = {"tenancy_id": "t", "region": region, "subnet_cidr": subnet}
     base = subnet.rpartition(".")[0]
     vnics = [{**place, "private_ip": f"{base}.{number}"} for number in addresses.split()]
@@ -85,7 +89,7 @@ def routers(cluster: str, subnet: str, addresses: str, region: str = "r", **ids:
 A = routers("a", "10.0.0.0/28", "2 3", main=7, web=8)
 
 
-def test_an_id_of_another_cluster_in_the_subnet_is_named_with_both_groups() -> None:
+def test_a_router_id_that_another_cluster_uses_in_the_same_subnet_is_reported_with_both_groups() -> None:
     other = routers("b", "10.0.0.0/28", "4", main=9, mail=7)
     other["vnics"] += routers("b", "10.9.9.0/28", "2")["vnics"]
 
@@ -100,12 +104,12 @@ def test_an_id_of_another_cluster_in_the_subnet_is_named_with_both_groups() -> N
     [
         routers("b", "10.0.0.0/28", "4 5", main=9),
         routers("b", "10.1.0.0/28", "4 5", main=7),
-        # A subnet of another VCN, as subnets of one do not overlap.
+        # This subnet must be in another VCN, because the subnets of one VCN cannot overlap.
         routers("b", "10.0.0.0/24", "4 5", main=7),
         routers("b", "10.0.0.0/28", "3 4", main=7),
         routers("b", "10.0.0.0/28", "4 5", region="s", main=7),
     ],
     ids=["another id", "another network", "a wider network", "the same address", "another region"],
 )
-def test_other_ids_and_other_subnets_do_not_matter(other: dict[str, Any]) -> None:
+def test_router_ids_do_not_conflict_if_they_differ_or_are_in_different_subnets(other: dict[str, Any]) -> None:
     assert router_id_conflicts(A, [A, other]) == []

@@ -24,7 +24,9 @@ GOOD = "cloudvip:\n  children:\n    web:\n      hosts:\n        web1:\n        w
         ("hosts.yml", GOOD.replace("web1", "1.10"), "line 5: expected a host name in quotes, '1.10'"),
     ],
 )
-def test_the_cause_is_named(tmp_path: Path, name: str, text: str, cause: str, folder: bool) -> None:
+def test_a_wrong_file_name_a_code_fence_or_a_numeric_host_name_is_reported_as_the_cause(
+    tmp_path: Path, name: str, text: str, cause: str, folder: bool
+) -> None:
     (tmp_path / name).write_text(text)
 
     (problem,) = problems([str(tmp_path if folder else tmp_path / name)], {})
@@ -33,7 +35,7 @@ def test_the_cause_is_named(tmp_path: Path, name: str, text: str, cause: str, fo
     assert cause in problem
 
 
-def test_what_ansible_can_read_is_accepted(tmp_path: Path) -> None:
+def test_a_valid_inventory_is_accepted_and_unrelated_files_are_ignored(tmp_path: Path) -> None:
     (tmp_path / "hosts.yml").write_text(
         GOOD.replace("web2", "'102'") + "  vars:\n    hosts: {1: a}\n    note: |\n      ```\n"
     )

@@ -1,12 +1,12 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""While a node is removed, it has the variables of its cluster and is not among its nodes."""
+"""A node that is being removed still has its cluster's variables, but is no longer in `cloudvip_nodes`."""
 
 import pytest
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._inventory.conflicts import between_clusters
 
 
 @pytest.mark.parametrize("leaving", ["n1", "n3"])
-def test_the_cluster_is_not_its_own_rival(leaving):
+def test_a_leaving_node_is_not_mistaken_for_a_second_cluster_with_the_same_vips(leaving):
     hosts = ["n1", "n2", "n3"]
     variables = {
         "cloudvip_cluster": "web",

@@ -19,7 +19,7 @@ NODES = ["n1", "n2", "n3"]
 
 
 def fact(number: int, **more: Any) -> dict[str, Any]:
-    """What a node says about itself: `addressed` and `table` change while it lives."""
+    """Return a node's fact. Its fields `addressed` and `table` can change between runs."""
     vnic = {
         "vnic_id": f"vnic{number}",
         "mac": f"02:00:00:00:00:0{number}",
@@ -37,7 +37,7 @@ def fact(number: int, **more: Any) -> dict[str, Any]:
 
 
 def cluster(**others: dict[str, Any]) -> dict[str, Any]:
-    """The variables of three nodes that an earlier run has set up; `n2` does not answer unless `others` has it."""
+    """Return the host variables of three configured nodes. n2 is unreachable unless `others` overrides it."""
     members = member_facts({node: fact(number) for number, node in enumerate(NODES, 1)})
     site = {"engine": "keepalived", "members": members}
     found: dict[str, Any] = {
@@ -47,14 +47,14 @@ def cluster(**others: dict[str, Any]) -> dict[str, Any]:
     return {**found, "n2": {"__node_identity": {"unreachable": True}}, **others}
 
 
-def test_the_others_remember_a_node_that_is_down() -> None:
+def test_the_facts_of_an_absent_node_are_taken_from_the_configuration_of_the_others() -> None:
     facts, problems = stored_facts(NODES, ["n2"], cluster(), [], "keepalived")
 
     assert problems == []
     assert list(facts) == ["n2"]
     assert facts["n2"]["instance_id"] == "vm2"
     assert facts["n2"]["vnics"][0]["private_ip"] == "192.0.2.2"
-    # So the next run changes no file for it.
+    # The stored facts equal the live ones, so the node's absence changes no file.
     assert member_facts(facts)["n2"] == member_facts({"n2": fact(2)})["n2"]
 
 
@@ -65,18 +65,18 @@ def test_the_others_remember_a_node_that_is_down() -> None:
         (NODES, "cloudvip_absent_nodes = 'n1, n2, n3': expected at least one node that is up"),
     ],
 )
-def test_a_list_that_makes_no_sense_is_refused(absent: list[str], expected: str) -> None:
+def test_an_unknown_absent_node_or_a_list_of_all_nodes_is_refused(absent: list[str], expected: str) -> None:
     (found,) = list_problems(NODES, absent, [*NODES, "other"])
 
     assert found.startswith(expected)
 
 
-def test_a_list_may_name_nodes_of_another_cluster() -> None:
+def test_the_absent_nodes_may_include_nodes_of_another_cluster() -> None:
     assert list_problems(NODES, ["n2", "other"], [*NODES, "other"]) == []
 
 
 @pytest.mark.parametrize("unit", ["keepalived", "cloudvip-elector"])
-def test_a_listed_node_that_runs_its_engine_is_refused(unit: str) -> None:
+def test_a_node_that_is_listed_as_absent_but_runs_its_engine_is_refused(unit: str) -> None:
     alive = {"__node_identity": {"engines": f"{unit}.service loaded active running What it is\n"}}
 
     _, (found,) = stored_facts(NODES, ["n2"], cluster(n2=alive), [], "keepalived")
@@ -85,7 +85,7 @@ def test_a_listed_node_that_runs_its_engine_is_refused(unit: str) -> None:
     assert f"systemctl disable --now {unit}" in found
 
 
-def test_a_node_that_nobody_remembers_is_refused() -> None:
+def test_an_absent_node_without_stored_facts_on_the_other_nodes_is_refused() -> None:
     hosts = {node: {"ansible_facts": {"cloudvip_vnic": fact(1, site={})}} for node in NODES}
 
     _, (found,) = stored_facts(NODES, ["n2"], hosts, [], "keepalived")
@@ -93,7 +93,7 @@ def test_a_node_that_nobody_remembers_is_refused() -> None:
     assert "take it out of hosts.yml until it is up" in found
 
 
-def test_what_needs_all_nodes_is_refused() -> None:
+def test_a_new_pod_or_an_engine_change_is_refused_while_a_node_is_absent() -> None:
     pods = [("old", ip_address("192.0.2.50")), ("new", ip_address("198.51.100.5"))]
 
     _, (pod, engine) = stored_facts(NODES, ["n2"], cluster(), pods, "pacemaker")
@@ -102,7 +102,7 @@ def test_what_needs_all_nodes_is_refused() -> None:
     assert engine.startswith("cloudvip_engine = 'pacemaker': expected 'keepalived', as the cluster has")
 
 
-def test_a_silent_node_is_told_with_the_option_that_leaves_it_out() -> None:
+def test_the_error_for_an_unreachable_node_suggests_cloudvip_absent_nodes() -> None:
     hosts = cluster(n2={"__node_identity": {"unreachable": True, "msg": "timed out"}})
 
     assert unreachable_nodes(NODES, hosts) == [
@@ -112,16 +112,16 @@ def test_a_silent_node_is_told_with_the_option_that_leaves_it_out() -> None:
     assert "nothing can be changed" in unreachable_nodes(["n2"], hosts)[-1]
 
 
-def test_nodes_that_have_left_the_inventory_are_remembered_where_they_were() -> None:
+def test_keepalived_peers_that_were_dropped_from_the_inventory_are_found_by_their_old_addresses() -> None:
     def known(engine: str) -> dict[str, Any]:
         site = {"engine": engine, "addresses": {node: f"192.0.2.{number}" for number, node in enumerate(NODES, 1)}}
-        # Another machine has come for n2.
+        # n2 has been replaced by another machine.
         facts = {"n1": fact(1, site=site), "n2": fact(9, site={})}
         return {node: {"ansible_facts": {"cloudvip_vnic": found}} for node, found in facts.items()}
 
     assert dropped_peers(["n1", "n2"], known("keepalived"), []) == {"n2": "192.0.2.2", "n3": "192.0.2.3"}
     assert dropped_peers(["n1", "n2"], known("keepalived"), ["n3"]) == {"n2": "192.0.2.2"}
-    # Its nodes know themselves who is a member.
+    # Pacemaker tracks its members itself.
     assert dropped_peers(["n1", "n2"], known("pacemaker"), []) == {}
 
 
@@ -133,7 +133,7 @@ def test_nodes_that_have_left_the_inventory_are_remembered_where_they_were() -> 
         {"msg": "MODULE FAILURE", "module_stderr": "sudo: a password is required"},
     ],
 )
-def test_a_user_who_cannot_become_root_is_not_told_to_leave_the_node_out(answer) -> None:
+def test_a_sudo_failure_suggests_ask_become_pass_and_not_cloudvip_absent_nodes(answer) -> None:
     advice = unreachable_nodes(NODES, cluster(n2={"__node_identity": {"failed": True, **answer}}))[-1]
 
     assert "--ask-become-pass" in advice

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a user writes about the checks of a node."""
+"""Parsing and validation of `cloudvip_checks`."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ def test_defaults_are_filled_in_and_the_order_is_kept() -> None:
     )
 
 
-def test_what_is_given_is_taken_and_a_number_may_be_a_text() -> None:
+def test_explicit_values_override_the_defaults_and_numbers_may_be_strings() -> None:
     given = {"interval": 5, "timeout": "5", "fall": 3, "rise": 1, "port": "8443", "host": "db.internal"}
 
     assert parsed([{**TCP, **given}]) == ([{**TCP, **given, "timeout": 5, "port": 8443}], [])
@@ -74,7 +74,7 @@ def test_what_is_given_is_taken_and_a_number_may_be_a_text() -> None:
         ({**SCRIPT, "command": ""}, "(disk).command = '': expected the absolute path of a program"),
     ],
 )
-def test_a_bad_check_is_refused_by_its_name_value_and_expectation(check: object, problem: str) -> None:
+def test_the_error_for_an_invalid_check_has_its_name_the_value_and_the_expectation(check: object, problem: str) -> None:
     checks, found = parsed([check])
 
     assert checks == []
@@ -88,12 +88,12 @@ def test_every_problem_of_every_check_is_named() -> None:
     assert len(found) == 3
 
 
-def test_a_name_is_one_check_s() -> None:
+def test_two_checks_with_the_same_name_are_refused() -> None:
     _, found = parsed([TCP, PROCESS, {**HTTP, "name": "web"}])
 
     assert found == ["cloudvip_checks[2].name = 'web': expected a name of its own: cloudvip_checks[0] has this one"]
 
 
-def test_the_checks_are_a_list() -> None:
+def test_cloudvip_checks_is_refused_if_it_is_not_a_list() -> None:
     example = "[{name: web, type: tcp, port: 80}]"
     assert parsed("web") == ([], [f"cloudvip_checks = 'web': expected a list of checks, such as {example}"])

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The fence device of each node, as people write it."""
+"""Parsing and validation of each node's `cloudvip_fence_device`."""
 
 import json
 
@@ -18,7 +18,7 @@ def review(second=SECOND, **shared):
     return reviewed({"fence_device": FIRST}, {"fence_device": second}, **{"fencing": "devices", **shared})
 
 
-def test_a_disk_can_follow_a_vip_and_neither_the_model_nor_the_cluster_gets_a_password():
+def test_fence_devices_permit_a_disk_service_and_keep_their_passwords_out_of_the_model():
     model = review(services=[DISK])["model"]
 
     assert model["fence_agents"] == {"n1": "fence_ipmilan", "n2": "fence_pve"}
@@ -26,7 +26,7 @@ def test_a_disk_can_follow_a_vip_and_neither_the_model_nor_the_cluster_gets_a_pa
     assert "canary" not in json.dumps(model)
 
 
-def test_the_nodes_get_the_options_as_an_agent_reads_them():
+def test_device_options_are_converted_to_the_strings_that_a_fence_agent_reads():
     hostvars = {"n1": {"cloudvip_fence_device": json.dumps(FIRST)}, "n2": {"cloudvip_fence_device": SECOND}}
 
     found = fence_devices(["n1", "n2"], hostvars)
@@ -52,7 +52,7 @@ def test_the_nodes_get_the_options_as_an_agent_reads_them():
         (SECOND, {"fencing": "none"}, "cloudvip_fencing: devices beside it"),
     ],
 )
-def test_what_cannot_work_is_refused_without_its_secrets(second, shared, expected):
+def test_an_invalid_fence_device_is_refused_without_showing_its_secrets(second, shared, expected):
     (problem,) = review(second, **shared)["problems"]
 
     assert expected in problem
@@ -79,14 +79,14 @@ def problems_of(agent, first, second):
         ("own", {"machine": "a"}, {"machine": "a"}),
     ],
 )
-def test_two_nodes_cannot_have_one_device(agent, first, second):
+def test_two_nodes_whose_fence_devices_switch_the_same_machine_are_refused(agent, first, second):
     (problem,) = problems_of(agent, first, second)
 
     assert "the same for n1 and n2" in problem
     assert "canary" not in problem
 
 
-def test_nor_through_two_agents():
+def test_two_nodes_with_the_same_bmc_are_refused_even_with_different_fence_agents():
     (problem,) = review({"agent": "fence_redfish", "options": {"ip": "192.0.2.1"}})["problems"]
 
     assert "the same for n1 and n2" in problem
@@ -109,5 +109,5 @@ def test_nor_through_two_agents():
         ("own", {}, "machine", ("a", "b")),
     ],
 )
-def test_one_device_may_switch_several_machines(agent, shared, option, values):
+def test_devices_that_differ_in_an_option_that_selects_the_machine_are_accepted(agent, shared, option, values):
     assert problems_of(agent, *({**shared, option: value} for value in values)) == []

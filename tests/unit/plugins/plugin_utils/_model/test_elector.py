@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""An elector on each node's own address, and one with TLS."""
+"""Elector URLs that differ between the nodes, and the elector's TLS settings."""
 
 import pytest
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.settings import TABLE
@@ -42,7 +42,7 @@ def test_the_scheme_may_be_in_capitals():
         ({"elector": HTTPS, "elector_tls": True}, "expected a mapping"),
     ],
 )
-def test_what_cannot_work_is_refused(second, expected):
+def test_an_empty_elector_url_or_invalid_tls_settings_are_refused(second, expected):
     (problem,) = reviewed({}, second, engine="external")["problems"]
 
     assert expected in problem

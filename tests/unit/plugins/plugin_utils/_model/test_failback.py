@@ -16,11 +16,11 @@ def config(**settings):
 
 
 @pytest.mark.parametrize("off", [{}, {"failback_delay": 0}, {"failback_delay": None}, {"failback_delay": ""}])
-def test_without_the_setting_the_nodes_configuration_has_no_trace_of_it(off):
+def test_without_a_failback_delay_the_nodes_configuration_has_no_failback_keys(off):
     assert not any(word in str(config(**off)) for word in ("failback", "preferred"))
 
 
-def test_the_nodes_learn_the_delay_and_the_preferred_nodes_and_none_gets_out_of_date_by_that():
+def test_the_delay_and_preferred_nodes_reach_the_nodes_without_a_new_generation():
     found = config(failback_delay="300")
 
     assert (found["site"]["failback_delay"], found["preferred_nodes"]) == (300, {"main": "n1"})

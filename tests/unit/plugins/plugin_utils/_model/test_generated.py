@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A user's `cloudvip_vips` and `cloudvip_pods` add to the lists that Terraform has generated."""
+"""A user's `cloudvip_vips` and `cloudvip_pods` are merged with the lists that Terraform has generated."""
 
 from collections import defaultdict
 from types import SimpleNamespace
@@ -28,7 +28,7 @@ def served(vips, **settings):
 
 
 @pytest.mark.parametrize("own", [[SHOP], SHOP, {"shop": {"address": SHOP["address"]}}, [SERVICE, SHOP]])
-def test_the_generated_vip_stays_beside_the_users(own):
+def test_generated_vips_are_kept_when_the_user_adds_vips(own):
     assert served(own) == [("service", "10.20.0.50", True), ("shop", "10.20.0.51", None)]
 
 
@@ -44,7 +44,7 @@ def test_an_entry_with_the_same_name_or_address_replaces_the_generated_one(own, 
     assert served([own, SHOP]) == [*expected, ("shop", "10.20.0.51", None)]
 
 
-def test_the_generated_pods_stay_beside_the_users():
+def test_generated_pods_are_kept_when_the_user_adds_pods():
     assert [name for name, *_ in served([], generated_pods=[POD], pods=[OWN_POD])] == ["service", "pod1", "own"]
 
 
@@ -57,14 +57,14 @@ def test_a_refusal_names_the_list_and_the_place_of_the_mistake():
     ]
 
 
-def test_a_teardown_names_the_generated_vips_before_it_asks():
+def test_the_teardown_confirmation_lists_the_generated_vips():
     variables = {"cloudvip_cluster": "first", "cloudvip_nodes": NODES, "cloudvip_vips": [SHOP]}
     variables |= {"cloudvip_generated_vips": [SERVICE], "cloudvip_generated_pods": [POD]}
 
     assert "VIPs: service 10.20.0.50, shop 10.20.0.51, pod1 10.20.1.50" in belongings(["first1"], {"first1": variables})
 
 
-def test_a_generated_pod_is_attached_beside_the_users():
+def test_both_generated_and_user_pods_get_vnic_attachments():
     given = OciInputs(
         "first1", {"first1": {"instance_id": "i", "vnics": []}}, cluster="first", pods=[OWN_POD], generated_pods=[POD]
     )

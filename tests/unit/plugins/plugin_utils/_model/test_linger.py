@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Which groups linger, and which interfaces get settings for ARP."""
+"""Which groups linger (the old holder keeps answering during a planned move), and which interfaces get strict ARP."""
 
 import pytest
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._inventory.review import vip_model
@@ -19,13 +19,13 @@ VIPS = [WEB, {**DMZ, "group": "dmz"}]
         ({"engine": "external"}, [], []),
     ],
 )
-def test_only_groups_without_services_linger(settings, groups, interfaces):
+def test_only_groups_without_services_linger_on_the_old_holder_during_a_move(settings, groups, interfaces):
     model = vip_model(VIPS, **inputs(), **settings)
 
     assert (model["lingering"], model["strict_arp"]) == (groups, {"n1": interfaces, "n2": interfaces})
 
 
-def test_an_interface_that_answers_for_others_is_left_as_it_is():
+def test_an_interface_that_answers_arp_for_other_interfaces_does_not_get_strict_arp():
     given = inputs()
     given["vnics"]["n1"]["vnics"][0]["answers_for_others"] = True
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The filters that check and complete the list of VIPs."""
+"""Validation of the VIP list and the settings, and the cluster model built from them."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ POD3 = {"name": "pod3", "address": "10.0.0.68", "prefix": 28, "subnet_id": SUBNE
 
 
 def vnics() -> dict[str, Any]:
-    """What vnic_facts says of each node, in an order that is no one's but the node's."""
+    """Return the result of vnic_facts for each node."""
     return {
         node: {
             "vnics": [
@@ -101,7 +101,7 @@ def test_defaults_are_filled_in() -> None:
     assert built["cluster"] == "vrouters"
 
 
-def test_the_model_says_what_the_engine_needs() -> None:
+def test_the_model_has_the_interfaces_checks_and_router_id_that_keepalived_needs() -> None:
     built = model(TRANSIT, engine="keepalived", checks=[{"name": "web", "type": "tcp", "port": 80}])
 
     assert built["engine"] == "keepalived"
@@ -115,7 +115,7 @@ def router_ids(*vips: object, **inputs: Any) -> dict[str, int]:
     return {group["name"]: group["virtual_router_id"] for group in built["groups"]}
 
 
-def test_a_group_keeps_its_virtual_router_when_others_come() -> None:
+def test_a_group_keeps_its_virtual_router_id_when_other_groups_are_added() -> None:
     alone = router_ids(POD1)
     among_others = router_ids({**TRANSIT, "group": "a"}, POD1, {**POD2, "group": "b"})
 
@@ -125,7 +125,7 @@ def test_a_group_keeps_its_virtual_router_when_others_come() -> None:
     assert all(1 <= router_ids({**POD1, "group": f"g{i}"})[f"g{i}"] <= 255 for i in range(600))
 
 
-def test_a_virtual_router_id_by_hand_replaces_the_derived_one() -> None:
+def test_an_explicit_virtual_router_id_replaces_the_derived_one() -> None:
     ids = router_ids(POD1, {**POD2, "group": "b"}, virtual_router_ids={"b": "255"})
 
     assert ids == {"main": 91, "b": 255}
@@ -141,8 +141,8 @@ def test_two_groups_of_a_cluster_do_not_share_a_virtual_router_id() -> None:
     )
 
 
-def test_derived_virtual_router_ids_that_meet_are_refused() -> None:
-    # By the pigeonhole principle.
+def test_derived_virtual_router_ids_that_collide_are_refused() -> None:
+    # 256 groups cannot all have different IDs from 1 to 255.
     vips = [{**POD1, "name": f"v{i}", "address": f"10.0.{i}.4", "group": f"g{i}"} for i in range(256)]
 
     found = problems(*vips, engine="keepalived", vnics=None)
@@ -151,7 +151,7 @@ def test_derived_virtual_router_ids_that_meet_are_refused() -> None:
     assert all("expected an id of its own: group 'g" in problem for problem in found)
 
 
-def test_the_group_of_a_pod_that_is_to_come_has_its_virtual_router_checked() -> None:
+def test_the_virtual_router_id_is_also_checked_for_a_pod_that_is_not_attached_yet() -> None:
     inputs = {"pods": [{**POD3, "group": "b"}], "predicted": True, "virtual_router_ids": {"b": 91}}
 
     (found,) = problems(POD1, engine="keepalived", **inputs)
@@ -178,13 +178,13 @@ def test_a_bad_virtual_router_id_is_refused(ids: dict[str, Any], expected: str) 
 
 
 @pytest.mark.parametrize("ids", [None, {"old": 91}])
-def test_no_virtual_router_id_is_a_problem_where_none_is_used(ids: dict[str, Any] | None) -> None:
+def test_the_virtual_router_id_of_a_removed_group_causes_no_conflict(ids: dict[str, Any] | None) -> None:
     vips = [POD1, {**POD2, "group": "old", "state": "absent"}]
 
     assert router_ids(*vips, virtual_router_ids=ids) == {"main": 91}
 
 
-def test_the_group_of_a_vip_that_is_refused_is_not_refused_besides() -> None:
+def test_an_invalid_vip_causes_no_second_error_for_the_router_id_of_its_group() -> None:
     bad = {**POD2, "group": "b", "prefix": 99}
 
     (found,) = problems(POD1, bad, engine="keepalived", virtual_router_ids={"b": 5})
@@ -192,7 +192,7 @@ def test_the_group_of_a_vip_that_is_refused_is_not_refused_besides() -> None:
     assert "prefix = 99" in found
 
 
-def test_the_virtual_routers_are_those_of_the_model_and_of_pods_that_are_to_come() -> None:
+def test_virtual_routers_lists_the_ids_of_the_models_groups_and_of_unattached_pods() -> None:
     vips = [TRANSIT, {**POD1, "group": "b", "preferred_node": "vr2"}]
     pods, ids = [{**POD3, "group": "c"}], {"b": 5}
 
@@ -229,7 +229,9 @@ def test_keepalived_needs_the_primary_interface_of_every_node() -> None:
         ([TRANSIT, {**POD1, "routes": [ROUTE], "state": "absent"}], False),
     ],
 )
-def test_a_router_is_a_group_in_several_subnets_or_a_vip_with_routes(vips: list[dict[str, Any]], router: bool) -> None:
+def test_a_cluster_is_a_router_if_a_group_spans_several_subnets_or_a_vip_has_routes(
+    vips: list[dict[str, Any]], router: bool
+) -> None:
     assert model(*vips)["router"] is router
 
 
@@ -271,7 +273,7 @@ def test_an_ipv6_vip_needs_an_interface_that_something_else_configures(
     assert problems(TRANSIT, {**IPV6, "state": "absent"}, vnics=facts, predicted=predicted) == []
 
 
-def test_a_pod_whose_vnics_are_to_come_has_no_ipv6_address() -> None:
+def test_an_ipv6_pod_is_refused_if_a_node_still_needs_a_vnic_for_it() -> None:
     facts, pod = vnics(), {**IPV6, "subnet_id": SUBNET}
     assert problems(TRANSIT, pods=[pod], predicted=True) == []
     del facts["vr3"]["vnics"][1]
@@ -293,7 +295,7 @@ def test_a_pod_whose_vnics_are_to_come_has_no_ipv6_address() -> None:
         ([POD1, IPV6, {**IPV6, "name": "seven", "address": "2001:db8:0:a06::9"}], False),
     ],
 )
-def test_ipv6_vips_make_no_router(vips: list[dict[str, Any]], router: bool) -> None:
+def test_ipv6_vips_in_other_subnets_do_not_make_the_cluster_a_router(vips: list[dict[str, Any]], router: bool) -> None:
     facts = vnics()
     for node in NODES:
         facts[node]["vnics"][2]["ipv6_subnet_cidr"] = "2001:db8:0:a06::/64"
@@ -301,7 +303,7 @@ def test_ipv6_vips_make_no_router(vips: list[dict[str, Any]], router: bool) -> N
     assert model(*vips, vnics=facts)["router"] is router
 
 
-def test_a_destination_leads_to_one_vip_which_lists_it_once() -> None:
+def test_a_route_destination_that_appears_twice_in_one_table_is_refused() -> None:
     (found,) = problems({**POD1, "routes": [ROUTE]}, {**POD2, "routes": [ROUTE]})
 
     assert found == (
@@ -312,7 +314,7 @@ def test_a_destination_leads_to_one_vip_which_lists_it_once() -> None:
     assert twice.endswith("expected one VIP per table and destination: cloudvip_vips[0] (pod1) has this one")
 
 
-def test_public_ips_are_told_apart_by_their_names() -> None:
+def test_two_vips_with_public_ips_cannot_share_a_display_name() -> None:
     shown = {"display_name": "web", "public_ip": True}
     (found,) = problems({**POD1, **shown}, {**POD2, **shown})
 
@@ -320,7 +322,7 @@ def test_public_ips_are_told_apart_by_their_names() -> None:
     assert problems({**POD1, "display_name": "web"}, {**POD2, **shown}) == []
 
 
-def test_a_pod_is_a_vip_of_its_own_list() -> None:
+def test_an_entry_of_cloudvip_pods_becomes_a_vip_of_the_model() -> None:
     built = model(TRANSIT, pods=[{**POD1, "subnet_id": SUBNET}])
 
     assert [vip["name"] for vip in built["groups"][0]["vips"]] == ["transit", "pod1"]
@@ -343,13 +345,13 @@ def test_a_bad_pod_is_refused(pods: object, expected: str) -> None:
     assert any(problem.startswith(expected) for problem in found), found
 
 
-def test_a_pod_whose_vnics_are_predicted_only_is_left_out() -> None:
+def test_a_predicted_model_omits_a_pod_for_which_no_node_has_a_vnic() -> None:
     built = model(TRANSIT, pods=[POD3], predicted=True)
 
     assert [vip["name"] for vip in built["groups"][0]["vips"]] == ["transit"]
 
 
-def test_a_pod_stays_where_a_new_node_is_to_get_its_vnic() -> None:
+def test_a_predicted_model_keeps_a_pod_for_which_only_a_new_node_lacks_a_vnic() -> None:
     facts, pods = vnics(), [{**POD1, "subnet_id": SUBNET}]
     del facts["vr3"]["vnics"][1]
 
@@ -361,13 +363,13 @@ def test_a_pod_stays_where_a_new_node_is_to_get_its_vnic() -> None:
 
 
 @pytest.mark.parametrize("predicted", [False, True])
-def test_an_absent_pod_whose_vnics_are_gone_may_have_left_its_private_ip(predicted: bool) -> None:
+def test_an_absent_pod_without_vnics_stays_in_the_model_so_that_its_private_ip_is_deleted(predicted: bool) -> None:
     (gone,) = model(TRANSIT, pods=[{**POD3, "state": "absent"}], predicted=predicted)["absent"]
 
     assert (gone["name"], gone["subnet_id"], gone["bindings"]) == ("pod3", SUBNET, {})
 
 
-def test_the_run_that_removes_a_pod_remembers_the_nodes_as_the_next_run_finds_them() -> None:
+def test_the_stored_member_facts_omit_the_vnics_that_the_removal_of_a_pod_detaches() -> None:
     pods, detached = [{**POD1, "subnet_id": SUBNET, "state": "absent"}], vnics()
     for fact in detached.values():
         del fact["vnics"][1]
@@ -452,11 +454,11 @@ def test_a_bad_vip_is_refused_with_its_name_value_and_expectation(vip: object, e
     assert any(expected in problem for problem in found), found
 
 
-def test_a_word_that_only_contains_one_is_no_placeholder() -> None:
+def test_a_value_that_merely_contains_change_me_inside_a_word_is_not_a_placeholder() -> None:
     assert problems({**POD1, "tags": {"service": "exchange-messaging"}}) == []
 
 
-def test_a_placeholder_is_one_problem_and_no_bad_value_besides() -> None:
+def test_a_placeholder_is_reported_once_and_not_also_as_an_invalid_value() -> None:
     assert len(problems({**POD1, "address": "CHANGE_ME", "preferred_node": "CHANGE_ME"})) == 2
 
 
@@ -541,13 +543,13 @@ def test_bad_settings_are_refused_without_asking_a_node(inputs: dict[str, Any], 
     assert found[0].startswith(expected) or expected in found[0]
 
 
-def test_a_node_that_was_not_asked_is_named() -> None:
+def test_a_node_without_facts_is_reported() -> None:
     asked = {**vnics(), "vr2": None}
 
     assert any("The node vr2 was not asked" in problem for problem in problems(POD1, vnics=asked))
 
 
-def test_two_vnics_in_one_subnet_need_the_interface() -> None:
+def test_a_vip_needs_the_interface_key_if_a_node_has_two_vnics_in_its_subnet() -> None:
     facts = vnics()
     for node in NODES:
         facts[node]["vnics"].append({**facts[node]["vnics"][1], "interface": "ens7", "private_ip": "10.0.0.9"})
@@ -580,7 +582,7 @@ def many(count: int) -> list[dict[str, Any]]:
 
 
 @pytest.mark.parametrize(("count", "refused"), [(63, False), (64, True)])
-def test_a_vnic_holds_63_vips(count: int, refused: bool) -> None:
+def test_a_vnic_holds_at_most_63_vips(count: int, refused: bool) -> None:
     facts = vnics()
     for index, node in enumerate(NODES):
         network = {"subnet_cidr": "10.1.0.0/24", "virtual_router_ip": "10.1.0.1", "private_ip": f"10.1.0.{index + 2}"}
@@ -596,7 +598,7 @@ def test_a_vnic_holds_63_vips(count: int, refused: bool) -> None:
 
 
 @pytest.mark.parametrize(("count", "refused"), [(32, False), (33, True)])
-def test_a_vnic_holds_32_ipv6_vips(count: int, refused: bool) -> None:
+def test_a_vnic_holds_at_most_32_ipv6_vips(count: int, refused: bool) -> None:
     found = problems(*({**IPV6, "name": f"v{i}", "address": f"2001:db8:0:a02::{i + 9:x}"} for i in range(count)))
 
     assert bool(found) is refused
@@ -610,7 +612,7 @@ def test_all_problems_are_raised_at_once() -> None:
     assert all(part in str(error.value) for part in ("3 problems", "prefix = 99", "bogus = 1", "cloudvip_engine = 'x'"))
 
 
-def test_without_facts_only_the_static_part_is_built() -> None:
+def test_without_node_facts_the_model_has_no_bindings_or_addresses() -> None:
     built = model(TRANSIT, vnics=None)
 
     assert built["groups"][0]["vips"][0]["bindings"] == {}
@@ -620,7 +622,7 @@ def test_without_facts_only_the_static_part_is_built() -> None:
 GROUPS = {"all": ["a", "b", "c", "x"], "cloudvip": ["a", "b", "c"], "one": ["a", "b"], "two": ["c"], "wide": ["a", "x"]}
 
 
-def test_groups_that_the_playbooks_make_are_no_clusters() -> None:
+def test_inventory_groups_that_the_playbooks_create_are_not_taken_for_clusters() -> None:
     made = ["cloudvip_serving", "cloudvip_leaving"]
 
     assert cluster_of(["all", "cloudvip", "one", "wide", *made], {**GROUPS, **{name: ["a"] for name in made}}) == "one"
@@ -656,7 +658,7 @@ def plain_network() -> dict[str, Any]:
         ({"tags": {"team": "net"}}, "tags = {team: 'net'}: expected nothing"),
     ],
 )
-def test_what_only_a_cloud_has_is_refused_in_a_plain_network(extra: dict[str, Any], expected: str) -> None:
+def test_public_ips_and_tags_are_refused_without_a_cloud(extra: dict[str, Any], expected: str) -> None:
     (found,) = problems({**POD1, **extra}, vnics=plain_network(), cloud="none")
 
     assert expected in found
@@ -680,7 +682,7 @@ def test_a_misspelt_variable_is_refused(name: str, meant: str) -> None:
 @pytest.mark.parametrize(
     "settings", [{"cloudvip_site": "x"}, {"cloudvip_vip": "x"}, {"cloudvip_profil": "x", "cloudvip_profile": "fast"}]
 )
-def test_an_inventory_may_have_variables_of_its_own(settings: dict[str, str]) -> None:
+def test_unknown_cloudvip_variables_are_accepted_unless_they_look_like_a_misspelling(settings: dict[str, str]) -> None:
     assert problems(POD1, settings=settings) == []
 
 
@@ -707,7 +709,7 @@ def test_every_documented_variable_is_known() -> None:
         ((9, 9), {"quorum_device": "qd1"}, False),
     ],
 )
-def test_a_pair_with_fencing_needs_a_vip_with_room_for_a_tag(
+def test_a_pair_with_fencing_needs_a_vip_with_room_for_one_more_tag(
     counts: tuple[int, int], inputs: dict[str, Any], refused: bool
 ) -> None:
     vips = [{**v, "tags": {f"t{n}": "x" for n in range(count)}} for v, count in zip((POD1, POD2), counts, strict=True)]
@@ -726,7 +728,7 @@ def test_a_pair_with_fencing_needs_a_vip_with_room_for_a_tag(
         ({"nodes": 2}, "cloudvip_nodes = 2: expected a list of hosts"),
     ],
 )
-def test_a_setting_of_another_type_is_refused(inputs: dict[str, Any], expected: str) -> None:
+def test_a_setting_of_the_wrong_type_is_refused(inputs: dict[str, Any], expected: str) -> None:
     assert problems(POD1, **inputs)[0].startswith(expected)
 
 
@@ -741,7 +743,7 @@ def test_an_interface_without_a_usable_address_is_refused() -> None:
 
 
 @pytest.mark.parametrize(("name", "most"), [("pods", 256), ("services", 64), ("checks", 32), ("notify", 32)])
-def test_a_list_past_its_limit_is_refused_with_one_line(name: str, most: int) -> None:
+def test_a_list_with_too_many_entries_is_refused_with_a_single_error(name: str, most: int) -> None:
     found = problems(POD1, **{name: [{"name": "same"}] * (most + 1)})
 
     assert found == [f"cloudvip_{name} has {most + 1} entries: expected at most {most}"]

@@ -78,7 +78,7 @@ def test_two_mtus_for_the_subnet_of_new_pods_are_refused_before_it_gets_interfac
     assert len(reviewed([BACK], "oci", pods=pods, predicted=True)["problems"]) == count
 
 
-def test_the_primary_interface_is_refused_with_the_way_out():
+def test_an_mtu_for_the_primary_interface_is_refused_with_a_remedy():
     (problem,) = reviewed([{"name": "front", "address": "10.0.3.9/24", "mtu": 1500}])["problems"]
 
     assert "ens3 is the nodes' primary interface" in problem

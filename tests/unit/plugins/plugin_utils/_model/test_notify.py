@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Whom a user wants to be told of a move."""
+"""Parsing and validation of `cloudvip_notify`."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ def parsed(raw: object, cloud: str = "oci") -> tuple[list[dict[str, Any]], list[
     return parse_hooks(raw, cloud, problems), problems.messages
 
 
-def test_each_kind_is_taken_with_the_events_that_it_wants() -> None:
+def test_url_topic_and_command_hooks_are_parsed_with_their_given_or_default_events() -> None:
     raw = """
     - {url: "https://hooks.example/x"}
     - {topic: ocid1.onstopic.oc1.iad.x, on: lost}
@@ -51,7 +51,7 @@ def test_each_kind_is_taken_with_the_events_that_it_wants() -> None:
 
 
 @pytest.mark.parametrize("raw", [None, "", []])
-def test_nobody_need_be_told(raw: object) -> None:
+def test_an_empty_value_means_no_hooks(raw: object) -> None:
     assert parsed(raw) == ([], [])
 
 
@@ -72,7 +72,7 @@ def test_nobody_need_be_told(raw: object) -> None:
         ([URL, {**URL, "on": "lost"}], "another entry has the same"),
     ],
 )
-def test_what_cannot_work_is_refused_without_telling_a_secret(raw: object, message: str) -> None:
+def test_an_invalid_hook_is_refused_without_showing_its_secret(raw: object, message: str) -> None:
     _, problems = parsed(raw)
 
     assert len(problems) == 1
@@ -80,7 +80,7 @@ def test_what_cannot_work_is_refused_without_telling_a_secret(raw: object, messa
     assert "secret" not in problems[0]
 
 
-def test_a_topic_needs_oracles_cloud() -> None:
+def test_a_topic_hook_is_refused_outside_of_oci() -> None:
     _, problems = parsed([{"topic": "ocid1.onstopic.oc1.iad.x"}], "none")
 
     assert "cloudvip_cloud: none cannot reach topics" in problems[0]

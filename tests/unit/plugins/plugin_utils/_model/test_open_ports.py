@@ -27,11 +27,11 @@ def parsed(value, version=4):
         ([{"port": 5405, "from": WORLD}], [("tcp", "5405", WORLD)]),
     ],
 )
-def test_ports_are_read_as_people_write_them(value, expected):
+def test_ports_ranges_and_sources_are_normalised_and_deduplicated(value, expected):
     assert parsed(value) == (expected, "")
 
 
-def test_an_ipv6_vip_has_ipv6_clients():
+def test_the_ports_of_an_ipv6_vip_need_ipv6_source_networks():
     assert parsed([{"port": 443, "from": "2001:DB8:0::/48"}], 6) == ([("tcp", "443", "2001:db8::/48")], "")
     assert "expected an IPv6 network" in parsed([{"port": 443, "from": WORLD}], 6)[1]
 
@@ -61,6 +61,6 @@ def test_a_wrong_entry_opens_nothing_and_is_explained(entry, message):
     assert message in problems
 
 
-def test_each_source_counts_against_the_limit():
+def test_each_source_network_counts_towards_the_limit_of_120_entries():
     sources = [f"10.{third}.0.0/16" for third in range(121)]
     assert "has 121 entries: expected at most 120" in parsed([{"port": 80, "from": sources}])[1]

@@ -39,7 +39,7 @@ def config(*vips, **more):
     return agent_config(vip_model(list(vips), **inputs(**more)), "n1", facts(1, **more)["vnics"])
 
 
-def test_further_subnets_and_routed_addresses_are_served_and_make_no_router():
+def test_vips_in_additional_subnets_and_routed_addresses_do_not_make_the_cluster_a_router():
     found = config(WEB, SECOND, ROUTED, {"name": "six", "address": "2001:db8:9::50/64"})
 
     assert {(vip["interface"], vip["primary"]) for vip in found["groups"]["main"]["vips"]} == {("eth0", "10.0.1.1")}
@@ -58,19 +58,19 @@ def test_further_subnets_and_routed_addresses_are_served_and_make_no_router():
         ({**ROUTED, "address": "203.0.113.5/24"}, "openstack", "an address in a subnet of n1, n2"),
     ],
 )
-def test_what_fits_no_interface_is_refused_with_the_way_on(vip, cloud, expected):
+def test_a_vip_that_fits_no_interface_is_refused_with_a_remedy(vip, cloud, expected):
     (problem,) = vip_problems([vip], **inputs(cloud))
 
     assert expected in problem
 
 
-def test_the_holder_is_told_when_a_routed_address_gets_another_interface():
+def test_moving_a_routed_address_to_another_interface_changes_the_groups_revision():
     before, after = config(ROUTED), config({**ROUTED, "interface": "eth0.3"})
 
     assert before["groups"]["main"]["revision"] != after["groups"]["main"]["revision"]
 
 
-def test_a_vlan_with_a_router_of_its_own_answers_through_it():
+def test_a_vip_on_a_vlan_with_its_own_gateway_replies_through_that_gateway():
     vips = WEB, {**DMZ, "group": "dmz"}
 
     shared = config(*vips, vlan_gateway="10.0.3.254")["shared_interfaces"]
@@ -82,7 +82,7 @@ def test_a_vlan_with_a_router_of_its_own_answers_through_it():
     assert config(*vips)["shared_interfaces"] == []
 
 
-def test_a_node_on_another_link_cannot_serve_a_vip_by_naming_an_interface():
+def test_naming_an_interface_does_not_permit_a_vip_whose_subnet_only_some_nodes_have():
     given = inputs()
     del given["vnics"]["n2"]["vnics"][0]["other_addresses"]
 

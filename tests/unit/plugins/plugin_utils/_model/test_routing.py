@@ -41,7 +41,7 @@ def model(pod, *more, **settings):
     return found["model"]
 
 
-def test_a_router_without_the_keys_gets_nothing_new():
+def test_the_model_has_no_routing_section_if_snat_isolated_and_networks_are_unused():
     assert "routing" not in model({"snat": False, "isolated": "no", "networks": []})
 
 
@@ -49,7 +49,7 @@ def test_a_router_without_the_keys_gets_nothing_new():
     "written",
     [[CUSTOMER], CUSTOMER, {"one": {"destination": "172.16.1.0/24"}}, [{**CUSTOMER, "destination": " 172.16.1.0/24 "}]],
 )
-def test_a_network_is_behind_the_gateway_unless_it_names_a_router(written):
+def test_a_network_is_routed_through_the_subnets_gateway_unless_it_has_via(written):
     (subnet,) = routing.node_routing(model({"networks": written}), "n0", vnics(0))["subnets"]
     (other,) = routing.node_routing(model({"networks": [{**CUSTOMER, "via": "10.1.0.9"}]}), "n0", vnics(0))["subnets"]
 
@@ -57,14 +57,14 @@ def test_a_network_is_behind_the_gateway_unless_it_names_a_router(written):
     assert other["networks"] == [{**CUSTOMER, "via": "10.1.0.9"}]
 
 
-def test_a_customer_changes_neither_the_revision_nor_what_needs_the_site_playbook():
+def test_adding_a_customer_network_neither_changes_the_revision_nor_needs_the_site_playbook():
     before, after = model({}), model({"networks": [CUSTOMER], "snat": True, "isolated": True})
 
     assert before["groups"] == after["groups"]
     assert site_changes(after, {node: {"site": site(before, node)} for node in before["nodes"]}) == []
 
 
-def test_one_vip_with_a_network_makes_routers():
+def test_a_single_vip_with_networks_makes_the_cluster_a_router():
     found = review([{**TRANSIT, "networks": [CUSTOMER]}], Settings("routers", ["a", "b"], cloud="none"))
 
     assert found["model"]["router"]
@@ -91,17 +91,17 @@ def test_one_vip_with_a_network_makes_routers():
         ({"address": "10.0.0.101/24", "isolated": True}, "eth0 is the nodes' primary interface"),
     ],
 )
-def test_what_cannot_work_is_refused(pod, said):
+def test_invalid_networks_snat_or_isolated_values_are_refused(pod, said):
     assert said in "\n".join(reviewed(pod)["problems"])
 
 
-def test_a_network_needs_a_router_where_the_subnet_has_no_gateway():
+def test_a_network_needs_via_if_its_subnet_has_no_gateway():
     (problem, *_) = reviewed({"networks": [CUSTOMER]}, gateway=None)["problems"]
 
     assert "via is not set: expected the router that leads there: n0 knows no gateway on eth1" in problem
 
 
-def test_an_interface_has_one_source():
+def test_two_snat_vips_on_one_interface_are_refused():
     second = {"name": "second", "address": "10.1.0.101/24", "snat": True}
 
     assert "pod is already the SNAT address of eth1" in "".join(reviewed({"snat": True}, second)["problems"])
@@ -114,12 +114,12 @@ def test_an_interface_has_one_source():
         ({}, [{"name": "x", "address": "10.0.0.101/24", "group": "other", "snat": True}], "not in main and other"),
     ],
 )
-def test_connections_are_shared_for_exactly_one_routed_group(pod, more, said):
+def test_sync_connections_needs_exactly_one_routed_group(pod, more, said):
     assert said in "".join(reviewed(pod, *more, sync_connections=True)["problems"])
 
 
 @pytest.mark.parametrize("count", [2, 3, 16])
-def test_each_pair_of_nodes_agrees_on_a_port_that_neither_needs_otherwise_and_the_firewall_opens(count):
+def test_each_pair_of_nodes_gets_its_own_conntrackd_port_which_the_firewall_opens(count):
     built = model({}, count=count, sync_connections=True)
     ports = {node: {peer["name"]: peer["port"] for peer in routing.peers(built, node)} for node in built["nodes"]}
 
@@ -130,7 +130,7 @@ def test_each_pair_of_nodes_agrees_on_a_port_that_neither_needs_otherwise_and_th
     assert {"protocol": "udp", "ports": "3780-3796"} in firewall_opening.plan(built, "n0", {}, False)["services"]
 
 
-def test_the_daemon_of_a_node_that_has_left_goes():
+def test_the_conntrackd_unit_and_file_for_a_removed_peer_are_deleted():
     plan = conntrackd.plan(model({}, sync_connections=True), "n0", ["n1.conf", "n7.conf", "notes"])
 
     assert (plan["old_units"], plan["old_files"]) == (
@@ -147,7 +147,9 @@ def test_the_daemon_of_a_node_that_has_left_goes():
         ("172.16.2.9", "eth0", "", False),
     ],
 )
-def test_a_network_may_contain_the_controller_only_if_its_way_stays_the_same(address, interface, via, is_refused):
+def test_a_network_is_refused_if_it_would_divert_the_route_to_a_host_that_the_node_needs(
+    address, interface, via, is_refused
+):
     path = {"address": address, "what": "a name server", "interface": interface, "via": via}
 
     assert bool(routing.diverted_route_problems(model({"networks": [CUSTOMER]}), "n0", vnics(0), [path])) is is_refused
@@ -165,18 +167,18 @@ def test_a_network_may_contain_the_controller_only_if_its_way_stays_the_same(add
         ({"router": True}, "routed", "routed"),
     ],
 )
-def test_routers_that_forward_everything_go_on_doing_so_until_a_person_narrows_it(site, setting, expected):
+def test_older_routers_keep_forwarding_everything_until_the_user_sets_forwarding_to_routed(site, setting, expected):
     facts = {"old": {"site": site or {}, "vips": [] if site is None else ["10.0.0.4"]}, "new": {"site": {}, "vips": []}}
 
     assert forwarding_of(Settings("web", list(facts), facts, forwarding=setting)) == expected
 
 
 @pytest.mark.parametrize(("settings", "noted"), [({}, True), ({"give_way": False}, False)])
-def test_the_nodes_learn_whether_they_may_give_way(settings, noted):
+def test_the_give_way_setting_is_stored_in_the_nodes_configuration(settings, noted):
     assert site(model({}, **settings), "n0")["give_way"] is noted
 
 
-def test_a_proxy_with_vips_in_two_subnets_can_decline_to_be_a_router():
+def test_forwarding_none_keeps_a_cluster_with_vips_in_two_subnets_from_being_a_router():
     proxy = model({}, forwarding="none")
 
     assert (model({})["router"], proxy["router"]) == (True, False)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The same VIP, written in the ways in which people write it, and what they are told where it could be another one."""
+"""The accepted spellings of a VIP, and the errors for ambiguous ones."""
 
 from __future__ import annotations
 
@@ -44,7 +44,7 @@ def problems(vips: object, **inputs: Any) -> list[str]:
 
 
 def vip(**written: Any) -> dict[str, Any]:
-    """What the model makes of the VIP with these keys."""
+    """Return the model's entry for the VIP with these keys."""
     (group,) = model([{**SHOP, **written}])["groups"]
     made: dict[str, Any] = group["vips"][0]
     return made
@@ -85,7 +85,7 @@ def test_an_ipv6_address_is_the_same_in_every_spelling(address: str) -> None:
 
 
 @pytest.mark.parametrize(("written", "meant"), [("yes", True), ("True", True), ("no", False), (1, True)])
-def test_a_public_ip_is_wanted_in_any_word_for_yes(written: object, meant: bool) -> None:
+def test_public_ip_accepts_the_usual_spellings_of_booleans(written: object, meant: bool) -> None:
     assert vip(public_ip=written)["public_ip"] is meant
 
 
@@ -99,11 +99,11 @@ def test_settings_and_names_may_be_in_upper_case() -> None:
 
 
 @pytest.mark.parametrize("written", ["web2", "WEB2", "web2.example.com", "Web2.Example.com"])
-def test_a_node_is_preferred_by_its_short_or_full_name(written: str) -> None:
+def test_the_preferred_node_may_be_given_by_its_short_or_full_name(written: str) -> None:
     assert model([{**SHOP, "preferred_node": written}])["groups"][0]["preferred_node"] == "web2.example.com"
 
 
-def test_a_setting_of_which_every_line_is_a_comment_has_its_default() -> None:
+def test_a_setting_whose_value_is_null_gets_its_default() -> None:
     empty = dict.fromkeys(["engine", "cloud", "profile", "fencing", "pods", "checks", "virtual_router_ids"])
 
     assert model([SHOP], **empty) == model([SHOP])
@@ -179,14 +179,14 @@ def test_only_the_tags_that_need_quotes_are_named() -> None:
         ),
     ],
 )
-def test_what_could_mean_something_else_is_one_problem_with_the_line_to_write(written: str, expected: str) -> None:
+def test_an_ambiguous_value_gives_one_error_with_the_corrected_line(written: str, expected: str) -> None:
     (found,) = problems([{**SHOP, **yaml.safe_load(written)}])
 
     assert found.startswith("cloudvip_vips[0]")
     assert expected in found
 
 
-def test_a_list_with_a_mistake_in_its_brackets_is_called_a_text() -> None:
+def test_the_error_for_a_malformed_json_list_points_to_its_quotes_commas_or_brackets() -> None:
     (found,) = problems('[{"name": "shop", "address": "192.0.2.50", "prefix": 24]')
 
     assert found.endswith("; this is a text, with a mistake in its quotes, commas or brackets")
@@ -199,7 +199,7 @@ def test_an_address_in_no_subnet_is_one_problem_for_all_nodes() -> None:
     ]
 
 
-def test_a_pair_of_which_one_node_was_taken_out_is_told_how_to_go_on() -> None:
+def test_the_error_for_a_single_node_cluster_suggests_cloudvip_absent_nodes() -> None:
     (found,) = problems([SHOP], nodes=NODES[:1])
 
     assert "Cluster 'web' has one node, web1.example.com" in found
@@ -207,7 +207,7 @@ def test_a_pair_of_which_one_node_was_taken_out_is_told_how_to_go_on() -> None:
     assert "cloudvip_nodes" not in found
 
 
-def test_nodes_that_are_a_text_are_shown_as_a_list() -> None:
+def test_the_error_for_a_comma_separated_string_of_nodes_suggests_a_list() -> None:
     (found,) = problems([SHOP], nodes="web1,web2", vnics=None)
 
     assert found == "cloudvip_nodes = 'web1,web2': expected a list; write cloudvip_nodes: [web1, web2]"

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The filters of the playbook drill: what it does, what it refuses, and what it makes of what was measured."""
+"""The playbook drill: its plan, its refusals, and its evaluation of the measurements."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ VIP = {"name": "shop", "address": "192.0.2.50"}
 def node(
     *, holds: tuple[str, ...] = (), cluster: str = "web", engine: str = "pacemaker", **values: Any
 ) -> dict[str, Any]:
-    """The variables of a node that answers."""
+    """Return the host variables of a reachable node, with its status."""
     vip = {**VIP, "cloud": "elsewhere", "local": "elsewhere", "pending": None}
     held = {**VIP, "cloud": "here", "local": "here", "pending": None}
     said = {
@@ -41,7 +41,7 @@ def plan(nodes: dict[str, dict[str, Any]], **options: Any) -> dict[str, Any]:
 PAIR = {"a": node(holds=("main",)), "b": node(holds=("db",))}
 
 
-def test_the_group_is_moved_by_default() -> None:
+def test_the_default_drill_moves_the_group() -> None:
     planned = plan(PAIR, group="main")
 
     assert planned["problems"] == []
@@ -50,7 +50,7 @@ def test_the_group_is_moved_by_default() -> None:
 
 
 @pytest.mark.parametrize(("more", "option"), [({}, ""), ({"failback": None}, " --temporary")])
-def test_a_node_that_has_the_command_for_it_moves_the_group_itself_and_lets_it_fail_back(more, option):
+def test_a_recent_agent_runs_the_drill_with_cloudvip_move_and_keeps_failback_possible(more, option):
     groups = {"main": {"claimed": True, "lingering": None, "vips": [], **more}}
 
     planned = plan({"a": node(groups=groups), "b": node()})
@@ -75,7 +75,7 @@ def test_hosts_behind_the_cluster_are_pinged_too() -> None:
         ("freeze", "--signal=CONT corosync pacemaker"),
     ],
 )
-def test_the_node_is_told_to_mend_what_is_done_before_it_is_done(kind: str, mended: str) -> None:
+def test_the_repair_is_scheduled_on_the_node_before_the_fault_is_injected(kind: str, mended: str) -> None:
     mends, now, does = plan(PAIR, kind=kind)["command"].split(" && ")
 
     assert mends.startswith("systemd-run ")
@@ -85,7 +85,7 @@ def test_the_node_is_told_to_mend_what_is_done_before_it_is_done(kind: str, mend
 
 
 @pytest.mark.parametrize("kind", ["stop", "freeze"])
-def test_what_takes_the_addresses_off_goes_on_without_keepalived(kind: str) -> None:
+def test_a_keepalived_drill_hits_only_keepalived_and_not_the_service_that_releases_the_vips(kind: str) -> None:
     pair = {"a": node(engine="keepalived", holds=("main",)), "b": node(engine="keepalived")}
 
     assert plan(pair, kind=kind)["command"].endswith(" keepalived")
@@ -107,7 +107,9 @@ def test_what_takes_the_addresses_off_goes_on_without_keepalived(kind: str) -> N
         ({**PAIR, "b": node(failing_checks={"web": "no"})}, {}, "no node could take group main over from a"),
     ],
 )
-def test_what_is_refused(nodes: dict[str, dict[str, Any]], options: dict[str, str], said: str) -> None:
+def test_invalid_drill_options_or_a_cluster_that_cannot_fail_over_are_refused(
+    nodes: dict[str, dict[str, Any]], options: dict[str, str], said: str
+) -> None:
     planned = plan(nodes, **options)
 
     assert [problem[: len(said)] for problem in planned["problems"]] == [said]
@@ -115,7 +117,7 @@ def test_what_is_refused(nodes: dict[str, dict[str, Any]], options: dict[str, st
 
 
 def judged(*outages: tuple[float, float | None], holder: str = "b", **values: Any) -> dict[str, Any]:
-    """The result of a drill that moved the group from a, with the outages in seconds since then."""
+    """Return the result of a drill that moved the group away from a. Outages are in seconds since its start."""
     found = [[BEGAN + start, None if end is None else BEGAN + end] for start, end in outages]
     measured = {"outages": {"192.0.2.50": found}, "ended": BEGAN + 9, "resolution": 0.011}
     after = {name: node(holds=("main",) if name == holder else (), **values) for name in PAIR}
@@ -125,7 +127,7 @@ def judged(*outages: tuple[float, float | None], holder: str = "b", **values: An
     return drill_result(list(after), after, "answer", "journal", plan(PAIR, group="main"), measured, BEGAN)
 
 
-def test_a_drill_that_went_well() -> None:
+def test_a_successful_drill_reports_the_move_and_the_outage() -> None:
     result = judged((0.1, 0.5))
 
     assert result["verdict"] == "The VIPs moved from a to b, and clients got no answer for 400 ms at most."
@@ -133,16 +135,16 @@ def test_a_drill_that_went_well() -> None:
     assert result["verdict"] in result["page"]
 
 
-def test_the_new_holder_has_the_vip_from_its_first_answer_on(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_the_timeline_shows_the_new_holder_from_the_end_of_the_outage(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(page, "page", lambda _title, failovers: failovers[0].lanes[0].held)
 
-    # It says so after 0.4 s.
+    # The new holder logs its claim only at 0.4 s.
     held = judged((0.1, 0.375))["page"]
 
     assert [(h.node, h.start, h.end) for h in held] == [("a", -2000, 375), ("b", 375, 9000)]
 
 
-def test_what_did_not_go_well() -> None:
+def test_an_endless_outage_an_unmoved_group_or_an_unfit_node_fails_the_drill() -> None:
     assert not judged((0.1, None))["well"]
     assert judged(holder="a")["problems"] == ["group main is on a, where it was"]
     assert "a: would not take over: banned" in judged(obstacles=["banned"])["problems"]

@@ -24,7 +24,7 @@ def node(state="inactive", *, claimed=False, stopping=""):
 
 
 def wait(seen_at):
-    """Play the rounds; when they end, how many there were, and the last one."""
+    """Simulate the polling, and return the elapsed time, the number of rounds and the last evaluation."""
     now, clock = 0.0, {}
     for rounds in (1, *ROUNDS):
         found = evaluate("n1", BEFORE, seen_at(now), clock, now)
@@ -36,7 +36,7 @@ def wait(seen_at):
 
 @pytest.mark.parametrize(("needs", "timeout"), [(75, "100s"), (75, "100"), (280, "5min"), (3000, "infinity")])
 @pytest.mark.parametrize("moves_first", [False, True], ids=["pacemaker", "keepalived"])
-def test_a_service_gets_the_time_that_the_cluster_gives_it(needs, timeout, moves_first):
+def test_the_wait_lasts_as_long_as_the_stop_timeout_of_a_slow_service_allows(needs, timeout, moves_first):
     stopping = {
         "n1": node("deactivating", claimed=not moves_first, stopping=timeout),
         "n2": node("active", claimed=True) if moves_first else node(),
@@ -48,7 +48,7 @@ def test_a_service_gets_the_time_that_the_cluster_gives_it(needs, timeout, moves
     assert needs <= ended < needs * 1.2
 
 
-def test_a_service_that_never_stops_is_named():
+def test_a_service_that_never_stops_is_named_in_the_timeout_message():
     ended, _, last = wait(lambda _: {"n1": node("deactivating", claimed=True, stopping="100s"), "n2": node()})
 
     assert 100 < ended < 200
@@ -71,7 +71,7 @@ def test_the_wait_ends_after_a_minute_in_which_nothing_happens(other, said):
     assert said in last.overdue
 
 
-def test_the_rounds_do_not_run_out_while_one_thing_stops_after_the_other():
+def test_the_polling_rounds_last_until_the_overall_timeout_while_services_keep_stopping():
     def seen_at(now):
         return {"n1": {**node(), "busy": [{"name": f"service at {now}", "operation": "stop", "timeout": "1h"}]}}
 
@@ -88,18 +88,18 @@ def planned(name, engine="pacemaker", started=(), keys=None, **more):
     return plan(name, ["n1", "n2", "n3"], status, units, "update.yml")
 
 
-def test_groups_are_steered_only_if_the_cluster_could_choose_a_node_that_is_still_to_leave():
+def test_a_move_names_its_target_only_if_pacemaker_could_pick_a_node_that_is_not_updated_yet():
     anywhere = ["/usr/sbin/cloudvip", "move", "--wait", "15"]
 
     assert " ".join(planned("n2")["move"]) == "/usr/sbin/cloudvip move --to n1 --wait 15"
     assert planned("n1")["move"] == planned("n3")["move"] == planned("n2", "keepalived")["move"] == anywhere
 
 
-def test_a_node_with_an_earlier_program_only_leaves():
+def test_a_node_with_an_older_agent_leaves_without_moving_its_groups_first():
     assert planned("n2", keys={})["move"] == []
 
 
-def test_a_node_gets_back_only_the_daemons_that_it_had():
+def test_only_the_daemons_that_ran_before_are_started_again():
     found = planned("n1", started=["a.service"])
 
     assert found["start"] == [["systemctl", "enable", "a.service"], ["systemctl", "start", "a.service"]]
@@ -107,19 +107,19 @@ def test_a_node_gets_back_only_the_daemons_that_it_had():
     assert "run systemctl enable --now keepalived.service," in planned("n1", "keepalived")["by_hand"]
 
 
-def test_a_node_that_knows_maintenance_leaves_and_returns_by_it():
+def test_a_node_whose_agent_supports_maintenance_mode_uses_it_to_leave_and_return():
     found = planned("n2", maintenance=None)
 
     assert (found["move"], found["leave"][1:]) == ([], ["maintenance", "on", "--reason=update.yml", "--prefer", "n1"])
     assert found["resume"][1:] == ["maintenance", "off"]
 
 
-def test_an_update_does_not_end_the_maintenance_of_a_colleague():
+def test_an_update_refuses_a_node_that_is_already_in_maintenance_for_another_reason():
     with pytest.raises(RefusalError, match="n2 into maintenance"):
         planned("n2", maintenance={"reason": "new disk", "since": 1})
 
 
-def test_the_time_of_an_operation_is_that_in_the_cib():
+def test_the_timeout_of_a_pending_operation_is_read_from_the_cib():
     cib = ET.fromstring(
         """<cib><configuration><resources><group id="g"><primitive id="cloudvip.service.slow"><operations>
         <op name="start" timeout="30s"/><op name="stop" timeout="100s"/></operations></primitive></group></resources>
@@ -138,7 +138,7 @@ def test_the_time_of_an_operation_is_that_in_the_cib():
     assert list(busy_resources(cib, "n2")) == []
 
 
-def test_without_pacemaker_it_is_that_of_systemd():
+def test_without_pacemaker_the_timeout_of_a_stopping_service_is_read_from_systemd():
     def systemctl(*argv):
         return "1min 30s" if argv[-2:] == ("--property=TimeoutStopUSec", "slow.service") else ""
 

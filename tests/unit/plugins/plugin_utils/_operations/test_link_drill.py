@@ -21,7 +21,7 @@ def answering(rc=0, stdout="", stderr=""):
 
 
 @pytest.mark.parametrize(("given", "chosen"), [("", "ens3"), ("ens5", "ens5")])
-def test_the_holder_takes_the_link_of_a_vip_down(given, chosen):
+def test_the_link_drill_takes_down_the_given_interface_or_that_of_the_first_vip(given, chosen):
     assert plan(PAIR, kind="link", interface=given)["command"] == f"/usr/sbin/cloudvip link-drill start {chosen} 30"
 
 
@@ -34,14 +34,14 @@ def test_the_holder_takes_the_link_of_a_vip_down(given, chosen):
         ({"obstacles": ["it is in standby"]}, {}, "no node could take group main over"),
     ],
 )
-def test_the_controller_refuses(standby, options, cause):
+def test_the_link_drill_is_refused_for_a_wrong_interface_or_an_unfit_standby(standby, options, cause):
     (problem,) = plan({**PAIR, "b": node(**standby)}, **{"kind": "link", **options})["problems"]
 
     assert cause in problem
 
 
 @pytest.mark.parametrize(("rc", "cause"), [(4, "ens3 of a must stay up: the cause"), (2, "run site.yml first")])
-def test_the_holder_or_its_older_agent_refuses(rc, cause):
+def test_the_link_drill_is_refused_if_the_holder_objects_or_its_agent_is_too_old(rc, cause):
     with pytest.raises(RefusalError, match=cause):
         drill_nodes.examine_drilled_holder(answering(rc, stderr="the cause"), plan=plan(PAIR, kind="link"))
 
@@ -54,7 +54,7 @@ def test_the_holder_or_its_older_agent_refuses(rc, cause):
         ({"a": CLAIM}, ["no other node has claimed group main while the link was down"]),
     ],
 )
-def test_the_drill_needs_a_takeover_and_a_complete_restoration(messages, problems):
+def test_the_link_drill_passes_only_with_a_takeover_and_a_fully_restored_link(messages, problems):
     after = {"a": node(), "b": node(holds=("main",))}
     for host, text in messages.items():
         after[host]["journal"] = {"stdout": json.dumps({"MESSAGE": text, "__REALTIME_TIMESTAMP": int(BEGAN * 1e6)})}

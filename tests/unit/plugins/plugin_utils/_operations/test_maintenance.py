@@ -20,7 +20,7 @@ def request(**given):
 
 
 @pytest.mark.parametrize(("state", "word"), [("on", "on"), (True, "on"), ("off", "off"), (False, "off")])
-def test_the_state_may_be_the_boolean_that_yaml_makes_of_it(state, word):
+def test_maintenance_state_accepts_the_booleans_that_yaml_makes_of_on_and_off(state, word):
     assert request(state=state)["command"][1:] == ["maintenance", word]
 
 
@@ -43,14 +43,14 @@ def answer(reason=None, *, holds=False, kinds=(), **more):
     return {"rc": 0, "stdout": json.dumps({**status, **more})}
 
 
-def test_the_standby_of_a_pair_may_enter_but_not_the_last_node_that_serves():
+def test_the_standby_of_a_pair_may_enter_maintenance_but_the_last_serving_node_may_not():
     maintenance.check(ClusterStatuses.of({"a": answer(holds=True), "b": answer()}), "b", is_on=True)
 
     with pytest.raises(RefusalError, match="No other node than a"):
         maintenance.check(ClusterStatuses.of({"a": answer(holds=True), "b": answer("disk")}), "a", is_on=True)
 
 
-def test_an_update_goes_on_with_the_node_that_an_interrupted_one_has_left_without_its_vote():
+def test_an_update_resumes_with_the_node_that_an_interrupted_update_left_outside_the_cluster():
     tight = {"quorum_problem": "no spare vote"}
     answers = {"a": answer(**tight), "b": answer(holds=True, **tight), "c": answer("update.yml", kinds=["no member"])}
 
@@ -84,7 +84,7 @@ UNIT, CONSUMER = "keepalived.service", "cloudvip-vrrp.service"
     ],
     ids=["disabled", "only stopped", "maintenance", "first run", "from another engine", "disabled by a run"],
 )
-def test_a_run_leaves_keepalived_stopped_only_if_a_person_has_decided_that(change, is_left):
+def test_a_run_leaves_keepalived_stopped_only_if_a_user_has_disabled_it_or_started_maintenance(change, is_left):
     wanted = role.Declaration("keepalived", "1", Files([], []), units=[CONSUMER, UNIT], switch=UNIT)
     found = {
         "states": {UNIT: "inactive", CONSUMER: "active"},
@@ -124,11 +124,11 @@ def look(state="active", *, enabled=True, agents=("ocf:cloudvip:vips",), **more)
     ],
     ids=["disabled", "maintenance", "only stopped", "new node", "interrupted change of the engine", "interrupted stop"],
 )
-def test_a_run_leaves_pacemaker_stopped_only_if_a_person_has_decided_that(members, expected):
+def test_a_run_leaves_pacemaker_stopped_only_if_a_user_has_disabled_it_or_started_maintenance(members, expected):
     assert out_of_service.out_of_service(members) == expected
 
 
-def test_no_vote_is_added_while_a_member_is_stopped():
+def test_adding_a_node_or_a_quorum_device_is_refused_while_a_member_is_out_of_service():
     members = {"a": look(), "b": look("inactive", maintenance=True)}
 
     assert list(out_of_service.problems(members, ["b"], {"nodes": ["a", "b"]})) == []

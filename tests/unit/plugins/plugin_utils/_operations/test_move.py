@@ -34,7 +34,7 @@ def test_a_target_gets_all_groups_that_it_does_not_have():
     assert plan(answers, "", "b")["summary"] == ["x moves from a to b", "y is on b already"]
 
 
-def test_with_keepalived_the_other_nodes_stand_aside_first():
+def test_with_keepalived_the_nodes_other_than_the_target_stand_aside_before_the_move():
     answers = {name: node(*holds, engine="keepalived") for name, holds in (("a", "xy"), ("b", ""), ("c", ""))}
 
     assert commands(answers, "x", "c") == [(["b"], "a: move x")]
@@ -52,6 +52,6 @@ def test_with_keepalived_the_other_nodes_stand_aside_first():
         (node(new=False), "x", "", "b: expected the program of this version"),
     ],
 )
-def test_what_is_refused(other, group, target, said):
+def test_a_move_with_an_unknown_group_an_unfit_target_or_two_holders_is_refused(other, group, target, said):
     with pytest.raises(RefusalError, match=said):
         plan({"a": node("x", "y"), "b": other}, group, target)

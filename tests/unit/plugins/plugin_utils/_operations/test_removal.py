@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a cluster has, for whoever removes it, and which node may leave one."""
+"""The plans and summaries of a cluster's teardown and of a node's removal."""
 
 from __future__ import annotations
 
@@ -18,14 +18,14 @@ from ansible_collections.cloudvip.ha.plugins.plugin_utils._operations.removal im
 from tests.unit.plugins.plugin_utils._model.test_model import POD1, TRANSIT, model
 
 
-def test_a_cluster_that_is_to_go_has_absent_vips_only() -> None:
+def test_the_model_for_a_teardown_has_all_vips_absent() -> None:
     left = without_vips(model({**TRANSIT, "state": "absent"}, POD1))
 
     assert left["groups"] == []
     assert {vip["name"]: vip["state"] for vip in left["absent"]} == {"transit": "absent", "pod1": "absent"}
 
 
-def test_each_cluster_is_told_once_with_what_is_deleted() -> None:
+def test_the_teardown_confirmation_lists_each_cluster_once_with_the_objects_to_delete() -> None:
     web: dict[str, Any] = {"cloudvip_cluster": "web", "cloudvip_nodes": ["a", "b"], "cloudvip_vips": [TRANSIT, POD1]}
     shop: dict[str, Any] = {"cloudvip_cluster": "shop", "cloudvip_nodes": ["c"], "cloudvip_cloud": "none"}
 
@@ -38,7 +38,7 @@ def test_each_cluster_is_told_once_with_what_is_deleted() -> None:
 
 
 def says(claimed: bool = False, obstacle: str = "", engine: str = "pacemaker") -> dict[str, Any]:
-    """What a node answers that is in the cluster."""
+    """Return the result of the status command on a cluster member."""
     said = {
         "engine": engine,
         "would_take_over": not obstacle,
@@ -83,7 +83,9 @@ def test_a_node_may_leave_a_cluster_that_can_do_without_it(
         ({"a": says(True, engine="external"), "b": says(), "c": says()}, "have whoever elects the leader choose"),
     ],
 )
-def test_a_node_stays_if_the_cluster_would_suffer(answers: dict[str, dict[str, Any]], problem: str) -> None:
+def test_a_removal_is_refused_if_the_remaining_nodes_are_too_few_unreachable_or_unfit(
+    answers: dict[str, dict[str, Any]], problem: str
+) -> None:
     present = [node for node in answers if node != "away"]
 
     (found,) = removal_plan(list(answers), "a", present, {n: {"said": answers[n]} for n in answers}, "said")["problems"]
@@ -91,7 +93,7 @@ def test_a_node_stays_if_the_cluster_would_suffer(answers: dict[str, dict[str, A
     assert problem in found
 
 
-def test_a_teardown_says_what_stays_also_on_a_node_that_was_absent() -> None:
+def test_the_teardown_summary_lists_the_leftovers_of_each_node_including_absent_ones() -> None:
     left = {"a": ["a setting"], "b": ["/etc/x", "a setting"], "c": None, "d": []}
 
     lines = teardown_summary("web", {"quorum_device": "q"}, left, check_mode=False)
@@ -106,7 +108,7 @@ def test_a_teardown_says_what_stays_also_on_a_node_that_was_absent() -> None:
     ]
 
 
-def test_a_removal_says_what_is_left_to_do() -> None:
+def test_the_removal_summary_names_the_remaining_manual_steps() -> None:
     said = removal_summary("web", "a", ["b", "c"], answers=False, check_mode=False)
 
     assert "keep it switched off. Delete a from hosts.yml now" in said

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Which cluster is updated, in which order, and when a node is back."""
+"""The playbook update: its refusals, the order of the nodes, and its summary."""
 
 import json
 
@@ -15,7 +15,7 @@ def says(**values):
     return {"rc": 0, "stdout": json.dumps(node(**values))}
 
 
-def test_the_holder_comes_last():
+def test_the_holder_is_updated_last():
     answers = {"a": says(holds=True), "b": says(), "c": says()}
 
     planned = plan("web", "a", answers)
@@ -34,12 +34,12 @@ def test_the_holder_comes_last():
         ({"msg": "No route to host"}, "b .*does not answer: No route to host"),
     ],
 )
-def test_one_node_is_enough_to_refuse_the_others(answer, said):
+def test_a_problem_on_one_node_refuses_the_update_of_the_whole_cluster(answer, said):
     with pytest.raises(RefusalError, match=said):
         plan("web", "a", {"a": says(holds=True), "b": answer})
 
 
-def test_nobody_waits_for_a_dead_node_or_for_one_without_the_program():
+def test_an_unreachable_node_or_one_without_the_agent_is_not_polled_again():
     assert [may_change(answer) for answer in ({"unreachable": True}, {"rc": 2}, {"rc": 1})] == [False, False, True]
 
 

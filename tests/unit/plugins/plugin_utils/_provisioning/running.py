@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Run the collection's modules in this process, as a plan's action does through Ansible."""
+"""Run the collection's modules in the test's process, in place of Ansible."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from ansible_collections.cloudvip.ha.plugins.plugin_utils._provisioning.objects 
 
 from tests.unit.plugins.conftest import give
 
-# The steps of a cloud's role, by the entry point that takes them. `main` takes `plan` first.
+# The steps of a cloud's role, keyed by the entry point that runs them. `main` runs `plan` first.
 STEPS = {
     "members": CloudObjects.check_cloud_members,
     "examine": CloudObjects.examine,
@@ -32,7 +32,7 @@ STEPS = {
 
 def run_module(name: str, options: Mapping[str, Any], check: bool) -> dict[str, Any]:
     module = importlib.import_module(f"ansible_collections.cloudvip.ha.plugins.modules.{name}")
-    # The host's own settings must not lead an SDK anywhere else.
+    # The host's environment must not redirect an SDK to another endpoint.
     environment = {key: value for key, value in os.environ.items() if not key.startswith(("OCI_", "OS_"))}
     with (
         pytest.MonkeyPatch.context() as patch,

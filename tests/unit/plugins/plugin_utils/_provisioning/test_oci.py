@@ -67,20 +67,20 @@ def test_a_request_names_the_vnics_in_the_order_of_the_nodes() -> None:
     }
 
 
-def test_a_request_names_the_subnet_where_a_vnic_tells() -> None:
+def test_a_request_has_a_subnet_id_if_one_of_its_vnics_is_known() -> None:
     known = {"vnic-vr2-pod1": {"subnet_id": "subnet-pod1"}, "vnic-vr1-other": {"subnet_id": "subnet-other"}}
 
     assert [r["subnet_id"] for r in oci_private_ip_requests(MODEL, vnics=known)] == ["subnet-pod1", None, None]
 
 
-def test_a_node_that_has_lost_its_vnic_already_is_not_asked_for_it() -> None:
+def test_the_request_for_an_absent_vip_omits_a_node_whose_vnic_is_already_detached() -> None:
     gone = vip("old", "10.0.0.9", "absent")
     del gone["bindings"]["vr1"]
 
     assert oci_private_ip_requests({**MODEL, "absent": [gone]}, "absent")[0]["vnic_ids"] == ["vnic-vr2-old"]
 
 
-def test_what_a_pod_without_vnics_has_left_behind_is_looked_for_in_its_subnet() -> None:
+def test_the_private_ip_of_an_absent_pod_without_vnics_is_looked_up_by_its_subnet() -> None:
     pods = [{**vip("pod3", "10.0.0.68", "absent"), "subnet_id": "ocid1.subnet.pod3"}]
     (with_vnics,) = oci_private_ip_requests({**MODEL, "absent": pods}, "absent")
     pods[0]["bindings"] = {}
@@ -99,7 +99,7 @@ def test_what_a_pod_without_vnics_has_left_behind_is_looked_for_in_its_subnet() 
         ("absent", ["10.0.0.9"]),
     ],
 )
-def test_requests_of_a_state(state: str | None, addresses: list[str]) -> None:
+def test_private_ip_requests_can_be_filtered_by_state(state: str | None, addresses: list[str]) -> None:
     assert [r["address"] for r in oci_private_ip_requests(MODEL, state)] == addresses
 
 
@@ -116,7 +116,7 @@ def one(state: str = "present", **properties: Any) -> dict[str, Any]:
 
 
 @pytest.mark.parametrize("state", ["present", "absent"])
-def test_a_public_ip_is_asked_for_where_a_vip_has_one(state: str) -> None:
+def test_a_public_ip_request_is_made_only_for_a_vip_that_sets_public_ip(state: str) -> None:
     private_ips = {"10.0.0.4": {"id": "ocid1.privateip.x", "subnet_id": "ocid1.subnet.x"}}
 
     found = oci_public_ip_requests(one(state, public_ip=True), private_ips, state)
@@ -145,7 +145,7 @@ def test_the_public_ip_of_an_absent_vip_is_never_guessed_by_its_name() -> None:
 ROUTES = [{"route_table_id": "t1", "destination": "192.0.2.0/24"}, {"route_table_id": "t2", "destination": "0.0.0.0/0"}]
 
 
-def test_rules_are_sorted_by_their_table() -> None:
+def test_route_rules_are_grouped_by_their_table() -> None:
     found = oci_route_rules(one(routes=ROUTES), {"10.0.0.4": {"id": "ocid1.privateip.x"}}, "present")
 
     rule = {"private_ip_id": "ocid1.privateip.x", "description": "vrouters-pod1", "state": "present"}
@@ -155,18 +155,18 @@ def test_rules_are_sorted_by_their_table() -> None:
     }
 
 
-def test_a_rule_to_an_object_that_check_mode_predicts_has_no_ocid() -> None:
+def test_a_route_rule_has_no_target_id_if_its_private_ip_is_only_predicted() -> None:
     found = oci_route_rules(one(routes=ROUTES[:1]), {"10.0.0.4": {"id": None}}, "present")
 
     assert found["t1"][0]["private_ip_id"] is None
 
 
-def test_only_rules_that_lead_to_an_object_are_removed() -> None:
+def test_no_route_rule_is_removed_for_an_absent_vip_whose_private_ip_does_not_exist() -> None:
     assert oci_route_rules(one("absent", routes=ROUTES), {}, "absent") == {}
 
 
 @pytest.mark.parametrize(("vnic_id", "theirs"), [(None, False), ("vnic-vr1-pod1", False), ("vnic-other", True)])
-def test_what_leads_to_the_object_of_someone_else_stays(vnic_id: str | None, theirs: bool) -> None:
+def test_the_routes_and_public_ip_of_a_private_ip_on_a_foreign_vnic_are_kept(vnic_id: str | None, theirs: bool) -> None:
     model = one("absent", public_ip=True, routes=ROUTES)
     found = {"10.0.0.4": {"id": "ocid1.privateip.x", "vnic_id": vnic_id}}
 
@@ -175,7 +175,7 @@ def test_what_leads_to_the_object_of_someone_else_stays(vnic_id: str | None, the
 
 
 def facts(**cidrs: list[str]) -> dict[str, Any]:
-    """For each node the VNICs in these subnets."""
+    """Return the facts of nodes that each have one VNIC in each of their given subnets."""
     return {
         node: {
             "instance_id": f"instance-{node}",
@@ -255,7 +255,7 @@ def test_two_pods_of_one_subnet_share_a_vnic_and_an_absent_one_gets_none() -> No
     assert [a["label"] for a in oci_new_vnics(pods, "vrouters", facts(vr1=[]))] == ["cloudvip_pods (pod3) on vr1"]
 
 
-def test_the_vnics_of_an_absent_pod_go_unless_another_vip_needs_them() -> None:
+def test_the_vnics_of_an_absent_pod_are_detached_unless_another_vip_needs_them() -> None:
     gone = {**vip("pod3", "10.0.0.68", "absent"), "subnet_id": "ocid1.subnet.pod3"}
     vnics = facts(vr1=[], vr2=[])
 
@@ -275,7 +275,7 @@ def test_only_a_router_forwards_on_the_vnics_of_its_vips() -> None:
     assert oci_forwarding_vnics({**MODEL, "router": False}) == []
 
 
-def test_a_group_that_is_yet_to_be_created_has_statements_too() -> None:
+def test_statements_have_a_placeholder_for_a_dynamic_group_that_does_not_exist_yet() -> None:
     assert all("id (known when the dynamic group exists) to" in s for s in oci_statements(None, "ocid1.compartment"))
 
 
@@ -297,7 +297,7 @@ def test_whole_verbs_are_granted_without_a_condition() -> None:
     ]
 
 
-def test_a_vip_that_was_dropped_from_the_list_is_deleted_by_its_line() -> None:
+def test_a_vip_that_was_dropped_from_the_list_gets_the_inventory_line_that_deletes_it() -> None:
     fact = {"vnic_id": "v", "mac": "m", "private_ip": "192.0.2.11", "subnet_cidr": "192.0.2.0/24"}
     vnics = [{**fact, "virtual_router_ip": "192.0.2.1", "interface": "ens3"}]
     found = {"192.0.2.50": {"display_name": "web-shop"}, "198.51.100.1": {"display_name": "web-far"}}
@@ -317,13 +317,13 @@ def test_a_vip_that_was_dropped_from_the_list_is_deleted_by_its_line() -> None:
         (["10.0.0.4", "2001:db8::4"], ["move", "ipv6"]),
     ],
 )
-def test_only_what_the_vips_call_for_is_permitted(addresses: list[str], features: list[str]) -> None:
+def test_the_policy_features_follow_the_address_families_of_the_vips(addresses: list[str], features: list[str]) -> None:
     vips = [vip(f"v{n}", address) for n, address in enumerate(addresses)]
 
     assert oci_features({**MODEL, "groups": [{"name": "main", "vips": vips}], "absent": []}) == features
 
 
-def test_what_goes_with_a_vip_is_not_in_its_way() -> None:
+def test_only_foreign_routes_and_public_ips_block_the_deletion_of_a_vip() -> None:
     route = {"route_table_id": "ocid1.routetable.x", "destination": "192.0.2.0/24"}
     model = one("absent", public_ip=True, routes=[route])
     rule = {"id": "ocid1.routetable.x", "name": "192.0.2.0/24", "text": "the rule"}

@@ -43,7 +43,7 @@ def model(*vips: dict[str, Any]) -> dict[str, Any]:
     return vip_model(list(vips), cluster="web", nodes=list(VNICS), vnics=VNICS, cloud="openstack")
 
 
-def test_an_address_is_for_the_ports_of_all_nodes() -> None:
+def test_a_vip_is_requested_as_an_address_pair_on_the_ports_of_all_nodes() -> None:
     wanted = openstack_requests(model(SHOP, OLD), VNICS, "present")
 
     assert [(pair["address"], pair["ports"]) for pair in wanted["pairs"]] == [("192.0.2.50", PORTS)]
@@ -68,7 +68,7 @@ def test_a_port_that_a_person_has_made_keeps_its_name_unless_the_inventory_has_o
         ({**SHOP, "public_ip": True, "state": "absent"}, [("port-1", "absent")]),
     ],
 )
-def test_a_floating_ip_is_left_alone_unless_the_inventory_says_something(
+def test_a_floating_ip_is_left_alone_unless_the_vip_sets_public_ip(
     vip: dict[str, Any], wanted: list[tuple[str, str]]
 ) -> None:
     found = openstack_requests(model(vip), VNICS, ports={"192.0.2.50": {"id": "port-1"}})["floating_ips"]
@@ -90,7 +90,7 @@ def test_a_group_has_a_new_revision_when_an_address_has_a_new_port() -> None:
     assert len(set(revisions.values())) == 3
 
 
-def test_the_nodes_that_answer_are_looked_at_while_another_is_down() -> None:
+def test_the_ports_of_reachable_nodes_are_checked_while_another_node_is_down() -> None:
     vips = [{**SHOP, "preferred_node": "web2"}, OLD]
 
     needed = openstack_needed(vips, "web", "pacemaker", {"web1": VNICS["web1"], "web2": {}})
@@ -105,7 +105,7 @@ def test_a_vip_that_was_dropped_from_the_list_gets_the_line_that_deletes_it() ->
     assert line == "- {name: shop, address: '192.0.2.50', prefix: 24, state: absent}"
 
 
-def test_a_node_outside_the_security_group_is_named_although_its_port_may_use_no_vip() -> None:
+def test_a_node_whose_port_is_outside_the_security_group_is_reported_even_without_vips() -> None:
     joined = {"port-2": {"instance_id": "server-2", "addresses": ["192.0.2.12"]}}
 
     found = openstack_failures({"ports": {}}, {"joined": joined}, VNICS)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""One table of what has moved, made of what each node has kept."""
+"""The table of a cluster's moves, merged from the history of each node."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ def shown(**nodes: list[dict[str, Any]] | None) -> list[str]:
     return cluster_history(nodes, hostvars, "answer")
 
 
-def test_who_had_it_and_why_it_moved() -> None:
+def test_the_history_shows_each_move_and_release_with_its_node_and_reason() -> None:
     lines = shown(
         a=[event(0, "moved"), event(3600, "released", "check web, failure 2 in a row")],
         b=[event(3601, "moved", outage_seconds=0.31)],
@@ -38,13 +38,13 @@ def test_who_had_it_and_why_it_moved() -> None:
     assert "Clients also waited" in lines[-1]
 
 
-def test_a_node_that_fell_silent_is_named_although_it_kept_nothing() -> None:
+def test_a_move_names_the_previous_holder_if_that_node_never_released_the_group() -> None:
     lines = shown(a=[event(0, "moved")], b=[event(100, "moved")])
 
     assert lines[-1].endswith("the cluster started it here; a had not released it")
 
 
-def test_a_release_may_come_after_the_move_that_it_belongs_to() -> None:
+def test_a_release_logged_just_after_its_move_is_not_reported_as_missing() -> None:
     lines = shown(a=[event(0, "moved"), event(100.5, "released")], b=[event(100, "moved")])
 
     assert "had not released" not in "".join(lines)
@@ -66,7 +66,7 @@ def test_a_node_that_does_not_answer_is_named() -> None:
     assert shown(a=[], b=None)[1:] == ["Nothing has moved since the nodes' history began.", "b: unreachable"]
 
 
-def test_the_table_has_an_end() -> None:
+def test_the_history_shows_only_the_last_100_events() -> None:
     lines = shown(a=[event(number * 100, "released") for number in range(300)])
 
     assert len(lines) == 101

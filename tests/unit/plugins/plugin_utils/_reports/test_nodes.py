@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the playbook makes of the nodes' own words."""
+"""The playbooks' evaluation of the status and doctor output of the nodes."""
 
 from __future__ import annotations
 
@@ -48,12 +48,12 @@ def status(node: str, holder: str | None) -> dict[str, Any]:
 
 
 @pytest.mark.parametrize("holder", NODES)
-def test_a_cluster_that_agrees_has_no_problems(holder: str) -> None:
+def test_nodes_that_agree_on_the_holder_report_no_problems(holder: str) -> None:
     assert vip_disagreements({node: status(node, holder) for node in NODES}, MODEL) == []
 
 
 def changed(node: str, holder: str | None, **values: Any) -> list[str]:
-    """The problems that `node` sees when its entry for 10.0.0.4 says something else."""
+    """Return the problems of `node` when these values replace those in its status for 10.0.0.4."""
     data = status(node, holder)
     data["groups"]["main"]["vips"][1].update(values)
     return vip_unsettled(data, MODEL, node)
@@ -74,12 +74,14 @@ def changed(node: str, holder: str | None, **values: Any) -> list[str]:
         (changed("vr1", "vr2", wanted=False), "vr1: 10.0.0.4 is not configured"),
     ],
 )
-def test_what_a_node_may_see(problems: list[str], expected: str) -> None:
+def test_each_mismatch_between_a_nodes_claim_its_interface_and_the_cloud_is_reported(
+    problems: list[str], expected: str
+) -> None:
     assert len(problems) == 1
     assert expected in problems[0]
 
 
-def test_whoever_elects_may_have_chosen_nobody_yet() -> None:
+def test_with_an_external_elector_a_group_without_a_holder_is_not_a_disagreement() -> None:
     external = {**MODEL, "engine": "external"}
 
     assert vip_disagreements({node: status(node, None) for node in NODES}, external) == []
@@ -96,11 +98,11 @@ def test_an_address_or_a_group_that_is_no_longer_configured_has_to_be_gone(group
     assert vip_unsettled(data, MODEL, "vr1") == []
 
 
-def test_a_group_that_a_node_does_not_know() -> None:
+def test_a_group_that_is_missing_from_a_nodes_status_is_reported() -> None:
     assert vip_unsettled({"groups": {}}, MODEL, "vr1") == ["vr1: group main is not configured"]
 
 
-def test_a_group_on_two_nodes_is_a_problem_even_if_each_is_content() -> None:
+def test_a_group_that_is_split_over_two_nodes_is_a_problem_even_if_each_status_is_consistent() -> None:
     first, second = status("vr1", "vr1"), status("vr2", "vr1")
     first["groups"]["main"]["vips"][1].update(
         cloud="elsewhere", local="elsewhere", cloud_vnic_id=vnic("vr2", "ens5"), claimed=False
@@ -140,7 +142,7 @@ def test_a_report_names_exactly_the_permission_that_no_policy_grants() -> None:
     assert last == "No policy grants the nodes' dynamic group VNIC_UNASSIGN; nothing else is lacking."
 
 
-def test_a_report_says_when_the_policies_are_not_to_blame() -> None:
+def test_a_report_suggests_whole_verbs_if_a_call_is_denied_although_the_policies_grant_it() -> None:
     granted = doctor_report([REFUSED], missing=[])
     assert "The policies grant all of it." in granted
     assert "set cloudvip_oci_whole_verbs: true" in granted
@@ -151,7 +153,7 @@ def failure(operation: str = "", text: str = "no carrier", temporary: bool = Tru
     return {"subject": operation or "ens5", "text": text, "operation": operation, "temporary": temporary}
 
 
-def test_who_waits_is_told_which_node_may_not_yet_do_what() -> None:
+def test_the_progress_message_names_each_node_and_the_operations_that_it_is_still_denied() -> None:
     refused = [failure("GetPrivateIp"), failure("UpdatePrivateIp"), failure("UpdatePrivateIp")]
 
     assert doctor_awaited({"n1": [], "n2": refused}) == "n2 may not yet GetPrivateIp, UpdatePrivateIp"
@@ -161,12 +163,12 @@ def test_who_waits_is_told_which_node_may_not_yet_do_what() -> None:
     )
 
 
-def test_nobody_waits_for_a_node_while_another_one_has_to_be_mended() -> None:
+def test_temporary_failures_are_not_awaited_while_another_node_has_a_permanent_one() -> None:
     assert doctor_awaited({"n1": [failure("GetPrivateIp")], "n2": [failure(temporary=False)]}) == ""
     assert doctor_awaited({"n1": [], "n2": []}) == ""
 
 
-def test_a_check_that_fails_is_refused_where_vips_are_served_and_mentioned_elsewhere() -> None:
+def test_a_failing_check_is_a_refusal_on_the_holder_and_a_warning_on_a_standby() -> None:
     reason = "port 80 of 127.0.0.1: Connection refused"
     holder, standby = (json.dumps({"failing": {"web": reason}, "serves": groups}) for groups in (["main"], []))
 

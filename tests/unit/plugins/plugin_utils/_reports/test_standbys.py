@@ -25,11 +25,13 @@ def firewall(*opened):
         (SHOP, firewall(*VIPS), firewall(SHOP), []),
         # An older agent does not know the ports of each VIP.
         ("*", {"closed_ports": []}, firewall(SHOP), []),
-        # The standby reports a port of the inventory itself.
+        # A port that the inventory declares is reported by the standby itself.
         ("*", firewall(SHOP), {**firewall(), "vip_ports": [{"address": SHOP, "protocol": "tcp", "ports": "443"}]}, []),
     ],
 )
-def test_a_port_counts_at_the_vips_at_which_the_holder_serves_it(address, holder, standby, expected):
+def test_a_standbys_closed_port_is_a_problem_only_at_vips_where_the_holder_serves_that_port(
+    address, holder, standby, expected
+):
     group = {"claimed": True, "services": {"web": "active"}, "vips": [{"address": vip} for vip in VIPS]}
     listeners = [{"address": address, "port": 443, "program": "haproxy", "unit": "web"}]
     statuses = {"n1": {**holder, "groups": {"a": group}, "listeners": listeners}, "n2": standby}

@@ -41,7 +41,7 @@ def node(*vips: dict[str, Any], **values: Any) -> dict[str, Any]:
 HOLDER = node(vip(claimed=True, claimed_seconds_ago=10800, local="here", cloud="here"))
 
 
-def test_all_is_well_is_said_in_one_line() -> None:
+def test_a_healthy_cluster_shows_its_table_and_one_all_is_well_line() -> None:
     assert cluster_status(["web1", "web2"], {"web1": HOLDER, "web2": node(vip())}, "answer") == [
         "CLUSTER  VIP   ADDRESS     NODE  SINCE",
         "web      shop  192.0.2.50  web1  3 h",
@@ -49,7 +49,7 @@ def test_all_is_well_is_said_in_one_line() -> None:
     ]
 
 
-def test_a_node_that_has_missed_a_change_is_not_called_well() -> None:
+def test_a_node_that_has_missed_a_change_is_reported_as_out_of_date() -> None:
     def having(revision: str, **values: Any) -> dict[str, Any]:
         return node(groups={"main": {"claimed": bool(values), "revision": revision, "vips": [vip(**values)]}})
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Whether a node can take a group over: its own verdict, and what only the controller sees."""
+"""The objections to a node taking over a group: the node's own, and those that only the controller can see."""
 
 import pytest
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._reports import takeover
@@ -30,7 +30,7 @@ def of_first_release(**values):
         (of_first_release(obstacles=["in standby"]), ""),
     ],
 )
-def test_a_node_that_no_move_goes_to_is_no_failover_either(target, kind):
+def test_a_node_that_is_unfit_for_a_move_does_not_count_as_a_failover_target_either(target, kind):
     pair = cluster(HOLDER, target)
 
     assert [objection.kind for objection in objections(pair, "n2", "a")] == [kind]
@@ -47,13 +47,13 @@ def test_a_node_that_no_move_goes_to_is_no_failover_either(target, kind):
         ({"quorum_problem": "no spare vote"}, [Occasion.DEPARTURE]),
     ],
 )
-def test_connections_count_for_a_planned_move_and_votes_when_the_holder_leaves(values, refused):
+def test_unsynced_connections_block_planned_moves_and_a_tight_quorum_blocks_only_a_departure(values, refused):
     pair = cluster(HOLDER, node(**values))
 
     assert [occasion for occasion in Occasion if objections(pair, "n2", occasion=occasion)] == refused
 
 
-def test_a_cause_that_concerns_one_group_leaves_the_others_free_to_move():
+def test_an_objection_that_concerns_one_group_leaves_the_others_free_to_move():
     sick = node(kind="unserved")
     sick["reasons"][0]["groups"] = ["b"]
     pair = cluster(HOLDER, sick)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a playbook ends with, by the answers of a cluster's nodes."""
+"""The verdict at the end of a playbook, derived from the statuses of a cluster's nodes."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from ansible_collections.cloudvip.ha.plugins.plugin_utils._reports.verdict impor
 
 
 def node(holds: bool = False, kind: str | None = None, temporary: bool = True, **values: Any) -> dict[str, Any]:
-    """A node's status. With a kind, it would not take over."""
+    """Return a node's status. If `kind` is given, the node has a reason of that kind not to take over."""
     place = "here" if holds else "elsewhere"
     vip = {
         "name": "shop", "address": "192.0.2.50", "claimed": holds, "claimed_seconds_ago": 5 if holds else None,
@@ -71,7 +71,7 @@ HARMED = {
 
 
 @pytest.mark.parametrize("case", [*WELL, *TOLERATED, *HARMED])
-def test_a_run_fails_without_a_failover_and_status_whenever_not_all_is_well(case: str) -> None:
+def test_a_run_fails_only_for_critical_problems_and_the_status_playbook_for_any_problem(case: str) -> None:
     verdict = judge({**WELL, **TOLERATED, **HARMED}[case])
 
     assert verdict.fails(strict=False) is (case in HARMED)
@@ -87,21 +87,21 @@ def test_the_result_names_the_cause_the_remedy_and_the_consequence() -> None:
     assert verdict.result == "Cluster 'web' cannot fail over: no other node would take over from n1."
 
 
-def test_the_result_names_what_clients_lack() -> None:
+def test_the_result_names_the_service_or_vip_that_is_not_served() -> None:
     failed_before = cluster(node(holds=True, services={"nginx": "failed"}), node(has_failed_before=True))
 
     assert judge(failed_before).result == "Cluster 'web' serves its VIPs, but runs nginx on no node."
     assert judge(HARMED["nobody serves"]).result == "Cluster 'web' has no node that is known to serve 192.0.2.50."
 
 
-def test_a_stale_holder_beside_a_dead_node_gets_the_run_that_can_update_it() -> None:
+def test_the_remedy_for_an_outdated_holder_with_a_dead_peer_is_a_run_without_that_peer() -> None:
     lines = judge(cluster(None, node(holds=True, kind="out of date"))).lines()
 
     assert lines[0].startswith("n2 serves with an outdated configuration")
     assert lines[1] == "  -> run site.yml with -e cloudvip_absent_nodes=n1"
 
 
-def test_ports_that_a_node_cannot_examine_are_untested() -> None:
+def test_ports_that_a_node_cannot_examine_are_reported_as_untested() -> None:
     lines = report([judge(cluster(HOLDER, node(ports_problem="ss: not found")))], strict=True)
 
     assert lines[-2] == "untested: the services' ports cannot be examined on n2: ss: not found"
@@ -114,7 +114,7 @@ def test_a_holder_that_forwards_nothing_is_not_said_to_serve() -> None:
     assert not judge(cluster(HOLDER, node(kind="not forwarding"), node())).is_critical
 
 
-def test_a_run_says_that_a_standby_leaves_no_failover() -> None:
+def test_a_run_reports_that_a_pair_with_a_node_in_standby_mode_cannot_fail_over() -> None:
     lines = report([judge(TOLERATED["standby"])], strict=False)
 
     assert lines[-1] == "Cluster 'web' serves its VIPs, but cannot fail over without n2."
@@ -127,7 +127,7 @@ def test_a_run_says_that_nobody_serves_until_there_is_a_leader() -> None:
     assert not verdict.should_poll_again(0, 120)
 
 
-def test_two_masters_do_not_hear_each_other() -> None:
+def test_two_vrrp_masters_are_reported_as_not_receiving_each_others_adverts() -> None:
     master = {"engine": "keepalived", "master_of": ["a"], "hearing_remedy": "open it"}
 
     verdict = judge(cluster(node(holds=True, **master), node(**master)))
@@ -136,7 +136,7 @@ def test_two_masters_do_not_hear_each_other() -> None:
     assert verdict.lines()[2:] == ["n2 does not hear n1, although the engine runs there", "  -> open it"]
 
 
-def test_a_node_whose_engine_is_stopped_is_not_called_unheard() -> None:
+def test_a_node_whose_engine_is_stopped_is_not_reported_as_a_connectivity_problem() -> None:
     verdict = judge(cluster(node(holds=True, unheard=["n2"]), node(kind="no member")))
 
     assert not any("hear" in line for line in verdict.lines())
@@ -158,7 +158,7 @@ def test_not_all_is_well_if_the_run_has_failed_for_another_cluster() -> None:
     assert lines[-1] == "The run has failed for cluster 'db'."
 
 
-def test_only_what_may_heal_is_waited_for_and_by_the_clock() -> None:
+def test_only_temporary_problems_are_polled_until_the_timeout() -> None:
     starting, lasting = (judge(cluster(HOLDER, node(kind="", temporary=flag))) for flag in (True, False))
 
     assert [starting.should_poll_again(waited, 120) for waited in (0, 119, 120)] == [True, True, False]
@@ -167,7 +167,7 @@ def test_only_what_may_heal_is_waited_for_and_by_the_clock() -> None:
     assert not judge(TOLERATED["a service is down"]).should_poll_again(20, 120)
 
 
-def test_a_dead_node_is_not_shown_as_a_problem_of_sudo() -> None:
+def test_the_sudo_timeout_of_a_dead_node_is_reported_as_an_ssh_timeout() -> None:
     pair = ClusterStatuses("web", ["n1", "n2"], statuses={"n1": node(cloud_node="n2")})
 
     pair.add_result("n2", {"msg": "Timeout (12s) waiting for privilege escalation prompt: "})
@@ -206,7 +206,7 @@ def test_the_status_says_which_version_the_nodes_run() -> None:
     assert mixed[-3:-1] == ["cloudvip 0.1.0 runs on n2.", "cloudvip 0.2.0 runs on n1."]
 
 
-def test_what_the_cloud_lacks_is_said_once_and_is_not_taken_for_a_cluster_that_cannot_fail_over() -> None:
+def test_a_missing_cloud_object_is_reported_once_and_not_as_a_failover_problem() -> None:
     lacks = [{"text": "it does not exist", "remedy": "run the playbook"}]
     statuses = [node(holds=True, missing=lacks), node(missing=lacks)]
     for status in statuses:
@@ -225,7 +225,7 @@ def test_a_service_that_the_engine_runs_nowhere_has_a_remedy():
     assert (problem.text, "run site.yml" in problem.remedy) == ("service disk does not run", True)
 
 
-def test_a_run_does_not_wait_for_a_vip_that_the_holder_does_not_know() -> None:
+def test_a_vip_that_is_missing_from_the_holders_configuration_is_critical_and_not_awaited() -> None:
     standby = node()
     known = standby["groups"]["a"]
     known.update(revision="r2", vips=[*known["vips"], {**known["vips"][0], "address": "192.0.2.51"}])
@@ -245,7 +245,7 @@ def test_a_pending_failback_is_shown_and_is_no_problem() -> None:
     assert report([judge(cluster(holder, node()))], True)[-2:] == ["n1: a fails back to n2 in 40 s", ALL_IS_WELL]
 
 
-def test_each_untested_thing_has_a_line_and_fails_nothing():
+def test_each_untested_item_gets_a_line_and_does_not_fail_the_verdict():
     standby = node(untested=[{"subject": "service web", "text": "web has never started", "remedy": "run a drill"}])
     verdict = judge(cluster(HOLDER, standby, standby))
 
@@ -279,7 +279,7 @@ def files(digest, changed_at, started_at):
         ({"closed_ports": [[444, 65535]], "listeners": [DATABASE]}, "closes port 5432"),
     ],
 )
-def test_a_standby_is_compared_with_the_holder(standby, expected):
+def test_a_standbys_files_listeners_and_open_ports_are_compared_with_the_holders(standby, expected):
     holder = node(True, services={"web": "active"}, listeners=[WEB, DATABASE], **files("same", 5, 0))
 
     verdict = judge(cluster(holder, node(**standby)))
@@ -294,7 +294,7 @@ def test_a_replica_whose_database_port_is_closed_would_not_take_over():
     assert judge(cluster(leader, node(listeners=[DATABASE], closed_ports=[[5432, 5432]]))).fails(strict=False)
 
 
-def test_a_cluster_that_has_lost_a_vip_does_not_serve_its_vips():
+def test_a_vip_that_the_cloud_delivers_elsewhere_is_reported_as_not_served():
     holder = node(holds=True)
     holder["groups"]["a"]["vips"][0]["cloud"] = "elsewhere"
 

@@ -10,7 +10,7 @@ from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.problems import 
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._roles.files import file_tree
 
 
-def test_all_files_but_compiled_ones(tmp_path: Path) -> None:
+def test_file_tree_lists_all_files_except_compiled_ones(tmp_path: Path) -> None:
     for name in ("a.py", "sub/b.py", "__pycache__/a.pyc", "sub/__pycache__/b.pyc"):
         (tmp_path / name).parent.mkdir(exist_ok=True)
         (tmp_path / name).write_text(name)
@@ -21,12 +21,12 @@ def test_all_files_but_compiled_ones(tmp_path: Path) -> None:
     ]
 
 
-def test_no_directory(tmp_path: Path) -> None:
+def test_file_tree_refuses_a_missing_directory(tmp_path: Path) -> None:
     with pytest.raises(RefusalError, match="expected a directory"):
         file_tree(str(tmp_path / "none"), "/opt/x")
 
 
-def test_without_comments_a_program_does_the_same(tmp_path):
+def test_file_tree_can_strip_comments_docstrings_and_annotations_without_changing_the_code(tmp_path):
     source = '"""What."""\n# Why.\ndef twice(text: str) -> str:\n    """How."""\n    return text + "# a"  # So.\n'
     (tmp_path / "a.py").write_text(source)
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the roles make of the images that clouds offer, and of where the instances are."""
+"""The roles on the clouds' stock images: repositories, time sources, the ocid service and fault domains."""
 
 import pytest
 from ansible_collections.cloudvip.ha.plugins.module_utils._host import left_to_ocid
@@ -26,11 +26,11 @@ def test_the_repository_is_found_under_each_of_its_names(name):
     assert to_enable("n1", ["ol9_addons"], dnf(f"{name} Extras enabled")) == []
 
 
-def test_a_mirror_with_pacemaker_is_enough():
+def test_no_repository_is_enabled_if_a_mirror_already_offers_pacemaker():
     assert to_enable("n1", ["ol9_addons"], dnf("ol9_addons x disabled\nours x enabled", "pacemaker")) == []
 
 
-def test_a_system_without_pacemaker_is_refused_with_the_way_out():
+def test_a_system_without_pacemaker_packages_is_refused_with_keepalived_as_the_remedy():
     with pytest.raises(RefusalError, match=r"n1 .Amazon. has none.*cloudvip_engine: keepalived"):
         to_enable("n1 (Amazon)", [], dnf("amazonlinux Amazon Linux 2023 enabled"))
 
@@ -82,17 +82,17 @@ def test_a_time_source_that_works_is_kept(found, uses_chrony, server):
 
 
 @pytest.mark.parametrize("is_needed", [True, False])
-def test_ocid_is_restrained_only_if_no_address_depends_on_it(is_needed):
+def test_the_vnic_configuration_of_ocid_is_disabled_only_if_no_address_depends_on_it(is_needed):
     plan = plan_for(["/etc/oci-utils.conf.d", "active"], is_needed, "")
 
     assert (plan["configures_ocid"], plan["disables_ocid_vnic"]) == (True, not is_needed)
 
 
-def test_an_ocid_that_is_still_starting_is_left_alone():
+def test_an_ocid_service_that_is_still_starting_is_left_alone():
     assert not plan_for(["/etc/oci-utils.conf.d", "activating"], False, "")["configures_ocid"]
 
 
-def test_what_networkmanager_does_not_configure_is_left_to_ocid(tmp_path):
+def test_interfaces_that_networkmanager_does_not_configure_are_left_to_ocid(tmp_path):
     said = {"systemctl": "enabled\n", "nmcli": "ens3:connected\nens5:unmanaged\nens6:connected (externally)\n"}
 
     assert left_to_ocid(lambda argv: said[argv[0]], str(tmp_path)) == {"ens5", "ens6"}

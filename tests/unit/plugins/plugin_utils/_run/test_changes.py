@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a run says that it has changed."""
+"""The summary of changes at the end of a run."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ MODEL: dict[str, Any] = {
 BUILT = {"site": site(MODEL, "a"), "vips": ["192.0.2.50"], "health_checks": {"checks": MODEL["checks"]}}
 
 
-def test_a_script_its_secrets_and_its_time_limit_are_named_beside_other_changes() -> None:
+def test_the_summary_lists_changes_of_the_command_script_its_secrets_and_its_time_limit() -> None:
     drift = [f"/etc/cloudvip/{name} differs" for name in ("config.json", "command", "command-secrets.json")]
     model = {**MODEL, "groups": vips(50, 51), "cloud_settings": {"timeout": 9}}
 
@@ -40,7 +40,7 @@ def test_a_script_its_secrets_and_its_time_limit_are_named_beside_other_changes(
     ]
 
 
-def test_a_first_run_names_the_cluster_and_what_it_has() -> None:
+def test_the_summary_of_a_first_run_lists_the_new_cluster_its_vips_checks_and_fencing() -> None:
     assert changes({**MODEL, "fencing": "oci"}, {"a": {}, "b": {}}, agent_fingerprint()) == [
         "web: new cluster of a, b with the engine pacemaker",
         "web: VIP 192.0.2.50 added",
@@ -64,7 +64,9 @@ def test_a_first_run_names_the_cluster_and_what_it_has() -> None:
         ({"quorum_device": "q"}, ["quorum device q added"]),
     ],
 )
-def test_a_later_run_names_what_differs_once(wanted: dict[str, Any], said: list[str]) -> None:
+def test_the_summary_of_a_later_run_lists_each_change_once_for_all_nodes(
+    wanted: dict[str, Any], said: list[str]
+) -> None:
     assert changes({**MODEL, **wanted}, {"a": BUILT, "b": BUILT}, agent_fingerprint()) == [
         f"web: {line}" for line in said
     ]
@@ -76,7 +78,7 @@ def routers(*networks: tuple[str, str], snat: bool = False, isolated: bool = Fal
     return {**MODEL, "router": True, "routing": {"subnets": [subnet], "synced_group": ""}}
 
 
-def test_the_networks_of_routers_are_named_with_their_customers() -> None:
+def test_the_summary_lists_changed_router_networks_with_their_customers() -> None:
     before = routers(("one", "172.16.1.0/24"), ("two", "172.16.2.0/24"), isolated=True)
     after = routers(("one", "172.16.1.0/24"), ("three", "172.16.3.0/24"), snat=True)
 
@@ -89,7 +91,7 @@ def test_the_networks_of_routers_are_named_with_their_customers() -> None:
     assert changes(after, {name: {**BUILT, "site": site(after, "a")} for name in "ab"}, agent_fingerprint()) == []
 
 
-def test_a_node_that_replaces_another_is_named() -> None:
+def test_the_summary_shows_a_node_with_a_new_name_as_added_and_the_old_one_as_removed() -> None:
     said = changes({**MODEL, "nodes": ["a", "c"]}, {"a": BUILT, "c": {}}, agent_fingerprint())
 
     assert said == ["web: node c added", "web: node b removed"]
@@ -111,15 +113,17 @@ def member(instance_id: str, **members: str) -> dict[str, Any]:
         pytest.param({**member("02:01", a="i-a", b="02:00"), "vnics": [{"mac": "02:01"}]}, [], id="a new MAC address"),
     ],
 )
-def test_a_machine_under_a_known_name_is_not_called_added(facts: dict[str, Any], said: list[str]) -> None:
+def test_a_new_machine_under_a_known_name_is_reported_as_replaced_and_not_as_added(
+    facts: dict[str, Any], said: list[str]
+) -> None:
     assert changes(MODEL, {"a": member("i-a", a="i-a", b="i-b"), "b": facts}, agent_fingerprint()) == said
 
 
-def test_a_cluster_of_an_old_version_is_not_called_new() -> None:
+def test_a_cluster_of_an_old_version_is_reported_as_updated_and_not_as_new() -> None:
     assert changes(MODEL, {"a": {"vips": ["192.0.2.50"]}}, agent_fingerprint()) == ["web: cloudvip updated"]
 
 
-def test_the_clone_of_a_node_is_a_new_node_whatever_it_remembers():
+def test_a_cloned_node_is_reported_as_added_despite_its_copied_configuration():
     clone = {**BUILT, "vips": ["192.0.2.49"]}
 
     said = changes({**MODEL, "nodes": ["a", "b", "c"]}, {"a": BUILT, "b": BUILT, "c": clone}, agent_fingerprint())
@@ -127,7 +131,7 @@ def test_the_clone_of_a_node_is_a_new_node_whatever_it_remembers():
     assert said == ["web: node c added"]
 
 
-def test_renamed_nodes_are_no_new_cluster() -> None:
+def test_renamed_nodes_are_reported_as_renamed_and_not_as_a_new_cluster() -> None:
     model = {**MODEL, "nodes": ["c", "d"], "addresses": {"c": "192.0.2.1", "d": "192.0.2.2"}}
 
     assert changes(model, {"c": BUILT, "d": BUILT}, agent_fingerprint()) == [
@@ -149,13 +153,13 @@ WEB = {"name": "web", "unit": "nginx", "test": "nginx -t"}
         ([DISK], "service nginx removed"),
     ],
 )
-def test_a_change_of_the_services_is_named_once(services, said):
+def test_the_summary_lists_each_change_of_the_services_once(services, said):
     built = {**BUILT, "site": site({**MODEL, "services": [DISK, WEB]}, "a")}
 
     assert changes({**MODEL, "services": services}, {"a": built}, agent_fingerprint()) == [f"web: {said}"]
 
 
-def test_ports_are_named_when_they_open_and_when_they_close() -> None:
+def test_the_summary_lists_opened_and_closed_ports() -> None:
     def with_port(ports: str) -> Any:
         (group,) = vips(50)
         group["vips"][0]["ports"] = [{"protocol": "tcp", "ports": ports, "source": "0.0.0.0/0"}]

@@ -14,7 +14,7 @@ from ansible_collections.cloudvip.ha.plugins.plugin_utils._run import lock
 from tests.unit.lock_nodes import Node
 
 OWN, COLLEAGUE = lock.PlaybookRun.of(os.getpid()), lock.PlaybookRun("elsewhere", "7", "colleague@laptop")
-# Above the highest pid of Linux.
+# A PID above Linux's maximum, so that no process has it.
 GONE = 2**22 + 1
 
 
@@ -31,21 +31,21 @@ def gets_it(lease, breaking=""):
     return True
 
 
-def test_of_many_runs_at_once_one_gets_it(node):
+def test_only_one_of_many_concurrent_runs_gets_the_lease(node):
     leases = [node.lease(OWN._replace(user=f"user $(false) {number}")) for number in range(8)]
 
     with ThreadPoolExecutor(8) as pool:
         assert sum(pool.map(gets_it, leases)) == 1
 
 
-def test_a_release_leaves_nothing(node):
+def test_releasing_the_lease_leaves_no_file(node):
     node.lease(OWN).take()
     node.lease(OWN).release()
 
     assert list(node.file.parent.iterdir()) == []
 
 
-def test_it_expires_by_the_uptime_of_the_node_unless_it_is_renewed(node):
+def test_a_lease_expires_by_the_nodes_uptime_unless_it_is_renewed(node):
     node.lease(COLLEAGUE).take()
     node.wait(lock.TERM + 1)
     node.lease(COLLEAGUE).renew()
@@ -57,7 +57,7 @@ def test_it_expires_by_the_uptime_of_the_node_unless_it_is_renewed(node):
     assert gets_it(node.lease(OWN))
 
 
-def test_a_run_of_the_same_controller_frees_it_when_it_exits(node):
+def test_the_lease_of_an_exited_run_on_the_same_controller_is_free_at_once(node):
     with subprocess.Popen(["sleep", "600"]) as process:
         node.lease(lock.PlaybookRun.of(process.pid)).take()
         is_refused = not gets_it(node.lease(OWN))
@@ -82,7 +82,7 @@ def test_the_refusal_says_how_to_break_the_lock_of_that_run_only(node):
     node.lease(OWN).renew()
 
 
-def test_a_run_notices_another_one_that_has_come_and_gone(node):
+def test_a_renewal_fails_if_another_run_has_taken_and_released_the_lease_meanwhile(node):
     node.lease(OWN).take()
     node.wait(lock.TERM)
     node.lease(COLLEAGUE).take()
@@ -92,7 +92,7 @@ def test_a_run_notices_another_one_that_has_come_and_gone(node):
         node.lease(OWN).renew()
 
 
-def test_it_is_restored_after_a_reboot_only_while_it_is_valid_on_some_node(node, tmp_path, monkeypatch):
+def test_a_lease_lost_in_a_reboot_is_restored_only_while_it_is_valid_on_another_node(node, tmp_path, monkeypatch):
     other = Node(tmp_path / "b")
     for each in (node, other):
         each.lease(OWN).take()
@@ -103,7 +103,7 @@ def test_it_is_restored_after_a_reboot_only_while_it_is_valid_on_some_node(node,
         node.lease(OWN).renew()
 
     other.lease(OWN).renew()
-    # A run that the other node is about to refuse.
+    # A second run gets the lease on the rebooted node, but the other node will refuse it.
     node.lease(COLLEAGUE).take()
     node.lease(OWN).renew()
 
@@ -114,13 +114,15 @@ def test_it_is_restored_after_a_reboot_only_while_it_is_valid_on_some_node(node,
 
 
 @pytest.mark.parametrize(("session", "age", "is_free"), [(1, 600, False), (GONE, 0, True), (1, 3600, True)])
-def test_the_lock_of_an_older_controller_counts_while_that_is_connected(node, session, age, is_free):
+def test_the_lock_of_an_older_release_is_respected_while_it_is_recent_and_its_session_lives(
+    node, session, age, is_free
+):
     node.file.write_text(f"{session} {time.time() - age:.0f} elsewhere 7 colleague@laptop\n")
 
     assert gets_it(node.lease(OWN)) is is_free
 
 
-def test_for_an_older_controller_the_lease_is_a_lock_that_ends_with_the_term(node):
+def test_an_older_release_reads_the_lease_as_a_lock_that_expires_at_the_same_time(node):
     began = int(time.time())
     node.lease(OWN).take()
 
@@ -131,7 +133,7 @@ def test_for_an_older_controller_the_lease_is_a_lock_that_ends_with_the_term(nod
 
 
 @pytest.mark.parametrize("text", ["", "what is this\n", "1 2 elsewhere 7 colleague@laptop\nsoon enough\n"])
-def test_a_damaged_file_is_no_lock(node, text):
+def test_a_damaged_lock_file_does_not_block_a_run(node, text):
     node.file.write_text(text)
 
     assert gets_it(node.lease(OWN))

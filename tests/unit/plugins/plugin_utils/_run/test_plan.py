@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Which roles a run plays, and when it takes the short path."""
+"""Which roles a run executes, and when it takes the short path that changes only VIPs."""
 
 from types import SimpleNamespace
 
@@ -47,7 +47,7 @@ RUNNING = {**MODEL, "groups": [], "router": False, "checks": [], "addresses": {}
 
 
 def survey(drift=None, other=None, old_lists=False):
-    """Return the survey of a node. `drift` and `other` map roles to the reasons of their files and other checks."""
+    """Return a node's survey. `drift` maps a role to its file differences, and `other` to its other pending work."""
     compared = []
     for name in ALL:
         role = PLANNERS[name](SimpleNamespace(load_role=lambda _role: None))
@@ -75,14 +75,14 @@ NEW_VIP = {"drift": {"vip_agent": [CONFIG]}, "other": {"pacemaker": ["the CIB di
         ({**NEW_VIP, "other": {"pacemaker": ["the CIB could not be compared"]}}, {}, False),
     ],
 )
-def test_any_other_difference_on_any_node_takes_the_full_path(second_node, settings, is_short):
+def test_the_short_path_is_taken_only_if_nothing_but_the_vips_differs_on_any_node(second_node, settings, is_short):
     facts = {name: {"site": site(RUNNING, name)} for name in RUNNING["nodes"]}
     surveys = {"n1": survey(**NEW_VIP), "n2": survey(**second_node)}
 
     assert only_vips_differ(RUNNING | settings, surveys, facts) is is_short
 
 
-def test_a_cluster_that_is_not_well_without_any_difference_takes_the_full_path():
+def test_an_unhealthy_cluster_without_drift_takes_the_full_path():
     facts = {name: {"site": site(RUNNING, name)} for name in RUNNING["nodes"]}
 
     assert not only_vips_differ(RUNNING, {"n1": survey(), "n2": survey()}, facts)

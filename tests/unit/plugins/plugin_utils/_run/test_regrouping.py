@@ -46,7 +46,7 @@ def facts(engine: str = "keepalived", configured: dict[str, str] = BEFORE) -> di
         pytest.param({"main": "ab", "edge": "ce"}, id="a VIP that nobody serves"),
     ],
 )
-def test_changes_that_need_no_move_pass(groups: dict[str, str]) -> None:
+def test_regroupings_that_move_no_vip_are_accepted(groups: dict[str, str]) -> None:
     assert list(forced_moves(model(groups), facts())) == []
 
 
@@ -60,7 +60,7 @@ def test_changes_that_need_no_move_pass(groups: dict[str, str]) -> None:
     ],
 )
 @pytest.mark.parametrize("engine", ["keepalived", "pacemaker"])
-def test_vips_of_two_nodes_cannot_join_before_a_move(
+def test_vips_on_different_nodes_cannot_be_merged_into_one_group_before_a_move(
     groups: dict[str, str], variable: str, move: str, engine: str
 ) -> None:
     (refusal,) = forced_moves(model(groups, engine), facts(engine))
@@ -69,7 +69,7 @@ def test_vips_of_two_nodes_cannot_join_before_a_move(
     assert refusal.endswith(move)
 
 
-def test_an_external_elector_has_to_make_the_move() -> None:
+def test_with_an_external_elector_the_refusal_asks_for_the_move_through_the_elector() -> None:
     (refusal,) = forced_moves(model({"main": "abc"}, "external"), facts("external"))
 
     assert refusal.endswith("have your elector give group 'edge' to n1")
@@ -89,11 +89,11 @@ def test_an_interrupted_merge_can_be_finished_after_one_of_its_groups_has_failed
     assert list(forced_moves(model({"main": "abc"}), facts(configured={"main": "abc", "edge": "c"}))) == []
 
 
-def test_a_new_cluster_passes() -> None:
+def test_a_new_cluster_has_no_forced_moves() -> None:
     assert list(forced_moves(model(BEFORE), {"n1": {"site": {}}, "n2": {}})) == []
 
 
-def test_pacemaker_finds_a_new_resource_on_the_holder_of_its_vips() -> None:
+def test_a_renamed_groups_resource_is_expected_on_the_node_that_holds_its_vips() -> None:
     found = running_resources(model({"new": "zc", "main": "ab", "other": "y"}), facts())
 
     assert found == {"cloudvip-new": "n2", "cloudvip-main": "n1"}

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Which connections an interface admits, and the sets in which the answer comes."""
+"""Which connections an interface's security rules admit, and the set operations on connections."""
 
 import itertools
 import random
@@ -41,11 +41,11 @@ def outcome(*rules, problem="", **options):
         ([UNTRACKED, ANSWERS._replace(source_ports=None, ports=(443, 443))], "no"),
     ],
 )
-def test_a_connection_needs_a_rule_and_without_tracking_another_for_its_answers(rules, expected):
+def test_a_connection_needs_an_ingress_rule_and_a_stateless_one_also_needs_an_egress_rule(rules, expected):
     assert outcome(*rules) == expected
 
 
-def test_a_new_holder_passes_a_connection_only_if_its_answers_have_a_rule():
+def test_an_untracked_connection_survives_a_failover_only_with_an_egress_rule_for_its_replies():
     assert (outcome(HTTPS, tracks=False), outcome(HTTPS, ANSWERS, tracks=False)) == ("no", "yes")
 
 
@@ -53,7 +53,7 @@ def test_rules_that_cannot_be_read_may_admit_anything():
     assert outcome(problem="denied") == "perhaps"
 
 
-def test_the_operators_agree_with_those_of_plain_sets():
+def test_the_operators_of_connection_set_agree_with_those_of_python_sets():
     draw = random.Random(1)
 
     def drawn():

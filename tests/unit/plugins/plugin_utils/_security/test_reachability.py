@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The verdict on clusters behind security rules, from the inventory and the rules to the user's last line."""
+"""The verdict on whether clients can reach a cluster through its security rules, and the printed remedies."""
 
 import json
 import re
@@ -46,13 +46,13 @@ def listener(port, unit="web", address="0.0.0.0", program="nginx"):
 
 
 def stateless(network, protocol="all", port=None):
-    """The rules for the connections that the network opens; without a port, also for those to it."""
+    """Return stateless rules for connections from the network. Without a port, they also cover connections to it."""
     ports = port and (port, port)
     return Rule("ingress", protocol, network, ports, None, True), Rule("egress", protocol, network, None, ports, True)
 
 
 class Cloud:
-    """A cluster whose holder is n1. Each subnet has the default list, and `groups` has each node's further sets."""
+    """A fake cluster whose holder is n1. Each subnet has the default list, and `groups` has each node's groups."""
 
     def __init__(self, *vips, nodes=2, needs_stateless=True, **settings):
         self.facts = {
@@ -177,7 +177,7 @@ def test_routers_behind_the_default_lists_are_not_well_until_the_printed_rules_a
         ([Rule("ingress", "all", "ocid1.networksecuritygroup.vendor")], []),
     ],
 )
-def test_one_narrow_rule_is_enough_for_routers(transit, pod):
+def test_one_narrow_security_rule_is_enough_for_routers_to_count_as_reachable(transit, pod):
     cloud = Cloud(TRANSIT, POD)
     cloud.lists[0] += transit
     cloud.lists[1] += pod
@@ -195,7 +195,7 @@ def test_one_narrow_rule_is_enough_for_routers(transit, pod):
         pytest.param([*DEFAULT, Rule("ingress", "17", "10.0.0.0/24", (5405, 5412))], DEFAULT, id="only corosync"),
     ],
 )
-def test_rules_that_let_no_client_through_both_interfaces_do_not_count(transit, pod):
+def test_routers_are_unreachable_unless_some_client_can_pass_both_interfaces(transit, pod):
     cloud = Cloud(TRANSIT, POD)
     cloud.lists[:2] = [list(transit), list(pod)]
 
@@ -204,7 +204,7 @@ def test_rules_that_let_no_client_through_both_interfaces_do_not_count(transit, 
     assert cloud.is_well(), cloud.verdict()
 
 
-def test_a_nat_pair_with_one_interface_needs_its_clients_and_with_connection_sync_their_answers():
+def test_a_nat_pair_needs_rules_for_its_clients_and_with_connection_sync_also_for_the_replies():
     nat = {**TRANSIT, "snat": True, "routes": [{"route_table_id": TABLE, "destination": WORLD}]}
     cloud = Cloud(nat, sync_connections=True, needs_stateless=False)
 
@@ -229,7 +229,7 @@ def test_a_new_network_without_a_rule_gets_a_notice_once_and_no_alarm():
     assert cloud.notices(vips, [CUSTOMER]) == ""
 
 
-def test_a_new_pod_without_networks_has_its_customers_in_its_subnet():
+def test_the_notice_for_a_new_pod_without_networks_uses_its_subnet_as_the_customer_network():
     cloud = routers({"name": "pod2", "address": "10.0.2.50/24"}, sync_connections=True)
     cloud.lists[2] += [Rule("ingress", "all", "192.168.0.0/16", is_stateless=True)]
 
@@ -240,7 +240,7 @@ def test_a_new_pod_without_networks_has_its_customers_in_its_subnet():
 
 
 @pytest.mark.parametrize("isolated", [True, False])
-def test_the_notice_names_the_way_out_if_only_that_is_closed(isolated):
+def test_the_notice_names_the_outgoing_interface_if_only_that_one_blocks_the_traffic(isolated):
     cloud = Cloud(TRANSIT, {**POD, "isolated": isolated})
     cloud.lists[0] = [Rule("ingress", "all", VENDOR)]
     cloud.lists[1] += stateless(CUSTOMER)
@@ -251,7 +251,7 @@ def test_the_notice_names_the_way_out_if_only_that_is_closed(isolated):
 
 
 @pytest.mark.parametrize("snat", [False, True])
-def test_stateless_rules_beside_the_default_list_keep_the_connections(snat):
+def test_connection_sync_is_healthy_with_stateless_rules_next_to_the_default_list(snat):
     cloud = routers(transit={**TRANSIT, "snat": snat}, sync_connections=True)
     cloud.lists[0] += [Rule("ingress", "6", "10.9.0.0/24", (9100, 9100))]
     cloud.holder["listeners"] = [listener(9100, "exporter")]
@@ -309,7 +309,7 @@ def test_a_standby_whose_port_lacks_the_holders_address_pair_would_not_take_over
 # Services
 
 
-def test_a_service_whose_ports_are_all_closed_is_not_well_and_the_advice_is_ports():
+def test_a_service_whose_ports_are_all_closed_is_a_problem_and_the_remedy_is_the_ports_key():
     cloud = web_server(80, 443)
 
     verdict = cloud.verdict()
@@ -323,7 +323,7 @@ def test_a_service_whose_ports_are_all_closed_is_not_well_and_the_advice_is_port
 
 
 @pytest.mark.parametrize("peer", ["198.51.100.7/32", "sg-load-balancer"])
-def test_one_port_for_one_client_is_enough_for_a_service(peer):
+def test_a_service_counts_as_reachable_if_one_port_is_open_to_one_client(peer):
     cloud = web_server(80, 443)
     cloud.lists[0] += [HTTPS._replace(peer=peer)]
 
@@ -340,7 +340,7 @@ def test_a_service_that_does_not_listen_for_the_vip_needs_no_port(sockets):
     assert cloud.is_well()
 
 
-def test_a_port_counts_only_if_both_the_cloud_and_the_firewall_admit_it():
+def test_a_port_counts_as_open_only_if_both_the_cloud_and_the_firewall_admit_it():
     cloud = web_server(80, 443)
     cloud.lists[0] += [HTTPS]
     cloud.holder["closed_at_vips"] = {"10.0.0.50": {"tcp": [[81, 65535]], "udp": []}}
@@ -351,7 +351,7 @@ def test_a_port_counts_only_if_both_the_cloud_and_the_firewall_admit_it():
     assert cloud.is_well()
 
 
-def test_the_firewall_is_judged_without_a_cloud():
+def test_without_a_cloud_a_service_that_the_firewall_blocks_is_still_reported():
     cloud = web_server(80)
     cloud.holder["closed_at_vips"] = {"10.0.0.50": {"tcp": [[23, 65535]], "udp": []}}
 
@@ -360,7 +360,7 @@ def test_the_firewall_is_judged_without_a_cloud():
     assert verdict.result == "Cluster 'web' has its VIPs, but no client can reach its services."
 
 
-def test_an_entry_of_ports_that_the_cloud_refuses_is_not_well():
+def test_a_declared_vip_port_that_the_cloud_blocks_is_a_problem():
     cloud = web_server(ports=[{"port": 443, "from": WORLD}])
     cloud.lists[0] += [HTTPS._replace(peer="10.0.0.0/8")]
 
@@ -375,7 +375,7 @@ def test_an_entry_of_ports_that_the_cloud_refuses_is_not_well():
 
 
 @pytest.mark.parametrize("rule", [HTTPS, HTTPS._replace(peer="sg-load-balancer"), Rule("ingress", "50", WORLD)])
-def test_a_standby_outside_of_the_holders_group_would_not_take_over(rule):
+def test_a_standby_outside_the_holders_security_group_would_not_take_over(rule):
     cloud = only_on_the_holder(rule)
 
     verdict = cloud.verdict()
@@ -387,7 +387,7 @@ def test_a_standby_outside_of_the_holders_group_would_not_take_over(rule):
     assert "cannot fail over" in verdict
 
 
-def test_after_a_failover_to_that_standby_the_cluster_is_not_well_either():
+def test_a_holder_that_blocks_traffic_which_the_standby_admits_is_a_problem():
     cloud = only_on_the_holder()
     cloud.groups["n2"] = [RuleSet(GROUP, "group2", "clients", (HTTPS,))]
 
@@ -404,7 +404,7 @@ def test_after_a_failover_to_that_standby_the_cluster_is_not_well_either():
         pytest.param([Rule("egress", "6", "::/0")], [], id="a server's own connections"),
     ],
 )
-def test_groups_that_differ_for_no_client_raise_no_alarm(holder, standby):
+def test_differences_between_security_groups_that_affect_no_client_raise_no_alarm(holder, standby):
     cloud = only_on_the_holder(*holder)
     cloud.groups["n2"] = [RuleSet(GROUP, "group2", "other", tuple(standby))]
 
@@ -426,7 +426,7 @@ def test_a_rule_for_a_group_that_both_nodes_have_does_not_hide_a_difference():
         (HTTPS, RuleSet(GROUP, "group2", problem="404"), "the rules of the security group group2 cannot be read"),
     ],
 )
-def test_what_cannot_be_judged_is_untested(rule, standby, line):
+def test_rules_whose_effect_is_unknown_are_reported_as_untested(rule, standby, line):
     cloud = only_on_the_holder(rule)
     cloud.groups["n2"] = [standby] if standby else []
 
@@ -454,7 +454,7 @@ def test_no_playbook_moves_a_group_to_a_standby_that_would_refuse_its_clients():
     maintenance.check(cloud.statuses, "n2", is_on=True)
 
 
-def test_a_thousand_customers_with_a_rule_for_every_fifth_are_judged():
+def test_the_verdict_handles_a_thousand_customer_networks_of_which_every_fifth_has_a_rule():
     networks = [{"name": f"c{n}", "destination": f"172.{17 + n // 128}.{n % 128 * 2}.0/24"} for n in range(1000)]
     cloud = Cloud(TRANSIT, {**POD, "networks": networks, "routes": []}, sync_connections=True)
     cloud.lists[0] += stateless("192.168.0.0/24")
