@@ -26,7 +26,7 @@ def test_the_exemptions_are_few_and_each_has_a_reason():
         ("pslint-python-3.11", "<skipped>no pwsh</skipped>", "SKIPPED: no pwsh"),
     ],
 )
-def test_a_skipped_test_has_not_passed(tmp_path, name, content, result):
+def test_a_skipped_sanity_test_is_not_reported_as_passed(tmp_path, name, content, result):
     (tmp_path / "report.xml").write_text(f'<testsuite><testcase name="{name}">{content}</testcase></testsuite>')
 
     assert sanity.read_reports(tmp_path) == {name: result}
@@ -41,7 +41,7 @@ def test_a_skipped_test_has_not_passed(tmp_path, name, content, result):
         (True, "Loading content\nERROR: Error running ansible-doc\n", "FAILED"),
     ],
 )
-def test_a_finding_of_the_importer_fails_although_the_package_is_accepted(
+def test_a_warning_or_error_of_the_galaxy_importer_fails_even_if_it_accepts_the_package(
     monkeypatch, tmp_path, succeeded, log, result
 ):
     monkeypatch.setattr(sanity, "run", lambda *_: (succeeded, log))
