@@ -16,7 +16,7 @@ from tests.lab.support.web import WEB_HOOK, listening
 
 @pytest.fixture(scope="session")
 def lab(request):
-    # Outside of a named lab's network, the addresses of its nodes lead out of this machine.
+    # Outside of a named lab's network namespace, packets to its nodes' addresses would leave this machine.
     if paths.LAB and not network.stands_apart():
         pytest.exit(f"LAB={paths.LAB}: run `lab up`, and then the tests in its network: `lab run -- pytest …`", 2)
     lab = Lab()
@@ -30,7 +30,7 @@ def lab(request):
 
 @pytest.fixture
 def cluster(lab, recipe, tmp_path_factory, request):
-    """The cluster of the test's recipe. Unless the test spoils it, it has to be well again after the test."""
+    """The cluster of the test's recipe. It has to be well again after the test, unless the test has called `spoil`."""
     cluster = Cluster(lab, recipe, tmp_path_factory.mktemp("cluster"))
     unbuilt, failures = request.node.get_closest_marker("unbuilt"), request.session.testsfailed
     with contextlib.ExitStack() as on_failure:

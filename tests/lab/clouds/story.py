@@ -64,7 +64,7 @@ FIVE_IPS_PACEMAKER = HETZNER_PACEMAKER.then("five-ips-pacemaker", cloudvip_vips=
 
 
 def aws_objects(cluster):
-    """The objects of the account."""
+    """Return the account's network objects, its CIDR reservations, and whether the cluster's IAM role exists."""
     files = {"config_file": str(paths.STATE / "aws/config"), "ca_bundle": str(paths.STATE / "pki/ca.pem")}
     aws = AwsSession({"profile": "admin", "region": None, "timeout": 30, **files})
     kinds = ("NetworkInterfaces", "RouteTables", "SecurityGroups", "Addresses", "IamInstanceProfileAssociations")
@@ -119,7 +119,7 @@ class Project:
         return port
 
     def revisions(self):
-        """How often each port was changed, by its id."""
+        """Return the revision number of each Neutron port, by ID."""
         return {port.id: port.revision_number for port in self.network.ports()}
 
     def allow(self, node, *addresses):

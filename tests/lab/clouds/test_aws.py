@@ -19,7 +19,7 @@ from tests.lab.support.traffic import ask
 
 
 @on(NAT)
-def test_a_port_of_a_nat_pair_and_the_connections_through_it_survive_a_power_cut_and_a_planned_move(cluster):
+def test_a_nat_pair_keeps_its_port_and_connections_after_a_power_cut_and_a_planned_move(cluster):
     old = cluster.holder
     start_servers(cluster)
     assert_only_the_named_port_is_served("internet", ELASTIC_IP, old)
@@ -49,7 +49,7 @@ def test_a_planned_move_of_a_nat_pair_loses_no_probe_to_its_vip(cluster):
 def test_a_client_behind_the_nat_pair_learns_of_a_smaller_mtu_on_the_internet():
     narrow = ["ip", "-n", paths.VCN_NETNS, "link", "set", port_name("internet", "eth0"), "mtu", "1300"]
     subprocess.run(narrow, check=True)
-    # The fabric plays the router on the internet, so its own error comes back to it on the way to the client.
+    # The fabric also acts as the internet's router, so it has to accept its own ICMP error back from the NAT node.
     subprocess.run(["ip", "netns", "exec", paths.VCN_NETNS, "sysctl", "net.ipv4.conf.all.accept_local=1"], check=True)
 
     with client_socket("client") as client:
@@ -62,7 +62,7 @@ def test_a_client_behind_the_nat_pair_learns_of_a_smaller_mtu_on_the_internet():
 
 
 @on(NAT)
-def test_a_nat_pair_needs_no_second_run_passes_the_drill_and_leaves_nothing(cluster, tmp_path):
+def test_a_nat_pair_is_idempotent_passes_the_drill_and_is_torn_down_completely(cluster, tmp_path):
     idle = cluster.run("site.yml")
     assert (set(idle.changed.values()), "All is well: each node" in idle.output) == ({0}, True), idle.output
     assert_assumptions_hold(cluster, "10.99.0.99", tmp_path)

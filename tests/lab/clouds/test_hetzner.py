@@ -35,13 +35,13 @@ def test_an_idle_run_changes_nothing(cluster):
 
 
 @on(HETZNER)
-def test_a_node_that_hears_no_peer_takes_nothing_from_a_live_holder_and_serves_when_that_is_dead(cluster):
-    """A removed machine whose token still works is such a node."""
+def test_a_node_without_vrrp_adverts_takes_the_vip_only_when_the_holder_is_dead(cluster):
+    """A removed machine whose API token still works also receives no adverts."""
     cluster.spoil()
     holder, lone = cluster.holder, cluster.standby
 
     def boot():
-        """Start the node, and return whether it defers."""
+        """Start the node, and return whether it stays in FAULT instead of claiming the VIP."""
         cluster.control.nemesis("start", lone)
         journal = "journalctl -b -t cloudvip | grep -E 'stays in FAULT|operation=claim'"
         return "FAULT" in wait_until("its decision", lambda: cluster.sh(lone, journal, check=False), 60)
@@ -49,7 +49,7 @@ def test_a_node_that_hears_no_peer_takes_nothing_from_a_live_holder_and_serves_w
     cluster.control.nemesis("kill", lone)
     cluster.sh(holder, MUTE)
     assert boot()
-    # The node must also stay away for longer than it waits for a silent holder.
+    # The node must not take the VIP even after its timeout for a silent holder.
     assert cluster.stays(20)
     assert ask("client", VIP) == holder
 

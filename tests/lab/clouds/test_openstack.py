@@ -47,7 +47,7 @@ def test_a_split_fences_only_the_standby(cluster):
 
 
 @on(soak(FENCED_OPENSTACK))
-def test_wrong_credentials_are_refused_and_a_bug_report_has_none(cluster, tmp_path):
+def test_wrong_fencing_credentials_are_refused_and_a_bug_report_shows_no_secret(cluster, tmp_path):
     report = tmp_path / "report.txt"
     play_without_showing_the_secret(cluster, "playbooks/report.yml", report_file=str(report))
     assert ("Node n1: doctor" in report.read_text(), POWER_SECRET in report.read_text()) == (True, False)
@@ -60,7 +60,7 @@ def test_wrong_credentials_are_refused_and_a_bug_report_has_none(cluster, tmp_pa
 
 
 @builds(OPENSTACK)
-def test_the_credential_goes_with_the_fencing(cluster):
+def test_disabling_fencing_deletes_its_credential_from_the_nodes(cluster):
     play = play_without_showing_the_secret(cluster)
 
     assert play.returncode == 0, play.failure

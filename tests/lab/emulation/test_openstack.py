@@ -10,7 +10,7 @@ VIP = "10.30.1.50"
 
 def test_the_lab_enforces_address_pairs_and_security_groups(lab):
     def reply():
-        """curl's error for a port of n1 where nobody listens."""
+        """Return curl's error when n2 connects to a closed port of n1."""
         return lab.sh("n2", "curl --silent --show-error --max-time 1 http://10.30.1.11:8080 2>&1", check=False)
 
     lab.up("--preinstalled", "--cloud", "openstack")

@@ -8,7 +8,7 @@ VIP = "10.20.1.50"
 
 
 def answers(address):
-    """The nodes that answer a neighbour, and a client behind the gateway."""
+    """Return which node answers a client in the same subnet, and which one answers a client behind the gateway."""
     return [ask(client, address) for client in ("neighbour", "office")]
 
 

@@ -8,7 +8,7 @@ from oci.core.models import AttachVnicDetails, CreatePrivateIpDetails, CreateVni
 
 from lab import saved, topology
 
-# A new file, a deleted file of the image, a replaced directory of the image, and a file that is never at rest.
+# A new file, a deleted file of the image, a replaced directory of the image, and a file that is always being written.
 CHANGES = """
     install --owner opc --mode 0640 /etc/hostname /kept && rm /etc/issue
     rm -r /etc/skel && mkdir /etc/skel && touch /etc/skel/only
@@ -24,7 +24,7 @@ def name(lab):
     lab.run("forget", name, check=False)
 
 
-def test_a_saved_lab_comes_back_in_place_and_instead_of_another_one(lab, name):
+def test_a_saved_lab_is_restored_over_the_same_topology_and_over_another_one(lab, name):
     def picture():
         status = lab.control.raw_status()
         return (

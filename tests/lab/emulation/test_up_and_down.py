@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The lab comes up, comes down without a trace, and copes with what a killed run left behind."""
+"""`lab up` and `lab down`: the nodes' power, two labs at once, and the cleanup, also after a killed run."""
 
 from __future__ import annotations
 
@@ -22,11 +22,11 @@ from tests.lab.support.lab import Lab, wait_until
 
 
 def traces(name: str = paths.LAB) -> dict[str, list[str]]:
-    """Everything on this host that carries the lab's name."""
+    """Return the containers, namespaces, links, rules, cgroups, mounts, processes and files of a lab on this host."""
     prefix, run = paths.prefix(name), paths.run_directory(name)
-    # From here, only the link to its network is seen of another lab.
+    # Of another lab, only the link to its network namespace is visible here.
     links = ("cv-", "cvlup", f"{prefix}-") if name == paths.LAB else (f"{prefix}-",)
-    # A lab with a name has a network, in which these tests are when it is theirs.
+    # These tests run inside of their own lab's network namespace, so that namespace does not count as a leftover.
     namespaces = rf"{prefix}-" if name == paths.LAB else rf"{prefix}\b"
 
     def lines(*argv: str) -> list[str]:
@@ -47,14 +47,14 @@ def traces(name: str = paths.LAB) -> dict[str, list[str]]:
 
 
 def commands() -> Iterator[tuple[str, bytes]]:
-    """The processes of this host, by pid; one that ends meanwhile is none."""
+    """Yield the PID and the command line of each process on this host, except those that exit meanwhile."""
     for file in Path("/proc").glob("[0-9]*/cmdline"):
         with contextlib.suppress(OSError):
             yield file.parent.name, file.read_bytes()
 
 
 def is_of(pid: str, name: str) -> bool:
-    """Whether a process belongs to the lab of that name."""
+    """Return whether a process has this lab's name in its variable LAB."""
     with contextlib.suppress(OSError):
         variables = Path(f"/proc/{pid}/environ").read_text().split("\0")
         return name == next((v.removeprefix("LAB=") for v in variables if v.startswith("LAB=")), "")
@@ -94,7 +94,7 @@ def test_a_program_on_a_node_reads_its_standard_input(pair: Lab) -> None:
 
 
 @pytest.mark.usefixtures("pair")
-def test_a_command_ends_although_it_was_stopped_as_during_a_shutdown() -> None:
+def test_a_command_on_a_node_finishes_after_sigstop_and_sigcont() -> None:
     line = "(until grep -q stopped /proc/$$/status; do :; done; kill -CONT $$) & kill -STOP $$; echo continued"
 
     assert shell.exec_in("n1", ["sh", "-c", line]) == "continued\n"
@@ -112,7 +112,7 @@ def test_up_only_powers_on_the_nodes_that_are_off(pair: Lab) -> None:
     assert (host.daemon_pid(), boot(pair, "n2")) == before
 
 
-def test_a_node_that_powers_itself_off_is_stopped_in_the_cloud_and_one_that_reboots_comes_back(pair: Lab) -> None:
+def test_a_node_stays_stopped_after_poweroff_and_runs_again_after_reboot(pair: Lab) -> None:
     first = boot(pair, "n2")
 
     pair.sh("n1", "systemctl poweroff", check=False)
@@ -124,7 +124,7 @@ def test_a_node_that_powers_itself_off_is_stopped_in_the_cloud_and_one_that_rebo
     wait_until("both to run", lambda: {n.state for n in pair.control.status().nodes} == {"RUNNING"})
 
 
-def test_power_can_be_cut_and_given_without_a_pause(pair: Lab) -> None:
+def test_nodes_run_after_rapid_power_cycles(pair: Lab) -> None:
     def cycle(node: str) -> None:
         pair.control.nemesis("kill", node)
         pair.control.nemesis("start", node)
@@ -157,7 +157,7 @@ def test_an_instance_can_be_launched_beside_the_nodes_of_a_topology(pair: Lab) -
     assert [node.name for node in pair.control.status().nodes] == ["n1", "n2"]
 
 
-def test_two_labs_stand_side_by_side_and_the_second_leaves_nothing(pair: Lab) -> None:
+def test_two_labs_run_independently_and_down_removes_the_second_completely(pair: Lab) -> None:
     def beside(*arguments: str) -> str:
         return pair.run("--name", "two", *arguments).stdout
 

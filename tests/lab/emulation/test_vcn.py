@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a VCN does and a bridge does not. Each of these would fail on a plain bridge."""
+"""The emulated VCN delivers packets according to the API's state, unlike a bridge, which learns from the packets."""
 
 from __future__ import annotations
 
@@ -40,7 +40,7 @@ def network(lab: Lab) -> oci.core.VirtualNetworkClient:
 
 @pytest.fixture
 def vip(lab: Lab, network: oci.core.VirtualNetworkClient) -> Iterator[str]:
-    """The OCID of a reserved address on vr1, configured on every node as if each believed to be the holder."""
+    """The OCID of a reserved address that is assigned to vr1, but configured on the interfaces of all nodes."""
     details = oci.core.models.CreatePrivateIpDetails(vnic_id=vnic(lab, "vr1"), ip_address=VIP, lifetime="RESERVED")
     created = network.create_private_ip(details).data
     for node in ("vr1", "vr2", "vr3"):
@@ -67,7 +67,7 @@ def test_an_address_that_no_api_call_assigned_is_unreachable(lab: Lab) -> None:
 @pytest.mark.usefixtures("vip")
 def test_gratuitous_arp_moves_nothing(lab: Lab) -> None:
     assert ask("pod1-client", VIP) == "vr1"
-    # An ARP announcement and an unsolicited reply for the VIP, by hand: no tool for it is in a cloud's image.
+    # Send a gratuitous ARP request and reply for the VIP with Python, because a cloud's image has no arping.
     lab.sh(
         "vr2",
         f"""python3 -c '
@@ -157,6 +157,6 @@ def test_a_moved_address_is_delivered_to_the_new_vnic_at_once_and_never_to_both(
     assert [n for n, hosts in answers.items() if len(hosts) > 1] == []
     moved = [event["t"] for event in lab.control.events(began) if event["kind"] == "moved"]
     assert len(moved) == len(after_move)
-    # What the old holder was just answering is dropped: the source of its answer is no longer its own.
+    # The source check drops an answer that the old holder sends at the moment of the move.
     lost = [moved[turn] - at for number, (turn, at) in enumerate(sent, 1) if number not in answers]
     assert [before for before in lost if not 0 < before < 100 * NS_PER_MS] == []

@@ -7,7 +7,7 @@ from tests.lab.support.lab import wait_until
 from tests.lab.support.recipe import Recipe, soak
 from tests.lab.support.traffic import ask
 
-# SECOND is a prefix of each node's own address in that subnet.
+# The string SECOND is a prefix of each node's own address in that subnet, which would fool a substring match.
 WEB, SECOND, ROUTED = "10.20.1.50", "10.20.9.1", "10.20.8.50"
 VIPS = [
     {"name": "web", "address": f"{WEB}/24"},
@@ -53,7 +53,7 @@ def readdress(cluster, node):
 
 
 def sole_holder(cluster):
-    """Return the only node that has the VIP, if a client gets its answer."""
+    """Return the node that answers a client at the VIP, or None unless it is the only node with that address."""
     answering = ask("office", WEB)
     return answering if [answering] == cluster.carriers(WEB) else None
 

@@ -17,7 +17,7 @@ IS_UP = "systemctl is-active --quiet ssh && ip route show default"
 
 
 def lasts(condition):
-    """Whether a condition stays true for WATCHED seconds."""
+    """Return whether a condition stays true for WATCHED seconds."""
     end = time.monotonic() + WATCHED
     while (is_true := condition()) and time.monotonic() < end:
         time.sleep(0.1)
@@ -35,7 +35,7 @@ def _held_by_n2(cluster):
 
 
 @on(PACEMAKER, soak(KEEPALIVED))
-def test_the_procedure_of_the_manual_gives_the_holder_a_new_address_without_a_lost_packet(cluster):
+def test_the_manuals_procedure_changes_the_holders_address_without_a_lost_packet(cluster):
     with Traffic(cluster) as traffic:
         cluster.sh("n2", "cloudvip maintenance on --reason 'new address'")
         if cluster.engine == "pacemaker":
@@ -50,7 +50,7 @@ def test_the_procedure_of_the_manual_gives_the_holder_a_new_address_without_a_lo
 
 
 @on(soak(KEEPALIVED))
-def test_a_standby_with_another_address_takes_nothing_says_why_and_the_playbook_adopts_the_address(cluster):
+def test_a_standby_whose_address_has_changed_takes_no_vip_and_a_run_adopts_the_new_address(cluster):
     with without_loss(cluster):
         old, new = readdress(cluster, "n1")
         assert lasts(lambda: not has_vip(cluster, "n1"))
@@ -67,7 +67,7 @@ def test_a_standby_with_another_address_takes_nothing_says_why_and_the_playbook_
 
 
 @on(soak(KEEPALIVED))
-def test_a_holder_with_another_address_leaves_one_holder_and_such_a_standby_serves_when_the_holder_stops(cluster):
+def test_a_changed_node_address_leaves_one_holder_and_does_not_prevent_a_takeover(cluster):
     move_to(cluster, "n1")
     readdress(cluster, "n1")
     wait_until(
@@ -107,7 +107,7 @@ def test_a_run_that_adopts_a_new_address_may_be_killed_after_each_phase(cluster)
 
 
 @on(soak(PACEMAKER))
-def test_with_fencing_only_the_node_with_another_address_is_fenced_and_its_adoption_fences_nobody(cluster):
+def test_only_the_node_whose_address_has_changed_is_fenced_and_the_next_run_fences_no_node(cluster):
     cluster.settings.update(
         cloudvip_fencing="devices", cloudvip_fence_device={"agent": "fence_ipmilan", "options": IPMI}
     )

@@ -13,7 +13,7 @@ from tests.lab.support.recipe import builds, on
 from tests.lab.support.traffic import ask
 
 CHECK = {"type": "script", "command": "/usr/bin/test -e /run/stack"}
-# By hand, because without udev, as in the lab, systemd-networkd configures no new interface.
+# The bridge is set up with `ip`: the lab has no udev, so systemd-networkd configures no new interface.
 BRIDGE = """
 set -e
 systemctl stop systemd-networkd.socket systemd-networkd
@@ -61,7 +61,7 @@ def wait_for_one_holder(cluster):
 
 
 @builds(*ORDINARY_HOSTS)
-def test_all_vips_are_served_and_the_run_says_that_nobody_watches_the_service(cluster):
+def test_all_vips_are_served_and_the_run_warns_that_systemd_cannot_monitor_the_service(cluster):
     first = cluster.converge()
 
     holder = wait_until("a holder", lambda: serving(cluster))
@@ -75,7 +75,7 @@ def test_all_vips_are_served_and_the_run_says_that_nobody_watches_the_service(cl
 
 @on(*ORDINARY_HOSTS)
 @pytest.mark.parametrize("incident", [*INCIDENTS, "cable pulled"])
-def test_one_node_serves_and_the_other_would_take_over_after(cluster, lab, incident):
+def test_one_node_serves_and_the_other_is_ready_after_an_incident_on_the_holders_interface(cluster, lab, incident):
     holder = wait_until("a holder", lambda: serving(cluster))
 
     if incident in INCIDENTS:
@@ -83,7 +83,7 @@ def test_one_node_serves_and_the_other_would_take_over_after(cluster, lab, incid
     else:
         cluster.control.nemesis("partition", holder)
         try:
-            # This also shows that the node of the incident before really takes over.
+            # This also proves that the holder of the previous incident can take over.
             wait_until("a second holder", lambda: WEB in lab.addresses(other(holder)))
         finally:
             cluster.control.nemesis("heal", holder)
@@ -93,12 +93,12 @@ def test_one_node_serves_and_the_other_would_take_over_after(cluster, lab, incid
 
 
 @on(*ORDINARY_HOSTS)
-def test_new_mac_addresses_move_nothing_a_check_watches_the_service_and_all_follows_a_power_cut(cluster):
+def test_new_mac_addresses_move_nothing_and_a_checked_service_recovers_and_fails_over(cluster):
     holder = wait_until("a holder", lambda: serving(cluster))
     history = cluster.history(other(holder))
     for number, node in enumerate(cluster.nodes):
         cluster.sh(node, f"ip link set eth0 address 02:00:00:00:09:0{number}; ping -c 1 10.20.1.1")
-    # Less than a client needs to find out by itself.
+    # The deadline is shorter than the expiry of the client's ARP entry, so only an announcement meets it.
     wait_until("the client to learn of it", lambda: serving(cluster), 12)
     assert "a takeover would work" in cluster.sh(holder, "cloudvip doctor")
     cluster.settings["cloudvip_services"][0]["check"] = CHECK
@@ -108,7 +108,7 @@ def test_new_mac_addresses_move_nothing_a_check_watches_the_service_and_all_foll
     assert "systemd cannot watch" not in " ".join(run.output.split())
     assert serving(cluster) == holder
     assert cluster.history(other(holder)) == history
-    # Until it has passed once, a check has its start period.
+    # Failures of a check do not count during its start period, which ends when it first passes.
     passed = "grep '\"passed\": true' /run/cloudvip/health-stack.service.json"
     wait_until("the check to pass", lambda: cluster.sh(holder, passed, check=False))
     cluster.sh(holder, "rm /run/stack")
@@ -125,8 +125,8 @@ def test_new_mac_addresses_move_nothing_a_check_watches_the_service_and_all_foll
 
 
 @on(*ORDINARY_HOSTS)
-def test_the_vips_follow_the_node_s_address_to_a_bridge(cluster):
-    """As when Proxmox or libvirt is set up."""
+def test_the_vips_follow_the_nodes_own_address_to_a_new_bridge(cluster):
+    """Setting up Proxmox or libvirt moves a node's address to a bridge."""
     for node in (other(serving(cluster)), serving(cluster)):
         cluster.sh(node, BRIDGE.format(number=node[-1]))
         wait_for_one_holder(cluster)

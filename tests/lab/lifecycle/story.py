@@ -20,7 +20,7 @@ BEFORE = "/var/tmp/before.json"
 
 
 def furnish(cluster, *machines):
-    """Give bare machines other people's things, and store their state. The default is all nodes."""
+    """Install other people's files, units and rules on bare machines (default: all nodes), and save a snapshot."""
 
     def one(machine):
         install_service(cluster, machine)
@@ -33,7 +33,7 @@ def furnish(cluster, *machines):
 
 
 def assert_is_as_before(cluster, machine, removal):
-    """Assert that a machine has changed only in its packages, and in the things that the removal has listed."""
+    """Assert that a machine differs from its snapshot only in packages and in the leftovers that the run listed."""
     before, after = json.loads(cluster.sh(machine, f"cat {BEFORE}")), bystanders.snapshot(cluster.lab, machine)
     found = bystanders.unexplained(before, after, removal.output)
     assert not found, "\n".join([*found, removal.output[-3000:]])
@@ -50,7 +50,7 @@ def add_third_node(inventory):
 
 
 def cut_off(cluster, node):
-    """Cut a node off from its peers, but not from the witness."""
+    """Partition a node from its peers, but not from the quorum device's host."""
     cluster.hit("partition", node)
     cluster.control.nemesis("heal", WITNESS)
 

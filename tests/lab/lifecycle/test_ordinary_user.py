@@ -50,7 +50,7 @@ def test_the_first_run_serves_the_vips(cluster):
 
 @on(TRIO)
 def test_a_planned_move_in_a_slow_cloud_loses_no_packet(cluster):
-    # The last one is not the one that keepalived would choose.
+    # keepalived would not choose the last standby by itself.
     target = cluster.standbys[-1]
 
     with slow_cloud(cluster), without_a_gap(cluster) as clients:
@@ -84,7 +84,7 @@ def test_a_drill_by_a_user_without_ping_sockets_moves_the_vips_and_reports_it(cl
 
 
 @on(TRIO)
-def test_an_update_reboots_the_holder_and_keeps_the_lock(cluster):
+def test_an_update_reboots_the_holder_and_keeps_the_run_lock_across_the_reboot(cluster):
     holder = cluster.holder
     cluster.sh(holder, "touch /run/reboot-required")
     # A node must have the cluster's lock again when its engine starts after the reboot.
@@ -106,7 +106,7 @@ def test_an_update_reboots_the_holder_and_keeps_the_lock(cluster):
 
 
 @on(TRIO)
-def test_a_node_is_removed_for_good_and_then_the_cluster(cluster, lab):
+def test_removing_a_node_and_then_the_cluster_leaves_the_hosts_as_they_were(cluster, lab):
     leaving = cluster.holder
     with Traffic(cluster) as traffic:
         removal = cluster.run("playbooks/remove_node.yml", *extra(cloudvip_removed_node=leaving))

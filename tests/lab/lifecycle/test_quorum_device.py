@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A host outside of the cluster has a vote, so that only one node of a split pair goes on."""
+"""A quorum device outside of the cluster has a vote, so that only one node of a split pair keeps its quorum."""
 
 import functools
 import time
@@ -39,8 +39,8 @@ def test_a_second_run_changes_nothing_and_the_nodes_know_the_device(cluster):
 
 
 @on(WITH_DEVICE)
-def test_in_a_split_the_holder_goes_on_and_the_standby_stops(cluster, traffic):
-    # A witness that does not know who serves prefers the first node.
+def test_in_a_split_the_holder_keeps_the_quorum_and_the_standby_loses_it(cluster, traffic):
+    # Without knowing the holder, the quorum device would prefer the first node. So the second one has to be the holder.
     if cluster.holder == "n1":
         engines.move(cluster, "n2")
         cluster.wait_for_move("n1", 30)
@@ -73,12 +73,12 @@ def test_a_dead_device_is_reported_and_moves_nothing(cluster, traffic):
 
 
 @on(WITH_DEVICE)
-def test_force_makes_the_last_node_serve(cluster):
+def test_maintenance_off_with_force_makes_the_last_living_node_serve(cluster):
     force_the_last_node(cluster)
 
 
 @on(soak(WITH_DEVICE))
-def test_a_forced_quorum_needs_no_device_and_outlasts_a_run(cluster):
+def test_a_forced_quorum_needs_no_quorum_device_and_survives_a_playbook_run(cluster):
     def run_without(dead: str) -> None:
         cluster.run("site.yml", "-e", f"cloudvip_absent_nodes={dead}", "-e", "pacemaker_token=2500")
 
@@ -95,7 +95,8 @@ def test_a_run_keeps_the_vote_of_the_device_while_a_node_is_stopped(cluster, tra
     cluster.settings["cloudvip_profile"] = "balanced"
     holder, (standby,) = cluster.holder, cluster.standbys
     cluster.sh(standby, "cloudvip maintenance on && systemctl stop pacemaker corosync")
-    # A new daemon stops the VIPs only if corosync has started with wait_for_all, and even then they linger.
+    # A restart of corosync-qdevice would not always lose packets: it stops the VIPs only with wait_for_all, and even
+    # then they linger. So compare its PID and the releases too.
     history = f"pidof corosync-qdevice; {RELEASES}"
     before = cluster.sh(holder, history, check=False)
 

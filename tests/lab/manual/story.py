@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The commands of the manual work as they stand: the tutorial, Terraform, Patroni and the file shares."""
+"""The commands of the manual work as written: the tutorial, Terraform, Patroni and the file shares."""
 
 from tests.lab.support.lab import ROOT
 

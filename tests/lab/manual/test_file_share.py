@@ -77,7 +77,7 @@ def test_nodes_that_fence_by_ipmi_keep_the_disk_on_one_node(cluster, subtests):
 
 
 @on(soak(lan.PACEMAKER))
-def test_a_wrong_password_is_refused_before_anything_changes_and_the_right_one_is_shown_nowhere(cluster):
+def test_a_wrong_ipmi_password_is_refused_before_any_change_and_no_password_leaks(cluster):
     share_with_ipmi(cluster)
     device = {"agent": "fence_ipmilan", "options": {**lan.IPMI, "password": "canary-wrong"}}
 

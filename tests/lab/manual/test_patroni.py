@@ -18,10 +18,10 @@ from tests.lab.support.traffic import ask
 
 PATRONI = "patroni@15-app"
 SWITCHOVER = "patronictl -c /etc/patroni/15-app.yml switchover --force"
-# Seconds from a promotion until the cloud delivers the VIP to the new leader, and until a retry after an outage has it.
+# Limits in seconds for the VIP to reach the new leader: after its promotion, and after an outage of the API.
 LONGEST, RETRIED = 2.0, 10.0
 PATRONICTL = "patronictl -c /etc/patroni/15-app.yml"
-# One certificate, for the name db, is the authority's, the server's and the client's.
+# One self-signed certificate for the name db serves as the CA's, the server's and the client's.
 CERTIFICATE = "openssl req -x509 -nodes -newkey rsa:2048 -subj /CN=db -addext subjectAltName=DNS:db -keyout /dev/stdout"
 PEM = "/etc/patroni/db.pem"
 WITH_TLS = f"""
@@ -63,7 +63,7 @@ def is_at(cluster, node):
 
 
 def leader(cluster):
-    """The leader, once the other database follows it."""
+    """Return Patroni's leader once the replica has caught up with it, otherwise None."""
     for node in cluster.nodes:
         output = cluster.sh(node, "curl --silent --max-time 2 http://127.0.0.1:8008/cluster", check=False)
         members = json.loads(output)["members"] if output else []
@@ -76,7 +76,7 @@ def leader(cluster):
 
 
 def promotion(cluster, node, since):
-    """When Patroni made that node the leader, in monotonic ns."""
+    """Return when Patroni promoted this node after `since`, in monotonic ns, or None."""
     lines = parse_journal(node, cluster.sh(node, f"journalctl --unit={PATRONI} --output=json", check=False))
     return next((line.t for line in lines if line.t > since and "promoted self to leader" in line.message), None)
 

@@ -13,7 +13,7 @@ from tests.lab.support.lab import ROOT, wait_until
 PAGE = (ROOT / "docs/terraform.md").read_text(encoding="utf-8")
 TOFU, PLAY = "tofu -chdir=terraform/oci", "ansible-playbook -i inventory/first"
 POD = "10.20.1.50"
-# Stands in for Oracle's daemon: it copies the configuration that it finds at its start, and then only stays active.
+# A stub of Oracle's daemon ocid: it copies the configuration that it finds at its start, and then sleeps.
 OCID = """
 mkdir /etc/oci-utils.conf.d
 printf '[Service]\nExecStartPre=sh -c "cat /etc/oci-utils.conf.d/* > /run/ocid.read; true"\nExecStart=sleep 1d\n
@@ -54,7 +54,7 @@ def clone(tmp_path_factory):
 
 @pytest.fixture(scope="module")
 def reader(lab, clone):
-    """Runs commands in the shell of somebody who has prepared the lab, and who answers yes."""
+    """A function that runs commands as a reader of the page would: after its "Prepare", with automatic approval."""
     start, _, exports = section("Prepare").partition("\n")
     lab.up(*start.split()[2:])
     environment = {"ANSIBLE_CONFIG": str(clone / "ansible.cfg"), "TF_CLI_ARGS": "-no-color"}
@@ -94,7 +94,7 @@ def _pod(_cluster, reader, lab, clone):
     assert (lab.holders()[POD], holders(lab)) == ("first2", {"first2"})
 
 
-def test_an_empty_tenancy_gets_a_cluster_whose_public_address_is_drilled(first_run, lab, clone):
+def test_the_manuals_commands_build_a_cluster_in_an_empty_tenancy_and_its_drill_passes(first_run, lab, clone):
     assert public_address(first_run) in (clone / "drill.html").read_text()
     assert first_run.count("WARNING") == 1
     assert "All nodes of cluster first are in FAULT-DOMAIN-2" in first_run
@@ -103,7 +103,7 @@ def test_an_empty_tenancy_gets_a_cluster_whose_public_address_is_drilled(first_r
 
 
 @pytest.mark.usefixtures("_cluster")
-def test_only_automatic_updates_leave_the_engine_out(lab):
+def test_dnf_automatic_excludes_the_engines_packages_and_manual_dnf_does_not(lab):
     by_hand, automatic = (set(lab.sh("first1", VISIBLE.format(name)).split()) for name in ("dnf", "dnf.automatic.main"))
 
     assert {"pacemaker", "corosync", "keepalived"} <= by_hand - automatic
@@ -112,13 +112,13 @@ def test_only_automatic_updates_leave_the_engine_out(lab):
 
 @pytest.mark.usefixtures("_cluster")
 @pytest.mark.soak
-def test_a_refused_teardown_only_says_why(reader):
+def test_a_refused_teardown_prints_no_warning(reader):
     assert "WARNING" not in reader(f"{PLAY} playbooks/teardown.yml -e cloudvip_teardown=other", status=2)
 
 
 @pytest.mark.usefixtures("_cluster")
 @pytest.mark.soak
-def test_a_failover_with_addresses_and_a_table_of_the_users_own_leaves_nothing_to_plan(reader, lab, clone):
+def test_terraform_plans_no_change_to_the_users_own_addresses_and_route_table_after_a_failover(reader, lab, clone):
     here = {"compartment_id": "${var.compartment_id}"}
     tagged = {"lifetime": "RESERVED", "freeform_tags": {"team": "web"}}
     own = {
@@ -168,7 +168,7 @@ def test_a_vip_is_added_and_the_standby_gets_another_shape_and_fault_domain(read
 
 
 @pytest.mark.usefixtures("_pod")
-def test_a_pod_and_a_power_cut_leave_nothing_to_plan(reader, lab):
+def test_terraform_plans_no_change_after_a_new_pod_and_a_power_cut(reader, lab):
     output = reader(section("Cut the power"))
 
     assert holders(lab) == {"first1"}
@@ -189,7 +189,7 @@ def test_a_pod_is_removed_with_its_subnet(reader, lab, clone):
 
 @pytest.mark.usefixtures("_pod")
 @pytest.mark.soak
-def test_the_teardown_gets_new_nodes_if_destroy_came_first(reader, lab):
+def test_after_a_premature_destroy_the_manuals_commands_recreate_the_nodes_for_the_teardown(reader, lab):
     assert "409-Conflict" in reader(f"TF_VAR_disable_auto_retries=true {TOFU} destroy", status=1)
     assert lab.control.status().nodes == ()
 
@@ -199,7 +199,7 @@ def test_the_teardown_gets_new_nodes_if_destroy_came_first(reader, lab):
 
 
 @pytest.mark.usefixtures("first_run")
-def test_the_tenancy_is_empty_at_the_end(reader, lab):
+def test_the_manuals_removal_commands_leave_the_tenancy_empty(reader, lab):
     output = reader(section("Remove it all"))
 
     assert "cloud: remove the private IP 10.20.0.50" in output

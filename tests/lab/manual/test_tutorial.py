@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The commands of docs/tutorial.md work as they stand, and print what the page says."""
+"""The commands of docs/tutorial.md work as written, and print the output that the page shows."""
 
 import re
 import shutil
@@ -7,7 +7,7 @@ import shutil
 from tests.lab.support.lab import ROOT
 
 INVENTORY = ROOT / "inventory/tutorial"
-# For each section of the page, patterns for what its reader is to see.
+# For each section of the page, patterns that its commands' output must match.
 SHOWN = {
     "Build a pair": [r"shop +10\.10\.1\.50 +n1", "All is well", r"10\.10\.1\.50 +\d+ +0 "],
     "Add a service and a hook": ["All is well", "/hostname\nn1"],
@@ -24,7 +24,7 @@ def sections():
     return {part.partition("\n")[0]: re.findall(r"^```sh\n(.*?)^```", part, re.MULTILINE | re.DOTALL) for part in parts}
 
 
-def test_a_reader_gets_from_bare_machines_to_a_cluster_and_back(lab, subtests):
+def test_the_tutorials_commands_build_operate_and_remove_a_cluster(lab, subtests):
     assert list(sections()) == list(SHOWN)
     assert not INVENTORY.exists(), "the tutorial would overwrite and remove it"
     lab.down()

@@ -84,7 +84,7 @@ def permit_all_instances(lab, name, statement):
 
 
 def follow_the_tutorials(cluster):
-    """Give one node ephemeral addresses, all nodes a running service, and the tenancy a policy that is far too wide."""
+    """Imitate a cluster from Oracle's tutorials: ephemeral addresses on one node, a service, and a very wide policy."""
     network, models = cluster.lab.network(), oci.core.models
     configure_vnics_by_hand(cluster.lab)
     for vip, vnic in zip(DEMO_VIPS, cluster.control.status().node(OWNER).vnics, strict=True):

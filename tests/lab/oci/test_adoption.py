@@ -11,7 +11,7 @@ from tests.lab.support.web import pid
 
 
 @builds(ADOPTED)
-def test_a_cluster_from_the_tutorials_is_adopted_without_a_lost_packet(cluster, lab):
+def test_a_cluster_built_from_oracles_tutorials_is_adopted_without_a_lost_packet(cluster, lab):
     before, process = cluster.ids(), pid(cluster, OWNER)
 
     with without_loss(cluster):

@@ -18,5 +18,5 @@ def test_pacemaker_fails_over_when_any_link_goes_down(lab, interface):
 @on(DEMO)
 @pytest.mark.usefixtures("cluster")
 @pytest.mark.parametrize("fault", ["kill", "stop", "freeze", "hang", "partition", "move"])
-def test_pacemaker_fails_over(lab, fault):
+def test_pacemaker_fails_over_after_each_fault_of_the_holder(lab, fault):
     fails_over(lab, fault)

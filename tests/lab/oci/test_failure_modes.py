@@ -69,7 +69,7 @@ def test_03_a_missing_local_address_is_put_back_without_a_move(cluster, lab):
     assert cluster.moves() == []
 
 
-def test_06_a_node_frozen_in_mid_claim_does_not_go_on_with_it(cluster, lab):
+def test_06_a_node_frozen_during_a_claim_does_not_resume_the_claim(cluster, lab):
     frozen = cluster.standby
     cluster.fault("status", service="api", method="PUT", status=429, node=frozen)
     engines.move(cluster, frozen)
@@ -88,7 +88,7 @@ def test_06_a_node_frozen_in_mid_claim_does_not_go_on_with_it(cluster, lab):
 
 
 @pytest.mark.causes_failures
-def test_08_an_api_that_never_answers_times_no_operation_out(cluster, traffic):
+def test_08_each_agent_action_ends_before_its_timeout_while_the_api_hangs(cluster, traffic):
     holder, standby = cluster.holder, cluster.standby
     cluster.fault("hang")
     cluster.sh(holder, f"rm -f {AUDIT}")

@@ -10,7 +10,7 @@ from tests.lab.support.traffic import ask, without_loss
 
 
 def is_served_by(cluster, node):
-    """Whether this node answers the vendor at every VIP, and packets pass between the vendor and the PODs."""
+    """Return whether this node answers the vendor at every VIP, and packets pass between the vendor and the PODs."""
     expected = {("vendor", vip): node for vip in cluster.lab.holders()}
     expected |= {("vendor", CUSTOMER1): "customer1", ("customer1", VENDOR): "vendor", ("customer1", POD1): node}
     if "cloudvip_pods" in cluster.settings:
@@ -54,7 +54,7 @@ def test_an_idle_run_changes_nothing(cluster):
 
 
 @builds(WITH_POD)
-def test_a_pod_is_served_with_the_rules_that_its_run_prints_and_the_others_lose_no_packet(cluster, lab):
+def test_a_new_pod_is_served_with_the_printed_security_rules_and_the_others_lose_no_packet(cluster, lab):
     holder = cluster.holder
 
     with without_loss(cluster):
@@ -88,7 +88,7 @@ def test_the_rebooted_standby_serves_everything_after_a_power_cut_of_the_holder(
 
 @on(WITH_POD)
 def test_teardown_leaves_nothing_on_the_nodes_or_in_the_cloud(cluster, lab):
-    # A teardown refuses to delete a VIP to which somebody else's route rule leads.
+    # A teardown refuses to delete a VIP that is the target of a route rule which cloudvip has not created.
     for subnet in ("vendor", "customer1", "pod1", "pod2"):
         lab.network().update_route_table(ocid("routetable", subnet), {"routeRules": []})
 

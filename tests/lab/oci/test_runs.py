@@ -27,7 +27,7 @@ def test_a_vip_is_removed_and_the_others_lose_no_packet(cluster):
 
 
 @on(DEMO)
-def test_the_firewall_is_up_on_every_node_and_closed_to_strangers(cluster):
+def test_the_firewall_runs_on_every_node_and_blocks_an_unlisted_port(cluster):
     for node in cluster.nodes:
         assert "cloudvip-peers" in cluster.sh(node, "firewall-cmd --get-policies")
     cluster.sh("vr1", "systemd-run --unit=stranger python3 /usr/local/lib/lab/echo.py --port 5300")

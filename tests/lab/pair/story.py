@@ -10,7 +10,7 @@ CHECKS = [
     {"name": "worker", "type": "process", "process": "worker"},
     {"name": "ready", "type": "script", "command": "/usr/bin/test -e /srv/ready"},
 ]
-# Starts or repairs the subjects of the checks.
+# This script starts or repairs the services and files that the health checks test.
 CHECKED_SERVICES = """
 mkdir -p /srv/web && touch /srv/ready /srv/web/page && cp --no-clobber /usr/bin/sleep /usr/local/bin/worker
 unit() {
@@ -27,7 +27,7 @@ def start_checked_services(cluster):
     cluster.everywhere(CHECKED_SERVICES)
 
 
-# `make test` builds this one beside the unit tests. With the profile `fast`, such a busy machine causes failovers.
+# `make test` builds this cluster while the unit tests run. With the profile `fast`, that load would cause failovers.
 NEW_PAIR = Recipe(
     "new-pair",
     "lab-pair",

@@ -65,7 +65,7 @@ def test_no_node_serves_while_a_check_fails_everywhere(cluster):
 
 @on(soak(WITH_CHECKS[0]), WITH_CHECKS[1])
 @pytest.mark.timed
-def test_a_group_fails_back_without_a_gap_but_not_in_maintenance_with_a_failing_check_or_after_a_manual_move(cluster):
+def test_failback_has_no_gap_and_waits_during_maintenance_a_failing_check_and_after_a_manual_move(cluster):
     def wait_for_status(text):
         wait_until(text, lambda: text in str(cluster.status(standby)["groups"]["main"]["failback"]), 60)
 

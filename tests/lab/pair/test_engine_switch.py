@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A running cluster gets another engine by one setting."""
+"""Changing `cloudvip_engine` switches a running cluster to the other engine."""
 
 from tests.lab.pair.story import BOTH, PACEMAKER
 from tests.lab.support.inventories import extra
@@ -27,7 +27,7 @@ def test_a_run_that_skips_no_task_changes_nothing(cluster, traffic):
 
 
 @on(soak(PACEMAKER))
-def test_an_external_elector_replaces_the_engine_and_the_engine_returns(cluster, traffic):
+def test_a_switch_to_the_engine_external_and_back_keeps_the_vip_served(cluster, traffic):
     for engine in ("external", cluster.engine):
         cluster.settings |= {"cloudvip_engine": engine, "cloudvip_elector": ""}
         holder = cluster.holder

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Two nodes with keepalived: its processes die or are slow, and somebody disturbs the VIP."""
+"""Two nodes with keepalived: its processes die or are slow, and the VIP is removed or moved by hand."""
 
 import functools
 import time
@@ -24,7 +24,7 @@ SLOW = f'#!/bin/sh\ncase "$*" in is-active*vrrp*) echo >>{CALLS}; sleep 3;; esac
 
 
 def consumer(cluster, node):
-    """The process id of a node's consumer; empty while none is ready."""
+    """Return the PID of cloudvip-vrrp, which consumes keepalived's state changes, or "" unless it is active."""
     shown = cluster.sh(node, f"systemctl show --property=MainPID --property=ActiveState {CONSUMER}")
     state = dict(line.split("=", 1) for line in shown.splitlines())
     return state["MainPID"] if state["ActiveState"] == "active" else ""
@@ -47,7 +47,7 @@ def test_a_killed_keepalived_is_replaced_by_the_other_node_and_restarts(cluster,
 
 
 @on(KEEPALIVED)
-def test_a_killed_or_reloaded_consumer_costs_nothing_and_the_next_takeover_works(cluster, traffic):
+def test_killing_or_reloading_cloudvip_vrrp_loses_no_packet_and_the_next_takeover_works(cluster, traffic):
     for node in cluster.nodes:
         old = consumer(cluster, node)
         assert old
@@ -84,7 +84,7 @@ def test_an_address_that_is_moved_away_in_the_cloud_comes_back_to_the_master(clu
 
     lab.network().update_private_ip(cluster.vip_ids[VIP], oci.core.models.UpdatePrivateIpDetails(vnic_id=vnic.vnic_id))
 
-    # An audit that is due a moment too early reuses the result of the previous one.
+    # Wait for two audits: one that starts a moment early reuses the cached result of the previous one.
     wait_until(f"{VIP} back on {holder}", lambda: cluster.holder == holder, 2 * AUDIT_SECONDS + 10)
     assert cluster.moves() == [f"cv-{thief}-ens3", f"cv-{holder}-ens3"]
 
@@ -106,7 +106,7 @@ def test_the_firewalls_admit_adverts_by_a_rule_and_not_by_connection_tracking(cl
 
 
 @on(KEEPALIVED)
-def test_a_slow_answer_of_systemd_is_no_fault(cluster):
+def test_slow_systemctl_calls_in_keepaliveds_check_cause_no_failover(cluster):
     holder = cluster.holder
     cluster.sh(holder, f": >{CALLS}; echo '{SLOW}' >{WRAPPER}; chmod +x {WRAPPER}")
     try:
@@ -117,7 +117,7 @@ def test_a_slow_answer_of_systemd_is_no_fault(cluster):
 
 
 @on(KEEPALIVED)
-def test_a_standby_takes_over_although_a_killed_move_had_it_stand_aside(cluster):
+def test_a_standby_takes_over_after_its_move_with_stand_aside_was_killed(cluster):
     cluster.spoil()
     holder, standby = cluster.holder, cluster.standby
     cluster.sh(standby, "systemd-run --unit aside --service-type forking cloudvip move main --stand-aside")

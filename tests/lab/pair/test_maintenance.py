@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A node that a person has taken out of service stays out, and one command brings it back."""
+"""A node in maintenance stays out of service until `cloudvip maintenance off`."""
 
 import contextlib
 import json
@@ -39,7 +39,7 @@ def press_ctrl_c(run):
 
 
 @on(*BOTH)
-def test_a_disabled_engine_is_not_well_and_the_site_playbook_leaves_its_node_out_of_service(cluster):
+def test_doctor_reports_a_disabled_engine_and_site_yml_does_not_enable_it(cluster):
     node, unit = cluster.standby, cluster.units.split()[-1]
     cluster.sh(node, f"systemctl disable {unit}")
     status, output = cluster.command(node, "cloudvip doctor")
@@ -87,12 +87,12 @@ def test_a_node_returns_to_service_after_ctrl_c_in_its_update(cluster, remedy):
 
 
 @on(*BOTH)
-def test_force_makes_the_last_node_of_a_pair_serve(cluster):
+def test_maintenance_off_with_force_makes_the_last_living_node_of_a_pair_serve(cluster):
     force_the_last_node(cluster)
 
 
 @on(PACEMAKER)
-def test_without_force_the_last_node_is_refused_for_its_quorum_and_force_then_serves(cluster):
+def test_the_last_node_leaves_maintenance_without_quorum_only_with_force(cluster):
     cluster.spoil()
     old, last = cluster.holder, cluster.standby
     cluster.sh(last, f"cloudvip maintenance on && systemctl stop {cluster.units}")
@@ -107,7 +107,7 @@ def test_without_force_the_last_node_is_refused_for_its_quorum_and_force_then_se
 
 @on(soak(PACEMAKER), KEEPALIVED)
 @pytest.mark.timed
-def test_a_holder_enters_reboots_gets_a_run_and_leaves_without_a_lost_packet(cluster, tmp_path):
+def test_maintenance_of_the_holder_with_a_reboot_and_a_playbook_run_loses_no_packet(cluster, tmp_path):
     node, successor = cluster.holder, cluster.standby
     reason = tmp_path / "reason.yml"
     reason.write_text(f"maintenance_reason: !unsafe {json.dumps(REASON)}")

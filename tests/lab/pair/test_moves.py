@@ -45,7 +45,7 @@ def test_moves_in_a_row_lose_no_packet(cluster):
 
 
 @on(*BOTH)
-def test_a_move_whose_command_is_killed_arrives_and_leaves_nothing_behind(cluster):
+def test_a_move_completes_and_leaves_no_constraint_although_its_command_is_killed(cluster):
     holder, standby = cluster.holder, cluster.standby
     killed = "cloudvip move & while test -e /run/cloudvip/claimed-main.json; do sleep 0.01; done; kill -KILL $!"
 
@@ -75,7 +75,7 @@ def test_a_move_whose_claim_is_refused_loses_nothing_and_says_why(cluster):
 @pytest.mark.causes_failures
 def test_the_playbook_says_why_the_target_could_not_claim_the_group(cluster):
     holder, standby = cluster.holder, cluster.standby
-    # `cloudvip doctor` takes this answer to its trial write for a takeover in between.
+    # `cloudvip doctor` accepts a 412 for its trial write, as the sign of a concurrent takeover. So the move starts.
     conflict = {"effect": "status", "status": 412, "method": "PUT", "node": standby}
 
     with slow_cloud(cluster), without_a_gap(cluster) as clients:

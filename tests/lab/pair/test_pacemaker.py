@@ -13,7 +13,7 @@ from tests.lab.support.recipe import on
 
 
 @on(PACEMAKER)
-def test_a_node_joins_although_its_address_comes_late(cluster):
+def test_a_node_joins_although_its_ip_address_is_configured_after_pacemakers_start(cluster):
     """The host name differs from the inventory's, so corosync can identify the node only by its address."""
     node = cluster.standby
     (vnic,) = cluster.control.status().node(node).vnics
@@ -43,7 +43,7 @@ def test_05_the_halves_of_a_split_do_not_keep_taking_the_vip_from_each_other(clu
     assert engines.audit(cluster, new).code == 0
     assert cluster.moves() == [f"cv-{new}-ens3"]
 
-    # After the split has healed, the death of the holder must not be taken for the same split.
+    # After the split has healed, the standby must not mistake the holder's death for the same split.
     cluster.heal()
     cluster.wait_until_well()
     holder = cluster.holder
@@ -64,7 +64,7 @@ def test_06_a_short_stall_moves_nothing(cluster):
 
 @on(PACEMAKER)
 def test_the_agent_passes_ocf_tester(cluster):
-    # The tester stops the group behind Pacemaker's back, and its packages stay.
+    # ocf-tester stops the group without Pacemaker, and its packages stay installed.
     cluster.spoil()
     node = cluster.holder
     cluster.sh(node, "apt-get install --yes --no-install-recommends resource-agents libxml2-utils")

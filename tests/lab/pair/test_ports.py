@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A VIP's `ports` behind iptables as on Oracle's Ubuntu, and a security group of the user's that a standby lacks."""
+"""A VIP's `ports` with the iptables rules of Oracle's Ubuntu, and a user's security group that omits the standby."""
 
 import oci
 
@@ -24,7 +24,7 @@ systemctl restart netfilter-persistent
 
 
 @on(KEEPALIVED)
-def test_with_the_iptables_of_oracles_ubuntu_a_port_is_open_only_at_its_vip_and_only_while_it_is_named(cluster):
+def test_with_iptables_a_port_is_open_only_at_its_vip_and_closes_when_removed_from_the_inventory(cluster):
     cluster.spoil()
     cluster.everywhere(UBUNTU)
     start_servers(cluster)

@@ -26,10 +26,11 @@ class Change:
 
     cluster: Cluster
     call: tuple = ("site.yml",)
-    # VIPs that must survive too, though perhaps on another node than the others.
+    # Further VIPs that must stay served, but may have another holder than those of STAYING.
     apart: tuple = ()
     may_lack_an_engine: bool = False
-    # corosync must run only on nodes that the others know, so they count a third one that is down after these steps.
+    # After these steps, corosync counts a third node that is down. That is unavoidable, because corosync may start on a
+    # node only when the others know that node.
     steps_without_a_vote: tuple = ()
 
     def targets(self):
@@ -46,11 +47,11 @@ class Change:
         return all(self.cluster.sh(node, f"{keepalived}; {pacemaker}", check=False) for node in self.cluster.nodes)
 
     def is_between_engines(self):
-        """Two engines must never decide at once, so a switch has a time in which none does."""
+        """Return whether an engine switch is in the gap without an engine, which keeps two from deciding at once."""
         return self.may_lack_an_engine and not self.has_an_engine()
 
     def misses_a_vote(self):
-        """While corosync counts a third node that is down, neither of the others has a majority alone."""
+        """Return whether corosync counts a third node that is down, so that the quorum needs both other nodes."""
         votes = " ".join(self.cluster.sh("vr1", "corosync-quorumtool", check=False).split())
         return "Total votes: 2 Quorum: 2" in votes
 

@@ -14,7 +14,7 @@ NOTICED = "journalctl --quiet --since -20s --identifier cloudvip --grep 'cannot 
 
 
 @on(*BOTH)
-def test_connections_survive_a_move_and_a_failover_past_a_sick_standby_and_customers_stay_apart(cluster):
+def test_connections_and_isolation_survive_a_move_and_a_failover_that_skips_a_defective_standby(cluster):
     with held_connections(cluster, 1000) as connections:
         cluster.wait_for_connections(1000)
         with slow_cloud(cluster):
@@ -35,7 +35,7 @@ def test_connections_survive_a_move_and_a_failover_past_a_sick_standby_and_custo
 
 
 @on(KEEPALIVED)
-def test_both_drills_count_the_connections_that_survive(cluster, lab, tmp_path):
+def test_the_playbooks_drill_and_the_labs_drill_count_the_connections_that_survive(cluster, lab, tmp_path):
     hosts = [option for client in ("vendor", "customer1") for option in as_host(client, tmp_path)]
     drill = {"drill_prober": "vendor", "drill_server": "customer1", "drill_flows": [ADDRESSES["customer1"]]}
 
@@ -50,7 +50,7 @@ def test_both_drills_count_the_connections_that_survive(cluster, lab, tmp_path):
 
 
 @on(soak(KEEPALIVED))
-def test_without_conntrackd_on_the_standbys_only_a_forced_move_happens_and_it_ends_the_connections(cluster):
+def test_without_conntrackd_on_the_standbys_a_move_needs_force_and_ends_the_connections(cluster):
     cluster.spoil()
     holder = cluster.holder
     with held_connections(cluster, 50) as connections:

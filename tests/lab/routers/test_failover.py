@@ -17,7 +17,7 @@ from tests.lab.support.recipe import on, soak
 @on(KEEPALIVED)
 @pytest.mark.usefixtures("cluster")
 @pytest.mark.parametrize("fault", ["kill", "stop", "freeze", "hang", "linkdown", "partition"])
-def test_keepalived_fails_over(lab, fault):
+def test_keepalived_fails_over_in_time_after_each_fault_of_the_holder(lab, fault):
     assert fails_over(lab, fault) < KEEPALIVED_TAKEOVER_MS
 
 
@@ -37,7 +37,7 @@ def test_a_master_whose_interface_is_set_down_gives_up_the_vips_and_does_not_tak
 
 @on(PACEMAKER)
 @pytest.mark.parametrize("cause", ["three restarts", "stonith-action"])
-def test_a_fenced_node_stays_off(cluster, cause):
+def test_a_fenced_node_stays_off_after_three_restarts_or_with_stonith_action_off(cluster, cause):
     cluster.spoil()
     holder, victim = cluster.holder, cluster.standby
     if cause == "stonith-action":
@@ -54,5 +54,5 @@ def test_a_fenced_node_stays_off(cluster, cause):
 
 
 @on(soak(KEEPALIVED), UNFENCED)
-def test_force_makes_the_last_node_of_three_serve(cluster):
+def test_maintenance_off_with_force_makes_the_last_living_node_of_three_serve(cluster):
     force_the_last_node(cluster)

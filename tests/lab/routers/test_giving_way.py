@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A router that cannot serve gives way to a healthier one, within limits."""
+"""A router that cannot forward hands its group to a healthier one, within the budget of voluntary moves."""
 
 import re
 import shlex
@@ -19,7 +19,7 @@ while :; do
     {UNDROP}
 done
 """
-# Two moves whose pauses are over. The other nodes have to learn of them from the node that runs this.
+# Record two earlier moves whose back-off has ended. The other nodes have to learn of them from this node.
 TWO_EARLIER_MOVES = """
 import json, time
 moves = [["main", 1, "vr1", 600, False], ["main", 2, "vr2", 300, False]]
@@ -34,7 +34,7 @@ def test_stopping_the_shutdown_service_moves_nothing(cluster):
 
 
 @on(soak(KEEPALIVED), PACEMAKER)
-def test_a_defect_that_follows_the_vip_uses_up_the_three_moves_and_then_raises_an_alarm(cluster):
+def test_a_defect_that_follows_the_vip_exhausts_the_budget_of_three_moves_and_raises_an_alarm(cluster):
     cluster.spoil()
     first = cluster.holder
     cluster.sh(cluster.standby, f"python3 -c {shlex.quote(TWO_EARLIER_MOVES)}")
@@ -75,7 +75,7 @@ def test_a_defect_of_all_nodes_moves_nothing_and_the_first_node_that_is_repaired
 
 
 @on(*map(soak, BOTH))
-def test_a_holder_whose_pod_interface_has_lost_its_address_gives_way(cluster):
+def test_a_holder_whose_pod_interface_has_lost_its_address_hands_over_its_group(cluster):
     cluster.spoil()
     old = cluster.holder
 
@@ -87,7 +87,7 @@ def test_a_holder_whose_pod_interface_has_lost_its_address_gives_way(cluster):
 
 
 @on(soak(PACEMAKER))
-def test_giving_way_is_switched_off_without_a_restart_and_a_sick_holder_keeps_its_group(cluster):
+def test_with_give_way_false_a_defective_holder_keeps_its_group_and_no_daemon_restarts(cluster):
     cluster.spoil()
     holder = cluster.holder
     processes = "systemctl show --property MainPID cloudvip-health cloudvip-router keepalived pacemaker"
@@ -102,7 +102,7 @@ def test_giving_way_is_switched_off_without_a_restart_and_a_sick_holder_keeps_it
 
 
 @on(PACEMAKER)
-def test_a_node_in_maintenance_repairs_nothing_and_stays_there_if_its_proof_fails(cluster):
+def test_a_node_in_maintenance_repairs_nothing_and_cannot_leave_it_while_forwarding_is_blocked(cluster):
     node = cluster.standby
     cluster.sh(node, "cloudvip maintenance on && sysctl net.ipv4.ip_forward=0")
     with cluster.damaged(node, DROP, UNDROP):

@@ -20,7 +20,7 @@ from tests.lab.support.recipe import builds, soak
 
 # The phases of playbooks/tasks/change.yml.
 PHASES = ("prepared", "configured", "switched")
-# The changes of a case follow each other on one cluster.
+# The changes of each case run one after the other on the same cluster.
 PAUSED = [
     (KEEPALIVED, [additions, removals]), (KEEPALIVED, [renaming]), (PACEMAKER, [leaving, joining]),
     (PACEMAKER, [splitting]), (PACEMAKER, [no_fencing, other_engine]),
@@ -40,18 +40,18 @@ def names(value):
 
 
 @builds(UNFENCED)
-def test_the_invariants_hold_after_each_step_of_an_engine_switch(cluster):
+def test_the_routers_serve_and_isolate_after_each_step_of_an_engine_switch(cluster):
     Change(cluster, may_lack_an_engine=True).finish_with_pauses()
 
 
 @builds(PACEMAKER)
-def test_the_invariants_hold_after_each_step_that_adds_fencing(cluster):
+def test_the_routers_serve_and_could_fail_over_after_each_step_that_adds_fencing(cluster):
     Change(cluster).finish_with_pauses()
 
 
 @pytest.mark.soak
 @pytest.mark.parametrize(("recipe", "changes"), PAUSED, ids=names)
-def test_the_invariants_hold_after_each_step(cluster, changes):
+def test_the_routers_serve_and_could_fail_over_after_each_step_of_a_change(cluster, changes):
     for prepare in changes:
         prepare(cluster).finish_with_pauses()
 

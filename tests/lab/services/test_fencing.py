@@ -21,7 +21,7 @@ LEFT = 'crmd="offline" join="down" expected="down"'
 
 
 def refuses(cluster, node, since):
-    """Whether a node has refused to switch off the other one because of a maintenance."""
+    """Return whether a node's fence agent has refused to power off its peer because of maintenance."""
     output = cluster.sh(node, f"journalctl --since=@{since} --unit=pacemaker --grep='in maintenance'", check=False)
     return "fence_cloudvip" in output
 
@@ -36,7 +36,7 @@ def test_fencing_and_a_disk_are_added_without_a_lost_packet(cluster, traffic):
 
 @on(FENCED)
 @pytest.mark.parametrize("before", [":", "crm_attribute --name maintenance-mode --update false"])
-def test_the_scheduler_fences_no_holder_that_has_left_with_its_vips_during_the_roles_stop(cluster, before):
+def test_stop_yml_keeps_the_scheduler_from_fencing_a_holder_that_leaves_with_active_resources(cluster, before):
     pause = yaml.safe_load((ROOT / "roles/pacemaker/tasks/stop.yml").read_text())[0]["ansible.builtin.shell"]["cmd"]
     holder = cluster.holder
     # The state that support/stopping.py describes. `crm_simulate --node-down` would also delete the resources' history.
@@ -62,7 +62,7 @@ def test_a_split_ends_with_the_holder_untouched_and_the_other_node_back(cluster)
 
 @on(FENCED)
 @pytest.mark.parametrize("pacemaker", ["running", "stopped"])
-def test_a_node_in_maintenance_fences_nobody_and_when_forced_its_disk_waits(cluster, pacemaker):
+def test_a_node_in_maintenance_fences_no_peer_and_when_forced_starts_its_disk_after_the_fencing(cluster, pacemaker):
     holder, last = cluster.holder, cluster.standby
     cluster.sh(last, "cloudvip maintenance on && stonith_admin --cleanup --history '*'")
     if pacemaker == "stopped":
@@ -104,7 +104,7 @@ def test_doctor_reports_an_agents_failed_start_until_a_start_succeeds(cluster):
 def test_a_service_starts_elsewhere_only_when_the_cloud_has_switched_its_node_off(cluster):
     old, new = cluster.holder, cluster.standby
     cluster.fault("slow_power", delay_s=60)
-    # Nobody thaws it: it is switched off and boots.
+    # The test need not thaw the node, because the fencing powers it off and on.
     cluster.control.nemesis("freeze", old)
     wait_until(f"{old} off", cluster.powered_off, 120)
     cluster.control.clear_faults()
@@ -116,7 +116,7 @@ def test_a_service_starts_elsewhere_only_when_the_cloud_has_switched_its_node_of
 @on(FENCED)
 def test_a_node_that_boots_slowly_is_not_switched_off(cluster):
     late = cluster.nodes[1]
-    # Twice as long as the other node would wait.
+    # The delay is twice as long as the other node would wait before fencing.
     cluster.sh(late, f"printf '[Service]\\nExecStartPre=/bin/sleep 30\\n' >{LATE}")
     for node in cluster.nodes:
         cluster.hit("kill", node)
@@ -166,7 +166,7 @@ def test_a_404_from_the_api_is_no_successful_fencing_and_is_retried(cluster):
 
 
 @on(FENCED)
-def test_a_link_drill_ends_well_although_the_holder_is_fenced(cluster, tmp_path):
+def test_a_link_drill_succeeds_although_the_holder_is_fenced(cluster, tmp_path):
     old, new = cluster.holder, cluster.standby
     options = extra(drill_kind="link", drill_report=str(tmp_path / "drill.html"))
 
@@ -177,7 +177,7 @@ def test_a_link_drill_ends_well_although_the_holder_is_fenced(cluster, tmp_path)
 
 
 @on(FENCED)
-def test_a_stop_may_take_as_long_as_its_timeout_in_a_move_and_in_a_removal(cluster):
+def test_a_slow_service_gets_its_whole_stop_timeout_in_a_move_and_in_its_removal(cluster):
     old, new = cluster.holder, cluster.standby
     started = cluster.sh(old, f"stat --format=%y {DISK_STATE}")
     patient = [{**DISK, "timeouts": {"start": 30, "stop": 200, "monitor": 30}}]

@@ -30,7 +30,7 @@ def test_the_service_follows_a_power_cut_and_the_hook_and_the_history_get_each_e
     old, new = cluster.holder, cluster.standby
     # Only Pacemaker knows the cluster's members.
     expected = [f"lost {old}", f"moved {new}", f"returned {old}"] if cluster.engine == "pacemaker" else [f"moved {new}"]
-    # The nodes still retry the notifications of their boot, when nothing listened.
+    # The nodes still retry the notifications of their boot, when the web hook was not listening yet.
     began = time.time()
 
     cluster.hit("kill", old)
@@ -39,7 +39,7 @@ def test_the_service_follows_a_power_cut_and_the_hook_and_the_history_get_each_e
     cluster.heal()
     cluster.wait_until_well()
 
-    # The unit is enabled, but systemd leaves it to the cluster.
+    # The unit is enabled, but only the cluster may start it.
     assert pid(cluster, old) == 0
     wait_until("the notifications", lambda: len(hook.summaries(began)) >= len(expected))
     assert hook.summaries(began) == expected
@@ -67,7 +67,7 @@ def test_a_service_whose_check_fails_moves_with_its_vips_and_gets_time_to_start(
 
 @on(*WITH_WEB)
 @pytest.mark.parametrize("how", ["restart {engine}", "reboot"], ids=["restart", "reboot"])
-def test_the_service_follows_an_orderly_end_of_the_engine_and_its_parts_stop_with_it(cluster, how):
+def test_an_engine_restart_or_a_reboot_moves_the_service_and_stops_its_partof_units(cluster, how):
     old, new = cluster.holder, cluster.standby
     cluster.sh(old, "systemd-run --unit part --property PartOf=web.service sleep infinity")
 
@@ -84,7 +84,7 @@ def test_the_service_follows_an_orderly_end_of_the_engine_and_its_parts_stop_wit
 
 @on(*WITH_WEB)
 def test_a_group_is_served_by_hand_without_a_cluster_and_then_by_the_cluster_again(cluster, traffic):
-    """The steps are those of the manual's last resort."""
+    """The test follows the manual's emergency procedure."""
     old, new = cluster.holder, cluster.standby
     units = {"pacemaker": "pacemaker corosync", "keepalived": "keepalived cloudvip-vrrp"}[cluster.engine]
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Lived-in nodes: what other people have there, and whether a cluster has left anything changed without saying so."""
+"""Put other people's files and settings on nodes, and find the changes that a removed cluster has not reported."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from typing import Any
 
 from tests.lab.support.lab import Lab
 
-# The node's name, and for each kind of thing that `survey.py` looks at, their states by name.
+# The node's name, and for each category that `survey.py` collects (files, units, ...), each item's state by name.
 Snapshot = dict[str, Any]
 
 UNIT = "cloudvip-backup.service"
@@ -29,7 +29,7 @@ FILES = {
         "table inet cloudvip_backup\nflush table inet cloudvip_backup\n"
         "table inet cloudvip_backup {\n chain in_ {\n  type filter hook input priority 5\n  tcp dport 873 drop\n }\n}\n"
     ),
-    # It brings the address and the rules back after a boot.
+    # This unit restores the address and the nftables rules after a boot.
     f"/etc/systemd/system/{UNIT}": (
         "[Unit]\nDescription=Back up what the VIPs serve\n[Service]\n"
         "ExecStartPre=ip address replace 203.0.113.77/32 dev lo\nExecStartPre=nft --file /etc/cloudvip-backup.nft\n"
@@ -37,7 +37,7 @@ FILES = {
     ),
 }
 
-# What the system writes by itself, and what the scripts and daemons of the installed packages write.
+# Paths that the system itself, or the scripts and daemons of installed packages, may change.
 _CHURN = re.compile(
     r"""/etc/(ld\.so\.cache|(passwd|group|g?shadow|sub[ug]id)-?|rc.\.d/.*|alternatives/.*|\.pwd\.lock)
     |/etc/(firewalld/.*\.old|.*\.(dpkg-dist|rpmnew)|pacemaker/authkey|pam\.d/common-session)
@@ -48,9 +48,9 @@ _CHURN = re.compile(
     |.*/(__pycache__|\.ansible|\.cache)(/.*)?""",
     re.VERBOSE,
 )
-# No package explains that one of these runs or starts at boot.
+# Installing a package does not excuse that one of these units runs or is enabled.
 _ENGINES = {"corosync.service", "corosync-qdevice.service", "pacemaker.service", "keepalived.service", "pcsd.service"}
-# The kernel changes these together with another setting.
+# Patterns of sysctls that the kernel changes as a side effect, each with the sysctl that causes the change.
 _FOLLOWERS = {
     r"net\.ipv4\.conf\.(?!all)[^.]+\.(rp_filter|send_redirects)": r"net.ipv4.conf.default.\1",
     r"net\.ipv4\.conf\.[^.]+\.(forwarding|accept_redirects)": "net.ipv4.ip_forward",
@@ -66,13 +66,13 @@ def furnish(lab: Lab, node: str) -> None:
 
 
 def snapshot(lab: Lab, node: str) -> Snapshot:
-    """The state of a node."""
+    """Return a node's packages, files, units, users, addresses, routes, firewall and sysctls."""
     survey = Path(__file__).with_name("survey.py").read_text()
     return {"node": node, **json.loads(lab.sh(node, f"python3 -Ic {shlex.quote(survey)}"))}
 
 
 def unexplained(before: Snapshot, after: Snapshot, teardown_output: str) -> list[str]:
-    """The differences that neither come with an installed package nor stand in the run's list of what stays."""
+    """Return the differences between two snapshots that neither a new package nor the teardown's report explains."""
     new = {name for name, version in after["packages"].items() if before["packages"].get(name) != version}
     packaged = {path for path, package in after["owners"].items() if package in new}
     listed = _listed(teardown_output, after["node"])
@@ -86,7 +86,7 @@ def unexplained(before: Snapshot, after: Snapshot, teardown_output: str) -> list
 
 
 def _listed(output: str, node: str) -> list[str]:
-    """The lines about a node in the list with which teardown.yml and remove_node.yml end."""
+    """Return a node's entries in the list of leftovers that teardown.yml and remove_node.yml print at their end."""
     _, _, teardown = output.partition("These stay:")
     _, _, removal = output.partition(f"These stay on {node}:")
     lines = re.findall(rf"(?m)^\s*- (?:\w+, )*{node}(?:, \w+)*: (.*)", teardown)
@@ -112,7 +112,7 @@ def _is_of_package(kind: str, name: str, old: str, now: str, packaged: set[str])
 
 
 def _paths(line: str) -> list[Path]:
-    """The paths of a line in the list: its subject, or the files that it names in a directory."""
+    """Return the paths in an entry of the leftovers: its subject, or the files that it names in that directory."""
     subject = Path(line.partition(":")[0])
     _, _, names = line.partition("did not write: ")
     return [subject / name for name in names.split(", ")] if names else [subject]
@@ -121,7 +121,7 @@ def _paths(line: str) -> list[Path]:
 def _is_listed(kind: str, name: str, now: str, listed: list[str]) -> bool:
     if kind == "files":
         paths = [path for line in listed if line.startswith("/") for path in _paths(line)]
-        # No list excuses the loss of a file.
+        # A deleted file is a fault even if the list of leftovers names it.
         return bool(now) and any(Path(name).is_relative_to(path) or Path(name) in path.parents for path in paths)
     if kind == "firewall" and "cloudvip" in now and "firewalld" in name:
         return any(line.startswith("firewalld keeps the empty policies") for line in listed)

@@ -1,13 +1,13 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Look for a marked secret wherever it must not be."""
+"""Search the nodes for leaks of a canary secret."""
 
 import contextlib
 import subprocess
 
 from lab.nodes import inside
 
-# Runs on a node until its input ends, and prints each file with the secret that others than its owner could read.
-# It looks all the time, because a file may be open only while it is written.
+# This script runs on a node until its input ends, and prints each world-readable file that has contained the secret. It
+# polls, because a file may be readable only while it is being written.
 WATCH = """
 import os, select, sys
 secret, found = sys.stdin.buffer.readline().strip(), set()
@@ -32,7 +32,7 @@ EVERYWHERE = "/etc /var/lib /var/log /run /tmp /var/tmp /home /root /usr/lib/clo
 
 
 def traces(cluster, node, secret):
-    """Where a node has the secret: in its journal, its CIB, a command line, or a file that every user can read."""
+    """Return the leaks of the secret on a node: in the journal, the CIB, a command line or a world-readable file."""
     readable = f"setpriv --reuid=nobody --regid=nogroup --clear-groups grep -rlsF -D skip -f - {EVERYWHERE}"
     argv = inside.argv(node, ["sh", "-c", readable])
     found = subprocess.run(argv, input=secret, capture_output=True, text=True, check=False).stdout.split()
@@ -44,7 +44,7 @@ def traces(cluster, node, secret):
 
 @contextlib.contextmanager
 def watching(nodes, secret):
-    """Assert that no file of ours on the nodes shows the secret to others meanwhile, not even for a moment."""
+    """Assert that no world-readable file in WRITTEN_TO contains the secret at any moment during the block."""
     pipes = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE, "text": True}
     watchers = {
         node: subprocess.Popen(inside.argv(node, ["python3", "-c", WATCH, *WRITTEN_TO]), **pipes) for node in nodes

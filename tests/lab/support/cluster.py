@@ -40,7 +40,7 @@ def _addresses(vips):
 
 
 class _Members(Control):
-    """The lab without the machines that are not in the cluster, and without those machines' VIPs."""
+    """A view of the lab that omits the machines outside of the cluster, and their VIPs."""
 
     def __init__(self, nodes, addresses):
         super().__init__()
@@ -54,7 +54,11 @@ class _Members(Control):
 
 
 class Cluster:
-    """A test may change `settings`, `vips` and `hosts`. Each run writes them into a copy of the recipe's inventory."""
+    """A running cluster of a recipe.
+
+    A test may change `settings`, `vips` and `hosts`: each playbook run writes them into a copy of the recipe's
+    inventory.
+    """
 
     def __init__(self, lab, recipe, directory):
         self.lab, self.control, self.sh = lab, lab.control, lab.sh
@@ -144,7 +148,7 @@ class Cluster:
         return play
 
     def converge(self):
-        """Make the recipe's run."""
+        """Run the playbook that builds the recipe's cluster: site.yml, unless the recipe has its own function."""
         return self.recipe.converge(self) if self.recipe.converge else self.run("site.yml")
 
     def tear_down(self, *arguments):

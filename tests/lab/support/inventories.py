@@ -11,7 +11,7 @@ from tests.lab.support.lab import ROOT
 
 
 def copy_of_checkout(directory: Path) -> Path:
-    """The files of this checkout, to be changed."""
+    """Copy this checkout's files into a directory, where a test may change them."""
     package.checkout(directory)
     return directory
 
@@ -24,7 +24,7 @@ def unpack(commit: str, checkout: Path) -> None:
 
 
 def extra(**variables) -> tuple[str, str]:
-    """The arguments of ansible-playbook that set these variables."""
+    """Return the arguments of ansible-playbook that set these extra variables."""
     return "-e", json.dumps(variables)
 
 

@@ -52,7 +52,7 @@ class Play:
 
     @property
     def failure(self) -> str:
-        """The tasks that have failed, and the end. The other nodes may have gone on for pages after a failure."""
+        """The output of the first failed tasks and of the run's end. Other nodes may print pages after a failure."""
         failed = [
             task[-2500:] for task in re.split(r"\n(?=TASK |RUNNING HANDLER )", self.output) if _FAILED.search(task)
         ]

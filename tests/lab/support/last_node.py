@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""All other nodes die while one is in maintenance, and a person forces that one to serve."""
+"""Kill all nodes except one that is in maintenance, and force that node to serve the VIPs."""
 
 import re
 
@@ -11,7 +11,7 @@ RELEASES = "journalctl -b -t cloudvip | grep operation=release"
 
 
 def votes(cluster, node):
-    """The expected votes and the quorum that corosync has on a node; empty with another engine."""
+    """Return corosync's expected votes and quorum on a node, or an empty list with another engine."""
     return re.findall(r"^(?:Expected votes|Quorum):.*", cluster.sh(node, "corosync-quorumtool -s", check=False), re.M)
 
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Runs on a node for `bystanders.snapshot`, and prints its state as JSON."""
+"""Print a node's state as JSON. `bystanders.snapshot` runs this script on the node."""
 
 import glob
 import hashlib
@@ -20,7 +20,7 @@ def lines(command):
 
 
 def merged(path):
-    """Packages name /lib and /sbin, which are links into /usr."""
+    """Return the path under /usr for one in /lib, /bin or /sbin, which packages list but which are symlinks."""
     return re.sub(r"^/(?=(lib|lib64|bin|sbin)/)", "/usr/", path)
 
 
@@ -59,7 +59,7 @@ def units():
     kinds = "--no-legend --plain --type=service,timer,path"
     enabled = {line.split()[0]: line.split()[1] for line in lines(f"systemctl list-unit-files {kinds}")}
     active = {line.split()[0]: line.split()[2] for line in lines(f"systemctl list-units {kinds}")}
-    # The others start when something needs them, and those of cloud-init only at the first boot.
+    # Skip static units, which start on demand, and cloud-init's units, which run only at the first boot.
     names = {name for name, state in enabled.items() if state in ("enabled", "disabled", "masked")}
     names -= {name for name in names if name.startswith("cloud-")}
     names |= {name for name, state in active.items() if state == "failed" or "cloudvip" in name}

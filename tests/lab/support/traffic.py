@@ -106,7 +106,7 @@ def without_loss(cluster, without=()):
 
 
 def _dropped_by_source_check(cluster):
-    """How many packets the source check of an emulated cloud has dropped."""
+    """Return how many packets the emulated cloud's source check has dropped."""
     if cluster.control.status().cloud not in ("oci", "aws", "hetzner"):
         return 0
     argv = ["ip", "netns", "exec", paths.VCN_NETNS, "nft", "--json", "list", "counter", "inet", "cvl", "spoofed"]

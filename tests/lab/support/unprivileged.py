@@ -24,7 +24,7 @@ from tools.ordinary_user import NAME, become, create
 
 @dataclass(frozen=True)
 class User:
-    """directory: has the user's home, its copy of the lab's credentials, and the collection."""
+    """The user's `directory` contains its home, its copy of the lab's credentials, and the collection."""
 
     directory: Path
 
@@ -75,7 +75,7 @@ def ordinary_user() -> Iterator[User]:
 
 
 def _enter(user: User, command: list[str]) -> None:
-    """Give the user its files at their usual paths, and run the command as that user."""
+    """Mount the user's files at their usual paths, and run the command as that user."""
     become(user.directory, {paths.STATE: user.directory / "state"})
     os.chdir(user.home)
     environment = {

@@ -62,5 +62,5 @@ def install_service(cluster, node: str) -> None:
 
 
 def pid(cluster, node: str) -> int:
-    """The process of the service on a node, 0 if it does not run there."""
+    """Return the PID of the service on a node, or 0 if it does not run there."""
     return int(cluster.sh(node, "systemctl show --property=MainPID --value web"))

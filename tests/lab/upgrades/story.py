@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Each released version builds a cluster. Today's version takes it over by one run, and its users notice nothing."""
+"""Each released version builds a cluster, and one run of the current version upgrades it without a lost packet."""
 
 import contextlib
 import json
@@ -19,7 +19,7 @@ def release(commit, engine, inventory="lab-pair", up="--topology pair", **settin
 
 
 def build_with_the_release(cluster):
-    """Build the cluster in the kind of tenancy or account in which earlier releases work. Later runs are today's."""
+    """Build the cluster with the old release, in a cloud simplified so that it works. Later runs use this checkout."""
     if cluster.settings.get("cloudvip_cloud") != "none":
         cluster.fault("listed_rules")
         cluster.fault("no_bystanders")
@@ -42,7 +42,7 @@ def oci_objects(cluster):
 
 
 def upgrade(cluster):
-    """Run today's version twice. Assert that no VIP moves or loses a packet, and that no object of OCI is replaced."""
+    """Run site.yml twice. Assert that no VIP moves or loses a packet, and that no object of OCI is replaced."""
     in_oci = cluster.control.status().cloud == "oci"
     before = oci_objects(cluster) if in_oci else set()
     cluster.begin()

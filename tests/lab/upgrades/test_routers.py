@@ -50,7 +50,8 @@ def test_routers_are_upgraded_fail_over_and_are_removed(cluster, lab):
 
     teardown = cluster.tear_down()
 
-    # 00ddd675 does not tag the public IP that it creates. An untagged one stays, is free, and the user is told.
+    # 00ddd675 does not tag the public IP that it creates. The teardown keeps an untagged one unassigned, and reports
+    # it.
     left = public_ips()
     expected = [] if cluster.recipe.release != "00ddd675" else [(True, None)]
     assert [(address in teardown.output, assigned) for _, address, assigned in left] == expected

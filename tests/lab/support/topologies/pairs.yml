@@ -1,6 +1,6 @@
 ---
-# Room for two clusters of two nodes, and a witness for both. The subnet's security list is that of the topology `pair`,
-# and lets everybody ask the witness.
+# Two clusters of two nodes, and a host for their quorum device. The subnet's security list is that of the topology
+# `pair`, and also opens the quorum device's port.
 name: pairs
 cidrs: [10.10.0.0/16]
 subnets:
