@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The soak has the fixtures of the stories, and a seed."""
+"""The soak tests use the fixtures of tests/lab, and a random seed."""
 
 import secrets
 import sys

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A pair with an address in one zone of AWS, and long trouble with EC2's API."""
+"""A pair in one zone of AWS: VIPs, fencing, and long failures of EC2's API."""
 
 import pytest
 
@@ -20,8 +20,8 @@ from tests.lab.support.traffic import ask
 
 
 @on(AWS)
-def test_a_vip_with_an_elastic_ip_and_a_routed_one_come_and_go_and_the_first_loses_nothing(cluster):
-    # The playbook creates addresses on the first node, so the holder has to fetch them.
+def test_adding_and_removing_an_elastic_ip_and_a_routed_vip_does_not_disturb_the_first_vip(cluster):
+    # Make n2 the holder: the playbook creates addresses on n1, so the holder then has to claim them.
     for _ in range({"n1": 1, "n2": 2}[cluster.holder]):
         move_without_a_gap(cluster)
     before, new = aws_objects(cluster), [{"name": "shop", "address": "10.10.1.51/24", "public_ip": True}]
@@ -53,7 +53,7 @@ def test_one_node_of_a_split_pair_stops_the_other(lab, fault):
 
 
 @on(AWS)
-def test_the_drill_tries_the_assumptions_and_teardown_leaves_nothing(cluster, tmp_path):
+def test_the_assumptions_drill_passes_and_teardown_leaves_nothing(cluster, tmp_path):
     assert_assumptions_hold(cluster, "10.10.1.99", tmp_path)
     assert_teardown_leaves_nothing(cluster)
 
@@ -70,7 +70,7 @@ def test_the_drill_tries_the_assumptions_and_teardown_leaves_nothing(cluster, tm
 )
 def test_nothing_moves_and_nothing_is_released_while_the_api_has_trouble(cluster, request, fault):
     old = cluster.holder
-    # So that a stale read names the other node.
+    # After this move, a stale read names the old holder.
     cluster.sh(old, "cloudvip move")
     wait_until("the move", lambda: cluster.holder == other(old))
     cluster.control.add_fault(fault)

@@ -25,7 +25,7 @@ def test_a_standby_claims_sparingly_during_an_outage_and_takes_over_after_it(clu
     cluster.hit("kill", old)
     time.sleep(SECONDS)
 
-    # The first minute counts once, because a back-off begins with short pauses. The rest repeats until the hour ends.
+    # Extrapolate to an hour. The first minute counts only once, because a back-off begins with short pauses.
     times = [(event["t"] - cluster.since) / NS_PER_S for event in cluster.events("api")]
     first = sum(at < 60 for at in times)
     hourly = first + (len(times) - first) * (3600 - 60) / (SECONDS - 60)

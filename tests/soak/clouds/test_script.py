@@ -15,7 +15,7 @@ from tests.wrong_inputs import WRONG_WITH_SCRIPT
 
 VIP = "198.18.113.11"
 INSTALLED = "sha256sum /etc/cloudvip/*; pgrep -fx 'sleep 600'"
-# The line that spoils the example, and the message that it causes.
+# For each kind of bad script, the line that is inserted into the example, and the expected error message.
 BAD = {
     "hangs": ("sleep 600", "did not finish within 5 s"),
     "prints garbage": ("echo '<html>'; exit 0", "printed '<html>'"),
@@ -29,7 +29,7 @@ def spoiled(line):
 
 
 def script(cluster, line):
-    """Return the arguments that give a run a spoiled script."""
+    """Return the arguments that make a run install the example script with this line inserted."""
     file = cluster.inventory.parent / "script"
     file.write_text(spoiled(line))
     return extra(cloudvip_command=str(file))
@@ -93,7 +93,7 @@ def test_a_script_that_breaks_on_the_nodes_moves_nothing_and_a_run_repairs_it(cl
 
 
 @on(HETZNER)
-def test_a_claim_that_moves_nothing_fails_a_planned_move_without_a_gap(cluster):
+def test_a_planned_move_fails_without_a_gap_if_the_scripts_claim_has_no_effect(cluster):
     holder = cluster.holder
     cluster.spoil()
     cluster.run("site.yml", *script(cluster, 'test "$1" = locate || exit 0'), *extra(cloudvip_command_timeout=5))
@@ -108,7 +108,7 @@ def test_a_claim_that_moves_nothing_fails_a_planned_move_without_a_gap(cluster):
 
 
 @on(HETZNER_PACEMAKER)
-def test_a_service_follows_a_check_maintenance_an_update_a_dead_node_and_a_failback(cluster):
+def test_a_service_follows_its_vip_through_a_failed_check_maintenance_an_update_a_crash_and_failback(cluster):
     cluster.spoil()
 
     def wait_for(node):

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The changes that the contributors' pages show, made in a copy of the collection."""
+"""The extensions that the contributors' documentation describes work in a copy of the collection."""
 
 import json
 import subprocess

@@ -9,9 +9,9 @@ from tests.lab.support.traffic import ask
 
 INSIDE, DMZ = "10.20.1.50", "10.20.3.50"
 VIPS = [{"name": "inside", "address": f"{INSIDE}/24"}, {"name": "dmz", "address": f"{DMZ}/24"}]
-# Less than a client needs to find out by itself that its neighbour has gone.
+# This deadline is shorter than the expiry of a client's ARP entry, so only an announcement meets it.
 SECONDS = 15
-# Stands in for Patroni: it answers every question with the status that it was started with.
+# A stub of Patroni: it answers every request with the HTTP status in its argument.
 ELECTOR = """
 import http.server, sys
 
@@ -36,7 +36,7 @@ TWO_NETWORKS = Recipe("two-networks", "lab-l2", _UP, _SETTINGS)
 
 
 def serving():
-    """The node that answers the clients in both networks, if one does."""
+    """Return the node that answers the clients in both networks, or None."""
     answers = {ask("neighbour", INSIDE), ask("dmzhost", DMZ)}
     return answers.pop() if len(answers) == 1 else None
 

@@ -12,7 +12,7 @@ from tests.lab.support.lab import wait_until
 from tests.lab.support.recipe import Recipe, on_bare
 from tests.lab.support.traffic import ask
 
-# The health checks of the two nodes need much of the machine: beside another lab, they time out.
+# The two nodes' health checks need much of the CPU, and time out while another lab runs.
 pytestmark = pytest.mark.timed
 SUBNET = ipaddress.ip_network("10.30.0.0/22")
 ADDRESSES = [str(SUBNET[20 + number]) for number in range(1000)]
@@ -45,9 +45,9 @@ LARGEST = [
 
 
 @on_bare(*LARGEST)
-def test_the_longest_lists_are_served_and_survive_a_power_cut(cluster, show):
+def test_the_maximum_of_vips_services_and_checks_is_served_and_survives_a_power_cut(cluster, show):
     def answers(node):
-        # Not all of them: the kernel has one table of 1024 neighbours for the whole lab.
+        # Ask only a sample of the VIPs: the kernel has one table of 1024 neighbours for the whole lab.
         return all(ask("neighbour", address) == node for address in (*ADDRESSES[::25], ADDRESSES[-1]))
 
     def has_everything(node):

@@ -31,7 +31,7 @@ virtual_ipaddress {{
 
 
 def state(cluster, daemon):
-    """The process of a daemon on each node, whether it is enabled, and its files."""
+    """Return a daemon's PID, its unit's enablement and the checksums of its configuration, for each node."""
     shown = f"systemctl show -p MainPID -p UnitFileState {daemon}; find /etc/{daemon} -type f | sort | xargs md5sum"
     return [cluster.sh(node, shown) for node in cluster.nodes]
 
@@ -41,7 +41,7 @@ def serving(cluster):
 
 
 def make_hypervisors(cluster):
-    """A pair of hypervisors, whose keepalived serves the address of a resolver."""
+    """Set the nodes up like hypervisors, with their own corosync, and a keepalived that serves a resolver's address."""
     cluster.everywhere("apt-get update && apt-get install --yes --no-install-recommends corosync keepalived")
     for node in cluster.nodes:
         cluster.sh(node, f"printf '{COROSYNC}' > /etc/corosync/corosync.conf; printf %0256d 7 > /etc/corosync/authkey")
@@ -52,7 +52,7 @@ def make_hypervisors(cluster):
     )
 
 
-# A new firewall would cut the nodes' own cluster.
+# A new firewall would block the traffic of the nodes' own corosync cluster.
 SETTINGS = {"firewall_provider": "none", "cloudvip_vips": [{"name": "dns", "address": RESOLVER, "prefix": 24}]}
 HYPERVISORS = Recipe("hypervisors", "lab-l2", "--cloud none", SETTINGS, prepare=make_hypervisors)
 

@@ -34,7 +34,7 @@ def replace_a_vip_without(cluster, dead, playbook):
 
 
 @on(TRIO)
-def test_typical_mistakes_are_refused(cluster):
+def test_a_wrong_playbook_a_wrong_teardown_name_and_a_dropped_holder_are_refused(cluster):
     message = "expected a node of a cluster that another program has built"
     assert message in refusal(cluster, "playbooks/fence_agent.yml", "--limit", "n1")
     message = "expected the name of the cluster to remove, pair"
@@ -44,7 +44,7 @@ def test_typical_mistakes_are_refused(cluster):
 
 
 @on(SERVERS, TRIO)
-def test_the_cluster_is_changed_without_a_dead_node(cluster):
+def test_vips_can_be_changed_while_a_dead_node_is_listed_as_absent(cluster):
     dead = cluster.cut_the_power()
     wait_until("the service to follow", lambda: pid(cluster, cluster.holder))
 

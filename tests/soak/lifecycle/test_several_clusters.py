@@ -33,7 +33,7 @@ def _both_are_well(cluster):
 
 
 @on(TWO_CLUSTERS)
-def test_one_quorum_device_decides_the_splits_of_both(cluster, lab, traffic):
+def test_one_quorum_device_decides_the_splits_of_two_clusters(cluster, lab, traffic):
     holders = lab.holders()
 
     for holder in holders.values():
@@ -45,10 +45,11 @@ def test_one_quorum_device_decides_the_splits_of_both(cluster, lab, traffic):
 
 
 @on(TWO_CLUSTERS)
-def test_a_cluster_whose_node_cannot_be_updated_stops_and_the_other_one_moves_its_vip_once(cluster, lab):
+def test_a_failed_update_stops_only_its_own_cluster_and_the_other_cluster_is_updated(cluster, lab):
     before, nodes = lab.holders(), (*cluster.nodes, *MAIL)
     (broken,) = set(MAIL) - {before[MAIL_VIP]}
-    # After an interrupted dpkg, apt still simulates an upgrade. So the node fails only when it is out of service.
+    # After an interrupted dpkg, apt's simulation still succeeds. So the update fails only after the node has entered
+    # maintenance.
     cluster.sh(broken, "touch /var/lib/dpkg/updates/0000")
     for node in nodes:
         cluster.sh(node, f"touch {REASON}")

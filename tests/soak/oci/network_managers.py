@@ -12,7 +12,8 @@ from lab.topology import METADATA_ADDRESS
 from tests.lab.support.lab import wait_until
 
 SUBNET = "10.0.0.64/28"
-# There is no udev in a node, and the lab configures its interfaces: after this they are known as by udev, and bare.
+# The lab's nodes have no udev, and the lab configures their interfaces. This script writes udev's records for the
+# interfaces and removes their addresses, so that a network manager takes them over.
 LINKS = """\
 mkdir -p /run/udev/data
 for link in /sys/class/net/*; do
@@ -79,9 +80,10 @@ def stanzas(gateway, *vnics: Vnic):
 
 
 class Manager(NamedTuple):
-    """A package, its service, the mode of its files, and what is in them.
+    """A network manager: its package, its service, the mode of its files, and the function that renders them.
 
-    configures, leaves: commands that succeed if it has configured an interface, and if it leaves it to others.
+    `configures` is a command that succeeds if the manager has configured an interface, and `leaves` one that succeeds
+    if the interface is unmanaged.
     """
 
     package: str
@@ -110,7 +112,7 @@ MANAGERS = {
 
 
 def hand_over(cluster, node, manager):
-    """Have a network manager configure a node's interfaces, from a boot on."""
+    """Install a network manager on a node, and reboot so that it configures the interfaces."""
     apt = "DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends"
     cluster.sh(node, f"apt-get update && {apt} {manager.package}")
     vnics = cluster.control.status().node(node).vnics
@@ -129,7 +131,7 @@ def hand_over(cluster, node, manager):
 
 
 def reboot(cluster, node, manager):
-    """Boot a node, and wait until its network manager has configured the interfaces that it is to configure."""
+    """Reboot a node, and wait until its network manager has configured all interfaces except the new POD's."""
     cluster.control.nemesis("stop", node)
     cluster.control.nemesis("start", node)
     names = [vnic.interface for vnic in cluster.control.status().node(node).vnics if vnic.subnet != SUBNET]

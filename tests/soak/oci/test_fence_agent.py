@@ -16,7 +16,7 @@ PACKAGES = "corosync pacemaker pacemaker-cli-utils pcs resource-agents"
 
 
 def documented():
-    """The commands of the section about other clusters, each in one line."""
+    """Return the commands of the section "In another cluster" in docs/fencing.md, with continuation lines joined."""
     section = (ROOT / "docs/fencing.md").read_text().partition("\n## In another cluster\n")[2].partition("\n## ")[0]
     found = re.findall(r"^    (\S.*(?:(?<=\\)\n.*)*)", section, re.MULTILINE)
     return [re.sub(r"\\\n\s+", "", command) for command in found]

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Each node has another network manager, and cloudvip configures a POD's VNICs that somebody has attached."""
+"""Each node has a different network manager, and cloudvip configures the POD's VNICs that the user has attached."""
 
 import functools
 import json
@@ -26,7 +26,7 @@ MENDED_MS = 6_000
 
 
 def attach(cluster):
-    """As a person does in the console: a VNIC for every node, and nothing in the node."""
+    """Attach a VNIC to every node, as a user does in the console, without configuring it in the operating system."""
     models, compute = oci.core.models, cluster.lab.compute()
     for number, node in enumerate(cluster.control.status().nodes, 69):
         details = models.CreateVnicDetails(
@@ -75,13 +75,13 @@ def hold(cluster, node):
 
 
 def wait_for_monitor(cluster, node):
-    """Return right after a monitor, so that the next one is a whole interval away."""
+    """Wait until a monitor has just run, so that the next one is a whole interval away."""
     cluster.sh(node, f"ip address delete {VIP}/32 dev {INTERFACE}")
     wait_until("a monitor", lambda: VIP in cluster.lab.addresses(node), 2 * MONITOR_SECONDS)
 
 
 def served_by(cluster):
-    """The node that the cloud delivers the servers' VIP to, if it also answers their client."""
+    """Return the node to which the cloud delivers the servers' VIP, or None if that node does not answer the client."""
     holder = cluster.lab.holders()[SHOP["address"]]
     return holder if ask("client", SHOP["address"]) == holder else None
 
@@ -98,18 +98,20 @@ def test_an_idle_run_changes_nothing(cluster):
     ("node", "command", "most_ms"),
     [
         ("vr1", "nmcli general reload && nmcli connection reload && systemctl restart NetworkManager", 0),
-        # What the connection does not list comes off, and so the VIP.
+        # NetworkManager removes the addresses that the connection does not list, including the VIP.
         ("vr1", f"nmcli device reapply {INTERFACE}", MENDED_MS),
         ("vr1", f"nmcli connection up {INTERFACE}", MENDED_MS),
         ("vr2", "systemctl restart systemd-networkd && networkctl reload", 0),
-        # The interface's own address comes off and on again, the VIP stays. netplan writes its file anew whenever
-        # systemd is reloaded, and systemd-networkd takes that for a change.
+        # systemd-networkd removes and adds the interface's own address, but keeps the VIP. netplan rewrites its file at
+        # each reload of systemd, and systemd-networkd treats that as a change.
         ("vr2", "systemctl daemon-reload && networkctl reload", 1_000),
         ("vr2", f"networkctl reconfigure {INTERFACE}", 1_000),
         ("vr2", "netplan apply", 1_000),
     ],
 )
-def test_a_restart_of_a_manager_moves_nothing_and_does_not_touch_the_pod(cluster, traffic, node, command, most_ms):
+def test_a_restart_of_a_network_manager_moves_nothing_and_does_not_touch_the_pod(
+    cluster, traffic, node, command, most_ms
+):
     hold(cluster, node)
     wait_for_monitor(cluster, node)
     cluster.since = time.monotonic_ns()
@@ -126,12 +128,12 @@ def test_a_restart_of_a_manager_moves_nothing_and_does_not_touch_the_pod(cluster
 @on(MANAGED)
 @pytest.mark.timed
 def test_ifupdown_takes_the_links_down_and_the_vips_are_back_soon(cluster, traffic):
-    """A monitor that meets a link without a carrier has the group started anew, here or on another node."""
+    """If a monitor finds a link without a carrier, Pacemaker restarts the group, on this node or on another one."""
     hold(cluster, "vr3")
     wait_for_monitor(cluster, "vr3")
     cluster.since = time.monotonic_ns()
     cluster.sh("vr3", "systemctl restart networking")
-    # A monitor comes in this time, and may have more to mend.
+    # Let one monitor run, which may cause a further outage.
     time.sleep(MONITOR_SECONDS + 1)
     cluster.wait_until_well()
     assert max(traffic.outages(cluster.since).values()) <= MENDED_MS
@@ -139,14 +141,14 @@ def test_ifupdown_takes_the_links_down_and_the_vips_are_back_soon(cluster, traff
 
 @on(MANAGED)
 @pytest.mark.parametrize("node", MANAGERS)
-def test_a_node_that_boots_has_all_that_it_needs_to_take_over(cluster, node):
+def test_a_node_can_take_over_after_a_reboot_with_each_network_manager(cluster, node):
     if cluster.holder == node:
         hold(cluster, cluster.standby)
     reboot(cluster, node, MANAGERS[node])
     wait_until(f"cloudvip interfaces on {node}", lambda: configured(cluster, node), 60)
     cluster.wait_until_well()
     hold(cluster, node)
-    # The client is a neighbour of the node's on another interface than the one that it asks.
+    # The client is in the subnet of another interface than the one with the VIP.
     assert ask("pod1-client", POD3) == node
     (asked,) = (v.interface for v in cluster.control.status().node(node).vnics if v.subnet == SUBNET)
     cluster.sh(node, MANAGERS[node].leaves.format(asked))

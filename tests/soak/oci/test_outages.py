@@ -15,11 +15,11 @@ from tests.lab.support.lab import wait_until
 from tests.lab.support.recipe import on
 
 pytestmark = on(DEMO)
-# The audit of the cluster is due each minute.
+# Pacemaker runs the audit once a minute.
 AUDIT_SECONDS = 60
-# On top of the interval of the retries: the connection, the answers, and that a takeover is more than one call.
+# Time beyond the retry interval, for connecting and for the several API calls of a takeover.
 MARGIN_SECONDS = 3
-# From one failed start to the next one: failure-timeout, which the cluster looks at each full second.
+# The time from one failed start to the next: failure-timeout, which Pacemaker evaluates at full seconds.
 NEXT_START_SECONDS = 7
 DNS = [
     {"effect": "status", "service": "dns", "probability": 0.5},
@@ -53,13 +53,15 @@ def test_an_outage_moves_nothing_and_loses_nothing(cluster, traffic, request, fa
         ({"effect": "status", "status": 503}, BACKOFF_SECONDS),
         ({"effect": "drop"}, BACKOFF_SECONDS),
         ({"effect": "hang"}, BACKOFF_SECONDS + CALL_SECONDS),
-        # No use to try it for long, so it is the cluster that tries again, on each node in turn.
+        # The agent does not retry a 404 for long, so Pacemaker repeats the start, on each node in turn.
         ({"effect": "status", "status": 404}, NEXT_START_SECONDS),
     ],
     ids=lambda value: str(value.get("status", value["effect"])) if isinstance(value, dict) else "",
 )
 @pytest.mark.causes_failures
-def test_a_holder_dies_in_an_outage_and_the_vips_are_back_when_the_api_is(cluster, traffic, request, fault, interval):
+def test_the_vips_of_a_holder_that_dies_in_an_api_outage_move_when_the_api_returns(
+    cluster, traffic, request, fault, interval
+):
     old = cluster.holder
     cluster.control.add_fault({**fault, "service": "api"})
     cluster.hit("kill", old)

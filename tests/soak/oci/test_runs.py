@@ -20,7 +20,7 @@ BARE = [replace(pair, parent=None) for pair in BOTH]
 
 
 @on_bare(BARE[0])
-def test_check_mode_changes_nothing_and_shows_the_configuration_but_not_the_program(cluster):
+def test_check_mode_changes_nothing_and_its_diff_has_the_configuration_but_not_the_agents_source(cluster):
     play = cluster.run("site.yml", "--check", "--diff")
 
     assert all(play.changed.values())

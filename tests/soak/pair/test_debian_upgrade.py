@@ -14,9 +14,9 @@ from tests.lab.support.lab import wait_until
 from tests.lab.support.recipe import on_bare
 
 OLD, NEW = "bullseye", "bookworm"
-# An orderly handover, and what a power cut may cost.
+# The longest acceptable outages: of a planned handover, and of a takeover after a power cut.
 HANDOVER_MS, TAKEOVER_MS = 5_000, 15_000
-# These commands follow the start of the maintenance, so that no script of a package starts the engine.
+# These commands run after `maintenance on`, so that no package's script starts the engine.
 LEAVING = {"pacemaker": ("systemctl disable --now pacemaker corosync",), "keepalived": ()}
 _APT = "DEBIAN_FRONTEND=noninteractive apt-get --yes -o Dpkg::Options::=--force-confold"
 UPGRADE = (
@@ -59,9 +59,9 @@ def upgrade(cluster, traffic, node):
 
 
 def change_holders(cluster, traffic, old, new):
-    """With a node of each release: a move to the new one, which then dies. `old` has the group before and after.
+    """Move the group from the node with the old Debian to the upgraded one, and kill that one, so that it moves back.
 
-    Not the other way round: while no old node is left, Pacemaker takes in none any more.
+    The node with the old Debian must stay up: once no old node is a member, Pacemaker refuses to let one join.
     """
     engines.move(cluster)
     cluster.wait_for_move(old, 30)

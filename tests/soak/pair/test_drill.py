@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""drill.yml causes each kind of fault, measures the real outage, and pings nobody but the cluster."""
+"""drill.yml causes each kind of fault, measures the real outage, and refuses if its pings do not reach the cluster."""
 
 import itertools
 import os
@@ -27,8 +27,8 @@ ROUTES = "ip route show table all | grep -v 'table local' | sort"
 
 
 @on(PACEMAKER)
-def test_nothing_is_moved_for_a_prober_that_reaches_somebody_else(cluster, lab, tmp_path):
-    """The client has the VIP itself here, and so gets an answer to each ping."""
+def test_the_drill_moves_nothing_if_the_probers_pings_do_not_reach_the_holder(cluster, lab, tmp_path):
+    """The test puts the VIP on the client's own loopback interface, so each ping gets an answer."""
     (vip,) = before = lab.holders()
     prober = as_host("client", tmp_path)
     own = ["ip", "-n", paths.client_netns("client"), "address"]
@@ -49,7 +49,7 @@ def test_nothing_is_moved_for_a_prober_that_reaches_somebody_else(cluster, lab, 
 @pytest.mark.timed
 def test_the_drill_reports_the_outage_that_the_lab_measures(cluster, traffic, tmp_path):
     report = tmp_path / "drill.html"
-    # So that there is an outage to measure.
+    # Without lingering, a move has an outage that can be measured.
     cluster.run("site.yml", "-e", "cloudvip_linger=false")
     holder, began = cluster.holder, time.monotonic_ns()
     play = cluster.play("playbooks/drill.yml", "-e", f"drill_report={report}")
@@ -60,13 +60,13 @@ def test_the_drill_reports_the_outage_that_the_lab_measures(cluster, traffic, tm
     found = re.search(rf"moved from {holder} to \w+, and clients got no answer for (\d+) ms", report.read_text())
     assert found, play.output
     assert int(found[1]) == pytest.approx(seen, abs=30)
-    # The times of the decisions are those since the move.
+    # The report gives the times of cloudvip's decisions relative to the move.
     assert re.search(r"<time>\d{1,5} ms</time> <b>\w+</b> <span>cloudvip</span>", report.read_text())
     cluster.wait_until_well()
 
 
 @on(PACEMAKER)
-def test_the_holders_link_goes_down_and_comes_back_as_it_was(cluster, tmp_path):
+def test_the_link_drill_restores_the_holders_routes(cluster, tmp_path):
     cluster.spoil()
     old = cluster.holder
     cluster.sh(old, OWN_NETWORK)
@@ -80,7 +80,7 @@ def test_the_holders_link_goes_down_and_comes_back_as_it_was(cluster, tmp_path):
 
 
 @on(KEEPALIVED)
-def test_the_link_comes_back_without_the_controller(cluster, tmp_path):
+def test_the_link_drill_restores_the_link_although_the_controller_is_killed(cluster, tmp_path):
     cluster.spoil()
     old = cluster.holder
     cluster.sh(old, OWN_NETWORK)

@@ -49,7 +49,7 @@ def build(cluster):
 
 
 def regroup(cluster, when, playbook):
-    """Make the run, and assert that it disturbs nothing."""
+    """Run the playbook with the groups of BEFORE or AFTER, and assert that no VIP moves and no service restarts."""
     processes = f"systemctl show --property=MainPID --value {' '.join(SERVED)}"
     before = cluster.everywhere(processes)
     cluster.begin()
@@ -76,7 +76,7 @@ def refuses_to_join_the_vips_of_two_nodes(cluster):
 
 
 @on(*BOTH)
-def test_new_groups_move_nothing_and_vips_of_two_nodes_join_only_after_a_move(cluster):
+def test_regrouping_moves_nothing_and_vips_on_different_nodes_are_merged_only_after_a_move(cluster):
     build(cluster)
 
     regroup(cluster, AFTER, "playbooks/vips.yml")

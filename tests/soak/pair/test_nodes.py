@@ -49,7 +49,7 @@ def test_the_holder_is_renamed_without_a_lost_packet_and_takes_over_afterwards(c
 
 @on(PACEMAKER)
 def test_a_machine_that_was_replaced_comes_back_and_the_vip_loses_no_packet(cluster, traffic):
-    """The machine is off while the holder goes on with another one, and returns with its old configuration."""
+    """The machine is off while the holder's corosync.conf replaces it, and then boots with its old configuration."""
     cluster.spoil()
     holder, node = cluster.holder, cluster.standby
     (vnic,) = cluster.control.status().node(node).vnics

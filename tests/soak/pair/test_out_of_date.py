@@ -37,7 +37,7 @@ def miss_a_change(cluster, stale):
 
 
 @on(*BOTH)
-def test_a_stale_standby_takes_nothing_from_a_live_holder_serves_after_a_power_cut_and_catches_up(cluster, lab):
+def test_an_outdated_standby_takes_over_only_from_a_dead_holder_and_a_run_updates_it(cluster, lab):
     cluster.spoil()
     current, stale = cluster.holder, cluster.standby
     miss_a_change(cluster, stale)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A marked secret is set, changed, misspelt and removed. `Cluster.play` asserts that no run prints it."""
+"""A canary secret is set, changed, misspelt and removed. `Cluster.play` asserts that no run prints it."""
 
 import oci
 
@@ -32,7 +32,7 @@ def hooks(version):
 
 
 @on(PACEMAKER)
-def test_hooks_and_the_password_of_pcs_show_nowhere(cluster, tmp_path):
+def test_hook_secrets_and_the_password_of_pcs_leak_nowhere(cluster, tmp_path):
     usual, report = cluster.settings, tmp_path / "report.txt"
     first, changed = ({"cloudvip_notify": hooks(version), "pacemaker_pcs_password": SECRET} for version in (1, 2))
 

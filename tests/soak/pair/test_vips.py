@@ -17,7 +17,7 @@ FIRST, SECOND = "10.10.1.51", "10.10.1.52"
 
 
 def takes_the_short_path(cluster, playbook):
-    """Run a playbook, which must prove the takeover on either path."""
+    """Run a playbook, assert that it examines the takeover, and return whether it has skipped tasks/prepare.yml."""
     output = cluster.run(playbook).output
     assert "[cloudvip.ha.vip_agent : Examine | " in output, output
     return "tasks/prepare.yml" not in output
@@ -27,7 +27,7 @@ DELETED = "10.10.1.51"
 
 
 def operations(cluster, node, since):
-    """The claims and releases that have ended on a node since a time of day."""
+    """Return the claims and releases that have ended on a node since a Unix time, with their outcomes."""
     journal = cluster.sh(node, f"journalctl --no-pager --identifier=cloudvip --since=@{since:.3f}")
     return re.findall(r"operation=(claim|release) group=main outcome=(?!started)(\w+)", journal)
 
@@ -37,7 +37,7 @@ def events(cluster, node, address=DELETED):
 
 
 @on(KEEPALIVED)
-def test_both_playbooks_add_and_remove_a_vip_on_the_short_path_unless_a_node_has_drifted(cluster, lab):
+def test_adding_or_removing_a_vip_skips_the_full_converge_unless_a_node_has_drifted(cluster, lab):
     cluster.spoil()
     holder, before = cluster.holder, lab.holders()
     first, second = {"name": "first", "address": f"{FIRST}/24"}, {"name": "second", "address": f"{SECOND}/24"}

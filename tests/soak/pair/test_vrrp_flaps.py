@@ -34,7 +34,8 @@ GROUPS = [
     }
     for n in range(10)
 ]
-# The time from the end of a flap to the agreement: the 99th percentile, and the limit.
+# Limits for the time from the end of a flap until the cloud, VRRP and the interfaces agree: for the 99th percentile,
+# and for every flap.
 USUAL_SECONDS, LONGEST_SECONDS = 3.0, 10.0
 API_FAULTS = [
     {"effect": "status", "status": 429, "probability": 0.7},
@@ -95,7 +96,7 @@ def draw(chance, shortest, longest):
 
 
 def flap(cluster, seed, count, upset):
-    """Make `count` flaps, and return the seconds from the end of each one to the agreement.
+    """Make `count` flaps, and return the seconds from the end of each one until its group has a single holder.
 
     The flaps of a round end together. `upset` returns a further Step for each round, or None.
     """
@@ -106,7 +107,8 @@ def flap(cluster, seed, count, upset):
         while len(took) < count:
             what = f"round {len(took) // len(GROUPS) + 1} of seed {seed}"
             if chance.random() < 0.5:
-                # The node that a group prefers would be its master for good, as it wins whenever two masters meet.
+                # Without a restart, the preferred node would always be the master, because it wins whenever two masters
+                # meet.
                 cluster.sh(chance.choice(cluster.nodes), "systemctl restart keepalived")
                 groups.wait_for_agreement(f"before {what}")
             flaps = [
@@ -161,7 +163,7 @@ def break_the_api(cluster, chance, _seconds):
 
 
 @on(TEN_GROUPS, *(pytest.param(recipe, marks=pytest.mark.long) for recipe in OTHER_RELEASES))
-def test_after_each_random_one_way_flap_of_adverts_all_agree_soon(cluster, show, seed, request):
+def test_the_cloud_vrrp_and_the_interfaces_agree_soon_after_each_random_loss_of_adverts(cluster, show, seed, request):
     took = flap(cluster, seed, request.config.getoption("--flaps"), nothing_else)
     show(summary("flaps", seed, took))
     assert percentile(took, 99) <= USUAL_SECONDS, sorted(took)[-5:]
@@ -169,7 +171,9 @@ def test_after_each_random_one_way_flap_of_adverts_all_agree_soon(cluster, show,
 
 @on(TEN_GROUPS)
 @pytest.mark.parametrize("upset", [kill_a_consumer, break_the_api])
-def test_all_agree_after_flaps_with_a_second_fault(cluster, show, seed, request, upset):
+def test_each_group_gets_one_holder_after_lost_adverts_combined_with_a_second_fault(
+    cluster, show, seed, request, upset
+):
     took = flap(cluster, seed, math.ceil(request.config.getoption("--flaps") / 5), upset)
     show(summary(f"flaps with {upset.__name__}", seed, took))
 

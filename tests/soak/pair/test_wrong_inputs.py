@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""On a healthy pair, one input is wrong. No run costs a packet, and the pair still fails over."""
+"""A run with one wrong input on a healthy pair loses no packet, and the pair still fails over."""
 
 import pytest
 
@@ -9,7 +9,7 @@ from tests.lab.support.lab import wait_until
 from tests.lab.support.recipe import on
 from tests.wrong_inputs import HARMLESS, WRONG
 
-# The role vip_agent does the same with either engine.
+# The role vip_agent behaves the same with both engines, so its cases run only with Pacemaker.
 CASES = [pytest.param(KEEPALIVED if row[0].startswith("keepalived") else PACEMAKER, *row, id=row[0]) for row in WRONG]
 
 
@@ -23,7 +23,7 @@ def assert_fails_over(cluster, traffic):
 
 
 @pytest.mark.parametrize(("recipe", "name", "value", "message"), CASES)
-def test_a_wrong_input_does_no_harm(cluster, traffic, name, value, message):
+def test_a_run_with_a_wrong_input_loses_no_packet_and_keeps_failover_working(cluster, traffic, name, value, message):
     play = cluster.play("site.yml", *extra(**{"vip_agent_prove_timeout": 0, name: value}))
 
     assert (traffic.lost(), cluster.moves()) == ({}, []), play.failure
@@ -43,7 +43,7 @@ def test_a_run_succeeds_with_the_harmless_inputs(cluster, traffic):
 
 
 @on(PACEMAKER)
-def test_a_program_that_does_not_load_is_not_installed(cluster, traffic, tmp_path):
+def test_an_agent_with_an_import_error_is_not_installed(cluster, traffic, tmp_path):
     cluster.checkout = copy_of_checkout(tmp_path)
     with (cluster.checkout / "roles/vip_agent/files/lib/cloudvip/base/netdev.py").open("a") as source:
         source.write("import only_in_newer_pythons\n")

@@ -23,7 +23,7 @@ def drop_in(unit, text):
 
 
 @on(KEEPALIVED)
-def test_a_router_boots_beside_cloud_init_and_a_cycle_is_reported_or_refused(cluster):
+def test_a_router_boots_before_cloud_init_and_a_systemd_ordering_cycle_is_reported_or_refused(cluster):
     def cycles():
         return " ".join(found["text"] for found in cluster.status(node)["defects"] if "cycle" in found["text"])
 
@@ -51,7 +51,7 @@ def test_a_router_boots_beside_cloud_init_and_a_cycle_is_reported_or_refused(clu
 @on_bare(*(replace(recipe, parent=None) for recipe in (KEEPALIVED, UNFENCED)))
 @pytest.mark.long
 @pytest.mark.timeout(3600)
-def test_a_router_pair_on_an_eighth_of_a_core_each(cluster, lab, tmp_path):
+def test_a_router_pair_with_an_eighth_of_a_core_each_is_stable_and_fails_over(cluster, lab, tmp_path):
     shape = yaml.safe_load((ROOT / "lab/topologies/customers.yml").read_text())
     shape["nodes"] = {node: {**shape["nodes"][node], "cpus": 0.125} for node in ("vr1", "vr2")}
     (tmp_path / "small.yml").write_text(yaml.safe_dump(shape, sort_keys=False))

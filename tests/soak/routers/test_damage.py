@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The verdict names the damage that somebody has done to the routers, and its remedy works."""
+"""status.yml and doctor report manual damage to the routers, and the remedy that they name works."""
 
 import re
 
@@ -8,7 +8,7 @@ from tests.lab.support.inventories import extra
 from tests.lab.support.recipe import on
 
 FENCE = "crm_resource --resource cloudvip-fence"
-# Each command keeps a disk from failing over to a node. The verdict has to contain the text.
+# Commands that keep a disk from failing over to a node, each with the text that status.yml must then print.
 DISK_DAMAGE = {
     "crm_resource --resource cloudvip.services.files --ban --node {}": "is banned from this node",
     "pcs constraint location cloudvip.service.disk rule score=-INFINITY '#uname' eq {}": "cloudvip.service.disk",
@@ -29,7 +29,7 @@ def test_a_sample_of_manual_changes_is_repaired_or_reported(cluster, lab):
 
 
 @on(PACEMAKER)
-def test_a_disabled_unit_is_not_well_and_the_node_boots_with_its_isolation(cluster):
+def test_a_disabled_router_unit_is_reported_and_the_node_still_boots_with_its_nftables_rules(cluster):
     with cluster.damaged(
         cluster.standby, "systemctl disable cloudvip-router", "systemctl enable cloudvip-router"
     ) as node:
@@ -43,7 +43,7 @@ def test_a_disabled_unit_is_not_well_and_the_node_boots_with_its_isolation(clust
 
 
 @on(PACEMAKER)
-def test_a_deleted_route_rule_and_a_stricter_zone_are_not_well_and_the_playbook_repairs_both(cluster, lab):
+def test_a_deleted_route_rule_and_a_stricter_firewalld_zone_are_reported_and_a_run_repairs_both(cluster, lab):
     cluster.spoil()
     node = cluster.standby
     lab.network().update_route_table(cluster.settings["route_tables"]["customer3"], {"routeRules": []})
@@ -66,7 +66,7 @@ def test_a_deleted_route_rule_and_a_stricter_zone_are_not_well_and_the_playbook_
 
 
 @on(PACEMAKER)
-def test_a_disk_that_would_not_fail_over_is_not_well_and_the_remedy_works(cluster, lab, subtests):
+def test_a_disk_that_cannot_fail_over_is_reported_and_the_printed_remedy_works(cluster, lab, subtests):
     cluster.settings["cloudvip_services"] = [{"name": "disk", "agent": "ocf:heartbeat:Dummy", "group": "files"}]
     cluster.vips.append({"name": "files", "address": "172.20.136.141/28", "group": "files"})
     cluster.run("site.yml")

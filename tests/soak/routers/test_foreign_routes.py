@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Routers on which somebody has quarantined customers, and routers whose kernel refuses new rules."""
+"""Routers on which an administrator has null-routed customers, and routers whose kernel refuses new rules."""
 
 import contextlib
 
@@ -13,7 +13,7 @@ from tests.lab.support.recipe import on
 # customer3 is the only customer behind its interface.
 ROUTE = "ip route {} blackhole 172.16.3.0/24"
 RULE = "ip rule {} from 172.16.1.0/24 prohibit priority 100"
-# An nft that turns SNAT to the transit VIP into a kind of chain that no kernel has.
+# A wrapper of nft that makes the kernel refuse SNAT to the transit VIP, by giving its chain an invalid type.
 REFUSING = """
 mv /usr/sbin/nft /usr/sbin/nft.real
 cat > /usr/sbin/nft <<'END'
@@ -32,12 +32,12 @@ grep -hv '^#' /etc/firewalld/policies/cloudvip-*.xml /etc/sysctl.d/zz-cloudvip.c
 
 
 def opened(cluster):
-    """The lines of the holder's firewall rules and kernel settings."""
+    """Return the lines of the holder's firewall rules and sysctl file."""
     return set(cluster.sh(cluster.holder, OPEN, check=False).splitlines())
 
 
 @on(PACEMAKER)
-def test_a_quarantine_is_a_warning_that_moves_nothing_blocks_no_run_and_outlasts_the_runs(cluster):
+def test_a_null_routed_customer_is_only_a_warning_and_runs_keep_the_null_route(cluster):
     holder = cluster.holder
     with contextlib.ExitStack() as stack:
 
@@ -67,7 +67,7 @@ def test_a_quarantine_is_a_warning_that_moves_nothing_blocks_no_run_and_outlasts
 
 @on(KEEPALIVED)
 @pytest.mark.parametrize("playbook", ["playbooks/vips.yml", "site.yml"])
-def test_snat_that_one_node_cannot_load_fails_the_trial_before_anything_is_switched_or_closed(cluster, playbook):
+def test_snat_rules_that_one_node_cannot_load_fail_the_trial_before_anything_changes(cluster, playbook):
     def configurations():
         return [cluster.sh(node, "cat /etc/cloudvip/config.json") for node in cluster.nodes]
 

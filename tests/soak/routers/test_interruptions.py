@@ -19,7 +19,7 @@ def test_a_run_with_nothing_to_do_ends_after_the_survey(cluster):
 
 
 @on(KEEPALIVED)
-def test_a_failed_trial_is_not_waited_for_and_keeps_the_customers_isolated(cluster):
+def test_a_failed_trial_ends_the_run_without_waiting_and_keeps_the_customers_isolated(cluster):
     plain = [{key: each[key] for key in ("name", "address", "routes")} for each in cluster.vips]
     without = extra(cloudvip_vips=plain, cloudvip_sync_connections=False)
 

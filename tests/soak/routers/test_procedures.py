@@ -17,7 +17,7 @@ from tests.lab.support.recipe import on_bare
 from tests.lab.support.traffic import without_loss
 
 SPARE, SPARE_ADDRESS = "vr3", "172.20.136.133"
-# Does at each boot what udev does with the network cards of another shape.
+# This unit renames the interfaces at each boot, as udev does after a change of the instance's shape.
 RENAME = r"""cat >/etc/systemd/system/rename.service <<'END'
 [Unit]
 DefaultDependencies=no
@@ -74,7 +74,7 @@ def move_the_instances(cluster):
 
 
 @on_bare(FENCED_PAIR, VRRP_PAIR)
-def test_the_routers_get_another_compartment_and_shape_and_a_clone_replaces_one(cluster):
+def test_routers_survive_a_new_compartment_a_new_shape_and_a_replacement_by_a_clone(cluster):
     cluster.converge()
     cluster.begin()
     first, second = cluster.holder, cluster.standby

@@ -11,7 +11,7 @@ from tests.unfit_targets import OPERATIONS, UNFIT
 
 REFUSED = 4
 HEARD = "/var/lib/cloudvip/generation.json"
-# The service would switch forwarding on again within a second.
+# Stop cloudvip-router first, because it would enable forwarding again within a second.
 STOP_FORWARDING = "systemctl stop cloudvip-router; sysctl -w net.ipv4.ip_forward=0"
 
 
@@ -30,7 +30,7 @@ def out_of_date(cluster, node):
 
 
 def refusal(cluster, operation, holder, target):
-    """Run an operation that would move the holder's group, and return its output, or None unless it has refused."""
+    """Run an operation that would move the holder's group. Return its output if it has refused, otherwise None."""
     if operation == "cloudvip move":
         status, output = cluster.command(holder, operation)
         return output if status == REFUSED else None
@@ -55,7 +55,7 @@ def test_a_network_that_would_cut_the_nodes_off_is_refused(cluster):
 
 
 @on(PACEMAKER)
-def test_a_cib_that_would_do_harm_is_refused_before_a_node_gets_its_configuration(cluster):
+def test_a_cib_that_would_stop_resources_is_refused_before_a_node_changes(cluster):
     refused = cluster.play("site.yml", *extra(cloudvip_linger=False, pacemaker_properties={"stop-all-resources": True}))
 
     assert "would stop" in refused.output
@@ -63,7 +63,7 @@ def test_a_cib_that_would_do_harm_is_refused_before_a_node_gets_its_configuratio
 
 
 @on(PACEMAKER)
-def test_a_group_moves_to_the_one_fit_node_and_then_every_operation_is_refused(cluster):
+def test_a_group_moves_to_the_only_fit_standby_and_without_one_every_operation_is_refused(cluster):
     # With equal health, both engines would choose the first standby.
     former, (unfit, fit) = cluster.holder, cluster.standbys
 
@@ -84,7 +84,7 @@ def test_a_group_moves_to_the_one_fit_node_and_then_every_operation_is_refused(c
 
 
 @on(KEEPALIVED)
-def test_a_cause_that_the_engine_does_not_see_keeps_the_group_off_a_node_but_not_at_shutdown(cluster):
+def test_a_move_avoids_a_node_that_only_cloudvip_finds_unfit_except_at_shutdown(cluster):
     former, (unfit, fit) = cluster.holder, cluster.standbys
 
     with refused_by_the_cloud(cluster, unfit, method="PUT"):

@@ -14,7 +14,7 @@ HAS_READ_LOAD = "grep 'New throttle mode' /var/log/pacemaker/pacemaker.log"
 
 
 def cut_the_power_for_good(cluster):
-    """Kill the holder, also after its fencing has started it again. Return it, and the longest outage in ms."""
+    """Kill the holder, and again after the fencing has restarted it. Return that node and the longest outage in ms."""
     with Traffic(cluster) as traffic:
         dead = cluster.cut_the_power()
         wait_until("answers", traffic.answers)
@@ -25,7 +25,7 @@ def cut_the_power_for_good(cluster):
 
 
 def replace_by_a_busy_machine(cluster, dead, machine):
-    """Give the name of a dead machine to a bare one with a high load average, as the manual replaces a node."""
+    """Replace a dead node by a bare machine with a high load average, under the same name, as the manual describes."""
     old, new = (cluster.control.status().node(each).vnics[0].address for each in (dead, machine))
     (host,) = (host for host in cluster.hosts.values() if host["ansible_host"] == old)
     host["ansible_host"], cluster.nodes[cluster.nodes.index(dead)] = new, machine
@@ -35,7 +35,7 @@ def replace_by_a_busy_machine(cluster, dead, machine):
 
 
 @on_bare(WITH_SPARE)
-def test_the_vips_do_not_wait_for_the_fencing_on_a_busy_node_that_has_replaced_another(cluster, show):
+def test_a_takeover_by_a_busy_replacement_node_does_not_wait_for_the_fencing(cluster, show):
     cluster.converge()
     dead, _ = cut_the_power_for_good(cluster)
     replace_by_a_busy_machine(cluster, dead, "n3")

@@ -54,7 +54,7 @@ def test_every_failure_of_a_check_fails_over_and_flapping_is_reported(cluster):
 
 
 @on(*BREAKABLE)
-def test_a_service_that_fails_everywhere_moves_the_vips_slowly_and_the_first_repaired_node_gets_them(cluster):
+def test_a_service_that_fails_everywhere_moves_at_a_limited_rate_until_one_node_is_repaired(cluster):
     cluster.spoil()
     cluster.everywhere(f"touch {BROKEN}")
     first = cluster.holder

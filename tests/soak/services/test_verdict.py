@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The verdict on a standby whose service cannot start, and health checks that need the service."""
+"""status.yml and doctor on a standby whose service cannot start, and health checks that depend on the service."""
 
 import pytest
 
@@ -50,7 +50,7 @@ def test_the_verdict_follows_a_service_from_untested_to_failed_and_passed(cluste
     cluster.vips[0]["ports"] = [{"port": 8087, "from": "10.10.1.0/24"}]
     assert f"untested: web has never started on {standby}: give it a `test`" in cluster.run("site.yml").output
 
-    # A failed start outlasts the engine's memory of it, and a power cut.
+    # The record of a failed start survives the engine's failure timeout and a power cut.
     cluster.sh(holder, "cloudvip move", check=False)
     wait_until("the failed start", lambda: "service web: has failed here" in doctor(), 60)
     wait_until("the group's return", lambda: cluster.holder == holder and pid(cluster, holder), 90)
@@ -63,7 +63,7 @@ def test_the_verdict_follows_a_service_from_untested_to_failed_and_passed(cluste
     with pytest.raises(pytest.fail.Exception, match=f"the test of site fails on {standby}: .*No such file"):
         cluster.run("site.yml")
 
-    # The failure does not block the move that replaces it, and an ordinary stop is no failure.
+    # The recorded failure does not block the move that clears it, and an ordinary stop does not count as a failure.
     cluster.sh(standby, "touch /etc/web.pem")
     cluster.sh(holder, "cloudvip move")
     holder, standby = standby, holder
@@ -94,7 +94,7 @@ def test_the_verdict_follows_a_service_from_untested_to_failed_and_passed(cluste
     [(PAGE, "{name: site, unit: web, check: {type: http,"), (SCRIPT, "without web")],
     ids=["port", "script"],
 )
-def test_a_check_of_the_cluster_that_needs_the_service_is_refused(cluster, traffic, check, refusal):
+def test_a_node_health_check_that_depends_on_the_clustered_service_is_refused(cluster, traffic, check, refusal):
     cluster.spoil()
     start_web_server(cluster)
     before = pid(cluster, cluster.holder)
