@@ -15,7 +15,7 @@ from tests.unit.interpreter import ENVIRONMENT, ROOT, interpreter
 
 @dataclass(frozen=True)
 class Played:
-    """What came of it; for every host, how many tasks it has come through and how many of them changed something."""
+    """The result of a playbook run. `ok` and `changed` have each host's counts from the recap."""
 
     returncode: int
     output: str
@@ -24,12 +24,12 @@ class Played:
 
     @property
     def good(self) -> bool:
-        """Whether all went well; with nobody to play it, it did not."""
+        """Whether the run has succeeded, and has run at least one task."""
         return self.returncode == 0 and any(self.ok.values())
 
     @property
     def changes(self) -> int:
-        """How many tasks changed something, over all hosts."""
+        """The number of changed tasks of all hosts."""
         return sum(self.changed.values())
 
 
@@ -38,9 +38,9 @@ Inventory: TypeAlias = Path | str | dict[str, Any]
 
 
 def script(folder: Path, playbook: Playbook, inventory: Inventory, *arguments: str, **variables: Any) -> str:
-    """What the interpreter runs for a playbook, with more arguments of ansible-playbook, and with extra variables.
+    """Return a Python script that runs a playbook with these arguments of ansible-playbook and extra variables.
 
-    Plays and an inventory that are not files yet are written to `folder`, where files that they name are looked for.
+    Plays and an inventory that are not files yet are written to `folder`, so their relative paths start there.
     """
     if isinstance(playbook, list):
         (folder / "play.yml").write_text(json.dumps(playbook))
@@ -50,7 +50,7 @@ def script(folder: Path, playbook: Playbook, inventory: Inventory, *arguments: s
         inventory = folder / "hosts.yml"
     extra = json.dumps({"ansible_python_interpreter": str(interpreter()), **variables})
     command = ["ansible-playbook", str(playbook), "--inventory", str(inventory), "--extra-vars", extra, *arguments]
-    # A role that is played on this machine keeps its record in the folder.
+    # A role that runs on this machine keeps its record below `folder`.
     root = f"import os\n\nos.environ['CLOUDVIP_ROOT'] = {str(folder)!r}\n"
     return f"{root}from ansible.cli.playbook import main\n\nmain({command})\n"
 
@@ -64,7 +64,7 @@ def play(
         input=script(folder, playbook, inventory, *arguments, **variables),
         env=ENVIRONMENT,
         cwd=ROOT,
-        # What a role leaves to the umask would be closed.
+        # A strict umask exposes the files for which a role sets no mode.
         umask=0o077,
         capture_output=True,
         text=True,

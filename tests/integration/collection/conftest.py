@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""One package for all tests, and where it is installed."""
+"""The fixture that builds and installs the collection's package once for all tests."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ import pytest
 
 from tests.integration.collection import package
 
-# What a checkout gathers while one works in it.
+# Files that accumulate in a developer's checkout, and that must not get into the package.
 LITTER = (
     ".cache/bench/results.json", ".env", ".mypy_cache/3.11/cache.json", ".venv/bin/python", "campaign-7/report.json",
     "cloudvip-ha-0.0.1.tar.gz", "cloudvip_lab.egg-info/PKG-INFO", "docs/.operations.md.swp", "inventory/mine/hosts.yml",
@@ -19,12 +19,10 @@ LITTER = (
 
 
 class Package(NamedTuple):
-    """A package, and where it is installed.
+    """A built package of the collection, and its installation.
 
-    :param checkout: what it was made of
-    :param sources: the files and links of the checkout
-    :param directory: of the user who has installed it
-    :param collections: the user's ANSIBLE_COLLECTIONS_PATH
+    `checkout` is the directory from which it was built, and `sources` are that directory's files and links. `directory`
+    is the working directory of the user who has installed it, and `collections` that user's ANSIBLE_COLLECTIONS_PATH.
     """
 
     file: Path
@@ -35,13 +33,13 @@ class Package(NamedTuple):
 
     @property
     def root(self) -> Path:
-        """The installed collection."""
+        """The directory of the installed collection."""
         return self.collections / "ansible_collections" / "cloudvip" / "ha"
 
 
 @pytest.fixture(scope="session")
 def installed(tmp_path_factory: pytest.TempPathFactory) -> Package:
-    """The collection, built from a checkout in which somebody has worked, and installed away from it."""
+    """The collection, built from a checkout that contains LITTER, and installed in another directory."""
     checkout, directory = tmp_path_factory.mktemp("checkout"), tmp_path_factory.mktemp("user")
     sources = package.checkout(checkout)
     for name in LITTER:

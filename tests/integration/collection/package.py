@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The collection as a package: built from the checkout, and installed where there is nothing else."""
+"""Build the collection's package from the checkout, and install it into an empty directory."""
 
 from __future__ import annotations
 
@@ -33,14 +33,14 @@ def run(directory: Path, program: str, *arguments: str | Path, **environment: st
 
 
 def done(result: subprocess.CompletedProcess[str]) -> str:
-    """What a program printed that must succeed."""
+    """Assert that a program has succeeded, and return its standard output."""
     assert result.returncode == 0, result.stdout + result.stderr
     return result.stdout
 
 
 def files() -> list[Path]:
     """Return the checkout's files and links that git does not ignore."""
-    # With a repository of its own: there may be none, or one that belongs to somebody else.
+    # Use a temporary git repository: the checkout may have none, or one that another user owns.
     with TemporaryDirectory() as repository:
         git = ("git", f"--git-dir={repository}", f"--work-tree={ROOT}")
         subprocess.run([*git, "init", "--quiet"], check=True, timeout=60)
@@ -59,14 +59,14 @@ def checkout(target: Path) -> list[Path]:
 
 
 def install(directory: Path, package: Path) -> Path:
-    """Install a package below the directory as a user does; the path for ANSIBLE_COLLECTIONS_PATH."""
+    """Install a package below the directory with ansible-galaxy, and return the path for ANSIBLE_COLLECTIONS_PATH."""
     path = directory / "collections"
     done(run(directory, "ansible-galaxy", "collection", "install", "--offline", "-p", path, package))
     return path
 
 
 def install_from_git(directory: Path, source: Path) -> Path:
-    """Make a repository of what is at `source`, and install from its URL; the path for ANSIBLE_COLLECTIONS_PATH."""
+    """Commit `source` to a new git repository, install from its URL, and return the collections path."""
     git = ("git", "-C", str(source), "-c", "user.name=test", "-c", "user.email=", "-c", "commit.gpgsign=false")
     for command in (("init",), ("add", "--all"), ("commit", "--no-verify", "--message", "All")):
         subprocess.run([*git, *command], check=True, capture_output=True, timeout=60)
@@ -76,7 +76,7 @@ def install_from_git(directory: Path, source: Path) -> Path:
 
 
 def build(directory: Path, source: Path) -> Path:
-    """Build a package of what is at `source`."""
+    """Build the collection in `source` with ansible-galaxy, and return the path of the archive."""
     done(run(directory, "ansible-galaxy", "collection", "build", "--output-path", directory, source))
     (package,) = directory.glob("cloudvip-ha-*.tar.gz")
     return package

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What an execution environment is built from: `make ee`. The images themselves are not pulled here."""
+"""The build context that `make ee` creates for an execution environment. These tests pull no images."""
 
 from __future__ import annotations
 
@@ -16,10 +16,12 @@ from tests.integration.collection.package import ROOT, done, run
 pytestmark = pytest.mark.slow
 
 
-def test_it_gets_the_collection_with_what_that_needs(installed: Package, tmp_path: Path) -> None:
+def test_the_build_context_has_the_collection_with_its_python_and_system_dependencies(
+    installed: Package, tmp_path: Path
+) -> None:
     done(run(installed.checkout, shutil.which("make") or "make", "ee"))
 
-    # As its Containerfile does.
+    # Install the collection as the generated Containerfile does.
     context = installed.checkout / ".cache" / "ee" / "context" / "_build"
     install = ("collection", "install", "--offline", "-r", "requirements.yml")
     done(run(context, "ansible-galaxy", *install, "--collections-path", tmp_path))
@@ -30,7 +32,7 @@ def test_it_gets_the_collection_with_what_that_needs(installed: Package, tmp_pat
     assert found["system"] == ["openssh-client [platform:dpkg]", "openssh-clients [platform:rpm]"]
 
 
-def test_it_has_the_releases_that_are_tested() -> None:
+def test_the_environment_has_the_tested_versions_of_ansible_core_and_ansible_runner() -> None:
     wanted = yaml.safe_load((ROOT / "execution-environment.yml").read_text())["dependencies"]
     project = tomllib.loads((ROOT / "pyproject.toml").read_text())["project"]
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What is in the package, and that it arrives."""
+"""The contents of the collection's package, before and after its installation."""
 
 from __future__ import annotations
 
@@ -18,12 +18,12 @@ WHOLE = {"terraform", "changelogs", "docs", "meta", "playbooks", "plugins", "rol
 PAGES = {"CHANGELOG.md", "CONTRIBUTING.md", "LICENSE", "README.md"}
 NEEDS = {"bindep.txt", "requirements.txt", "requirements.yml"}
 OF_GALAXY = {"FILES.json", "MANIFEST.json"}
-# For who changes the code, not for who runs it.
+# Files that only developers need.
 LEFT_OUT = {Path("roles/vip_agent/files/ruff.toml")}
 LINK = re.compile(r"]\((?!https?://|#)([^)#]+)")
 
 
-def test_it_holds_the_collection_with_the_example_and_nothing_else(installed: Package) -> None:
+def test_the_package_contains_only_the_collection_and_the_example_inventories(installed: Package) -> None:
     with tarfile.open(installed.file) as archive:
         entries = {Path(entry.name) for entry in archive if not entry.isdir()}
 
@@ -32,7 +32,7 @@ def test_it_holds_the_collection_with_the_example_and_nothing_else(installed: Pa
     assert {entry for entry in entries if len(entry.parts) > 1} == belongs - LEFT_OUT
 
 
-def test_every_file_arrives_through_links_too(installed: Package) -> None:
+def test_every_file_is_installed_unchanged_including_symlinked_templates(installed: Package) -> None:
     templates = [path.relative_to(installed.checkout) for path in installed.checkout.glob("roles/*/templates/*")]
     assert len(templates) > 10
     files = [path for path in installed.sources if path.parts[0] in WHOLE and path not in LEFT_OUT]
@@ -41,7 +41,7 @@ def test_every_file_arrives_through_links_too(installed: Package) -> None:
         assert (installed.root / path).read_bytes() == (installed.checkout / path).read_bytes()
 
 
-def test_its_pages_lead_to_what_is_there(installed: Package) -> None:
+def test_the_relative_links_of_the_installed_markdown_files_resolve(installed: Package) -> None:
     pages = sorted(installed.root.rglob("*.md"))
 
     links = {(page, link) for page in pages for link in LINK.findall(page.read_text())}

@@ -28,7 +28,7 @@ def use(installed: Package, program: str, *arguments: str | Path) -> subprocess.
     return run(installed.directory, program, *arguments, ANSIBLE_COLLECTIONS_PATH=str(installed.collections))
 
 
-def test_the_playbooks_are_found_by_their_names(installed: Package) -> None:
+def test_the_playbooks_are_found_by_their_fully_qualified_names(installed: Package) -> None:
     example = installed.root / "inventory" / "prod"
 
     said = done(use(installed, "ansible-playbook", "-i", example, "--list-tasks", *PLAYBOOKS))
@@ -38,7 +38,7 @@ def test_the_playbooks_are_found_by_their_names(installed: Package) -> None:
     assert "cloudvip.ha.vip_agent : Examine | " in said
 
 
-def test_ansible_runner_says_what_was_refused(installed: Package, tmp_path: Path) -> None:
+def test_ansible_runner_reports_the_refusal_of_the_examples_placeholders(installed: Package, tmp_path: Path) -> None:
     shutil.copytree(installed.root / "inventory" / "prod", tmp_path / "inventory")
     (tmp_path / "env").mkdir()
     (tmp_path / "env" / "envvars").write_text(json.dumps({"ANSIBLE_COLLECTIONS_PATH": str(installed.collections)}))
@@ -52,7 +52,7 @@ def test_ansible_runner_says_what_was_refused(installed: Package, tmp_path: Path
     assert any(EXAMPLE in failure for failure in failures)
 
 
-def test_the_modules_of_nodes_run_with_the_python_of_nodes(installed: Package, tmp_path: Path) -> None:
+def test_the_installed_modules_for_nodes_run_with_the_nodes_python_version(installed: Package, tmp_path: Path) -> None:
     # tox.ini sets this variable. Ansible needs the real path, and not that of a shim.
     where = [os.environ.get("NODE_PYTHON", sys.executable), "-c", "import sys; print(sys.executable)"]
     python = subprocess.check_output(where, text=True).strip()
@@ -68,7 +68,7 @@ def test_the_modules_of_nodes_run_with_the_python_of_nodes(installed: Package, t
         {"ansible.builtin.command": {"argv": [python, "-Ic", f"{start}; import cloudvip.cli.commands"]}},
         {"cloudvip.ha.keepalived_features": {"keywords": ["vrrp_down_timer_adverts"]}},
         {"cloudvip.ha.pacemaker_cib": {"properties": {"stonith-enabled": False}}, "check_mode": True},
-        # There is no cloud here, which it is to say in its own words.
+        # No metadata service listens at this URL, and the module must report that with its own message.
         {"cloudvip.ha.vnic_facts": {"metadata_url": "http://127.0.0.1:1", "retries": 0}},
     ]
     play = {"hosts": "localhost", "gather_facts": False, "connection": "local", "tasks": tasks}

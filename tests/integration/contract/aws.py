@@ -46,7 +46,7 @@ class Aws(Tenancy):
     name = "aws"
 
     def __init__(self, account, shape=None):
-        """With a shape, the account has that one and stays as it is."""
+        """Without a `shape`, reset the account to the suite's topology. With one, use the account as it is."""
         self.account, self.connection = account, {**account.login, "timeout": 5}
         self.shape, self.memory = shape or _SHAPE, {}
         if shape is None:
@@ -92,7 +92,7 @@ class Aws(Tenancy):
         return {"route_table_id": PRIVATE_TABLE, "destination": destination}
 
     def _moves(self, model, node):
-        """The calls of a claim."""
+        """Yield the EC2 calls with which a node claims the VIPs, each with its parameters."""
         for vip in (vip for group in model["groups"] for vip in group["vips"]):
             own, here = vip["cloud"], {"NetworkInterfaceId": vip["bindings"][node]["vnic_id"]}
             if own["subnet_id"]:

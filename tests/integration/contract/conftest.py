@@ -1,5 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The file NAME.py beside this one has the Tenancy of a cloud, and the generator `tenancy` that gives an empty one."""
+"""Fixtures of the contract suite.
+
+For each cloud, NAME.py has its Tenancy and a generator `tenancy` for an empty one.
+"""
 
 import importlib
 
@@ -19,7 +22,7 @@ def cloud(request):
     params=[pytest.param(8, marks=pytest.mark.slow), pytest.param(None, marks=[pytest.mark.soak, pytest.mark.long])]
 )
 def swept(request):
-    """Run the sweep of responses: all cases, or a few that a fixed seed draws."""
+    """A function that removes fields from the cloud's responses: in all cases, or in a few drawn with a fixed seed."""
 
     def run(subject, stage):
         result = sweep(subject, stage, request.param)

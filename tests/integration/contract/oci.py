@@ -132,7 +132,7 @@ class Oci(Tenancy):
         }
 
     def things(self):
-        """The kind, the key and the record of everything."""
+        """Yield the kind, the key and the record of every object in the tenancy."""
         cloud = self.cloud
         for p in cloud.private_ips.values():
             if not p.is_primary:
@@ -155,7 +155,7 @@ class Oci(Tenancy):
         for v in self.cloud.vnics.values():
             own = found[v.id].state
             check = own.pop("skip_source_dest_check"), own["freeform_tags"].pop("cloudvip-forwarding", None)
-            # The checks of the primary VNICs sort first.
+            # The index at the start of the key makes the primary VNICs' source checks sort first.
             found[f"{v.index} check {v.id}"] = Thing("source check", check)
             for group_id in own.pop("nsg_ids"):
                 found[group_id].state.setdefault("members", set()).add(v.id)

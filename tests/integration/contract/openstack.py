@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A project in a real Neutron."""
+"""An OpenStack project in a real Neutron, for the contract suite."""
 
 import copy
 import uuid
@@ -17,7 +17,7 @@ _PATHS = {"port": "ports", "ip": "floatingips", "group": "security-groups"}
 
 
 class Project(contract.Tenancy):
-    """It speaks plain HTTP, because the objects of the SDK take longer to make than Neutron takes to answer."""
+    """A Tenancy that calls Neutron with plain HTTP, because building the SDK's objects is slower than the API."""
 
     name = "openstack"
 
@@ -73,7 +73,7 @@ class Project(contract.Tenancy):
         return f"192.0.2.{number}/24"
 
     def claim(self, model, node):
-        """A node only announces an address."""
+        """Do nothing: in OpenStack, a claim only announces the address, and calls no API."""
 
     def served(self, site):
         ports = {port["id"]: port for port in self.call("GET", "ports")}
@@ -145,7 +145,10 @@ class Project(contract.Tenancy):
             self.call("PUT", f"{_PATHS[kind]}/{identity}", **body)
 
     def untag(self):
-        """Descriptions are marks too, so they go as well. Without any mark, a run would refuse the group."""
+        """Remove the tags and the descriptions, which also prove ownership.
+
+        A security group keeps its description, because a run would refuse a group with neither.
+        """
         for path, key in (("ports", "port"), ("floatingips", "floatingip"), ("security-groups", "security_group")):
             for found in (each for each in self.call("GET", path) if each["tags"]):
                 self.call("PUT", f"{path}/{found['id']}/tags", tags=[])
@@ -183,7 +186,7 @@ class Project(contract.Tenancy):
         return found["device_id"] == stranger.device_id if kind == "port" else found["port_id"] == stranger.id
 
     def stop(self, machine):
-        """Its port stays as it is."""
+        """Do nothing: stopping a server does not change its port."""
 
     def terminate(self, machine):
         self.plane.connect("admin").network.delete_port(self.machines[machine].id)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The sweep's tap for the clouds whose readers get a `ApiResponse`."""
+"""Hooks that let the sweep record and remove response fields, for the clouds whose code reads an `ApiResponse`."""
 
 import abc
 import contextlib

@@ -6,14 +6,14 @@ from dataclasses import dataclass, field
 
 @dataclass
 class _State:
-    """A state of the cloud. `calls` has the response to each request, and the state that follows it."""
+    """A state of the cloud. `calls` maps each request to its response and to the resulting state."""
 
     restore: object
     calls: dict = field(default_factory=dict)
 
 
 class Replay:
-    """Starts at the cloud's present state. Every later change of the cloud has to pass `call`.
+    """A cache of responses that starts at the cloud's present state. Every later change has to go through `call`.
 
     :param save: returns a function that restores the cloud's state
     """

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the contract suite needs of a cloud, and an inventory that does the steps of the playbooks there."""
+"""The interface of a cloud for the contract suite, and an inventory that runs the playbooks' cloud steps."""
 
 import abc
 import copy
@@ -18,64 +18,68 @@ MACHINES = ("m1", "m2", "m3", "m4", "m5", "m6")
 
 
 class Thing(NamedTuple):
-    """An object, or a setting of one. `kind` is one of the record's, or empty. `state` has no etags and no times."""
+    """A cloud object, or one of its settings.
+
+    `kind` is one of the kinds in the cloud's record, or empty. `state` contains no etags and no timestamps.
+    """
 
     kind: str
     state: Any
 
 
 class Tenancy(abc.ABC):
-    """A cloud with MACHINES and a stranger's machine in one subnet, and a colleague who works there.
+    """A cloud with MACHINES and one machine of another owner, the stranger, in one subnet.
 
-    It sees and changes the cloud without the collection's code. A key names a Thing of the snapshot.
+    Its methods read and change the cloud as a user would, without the collection's code. A key identifies a
+    CloudResource in the snapshot.
     """
 
     name: str
-    # The options with which the modules reach it.
+    # The connection options of the cloud's modules.
     connection: dict[str, Any]
-    # Why nobody can `bring`, `rename` or `give away` a kind, by the kind and the verb.
+    # For each pair of a kind and a verb (`bring`, `rename`, `give away`) that the cloud does not support, the reason.
     impossible: dict[tuple[str, str], str]
-    # What the harness remembers for each machine that a run has set up.
+    # The cluster's members as a run has stored them on each machine.
     memory: dict[str, dict[str, Any]]
 
     @abc.abstractmethod
     def fact(self, machine):
-        """The fact cloudvip_vnic of a machine."""
+        """Return the fact cloudvip_vnic of a machine."""
 
     @abc.abstractmethod
     def settings(self, site):
-        """The option `settings`, as the role's defaults give it."""
+        """Return the option `settings`, with the role's defaults."""
 
     @abc.abstractmethod
     def address(self, number):
-        """A free address of the subnet with its prefix length, for a number from 50 to 99."""
+        """Return a free address of the subnet with its prefix length, for a number from 50 to 99."""
 
     def route(self, _destination):
-        """An entry of the key `routes`. Only a cloud with that key is asked."""
+        """Return an entry for a VIP's `routes`. Only the clouds that support this key need the method."""
         raise NotImplementedError
 
     def further(self, _site):
-        """Add what the inventory needs to have every kind of object."""
+        """Extend the site's inventory so that a run creates every kind of object."""
         return
 
     def prepare(self, _site):
-        """Do what a run does in the cloud before it has the model."""
+        """Make the changes that a run makes in the cloud before it builds the model, such as attaching VNICs."""
         return
 
     @abc.abstractmethod
     def claim(self, model, node):
-        """Do in the cloud what a node does when it claims the VIPs of a completed model."""
+        """Make the API calls with which a node claims the VIPs of a completed model."""
 
     @abc.abstractmethod
     def served(self, site):
-        """By address: the public address or None, and the sorted destinations, of each VIP that reaches a node.
+        """Map each VIP that reaches a node to its public address (or None) and its sorted route destinations.
 
-        It fails if a node lacks what it needs to take over: permissions, address pairs, the security group.
+        Asserts that each node has the permissions, address pairs and security group that a takeover needs.
         """
 
     @abc.abstractmethod
     def snapshot(self):
-        """Every Thing, by its key. A key has the ID or the address by which messages name the object."""
+        """Return every CloudResource by its key, which contains the ID or the address that messages use for it."""
 
     @abc.abstractmethod
     def bring(self, site):
@@ -91,15 +95,15 @@ class Tenancy(abc.ABC):
 
     @abc.abstractmethod
     def delete(self, key):
-        """Delete an object, with what is in the way, or put a setting back."""
+        """Delete an object together with its dependents, or reset a setting."""
 
     @abc.abstractmethod
     def give_away(self, key):
-        """Have an object serve the stranger."""
+        """Assign an object to the machine of another owner, the stranger."""
 
     @abc.abstractmethod
     def serves_stranger(self, key):
-        """Whether it exists and still does."""
+        """Return whether an object that `give_away` has assigned to the stranger still exists and serves it."""
 
     @abc.abstractmethod
     def stop(self, machine):
@@ -107,7 +111,7 @@ class Tenancy(abc.ABC):
 
     @abc.abstractmethod
     def terminate(self, machine):
-        """Delete a machine, with what the cloud deletes with it."""
+        """Delete a machine, and the objects that the cloud deletes with it."""
 
 
 class Outcome(NamedTuple):
@@ -117,7 +121,7 @@ class Outcome(NamedTuple):
 
 @dataclass
 class Site:
-    """An inventory. A playbook that is refused raises RefusalError."""
+    """A cluster's inventory, whose methods run the playbooks' cloud steps. A refused step raises RefusalError."""
 
     cloud: Tenancy
     name: str
@@ -129,7 +133,7 @@ class Site:
 
     @classmethod
     def full(cls, cloud, name="web", machines=MACHINES[:2], first=50):
-        """One that has every kind of object."""
+        """Return a site whose run creates every kind of object."""
         vips = [
             {"name": "app", "address": cloud.address(first)},
             {"name": "shop", "address": cloud.address(first + 1), "public_ip": True},
@@ -174,7 +178,7 @@ class Site:
         return STEPS[step](CloudObjects(request, run, dict(earlier)))
 
     def run(self, check=False, claims=True):
-        """The steps of site.yml and vips.yml."""
+        """Run the cloud steps of site.yml and vips.yml."""
         if not check:
             self.cloud.prepare(self)
         model, changes = self.model(), []
@@ -190,11 +194,11 @@ class Site:
         return Outcome(changes, "\n".join(done["messages"]))
 
     def lacks(self):
-        """What status.yml finds in the cloud."""
+        """Return the defects that status.yml finds in the cloud."""
         return self.step("examine", self.model())["lacks"]
 
     def teardown(self, check=False):
-        """The steps of teardown.yml."""
+        """Run the cloud steps of teardown.yml."""
         model = without_vips(self.model())
         self.step("removable", model, check=check)
         for machine in () if check else self.nodes.values():

@@ -28,7 +28,7 @@ def attach_in_oci(cloud, _monkeypatch):
 
 
 def report_second_interfaces(cloud, monkeypatch, interfaces):
-    """Add to each machine's fact the interface that `interfaces` has for it at that moment."""
+    """Extend each machine's fact by its entry in `interfaces`, which is looked up again at each call."""
     first = cloud.fact
 
     def fact(machine):
@@ -74,7 +74,7 @@ def attach_in_openstack(cloud, monkeypatch):
     return detach
 
 
-# Each attaches both nodes to SUBNET, and returns a function that detaches one.
+# Each function attaches both nodes to SUBNET, and returns a function that detaches one node.
 ATTACH = {"oci": attach_in_oci, "aws": attach_in_aws, "openstack": attach_in_openstack}
 
 
@@ -98,7 +98,7 @@ def plain_site(cloud):
     [("oci", 1), ("aws", 1), ("openstack", 1), ("openstack", 2)],
     indirect=["cloud"],
 )
-def test_the_offered_line_deletes_a_vip_whose_subnet_nodes_have_left(cloud, monkeypatch, lost):
+def test_the_suggested_absent_entry_deletes_a_vip_after_nodes_have_left_its_subnet(cloud, monkeypatch, lost):
     detach = ATTACH[cloud.name](cloud, monkeypatch)
     site = plain_site(cloud)
     site.vips.append({"name": "second", "address": f"{VIP}/24"})
@@ -115,7 +115,7 @@ def test_the_offered_line_deletes_a_vip_whose_subnet_nodes_have_left(cloud, monk
 
 
 @only_oci
-def test_the_offered_line_works_in_the_subnet_of_an_absent_pod_and_asks_for_a_subnet_that_is_unknown(cloud):
+def test_the_suggested_absent_entry_works_in_an_absent_pods_subnet_and_warns_in_an_unknown_one(cloud):
     cloud.further(site := Site(cloud, "web", {"n1": "m1", "n2": "m2"}, [{"name": "app", "address": cloud.address(51)}]))
     site.run()
     site.variables["pods"][0]["state"] = "absent"
@@ -133,7 +133,7 @@ def test_the_offered_line_works_in_the_subnet_of_an_absent_pod_and_asks_for_a_su
 
 
 @only_oci
-def test_the_offered_line_deletes_a_pod_that_was_half_attached_in_a_full_subnet(cloud):
+def test_the_suggested_absent_entry_deletes_a_pod_that_was_half_attached_in_a_full_subnet(cloud):
     site = plain_site(cloud)
     site.run()
     for host in set(range(2, 254)) - {50, 100}:
@@ -151,7 +151,7 @@ def test_the_offered_line_deletes_a_pod_that_was_half_attached_in_a_full_subnet(
 
 
 @only_oci
-def test_the_offered_line_needs_no_interface_where_the_nodes_have_two_in_the_subnet(cloud, monkeypatch):
+def test_the_suggested_absent_entry_needs_no_interface_where_nodes_have_two_in_the_subnet(cloud, monkeypatch):
     for _ in range(2):
         attach_in_oci(cloud, monkeypatch)
     site = plain_site(cloud)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A run's summary names the objects that it changes as the user knows them."""
+"""A run's summary names the objects that it changes by their names, not only by their IDs."""
 
 import re
 
@@ -15,7 +15,7 @@ BARE_ID = re.compile(r"(?<= )(ocid1\.\S+|(eni|eipalloc|scr|sg|i)-[0-9a-f]{8,}|[0
 
 
 @each_cloud
-def test_no_change_has_a_bare_id_or_a_word_of_our_own(cloud):
+def test_the_reported_changes_contain_no_bare_id_and_no_internal_term(cloud):
     site = Site.full(cloud)
     site.vip("shop")["ports"] = [{"port": 443, "from": "0.0.0.0/0"}]
     changes = site.run().changes

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The rule of ownership, for every kind of object that the record of each cloud lists."""
+"""A run deletes only the objects that the cluster has created. Tested for every kind of object in every cloud."""
 
 import contextlib
 import re
@@ -26,7 +26,7 @@ def possible(cloud, verb):
 
 
 def differing(before, after):
-    """The keys of the things that were made, changed or deleted, by their kind."""
+    """Return the keys of the objects that were created, changed or deleted between two snapshots, by kind."""
     found = {}
     for key in sorted({*before, *after}):
         if before.get(key) != after.get(key):
@@ -35,7 +35,7 @@ def differing(before, after):
 
 
 def built(cloud, **options):
-    """A cluster, the cloud as it was before, and the cluster's things by their kind."""
+    """Build a cluster. Return its Site, the snapshot from before, and the keys of its objects by kind."""
     site = Site.full(cloud, **options)
     before = cloud.snapshot()
     site.run()
@@ -47,7 +47,7 @@ def plain(vip):
 
 
 def assert_served(site):
-    """Return the public addresses."""
+    """Assert that each VIP has its public address and its routes, and return the public addresses by VIP."""
     served = site.cloud.served(site)
     for vip in (vip for vip in site.vips if vip.get("state") != "absent"):
         public, destinations = served[plain(vip)]
@@ -65,7 +65,7 @@ def assert_refused(cloud, playbook, *words):
 
 
 @each_cloud
-def test_what_is_made_is_of_a_listed_kind_and_goes_with_the_cluster_and_a_neighbour_is_not_touched(cloud):
+def test_a_teardown_deletes_every_created_object_and_leaves_another_cluster_alone(cloud):
     neighbour, _, _ = built(cloud, name="web2", machines=MACHINES[2:4], first=60)
     site, before = Site.full(cloud), cloud.snapshot()
     assert site.run(check=True).changes
@@ -87,7 +87,7 @@ def test_what_is_made_is_of_a_listed_kind_and_goes_with_the_cluster_and_a_neighb
 
 
 @each_cloud
-def test_what_is_brought_is_used_and_given_back(cloud):
+def test_the_users_own_objects_are_used_and_a_teardown_restores_them(cloud):
     site = Site.full(cloud)
     brought = cloud.bring(site)
     before = cloud.snapshot()
@@ -125,7 +125,7 @@ def test_a_run_that_finds_the_tags_removed_names_the_objects_that_a_teardown_wil
 
 
 @each_cloud
-def test_what_is_renamed_is_found_by_its_mark(cloud):
+def test_renamed_objects_are_still_found_and_torn_down(cloud):
     site, before, ours = built(cloud)
     public = assert_served(site)
     for kind in possible(cloud, "rename"):
@@ -145,7 +145,7 @@ def test_what_is_renamed_is_found_by_its_mark(cloud):
 
 
 @each_cloud
-def test_what_a_colleague_deletes_is_reported_and_made_again_and_does_not_hold_up_a_teardown(cloud):
+def test_objects_deleted_by_hand_are_reported_and_recreated_and_do_not_block_a_teardown(cloud):
     site, before, _ = built(cloud)
 
     def delete(kind):
@@ -156,7 +156,7 @@ def test_what_a_colleague_deletes_is_reported_and_made_again_and_does_not_hold_u
     for kind in CLOUDS[cloud.name].kinds:
         old = assert_served(site)
         delete(kind)
-        # A node reports a lost interface itself, and no packet needs the tag that says who is a member.
+        # The node itself reports a lost interface, and no traffic depends on the membership tag.
         assert site.lacks() or kind in ("interface", "membership"), kind
         repair = site.run()
         assert repair.changes, kind
@@ -170,7 +170,7 @@ def test_what_a_colleague_deletes_is_reported_and_made_again_and_does_not_hold_u
 
 
 @each_kind
-def test_what_serves_a_stranger_is_left_alone_and_named(cloud, kind):
+def test_an_object_reassigned_to_another_machine_is_kept_and_the_teardown_reports_it(cloud, kind):
     if (kind, "give away") in cloud.impossible:
         assert cloud.impossible[kind, "give away"]
         return
@@ -188,7 +188,7 @@ def test_what_serves_a_stranger_is_left_alone_and_named(cloud, kind):
 
 
 @each_cloud
-def test_a_namesake_is_refused_while_one_of_the_machines_exists(cloud):
+def test_a_second_cluster_with_the_same_name_is_refused_while_a_machine_of_the_first_exists(cloud):
     built(cloud)
     namesake = Site.full(cloud, machines=MACHINES[2:4], first=60)
     living = cloud.fact(MACHINES[1])["instance_id"]
@@ -198,13 +198,13 @@ def test_a_namesake_is_refused_while_one_of_the_machines_exists(cloud):
     for playbook in (namesake.run, namesake.teardown, lambda: namesake.step("members", namesake.model())):
         assert_refused(cloud, playbook, "same name", living)
 
-    # Machines made from the images of the nodes know what these knew.
+    # Machines cloned from the nodes' images have the same stored list of members, and are refused too.
     cloud.memory.update(dict.fromkeys(MACHINES[2:4], cloud.memory[MACHINES[1]]))
     assert_refused(cloud, namesake.run, "same name", living)
 
 
 @each_cloud
-def test_a_namesake_is_refused_also_without_a_security_group(cloud):
+def test_a_second_cluster_with_the_same_name_is_refused_also_without_a_security_group(cloud):
     site = Site.full(cloud)
     namesake = Site.full(cloud, machines=MACHINES[2:4], first=60)
     site.settings["security"] = namesake.settings["security"] = False
@@ -231,7 +231,7 @@ def test_a_cluster_whose_machines_were_all_lost_gets_its_addresses_back(cloud):
 
 
 @each_cloud
-def test_a_member_that_exists_leaves_only_when_a_person_says_so(cloud):
+def test_dropping_a_node_whose_machine_still_exists_needs_cloudvip_former_nodes(cloud):
     site, before, _ = built(cloud, machines=MACHINES[:4])
     cloud.stop(site.nodes.pop("n4"))
     assert_refused(cloud, site.run, "n4", "cloudvip_former_nodes=n4")
@@ -241,7 +241,7 @@ def test_a_member_that_exists_leaves_only_when_a_person_says_so(cloud):
     assert site.run().changes
     site.former = []
 
-    # A dead node is replaced under its name, and nobody has deleted its machine yet.
+    # A dead node is replaced under its name, while its machine still exists.
     cloud.stop(site.nodes["n3"])
     site.nodes["n3"] = MACHINES[4]
     site.run()
@@ -257,7 +257,7 @@ def test_a_member_that_exists_leaves_only_when_a_person_says_so(cloud):
 
 
 @each_cloud
-def test_a_vip_goes_when_a_person_says_so_and_a_route_with_its_line(cloud):
+def test_a_vip_is_deleted_only_with_state_absent_and_a_route_when_it_leaves_the_inventory(cloud):
     site, before, _ = built(cloud)
     (public,) = assert_served(site).values()
     shop, app = site.vip("shop"), site.vip("app")
@@ -277,7 +277,7 @@ def test_a_vip_goes_when_a_person_says_so_and_a_route_with_its_line(cloud):
     assert site.run().said == ""
     assert [key for key in cloud.snapshot() if {public, *old} & set(key.split())] == []
 
-    # A teardown also finds what has left the inventory.
+    # A teardown also deletes the objects that the inventory no longer lists.
     site.vips = lines
     site.teardown()
     assert cloud.snapshot() == before

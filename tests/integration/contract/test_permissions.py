@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Each case of the controller's documented permissions is enough for its purpose, and needs each of its permissions."""
+"""The controller's documented permissions are sufficient for each use case, and each of them is necessary."""
 
 import random
 import re
@@ -17,12 +17,12 @@ from tests.integration.contract.oci import APP
 from tests.integration.contract.tenancy import MACHINES, Site
 
 TABLES = {"oci": permissions.OCI, "aws": permissions.AWS, "openstack": permissions.OPENSTACK}
-# Each single permission costs a run and a teardown, so a test takes away only this fraction of them.
+# Removing one permission costs a run and a teardown, so the permissions are split among this many tests.
 PARTS = 10
 
 
 def grant(cloud, granted, directory):
-    """Leave the controller only these permissions."""
+    """Give the controller exactly these permissions."""
     if cloud.name == "oci":
         cloud.cloud.iam.granted = granted
     elif cloud.name == "aws":
@@ -114,7 +114,7 @@ def with_brought_policy(cloud):
 
 
 class Scenario(NamedTuple):
-    """`play` needs the permissions of a case, those of the case `always`, and those of the cases in `also`."""
+    """A function that needs the permissions of its own case, of the case `always`, and of the cases in `also`."""
 
     play: Callable
     also: tuple[str, ...] = ()
@@ -165,19 +165,19 @@ def is_named(cloud, permission, message):
     return f"`{permission}`" in message
 
 
-def test_every_case_has_a_scenario_or_a_reason_for_none():
+def test_every_documented_case_has_a_scenario_or_a_reason_for_having_none():
     assert {(name, case) for name, table in TABLES.items() for case in table} == {*SCENARIOS, *WITHOUT_SCENARIO}
 
 
 @pytest.mark.parametrize(("cloud", "case"), picked(SCENARIOS, pytest.mark.slow), indirect=["cloud"])
-def test_the_permissions_of_a_case_are_enough(cloud, case, tmp_path):
+def test_the_documented_permissions_of_each_case_are_sufficient(cloud, case, tmp_path):
     grant(cloud, needed(cloud.name, case), tmp_path)
 
     SCENARIOS[cloud.name, case].play(cloud)
 
 
 @pytest.mark.parametrize(("cloud", "case", "permission"), picked(REMOVALS, pytest.mark.soak), indirect=["cloud"])
-def test_a_step_names_the_permission_that_is_taken_away(cloud, case, permission, tmp_path):
+def test_the_refusal_names_the_missing_permission(cloud, case, permission, tmp_path):
     grant(cloud, tuple(each for each in needed(cloud.name, case) if each != permission), tmp_path)
 
     with pytest.raises(RefusalError) as refusal:
@@ -187,7 +187,7 @@ def test_a_step_names_the_permission_that_is_taken_away(cloud, case, permission,
 
 
 @pytest.mark.parametrize("cloud", ["oci"], indirect=True)
-def test_a_node_that_leaves_and_may_not_be_read_is_reported(cloud, tmp_path):
+def test_a_run_reports_a_former_node_whose_instance_it_may_not_read(cloud, tmp_path):
     grant(cloud, needed("oci", "iam"), tmp_path)
     site = small(cloud, iam=True)
     site.nodes["n3"] = MACHINES[2]
@@ -197,7 +197,7 @@ def test_a_node_that_leaves_and_may_not_be_read_is_reported(cloud, tmp_path):
     del site.nodes["n3"]
     assert "`read instances`" in site.run().said
 
-    # The first node has the VIP, which now seems to be somebody else's.
+    # n1 has the VIP. Once n1 is a former node that cannot be read, the VIP seems to belong to another owner.
     site.former = ["n1"]
     del site.nodes["n1"]
     site.nodes["n4"] = MACHINES[3]
@@ -208,8 +208,8 @@ def test_a_node_that_leaves_and_may_not_be_read_is_reported(cloud, tmp_path):
 @pytest.mark.soak
 @pytest.mark.parametrize("part", range(PARTS))
 @pytest.mark.parametrize("cloud", ["oci"], indirect=True)
-def test_a_step_names_a_single_permission_that_a_statement_excludes(cloud, monkeypatch, part):
-    """The manual says that one can grant less than whole verbs. A run records which permissions to take away."""
+def test_the_refusal_names_a_single_permission_that_the_policy_excludes(cloud, monkeypatch, part):
+    """The manual allows policies narrower than whole verbs. A first run records which permissions are in use."""
     iam, restore, used, unnamed = cloud.cloud.iam, cloud.lab.remember(), set(), {}
     permitted, statements = iam.permitted, iam.granted
 

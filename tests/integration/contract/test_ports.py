@@ -57,7 +57,7 @@ def test_ports_open_and_close_with_their_entries_and_teardown_leaves_nothing(clo
 
 
 @each_cloud
-def test_the_group_goes_with_the_last_entry(cloud):
+def test_the_security_group_is_deleted_with_the_last_entry_of_ports(cloud):
     site = shop(cloud)
     site.run()
     before = cloud.snapshot()
@@ -71,7 +71,7 @@ def test_the_group_goes_with_the_last_entry(cloud):
 
 
 @each_cloud
-def test_the_group_outlasts_a_renamed_vip_and_gets_a_new_node_and_a_further_vip(cloud):
+def test_the_security_group_is_reused_after_a_renamed_vip_a_new_vip_and_a_new_node(cloud):
     site = shop(cloud, HTTPS)
     site.run()
     site.vip("shop")["name"] = "store"
@@ -157,7 +157,7 @@ def groups_of_pod(site):
 
 
 @in_oci
-def test_a_port_opens_only_on_the_interfaces_of_its_vip_and_goes_with_its_pod(cloud):
+def test_a_port_opens_only_on_its_vips_interfaces_and_its_group_is_deleted_with_the_pod(cloud):
     site, pod = with_pod(cloud, ports=[DNS])
     site.vip("shop")["ports"] = [HTTPS]
     site.run()
@@ -171,7 +171,7 @@ def test_a_port_opens_only_on_the_interfaces_of_its_vip_and_goes_with_its_pod(cl
 
 
 @in_oci
-def test_a_rule_that_a_colleague_adds_to_the_group_is_removed(cloud):
+def test_a_rule_added_by_hand_to_the_clusters_security_group_is_removed(cloud):
     site = shop(cloud, HTTPS)
     site.run()
     (group,) = (each for each in cloud.cloud.network_security_groups.values() if "ports" in each.name)
@@ -197,7 +197,7 @@ def test_a_vnic_without_room_for_both_of_the_clusters_groups_is_refused(cloud):
 
 
 @in_oci
-def test_the_vnics_of_a_pod_follow_its_nsg_ids_and_keep_the_groups_that_a_colleague_gave_them(cloud):
+def test_a_pods_vnics_follow_its_nsg_ids_and_keep_the_groups_added_by_hand(cloud):
     first, second, by_hand = users_groups(cloud, 3)
     site, pod = with_pod(cloud, nsg_ids=[first])
     cloud.prepare(site)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The sweep of responses in AWS."""
+"""Remove each field from AWS's responses: a run must still give the right result, or name the field."""
 
 import copy
 import re
@@ -78,7 +78,7 @@ def tenancy(cloud):
 
 
 def made(tenancy):
-    """A cluster that creates every kind of object, and fences a Spot instance with an encrypted disk."""
+    """Return a cluster that creates every kind of object, and fences a Spot instance with an encrypted disk."""
     objects, second, key = tenancy.now.objects, instance("m2"), f"arn:aws:kms:{REGION}:{OWNER}:key/1"
     objects[second]["InstanceLifecycle"] = "spot"
     objects["sir-1"] = {"SpotInstanceRequestId": "sir-1", "InstanceId": second, "Type": "persistent"}
@@ -97,7 +97,7 @@ def made(tenancy):
 
 
 def brought(tenancy):
-    """A cluster that uses a person's objects, and gives them back."""
+    """Return a cluster that uses objects which the user has created."""
     site = Site.full(tenancy)
     tenancy.bring(site)
     return site
@@ -116,5 +116,7 @@ def in_default_vpc(tenancy):
 
 @pytest.mark.parametrize("stage", STAGES)
 @pytest.mark.parametrize("inventory", [made, brought, in_default_vpc])
-def test_a_missing_field_gives_the_right_result_or_is_named(swept, tenancy, monkeypatch, inventory, stage):
+def test_a_missing_response_field_gives_the_right_result_or_an_error_that_names_it(
+    swept, tenancy, monkeypatch, inventory, stage
+):
     swept(Account(inventory(tenancy), monkeypatch), stage)

@@ -69,7 +69,7 @@ def answer(lab, operation, sent):
 
 
 class Oracle(Subject):
-    # The SDK gives None for both.
+    # Test only absent fields: the SDK returns None for both an absent field and null.
     forms = ("absent",)
     generated = re.compile(
         r"""ocid1\.[\w.-]+ | 198\.18\.113\.\d+ | 02(:[0-9a-f]{2}){5} | \d{4}-\d\d-\d\dT[\d:.]+Z
@@ -151,7 +151,7 @@ def made(tenancy):
 
 
 def brought(tenancy):
-    """A cluster that uses a person's objects, and gives them back."""
+    """Return a cluster that uses objects which the user has created."""
     site = Site.full(tenancy)
     site.variables["engine"] = "pacemaker"
     tenancy.bring(site)
@@ -167,12 +167,12 @@ def in_domain(tenancy):
 
 @pytest.mark.parametrize("stage", STAGES)
 @pytest.mark.parametrize("inventory", [made, brought, in_domain])
-def test_a_missing_field_gives_the_right_result_or_is_named(swept, tenancy, inventory, stage):
+def test_a_missing_response_field_gives_the_right_result_or_an_error_that_names_it(swept, tenancy, inventory, stage):
     swept(Oracle(inventory(tenancy)), stage)
 
 
 class Editing(Tap):
-    """Passes the body of each response to the function that has the call's name."""
+    """A tap that edits each response's body with the function that was passed under the API call's name."""
 
     def __init__(self, **edits):
         super().__init__()
@@ -200,7 +200,7 @@ def setting(*path, value, where=lambda _: True):
     return edit
 
 
-def test_other_peoples_objects_may_have_any_shape(tenancy):
+def test_unusual_objects_of_other_owners_disturb_neither_a_run_nor_a_teardown(tenancy):
     def key(kind):
         return f"ocid1.{kind}.oc99.lab.unusual"
 
@@ -248,7 +248,7 @@ def test_other_peoples_objects_may_have_any_shape(tenancy):
     assert tenancy.snapshot() == before
 
 
-def test_an_object_in_a_new_lifecycle_state_is_not_made_again(tenancy):
+def test_an_object_in_an_unknown_lifecycle_state_is_not_created_again(tenancy):
     site, new = made(tenancy), setting("lifecycleState", value="NEW")
     site.run()
     before = tenancy.snapshot()
@@ -270,7 +270,7 @@ def test_a_route_table_is_not_written_back_with_a_rule_that_the_sdk_cannot_repre
     assert tenancy.cloud.route_tables[TABLE].rules == rules
 
 
-def test_a_vip_whose_tags_no_call_returns_is_neither_adopted_nor_left_behind(tenancy):
+def test_a_run_and_a_teardown_refuse_if_no_response_has_the_vips_tags(tenancy):
     site, untagged = in_domain(tenancy), setting("freeformTags", value=None)
     site.run()
     before = tenancy.snapshot()

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The sweep of responses in a real Neutron."""
+"""Remove each field from a real Neutron's responses: a run must still give the right result, or name the field."""
 
 import re
 from functools import partial
@@ -84,7 +84,7 @@ def made(tenancy):
 
 
 def brought(tenancy):
-    """A cluster that uses a person's objects, and gives them back."""
+    """Return a cluster that uses objects which the user has created."""
     site = Site.full(tenancy)
     tenancy.bring(site)
     return site
@@ -92,5 +92,7 @@ def brought(tenancy):
 
 @pytest.mark.parametrize("stage", STAGES)
 @pytest.mark.parametrize("inventory", [made, brought])
-def test_a_missing_field_gives_the_right_result_or_is_named(swept, tenancy, monkeypatch, inventory, stage):
+def test_a_missing_response_field_gives_the_right_result_or_an_error_that_names_it(
+    swept, tenancy, monkeypatch, inventory, stage
+):
     swept(Project(inventory(tenancy), monkeypatch), stage)

@@ -86,7 +86,7 @@ def test_a_claim_returns_when_the_address_has_moved(cloud, vip):
         assert cloud.locate() == node
 
 
-def test_a_claim_unassigns_only_another_server_and_only_if_the_api_insists(cloud):
+def test_a_claim_unassigns_only_from_another_server_and_only_after_floating_ip_assigned(cloud):
     cloud.project.assigned[int(VIP1)] = int(N2)
     refusal = {"effect": "status", "method": "POST", "count": 1}
 
@@ -100,13 +100,13 @@ def test_a_claim_unassigns_only_another_server_and_only_if_the_api_insists(cloud
 
 
 @pytest.mark.parametrize("inventory", ["prod-hetzner", "lab-hetzner"])
-def test_the_examples_suit_an_hcloud_that_finds_no_names(inventory):
+def test_the_example_inventories_give_each_floating_ips_id(inventory):
     settings = yaml.safe_load((SCRIPT.parents[2] / "inventory" / inventory / "group_vars/web.yml").read_text())
 
     assert all("id" in vip for vip in settings["cloudvip_vips"])
 
 
-def test_a_deleted_floating_ip_is_gone(cloud):
+def test_locate_prints_gone_for_a_deleted_floating_ip(cloud):
     assert cloud.run("hcloud", "floating-ip", "delete", "vip1").returncode == 0
 
     answers = [cloud.run(SCRIPT, "locate", CLOUDVIP_VIP_ID=vip_id) for vip_id in ("", VIP1)]
@@ -114,7 +114,7 @@ def test_a_deleted_floating_ip_is_gone(cloud):
     assert [(done.returncode, done.stdout) for done in answers] == [(0, "gone\n")] * 2
 
 
-def test_a_server_outside_of_the_cluster_is_other(cloud):
+def test_locate_prints_other_for_a_server_outside_of_the_cluster(cloud):
     cloud.project.assigned[int(VIP1)] = int(STRANGER)
 
     assert cloud.locate() == "other"
@@ -134,20 +134,20 @@ def test_hcloud_assigns_and_unassigns_by_names(cloud):
     [{"effect": "drop"}, *({"effect": "status", "status": status} for status in (401, 404, 423, 429, 503))],
     ids=lambda fault: str(fault.get("status", "drop")),
 )
-def test_an_error_of_the_api_is_no_answer_and_no_claim(cloud, fault):
+def test_locate_and_claim_fail_when_the_api_returns_an_error(cloud, fault):
     cloud.faults.add(Fault.from_json(fault))
 
     assert cloud.locate() is None
     assert cloud.run(SCRIPT, "claim").returncode != 0
 
 
-def test_a_response_without_a_floating_ip_is_no_answer(cloud):
+def test_locate_fails_if_the_response_has_no_floating_ip(cloud):
     cloud.faults.add(Fault.from_json({"effect": "status", "status": 200}))
 
     assert [cloud.locate(), cloud.locate(CLOUDVIP_VIP_ID=VIP1)] == [None, None]
 
 
-def test_a_response_without_the_server_is_no_answer(cloud, monkeypatch):
+def test_locate_fails_if_the_response_lacks_the_field_server(cloud, monkeypatch):
     described = cloud.project.describe_floating_ips()
     del described[int(VIP1)]["server"]
     monkeypatch.setattr(cloud.project, "describe_floating_ips", lambda: described)
@@ -160,11 +160,11 @@ def test_a_response_without_the_server_is_no_answer(cloud, monkeypatch):
     [{"HCLOUD_TOKEN": "x" * 64}, {"CLOUDVIP_VIP_ID": "7", "CLOUDVIP_NODE_ID": "8"}, {"CLOUDVIP_VIP_ID": VIP2}],
     ids=["token", "project", "address"],
 )
-def test_a_wrong_setting_is_no_answer(cloud, mistake):
+def test_locate_fails_with_a_wrong_token_project_or_floating_ip_id(cloud, mistake):
     assert cloud.locate(**mistake) is None
 
 
-def test_a_server_s_name_as_the_node_id_is_no_answer(cloud):
+def test_locate_fails_if_the_node_id_is_a_servers_name(cloud):
     assert cloud.locate(CLOUDVIP_NODE_ID="n1", CLOUDVIP_NODE_IDS=f"n1 {N2}") is None
 
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the lab changes on the host and takes back, on something that stands for it."""
+"""The lab adds forwarding rules to the host and removes them again. A network namespace replaces the host."""
 
 from __future__ import annotations
 
@@ -13,13 +13,13 @@ from lab import host
 from lab.fabric import ns
 
 UPLINK = [f'{way} "cvlup1" counter packets 0 bytes 0 accept' for way in ("iifname", "oifname")]
-# iptables adds to this, and refuses to list it.
+# A chain written with nft: iptables can add rules to it, but refuses to list it.
 NATIVE = "table ip filter { chain FORWARD { type filter hook forward priority 0; policy drop; ct state new drop; }; }"
 
 
 @pytest.fixture
 def namespace() -> Iterator[None]:
-    """The host's network."""
+    """Run the test in a new network namespace, in place of the host's."""
     name = f"cvhost-{os.getpid()}"
     ns.create(name)
     try:
@@ -38,7 +38,7 @@ def rules() -> list[str]:
     "refusal", [["iptables", "-P", "FORWARD", "DROP"], ["iptables", "-A", "FORWARD", "-j", "REJECT"], ["nft", NATIVE]]
 )
 @pytest.mark.root
-def test_a_host_that_refuses_to_forward_does_it_for_the_nodes_while_there_is_a_lab(refusal: list[str]) -> None:
+def test_a_host_that_drops_forwarded_packets_accepts_the_labs_until_the_rules_are_removed(refusal: list[str]) -> None:
     subprocess.run(refusal, check=True)
     before = rules()
 
@@ -53,7 +53,7 @@ def test_a_host_that_refuses_to_forward_does_it_for_the_nodes_while_there_is_a_l
 
 @pytest.mark.usefixtures("namespace")
 @pytest.mark.root
-def test_a_host_without_rules_gets_none() -> None:
+def test_no_rule_is_added_to_a_host_without_a_firewall() -> None:
     host.let_through()
     assert rules() == []
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The names of labs that stand side by side, and the network that each has of its own."""
+"""Several labs run at once, each in its own network namespace."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ MACHINE = f"cvtest-{os.getpid()}"
 
 @pytest.fixture
 def machine() -> Iterator[None]:
-    """The network of a machine that does not forward."""
+    """Run the test in a new network namespace that has IP forwarding off."""
     ns.create(MACHINE)
     try:
         with ns.enter(MACHINE):
@@ -36,7 +36,7 @@ def links() -> list[str]:
 
 @pytest.mark.usefixtures("machine")
 @pytest.mark.root
-def test_labs_come_and_go_in_any_order_and_leave_the_machine_as_it_was() -> None:
+def test_two_labs_get_separate_uplinks_and_removing_both_restores_the_host() -> None:
     names = [f"{letter}{os.getpid() % 10**7}" for letter in "xy"]
     first, second = map(paths.prefix, names)
     try:

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Prometheus' own program for rules, from Debian's package `prometheus`."""
+"""Run promtool, Prometheus' checker of rules, from Debian's package `prometheus`."""
 
 from __future__ import annotations
 
@@ -17,6 +17,6 @@ needed = pytest.mark.skipif(not PROGRAM, reason="no promtool; `make unit` gets i
 
 
 def promtool(*arguments: object) -> tuple[int, str]:
-    """Its exit status, and all that it says."""
+    """Run promtool, and return its exit status and its combined output."""
     done = subprocess.run([PROGRAM, *map(str, arguments)], capture_output=True, text=True, timeout=120)
     return done.returncode, done.stdout + done.stderr

@@ -34,12 +34,12 @@ def always(value: int) -> str:
 
 
 def recent(age: int) -> str:
-    """A timestamp that is always that many seconds ago; prometheus' clock begins at 0."""
+    """Return a series of timestamps that are always `age` seconds old. promtool's clock starts at 0."""
     return f"{-age}+60x{MINUTES}"
 
 
 def recorded() -> dict[str, str]:
-    """A cluster that is well: n1 serves, n2 and n3 stand by."""
+    """Return the series of a healthy cluster, in which n1 is the holder, and n2 and n3 are standbys."""
     found: dict[str, str] = {}
     for instance, held in (("n1", 1), ("n2", 0), ("n3", 0)):
         found |= {
@@ -54,7 +54,7 @@ def recorded() -> dict[str, str]:
             series("cloudvip_token_issued_timestamp_seconds", instance): recent(600),
             series("cloudvip_token_expiry_timestamp_seconds", instance): recent(-600),
             series("node_textfile_mtime_seconds", instance, file="/collector/cloudvip.prom"): recent(60),
-            # Somebody else's file.
+            # A file of another exporter, whose age must raise no alert.
             series("node_textfile_mtime_seconds", instance, file="/collector/apt.prom"): always(0),
         }
     return found | {
@@ -64,7 +64,7 @@ def recorded() -> dict[str, str]:
 
 
 def fired(changes: dict[str, str | None], directory: Path) -> set[tuple[str, str]]:
-    """The alerts that fire at the end, each with its instance."""
+    """Return the alerts that fire at the end of the changed series, each with its instance."""
     values = {name: value for name, value in (recorded() | changes).items() if value is not None}
     names = [rule["alert"] for rule in yaml.safe_load(ALERTS.read_text())["groups"][0]["rules"]]
     expected = [{"eval_time": f"{MINUTES}m", "alertname": name, "exp_alerts": []} for name in names]
@@ -76,7 +76,7 @@ def fired(changes: dict[str, str | None], directory: Path) -> set[tuple[str, str
     file = directory / "test.yml"
     file.write_text(yaml.safe_dump({"rule_files": [str(ALERTS)], "evaluation_interval": "1m", "tests": [test]}))
     code, text = promtool("test", "rules", file)
-    # What it got where nothing was expected.
+    # The test file expects no alert, so promtool prints each one that fires.
     found = set(re.findall(r'Labels:\{alertname="(\w+)"(?:[^}]*instance="(\w+)")?', text))
     assert bool(found) == bool(code), text
     return found
@@ -89,7 +89,7 @@ EXPIRY = series("cloudvip_token_expiry_timestamp_seconds", "n2")
 
 
 def unable(*instances: str) -> dict[str, str | None]:
-    """What nodes say that could not take over."""
+    """Return the series of nodes that cannot take over."""
     return {series("cloudvip_takeover_ready", instance): always(0) for instance in instances}
 
 
@@ -102,7 +102,7 @@ def in_standby(instance: str, minutes: int) -> dict[str, str | None]:
 
 
 def gone(*instances: str) -> dict[str, str | None]:
-    """Nodes that went down half an hour ago."""
+    """Return the series of nodes that went down half an hour ago."""
     return {
         name: value.replace(f"x{MINUTES}", f"x{MINUTES - 30}") + " stale"
         for name, value in recorded().items()

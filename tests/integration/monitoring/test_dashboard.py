@@ -31,7 +31,7 @@ def metrics(text: str) -> set[str]:
     return {re.sub("_(bucket|sum|count)$", "", name) for name in re.findall(r"\bcloudvip_[a-z_]+", text)}
 
 
-def test_what_the_dashboard_and_the_alerts_ask_for_is_exported() -> None:
+def test_the_agent_exports_every_metric_that_the_dashboard_and_the_alerts_use() -> None:
     rules = yaml.safe_load((ROOT / "docs/monitoring/alerts.yml").read_text())["groups"][0]["rules"]
 
     asked = metrics(" ".join([*QUERIES, *(rule["expr"] for rule in rules)]))
@@ -40,7 +40,7 @@ def test_what_the_dashboard_and_the_alerts_ask_for_is_exported() -> None:
     assert asked <= exported()
 
 
-def test_every_panel_asks_the_chosen_source_and_cluster() -> None:
+def test_every_panel_uses_the_selected_data_source_and_cluster() -> None:
     variables = {variable["name"] for variable in DASHBOARD["templating"]["list"]}
 
     assert variables == {"source", "cluster"}
@@ -48,7 +48,7 @@ def test_every_panel_asks_the_chosen_source_and_cluster() -> None:
     assert all('vip_cluster=~"$cluster"' in query for query in QUERIES)
 
 
-def test_panels_have_numbers_of_their_own_and_do_not_overlap() -> None:
+def test_panels_have_unique_ids_and_do_not_overlap() -> None:
     def cells(panel: dict[str, Any]) -> set[tuple[int, int]]:
         place = panel["gridPos"]
         assert place["x"] + place["w"] <= 24

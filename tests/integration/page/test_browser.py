@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The picture of a failover in a real browser: on a phone and on a desk, light and dark."""
+"""The HTML report of a failover in Chromium, at a phone's and a desktop's width, in light and dark mode."""
 
 from __future__ import annotations
 
@@ -19,10 +19,10 @@ from tests.unit.page.failovers import failover
 pytestmark = pytest.mark.slow
 CHROMIUM = shutil.which("chromium")
 WIDTHS = (360, 1200)
-# WCAG 2 asks for this contrast of text.
+# The minimum contrast of text in WCAG 2.
 CONTRAST = 4.5
 
-# Puts the page into frames of these widths, and writes down what the browser made of it.
+# This script measures each frame of the page: its overflow, its texts' contrast and its keyboard focus.
 MEASURE = """
 const rgb = text => text.match(/[\\d.]+/g).map(Number);
 const light = text => rgb(text).slice(0, 3).map(v => v / 255)
@@ -76,7 +76,7 @@ def measured(text: str, directory: Path, *, dark: bool) -> list[dict[str, Any]]:
 
 @pytest.mark.skipif(CHROMIUM is None, reason="no chromium, which is a package of Debian")
 @pytest.mark.parametrize("dark", [False, True], ids=["light", "dark"])
-def test_it_fits_and_can_be_read(dark: bool, tmp_path: Path) -> None:
+def test_the_report_fits_the_width_has_enough_contrast_and_works_by_keyboard(dark: bool, tmp_path: Path) -> None:
     long = failover(name="a-name-of-a-vip-that-is-as-long-as-names-can-be-in-an-inventory")
     bad = failover(ends=False, problems=("vr1 did not come back",))
 

@@ -25,7 +25,7 @@ def drill(folder, *arguments, confinement="", everywhere=None, **variables):
     """Play the drill. A prober has a network of its own with only a loopback device, and sudo always fails."""
     prober = shlex.quote(f"ip link set lo up && exec {confinement} {sys.executable}")
     for name, of in PAIR.items():
-        # In place of Python. It answers a node's command, and runs the prober's modules.
+        # This script replaces Python. It returns the node's canned answer to a command, and runs the prober's modules.
         script(
             folder / name,
             f"""module=$(cat)
@@ -39,7 +39,7 @@ def drill(folder, *arguments, confinement="", everywhere=None, **variables):
         variables_of_node["ansible_shell_executable"] = str(Node(folder / "roots" / name).shell)
     shared = {
         "ansible_become_exe": script(folder / "sudo", "echo sudo was used >&2; exit 1"),
-        # In place of ssh, it runs its last argument here.
+        # This script replaces ssh, and runs the remote command locally.
         "ansible_ssh_executable": script(folder / "ssh", 'for last; do :; done; exec sh -c "$last"'),
         **(everywhere or {}),
     }

@@ -106,14 +106,14 @@ def test_the_end_of_the_run_has_the_exception_of_a_module_that_an_action_has_cal
 
 
 @pytest.mark.parametrize("task", ["oci_cluster", "call"])
-def test_a_module_that_crashes_while_it_is_imported_has_a_reason(collection, task):
+def test_the_summary_shows_the_error_of_a_module_that_crashes_during_its_import(collection, task):
     collection.add("plugins/modules/oci_cluster.py", "raise LookupError('a broken import')")
     collection.replace_act("call", "return self.module_or_refuse('cloudvip.ha.oci_cluster', {})")
 
     assert "a broken import" in collection.play([{f"cloudvip.ha.{task}": {}}]).partition("PLAY RECAP")[2]
 
 
-def test_secrets_are_masked_with_every_verbosity_and_no_log_hides_no_reason(collection):
+def test_secrets_are_masked_with_vvv_and_an_exception_is_shown_despite_no_log(collection):
     in_module = collection.add(
         "plugins/modules/fence_device_info.py", "def query(device):\n    raise ValueError(device)"
     )

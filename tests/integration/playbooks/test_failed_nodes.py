@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What becomes of a cluster in a run when one of its nodes fails."""
+"""A failed node ends the run for its own cluster, and the other clusters continue."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ REACHED = {"ansible.builtin.debug": {"msg": "reached"}}
 
 
 def test_a_failed_node_ends_the_run_for_its_own_cluster_and_an_absent_one_for_itself(tmp_path: Path) -> None:
-    """In this play and in the next."""
+    """This holds for the rest of the play, and for the next play."""
     plays = [
         {"hosts": "all", "gather_facts": False, "tasks": tasks}
         for tasks in ([FAIL, SKIP_FAILED, REACHED], [SKIP_FAILED, REACHED])
@@ -44,7 +44,7 @@ def test_a_failed_node_ends_the_run_for_its_own_cluster_and_an_absent_one_for_it
     assert played.ok == {"a": 0, "b": 0, "c": 2, "d": 2, "e": 0, "f": 2}, played.output
 
 
-def test_one_node_that_is_present_speaks_for_each_whole_cluster_and_the_others_are_back_afterwards(
+def test_first_node_only_picks_one_present_node_of_each_intact_cluster_for_one_play(
     tmp_path: Path,
 ) -> None:
     first_nodes = {"ansible.builtin.import_tasks": str(ROOT / "playbooks/tasks/first_node_only.yml")}
@@ -59,7 +59,7 @@ def test_one_node_that_is_present_speaks_for_each_whole_cluster_and_the_others_a
     assert played.ok == {"a": 0, "b": 0, "c": 2, "d": 1, "e": 0, "f": 2}, played.output
 
 
-def test_every_play_takes_its_steps_on_all_nodes_together_whatever_ansible_cfg_says() -> None:
+def test_every_play_sets_the_linear_strategy() -> None:
     plays = [each for file in (ROOT / "playbooks").glob("*.yml") for each in yaml.safe_load(file.read_text())]
 
     assert [each["name"] for each in plays if "hosts" in each and each.get("strategy") != LINEAR] == []

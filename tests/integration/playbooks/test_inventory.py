@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Inventories as people and clouds write them: in which cluster a host is, and what is said where there is none."""
+"""The playbooks find a host's cluster in nested and dynamic inventories, and explain an unusable inventory."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from tests.integration.playing import Played, play
 from tests.unit.interpreter import ROOT
 
 pytestmark = pytest.mark.ansible
-# A connection is refused at once: nobody listens there.
+# Nothing listens on this port, so a connection is refused at once.
 CLOSED = {"ansible_host": "127.0.0.1", "ansible_port": 1}
 WEB = {
     "hosts": {"web1": CLOSED, "web2": CLOSED},
@@ -22,7 +22,7 @@ WEB = {
 
 
 def last_lines(played: Played) -> str:
-    """What is printed after the recap."""
+    """Return the output after the play recap."""
     return played.output.partition("PLAY RECAP")[2].partition("\n\n")[2]
 
 
@@ -98,11 +98,11 @@ def test_the_cluster_is_the_innermost_group(tmp_path: Path, inventory: dict[str,
     assert "groups below" not in played.output
 
 
-def test_without_an_answer_the_run_says_where_to_look(tmp_path: Path) -> None:
+def test_a_run_with_unreachable_nodes_points_to_the_ssh_settings(tmp_path: Path) -> None:
     played = play(tmp_path, ROOT / "site.yml", {"cloudvip": {"children": {"web": WEB}}})
 
     assert played.returncode == 2, played.output
     assert "web2 does not answer" in last_lines(played)
     assert "the SSH user and the key" in last_lines(played)
-    # No play without a host comes after it.
+    # No empty play follows the failure.
     assert played.output.count("PLAY [") == 1

@@ -74,7 +74,7 @@ def cluster(tmp_path):
 
 
 def forks_of(pid):
-    """The processes that were forked from a run in the tests' interpreter, and have left it."""
+    """Return the PIDs of a run's forked processes that have detached from it, with only /dev/null open."""
     found = []
     arguments = Path(f"/proc/{pid}/cmdline").read_bytes(), Path(f"/proc/{pid}/environ").read_bytes()
     for process in Path("/proc").glob("[0-9]*"):
@@ -98,7 +98,7 @@ def test_the_lock_holds_through_a_long_task_and_a_reboot(cluster):
     assert not any(node.file.exists() for node in cluster.nodes)
 
 
-def test_a_run_whose_lock_was_broken_stops_although_the_other_run_has_ended(cluster):
+def test_a_run_whose_lock_was_taken_over_stops_even_after_the_other_run_has_ended(cluster):
     with cluster.long_task() as run:
         cluster.b.lease(COLLEAGUE).take(run.label)
         cluster.b.lease(COLLEAGUE).release()
@@ -115,7 +115,7 @@ def test_nothing_renews_the_lock_of_a_killed_run(cluster):
         wait_until(lambda: not any(map(lock.is_running, renewers)))
 
 
-def test_a_refused_run_takes_no_further_node(cluster):
+def test_a_run_that_finds_one_node_locked_locks_no_further_node(cluster):
     cluster.a.lease(COLLEAGUE).take()
 
     played = cluster.play(locking("taken"))
@@ -124,7 +124,7 @@ def test_a_refused_run_takes_no_further_node(cluster):
     assert not cluster.b.file.exists()
 
 
-def test_runs_meet_on_a_node_that_one_of_them_leaves_out_and_pass_a_dead_one(cluster):
+def test_a_run_sees_another_runs_lock_on_an_absent_node_although_a_third_node_is_dead(cluster):
     cluster.a.power_off()
     cluster.c.lease(COLLEAGUE).take()
 
@@ -138,7 +138,7 @@ def test_an_absent_node_that_is_broken_does_not_stop_the_run(cluster):
     assert cluster.c.is_locked()
 
 
-def test_only_some_playbooks_do_without_a_dead_node_that_is_not_listed_as_absent(cluster):
+def test_an_unlisted_dead_node_fails_the_locking_except_with_lock_despite_dead_nodes(cluster):
     cluster.a.power_off()
 
     assert not cluster.play(locking("taken")).good
@@ -146,7 +146,7 @@ def test_only_some_playbooks_do_without_a_dead_node_that_is_not_listed_as_absent
     assert cluster.b.is_locked()
 
 
-def test_check_mode_takes_nothing(cluster):
+def test_check_mode_takes_no_lock(cluster):
     cluster.b.lease(COLLEAGUE).take()
 
     assert cluster.play(locking("taken"), arguments=["--check"]).good

@@ -16,11 +16,11 @@ from tests.unit.interpreter import ROOT, interpreter
 from tests.unit.plugins.plugin_utils._reports.test_verdict import node
 
 pytestmark = pytest.mark.ansible
-# Nobody listens there.
+# Nothing listens on this port.
 DEAD = {"ansible_host": "127.0.0.1", "ansible_port": 1}
 VIP, OCID = "10.20.30.50", "ocid1.privateip.oc1.iad.abuwcljrxyz"
 FAILED_CALL = "UpdatePrivateIp: 429 TooManyRequests (request-id 6f0f4c0e-4c1b-4d55-9c35-0b1c1b1f2a77)"
-# Each has its own beginning, so that masking one of them does not mask the others.
+# Each secret has its own prefix, so that masking one of them does not mask the others.
 IN_INVENTORY = {
     "ansible_become_password": "sudo-canary",
     "pacemaker_pcs_password": "pcs-canary",
@@ -31,7 +31,7 @@ IN_INVENTORY = {
     "cloudvip_command_node_id": 51000001,
     "cloudvip_slack": "unknown-canary",
 }
-# The inventory no longer has these, or had them only on the command line of another run.
+# Secrets that only the nodes have: the inventory no longer lists them, or another run got them on its command line.
 ON_NODE = {
     "etc/cloudvip/notify.json": {"hooks": [{"kind": "url", "target": "https://example.com/old-hook-canary"}]},
     "etc/cloudvip/check-nginx.service.json": {"command": "/usr/bin/ask old-check-canary"},
@@ -86,7 +86,7 @@ def running_node(root, holds):
 
 
 def instance(root, facts):
-    """Return a bare node whose interpreter answers for the module that would ask the metadata service."""
+    """Return a bare node whose fake interpreter returns these facts for the module vnic_facts."""
     variables = bare_node(root)
     (root / "python").rename(root / "real")
     answer = shlex.quote(json.dumps({"ansible_facts": {"cloudvip_vnic": facts}}))
@@ -115,7 +115,7 @@ def clusters(variables, **hosts):
 
 @pytest.fixture(scope="module")
 def mixed(tmp_path_factory):
-    """The result for a cluster that runs, beside one that has a bare node and a dead one."""
+    """The output and the report for two clusters: a running one, and one with a bare node and a dead node."""
     folder = tmp_path_factory.mktemp("report")
     web = {"a": running_node(folder / "a", holds=True), "b": running_node(folder / "b", holds=False)}
     return report(folder, clusters(IN_INVENTORY, web=web, new={"c": bare_node(folder / "c"), "d": DEAD}), "-vvv")
@@ -160,7 +160,7 @@ def test_an_address_has_the_same_pseudonym_everywhere(mixed):
     assert re.findall(rf"10\.20\.|{OCID}|5100000|7200000", json.dumps(sections)) == []
 
 
-def test_dead_nodes_and_unreadable_variables_need_no_sudo_and_addresses_can_be_kept(tmp_path):
+def test_a_report_works_with_dead_nodes_and_undefined_variables_without_sudo_and_keeps_addresses(tmp_path):
     write(tmp_path / "sudo", f"#!/bin/sh\ntouch {tmp_path}/sudo-ran\nexit 1\n")
     write(tmp_path / "report.txt", "an earlier file that everybody may read")
     locked = {"ansible_become_password": "{{ in_a_locked_vault }}"}
@@ -176,7 +176,7 @@ def test_dead_nodes_and_unreadable_variables_need_no_sudo_and_addresses_can_be_k
 
 
 @pytest.mark.slow
-def test_the_cloud_of_bare_nodes_is_examined_and_its_errors_cost_only_that_part(tmp_path, topology, keys):
+def test_the_report_examines_the_cloud_of_bare_nodes_and_a_cloud_error_omits_only_that_part(tmp_path, topology, keys):
     with running(topology, keys, tls=True) as cloud:
         nodes = {name: instance(tmp_path / name, Cluster(cloud, topology).facts(name)) for name in ("vr1", "vr2")}
         variables = {
@@ -209,7 +209,7 @@ def test_an_inventory_without_a_cluster_gives_a_report_with_the_refusal(tmp_path
     ("path", "message"),
     [("no/such", "No such file or directory. Name another file with -e report_file"), ("link", "of a regular file")],
 )
-def test_a_file_that_cannot_be_written_fails_the_run_with_the_way_out(tmp_path, path, message):
+def test_an_unwritable_report_file_fails_the_run_with_a_remedy(tmp_path, path, message):
     (tmp_path / "link").symlink_to(tmp_path / "target")
 
     played = play(tmp_path, ROOT / "playbooks/report.yml", "localhost,", report_file=str(tmp_path / path))

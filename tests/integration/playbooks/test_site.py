@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the playbook refuses before it makes any connection."""
+"""site.yml refuses wrong inventories and options before it connects to any node."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ cloudvip:
 
 
 def refusal(folder: Path, inventory: Path, *arguments: str, **variables: Any) -> str:
-    """What site.yml prints; it must fail, and without a connection."""
+    """Run site.yml, assert that it fails without trying to connect, and return its output."""
     played = play(folder, ROOT / "site.yml", inventory, *arguments, **variables)
     assert played.returncode == 2, played.output
     assert "UNREACHABLE" not in played.output
@@ -42,7 +42,7 @@ def inventory(
     return file
 
 
-def test_the_example_s_placeholders_are_refused(tmp_path: Path) -> None:
+def test_the_placeholders_of_the_example_inventory_are_refused(tmp_path: Path) -> None:
     output = refusal(tmp_path, ROOT / "inventory/prod")
 
     for variable, value in (
@@ -66,7 +66,7 @@ def test_a_cluster_of_one_node_is_refused(tmp_path: Path) -> None:
     assert "Cluster 'web' has one node, a: expected 2 to 16" in refusal(tmp_path, inventory(tmp_path, "{a: {}}"))
 
 
-def test_a_part_of_a_cluster_is_refused(tmp_path: Path) -> None:
+def test_a_run_that_is_limited_to_some_nodes_of_a_cluster_is_refused(tmp_path: Path) -> None:
     assert "Run without --limit" in refusal(tmp_path, inventory(tmp_path), "--limit", "b")
 
 
@@ -88,7 +88,7 @@ def test_the_inputs_of_roles_are_refused_also_from_a_playbook_that_imports_this_
     assert [name for name, value in wrong.items() if f"\n- {name} = '{value}': expected" not in output] == [], output
 
 
-def test_a_wrong_value_that_a_role_takes_over_is_reported_once_as_it_was_written(tmp_path: Path) -> None:
+def test_a_wrong_setting_that_roles_inherit_is_reported_once_under_its_own_name(tmp_path: Path) -> None:
     output = refusal(tmp_path, inventory(tmp_path), cloudvip_secure_logging="maybe")
 
     assert re.findall(r"^- (\w+) = 'maybe'", output, re.MULTILINE) == ["cloudvip_secure_logging"]
@@ -103,13 +103,13 @@ def test_a_wrong_value_that_a_role_takes_over_is_reported_once_as_it_was_written
         {"cloudvip_engine": "{{ nope }}x", "cloudvip_profile": "{{ nope.fast }}", "cloudvip_pods": ["{{ nope }}"]},
     ],
 )
-def test_a_variable_that_nobody_has_defined_is_named(tmp_path: Path, variables: dict[str, Any]) -> None:
+def test_the_refusal_names_an_undefined_variable(tmp_path: Path, variables: dict[str, Any]) -> None:
     output = refusal(tmp_path, inventory(tmp_path), **variables)
 
     assert "nope" in output.partition("PLAY RECAP")[2], output
 
 
-def test_checks_and_virtual_routers_are_looked_at(tmp_path: Path) -> None:
+def test_invalid_health_checks_and_virtual_router_ids_are_refused(tmp_path: Path) -> None:
     vips = "[{name: x, address: 192.0.2.4, prefix: 24}, {name: y, address: 192.0.2.5, prefix: 24, group: b}]"
     extra = {
         "cloudvip_engine": "keepalived",
@@ -126,7 +126,7 @@ def test_checks_and_virtual_routers_are_looked_at(tmp_path: Path) -> None:
     assert "cloudvip_virtual_router_ids.b = 7: expected an id of its own: group 'main' has this one" in output
 
 
-def test_nodes_that_disagree_about_their_cluster_are_refused(tmp_path: Path) -> None:
+def test_nodes_with_different_cluster_settings_are_refused(tmp_path: Path) -> None:
     other = "[{name: x, address: '192.0.2.{{ 2 + 3 }}', prefix: 24}]"
     hosts = f"{{a: {{}}, b: {{cloudvip_vips: {other}, cloudvip_profile: fast}}}}"
 
@@ -136,7 +136,7 @@ def test_nodes_that_disagree_about_their_cluster_are_refused(tmp_path: Path) -> 
     assert "cloudvip_profile of b = 'fast': expected None as on a" in output
 
 
-def test_where_a_message_says_the_cluster_of_nodes_in_several_groups_is_named(tmp_path: Path) -> None:
+def test_the_lines_that_the_refusal_suggests_resolve_nodes_in_several_cluster_groups(tmp_path: Path) -> None:
     inventory(tmp_path, vips="[]")
     hosts = (tmp_path / "hosts.yml").read_text()
     (tmp_path / "hosts.yml").write_text(f"{hosts}    wide:\n      hosts: {{a: , b: }}\n")
@@ -157,9 +157,7 @@ def test_where_a_message_says_the_cluster_of_nodes_in_several_groups_is_named(tm
 @pytest.mark.parametrize(
     ("arguments", "playbook"), [((), "site"), (("--tags", "vips"), "vips"), (("--tags", "all,vips"), "site")]
 )
-def test_the_tag_vips_chooses_the_playbook_of_that_name(
-    tmp_path: Path, arguments: tuple[str, ...], playbook: str
-) -> None:
+def test_the_tag_vips_makes_site_yml_run_vips_yml(tmp_path: Path, arguments: tuple[str, ...], playbook: str) -> None:
     """Both playbooks have the same tasks, so a refused value shows which one runs."""
     chosen = "{{ 'vips' if site_only_vips | default(false) else 'site' }}"
 
@@ -169,7 +167,7 @@ def test_the_tag_vips_chooses_the_playbook_of_that_name(
 
 
 @pytest.mark.parametrize(("playbook", "tag"), [("site.yml", "vip"), ("playbooks/site.yml", "vips")])
-def test_a_tag_that_chooses_nothing_is_refused(tmp_path: Path, playbook: str, tag: str) -> None:
+def test_a_tag_that_selects_no_task_is_refused(tmp_path: Path, playbook: str, tag: str) -> None:
     played = play(tmp_path, ROOT / playbook, inventory(tmp_path), "--tags", tag)
 
     assert played.returncode == 2
@@ -187,7 +185,7 @@ def test_new_pods_get_their_interfaces_after_all_refusals_of_the_first_play(tmp_
 
 
 @pytest.mark.parametrize("task", ["Choose the roles *", "cloudvip.ha.node : Model | Store the model", "Store the *"])
-def test_a_start_in_the_middle_is_refused(tmp_path: Path, task: str) -> None:
+def test_start_at_task_inside_the_playbook_is_refused(tmp_path: Path, task: str) -> None:
     played = play(tmp_path, ROOT / "site.yml", inventory(tmp_path), "--start-at-task", task)
 
     assert played.returncode != 0
@@ -208,7 +206,9 @@ def test_a_playbook_that_imports_this_one_can_start_at_a_task_of_its_own(tmp_pat
 
 
 @pytest.mark.parametrize(("keyword", "value"), [("serial", 1), ("strategy", "free")])
-def test_a_play_that_separates_the_nodes_is_refused_by_its_keyword(tmp_path: Path, keyword: str, value: object) -> None:
+def test_a_play_with_serial_or_the_free_strategy_is_refused_by_naming_the_keyword(
+    tmp_path: Path, keyword: str, value: object
+) -> None:
     role = {"import_role": {"name": "cloudvip.ha.node", "tasks_from": "preflight"}}
     plays = [{"hosts": "web", "gather_facts": False, keyword: value, "tasks": [role]}]
 

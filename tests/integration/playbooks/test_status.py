@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the playbook status says of a cluster that does not answer."""
+"""The output and the exit status of status.yml, and of the verdict at the end of a run."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ PAIR = {"cloudvip": {"children": {"web": {"hosts": {"a": {}, "b": {}}}}}}
 CLUSTER = {"cloudvip_cluster": "web", "cloudvip_nodes": ["a", "b"], "cloudvip_present_nodes": ["a", "b"]}
 
 
-def test_nodes_that_do_not_answer_are_shown_and_no_success(tmp_path: Path) -> None:
+def test_unreachable_nodes_are_listed_and_the_playbook_fails(tmp_path: Path) -> None:
     inventory = tmp_path / "hosts.yml"
     inventory.write_text(HOSTS)
 
@@ -44,7 +44,7 @@ def test_nodes_that_do_not_answer_are_shown_and_no_success(tmp_path: Path) -> No
 def answering(folder: Path, **statuses: dict) -> dict:
     """Return the variables with which each node answers with its status."""
     for name, status in statuses.items():
-        # In place of Python, so that it answers for the module that would run the command.
+        # This script replaces Python, and returns the result of the module that would run the command.
         result = json.dumps({"rc": 0, "stdout": json.dumps(status)})
         (folder / name).write_text(f"#!/bin/sh\nprintf %s {shlex.quote(result)}\n")
         (folder / name).chmod(0o755)
@@ -54,7 +54,7 @@ def answering(folder: Path, **statuses: dict) -> dict:
 @pytest.mark.parametrize(
     ("is_served", "code", "last"), [(True, 0, "All is well"), (False, 2, "Cluster 'web' has no node")]
 )
-def test_the_exit_status_says_what_the_last_line_says(tmp_path: Path, is_served: bool, code: int, last: str) -> None:
+def test_the_exit_status_agrees_with_the_last_line(tmp_path: Path, is_served: bool, code: int, last: str) -> None:
     local = answering(tmp_path, a=node(holds=is_served), b=node())
 
     played = play(tmp_path, ROOT / "playbooks/status.yml", PAIR, "--connection=local", **local)
@@ -100,5 +100,5 @@ def test_check_mode_asks_the_nodes_too(tmp_path: Path, playbook: str) -> None:
 
     played = play(tmp_path, ROOT / f"playbooks/{playbook}.yml", inventory, "--check")
 
-    # This machine has no such program, which only a run of it can tell.
+    # The agent is not installed here, so this error proves that check mode has run the command.
     assert re.search("^a: (Error executing command|.*No such file)", played.output, re.MULTILINE), played.output

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a run says at its end."""
+"""The summary that a run prints at its end: its changes, or the reason of its failure."""
 
 from __future__ import annotations
 
@@ -19,8 +19,8 @@ def fail(why: str) -> dict[str, dict[str, str]]:
     return {"ansible.builtin.fail": {"msg": why}}
 
 
-def test_the_reason_of_a_failure_is_that_of_the_rescue(tmp_path: Path) -> None:
-    """What it rescues has a reason too, but the rescue says what became of it."""
+def test_the_summary_shows_the_failure_of_the_rescue_and_not_that_of_its_block(tmp_path: Path) -> None:
+    """The rescue's message describes the resulting state, so it is the more useful one."""
     inner = {"block": [fail("no such package")], "rescue": [fail("the node is out of service")]}
     plays = [{"hosts": "all", "gather_facts": False, "tasks": [inner, {"block": [fail("not reached")]}]}]
 
@@ -35,7 +35,9 @@ def change(name: str, **more: object) -> dict[str, object]:
 
 
 @pytest.mark.parametrize("fails", [False, True])
-def test_a_run_says_what_it_changed_in_the_words_of_the_inventory_unless_it_fails(tmp_path: Path, fails: bool) -> None:
+def test_the_summary_lists_changed_settings_after_a_success_and_changed_tasks_after_a_failure(
+    tmp_path: Path, fails: bool
+) -> None:
     survey = {"work": {"node": ["the node is new"]}, "outdated": [], "needs_full_path": True}
     tasks = [
         {"set_fact": {"cloudvip_model": {**MODEL, "nodes": ["a"], "fencing": "oci"}, "run_survey": survey}},
@@ -53,13 +55,13 @@ def test_a_run_says_what_it_changed_in_the_words_of_the_inventory_unless_it_fail
     assert said.strip().endswith("The failure" if fails else "The result")
 
 
-def test_a_task_s_name_loses_the_whole_prefix_of_its_file(tmp_path: Path) -> None:
+def test_the_summary_strips_the_file_prefix_from_a_tasks_name(tmp_path: Path) -> None:
     plays = [{"hosts": "a", "gather_facts": False, "tasks": [change("New interfaces | Bring them up")]}]
 
     assert "\n  Bring them up (a)" in last_lines(play(tmp_path, plays, "a,"))
 
 
-def test_a_long_list_of_changes_in_the_cloud_says_where_the_rest_is_and_tags_come_last(tmp_path: Path) -> None:
+def test_the_summary_truncates_a_long_list_of_cloud_changes_and_counts_tag_changes_last(tmp_path: Path) -> None:
     tags = [f"cloud: change the tags of port {number}" for number in range(30)]
     routes = [f"cloud: add the route {number}" for number in range(23)]
     result = {"changed": True, "cloud_changes": [*tags, *routes], "minor_cloud_changes": tags}
@@ -77,7 +79,7 @@ def test_a_long_list_of_changes_in_the_cloud_says_where_the_rest_is_and_tags_com
     assert [line for line in (*tags, *routes) if f"  {line}\n" not in above] == []
 
 
-def test_a_difference_that_hosts_share_is_shown_once(tmp_path: Path) -> None:
+def test_a_diff_that_several_hosts_share_is_shown_once(tmp_path: Path) -> None:
     files = [{"path": f"{tmp_path}/file", "content": "{{ 'own' if inventory_hostname == 'c' else 'shared' }} line\n"}]
     files.append({"path": f"{tmp_path}/second", "content": "common line\n"})
     plays = [{"hosts": "all", "gather_facts": False, "tasks": [{"cloudvip.ha.files": {"files": files}}]}]

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The steps of a node's update, played on stand-ins."""
+"""The steps of a node's update, run against fake nodes."""
 
 from __future__ import annotations
 
@@ -14,8 +14,8 @@ from tests.unit.interpreter import ROOT
 
 pytestmark = pytest.mark.ansible
 TASKS = ROOT / "playbooks/tasks"
-# In place of Python: it answers for each module, and notes what would change the node. Node b holds the group, and
-# a has it from the second look on.
+# This script replaces Python: it returns a result for each module, and logs the calls. Node b holds the group, and node
+# a holds it from the second poll on.
 NODE = """#!{python} -IS
 import ast, json, pathlib, re, sys
 me, source = pathlib.Path(sys.argv[0]), sys.stdin.read()
@@ -66,7 +66,7 @@ def test_a_node_whose_doctor_crashes_stays_out_of_service(tmp_path):
     assert "systemctl start" not in (tmp_path / "calls").read_text()
 
 
-def test_no_engine_runs_or_starts_from_the_handover_until_the_node_has_proved_itself(tmp_path):
+def test_the_engine_is_stopped_after_the_handover_and_starts_only_after_doctor(tmp_path):
     played = update(tmp_path)
 
     assert played.good, played.output
@@ -79,7 +79,7 @@ def test_no_engine_runs_or_starts_from_the_handover_until_the_node_has_proved_it
         "systemctl disable corosync.service",
         "systemctl stop corosync.service",
         "apt",
-        # The look for a reason to reboot.
+        # This command checks whether a reboot is required.
         "command",
         "/usr/sbin/cloudvip doctor --json",
         "systemctl enable corosync.service",
@@ -90,7 +90,7 @@ def test_no_engine_runs_or_starts_from_the_handover_until_the_node_has_proved_it
     ]
 
 
-def test_a_node_is_in_maintenance_from_the_handover_until_it_has_proved_itself(tmp_path):
+def test_a_node_is_in_maintenance_while_its_engine_is_stopped_for_the_update(tmp_path):
     played = update(tmp_path, NODE.replace('"groups": groups, "would', '"maintenance": None, "groups": groups, "would'))
 
     assert played.good, played.output
@@ -112,8 +112,8 @@ def test_a_node_that_an_interrupted_update_has_left_in_maintenance_waits_for_no_
     assert "handover_info" not in (tmp_path / "calls").read_text()
 
 
-def test_the_reboot_comes_between_the_packages_and_the_proof():
-    """The stand-in asks for no reboot."""
+def test_the_reboot_comes_after_the_packages_and_before_the_return_to_service():
+    """The fake node never needs a reboot, so this test reads the order of the tasks from the file."""
     text = (TASKS / "update_node.yml").read_text()
 
     assert text.index("packages.yml") < text.index("ansible.builtin.reboot:") < text.index("handover_planned.resume")
@@ -128,7 +128,7 @@ def test_the_reboot_comes_between_the_packages_and_the_proof():
         (0, "", None),
     ],
 )
-def test_only_an_answer_of_dnf_decides_about_the_reboot(tmp_path, status, said, reason):
+def test_the_reboot_check_fails_unless_dnf_gives_a_clear_answer(tmp_path, status, said, reason):
     (tmp_path / "dnf").write_text(f"#!/bin/sh\necho '{said}'\nexit {status}\n")
     (tmp_path / "dnf").chmod(0o755)
     (script,) = (

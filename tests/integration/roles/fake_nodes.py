@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Nodes on which the tasks of a role can be played: directories of this machine, with stand-ins for what they run."""
+"""Fake nodes on which a role's tasks can run: local directories, with stubs of the programs that the tasks call."""
 
 from __future__ import annotations
 
@@ -19,9 +19,9 @@ PROGRAMS = (
     "systemctl", "cloudvip", "ip", "keepalived", "crm_attribute", "crm_mon", "corosync-cfgtool", "corosync-cmapctl",
     "corosync-quorumtool", "semodule",
 )  # fmt: skip
-# Each says what it was called with, and plays its part in a cluster whose state is files below the node's directory.
-# keepalived becomes master of all that it is configured for, but not before a second look. corosync runs with the file
-# that it found when it was first asked, until it is told to read it again.
+# Each stub logs its arguments, and keeps its state in files below the node's directory. keepalived becomes master of
+# all its instances, but only from the second `ip` call on. corosync uses the file that it found at the first query,
+# until it is reloaded.
 PROGRAM = """#!{python} -IS
 import os, pathlib, re, sys
 root, node, me, args = pathlib.Path({root!r}), os.environ["NODE"], pathlib.Path(sys.argv[0]).name, sys.argv[1:]
@@ -97,7 +97,7 @@ class Nodes:
     """The nodes of a cluster, below a directory."""
 
     def __init__(self, root: Path, names: tuple[str, ...], skipped: tuple[str, ...] = ()) -> None:
-        """Make them, with nothing installed. The task files in `skipped` do nothing: they would change this machine."""
+        """Create empty nodes. The task files in `skipped` are left out, because they would change this machine."""
         self.root = root
         self.names = names
         self.skipped = skipped
@@ -114,21 +114,21 @@ class Nodes:
         (self.root / "bin" / name).chmod(0o755)
 
     def run(self, *units: str) -> None:
-        """Have these units run on all nodes, and enabled."""
+        """Mark these units as running and enabled on all nodes."""
         for name in self.names:
             for unit in units:
                 for state in ("running", "enabled"):
                     (self.root / name / state / unit).touch()
 
     def calls(self) -> list[str]:
-        """What was called since the last time, in this order."""
+        """Return the stubs' calls since the previous call of this method, in order."""
         path = self.root / "calls"
         lines = path.read_text().splitlines() if path.exists() else []
         path.write_text("")
         return lines
 
     def _moved(self, value: Any) -> Any:
-        """A role's YAML that reads and writes only below the node's directory, and waits for nothing."""
+        """Rewrite a role's YAML so that it uses only paths below the node's directory, and has no delays."""
         if isinstance(value, dict):
             kept = {key: part for key, part in value.items() if key not in ("owner", "group")}
             return {key: 0 if key == "delay" else self._moved(part) for key, part in kept.items()}
@@ -140,7 +140,7 @@ class Nodes:
         return re.sub(r"(?<![\w/])/(?=(etc|var/lib)/)", f"{self.root}/{{{{ inventory_hostname }}}}/", text)
 
     def play(self, role: str, *entries: str, **variables: Any) -> tuple[bool, int, str]:
-        """Play task files of a role on all nodes; whether it was well, what changed, and what was printed."""
+        """Run a role's task files on all nodes. Return whether they passed, the number of changes, and the output."""
         copy = self.root / "roles" / role
         for file in sorted((ROOT / "roles" / role).rglob("*.yml")):
             target = copy / file.relative_to(ROOT / "roles" / role)

@@ -21,7 +21,7 @@ ROOT = Path(__file__).resolve().parents[3]
 
 
 class Machines(NullEffects):
-    """Instances boot at once. `actions` has their restarts."""
+    """Fake machines that boot at once. `actions` lists their restarts."""
 
     async def reshape(self, _topology):
         for instance in list(self.cloud.instances.values()):
@@ -61,7 +61,7 @@ class Clone:
         self.check_out()
 
     def check_out(self, commit=None):
-        """Take the configuration of a commit, or of the working tree. The state stays."""
+        """Check out the configuration of a commit, or of the working tree, and keep Terraform's state."""
         for file in self.directory.glob("*.tf"):
             file.unlink()
         if commit:

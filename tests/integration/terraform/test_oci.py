@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a second `apply` of terraform/oci changes, and what it refuses."""
+"""The changes and the refusals of a second `apply` of terraform/oci."""
 
 import json
 from ipaddress import IPv4Network
@@ -26,7 +26,7 @@ def subnets(clone):
     return sorted(subnet.name for subnet in clone.cloud.subnets.values())
 
 
-def test_the_state_of_the_released_version_loses_nothing(clone):
+def test_applying_over_the_released_versions_state_replaces_and_restarts_nothing(clone):
     clone.check_out(RELEASED)
     assert "imds-disable-v1" in clone.tofu("apply", pods=1, status=1)
     clone.cloud.refuses_legacy_imds = False
@@ -102,7 +102,7 @@ def test_a_route_of_a_vip_stays_in_the_table_of_the_nodes(clone):
     assert "No changes." in clone.tofu("plan")
 
 
-def test_the_nodes_change_one_at_a_time(clone):
+def test_an_apply_that_would_restart_both_nodes_at_once_is_refused(clone):
     clone.tofu("apply")
 
     for both in ({"ocpus": [2, 2]}, {"fault_domains": [1, 3]}, {"availability_domain": 2}):

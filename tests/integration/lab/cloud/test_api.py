@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The unmodified SDK and CLI against the server."""
+"""Oracle's unmodified CLI works against the emulated API, with TLS and an instance principal."""
 
 from __future__ import annotations
 
@@ -18,7 +18,9 @@ from tests.unit.lab.cloud.test_api import MOVE, VIP, vnic
 
 
 @pytest.mark.slow
-def test_tls_instance_principal_and_cli_end_to_end(keys: Path, topology: Topology, tmp_path: Path) -> None:
+def test_the_oci_cli_moves_a_private_ip_over_tls_as_an_instance_principal(
+    keys: Path, topology: Topology, tmp_path: Path
+) -> None:
     with running(topology, keys, tls=True) as lab:
         env = {
             "PATH": os.environ["PATH"],

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A plain network of namespaces: who answers whom when something of it is broken."""
+"""The lab's plain network in namespaces: which hosts reach each other during each fault."""
 
 from __future__ import annotations
 
@@ -42,7 +42,7 @@ class Network:
             await asyncio.to_thread(links.configure, port, netns, subnet.cidr.prefixlen, subnet.gateway)
 
     def routes(self, kind: str) -> list[str]:
-        """The destinations of the router's routes of that kind."""
+        """Return the destinations of the router's routes of this type."""
         argv = ["ip", "-json", "-n", f"{self._prefix}-router", "route", "show", "type", kind]
         return [route["dst"] for route in json.loads(subprocess.check_output(argv))]
 
@@ -83,7 +83,7 @@ def network(monkeypatch: pytest.MonkeyPatch) -> Iterator[Network]:
             ns.delete(f"{prefix}-{name}")
 
 
-async def test_what_is_broken_is_lost_and_nothing_else(network: Network) -> None:
+async def test_each_fault_of_the_fabric_drops_only_the_paths_that_it_affects(network: Network) -> None:
     from_outside, from_beside, between = ("office", N1), ("neighbour", N1), ("n2", N1)
     everything = (from_outside, from_beside, between)
 
@@ -106,8 +106,8 @@ async def test_what_is_broken_is_lost_and_nothing_else(network: Network) -> None
     fabric.close()
 
 
-async def test_the_router_has_no_way_to_link_local_addresses(network: Network) -> None:
-    """The machine may be in a cloud whose metadata service is there. Nothing is sent: the table says it."""
+async def test_the_router_has_an_unreachable_route_for_link_local_addresses(network: Network) -> None:
+    """The host may be in a cloud with a metadata service there. The test only reads the table and sends nothing."""
     await network.build()
     network.fabric.close()
 

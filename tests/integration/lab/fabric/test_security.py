@@ -62,13 +62,13 @@ def test_an_answer_needs_a_tracked_connection_or_a_rule(vcn, ingress, egress, se
 @pytest.mark.parametrize(
     ("peer", "version"), [("0.0.0.0/0", 4), ("10.1.1.0/24", 4), ("::/0", 6), ("2001:db8:0:1::/64", 6)]
 )
-def test_a_rule_is_for_one_version_of_ip(vcn, peer, version):
+def test_a_rule_admits_only_its_own_ip_version(vcn, peer, version):
     set_rules(vcn, [ALL], [], [peer])
 
     assert vcn.served(INWARD) == {each for each in INWARD if each.version == version}
 
 
-def test_a_rule_for_the_answers_names_the_servers_port_as_the_source(vcn):
+def test_a_stateless_answer_matches_an_egress_rule_by_the_servers_source_port(vcn):
     set_rules(vcn, [STATELESS], [{"protocol": "6", "tcpOptions": {"sourcePortRange": {"min": 80, "max": 81}}}])
 
     assert {each.port for each in vcn.served([Connection("a", "near", port=p) for p in range(79, 83)])} == {80, 81}
@@ -95,7 +95,7 @@ def test_a_rule_for_one_type_of_icmp_admits_no_other_and_a_ping_is_answered(vcn)
     assert [send(vcn, "a", near, icmp(*message)) for message in ((3, 4), (3, 3), (8, 0))] == [True, False, False]
 
 
-def test_two_hosts_that_send_from_and_to_one_port_do_not_open_the_way_for_each_other(vcn):
+def test_packets_with_equal_source_and_destination_ports_are_not_mistaken_for_answers(vcn):
     for host in ("near", "a"):
         set_rules(vcn, [], [ALL], host=host)
     corosync = struct.pack("!HHHH", 5405, 5405, 8, 0)
@@ -105,7 +105,7 @@ def test_two_hosts_that_send_from_and_to_one_port_do_not_open_the_way_for_each_o
 
 
 def test_the_api_needs_a_rule_for_egress_and_the_metadata_service_none(vcn):
-    """Both are addresses of the fabric's own namespace."""
+    """The API and the metadata service both have addresses in the fabric's own namespace."""
     set_rules(vcn, [], [])
     assert [send(vcn, "near", address, icmp(8)) for address in (API_ADDRESS, METADATA_ADDRESS)] == [False, True]
 

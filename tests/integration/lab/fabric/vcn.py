@@ -25,7 +25,7 @@ from lab.fabric import kernel, links, ns
 from lab.fabric.view import View
 from lab.paths import NETNS
 
-# Each host has a subnet of its name, which admits everything at first.
+# Each host has its own subnet of the same name, which initially admits all traffic.
 HOSTS = {"near": "10.1.0.10", "a": "10.1.1.10", "b": "10.1.2.10", "c": "10.2.0.10"}
 SHAPE = topology.parse(
     {
@@ -45,7 +45,10 @@ _RESET = struct.pack("ii", 1, 0)
 
 
 class Connection(NamedTuple):
-    """No port may be both a client's and a server's: one connection would be the answer to another."""
+    """A connection to try.
+
+    No port may be both a client's and a server's, or one connection would look like the answer to another.
+    """
 
     client: str
     server: str
@@ -65,7 +68,7 @@ class _Effects(NullEffects):
 
 
 class Vcn:
-    """`network` is the administrator's client of the API."""
+    """The running VCN with sockets in its hosts. `network` is the administrator's client of the API."""
 
     def __init__(self, lab: Running, prefix: str) -> None:
         self.lab = lab
@@ -92,13 +95,13 @@ class Vcn:
         return int(json.loads(self._nft("list counter inet cvl refused"))["nftables"][-1]["counter"]["packets"])
 
     def forget(self) -> None:
-        """Make every VNIC forget its connections."""
+        """Flush the tracked connections of all VNICs."""
         self._nft("; ".join(f"flush set inet cvl {name}" for name in _TRACKING))
 
     def served(self, connections: Collection[Connection], *, tracked: bool = True) -> set[Connection]:
         """Return the connections whose TCP handshake succeeds, or whose UDP request is answered.
 
-        :param tracked: False makes the VNICs forget the requests of UDP before the answers are sent
+        :param tracked: False flushes the tracked connections between the UDP requests and their answers
         """
         self.forget()
         with contextlib.ExitStack() as stack:

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Nova's API as the lab has it: Keystone decides who may ask, and a server's power takes its time."""
+"""The lab's emulation of Nova's API: Keystone authorizes the calls, and power actions are asynchronous."""
 
 from __future__ import annotations
 
@@ -25,11 +25,13 @@ def test_a_server_is_off_when_its_task_has_ended_and_then_it_can_be_started(hype
     ("cloud", "read", "stopped"),
     [("power", 200, 202), ("member", 200, 202), ("limited", 401, 401), ("reader", 200, 403), ("outsider", 404, 404)],
 )
-def test_keystone_and_the_project_decide_who_may(hypervisor: Hypervisor, cloud: str, read: int, stopped: int) -> None:
+def test_reading_and_stopping_a_server_depend_on_the_credential_and_its_project(
+    hypervisor: Hypervisor, cloud: str, read: int, stopped: int
+) -> None:
     assert hypervisor.get("n1", cloud) == read
     assert hypervisor.post("n1", "os-stop", cloud) == stopped
     assert len(hypervisor.actions) == (stopped == 202)
 
 
-def test_nobody_asks_without_a_token(hypervisor: Hypervisor) -> None:
+def test_a_request_without_a_token_gets_401(hypervisor: Hypervisor) -> None:
     assert hypervisor.get("n1", "") == 401

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A topology in Neutron: what a project has there, and what its instances are told."""
+"""A topology in Neutron: the project's ports and permissions, and the instances' metadata."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ from lab.topology import load
 
 @pytest.fixture(scope="module")
 def servers(control_plane: Plane) -> Mapping[str, Server]:
-    """Those of the topology whose servers are in a network of the operator's."""
+    """The servers of the topology `provider`, whose nodes are in a network that the operator owns."""
     control_plane.restore()
     return furnish(control_plane, load("provider"))
 
@@ -40,7 +40,7 @@ def test_a_project_may_allow_addresses_in_its_own_network_and_not_in_the_operato
 
 
 def told(metadata: ASGIApp, address: str, document: str) -> Any:
-    """What whoever has this address is told, or the status if that is nothing."""
+    """Return the metadata document that a client with this address gets, or the HTTP status of the error."""
 
     async def ask() -> httpx.Response:
         transport = httpx.ASGITransport(metadata, client=(address, 1))
@@ -51,7 +51,9 @@ def told(metadata: ASGIApp, address: str, document: str) -> Any:
     return answer.json() if answer.is_success else answer.status_code
 
 
-def test_an_instance_is_told_who_it_is_and_whose(control_plane: Plane, servers: Mapping[str, Server]) -> None:
+def test_the_metadata_service_gives_an_instance_its_id_project_and_ports(
+    control_plane: Plane, servers: Mapping[str, Server]
+) -> None:
     (port,) = control_plane.connect("admin").network.ports(fixed_ips="ip_address=10.30.1.11")
     assert (port.status, port.binding_vif_type) == ("ACTIVE", "ovs")
     metadata = create_metadata(servers, Faults(), lambda _: None)

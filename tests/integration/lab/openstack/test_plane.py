@@ -10,7 +10,7 @@ from urllib.parse import urlsplit
 from lab.openstack.plane import Plane
 
 
-def test_a_new_group_lets_everything_out_as_in_every_openstack(control_plane: Plane) -> None:
+def test_a_new_security_group_allows_all_egress_by_default(control_plane: Plane) -> None:
     group = control_plane.connect("member").network.create_security_group(name="new")
     assert {(r["direction"], r["ethertype"]) for r in group.security_group_rules} == {
         ("egress", "IPv4"),
@@ -18,7 +18,7 @@ def test_a_new_group_lets_everything_out_as_in_every_openstack(control_plane: Pl
     }
 
 
-def test_it_answers_however_many_connections_others_keep_open(control_plane: Plane) -> None:
+def test_keystone_answers_while_150_idle_connections_are_open(control_plane: Plane) -> None:
     keystone = urlsplit(control_plane.connect("member").config.get_auth_args()["auth_url"])
     with contextlib.ExitStack() as connections:
         for _ in range(150):

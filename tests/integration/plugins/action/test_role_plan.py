@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The gate of a role, played on this machine with a small role that has one."""
+"""A role skips its converge tasks unless the node has drifted. Tested with a small role on this machine."""
 
 import json
 
@@ -27,7 +27,7 @@ CONVERGE = [
 
 
 @pytest.mark.root
-def test_the_tasks_run_when_a_file_or_the_role_itself_has_changed_and_only_then(tmp_path):
+def test_the_converge_tasks_run_only_when_a_file_or_the_role_itself_has_changed(tmp_path):
     role = tmp_path / "roles/toy"
     for name, text in {
         "tasks/main.yml": MAIN,
@@ -51,7 +51,7 @@ def test_the_tasks_run_when_a_file_or_the_role_itself_has_changed_and_only_then(
 
     (tmp_path / "motd").chmod(0o644)
     assert run(breaks_off=True) == (True, 1)
-    # The file is right, and its handlers are still due.
+    # The interrupted run has repaired the file, but its handlers have not run yet.
     assert run() == (True, 1)
 
     assert run(extra=False) == (True, 1)
@@ -67,7 +67,7 @@ def test_the_tasks_run_when_a_file_or_the_role_itself_has_changed_and_only_then(
 
 
 @pytest.mark.parametrize("entry", [{"dest": "/a"}, {"src": "a.j2"}, {"src": "a.j2", "dest": "/a", "owner": "me"}])
-def test_an_entry_that_cannot_be_understood_is_refused(entry):
+def test_a_file_entry_with_missing_or_unknown_keys_is_refused(entry):
     with pytest.raises(RefusalError, match="expected src and dest"):
         rendered([entry], str)
 
@@ -84,7 +84,7 @@ def test_an_entry_that_cannot_be_understood_is_refused(entry):
         ("failed", "disabled", False, True),
     ],
 )
-def test_a_unit_has_to_be_right_now_and_at_the_next_boot(state, file, runs, is_stopped):
+def test_a_unit_has_drifted_unless_both_its_state_and_its_enablement_are_as_declared(state, file, runs, is_stopped):
     found = {"packages": [], "missing_users": [], "in_force": True, "states": {"a": state}, "file_states": {"a": file}}
     declared = {"packages": [], "units": [], "stopped_units": [], "users": [], "settings": []}
 

@@ -27,7 +27,7 @@ PLAYBOOK = """
 """
 
 
-def test_the_text_is_that_of_ansible_s_lookup_and_unused_variables_are_not_read(tmp_path: Path) -> None:
+def test_the_lookup_renders_like_ansibles_own_and_evaluates_no_unused_variable(tmp_path: Path) -> None:
     (tmp_path / "play.yml").write_text(PLAYBOOK)
     (tmp_path / "inner.j2").write_text("typed {{ typed }}")
     (tmp_path / "outer.j2").write_text("{{ ansible_managed }}, {{ inner }}, {{ template_path }}\n")

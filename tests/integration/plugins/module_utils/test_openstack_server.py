@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Which OpenStack server a node is, from whatever source the node has."""
+"""A node identifies its OpenStack server from the config drive."""
 
 from __future__ import annotations
 
@@ -13,8 +13,8 @@ __all__ = ["dmi", "drive"]
 
 
 @pytest.mark.root
-def test_without_the_service_the_config_drive_is_read_and_unmounted(drive: Path, dmi: Path) -> None:
-    # Other tests have mounts of other kinds meanwhile.
+def test_without_a_metadata_service_the_config_drive_is_read_and_unmounted(drive: Path, dmi: Path) -> None:
+    # Look only at loop devices, because parallel tests add other mounts.
     def images() -> list[str]:
         return [line for line in Path("/proc/self/mounts").read_text().splitlines() if line.startswith("/dev/loop")]
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Which of a node's addresses a reboot would restore."""
+"""The creation times of a node's addresses, which show whether a reboot would restore them."""
 
 import subprocess
 import time
@@ -13,7 +13,7 @@ from tests.unit.plugins.module_utils.test_persistence import OWN
 
 
 @pytest.mark.root
-def test_the_kernel_dates_an_address_by_the_clock_of_systemd():
+def test_an_addresses_creation_time_is_on_the_monotonic_clock_that_systemd_uses():
     script = f"ip link set lo up && ip address add {OWN}/24 dev lo && echo && cat"
     before = time.monotonic()
     with subprocess.Popen(

@@ -35,7 +35,10 @@ def reply_to(packet, family):
 
 
 class Vip:
-    """outages: for each address, when the first ping was dropped and when the next one was answered."""
+    """A fake VIP that answers pings.
+
+    `outages` has two times for each address: when the first ping was dropped, and when the next one was answered.
+    """
 
     def __init__(self):
         self._device = os.open("/dev/net/tun", os.O_RDWR)
@@ -67,7 +70,7 @@ class Vip:
 
 
 def drill(vip, file, probing):
-    """Do what the playbook does."""
+    """Drive the probe through its control file as drill.yml does, and cause one outage."""
 
     def wait(what, condition):
         deadline = time.monotonic() + 30

@@ -49,7 +49,7 @@ def without_empty_tags(account):
     ],
     ids=["vip", "security_group", "policy"],
 )
-def test_a_module_predicts_creates_once_and_leaves_nothing_although_reads_are_stale(play, account, module, options):
+def test_check_mode_creation_and_removal_are_correct_although_reads_are_stale(play, account, module, options):
     before = without_empty_tags(account)
     account.fault(effect="stale_reads", delay_s=0.3)
 
@@ -64,7 +64,7 @@ def test_a_module_predicts_creates_once_and_leaves_nothing_although_reads_are_st
     assert without_empty_tags(account) == before
 
 
-def test_what_is_new_goes_to_the_holder_and_nothing_is_moved(vips, play, account):
+def test_a_new_vip_is_created_on_the_current_holder_and_no_vip_is_moved(vips, play, account):
     vips(WEB)
     move = {"NetworkInterfaceId": N2, "PrivateIpAddresses": [WEB["address"]], "AllowReassignment": True}
     account.admin.call("ec2:AssignPrivateIpAddresses", move)
@@ -89,7 +89,7 @@ def test_what_is_new_goes_to_the_holder_and_nothing_is_moved(vips, play, account
         ({**NAT, "routes": [{"table": PRIVATE_TABLE, "destination": "192.0.2.0/24"}]}, f"it leads to {GATEWAY}"),
     ],
 )
-def test_a_vip_that_cannot_be_is_refused_before_anything_changes(vips, account, vip, cause):
+def test_an_impossible_vip_is_refused_before_anything_changes(vips, account, vip, cause):
     route = {"RouteTableId": PRIVATE_TABLE, "DestinationCidrBlock": "192.0.2.0/24", "GatewayId": GATEWAY}
     account.admin.call("ec2:CreateRoute", route)
     before = copy.deepcopy(account.now)
@@ -115,7 +115,7 @@ def test_the_vips_of_another_cluster_are_refused_and_stay(vips, account):
     assert account.now == before
 
 
-def test_a_vip_that_is_left_out_stays_and_a_dropped_route_goes_only_with_purge(vips, account):
+def test_an_unlisted_vip_is_kept_and_a_dropped_route_is_deleted_only_with_purge(vips, account):
     vips(WEB, NAT)
     fewer = {**NAT, "routes": []}
 
@@ -130,7 +130,7 @@ def test_a_vip_that_is_left_out_stays_and_a_dropped_route_goes_only_with_purge(v
 
 @pytest.mark.parametrize("reserved", [None, "10.10.1.48/28"])
 @pytest.mark.parametrize("state", ["present", "absent"])
-def test_an_address_that_a_person_has_given_a_node_stays_although_an_absent_vip_has_it(vips, account, reserved, state):
+def test_an_absent_vip_does_not_remove_an_address_that_the_user_has_assigned(vips, account, reserved, state):
     if reserved:
         reservation = {"SubnetId": SUBNET, "Cidr": reserved, "ReservationType": "explicit"}
         account.admin.call("ec2:CreateSubnetCidrReservation", reservation)
@@ -140,7 +140,7 @@ def test_an_address_that_a_person_has_given_a_node_stays_although_an_absent_vip_
     assert account.now.owner("10.10.1.50") == N1
 
 
-def test_a_vip_in_the_reservation_of_a_person_belongs_to_one_cluster_until_its_teardown(vips, account):
+def test_a_vip_in_the_users_cidr_reservation_belongs_to_one_cluster_until_its_teardown(vips, account):
     reservation = {"SubnetId": SUBNET, "Cidr": "10.10.1.48/28", "ReservationType": "explicit"}
     account.admin.call("ec2:CreateSubnetCidrReservation", reservation)
     before, vip = without_empty_tags(account), {"address": "10.10.1.50"}
@@ -153,7 +153,7 @@ def test_a_vip_in_the_reservation_of_a_person_belongs_to_one_cluster_until_its_t
     assert without_empty_tags(account) == before
 
 
-def test_the_security_group_is_added_to_the_others_and_lets_nothing_more_out(play, account):
+def test_the_security_group_is_added_to_the_existing_ones_and_has_no_egress_rule(play, account):
     old = copy.deepcopy(account.now.objects[N1]["Groups"])
     play(aws_security_group, cluster="web", name="peers", interfaces=[N1, N2], rules=RULES)
 
@@ -182,7 +182,7 @@ def test_a_node_keeps_the_profile_and_the_policies_that_it_has(play, account):
     assert account.now == before
 
 
-def test_a_profile_of_a_person_that_has_our_name_is_refused_and_stays(play, account):
+def test_the_users_instance_profile_with_the_clusters_name_is_refused_and_kept(play, account):
     account.admin.call("iam:CreateInstanceProfile", {"InstanceProfileName": "ours"})
     before = copy.deepcopy(account.now)
 
@@ -206,7 +206,7 @@ def test_an_instance_that_fencing_could_not_stop_is_refused(play, account):
 
 
 @pytest.mark.parametrize("address", ["10.10.1.99", "10.99.0.99"])
-def test_the_assumptions_hold_in_the_lab_and_the_trial_leaves_nothing(play, account, address):
+def test_aws_assumptions_passes_in_the_lab_and_leaves_nothing_behind(play, account, address):
     before = copy.deepcopy(account.now)
 
     facts = play(aws_assumptions, interfaces=[N1, N2], address=address)["facts"]

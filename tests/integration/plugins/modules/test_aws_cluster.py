@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the plan for AWS refuses, mends or warns of, with the real module against the lab's EC2."""
+"""The refusals, repairs and warnings of the plan for AWS, with the real module against the lab's EC2."""
 
 import json
 import re
@@ -71,13 +71,13 @@ def test_fencing_that_would_erase_a_disk_is_refused(plan, second, iam):
     assert "cloudvip_aws_disposable_instance_store: true" in said
 
 
-def test_an_instance_store_is_no_problem_if_it_is_disposable_or_nothing_fences(plan, second):
+def test_an_instance_store_is_accepted_if_it_is_disposable_or_fencing_is_off(plan, second):
     second["InstanceType"] = "m6id.4xlarge"
 
     assert plan(fencing="aws", disposable_instance_store=True).problems == plan(PUBLIC).problems == ""
 
 
-def test_stop_protection_is_refused_also_if_a_person_writes_the_policy(plan, second):
+def test_stop_protection_is_refused_also_if_the_user_manages_iam(plan, second):
     second["DisableApiStop"] = True
 
     assert "n2 has stop protection" in plan(fencing="aws", iam=False).problems
@@ -100,7 +100,7 @@ def automatic(account):
 
 
 @pytest.mark.usefixtures("automatic")
-def test_a_node_that_would_start_without_a_way_to_ec2_is_refused_with_fencing_and_else_warned_of(plan):
+def test_a_node_that_would_lose_its_route_to_ec2_is_refused_with_fencing_and_else_a_warning(plan):
     fenced, unfenced = plan(PUBLIC, fencing="aws"), plan(PUBLIC)
 
     assert "releases 203.0.113.9, the public address by which n2 reaches EC2" in fenced.problems
@@ -108,7 +108,7 @@ def test_a_node_that_would_start_without_a_way_to_ec2_is_refused_with_fencing_an
 
 
 @pytest.mark.usefixtures("automatic")
-def test_a_second_interface_also_costs_a_fenced_node_its_public_address(plan, account):
+def test_fencing_is_refused_if_a_second_interface_prevents_a_new_automatic_public_address(plan, account):
     further = {"NetworkInterfaceId": "eni-2", "Attachment": {"InstanceId": SECOND, "DeviceIndex": 1}}
     account.now.objects["eni-2"], account.now.addresses["eni-2"] = account.now.objects[N1] | further, ["10.10.1.99"]
 
@@ -117,7 +117,7 @@ def test_a_second_interface_also_costs_a_fenced_node_its_public_address(plan, ac
 
 @pytest.mark.usefixtures("automatic")
 @pytest.mark.parametrize("way", ["a new address", "an endpoint", "a named endpoint", "a NAT gateway"])
-def test_a_node_that_keeps_a_way_to_ec2_only_gets_a_warning_of_its_changing_address(plan, account, way):
+def test_a_node_that_still_reaches_ec2_after_fencing_only_gets_a_warning_about_its_address(plan, account, way):
     if way == "an endpoint":
         service = {"ServiceName": f"com.amazonaws.{REGION}.ec2", "PrivateDnsEnabled": True}
         account.now.objects["vpce-1"] = {"VpcEndpointId": "vpce-1", "VpcId": VPC, **service}
@@ -155,14 +155,14 @@ def test_the_nodes_may_start_a_fenced_node_whose_disk_has_a_customers_key(
     assert [key for each in statements if each["Action"] == ["kms:CreateGrant"] for key in each["Resource"]] == keys
 
 
-def test_who_writes_the_policy_by_hand_hears_of_the_key(plan, account):
+def test_without_managed_iam_a_warning_names_the_kms_permission_that_fencing_needs(plan, account):
     encrypt(account, "CUSTOMER")
 
     assert f"kms:CreateGrant on {KEY}" in plan(fencing="aws", iam=False).warnings
 
 
 @pytest.mark.usefixtures("automatic")
-def test_a_controller_that_may_not_read_what_fencing_needs_goes_on_with_a_warning(plan, account, second):
+def test_missing_read_permissions_for_the_fencing_checks_cause_only_a_warning(plan, account, second):
     second["InstanceLifecycle"] = "spot"
     account.now.denied += [f"ec2:Describe{kind}" for kind in ("Volumes", "Spot*", "VpcEndpoints", "InstanceAttribute")]
 
@@ -175,7 +175,7 @@ def test_a_controller_that_may_not_read_what_fencing_needs_goes_on_with_a_warnin
     ("address", "cause"),
     [("10.99.0.10/24", "or one outside of the VPC's ranges with /32"), ("10.10.1.100/24", "has this address")],
 )
-def test_a_mistake_is_refused_with_its_cause(plan, address, cause):
+def test_a_wrong_vip_address_is_refused_with_its_cause(plan, address, cause):
     assert cause in plan({**WEB, "address": address}).problems
 
 
@@ -187,7 +187,7 @@ def shared(account):
 
 
 @pytest.mark.usefixtures("shared")
-def test_in_a_shared_vpc_a_secondary_address_does_without_a_reservation(pair, cloud):
+def test_in_a_shared_vpc_a_secondary_address_needs_no_cidr_reservation(pair, cloud):
     site, before = pair(PUBLIC), cloud.snapshot()
 
     site.run()
@@ -229,7 +229,7 @@ def test_a_policy_is_refused_exactly_when_it_would_not_fit_on_the_role(pair, pla
     assert pair(NAT).run().changes
 
 
-def test_the_tags_of_aws_leave_room_for_routes(plan, account):
+def test_tags_with_the_prefix_aws_do_not_count_towards_a_route_tables_limit_of_50(plan, account):
     def tag(*keys):
         account.now.objects[OWN_TABLE]["Tags"] += [{"Key": key, "Value": "x"} for key in keys]
 
@@ -247,7 +247,7 @@ def test_a_sixth_security_group_is_refused_unless_the_quota_is_higher(plan, acco
     assert (f"{N2} has 5 security groups" in plan().problems) == is_refused
 
 
-def test_in_a_local_zone_the_elastic_ip_is_one_of_that_zone(pair, plan, cloud, account):
+def test_in_a_local_zone_the_elastic_ip_must_belong_to_that_zone(pair, plan, cloud, account):
     account.now.objects[SUBNET]["AvailabilityZone"] = LOCAL_ZONE
     cloud.do("AllocateAddress", TagSpecifications=[{"Tags": [{"Key": "Name", "Value": "company"}]}])
     site, before = pair(PUBLIC), cloud.snapshot()
@@ -258,14 +258,14 @@ def test_in_a_local_zone_the_elastic_ip_is_one_of_that_zone(pair, plan, cloud, a
     assert cloud.snapshot() == before
 
 
-def test_the_policy_names_the_partition_that_aws_names(plan, account):
+def test_the_policys_arns_use_the_partition_of_the_subnets_arn(plan, account):
     for subnet in account.now.all("subnet"):
         subnet["SubnetArn"] = subnet["SubnetArn"].replace("arn:aws:", "arn:aws-iso-b:")
 
     assert set(re.findall(r"arn:([^:]*):", str(plan().statements))) == {"aws-iso-b"}
 
 
-def test_a_controller_needs_none_of_the_reads_that_0_2_0_did_without(pair, account):
+def test_a_run_and_a_teardown_need_no_read_permission_beyond_those_of_0_2_0(pair, account):
     account.now.denied += ["*AvailabilityZones", "*AccountAttributes", "*ListInstanceProfilesForRole", "*Volumes"]
     site = pair(PUBLIC, fencing="aws")
 
@@ -298,7 +298,7 @@ def test_the_policy_names_a_dropped_route_until_it_is_deleted(pair, cloud):
     assert PRIVATE_TABLE not in str(cloud.now.roles)
 
 
-def test_the_addresses_for_an_elastic_ip_go_also_if_a_colleague_has_released_that(pair, cloud):
+def test_an_elastic_ips_anchor_addresses_are_removed_after_it_was_released_by_hand(pair, cloud):
     site, before = pair(NAT), cloud.snapshot()
     site.run()
     cloud.delete(next(key for key in cloud.snapshot() if key.startswith("public address")))
@@ -323,7 +323,7 @@ def test_an_elastic_ip_stays_with_a_vip_whose_address_is_edited(pair, cloud, old
     assert cloud.snapshot() == before
 
 
-def test_an_address_that_is_brought_with_its_elastic_ip_keeps_that(pair, cloud):
+def test_an_adopted_address_keeps_its_existing_elastic_ip(pair, cloud):
     cloud.do("AssignPrivateIpAddresses", NetworkInterfaceId=N2, PrivateIpAddresses=["10.10.1.50"])
     made = cloud.do("AllocateAddress")
     cloud.do(
@@ -347,7 +347,7 @@ def test_an_absent_vip_leaves_an_elastic_ip_that_serves_another_machine(pair, cl
     assert "leaves the Elastic IP 198.51.100.129 alone: it serves 10.10.1.100" in said
 
 
-def test_the_role_of_a_lost_node_loses_the_policy(pair, cloud):
+def test_the_iam_role_of_a_terminated_node_loses_the_clusters_policy(pair, cloud):
     cloud.give_role("second", "m2")
     site = pair()
     site.run()
@@ -359,7 +359,7 @@ def test_the_role_of_a_lost_node_loses_the_policy(pair, cloud):
     assert cloud.now.roles["second"]["policies"] == {}
 
 
-def test_a_teardown_leaves_a_group_that_other_rules_name_and_a_profile_without_the_tag(pair, cloud):
+def test_a_teardown_keeps_a_group_that_other_rules_refer_to_and_an_untagged_profile(pair, cloud):
     site = pair()
     site.run()
     theirs, ours = cloud.now.all("sg")[0], cloud.now.all("sg")[-1]
@@ -375,7 +375,7 @@ def test_a_teardown_leaves_a_group_that_other_rules_name_and_a_profile_without_t
 
 
 @pytest.mark.parametrize("managed", [True, False])
-def test_what_0_2_0_has_left_is_taken_over_and_kept_from_a_namesake(pair, cloud, managed):
+def test_objects_of_0_2_0_are_adopted_and_refused_to_another_cluster_with_the_same_name(pair, cloud, managed):
     site, before = pair(WEB, NAT, security=managed, iam=managed), cloud.snapshot()
     site.run()
     (elastic_ip,) = cloud.now.all("eipalloc")
@@ -396,7 +396,7 @@ def test_what_0_2_0_has_left_is_taken_over_and_kept_from_a_namesake(pair, cloud,
 
 @pytest.fixture
 def on_second(cloud, tmp_path, monkeypatch):
-    """Gives n2 network files and addresses, and has the plan see what `ec2_facts` says of them."""
+    """A function that gives n2 network files and addresses, and makes the plan use the facts gathered from them."""
 
     def on_second(files, up=()):
         for name, text in files.items():
@@ -424,7 +424,7 @@ def on_second(cloud, tmp_path, monkeypatch):
         ("etc/network/interfaces.d/a", "  address 10.10.1.50/24\n", True),
     ],
 )
-def test_a_vip_with_which_a_node_would_boot_is_refused(plan, on_second, name, text, is_refused):
+def test_a_vip_that_a_nodes_network_files_configure_at_boot_is_refused(plan, on_second, name, text, is_refused):
     on_second({name: text})
 
     assert (f"/{name} on n2 configures the VIP 10.10.1.50" in plan().problems) == is_refused
@@ -442,7 +442,9 @@ ALIASES = {"run/systemd/network/70-ens3.network.d/ec2net_alias.conf": "Address=1
         ({**ALIASES, "etc/netplan/own.yaml": "- 10.10.1.77/24"}, True, "accepted"),
     ],
 )
-def test_a_secondary_address_that_a_node_would_lose_is_named(plan, cloud, on_second, files, is_up, outcome):
+def test_a_secondary_address_that_a_node_would_lose_causes_a_refusal_or_a_warning(
+    plan, cloud, on_second, files, is_up, outcome
+):
     cloud.do("AssignPrivateIpAddresses", NetworkInterfaceId=N2, PrivateIpAddresses=["10.10.1.77", "10.10.1.50"])
     on_second(files, ["10.10.1.50", "10.10.1.77"] if is_up else [])
 
@@ -454,7 +456,7 @@ def test_a_secondary_address_that_a_node_would_lose_is_named(plan, cloud, on_sec
         assert (said.problems, "not VIPs: 10.10.1.77." in said.warnings) == ("", outcome == "warned")
 
 
-def test_the_list_of_secondary_addresses_is_hidden_also_in_amazons_own_package():
+def test_the_drop_in_with_secondary_addresses_is_overridden_also_with_amazons_file_names():
     fact = {"vnics": [{"interface": "ens5", "network_file": "/run/systemd/network/07-ens5.network"}]}
 
     assert "/etc/systemd/network/07-ens5.network.d/ec2net_alias.conf" in [
@@ -474,7 +476,7 @@ def test_the_nodes_may_fence_until_the_end_of_the_run_that_switches_fencing_off(
     assert site.run().changes == []
 
 
-def test_a_change_of_an_interface_names_its_node_and_which_way_a_switch_goes(pair, cloud):
+def test_the_reported_change_of_a_source_check_names_the_node_and_the_new_state(pair, cloud):
     changes = pair({**WEB, "routes": [cloud.route("192.0.2.0/24")]}).run().changes
 
     assert "cloud: switch off the source/destination check of n2's interface 10.10.1.12" in changes

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a module for AWS says when its login has expired, is refused or is throttled."""
+"""The error messages of the AWS modules when the login has expired, is refused or is throttled."""
 
 import json
 
@@ -34,7 +34,7 @@ def read(run, account, monkeypatch):
         (400, "Throttling", "raise aws_timeout"),
     ],
 )
-def test_a_refusal_that_is_not_about_permissions_has_its_own_remedy(read, account, status, code, remedy):
+def test_each_login_or_throttling_error_has_its_own_remedy(read, account, status, code, remedy):
     account.fault(effect="status", service="api", status=status, code=code)
 
     message = read()

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Values and shapes of AWS that the lab does not send by default. The sweep of responses removes the fields."""
+"""AWS responses with unknown enum values and unusual objects. The contract suite tests missing fields."""
 
 import pytest
 from ansible_collections.cloudvip.ha.plugins.module_utils._host import Host
@@ -33,7 +33,7 @@ def replace_value(monkeypatch):
     return replace_value
 
 
-def test_new_states_and_types_change_nothing_and_delete_nothing_of_a_namesake(cloud, replace_value):
+def test_unknown_states_and_types_cause_no_change_and_do_not_weaken_the_ownership_check(cloud, replace_value):
     site, before = Site.full(cloud), cloud.snapshot()
     site.run()
     for element, value in (
@@ -50,7 +50,7 @@ def test_new_states_and_types_change_nothing_and_delete_nothing_of_a_namesake(cl
     assert cloud.snapshot() == before
 
 
-def test_a_new_type_of_reservation_or_root_device_is_refused_by_its_name(cloud, replace_value):
+def test_an_unknown_type_of_reservation_or_root_device_is_refused_and_named(cloud, replace_value):
     site = Site.full(cloud)
     site.variables |= {"engine": "pacemaker", "fencing": "aws"}
     cloud.do("CreateSubnetCidrReservation", SubnetId=SUBNET, Cidr="10.10.1.50/32", ReservationType="explicit")
@@ -63,14 +63,14 @@ def test_a_new_type_of_reservation_or_root_device_is_refused_by_its_name(cloud, 
 @pytest.mark.parametrize(
     ("target", "named"), [({"CoreNetworkArn": "arn:aws:core"}, "arn:aws:core"), ({}, "does not know")]
 )
-def test_a_route_to_an_unusual_target_is_not_taken(cloud, target, named):
+def test_a_route_to_an_unusual_target_is_refused_and_not_replaced(cloud, target, named):
     cloud.now.objects[PRIVATE_TABLE]["Routes"].append({"DestinationCidrBlock": "172.16.50.0/24", **target})
     cloud.account.ec2.history.keep()
 
     assert_refused(cloud, Site.full(cloud).run, named)
 
 
-def test_rules_for_prefix_lists_stay_in_a_brought_group(cloud):
+def test_rules_for_prefix_lists_stay_in_the_users_security_group(cloud):
     key = cloud.do("CreateSecurityGroup", GroupName="cloudvip-web")["GroupId"]
     rule = {"IpProtocol": "tcp", "FromPort": 22, "ToPort": 22, "PrefixListIds": [{"PrefixListId": "pl-1"}]}
     cloud.do("AuthorizeSecurityGroupIngress", GroupId=key, IpPermissions=[rule])

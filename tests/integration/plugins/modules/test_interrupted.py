@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A run that breaks off at any call of the API is finished by the next run, and nothing is there twice."""
+"""A run that fails at any API call is finished by the next run, without duplicate objects."""
 
 from __future__ import annotations
 
@@ -39,7 +39,7 @@ State = dict[str, Any]
 
 
 class _Once(RetryPolicy):
-    """Gives up at the first error; waits, without taking time, for what is under way."""
+    """A retry policy that gives up at the first error, and polls for pending operations without sleeping."""
 
     def __init__(self) -> None:
         super().__init__(60, clock=lambda: 0.0, sleep=lambda _seconds: None)
@@ -54,7 +54,7 @@ class InterruptedRunError(Exception):
 
 
 class Step(NamedTuple):
-    """A module of a run that went well, its calls of the API, and what takes the cloud back to the moment before it."""
+    """A module call of a successful run, its API calls, and a function that restores the cloud's prior state."""
 
     module: Any
     options: dict[str, Any]
@@ -63,7 +63,7 @@ class Step(NamedTuple):
 
 
 class Cluster:
-    """What the role does for a cluster, module by module, without a second try."""
+    """Calls the modules in the order in which the role `oci` does for a cluster, without retries."""
 
     def __init__(self, world: World, run: Run) -> None:
         self.world = world
@@ -137,7 +137,7 @@ class Cluster:
         ]
 
     def state(self) -> State:
-        """What is there, without the OCIDs, which are new each time."""
+        """Return the cloud's objects without their OCIDs, which differ between runs."""
         cloud = self.world.lab.cloud
         ips: list[PrivateIp | Ipv6] = [*cloud.private_ips.values(), *cloud.ipv6s.values()]
         group_ids = {g.id: g.name for g in cloud.iam.dynamic_groups.values()}
@@ -169,7 +169,7 @@ class Cluster:
 
 
 class Chance:
-    """Strikes the request of that number, counted from 1."""
+    """Replaces the faults' random source, so that a fault hits only the request number `left`, counted from 1."""
 
     def __init__(self) -> None:
         self.left = 0
@@ -189,7 +189,7 @@ def chance(world: World, monkeypatch: pytest.MonkeyPatch) -> Chance:
 @pytest.mark.parametrize("fault", [{"effect": "status", "status": 500}, {"effect": "apply_then_fail"}])
 @pytest.mark.parametrize("what", ["make", "remove"])
 @pytest.mark.slow
-def test_a_run_that_breaks_off_at_any_call_is_finished_by_the_next(
+def test_a_run_that_fails_at_any_api_call_is_finished_by_the_next_run(
     world: World, run: Run, chance: Chance, what: str, fault: dict[str, Any]
 ) -> None:
     lab = world.lab
@@ -201,7 +201,7 @@ def test_a_run_that_breaks_off_at_any_call_is_finished_by_the_next(
     broken = 0
     for step in whole.steps:
         for number, call in enumerate(step.calls, 1):
-            # A lost answer to a question is no other failure than any.
+            # For a GET, a lost response is the same as the error 500, which the other case tests.
             if call[0] == "GET" and fault["effect"] == "apply_then_fail":
                 continue
             step.restore()
@@ -220,5 +220,5 @@ def test_a_run_that_breaks_off_at_any_call_is_finished_by_the_next(
             getattr(cluster, what)()
 
             assert cluster.state() == expected, f"{step.module.__name__} broke off at call {number}, {call}"
-    # A few calls are repeated even so, because they wait for something.
+    # Not every fault fails its module, because a few calls are polls, which are repeated anyway.
     assert broken > 10

@@ -22,7 +22,7 @@ VIP, FOREIGN = "172.16.0.100", "172.16.0.50"
 
 
 class Pairs:
-    """Runs the module for a node, and reads and changes the pairs of its port as somebody else."""
+    """Runs the module for a node, and reads and changes its port's address pairs directly in Neutron."""
 
     def __init__(self, tenant: Tenant, run: Run, network: Network | None = None) -> None:
         self.tenant, self.run, self.network = tenant, run, network or tenant.lan
@@ -87,7 +87,7 @@ def test_a_node_gets_and_loses_the_pair_of_a_vip_and_keeps_the_pairs_of_others(p
     assert sorted(pairs.addresses) == ["10.9.0.0/16", VIP, FOREIGN]
 
 
-def test_an_address_that_is_spelled_differently_is_the_same(pairs: Pairs) -> None:
+def test_another_notation_of_an_address_counts_as_the_same_address(pairs: Pairs) -> None:
     pairs.write(f"{VIP}/32", "FD00:1:0::0100", "fd00:1::101/128")
     asked = VIP, "fd00:1::100", "FD00:1::0101"
 
@@ -97,7 +97,7 @@ def test_an_address_that_is_spelled_differently_is_the_same(pairs: Pairs) -> Non
 
 
 def disturbed(disturb: Callable[[], object]) -> Callable[[AnsibleModule], Neutron]:
-    """Have something happen once, when the module has read the ports and is about to write."""
+    """Return a connect function whose client calls `disturb` once, between reading the ports and writing."""
     disturbances = [disturb]
 
     class Disturbed(Neutron):
@@ -113,7 +113,7 @@ def test_four_controllers_that_add_different_vips_at_once_leave_four_pairs(pairs
     addresses = [f"172.16.0.{100 + number}" for number in range(4)]
 
     def control(first: str, *others: str) -> None:
-        # When it has read the port, and before it writes, all others do the same.
+        # Between this controller's read and its write, all remaining controllers run.
         connect = disturbed(lambda: control(*others)) if others else session.connect
         assert pairs(first, connect=connect)["changed"] is True
 
@@ -122,7 +122,7 @@ def test_four_controllers_that_add_different_vips_at_once_leave_four_pairs(pairs
     assert sorted(pairs.addresses) == addresses
 
 
-def test_a_reader_is_told_before_anything_changes(pairs: Pairs) -> None:
+def test_check_mode_reports_that_a_read_only_credential_may_not_change_pairs(pairs: Pairs) -> None:
     (problem,) = pairs(cloud="reader", check=True)["problems"]
 
     assert "rule:update_port:allowed_address_pairs" in problem
@@ -135,7 +135,7 @@ def test_the_node_of_another_project_is_not_visible(pairs: Pairs) -> None:
     assert pairs(cloud="outsider", state="absent")["changed"] is False
 
 
-def test_a_node_that_could_be_two_is_told_apart_by_its_mac_address(pairs: Pairs) -> None:
+def test_a_node_whose_address_two_ports_have_is_identified_by_its_mac_address(pairs: Pairs) -> None:
     pairs.tenant.node(NODE, pairs.tenant.network())
     pairs.node["instance_id"] = ""
 
@@ -150,7 +150,7 @@ def test_a_node_that_could_be_two_is_told_apart_by_its_mac_address(pairs: Pairs)
 
 
 @pytest.mark.parametrize("distributed", [True, False])
-def test_a_distributed_router_is_named_and_refuses_nothing(tenant: Tenant, run: Run, distributed: bool) -> None:
+def test_a_distributed_router_causes_a_notice_and_no_refusal(tenant: Tenant, run: Run, distributed: bool) -> None:
     pairs = Pairs(tenant, run, tenant.network({"cidr": "172.16.0.0/24"}, {"cidr": "172.16.1.0/24"}))
     admin = tenant.plane.connect("admin").network
     router = admin.create_router(is_distributed=distributed, project_id=tenant.project_id)

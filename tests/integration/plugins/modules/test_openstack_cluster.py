@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What only OpenStack has to get right about a cluster's objects. The contract suite has the rest."""
+"""The handling of a cluster's objects that is specific to OpenStack. The contract suite tests the rest."""
 
 import pytest
 
@@ -41,7 +41,7 @@ def as_released(cloud, site):
     return public["floating_ip_address"]
 
 
-def test_what_a_release_has_built_is_taken_over(cloud):
+def test_the_objects_of_0_2_0_are_adopted_without_being_recreated(cloud):
     site, before = Site.full(cloud), cloud.snapshot()
     public = as_released(cloud, site)
     keys = set(cloud.snapshot())
@@ -55,7 +55,7 @@ def test_what_a_release_has_built_is_taken_over(cloud):
     assert cloud.snapshot() == before
 
 
-def test_what_a_release_has_built_can_be_torn_down_at_once(cloud):
+def test_the_objects_of_0_2_0_can_be_torn_down_without_a_run_before(cloud):
     site, before = Site.full(cloud), cloud.snapshot()
     as_released(cloud, site)
 
@@ -63,7 +63,7 @@ def test_what_a_release_has_built_can_be_torn_down_at_once(cloud):
     assert cloud.snapshot() == before
 
 
-def test_a_port_and_a_floating_ip_that_a_release_has_only_tagged_outlast_the_cluster(cloud):
+def test_a_teardown_keeps_a_port_and_a_floating_ip_that_an_old_release_has_only_tagged(cloud):
     site = Site.full(cloud)
     site.vips = [site.vip("shop")]
     marks = [CLUSTER, "cloudvip-vip=shop"]

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What an OpenStack module says when it does not reach the cloud, or is not let in."""
+"""The error messages of the OpenStack modules when the cloud is unreachable or rejects the credentials."""
 
 from __future__ import annotations
 
@@ -22,14 +22,14 @@ from tests.unit.plugins.tenant import Tenant
 
 
 class Read:
-    """Runs a module with a clouds.yaml of one's own."""
+    """Runs a module with a modified copy of clouds.yaml."""
 
     def __init__(self, tenant: Tenant, run: Run, file: Path) -> None:
         self.member = yaml.safe_load(tenant.plane.clouds.read_text())["clouds"]["member"]
         self.run, self.file = run, file
 
     def __call__(self, timeout: int = 0, auth: dict[str, str] | None = None, **entry: Any) -> dict[str, Any]:
-        """Change the entry of the cloud, and return what the module answers."""
+        """Override keys of the cloud's entry in clouds.yaml, and return the module's result."""
         cloud = {**self.member, **entry, "auth": {**self.member["auth"], **(auth or {})}}
         self.file.write_text(yaml.safe_dump({"clouds": {"mine": cloud}}))
         answer = self.run(main, cluster="web", config_file=str(self.file), cloud="mine", timeout=timeout)
@@ -44,7 +44,7 @@ def read(tenant: Tenant, run: Run, tmp_path: Path) -> Read:
 
 @pytest.fixture
 def deaf() -> Iterator[str]:
-    """The URL of a socket that nobody listens to."""
+    """The URL of a bound socket that refuses connections."""
     with closing(socket.socket()) as mine:
         mine.bind(("127.0.0.1", 0))
         yield f"http://127.0.0.1:{mine.getsockname()[1]}"
@@ -52,7 +52,10 @@ def deaf() -> Iterator[str]:
 
 @pytest.fixture
 def proxy() -> Iterator[Callable[[list[int]], str]]:
-    """Start a server that answers with these statuses, the last one for ever, and has no ports; 0 is no answer."""
+    """A function that starts a fake Neutron without ports.
+
+    It answers with the given statuses in turn and repeats the last one; 0 makes it hang.
+    """
     ended, servers = threading.Event(), []
 
     def start(statuses: list[int]) -> str:
@@ -83,18 +86,18 @@ def proxy() -> Iterator[Callable[[list[int]], str]]:
         server.server_close()
 
 
-def test_keystone_that_does_not_listen_is_named(read: Read, deaf: str) -> None:
+def test_the_error_names_the_url_of_a_keystone_that_refuses_connections(read: Read, deaf: str) -> None:
     answer = read(auth={"auth_url": f"{deaf}/v3"})
 
     assert f"Unable to establish connection to {deaf}/v3/auth/tokens" in answer["msg"]
     assert answer["awaited"] == answer["msg"]
 
 
-def test_neutron_that_does_not_listen_is_named(read: Read, deaf: str) -> None:
+def test_the_error_names_the_url_of_a_neutron_that_refuses_connections(read: Read, deaf: str) -> None:
     assert f"Unable to establish connection to {deaf}/ports" in read(network_endpoint_override=deaf)["msg"]
 
 
-def test_neutron_that_does_not_answer_is_named(read: Read, proxy: Callable[[list[int]], str]) -> None:
+def test_the_error_names_the_url_of_a_neutron_that_times_out(read: Read, proxy: Callable[[list[int]], str]) -> None:
     url = proxy([0])
 
     answer = read(network_endpoint_override=url, api_timeout=1)
@@ -103,17 +106,17 @@ def test_neutron_that_does_not_answer_is_named(read: Read, proxy: Callable[[list
     assert "timed out" in answer["msg"]
 
 
-def test_a_service_that_is_away_for_a_moment_is_asked_again(read: Read, proxy: Callable[[list[int]], str]) -> None:
+def test_a_single_503_is_retried(read: Read, proxy: Callable[[list[int]], str]) -> None:
     assert read(network_endpoint_override=proxy([503, 200]), timeout=60)["vips"] == {}
 
 
-def test_a_service_that_stays_away_is_named(read: Read, proxy: Callable[[list[int]], str]) -> None:
+def test_a_lasting_503_fails_with_the_url_and_the_status(read: Read, proxy: Callable[[list[int]], str]) -> None:
     url = proxy([503])
 
     assert f"({url}/ports) failed: 503: Service Unavailable." in read(network_endpoint_override=url)["msg"]
 
 
-def test_a_throttled_call_names_the_way_to_wait_longer(read: Read, proxy: Callable[[list[int]], str]) -> None:
+def test_a_throttled_call_suggests_raising_openstack_timeout(read: Read, proxy: Callable[[list[int]], str]) -> None:
     assert "raise openstack_timeout" in read(network_endpoint_override=proxy([429]))["msg"]
 
 
@@ -139,7 +142,7 @@ def test_a_cloud_that_is_not_in_the_file_is_reported(run: Run, tenant: Tenant) -
     assert "Expected the name of a cloud of clouds.yaml" in answer["msg"]
 
 
-def test_without_any_credentials_the_user_learns_where_they_belong(
+def test_without_any_credentials_the_error_says_where_to_put_them(
     run: Run, tenant: Tenant, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     assert tenant
@@ -148,7 +151,9 @@ def test_without_any_credentials_the_user_learns_where_they_belong(
     assert "OS_AUTH_URL and the other variables of an openrc file" in run(main, cluster="web")["msg"]
 
 
-def test_an_openrc_file_is_enough(run: Run, tenant: Tenant, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_the_variables_of_an_openrc_file_work_without_a_clouds_yaml(
+    run: Run, tenant: Tenant, monkeypatch: pytest.MonkeyPatch
+) -> None:
     admin = yaml.safe_load(tenant.plane.clouds.read_text())["clouds"]["admin"]
     for name, value in {**admin["auth"], "region_name": admin["region_name"]}.items():
         monkeypatch.setenv(f"OS_{name.upper()}", value)

@@ -35,7 +35,7 @@ def read(hypervisor: Hypervisor, run: Run, monkeypatch: pytest.MonkeyPatch) -> R
     return read
 
 
-def test_it_returns_what_a_node_needs(read: Read, hypervisor: Hypervisor) -> None:
+def test_the_module_returns_the_credential_that_a_node_needs_for_fencing(read: Read, hypervisor: Hypervisor) -> None:
     assert read("power")["credential"] == {**hypervisor.credential("power"), "ca": ""}
 
 
@@ -49,7 +49,9 @@ def test_it_returns_what_a_node_needs(read: Read, hypervisor: Hypervisor) -> Non
         ("nobody", "Cloud nobody was not found"),
     ],
 )
-def test_what_the_nodes_must_not_get_or_could_not_use_is_refused(read: Read, cloud: str, problem: str) -> None:
+def test_a_credential_that_is_too_powerful_or_unusable_for_the_nodes_is_refused(
+    read: Read, cloud: str, problem: str
+) -> None:
     answer = read(cloud)
 
     assert answer["failed"]
@@ -57,7 +59,7 @@ def test_what_the_nodes_must_not_get_or_could_not_use_is_refused(read: Read, clo
     assert problem in answer["problems"][0]
 
 
-def test_a_server_of_somebody_else_is_named(read: Read) -> None:
+def test_a_server_outside_of_the_credentials_project_is_refused(read: Read) -> None:
     (problem,) = read("power", servers={**SERVERS, "n3": "33333333-3333-4333-8333-333333333333"})["problems"]
 
     assert "n3: it is not in the credential's project" in problem
@@ -78,7 +80,9 @@ def test_the_nodes_trust_the_certificates_that_the_controller_trusts(
     assert "expected cacert" in answer(verify=False)["problems"][0]
 
 
-def test_it_knows_keystone_by_the_url_of_its_version(read: Read, hypervisor: Hypervisor, tmp_path: Path) -> None:
+def test_an_auth_url_without_a_version_is_resolved_to_keystone_v3(
+    read: Read, hypervisor: Hypervisor, tmp_path: Path
+) -> None:
     (tmp_path / "clouds.yaml").write_text(hypervisor.plane.clouds.read_text().replace("/v3\n", "/\n"))
 
     found = read("power", config_file=str(tmp_path / "clouds.yaml"))["credential"]
@@ -86,13 +90,13 @@ def test_it_knows_keystone_by_the_url_of_its_version(read: Read, hypervisor: Hyp
     assert found["auth_url"] == hypervisor.credential("power")["auth_url"]
 
 
-def test_a_credential_without_access_rules_is_accepted_if_a_person_says_so(read: Read) -> None:
+def test_a_credential_without_access_rules_is_accepted_only_with_require_access_rules_false(read: Read) -> None:
     assert "cloudvip_openstack_access_rules: false" in read("member")["problems"][0]
     assert read("member", require_access_rules=False)["credential"]["secret"] == "member"
     assert "not an application credential" in read("admin", require_access_rules=False)["problems"][0]
 
 
-def test_the_rules_of_the_manual_let_nova_ask_neutron_about_a_server(hypervisor: Hypervisor) -> None:
+def test_the_manuals_access_rules_permit_the_neutron_reads_that_nova_makes_for_a_server(hypervisor: Hypervisor) -> None:
     written = (ROOT / "docs/fencing.md").read_text().partition("--access-rules '")[2].partition("'")[0]
     assert json.loads(written) == list(RULES)
     known = yaml.safe_load(hypervisor.plane.clouds.read_text())["clouds"]["member"]

@@ -46,7 +46,7 @@ class Public:
 
 
 def route(tenant: Tenant, subnet_id: str, network: Network | None) -> None:
-    """Connect a subnet to a router that leads to this network, or nowhere."""
+    """Connect a subnet to a router whose gateway is in this network, or that has no gateway."""
     neutron = tenant.plane.connect("member").network
     router = neutron.create_router(external_gateway_info={"network_id": network.id} if network else None)
     # The SDK's method has other parameters in each version.
@@ -109,7 +109,7 @@ def test_an_administrator_makes_the_floating_ip_in_the_project_of_the_nodes(publ
     assert public()["changed"] is False
 
 
-def test_a_floating_ip_that_somebody_has_assigned_stays_his(public: Public, internet: Network) -> None:
+def test_a_floating_ip_that_the_user_has_assigned_is_used_and_never_removed(public: Public, internet: Network) -> None:
     other = public.neutron.create_ip(floating_network_id=internet.id, port_id=public.port_id)
 
     assert public()["changed"] is False
@@ -139,7 +139,9 @@ def test_a_renamed_vip_keeps_its_floating_ip_beside_a_new_vip_with_its_old_name(
     assert answer["floating_ips"]["shop"]["address"] != found["address"]
 
 
-def test_a_vip_that_is_deleted_leaves_its_floating_ip_and_says_so(public: Public, warnings: list[str]) -> None:
+def test_deleting_a_vip_keeps_its_floating_ip_and_warns_that_it_is_unassigned(
+    public: Public, warnings: list[str]
+) -> None:
     found = public()["floating_ips"]["shop"]
 
     entry = {"name": "shop", "address": VIP, "state": "absent"}
@@ -150,7 +152,7 @@ def test_a_vip_that_is_deleted_leaves_its_floating_ip_and_says_so(public: Public
     assert public.neutron.get_ip(found["id"]).port_id is None
 
 
-def test_a_subnet_that_leads_nowhere_is_reported_before_anything_changes(tenant: Tenant, run: Run) -> None:
+def test_a_subnet_without_an_external_gateway_is_reported_before_anything_changes(tenant: Tenant, run: Run) -> None:
     public = Public(tenant, run)
     external(tenant, "203.0.113.0/24")
     route(tenant, public.subnet_id, None)
@@ -160,7 +162,9 @@ def test_a_subnet_that_leads_nowhere_is_reported_before_anything_changes(tenant:
     assert "expected a router with an external gateway in the subnet" in problem
 
 
-def test_the_user_names_the_external_network_if_no_router_tells_it(tenant: Tenant, run: Run) -> None:
+def test_the_option_network_is_required_without_a_router_and_with_two_external_networks(
+    tenant: Tenant, run: Run
+) -> None:
     public = Public(tenant, run)
     one, two = external(tenant, "203.0.113.0/24"), external(tenant, "198.51.100.0/24")
 

@@ -17,7 +17,7 @@ NODES = ("172.16.0.11", "172.16.0.12")
 
 
 class Group:
-    """Runs the module for the group of a cluster, and reads it as somebody else."""
+    """Runs the module for a cluster's security group, and reads the group directly from Neutron."""
 
     def __init__(self, tenant: Tenant, run: Run) -> None:
         self.tenant, self.run = tenant, run
@@ -76,7 +76,7 @@ def test_the_nodes_join_and_leave_the_group_and_keep_their_other_groups(group: G
     assert (removed["changed"], removed["security_group"], group.there) == (True, None, [])
 
 
-def test_the_default_rules_go_also_if_the_run_that_created_the_group_ended_there(group: Group) -> None:
+def test_the_default_rules_are_removed_from_a_group_that_an_interrupted_run_has_created(group: Group) -> None:
     group.neutron.create_security_group(name=group.name, description=f"cloudvip-cluster={group.tenant.cluster}")
 
     group(purge_rules=False)
@@ -105,7 +105,7 @@ def test_an_administrator_makes_the_group_in_the_project_of_the_nodes(group: Gro
     assert made.project_id == group.tenant.project_id
 
 
-def test_a_group_of_somebody_else_with_this_name_is_left_alone(group: Group) -> None:
+def test_an_untagged_group_with_the_same_name_is_refused_with_the_command_that_adopts_it(group: Group) -> None:
     other = group.neutron.create_security_group(name=group.name)
 
     (problem,) = group()["problems"]
@@ -113,7 +113,7 @@ def test_a_group_of_somebody_else_with_this_name_is_left_alone(group: Group) -> 
     assert problem.endswith(f"openstack security group set --tag cloudvip-cluster={group.tenant.cluster} {other.id}")
 
 
-def test_a_group_that_somebody_else_has_made_loses_no_port_of_another_server(group: Group) -> None:
+def test_the_users_group_with_another_servers_port_is_refused_and_keeps_that_port(group: Group) -> None:
     theirs = group.neutron.create_security_group(name=group.name)
     group.neutron.set_tags(theirs, [f"cloudvip-cluster={group.tenant.cluster}"])
     group.tenant.node("172.16.0.13", security_group_ids=[theirs.id])
@@ -134,7 +134,7 @@ def test_a_port_without_port_security_is_in_no_group(group: Group) -> None:
     assert group()["changed"] is False
 
 
-def test_a_reader_gets_the_reason(group: Group) -> None:
+def test_a_read_only_credential_gets_an_error_that_explains_the_403(group: Group) -> None:
     answer = group("reader")
 
     assert "403" in answer["msg"]

@@ -48,7 +48,9 @@ def vips(tenant: Tenant, run: Run, nodes: list[dict[str, Any]]) -> Cluster:
     return Cluster(tenant, run, nodes)
 
 
-def test_an_address_is_reserved_once_by_a_port_of_no_device_and_given_back(vips: Cluster, tenant: Tenant) -> None:
+def test_an_address_is_reserved_once_by_an_unbound_port_and_released_with_state_absent(
+    vips: Cluster, tenant: Tenant
+) -> None:
     predicted = vips({"tags": ["team=x"]}, check=True)
     assert tenant.at(VIP) is None
 
@@ -84,7 +86,9 @@ def test_an_address_is_reserved_once_by_a_port_of_no_device_and_given_back(vips:
     assert (vips({"state": "absent", "ports": []})["changed"], tenant.at(VIP)) == (True, None)
 
 
-def test_an_address_that_somebody_reserves_at_the_same_moment_is_looked_at_again(vips: Cluster, tenant: Tenant) -> None:
+def test_a_port_that_a_concurrent_run_has_just_created_for_the_address_is_adopted(
+    vips: Cluster, tenant: Tenant
+) -> None:
     class Overtaken(Neutron):
         def create_port(self, subnet: NeutronSubnet, address: str, **attributes: Any) -> NeutronPort:
             if address == VIP:
@@ -112,7 +116,7 @@ def test_an_address_that_an_invisible_port_has_is_refused(vips: Cluster, tenant:
     assert "Another project's port, which is not visible here, has the address." in answer["msg"]
 
 
-def test_names_that_other_ports_have_too_do_not_matter(vips: Cluster, tenant: Tenant) -> None:
+def test_a_vip_is_reserved_although_other_ports_have_the_same_name(vips: Cluster, tenant: Tenant) -> None:
     for address in ("172.16.0.200", "172.16.0.201"):
         tenant.reserve(address, name=f"{tenant.cluster}-shop")
 
@@ -133,7 +137,7 @@ def test_a_quota_that_is_used_up_is_reported_before_anything_changes(vips: Clust
     assert "openstack quota set" in answer["msg"]
 
 
-def test_an_ipv6_address_is_reserved_where_addresses_can_be_chosen(vips: Cluster, tenant: Tenant) -> None:
+def test_an_ipv6_vip_gets_a_port_except_in_a_slaac_subnet(vips: Cluster, tenant: Tenant) -> None:
     automatic = {"ipv6_address_mode": "slaac", "ipv6_ra_mode": "slaac", "is_dhcp_enabled": True}
     network = tenant.network({"cidr": "172.16.0.0/24"}, {"cidr": "fd00:1::/64", **automatic}, {"cidr": "fd00:2::/64"})
     vips.nodes = [tenant.node("172.16.0.11", network)]
@@ -184,14 +188,14 @@ def test_every_address_that_cannot_be_a_vip_is_named_and_nothing_is_changed(vips
     assert tenant.at(VIP) is None
 
 
-def test_an_address_that_somebody_else_has_now_is_not_taken_from_him(vips: Cluster, tenant: Tenant) -> None:
+def test_state_absent_keeps_a_port_that_is_not_the_clusters(vips: Cluster, tenant: Tenant) -> None:
     tenant.reserve(VIP)
 
     assert vips({"state": "absent"})["changed"] is False
     assert tenant.at(VIP) is not None
 
 
-def test_a_reader_is_told_before_anything_changes(vips: Cluster) -> None:
+def test_check_mode_reports_that_a_read_only_credential_may_not_create_ports(vips: Cluster) -> None:
     (problem,) = vips(cloud="reader", check=True)["problems"]
 
     assert "disallowed by policy" in problem

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The module probe: to whom it sends how much, and what counts as an outage."""
+"""The module probe measures an outage as an ordinary user, with ping sockets and with the program ping."""
 
 from __future__ import annotations
 
@@ -23,6 +23,6 @@ def test_an_ordinary_user_measures_an_outage_at_400_ms_of_round_trip(way: str, s
     assert done.returncode == 0, done.stderr
     measured, real = json.loads(done.stdout).values()
     assert Path(measured["program"]).name == sender
-    # The resolution grows with the load of the machine, and so does the error of the stand-in for the VIP.
+    # The machine's load coarsens the probe's resolution, and increases the timing error of the fake VIP too.
     error = 0.05 + 2 * measured["resolution"]
     assert measured["outages"] == {address: [pytest.approx(outage, abs=error)] for address, outage in real.items()}

@@ -16,7 +16,7 @@ import json, sys
 from ansible_collections.cloudvip.ha.plugins.modules import vrrp_info
 print(json.dumps(vrrp_info.running(sys.argv[1:])))
 """
-# It takes packets of VRRP, and sends one when it is to be a master.
+# A fake VRRP daemon: it receives VRRP packets, and answers them only if it is a master.
 DAEMON = """
 import socket, sys
 daemon = socket.socket(socket.AF_INET, socket.SOCK_RAW, 112)
@@ -28,7 +28,7 @@ while True:
 """
 
 
-def test_only_a_host_with_a_vrrp_daemon_counts(tmp_path: Path) -> None:
+def test_only_hosts_that_run_a_vrrp_daemon_are_reported(tmp_path: Path) -> None:
     with network(tmp_path) as machines:
         daemons = [
             subprocess.Popen(machines.argv(name, sys.executable, "-c", DAEMON, role), stdout=subprocess.PIPE)
@@ -39,7 +39,7 @@ def test_only_a_host_with_a_vrrp_daemon_counts(tmp_path: Path) -> None:
                 assert daemon.stdout
                 assert daemon.stdout.readline() == b"ready\n"
 
-            # Nobody has the last address.
+            # No host has the last address.
             asked = [*(f"10.0.0.{number}" for number in (2, 3, 4)), "10.0.0.99"]
             done = machines.run("n1", sys.executable, "-c", MODULE, *asked, PYTHONPATH=str(ROOT / "collections"))
         finally:

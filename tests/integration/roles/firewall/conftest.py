@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Nodes with rules."""
+"""The fixture `host`: a node with each kind of firewall."""
 
 from __future__ import annotations
 

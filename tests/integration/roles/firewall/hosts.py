@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A node with rules like those of cloud images, in namespaces of its own, and those who send it packets."""
+"""A node in network namespaces with firewall rules like those of cloud images, and the hosts that send it packets."""
 
 from __future__ import annotations
 
@@ -32,22 +32,22 @@ ADDRESSES = {
     PEER: ("192.0.2.12", "2001:db8:0:1::12"),
     STRANGER: ("192.0.2.99", "2001:db8:0:1::99"),
     FAR: ("198.51.100.2", "2001:db8:0:2::2"),
-    # Beside the former, but the node's own rules let nobody through to it.
+    # In the subnet of FAR, but the node's own rules block forwarding to this address.
     FORBIDDEN: ("198.51.100.66", ""),
     VIP: ("192.0.2.50", "2001:db8:0:1::50"),
 }
 PEERS = [*ADDRESSES[PEER], "192.0.2.13"]
 COROSYNC = {"protocol": "udp", "ports": "5405-5412"}
 VRRP = {"protocol": "vrrp"}
-# What a sender tries: of UDP its ports, else protocols by their number.
+# The UDP ports and the IP protocol numbers to which the senders send.
 PORTS, PROTOCOLS = (5404, 5405, 5412, 5413), (112, 253)
 ALL = {"udp 5405", "udp 5412", "protocol 112"}
-# For the first second of a link the kernel waits whether somebody else has an IPv6 address, unless it is added with
-# nodad, and finds no neighbours by IPv6, unless it knows them.
+# The links get fixed MAC addresses for static neighbour entries. In the first second of a link, IPv6's duplicate
+# address detection delays addresses without `nodad`, and neighbour discovery fails.
 MAC = "02:00:00:00:00:0"
 HTTP, SSH = 8080, 22
 
-# As the images for OCI have it; what has a bearing here.
+# The relevant part of the rules in OCI's images.
 RULES_V4 = """# CLOUD_IMG: This file was created/modified by the Cloud Image build process
 # iptables configuration for Oracle Cloud Infrastructure
 
@@ -98,7 +98,7 @@ table inet filter {
 \t}
 }
 """
-# A second one, in a file of its own, that refuses by a rule and not by its policy.
+# A second table in its own file, which rejects with a rule instead of the chain's policy.
 NFTABLES_MORE = """table ip extra {
 \tchain guard {
 \t\ttype filter hook input priority 10; policy accept;
@@ -115,7 +115,7 @@ NFTABLES_MORE = """table ip extra {
 \t}
 }
 """
-# The chains of ufw that have a bearing here, in the order in which it loads them. `{ufw}` is ufw or ufw6.
+# The relevant chains of ufw, in the order in which ufw loads them. `{ufw}` is ufw or ufw6.
 UFW_FRAME = """*filter
 :INPUT DROP [0:0]
 :FORWARD DROP [0:0]
@@ -159,8 +159,8 @@ UNITS = {
     ),
     "firewalld": ("firewalld.service", ""),
 }
-# Services as they would be there. Each time it is asked which engines run, and firewalld, the answer is the next two
-# lines of a file, and what firewalld is.
+# A stub of systemctl. Each `is-active` prints the next two lines of the file `engines` as the engines' states, and then
+# the state of firewalld.
 SYSTEMCTL = """#!/bin/sh
 cd {root}
 case "$1" in
@@ -176,13 +176,12 @@ _numbers = count()
 
 
 class Host:
-    """The node: its rules, and whose packets it gets."""
+    """A node with a firewall, and sockets that show which packets pass it."""
 
     def __init__(self, root: Path, provider: str, program: str = "nft") -> None:
-        """Make its directory; `make` makes the rest.
+        """Create the node's directory. `make` creates its namespaces.
 
-        :param provider: by what its rules are loaded, or none
-        :param program: of iptables the one that it is, nft or legacy
+        `provider` is the firewall that loads the rules, or "none". `program` is the backend of iptables: nft or legacy.
         """
         self.root = root
         self.provider = provider
@@ -217,12 +216,12 @@ class Host:
         if self.provider == "ufw":
             self.install_ufw("yes")
         if self.provider == "nftables":
-            # Without a newline at its end, which nft does not mind.
+            # The file has no final newline, which nft accepts.
             (self.etc / "nftables.conf").write_text(NFTABLES.rstrip())
             (self.etc / "nftables.d/more.nft").write_text(NFTABLES_MORE)
 
     def install_ufw(self, enabled: str) -> None:
-        """Have the files of ufw."""
+        """Write the configuration files of ufw."""
         (self.etc / "ufw").mkdir()
         (self.etc / "ufw/ufw.conf").write_text(f"# ENABLED=yes starts it at boot.\nENABLED={enabled}\n")
         for six in ("", "6"):
@@ -231,13 +230,13 @@ class Host:
                 (self.etc / f"ufw/{name}{six}.rules").chmod(0o640)
 
     def program(self, name: str, text: str) -> None:
-        """Put a program before those of the machine."""
+        """Install a stub that precedes this machine's program in the node's PATH."""
         (self._bin / name).write_text(text)
         (self._bin / name).chmod(0o755)
 
     @contextmanager
     def make(self) -> Iterator[Host]:
-        """Have the namespaces while the block runs, with the rules loaded."""
+        """Create the namespaces and load the rules, for the duration of the block."""
         with ExitStack() as stack:
             for part in (NODE, "near", FAR):
                 stack.callback(ns.delete, f"{self.name}-{part}")
@@ -316,18 +315,18 @@ class Host:
             yield
 
     def unit(self, name: str, state: str) -> None:
-        """Have a service in a state."""
+        """Set the state that the stub of systemctl reports for a unit."""
         text = re.sub(rf"(Id={name}\nActiveState=).*", rf"\1{state}", (self.root / "units").read_text())
         new = "" if f"Id={name}\n" in text else f"\nId={name}\nActiveState={state}\n"
         (self.root / "units").write_text(text + new)
 
     def hide(self, *programs: str) -> None:
-        """Be without programs of the machine."""
+        """Make these programs of this machine unusable on the node."""
         self._hidden += programs
 
     def run(self, *argv: str, stdin: str = "", check: bool = True) -> str:
-        """What a program says on the node, with the node's /etc."""
-        # Nobody may execute a device.
+        """Run a program on the node, with the node's /etc, and return its standard output."""
+        # Mounting /dev/null over a program hides it, because a device cannot be executed.
         mounts = [(self.etc, "/etc"), *(("/dev/null", os.path.realpath(program)) for program in self._hidden)]
         mount = " && ".join(f"mount --bind {source} {target}" for source, target in mounts)
         done = subprocess.run(
@@ -374,12 +373,12 @@ class Host:
         return {str(path.relative_to(self.etc)): path.read_bytes() for path in found if path.is_file()}
 
     def filter(self, *, check: bool = False, **options: Any) -> dict[str, Any]:
-        """What the module answers: with no options, to be let in are the peers to all that engines need."""
+        """Run the module packet_filter and return its result. By default, it opens both engines' ports to the peers."""
         wanted = {"peers": PEERS, "services": [COROSYNC, VRRP], "forward": True, **options}
         return self.module("packet_filter", check=check, **wanted)
 
     def module(self, name: str, *, check: bool = False, **options: Any) -> dict[str, Any]:
-        """What a module answers that is run on the node."""
+        """Run a module on the node, and return its result."""
         arguments = json.dumps({"ANSIBLE_MODULE_ARGS": {**options, "_ansible_check_mode": check}}).encode()
         said = self.run(str(interpreter()), stdin=MODULE.format(name=name, arguments=arguments), check=False)
         answer: dict[str, Any] = json.loads(said)
@@ -388,11 +387,11 @@ class Host:
     def play(
         self, *plays: str, engines: str = "", check: bool = False, good: bool = True, **variables: Any
     ) -> tuple[list[int], str]:
-        """Play task files of the role; how much each play has changed, and what was printed.
+        """Run task files of the role, and return each play's number of changes, and the output.
 
         :param plays: the names of task files, with a space between those of one play
-        :param good: whether all is to go well
-        :param engines: which run each time that is asked; none if it is asked more often
+        :param good: whether the run has to succeed
+        :param engines: the engines' states that systemctl reports, in order; after these, it reports `inactive`
         """
         answers = [*engines.split(), *["inactive"] * 8]
         (self.root / "engines").write_text("".join(f"{answer}\n" for answer in answers))
@@ -425,7 +424,7 @@ class Host:
             sender.sendto(text.encode(), (ADDRESSES[NODE][version == 6], port))
 
     def received(self) -> Iterator[tuple[int, str, str]]:
-        """What has arrived: the version of IP, what it was sent to, and its text."""
+        """Yield the IP version, the port or protocol, and the text of each packet that has arrived."""
         for (version, what), receiver in self._sockets.items():
             while True:
                 try:
@@ -436,13 +435,16 @@ class Host:
                 yield version, what, data[header:].decode()
 
     def heard(self) -> dict[str, set[str]]:
-        """What the peer and the stranger get through to, the same by IPv4 and IPv6. SSH they must get through to."""
+        """Return the ports and protocols that the peer and the stranger reach.
+
+        Asserts that SSH is open, and that IPv4 and IPv6 agree.
+        """
         for version, what in self._sockets:
             for who in (STRANGER, PEER):
                 self.send(who, what, version, who)
         for version in (4, 6):
             for who in (STRANGER, PEER):
-                # By the time the answer is here, all that was sent before has arrived.
+                # When this connection is established, all earlier packets have arrived.
                 assert self.connects(who, NODE, SSH, version)
         arrived = list(self.received())
         found = {version: {(who, what) for v, what, who in arrived if v == version} for version in (4, 6)}
@@ -450,18 +452,18 @@ class Host:
         return {name: {what for who, what in found[4] if who == name} for name in (PEER, STRANGER)}
 
     def connects(self, who: str, where: str, port: int, version: int) -> bool:
-        """Whether there is a TCP connection."""
+        """Return whether a TCP connection from `who` to `where` succeeds."""
         with ns.socket_in(f"{self.name}-near", _family(version), socket.SOCK_STREAM) as client:
             client.bind((ADDRESSES[who][version == 6], 0))
             return _connects(client, (ADDRESSES[where][version == 6], port))
 
     def forwards(self) -> set[int]:
-        """By which versions of IP the node forwards what comes from a stranger."""
+        """Return the IP versions for which the node forwards the stranger's packets."""
         return {version for version in (4, 6) if self.connects(STRANGER, FAR, HTTP, version)}
 
 
 def stable(listed: str) -> str:
-    """What programs say of rules, without times and counters."""
+    """Remove the comments and the counters from a listing of rules."""
     return re.sub(r"^#.*\n|\[\d+:\d+]|packets \d+ bytes \d+", "", listed, flags=re.MULTILINE)
 
 
@@ -470,7 +472,7 @@ def _family(version: int) -> int:
 
 
 def socket_of(user: int, netns: str | Path) -> socket.socket:
-    """A socket for TCP that belongs to `netns`, and to a user as a firewall sees it: by who has opened it."""
+    """Return a TCP socket in `netns` that this user has opened, so that a firewall's owner match sees that user."""
     with ns.enter(netns):
         os.seteuid(user)
         try:

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Which packets get in, with the rules of iptables, nftables and ufw that the module makes."""
+"""The packets that pass the rules which the module packet_filter writes for iptables, nftables and ufw."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ OPEN = {PEER: ALL, STRANGER: set()}
 
 
 def shown(answer: dict[str, Any]) -> list[dict[str, str]]:
-    """The differences, without times and counters."""
+    """Return the diff of a module's result, without timestamps and counters."""
     return [{name: stable(text) for name, text in difference.items()} for difference in answer["diff"]]
 
 
@@ -76,7 +76,7 @@ def test_a_router_forwards_between_its_interfaces_except_what_its_own_rules_refu
     assert (host.heard(), host.forwards()) == (OPEN, set())
 
 
-def test_only_what_the_engine_needs_is_open_and_to_those_who_are_peers_now(host: Host) -> None:
+def test_only_the_engines_ports_are_open_and_only_to_the_current_peers(host: Host) -> None:
     host.filter()
 
     host.filter(services=[VRRP])
@@ -92,7 +92,7 @@ def test_only_what_the_engine_needs_is_open_and_to_those_who_are_peers_now(host:
     [("iptables", True), ("nftables", True), ("iptables", False), ("ufw", False)],
     indirect=["host"],
 )
-def test_removal_finds_what_was_put_in_though_something_else_filters_now(host: Host, stopped: bool) -> None:
+def test_removal_finds_the_added_rules_after_the_firewall_was_stopped_or_replaced(host: Host, stopped: bool) -> None:
     before = host.rules(), host.files()
     host.filter()
     if stopped:
@@ -108,7 +108,7 @@ def test_removal_finds_what_was_put_in_though_something_else_filters_now(host: H
 
 
 @pytest.mark.parametrize("host", ["iptables", "nftables"], indirect=True)
-def test_removal_edits_files_that_outlive_their_programs(host: Host) -> None:
+def test_removal_restores_the_rule_files_after_the_firewalls_programs_were_uninstalled(host: Host) -> None:
     before = host.files()
     host.filter()
     host.hide("/usr/sbin/nft", "/usr/sbin/xtables-nft-multi")
@@ -163,7 +163,7 @@ def test_no_packet_of_a_peer_is_lost_while_rules_change(host: Host) -> None:
 
 
 @pytest.mark.parametrize("host", ["iptables", "nftables"], indirect=True)
-def test_a_refusal_that_came_before_ours_is_found(host: Host) -> None:
+def test_the_clusters_rules_are_moved_before_a_drop_rule_that_was_inserted_above_them(host: Host) -> None:
     host.filter()
     if host.provider == "iptables":
         host.run("iptables", "-I", "INPUT", "-p", "udp", "-j", "DROP")
@@ -194,7 +194,7 @@ def test_rules_that_fail2ban_adds_and_that_are_saved_from_the_kernel_change_noth
 
 
 @pytest.mark.parametrize("host", ["iptables"], indirect=True)
-def test_a_file_that_would_not_be_loaded_is_not_written(host: Host) -> None:
+def test_a_rules_file_that_iptables_would_reject_is_not_written(host: Host) -> None:
     path = host.etc / "iptables/rules.v6"
     path.write_text(path.read_text().replace("-A INPUT -p ipv6-icmp", "-A INPUT --no-such-option"))
     before = path.read_bytes()
@@ -207,7 +207,7 @@ def test_a_file_that_would_not_be_loaded_is_not_written(host: Host) -> None:
 
 
 @pytest.mark.parametrize("host", ["iptables"], indirect=True)
-def test_a_version_of_ip_without_a_file_is_left_alone(host: Host) -> None:
+def test_ipv6_is_left_alone_if_it_has_no_rules_file(host: Host) -> None:
     (host.etc / "iptables/rules.v6").unlink()
     before = host.run("ip6tables-save")
 
@@ -219,7 +219,7 @@ def test_a_version_of_ip_without_a_file_is_left_alone(host: Host) -> None:
 
 
 @pytest.mark.parametrize("host", ["nftables"], indirect=True)
-def test_tables_that_others_make_while_the_node_runs_are_left_alone(host: Host) -> None:
+def test_nftables_tables_that_other_programs_create_at_runtime_are_left_alone(host: Host) -> None:
     host.run("iptables", "-P", "FORWARD", "DROP")
     before = host.run("nft", "list", "table", "ip", "filter")
 
@@ -230,7 +230,7 @@ def test_tables_that_others_make_while_the_node_runs_are_left_alone(host: Host) 
 
 
 @pytest.mark.parametrize("host", ["nftables"], indirect=True)
-def test_nftables_loads_its_rules_though_ours_are_gone_or_do_not_fit_any_more(host: Host) -> None:
+def test_nftables_boots_although_the_clusters_file_is_missing_or_names_a_renamed_chain(host: Host) -> None:
     host.filter()
     path = host.etc / "nftables.conf"
     path.write_text(path.read_text().replace("chain input", "chain renamed"))
@@ -251,7 +251,7 @@ def test_a_provider_without_its_service_is_refused(tmp_path: Path, provider: str
         assert host.filter()["provider"] == "none"
 
 
-def test_rules_that_will_be_loaded_only_at_boot_are_refused(tmp_path: Path) -> None:
+def test_nftables_that_is_enabled_but_inactive_is_refused(tmp_path: Path) -> None:
     with Host(tmp_path, "nftables").make() as host:
         host.unit("nftables.service", "inactive")
 
@@ -263,7 +263,7 @@ def test_rules_that_will_be_loaded_only_at_boot_are_refused(tmp_path: Path) -> N
     [{"peers": ["192.0.2.300"]}, {"services": [{"protocol": "udp"}]}, {"services": [{"protocol": "icmp"}]}],
 )
 @pytest.mark.parametrize("host", ["iptables"], indirect=True)
-def test_input_that_makes_no_rule_is_refused(host: Host, options: dict[str, Any]) -> None:
+def test_an_invalid_peer_or_service_is_refused_without_a_change(host: Host, options: dict[str, Any]) -> None:
     before = host.rules()
 
     assert host.filter(**options)["failed"]
@@ -271,7 +271,7 @@ def test_input_that_makes_no_rule_is_refused(host: Host, options: dict[str, Any]
     assert host.rules() == before
 
 
-def test_a_ufw_that_is_off_is_left_alone_unless_it_is_named_and_then_it_can_be_enabled(tmp_path: Path) -> None:
+def test_a_disabled_ufw_gets_rules_only_as_the_named_provider_and_they_work_once_enabled(tmp_path: Path) -> None:
     with Host(tmp_path, "none").make() as host:
         assert "expected it to be installed" in host.filter(provider="ufw")["msg"]
         host.install_ufw("no")

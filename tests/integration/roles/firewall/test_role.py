@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The role on nodes with one firewall or another: what it finds, what it changes, and how."""
+"""The role `firewall` detects each kind of firewall, and opens and closes its ports in a safe order."""
 
 from __future__ import annotations
 
@@ -14,7 +14,8 @@ from tests.integration.roles.firewall.hosts import ADDRESSES, ALL, NODE, PEER, S
 from tests.unit.interpreter import ROOT
 
 pytestmark = [pytest.mark.slow, pytest.mark.root, pytest.mark.ansible]
-# Knows the policies whose files it has; each option is a line of the log. The rules in force are in files of their own.
+# A stub of firewall-cmd and busctl. It reads the permanent policies from their files, keeps the runtime rules in files
+# of its own, and logs each call that changes something.
 FIREWALL_CMD = """#!{python}
 import pathlib, sys
 
@@ -101,7 +102,7 @@ POLICIES = {
 
 @pytest.fixture
 def firewalld(tmp_path: Path) -> Host:
-    """A node on which firewalld runs, and has never heard of a cluster."""
+    """A node with a running firewalld that has none of the cluster's policies yet."""
     host = Host(tmp_path, "firewalld")
     (tmp_path / "in-force").mkdir()
     (tmp_path / "in-force/ports").touch()
@@ -120,7 +121,7 @@ def firewalld(tmp_path: Path) -> Host:
 
 
 def calls(host: Host) -> list[str]:
-    """What firewalld was told since the last time."""
+    """Return the changing calls to firewalld since the previous call of this function."""
     path = host.root / "in-force/calls"
     lines = path.read_text().split("\n") if path.exists() else []
     path.write_text("")
@@ -128,7 +129,7 @@ def calls(host: Host) -> list[str]:
 
 
 @pytest.mark.parametrize("host", ["iptables"], indirect=True)
-def test_what_loads_the_rules_is_found_and_the_ports_are_opened(host: Host) -> None:
+def test_the_role_detects_the_firewall_opens_the_ports_and_removes_its_rules(host: Host) -> None:
     before = host.rules(), host.files()
 
     assert host.play("main", "main close")[0] == [2, 0]
@@ -140,7 +141,7 @@ def test_what_loads_the_rules_is_found_and_the_ports_are_opened(host: Host) -> N
 
 
 @pytest.mark.parametrize("host", ["iptables"], indirect=True)
-def test_what_an_engine_needs_that_still_runs_is_closed_after_its_end(host: Host) -> None:
+def test_the_previous_engines_ports_close_only_after_that_engine_has_stopped(host: Host) -> None:
     keepalived = {"engine": "keepalived"}
 
     host.play("main", engines="active inactive", model=keepalived)
@@ -150,7 +151,7 @@ def test_what_an_engine_needs_that_still_runs_is_closed_after_its_end(host: Host
     assert host.heard() == {PEER: {"protocol 112"}, STRANGER: set()}
 
 
-# Lets systemctl say that the unit for ufw runs, and accept all commands for it.
+# This prefix of the systemctl stub reports cloudvip-ufw.service as active, and accepts all commands for it.
 UNIT_RUNS = """#!/bin/sh
 case "$*" in
   "show cloudvip-ufw.service") printf 'LoadState=loaded\\nActiveState=active\\n'; exit ;;
@@ -173,7 +174,7 @@ NARROWER = {
     ["nftables", "iptables", "ufw"],
     indirect=True,
 )
-def test_what_is_open_stays_open_until_the_cluster_has_switched(host: Host) -> None:
+def test_old_peers_ports_and_forwarding_stay_open_until_the_entry_point_close(host: Host) -> None:
     if host.provider == "ufw":
         host.program("systemctl", UNIT_RUNS + (host.root / "bin/systemctl").read_text())
     host.play("main", model={"forwarding": "routed"})
@@ -186,7 +187,7 @@ def test_what_is_open_stays_open_until_the_cluster_has_switched(host: Host) -> N
     assert (host.heard(), host.forwards()) == ({PEER: set(), STRANGER: {"protocol 112"}}, set())
 
 
-def test_the_policies_of_firewalld_are_repaired_and_narrowed_late_without_a_reload(firewalld: Host) -> None:
+def test_firewalld_policies_are_repaired_without_a_reload_and_narrowed_only_by_close(firewalld: Host) -> None:
     def options() -> list[str]:
         return [call.split()[1].partition("=")[0] for call in calls(firewalld)]
 
@@ -219,7 +220,7 @@ def test_the_policies_of_firewalld_are_repaired_and_narrowed_late_without_a_relo
 
 
 @pytest.mark.parametrize("host", ["iptables"], indirect=True)
-def test_a_provider_that_is_given_wins(host: Host) -> None:
+def test_firewall_provider_none_overrides_the_detected_firewall(host: Host) -> None:
     before = host.rules(), host.files()
 
     changed, printed = host.play("main", firewall_provider="none")
@@ -230,7 +231,7 @@ def test_a_provider_that_is_given_wins(host: Host) -> None:
 
 def test_a_node_without_a_firewall_stays_open_and_the_run_says_so(tmp_path: Path) -> None:
     with Host(tmp_path, "none").make() as host:
-        # A change of the engine plays the role twice.
+        # A switch of the engine runs the role twice.
         changed, printed = host.play("main close", engines="inactive active")
 
         assert changed == [0]
@@ -242,12 +243,12 @@ def test_a_node_without_a_firewall_stays_open_and_the_run_says_so(tmp_path: Path
 
 
 def policies(host: Host, *, present: bool = True, interfaces: tuple[str, ...] = ("near", "far")) -> dict[str, Any]:
-    """What the module answers that brings the policies of a router into force, or what they had in force out of it."""
+    """Run the module firewalld_policies to apply or remove a router's policies, and return its result."""
     texts = {name: TEXT.format(zone, rule) * present for name, (zone, rule) in POLICIES.items()}
     return host.module("firewalld_policies", policies=texts, interfaces=interfaces)
 
 
-def test_firewalld_is_not_reloaded_and_what_is_open_stays_so(firewalld: Host) -> None:
+def test_policies_are_applied_without_a_reload_while_a_runtime_only_port_is_open(firewalld: Host) -> None:
     (firewalld.root / "in-force/ports").write_text("8080/tcp")
     (firewalld.root / "in-force/zones").write_text('"public" 2 "interfaces" 0 "sources" 0')
     with firewalld.make():
@@ -296,7 +297,7 @@ def test_for_a_router_between_zones_firewalld_is_reloaded_if_that_closes_nothing
 
 
 @pytest.mark.parametrize("entry", ["main", "remove"])
-def test_what_a_run_that_broke_off_has_not_taken_up_the_next_one_does(firewalld: Host, entry: str) -> None:
+def test_the_next_run_applies_the_policies_that_a_failed_run_has_only_written(firewalld: Host, entry: str) -> None:
     broken = firewalld.root / "in-force/broken"
     with firewalld.make():
         if entry == "remove":
@@ -337,12 +338,12 @@ def test_removed_policies_are_unloaded_unless_the_reload_would_close_a_port(fire
         ("active", 2222, False),
     ],
 )
-def test_firewalld_is_not_started_where_it_would_shut_out_whoever_is_connected(
+def test_firewalld_is_not_started_if_it_would_block_the_port_of_the_ssh_session(
     firewalld: Host, state: str, port: int | None, refused: bool
 ) -> None:
     if port is not None:
         firewalld.environment["SSH_CONNECTION"] = f"192.0.2.1 50000 192.0.2.11 {port}"
-    # So that a run that does not refuse ends before it would install anything on the machine of the test.
+    # This makes a run that does not refuse fail before it could install anything on this machine.
     (firewalld.etc / "firewalld/policies").rmdir()
     (firewalld.etc / "firewalld/policies").touch()
     with firewalld.make():

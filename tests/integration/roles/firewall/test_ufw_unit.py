@@ -13,7 +13,7 @@ from tests.unit.interpreter import ROOT
 pytestmark = [pytest.mark.root, pytest.mark.ansible]
 
 
-def test_only_the_peers_get_past_a_policy_that_drops_and_a_stop_leaves_nothing(tmp_path):
+def test_the_unit_admits_only_the_peers_despite_a_drop_policy_and_its_stop_removes_the_rules(tmp_path):
     environment = Environment(loader=FileSystemLoader(ROOT / "templates/firewall"), trim_blocks=True)
     environment.filters["comment"] = str
     plan = {"peers": PEERS, "services": [COROSYNC, VRRP]}

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Which clients get to the ports of a VIP, with the rules of iptables, nftables and ufw."""
+"""The clients that reach a VIP's ports, with the rules of iptables, nftables and ufw."""
 
 from __future__ import annotations
 
@@ -40,14 +40,17 @@ def servers(host: Host) -> Iterator[socket.socket]:
 
 
 def reached(host: Host, versions: tuple[int, ...] = (4, 6)) -> set[Way]:
-    """Who gets to which address and port. Fails unless that is the same for the IP versions, and the agent knows it."""
+    """Return the open paths as (client, address, protocol, port).
+
+    Asserts that the IP versions agree, and that the agent's reading of the ruleset predicts the same.
+    """
     ways = list(product((STRANGER, PEER), (VIP, NODE), ("tcp", "udp"), (SAMBA, HTTP, DNS)))
     ways = [way for way in ways if (way[2] == "udp") == (way[3] == DNS)]
     found = []
     for version in versions:
         with servers(host) as receiver, ExitStack() as stack:
             clients = {way: stack.enter_context(_client(host, way, version)) for way in ways}
-            # By the time this answer is here, the earlier packets have been answered too.
+            # When this connection is established, the earlier packets have been answered too.
             assert host.connects(PEER, NODE, SSH, version)
             found.append({way for way, client in clients.items() if way[2] == "tcp" and _is_connected(client)})
             with suppress(BlockingIOError):
@@ -134,7 +137,7 @@ def test_a_blocked_client_stays_blocked_and_a_closed_port_is_opened_again(host: 
 
 @pytest.mark.parametrize("wrong", [{"source": "::/0"}, {"ports": "80 accept"}, {"address": "192.0.2.0/24"}])
 @pytest.mark.parametrize("host", ["nftables"], indirect=True)
-def test_a_port_that_makes_no_rule_is_refused(host: Host, wrong: dict[str, Any]) -> None:
+def test_an_invalid_port_entry_is_refused_without_a_change(host: Host, wrong: dict[str, Any]) -> None:
     before = host.rules()
 
     assert host.filter(ports=[{**PORTS[0], **wrong}])["failed"]

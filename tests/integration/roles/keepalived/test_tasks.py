@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""In which order keepalived is started and ended on the nodes, so that no group moves."""
+"""The role starts and stops keepalived on the nodes in an order that moves no group."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ ADDRESSES = {"vr1": "10.0.0.11", "vr2": "10.0.0.12"}
 
 
 def model(**preferred: str | None) -> dict[str, Any]:
-    """A model with these groups, and for each the node that it prefers."""
+    """Return a model with these groups, each with its preferred node."""
     vip = {
         "address": "10.0.0.50",
         "bindings": {name: {"interface": "ens3", "mac": "02:00:17:00:00:03"} for name in NAMES},
@@ -41,13 +41,13 @@ def nodes(tmp_path: Path) -> Nodes:
 
 
 def hold(nodes: Nodes, node: str, *held: str) -> None:
-    """What `cloudvip status` says on a node."""
+    """Make the stub of `cloudvip status` on a node report these groups as claimed."""
     groups = {name: {"claimed": name in held, "vips": [{"cloud": "here"}]} for name in ("main", "other")}
     (nodes.root / node / "status").write_text(json.dumps({"groups": groups}))
 
 
 def start(nodes: Nodes, wanted: dict[str, Any], absent: tuple[str, ...] = ()) -> tuple[int, str]:
-    """Play what starts keepalived; what it changed and printed."""
+    """Run the task files that start keepalived, and return the number of changes and the output."""
     features = {"version": "2.3.3", "keywords": ["down_timer_adverts"]}
     good, changed, output = nodes.play(
         "keepalived",
@@ -62,7 +62,7 @@ def start(nodes: Nodes, wanted: dict[str, Any], absent: tuple[str, ...] = ()) ->
     return changed, output
 
 
-def test_each_group_gets_its_holder_as_its_master_before_any_other_node_is_asked(nodes: Nodes) -> None:
+def test_each_groups_instance_starts_on_its_holder_before_the_other_nodes_get_it(nodes: Nodes) -> None:
     hold(nodes, "vr1", "other")
     hold(nodes, "vr2", "main")
 
@@ -79,19 +79,19 @@ def test_each_group_gets_its_holder_as_its_master_before_any_other_node_is_asked
         "vr1 systemctl start keepalived.service other",
         "vr2 systemctl start keepalived.service main",
     ]
-    # Only then all of them know all groups.
+    # Only the later reload gives all nodes all groups.
     assert [calls.count(f"{name} systemctl reload keepalived.service main other") for name in NAMES] == [1, 1]
     for name in NAMES:
         reload = calls.index(f"{name} systemctl reload keepalived.service main other")
         assert f"{name} cloudvip handover 11" in calls[:reload]
-    # From before a consumer starts that finds a group without a master.
+    # The handover has to begin before cloudvip-vrrp starts and finds a group without a master.
     assert all(calls.index(f"{name} cloudvip handover 60") < min(map(calls.index, first)) for name in NAMES)
     # The dead node stays a peer.
     for name in NAMES:
         assert "10.0.0.13" in (nodes.root / name / "etc/keepalived/keepalived.conf").read_text()
 
 
-def test_the_others_start_when_the_holder_is_master_and_a_second_run_changes_nothing(nodes: Nodes) -> None:
+def test_keepalived_starts_on_the_standbys_after_the_holder_is_master_and_is_idempotent(nodes: Nodes) -> None:
     hold(nodes, "vr1")
     hold(nodes, "vr2", "main", "other")
 
@@ -108,7 +108,7 @@ def test_the_others_start_when_the_holder_is_master_and_a_second_run_changes_not
     ]
 
 
-def test_a_renamed_group_gets_its_instance_first_and_loses_the_old_one_last_on_its_holder(nodes: Nodes) -> None:
+def test_the_holder_gets_a_renamed_groups_new_instance_first_and_loses_the_old_one_last(nodes: Nodes) -> None:
     hold(nodes, "vr1")
     hold(nodes, "vr2", "main")
     start(nodes, model(main=None))
@@ -130,7 +130,7 @@ def test_a_renamed_group_gets_its_instance_first_and_loses_the_old_one_last_on_i
     ]
 
 
-def test_a_group_that_nobody_holds_begins_on_the_node_that_it_prefers(nodes: Nodes) -> None:
+def test_a_group_without_a_holder_starts_on_its_preferred_node(nodes: Nodes) -> None:
     for name in NAMES:
         hold(nodes, name)
 
@@ -144,7 +144,7 @@ def test_a_group_that_nobody_holds_begins_on_the_node_that_it_prefers(nodes: Nod
     assert {f"{name} systemctl start cloudvip-vrrp.service" for name in NAMES} <= set(starts)
 
 
-def test_nobody_claims_or_lets_go_while_keepalived_ends(nodes: Nodes) -> None:
+def test_retire_stops_cloudvip_vrrp_on_all_nodes_before_it_stops_keepalived(nodes: Nodes) -> None:
     nodes.run("cloudvip-vrrp.service", "keepalived.service")
     for name in NAMES:
         for unit in ("cloudvip-vrrp.service", "keepalived.service.d/cloudvip.conf"):
@@ -164,7 +164,7 @@ def test_nobody_claims_or_lets_go_while_keepalived_ends(nodes: Nodes) -> None:
     assert (good, changed) == (True, 0), output
 
 
-def test_a_keepalived_of_somebody_else_is_left_alone(nodes: Nodes) -> None:
+def test_retire_leaves_a_keepalived_that_cloudvip_has_not_configured_alone(nodes: Nodes) -> None:
     nodes.run("keepalived.service")
 
     good, changed, output = nodes.play("keepalived", "retire")
@@ -185,7 +185,7 @@ THEIRS = """vrrp_instance dns {
 
 
 @pytest.mark.parametrize("entry", ["preflight", "main"])
-def test_a_keepalived_of_somebody_else_that_runs_is_refused(nodes: Nodes, entry: str) -> None:
+def test_a_running_keepalived_with_a_foreign_configuration_is_refused(nodes: Nodes, entry: str) -> None:
     (nodes.root / "vr2/running/keepalived.service").touch()
     (nodes.root / "vr2/etc/keepalived/keepalived.conf").write_text(THEIRS)
 
@@ -196,7 +196,7 @@ def test_a_keepalived_of_somebody_else_that_runs_is_refused(nodes: Nodes, entry:
     assert "hush" not in output
 
 
-def test_a_keepalived_that_has_got_a_person_s_configuration_since_goes_on_running(nodes: Nodes) -> None:
+def test_retire_leaves_keepalived_running_if_the_user_has_replaced_its_configuration(nodes: Nodes) -> None:
     nodes.run("keepalived.service")
     for name in NAMES:
         (nodes.root / name / "etc/systemd/system").mkdir(parents=True)
@@ -209,7 +209,7 @@ def test_a_keepalived_that_has_got_a_person_s_configuration_since_goes_on_runnin
     assert [call for call in nodes.calls() if "keepalived" in call] == []
 
 
-def test_lines_that_a_person_has_added_to_the_configuration_end_the_run_before_it_begins(nodes: Nodes) -> None:
+def test_lines_added_by_hand_to_keepalived_conf_are_refused_before_any_change(nodes: Nodes) -> None:
     path = nodes.root / "vr2/etc/keepalived/keepalived.conf"
     own = ("notify_master /usr/local/bin/up", "notify_backup /usr/local/bin/down")
     edited = "\n".join(
@@ -225,7 +225,7 @@ def test_lines_that_a_person_has_added_to_the_configuration_end_the_run_before_i
     assert "conf.d/NAME-OF-THE-INSTANCE/own.conf" in output
 
 
-def test_selinux_does_not_confine_keepalived_where_it_is_there(nodes: Nodes) -> None:
+def test_the_selinux_module_is_installed_once_and_only_on_nodes_with_selinux(nodes: Nodes) -> None:
     (nodes.root / "vr1/etc/selinux").mkdir()
     (nodes.root / "vr1/etc/selinux/config").touch()
     (nodes.root / "vr1/running/keepalived.service").touch()
@@ -235,6 +235,6 @@ def test_selinux_does_not_confine_keepalived_where_it_is_there(nodes: Nodes) -> 
     assert calls[0].startswith("vr1 semodule --install=")
     assert calls[-1] == "vr1 systemctl reload keepalived.service"
 
-    # As semodule leaves it.
+    # Create the directory that the real semodule would have created.
     (nodes.root / "vr1/var/lib/selinux/targeted/active/modules/400/cloudvip_keepalived").mkdir(parents=True)
     assert nodes.play("keepalived", "selinux")[:2] == (True, 0)

@@ -21,13 +21,13 @@ from tests.integration.playing import Played, play
 pytestmark = pytest.mark.ansible
 TEMPLATES = Path(__file__).parents[4] / "roles/node/templates"
 NODE = "vr1.example.com"
-# One with a dot in its name, and one that is not there.
+# The first interface has a dot in its name, and the second does not exist.
 INTERFACES = ("ens5.9", "ens6")
 FORWARD, REDIRECT = "net.ipv4.ip_forward", "net.ipv4.conf.ens5/9.send_redirects"
 
 
 class Node:
-    """A node with a network of its own, and a directory for the file."""
+    """A node with its own network namespace, and a directory for its sysctl file."""
 
     def __init__(self, directory: Path) -> None:
         self.directory = directory
@@ -39,7 +39,7 @@ class Node:
             program.chmod(0o755)
 
     def sysctl(self, *arguments: str) -> list[str]:
-        """What the kernel of the node says."""
+        """Run sysctl in the node's namespace, and return the lines of its output."""
         done = subprocess.run([self.directory / "bin/sysctl", *arguments], capture_output=True, text=True, check=True)
         return done.stdout.splitlines()
 
@@ -63,7 +63,7 @@ class Node:
 
 @pytest.fixture
 def node(tmp_path: Path) -> Iterator[Node]:
-    """One that is no router, and is strict."""
+    """A node that does not forward, and has a strict reverse path filter."""
     node = Node(tmp_path)
     ns.create(node.namespace)
     try:
@@ -76,7 +76,7 @@ def node(tmp_path: Path) -> Iterator[Node]:
 
 
 @pytest.mark.root
-def test_the_settings_are_loaded_whenever_they_differ_and_stay_until_the_cluster_has_switched(node: Node) -> None:
+def test_a_routers_sysctls_are_loaded_whenever_they_differ_and_are_kept_until_prune(node: Node) -> None:
     def changes(*arguments: str, **options: Any) -> int:
         played = node.play(*arguments, **options)
         assert played.good, played.output
@@ -105,7 +105,7 @@ def test_the_settings_are_loaded_whenever_they_differ_and_stay_until_the_cluster
 
 
 @pytest.mark.root
-def test_a_node_that_is_no_router_is_not_told_whether_to_forward(node: Node) -> None:
+def test_a_node_that_is_no_router_keeps_ip_forward_and_gets_a_loose_rp_filter(node: Node) -> None:
     played = node.play(router=False)
 
     assert played.good, played.output
@@ -133,7 +133,7 @@ def test_a_router_sends_no_redirects_from_the_interfaces_that_it_has() -> None:
     def vip(**interfaces: str) -> dict[str, object]:
         return {"bindings": {f"{node}.example.com": {"interface": name} for node, name in interfaces.items()}}
 
-    # The VNIC of the last one is yet to be attached.
+    # vr1 has no VNIC for the last VIP yet.
     vips = [vip(vr1="ens3", vr2="eth0"), vip(vr1="ens5.9", vr2="eth1"), vip(vr1="ens5.9", vr2="eth1"), vip(vr2="eth2")]
     environment = Environment(loader=FileSystemLoader(TEMPLATES), trim_blocks=True, undefined=StrictUndefined)
     environment.filters.update({**core.FilterModule().filters(), "cloudvip.ha.vip_interfaces": vip_interfaces})

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The role `node`, entry points `fit` and `model`, played for two clusters: no node is connected to."""
+"""The entry points `fit` and `model` of the role `node` with several clusters. They connect to no node."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ POD = {"name": "pod", "address": "10.0.0.4", "prefix": 28, "subnet_id": "ocid1.s
 def cluster(
     name: str, engine: str, first: int, ids: dict[str, int], pods: list[dict[str, Any]] | None = None
 ) -> dict[str, Any]:
-    """Two nodes that know their VNICs already, and a VIP."""
+    """Return the inventory group of a cluster with one VIP, whose two nodes already have their VNIC facts."""
     vnics = {
         f"{name}{i}": {
             "instance_id": f"ocid1.instance.{name}{i}",
@@ -75,7 +75,7 @@ def test_clusters_of_a_subnet_do_not_share_a_virtual_router_id_also_for_a_new_po
     assert "cloudvip_virtual_router_ids.pod of cluster 'a' = 51: expected an id of its own" in played.output
 
 
-def test_clusters_that_only_look_alike_are_built(tmp_path: Path) -> None:
+def test_two_clusters_with_the_same_vip_and_empty_instance_ids_are_no_conflict(tmp_path: Path) -> None:
     # With keepalived, the second cluster would get the ID 110 too. Two networks may have the same address.
     blue, green = cluster("a", "keepalived", 1, {"main": 110}), cluster("b", "pacemaker", 8, {})
     green["vars"]["cloudvip_vips"] = blue["vars"]["cloudvip_vips"]
@@ -111,7 +111,7 @@ def test_conflicts_between_later_clusters_are_named_once_and_stop_all_clusters(t
         assert played.output.count(problem) == 1, played.output
 
 
-def test_more_than_vips_is_refused_before_pods_get_interfaces(tmp_path: Path) -> None:
+def test_only_vips_refuses_a_changed_setting_and_accepts_an_unchanged_one(tmp_path: Path) -> None:
     web = cluster("a", "pacemaker", 1, {})
     site = {"cluster": "a", "cloud": "oci", "engine": "pacemaker", "profile": "fast", "fencing": "none"}
     site |= {"router": False, "linger": True, "give_way": True, "sync_connections": False, "forwarding": "routed"}
@@ -132,7 +132,9 @@ def test_more_than_vips_is_refused_before_pods_get_interfaces(tmp_path: Path) ->
 
 
 @pytest.mark.parametrize(("engine", "silent"), [("keepalived", "a1"), ("pacemaker", "a2")])
-def test_a_silent_node_stops_its_own_cluster_with_the_way_out(tmp_path: Path, engine: str, silent: str) -> None:
+def test_an_unreachable_node_stops_only_its_own_cluster_and_the_error_names_the_remedy(
+    tmp_path: Path, engine: str, silent: str
+) -> None:
     broken = cluster("a", engine, 1, {})
     broken["hosts"][silent] = {"test_vnic": {}, "__node_identity": {"unreachable": True, "msg": "No route to host"}}
 

@@ -98,7 +98,7 @@ class Cluster:
         return run_module(module, {**connection, **options}, check)
 
     def step(self, model: dict[str, Any], step: str = "plan", check: bool = False, **settings: Any) -> dict[str, Any]:
-        """The result of a step with the role's default inputs, with `refusal`, the text of its problems."""
+        """Run a step with the role's default inputs. The result's `refusal` has its problems, or is empty."""
         facts = {node: self.facts(node) for node in NODES}
         defaults = {
             "tenancy_id": TENANCY_ID,

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The role `oci`, played against the lab's cloud. What its plans decide is tested in test_oci_plan.py."""
+"""The role `oci`, run against the lab's cloud. test_oci_plan.py tests the decisions of its plans."""
 
 from __future__ import annotations
 
@@ -48,7 +48,7 @@ class Player(Cluster):
         """Play the role with these arguments of ansible-playbook, and with more variables of the inventory.
 
         :param of_nodes: variables of single nodes
-        :param players: for whom it is played: the first node works for its cluster, and the others cost as much time
+        :param players: the hosts of the play; the first node does the cluster's work, so more only cost time
         :param answering: the nodes that have facts
         """
         hosts = {n: {"ansible_host": "192.0.2.1", "test_vnic": self.facts(n), **of_nodes.get(n, {})} for n in NODES}
@@ -59,11 +59,11 @@ class Player(Cluster):
             "cloudvip_oci_config_file": str(self.lab.sdk_config_file),
             "cloudvip_oci_endpoint": self.lab.url,
             "cloudvip_oci_ca_bundle": str(self.lab.pki.ca_file),
-            # ansible-core 2.21 says what a module was called with only if it is asked to.
+            # ansible-core 2.21 shows a module's arguments only with this option.
             "ansible_inject_invocation": "true",
             **variables,
         }
-        # As an inventory has it whose user is not root; on the controller nothing is to run as somebody else.
+        # The inventory's user is not root, and no task on the controller may use sudo.
         become = {"ansible_become": True, "ansible_become_user": "nobody", "ansible_become_exe": "/nonexistent"}
         inventory = {"all": {"vars": become, "children": {"vrouters": {"hosts": hosts, "vars": settings}}}}
         fact = {"ansible.builtin.set_fact": {"cloudvip_vnic": "{{ test_vnic }}", "cacheable": True}}
@@ -90,7 +90,7 @@ def player(server: Running, topology: Topology, tmp_path: Path) -> Player:
     return Player(server, topology, tmp_path)
 
 
-def test_what_check_mode_predicts_is_done_once_and_removed_without_a_trace(player: Player) -> None:
+def test_the_role_creates_what_check_mode_predicts_is_idempotent_and_removes_everything(player: Player) -> None:
     player.move_to_another_compartment("pod2")
     model, cloud = player.model(player.web(), player.vip("pod2", POD2, "ens6")), player.lab.cloud
 
@@ -187,10 +187,10 @@ def test_a_missing_permission_is_named_although_the_first_node_does_not_answer(p
 def test_a_long_wait_for_the_vnics_of_a_pod_says_what_is_missing(player: Player) -> None:
     subnet_id = player.topology.subnet("pod3").id
     pods = [{"name": "pod3", "address": "10.0.0.68", "prefix": 28, "subnet_id": subnet_id}]
-    # Longer than one call of the module lasts.
+    # The fault lasts longer than one call of the module.
     player.lab.fault(effect="status", status=503, method="GET", path="/vnicAttachments/", count=6)
 
-    # No node is there to see its interface, so the last task fails.
+    # There are no real nodes that could see their interfaces, so the last task fails.
     played = player.play({}, tasks=("pods",), cloudvip_pods=pods, ansible_connection="local")
 
     assert re.search(r"waiting, \d+ of at most 120 s: .*GetVnicAttachment failed: 503", played.output), played.output

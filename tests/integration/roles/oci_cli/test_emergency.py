@@ -17,7 +17,7 @@ from tests.unit.lab.cloud.test_api import VIP, vnic
 pytestmark = pytest.mark.slow
 
 
-def test_root_on_a_node_takes_a_vip_without_an_account(keys, topology, tmp_path):
+def test_the_manuals_emergency_command_moves_a_vip_with_only_the_instance_principal(keys, topology, tmp_path):
     (line,) = re.findall(r"(?m)^ +(oci network .*)", (ROOT / "docs/operations.md").read_text())
     with running(topology, keys, tls=True) as lab:
         group = lab.call(lab.cloud.iam.create_dynamic_group, "g", f"instance.id = '{topology.instance('vr1').id}'", "d")

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The role `oci_cli`, played on this machine below a directory of its own, with a small wheel in place of Oracle's."""
+"""The role `oci_cli`, run in a local directory, with a small fake wheel in place of Oracle's."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ def main():
         with open("{calls}", "w") as file:
             json.dump(call, file)
 """
-# Python, but for a new environment, which takes it seconds: that is a copy of one.
+# A wrapper of Python that copies a prepared virtual environment, because `-m venv` takes seconds.
 PYTHON = """#!/bin/sh
 if [ "$1 $2" = "-m venv" ]; then exec cp --archive {environment} "$3"; fi
 exec {python} "$@"
@@ -45,7 +45,7 @@ ROLE_ALONE = [{"hosts": "all", "gather_facts": False, "roles": ["cloudvip.ha.oci
 
 @dataclass
 class Node:
-    """A node, which is this machine as far as the directory goes."""
+    """A fake node, whose files are in a directory of this machine."""
 
     directory: Path
     python: Path
@@ -71,7 +71,7 @@ class Node:
         return subprocess.run([self.program, "--version"], capture_output=True, text=True, check=True).stdout.strip()
 
     def release(self, version: str) -> None:
-        """Make a wheel of this version, and make it the one that the role is to install."""
+        """Build a wheel of this version, and pin it as the one that the role installs."""
         files = {
             "oci_cli.py": PROGRAM.format(version=version, calls=self.calls),
             f"oci_cli-{version}.dist-info/METADATA": f"Metadata-Version: 2.1\nName: oci-cli\nVersion: {version}\n",
@@ -109,7 +109,7 @@ def python(tmp_path_factory: pytest.TempPathFactory) -> Path:
     directory = tmp_path_factory.mktemp("python")
     environment, program = directory / "environment", directory / "python3"
     subprocess.run([sys.executable, "-m", "venv", "--without-pip", environment], check=True)
-    # To install it there takes seconds.
+    # Link pip into the environment, because installing it takes seconds.
     (packages,) = environment.glob("lib/python*/site-packages")
     (packages / "pip").symlink_to(Path(pip.__file__).parent)
     program.write_text(PYTHON.format(environment=environment, python=sys.executable))
@@ -124,7 +124,7 @@ def node(tmp_path: Path, python: Path) -> Node:
     return node
 
 
-def test_it_is_installed_once_replaced_only_by_the_pinned_wheel_repaired_and_removed(node: Node) -> None:
+def test_the_cli_is_installed_once_upgraded_only_with_the_right_hash_repaired_and_removed(node: Node) -> None:
     inputs = {
         "oci_cli_vnic_id": "ocid1.vnic.oc1.eu-frankfurt-1.aaaa",
         "oci_cli_endpoint": "https://192.0.2.1",
@@ -188,7 +188,7 @@ def check_that_root_acts_as_the_instance_and_one_call_has_proved_it(node: Node) 
     }
 
 
-def test_a_node_that_cannot_take_it_is_told_all_reasons_before_anything_is_touched(node: Node) -> None:
+def test_a_node_that_cannot_get_the_cli_is_refused_with_all_reasons_before_any_change(node: Node) -> None:
     node.program.write_text("#!/bin/sh\n", encoding="utf-8")
     node.defaults.parent.mkdir()
     node.defaults.write_text("[DEFAULT]\nprofile = mine\n", encoding="utf-8")
@@ -228,7 +228,7 @@ def play_in_site(node, **variables):
 
 
 @pytest.mark.parametrize("has_own_index", [False, True])
-def test_a_node_without_a_package_source_gets_the_way_out_and_the_run_goes_on(node, has_own_index):
+def test_a_node_without_a_package_source_gets_a_warning_with_the_remedy_and_the_run_continues(node, has_own_index):
     with socket.socket() as closed:
         closed.bind(("127.0.0.1", 0))
         index = f"http://me:hush@127.0.0.1:{closed.getsockname()[1]}/simple"

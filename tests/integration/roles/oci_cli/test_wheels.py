@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The list of wheels: complete, hashed, and of the release that this repository is tested with."""
+"""The pinned wheels of Oracle's CLI are complete, and are those of the tested release."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ def installed() -> list[tuple[str, str, list[str]]]:
 
 
 def on_node(python: str, machine: str) -> dict[str, str]:
-    """What pip installs on such a node: versions by name."""
+    """Return the version of each package that pip installs for this Python and architecture."""
     needed = [r for r in listed() if r.marker is None or r.marker.evaluate(environment(python, machine))]
     pins: dict[str, str] = {canonicalize_name(r.name): str(r.specifier).removeprefix("==") for r in needed}
     assert len(pins) == len(needed)
@@ -32,11 +32,11 @@ def on_node(python: str, machine: str) -> dict[str, str]:
 
 @pytest.mark.parametrize(("python", "machine"), NODES)
 @pytest.mark.slow
-def test_every_node_gets_all_that_the_tested_release_needs(python: str, machine: str) -> None:
+def test_the_pins_satisfy_the_clis_requirements_for_every_python_and_architecture(python: str, machine: str) -> None:
     pins = on_node(python, machine)
 
     assert pins["oci-cli"] == version()
-    # What a package needs is known where the release that is installed here is the one of the list.
+    # A package's requirements are known only if this environment has the pinned version of it.
     known = {name: needs for name, release, needs in installed() if pins.get(name) == release}
     assert known.keys() >= {"oci", "oci-cli"}
     for name, needs in known.items():

@@ -108,7 +108,7 @@ def test_all_problems_are_reported_before_anything_is_created(site, tmp_path):
     assert "The cloud 'member' of clouds.yaml: the credential has no access rules" in refused.output
 
 
-def test_a_vip_that_replaces_another_one_needs_room_beside_it(site):
+def test_a_vip_that_replaces_another_needs_a_free_address_pair_beside_the_old_one(site):
     full = [{"ip_address": address} for address in (*(f"10.9.0.{number}" for number in range(9)), BLOG)]
     site.cloud.change(site.cloud.machines["m1"].id, allowed_address_pairs=full)
     site.vips.append({"name": "blog", "address": f"{BLOG}/24", "state": "absent"})
@@ -116,7 +116,7 @@ def test_a_vip_that_replaces_another_one_needs_room_beside_it(site):
     assert_refused(site.cloud, site.run, f"expected room for {SHOP}", "max_allowed_address_pair")
 
 
-def test_the_documented_credential_can_replace_a_vip_and_the_engine_whose_rules_stay_until_the_end(site, tmp_path):
+def test_the_documented_credential_can_replace_a_vip_and_switch_the_engines_rules(site, tmp_path):
     (rules,) = re.findall(r"--access-rules '(.+?)'", (ROOT / "docs/permissions.md").read_text(), re.DOTALL)
     site.cloud.restrict(json.loads(rules), tmp_path)
     site.variables["engine"] = "pacemaker"
@@ -131,7 +131,7 @@ def test_the_documented_credential_can_replace_a_vip_and_the_engine_whose_rules_
     assert (protocols(site.cloud), list(site.cloud.served(site))) == ({VRRP}, [BLOG])
 
 
-def test_on_an_operator_s_network_the_run_says_what_the_operator_has_to_do(site):
+def test_on_a_provider_network_the_refusal_prints_the_commands_for_the_operator(site):
     cloud, operator = site.cloud, site.cloud.plane.connect("admin").network
     network = operator.create_network(name="provider", is_shared=True)
     operator.create_subnet(network_id=network.id, ip_version=4, cidr="192.0.2.0/24", is_dhcp_enabled=False)

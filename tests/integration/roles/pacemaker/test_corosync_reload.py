@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""When the role reloads corosync."""
+"""The role reloads corosync whenever its running configuration differs from the file."""
 
 from pathlib import Path
 from typing import Any

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The cluster's key, and the cluster that is there before: of one node, as Debian's packages start it, or of others."""
+"""corosync's authkey, and an existing cluster on the nodes: the one that Debian's packages start, or a foreign one."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ STOPPED = [f"{name} systemctl stop {unit}.service" for name in NAMES for unit in
 
 @pytest.fixture
 def nodes(tmp_path: Path) -> Nodes:
-    """Both run what their package has started."""
+    """Two nodes that run the one-node clusters which Debian's packages start."""
     nodes = Nodes(tmp_path, NAMES)
     nodes.run("pacemaker.service", "corosync.service")
     return nodes
@@ -41,7 +41,7 @@ def play(nodes: Nodes, *entries: str) -> list[str]:
     return nodes.calls()
 
 
-def test_only_the_cluster_of_a_new_node_is_stopped(nodes: Nodes) -> None:
+def test_a_new_node_stops_its_packages_cluster_and_gets_the_key_while_a_member_keeps_running(nodes: Nodes) -> None:
     path = nodes.root / "vr1/etc/corosync/authkey"
     path.parent.mkdir(parents=True)
     path.write_bytes(b"of the cluster")
@@ -75,7 +75,7 @@ SHIPPED = FOREIGN.replace("10.0.0.11", "127.0.0.1")
 
 
 def build(nodes: Nodes, *primitives: str, conf: str = FOREIGN, key: bytes = b"") -> None:
-    """A cluster that has been there before."""
+    """Give all nodes the CIB, the corosync.conf and optionally the key of an existing cluster."""
     for name in NAMES:
         cib = nodes.root / name / "var/lib/pacemaker/cib/cib.xml"
         cib.parent.mkdir(parents=True)
@@ -86,7 +86,7 @@ def build(nodes: Nodes, *primitives: str, conf: str = FOREIGN, key: bytes = b"")
             (nodes.root / name / "etc/corosync/authkey").write_bytes(key)
 
 
-def test_a_cluster_with_resources_of_somebody_else_is_not_ended(nodes: Nodes) -> None:
+def test_a_cluster_with_foreign_resources_is_refused_and_not_stopped(nodes: Nodes) -> None:
     build(nodes, OURS, THEIRS)
 
     good, changed, output = nodes.play("pacemaker", "plan", "key", cloudvip_nodes=NAMES, cloudvip_model=MODEL)
@@ -99,7 +99,9 @@ def test_a_cluster_with_resources_of_somebody_else_is_not_ended(nodes: Nodes) ->
     ("primitives", "conf"),
     [((OURS,), FOREIGN), ((THEIRS,), "# A node that dies silently is given up after token + consensus")],
 )
-def test_a_cluster_of_ours_that_has_lost_its_key_is_ended(nodes: Nodes, primitives: tuple[str, ...], conf: str) -> None:
+def test_a_cloudvip_cluster_that_has_lost_its_key_is_stopped(
+    nodes: Nodes, primitives: tuple[str, ...], conf: str
+) -> None:
     build(nodes, *primitives, conf=conf)
 
     assert sorted(play(nodes)) == sorted(STOPPED)
@@ -119,7 +121,7 @@ def test_the_first_run_replaces_the_cluster_of_the_package_and_keeps_its_configu
     assert (kept.read_text(), kept.stat().st_mode & 0o777) == (SHIPPED, 0o600)
 
 
-def test_only_the_step_after_the_preflight_stops_a_node_that_the_others_have_removed(nodes: Nodes) -> None:
+def test_a_node_that_the_others_have_removed_is_stopped_by_rejoin_and_not_by_preflight(nodes: Nodes) -> None:
     members = [f"node {{\n name: {n}\n nodeid: {a[-1]}\n ring0_addr: {a}\n}}\n" for n, a in ADDRESSES.items()]
     build(nodes, OURS, conf="".join(members), key=b"of the cluster")
     (nodes.root / "vr1/etc/corosync/corosync.conf").write_text(members[0] + members[1].replace("2", "3"))
@@ -134,7 +136,7 @@ def test_only_the_step_after_the_preflight_stops_a_node_that_the_others_have_rem
 
 
 @pytest.mark.parametrize("expected", [{"vr1": "1s", "vr2": "1s"}, {"vr2": "20s"}], ids=["new cluster", "new node"])
-def test_no_node_starts_with_a_cib_without_properties(nodes: Nodes, expected: dict[str, str]) -> None:
+def test_each_node_without_a_cib_gets_dc_deadtime_before_it_starts(nodes: Nodes, expected: dict[str, str]) -> None:
     build(nodes, OURS, conf=look("vr1@192.0.2.11", "vr2@192.0.2.12")["conf"], key=b"of the cluster")
     for name in expected:
         (nodes.root / name / "etc/corosync/authkey").unlink()
@@ -150,7 +152,7 @@ def test_no_node_starts_with_a_cib_without_properties(nodes: Nodes, expected: di
     assert {call.split()[0]: call.split()[-1] for call in nodes.calls() if "dc-deadtime" in call} == expected
 
 
-def test_a_leaving_node_stops_only_a_cluster_of_ours(nodes: Nodes) -> None:
+def test_a_leaving_node_stops_corosync_only_if_cloudvip_manages_it(nodes: Nodes) -> None:
     build(nodes, key=b"of the hypervisors")
     (nodes.root / "vr2/etc/corosync/corosync.conf").write_text("# managed-by: cloudvip.ha.pacemaker\n")
 
@@ -168,7 +170,9 @@ def test_a_leaving_node_stops_only_a_cluster_of_ours(nodes: Nodes) -> None:
         ("preflight", "cloudvip_removed_node", "is not in the inventory, but still runs"),
     ],
 )
-def test_a_member_that_still_runs_is_not_forgotten(nodes: Nodes, entry: str, variable: str, refusal: str) -> None:
+def test_removing_a_member_whose_corosync_still_runs_is_refused(
+    nodes: Nodes, entry: str, variable: str, refusal: str
+) -> None:
     member = look("vr1@192.0.2.11", "vr2@192.0.2.12", "vr3@192.0.2.13")
     build(nodes, OURS, conf=member["conf"], key=b"of the cluster")
     nodes.program("corosync-cmapctl", f"#!/bin/sh\necho '{member['running']}runtime.members.3.status (str) = joined'\n")

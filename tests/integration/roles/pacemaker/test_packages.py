@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Which packages the role asks for, and from where, with a stand-in for the package manager."""
+"""The packages and repositories that the role uses, with a stub of the package manager."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ pytestmark = [pytest.mark.root, pytest.mark.ansible]
 
 
 def role(folder, **replaced):
-    """A copy of the role in which these texts are replaced."""
+    """Return a copy of the role in which these texts are replaced."""
     copy = folder / "pacemaker"
     shutil.copytree(ROOT / "roles/pacemaker", copy)
     for file in copy.rglob("*.yml"):
@@ -53,7 +53,9 @@ def played(folder, copy, facts, entries, **variables):
     ("agent", "has_packages", "installs"),
     [("heartbeat:Filesystem", False, True), ("heartbeat:Filesistem", True, False), ("linbit:drbd", False, False)],
 )
-def test_a_missing_agent_is_refused_unless_a_package_may_bring_it(agent, has_packages, installs):
+def test_a_missing_resource_agent_is_refused_unless_an_uninstalled_package_may_provide_it(
+    agent, has_packages, installs
+):
     (path,) = agents.paths([{"agent": f"ocf:{agent}"}, {"agent": None, "unit": "nginx"}])
 
     if installs:
@@ -81,7 +83,7 @@ def test_the_host_of_the_quorum_device_gets_its_own_repositories(tmp_path):
     assert "from ol8_addons." in found.output
 
 
-def test_the_preflight_refuses_a_new_node_without_packages_and_spares_a_member_the_search(tmp_path):
+def test_the_preflight_refuses_a_new_node_without_packages_and_skips_the_search_on_a_member(tmp_path):
     nodes = Nodes(tmp_path, ("member", "new"))
     (tmp_path / "member/etc/corosync").mkdir()
     (tmp_path / "member/etc/corosync/authkey").write_text("of the cluster")

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A running cluster gets a quorum device, and loses it again, in the order that costs nobody the quorum."""
+"""The role adds and removes a running cluster's quorum device in an order that keeps the quorum."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ MODEL = {
 
 
 def play(nodes: Nodes, **device: str) -> tuple[int, list[str]]:
-    """Configure the cluster with this device, or none; what that changed, and what happened in which order."""
+    """Configure the cluster with or without a device, and return the number of changes and the calls in order."""
     good, changed, output = nodes.play(
         *("pacemaker", "plan", "key", "configure", "quorum_daemon"),
         cloudvip_model={**MODEL, **device},
@@ -34,7 +34,7 @@ def play(nodes: Nodes, **device: str) -> tuple[int, list[str]]:
 
 
 @pytest.mark.slow
-def test_the_daemons_run_while_the_cluster_has_a_device(tmp_path: Path) -> None:
+def test_corosync_qdevice_starts_and_stops_with_the_device_after_corosync_is_reloaded(tmp_path: Path) -> None:
     nodes = Nodes(tmp_path, NAMES)
     play(nodes)
     nodes.run("corosync.service")
@@ -43,7 +43,7 @@ def test_the_daemons_run_while_the_cluster_has_a_device(tmp_path: Path) -> None:
     assert calls[0] == RELOAD
     assert {f"{name} systemctl start corosync-qdevice.service" for name in NAMES} <= set(calls)
 
-    # As an older version has written it: only comments differ, so nothing is reloaded or restarted.
+    # Imitate an older version's file. Only comments differ, so nothing is reloaded or restarted.
     for conf in tmp_path.glob("n?/etc/corosync/corosync.conf"):
         conf.write_text(conf.read_text().replace("# managed-by: cloudvip.ha.pacemaker\n", ""))
     assert play(nodes, quorum_device="localhost") == (len(NAMES), [])

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""How Pacemaker ends on the nodes, so that no group moves."""
+"""The role stops Pacemaker on the nodes in an order that moves no group."""
 
 from __future__ import annotations
 
@@ -34,7 +34,7 @@ def retire(nodes: Nodes) -> tuple[bool, int, str]:
     return nodes.play("pacemaker", "retire", cloudvip_model={"engine": "keepalived", "nodes": list(NAMES)})
 
 
-def test_no_node_stops_before_all_leave_their_resources_alone(nodes: Nodes) -> None:
+def test_retire_sets_maintenance_mode_before_it_stops_pacemaker_and_then_corosync(nodes: Nodes) -> None:
     configure(nodes, OURS)
 
     good, _, output = retire(nodes)
@@ -51,7 +51,7 @@ def test_no_node_stops_before_all_leave_their_resources_alone(nodes: Nodes) -> N
     assert (good, changed, nodes.calls()) == (True, 0, []), output
 
 
-def test_a_maintenance_mode_that_is_on_already_stays_the_operators(nodes: Nodes) -> None:
+def test_retire_does_not_touch_a_maintenance_mode_that_the_operator_has_set(nodes: Nodes) -> None:
     configure(nodes, OURS)
     (nodes.root / "maintenance").touch()
 
@@ -72,7 +72,7 @@ def test_a_cluster_with_other_resources_is_refused(nodes: Nodes) -> None:
     assert nodes.calls() == []
 
 
-def test_a_pacemaker_of_somebody_else_is_left_alone(nodes: Nodes) -> None:
+def test_retire_leaves_a_pacemaker_without_cloudvip_resources_alone(nodes: Nodes) -> None:
     configure(nodes, THEIRS)
 
     good, changed, output = retire(nodes)

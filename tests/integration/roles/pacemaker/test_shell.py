@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The shells to administer a cluster with: which one can be had, and how pcs comes to command all nodes."""
+"""The administration shells pcs and crmsh: which one a node can use, and how pcs authenticates to all nodes."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ MODEL = {
     "addresses": {"vr1": "192.0.2.11", "vr2": "192.0.2.12"},
 }
 PASSWORD = "it's a $secret \\n"
-# Each node has a line of /etc/shadow, and a file `known` if pcs may command the others.
+# Stubs that keep each node's password hash in the file `shadow`, and create `known` once pcs is authenticated.
 PROGRAMS = {
     "getent": 'echo "hacluster:$(cat "$home/shadow"):20000::::::"',
     "chpasswd": 'test "$*" = --encrypted && sed \'s/^hacluster://\' >"$home/shadow"',
@@ -56,7 +56,7 @@ def hashes(nodes: Nodes) -> list[str]:
     return [(nodes.root / name / "shadow").read_text().strip() for name in NAMES]
 
 
-def test_every_node_gets_the_password_and_may_command_the_others(nodes: Nodes) -> None:
+def test_every_node_gets_the_pcs_password_and_is_authenticated_to_the_others(nodes: Nodes) -> None:
     good, _, output = prepare(nodes)
 
     assert good, output
@@ -78,7 +78,7 @@ def test_every_node_gets_the_password_and_may_command_the_others(nodes: Nodes) -
     assert not set(before) & set(hashes(nodes))
 
 
-def test_a_closed_port_is_named_and_the_password_is_not(nodes: Nodes) -> None:
+def test_a_failed_pcs_authentication_names_the_port_and_not_the_password(nodes: Nodes) -> None:
     (nodes.root / "vr1/cut").touch()
 
     good, _, output = prepare(nodes)

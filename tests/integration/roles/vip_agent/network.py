@@ -16,7 +16,7 @@ from typing import Any
 
 LIBRARY = Path(__file__).parents[4] / "roles/vip_agent/files/lib"
 VIP, VIP6 = "10.0.0.50", "2001:db8::50"
-# n1 and n2 are the cluster, n3 is a client and n4 a device that nobody has asked.
+# n1 and n2 are the cluster, n3 is a client, and n4 is a foreign device.
 NODES, MACHINES = ("n1", "n2"), ("n1", "n2", "n3", "n4")
 SETUP = """
 set -e
@@ -35,7 +35,7 @@ done
 echo ready
 exec sleep infinity
 """
-# What a VLAN is to a machine: an interface in another network that has the MAC address of the first one.
+# Imitates a VLAN: an interface in another network that has the MAC address of the machine's first interface.
 VLAN = """
 set -e
 ip link add br1 type bridge mcast_snooping 0
@@ -48,7 +48,7 @@ for n in 1 2 3; do
 done
 """
 IN_VLAN = "10.0.3.50"
-# The command, or with `vips` the cluster's agent, with everything of one node in a directory.
+# Runs the command `cloudvip`, or with `vips` the resource agent, with all files of the node in one directory.
 PROGRAM = """
 import os, sys
 from cloudvip import cli
@@ -79,7 +79,7 @@ def mac(machine: str) -> str:
 
 
 class Network:
-    """The machines, each by its name."""
+    """Runs programs on the machines, which are identified by name, and reads their state."""
 
     def __init__(self, pid: int, directory: Path) -> None:
         self._enter = ["nsenter", f"--target={pid}", "--user", "--net", "--mount", "--preserve-credentials"]
@@ -89,7 +89,7 @@ class Network:
             self.configure(node)
 
     def configure(self, node: str, cloud: str = "none") -> None:
-        """Write the configuration of a node: one group with a VIP of each kind."""
+        """Write a node's configuration: one group with an IPv4 and an IPv6 VIP."""
         own, others = f"10.0.0.{node[1:]}", [other for other in NODES if other != node]
         common = {"interface": "eth0", "mac": mac(node), **({"primary": own} if cloud == "none" else {})}
         vips = [
@@ -121,7 +121,7 @@ class Network:
         self.run(machine, "sh", "-c", f"ip link set {name} up; ip address add {address} dev {name}")
 
     def argv(self, machine: str, *argv: str) -> list[str]:
-        """What runs a program on a machine."""
+        """Return the command line that runs a program on a machine."""
         return [*self._enter, "ip", "netns", "exec", machine, *argv]
 
     def run(self, machine: str, *argv: str, **environment: str) -> subprocess.CompletedProcess[str]:
@@ -154,7 +154,7 @@ class Network:
 
     @contextmanager
     def service(self, node: str, *arguments: str) -> Iterator[None]:
-        """Let the command `cloudvip` run on a node meanwhile."""
+        """Run the command `cloudvip` in the background on a node during the block."""
         argv = self.argv(node, sys.executable, "-c", PROGRAM, str(self.directory / node), "cloudvip", *arguments)
         with subprocess.Popen(argv, env={**os.environ, "PYTHONPATH": str(LIBRARY)}) as process:
             try:
@@ -163,9 +163,9 @@ class Network:
                 process.kill()
 
     def agent(self, node: str, action: str, *wrapper: str, level: int = 0) -> int:
-        """Have the agent do something, as the cluster does it again and again; returns its code.
+        """Run an action of the resource agent as Pacemaker does a recurring one, and return its exit code.
 
-        wrapper: a program that runs it.
+        `wrapper` is a command that runs the agent.
         """
         environment = {"group": "main", "CRM_meta_interval": "5000"}
         argv = (*wrapper, sys.executable, "-c", PROGRAM, str(self.directory / node), "vips", action)
@@ -173,12 +173,12 @@ class Network:
         return self.run(node, *argv, OCF_CHECK_LEVEL=str(level), **keys).returncode
 
     def audit(self, node: str, *wrapper: str) -> int:
-        """The agent's monitor of the cluster's second level, as if the last one had been a minute ago."""
+        """Run the resource agent's monitor of level 10, without the cached result of the previous audit."""
         (self.directory / node / "run/audit-main.json").unlink(missing_ok=True)
         return self.agent(node, "monitor", *wrapper, level=10)
 
     def announcers(self, node: str) -> list[int]:
-        """The processes of a node that still tell its neighbours."""
+        """Return the PIDs of a node's background processes that still announce its VIPs."""
         found = []
         for process in Path("/proc").glob("[0-9]*"):
             with contextlib.suppress(OSError):
@@ -187,32 +187,32 @@ class Network:
         return found
 
     def silence(self) -> None:
-        """Have every node only answer, as when its processes stand still or have died."""
+        """Kill all announcers, so that the nodes only answer ARP, as if their processes were frozen or dead."""
         for process in (process for node in NODES for process in self.announcers(node)):
             os.kill(process, signal.SIGKILL)
 
     def talk(self, address: str = VIP, machine: str = "n3") -> None:
-        """Have another machine ask for an address, as whoever wants to speak to it does."""
+        """Make a machine resolve an address by ARP or neighbour discovery, by connecting to it."""
         family = "AF_INET6" if ":" in address else "AF_INET"
         program = f"import socket; socket.socket(socket.{family}).connect_ex(({address!r}, 9))"
         self.run(machine, sys.executable, "-c", program)
 
     def mistake(self, owner: str, address: str = VIP, machine: str = "n3") -> None:
-        """Have another machine take the wrong one for the owner of an address."""
+        """Set a machine's neighbour entry for an address to the MAC address of `owner`."""
         self.run(machine, "ip", "neigh", "replace", address, "lladdr", mac(owner), "dev", "eth0", "nud", "reachable")
 
     def has(self, machine: str, address: str = VIP) -> bool:
-        """Whether an interface of the machine has the address."""
+        """Return whether an interface of the machine has the address."""
         return f" {address}/" in self.run(machine, "ip", "address").stdout
 
     def neighbour(self, address: str = VIP, machine: str = "n3") -> str:
-        """Which machine another one takes for the owner of an address; empty if it has not asked yet."""
+        """Return the owner of an address according to a machine's neighbour table, or "" without an entry."""
         found: list[dict[str, Any]] = json.loads(self.run(machine, "ip", "-json", "neigh", "show", address).stdout)
         macs = {mac(name): name for name in MACHINES}
         return macs[found[0]["lladdr"]] if found and "lladdr" in found[0] else ""
 
     def log(self, node: str) -> str:
-        """What the node has logged."""
+        """Return the node's log."""
         file = self.directory / node / "log"
         return file.read_text() if file.exists() else ""
 

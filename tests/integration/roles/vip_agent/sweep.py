@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The sweep of responses for the node's program: record the fields that a scene reads, then play it without each."""
+"""Test the agent with incomplete responses: record the fields that a scene reads, then run it without each one."""
 
 import contextlib
 import json
@@ -38,8 +38,8 @@ _CALLS = {
 class Seen(NamedTuple):
     """The result of a scene.
 
-    facts: what matters to a user. unknown: the value of each fact if the node does nothing for lack of knowledge.
-    text: the node's explanation. findings: doctor's complaints.
+    `facts` are the results that matter to a user, and `unknown` their values if the node does nothing because it
+    lacks information. `text` is the node's explanation, and `findings` are doctor's warnings and failures.
     """
 
     facts: dict[str, object]
@@ -48,7 +48,7 @@ class Seen(NamedTuple):
     findings: frozenset[str] = frozenset()
 
 
-# Restores the cloud and the node, and returns the part that runs while responses are tapped.
+# A Scene restores the cloud and the node, and returns the function to run while responses are intercepted.
 Scene = Callable[[], Callable[[], Seen]]
 
 
@@ -166,7 +166,7 @@ def _play(scene, tap):
 
 
 def _cases(tap, responses):
-    """Every way to spoil a field that was read, or one of its parents, and that some response has."""
+    """Return each omission of a field that was read, or of one of its parents, that changes some response."""
     fields = {(call, path[:end]) for call, path in tap.read for end in range(1, len(path) + 1)}
     cases = [
         Omission(call, path, form)
@@ -182,7 +182,7 @@ def _names(text, case):
 
 
 def _problem(case, clean, seen):
-    """Why a result is neither right nor unknown for a reason that names the call and the field."""
+    """Return why a result is wrong, or "" if it is right, or unknown with the call and the field named."""
     if "unexpected" in seen.text:
         return "an exception"
     for name, value in seen.facts.items():
@@ -194,7 +194,7 @@ def _problem(case, clean, seen):
 
 
 def sweep(scene: Scene) -> Result:
-    """Try every case. `refused` has those that gave unknown."""
+    """Run the scene with each omission. The result's `refused` lists the cases whose outcome was unknown."""
     tap = Tap()
     clean, responses = _play(scene, tap)
     cases = _cases(tap, responses)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The user's script and its secrets reach a node unchanged, stay out of Ansible's output, and go with the cloud."""
+"""The user's script and its secrets reach a node unchanged, stay out of the output, and are deleted when unused."""
 
 import json
 import textwrap
@@ -12,7 +12,7 @@ from tests.integration.roles.fake_nodes import Nodes
 from tests.integration.roles.vip_agent.test_configure import MODEL, VNIC, modes
 
 pytestmark = [pytest.mark.root, pytest.mark.ansible]
-# Go's templates and the shell both have text that Jinja would take for its own.
+# Go templates and shell scripts both contain text that looks like Jinja.
 SCRIPT = "#!/bin/sh\nprovider show --format '{{.Server}}' ${#KEY} {% raw hush-in-script \\n \"é\"\n"
 SECRETS = {"UNSAFE": "hush{{ 1 }}{%", "VAULTED": "hush{{ 2 }}", "QUOTES": "hush'\"\\n", "PIN": "0123", "LIST": "[1]"}
 

@@ -36,14 +36,14 @@ def modes(folder):
     return {file.name: oct(stat.S_IMODE(file.stat().st_mode)) for file in (folder, *folder.iterdir())}
 
 
-def test_anybody_may_read_the_checks_and_the_last_one_goes_with_its_file(tmp_path):
+def test_checks_json_is_world_readable_and_is_deleted_with_the_last_check(tmp_path):
     nodes, folder = Nodes(tmp_path, ("vr1",)), tmp_path / "vr1/etc/cloudvip"
 
     # One task writes the files, and one starts the health service.
     assert configure(nodes, checks=CHECKS) == 2
     assert modes(folder) == {"cloudvip": "0o755", "config.json": "0o640", "checks.json": "0o644"}
     assert [check.name for check in load(str(folder / "checks.json"))] == ["db", "lb"]
-    # The node refuses an empty text, which ansible-core before 2.19 makes of a template that is null.
+    # The node refuses an empty string, into which ansible-core before 2.19 turns a template whose value is null.
     assert json.loads((folder / "config.json").read_text())["oci"]["ca_bundle"] is None
     assert configure(nodes, checks=CHECKS) == 0
 
@@ -51,7 +51,7 @@ def test_anybody_may_read_the_checks_and_the_last_one_goes_with_its_file(tmp_pat
     assert list(modes(folder)) == ["cloudvip", "config.json"]
 
 
-def test_only_root_may_read_the_credential_for_fencing_which_goes_with_the_fencing(tmp_path):
+def test_the_fencing_credential_is_readable_only_by_root_and_deleted_without_fencing(tmp_path):
     nodes, folder = Nodes(tmp_path, ("vr1",)), tmp_path / "vr1/etc/cloudvip"
 
     configure(nodes, cloud="openstack", fencing="openstack")
@@ -67,7 +67,7 @@ def test_only_root_may_read_the_credential_for_fencing_which_goes_with_the_fenci
 
 def test_pacemaker_stops_fencing_only_when_the_trial_has_passed(tmp_path):
     nodes = Nodes(tmp_path, ("vr1",), skipped=("install", "start"))
-    # Every query matches, so Pacemaker fences.
+    # This stub succeeds for every query, so the role sees a Pacemaker with fencing enabled.
     nodes.program("cibadmin", "#!/bin/sh\n")
     inputs = {"vip_agent_model": MODEL, "vip_agent_vnic": {**VNIC, "site": {"fencing": "oci"}}}
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The program's packages are layers, and only the folder of a cloud or an engine knows its name."""
+"""A new cloud for the agent needs only its own folder and one registration."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ print(mover.claim("main", 5).outcome.value, mover.exclusive(), mover.release("ma
 """
 
 
-def test_a_new_cloud_is_one_folder_and_one_registration(tmp_path):
+def test_a_new_cloud_needs_only_one_folder_and_one_registration(tmp_path):
     clouds = shutil.copytree(PACKAGE, tmp_path / "cloudvip") / "clouds"
     (clouds / "toy").mkdir()
     (clouds / "toy/__init__.py").write_text(TOY)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a node that cannot take over is told."""
+"""The message for a node that cannot take over."""
 
 from __future__ import annotations
 
@@ -21,7 +21,9 @@ FAILURE = {"subject": "10.0.0.4", "text": "may not be moved", "remedy": "grant i
         (["VNIC_ASSIGN"], "dynamic group VNIC_ASSIGN; nothing else"),
     ],
 )
-def test_only_who_has_looked_at_the_policies_speaks_of_them(tmp_path: Path, missing: object, told: str | None) -> None:
+def test_the_failure_mentions_the_policies_only_if_they_were_examined(
+    tmp_path: Path, missing: object, told: str | None
+) -> None:
     failures = {"vip_agent_failures": [FAILURE], "vip_agent_missing_permissions": missing}
 
     good, _, output = Nodes(tmp_path, ("vr1",)).play("vip_agent", "prove", **failures)

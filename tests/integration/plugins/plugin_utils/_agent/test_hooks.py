@@ -18,7 +18,7 @@ def refusals(*commands: str) -> list[str]:
 
 
 @pytest.mark.root
-def test_a_missing_program_is_refused_with_the_node() -> None:
+def test_a_hook_whose_program_is_missing_is_refused_and_the_node_is_named() -> None:
     (problem,) = refusals("/bin/true", "/usr/local/bin/not-installed --key c4n4ry")
 
     assert "'/usr/local/bin/not-installed': expected a program that exists on n1" in problem

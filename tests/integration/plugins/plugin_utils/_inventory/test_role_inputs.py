@@ -58,12 +58,12 @@ def test_a_value_that_a_role_cannot_use_is_named_with_what_it_expects(name: str,
         },
     ],
 )
-def test_whatever_the_roles_accept_is_accepted(variables: dict[str, Any]) -> None:
+def test_values_that_the_roles_can_convert_and_unrelated_variables_are_accepted(variables: dict[str, Any]) -> None:
     assert problems(**variables) == []
 
 
-def test_no_value_is_copied() -> None:
-    """A container of Ansible's refers to the variables of all hosts."""
+def test_the_validation_makes_no_deep_copy_of_a_value() -> None:
+    """Ansible's containers refer to the variables of all hosts, so a deep copy would copy them all."""
 
     class Linked(dict[str, Any]):
         def __deepcopy__(self, _memo: object) -> None:
@@ -88,7 +88,7 @@ def test_a_value_that_depends_on_the_run_is_not_refused(tmp_path: Path) -> None:
     assert played.good, played.output
 
 
-def test_every_switch_for_all_roles_is_checked_as_one() -> None:
+def test_switches_lists_every_shared_boolean_that_the_settings_table_lacks() -> None:
     switches = {"oci_cli"}
     for defaults in ROOT.glob("roles/*/defaults/main.yml"):
         specs = yaml.safe_load((defaults.parents[1] / "meta/argument_specs.yml").read_text(encoding="utf-8"))
@@ -98,7 +98,7 @@ def test_every_switch_for_all_roles_is_checked_as_one() -> None:
             if shared and options[name]["type"] == "bool":
                 switches.add(shared[1])
 
-    # The model checks those of the table.
+    # The model already validates the booleans in the table of settings.
     assert set(SWITCHES) == switches - set(TABLE)
 
 

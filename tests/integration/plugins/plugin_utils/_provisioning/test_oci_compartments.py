@@ -42,7 +42,7 @@ def granted(cluster, permission):
 
 
 @pytest.mark.parametrize("security", [True, False])
-def test_the_permissions_follow_the_nodes_and_nothing_is_made_twice(cluster, security):
+def test_the_permissions_follow_moved_instances_and_no_object_is_duplicated(cluster, security):
     cloud, model = cluster.lab.cloud, fenced(cluster, ports=HTTPS)
     cluster.build(model, security=security)
     objects, network = (
@@ -64,7 +64,7 @@ def test_the_permissions_follow_the_nodes_and_nothing_is_made_twice(cluster, sec
     assert cluster.build(model, security=security) == []
 
 
-def test_ports_still_close_and_a_teardown_leaves_nothing(cluster):
+def test_after_the_instances_have_moved_ports_still_close_and_a_teardown_leaves_nothing(cluster):
     cloud = cluster.lab.cloud
     cluster.build(fenced(cluster, ports=HTTPS))
     move(cluster, *NODES)

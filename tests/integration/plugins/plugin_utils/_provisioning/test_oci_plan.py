@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the role `oci` decides beyond the contract of all clouds, with the real modules against the lab's cloud."""
+"""The plans of the role `oci` beyond the contract suite, with the real modules against the lab's cloud."""
 
 from __future__ import annotations
 
@@ -26,8 +26,6 @@ from lab.topology import Topology
 from tests.integration.roles.oci.cluster import DESTINATION, NAME, NODES, POD1, POD2, ROUTES, TABLE, WEB, Cluster
 from tests.unit.plugins.world import World
 
-# Each test builds a whole cluster in the cloud, with hundreds of calls.
-
 GROUP_DESCRIPTION = "The nodes of the cluster vrouters"
 
 
@@ -42,7 +40,7 @@ def web(cluster: Cluster, **keys: Any) -> dict[str, Any]:
 
 
 def calls(cluster: Cluster, model: dict[str, Any]) -> Counter[str]:
-    """The calls of a plan that finds nothing to do."""
+    """Build the model, and count the API calls of the next plan, which has nothing to do, by resource."""
     cluster.build(model)
     cluster.lab.call(cluster.lab.events.clear)
     plan = cluster.step(model)
@@ -63,9 +61,7 @@ def wide(topology: Topology, keys: Path) -> Iterator[Cluster]:
 
 
 @pytest.mark.parametrize("counts", [{"ens3": 50}, {"ens3": 1, "ens5": 24, "ens6": 25}])
-def test_with_nothing_to_do_the_cloud_is_asked_as_often_for_fifty_vips_as_for_one(
-    wide: Cluster, counts: dict[str, int]
-) -> None:
+def test_an_idle_plan_for_fifty_vips_makes_no_api_call_per_vip(wide: Cluster, counts: dict[str, int]) -> None:
     taken = {v.address for i in wide.topology.instances for v in i.vnics}
     vips = []
     for vnic in wide.topology.instance("vr1").vnics:
@@ -73,7 +69,7 @@ def test_with_nothing_to_do_the_cloud_is_asked_as_often_for_fifty_vips_as_for_on
         vips += [wide.vip(f"v{a}", str(a), vnic.interface) for a in islice(free, counts.get(vnic.interface, 0))]
 
     assert len(vips) == 50
-    # OCI has no call that says of several VNICs whether they forward, so these are read one by one.
+    # OCI has no call that lists the source/destination check of several VNICs, so each VNIC is read by itself.
     assert calls(wide, {**wide.model(*vips), "router": len(counts) > 1}) == {
         "vnics": 9,
         "subnets": 3,
@@ -81,7 +77,8 @@ def test_with_nothing_to_do_the_cloud_is_asked_as_often_for_fifty_vips_as_for_on
         "privateIps": 6,
         "ipv6": 3,
         "publicIps": 1,
-        # A table is read again if its rule to a private IP has no description, and the group for its rule.
+        # A route table is read a second time if its rule to a private IP has no description, and the dynamic group is
+        # read for its matching rule.
         "routeTables": 2 if len(counts) == 1 else 3,
         "dynamicGroups": 3,
         "policies": 2,
@@ -90,7 +87,7 @@ def test_with_nothing_to_do_the_cloud_is_asked_as_often_for_fifty_vips_as_for_on
     }
 
 
-def test_a_public_ip_that_is_no_longer_wanted_is_the_only_change(cluster: Cluster) -> None:
+def test_a_public_ip_is_removed_only_with_public_ip_false_and_nothing_else_changes(cluster: Cluster) -> None:
     cluster.build(web(cluster, public_ip=True))
 
     assert cluster.build(web(cluster)) == []
@@ -105,7 +102,7 @@ def test_a_public_ip_follows_a_vip_whose_address_is_edited(cluster: Cluster) -> 
     assert [p.private_ip_id for p in cluster.lab.cloud.public_ips.values()] == [cluster.addresses()["10.0.0.8"].id]
 
 
-def test_the_rules_of_the_previous_engine_stay_until_absent(cluster: Cluster) -> None:
+def test_the_security_rules_of_the_previous_engine_stay_until_the_step_absent(cluster: Cluster) -> None:
     cluster.build(web(cluster))
 
     for step, engines in (("main", {"Corosync", "VRRP"}), ("absent", {"VRRP"})):
@@ -114,13 +111,13 @@ def test_the_rules_of_the_previous_engine_stay_until_absent(cluster: Cluster) ->
         assert {rule.description for rule in group.rules} == engines
 
 
-def test_a_switch_leaves_security_to_the_user(cluster: Cluster) -> None:
+def test_with_security_false_no_security_group_is_created(cluster: Cluster) -> None:
     cluster.build(web(cluster), security=False)
 
     assert cluster.lab.cloud.network_security_groups == {}
 
 
-def test_without_iam_nothing_is_read_there_and_an_administrator_is_told_what_the_run_would_write(cluster):
+def test_with_iam_false_no_iam_call_is_made_and_the_run_prints_the_rule_and_the_statements(cluster):
     cluster.build(web(cluster), iam=False, domain="Other")
     told = "\n".join(cluster.step(web(cluster), iam=False)["found"]["for_administrator"])
     cluster.step(web(cluster), "remove", iam=False)
@@ -132,7 +129,7 @@ def test_without_iam_nothing_is_read_there_and_an_administrator_is_told_what_the
     assert all(text.replace(group.id, "GROUP") in told for text in (group.matching_rule, *policy.statements))
 
 
-def test_both_addresses_of_a_vip_are_made_with_its_defined_tags_and_keep_other_ones(cluster):
+def test_a_vips_private_and_public_ip_get_its_defined_tags_and_keep_other_ones(cluster):
     made = cluster.build(web(cluster, public_ip=True, defined_tags={"Ops": {"Team": "web", "Cost": "1"}}))
     edited = web(cluster, public_ip=True, defined_tags={"ops": {"cost": "2"}})
     cluster.build(edited)
@@ -176,7 +173,9 @@ def as_released(cluster: Cluster) -> None:
 
 
 @pytest.mark.parametrize("is_upgraded", [False, True])
-def test_what_an_older_version_has_made_goes_except_for_its_public_ip(cluster: Cluster, is_upgraded: bool) -> None:
+def test_a_teardown_deletes_the_objects_of_0_2_0_except_its_untagged_public_ip(
+    cluster: Cluster, is_upgraded: bool
+) -> None:
     as_released(cluster)
     cloud, model = cluster.lab.cloud, web(cluster, public_ip=True, routes=ROUTES)
     if is_upgraded:
@@ -191,7 +190,7 @@ def test_what_an_older_version_has_made_goes_except_for_its_public_ip(cluster: C
     assert "does not delete the public IP 198.18.113.1" in str(said)
 
 
-def test_what_others_need_is_refused_at_once(cluster: Cluster) -> None:
+def test_conflicts_with_other_owners_groups_policy_and_route_are_all_in_one_refusal(cluster: Cluster) -> None:
     lab, cloud = cluster.lab, cluster.lab.cloud
     lab.call(cloud.iam.create_dynamic_group, "databases", "ANY {instance.id = 'ocid1.instance.oc1.iad.a'}", "Databases")
     statement = f"allow dynamic-group databases to inspect vnics in compartment id {COMPARTMENT_ID}"
@@ -218,7 +217,7 @@ def test_what_others_need_is_refused_at_once(cluster: Cluster) -> None:
         pytest.param("ocid1.instance.oc99.lab.a", FURTHER_COMPARTMENT_ID, True, id="in another compartment"),
     ],
 )
-def test_an_instance_that_cannot_be_found_is_gone_only_where_it_would_be_seen(
+def test_a_missing_instance_counts_as_deleted_only_in_the_same_region_and_compartment(
     cluster: Cluster, instance: str, compartment: str, is_refused: bool
 ) -> None:
     lab, iam = cluster.lab, cluster.lab.cloud.iam
@@ -231,7 +230,7 @@ def test_an_instance_that_cannot_be_found_is_gone_only_where_it_would_be_seen(
     assert ("same name" in cluster.step(web(cluster))["refusal"]) == is_refused
 
 
-def test_an_address_of_someone_else_is_refused(cluster: Cluster) -> None:
+def test_an_address_that_another_vnic_has_is_refused(cluster: Cluster) -> None:
     theirs = cluster.topology.instance("pod1-client").vnics[0].id
     cluster.lab.do(cluster.lab.cloud.create_private_ip(vnic_id=theirs, address=WEB))
 
@@ -273,9 +272,11 @@ def test_an_absent_address_stays_until_the_cluster_has_released_it(cluster: Clus
     assert cluster.step(model, "absent")["cloud_changes"] == [f"cloud: remove the private IP {WEB}"]
 
 
-# Before the nodes release it, once more before it is deleted, and before a teardown.
+# The check runs before the nodes release the VIP, again before its deletion, and before a teardown.
 @pytest.mark.parametrize("step", ["plan", "absent", "removable"])
-def test_a_vip_that_something_else_needs_is_not_deleted_whichever_node_holds_it(cluster: Cluster, step: Any) -> None:
+def test_a_vip_that_a_foreign_route_refers_to_is_not_deleted_whichever_node_holds_it(
+    cluster: Cluster, step: Any
+) -> None:
     cloud = cluster.lab.cloud
     cluster.build(web(cluster, public_ip=True, routes=ROUTES))
     object_id = cluster.addresses()[WEB].id
@@ -290,7 +291,7 @@ def test_a_vip_that_something_else_needs_is_not_deleted_whichever_node_holds_it(
     assert f"the rule for {DESTINATION}" not in refusal
 
 
-def test_what_a_pod_without_vnics_has_left_behind_is_found(cluster: Cluster) -> None:
+def test_the_private_ip_of_an_absent_pod_without_vnics_is_deleted(cluster: Cluster) -> None:
     cloud, subnet_id = cluster.lab.cloud, cluster.topology.subnet("pod2").id
     pod2 = {**cluster.vip("pod2", POD2, "ens6", "absent"), "bindings": {}, "subnet_id": subnet_id}
     model = cluster.model(cluster.vip("pod1", POD1, "ens5"), pod2)
@@ -303,7 +304,7 @@ def test_what_a_pod_without_vnics_has_left_behind_is_found(cluster: Cluster) -> 
 
 
 @pytest.mark.parametrize("is_absent", [True, False])
-def test_the_vnics_that_an_older_version_has_attached_go_with_their_pod_or_are_named(
+def test_vnics_that_an_older_version_has_attached_are_detached_with_their_pod_or_reported(
     cluster: Cluster, is_absent: bool
 ) -> None:
     cloud, subnet_id = cluster.lab.cloud, cluster.topology.subnet("pod2").id
@@ -351,7 +352,7 @@ def test_the_nodes_may_fence_until_the_end_of_the_run_that_switches_fencing_off(
 
 
 @pytest.mark.parametrize("is_brought", [False, True])
-def test_a_new_pod_s_address_is_created_with_its_name_and_a_brought_one_keeps_its_own(cluster, is_brought):
+def test_a_new_pods_address_gets_a_display_name_and_an_existing_address_keeps_its_own(cluster, is_brought):
     subnet_id = cluster.lab.cloud.topology.subnet("pod3").id
     if is_brought:
         cluster.run("oci_private_ip", {"private_ips": [{"address": "10.0.0.68", "subnet_id": subnet_id}]}, False)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""With drawn security rules, `admitted` names exactly the connections that real packets make in the lab's VCN."""
+"""With random security rules, `admitted` predicts the connections that real packets make in the lab's VCN."""
 
 from __future__ import annotations
 
@@ -76,7 +76,7 @@ class Interface:
         self._rule_ids = []
 
     def draw(self, rng):
-        """Replace all rules with drawn ones."""
+        """Replace all rules with random ones."""
         for key in self._lists:
             self._network.update_security_list(key, {f"{way}SecurityRules": draw_rules(rng, way) for way in ENDS})
         self._network.remove_network_security_group_security_rules(self._group, {"securityRuleIds": self._rule_ids})
@@ -93,13 +93,13 @@ class Interface:
 
 
 def judge(vcn, sets, connection, tracks):
-    """Return whether the function admits the connection surely, and whether possibly."""
+    """Return two booleans: whether `admitted` says that the connection is surely admitted, and possibly admitted."""
     direction, far = (INGRESS, connection.client) if connection.server == "near" else (EGRESS, connection.server)
     one = ConnectionSet.of(connection.protocol, vcn.address(far, connection.version), (connection.port,) * 2)
     return tuple(bool(bound & one) for bound in admitted(sets, direction, connection.client_port, tracks))
 
 
-def test_the_function_admits_the_connections_that_the_packet_filter_admits(keys):
+def test_admitted_agrees_with_the_packet_filter_on_random_rules(keys):
     rng, outcomes = random.Random(SEED), Counter()
 
     with filtering(keys) as vcn:

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The interfaces that the node configures itself: what has to be done, and that it is done."""
+"""The agent configures interfaces, routes and routing rules in a real kernel."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ exec "$@"
 """
 
 
-def test_the_kernel_accepts_it_and_addresses_of_others_survive() -> None:
+def test_an_interface_is_configured_and_removed_and_other_addresses_on_it_survive() -> None:
 
     applied, routes, configured, connected, in_use, removed, left, rules = in_namespaces(
         SCRIPT, PROGRAM, json.dumps(POD2)
@@ -32,17 +32,18 @@ def test_the_kernel_accepts_it_and_addresses_of_others_survive() -> None:
     assert applied == [ALL, []]
     assert [(route["gateway"], route["dev"]) for route in routes] == [("10.0.2.1", "ens7")] * 2
     assert configured == ["10.0.2.5/28", "10.0.2.9/32", "192.0.2.77/32"]
-    # What the node forwards into the subnet takes the main table.
+    # Forwarded packets for the subnet use the main table.
     assert "dev ens7" in connected
     assert in_use[0] == []
-    # By which the playbook knows it as the node's own, and learns that it is not any more.
+    # The playbook recognises by this rule that the agent configures the interface, and by its absence that it has
+    # stopped.
     assert tables_by_source(in_use[1])["10.0.2.5"] == 7000
     assert tables_by_source(rules) == {}
     assert [bool(lines) for lines in removed] == [True, False]
     assert left == ["192.0.2.77/32"]
 
 
-# A server whose second VNIC somebody has given its address, and a container on it.
+# A server whose second VNIC already has its address from another program, and a Docker bridge.
 SERVER = """
 set -e
 ip link set lo up
@@ -90,8 +91,8 @@ print(json.dumps([before, applied, after, gone, left]))
 """
 
 
-def test_answers_of_a_vip_leave_by_its_vnic_although_something_else_has_addressed_that() -> None:
-    """Those to the cloud, whatever the main table says; what is on the node itself is answered as ever."""
+def test_a_vips_replies_leave_by_its_vnic_although_another_program_has_configured_that_vnic() -> None:
+    """Replies into the cloud ignore the main table. Replies to the node's local networks keep their routes."""
     vnics = [
         VipInterface("02:00:17:00:00:03", "10.0.3.5", 24, "10.0.3.1", 7000, (), None),
         VipInterface(
@@ -104,10 +105,10 @@ def test_answers_of_a_vip_leave_by_its_vnic_although_something_else_has_addresse
 
     assert before[0] == ["ens3", "ens3", "ens5", "docker0", "ens3"]
     assert after[0] == ["ens5", "ens5", "ens5", "docker0", "ens5"]
-    # Addresses and MTU are not ours.
+    # The agent leaves the addresses and the MTU of such an interface alone.
     assert after[1] == before[1]
     assert [bool(lines) for lines in applied] == [True, False]
-    # Nothing goes while the VIP is on, and everything after it.
+    # Routes and rules stay while the VIP is on the interface, and are removed after it has gone.
     assert [any("route" in line or "rule" in line for line in lines) for lines in gone] == [False, True, False]
     assert not any("700" in rules or "699" in rules for rules in left)
 
@@ -134,7 +135,7 @@ print(json.dumps({**found, "left": [*left, *interfaces.read().routes, *interface
 """
 
 
-def test_a_routers_vip_answers_private_networks_by_the_main_table_and_teardown_keeps_a_found_address():
+def test_a_routers_vip_replies_to_listed_networks_by_the_main_table_and_teardown_keeps_its_address():
     pod = VipInterface("02:00:17:00:00:05", "10.0.5.5", 24, "10.0.5.1", 7000, ("10.0.5.9",), 1500)
 
     found = in_namespaces(SERVER, ROUTER, json.dumps(pod._replace(via_main_table=("10.0.0.0/8", "203.0.113.7/32"))))

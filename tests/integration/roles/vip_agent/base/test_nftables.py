@@ -28,7 +28,7 @@ def answers():
     return text, [(kind, body | {"handle": 0}) for entry in listed["nftables"] for kind, body in entry.items()]
 
 
-def test_a_confined_administrator_gets_the_same_answers(tmp_path, monkeypatch):
+def test_the_fallback_to_the_nft_command_gives_the_same_results_as_the_library(tmp_path, monkeypatch):
     def deny(*_):
         raise PermissionError(errno.EACCES, "Permission denied")
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What root can run, and another user cannot."""
+"""The agent runs and tests programs as an unprivileged user, without root's rights."""
 
 import pytest
 from cloudvip.base import process
@@ -17,7 +17,7 @@ def test_a_program_runs_without_the_user_and_the_groups_of_root():
 
 
 @pytest.mark.parametrize(("mode", "directory_mode"), [(0o700, 0o755), (0o711, 0o755), (0o755, 0o700)])
-def test_a_hook_is_tried_as_its_user_and_not_started(program, monkeypatch, mode, directory_mode):
+def test_a_hooks_permissions_are_checked_as_its_user_without_running_it(program, monkeypatch, mode, directory_mode):
     monkeypatch.setattr(history, "USER", "nobody")
     program.parent.chmod(0o777)
     assert (_unusable_program("hook", str(program)), program.with_name("ran").exists()) == (None, False)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Which clients a router's VIP answers, with real packets.
+"""The clients that get replies from a router's VIP, tested with real packets.
 
 n1 is the router. n3 is the gateway of its transit subnet, and n4 that of its POD. A client is an address on one of
 them, and gets only the replies that reach that gateway.
@@ -75,7 +75,7 @@ while True:
         elif not each.send(each.recv(9)):
             connections.remove(each)
 """
-# Prints the probes that each source address has had answered. The time is too short for a second SYN.
+# Prints which probes were answered for each source address. The timeout is too short for a retransmitted SYN.
 PROBE = f"""
 import concurrent.futures, json, socket, sys
 PROBES = {{
@@ -175,7 +175,7 @@ class Router:
         return done.stdout.splitlines()
 
     def answered(self):
-        """Return the clients that get an answer. None may get one to only some of the probes."""
+        """Return the clients that get an answer. Asserts that each one gets it for all kinds of probes or for none."""
         results = {}
         for gateway in ("n3", "n4"):
             sources = [address for machine, address in CLIENTS.values() if machine == gateway]
@@ -194,14 +194,14 @@ def router(tmp_path):
 
 
 @pytest.mark.parametrize("version", VERSIONS)
-def test_a_vip_answers_every_client_that_any_version_has_answered(router, version):
+def test_a_vip_answers_the_expected_clients_with_each_versions_configuration(router, version):
     router.configure(version)
 
     assert router.answered() == VERSIONS[version][1]
     assert router.apply() == []
 
 
-def test_no_reply_is_lost_on_a_first_interface_that_checks_its_source(router):
+def test_the_pods_clients_get_replies_although_the_first_interface_has_a_source_check(router):
     router.machines.permit("n1", "10.0.0.1")
 
     router.configure(interfaces=["pod"])
@@ -213,7 +213,7 @@ def test_no_reply_is_lost_on_a_first_interface_that_checks_its_source(router):
     ("version", "client"),
     [("0.5.0", "unlisted customer"), ("0.6.0", "vendor"), ("0.6.0", "vendor with a direct route")],
 )
-def test_a_silent_client_keeps_its_connection_through_an_upgrade(router, version, client):
+def test_an_idle_client_keeps_its_connection_through_an_upgrade(router, version, client):
     router.configure(version)
     gateway, address = CLIENTS[client]
 
@@ -258,7 +258,7 @@ def test_a_lingering_vip_answers_all_clients_behind_a_stateful_firewall(router):
     assert router.answered() == set(CLIENTS)
 
 
-def test_the_mark_of_another_program_stays(router):
+def test_another_programs_conntrack_mark_is_not_overwritten(router):
     router.configure()
     router.sh("""nft 'table ip user { chain marking { type filter hook prerouting priority -150; ct mark set 5; }
                                       chain input { type filter hook input priority 0; ct mark != 5 drop; }

@@ -27,7 +27,7 @@ SETUP = {
 KNOCK = "import socket, sys; socket.create_connection((sys.argv[1], 9), 20, (sys.argv[2], 0))"
 
 
-def test_it_answers_a_client_in_another_network_and_a_container(tmp_path):
+def test_an_ipv6_vip_answers_a_client_in_another_network_and_a_container(tmp_path):
     first = {"mac": mac("n1"), "address": "10.0.0.1", "prefix": 24, "gateway": "10.0.0.9", "table": 7000, "vips": []}
     second = {"mac": mac("n9"), "address": "10.1.0.5", "prefix": 28, "gateway": "10.1.0.1", "table": 7001}
     second |= {"vips": [VIP], "ipv6_subnet": "2001:db8:b::/64", "ipv6_gateway": "2001:db8:b::1"}

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""An interface is as healthy as its path to the network, although a guest's port keeps the carrier of its bridge up."""
+"""The agent detects a bridge's lost uplink, although a guest's port keeps the bridge's carrier up."""
 
 import pytest
 from cloudvip.base.uplinks import without_uplink
@@ -25,7 +25,7 @@ STACKS = {
 
 
 @pytest.mark.parametrize(("master", "expected"), [("br1", {"br0", "patch"}), ("ovs-system", set())])
-def test_hardware_is_an_uplink_by_any_name_but_not_through_open_vswitch(monkeypatch, master, expected):
+def test_a_physical_device_with_any_name_is_an_uplink_and_open_vswitch_is_not_judged(monkeypatch, master, expected):
     monkeypatch.setattr("os.path.exists", lambda path: path == "/sys/class/net/wan/device")
     links = {"wan": {"master": master}, master: {}, "peer": {"master": master, "link": "patch"}}
     links |= {"patch": {"master": "br0", "link": "peer", "flags": ["LOWER_UP"]}, "br0": {"flags": ["LOWER_UP"]}}

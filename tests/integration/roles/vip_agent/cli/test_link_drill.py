@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A link that a drill takes down comes back as it was, or the drill is refused. The kernel is real, in a namespace."""
+"""A link that a drill takes down is restored exactly, or the drill is refused. Tested in a network namespace."""
 
 import json
 from types import SimpleNamespace
@@ -47,7 +47,7 @@ ip -brief address | tr ' ' '\\n' | grep -v ^fe80; ip -oneline -4 address | grep 
 ip -4 route show table all; ip -6 route show table all | grep -v 'fe80::[0-9a-f]*:'; ip rule
 ip neighbour show nud permanent; ip neighbour show proxy
 """
-# systemd, which runs the unit's commands when the test calls `unit`, and has no unit before.
+# A stub of systemd: it has no unit until systemd-run, and runs the unit's commands when the test calls `unit`.
 PROGRAM = """
 import io, json, shlex, socket, subprocess, sys
 from types import SimpleNamespace
@@ -104,7 +104,7 @@ def on_a_node(bench, steps):
 
 
 @pytest.mark.parametrize("manager", ["true", "ip address flush dev ens3"], ids=["alone", "flushed by a manager"])
-def test_the_link_comes_back_with_everything_but_the_vips(bench, manager):
+def test_the_link_is_restored_with_all_addresses_and_routes_except_the_vips(bench, manager):
     steps = f"""
 before = sh(STATE)
 checked = cloudvip("link-drill", "start", "ens3", "30", "--check"), list(armed)
@@ -142,7 +142,7 @@ result = before, checked, started, untouched, down, sh(STATE), logged
         ("risks = lambda loss: [repr(loss[3:])]", "(True, False)"),
     ],
 )
-def test_a_link_that_might_not_recover_stays_up(bench, steps, cause):
+def test_the_drill_refuses_a_link_that_it_might_not_be_able_to_restore(bench, steps, cause):
     (status, output), armed = on_a_node(
         bench, f'{steps}\nresult = cloudvip("link-drill", "start", "ens3", "30"), armed'
     )
@@ -151,7 +151,7 @@ def test_a_link_that_might_not_recover_stays_up(bench, steps, cause):
     assert cause in output
 
 
-def test_the_link_stays_up_if_the_restoration_fails_its_rehearsal(bench):
+def test_the_link_stays_up_if_the_trial_run_of_its_restoration_fails(bench):
     steps = 'State.write = lambda *_: None\nresult = cloudvip("link-drill", "start", "ens3", "30"), armed, logged'
 
     (status, output), armed, logged = on_a_node(bench, steps)
@@ -194,7 +194,7 @@ ONLY_LINK = LinkLoss(True, frozenset({5403}), frozenset(), False, False)
         ({"quorum_device": "witness"}, {"cut_ports": set()}, "would keep the vote"),
     ],
 )
-def test_pacemaker_s_heartbeat_is_cut_only_if_the_standby_wins(monkeypatch, cluster, loss, risk):
+def test_the_drill_reports_a_risk_unless_the_standby_would_win_the_split_of_pacemaker(monkeypatch, cluster, loss, risk):
     site = {**cluster, "addresses": dict.fromkeys(range(cluster.get("nodes", 2)))}
     config = SimpleNamespace(site={**site, "instances": cluster.get("fencing") == "oci"})
     properties = {"stonith-enabled": str("fencing" in cluster), "stonith-action": cluster.get("action", "reboot")}

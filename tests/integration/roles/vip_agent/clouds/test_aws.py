@@ -37,7 +37,7 @@ DEFAULT = {"table": PRIVATE_TABLE, "destination": "0.0.0.0/0"}
 
 
 class Node:
-    """n2, while n1 has everything."""
+    """The agent on n2, in a cluster whose VIPs and routes are all on n1."""
 
     def __init__(self, account, directory, fencing="none"):
         self.account, cloud = account, Tenancy(account, SHAPE)
@@ -88,7 +88,7 @@ class Node:
         return all(any(address in own for own in self.ip.addresses.values()) for address in ADDRESSES)
 
     def examined(self):
-        """What doctor finds wrong in the cloud."""
+        """Return doctor's warnings and failures about the cloud."""
         config = self.mover.config()
         view = doctor.ExaminedNode(self.mover, config, Deadline(self.clock, 60))
         return [finding for finding in self.mover.cloud(config).examine(view) if finding.level is not Level.OK]
@@ -105,7 +105,7 @@ def node(account, tmp_path):
 
 
 @pytest.mark.parametrize("body", [b"", b"Action=ReplaceRoute&DestinationCidrBlock=0.0.0.0%2F0"])
-def test_the_signature_is_that_of_botocore(body):
+def test_the_request_signature_equals_botocores(body):
     ours = signed("ec2.example.com", "eu-central-1", body, AwsCredential("ID", "se/cr+et", "to/ken=", 0), 1_800_000_000)
     request = AWSRequest(
         "POST", "https://ec2.example.com/", {k: v for k, v in ours.items() if k != "content-length"}, body
@@ -148,7 +148,7 @@ def test_a_claim_works_with_a_wrong_clock_and_without_the_metadata_service(node,
     assert node.places() == {N2}
 
 
-def test_five_minutes_of_throttled_audits_let_nothing_go(node, account):
+def test_five_minutes_of_throttled_audits_release_no_vip(node, account):
     node.mover.claim("main", 30)
     account.fault(effect="status", status=503, code="RequestLimitExceeded")
 
@@ -171,7 +171,7 @@ def test_the_policy_does_not_let_a_node_touch_another_instance(node):
         assert "Encoded" not in str(caught.value)
 
 
-def test_the_status_does_not_remember_a_permission_that_doctor_has_found_missing(node, account):
+def test_status_drops_its_cached_success_once_doctor_has_found_a_permission_missing(node, account):
     def refused(view):
         return [finding.subject for finding in doctor.examine(view).failures if "Unauthorized" in finding.text]
 
@@ -186,7 +186,7 @@ def test_the_status_does_not_remember_a_permission_that_doctor_has_found_missing
     assert refused(doctor.cached_node(mover, config)) == found
 
 
-def test_a_deleted_interface_is_one_failure(node):
+def test_doctor_reports_a_deleted_interface_as_a_single_failure(node):
     file = Path(node.mover.config_file)
     file.write_text(file.read_text().replace(N2, "eni-00000000000000000"))
     node.ip.missing.add(TRANSIT["interface"])
@@ -213,7 +213,7 @@ def test_doctor_names_a_failing_metadata_service_once(node, account):
     assert f"{finding.subject}: {finding.text}".count("metadata service") == 1
 
 
-def test_doctor_takes_a_full_interface_for_a_permission(node, account):
+def test_doctor_accepts_an_address_limit_error_as_proof_of_the_permission(node, account):
     account.fault(effect="status", status=400, code="PrivateIpAddressLimitExceeded", path="Assign")
 
     assert node.examined() == []
@@ -241,7 +241,7 @@ def test_doctor_warns_of_a_node_that_could_be_stopped_and_not_started(account, t
     ],
     ids=["falls back", "falls back at once", "falls back and reads lag", "boots", "boots and reads lag"],
 )
-def test_the_journal_says_if_a_fenced_instance_does_not_come_to_run(account, tmp_path, after_fencing, states, is_said):
+def test_the_journal_warns_if_a_fenced_instance_does_not_start_again(account, tmp_path, after_fencing, states, is_said):
     node = Node(account, tmp_path, fencing="aws")
     mover, victim, config = node.mover, account.now.objects[INSTANCES[0]], node.mover.config()
     victim["State"] = {"Name": "stopped"}
@@ -265,7 +265,7 @@ def test_the_journal_says_if_a_fenced_instance_does_not_come_to_run(account, tmp
 
 
 @pytest.mark.parametrize("operation", ["apply", "claim"])
-def test_a_new_route_does_not_restart_the_time_since_which_a_vip_is_held(node, account, operation):
+def test_a_new_route_does_not_reset_the_time_since_a_vips_claim(node, account, operation):
     node.mover.claim("main", 30)
     node.clock.sleep(100)
     file = Path(node.mover.config_file)

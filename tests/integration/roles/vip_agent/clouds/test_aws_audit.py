@@ -60,13 +60,13 @@ class Pair:
         return {self.account.now.owner(SECONDARY), self.account.target(OWN_TABLE, DESTINATION)}
 
     def audits(self, count):
-        """Those of n2."""
+        """Run this many audits on n2, and assert that each succeeds."""
         for _ in range(count):
             self.clock.sleep(57)
             assert audit(self.n2, "main", 25, True).outcome is Outcome.SUCCESS
 
     def events(self):
-        """Those of n2, except for its moves."""
+        """Return the kinds of events that n2 has recorded, except moves."""
         box = self.n2.state.subdirectory("events")
         return sorted({box.read(name)["event"] for name in box.names()} - {"moved"})
 
@@ -93,7 +93,7 @@ def pair(account, tmp_path):
 
 
 @pytest.mark.parametrize("what", ["route", "table", "Elastic IP"])
-def test_a_claim_moves_all_that_exists_and_the_audits_leave_it_at_that(pair, account, what):
+def test_a_claim_moves_the_objects_that_exist_and_audits_do_not_retry_a_deleted_one(pair, account, what):
     pair.delete(what)
 
     assert pair.n2.claim("main", 30).outcome is Outcome.SUCCESS
@@ -106,7 +106,7 @@ def test_a_claim_moves_all_that_exists_and_the_audits_leave_it_at_that(pair, acc
     assert pair.events() == ["missing"]
 
 
-def test_a_refusal_counts_as_missing_only_if_a_read_agrees(pair, account):
+def test_a_refused_call_means_a_missing_object_only_if_a_read_confirms_it(pair, account):
     account.fault(effect="status", status=403, path="AssociateAddress")
     assert pair.n2.claim("main", 30).outcome is Outcome.FAILED
 
@@ -114,13 +114,13 @@ def test_a_refusal_counts_as_missing_only_if_a_read_agrees(pair, account):
     assert pair.n2.claim("main", 30).outcome is Outcome.SUCCESS
 
 
-def test_a_full_interface_lets_another_node_try(pair, account):
+def test_a_claim_fails_on_a_full_interface_so_that_another_node_can_try(pair, account):
     account.fault(effect="status", status=400, code="PrivateIpAddressLimitExceeded", path="Assign")
 
     assert pair.n2.claim("main", 30).outcome is Outcome.FAILED
 
 
-def test_an_address_that_has_become_the_primary_one_of_an_interface_is_missing(pair, account):
+def test_a_vip_that_has_become_an_interfaces_primary_address_counts_as_missing(pair, account):
     account.now.addresses[CLIENT] = [SECONDARY]
     account.now.objects[CLIENT]["PrivateIpAddress"] = SECONDARY
     account.ec2.history.keep()
@@ -140,7 +140,7 @@ def test_a_route_that_exists_again_is_claimed(pair, account):
     assert (pair.n2.state.claim("main").pending, pair.events()) == ({}, ["missing", "restored"])
 
 
-def test_the_source_destination_check_costs_only_the_vip_to_which_routes_lead(pair, account):
+def test_an_enabled_source_destination_check_makes_only_the_routed_vip_unserved(pair, account):
     def examined(is_on):
         account.now.objects[N2]["SourceDestCheck"] = is_on
         account.ec2.history.keep()
@@ -150,7 +150,7 @@ def test_the_source_destination_check_costs_only_the_vip_to_which_routes_lead(pa
     assert [examined(False), examined(True), examined(False)] == [set(), {ROUTED}, set()]
 
 
-def test_doctor_names_a_deleted_table_and_finds_nothing_against_a_takeover(pair):
+def test_doctor_reports_a_deleted_route_table_only_as_a_warning(pair):
     pair.delete("table")
 
     findings = doctor.examine(doctor.ExaminedNode(pair.n2, pair.n2.config(), Deadline(pair.clock, 60))).findings
@@ -170,7 +170,7 @@ def test_a_vip_that_is_taken_soon_after_the_claim_is_taken_back_and_reported(pai
 
 
 @pytest.mark.parametrize("split", [{}, {"n1": 1}], ids=["whole", "the other node is lost"])
-def test_reads_that_lag_let_nothing_go_and_report_nothing(pair, account, monkeypatch, split):
+def test_stale_reads_cause_no_release_and_no_event(pair, account, monkeypatch, split):
     pair.n1.claim("main", 30)
     before = account.ec2.history.keep()
     monkeypatch.setattr(account.ec2.history, "ago", lambda _: before)
@@ -184,7 +184,7 @@ def test_reads_that_lag_let_nothing_go_and_report_nothing(pair, account, monkeyp
 
 
 @pytest.mark.parametrize("deleted", ["", "route"])
-def test_in_a_split_with_pacemaker_the_last_claim_stays(pair, deleted):
+def test_in_a_split_with_pacemaker_the_vips_stay_with_the_node_that_claimed_last(pair, deleted):
     if deleted:
         pair.delete(deleted)
     pair.n1.claim("main", 30)
@@ -210,7 +210,7 @@ def test_the_survivor_of_a_fencing_takes_back_what_the_other_node_took_last(pair
     assert pair.owners() == {N2}
 
 
-def test_of_two_masters_each_claims_once_more(pair):
+def test_two_vrrp_masters_each_reclaim_the_vips_only_once(pair):
     workers = [ByHand(node, "main") for node in (pair.n1, pair.n2)]
     seen = []
     for worker in workers:

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A simulated hour of a node with five VIPs uses less than its share of the provider's rate limit, whoever asks."""
+"""In a simulated hour, a node with five VIPs stays within its share of the provider's rate limit."""
 
 from itertools import pairwise
 from unittest.mock import Mock
@@ -58,12 +58,12 @@ def ticks(node, seconds, pause):
 
 
 def report(node):
-    """Ask as `cloudvip status` does. Like each process of the agent, each call has a new driver."""
+    """Locate the VIPs as `cloudvip status` does. Like each process of the agent, each call has a new driver."""
     return {place.presence for place in node.mover.cloud(node.config).holders(node.vips, 5).values()}
 
 
 def decide(node):
-    """Ask as the engines do."""
+    """Locate the VIPs as the engines do."""
     places = node.mover.cloud(node.config).locate(node.vips, Deadline(node.clock, 5))
     return {place.presence for place in places.values()}
 
@@ -72,7 +72,7 @@ def claim(node):
     return node.mover.claim("main", 120).outcome
 
 
-def test_audits_use_a_third_of_the_share(node, provider):
+def test_audits_use_at_most_a_third_of_the_nodes_share_of_the_rate_limit(node, provider):
     claim(node)
     provider.requests = 0
 
@@ -83,7 +83,7 @@ def test_audits_use_a_third_of_the_share(node, provider):
 
 
 @pytest.mark.parametrize("ask", [report, decide])
-def test_a_caller_that_polls_keeps_getting_answers_within_the_share(node, provider, ask):
+def test_constant_polling_gets_answers_and_stays_within_the_rate_limit(node, provider, ask):
     claim(node)
 
     for _ in ticks(node, 3600, 10):
@@ -93,7 +93,7 @@ def test_a_caller_that_polls_keeps_getting_answers_within_the_share(node, provid
     assert provider.requests < SHARE
 
 
-def test_polling_a_state_that_never_settles_keeps_within_the_share_and_delays_no_failover(node, provider):
+def test_polling_a_state_that_never_settles_respects_the_rate_limit_and_delays_no_failover(node, provider):
     claim(node)
     node.mover.release("main")
 
@@ -123,7 +123,7 @@ def test_a_pair_can_be_watched_and_moved_with_100_requests_an_hour(tmp_path, pro
     assert provider.requests - 4 * 5 <= 50
 
 
-def test_reports_leave_the_audit_a_fresh_answer(node, provider):
+def test_frequent_status_calls_do_not_keep_the_audit_from_getting_a_fresh_answer(node, provider):
     claim(node)
     for _ in ticks(node, 300, 1):
         report(node)
@@ -133,7 +133,7 @@ def test_reports_leave_the_audit_a_fresh_answer(node, provider):
 
 
 @pytest.mark.parametrize("failing", [("claim", "locate"), ("claim",)])
-def test_an_engine_that_retries_through_an_outage_keeps_within_the_share(node, provider, failing):
+def test_an_engine_that_retries_through_an_outage_stays_within_the_rate_limit(node, provider, failing):
     provider.failing = failing
 
     for _ in ticks(node, 3600, 0):

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The fence agent in OpenStack, with a real Keystone, and two of them that want to switch each other off."""
+"""The fence agent in OpenStack, with a real Keystone and an emulated Nova."""
 
 from __future__ import annotations
 
@@ -25,12 +25,12 @@ from tests.unit.hypervisor import SERVERS, Hypervisor
 from tests.unit.roles.vip_agent.fakes import FakeClock, FakeLog, break_resolver
 from tests.unit.roles.vip_agent.nova import config, fencing
 
-# By the API's clock: the beginning of the seconds that belong to n1.
+# The time on the API's clock at which n1's time slot for fencing begins.
 FIRST = 1_800_000_000
 
 
 class Time(FakeClock):
-    """Moves the hypervisor, and the API's clock."""
+    """A fake clock that also advances the hypervisor and the API's clock."""
 
     def __init__(self, hypervisor: Hypervisor) -> None:
         super().__init__()
@@ -48,7 +48,7 @@ class Time(FakeClock):
 
 
 class Agent:
-    """The agent on n1, which its cluster tells to fence n2."""
+    """The fence agent on n1, with n2 as its target."""
 
     def __init__(self, hypervisor: Hypervisor, directory: Path, cloud: str = "power") -> None:
         self.hypervisor = hypervisor
@@ -78,7 +78,7 @@ def agent(hypervisor: Hypervisor, tmp_path: Path) -> Agent:
     return Agent(hypervisor, tmp_path)
 
 
-def test_off_succeeds_only_when_the_cloud_says_that_it_is(agent: Agent) -> None:
+def test_off_succeeds_only_after_nova_reports_the_server_as_shut_off(agent: Agent) -> None:
     assert agent.run("off") == (0, "")
 
     assert agent.hypervisor.state("n2") == ("SHUTOFF", None)
@@ -86,14 +86,14 @@ def test_off_succeeds_only_when_the_cloud_says_that_it_is(agent: Agent) -> None:
     assert agent.clock.monotonic() >= 5
 
 
-def test_a_reboot_is_off_and_then_on_again(agent: Agent) -> None:
+def test_a_reboot_stops_the_server_and_then_starts_it(agent: Agent) -> None:
     assert agent.run("reboot") == (0, "")
 
     assert agent.hypervisor.actions == [("n2", "STOP"), ("n2", "START")]
     assert agent.hypervisor.state("n2") == ("SHUTOFF", "powering-on")
 
 
-def test_a_server_that_never_stops_is_not_off(agent: Agent) -> None:
+def test_off_fails_in_time_if_the_server_never_stops(agent: Agent) -> None:
     agent.hypervisor.seconds = None
 
     code, errors = agent.run("off")
@@ -109,7 +109,7 @@ def test_a_server_that_never_stops_is_not_off(agent: Agent) -> None:
     "fault",
     [*({"effect": "status", "status": status} for status in (200, 401, 404, 409, 429, 503)), {"effect": "drop"}],
 )
-def test_what_the_api_does_not_say_proves_nothing(
+def test_off_and_status_fail_when_the_api_returns_an_error_or_no_state(
     agent: Agent, monkeypatch: pytest.MonkeyPatch, fault: dict[str, Any]
 ) -> None:
     monkeypatch.setattr("cloudvip.core.fencing._POWER_SECONDS", 8)
@@ -143,13 +143,13 @@ def test_a_stop_is_sent_again_while_another_task_is_under_way(agent: Agent) -> N
 
 
 @pytest.mark.parametrize(("state", "code"), [("RUNNING", 0), ("STOPPING", 0), ("STARTING", 0), ("STOPPED", 2)])
-def test_status(agent: Agent, state: Any, code: int) -> None:
+def test_status_reports_off_only_for_a_stopped_server(agent: Agent, state: Any, code: int) -> None:
     agent.hypervisor.set_state("n2", state)
 
     assert agent.run("status")[0] == code
 
 
-def test_a_node_that_is_switched_off_itself_switches_off_nobody(agent: Agent) -> None:
+def test_a_node_that_is_powering_off_itself_does_not_fence_its_peer(agent: Agent) -> None:
     agent.hypervisor.set_state("n1", "STOPPING")
 
     code, errors = agent.run("off")
@@ -159,7 +159,9 @@ def test_a_node_that_is_switched_off_itself_switches_off_nobody(agent: Agent) ->
     assert agent.hypervisor.actions == []
 
 
-def test_a_credential_that_may_do_something_else_is_named_as_the_cause(hypervisor: Hypervisor, tmp_path: Path) -> None:
+def test_monitor_fails_and_names_access_rules_that_do_not_permit_the_call(
+    hypervisor: Hypervisor, tmp_path: Path
+) -> None:
     code, errors = Agent(hypervisor, tmp_path, "limited").run("monitor")
 
     assert code == 1
@@ -167,7 +169,7 @@ def test_a_credential_that_may_do_something_else_is_named_as_the_cause(hyperviso
     assert "service_type" in errors
 
 
-def test_a_credential_that_was_deleted_is_named_as_the_cause(hypervisor: Hypervisor, tmp_path: Path) -> None:
+def test_monitor_fails_and_names_a_credential_that_keystone_rejects(hypervisor: Hypervisor, tmp_path: Path) -> None:
     agent = Agent(hypervisor, tmp_path)
     (tmp_path / "fencing.json").write_text(json.dumps({**hypervisor.credential("power"), "secret": "old"}))
 
@@ -178,12 +180,12 @@ def test_a_credential_that_was_deleted_is_named_as_the_cause(hypervisor: Hypervi
 
 
 def findings(agent: Agent) -> list[Finding]:
-    """What `cloudvip doctor` says of fencing on n1."""
+    """Return the findings of `cloudvip doctor` about fencing on n1."""
     nova = Nova(agent.state, agent.clock, str(agent.credential))
     return list(examine_fencing(nova, SERVERS, Deadline(agent.clock, 30)))
 
 
-def test_doctor_says_who_could_be_fenced_and_stops_nobody(agent: Agent) -> None:
+def test_doctor_checks_the_fencing_of_each_node_without_stopping_any(agent: Agent) -> None:
     agent.hypervisor.set_state("n2", "STOPPED")
 
     assert [finding.level for finding in findings(agent)] == [Level.OK, Level.WARNING]
@@ -198,7 +200,7 @@ def test_doctor_says_who_could_be_fenced_and_stops_nobody(agent: Agent) -> None:
         (409, "Instance is locked", "only an administrator can stop it: openstack server unlock"),
     ],
 )
-def test_doctor_says_why_nobody_could_be_fenced(agent: Agent, status: int, message: str, said: str) -> None:
+def test_doctor_explains_why_nova_would_refuse_a_fencing(agent: Agent, status: int, message: str, said: str) -> None:
     agent.hypervisor.fault(effect="status", method="POST", service="api", status=status, code="x", message=message)
 
     found = findings(agent)
@@ -222,7 +224,7 @@ def test_doctor_warns_of_a_broken_resolver(agent: Agent, monkeypatch: pytest.Mon
 
 
 @pytest.mark.parametrize("status", ["SHELVED", "SHELVED_OFFLOADED"])
-def test_a_shelved_server_is_off(agent: Agent, status: str) -> None:
+def test_fencing_a_shelved_server_succeeds_at_once(agent: Agent, status: str) -> None:
     agent.hypervisor.compute.set_status("n2", status)
 
     assert agent.run("reboot") == (0, "")

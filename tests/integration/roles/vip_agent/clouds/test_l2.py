@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The cloud `none`: nodes of a cluster, a client and a stranger on one real network."""
+"""The cloud `none`: two nodes, a client and a foreign device on one real network."""
 
 from __future__ import annotations
 
@@ -26,14 +26,14 @@ def net(tmp_path: Path) -> Iterator[Network]:
 
 
 def both_hold(net: Network) -> None:
-    """As after a split: neither has told the other to let go."""
+    """Start the group on both nodes, as after a split brain."""
     for node in NODES:
         assert net.agent(node, "start") == RUNNING
 
 
-def test_a_client_that_missed_it_is_told_again_until_the_group_is_released(net: Network) -> None:
+def test_a_holder_repeats_its_announcements_until_the_group_is_released(net: Network) -> None:
     assert net.agent("n1", "start") == RUNNING
-    # The agent has ended all the same, or the cluster would still wait for it.
+    # The resource agent has exited, so the one remaining process is the announcer in the background.
     assert len(net.announcers("n1")) == 1
     net.mistake("n2")
 
@@ -43,7 +43,7 @@ def test_a_client_that_missed_it_is_told_again_until_the_group_is_released(net: 
     until(lambda: net.announcers("n1") == [], seconds=1)
 
 
-def test_a_node_that_stood_still_tells_nobody_any_more(net: Network) -> None:
+def test_the_announcer_exits_after_its_node_was_frozen(net: Network) -> None:
     assert net.agent("n1", "start") == RUNNING
     (process,) = net.announcers("n1")
 
@@ -54,12 +54,12 @@ def test_a_node_that_stood_still_tells_nobody_any_more(net: Network) -> None:
     until(lambda: net.announcers("n1") == [], seconds=1)
 
 
-def test_a_client_is_told_for_as_long_as_a_node_answers_that_stands_still(net: Network) -> None:
+def test_the_new_holder_keeps_announcing_while_a_frozen_old_holder_answers_arp(net: Network) -> None:
     assert net.agent("n1", "start") == RUNNING
     net.silence()
     assert net.agent("n2", "start") == RUNNING
 
-    # Without it the last word would have been spoken by now.
+    # Without a second node that answers, the announcements would have ended after this time.
     time.sleep(6)
     net.mistake("n1")
 
@@ -67,7 +67,7 @@ def test_a_client_is_told_for_as_long_as_a_node_answers_that_stands_still(net: N
 
 
 @pytest.mark.parametrize("order", [("n1", "n2"), ("n2", "n1")])
-def test_of_two_nodes_that_both_have_it_exactly_one_lets_go(net: Network, order: tuple[str, str]) -> None:
+def test_exactly_one_of_two_nodes_with_the_same_vip_releases_it(net: Network, order: tuple[str, str]) -> None:
     both_hold(net)
     net.silence()
 
@@ -80,11 +80,11 @@ def test_of_two_nodes_that_both_have_it_exactly_one_lets_go(net: Network, order:
     assert "another node has" in net.log("n2")
 
 
-def test_a_node_whose_cluster_has_died_does_not_make_the_other_one_let_go(net: Network) -> None:
+def test_a_holder_keeps_the_vip_if_the_other_node_has_it_but_runs_no_cluster(net: Network) -> None:
     both_hold(net)
     net.silence()
 
-    # Only n2 still has a cluster that asks.
+    # Only n2 still runs audits.
     assert [net.audit("n2"), net.audit("n2")] == [RUNNING] * 2
 
     assert "n1 answers for it too, and does not announce it: does its cluster run?" in net.log("n2")
@@ -107,7 +107,7 @@ def test_a_device_with_the_same_address_moves_nothing_and_is_reported(net: Netwo
     assert f"warning holder of {VIP}: {text}" in net.cloudvip("n1", "doctor").stdout
 
 
-def test_a_missing_address_is_put_back_unless_another_node_has_it_by_now(net: Network) -> None:
+def test_the_monitor_restores_a_missing_address_unless_another_node_has_taken_it(net: Network) -> None:
     assert net.agent("n1", "start") == RUNNING
     lose = ("ip", "address", "delete", f"{VIP}/32", "dev", "eth0")
     net.run("n1", *lose)
@@ -121,7 +121,7 @@ def test_a_missing_address_is_put_back_unless_another_node_has_it_by_now(net: Ne
     assert not net.has("n1")
 
 
-def test_both_nodes_know_the_holder_and_a_person_cannot_have_two(net: Network) -> None:
+def test_both_nodes_know_the_holder_and_a_manual_claim_of_a_held_group_is_refused(net: Network) -> None:
     assert net.agent("n1", "start") == RUNNING
     assert "held by n1" in net.cloudvip("n2", "status").stdout
     assert net.cloudvip("n1", "audit").stdout == "main: as it should be, held by this node\n"
@@ -135,7 +135,7 @@ def test_both_nodes_know_the_holder_and_a_person_cannot_have_two(net: Network) -
     assert net.cloudvip("n2", "claim", "main").returncode == 0
 
 
-def test_doctor_finds_no_fault_in_what_a_plain_network_allows(net: Network) -> None:
+def test_doctor_accepts_a_foreign_address_and_a_default_route_on_another_interface(net: Network) -> None:
     assert net.agent("n1", "start") == RUNNING
     # An address of another program, and a default route by an interface that no VIP is on.
     net.run("n1", "ip", "address", "add", "10.0.0.77/32", "dev", "eth0")
@@ -151,7 +151,7 @@ def test_doctor_finds_no_fault_in_what_a_plain_network_allows(net: Network) -> N
     assert "stale" not in done.stdout
 
 
-def test_a_node_that_may_not_speak_to_its_neighbours_says_so(net: Network) -> None:
+def test_a_node_without_cap_net_raw_serves_and_logs_that_it_cannot_announce(net: Network) -> None:
     bound = ("setpriv", "--bounding-set=-net_raw")
 
     assert net.agent("n1", "start", *bound) == RUNNING
@@ -196,7 +196,7 @@ def test_a_standby_without_its_address_claims_only_a_group_that_nobody_serves(ne
     assert (net.agent("n1", "start"), net.has("n1")) == (RUNNING, True)
 
 
-def test_a_holder_with_another_address_serves_until_another_node_does_although_its_name_wins(net: Network) -> None:
+def test_a_holder_whose_own_address_has_changed_releases_the_vip_once_another_node_has_it(net: Network) -> None:
     assert net.agent("n1", "start") == RUNNING
     readdress(net, "n1", "10.0.0.21/24")
     assert net.agent("n1", "monitor") == RUNNING

@@ -30,7 +30,7 @@ def net(tmp_path: Path) -> Iterator[Network]:
         for node in NODES:
             machines.configure(node, "openstack")
             machines.permit(node, ADDRESS[node], VIP)
-        # As the members of a cluster do all the time.
+        # Fill the neighbour table, as the heartbeats of a running cluster do.
         machines.talk(ADDRESS["n2"], "n1")
         yield machines
 
@@ -56,7 +56,7 @@ def test_doctor_names_the_vip_that_the_port_may_not_send_from(net: Network) -> N
     assert DROPPED in done.stdout
 
 
-def test_doctor_blames_no_pair_if_nobody_answers_although_a_neighbour_asks_for_this_node(net: Network) -> None:
+def test_doctor_does_not_blame_the_address_pair_when_all_of_the_nodes_packets_are_dropped(net: Network) -> None:
     assert net.agent("n1", "start") == 0
     net.permit("n1", "192.0.2.1")
     net.run("n2", "sh", "-c", "ip neighbour flush all; sysctl net.ipv4.neigh.eth0.retrans_time_ms=100")

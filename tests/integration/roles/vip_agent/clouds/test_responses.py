@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Whichever field of a response is null, absent or has a new value, the result is right or unknown: see sweep.py."""
+"""With any response field null, absent or of an unknown value, the agent's result is right or unknown. See sweep.py."""
 
 import copy
 import io
@@ -52,7 +52,10 @@ def local(mover):
 
 
 def claim(mover, placement):
-    """A claim that fails without credentials leaves all as it was. Any other claim has to succeed."""
+    """Claim the group, and return what the sweep compares.
+
+    A claim may fail only for lack of credentials, and must then change nothing.
+    """
     before = {"outcome": Outcome.FAILED, "local": local(mover), "cloud": placement()}
     result = mover.claim("main", 20)
     assert result.outcome is Outcome.SUCCESS or "metadata" in result.reason or "federation" in result.reason, result
@@ -60,7 +63,7 @@ def claim(mover, placement):
 
 
 def audited(mover, placement, held):
-    """held: the placement before the accident."""
+    """Audit the group, and return what the sweep compares. `held` has the VIPs' owners before the accident."""
     lost = {address for address, owner in held.items() if placement().get(address) != owner}
 
     def state():
@@ -98,7 +101,10 @@ def short_fencing(monkeypatch):
 
 
 def described(agent):
-    """What an instance without a configuration learns of itself. It calls no API, whose names are not the lab's."""
+    """Return the settings that an unconfigured instance reads from its metadata.
+
+    No API is called, because the endpoints' names are not the lab's.
+    """
     try:
         agent.connect()
     except CloudError as error:
@@ -123,7 +129,7 @@ OCI_ACCIDENTS = {
 
 
 @pytest.mark.parametrize("accident", ["claim", *OCI_ACCIDENTS])
-def test_oci_claim_and_audit(swept, cloud, tmp_path, accident):
+def test_a_claim_or_audit_in_oci_is_right_or_unknown_with_any_field_missing(swept, cloud, tmp_path, accident):
     def placement():
         objects = (*cloud.lab.cloud.private_ips.values(), *cloud.lab.cloud.ipv6s.values())
         return {str(each.address): each.vnic_id for each in objects}
@@ -145,7 +151,9 @@ def test_oci_claim_and_audit(swept, cloud, tmp_path, accident):
 
 
 @pytest.mark.parametrize("action", ["doctor", "status", "off", "no configuration"])
-def test_oci_doctor_and_fencing(swept, served, tmp_path, monkeypatch, action):
+def test_doctor_and_fencing_in_oci_are_right_or_unknown_with_any_field_missing(
+    swept, served, tmp_path, monkeypatch, action
+):
     monkeypatch.setattr("cloudvip.clouds.oci.examine.ocid", lambda _: ())
 
     def tags():
@@ -172,7 +180,7 @@ def test_oci_doctor_and_fencing(swept, served, tmp_path, monkeypatch, action):
 
 
 @pytest.mark.parametrize("action", ["claim", "none", "all taken", "route deleted", "doctor", "status", "off"])
-def test_aws_claim_audit_doctor_and_fencing(swept, account, tmp_path, action):
+def test_every_operation_in_aws_is_right_or_unknown_with_any_field_missing(swept, account, tmp_path, action):
     node = test_aws.Node(account, tmp_path, "aws")
     mover, start, addresses = node.mover, copy.deepcopy(account.now), copy.deepcopy(node.ip.addresses)
 
@@ -204,7 +212,7 @@ def test_aws_claim_audit_doctor_and_fencing(swept, account, tmp_path, action):
         if action in ("status", "off"):
             return partial(fenced, connect, action, INSTANCES[0])
         assert mover.claim("main", 20).outcome is Outcome.SUCCESS
-        # No read can lag behind the claim any more.
+        # Wait until no read can be older than the claim.
         mover.clock.sleep(400)
         held = placement()
         if action == "all taken":
@@ -218,7 +226,9 @@ def test_aws_claim_audit_doctor_and_fencing(swept, account, tmp_path, action):
 
 
 @pytest.mark.parametrize(("action", "state"), [("status", "RUNNING"), ("status", "STOPPED"), ("off", "RUNNING")])
-def test_openstack_fencing(swept, hypervisor, tmp_path, monkeypatch, action, state):
+def test_fencing_in_openstack_is_right_or_unknown_with_any_field_missing(
+    swept, hypervisor, tmp_path, monkeypatch, action, state
+):
     monkeypatch.setattr(hypervisor, "credential", cache(hypervisor.credential))
 
     def scene():

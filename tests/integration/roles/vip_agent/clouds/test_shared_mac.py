@@ -53,7 +53,9 @@ def test_clients_in_each_network_learn_of_a_takeover_after_a_power_cut(net: Netw
 
 
 @pytest.mark.parametrize("claim", ["of this version", "of an earlier one"])
-def test_the_monitor_fails_when_the_vlan_has_gone_and_its_vip_lands_nowhere_else(net: Network, claim: str) -> None:
+def test_the_monitor_fails_when_the_vlan_is_deleted_and_its_vip_goes_on_no_other_interface(
+    net: Network, claim: str
+) -> None:
     assert net.agent("n1", "start") == RUNNING
     if claim == "of an earlier one":
         file = net.directory / "n1/run/claimed-main.json"
@@ -105,7 +107,9 @@ def test_a_standby_whose_mac_address_has_changed_takes_over_and_announces_the_ne
         ([interface("eth0", "10.0.3.7")], None),
     ],
 )
-def test_the_own_address_finds_the_interface_and_else_its_name(interfaces: list[Interface], expected: str) -> None:
+def test_a_vips_interface_is_found_by_the_nodes_own_address_and_otherwise_by_name(
+    interfaces: list[Interface], expected: str
+) -> None:
     (vip,) = config_file.parse(settings("none", {**DMZ, "primary": "10.0.3.1"}), "config").groups["main"].vips
 
     found = find(interfaces, Vip.from_json(vip.to_json()))
@@ -113,7 +117,7 @@ def test_the_own_address_finds_the_interface_and_else_its_name(interfaces: list[
     assert (found and found.name) == expected
 
 
-def test_neither_an_upgrade_nor_another_mac_address_calls_for_a_new_claim() -> None:
+def test_neither_an_upgrade_nor_a_new_mac_address_requires_a_new_claim() -> None:
     old = Vip.from_json(DMZ)
     new = old._replace(primary="10.0.3.1", mac="02:00:00:00:00:99")
 
@@ -122,7 +126,7 @@ def test_neither_an_upgrade_nor_another_mac_address_calls_for_a_new_claim() -> N
     assert not new.is_same(new._replace(interface="eth0", primary="10.0.0.1"))
 
 
-def test_the_answers_of_a_vip_find_the_further_subnets_and_routers_of_its_interface() -> None:
+def test_a_vips_routing_table_gets_the_further_subnets_and_routes_of_its_interface() -> None:
     own = [{"local": "10.0.3.1", "prefixlen": 24}]
     links = [{"ifname": "bond0", "address": "02:00:00:00:00:99", "mtu": 1500, "flags": ["UP"], "addr_info": own}]
     routes = [
@@ -143,7 +147,7 @@ def test_the_answers_of_a_vip_find_the_further_subnets_and_routers_of_its_interf
     ]
 
 
-def test_doctor_looks_at_each_interface(net: Network) -> None:
+def test_doctor_reports_a_vlan_without_carrier_although_its_parent_has_the_same_mac(net: Network) -> None:
     net.run("n1", "ip", "link", "set", "vlan3", "down")
 
     assert "vlan3: no carrier" in net.cloudvip("n1", "doctor").stdout
@@ -163,7 +167,9 @@ def test_doctor_looks_at_each_interface(net: Network) -> None:
         ([interface("eth0", IN_VLAN, 32)], None),
     ],
 )
-def test_in_a_plain_network_the_subnet_or_the_name_has_to_fit(interfaces: list[Interface], expected: str) -> None:
+def test_in_a_plain_network_a_vips_interface_must_match_by_subnet_or_name_besides_the_mac(
+    interfaces: list[Interface], expected: str
+) -> None:
     (vip,) = config_file.parse(settings("none", DMZ), "config").groups["main"].vips
 
     found = find(interfaces, vip)
@@ -172,7 +178,7 @@ def test_in_a_plain_network_the_subnet_or_the_name_has_to_fit(interfaces: list[I
 
 
 @pytest.mark.parametrize("cloud", ["oci", "openstack"])
-def test_in_a_cloud_the_mac_address_is_enough(cloud: str) -> None:
+def test_in_a_cloud_the_mac_address_alone_identifies_a_vips_interface(cloud: str) -> None:
     (vip,) = config_file.parse(settings(cloud, DMZ), "config").groups["main"].vips
 
     claimed = Vip.from_json(vip.to_json())
@@ -180,7 +186,7 @@ def test_in_a_cloud_the_mac_address_is_enough(cloud: str) -> None:
     assert find([interface("renamed")], vip) == find([interface("renamed")], claimed) == interface("renamed")
 
 
-def test_keepalived_is_not_told_to_track_the_parent_of_a_vlan(
+def test_keepalived_tracks_a_vlan_and_not_its_parent_with_the_same_mac(
     bench: Bench, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     bench.config_file.write_text(json.dumps(settings("none", DMZ, INSIDE)))
@@ -207,7 +213,7 @@ def test_the_answers_of_a_vip_in_a_vlan_are_not_routed_through_its_parent() -> N
     assert not [line for line in lines if line.startswith("route") and "eth0" in line]
 
 
-def test_a_holder_that_also_answers_through_a_second_interface_in_the_subnet_is_one_node(net: Network) -> None:
+def test_a_holder_with_two_interfaces_in_the_subnet_is_not_mistaken_for_two_holders(net: Network) -> None:
     """By default, Linux answers ARP for all of its addresses on every interface."""
     net.plug("n1", "eth1", "10.0.0.101/24")
     assert net.agent("n1", "start") == RUNNING

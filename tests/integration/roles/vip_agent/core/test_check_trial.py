@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a node finds out about health checks before they count."""
+"""A node tries health checks before they take effect, and refuses scripts that others than root could change."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ NOBODY = 65534
 
 @pytest.fixture
 def program() -> Iterator[Path]:
-    """A script that everybody may run, in a directory of its own."""
+    """A script that every user may run, in its own directory."""
     directory = Path(tempfile.mkdtemp(dir="/tmp"))
     directory.chmod(0o755)
     file = directory / "ready"
@@ -36,7 +36,7 @@ def program() -> Iterator[Path]:
 
 @pytest.mark.root
 @pytest.mark.parametrize("command", ["{} --quiet", "/bin/sh -e {}", "/usr/bin/env A=/b sh {}", "/bin/sh -c '{} now'"])
-def test_others_than_root_must_not_be_able_to_change_a_script(program: Path, command: str) -> None:
+def test_a_script_that_others_than_root_can_change_is_reported_as_unsafe(program: Path, command: str) -> None:
     command = command.format(program)
     assert problem(command) == ""
     program.parent.chmod(0o777)
@@ -47,7 +47,7 @@ def test_others_than_root_must_not_be_able_to_change_a_script(program: Path, com
 
 
 @pytest.mark.root
-def test_links_groups_and_missing_files_count_and_data_does_not(program: Path) -> None:
+def test_the_safety_check_covers_symlinks_group_rights_and_missing_files_but_not_data_files(program: Path) -> None:
     link = program.with_name("link")
     link.symlink_to(f"../{program.parent.name}/ready")
     program.chmod(0o775)
@@ -60,7 +60,9 @@ def test_links_groups_and_missing_files_count_and_data_does_not(program: Path) -
 
 
 @pytest.mark.root
-def test_a_trial_does_not_run_such_a_script_and_a_check_in_force_goes_on(program: Path, tmp_path: Path) -> None:
+def test_the_trial_skips_an_unsafe_script_as_root_and_an_active_check_still_runs_it(
+    program: Path, tmp_path: Path
+) -> None:
     program.chmod(0o777)
     check = script("ready", str(program))
 
@@ -71,7 +73,7 @@ def test_a_trial_does_not_run_such_a_script_and_a_check_in_force_goes_on(program
 
 
 @pytest.mark.root
-def test_the_program_of_the_first_release_starts_although_it_cannot_try_checks(program, tmp_path, monkeypatch):
+def test_checks_still_run_if_the_installed_program_is_too_old_for_the_trials_options(program, tmp_path, monkeypatch):
     program.write_text("#!/bin/sh\necho 'cloudvip: error: unrecognized arguments: --json --file' >&2\nexit 2\n")
     monkeypatch.setattr("cloudvip.core.checks.PROGRAM", str(program))
     file = tmp_path / "checks.json"
@@ -81,7 +83,7 @@ def test_the_program_of_the_first_release_starts_although_it_cannot_try_checks(p
 
 
 @pytest.mark.root
-def test_the_user_of_the_checks_really_starts_the_program(
+def test_checks_run_through_the_installed_program_as_their_configured_user(
     program: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr("cloudvip.core.checks.PROGRAM", str(program), raising=False)

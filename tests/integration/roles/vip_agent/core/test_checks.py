@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Health checks on a node: what passes, and what a person reads of what does not."""
+"""Health checks that root starts run as their configured user."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ __all__ = ["patient"]
 
 
 @pytest.mark.root
-def test_root_runs_a_check_with_the_rights_that_it_has_later(tmp_path: Path) -> None:
+def test_a_check_started_by_root_has_only_the_rights_of_its_configured_user(tmp_path: Path) -> None:
     secret = tmp_path / "secret"
     secret.write_text("")
     secret.chmod(0o600)
@@ -30,6 +30,6 @@ def test_root_runs_a_check_with_the_rights_that_it_has_later(tmp_path: Path) -> 
     reasons = run_checks_as_user(load(str(file)))
     assert list(reasons) == ["reads"]
     assert "Permission denied" in reasons["reads"]
-    # Before keepalived is installed, its user is not there.
+    # keepalived's user does not exist before keepalived is installed.
     file.write_text(json.dumps({"user": "not_made_yet", "checks": checks}))
     assert list(run_checks_as_user(load(str(file)))) == ["reads"]

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A person or another program keeps moving VIPs or routes out of the cluster. The holder slows down, and says so."""
+"""A person or another program keeps moving VIPs or routes out of the cluster. The holder backs off and reports it."""
 
 import pytest
 from cloudvip.base.findings import DEFECT
@@ -18,7 +18,7 @@ __all__ = ["pair"]
 
 @pytest.fixture
 def holder(bench):
-    """A holder to which OTHER_VNIC is a machine outside of the cluster."""
+    """A holder for which OTHER_VNIC belongs to a machine outside of the cluster."""
     nodes = dict.fromkeys(VNICS.values(), "vr1")
     bench.amend(nodes=nodes)
     bench.mover.claim("main", 50)
@@ -41,7 +41,7 @@ def keepalived(bench):
 
 
 @pytest.mark.parametrize("engine", [pacemaker, keepalived])
-def test_a_whole_group_is_taken_back_every_ten_minutes_and_the_verdict_says_why_not_sooner(holder, engine):
+def test_a_repeatedly_stolen_group_is_reclaimed_every_ten_minutes_and_doctor_reports_it(holder, engine):
     minute, taken_back = engine(holder), 0
     for _ in range(35):
         holder.lose(TRANSIT, POD1)
@@ -57,16 +57,16 @@ def test_a_whole_group_is_taken_back_every_ten_minutes_and_the_verdict_says_why_
     assert [f for f in doctor(holder.mover) if f.subject == "group main"] == []
 
 
-def test_a_holder_that_cannot_take_anything_back_lets_another_node_try(holder):
+def test_the_audit_reports_not_running_if_the_holder_cannot_reclaim_any_vip(holder):
     holder.lose(TRANSIT, POD1)
     holder.cloud.faults.append(Fault("PUT", "", 400, None, count=2))
 
     assert holder.audits(1) == [Outcome.NOT_RUNNING]
 
 
-def test_a_route_that_somebody_leads_out_of_the_cluster_is_taken_back_every_ten_minutes(pair, account):
+def test_a_repeatedly_redirected_route_is_reclaimed_every_ten_minutes(pair, account):
     pair.n2.claim("main", 30)
-    # Until then, a read may be older than the claim.
+    # Wait until no read can be older than the claim.
     pair.clock.sleep(360)
     taken_back = 0
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""An old holder goes on answering after a planned stop, with the real kernel on a plain network."""
+"""After a planned stop, the old holder keeps answering (lingering). Tested with a real kernel on a plain network."""
 
 import json
 import sys
@@ -12,7 +12,7 @@ from tests.integration.roles.vip_agent.network import NODES, VIP, VIP6, network
 from tests.unit.roles.vip_agent.fakes import until
 
 STRICT_ARP = "cd /proc/sys/net/ipv4/conf/eth0; echo 1 >arp_ignore; echo 2 >arp_announce"
-# Ends with 0 if a host refuses the connection, which shows that it has the address.
+# Tries to connect to a closed port. A ConnectionRefusedError shows that a host has the address.
 KNOCK = "import socket, sys; socket.setdefaulttimeout(0.5); socket.create_connection((sys.argv[1], 9))"
 
 
@@ -36,7 +36,7 @@ def net(tmp_path):
 
 
 def places(net, node="n1"):
-    """The interface of each VIP that the node has, with the seconds for which it still has it."""
+    """Map each VIP on the node to its interface, and to whether it expires within 30 s."""
     links = json.loads(net.run(node, "ip", "-json", "address").stdout)
     found = [(a["local"], link["ifname"], a["valid_life_time"]) for link in links for a in link["addr_info"]]
     return {address: (name, 0 < life <= 30) for address, name, life in found if address in (VIP, VIP6)}
@@ -49,7 +49,7 @@ def answers(net, address):
     return "ConnectionRefusedError" in net.run("n3", sys.executable, "-c", KNOCK, address).stderr
 
 
-def test_a_client_is_answered_until_the_new_holder_draws_it(net):
+def test_the_old_holder_answers_a_client_until_the_new_holder_announces_the_vip(net):
     assert all(answers(net, address) for address in LINGERING)
 
     assert net.agent("n1", "stop") == RUNNING
@@ -61,7 +61,7 @@ def test_a_client_is_answered_until_the_new_holder_draws_it(net):
     until(lambda: [net.neighbour(address) for address in LINGERING] == ["n2", "n2"])
 
 
-def test_it_answers_no_question_for_the_address(net):
+def test_a_lingering_node_answers_no_arp_or_neighbour_solicitation_for_the_vip(net):
     net.agent("n1", "stop")
     net.run("n3", "ip", "neigh", "flush", "all")
 
@@ -69,7 +69,7 @@ def test_it_answers_no_question_for_the_address(net):
     assert "held by nobody" in net.cloudvip("n2", "status").stdout
 
 
-def test_both_nodes_say_that_all_is_as_it_should_be(net):
+def test_status_and_metrics_show_a_lingering_group_and_doctor_finds_no_fault(net):
     net.agent("n1", "stop")
     net.agent("n2", "start")
     net.talk("10.0.0.1", "n2")
@@ -83,7 +83,7 @@ def test_both_nodes_say_that_all_is_as_it_should_be(net):
         assert [f for f in findings if f["level"] != "ok" and VIP in f["subject"]] == []
 
 
-def test_a_second_stop_leaves_it_and_a_release_ends_it(net):
+def test_lingering_survives_a_second_stop_and_ends_with_a_release(net):
     net.agent("n1", "stop")
     net.agent("n1", "stop")
     assert places(net) == LINGERING
@@ -95,7 +95,7 @@ def test_a_second_stop_leaves_it_and_a_release_ends_it(net):
     assert places(net) == {}
 
 
-def test_a_claim_takes_it_back_for_good(net):
+def test_a_new_claim_puts_lingering_vips_back_on_their_interface_without_a_lifetime(net):
     net.agent("n1", "stop")
 
     assert net.agent("n1", "start") == RUNNING
@@ -129,7 +129,7 @@ def remove_ipv4(config):
     ],
     ids=["a removed VIP", "a new service", "a removed group"],
 )
-def test_what_the_configuration_takes_away_does_not_linger(net, change, left, is_first):
+def test_a_vip_does_not_linger_once_the_configuration_drops_it_or_its_lingering(net, change, left, is_first):
     if not is_first:
         net.agent("n1", "stop")
     configure(net, "n1", change)
@@ -140,7 +140,7 @@ def test_what_the_configuration_takes_away_does_not_linger(net, change, left, is
 
 
 @pytest.mark.parametrize("setting", ["arp_ignore", "arp_announce"])
-def test_an_interface_that_would_draw_the_neighbours_back_lets_go_and_doctor_says_so(net, setting):
+def test_ipv4_does_not_linger_without_strict_arp_settings_and_doctor_warns_of_the_gap(net, setting):
     net.run("n1", "sh", "-c", f"echo 0 >/proc/sys/net/ipv4/conf/eth0/{setting}")
 
     net.agent("n1", "stop")

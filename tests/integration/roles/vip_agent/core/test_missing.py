@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""In Oracle Cloud, somebody deletes a VIP, makes it anew or takes it away: the rest is served, and people are told."""
+"""In Oracle Cloud, a VIP is deleted, recreated or moved away: the agent serves the other VIPs, and reports it."""
 
 import json
 
@@ -28,12 +28,12 @@ def pending(bench):
 
 
 def kinds(history):
-    """The events after the first claim. Those of one instant have no order."""
+    """Return the kinds of events other than moves, sorted, because events of one instant have no order."""
     return sorted(event["event"] for event in history.events() if event["event"] != "moved")
 
 
 @pytest.mark.parametrize("deleted", [[POD1], [POD1_V6], [TRANSIT, POD1, POD1_V6]], ids=["IPv4", "IPv6", "all"])
-def test_a_claim_serves_the_rest_without_waiting_and_the_audits_keep_it(bench, history, deleted):
+def test_a_claim_with_deleted_vips_serves_the_others_at_once_and_audits_keep_them(bench, history, deleted):
     vips = [TRANSIT, POD1, POD1_V6]
     bench.configure(*vips)
     for vip in deleted:
@@ -52,7 +52,7 @@ def test_a_claim_serves_the_rest_without_waiting_and_the_audits_keep_it(bench, h
     assert kinds(history) == ["missing"]
 
 
-def test_an_address_that_has_become_the_primary_one_of_a_vnic_is_missing(bench):
+def test_a_vip_that_has_become_a_vnics_primary_address_counts_as_missing(bench):
     bench.cloud.delete(POD1)
     bench.cloud.create(ANEW, OTHER_VNIC, is_primary=True)
 
@@ -64,7 +64,7 @@ def test_an_address_that_has_become_the_primary_one_of_a_vnic_is_missing(bench):
 
 
 @pytest.mark.parametrize("refused", [["PUT"], ["PUT", "GET"]], ids="+".join)
-def test_a_404_that_may_be_a_missing_permission_lets_another_node_try(bench, refused):
+def test_a_claim_fails_on_a_404_that_may_be_a_missing_permission(bench, refused):
     bench.cloud.delete(TRANSIT)
     bench.cloud.faults += [Fault(method, "/privateIps", 404, NOT_FOUND, count=1000) for method in refused]
 
@@ -74,7 +74,7 @@ def test_a_404_that_may_be_a_missing_permission_lets_another_node_try(bench, ref
 
 @pytest.mark.parametrize("vips", [[POD1], [TRANSIT, POD1]], ids=["alone", "with another"])
 @pytest.mark.parametrize("by", ["a colleague", "the playbook"])
-def test_what_is_deleted_under_the_holder_is_claimed_when_it_exists_again(bench, history, vips, by):
+def test_the_holder_claims_a_deleted_vip_again_once_it_is_recreated(bench, history, vips, by):
     bench.configure(*vips)
     bench.mover.claim("main", 50)
     bench.cloud.delete(POD1)
@@ -101,7 +101,7 @@ def test_a_deleted_vip_does_not_hide_that_another_node_has_taken_the_rest(bench)
     assert bench.audits(1) == [Outcome.NOT_RUNNING]
 
 
-def test_a_silent_elector_keeps_a_group_that_is_gone_and_gives_up_one_whose_rest_was_taken(scene):
+def test_with_a_silent_elector_a_node_keeps_deleted_vips_until_another_node_has_one(scene):
     bench = scene.bench
     scene.hear(True)
     for vip in (TRANSIT, POD1):
@@ -113,7 +113,7 @@ def test_a_silent_elector_keeps_a_group_that_is_gone_and_gives_up_one_whose_rest
     assert not scene.hear(None)
 
 
-def test_an_elected_node_claims_once(scene):
+def test_an_elected_node_does_not_repeat_its_claim_because_of_a_deleted_vip(scene):
     scene.bench.cloud.delete(POD1)
 
     for _ in range(15):
@@ -124,7 +124,7 @@ def test_an_elected_node_claims_once(scene):
 
 
 @pytest.mark.parametrize("deleted", [[POD1], [TRANSIT, POD1]], ids=["one", "all"])
-def test_a_planned_move_ends_when_the_rest_has_arrived(holder, deleted):
+def test_a_planned_move_succeeds_once_the_vips_that_still_exist_have_arrived(holder, deleted):
     holder.lose(TRANSIT)
     for vip in deleted:
         holder.cloud.delete(vip)
@@ -143,7 +143,7 @@ def test_a_served_group_is_adopted_without_its_deleted_vip(bench):
 
 
 @pytest.mark.usefixtures("root")
-def test_the_node_would_take_over_and_says_what_is_missing(node):
+def test_status_and_doctor_report_a_deleted_vip_and_that_the_node_would_take_over(node):
     node.lab.do(node.lab.cloud.delete_private_ip(private_ip(node.lab, POD1).id))
     node.mover.claim("main", 20)
 
@@ -161,7 +161,7 @@ def test_the_node_would_take_over_and_says_what_is_missing(node):
 @pytest.mark.parametrize(
     ("taken", "owner"), [([POD1], OTHER_VNIC), ([POD1], None), ([TRANSIT, POD1], None)], ids=["moved", "one", "all"]
 )
-def test_the_history_and_the_hooks_say_that_somebody_took_a_vip_and_that_it_is_back(bench, history, taken, owner):
+def test_the_history_and_the_hooks_report_that_a_vip_was_taken_and_restored(bench, history, taken, owner):
     hook = {"kind": "command", "target": "/bin/true", "on": ["taken", "restored"]}
     history.notify.write_text(json.dumps({"hooks": [hook]}))
     bench.mover.claim("main", 50)
@@ -176,7 +176,7 @@ def test_the_history_and_the_hooks_say_that_somebody_took_a_vip_and_that_it_is_b
     assert sorted(history.told()) == ["restored", "taken"]
 
 
-def test_what_nobody_has_is_taken_back_every_time(bench):
+def test_a_detached_vip_is_reclaimed_at_every_audit_without_a_back_off(bench):
     bench.mover.claim("main", 50)
 
     for _ in range(5):

@@ -22,7 +22,7 @@ SETUP = {
     """,
     "n3": "ip route add default via 10.0.0.1",
 }
-# Prints who has sent the first datagram that arrives.
+# Makes another machine send a datagram, and prints the source address with which it arrives.
 LISTEN = """
 import socket, subprocess, sys
 server = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
@@ -116,7 +116,7 @@ def test_the_route_of_an_earlier_version_stays_and_gets_a_second_one_that_frr_ca
     assert [(route["protocol"], route["metric"] >> 24) for route in listed] == [("kernel", 0), ("static", 254)]
 
 
-def test_forwarding_that_somebody_has_switched_off_is_switched_on_again(router):
+def test_router_apply_enables_ip_forward_again_after_it_was_disabled(router):
     router.configure()
     router.run()
     router.sh("sysctl -w net.ipv4.ip_forward=0")
@@ -134,7 +134,7 @@ def test_snat_changes_the_source_of_what_is_routed_but_not_of_the_node_itself(ro
 
 
 @pytest.mark.parametrize("own", ["10.0.0.3", "172.16.1.1"], ids=["from it", "to it"])
-def test_snat_spares_the_node_s_address_while_no_interface_has_it(router, own):
+def test_snat_exempts_the_nodes_own_address_while_no_interface_has_it(router, own):
     # NetworkManager adds the default route first, and the address only after it has checked for a duplicate.
     router.configure(snat=True, own=own)
     router.run()
@@ -153,7 +153,7 @@ def test_snat_leaves_the_networks_of_containers_alone(router):
 
 
 @pytest.mark.parametrize("sabotage", ["nft flush ruleset", "nft flush chain inet cloudvip forward"])
-def test_a_table_that_somebody_has_changed_is_replaced(router, sabotage):
+def test_a_flushed_nftables_table_or_chain_is_replaced(router, sabotage):
     router.configure(isolated=True)
     router.run()
     loaded = router.sh("nft --stateless list ruleset")
@@ -176,7 +176,7 @@ def test_a_removed_pod_stays_isolated_until_its_vip_has_gone(router):
     assert router.sh("ip xfrm policy") == ""
 
 
-def test_routes_that_cannot_be_set_are_reported_and_the_table_is_in_force_all_the_same(router):
+def test_a_failure_to_add_routes_is_reported_and_the_nftables_table_is_loaded_anyway(router):
     router.configure(isolated=True)
     router.sh("ip link set pod down")
 
@@ -186,7 +186,7 @@ def test_routes_that_cannot_be_set_are_reported_and_the_table_is_in_force_all_th
     assert "drop" in router.sh("nft list ruleset")
 
 
-def test_the_purge_deletes_routed_connections_and_spares_the_node_s_own(router):
+def test_the_purge_deletes_routed_connections_and_keeps_the_nodes_own(router):
     router.configure(snat=True)
     router.run()
     for sender in ("n1", "n3"):
@@ -226,7 +226,7 @@ def test_the_trial_finds_a_table_that_the_kernel_refuses_and_loads_none(router):
     ("gigabytes", "buckets", "before", "after"),
     [(1, 8192, 8192, 65536), (64, 16384, 65536, 262144), (1, 8192, 9000, 9000), (1, 500000, 500000, 500000)],
 )
-def test_the_default_limit_of_connections_is_raised_and_a_user_s_stays(
+def test_the_default_conntrack_limit_is_raised_and_a_limit_set_by_the_user_is_kept(
     router, tmp_path, gigabytes, buckets, before, after
 ):
     # Files stand in for the sysctls, which belong to the host.

@@ -30,7 +30,7 @@ def soon(condition):
 
 
 def seen(router, listener, sender, source, address):
-    """Who a machine takes for the sender of a datagram. All from one source are one flow."""
+    """Return the source address with which a datagram reaches the listener. Calls with one source are one flow."""
     program = LISTEN.replace(
         "socket.socket(2, 2).sendto", f"s = socket.socket(2, 2); s.bind(('{source}', 9)); s.sendto"
     )
@@ -42,7 +42,7 @@ def forwarding(router):
     return [each for each in findings if each["subject"] == "forwarding" and each["level"] != "ok"]
 
 
-def test_without_the_service_nothing_passes_from_a_flush_until_the_table_is_back(router):
+def test_without_its_service_a_router_forwards_nothing_after_a_flush_until_the_next_apply(router):
     router.sh("sysctl -w net.ipv4.conf.all.rp_filter=2")
     before = router.sh("ip xfrm policy; ip rule; ip -4 route show table all")
     router.configure(snat=True)
@@ -58,7 +58,7 @@ def test_without_the_service_nothing_passes_from_a_flush_until_the_table_is_back
     assert router.sh("ip xfrm policy; ip rule; ip -4 route show table all") == before
 
 
-def test_nothing_passes_if_nft_fails(router):
+def test_a_router_forwards_nothing_if_nft_fails(router):
     router.configure(snat=True)
     broken = 'mount --bind /bin/false /usr/sbin/nft; exec "$@"'
     command = [sys.executable, "-c", PROGRAM, str(router.machines.directory / "n1"), "cloudvip", "router", "apply"]
@@ -67,7 +67,7 @@ def test_nothing_passes_if_nft_fails(router):
     assert router.source_seen("n3", "10.1.0.9") == ""
 
 
-def test_nothing_passes_after_a_teardown_until_the_node_is_a_router_again(router):
+def test_a_node_forwards_nothing_after_a_teardown_until_it_is_a_router_again(router):
     router.configure(snat=True)
     for command in ("apply", "close", "remove"):
         router.run(command)
@@ -94,7 +94,7 @@ def test_a_flow_that_began_before_its_route_never_passes_untranslated_and_is_soo
 @pytest.mark.parametrize(
     ("listener", "source", "address"), [("n1", "10.0.0.2", "10.0.0.1"), ("n2", "10.1.0.9", "10.0.0.2")]
 )
-def test_a_customer_reaches_the_cluster_s_ports_neither_in_a_node_s_name_nor_through_one(
+def test_a_customer_reaches_the_clusters_ports_neither_by_spoofing_nor_through_a_router(
     router, listener, source, address
 ):
     router.sh(f"ip address add {source}/32 dev lo", "n4")
@@ -129,7 +129,7 @@ def test_the_internet_does_not_reach_the_ports_of_a_nat_pair(router):
         ("ip rule add iif eth0 blackhole priority 9", False),
     ],
 )
-def test_doctor_sees_what_keeps_the_kernel_from_forwarding(router, damage, is_mended):
+def test_doctor_reports_each_cause_that_stops_the_kernel_from_forwarding(router, damage, is_mended):
     router.configure(snat=True)
     router.run()
     router.sh(damage)
@@ -142,7 +142,7 @@ def test_doctor_sees_what_keeps_the_kernel_from_forwarding(router, damage, is_me
     assert bool(router.source_seen("n3", "172.16.1.1")) is is_mended
 
 
-def test_who_blocks_one_direction_may_want_it_so(router):
+def test_doctor_accepts_a_rule_that_blocks_forwarding_in_only_one_direction(router):
     router.configure(snat=True)
     router.run()
     router.sh(DROP.format("iifname pod"))

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A router in a real kernel tells a person's decision, a defect and a probe without an answer apart."""
+"""A router in a real kernel distinguishes an administrator's block, a defect, and a probe that times out."""
 
 import json
 import sys
@@ -85,7 +85,7 @@ def examined(router, action="look", slow="no program"):
         ),
     ],
 )
-def test_a_route_or_rule_for_some_networks_is_a_warning_and_is_not_undone(router, decision):
+def test_a_route_or_rule_that_blocks_some_networks_is_a_warning_and_is_not_undone(router, decision):
     router.sh(decision)
     everything = "ip rule; ip -4 route show table all; nft --stateless list ruleset"
     before = set(router.sh(everything).splitlines())
@@ -102,7 +102,7 @@ def test_a_route_or_rule_for_some_networks_is_a_warning_and_is_not_undone(router
         assert examined(router)["warnings"] == []
 
 
-def test_a_quarantine_with_our_metric_stays_in_force(router):
+def test_a_blackhole_route_with_cloudvips_own_metric_is_not_replaced(router):
     router.sh("ip route replace blackhole 172.16.1.0/24 metric 7000")
 
     router.run()
@@ -135,7 +135,7 @@ def test_routes_and_rules_that_change_nothing_for_the_routed_networks_get_no_war
         pytest.param("nft flush ruleset", marks=pytest.mark.slow),
     ],
 )
-def test_a_defect_of_a_whole_interface_counts_also_beside_a_quarantine(router, defect):
+def test_a_defect_of_a_whole_interface_makes_the_router_unfit_also_beside_a_null_route(router, defect):
     router.sh("ip route add blackhole 172.16.1.0/24; " + defect)
 
     found = examined(router)
@@ -154,7 +154,7 @@ def test_a_network_that_is_cut_off_by_a_rule_that_does_not_name_it_is_a_defect(r
     assert examined(router) == {"fit": False, "unserved": [POD_VIP], "warnings": []}
 
 
-def test_a_long_blocklist_that_has_the_sample_hosts_of_a_network_is_no_defect(router):
+def test_a_long_blocklist_that_covers_the_probed_hosts_of_a_network_is_only_a_warning(router):
     router.sh("; ".join(f"ip route add blackhole 172.16.1.{host}" for host in (*range(1, 12), 254)))
     router.sh("; ".join(f"ip route add blackhole 172.16.1.{host}/31" for host in range(20, 40, 2)))
 
@@ -183,14 +183,14 @@ def test_a_strict_reverse_path_check_that_drops_no_routed_network_is_a_warning(r
         ),
     ],
 )
-def test_a_probe_that_times_out_is_unknown_and_closes_nothing(router, slow):
+def test_a_probe_that_times_out_makes_the_fitness_unknown_and_forwarding_continues(router, slow):
     for action in ("look", "repair"):
         assert examined(router, action, slow) == {"fit": None, "unserved": [], "warnings": []}
     assert router.source_seen("n3", "172.16.1.1") == POD_VIP
 
 
 @pytest.mark.parametrize("beside", ["", "add table ip asleep { flags dormant; }"])
-def test_a_blocklist_is_searched_but_one_that_takes_too_long_holds_nothing_up(router, beside):
+def test_an_nftables_blocklist_causes_a_warning_and_a_timeout_in_listing_it_is_ignored(router, beside):
     router.sh(
         CHAIN + "add set inet t s { type ipv4_addr; elements = { 172.16.1.7, 198.51.100.1 }; }; "
         f"add rule inet t c ip saddr @s drop; add rule inet t c ip daddr @s drop; {beside}'"
@@ -199,7 +199,7 @@ def test_a_blocklist_is_searched_but_one_that_takes_too_long_holds_nothing_up(ro
     ((text, _remedy),) = examined(router)["warnings"]
     assert "172.16.1.7/32" in text
     assert examined(router, slow="list set") == {"fit": True, "unserved": [], "warnings": []}
-    # The health service reads the rules again and again.
+    # The health service reads the ruleset often, so its listing must omit the elements of sets.
     rules = "from cloudvip.base.packet_filter import _ruleset; print(_ruleset())"
     listed = router.machines.run("n1", sys.executable, "-c", rules).stdout
     assert ("@s" in listed, "198.51.100.1" in listed) == (True, False)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The gate of a router in a real kernel, beside the user's firewall, routing rules and IPsec policies."""
+"""A router's gate, which blocks forwarding without its nftables table, beside the user's firewall, rules and IPsec."""
 
 import contextlib
 import json
@@ -59,7 +59,7 @@ def apply_with_nft(router, directory, script):
 
 
 def is_answered(router, address, port):
-    """Whether the router's kernel answers a customer's SYN. Nothing listens there, so the answer is a reset."""
+    """Return whether the router's kernel answers a customer's SYN. Nothing listens, so the answer is a reset."""
     return "ConnectionRefusedError" in router.machines.run("n4", sys.executable, "-c", CONNECT, address, port).stderr
 
 
@@ -97,7 +97,7 @@ def test_a_translated_connection_survives_a_flush_during_which_the_customer_send
         assert customer.stdout.read() == "b'alive'\n"
 
 
-def test_a_flush_removes_the_marks_before_the_rules_that_they_stand_for(router):
+def test_the_marking_chain_comes_first_so_that_a_flush_removes_it_before_the_other_rules(router):
     router.run()
 
     assert router.sh("nft list table inet cloudvip").splitlines()[1].split()[:2] == ["chain", "marking"]
@@ -116,7 +116,7 @@ def test_ssh_and_heartbeats_arrive_if_the_local_table_is_not_the_first(router):
     assert (is_answered(router, "10.1.0.5", "22"), is_answered(router, POD_VIP, "22")) == (True, True)
 
 
-def test_the_gate_is_invisible_to_the_node_s_services_firewall_and_reverse_path_checks(router):
+def test_the_gate_does_not_disturb_local_services_the_firewall_or_reverse_path_checks(router):
     router.sh("for name in all eth0 pod; do sysctl -w net.ipv4.conf.$name.rp_filter=1; done")
     router.sh("iptables -A INPUT -m mark ! --mark 0 -j DROP; iptables -A FORWARD -m mark ! --mark 0 -j DROP")
     router.sh(f"iptables -t nat -A PREROUTING -d {POD_VIP} -p tcp --dport 81 -j DNAT --to 10.1.0.5")
@@ -126,7 +126,7 @@ def test_the_gate_is_invisible_to_the_node_s_services_firewall_and_reverse_path_
     assert (is_answered(router, POD_VIP, "8080"), is_answered(router, POD_VIP, "81")) == (True, True)
 
 
-def test_the_gate_is_repaired_and_removed_and_other_policies_stay(router):
+def test_the_gates_xfrm_policies_are_repaired_and_removed_and_other_policies_stay(router):
     router.sh("ip xfrm policy add dst 192.0.2.0/24 dir fwd action block priority 7000")
     before = router.sh("ip xfrm policy")
     router.run()
@@ -159,7 +159,7 @@ def test_the_routing_rules_of_an_earlier_version_are_replaced(router):
     assert "6999" not in router.sh("ip route show table all")
 
 
-def test_the_gate_stays_open_while_an_earlier_service_runs_which_would_remove_the_marks(router):
+def test_the_gate_is_not_installed_while_an_older_router_service_would_remove_its_marks(router):
     directory = router.machines.directory / "n1/run"
     with State(str(directory)).lock("router-copy."):
         router.run()
@@ -178,7 +178,7 @@ def test_ipsec_is_exempt_from_snat_but_not_from_isolation(router):
     assert "ipsec" not in router.sh("nft list chain inet cloudvip forward")
 
 
-def test_a_node_that_refuses_the_exemption_translates_and_doctor_warns_of_its_tunnels(router, tmp_path):
+def test_if_nft_refuses_the_ipsec_exemption_snat_still_works_and_doctor_warns_of_tunnels(router, tmp_path):
     # Not every version of nft quotes the refused rule.
     apply_with_nft(router, tmp_path, """sed 's/rt ipsec.*/rt refused/' | $nft "$@" """)
     assert (router.source_seen("n3", "172.16.1.1"), router.run()) == (POD_VIP, [])
@@ -189,7 +189,7 @@ def test_a_node_that_refuses_the_exemption_translates_and_doctor_warns_of_its_tu
     assert "clear text" in router.machines.cloudvip("n1", "doctor").stdout
 
 
-def test_the_restart_of_untranslated_flows_spares_those_of_a_tunnel(router):
+def test_the_purge_of_untranslated_flows_keeps_the_flows_of_an_ipsec_tunnel(router):
     router.sh("iptables -A FORWARD -m conntrack --ctstate NEW; ip route add 172.16.0.0/16 via 10.1.0.9")
     for address in ("172.16.1.1", "172.16.2.1"):
         seen(router, "n4", "n3", "10.0.0.3", address)
@@ -203,8 +203,9 @@ def test_the_restart_of_untranslated_flows_spares_those_of_a_tunnel(router):
     assert "dst=172.16.2.1 " in router.sh("cat /proc/net/nf_conntrack")
 
 
-def test_a_flush_of_the_policies_wakes_the_service(router):
-    # In place of its periodic wait, the service lets other events pass, flushes, and exits with 0 if it is woken.
+def test_a_flush_of_the_xfrm_policies_wakes_the_router_service(router):
+    # This replaces the service's periodic wait: it drains other events, flushes the policies, and exits with 0 if that
+    # causes an event.
     flush = """
 import os
 from cloudvip.base.netlink import NetlinkWatcher

@@ -89,7 +89,7 @@ EVERYTHING = [*[lasting, intermittent, following] * 2, shared, unknown, *MISHAPS
 
 
 def suffer(cluster, hours, troubles):
-    """Troubles come in bursts, so that they also hit the nodes in the middle of a move."""
+    """Run the cluster for some hours with random faults. They come in bursts, so that some hit during a move."""
     draw = cluster.random
     for _ in range(4 * hours):
         start = draw.uniform(0, hours * HOUR)
@@ -116,7 +116,7 @@ def test_no_group_moves_more_than_three_times_an_hour_and_a_lasting_defect_ends_
     assert sick not in cluster.holders.values()
 
 
-def test_the_limit_holds_while_a_defect_follows_the_vip_through_restarts_reboots_and_lost_messages(cluster):
+def test_the_move_budget_holds_while_a_defect_follows_the_vip_despite_reboots_and_lost_messages(cluster):
     cluster.follows_after = 6
     suffer(cluster, 3, MISHAPS)
 

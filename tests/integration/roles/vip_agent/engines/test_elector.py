@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The guard that serves the VIP groups where somebody else's election says."""
+"""The agent's service for the engine `external`, which serves the VIP groups on the node that Patroni has elected."""
 
 from __future__ import annotations
 
@@ -34,7 +34,7 @@ PAUSED = b'{"role": "primary", "pause": true}'
 
 
 class Elector(ThreadingHTTPServer):
-    """Answers as Patroni does. leads: None for no answer. awake: it answers only once this is set."""
+    """A fake Patroni API. It sends no response while `leads` is None, and blocks until `awake` is set."""
 
     def __init__(self) -> None:
         super().__init__(("127.0.0.1", 0), Question)
@@ -54,7 +54,8 @@ class Elector(ThreadingHTTPServer):
             try:
                 connection.do_handshake()
             except OSError:
-                # Until the client has read the reason: a close with unread data would reset the connection.
+                # Keep reading until the client closes: closing with unread data would reset the connection before the
+                # client has read the TLS alert.
                 with contextlib.suppress(OSError):
                     while socket.socket.recv(connection, 4096):
                         pass
@@ -80,19 +81,19 @@ class Question(BaseHTTPRequestHandler):
 
 
 class ByHand(GroupWorker):
-    """Works only when the test says so."""
+    """A GroupWorker without a thread, which runs only when the test calls `work`."""
 
     def start(self) -> None:
         pass
 
     def work(self, clock: FakeClock) -> None:
-        """Do what is due."""
+        """Run the scheduled steps that are due."""
         while (due := self.schedule.next()) and due[0] <= clock.monotonic():
             self.step()
 
 
 class Scene:
-    """A node whose elector says what the test wants."""
+    """A node with an elector service, and a fake Patroni whose answers the test sets."""
 
     def __init__(self, bench: Bench, elector: Elector) -> None:
         self.bench = bench
@@ -105,7 +106,7 @@ class Scene:
         self.bench.amend(elector=url, elector_tls=tls)
 
     def refusals(self, url: str, **tls: str) -> list[str]:
-        """What a trial says of a change to this elector."""
+        """Return the objections of a configuration trial to a change to this elector."""
         before = self.bench.config_file.with_name("in-force.json")
         before.write_text(self.bench.config_file.read_text())
         self.name(url, **tls)
@@ -121,7 +122,7 @@ class Scene:
         return ElectorService(self.bench.mover, make_worker=make)
 
     def hear(self, answer: bool | None, body: bytes = b"") -> bool:
-        """Have the guard ask once, and the keepers do what is due. Returns whether the node serves the group."""
+        """Poll the elector once with this answer, run the due work, and return whether the node serves the group."""
         self.elector.leads, self.elector.body = answer, body
         assert self.guard.step()
         for worker in self.workers:
@@ -131,7 +132,7 @@ class Scene:
 
 @pytest.fixture
 def scene(bench: Bench, monkeypatch: pytest.MonkeyPatch) -> Iterator[Scene]:
-    # Each step has its answer, however busy this machine is.
+    # Let each poll wait for its answer, however busy this machine is.
     monkeypatch.setattr("cloudvip.engines.external.elector._WAIT", 10.0, raising=False)
     with Elector() as elector:
         threading.Thread(target=elector.serve_forever, args=(0.01,), daemon=True).start()
@@ -140,7 +141,7 @@ def scene(bench: Bench, monkeypatch: pytest.MonkeyPatch) -> Iterator[Scene]:
         elector.shutdown()
 
 
-def test_an_elector_that_is_silent_for_a_moment_loses_nothing_and_one_that_is_gone_does(scene: Scene) -> None:
+def test_a_leader_keeps_the_group_for_30_seconds_after_its_elector_falls_silent(scene: Scene) -> None:
     scene.hear(True)
     assert scene.hear(None)
     scene.bench.clock.sleep(29)
@@ -150,7 +151,7 @@ def test_an_elector_that_is_silent_for_a_moment_loses_nothing_and_one_that_is_go
     assert scene.hear(True)
 
 
-def test_a_guard_that_starts_again_lets_go_only_after_a_word_or_a_long_silence(scene: Scene) -> None:
+def test_a_restarted_elector_service_keeps_the_group_until_a_long_silence(scene: Scene) -> None:
     scene.hear(True)
     scene.guard = scene.start()
 
@@ -159,7 +160,7 @@ def test_a_guard_that_starts_again_lets_go_only_after_a_word_or_a_long_silence(s
     assert not scene.hear(None)
 
 
-def test_a_node_keeps_what_it_has_until_the_elector_speaks_for_the_first_time(scene: Scene) -> None:
+def test_a_node_keeps_its_group_until_the_elector_answers_for_the_first_time(scene: Scene) -> None:
     scene.bench.mover.claim("main", 20)
 
     scene.hear(None)
@@ -191,7 +192,7 @@ def test_a_vip_that_gets_a_new_group_never_leaves_the_leader(scene: Scene, chang
     assert (scene.bench.state.claimed_groups(), scene.bench.ip.batches) == (sorted(REGROUPED[change]), [])
 
 
-def test_what_a_person_claims_elsewhere_is_let_go(scene: Scene) -> None:
+def test_a_manual_claim_on_a_node_that_is_not_the_leader_is_released(scene: Scene) -> None:
     scene.hear(False)
     scene.bench.mover.claim("main", 20)
 
@@ -206,7 +207,7 @@ def test_a_promotion_during_an_outage_of_the_cloud_is_served_after_it(scene: Sce
     assert scene.hear(True)
 
 
-def test_it_ends_and_keeps_the_group_when_another_engine_decides(scene: Scene) -> None:
+def test_the_elector_service_exits_and_keeps_the_group_when_the_engine_is_switched(scene: Scene) -> None:
     scene.hear(True)
     scene.name(None)
 
@@ -214,7 +215,7 @@ def test_it_ends_and_keeps_the_group_when_another_engine_decides(scene: Scene) -
     assert scene.bench.has(POD1["address"])
 
 
-def test_a_node_whose_elector_is_silent_lets_go_when_the_cloud_delivers_to_another_one(scene: Scene) -> None:
+def test_a_node_with_a_silent_elector_releases_the_group_when_the_cloud_has_moved_it(scene: Scene) -> None:
     scene.hear(True)
     scene.hear(None)
     scene.bench.lose(TRANSIT, POD1)
@@ -223,7 +224,7 @@ def test_a_node_whose_elector_is_silent_lets_go_when_the_cloud_delivers_to_anoth
     assert not scene.hear(None)
 
 
-def test_neither_a_silent_cloud_nor_one_stray_vip_is_taken_for_a_new_leader(scene: Scene) -> None:
+def test_neither_a_cloud_error_nor_one_moved_vip_counts_as_a_new_leader(scene: Scene) -> None:
     scene.hear(True)
     scene.bench.lose(TRANSIT)
     assert scene.hear(None)
@@ -234,7 +235,7 @@ def test_neither_a_silent_cloud_nor_one_stray_vip_is_taken_for_a_new_leader(scen
     assert scene.hear(None)
 
 
-def test_a_paused_patroni_may_be_stopped_until_another_node_has_the_vips(scene: Scene) -> None:
+def test_the_leader_keeps_the_vips_after_a_paused_patroni_stops_until_another_node_has_them(scene: Scene) -> None:
     scene.hear(True, PAUSED)
     scene.hear(None)
     scene.bench.clock.sleep(3600)
@@ -251,7 +252,7 @@ def test_a_paused_patroni_may_be_stopped_until_another_node_has_the_vips(scene: 
 
 
 @pytest.mark.parametrize("body", [b'{"role": "primary"}', b'{"pause": "no"}', b"[]", b"\xff pause"])
-def test_only_the_last_answer_says_whether_there_is_a_pause(scene: Scene, body: bytes) -> None:
+def test_only_patronis_latest_answer_decides_whether_it_is_paused(scene: Scene, body: bytes) -> None:
     scene.hear(True, PAUSED)
     scene.hear(True, body)
     scene.hear(None)
@@ -261,7 +262,7 @@ def test_only_the_last_answer_says_whether_there_is_a_pause(scene: Scene, body: 
 
 
 @pytest.mark.parametrize("leads", [True, False])
-def test_a_paused_patroni_that_starts_again_has_time_for_its_first_cycle(scene: Scene, leads: bool) -> None:
+def test_a_restarted_paused_patroni_gets_a_grace_period_for_its_first_cycle(scene: Scene, leads: bool) -> None:
     scene.hear(True, PAUSED)
     scene.hear(None)
 
@@ -278,7 +279,7 @@ def test_a_switchover_during_a_pause_is_followed_at_once(scene: Scene) -> None:
     assert not scene.hear(False, PAUSED)
 
 
-def test_services_go_on_if_the_elector_falls_silent_during_a_monitor(
+def test_services_keep_running_if_the_elector_falls_silent_during_a_monitor(
     scene: Scene, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     scene.hear(True)
@@ -293,7 +294,7 @@ def test_services_go_on_if_the_elector_falls_silent_during_a_monitor(
     assert False not in wanted
 
 
-def test_an_overloaded_leader_keeps_the_vips_and_does_not_hold_up_the_guard(
+def test_a_hanging_patroni_costs_the_leader_no_vip_and_does_not_block_the_polling(
     scene: Scene, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     scene.hear(True)
@@ -309,7 +310,9 @@ def test_an_overloaded_leader_keeps_the_vips_and_does_not_hold_up_the_guard(
     assert steps > 3
 
 
-def test_status_and_doctor_know_an_elector_that_does_not_answer(scene: Scene, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_the_engine_status_reports_an_elector_that_does_not_answer(
+    scene: Scene, monkeypatch: pytest.MonkeyPatch
+) -> None:
     monkeypatch.setattr("cloudvip.base.process.run", lambda *_, **__: b"active")
     scene.hear(None)
 
@@ -358,7 +361,7 @@ def test_doctor_reports_patronis_state_and_the_leader_serves_regardless(scene, m
 
 
 @pytest.mark.parametrize(("shown", "count"), [(b"\ndisabled\n", 1), (b"enabled", 0), (b"db.target\ndisabled", 0)])
-def test_an_elector_that_no_boot_starts_is_a_defect(scene, monkeypatch, shown, count):
+def test_doctor_reports_an_elector_whose_unit_would_not_start_at_boot(scene, monkeypatch, shown, count):
     answers = {"ss": b'users:(("patroni",pid=7,fd=5))', "systemctl": shown}
     monkeypatch.setattr("cloudvip.base.process.run", lambda argv, *_, **__: answers.get(argv[0], b""))
     monkeypatch.setattr("cloudvip.report.doctor.elector.unit_of_process", {"7": "patroni"}.get)
@@ -366,7 +369,7 @@ def test_an_elector_that_no_boot_starts_is_a_defect(scene, monkeypatch, shown, c
     assert [finding.remedy for finding in doctor(scene.bench.mover)].count("systemctl enable patroni") == count
 
 
-def test_doctor_says_when_nobody_leads(tmp_path: Path) -> None:
+def test_doctor_reports_that_no_node_leads_until_one_has_the_vip(tmp_path: Path) -> None:
     with network(tmp_path) as net:
         file = net.directory / "n1/config.json"
         file.write_text(json.dumps({**json.loads(file.read_text()), "elector": "http://127.0.0.1:8008/primary"}))
@@ -379,7 +382,7 @@ def test_doctor_says_when_nobody_leads(tmp_path: Path) -> None:
         net.silence()
 
 
-def test_in_a_cloud_the_last_leader_says_when_nobody_has_followed_it(scene: Scene) -> None:
+def test_in_a_cloud_the_former_leader_reports_no_leader_until_another_node_has_the_vips(scene: Scene) -> None:
     def is_said() -> bool:
         return any("no node leads" in finding.text for finding in doctor(scene.bench.mover))
 
@@ -391,7 +394,7 @@ def test_in_a_cloud_the_last_leader_says_when_nobody_has_followed_it(scene: Scen
     assert not is_said()
 
 
-def test_whoever_elects_without_a_url_is_taken_at_his_word(scene: Scene) -> None:
+def test_the_engine_external_without_an_elector_url_reports_no_obstacle(scene: Scene) -> None:
     scene.name("")
 
     assert engine_status(scene.bench.mover, scene.bench.mover.config())[:3] == ("external", (), "")
@@ -399,7 +402,7 @@ def test_whoever_elects_without_a_url_is_taken_at_his_word(scene: Scene) -> None
 
 @pytest.mark.parametrize("heard", [True, False])
 @pytest.mark.parametrize(("old", "new"), [("n1", "n2"), ("n2", "n1")])
-def test_in_a_plain_network_a_node_whose_elector_is_silent_lets_go_when_another_one_answers(
+def test_in_a_plain_network_a_node_with_a_silent_elector_releases_a_vip_that_its_peer_has(
     tmp_path: Path, old: str, new: str, heard: bool
 ) -> None:
     with network(tmp_path) as net:
@@ -429,7 +432,9 @@ def test_in_a_plain_network_a_node_whose_elector_is_silent_lets_go_when_another_
         (None, None, None),
     ],
 )
-def test_a_new_url_has_to_name_the_same_leader(scene: Scene, leads: bool | None, path: str, expected: str) -> None:
+def test_a_new_elector_url_is_refused_unless_it_agrees_about_the_leader(
+    scene: Scene, leads: bool | None, path: str, expected: str
+) -> None:
     scene.elector.leads = leads
     url = scene.elector.url.replace("/primary", path) if path else scene.elector.url.replace("127.0.0.1", "127.0.0.2")
 
@@ -438,7 +443,7 @@ def test_a_new_url_has_to_name_the_same_leader(scene: Scene, leads: bool | None,
 
 @pytest.fixture
 def tls(scene: Scene, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> dict[str, str]:
-    """The settings for an elector that has a certificate for the name db1, and asks for one of its client."""
+    """The TLS settings for an elector that has a certificate for the name db1, and requires a client certificate."""
     for name in ("db1", "client", "other"):
         request = f"req -x509 -nodes -newkey ec -pkeyopt ec_paramgen_curve:P-256 -keyout {name}.key -out {name}.pem"
         names = f"-subj /CN={name} -addext subjectAltName=DNS:{name}"
@@ -468,7 +473,7 @@ def test_the_groups_follow_an_elector_that_wants_a_client_certificate(scene: Sce
         ({"certfile": "", "keyfile": ""}, "certificate required"),
     ],
 )
-def test_a_mistake_in_tls_is_named_and_not_switched_to(
+def test_a_wrong_tls_setting_is_refused_by_the_trial_and_reported_by_the_engine_status(
     scene: Scene, tls: dict[str, str], wrong: dict[str, str], expected: str
 ) -> None:
     scene.name(scene.elector.url, **tls)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Where the adverts of keepalived get lost, on a real network with a real firewall."""
+"""The agent distinguishes VRRP adverts that never arrive from those that its own firewall drops."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ import pytest
 
 from tests.integration.roles.vip_agent.network import Network, network
 
-# The beginning of an advert of the virtual router 51, and other traffic that looks like one of 52.
+# Sends the header of an advert for the virtual router 51, and the same for router 52 in another IP protocol.
 MASTER = """
 import socket, time
 adverts, other = (socket.socket(socket.AF_INET, socket.SOCK_RAW, protocol) for protocol in (112, 113))
@@ -41,18 +41,18 @@ def net(tmp_path: Path) -> Iterator[Network]:
 
 
 def listen(net: Network, machine: str) -> list[dict[str, str]]:
-    """What arrives at a machine, and what gets through."""
+    """Return the adverts that arrive at a machine, and those that pass its firewall."""
     done = net.run(machine, sys.executable, "-c", LISTENER)
     assert done.returncode == 0, done.stderr
     return list(json.loads(done.stdout))
 
 
-def test_a_peer_hears_the_master_and_others_do_not(net: Network) -> None:
+def test_the_masters_adverts_reach_its_peer_and_no_other_machine(net: Network) -> None:
     assert listen(net, "n2")[1] == FROM_N1
     assert listen(net, "n3") == [{}, {}]
 
 
-def test_what_the_own_firewall_drops_has_arrived_and_is_not_heard(net: Network) -> None:
+def test_adverts_that_the_nodes_firewall_drops_count_as_arrived_but_not_as_received(net: Network) -> None:
     assert net.run("n2", "nft", DROP).returncode == 0
 
     assert listen(net, "n2") == [FROM_N1, {}]

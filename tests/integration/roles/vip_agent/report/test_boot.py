@@ -19,7 +19,7 @@ DROP_INS = {
     "service.conf": "haproxy",
 }
 EARLY = "DefaultDependencies=no"
-# The orderings of the packages' units. Those of systemd, with systemd-networkd, are this machine's.
+# The ordering dependencies of the packages' units. systemd's own units, with systemd-networkd, come from this machine.
 PACKAGES = {
     "corosync": "After=network-online.target",
     "pacemaker": "After=network.target time-sync.target dbus.service corosync.service",

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The ports that the agent calls closed at a VIP are those at which a real client gets no connection."""
+"""The agent reports a VIP's port as closed exactly when a real client cannot connect to it."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ def node(tmp_path: Path) -> Iterator[Host]:
 
 
 def served(host: Host) -> set[int]:
-    """The IP versions with which the VIP is served. Fails unless the agent predicts the same."""
+    """Return the IP versions with which a client reaches the VIP. Asserts that the agent predicts the same."""
     predicted = set()
     with ns.enter(f"{host.name}-node"):
         ruleset = Ruleset()

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Whether a router forwards is told from its rules, and what is told is true: packets are sent through each time."""
+"""The agent predicts from the firewall's rules whether a router forwards, and real packets confirm each prediction."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from tests.integration.roles.firewall.hosts import ADDRESSES, FAR, HTTP, PEER, S
 
 pytestmark = [pytest.mark.root]
 BOTH = ["near", "far"]
-# What Docker 28 has where it has switched forwarding on, with a container of which a port is published.
+# The rules of Docker 28 on a host where it has enabled forwarding, with one published port of a container.
 DOCKER = """*filter
 :INPUT ACCEPT [0:0]
 :FORWARD DROP [0:0]
@@ -43,7 +43,7 @@ DOCKER = """*filter
 -A DOCKER-ISOLATION-STAGE-2 -o docker0 -j DROP
 COMMIT
 """
-# What ufw has, as far as it matters here.
+# The relevant part of ufw's rules.
 UFW = """*filter
 :FORWARD DROP [0:0]
 :ufw-before-forward - [0:0]
@@ -84,7 +84,7 @@ def lost(host: Host) -> dict[Packet, forwarding.BaseChain]:
 
 
 def mended(host: Host) -> bool:
-    """Whether packets pass after the command that a person is told."""
+    """Run the remedy that the agent suggests, and return whether packets pass afterwards."""
     (chain,) = lost(host).values()
     host.run("sh", "-c", forwarding.remedy(chain, BOTH))
     assert lost(host) == {}
@@ -93,7 +93,7 @@ def mended(host: Host) -> bool:
 
 @pytest.mark.parametrize("program", ["iptables", "iptables-legacy"])
 @pytest.mark.parametrize("rules", [DOCKER, UFW.replace("ufw-", "own-")], ids=["Docker's", "a person's"])
-def test_rules_that_drop_what_they_do_not_know_are_found_and_the_command_mends_it(
+def test_a_drop_policy_of_iptables_is_detected_and_the_suggested_command_fixes_it(
     router: Host, program: str, rules: str
 ) -> None:
     router.run(f"/usr/sbin/{program}-restore", stdin=rules)
@@ -105,7 +105,7 @@ def test_rules_that_drop_what_they_do_not_know_are_found_and_the_command_mends_i
     assert mended(router)
 
 
-def test_ufw_is_told_in_its_own_words(router: Host) -> None:
+def test_the_remedy_for_ufw_is_a_ufw_command(router: Host) -> None:
     router.run("iptables-restore", stdin=UFW)
 
     (chain,) = lost(router).values()
@@ -124,7 +124,7 @@ def test_ufw_is_told_in_its_own_words(router: Host) -> None:
         "iifname vmap { lo : accept, near : goto refuse, far : drop }",
     ],
 )
-def test_a_rule_of_nftables_that_drops_is_found_and_the_command_mends_it(router: Host, rule: str) -> None:
+def test_a_dropping_nftables_rule_is_detected_and_the_suggested_command_fixes_it(router: Host, rule: str) -> None:
     table = f"""table inet own {{
         chain refuse {{ counter drop; }}
         chain through {{ type filter hook forward priority 5; policy accept; {rule}; }}
@@ -144,7 +144,7 @@ def test_a_rule_of_nftables_that_drops_is_found_and_the_command_mends_it(router:
         "-j Q",
     ],
 )
-def test_what_may_pass_is_not_taken_for_lost(router: Host, rule: str) -> None:
+def test_rules_that_may_accept_forwarded_packets_are_not_reported_as_dropping(router: Host, rule: str) -> None:
     back = "-i far -o near -m conntrack --ctstate ESTABLISHED -j ACCEPT"
     lines = [":FORWARD DROP [0:0]", ":Q - [0:0]", "-A Q -s 192.0.2.0/24 -j ACCEPT", f"-A FORWARD {rule}"]
     router.run("iptables-restore", stdin="\n".join(["*filter", *lines, f"-A FORWARD {back}", "COMMIT", ""]))
@@ -154,7 +154,7 @@ def test_what_may_pass_is_not_taken_for_lost(router: Host, rule: str) -> None:
 
 
 @pytest.mark.parametrize("provider", ["iptables", "nftables"])
-def test_a_node_whose_firewall_the_playbook_keeps_forwards(tmp_path: Path, provider: str) -> None:
+def test_a_node_forwards_once_the_module_packet_filter_has_added_its_rules(tmp_path: Path, provider: str) -> None:
     with Host(tmp_path, provider).make() as host:
         assert (passes(host), len(lost(host))) == (False, 1)
         host.filter()
@@ -162,7 +162,7 @@ def test_a_node_whose_firewall_the_playbook_keeps_forwards(tmp_path: Path, provi
 
 
 @pytest.mark.parametrize("provider", ["iptables", "nftables", "ufw"])
-def test_the_ports_that_are_closed_to_a_node_are_told_from_the_rules(tmp_path, provider):
+def test_the_agent_predicts_from_the_rules_which_senders_the_clusters_ports_are_closed_to(tmp_path, provider):
     peer, stranger = (
         {Packet("near", "", ADDRESSES[who][0], *what) for what in (("udp", 5405), ("vrrp", 0))}
         for who in (PEER, STRANGER)

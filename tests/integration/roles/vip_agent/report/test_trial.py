@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A new program or configuration is tried before it counts, and what time cannot mend is not waited for."""
+"""The trial of a new version of the agent fails permanently if one of its modules cannot be imported."""
 
 import json
 import shutil
@@ -16,7 +16,7 @@ from tests.unit.interpreter import ROOT
 
 
 def stage(directory, library):
-    """Put a program into a directory as the action does, and return what its trial finds."""
+    """Stage the agent in a directory as the action does, and return the failures of its trial."""
     templates = Environment(loader=FileSystemLoader(ROOT / "templates/vip_agent"))
     templates.filters["comment"] = lambda text: f"# {text}"
     files = [
@@ -44,7 +44,7 @@ def stage(directory, library):
     ],
 )
 @pytest.mark.root
-def test_a_program_with_a_module_that_does_not_load_fails(tmp_path, module):
+def test_the_trial_fails_for_an_agent_with_a_module_that_cannot_be_imported(tmp_path, module):
     library = shutil.copytree(ROOT / "roles/vip_agent/files/lib/cloudvip", tmp_path / "library")
     if module:
         with (library / module).open("a") as source:
