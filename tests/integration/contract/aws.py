@@ -10,7 +10,7 @@ from ansible_collections.cloudvip.ha.plugins.plugin_utils._clouds import CLOUDS
 from lab import topology
 from lab.aws import addresses, iam, instances
 from lab.aws.account import OWNER, VPC, History, furnish, stable_id
-from tests.integration.contract.tenancy import MACHINES, Tenancy, Thing
+from tests.integration.contract.tenancy import MACHINES, CloudResource, Tenancy
 from tests.unit.aws import CLIENT, PRIVATE_TABLE, SHAPE, SUBNET
 
 KINDS = CLOUDS["aws"].kinds
@@ -141,7 +141,7 @@ class Aws(Tenancy):
         now, found = copy.deepcopy(self.now), {}
 
         def add(kind, key, state):
-            found[f"{kind} {key}"] = Thing(kind, state)
+            found[f"{kind} {key}"] = CloudResource(kind, state)
 
         for each in now.all("scr"):
             add("reservation", f"{each['SubnetCidrReservationId']} {each['Cidr'].removesuffix('/32')}", tags(each))

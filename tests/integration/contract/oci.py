@@ -14,7 +14,7 @@ from lab.cloud.records import now
 from lab.cloud.security import NetworkSecurityGroup, SecurityRule
 from lab.cloud.state import RouteRule
 from lab.cloud.testing import running
-from tests.integration.contract.tenancy import MACHINES, Tenancy, Thing
+from tests.integration.contract.tenancy import MACHINES, CloudResource, Tenancy
 from tests.unit.omissions import instant_patience
 from tests.unit.plugins.plugin_utils._provisioning.running import run_module
 
@@ -131,7 +131,7 @@ class Oci(Tenancy):
             if p.vnic_id in vnics and p.lifetime == "RESERVED"
         }
 
-    def things(self):
+    def resources(self):
         """Yield the kind, the key and the record of every object in the tenancy."""
         cloud = self.cloud
         for p in cloud.private_ips.values():
@@ -151,12 +151,12 @@ class Oci(Tenancy):
             yield from ((kind, key, each) for key, each in records.items())
 
     def snapshot(self):
-        found = {key: Thing(kind, state(record)) for kind, key, record in self.things()}
+        found = {key: CloudResource(kind, state(record)) for kind, key, record in self.resources()}
         for v in self.cloud.vnics.values():
             own = found[v.id].state
             check = own.pop("skip_source_dest_check"), own["freeform_tags"].pop("cloudvip-forwarding", None)
             # The index at the start of the key makes the primary VNICs' source checks sort first.
-            found[f"{v.index} check {v.id}"] = Thing("source check", check)
+            found[f"{v.index} check {v.id}"] = CloudResource("source check", check)
             for group_id in own.pop("nsg_ids"):
                 found[group_id].state.setdefault("members", set()).add(v.id)
         return {key: thing for key, thing in found.items() if thing != ("source check", (False, None))}
@@ -164,7 +164,7 @@ class Oci(Tenancy):
     def find(self, key):
         if " check " in key:
             return "source check", self.cloud.vnics[key.split()[-1]]
-        return next((kind, record) for kind, each, record in self.things() if each == key)
+        return next((kind, record) for kind, each, record in self.resources() if each == key)
 
     def set_rules(self, *rules, instead=None):
         others = [rule for rule in self.cloud.route_tables[TABLE].rules if rule != instead]
@@ -213,7 +213,7 @@ class Oci(Tenancy):
     def untag(self):
         cloud = self.cloud
         updates = {"address": cloud.update_private_ip, "public address": cloud.update_public_ip}
-        for kind, _, found in list(self.things()):
+        for kind, _, found in list(self.resources()):
             if kind == "security group":
                 self.set_group(replace(found, freeform_tags={}))
             elif kind in updates:

@@ -10,7 +10,7 @@ import yaml
 from lab.openstack import clouds
 from lab.openstack.instances import launch
 from tests.integration.contract import tenancy as contract
-from tests.integration.contract.tenancy import MACHINES, Thing
+from tests.integration.contract.tenancy import MACHINES, CloudResource
 
 STRANGER = "stranger"
 _PATHS = {"port": "ports", "ip": "floatingips", "group": "security-groups"}
@@ -88,29 +88,29 @@ class Project(contract.Tenancy):
         return {address: (public.get(address), []) for address in allowed & reserved}
 
     def snapshot(self):
-        things, groups = {}, self.call("GET", "security-groups")
+        resources, groups = {}, self.call("GET", "security-groups")
         machines = {port.id for port in self.machines.values()}
         for port in self.call("GET", "ports"):
             key, state = port["id"], _of(port, "name", "description", "device_id", "device_owner")
             if key in machines:
-                things[f"machine {key}"] = Thing("", state)
-                things[f"tags {key}"] = Thing("address pair", sorted(port["tags"]))
+                resources[f"machine {key}"] = CloudResource("", state)
+                resources[f"tags {key}"] = CloudResource("address pair", sorted(port["tags"]))
             else:
-                things[f"port {key} {port['fixed_ips'][0]['ip_address']}"] = Thing(
+                resources[f"port {key} {port['fixed_ips'][0]['ip_address']}"] = CloudResource(
                     "address", [state, *sorted(port["tags"])]
                 )
             for pair in port["allowed_address_pairs"]:
-                things[f"pair {key} {pair['ip_address']}"] = Thing("address pair", pair)
+                resources[f"pair {key} {pair['ip_address']}"] = CloudResource("address pair", pair)
             for group in port["security_groups"]:
-                things[f"member {key} {group}"] = Thing("security group", True)
+                resources[f"member {key} {group}"] = CloudResource("security group", True)
         for ip in self.call("GET", "floatingips"):
             state = [_of(ip, "description", "port_id"), *sorted(ip["tags"])]
-            things[f"ip {ip['id']} {ip['floating_ip_address']}"] = Thing("public address", state)
+            resources[f"ip {ip['id']} {ip['floating_ip_address']}"] = CloudResource("public address", state)
         for group in groups:
             rules = sorted(rule["id"] for rule in group["security_group_rules"])
             state = [_of(group, "name", "description"), rules, *sorted(group["tags"])]
-            things[f"group {group['id']}"] = Thing("security group", state)
-        return things
+            resources[f"group {group['id']}"] = CloudResource("security group", state)
+        return resources
 
     def bring(self, site):
         tags = [f"cloudvip-cluster={site.name}", "cloudvip-vip=shop"]

@@ -17,7 +17,7 @@ from tests.unit.plugins.plugin_utils._provisioning.running import STEPS, run_mod
 MACHINES = ("m1", "m2", "m3", "m4", "m5", "m6")
 
 
-class Thing(NamedTuple):
+class CloudResource(NamedTuple):
     """A cloud object, or one of its settings.
 
     `kind` is one of the kinds in the cloud's record, or empty. `state` contains no etags and no timestamps.

@@ -11,8 +11,8 @@ from ansible_collections.cloudvip.ha.plugins.module_utils._cloud_errors import A
 
 from lab.aws.account import OWNER, VPC, History, stable_id
 from lab.topology import REGION
+from tests.integration.contract.api_response import ApiResponseSubject
 from tests.integration.contract.aws import STRANGER, instance, interface
-from tests.integration.contract.parsed import Parsed
 from tests.integration.contract.tenancy import Site
 from tests.unit.aws import CLIENT, OWN_TABLE, PRIVATE_TABLE, SUBNET
 from tests.unit.omissions import STAGES
@@ -21,7 +21,7 @@ pytestmark = pytest.mark.parametrize("cloud", ["aws"], indirect=True)
 ROUTED = {"name": "nat", "address": "10.99.0.10/32", "public_ip": True}
 
 
-class Account(Parsed):
+class Account(ApiResponseSubject):
     session = session
     # XML has no null.
     forms = ("absent",)

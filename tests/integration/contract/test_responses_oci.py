@@ -115,8 +115,8 @@ class DualStack(Oci):
             update = self.cloud.update_ipv6 if ":" in vip["address"] else self.cloud.update_private_ip
             self.lab.do(update(vip["cloud"]["id"], {"vnic_id": vip["bindings"][node]["vnic_id"]}))
 
-    def things(self):
-        yield from super().things()
+    def resources(self):
+        yield from super().resources()
         yield from (("address", f"{p.address} {p.id}", p) for p in self.cloud.ipv6s.values())
 
 
@@ -171,7 +171,7 @@ def test_a_missing_response_field_gives_the_right_result_or_an_error_that_names_
     swept(Oracle(inventory(tenancy)), stage)
 
 
-class Editing(Tap):
+class EditingTap(Tap):
     """A tap that edits each response's body with the function that was passed under the API call's name."""
 
     def __init__(self, **edits):
@@ -213,7 +213,7 @@ def test_unusual_objects_of_other_owners_disturb_neither_a_run_nor_a_teardown(te
         {"cidrBlock": "203.0.113.0/24", "networkEntityId": key("drg")},
         {"destination": "list", "destinationType": "NEW", "routeType": "NEW", "networkEntityId": key("drg")},
     ]
-    tap = Editing(
+    tap = EditingTap(
         ListPrivateIps=private_ips,
         ListPublicIps=adding(
             {
@@ -254,7 +254,7 @@ def test_an_object_in_an_unknown_lifecycle_state_is_not_created_again(tenancy):
     before = tenancy.snapshot()
     kinds = ("PublicIps", "NetworkSecurityGroups", "DynamicGroups", "Policies", "Ipv6s")
 
-    with Oracle(site).tapped(Editing(**{f"List{kind}": new for kind in kinds})):
+    with Oracle(site).tapped(EditingTap(**{f"List{kind}": new for kind in kinds})):
         assert site.run(claims=False).changes == []
 
     assert tenancy.snapshot() == before
@@ -262,7 +262,7 @@ def test_an_object_in_an_unknown_lifecycle_state_is_not_created_again(tenancy):
 
 def test_a_route_table_is_not_written_back_with_a_rule_that_the_sdk_cannot_represent(tenancy):
     site, rules = made(tenancy), tenancy.cloud.route_tables[TABLE].rules
-    tap = Editing(GetRouteTable=setting("routeRules", "routeType", value="NEW"))
+    tap = EditingTap(GetRouteTable=setting("routeRules", "routeType", value="NEW"))
 
     with Oracle(site).tapped(tap), pytest.raises(RefusalError, match=r"GetRouteTable has no routeType .*upgrade"):
         site.run()
@@ -277,7 +277,7 @@ def test_a_run_and_a_teardown_refuse_if_no_response_has_the_vips_tags(tenancy):
 
     for playbook in (site.run, site.teardown):
         with (
-            Oracle(site).tapped(Editing(ListPrivateIps=untagged, GetPrivateIp=untagged)),
+            Oracle(site).tapped(EditingTap(ListPrivateIps=untagged, GetPrivateIp=untagged)),
             pytest.raises(RefusalError, match="GetPrivateIp has no freeformTags"),
         ):
             playbook()

@@ -10,8 +10,8 @@ import pytest
 import requests
 from ansible_collections.cloudvip.ha.plugins.module_utils._openstack import session
 
+from tests.integration.contract.api_response import ApiResponseSubject
 from tests.integration.contract.openstack import STRANGER
-from tests.integration.contract.parsed import Parsed
 from tests.integration.contract.tenancy import Site
 from tests.unit.omissions import STAGES
 
@@ -24,7 +24,7 @@ NULL_IS_A_VALUE = re.compile(
 )
 
 
-class Project(Parsed):
+class Project(ApiResponseSubject):
     session = session
     forms = ("absent", "null")
     generated = re.compile(r"[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}|203\.0\.113\.\d+")

@@ -25,7 +25,7 @@ def name(lab):
 
 
 def test_a_saved_lab_is_restored_over_the_same_topology_and_over_another_one(lab, name):
-    def picture():
+    def lab_state():
         status = lab.control.raw_status()
         return (
             status["nodes"],
@@ -41,11 +41,11 @@ def test_a_saved_lab_is_restored_over_the_same_topology_and_over_another_one(lab
     lab.compute().attach_vnic(AttachVnicDetails(instance_id=first.instance_id, create_vnic_details=nic))
     lab.sh("n1", f"set -e{CHANGES}")
     lab.run("power", "cut", "n2")
-    before = picture()
+    before = lab_state()
 
     lab.run("save", name)
 
-    assert picture() == before
+    assert lab_state() == before
     assert "already saved" in lab.run("save", name, check=False).stderr
     lab.reset()
     lab.sh("n1", "touch /lost")
@@ -53,14 +53,14 @@ def test_a_saved_lab_is_restored_over_the_same_topology_and_over_another_one(lab
 
     lab.run("restore", name)
 
-    assert picture() == before
+    assert lab_state() == before
     assert lab.control.faults() == []
     lab.run("up", "--cloud", "none", "--nodes", "1")
 
     lab.run("restore", name)
 
-    assert picture() == before
+    assert lab_state() == before
     lab.run("forget", name)
     assert name not in saved.names()
     assert "no lab is saved" in lab.run("restore", name, check=False).stderr
-    assert picture() == before
+    assert lab_state() == before

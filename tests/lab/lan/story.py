@@ -16,7 +16,7 @@ VIPS = [
 ]
 # The usual unit of a compose project.
 STACK = "[Service]\nType=oneshot\nRemainAfterExit=yes\nExecStart=touch /run/stack\nExecStop=rm -f /run/stack\n"
-FURNISH = """
+PREPARE_HOST = """
 set -e
 printf '{stack}' >/etc/systemd/system/stack.service
 echo Address=10.20.9.1{number}/24 >>/etc/systemd/network/eth0.network
@@ -37,9 +37,9 @@ networkctl reload
 IPMI = {"ip": "{{ bmc_address }}", "username": bmc.USER, "password": bmc.PASSWORD, "lanplus": True}
 
 
-def furnish(cluster):
+def prepare_hosts(cluster):
     for node in cluster.nodes:
-        cluster.sh(node, FURNISH.format(stack=STACK, number=node[-1], ufw=UFW))
+        cluster.sh(node, PREPARE_HOST.format(stack=STACK, number=node[-1], ufw=UFW))
 
 
 def readdress(cluster, node):
@@ -81,6 +81,6 @@ _HOSTS = {
     "cloudvip_services": [{"name": "shop", "unit": "stack"}],
 }
 ORDINARY_HOSTS = (
-    PACEMAKER.then("hosts-keepalived", furnish, cloudvip_engine="keepalived", **_HOSTS),
-    soak(PACEMAKER.then("hosts-pacemaker", furnish, **_HOSTS)),
+    PACEMAKER.then("hosts-keepalived", prepare_hosts, cloudvip_engine="keepalived", **_HOSTS),
+    soak(PACEMAKER.then("hosts-pacemaker", prepare_hosts, **_HOSTS)),
 )

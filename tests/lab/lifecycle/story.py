@@ -8,24 +8,24 @@ that its planned moves have no gap, and an ordinary user runs its playbooks.
 import json
 from concurrent.futures import ThreadPoolExecutor
 
-from tests.lab.support import bystanders
+from tests.lab.support import foreign_state
 from tests.lab.support.canary import traces
 from tests.lab.support.recipe import Recipe, topology
 from tests.lab.support.web import SECRET, SERVICE, WEB_HOOK, install_service
 
 VIP, SECOND_VIP, WITNESS = "10.10.1.50", "10.10.1.51", "witness"
 VERBOSE = "--diff", "-vv"
-# The survey ignores this directory, and a saved cluster keeps it.
+# The snapshots ignore this directory, and a saved cluster keeps it.
 BEFORE = "/var/tmp/before.json"
 
 
-def furnish(cluster, *machines):
+def add_foreign_state(cluster, *machines):
     """Install other people's files, units and rules on bare machines (default: all nodes), and save a snapshot."""
 
     def one(machine):
         install_service(cluster, machine)
-        bystanders.furnish(cluster.lab, machine)
-        state = json.dumps(bystanders.snapshot(cluster.lab, machine))
+        foreign_state.add_foreign_state(cluster.lab, machine)
+        state = json.dumps(foreign_state.snapshot(cluster.lab, machine))
         cluster.lab.run("exec", machine, "--", "sh", "-c", f"cat >{BEFORE}", stdin=state)
 
     with ThreadPoolExecutor() as pool:
@@ -34,8 +34,8 @@ def furnish(cluster, *machines):
 
 def assert_is_as_before(cluster, machine, removal):
     """Assert that a machine differs from its snapshot only in packages and in the leftovers that the run listed."""
-    before, after = json.loads(cluster.sh(machine, f"cat {BEFORE}")), bystanders.snapshot(cluster.lab, machine)
-    found = bystanders.unexplained(before, after, removal.output)
+    before, after = json.loads(cluster.sh(machine, f"cat {BEFORE}")), foreign_state.snapshot(cluster.lab, machine)
+    found = foreign_state.unexplained(before, after, removal.output)
     assert not found, "\n".join([*found, removal.output[-3000:]])
     assert traces(cluster, machine, SECRET) == []
 
@@ -61,7 +61,7 @@ def lacks_quorum(cluster, node):
 
 _VIPS = [{"name": "first", "address": VIP, "prefix": 24}, {"name": "second", "address": SECOND_VIP, "prefix": 24}]
 _COMMON = {**WEB_HOOK, "cloudvip_profile": "balanced", "cloudvip_vips": _VIPS}
-SERVERS = Recipe("servers", "lab-pair", topology("servers"), _COMMON | SERVICE, add_witness, furnish)
+SERVERS = Recipe("servers", "lab-pair", topology("servers"), _COMMON | SERVICE, add_witness, add_foreign_state)
 WITH_DEVICE = SERVERS.then("quorum-device", cloudvip_quorum_device=WITNESS, cloudvip_profile="fast")
 TRIO = Recipe(
     "trio",
@@ -69,5 +69,5 @@ TRIO = Recipe(
     f"{topology('pairs')} --nodes 3",
     _COMMON | {"cloudvip_engine": "keepalived"},
     add_third_node,
-    furnish,
+    add_foreign_state,
 )

@@ -23,7 +23,7 @@ VARIABLES = {
     # With keepalived, each check starts Python. At the default interval, that would take more than a core.
     "cloudvip_checks": [{"name": f"ssh{number}", "type": "tcp", "port": 22, "interval": 10} for number in range(32)],
 }
-FURNISH = """
+PREPARE_HOST = """
 set -e
 for unit in {units}; do printf '[Service]\\nExecStart=sleep infinity\\n' >/etc/systemd/system/$unit.service; done
 echo Address=10.30.0.1{number}/22 >>/etc/systemd/network/eth0.network
@@ -31,15 +31,17 @@ ip address add 10.30.0.1{number}/22 dev eth0
 """
 
 
-def furnish(cluster):
+def prepare_hosts(cluster):
     for node in cluster.nodes:
-        cluster.sh(node, FURNISH.format(units=" ".join(UNITS), number=node[-1]))
+        cluster.sh(node, PREPARE_HOST.format(units=" ".join(UNITS), number=node[-1]))
     netns = paths.client_netns("neighbour")
     subprocess.run(["ip", "-n", netns, "address", "add", "10.30.0.2/22", "dev", "eth0"], check=True)
 
 
 LARGEST = [
-    Recipe(engine, "lab-l2", "--cloud none --preinstalled", {**VARIABLES, "cloudvip_engine": engine}, prepare=furnish)
+    Recipe(
+        engine, "lab-l2", "--cloud none --preinstalled", {**VARIABLES, "cloudvip_engine": engine}, prepare=prepare_hosts
+    )
     for engine in ("pacemaker", "keepalived")
 ]
 

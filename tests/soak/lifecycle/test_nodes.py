@@ -3,7 +3,7 @@
 
 from dataclasses import replace
 
-from tests.lab.lifecycle.story import SECOND_VIP, SERVERS, TRIO, VIP, furnish
+from tests.lab.lifecycle.story import SECOND_VIP, SERVERS, TRIO, VIP, add_foreign_state
 from tests.lab.support.inventories import extra
 from tests.lab.support.lab import wait_until
 from tests.lab.support.recipe import on, on_bare, topology
@@ -65,7 +65,7 @@ def test_a_dead_node_is_replaced_and_claims_nothing_when_it_returns(cluster, lab
     with without_loss(cluster, without=[SECOND_VIP]):
         replace_a_vip_without(cluster, dead, "site.yml")
         cluster.hosts[dead]["ansible_host"], cluster.nodes[cluster.nodes.index(dead)] = "10.10.1.14", "n4"
-        furnish(cluster, "n4")
+        add_foreign_state(cluster, "n4")
         cluster.run("site.yml")
 
         cluster.control.nemesis("start", dead)

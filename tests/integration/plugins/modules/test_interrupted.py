@@ -38,7 +38,7 @@ TABLE = ocid("routetable", "transit")
 State = dict[str, Any]
 
 
-class _Once(RetryPolicy):
+class _NoRetries(RetryPolicy):
     """A retry policy that gives up at the first error, and polls for pending operations without sleeping."""
 
     def __init__(self) -> None:
@@ -68,7 +68,7 @@ class Cluster:
     def __init__(self, world: World, run: Run) -> None:
         self.world = world
         self._run = run
-        self._session = OciSession(oci, world.params, _Once())
+        self._session = OciSession(oci, world.params, _NoRetries())
         self.vnics = [world.vnic(node, "ens5") for node in NODES]
         self.steps: list[Step] = []
 
@@ -168,7 +168,7 @@ class Cluster:
         }
 
 
-class Chance:
+class NthRequest:
     """Replaces the faults' random source, so that a fault hits only the request number `left`, counted from 1."""
 
     def __init__(self) -> None:
@@ -180,8 +180,8 @@ class Chance:
 
 
 @pytest.fixture
-def chance(world: World, monkeypatch: pytest.MonkeyPatch) -> Chance:
-    chance = Chance()
+def chance(world: World, monkeypatch: pytest.MonkeyPatch) -> NthRequest:
+    chance = NthRequest()
     monkeypatch.setattr(world.lab.faults, "_chance", chance)
     return chance
 
@@ -190,7 +190,7 @@ def chance(world: World, monkeypatch: pytest.MonkeyPatch) -> Chance:
 @pytest.mark.parametrize("what", ["make", "remove"])
 @pytest.mark.slow
 def test_a_run_that_fails_at_any_api_call_is_finished_by_the_next_run(
-    world: World, run: Run, chance: Chance, what: str, fault: dict[str, Any]
+    world: World, run: Run, chance: NthRequest, what: str, fault: dict[str, Any]
 ) -> None:
     lab = world.lab
     if what == "remove":

@@ -21,7 +21,7 @@ from tests.unit.plugins.modules.test_openstack_connection import SECRET
 from tests.unit.plugins.tenant import Tenant
 
 
-class Read:
+class ModuleRunner:
     """Runs a module with a modified copy of clouds.yaml."""
 
     def __init__(self, tenant: Tenant, run: Run, file: Path) -> None:
@@ -38,8 +38,8 @@ class Read:
 
 
 @pytest.fixture
-def read(tenant: Tenant, run: Run, tmp_path: Path) -> Read:
-    return Read(tenant, run, tmp_path / "clouds.yaml")
+def read(tenant: Tenant, run: Run, tmp_path: Path) -> ModuleRunner:
+    return ModuleRunner(tenant, run, tmp_path / "clouds.yaml")
 
 
 @pytest.fixture
@@ -86,18 +86,20 @@ def proxy() -> Iterator[Callable[[list[int]], str]]:
         server.server_close()
 
 
-def test_the_error_names_the_url_of_a_keystone_that_refuses_connections(read: Read, deaf: str) -> None:
+def test_the_error_names_the_url_of_a_keystone_that_refuses_connections(read: ModuleRunner, deaf: str) -> None:
     answer = read(auth={"auth_url": f"{deaf}/v3"})
 
     assert f"Unable to establish connection to {deaf}/v3/auth/tokens" in answer["msg"]
     assert answer["awaited"] == answer["msg"]
 
 
-def test_the_error_names_the_url_of_a_neutron_that_refuses_connections(read: Read, deaf: str) -> None:
+def test_the_error_names_the_url_of_a_neutron_that_refuses_connections(read: ModuleRunner, deaf: str) -> None:
     assert f"Unable to establish connection to {deaf}/ports" in read(network_endpoint_override=deaf)["msg"]
 
 
-def test_the_error_names_the_url_of_a_neutron_that_times_out(read: Read, proxy: Callable[[list[int]], str]) -> None:
+def test_the_error_names_the_url_of_a_neutron_that_times_out(
+    read: ModuleRunner, proxy: Callable[[list[int]], str]
+) -> None:
     url = proxy([0])
 
     answer = read(network_endpoint_override=url, api_timeout=1)
@@ -106,21 +108,23 @@ def test_the_error_names_the_url_of_a_neutron_that_times_out(read: Read, proxy: 
     assert "timed out" in answer["msg"]
 
 
-def test_a_single_503_is_retried(read: Read, proxy: Callable[[list[int]], str]) -> None:
+def test_a_single_503_is_retried(read: ModuleRunner, proxy: Callable[[list[int]], str]) -> None:
     assert read(network_endpoint_override=proxy([503, 200]), timeout=60)["vips"] == {}
 
 
-def test_a_lasting_503_fails_with_the_url_and_the_status(read: Read, proxy: Callable[[list[int]], str]) -> None:
+def test_a_lasting_503_fails_with_the_url_and_the_status(read: ModuleRunner, proxy: Callable[[list[int]], str]) -> None:
     url = proxy([503])
 
     assert f"({url}/ports) failed: 503: Service Unavailable." in read(network_endpoint_override=url)["msg"]
 
 
-def test_a_throttled_call_suggests_raising_openstack_timeout(read: Read, proxy: Callable[[list[int]], str]) -> None:
+def test_a_throttled_call_suggests_raising_openstack_timeout(
+    read: ModuleRunner, proxy: Callable[[list[int]], str]
+) -> None:
     assert "raise openstack_timeout" in read(network_endpoint_override=proxy([429]))["msg"]
 
 
-def test_a_token_that_keystone_no_longer_accepts_has_a_remedy(read: Read) -> None:
+def test_a_token_that_keystone_no_longer_accepts_has_a_remedy(read: ModuleRunner) -> None:
     read.member["auth"] = {"auth_url": read.member["auth"]["auth_url"]}
 
     answer = read(auth_type="v3token", auth={"token": SECRET})
@@ -128,7 +132,7 @@ def test_a_token_that_keystone_no_longer_accepts_has_a_remedy(read: Read) -> Non
     assert "Put a new application credential, password or token into clouds.yaml" in answer["msg"]
 
 
-def test_a_wrong_secret_is_refused_and_not_shown(read: Read) -> None:
+def test_a_wrong_secret_is_refused_and_not_shown(read: ModuleRunner) -> None:
     answer = read(auth={"application_credential_secret": SECRET})
 
     assert "Keystone does not accept the credentials" in answer["msg"]

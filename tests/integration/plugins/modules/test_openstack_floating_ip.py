@@ -30,7 +30,7 @@ def reserve(tenant: Tenant) -> Port:
     return port
 
 
-class Public:
+class FloatingIpModule:
     """Runs the module for a VIP."""
 
     def __init__(self, tenant: Tenant, run: Run) -> None:
@@ -72,13 +72,13 @@ def internet(tenant: Tenant, connected: Network) -> Network:
 
 
 @pytest.fixture
-def public(internet: Network, tenant: Tenant, run: Run) -> Public:
+def public(internet: Network, tenant: Tenant, run: Run) -> FloatingIpModule:
     del internet
-    return Public(tenant, run)
+    return FloatingIpModule(tenant, run)
 
 
 def test_a_vip_gets_a_floating_ip_from_the_network_of_its_router(
-    public: Public, internet: Network, tenant: Tenant
+    public: FloatingIpModule, internet: Network, tenant: Tenant
 ) -> None:
     external(tenant, "198.51.100.0/24")
 
@@ -99,7 +99,9 @@ def test_a_vip_gets_a_floating_ip_from_the_network_of_its_router(
     assert list(public.neutron.ips()) == []
 
 
-def test_an_administrator_makes_the_floating_ip_in_the_project_of_the_nodes(public: Public, tenant: Tenant) -> None:
+def test_an_administrator_makes_the_floating_ip_in_the_project_of_the_nodes(
+    public: FloatingIpModule, tenant: Tenant
+) -> None:
     entry = {"name": "shop", "port_id": public.port_id, "subnet_id": public.subnet_id}
     options = {**public.options, **tenant.access("admin"), "ports": [tenant.node("172.16.0.11")]}
 
@@ -109,7 +111,9 @@ def test_an_administrator_makes_the_floating_ip_in_the_project_of_the_nodes(publ
     assert public()["changed"] is False
 
 
-def test_a_floating_ip_that_the_user_has_assigned_is_used_and_never_removed(public: Public, internet: Network) -> None:
+def test_a_floating_ip_that_the_user_has_assigned_is_used_and_never_removed(
+    public: FloatingIpModule, internet: Network
+) -> None:
     other = public.neutron.create_ip(floating_network_id=internet.id, port_id=public.port_id)
 
     assert public()["changed"] is False
@@ -118,7 +122,7 @@ def test_a_floating_ip_that_the_user_has_assigned_is_used_and_never_removed(publ
     assert public.neutron.get_ip(other.id).port_id == public.port_id
 
 
-def test_the_floating_ip_of_a_vip_is_not_taken_from_another_port(public: Public, tenant: Tenant) -> None:
+def test_the_floating_ip_of_a_vip_is_not_taken_from_another_port(public: FloatingIpModule, tenant: Tenant) -> None:
     found = public()["floating_ips"]["shop"]
     other = tenant.reserve("172.16.0.50")
     public.neutron.update_ip(found["id"], port_id=other.id)
@@ -128,7 +132,9 @@ def test_the_floating_ip_of_a_vip_is_not_taken_from_another_port(public: Public,
     assert problem.endswith(f"{found['address']} is assigned to the port {other.id}")
 
 
-def test_a_renamed_vip_keeps_its_floating_ip_beside_a_new_vip_with_its_old_name(public: Public, tenant: Tenant) -> None:
+def test_a_renamed_vip_keeps_its_floating_ip_beside_a_new_vip_with_its_old_name(
+    public: FloatingIpModule, tenant: Tenant
+) -> None:
     found = public()["floating_ips"]["shop"]
     old = {"name": "store", "port_id": public.port_id, "subnet_id": public.subnet_id}
     new = {"name": "shop", "port_id": tenant.reserve("172.16.0.101").id, "subnet_id": public.subnet_id}
@@ -140,7 +146,7 @@ def test_a_renamed_vip_keeps_its_floating_ip_beside_a_new_vip_with_its_old_name(
 
 
 def test_deleting_a_vip_keeps_its_floating_ip_and_warns_that_it_is_unassigned(
-    public: Public, warnings: list[str]
+    public: FloatingIpModule, warnings: list[str]
 ) -> None:
     found = public()["floating_ips"]["shop"]
 
@@ -153,7 +159,7 @@ def test_deleting_a_vip_keeps_its_floating_ip_and_warns_that_it_is_unassigned(
 
 
 def test_a_subnet_without_an_external_gateway_is_reported_before_anything_changes(tenant: Tenant, run: Run) -> None:
-    public = Public(tenant, run)
+    public = FloatingIpModule(tenant, run)
     external(tenant, "203.0.113.0/24")
     route(tenant, public.subnet_id, None)
 
@@ -165,7 +171,7 @@ def test_a_subnet_without_an_external_gateway_is_reported_before_anything_change
 def test_the_option_network_is_required_without_a_router_and_with_two_external_networks(
     tenant: Tenant, run: Run
 ) -> None:
-    public = Public(tenant, run)
+    public = FloatingIpModule(tenant, run)
     one, two = external(tenant, "203.0.113.0/24"), external(tenant, "198.51.100.0/24")
 
     (problem,) = public(check=True)["problems"]

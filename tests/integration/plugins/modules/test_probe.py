@@ -15,7 +15,7 @@ import pytest
 @pytest.mark.parametrize(("way", "sender"), [("sockets", ""), ("program", "ping")])
 @pytest.mark.root
 def test_an_ordinary_user_measures_an_outage_at_400_ms_of_round_trip(way: str, sender: str) -> None:
-    command = ["unshare", "--net", sys.executable, str(Path(__file__).with_name("distant.py")), way]
+    command = ["unshare", "--net", sys.executable, str(Path(__file__).with_name("remote_vip.py")), way]
     environment = {**os.environ, "PYTHONPATH": os.pathsep.join(sys.path)}
 
     done = subprocess.run(command, env=environment, capture_output=True, text=True, check=False)

@@ -30,7 +30,7 @@ def server(topology: Topology, keys: Path) -> Iterator[Running]:
 
 
 @dataclass
-class Player(Cluster):
+class RoleRunner(Cluster):
     """Plays the role for the nodes."""
 
     folder: Path
@@ -85,12 +85,12 @@ def regions(played: Played) -> set[str]:
 
 
 @pytest.fixture
-def player(server: Running, topology: Topology, tmp_path: Path) -> Player:
+def player(server: Running, topology: Topology, tmp_path: Path) -> RoleRunner:
     server.reset()
-    return Player(server, topology, tmp_path)
+    return RoleRunner(server, topology, tmp_path)
 
 
-def test_the_role_creates_what_check_mode_predicts_is_idempotent_and_removes_everything(player: Player) -> None:
+def test_the_role_creates_what_check_mode_predicts_is_idempotent_and_removes_everything(player: RoleRunner) -> None:
     player.move_to_another_compartment("pod2")
     model, cloud = player.model(player.web(), player.vip("pod2", POD2, "ens6")), player.lab.cloud
 
@@ -133,7 +133,7 @@ def test_the_role_creates_what_check_mode_predicts_is_idempotent_and_removes_eve
     assert not any((player.addresses(), cloud.iam.policies, cloud.iam.dynamic_groups, cloud.network_security_groups))
 
 
-def test_absent_deletes_a_vip_with_its_references_and_the_rules_of_the_previous_engine(player: Player) -> None:
+def test_absent_deletes_a_vip_with_its_references_and_the_rules_of_the_previous_engine(player: RoleRunner) -> None:
     cloud, pod1 = player.lab.cloud, player.vip("pod1", POD1, "ens5")
     before = cloud.route_tables[TABLE].rules
     player.build(player.model(pod1, player.web(), player.vip("dropped", "10.0.0.8", "ens5")))
@@ -152,7 +152,7 @@ def test_absent_deletes_a_vip_with_its_references_and_the_rules_of_the_previous_
     assert "{name: old1, address: '10.0.0.8/28', state: absent}" in played.output
 
 
-def test_two_clusters_are_refused_an_address_only_if_they_have_it_in_the_same_subnet(player: Player) -> None:
+def test_two_clusters_are_refused_an_address_only_if_they_have_it_in_the_same_subnet(player: RoleRunner) -> None:
     own = player.model(player.vip("pod1", POD1, "ens5"), player.vip("web", WEB, "ens5"))
     other = player.model(player.vip("shop", POD1, "ens5"), player.vip("blog", WEB, "ens6"))
     other |= {"cluster": "shop", "nodes": ["vr3"], "router": False}
@@ -167,7 +167,7 @@ def test_two_clusters_are_refused_an_address_only_if_they_have_it_in_the_same_su
     assert f"VIP {WEB}" not in played.output
 
 
-def test_a_missing_permission_is_named_although_the_first_node_does_not_answer(player: Player) -> None:
+def test_a_missing_permission_is_named_although_the_first_node_does_not_answer(player: RoleRunner) -> None:
     player.move_to_another_compartment("pod1")
     player.build(player.model(player.vip("pod1", POD1, "ens5")))
     iam = player.lab.cloud.iam
@@ -184,7 +184,7 @@ def test_a_missing_permission_is_named_although_the_first_node_does_not_answer(p
     assert re.search(r'"oci_missing_permissions": \[\s*"VNIC_UNASSIGN"\s*\]', played.output)
 
 
-def test_a_long_wait_for_the_vnics_of_a_pod_says_what_is_missing(player: Player) -> None:
+def test_a_long_wait_for_the_vnics_of_a_pod_says_what_is_missing(player: RoleRunner) -> None:
     subnet_id = player.topology.subnet("pod3").id
     pods = [{"name": "pod3", "address": "10.0.0.68", "prefix": 28, "subnet_id": subnet_id}]
     # The fault lasts longer than one call of the module.
@@ -199,7 +199,7 @@ def test_a_long_wait_for_the_vnics_of_a_pod_says_what_is_missing(player: Player)
     assert sorted(attached) == sorted(NODES), played.output
 
 
-def test_without_iam_the_statements_are_shown_only_when_a_node_is_refused(player: Player) -> None:
+def test_without_iam_the_statements_are_shown_only_when_a_node_is_refused(player: RoleRunner) -> None:
     installed = {n: {"test_vnic": {**player.facts(n), "site": {"groups": {"pod1": [POD1]}}}} for n in NODES}
     refusal = {"name": "Refuse", "ansible.builtin.set_fact": {"vip_agent_failures": [{"permissions": ["VNIC_ASSIGN"]}]}}
     model = player.model(player.vip("pod1", POD1, "ens5"))

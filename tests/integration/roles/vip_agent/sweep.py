@@ -35,7 +35,7 @@ _CALLS = {
 }
 
 
-class Seen(NamedTuple):
+class Observation(NamedTuple):
     """The result of a scene.
 
     `facts` are the results that matter to a user, and `unknown` their values if the node does nothing because it
@@ -49,7 +49,7 @@ class Seen(NamedTuple):
 
 
 # A Scene restores the cloud and the node, and returns the function to run while responses are intercepted.
-Scene = Callable[[], Callable[[], Seen]]
+Scene = Callable[[], Callable[[], Observation]]
 
 
 def _call(method, target, body):

@@ -16,7 +16,7 @@ from cloudvip.report import doctor
 
 from lab.aws.addresses import CHANGES
 from lab.topology import REGION
-from tests.integration.roles.vip_agent.engines.test_elector import ByHand
+from tests.integration.roles.vip_agent.engines.test_elector import SteppedWorker
 from tests.unit.aws import CLIENT, INSTANCES, N1, N2, OWN_TABLE, PRIVATE_TABLE, SUBNET
 from tests.unit.roles.vip_agent.fakes import TRANSIT, FakeClock, FakeIp, FakeLog
 
@@ -211,7 +211,7 @@ def test_the_survivor_of_a_fencing_takes_back_what_the_other_node_took_last(pair
 
 
 def test_two_vrrp_masters_each_reclaim_the_vips_only_once(pair):
-    workers = [ByHand(node, "main") for node in (pair.n1, pair.n2)]
+    workers = [SteppedWorker(node, "main") for node in (pair.n1, pair.n2)]
     seen = []
     for worker in workers:
         worker.promote()

@@ -17,7 +17,7 @@ pytestmark = pytest.mark.slow
 SHARE = 900
 
 
-class CountingHoster:
+class CountingProvider:
     """Replaces the script, and counts every call as if it had made all its requests."""
 
     def __init__(self):
@@ -37,7 +37,7 @@ class CountingHoster:
 
 @pytest.fixture
 def provider(monkeypatch):
-    provider = CountingHoster()
+    provider = CountingProvider()
     monkeypatch.setattr("cloudvip.clouds.command.script.Script.run", provider.run)
     # Fewer, longer sleeps make the simulation fast.
     monkeypatch.setattr("cloudvip.clouds.command.driver.TICK", 1.0)

@@ -29,7 +29,7 @@ from tests.unit.roles.vip_agent.nova import config, fencing
 FIRST = 1_800_000_000
 
 
-class Time(FakeClock):
+class HypervisorClock(FakeClock):
     """A fake clock that also advances the hypervisor and the API's clock."""
 
     def __init__(self, hypervisor: Hypervisor) -> None:
@@ -52,7 +52,7 @@ class Agent:
 
     def __init__(self, hypervisor: Hypervisor, directory: Path, cloud: str = "power") -> None:
         self.hypervisor = hypervisor
-        self.clock = Time(hypervisor)
+        self.clock = HypervisorClock(hypervisor)
         self.log = FakeLog()
         self.state = State(str(directory / "run"))
         self._file = directory / "config.json"

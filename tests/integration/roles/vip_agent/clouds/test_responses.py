@@ -24,7 +24,7 @@ from lab.aws.account import History
 from lab.aws.addresses import CHANGES
 from lab.topology import ocid
 from tests.integration.roles.vip_agent.clouds import test_aws, test_fence_openstack
-from tests.integration.roles.vip_agent.sweep import Seen, sweep
+from tests.integration.roles.vip_agent.sweep import Observation, sweep
 from tests.unit.aws import INSTANCES, PRIVATE_TABLE
 from tests.unit.roles.vip_agent.conftest import Bench
 from tests.unit.roles.vip_agent.emulated import private_ip, reserve
@@ -59,7 +59,7 @@ def claim(mover, placement):
     before = {"outcome": Outcome.FAILED, "local": local(mover), "cloud": placement()}
     result = mover.claim("main", 20)
     assert result.outcome is Outcome.SUCCESS or "metadata" in result.reason or "federation" in result.reason, result
-    return Seen({"outcome": result.outcome, "local": local(mover), "cloud": placement()}, before, result.reason)
+    return Observation({"outcome": result.outcome, "local": local(mover), "cloud": placement()}, before, result.reason)
 
 
 def audited(mover, placement, held):
@@ -77,7 +77,7 @@ def audited(mover, placement, held):
     stored = mover.state.read("audit-main") or {"cloud": {}, "problem": ""}
     elsewhere = {address for address, presence in stored["cloud"].items() if presence == "elsewhere"}
     seen = {"some unknown": "unknown" in stored["cloud"].values(), "wrongly elsewhere": elsewhere - lost}
-    return Seen({"outcome": outcome, **state(), **seen}, before, stored["problem"])
+    return Observation({"outcome": outcome, **state(), **seen}, before, stored["problem"])
 
 
 def examined(mover, placement):
@@ -85,13 +85,13 @@ def examined(mover, placement):
     view = View(mover, config, Deadline(mover.clock, 60))
     found = [*view.driver.examine(view), *(finding for _vips, finding in view.driver.examine_source_checks(view))]
     findings = {f"{f.subject}: {f.text}" for f in found if f.level is not Level.OK}
-    return Seen({"cloud": placement()}, {"cloud": before}, "; ".join(findings), frozenset(findings))
+    return Observation({"cloud": placement()}, {"cloud": before}, "; ".join(findings), frozenset(findings))
 
 
 def fenced(connect, action, plug, others=dict):
     output, before = io.StringIO(), others()
     status = fence.main(["fence_cloudvip", "-o", action, "-n", plug], io.StringIO(), output, output, connect)
-    return Seen({"status": status, **others()}, {"status": fence.FAILED, **before}, output.getvalue())
+    return Observation({"status": status, **others()}, {"status": fence.FAILED, **before}, output.getvalue())
 
 
 @pytest.fixture(autouse=True)
@@ -108,8 +108,8 @@ def described(agent):
     try:
         agent.connect()
     except CloudError as error:
-        return Seen({"settings": None}, {"settings": None}, str(error))
-    return Seen({"settings": agent.node.state.read("instance")}, {"settings": None}, "")
+        return Observation({"settings": None}, {"settings": None}, str(error))
+    return Observation({"settings": agent.node.state.read("instance")}, {"settings": None}, "")
 
 
 def replaced(cloud, is_primary):

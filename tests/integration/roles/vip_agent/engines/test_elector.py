@@ -37,7 +37,7 @@ class Elector(ThreadingHTTPServer):
     """A fake Patroni API. It sends no response while `leads` is None, and blocks until `awake` is set."""
 
     def __init__(self) -> None:
-        super().__init__(("127.0.0.1", 0), Question)
+        super().__init__(("127.0.0.1", 0), ElectorHandler)
         self.url = f"http://127.0.0.1:{self.server_port}/primary"
         self.leads: bool | None = None
         self.body = b""
@@ -63,7 +63,7 @@ class Elector(ThreadingHTTPServer):
             super().finish_request(connection, address)
 
 
-class Question(BaseHTTPRequestHandler):
+class ElectorHandler(BaseHTTPRequestHandler):
     server: Elector
 
     def do_GET(self) -> None:
@@ -80,7 +80,7 @@ class Question(BaseHTTPRequestHandler):
         pass
 
 
-class ByHand(GroupWorker):
+class SteppedWorker(GroupWorker):
     """A GroupWorker without a thread, which runs only when the test calls `work`."""
 
     def start(self) -> None:
@@ -92,13 +92,13 @@ class ByHand(GroupWorker):
             self.step()
 
 
-class Scene:
+class ElectorNode:
     """A node with an elector service, and a fake Patroni whose answers the test sets."""
 
     def __init__(self, bench: Bench, elector: Elector) -> None:
         self.bench = bench
         self.elector = elector
-        self.workers: list[ByHand] = []
+        self.workers: list[SteppedWorker] = []
         self.name(elector.url)
         self.guard = self.start()
 
@@ -115,8 +115,8 @@ class Scene:
         return [finding.text for finding in found if finding.subject == "elector"]
 
     def start(self) -> ElectorService:
-        def make(*arguments: object) -> ByHand:
-            self.workers.append(ByHand(*arguments))
+        def make(*arguments: object) -> SteppedWorker:
+            self.workers.append(SteppedWorker(*arguments))
             return self.workers[-1]
 
         return ElectorService(self.bench.mover, make_worker=make)
@@ -131,17 +131,17 @@ class Scene:
 
 
 @pytest.fixture
-def scene(bench: Bench, monkeypatch: pytest.MonkeyPatch) -> Iterator[Scene]:
+def scene(bench: Bench, monkeypatch: pytest.MonkeyPatch) -> Iterator[ElectorNode]:
     # Let each poll wait for its answer, however busy this machine is.
     monkeypatch.setattr("cloudvip.engines.external.elector._WAIT", 10.0, raising=False)
     with Elector() as elector:
         threading.Thread(target=elector.serve_forever, args=(0.01,), daemon=True).start()
-        yield Scene(bench, elector)
+        yield ElectorNode(bench, elector)
         elector.awake.set()
         elector.shutdown()
 
 
-def test_a_leader_keeps_the_group_for_30_seconds_after_its_elector_falls_silent(scene: Scene) -> None:
+def test_a_leader_keeps_the_group_for_30_seconds_after_its_elector_falls_silent(scene: ElectorNode) -> None:
     scene.hear(True)
     assert scene.hear(None)
     scene.bench.clock.sleep(29)
@@ -151,7 +151,7 @@ def test_a_leader_keeps_the_group_for_30_seconds_after_its_elector_falls_silent(
     assert scene.hear(True)
 
 
-def test_a_restarted_elector_service_keeps_the_group_until_a_long_silence(scene: Scene) -> None:
+def test_a_restarted_elector_service_keeps_the_group_until_a_long_silence(scene: ElectorNode) -> None:
     scene.hear(True)
     scene.guard = scene.start()
 
@@ -160,7 +160,7 @@ def test_a_restarted_elector_service_keeps_the_group_until_a_long_silence(scene:
     assert not scene.hear(None)
 
 
-def test_a_node_keeps_its_group_until_the_elector_answers_for_the_first_time(scene: Scene) -> None:
+def test_a_node_keeps_its_group_until_the_elector_answers_for_the_first_time(scene: ElectorNode) -> None:
     scene.bench.mover.claim("main", 20)
 
     scene.hear(None)
@@ -169,7 +169,7 @@ def test_a_node_keeps_its_group_until_the_elector_answers_for_the_first_time(sce
     assert not scene.hear(False)
 
 
-def test_while_the_elector_is_silent_nothing_is_taken_back_from_another_node(scene: Scene) -> None:
+def test_while_the_elector_is_silent_nothing_is_taken_back_from_another_node(scene: ElectorNode) -> None:
     scene.hear(True)
     scene.bench.clock.sleep(15)
     scene.hear(None)
@@ -181,7 +181,7 @@ def test_while_the_elector_is_silent_nothing_is_taken_back_from_another_node(sce
 
 
 @pytest.mark.parametrize("change", REGROUPED)
-def test_a_vip_that_gets_a_new_group_never_leaves_the_leader(scene: Scene, change: str) -> None:
+def test_a_vip_that_gets_a_new_group_never_leaves_the_leader(scene: ElectorNode, change: str) -> None:
     scene.hear(True)
     scene.bench.ip.batches.clear()
     scene.bench.regroup(REGROUPED[change])
@@ -192,14 +192,14 @@ def test_a_vip_that_gets_a_new_group_never_leaves_the_leader(scene: Scene, chang
     assert (scene.bench.state.claimed_groups(), scene.bench.ip.batches) == (sorted(REGROUPED[change]), [])
 
 
-def test_a_manual_claim_on_a_node_that_is_not_the_leader_is_released(scene: Scene) -> None:
+def test_a_manual_claim_on_a_node_that_is_not_the_leader_is_released(scene: ElectorNode) -> None:
     scene.hear(False)
     scene.bench.mover.claim("main", 20)
 
     assert not scene.hear(False)
 
 
-def test_a_promotion_during_an_outage_of_the_cloud_is_served_after_it(scene: Scene) -> None:
+def test_a_promotion_during_an_outage_of_the_cloud_is_served_after_it(scene: ElectorNode) -> None:
     scene.bench.cloud.faults.append(Fault("PUT", "", 400, None, count=2))
 
     assert not scene.hear(True)
@@ -207,7 +207,7 @@ def test_a_promotion_during_an_outage_of_the_cloud_is_served_after_it(scene: Sce
     assert scene.hear(True)
 
 
-def test_the_elector_service_exits_and_keeps_the_group_when_the_engine_is_switched(scene: Scene) -> None:
+def test_the_elector_service_exits_and_keeps_the_group_when_the_engine_is_switched(scene: ElectorNode) -> None:
     scene.hear(True)
     scene.name(None)
 
@@ -215,7 +215,7 @@ def test_the_elector_service_exits_and_keeps_the_group_when_the_engine_is_switch
     assert scene.bench.has(POD1["address"])
 
 
-def test_a_node_with_a_silent_elector_releases_the_group_when_the_cloud_has_moved_it(scene: Scene) -> None:
+def test_a_node_with_a_silent_elector_releases_the_group_when_the_cloud_has_moved_it(scene: ElectorNode) -> None:
     scene.hear(True)
     scene.hear(None)
     scene.bench.lose(TRANSIT, POD1)
@@ -224,7 +224,7 @@ def test_a_node_with_a_silent_elector_releases_the_group_when_the_cloud_has_move
     assert not scene.hear(None)
 
 
-def test_neither_a_cloud_error_nor_one_moved_vip_counts_as_a_new_leader(scene: Scene) -> None:
+def test_neither_a_cloud_error_nor_one_moved_vip_counts_as_a_new_leader(scene: ElectorNode) -> None:
     scene.hear(True)
     scene.bench.lose(TRANSIT)
     assert scene.hear(None)
@@ -235,7 +235,7 @@ def test_neither_a_cloud_error_nor_one_moved_vip_counts_as_a_new_leader(scene: S
     assert scene.hear(None)
 
 
-def test_the_leader_keeps_the_vips_after_a_paused_patroni_stops_until_another_node_has_them(scene: Scene) -> None:
+def test_the_leader_keeps_the_vips_after_a_paused_patroni_stops_until_another_node_has_them(scene: ElectorNode) -> None:
     scene.hear(True, PAUSED)
     scene.hear(None)
     scene.bench.clock.sleep(3600)
@@ -252,7 +252,7 @@ def test_the_leader_keeps_the_vips_after_a_paused_patroni_stops_until_another_no
 
 
 @pytest.mark.parametrize("body", [b'{"role": "primary"}', b'{"pause": "no"}', b"[]", b"\xff pause"])
-def test_only_patronis_latest_answer_decides_whether_it_is_paused(scene: Scene, body: bytes) -> None:
+def test_only_patronis_latest_answer_decides_whether_it_is_paused(scene: ElectorNode, body: bytes) -> None:
     scene.hear(True, PAUSED)
     scene.hear(True, body)
     scene.hear(None)
@@ -262,7 +262,7 @@ def test_only_patronis_latest_answer_decides_whether_it_is_paused(scene: Scene, 
 
 
 @pytest.mark.parametrize("leads", [True, False])
-def test_a_restarted_paused_patroni_gets_a_grace_period_for_its_first_cycle(scene: Scene, leads: bool) -> None:
+def test_a_restarted_paused_patroni_gets_a_grace_period_for_its_first_cycle(scene: ElectorNode, leads: bool) -> None:
     scene.hear(True, PAUSED)
     scene.hear(None)
 
@@ -273,14 +273,14 @@ def test_a_restarted_paused_patroni_gets_a_grace_period_for_its_first_cycle(scen
     assert scene.hear(leads, PAUSED) is leads
 
 
-def test_a_switchover_during_a_pause_is_followed_at_once(scene: Scene) -> None:
+def test_a_switchover_during_a_pause_is_followed_at_once(scene: ElectorNode) -> None:
     scene.hear(True, PAUSED)
 
     assert not scene.hear(False, PAUSED)
 
 
 def test_services_keep_running_if_the_elector_falls_silent_during_a_monitor(
-    scene: Scene, monkeypatch: pytest.MonkeyPatch
+    scene: ElectorNode, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     scene.hear(True)
     (worker,) = scene.workers
@@ -295,7 +295,7 @@ def test_services_keep_running_if_the_elector_falls_silent_during_a_monitor(
 
 
 def test_a_hanging_patroni_costs_the_leader_no_vip_and_does_not_block_the_polling(
-    scene: Scene, monkeypatch: pytest.MonkeyPatch
+    scene: ElectorNode, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     scene.hear(True)
     monkeypatch.setattr("cloudvip.engines.external.elector._WAIT", 0.1, raising=False)
@@ -311,7 +311,7 @@ def test_a_hanging_patroni_costs_the_leader_no_vip_and_does_not_block_the_pollin
 
 
 def test_the_engine_status_reports_an_elector_that_does_not_answer(
-    scene: Scene, monkeypatch: pytest.MonkeyPatch
+    scene: ElectorNode, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr("cloudvip.base.process.run", lambda *_, **__: b"active")
     scene.hear(None)
@@ -382,7 +382,7 @@ def test_doctor_reports_that_no_node_leads_until_one_has_the_vip(tmp_path: Path)
         net.silence()
 
 
-def test_in_a_cloud_the_former_leader_reports_no_leader_until_another_node_has_the_vips(scene: Scene) -> None:
+def test_in_a_cloud_the_former_leader_reports_no_leader_until_another_node_has_the_vips(scene: ElectorNode) -> None:
     def is_said() -> bool:
         return any("no node leads" in finding.text for finding in doctor(scene.bench.mover))
 
@@ -394,7 +394,7 @@ def test_in_a_cloud_the_former_leader_reports_no_leader_until_another_node_has_t
     assert not is_said()
 
 
-def test_the_engine_external_without_an_elector_url_reports_no_obstacle(scene: Scene) -> None:
+def test_the_engine_external_without_an_elector_url_reports_no_obstacle(scene: ElectorNode) -> None:
     scene.name("")
 
     assert engine_status(scene.bench.mover, scene.bench.mover.config())[:3] == ("external", (), "")
@@ -433,7 +433,7 @@ def test_in_a_plain_network_a_node_with_a_silent_elector_releases_a_vip_that_its
     ],
 )
 def test_a_new_elector_url_is_refused_unless_it_agrees_about_the_leader(
-    scene: Scene, leads: bool | None, path: str, expected: str
+    scene: ElectorNode, leads: bool | None, path: str, expected: str
 ) -> None:
     scene.elector.leads = leads
     url = scene.elector.url.replace("/primary", path) if path else scene.elector.url.replace("127.0.0.1", "127.0.0.2")
@@ -442,7 +442,7 @@ def test_a_new_elector_url_is_refused_unless_it_agrees_about_the_leader(
 
 
 @pytest.fixture
-def tls(scene: Scene, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> dict[str, str]:
+def tls(scene: ElectorNode, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> dict[str, str]:
     """The TLS settings for an elector that has a certificate for the name db1, and requires a client certificate."""
     for name in ("db1", "client", "other"):
         request = f"req -x509 -nodes -newkey ec -pkeyopt ec_paramgen_curve:P-256 -keyout {name}.key -out {name}.pem"
@@ -458,7 +458,7 @@ def tls(scene: Scene, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> dict[s
     return {"cafile": "db1.pem", "certfile": "client.pem", "keyfile": "client.key", "server_name": "db1"}
 
 
-def test_the_groups_follow_an_elector_that_wants_a_client_certificate(scene: Scene, tls: dict[str, str]) -> None:
+def test_the_groups_follow_an_elector_that_wants_a_client_certificate(scene: ElectorNode, tls: dict[str, str]) -> None:
     scene.name(scene.elector.url, **tls)
 
     assert [scene.hear(answer) for answer in (True, False)] == [True, False]
@@ -474,7 +474,7 @@ def test_the_groups_follow_an_elector_that_wants_a_client_certificate(scene: Sce
     ],
 )
 def test_a_wrong_tls_setting_is_refused_by_the_trial_and_reported_by_the_engine_status(
-    scene: Scene, tls: dict[str, str], wrong: dict[str, str], expected: str
+    scene: ElectorNode, tls: dict[str, str], wrong: dict[str, str], expected: str
 ) -> None:
     scene.name(scene.elector.url, **tls)
     assert scene.hear(True)

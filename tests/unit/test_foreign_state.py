@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 
-from tests.lab.support.bystanders import unexplained
+from tests.lab.support.foreign_state import unexplained
 
 OUTPUT = """These stay:
     - the packages

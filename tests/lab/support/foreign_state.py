@@ -11,7 +11,7 @@ from typing import Any
 
 from tests.lab.support.lab import Lab
 
-# The node's name, and for each category that `survey.py` collects (files, units, ...), each item's state by name.
+# The node's name, and for each category that `node_state.py` collects (files, units, ...), each item's state by name.
 Snapshot = dict[str, Any]
 
 UNIT = "cloudvip-backup.service"
@@ -57,7 +57,7 @@ _FOLLOWERS = {
 }
 
 
-def furnish(lab: Lab, node: str) -> None:
+def add_foreign_state(lab: Lab, node: str) -> None:
     """Give a bare node other people's files, a running unit, an address, firewall rules and kernel settings."""
     lab.sh(node, "command -v nft || apt-get install --yes --no-install-recommends nftables")
     writes = (f"mkdir -p {Path(p).parent} && printf %s {shlex.quote(text)} >{p}" for p, text in FILES.items())
@@ -67,8 +67,8 @@ def furnish(lab: Lab, node: str) -> None:
 
 def snapshot(lab: Lab, node: str) -> Snapshot:
     """Return a node's packages, files, units, users, addresses, routes, firewall and sysctls."""
-    survey = Path(__file__).with_name("survey.py").read_text()
-    return {"node": node, **json.loads(lab.sh(node, f"python3 -Ic {shlex.quote(survey)}"))}
+    node_state = Path(__file__).with_name("node_state.py").read_text()
+    return {"node": node, **json.loads(lab.sh(node, f"python3 -Ic {shlex.quote(node_state)}"))}
 
 
 def unexplained(before: Snapshot, after: Snapshot, teardown_output: str) -> list[str]:

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Print a node's state as JSON. `bystanders.snapshot` runs this script on the node."""
+"""Print a node's state as JSON. `foreign_state.snapshot` runs this script on the node."""
 
 import glob
 import hashlib

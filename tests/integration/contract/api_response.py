@@ -11,7 +11,7 @@ from tests.integration.contract.replay import Replay
 from tests.unit.omissions import Subject, instant_patience
 
 
-class Parsed(Subject):
+class ApiResponseSubject(Subject):
     # The module util that creates the cloud's Patience.
     session: object
 
