@@ -1,9 +1,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A UDP echo server that says who it is: the answer is the payload, a blank and the host's name.
+"""A UDP echo server that identifies its host: a reply is the payload, a space and the host name.
 
-It runs as it stands on every node (standard library only, Python 3.6) and for every client. It listens on all
-addresses, so that it serves an address that arrives later; the answer leaves from the address that was asked, which a
-plain socket leaves to the kernel's choice and a VIP is not what the kernel would choose.
+This file runs unchanged on every node (standard library only, Python 3.6) and for every client. It listens on all
+addresses, so that it also serves a VIP that is added later. It sets each reply's source to the request's destination,
+because the kernel would choose the primary address instead of the VIP.
 """
 
 import argparse
@@ -14,7 +14,7 @@ import struct
 import threading
 
 PORT = 7
-# The socket module names it only from Python 3.14 on.
+# The socket module only defines IP_PKTINFO from Python 3.14 on.
 _IP_PKTINFO = 8
 # struct in_pktinfo: interface index, the local address, the packet's destination address.
 _PKTINFO = struct.Struct("=I4s4s")
@@ -36,7 +36,7 @@ def bind(sock: socket.socket, address: str = "0.0.0.0", port: int = PORT) -> soc
 
 
 def serve(sock: socket.socket, name: str, stop: "threading.Event | None" = None) -> None:
-    """Answer as `name` until `stop` is set (looked at twice a second), or for ever."""
+    """Reply with `name` until `stop` is set, which is checked twice a second. Without `stop`, serve forever."""
     suffix = b" " + name.encode()
     while stop is None or not stop.is_set():
         readable, _, _ = select.select([sock], [], [], _POLL_SECONDS)
@@ -56,8 +56,8 @@ def _answer(sock: socket.socket, suffix: bytes) -> None:
         for level, kind, data in ancillary
         if (level, kind) == (socket.IPPROTO_IPV6, socket.IPV6_PKTINFO)
     ]
-    # The address may leave the host between question and answer, and a full queue or a firewall may refuse: to the one
-    # who asks all of these are a lost packet, and to the server no reason to end.
+    # Sending fails if the address has just left the host, the queue is full, or a firewall refuses. The client sees a
+    # lost packet, and the server keeps running.
     with contextlib.suppress(OSError):
         sock.sendmsg([payload, suffix], source, 0, peer)
 

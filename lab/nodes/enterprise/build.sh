@@ -1,16 +1,16 @@
 #!/bin/sh
-# Runs in the root file system of a Debian node with a warm package cache, and gives it the shape of an Oracle Linux: its
-# facts, dnf and rpm with its repositories, and packages of its names. Their content is Debian's; what the roles install
-# is not there until dnf has installed it. Its argument is the major version.
+# Makes a Debian node image look like Oracle Linux: the same Ansible facts, dnf and rpm with its repositories, and its
+# package names. The packages contain Debian's files, which are absent until dnf installs them. Runs in the image's root
+# file system, which must have a warm apt cache. The argument is the major version.
 set -eu
 el=$1
 
 export DEBIAN_FRONTEND=noninteractive
 xargs apt-get install --yes --no-install-recommends </enterprise/debian-packages
-# Debian enables what it installs, Enterprise Linux does not.
+# Debian enables the services that it installs; Enterprise Linux does not.
 systemctl disable chrony conntrackd corosync keepalived logd pacemaker pcsd pcsd-ruby
 
-# Debian's rpm has a database for each user.
+# Debian's rpm defaults to a database per user, so configure a system-wide one.
 mkdir --parents /etc/rpm
 printf '%%_dbpath /var/lib/rpm\n' >/etc/rpm/macros
 rm -f /etc/pacemaker/authkey /etc/chrony/chrony.*
@@ -26,19 +26,19 @@ for repository in /srv/yum/*; do
   createrepo_c --quiet "$repository"
 done
 
-# No role can fall back on them. What is in /etc/apt is for the builder to remove.
+# Remove apt and dpkg, so that no role can fall back on them. mmdebstrap still has to clean up /etc/apt.
 rm -rf /usr/bin/apt* /usr/bin/dpkg* /usr/lib/python3/dist-packages/apt* /var/cache/apt /var/lib/apt /var/lib/dpkg
 rm -f /etc/os-release /usr/lib/os-release /etc/debian_version
 printf '[main]\ngpgcheck=1\ninstallonly_limit=3\nclean_requirements_on_remove=True\nbest=True\nskip_if_unavailable=False\n' \
   >/etc/dnf/dnf.conf
 rpm --install "/srv/yum/ol${el}_baseos_latest/oraclelinux-release-"*.rpm
-# A repository of its own, which Debian's dnf has besides.
+# Remove the plugin `local`, with which Debian's dnf adds a repository of its own.
 rm /etc/dnf/plugins/local.conf /usr/lib/python3/dist-packages/dnf-plugins/local.py
-# What a cloud's image has.
+# Install the packages that a cloud image has from the start.
 dnf install --assumeyes --quiet NetworkManager ca-certificates dnf-plugins-core firewalld iproute openssl procps-ng
 mkdir --parents /etc/pki/tls/certs /etc/pki/ca-trust/extracted/pem
 ln -s /etc/ssl/certs/ca-certificates.crt /etc/pki/ca-trust/extracted/pem/tls-ca-bundle.pem
-# Release 10 has no other name for it.
+# Enterprise Linux 10 no longer has the path ca-bundle.crt.
 [ "$el" -ge 10 ] || ln -s /etc/pki/ca-trust/extracted/pem/tls-ca-bundle.pem /etc/pki/tls/certs/ca-bundle.crt
 printf 'Defaults secure_path = /sbin:/bin:/usr/sbin:/usr/bin\n' >/etc/sudoers.d/secure_path
 

@@ -1,6 +1,6 @@
 #!/bin/sh
-# What udev and cloud-init do on a machine in a cloud. Each interface is known to NetworkManager; one to which the lab has
-# given an address is bare, and has a keyfile that gives it the address again.
+# Does the job of udev and cloud-init on a cloud instance: marks each interface as initialized for NetworkManager, and
+# moves any address that the lab has configured from the interface into a NetworkManager keyfile.
 set -eu
 mkdir -p /run/udev/data
 for link in /sys/class/net/*; do

@@ -1,7 +1,7 @@
-# The packages of Oracle Linux that the roles name, as far as the roles look.
+# Stand-ins for the Oracle Linux packages that the roles install, faithful only in what the roles depend on.
 #
-#   %stub REPOSITORY NAME                    has no files
-#   %shaped REPOSITORY NAME [REQUIRED...]    has those in NAME.list, most of which are Debian's and are taken from where they are
+#   %stub REPOSITORY NAME                    an empty package
+#   %shaped REPOSITORY NAME [REQUIRED...]    a package with the files in NAME.list, most of which are moved out of the Debian system
 %global debug_package %{nil}
 %global __os_install_post %{nil}
 %global _build_id_links none
@@ -33,7 +33,7 @@ License: GPL-3.0-or-later
 Group: ol%{el}_baseos_latest
 AutoReqProv: no
 Provides: system-release(releasever) = %{el}
-# For the scripts of other packages.
+# The scriptlets of other packages require /bin/sh.
 Provides: /bin/sh
 %description
 It is a Debian all the same.
@@ -68,7 +68,8 @@ getent passwd hacluster >/dev/null || useradd --system --uid 189 --gid haclient 
 
 %install
 set +x
-# NAME PACKAGE...: the files of these packages of Debian, and the directories that no other one has, become those of NAME.
+# take NAME PACKAGE...: move the files of these Debian packages, and the directories that only they own, into the RPM
+# NAME.
 take() {
   name=$1
   shift
@@ -98,14 +99,14 @@ take() {
   sed -n 's/^%%dir //p' "$name.list" | sort --reverse | xargs --no-run-if-empty rmdir --ignore-fail-on-non-empty
 }
 
-# NAME PATH: a file of NAME, its content from the standard input.
+# put NAME PATH: add a file to the RPM NAME, with the content from standard input.
 put() {
   mkdir --parents "$(dirname "%{buildroot}$2")"
   cat >"%{buildroot}$2"
   grep --quiet --line-regexp --fixed-strings "$2" "$1.list" 2>/dev/null || echo "$2" >>"$1.list"
 }
 
-# FROM TO: another name for a file of a package.
+# rename FROM TO: rename a file in whichever RPM has it.
 rename() {
   mv "%{buildroot}$1" "%{buildroot}$2"
   sed -i "s,^$1$,$2," ./*.list
@@ -125,10 +126,10 @@ take pcs pcs
 take resource-agents resource-agents
 sed -i 's,/etc/default/,/etc/sysconfig/,' %{buildroot}%{units}/*.service
 
-# Nothing starts with the configuration of a package.
+# As on Enterprise Linux, the package only has an example configuration, so corosync cannot start with it.
 rename /etc/corosync/corosync.conf /etc/corosync/corosync.conf.example
 
-# An example with addresses of its own.
+# As on Enterprise Linux, the package's configuration is an example that has its own addresses.
 rename /etc/keepalived/keepalived.conf.sample /etc/keepalived/keepalived.conf
 put keepalived /etc/sysconfig/keepalived <<'END'
 KEEPALIVED_OPTIONS="-D"
@@ -168,7 +169,7 @@ ExecStart=/usr/sbin/chronyd $OPTIONS
 [Install]
 WantedBy=multi-user.target
 END
-# -x: the clock is that of the machine that the lab runs on.
+# -x: never adjust the clock, which the node shares with the lab's host.
 put chrony /etc/sysconfig/chronyd <<'END'
 OPTIONS="-x -f /etc/chrony.conf"
 END

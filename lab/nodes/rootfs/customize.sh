@@ -1,6 +1,6 @@
 #!/bin/sh
-# Runs in the new root file system, of Debian or of Enterprise Linux: what a cloud's image has, plus the lab's trust, key
-# and echo server.
+# Runs in the new root file system, Debian or Enterprise Linux. Adds the user and SSH setup of a cloud image, and the
+# lab's CA certificate, SSH keys and echo server.
 set -eu
 
 id opc >/dev/null 2>&1 || useradd --create-home --shell /bin/bash opc
@@ -11,7 +11,7 @@ install -m 0600 -o opc -g opc /lab/authorized_keys /home/opc/.ssh/authorized_key
 rm -f /etc/ssh/ssh_host_*
 install -m 0600 /lab/host-key /etc/ssh/ssh_host_ed25519_key
 ssh-keygen -y -f /etc/ssh/ssh_host_ed25519_key >/etc/ssh/ssh_host_ed25519_key.pub
-# Enterprise Linux 8 has no such directory, and does not look up names anyway.
+# Enterprise Linux 8 has no sshd_config.d, but its sshd does no DNS lookups anyway.
 test ! -d /etc/ssh/sshd_config.d || printf 'UseDNS no\n' >/etc/ssh/sshd_config.d/lab.conf
 install -D -m 0644 /lab/public.xml /etc/firewalld/zones/public.xml
 if command -v update-ca-trust >/dev/null; then
@@ -24,11 +24,11 @@ fi
 install -D -m 0644 /lab/echo.py /usr/local/lib/lab/echo.py
 install -D -m 0644 /lab/lab-echo.service /etc/systemd/system/lab-echo.service
 systemctl enable lab-echo.service
-# With its alias, which an upgrade restarts.
+# Also mask the alias udev.service, which a package upgrade restarts.
 systemctl mask systemd-udevd.service udev.service
 systemctl mask getty.target console-getty.service systemd-udev-trigger.service apt-daily.timer \
   apt-daily-upgrade.timer dnf-makecache.timer systemd-networkd-wait-online.service
-# A node's kernel is the machine's, whose settings outside the network are not a node's to make.
+# Nodes share the host's kernel, so they may only apply network sysctls.
 install -d /etc/systemd/system/systemd-sysctl.service.d
 printf '[Service]\nExecStart=\nExecStart=/lib/systemd/systemd-sysctl --prefix=net\n' \
   >/etc/systemd/system/systemd-sysctl.service.d/lab.conf
@@ -49,16 +49,16 @@ cloud_init_modules: [bootcmd]
 cloud_config_modules: [runcmd]
 cloud_final_modules: [final_message]
 END
-  # Its programs take seconds, and have no work after the first boot. Its units still order every boot.
+  # Skip cloud-init after the first boot: it takes seconds and has nothing to do. Its units still affect the boot order.
   printf '[Unit]\nConditionPathExists=!/var/lib/cloud/instance/boot-finished\n' >/etc/systemd/system/cloud-.service.d/lab.conf
 fi
 
 if command -v apt-get >/dev/null; then
-  # No power cut of the host matters to a container; fsync of every file does.
+  # Skip dpkg's fsync of every file: it is slow, and a node need not survive a power cut of the host.
   printf 'force-unsafe-io\n' >/etc/dpkg/dpkg.cfg.d/lab
   printf 'APT::Keep-Downloaded-Packages "true";\n' >/etc/apt/apt.conf.d/90lab
 
-  # A warm package cache, nothing installed from it: the nodes install the cluster stack themselves.
+  # Download the cluster's packages into apt's cache without installing them: that is the job of the roles.
   apt-get update
   xargs apt-get install --yes --download-only --no-install-recommends </lab/cached-packages
 fi

@@ -1,19 +1,20 @@
 #!/bin/sh
-# Runs in a container image, before customize.sh: what a cloud's image has and a container's has not. The rest of the
-# release is left as it is.
+# Runs in a container image, before customize.sh. Installs the packages that cloud images have and container images
+# lack, and leaves the rest of the release unchanged.
 set -eu
 
 if command -v apt-get >/dev/null; then
-  # What keeps a container's image small would empty the package cache.
+  # Docker's apt configuration would empty the package cache.
   rm -f /etc/apt/apt.conf.d/docker-clean
-  # Nothing is to start here, but services do on the node; images have this file for good.
+  # Keep services from starting during the build. Remove the file afterwards, even if the image had it: on a node they
+  # must start.
   printf '#!/bin/sh\nexit 101\n' >/usr/sbin/policy-rc.d
   chmod 0755 /usr/sbin/policy-rc.d
   apt-get update
   DEBIAN_FRONTEND=noninteractive xargs apt-get install --yes --no-install-recommends </lab/debian-packages
   rm /usr/sbin/policy-rc.d
 elif command -v dnf >/dev/null; then
-  # A program that is there stays, whatever its package is called (curl-minimal).
+  # Only install a package if its program is missing: another package, such as curl-minimal, may already provide it.
   set -- dnf-plugins-core
   while read -r program package; do
     command -v "$program" >/dev/null || set -- "$@" "$package"
@@ -41,16 +42,16 @@ useradd shadow-utils
 END
   dnf install --assumeyes --setopt=install_weak_deps=False "$@"
 
-  # The release's presets say so too, unless a package came before systemd.
+  # The presets enable these units too, but not if their package was installed before systemd.
   for unit in sshd NetworkManager firewalld; do
     systemctl is-enabled --quiet "$unit" || systemctl enable "$unit"
   done
   install -D -m 0755 /lab/lab-network.sh /usr/local/lib/lab/network.sh
   install -m 0644 /lab/lab-network.service /etc/systemd/system/lab-network.service
   systemctl enable lab-network.service
-  # A journal outlives a power cut.
+  # Make the journal persistent, so that it survives a power cut.
   install -d -m 2755 -g systemd-journal /var/log/journal
-  # The clock is that of the machine that the lab runs on. Debian's chrony finds out that it is in a container.
+  # -x: never adjust the clock, which the node shares with the lab's host. Debian's chrony detects containers by itself.
   mkdir -p /etc/sysconfig
   printf 'OPTIONS="-x"\n' >/etc/sysconfig/chronyd
 else
