@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The addresses of VNICs: private IPs and IPv6 objects, which are alike but for their names and permissions."""
+"""The OCI API for private IPs and IPv6 addresses. The two differ only in their names and permissions."""
 
 from __future__ import annotations
 
@@ -26,19 +26,19 @@ _PLACE: dict[str, tuple[str, type]] = {
 }
 _MOST_TAGS = 10
 _RESERVATION = ("subnetId", "lifetime")
-"""The attributes that an API without reserved private IPs does not know."""
+"""The attributes that are rejected in a region without reserved private IPs."""
 
 
 @dataclass(frozen=True)
 class _Kind(Generic[_A]):
-    """How one kind of addresses appears in the API.
+    """The API's representation of one kind of address: private IP or IPv6.
 
-    :param kind: what the control plane calls it
-    :param hostname: its attribute for a name in the subnet's DNS, and the record's field for that
-    :param more: what an answer shows beside what both kinds do
-    :param origin: its attributes that can be set at its creation only
-    :param canonical: how the control plane writes the address of a query
-    :param permissions: for each verb of an operation, and for what else a call may ask for: see `_require`
+    :param kind: the corresponding kind in the cloud's state
+    :param hostname: the API attribute for the DNS host name, and the record's field that stores it
+    :param more: returns the response attributes that only this kind has
+    :param origin: the attributes that can only be set at creation
+    :param canonical: normalizes an address in a query
+    :param permissions: the permissions that each operation, or part of one, needs; see `_require`
     """
 
     kind: AddressKind[_A]
@@ -50,7 +50,7 @@ class _Kind(Generic[_A]):
 
     @property
     def fields(self) -> dict[str, tuple[str, type]]:
-        """What can be set at any time."""
+        """The attributes that an update can change."""
         name, field = self.hostname
         return {**_FIELDS, name: (field, str)}
 
@@ -80,7 +80,7 @@ _PRIVATE_IP = _Kind(
         "create": ("PRIVATE_IP_CREATE", "PRIVATE_IP_ASSIGN", "VNIC_ASSIGN", "SUBNET_ATTACH"),
         "update": ("PRIVATE_IP_UPDATE", "VNIC_ASSIGN", "VNIC_UNASSIGN"),
         "delete": ("PRIVATE_IP_DELETE", "PRIVATE_IP_UNASSIGN", "VNIC_UNASSIGN", "SUBNET_DETACH"),
-        # The policy reference does not list this operation; these are the parts of a deletion that unassign.
+        # Oracle's policy reference does not list a detach. Assume that it needs the unassign permissions of a deletion.
         "detach": ("PRIVATE_IP_UNASSIGN", "VNIC_UNASSIGN"),
     },
 )
@@ -99,20 +99,20 @@ _IPV6 = _Kind(
         "update": ("IPV6_UPDATE",),
         "move": ("VNIC_ASSIGN", "VNIC_UNASSIGN"),
         "delete": ("IPV6_DELETE", "SUBNET_DETACH", "VNIC_UNASSIGN"),
-        # Not in the policy reference either: what a move away needs.
+        # Oracle's policy reference does not list a detach. Assume that it needs what a move off the VNIC needs.
         "detach": ("IPV6_UPDATE", "VNIC_UNASSIGN"),
     },
 )
 
 
 def _require(kind: _Kind[Any], call: Call, subnet_id: str | None, *what: str) -> None:
-    """Check the permissions for everything that a call asks for; for some of it a kind needs none of its own."""
+    """Check the caller's permissions for the operations in `what`. One that the kind does not list needs none."""
     permissions = (p for each in what for p in kind.permissions.get(each, ()))
     call.require(call.cloud.compartment_of(subnet_id), *permissions)
 
 
 def _found(kind: _Kind[_A], call: Call, *what: str) -> _A:
-    """The record that a call is about. Raises ApiError 404 if there is none, or if the caller may not do that."""
+    """Return the address in the request's path. Raises ApiError 404 if it is missing or the caller lacks permission."""
     record = find(call.cloud.addresses(kind.kind), call.path["id"])
     _require(kind, call, record.subnet_id, *what)
     return record
@@ -148,8 +148,9 @@ def _state(record: PrivateIp | Ipv6) -> str:
 
 
 def _given(call: Call, *names: str) -> dict[str, Any]:
-    """The body of a call that takes these attributes. Raises ApiError 400."""
-    # How an API answers what it does not know yet is not documented.
+    """Return the validated request body, which may only have the attributes `names`. Raises ApiError 400."""
+    # Oracle does not document how a region without reserved private IPs responds to their attributes. The lab rejects
+    # them.
     known = [n for n in names if call.cloud.reserved_private_ips or n not in _RESERVATION]
     body = call.body(*known)
     lifetime = typed(body, "lifetime", str)
@@ -217,7 +218,7 @@ async def _update(kind: _Kind[_A], call: Call) -> Reply:
     current = _found(kind, call, "update", *(["move"] if "vnicId" in body else []))
     record = await call.cloud.update_address(kind.kind, current.id, fields(body, names), call.if_match)
     if "vnicId" in body:
-        # Oracle's answer to a move names no VNIC, and has another ETag than the next read.
+        # As in OCI, the response to a move has no vnicId, and its ETag differs from that of the next read.
         return Reply({**_shown(kind, call, record), "vnicId": None}, headers={"etag": new_etag()})
     return single(record, _shown(kind, call, record))
 

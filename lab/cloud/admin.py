@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The running lab's Oracle Cloud as its administrator reaches it, through the unmodified SDK."""
+"""OCI SDK clients that call the running lab's Oracle Cloud as its administrator."""
 
 from __future__ import annotations
 
@@ -12,9 +12,9 @@ from lab.topology import API_ADDRESS
 
 
 def client(factory: Any) -> Any:
-    """A client of one of the SDK's classes."""
+    """Create a client of the SDK class `factory`, with the lab's endpoint and CA certificate."""
     config = oci.config.from_file(str(paths.STATE / "oci" / "config"), "admin")
     made = factory(config, service_endpoint=f"https://{API_ADDRESS}")
-    made.base_client.session.trust_env = False  # REQUESTS_CA_BUNDLE would win over what is set here
+    made.base_client.session.trust_env = False  # otherwise REQUESTS_CA_BUNDLE overrides `verify`
     made.base_client.session.verify = str(paths.STATE / "pki" / "ca.pem")
     return made

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""All services on one host, as one ASGI application."""
+"""One ASGI application that serves all emulated OCI services on a single host."""
 
 from __future__ import annotations
 
@@ -76,7 +76,7 @@ class _RetryTokens:
 
 
 def _request_id(headers: Mapping[str, str]) -> str:
-    """The client's own id, or a new one, with the two parts that the service adds."""
+    """Build an opc-request-id: the client's request ID or a new one, followed by two parts that the service adds."""
     given = headers.get("opc-request-id") or headers.get("opc-client-request-id") or secrets.token_hex(16)
     return "/".join((given, secrets.token_hex(16).upper(), secrets.token_hex(16).upper()))
 
@@ -167,10 +167,10 @@ def create_api(
     faults: Faults,
     identify: Callable[[str], str | None] | None = None,
 ) -> ASGIApp:
-    """The API of all services.
+    """Create the ASGI application for all OCI services.
 
-    `identify` gives the instance behind a client's address, for faults that are to hit one node; everyone else is
-    USER. Events name the one who signed, and the address's owner only where no signature was good.
+    `identify` maps a source address to an instance's name, so that a fault can target one node. Any other caller is
+    USER. An event names the request's signer, or the owner of the source address if the signature was invalid.
     """
     tokens = _RetryTokens()
     cloud.iam.lag = faults.lag
@@ -179,7 +179,7 @@ def create_api(
     routes = [Route(FEDERATION_PATH, _federation(authenticator), methods=["POST"])]
     routes += [Route(o.path, _endpoint(o, cloud, authenticator, tokens), methods=[o.method]) for o in OPERATIONS]
     app = Starlette(routes=routes, exception_handlers={404: _refused, 405: _refused, 500: _refused})
-    # A path with a slash too many is another path for the signature; a redirect would hide that.
+    # A trailing slash changes the signed path. A redirect would hide that mistake of a client.
     app.router.redirect_slashes = False
     return Events(
         FaultMiddleware(app, faults, service_of, lambda: authenticator.clock()),

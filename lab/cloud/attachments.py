@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""VNIC attachments: secondary VNICs come and go while their instance is there."""
+"""The OCI API for VNIC attachments: attach and detach the secondary VNICs of an existing instance."""
 
 from __future__ import annotations
 
@@ -41,7 +41,7 @@ def _attachment(cloud: Cloud, attachment: VnicAttachment) -> dict[str, Any]:
         "timeCreated": attachment.time_created,
         "vlanId": None,
         "vlanTag": attachment.nic_index + 1,
-        # "Available after the attachment process is complete", says its documentation.
+        # Oracle documents vnicId as "available after the attachment process is complete".
         "vnicId": None if attachment.lifecycle_state == "ATTACHING" else attachment.vnic_id,
     }
 
@@ -67,7 +67,7 @@ async def get_vnic_attachment(call: Call) -> Reply:
 
 
 async def attach_vnic(call: Call) -> Reply:
-    """It is done when it is answered, but a client that does not poll for the outcome must not get away with it."""
+    """Attach a VNIC. The response says ATTACHING although the work is done, to expose clients that do not poll."""
     body = call.body("createVnicDetails", "instanceId", "displayName")
     given = typed(body, "createVnicDetails", dict) or {}
     details = call.known(given, *_VNIC_FIELDS, "subnetId", "nsgIds", "assignPublicIp")
@@ -80,7 +80,7 @@ async def attach_vnic(call: Call) -> Reply:
     if not instance_id or not subnet_id:
         raise missing("The attributes instanceId and createVnicDetails.subnetId are needed.")
     if typed(details, "assignPublicIp", bool) is not False:
-        # In a public subnet, as all of the lab's are, the service assigns one unless it is told not to.
+        # All of the lab's subnets are public, and there OCI assigns a public IP unless the request disables that.
         raise invalid("The attribute assignPublicIp must be false: the lab has no ephemeral public IPs.")
     attachment = await call.cloud.attach_vnic(
         instance_id,

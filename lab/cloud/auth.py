@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Who is asking: request signatures, API keys, and the tokens that instances get for their certificates."""
+"""Authentication in the emulated OCI: request signatures, API keys, and the tokens of instance principals."""
 
 from __future__ import annotations
 
@@ -45,7 +45,7 @@ _SIGNED_FOR_TOKEN = _SIGNED_WITH_BODY - {"host"}
 class Request:
     """A request as it was received. `target` is path and query as sent; header names are in lower case.
 
-    `shift` is by how many seconds our clock is ahead for whoever sent it.
+    `shift` is the injected clock skew: the seconds by which the API's clock is ahead for this caller.
     """
 
     method: str
@@ -57,7 +57,7 @@ class Request:
 
 @dataclass(frozen=True)
 class Principal:
-    """Whoever signed: `name` is the instance's name or USER."""
+    """The authenticated signer of a request. `name` is the instance's name or USER."""
 
     id: str
     name: str
@@ -88,7 +88,7 @@ def _parse(header: str | None) -> _Signature:
 
 
 def signing_string(request: Request, names: tuple[str, ...]) -> bytes:
-    """What a signature over these headers signs. Raises KeyError for a header that is not there."""
+    """Return the string that a signature over the headers `names` covers. Raises KeyError for a missing header."""
     lines = []
     for name in names:
         if name == "(request-target)":
@@ -108,8 +108,8 @@ def _verify(key: rsa.RSAPublicKey, request: Request, signature: _Signature) -> N
 class Authenticator:
     """Checks signatures and issues tokens for one cloud.
 
-    `clock` is the API's idea of the time in seconds since the epoch and `token_ttl` the life of new tokens in seconds;
-    both may be changed while it runs.
+    `clock` returns the API's Unix time, and `token_ttl` is the lifetime of new tokens in seconds. Both may be changed
+    at run time.
     """
 
     def __init__(
@@ -120,7 +120,8 @@ class Authenticator:
         self.clock = clock
         self.token_ttl = token_ttl
         self._users = {f"{TENANCY_ID}/{user}/{pki.user_fingerprint}": user for user in (USER_ID, ADMINISTRATOR_ID)}
-        # A claim brings the same token dozens of times at once, and to check it is most of what a signature costs.
+        # A claim sends the same token with dozens of concurrent requests, and decoding it is the costliest part of the
+        # check.
         self._decoded = lru_cache(maxsize=256)(self._decode)
         key_der = pki.token_key.public_key().public_bytes(
             serialization.Encoding.DER, serialization.PublicFormat.SubjectPublicKeyInfo
@@ -128,7 +129,7 @@ class Authenticator:
         self._kid = f"asw_{REALM_KEY}_{hashlib.sha256(key_der).hexdigest()[:12]}"
 
     def authenticate(self, request: Request) -> Principal:
-        """The one who signed the request. Raises ApiError 401 unless everything about the signature is right."""
+        """Verify a request's signature and return its signer. Raises ApiError 401 if the signature is invalid."""
         signature = _parse(request.headers.get("authorization"))
         with_body = request.method in ("POST", "PUT", "PATCH")
         self._check(request, signature, _SIGNED_WITH_BODY if with_body else _SIGNED)
@@ -142,7 +143,7 @@ class Authenticator:
         return principal
 
     def federate(self, request: Request) -> tuple[Principal, str]:
-        """The instance behind a request to /v1/x509, and its new token. Raises ApiError 400 or 401."""
+        """Verify a request to /v1/x509, and return the calling instance and a new token. Raises ApiError 400 or 401."""
         signature = _parse(request.headers.get("authorization"))
         self._check(request, signature, _SIGNED_FOR_TOKEN)
         try:
@@ -155,7 +156,7 @@ class Authenticator:
         key = leaf.public_key()
         if not isinstance(key, rsa.RSAPublicKey) or not isinstance(session, rsa.RSAPublicKey):
             raise not_authenticated()
-        # The first is how Oracle's SDKs for Go and Java ask, the second how the one for Python does.
+        # Oracle's Go and Java SDKs use the first form of the key ID, the Python SDK the second.
         name = (
             f"fed-x509-sha256/{fingerprint(leaf, hashes.SHA256()).lower()}"
             if body.get("fingerprintAlgorithm") == "SHA256"
@@ -191,14 +192,14 @@ class Authenticator:
         return Principal(instance.id, instance.name), key
 
     def _decode(self, token: str) -> tuple[str, float, rsa.RSAPublicKey]:
-        """Whose token it is, when it expires, and the session key that must have signed. Raises ApiError."""
+        """Return a token's instance ID, expiry time and session key. Raises ApiError 401 if it is invalid."""
         try:
             claims: dict[str, Any] = jwt.decode(
                 token,
                 self._pki.token_key.public_key(),
                 algorithms=["RS256"],
                 audience="oci",
-                # Expiry is checked by our own clock, which may be set wrong on purpose.
+                # The caller checks the expiry against the API's clock, which a fault may have skewed.
                 options={"verify_exp": False, "verify_iat": False, "require": ["exp", "sub", "jwk"]},
             )
             key = RSAAlgorithm.from_jwk(claims["jwk"])

@@ -23,7 +23,7 @@ from lab.cloud.state.building import refuse_in_use
 from lab.topology import ocid
 
 _BASE = "/20160918"
-# Oracle may choose the same fault domain for all instances that name none, so the lab does.
+# OCI may put all instances that name no fault domain into the same one, so the lab always does.
 _CHOSEN_FAULT_DOMAIN = "FAULT-DOMAIN-2"
 # A change of these attributes restarts a running instance.
 _HARDWARE = ("shape", "shapeConfig", "faultDomain")
@@ -162,7 +162,7 @@ async def _update_instance(call: Call) -> Reply:
 
 
 async def _list_images(call: Call) -> Reply:
-    """Each architecture has one image. With either, an instance has the release that `lab up` was given."""
+    """List the one image of the shape's architecture. Instances run the release given to `lab up` regardless."""
     call.require(COMPARTMENT_ID, "INSTANCE_IMAGE_INSPECT")
     image = _image_for(call.query.get("shape", ""))
     return page(call, [{"id": image, "displayName": "lab", "lifecycleState": "AVAILABLE"}])
@@ -174,9 +174,11 @@ async def _list_boot_volumes(call: Call) -> Reply:
 
 
 class _Kind(NamedTuple):
-    """name: as in a permission. keys: the attributes that the lab knows, beside the name, compartment and VCN.
+    """A resource type that Terraform creates and deletes.
 
-    to_delete: the permissions that a deletion needs on other kinds of objects.
+    name: the prefix of its permissions.
+    keys: the supported attributes, besides the name, the compartment and the VCN.
+    to_delete: the permissions on other resource types that a deletion needs.
     """
 
     name: str

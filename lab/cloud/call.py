@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the handlers of the API get and give: an authenticated call, and a reply."""
+"""The input and output of the OCI API's handlers (`Call` and `Reply`), and helpers for parsing and paging."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ MAX_PAGE = 1000
 
 @dataclass(frozen=True)
 class Reply:
-    """`body` is what becomes JSON; None stands for no content."""
+    """A handler's response. `body` is serialized as JSON; None means no content."""
 
     body: Any
     status: int = 200
@@ -31,10 +31,9 @@ class Reply:
 
 @dataclass(frozen=True)
 class Call:
-    """One request to the API, after its signature has been found good.
+    """An API request whose signature has been verified.
 
-    `endpoint` is the base URL that it was sent to; the values of a query parameter that is there twice are joined by
-    commas.
+    `endpoint` is the request's base URL. The values of a repeated query parameter are joined by commas.
     """
 
     cloud: Cloud
@@ -47,9 +46,9 @@ class Call:
     endpoint: str
 
     def require(self, compartment_id: str, *permissions: str, tags: Tags | None = None) -> None:
-        """Raises ApiError 404 unless the caller has every one of the permissions on that compartment's things.
+        """Raise ApiError 404 unless the caller has all of the permissions in the compartment.
 
-        tags: the defined ones of the target, where the service knows them when it asks for permission.
+        tags: the target's defined tags, for operations whose policies can test them.
         """
         if self.principal.is_admin:
             return
@@ -71,7 +70,7 @@ class Call:
             raise not_found()
 
     def needed(self, name: str) -> str:
-        """A query parameter that must be there. Raises ApiError 400."""
+        """Return a required query parameter. Raises ApiError 400 if it is missing."""
         value = self.query.get(name)
         if not value:
             raise missing(f"The query parameter {name} is missing.")
@@ -82,10 +81,10 @@ class Call:
         return self.headers.get("if-match")
 
     def body(self, *keys: str) -> dict[str, Any]:
-        """The JSON object sent, without its nulls. Raises ApiError 400, also for a key that the lab does not know.
+        """Return the JSON body without its null values. Raises ApiError 400, also for a key that is not in `keys`.
 
-        The real service may know more keys; to ignore one would be to pretend. Defined tags need a permission of their
-        own, without which it raises ApiError 404.
+        The real service may support more keys, but ignoring one would only pretend to emulate it. Defined tags need an
+        extra permission, without which this raises ApiError 404.
         """
         try:
             data = json.loads(self.raw_body)
@@ -98,7 +97,7 @@ class Call:
         return self.known(data, *keys)
 
     def known(self, data: Mapping[str, Any], *keys: str) -> dict[str, Any]:
-        """A JSON object without its nulls. Raises ApiError 400 for a key that the lab does not know."""
+        """Return a JSON object without its null values. Raises ApiError 400 for a key that is not in `keys`."""
         given = {k: v for k, v in data.items() if v is not None}
         for key in given:
             if key not in keys:
@@ -112,7 +111,7 @@ def _unparsable() -> ApiError:
 
 
 def typed(data: Mapping[str, Any], key: str, kind: type) -> Any:
-    """data[key], or None. Raises ApiError 400 when it is of another type."""
+    """Return data[key], or None if it is absent. Raises ApiError 400 if it has the wrong type."""
     value = data.get(key)
     if value is not None and not isinstance(value, kind):
         raise invalid(f"The attribute {key} must be a {kind.__name__}.")
@@ -120,17 +119,17 @@ def typed(data: Mapping[str, Any], key: str, kind: type) -> Any:
 
 
 def fields(data: Mapping[str, Any], names: Mapping[str, tuple[str, type]]) -> dict[str, Any]:
-    """What `data` has of the attributes in `names`, under the names of the record's fields. Raises ApiError 400."""
+    """Return the attributes of `data` that `names` lists, renamed to the record's fields. Raises ApiError 400."""
     return {attribute: typed(data, key, kind) for key, (attribute, kind) in names.items() if key in data}
 
 
 def single(record: Any, body: dict[str, Any]) -> Reply:
-    """The reply that shows one record."""
+    """Return the reply for a single record, with its ETag."""
     return Reply(body, headers={"etag": record.etag})
 
 
 def filtered(call: Call, records: Iterable[Any], *filters: tuple[str, Callable[[Any], Any]]) -> list[Any]:
-    """Those records for which each query parameter that was given equals what the filter reads from the record."""
+    """Return the records that match the query. Each filter is a query parameter and a getter of the value."""
     wanted = [(call.query[name], read) for name, read in filters if name in call.query]
     return [r for r in records if all(str(read(r)) == value for value, read in wanted)]
 
@@ -143,9 +142,9 @@ def listed_compartment(call: Call, *permissions: str) -> str:
 
 
 def page(call: Call, items: Sequence[Any], *, ends_empty: bool = False) -> Reply:
-    """The page of `items` that `limit` and `page` ask for, with opc-next-page when there is more.
+    """Return the page of `items` that the query's `limit` and `page` select, with opc-next-page if there are more.
 
-    ends_empty: the last items come with opc-next-page too, as in Oracle's lists of private IPs and of IAM objects.
+    ends_empty: finish with an empty page, as OCI's lists of private IPs and of IAM objects do.
     """
     try:
         limit = int(call.query.get("limit", MAX_PAGE))
@@ -162,7 +161,7 @@ def page(call: Call, items: Sequence[Any], *, ends_empty: bool = False) -> Reply
 
 
 class Operation(NamedTuple):
-    """An API operation: its name in policies, where it is, and how it words an error."""
+    """An API operation: its name in policies, its HTTP method and path, its handler, and its format for errors."""
 
     name: str
     method: str

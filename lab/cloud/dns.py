@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The VCN's DNS as its nodes see it: a stub that applies the faults and passes everything else on to a real server."""
+"""The VCN's DNS resolver: a stub that injects faults and forwards all other queries to a real server."""
 
 from __future__ import annotations
 
@@ -16,11 +16,11 @@ _RCODES = {"NXDOMAIN": 3, "REFUSED": 5}
 _SERVFAIL = 2
 _MAX_MESSAGE = 65535
 _PATIENCE = 10.0
-"""A client has given up long before."""
+"""Seconds to wait for the real DNS server. Clients time out much earlier."""
 
 
 def question(message: bytes) -> tuple[str, int]:
-    """The name that is asked for, without the final dot, and where the question ends. Raises ValueError, IndexError."""
+    """Return a query's name, without the final dot, and the question's end offset. Raises ValueError, IndexError."""
     labels, at = [], 12
     while length := message[at]:
         if length > 63:
@@ -33,13 +33,13 @@ def question(message: bytes) -> tuple[str, int]:
 
 
 def refusal(query: bytes, end: int, code: str | None) -> bytes:
-    """The answer to a query, whose question ends at `end`, that says SERVFAIL or what `code` says."""
+    """Build a DNS error response with the rcode `code`, by default SERVFAIL. `end` is the question's end offset."""
     flags = bytes([0x80 | query[2] & 0x79, 0x80 | _RCODES.get(code or "", _SERVFAIL)])
     return query[:2] + flags + b"\0\1" + bytes(6) + query[12:end]
 
 
 class Dns(asyncio.DatagramProtocol):
-    """One socket's queries. `ask` gives a connected socket to the real server; `identify` names who has an address."""
+    """Serves DNS on one socket. `ask` returns a socket to the real server; `identify` maps an address to a node."""
 
     def __init__(self, faults: Faults, identify: Callable[[str], str | None], ask: Callable[[], socket.socket]) -> None:
         self._faults = faults
@@ -73,7 +73,7 @@ class Dns(asyncio.DatagramProtocol):
             try:
                 await loop.sock_sendall(server, query)
                 return await asyncio.wait_for(loop.sock_recv(server, _MAX_MESSAGE), _PATIENCE)
-            except OSError:  # a timeout is one, and so is a server that is not up
+            except OSError:  # includes a timeout, and a server that is down
                 return None
 
 
@@ -87,7 +87,7 @@ async def serve(
     identify: Callable[[str], str | None],
     ask: Callable[[], socket.socket],
 ) -> None:
-    """Answer the queries that come in by the bound socket until cancelled."""
+    """Serve DNS queries on the bound socket until cancelled."""
     transport, _ = await asyncio.get_running_loop().create_datagram_endpoint(
         lambda: Dns(faults, identify, ask), sock=listener
     )

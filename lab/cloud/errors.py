@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The errors that the API answers with, in the words of the real one where these are known."""
+"""The errors of the emulated OCI API, with the real API's codes and messages where those are known."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from dataclasses import dataclass
 
 @dataclass(eq=False)
 class ApiError(Exception):
-    """A refused request: the HTTP status, OCI's error code and the text for people."""
+    """A rejected request: the HTTP status, OCI's error code and the message."""
 
     status: int
     code: str
@@ -19,18 +19,18 @@ class ApiError(Exception):
 
 
 def body(error: ApiError) -> dict[str, str]:
-    """The error as the services of OCI send it."""
+    """Return an error's JSON body in OCI's format."""
     return {"code": error.code, "message": error.message}
 
 
 def not_authenticated() -> ApiError:
-    """One answer whatever part of the authentication is wrong, so that a caller learns nothing from it."""
+    """Return the error for every kind of failed authentication. As in OCI, it does not reveal the cause."""
     message = "The required information to complete authentication was not provided or was incorrect."
     return ApiError(401, "NotAuthenticated", message)
 
 
 def not_found() -> ApiError:
-    """The resource does not exist, or the caller may not know that it does."""
+    """Return OCI's error for a resource that does not exist, or that the caller may not access."""
     return ApiError(404, "NotAuthorizedOrNotFound", "Authorization failed or requested resource not found.")
 
 

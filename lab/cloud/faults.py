@@ -1,51 +1,56 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Faults on purpose: a list of them, and the middleware that makes them happen.
+"""Fault injection for the emulated cloud APIs: the list of active faults, and the middleware that applies them.
 
-A fault as JSON, every key but `effect` optional:
+A fault is a JSON object, in which only `effect` is required:
 
     {"effect": "latency|status|drop|hang|apply_then_fail",
      "service": "api|imds|federation|dns", "method": "PUT", "path": "<regular expression, searched in the path>",
-     "node": "<instance name, or 'user' for whoever is none>",
-     "latency_ms": 0, "jitter_ms": 0,          with every effect, before it
+     "node": "<instance name, or 'user' for any other caller>",
+     "latency_ms": 0, "jitter_ms": 0,          a delay that precedes any effect
      "status": 500, "code": "InternalServerError", "message": "…",
      "count": 3, "probability": 0.5}
 
-`status` answers with the status and the code (for apply_then_fail only if given; without one the connection is closed).
-`drop` closes the connection without an answer, `hang` never answers. `count` ends the fault after so many hits.
+`status` responds with the status and the code. `drop` closes the connection without a response, and `hang` never
+responds. `apply_then_fail` executes the request, and then acts like `status` if a status is given, or else like `drop`.
+`count` ends the fault after that many hits.
 
-Without a service a fault is for all but `dns`. There the method is QUERY and the path the name that is asked for;
-`status` says SERVFAIL, or REFUSED or NXDOMAIN if that is the code, and everything else leaves the query unanswered.
+A fault without `service` applies to all services except `dns`. For `dns`, the method is QUERY and the path is the
+queried name. `status` responds with SERVFAIL, or with REFUSED or NXDOMAIN if `code` says so; the other failures leave
+the query unanswered.
+
+The following effects do not fail single requests. They change the cloud's behaviour until they are cleared.
 
     {"effect": "clock", "shift_s": 3600, "node": "vr1"}
 
-is no answer of its own: for that node, or for all, the services' clock is so far ahead. It is in the Date of every
-answer, decides which signatures are too old and which tokens have expired, and dates new tokens.
+puts the services' clock ahead, for one node or for all. The skew shows in the Date header of every response, and
+applies to the age of signatures, the expiry of tokens and the dates of new tokens.
 
     {"effect": "iam_lag", "lag_s": 30}
 
-is none either: a change of a dynamic group or of a policy is read back at once, but for so long it permits and forbids
-nothing, and a policy cannot name a group that is that new.
+delays IAM changes. A changed dynamic group or policy can be read back at once, but only takes effect after the lag.
+Until then, a policy cannot refer to a new group.
 
     {"effect": "slow_power", "delay_s": 60, "node": "vr1"}
 
-is none either: a power action of that instance, or of all, is accepted at once, but for so long it stays STOPPING or
-STARTING and goes on as before. The longest delay stands for an action that never ends; clearing the fault ends it.
+delays the power actions of one instance or of all. An action is accepted at once, but the instance stays STOPPING or
+STARTING, and its machine is unaffected. The maximum delay emulates an action that never ends. Clearing the fault ends
+the delay.
 
     {"effect": "slow_turn", "delay_s": 0.5}
 
-is none either: the API says at once that a private IP has moved, but for so long its packets go where they went.
+delays the data plane. The API reports a private IP's move at once, but its packets still go to the old VNIC.
 
     {"effect": "stale_reads", "delay_s": 300}
 
-is none either, and only for AWS: every read of EC2 describes the account as it was so long ago.
+makes every EC2 read return the account as it was that many seconds ago. It only applies to AWS.
 
     {"effect": "listed_rules"}
 
-makes ListDynamicGroups return each group's rule, as some tenancies do. Releases up to 0.3.0 work only in those.
+makes ListDynamicGroups return each group's rule, as some tenancies do. cloudvip 0.3.0 and older need that.
 
     {"effect": "no_bystanders"}
 
-hides other people's objects in an AWS account. Earlier releases fail on the fields that these objects lack.
+hides the unrelated objects of lab.aws.bystanders, whose missing fields make older cloudvip releases fail.
 """
 
 from __future__ import annotations
@@ -73,9 +78,9 @@ Effect = Literal[
 Service = Literal["api", "imds", "federation", "dns"]
 
 SHIFT = "lab.shift"
-"""In the scope's state: the seconds by which the services' clock is ahead for this caller."""
+"""Key in the ASGI scope's state: the seconds by which the services' clock is ahead for this caller."""
 _MAX_SHIFT = 10 * 365 * 86400.0
-# The effects that last instead of hitting a request, and the keys that each takes.
+# The effects that change the cloud's behaviour rather than single requests, and the keys that each accepts.
 _LASTING = {
     "clock": ("shift_s", "node"),
     "iam_lag": ("lag_s",),
@@ -119,7 +124,7 @@ class Fault:
 
     @classmethod
     def from_json(cls, data: Mapping[str, Any]) -> Fault:
-        """Raises ValueError that names the key, the value and what was expected."""
+        """Parse and validate a fault. Raises ValueError, which names the key, the value and what was expected."""
         known = {f.name for f in fields(cls)} - {"id", "hits"}
         for key in data:
             if key not in known:
@@ -178,7 +183,7 @@ class Fault:
 
 
 class Faults:
-    """The list of faults. `chance` gives numbers from 0 to 1, `sleep` waits seconds; tests give their own."""
+    """The injected faults. Tests replace `chance`, which returns random numbers from 0 to 1, and `sleep`."""
 
     def __init__(
         self,
@@ -190,56 +195,56 @@ class Faults:
         self._faults: dict[str, Fault] = {}
 
     def add(self, fault: Fault) -> Fault:
-        """Add it at the end and give it an id."""
+        """Append a fault to the list, and return it with a new ID."""
         fault = replace(fault, id=secrets.token_hex(4), hits=0)
         self._faults[fault.id] = fault
         return fault
 
     def items(self) -> list[Fault]:
-        """All of them with their hits, those whose count is used up included."""
+        """Return all faults with their hit counts, including those whose `count` is used up."""
         return [*self._faults.values()]
 
     def clear(self, fault_id: str | None = None) -> int:
-        """Remove one, or all; says how many there were."""
+        """Remove the fault with this ID, or all faults. Return how many were removed."""
         gone = [k for k in self._faults if fault_id in (None, k)]
         for key in gone:
             del self._faults[key]
         return len(gone)
 
     def shift(self, caller: str) -> float:
-        """By how many seconds the services' clock is ahead for this caller."""
+        """Return the seconds by which the services' clock is ahead for this caller."""
         return sum(f.shift_s for f in self.items() if f.node in (None, caller))
 
     def lag(self) -> float:
-        """By how many seconds the services are behind the changes of groups and policies."""
+        """Return the seconds until a change of a dynamic group or a policy takes effect."""
         return max((f.lag_s for f in self.items()), default=0.0)
 
     def lists_rules(self) -> bool:
-        """Whether a listing of dynamic groups has their rules."""
+        """Return whether ListDynamicGroups includes the groups' matching rules."""
         return any(f.effect == "listed_rules" for f in self.items())
 
     def hides_bystanders(self) -> bool:
-        """Whether EC2 omits other people's objects."""
+        """Return whether EC2 omits the unrelated objects of lab.aws.bystanders."""
         return any(f.effect == "no_bystanders" for f in self.items())
 
     def power_delay(self, instance: str) -> float:
-        """For how many seconds a power action of this instance is only accepted."""
+        """Return the seconds between accepting a power action of this instance and carrying it out."""
         return max(
             (f.delay_s for f in self.items() if f.effect == "slow_power" and f.node in (None, instance)), default=0.0
         )
 
     def turn_delay(self) -> float:
-        """For how many seconds after a move the packets of a private IP go where they went."""
+        """Return the seconds for which a moved private IP's packets still go to its old VNIC."""
         return max((f.delay_s for f in self.items() if f.effect == "slow_turn"), default=0.0)
 
     def read_delay(self) -> float:
-        """By how many seconds reads are behind the changes."""
+        """Return the seconds by which EC2's reads lag behind its writes."""
         return max((f.delay_s for f in self.items() if f.effect == "stale_reads"), default=0.0)
 
     def take(self, service: str, method: str, path: str, caller: str) -> tuple[float, Fault | None]:
-        """What happens to this request: seconds to wait, and the fault that decides its answer.
+        """Match a request against the faults. Return its delay in seconds, and the fault that fails it, if any.
 
-        Every fault that matches adds its latency; the first that is more than latency decides. Both count as hits.
+        Matching faults add their latencies, up to the first one with another effect than `latency`. Each counts a hit.
         """
         wait = 0.0
         for fault in self.items():
@@ -253,7 +258,7 @@ class Faults:
 
 
 async def _nothing(_message: Message) -> None:
-    """Where the answer goes that nobody is to see."""
+    """Discard an ASGI message, so that the client never gets the response."""
 
 
 def _json_error(status: int, code: str | None, message: str) -> tuple[bytes, bytes]:
@@ -263,9 +268,9 @@ def _json_error(status: int, code: str | None, message: str) -> tuple[bytes, byt
 
 
 class FaultMiddleware:
-    """Applies the faults to an application and dates its answers. The caller's name must be in the scope's state.
+    """Injects faults into an ASGI application and adds the Date header. Needs CALLER in the scope's state.
 
-    `error_body` returns the type and the body of an answer from its status, its code and its message.
+    `error_body` builds the content type and the body of an error response from its status, code and message.
     """
 
     def __init__(
@@ -308,7 +313,7 @@ class FaultMiddleware:
                 pass
         elif fault.effect == "drop" or (fault.effect == "apply_then_fail" and fault.status is None):
             scope["extensions"][HANG_UP]["call"]()
-            # The server must have seen the end of the connection before it looks for our answer.
+            # Wait for the disconnect: otherwise uvicorn would report that the application sent no response.
             while (await receive())["type"] != "http.disconnect":
                 pass
         else:

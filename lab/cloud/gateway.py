@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What lies between a VCN and this machine, as commands of nftables for the fabric."""
+"""The VCN's internet gateway, which connects it with this machine, as nftables commands for the fabric."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ _CHAINS = {
 
 
 def translated(cloud: Cloud) -> dict[str, str]:
-    """The public address of each private one whose subnet has a route to the internet gateway."""
+    """Map private to public addresses, for the subnets that have a route to the internet gateway."""
     tables = {t.id for t in cloud.route_tables.values() for r in t.rules if r.network_entity_id == cloud.gateway_id}
     return {
         str(private.address): str(public.address)
@@ -26,9 +26,10 @@ def translated(cloud: Cloud) -> dict[str, str]:
 
 
 def commands(cloud: Cloud, *, is_internet: bool) -> str:
-    """Swap public addresses for private ones.
+    """Return the nftables commands for 1:1 NAT between public and private addresses.
 
-    :param is_internet: whether this machine reaches nothing else, and has to pass the security lists
+    :param is_internet: treat this machine as a host on the internet, which reaches only public addresses and is subject
+        to the security lists
     """
     pairs = translated(cloud).items()
     rules = [f"arriving ip daddr {public} ip daddr set {private} accept" for private, public in pairs]
@@ -39,7 +40,7 @@ def commands(cloud: Cloud, *, is_internet: bool) -> str:
         rules += [f"leaving oifname {UPLINK} ip saddr {cidr} drop" for cidr in cloud.topology.cidrs]
         rules.append(f"passing iifname {UPLINK} oifname vmap @ingress_of")
     else:
-        # This machine needs no rule, and neither do the answers to it.
+        # Traffic from this machine, and the replies to it, need no security rule.
         rules.append(f"passing iifname {UPLINK} jump track_ingress")
     chains = [
         f"add chain inet cvl {chain} {{ type filter hook {hook}; }}; flush chain inet cvl {chain}"

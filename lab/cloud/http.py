@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""How the lab's applications are served: events, hanging up, and uvicorn's settings."""
+"""The HTTP serving of the lab's APIs: uvicorn's settings, the request log, and aborting connections."""
 
 from __future__ import annotations
 
@@ -16,17 +16,17 @@ from starlette.types import ASGIApp, Message, Receive, Scope, Send
 from uvicorn.protocols.http.httptools_impl import HttpToolsProtocol
 
 HANG_UP = "lab.hang_up"
-"""An extension in the scope; its `call` closes the connection at once, without an answer."""
+"""Name of an ASGI extension whose `call` aborts the connection without a response."""
 CALLER = "lab.caller"
-"""In the scope's state: the name of the instance that asks, or USER."""
+"""Key in the ASGI scope's state: the name of the calling instance, or USER."""
 
 
 class Protocol(HttpToolsProtocol):
-    """uvicorn's protocol, with HANG_UP for its applications."""
+    """uvicorn's HTTP protocol, extended with HANG_UP."""
 
     def connection_made(self, transport: asyncio.BaseTransport) -> None:
-        # uvicorn sends head and body apart. Without this the body waits 40 ms for the peer's delayed acknowledgement;
-        # asyncio only does it itself for listeners that were made with an explicit protocol number.
+        # uvicorn sends the headers and the body separately. Without TCP_NODELAY, the body waits 40 ms for the peer's
+        # delayed ACK. asyncio only sets the option for listeners that were created with an explicit protocol number.
         connection = transport.get_extra_info("socket")
         if connection.family != socket.AF_UNIX:
             connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
@@ -46,7 +46,7 @@ class Server(uvicorn.Server):
 
 
 def server(app: ASGIApp, certificate: Path | None = None, key: Path | None = None) -> Server:
-    """A uvicorn server for `app` with TLS if a certificate is given. The caller brings the sockets.
+    """Return a uvicorn server for `app`, with TLS if a certificate is given. The caller provides the sockets.
 
     Proxy headers are off: the metadata service identifies its callers by the address of the connection, and refuses
     forwarded requests itself.
@@ -59,7 +59,7 @@ def server(app: ASGIApp, certificate: Path | None = None, key: Path | None = Non
             lifespan="off",
             proxy_headers=False,
             server_header=False,
-            # The applications tell the time themselves (lab.cloud.faults).
+            # FaultMiddleware adds the Date header, so that it can skew the clock.
             date_header=False,
             access_log=False,
             log_config=None,
@@ -73,7 +73,7 @@ def server(app: ASGIApp, certificate: Path | None = None, key: Path | None = Non
 
 
 class Events:
-    """Reports every request with who, what, the outcome and when, in ns of the monotonic clock.
+    """ASGI middleware that reports each request as an event: its caller, path, status and monotonic times in ns.
 
     The status is 0 when the connection ended without an answer.
     """
@@ -117,7 +117,7 @@ class Events:
             if message["type"] == "http.response.start":
                 status = message["status"]
             elif not message.get("more_body", False):
-                # Before the client can have the answer: whoever got one finds its event.
+                # Report before sending the end of the body, so that a client with a response always finds its event.
                 report()
             await send(message)
 
@@ -129,7 +129,7 @@ class Events:
 
 
 def caller_by_address(identify: Callable[[str], str | None], unknown: str) -> Callable[[Scope], str]:
-    """A function from a request's scope to the caller's name, by the address that the connection comes from."""
+    """Return a function that maps a request's ASGI scope to the caller's name, by the source address."""
 
     def by_address(scope: Scope) -> str:
         client = scope.get("client")

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The core services: VNICs, public IPs, subnets, route tables, instances."""
+"""OCI's Core Services API: VNICs, public IPs, subnets, route tables and instances."""
 
 from __future__ import annotations
 
@@ -275,7 +275,7 @@ async def update_public_ip(call: Call) -> Reply:
     transition = None
     if "private_ip_id" in changes:
         changes["private_ip_id"] = changes["private_ip_id"] or None
-        # It is done when it is answered, but a client that does not poll for the outcome must not get away with it.
+        # The work is done, but the response shows a transitional state, to expose clients that do not poll.
         transition = "ASSIGNING" if changes["private_ip_id"] else "UNASSIGNING"
     record = await call.cloud.update_public_ip(call.path["id"], changes, call.if_match)
     return single(record, _public_ip(record, transition))

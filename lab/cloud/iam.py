@@ -1,8 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Who may do what: the records of dynamic groups and policies, every change to them, and what they permit.
+"""Emulated OCI IAM: dynamic groups and policies, the operations that change them, and permission checks.
 
-A change is answered at once and is read back at once, but the services that ask for permissions may get to know of it
-only later.
+A change can be read back at once. With an injected lag, it affects permission checks only later.
 """
 
 from __future__ import annotations
@@ -31,13 +30,13 @@ from lab.cloud.records import Tags, added, changed, find, new_etag, now, without
 from lab.topology import REGION, ocid
 
 MAX_LAG = 3600.0
-"""For so many seconds it is known what was permitted before."""
+"""The longest lag in seconds that can be injected. Earlier IAM states are kept for this long."""
 _OPERATORS = policy.Group(ocid("group", "operators"), "operators")
 
 
 @dataclass(frozen=True)
 class DynamicGroup:
-    """`scim_id` is what the identity domain calls it, `id` is its OCID."""
+    """A dynamic group. `id` is its OCID, and `scim_id` its ID in the identity domain's SCIM API."""
 
     id: str
     name: str
@@ -76,11 +75,11 @@ class _State:
 
 
 class Iam:
-    """The identity service's part of the tenancy.
+    """The tenancy's dynamic groups and policies.
 
-    `lag` says by how many seconds of `clock` the rest of the cloud is behind, and `home_region` is where the tenancy
-    takes changes. `granted` has the controller's statements, as lab.permissions writes them; no listing of policies
-    shows these. All four may be changed while it runs.
+    `lag` returns the seconds, measured by `clock`, until a change takes effect. `home_region` is the only region that
+    accepts changes. `granted` has the controller's statements in the format of lab.permissions; they do not appear in
+    any listing of policies. All four may be changed at run time.
     """
 
     def __init__(self) -> None:
@@ -94,7 +93,7 @@ class Iam:
 
     @property
     def dynamic_groups(self) -> Mapping[str, DynamicGroup]:
-        """Of all identity domains, by OCID."""
+        """The dynamic groups of all identity domains, by OCID."""
         return self._state.dynamic_groups
 
     @property
@@ -114,7 +113,7 @@ class Iam:
         return next(state for since, state in reversed(self._history) if since <= known_at)
 
     def reset(self) -> None:
-        """No groups and no policies, everywhere at once. The controller has its documented permissions."""
+        """Delete all groups and policies without a lag, and give the controller its documented permissions."""
         self.load((permissions.everything(permissions.OCI), _State()))
 
     def export(self) -> tuple[tuple[str, ...], _State]:
@@ -128,7 +127,7 @@ class Iam:
     # ---- permissions ----
 
     def groups_of(self, instance_id: str) -> frozenset[policy.Group]:
-        """The dynamic groups that the instance is in, as far as the rest of the cloud knows."""
+        """Return the dynamic groups that match an instance, among those that have taken effect."""
         variables = {
             "instance.id": instance_id,
             "instance.compartment.id": COMPARTMENT_ID,
@@ -166,7 +165,7 @@ class Iam:
         defined_tags: Tags | None = None,
         domain: str = DEFAULT_DOMAIN,
     ) -> DynamicGroup:
-        """A new group. Raises ApiError: 400 for a rule that cannot be parsed, 409 when the domain has the name."""
+        """Create a dynamic group. Raises ApiError: 400 for an invalid rule, 409 if the name is taken in the domain."""
         _check_rule(rule)
         if any(g.name.lower() == name.lower() and g.domain == domain for g in self.dynamic_groups.values()):
             message = f"DynamicResourceGroup with the same displayName {name} already exists."
@@ -179,7 +178,7 @@ class Iam:
     def update_dynamic_group(
         self, group_id: str, changes: Mapping[str, Any], if_match: str | None = None
     ) -> DynamicGroup:
-        """`changes` are fields of DynamicGroup. The name is not one that can change."""
+        """Update the DynamicGroup fields in `changes`. A group cannot be renamed."""
         group = find(self.dynamic_groups, group_id, if_match)
         if "matching_rule" in changes:
             _check_rule(changes["matching_rule"])
@@ -188,7 +187,7 @@ class Iam:
         return group
 
     def delete_dynamic_group(self, group_id: str, if_match: str | None = None) -> None:
-        """Policies that name it stay. Raises ApiError: 404 when there is none, 412 when it has another ETag."""
+        """Delete a group, but not the policies that name it. Raises ApiError: 404 if missing, 412 for a wrong ETag."""
         group = find(self.dynamic_groups, group_id, if_match)
         self._set(dynamic_groups=without(self.dynamic_groups, group.id))
 
@@ -202,7 +201,10 @@ class Iam:
         freeform_tags: Tags | None = None,
         defined_tags: Tags | None = None,
     ) -> Policy:
-        """A new policy. Raises ApiError: 404 for the compartment, 400 for a statement, 409 when the name is taken."""
+        """Create a policy.
+
+        Raises ApiError: 404 for an unknown compartment, 400 for an invalid statement, 409 if the name is taken.
+        """
         if compartment_id not in (TENANCY_ID, *COMPARTMENTS):
             raise not_found()
         texts = tuple(statements)
@@ -225,7 +227,7 @@ class Iam:
         return record
 
     def update_policy(self, policy_id: str, changes: Mapping[str, Any], if_match: str | None = None) -> Policy:
-        """`changes` are fields of Policy."""
+        """Update the Policy fields in `changes`."""
         record = find(self.policies, policy_id, if_match)
         if "statements" in changes:
             self._check_statements(record.compartment_id, changes["statements"])
@@ -234,7 +236,7 @@ class Iam:
         return record
 
     def delete_policy(self, policy_id: str, if_match: str | None = None) -> None:
-        """It permits nothing from now on. Raises ApiError: 404 when there is none, 412 when it has another ETag."""
+        """Delete a policy. Raises ApiError: 404 if it is missing, 412 for a wrong ETag."""
         record = find(self.policies, policy_id, if_match)
         self._set(policies=without(self.policies, record.id))
 
@@ -246,7 +248,8 @@ class Iam:
                 statement = policy.parse_statement(text)
             except policy.PolicyError as error:
                 raise invalid(f"Invalid policy statement {text!r}: {error}.") from error
-            # A policy is checked against what is in force: right after it was made, a group does not exist for it.
+            # Only groups that have taken effect count, so a policy cannot name a group during the lag after its
+            # creation.
             if not any(policy.concerns(statement, g.subject) for g in self._in_force.dynamic_groups.values()):
                 raise invalid(
                     f"The dynamic group {statement.subject} specified in the policy statement does not exist under "

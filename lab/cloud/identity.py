@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The identity service: dynamic groups, policies, and the little about the tenancy that clients ask for."""
+"""The OCI identity API: dynamic groups, policies, and read access to the tenancy, its regions and compartments."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ from lab.cloud.names import (
 from lab.topology import REALM_DOMAIN, ocid
 
 _BASE = "/20160918"
-# What creates something answers before it is there.
+# The response to a create request shows a transitional state, as in OCI.
 _AT_FIRST = {"lifecycleState": "CREATING"}
 
 
@@ -75,9 +75,9 @@ def _compartment(call: Call, compartment_id: str) -> dict[str, Any]:
 
 
 def _at_home(call: Call) -> None:
-    """Raises ApiError 403 for a change that is asked of another region than the tenancy's home region.
+    """Raise ApiError 403 unless the request was sent to the tenancy's home region, the only one that accepts changes.
 
-    All regions are served in one place, so it is the name in the URL that tells them apart. A URL without one is home.
+    One server handles all regions, so the region comes from the host name. A host without one is the home region.
     """
     asked = next((label for label in call.headers["host"].split(".") if label in REGIONS), None)
     home = call.cloud.iam.home_region
@@ -110,14 +110,14 @@ def _named(call: Call, items: list[dict[str, Any]]) -> Reply:
 async def list_dynamic_groups(call: Call) -> Reply:
     call.require(TENANCY_ID, "DYNAMIC_GROUP_INSPECT")
     here = call.needed("compartmentId") == TENANCY_ID
-    # Tenancies with identity domains are reported to give the rule only to GetDynamicGroup.
+    # Tenancies with identity domains are reported to return the matching rule only from GetDynamicGroup.
     hidden = {} if call.cloud.iam.lists_rules() else {"matchingRule": None}
     listed = [{**_dynamic_group(group), **hidden} for group in _classic(call).values()]
     return _named(call, listed if here else [])
 
 
 def _classic(call: Call) -> dict[str, DynamicGroup]:
-    """The groups that this API knows: those of the default domain."""
+    """Return the dynamic groups of the default identity domain, the only ones that the classic API sees."""
     return {k: g for k, g in call.cloud.iam.dynamic_groups.items() if g.domain == DEFAULT_DOMAIN}
 
 
@@ -278,7 +278,7 @@ async def list_region_subscriptions(call: Call) -> Reply:
 
 
 async def list_domains(call: Call) -> Reply:
-    # Which permission it takes is not documented.
+    # Oracle does not document the permission for ListDomains; DOMAIN_INSPECT is assumed.
     call.require(TENANCY_ID, "DOMAIN_INSPECT")
     here = call.needed("compartmentId") == TENANCY_ID
     wanted = {k: call.query[k] for k in ("displayName", "url", "type", "lifecycleState") if k in call.query}
@@ -287,7 +287,7 @@ async def list_domains(call: Call) -> Reply:
 
 
 def _domain(call: Call, name: str) -> dict[str, Any]:
-    # Only the further domain is served, and where everything is; see lab.cloud.scim.
+    # Only the secondary domain has a SCIM API, on the same host as all other services; see lab.cloud.scim.
     url = call.endpoint if name == FURTHER_DOMAIN else f"https://idcs-default.identity.{REALM_DOMAIN}"
     return {
         "id": ocid("domain", name),

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The instance metadata service, version 2. Who asks is told by the address that the connection comes from."""
+"""OCI's instance metadata service, version 2. It identifies the calling instance by the source address."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ _FORWARDED = ("forwarded", "x-forwarded-for", "x-forwarded-host")
 
 
 def document(cloud: Cloud, pki: Pki, instance: Instance) -> dict[str, Any]:
-    """Everything that the service tells this instance, as one tree: each path below /opc/v2 is a place in it."""
+    """Return an instance's metadata as one tree. Each path below /opc/v2 addresses a part of it."""
     domain = instance.availability_domain
     identity = pki.instances[instance.name]
     return {
@@ -78,7 +78,7 @@ def _ipv6(subnet: Subnet) -> dict[str, str]:
 
 
 def _look_up(tree: Any, path: str) -> Any:
-    """The place in the tree. Raises KeyError, IndexError or ValueError when there is none."""
+    """Return the value at `path` in the tree. Raises KeyError, IndexError or ValueError if there is none."""
     for step in path.strip("/").split("/"):
         if not isinstance(tree, dict | list):
             raise KeyError(step)
@@ -101,7 +101,7 @@ def _endpoint(cloud: Cloud, pki: Pki) -> Callable[[Request], Awaitable[Response]
             instance = cloud.instance_named(request.scope["state"][CALLER])
         except KeyError:
             return _not_found()
-        # Outside of both: what is wrong with the document itself is no wrong path.
+        # Build the document outside of the try blocks, so that a bug in it is not reported as a 404.
         tree = document(cloud, pki, instance)
         try:
             value = _look_up(tree, request.path_params["path"])
@@ -123,7 +123,7 @@ def service_of(_path: str) -> str:
 
 
 def create_imds(cloud: Cloud, pki: Pki, faults: Faults, identify: Callable[[str], str | None] | None = None) -> ASGIApp:
-    """The metadata service for all instances. `identify` gives the name of the instance behind an address."""
+    """Create the metadata service for all instances. `identify` maps a source address to an instance's name."""
     app = Starlette(
         routes=[Route("/opc/v2/{path:path}", _endpoint(cloud, pki), methods=["GET"])],
         exception_handlers={404: _refused, 405: _refused},

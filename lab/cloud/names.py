@@ -12,7 +12,7 @@ COMPARTMENT_ID = ocid("compartment", COMPARTMENT_NAME)
 FURTHER_COMPARTMENT_NAME = "network"
 FURTHER_COMPARTMENT_ID = ocid("compartment", FURTHER_COMPARTMENT_NAME)
 SPARE_COMPARTMENT_ID = ocid("compartment", "spare")
-"""The controller has the same permissions there as in the first compartment, so that instances can move there."""
+"""A compartment to which instances can be moved. The controller has the same permissions as in COMPARTMENT_ID."""
 COMPARTMENTS = {
     COMPARTMENT_ID: COMPARTMENT_NAME,
     FURTHER_COMPARTMENT_ID: FURTHER_COMPARTMENT_NAME,
@@ -20,14 +20,14 @@ COMPARTMENTS = {
 }
 """The compartments below the root. Every object of a topology starts in the first one."""
 USER_ID = ocid("user", "controller")
-"""The controller, who has the permissions of lab.permissions."""
+"""The user of the Ansible controller, who has the permissions in lab.permissions."""
 ADMINISTRATOR_ID = ocid("user", "administrator")
 USER = "user"
-"""How both users are called where a caller is named; instances go by their own name."""
+"""The caller's name of both users in events and faults. Instances appear under their own names."""
 NAMESPACE = "labns"
 FURTHER_REGION = "lab-emu-2"
 REGIONS = {REGION: REGION_KEY, FURTHER_REGION: "LA2"}
-"""The tenancy is subscribed to these; each has a key. The further one has the identity service alone."""
+"""The subscribed regions and their keys. FURTHER_REGION only has the identity service."""
 DEFAULT_DOMAIN = "Default"
 """The identity domain of the classic identity API."""
 FURTHER_DOMAIN = "OracleIdentityCloudService"

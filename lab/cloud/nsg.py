@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The core services: network security groups and their rules, and security lists to look at."""
+"""The OCI API for network security groups and their rules, and for reading security lists."""
 
 from __future__ import annotations
 
@@ -63,7 +63,7 @@ def _group(call: Call, group: NetworkSecurityGroup, state: str = "AVAILABLE") ->
 
 
 def _rule_body(rule: SecurityRule) -> dict[str, Any]:
-    """What a rule of a group and one of a security list have in common."""
+    """Return the JSON attributes that rules of security groups and of security lists have in common."""
     end = "source" if rule.direction == "INGRESS" else "destination"
     body: dict[str, Any] = {
         end: rule.peer,
@@ -143,7 +143,7 @@ async def create_group(call: Call) -> Reply:
     group = NetworkSecurityGroup(**{"id": key, "name": name, "time_created": created, **fields(body, _FIELDS)})
     group = replace(group, compartment_id=body["compartmentId"])
     await call.cloud.set_network_security_groups(added(call.cloud.network_security_groups, group))
-    # It is there when it is answered, but a client that does not poll for it must not get away with that.
+    # The group is ready, but the response says PROVISIONING, to expose clients that do not poll.
     return single(group, _group(call, group, "PROVISIONING"))
 
 
@@ -229,7 +229,7 @@ async def _replace_rules(call: Call, group: NetworkSecurityGroup, rules: Sequenc
 
 
 def _check_known(group: NetworkSecurityGroup, rule_ids: Iterable[Any]) -> None:
-    # What the service says to the id of a rule that is not there is not documented.
+    # Oracle does not document the error for an unknown rule ID; 404 is assumed.
     if not {r.id for r in group.rules}.issuperset(rule_ids):
         raise not_found()
 
@@ -242,7 +242,7 @@ def _objects(call: Call, *more_keys: str) -> list[dict[str, Any]]:
 
 
 def parse_rule(call: Call, data: Mapping[str, Any]) -> SecurityRule:
-    """Raises ApiError 400 for what is no rule. The codes for a bad one are not documented."""
+    """Parse a security rule. Raises ApiError 400 if it is invalid; Oracle does not document the error codes."""
     direction = _one_of(data, "direction", get_args(Direction))
     end, other = ("source", "destination") if direction == "INGRESS" else ("destination", "source")
     if other in data or f"{other}Type" in data:
@@ -267,7 +267,7 @@ def parse_rule(call: Call, data: Mapping[str, Any]) -> SecurityRule:
 
 
 def parse_list_rule(call: Call, data: Mapping[str, Any], direction: str) -> SecurityRule:
-    """Read a rule of a security list, which cannot name a group. Raises as `parse_rule` does."""
+    """Parse a rule of a security list, whose peer has to be a CIDR block. Raises as `parse_rule` does."""
     kind = "sourceType" if direction == "INGRESS" else "destinationType"
     given = {kind: "CIDR_BLOCK", "isStateless": False, **call.known(data, *_RULE_FIELDS), "direction": direction}
     _one_of(given, kind, ["CIDR_BLOCK"])

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Object storage, as far as `oci os ns get` goes: the cheapest call to find out whether authentication works."""
+"""Just enough of OCI Object Storage for `oci os ns get`, the cheapest call that tests authentication."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from lab.cloud.names import NAMESPACE
 
 
 async def get_namespace(call: Call) -> Reply:
-    """Everyone may ask for their own tenancy's; to ask for a compartment's takes a permission."""
+    """Return the Object Storage namespace. This only needs a permission if the request names a compartment."""
     if "compartmentId" in call.query:
         call.require(call.query["compartmentId"], "OBJECTSTORAGE_NAMESPACE_READ")
     return Reply(NAMESPACE)

@@ -40,7 +40,7 @@ class Identity:
 
 @dataclass(frozen=True)
 class Pki:
-    """What `ensure` made. Paths are absolute."""
+    """The keys and certificates that `ensure` has created or loaded. Paths are absolute."""
 
     ca_file: Path
     server_certificate_file: Path
@@ -48,7 +48,7 @@ class Pki:
     instance_root: x509.Certificate
     intermediate_pem: bytes
     instances: dict[str, Identity]
-    """By the instance's name."""
+    """The certificate and key of each instance, by its name."""
     token_key: rsa.RSAPrivateKey
     user_key: rsa.RSAPublicKey
     user_fingerprint: str
@@ -71,8 +71,8 @@ def key_fingerprint(key: rsa.RSAPublicKey) -> str:
 def ensure(base: Path, topology: Topology) -> Pki:
     """Create what is missing below `base` (pki/, oci/) and load everything.
 
-    Safe to call again and after a call that was killed: a file is there whole or not at all, and a certificate without
-    its key is made anew. What exists is kept, so clients that trust the CA keep doing so. Raises OSError.
+    Safe to repeat, also after an interrupted call: files are written atomically, and a certificate without its key is
+    created again. Existing files are kept, so clients that trust the CA keep working. Raises OSError.
     """
     folder = base.absolute() / "pki"
     folder.mkdir(parents=True, exist_ok=True)
@@ -140,7 +140,7 @@ def _key_pem(key: _PrivateKey) -> bytes:
 
 
 def _load_key(pem: bytes) -> _PrivateKey:
-    # To prove the key's numbers takes 40 ms, and they are our own.
+    # Skip the validation of the key: it takes 40 ms, and the lab has generated the key itself.
     return cast("_PrivateKey", serialization.load_pem_private_key(pem, None, unsafe_skip_rsa_key_validation=True))
 
 
@@ -168,7 +168,7 @@ def _load(stem: Path) -> Identity | None:
 def _store(stem: Path, certificate: x509.Certificate, key: _PrivateKey) -> Identity:
     pem = certificate.public_bytes(serialization.Encoding.PEM)
     key_pem = _key_pem(key)
-    # The certificate goes last: where it is, the key that belongs to it is too.
+    # Write the certificate last, so that it never exists without its matching key.
     stem.with_suffix(".pem").unlink(missing_ok=True)
     _write(stem.with_suffix(".key"), key_pem, 0o600)
     _write(stem.with_suffix(".pem"), pem, 0o644)
@@ -176,7 +176,7 @@ def _store(stem: Path, certificate: x509.Certificate, key: _PrivateKey) -> Ident
 
 
 def key_usage(*, is_ca: bool) -> x509.KeyUsage:
-    """What a certificate's key is for: signing certificates, or anything else. Python insists on it from 3.13 on."""
+    """Return the KeyUsage extension of a CA or of a leaf certificate. Python 3.13 and newer require it."""
     return x509.KeyUsage(
         digital_signature=not is_ca,
         content_commitment=False,
@@ -198,7 +198,7 @@ def _builder(subject: x509.Name, issuer: x509.Name, key: _PrivateKey, is_ca: boo
         .issuer_name(issuer)
         .public_key(key.public_key())
         .serial_number(x509.random_serial_number())
-        # Room for clients whose clock is behind ours.
+        # Backdate the certificate for clients whose clock is behind.
         .not_valid_before(now - timedelta(days=1))
         .not_valid_after(now + _YEARS_10)
         .add_extension(x509.BasicConstraints(ca=is_ca, path_length=None), critical=True)
@@ -246,7 +246,7 @@ def _issued_by(found: Identity | None, issuer: _Authority) -> bool:
 
 
 def further_server(base: Path, name: str) -> tuple[Path, Path]:
-    """The certificate and the key with which the API also goes by this name. Call `ensure` first."""
+    """Return the paths of an API server certificate and key for an additional host name. Call `ensure` first."""
     folder = base.absolute() / "pki"
     _server(folder / name.replace(".", "-"), _authority(folder / "ca", "cloudvip lab CA"), [name])
     return folder / f"{name.replace('.', '-')}.pem", folder / f"{name.replace('.', '-')}.key"

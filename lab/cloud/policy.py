@@ -1,9 +1,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Who may do what: matching rules of dynamic groups and policy statements, parsed and evaluated. Pure.
+"""Parse and evaluate OCI policy statements and the matching rules of dynamic groups. No side effects.
 
-The permissions behind each verb are those of Oracle's policy reference for the core services. VNIC_ASSIGN and
-VNIC_UNASSIGN stand under `use vnics`: the reference forgets them in its table, but demands them for a move and says
-that `use vnics` is enough for one.
+The permissions of each verb follow Oracle's policy reference for the core services. VNIC_ASSIGN and VNIC_UNASSIGN are
+listed under `use vnics`: the reference omits them from its table, but requires them for a move, and says that `use
+vnics` is enough for one.
 """
 
 from __future__ import annotations
@@ -18,7 +18,7 @@ from lab.cloud.names import DEFAULT_DOMAIN, DOMAINS
 
 VERBS = ("inspect", "read", "use", "manage")
 
-# Per resource type what each verb of VERBS adds to the one before it.
+# For each resource type, the permissions that each verb in VERBS adds to those of the previous verb.
 _RESOURCES: dict[str, tuple[str, str, str, str]] = {
     "private-ips": (
         "PRIVATE_IP_READ",
@@ -146,7 +146,7 @@ _FAMILIES: dict[str, tuple[str, ...]] = {
     "volume-family": ("volumes", "volume-attachments"),
     "all-resources": tuple(_RESOURCES),
 }
-# What the aggregate grants beyond its members.
+# The permissions that an aggregate resource type grants in addition to those of its members.
 _FAMILY_EXTRAS: dict[str, tuple[str, str, str, str]] = {
     "instance-family": ("VNIC_READ VNIC_ATTACHMENT_READ", "", "VNIC_ATTACH VNIC_DETACH", ""),
 }
@@ -154,19 +154,19 @@ _KNOWN_PERMISSIONS = frozenset(" ".join(text for row in _RESOURCES.values() for 
 
 
 class PolicyError(ValueError):
-    """A statement or a matching rule that the service would not take."""
+    """A policy statement or a matching rule that OCI would reject."""
 
 
 @dataclass(frozen=True)
 class Test:
-    """`variable = 'value'` or `variable != 'value'`; with no value: the variable is there at all."""
+    """A condition `variable = 'value'` or `variable != 'value'`. Without a value, it tests that the variable exists."""
 
     variable: str
     equal: bool
     value: str | None
 
     def holds(self, variables: Mapping[str, str]) -> bool:
-        """A variable that the request does not have makes every test on it false, `!=` included, as in OCI."""
+        """Evaluate the condition. As in OCI, it is false if the request lacks the variable, even for `!=`."""
         actual = variables.get(self.variable)
         if actual is None:
             return False
@@ -204,8 +204,8 @@ class Group(NamedTuple):
 class Statement:
     """A parsed policy statement.
 
-    `subject` is the OCID or the name of a dynamic group, `domain` the identity domain of the name, `permissions` what
-    verb and resource type stand for, `scope` the OCID or the name of a compartment (None: the tenancy).
+    `subject` is the OCID or the name of a dynamic group, and `domain` that name's identity domain. `permissions` is the
+    expansion of the verb and the resource type. `scope` is a compartment's OCID or name, or None for the tenancy.
     """
 
     by: Literal["id", "name"]
@@ -234,7 +234,7 @@ _TOKEN = re.compile(r"""\s*(?:'([^']*)'|"([^"]*)"|(!=|[{}=,/])|([^\s'"{}=,/!]+))
 
 
 class _Tokens:
-    """The words of a statement. Quoted strings are kept apart from words, so that 'any' in quotes is only a string."""
+    """The tokens of a policy statement. Quoted strings have their own type, so that a quoted 'any' is no keyword."""
 
     def __init__(self, text: str) -> None:
         self._items: list[tuple[Literal["string", "word", "mark"], str]] = []
@@ -312,7 +312,7 @@ _POLICY_VARIABLES = re.compile(r"(request|target)\.[a-z0-9_.-]+")
 
 @lru_cache
 def parse_rule(text: str) -> Condition:
-    """A dynamic group's matching rule. Several conditions must stand in ANY {...} or ALL {...}. Raises PolicyError."""
+    """Parse a dynamic group's matching rule. Several conditions need ANY {...} or ALL {...}. Raises PolicyError."""
     tokens = _Tokens(text)
     condition = _condition(tokens, _RULE_VARIABLES)
     tokens.finish()
@@ -321,7 +321,7 @@ def parse_rule(text: str) -> Condition:
 
 @lru_cache
 def parse_statement(text: str, subject_type: str = "dynamic-group") -> Statement:
-    """`allow SUBJECT_TYPE … to … in … [where …]`. Raises PolicyError with what was expected where."""
+    """Parse `allow SUBJECT_TYPE … to … in … [where …]`. Raises PolicyError, which says what was expected where."""
     tokens = _Tokens(text)
     tokens.expect("allow")
     tokens.expect(subject_type)
@@ -365,10 +365,10 @@ def _grant(tokens: _Tokens) -> frozenset[str]:
 
 @dataclass(frozen=True)
 class Request:
-    """What is asked for: one permission on something in a compartment.
+    """An authorization request: one permission on a resource in a compartment.
 
-    `groups` are the caller's dynamic groups, `compartments` the OCIDs and names of the target's
-    compartment and of those above it, the tenancy included; `variables` are the request's, without the permission.
+    `groups` are the caller's dynamic groups. `compartments` are the OCIDs and names of the target's compartment and its
+    ancestors, including the tenancy. `variables` are the request's policy variables, except `request.permission`.
     """
 
     permission: str
@@ -400,5 +400,5 @@ def allows(statement: Statement, request: Request) -> bool:
 
 
 def permitted(statements: Sequence[Statement], request: Request) -> bool:
-    """Whether any statement grants it. Nothing is granted by default."""
+    """Return whether any statement grants the request. The default is to deny."""
     return any(allows(s, request) for s in statements)

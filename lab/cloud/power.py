@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Power actions that take their time: the API accepts one at once, and carries it out later or never."""
+"""Delayed power actions: the API accepts an action at once, and carries it out later or never."""
 
 from __future__ import annotations
 
@@ -13,14 +13,14 @@ _LOOK_AGAIN = 0.1
 
 
 class SlowPower:
-    """Carries power actions out after `delay(instance)` seconds, which may be changed while one waits."""
+    """Carries out power actions after `delay(instance)` seconds. The delay may change while an action is pending."""
 
     def __init__(self) -> None:
         self.delay: Callable[[str], float] = lambda _: 0.0
         self._waiting: set[asyncio.Task[None]] = set()
 
     async def carry_out(self, instance: str, act: Callable[[], Awaitable[None]]) -> None:
-        """Carry an action out, or return at once if it has to wait."""
+        """Carry out an action now, or schedule it in the background if the instance has a delay."""
         if self.delay(instance) <= 0:
             await act()
             return
@@ -34,11 +34,11 @@ class SlowPower:
         await act()
 
     def refuse_if_waiting(self) -> None:
-        """Raises LabError if an accepted action has not been carried out yet."""
+        """Raise LabError if an accepted power action is still pending."""
         if self._waiting:
             raise LabError("the cloud is still delaying a power action: wait for it, or run `lab api clear`")
 
     def forget(self) -> None:
-        """Carry out nothing of what still waits."""
+        """Cancel all pending power actions."""
         for task in self._waiting:
             task.cancel()

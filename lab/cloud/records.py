@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the control plane's records have in common: an OCID, an ETag, and a mapping that they are kept in."""
+"""Helpers for the emulated OCI's immutable records, which have an OCID and an ETag and are stored in mappings."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ Tags = Mapping[str, Any]
 
 
 class Record(Protocol):
-    """A frozen dataclass with these fields."""
+    """A frozen dataclass with an OCID and an ETag."""
 
     __dataclass_fields__: ClassVar[dict[str, Any]]
 
@@ -38,7 +38,7 @@ def now() -> str:
 
 
 def find(records: Mapping[str, _Record], key: str, if_match: str | None = None) -> _Record:
-    """Raises ApiError: 404 when there is none, 412 when it has another ETag."""
+    """Return the record with this OCID. Raises ApiError: 404 if it is missing, 412 if `if_match` is not its ETag."""
     record = records.get(key)
     if record is None:
         raise not_found()
@@ -48,7 +48,7 @@ def find(records: Mapping[str, _Record], key: str, if_match: str | None = None) 
 
 
 def changed(record: _Record, **changes: Any) -> _Record:
-    """The record with these fields and a new ETag."""
+    """Return a copy of the record with the changed fields and a new ETag."""
     return replace(record, **changes, etag=new_etag())
 
 

@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The dynamic groups of the identity domain that is not the default one, by SCIM.
+"""The SCIM API for the dynamic groups of the secondary identity domain.
 
-A real domain has a host of its own. The SDK takes no path in a domain's URL, so that the one host that serves
-everything here can be only one domain; the groups of the default one are those of the classic API.
+A real domain has its own host. The SDK accepts no path in a domain's URL, so the lab's single host can serve only one
+domain. The default domain's groups are available through the classic API.
 """
 
 from __future__ import annotations
@@ -41,7 +41,7 @@ _MAX_COUNT = 1000
 
 
 def error_body(error: ApiError) -> dict[str, Any]:
-    """The error as an identity domain sends it."""
+    """Return an error's JSON body in the SCIM format of identity domains."""
     return {
         "schemas": [*_ERROR_SCHEMAS],
         "detail": error.message,
@@ -55,7 +55,7 @@ def _groups(call: Call) -> list[DynamicGroup]:
 
 
 def _group(call: Call) -> DynamicGroup:
-    # Either identifier is good in a path.
+    # A path may contain either the SCIM ID or the OCID.
     key = call.path["id"]
     group = next((g for g in _groups(call) if key in (g.scim_id, g.id)), None)
     if group is None:
@@ -138,7 +138,7 @@ async def get_group(call: Call) -> Reply:
 
 
 def _fields(call: Call) -> dict[str, str]:
-    """What a body says of a group, by the names of DynamicGroup. Raises ApiError 400."""
+    """Return the request body's attributes under the field names of DynamicGroup. Raises ApiError 400."""
     body = call.body("schemas", *_FIELDS)
     if typed(body, "schemas", list) != [_SCHEMA]:
         raise missing(f"The attribute schemas must be [{_SCHEMA}].")
@@ -158,7 +158,7 @@ async def create_group(call: Call) -> Reply:
 
 
 def _changed(call: Call, group: DynamicGroup, fields: Mapping[str, str]) -> Reply:
-    # The real name can change. Nothing that is tested here does that.
+    # OCI can rename a group. The lab does not emulate that, because no tested client does it.
     if fields.get("name", group.name) != group.name:
         raise invalid("The lab does not rename a dynamic group.")
     return _reply(call, call.cloud.iam.update_dynamic_group(group.id, fields))
@@ -191,7 +191,7 @@ async def delete_group(call: Call) -> Reply:
     return Reply(None, 204)
 
 
-# Which permissions these take is not documented; those of the classic API are assumed.
+# Oracle does not document the permissions of these operations; those of the classic API are assumed.
 OPERATIONS = (
     Operation("ListDynamicResourceGroups", "GET", _BASE, list_groups, error_body),
     Operation("CreateDynamicResourceGroup", "POST", _BASE, create_group, error_body),

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The records of network security groups and security lists, and what they mean for a VNIC. Pure."""
+"""Network security groups and security lists, and the traffic that their rules allow a VNIC. No side effects."""
 
 from __future__ import annotations
 
@@ -27,10 +27,10 @@ PeerType = Literal["CIDR_BLOCK", "NETWORK_SECURITY_GROUP"]
 
 @dataclass(frozen=True)
 class SecurityRule:
-    """`peer` is the source of a rule for ingress and the destination of one for egress: a CIDR, or a group's OCID.
+    """A security rule. `peer` is its source (ingress) or destination (egress): a CIDR, or a group's OCID.
 
-    `protocol` is `all` or a number, `ports` the destination's (None: all of them), and `icmp` a type, or a type and a
-    code. As in OCI, `is_stateless` stays None if the author of a group's rule has left it out.
+    `protocol` is `all` or a number. `ports` are the destination ports, or None for all. `icmp` is a type, or a type and
+    a code. As in OCI, `is_stateless` stays None if the request for a group's rule has left it out.
     """
 
     direction: Direction
@@ -48,7 +48,7 @@ class SecurityRule:
 
 @dataclass(frozen=True)
 class NetworkSecurityGroup:
-    """Its ETag guards the group, not the rules: their operations take none."""
+    """A network security group. Its ETag does not cover the rules, whose operations accept no ETag."""
 
     id: str
     name: str
@@ -62,7 +62,7 @@ class NetworkSecurityGroup:
 
 Groups = Mapping[str, NetworkSecurityGroup]
 Memberships = Mapping[str, str]
-"""The groups of a VNIC: for the OCID of each, since when."""
+"""The security groups of a VNIC: maps each group's OCID to the time at which the VNIC joined."""
 
 
 @dataclass(frozen=True)
@@ -75,7 +75,7 @@ class SecurityList:
 
 
 def listed(subnet: Subnet) -> tuple[SecurityRule, ...]:
-    """The rules of a topology's security list."""
+    """Return the rules of a subnet's security list, as the topology defines them."""
     return tuple(
         SecurityRule(
             direction, r.protocol, str(r.peer), "CIDR_BLOCK", r.ports, r.stateless, None, r.source_ports, r.icmp
@@ -86,22 +86,22 @@ def listed(subnet: Subnet) -> tuple[SecurityRule, ...]:
 
 
 def with_rules(group: NetworkSecurityGroup, rules: Iterable[SecurityRule], groups: Groups) -> NetworkSecurityGroup:
-    """The group with these rules. Raises ApiError: 400 for too many, 404 when one names a group that is not there."""
+    """Return the group with these rules. Raises ApiError: 400 for too many, 404 if one names an unknown group."""
     rules = tuple(rules)
     if len(rules) > RULES_PER_GROUP:
         raise invalid(f"Total security rules count {len(rules)} cannot be greater than {RULES_PER_GROUP}.")
     for rule in rules:
-        # A rule that is there already may name a group that is gone.
+        # An existing rule may refer to a deleted group.
         if rule.peer_type == "NETWORK_SECURITY_GROUP" and rule not in group.rules:
             find(groups, rule.peer)
     return replace(group, rules=rules)
 
 
 def joined(current: Memberships, group_ids: Iterable[str], groups: Groups) -> Memberships:
-    """A VNIC's groups when it is to be in exactly these. Raises ApiError: 400 for too many, 404 for an unknown one."""
+    """Return a VNIC's memberships in exactly `group_ids`. Raises ApiError: 400 for too many, 404 for an unknown one."""
     wanted = {find(groups, group_id).id: now() for group_id in group_ids}
     if len(wanted) > GROUPS_PER_VNIC:
-        # Neither the code nor the text of this refusal is documented.
+        # Oracle documents neither the code nor the message of this error.
         raise invalid(f"A VNIC cannot be in more than {GROUPS_PER_VNIC} network security groups.")
     return {**wanted, **{group_id: since for group_id, since in current.items() if group_id in wanted}}
 
@@ -109,7 +109,7 @@ def joined(current: Memberships, group_ids: Iterable[str], groups: Groups) -> Me
 def admissions(
     rules: Iterable[SecurityRule], direction: Direction, memberships: Mapping[str, Memberships]
 ) -> tuple[Admission, ...]:
-    """What these rules let pass in one direction, given the groups of every VNIC."""
+    """Convert the rules of one direction for the fabric. `memberships` resolves a peer group to its VNICs."""
     return tuple(
         Admission(
             ip_network(rule.peer)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The cloud on loopback, in a thread, for tests of its clients.
+"""Serve the emulated OCI on loopback in a thread, for tests of its clients.
 
 with running(load("vrouters"), tmp_path) as lab:
     client = oci.core.VirtualNetworkClient(lab.sdk_config, service_endpoint=lab.url)
@@ -32,11 +32,12 @@ _T = TypeVar("_T")
 
 @dataclass
 class Running:
-    """A cloud that is being served.
+    """A test's handle on a running emulated OCI.
 
-    `url` is the base of every service, `events` what was asked of it (see lab.cloud.http.Events). `sdk_config` is the
-    administrator's. In `sdk_config_file`, the default profile is the controller's, and `admin` the administrator's.
-    With tls, clients must trust `pki.ca_file` (REQUESTS_CA_BUNDLE). `plain_port` serves the same API without TLS.
+    `url` is the base URL of all services, and `events` the request log (see lab.cloud.http.Events). `sdk_config`
+    authenticates as the administrator. In `sdk_config_file`, the default profile is the controller, and `admin` the
+    administrator. With TLS, clients must trust `pki.ca_file` (REQUESTS_CA_BUNDLE). `plain_port` serves the same API
+    without TLS.
     """
 
     url: str
@@ -57,7 +58,7 @@ class Running:
         return f"{self.url}/v1/x509"
 
     def metadata_url(self, instance: str) -> str:
-        """The metadata service as this instance sees it: …/opc/v2. Raises KeyError."""
+        """Return the base URL (…/opc/v2) of an instance's metadata service. Raises KeyError."""
         return self._metadata_urls[instance]
 
     def do(self, change: Coroutine[Any, Any, _T]) -> _T:
@@ -73,11 +74,11 @@ class Running:
         return self.do(run())
 
     def fault(self, **fault: Any) -> Fault:
-        """Add a fault, in the words of lab.cloud.faults."""
+        """Inject a fault. The keywords are the JSON keys described in lab.cloud.faults."""
         return self.call(self.faults.add, Fault.from_json(fault))
 
     def reset(self) -> None:
-        """Back to a cloud that nobody has asked for anything."""
+        """Restore the cloud's initial state, and clear the faults and the events."""
         self.do(self.cloud.reset())
         for instance in self.cloud.topology.instances:
             self.call(self.cloud.set_instance_state, instance.name, "RUNNING")
@@ -85,7 +86,7 @@ class Running:
         self.call(self.events.clear)
 
     def remember(self) -> Callable[[], None]:
-        """A function that takes the cloud back to what it is now, as often as it is called."""
+        """Take a snapshot of the cloud, and return a function that restores it any number of times."""
         parts = (self.cloud, self.cloud.iam)
         kept = [_copy(vars(part)) for part in parts]
 
@@ -97,7 +98,7 @@ class Running:
 
 
 def _copy(attributes: dict[str, Any]) -> dict[str, Any]:
-    """A copy of a part of the cloud: its dictionaries change, but what is in them is replaced."""
+    """Copy an object's attributes. A shallow copy of each dictionary suffices, because the records are immutable."""
     return {name: dict(value) if isinstance(value, dict) else value for name, value in attributes.items()}
 
 
@@ -122,7 +123,7 @@ def running(
 ) -> Iterator[Running]:
     """Serve the topology's cloud on 127.0.0.1: the API on one port, the metadata service of each instance on its own.
 
-    Keys and the SDK's configuration file go below `base`; to give several tests the same one saves making them again.
+    Keys and the SDK's configuration are written below `base`. Tests that share it avoid generating the keys again.
     """
     pki = ensure(base, topology)
     effects = effects or NullEffects()
@@ -166,7 +167,7 @@ def running(
     thread = threading.Thread(target=loop.run_until_complete, args=(serve(),), name="lab-cloud")
     thread.start()
     try:
-        # The sockets listen already: a client that comes before the servers are up only waits a little.
+        # No need to wait for the servers: the sockets already listen, so an early connection is queued.
         yield lab
     finally:
         for each in servers.values():

@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The control plane's records and every change that can be made to them.
+"""The state of the emulated OCI control plane, and the operations that change it.
 
-A change is checked, becomes a new state, is carried out by the `Effects`, and only then answered. When the effects
-fail, the state is as it was before, and they carry that out.
+A change is validated, stored, applied to the data plane through `Effects`, and only then acknowledged. If applying it
+fails, the state and the data plane are rolled back.
 """
 
 from __future__ import annotations
@@ -66,30 +66,30 @@ _FROM_STATE: dict[Action, tuple[str, str]] = {
     "RESET": ("RUNNING", "STOPPING"),
     "SOFTRESET": ("RUNNING", "STOPPING"),
 }
-# The attributes of Cloud that clients can change, apart from its State and its Iam.
+# The attributes of Cloud that an export copies, in addition to its State and its Iam.
 _EXPORTED = ("gateway_id", "given", "instances", "security_lists", "subnets", "vcn_etag", "vcn_id")
 
 
 class Cloud(Building):
     """The emulated tenancy.
 
-    Reading is free; the coroutines change something and raise ApiError when the change is refused. All of it belongs to
-    one event loop. `on_event` gets a dict for every request that the API, the federation and the metadata service
-    answer (see lab.cloud.http). `reserved_private_ips` is whether the region's API knows lifetimes of private IPs and
-    addresses that are on no VNIC; not every region's does.
+    Reads have no side effects. The coroutines change the state, and raise ApiError to reject a change. Use the object
+    from one event loop only. `on_event` gets a dict for every request to the API, the federation endpoint or the
+    metadata service (see lab.cloud.http). `reserved_private_ips` is whether the region supports reserved private IPs,
+    which can exist without a VNIC; not every real region does.
     """
 
     async def set_network_security_groups(self, groups: Groups) -> None:
-        """Have these groups, and no others."""
+        """Replace all network security groups."""
         await self._commit(replace(self._state, network_security_groups=groups))
 
     async def update_route_table(
         self, table_id: str, rules: Iterable[RouteRule], if_match: str | None = None
     ) -> RouteTable:
-        """Replace the rules, those of the topology included that are bound or still wait."""
+        """Replace a route table's rules, including those from the topology, even if their target does not exist yet."""
         table = find(self._state.route_tables, table_id, if_match)
         rules = tuple(rules)
-        # A rule that is there already may point at a private IP that is gone.
+        # An existing rule may point at a deleted private IP.
         for target in {r.network_entity_id for r in rules} - {
             self.gateway_id,
             *(r.network_entity_id for r in table.rules),
@@ -107,7 +107,7 @@ class Cloud(Building):
     # ---- instances ----
 
     async def instance_action(self, instance_id: str, action: Action, if_match: str | None = None) -> Instance:
-        """Begin a power action and return the instance as it is then: in transition."""
+        """Begin a power action, and return the instance in its transitional state."""
         instance = find(self.instances, instance_id, if_match)
         needed, next_state = _FROM_STATE[action]
         if instance.lifecycle_state != needed:
@@ -123,7 +123,7 @@ class Cloud(Building):
         return begun
 
     def set_instance_state(self, name: str, state: str) -> Instance:
-        """Record what became of an instance: RUNNING, STOPPED, STARTING, STOPPING. Raises KeyError."""
+        """Set an instance's lifecycle state: RUNNING, STOPPED, STARTING or STOPPING. Raises KeyError."""
         instance = changed(self.instance_named(name), lifecycle_state=state)
         self.instances[instance.id] = instance
         return instance
@@ -134,7 +134,10 @@ class Cloud(Building):
         self.instances[instance.id] = instance
 
     async def reset(self) -> None:
-        """Back to what the topology says: no VIPs, no groups, no policies, every check on. Power states stay."""
+        """Reset the cloud to its topology: no VIPs, groups or policies, source/destination checks on.
+
+        Keeps power states.
+        """
         self.iam.reset()
         self.power.forget()
         for instance in list(self.instances.values()):

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private IPs, IPv6 addresses and public IPs."""
+"""The operations of the emulated OCI control plane on private IPs, IPv6 addresses and public IPs."""
 
 from __future__ import annotations
 
@@ -30,18 +30,18 @@ from lab.cloud.state.objects import (
 from lab.topology import PUBLIC_ADDRESSES, ocid
 
 PUBLIC_IPS = 50
-"""Reserved ones, in the region."""
+"""The region's limit of reserved public IPs."""
 _NOT_RESERVED = "A private IP that is not assigned to a VNIC must have the lifetime RESERVED."
 
 
 @dataclass(frozen=True)
 class AddressKind(Generic[AnyAddress]):
-    """What sets private IPs and IPv6 objects apart in the control plane.
+    """The differences between private IPs and IPv6 addresses in the control plane.
 
-    :param name: what their OCIDs say, and the names that the cloud gives them
-    :param record: makes one
-    :param records: where the cloud keeps them
-    :param per_vnic: how many a VNIC takes, its primary one included
+    :param name: the resource type in OCIDs, and the prefix of generated display names
+    :param record: the record's class
+    :param records: the field of State that stores the records
+    :param per_vnic: the limit per VNIC, including its primary address
     """
 
     name: str
@@ -70,9 +70,9 @@ class Addresses(Network):
         display_name: str | None = None,
         **fields: Any,
     ) -> AnyAddress:
-        """A secondary address, on a VNIC or (reserved) only in a subnet; without an address the cloud picks one.
+        """Create a secondary address on a VNIC, or a reserved one in a subnet. Without `address`, pick a free one.
 
-        `prefix` is that of the subnet which an IPv6 address is from, and `fields` are more fields of the kind's record.
+        `prefix` selects one of the subnet's IPv6 prefixes. `fields` are further fields of the record.
         """
         subnet, lifetime = self._place(vnic_id, subnet_id, lifetime)
         if vnic_id:
@@ -106,7 +106,7 @@ class Addresses(Network):
         await self._commit(state)
 
     def _place(self, vnic_id: str | None, subnet_id: str | None, lifetime: Lifetime | None) -> tuple[Subnet, Lifetime]:
-        """Where a new address is to be, and for how long. Raises ApiError."""
+        """Return the subnet and the lifetime of a new address. Raises ApiError."""
         if vnic_id is None and subnet_id is None:
             raise missing("This request is missing one of the following arguments: subnetId, vnicId, vlanId.")
         vnic = None if vnic_id is None else find(self._state.vnics, vnic_id)
@@ -183,7 +183,7 @@ class Addresses(Network):
     async def update_address(
         self, kind: AddressKind[AnyAddress], key: str, changes: Mapping[str, Any], if_match: str | None = None
     ) -> AnyAddress:
-        """`changes` are fields of the kind's record; `vnic_id` moves it, from wherever it is, within its subnet."""
+        """Update the record's fields in `changes`. A new `vnic_id` moves the address to another VNIC of its subnet."""
         record = self._secondary(kind, key, if_match, "updated")
         self._check_move(kind, record, changes)
         record = changed(record, **changes)
@@ -191,7 +191,7 @@ class Addresses(Network):
         return record
 
     async def detach_address(self, kind: AddressKind[AnyAddress], key: str, if_match: str | None = None) -> AnyAddress:
-        """Take a reserved address off its VNIC and keep it."""
+        """Unassign a reserved address from its VNIC, without deleting it."""
         record = self._secondary(kind, key, if_match, "detached")
         _check_detach(record)
         record = changed(record, vnic_id=None)
@@ -199,7 +199,7 @@ class Addresses(Network):
         return record
 
     async def delete_address(self, kind: AddressKind[Any], key: str, if_match: str | None = None) -> None:
-        """Unassign and delete. Route rules that point at it stay and are black holes."""
+        """Unassign and delete an address. Route rules that point at it remain, and drop their packets."""
         record = self._secondary(kind, key, if_match, "deleted")
         await self._commit(self._with(kind, without(self.addresses(kind), record.id)))
         orphans = [changed(p, private_ip_id=None) for p in self.public_ips.values() if p.private_ip_id == record.id]
@@ -223,7 +223,7 @@ class Addresses(Network):
         lifetime: Lifetime = "RESERVED",
         compartment_id: str = COMPARTMENT_ID,
     ) -> PublicIp:
-        """A public IP; the cloud picks the address. The API makes only reserved ones."""
+        """Create a public IP with the next free address. Only a launch creates ephemeral ones."""
         self._check_assignment(private_ip_id)
         used = {p.address for p in self.public_ips.values()}
         if len(used) >= PUBLIC_IPS:
@@ -248,7 +248,7 @@ class Addresses(Network):
             return
         subnet = self.subnets[find(self._state.private_ips, private_ip_id).subnet_id]
         if subnet.prohibits_public_ips:
-            # Neither the code nor the text of this refusal is documented.
+            # Oracle documents neither the code nor the message of this error.
             raise invalid(f"The subnet {subnet.id} of the private IP {private_ip_id} prohibits public IPs.")
         if any(p.private_ip_id == private_ip_id for p in self.public_ips.values()):
             raise ApiError(409, "Conflict", f"The private IP {private_ip_id} already has a public IP.")
@@ -256,7 +256,7 @@ class Addresses(Network):
     async def update_public_ip(
         self, public_ip_id: str, changes: Mapping[str, Any], if_match: str | None = None
     ) -> PublicIp:
-        """`changes` are fields of PublicIp; `private_ip_id` None unassigns it."""
+        """Update the PublicIp fields in `changes`. Setting `private_ip_id` to None unassigns the public IP."""
         record = find(self._state.public_ips, public_ip_id, if_match)
         if changes.get("private_ip_id") != record.private_ip_id:
             self._check_assignment(changes.get("private_ip_id"))
@@ -265,13 +265,13 @@ class Addresses(Network):
         return record
 
     async def delete_public_ip(self, public_ip_id: str, if_match: str | None = None) -> None:
-        """Unassign and delete. Raises ApiError: 404 when there is none, 412 when it has another ETag."""
+        """Unassign and delete a public IP. Raises ApiError: 404 if it is missing, 412 for a wrong ETag."""
         record = find(self._state.public_ips, public_ip_id, if_match)
         await self._set_public_ips(without(self._state.public_ips, record.id))
 
     async def _set_public_ips(self, records: Mapping[str, PublicIp]) -> None:
         self._state = replace(self._state, public_ips=records)
-        # Without an internet gateway, they exist in the API only.
+        # Without an internet gateway, public IPs have no effect on the data plane.
         if self.gateway_id:
             await self._commit(self._state)
 

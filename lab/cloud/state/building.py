@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Subnets, their tables and lists, and instances that a client makes. The topology grows and shrinks with them."""
+"""Create and delete subnets, route tables, security lists and instances, and update the lab's topology to match."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from lab.cloud.state.vnics import Vnics
 
 
 def refuse_in_use(key: str, users: list[str]) -> None:
-    """Raises ApiError 409 if something refers to what is to be deleted."""
+    """Raise ApiError 409 if any object in `users` still refers to the object `key`, which is to be deleted."""
     if users:
         raise ApiError(409, "Conflict", f"{key} cannot be deleted while {users[0]} refers to it.")
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The network that is in force, and how another one gets to be."""
+"""The network state of the emulated OCI, and how changes of it are applied to the data plane."""
 
 from __future__ import annotations
 
@@ -34,23 +34,24 @@ from lab.topology import Topology, ocid
 
 
 class Effects(Protocol):
-    """What the control plane has done to the world."""
+    """The interface through which the control plane changes the data plane and the machines."""
 
     async def apply(self, view: View) -> None:
-        """Make the data plane what `view` says. Returns when it is in force.
+        """Configure the data plane according to `view`, and return when that has taken effect.
 
-        An exception undoes the change: the next call, right away, is for the view without it, whatever is in force.
+        An exception rolls the change back: `apply` is called again at once with the previous view, and has to cope with
+        a partly applied change.
         """
 
     async def power(self, instance: str, action: Action) -> None:
         """Begin a power action. The outcome is reported by `Cloud.set_instance_state`."""
 
     async def reshape(self, topology: Topology) -> None:
-        """Begin to boot the nodes that are new, and remove those that are gone."""
+        """Start booting the topology's new nodes, and remove the nodes that it no longer has."""
 
 
 class NullEffects:
-    """A world that does as it is told and keeps a record, for tests."""
+    """An implementation of Effects for tests, which only records the calls."""
 
     def __init__(self) -> None:
         self.views: list[View] = []
@@ -93,7 +94,7 @@ class Network:
         self.power = SlowPower()
         self.vcn_id = ocid("vcn", topology.name) if topology.subnets else ""
         self.gateway_id = ""
-        # By OCID, the attributes with which a client has created a part of the network or an instance.
+        # The request body with which a client has created each network object or instance, by OCID.
         self.given: dict[str, dict[str, Any]] = {}
         self.vcn_etag = new_etag()
         self.subnets = self._fresh_subnets()
@@ -198,15 +199,16 @@ class Network:
         return self._created
 
     def compartment_of(self, subnet_id: str | None) -> str:
-        """Where a subnet is, and its VNICs and their addresses with it; for one that is not there, where the rest is.
+        """Return the compartment of a subnet, its VNICs and their addresses; COMPARTMENT_ID for an unknown subnet.
 
-        The documentation says so of IPv6 objects, and Oracle's policies for Kubernetes of private IPs.
+        Oracle's documentation states that IPv6 addresses are in their subnet's compartment. Its policies for Kubernetes
+        imply the same for private IPs.
         """
         subnet = self.subnets.get(subnet_id or "")
         return COMPARTMENT_ID if subnet is None else subnet.compartment_id
 
     def instance_named(self, name: str) -> Instance:
-        """Raises KeyError."""
+        """Return the instance with this name. Raises KeyError."""
         return self.instances[self.topology.instance(name).id]
 
     def instance_at(self, address: str) -> str | None:
@@ -217,7 +219,7 @@ class Network:
         return None
 
     def view(self) -> View:
-        """The data plane that the state asks for."""
+        """Return the data plane's configuration for the current state."""
         names = {s.id: s.name for s in self.subnets.values()}
         behind = {s.name: s.behind for s in self.topology.subnets}
         floating: list[PrivateIp | Ipv6] = [
@@ -253,7 +255,7 @@ class Network:
         )
 
     def _client_ipv6(self, vnic: Vnic) -> IPv6Address | None:
-        """A client needs an address from which to ask. The API does not show it."""
+        """Return a source address for a client in an IPv6 subnet, otherwise None. The API does not list it."""
         prefixes = self.subnets[vnic.subnet_id].ipv6
         is_client = not self.topology.instance(vnic.instance).is_node
         return prefixes[0][int(vnic.address)] if prefixes and is_client else None
@@ -265,11 +267,10 @@ class Network:
         return admissions(rules, direction, {v.id: v.nsg_ids for v in self._state.vnics.values()})
 
     async def _commit(self, state: State) -> None:
-        """Have the network of `state` in force.
+        """Store `state`, and return when the data plane has applied it.
 
-        What is asked for while a round of changes is being carried out makes up the next round: a burst of moves costs
-        a few rounds, not one each. When a round fails, every change that is not in force yet is undone, in the data
-        plane too, and its request fails.
+        Changes that arrive while a batch is being applied form the next batch, so a burst of moves needs only a few. If
+        a batch fails, all pending changes are rolled back, in the data plane too, and their requests fail.
         """
         self._state = state
         self._asked += 1

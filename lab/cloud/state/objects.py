@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the tenancy has, as frozen records."""
+"""The resources of the emulated OCI tenancy, as frozen dataclasses."""
 
 from __future__ import annotations
 
@@ -13,10 +13,10 @@ from lab.cloud.security import Memberships
 from lab.topology import ocid
 
 ADDRESSES_PER_VNIC = 64
-"""The primary one counts."""
+"""The limit of private IPs per VNIC, including the primary one."""
 IPV6_PER_VNIC = 32
 VNICS_PER_INSTANCE = 8
-"""What a flexible shape with eight OCPUs has."""
+"""The limit of a flexible shape with eight OCPUs."""
 
 Action = Literal["START", "STOP", "SOFTSTOP", "RESET", "SOFTRESET"]
 Lifetime = Literal["EPHEMERAL", "RESERVED"]
@@ -93,7 +93,7 @@ class VnicAttachment:
 
 @dataclass(frozen=True, kw_only=True)
 class Address:
-    """`vnic_id` is None for a reserved one that is not assigned."""
+    """A private IP or an IPv6 address. `vnic_id` is None for a reserved address that is not assigned."""
 
     id: str
     subnet_id: str
@@ -124,7 +124,7 @@ class Ipv6(Address):
 class PublicIp:
     """A public IP; `private_ip_id` is None while it is assigned to nothing.
 
-    It points at the private IP's object, so it is wherever that is without anybody moving it.
+    It refers to the private IP's OCID, so it follows when that private IP moves.
     """
 
     id: str
@@ -148,7 +148,7 @@ class RouteRule:
 
 @dataclass(frozen=True)
 class Unbound:
-    """A rule of the topology that waits for the first private IP at `via`."""
+    """A route from the topology whose target does not exist yet: the first private IP with the address `via`."""
 
     destination: IPv4Network
     via: IPv4Address
@@ -200,7 +200,7 @@ def primary_of(vnic: Vnic) -> PrivateIp:
 
 
 def bound(table: RouteTable, record: PrivateIp) -> RouteTable:
-    """Give the rules that wait for this address the OCID they will keep."""
+    """Return the table with its pending routes via this private IP's address bound to the private IP's OCID."""
     now = [u for u in table.unbound if u.via == record.address]
     if not now:
         return table

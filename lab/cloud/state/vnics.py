@@ -26,7 +26,7 @@ from lab.topology import mac, ocid
 
 class Vnics(Addresses):
     async def update_vnic(self, vnic_id: str, changes: Mapping[str, Any], if_match: str | None = None) -> Vnic:
-        """`changes` are fields of Vnic. An update that changes nothing keeps the ETag, as Oracle's API does."""
+        """Update the Vnic fields in `changes`. As in OCI, an update that changes nothing keeps the ETag."""
         vnic = find(self._state.vnics, vnic_id, if_match)
         if replace(vnic, **changes) != vnic:
             vnic = changed(vnic, **changes)
@@ -43,7 +43,7 @@ class Vnics(Addresses):
         attachment_name: str | None = None,
         **fields: Any,
     ) -> VnicAttachment:
-        """A new secondary VNIC; `fields` are further ones of Vnic. The attachment says ATTACHING until `settle`."""
+        """Attach a new secondary VNIC with the further Vnic `fields`. The attachment is ATTACHING until `settle`."""
         instance, subnet = find(self.instances, instance_id), find(self.subnets, subnet_id)
         if instance.lifecycle_state not in ("RUNNING", "STOPPED"):
             raise incorrect_state(f"The instance {instance.id} is {instance.lifecycle_state}.")
@@ -85,15 +85,15 @@ class Vnics(Addresses):
     async def detach_vnic(self, attachment_id: str, if_match: str | None = None) -> None:
         """Detach and delete a secondary VNIC and its addresses; the attachment says DETACHING until `settle`.
 
-        Reserved addresses stay, on no VNIC: what becomes of them is not documented, but their lifetime is their own.
-        Route rules that point at the others stay and are black holes.
+        Reserved addresses remain, unassigned. Oracle does not document this, but their lifetime is independent of a
+        VNIC. Route rules that point at the deleted addresses remain, and drop their packets.
         """
         attachment = find(self._state.attachments, attachment_id, if_match)
         if attachment.lifecycle_state != "ATTACHED":
             raise incorrect_state(f"The VNIC attachment {attachment.id} is {attachment.lifecycle_state}.")
         vnic = self._state.vnics[attachment.vnic_id]
         if vnic.is_primary:
-            # The service refuses it in words that are not documented.
+            # OCI rejects this too, but does not document the error.
             raise invalid(f"The VNIC {vnic.id} is the primary one of its instance and cannot be detached.")
         state = replace(
             self._state,
@@ -111,7 +111,7 @@ class Vnics(Addresses):
         self._state = replace(self._state, public_ips=added(self._state.public_ips, *orphans))
 
     async def terminate(self, name: str) -> None:
-        """Delete the VNICs of an instance, which is TERMINATED from then on. Reserved addresses stay, on no VNIC."""
+        """Mark an instance as TERMINATED and delete its VNICs. Its reserved addresses remain, unassigned."""
         instance, state = self.instance_named(name), self._state
         for vnic in [v for v in state.vnics.values() if v.instance == name]:
             state = replace(state, private_ips=_left(state.private_ips, vnic.id), ipv6s=_left(state.ipv6s, vnic.id))
@@ -123,7 +123,7 @@ class Vnics(Addresses):
         self.instances[instance.id] = changed(instance, lifecycle_state="TERMINATED")
 
     def settle(self, attachments: Iterable[VnicAttachment]) -> None:
-        """What was seen to be under way is over: of ATTACHING becomes ATTACHED, of DETACHING DETACHED."""
+        """Complete the transitions that a client has seen: ATTACHING becomes ATTACHED, DETACHING becomes DETACHED."""
         outcome = {"ATTACHING": "ATTACHED", "DETACHING": "DETACHED"}
         under_way = (a for a in attachments if a.lifecycle_state in outcome)
         over = (changed(a, lifecycle_state=outcome[a.lifecycle_state]) for a in under_way)
@@ -131,13 +131,13 @@ class Vnics(Addresses):
 
 
 def _next_interface(siblings: Iterable[Vnic]) -> str:
-    """What the guest will call the next VNIC: the first is ens3, and the disk has the slot after that."""
+    """Return the guest's interface name for the next VNIC. The first is ens3, and the disk takes PCI slot 4."""
     slots = [int(v.interface.removeprefix("ens")) for v in siblings if v.interface.startswith("ens")]
     return f"ens{1 + max([4, *slots])}"
 
 
 def _left(records: Mapping[str, AnyAddress], vnic_id: str) -> dict[str, AnyAddress]:
-    """What is left of the addresses when a VNIC goes."""
+    """Return the addresses that remain after a VNIC is deleted. Its reserved ones become unassigned."""
     return {
         k: changed(r, vnic_id=None) if r.vnic_id == vnic_id else r
         for k, r in records.items()
