@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The objects of an account, much as EC2 describes them, and what they were a while ago."""
+"""The objects of an emulated AWS account in EC2's format, and their earlier versions for stale reads."""
 
 from __future__ import annotations
 
@@ -16,11 +16,11 @@ from lab.topology import REGION, Topology
 
 OWNER = "123456789012"
 INSTANCE_TYPE, ADDRESSES = "m6i.4xlarge", 30
-# The same with local disks.
+# The same instance type with an instance store (local disks).
 TYPE_WITH_STORE = "m6id.4xlarge"
 # A Local Zone, which is a network border group of its own.
 LOCAL_ZONE = f"{REGION}-far-1a"
-# The kinds of objects, by the beginning of their IDs: what an ARN calls one, and the error for one that is not there.
+# Maps the prefix of an ID to the resource type in its ARN and to the error code for an unknown ID.
 KINDS = {
     "eipalloc": ("elastic-ip", "InvalidAllocationID.NotFound"),
     "eni": ("network-interface", "InvalidNetworkInterfaceID.NotFound"),
@@ -37,7 +37,7 @@ KINDS = {
 
 
 def stable_id(kind: str, name: str) -> str:
-    """The same name always gets the same ID, so that an inventory can have it."""
+    """Derive an ID from a name. The ID is the same in every lab, so that an inventory can contain it."""
     return f"{kind}-0{hashlib.sha256(f'{kind}/{name}'.encode()).hexdigest()[:16]}"
 
 
@@ -50,11 +50,14 @@ VPC, GATEWAY = stable_id("vpc", "lab"), stable_id("igw", "lab")
 
 @dataclass
 class Account:
-    """addresses: the private ones of each interface, its primary one first. roles: the policies of each by name.
+    """The state of an emulated AWS account.
 
-    granted: patterns of the actions that the controller is permitted, unless they also match one in `denied`.
-    keys: who manages each key in KMS.
-    most_groups: the quota of security groups for each interface. released: public addresses, which do not come back.
+    addresses: the private addresses of each interface, the primary one first.
+    roles: the tags and policies of each IAM role, by name.
+    granted: patterns of the actions that the controller may call, unless they also match a pattern in `denied`.
+    keys: the manager of each KMS key.
+    most_groups: the quota of security groups per interface.
+    released: released public addresses, which are never allocated again.
     """
 
     objects: dict[str, Object] = field(default_factory=dict)
@@ -73,20 +76,20 @@ class Account:
         return [found for key, found in self.objects.items() if key.startswith(f"{kind}-")]
 
     def get(self, kind: str, identifier: str) -> Object:
-        """Raises AwsError."""
+        """Return the object with this ID. Raises AwsError if there is none of this kind."""
         if not identifier.startswith(f"{kind}-") or identifier not in self.objects:
             raise AwsError(KINDS[kind][1], f"The ID '{identifier}' does not exist")
         return self.objects[identifier]
 
     def owner(self, address: str) -> str | None:
-        """The interface that has a private address."""
+        """Return the ID of the interface that has a private address."""
         return next((interface for interface, own in self.addresses.items() if address in own), None)
 
     def subnet(self, identifier: str) -> IPv4Network:
         return IPv4Network(self.get("subnet", identifier)["CidrBlock"])
 
     def require_own(self, kind: str, identifier: str) -> None:
-        """In a shared VPC, only the owner may change a subnet or a table. Raises AwsError."""
+        """Raise AwsError for an object of another account: in a shared VPC, only its owner may change it."""
         if self.get(kind, identifier).get("OwnerId", OWNER) != OWNER:
             raise AwsError("UnauthorizedOperation", f"You are not the owner of {identifier}.", 403)
 
@@ -99,7 +102,11 @@ class Account:
 
 
 def furnish(shape: Topology) -> Account:
-    """Each subnet has a route table and a security group of its name. Those with nodes have the internet gateway."""
+    """Create the account for a topology.
+
+    Each subnet gets a route table and a security group named after it. Subnets with nodes get a route to the internet
+    gateway.
+    """
     account, inside = Account(), [subnet for subnet in shape.subnets if not subnet.outside]
     ranges = [str(each) for each in shape.cidrs if any(subnet.cidr.subnet_of(each) for subnet in inside)]
     local = [{"DestinationCidrBlock": each, "GatewayId": "local"} for each in ranges]
@@ -157,25 +164,25 @@ def border_group(zone: str) -> str:
 
 
 def new_group(key: str, name: str) -> Object:
-    """It lets nothing in, and everything out."""
+    """Return a security group with AWS's default rules: no ingress, and all egress."""
     everything = [{"IpProtocol": "-1", "IpRanges": [{"CidrIp": "0.0.0.0/0"}]}]
     return {"GroupId": key, "GroupName": name, "VpcId": VPC, "IpPermissions": [], "IpPermissionsEgress": everything}
 
 
 class History:
-    """An account that is changed in place, and a copy of it after each change."""
+    """The current account, and a copy of it after each change, from which stale reads are served."""
 
     def __init__(self, account: Account) -> None:
         self.now = account
         self._copies = deque([(0.0, copy.deepcopy(account))], maxlen=2000)
 
     def keep(self) -> Account:
-        """Call it after a change. Returns the copy."""
+        """Store and return a copy of the current account. Call this after each change."""
         self._copies.append((time.monotonic(), copy.deepcopy(self.now)))
         return self._copies[-1][1]
 
     def undo(self) -> None:
-        """Forget what has been changed since `keep`."""
+        """Roll back the changes made since the last call of `keep`."""
         self.now = copy.deepcopy(self._copies[-1][1])
 
     def ago(self, seconds: float) -> Account:

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The actions of EC2 that change addresses and routes. One that raises AwsError is undone."""
+"""The EC2 actions that change addresses and routes. An action that raises AwsError is rolled back."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from lab.aws.account import ADDRESSES, Account, border_group, stable_id
 from lab.aws.wire import AwsError, Object
 from lab.topology import REGION
 
-# The upper half of the topologies' internet.
+# The pool of Elastic IPs: the upper half of the subnet that represents the internet in the topologies.
 _PUBLIC = IPv4Network("198.51.100.128/25")
 _MOST_ELASTIC_IPS = 5
 
@@ -100,7 +100,7 @@ def _associate(account: Account, asked: Object) -> Object:
 
 
 def _free(account: Account, key: str, value: str) -> bool:
-    """End the association that has this value, if there is one."""
+    """Disassociate the Elastic IPs whose field `key` equals `value`, and return whether there were any."""
     bound = [each for each in account.all("eipalloc") if each.get(key) == value]
     for each in bound:
         del each["PrivateIpAddress"], each["AssociationId"]

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""EC2 and IAM as one ASGI application. To faults and events, the path of a request is `/` and its action."""
+"""EC2 and IAM as one ASGI application. Fault injection and the event log see `/<Action>` as a request's path."""
 
 from __future__ import annotations
 
@@ -21,10 +21,10 @@ from lab.cloud.faults import SHIFT, FaultMiddleware, Faults
 from lab.cloud.http import Events, caller_by_address
 from lab.cloud.names import USER
 
-# Seconds by which every read is behind, unless a fault says more.
+# Seconds by which reads lag behind writes (eventual consistency), unless an injected fault sets a longer lag.
 STALE = 1.0
 _CHANGES = {**addresses.CHANGES, **instances.CHANGES}
-# The size of an action's bucket, and how many calls it gains each second.
+# Rate limits: the size of each action's token bucket, and its refill rate per second.
 _BUCKETS = {
     "AssignPrivateIpAddresses": (100, 5),
     "CreateSubnetCidrReservation": (5, 1),
@@ -39,7 +39,7 @@ _CODES = {
     503: "Unavailable",
 }
 
-# Hears of each change: the action, its parameters and its result, and the account after it.
+# Callback for each change. Its arguments are the action, its parameters, its result and the changed account.
 OnChange = Callable[[str, Object, Object, Account], Awaitable[None]]
 
 
@@ -51,11 +51,11 @@ class Ec2:
         self._on_change = on_change
         self._stale = stale
         self._buckets: dict[str, tuple[float, float]] = {}
-        # Reading a model takes a second.
+        # Loading a botocore service model takes a second, so do it before the first request.
         wire.model("ec2"), wire.model("iam")
 
     def reset(self, history: History) -> None:
-        """Start again with another account."""
+        """Replace the account, and refill the rate limits."""
         self.history = history
         self._buckets.clear()
 
@@ -89,7 +89,7 @@ class Ec2:
         await Response(body, status, media_type="text/xml")(scope, receive, send)
 
     def _describe_key(self, key: str) -> Response:
-        """All that there is of KMS, which speaks JSON. Every caller counts as the controller."""
+        """Serve DescribeKey, the only emulated KMS action. Every caller has the controller's permissions."""
         account = self.history.now
         if key not in account.keys or not iam.may_controller(account, "kms:DescribeKey"):
             return JSONResponse({"__type": "AccessDeniedException", "message": "Not authorized"}, 400)

@@ -1,5 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Other people's objects that every account lists, in shapes that lack the usual fields. No action changes them."""
+"""Unrelated EC2 objects that lack the usual fields, to test parsers.
+
+Every account lists them, and they never change.
+"""
 
 from __future__ import annotations
 
@@ -36,7 +39,7 @@ INTERFACES = [
         Attachment={"InstanceOwnerId": "amazon-aws"},
     ),
 ]
-# Each route table has these.
+# Every route table lists these routes.
 ROUTES = [
     {"DestinationPrefixListId": _PREFIXES, "GatewayId": stable_id("vpce", "bystander")},
     {"DestinationIpv6CidrBlock": "::/0", "EgressOnlyInternetGatewayId": stable_id("eigw", "bystander")},
@@ -52,13 +55,13 @@ GROUPS = [
 ]
 # An address in a Wavelength Zone has no PublicIp.
 ELASTIC_IPS = [{"AllocationId": stable_id("eipalloc", "bystander"), "CarrierIp": "192.0.2.250", "Domain": "vpc"}]
-# An endpoint for a resource has no ServiceName.
+# A VPC endpoint of the type Resource has no ServiceName.
 ENDPOINTS = [{"VpcEndpointId": stable_id("vpce", "resource"), "VpcEndpointType": "Resource", **_OWNED}]
 _ALL = (*SUBNETS, *INTERFACES, *ROUTES, *GROUPS, *ELASTIC_IPS, *ENDPOINTS)
 
 
 def omitted_from(answer: Object) -> Object:
-    """Return an answer of EC2 without these objects."""
+    """Return an EC2 response without the unrelated objects of this module."""
 
     def kept(listed: list[object]) -> list[object]:
         own = (e for e in listed if not (isinstance(e, dict) and any(other.items() <= e.items() for other in _ALL)))

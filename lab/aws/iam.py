@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Roles with inline policies, instance profiles, and what a policy permits."""
+"""Emulated AWS IAM: roles with inline policies, instance profiles, and the evaluation of policies."""
 
 from __future__ import annotations
 
@@ -14,11 +14,11 @@ from lab.aws.wire import AwsError, Object
 
 T = TypeVar("T")
 _LONGEST_POLICIES = 10240
-# The parameters that name the resources of an action. One that has none needs the resource "*".
+# The request parameters that name an action's resources. An action without any of them needs the resource "*".
 _RESOURCES = ("AllocationId", "InstanceIds", "NetworkInterfaceId")
 # These actions hand a role to a service, which IAM grants as iam:PassRole.
 _PASSING = ("iam:AddRoleToInstanceProfile", "ec2:AssociateIamInstanceProfile")
-# IAM grants the tags of a new object apart from its creation.
+# Tagging a new object needs a permission of its own, besides the one to create the object.
 _TAGGING = {"iam:CreateRole": "iam:TagRole", "iam:CreateInstanceProfile": "iam:TagInstanceProfile"}
 
 
@@ -124,7 +124,7 @@ def may_controller(account: Account, action: str) -> bool:
 
 
 def authorize_controller(account: Account, action: str, asked: Object) -> None:
-    """Raises AwsError unless the controller is permitted the action, and the actions that it depends on."""
+    """Raise AwsError unless the controller may call the action and the actions that it depends on."""
     needed = [action]
     if action in _PASSING:
         needed.append("iam:PassRole")
@@ -139,7 +139,7 @@ def authorize_controller(account: Account, action: str, asked: Object) -> None:
 
 
 def authorize(account: Account, role: str, instance: str, action: str, asked: Object) -> None:
-    """Raises AwsError unless the role's policies permit this instance the action on each of its resources."""
+    """Raise AwsError unless the role's policies allow this instance to call the action on each of its resources."""
     keys = ("RouteTableId",) if "RouteTableId" in asked else () if ":Describe" in action else _RESOURCES
     named = [
         each for key in keys if key in asked for each in ([asked[key]] if isinstance(asked[key], str) else asked[key])

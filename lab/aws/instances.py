@@ -89,7 +89,7 @@ def _take_profile(account: Account, asked: Object) -> Object:
 
 
 def _power(key: str, moves: Mapping[str, str], account: Account, asked: Object) -> Object:
-    """moves: the new state for each one from which the action is possible."""
+    """Start or stop instances. `moves` maps each state in which the action is allowed to the resulting state."""
     changes = []
     for found in (account.get("i", each) for each in asked["InstanceIds"]):
         before = found["State"]

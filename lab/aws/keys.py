@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Credentials, and signatures that botocore checks."""
+"""AWS access keys, and the verification of SigV4 signatures with botocore."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ _NEW_EVERY, _LIFE, _SKEW = 3600, 6 * 3600, 300
 
 
 class Key(NamedTuple):
-    """The key of an instance's role, or of a user, which has no role and no instance."""
+    """An access key of an instance's role, or of a user. A user's key has an empty `role` and `instance`."""
 
     id: str
     secret: str
@@ -52,7 +52,7 @@ def write_config(path: Path, endpoint: str, ca_file: Path | None = None) -> None
         }
         text += f"[profile {profile}]\n" + "".join(f"{key} = {value}\n" for key, value in settings.items() if value)
     path.parent.mkdir(exist_ok=True)
-    # Another lab may be reading it.
+    # Do not rewrite an unchanged file: another lab may be reading it.
     if not path.exists() or path.read_text() != text:
         path.write_text(text)
 
@@ -62,7 +62,7 @@ class Keys:
         self._known = {user.id: user for user in (ADMINISTRATOR, CONTROLLER)}
 
     def issue(self, role: str, instance: str, now: float) -> Key:
-        """The same for an hour."""
+        """Return temporary credentials for an instance's role. They rotate every hour."""
         since = now // _NEW_EVERY * _NEW_EVERY
         digest = hashlib.sha512(f"{role}/{instance}/{since}".encode()).hexdigest()
         key = Key(f"LAB{digest[:17].upper()}", digest[17:57], f"{digest[57:]}/+=", since + _LIFE, role, instance)

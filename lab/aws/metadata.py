@@ -32,7 +32,7 @@ def _values(account: Account, instance: str, ec2: Ec2, now: float) -> dict[str, 
         "placement/availability-zone": account.objects[instance]["Placement"]["AvailabilityZone"],
         "placement/region": REGION,
         "services/domain": DOMAIN,
-        # The order is not that of the devices.
+        # As in AWS, the MAC addresses are not listed in the order of the device numbers.
         "network/interfaces/macs": "\n".join(sorted(f"{each['MacAddress']}/" for each in own)),
     }
     for each in own:
@@ -63,7 +63,7 @@ def _values(account: Account, instance: str, ec2: Ec2, now: float) -> dict[str, 
 def create_metadata(
     ec2: Ec2, faults: Faults, report: Callable[[dict[str, Any]], None], identify: Callable[[str], str | None]
 ) -> ASGIApp:
-    """identify: returns the name of the instance that has an address."""
+    """Create the metadata service. `identify` maps a source address to the name of its instance."""
     tokens: dict[tuple[str, str], float] = {}
 
     def answer(request: Request) -> tuple[str, int]:

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""From the objects of an account to what the fabric has to do."""
+"""Translate the objects of an AWS account into the configuration of the lab's network fabric."""
 
 from __future__ import annotations
 
@@ -27,7 +27,10 @@ def _admissions(account: Account, interface: str) -> Iterator[Admission]:
 
 
 def view(shape: Topology, account: Account) -> View:
-    """A secondary address goes by itself, and a route by its subnet and its destination."""
+    """Return the fabric's view of an account.
+
+    The ID of a floating address is the address itself for a secondary IP, and `subnet:destination` for a route.
+    """
     ports = []
     for vnic in (vnic for instance in shape.instances for vnic in instance.vnics):
         key = stable_id("eni", f"{vnic.instance}/{vnic.interface}")
@@ -52,7 +55,7 @@ def view(shape: Topology, account: Account) -> View:
 
 
 def internet_gateway(shape: Topology, account: Account) -> str:
-    """The commands of nftables that swap each Elastic IP for its private address, and drop what has none."""
+    """Return nftables commands for 1:1 NAT of the Elastic IPs. Other addresses cannot reach the internet."""
     pairs = [
         (each["PublicIp"], each["PrivateIpAddress"]) for each in account.all("eipalloc") if "AssociationId" in each
     ]
@@ -68,7 +71,7 @@ def internet_gateway(shape: Topology, account: Account) -> str:
 
 
 def floating(shape: Topology, account: Account) -> list[dict[str, Any]]:
-    """The reserved addresses, and the single addresses that the first client's table routes to an interface."""
+    """List the VIPs for `lab status`: reserved /32 addresses, and /32 routes in the first client's route table."""
     places = [
         (address, address, account.owner(address), str(account.subnet(each["SubnetId"])))
         for each in account.all("scr")

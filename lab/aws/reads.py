@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The actions of EC2 that describe. Each gets the account as it was a moment ago."""
+"""The EC2 actions that only read. Each gets a slightly stale copy of the account."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from lab.aws.account import ADDRESSES, INSTANCE_TYPE, LOCAL_ZONE, OWNER, TYPE_WI
 from lab.aws.wire import AwsError, Object
 from lab.topology import REGION
 
-# The values of an object that each filter compares, by a path through lists and mappings.
+# Maps the name of a filter to the dotted path of the field that it compares.
 _FILTERS = {
     "addresses.private-ip-address": "PrivateIpAddresses.PrivateIpAddress",
     "allocation-id": "AllocationId",
@@ -34,7 +34,7 @@ _FILTERS = {
 }
 
 
-# Some kinds have another path for a filter of the same name.
+# Overrides of _FILTERS for kinds of objects that keep the field under another path.
 _OF_KIND = {("vol", "attachment.instance-id"): "Attachments.InstanceId", ("eni", "tag-key"): "TagSet.Key"}
 
 
@@ -45,7 +45,7 @@ def _values(found: Any, path: list[str]) -> list[Any]:
 
 
 def _chosen(account: Account, objects: Iterable[Object], asked: Object, kind: str = "", key: str = "") -> list[Object]:
-    """Those that pass the filters, and that the list of IDs names. Raises AwsError."""
+    """Return the objects that match the request's filters and list of IDs. Raises AwsError."""
     named = [account.get(kind, each)[key] for each in asked.get(f"{key}s", ())]
     chosen = [each for each in objects if not named or each[key] in named]
     for wanted in asked.get("Filters", ()):
@@ -59,7 +59,7 @@ def _chosen(account: Account, objects: Iterable[Object], asked: Object, kind: st
 
 def _interface(account: Account, found: Object) -> Object:
     addresses = account.addresses[found["NetworkInterfaceId"]]
-    # An interface that has an `Association` of its own has got its public address automatically.
+    # An `Association` on the interface itself means an auto-assigned public address, not an Elastic IP.
     public = {addresses[0]: {"Association": found["Association"]}} if "Association" in found else {}
     for each in (each for each in account.all("eipalloc") if "AssociationId" in each):
         public[each["PrivateIpAddress"]] = {"Association": {"PublicIp": each["PublicIp"], "IpOwnerId": OWNER}}

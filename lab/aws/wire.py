@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The Query protocol of EC2 and IAM. Requests are read and answers are written by botocore's model of each action."""
+"""The Query protocol of EC2 and IAM: parse requests and serialize responses with botocore's service models."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ def model(service: str) -> Any:
 
 
 def parse(service: str, action: str, form: Mapping[str, str]) -> Object:
-    """The parameters as boto3 takes them. Raises AwsError for one that the action lacks, or that is missing."""
+    """Parse a form into boto3-style parameters. Raises AwsError for an unknown or a missing parameter."""
     left = {key: value for key, value in form.items() if key not in ("Action", "Version")}
 
     def read(shape: Any, name: str) -> Any:
@@ -61,7 +61,7 @@ def _key(service: str, name: str, shape: Any) -> str:
 
 
 def _xml(shape: Any, value: Any) -> str:
-    """Raises KeyError for what the model lacks, and ValueError for a value that it does not list."""
+    """Serialize a value as XML. Raises KeyError for an unknown member, and ValueError for an unknown enum value."""
 
     def element(member: Any, name: str, content: Any) -> str:
         name = member.serialization.get("name", name)
@@ -77,7 +77,7 @@ def _xml(shape: Any, value: Any) -> str:
 
 
 def answer(service: str, action: str, result: Object) -> bytes:
-    """The body of a success."""
+    """Return the XML body of a successful response."""
     shape, request = model(service).operation_model(action).output_shape, uuid.uuid4()
     body = _xml(shape, result) if shape else ""
     if service == "ec2":
@@ -92,7 +92,7 @@ def answer(service: str, action: str, result: Object) -> bytes:
 
 
 def refusal(service: str, code: str, message: str) -> bytes:
-    """The body of an error."""
+    """Return the XML body of an error response."""
     error, request = f"<Error><Code>{escape(code)}</Code><Message>{escape(message)}</Message></Error>", uuid.uuid4()
     if service == "ec2":
         return f"<Response><Errors>{error}</Errors><RequestID>{request}</RequestID></Response>".encode()

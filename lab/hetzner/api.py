@@ -36,7 +36,7 @@ _CODES = {
 
 
 class RateLimit:
-    """A project's bucket of requests, which gains one each second."""
+    """A project's rate limit: a token bucket that refills by one request per second."""
 
     def __init__(self) -> None:
         self.refill()
@@ -120,7 +120,7 @@ def create_api(
     report: Callable[[dict[str, Any]], None],
     identify: Callable[[str], str | None],
 ) -> ASGIApp:
-    """Return the API. `report` gets an event for each request, and `identify` names the instance at an address."""
+    """Create the API. `report` gets an event for each request; `identify` maps an address to its instance."""
 
     async def serve(scope: Scope, receive: Receive, send: Send) -> None:
         request = Request(scope, receive)

@@ -13,7 +13,7 @@ from lab.topology import Topology
 
 Resource = dict[str, Any]
 
-# Hetzner publishes no duration. With this one, `hcloud` has to poll an action more than once.
+# The duration of an action. Hetzner publishes none; with this value, `hcloud` has to poll more than once.
 ACTION_SECONDS = 0.8
 _FIRST_SERVER, _FIRST_FLOATING_IP, _FIRST_ACTION = 51000001, 72000001, 9000000001
 # The host numbers of the floating IPs in each subnet with `outside`.
@@ -34,7 +34,7 @@ def _now() -> str:
 
 
 class Project:
-    """Every node and client is a server. The floating IPs exist from the start, unassigned.
+    """A Hetzner project in which every node and client is a server. The floating IPs exist from the start, unassigned.
 
     :param on_change: awaited after each change of `assigned`
     """

@@ -23,7 +23,7 @@ from lab.listeners import web
 from lab.nodes import podman
 from lab.site import Host, Service, State
 
-# The real domain leads to the lab too, so that a node without HCLOUD_ENDPOINT sends nothing to Hetzner.
+# The real domain also resolves to the lab, so that a node without HCLOUD_ENDPOINT sends nothing to Hetzner.
 _DOMAINS = dict.fromkeys(("hetzner.internal", "hetzner.cloud"), topology.API_ADDRESS)
 _EFFECTS = ("latency", "status", "drop", "hang", "apply_then_fail", "slow_turn")
 
@@ -54,7 +54,7 @@ class Hetzner:
         )
 
     def _view(self) -> View:
-        """Return the fabric's picture. A floating IP arrives at its server's first interface, the public one."""
+        """Return the fabric's view. A floating IP is delivered to its server's first interface, the public one."""
         project = self._project
         floatings = tuple(
             Floating(str(key), project.addresses[key], project.servers[owner].vnics[0].mac)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Who there is in the lab's OpenStack, and the clouds.yaml with which each of them comes."""
+"""The users of the lab's OpenStack, and the clouds.yaml with their credentials."""
 
 from __future__ import annotations
 
@@ -17,13 +17,13 @@ from lab import permissions
 REGION = "RegionOne"
 ADMIN_PASSWORD = "admin"
 PROJECT = "demo"
-"""The project whose instances the nodes are."""
+"""The project that owns the nodes' instances."""
 
 
 class User(NamedTuple):
-    """Someone with an application credential, whose name, password and secret are all the same.
+    """A user with an application credential. The name also serves as the password and the credential's secret.
 
-    `rules` are what the credential may do, as (service, method, path); without any it may do what the role may.
+    `rules` are the credential's access rules, as (service, method, path). Without rules, only the role limits it.
     """
 
     name: str
@@ -53,13 +53,13 @@ USERS = (
 
 
 def password(identity: str, user: str, secret: str, project: str) -> dict[str, Any]:
-    """A cloud of clouds.yaml for somebody with a password."""
+    """Return a clouds.yaml entry that authenticates with a password."""
     auth = {"auth_url": f"{identity}/v3", "username": user, "password": secret, "project_name": project}
     return {"region_name": REGION, "auth": {**auth, "user_domain_id": "default", "project_domain_id": "default"}}
 
 
 def _credential(identity: str, user: User) -> dict[str, Any]:
-    # By name, not by id: so one file is right in every lab.
+    # Identify the credential by name, not by ID, so that the same file works in every lab.
     auth = {
         "auth_url": f"{identity}/v3",
         "username": user.name,
@@ -78,11 +78,11 @@ def write(file: Path, identity: str) -> None:
 
 
 def connect_as(file: Path, name: str) -> Connection:
-    """The connection of one of those in a clouds.yaml."""
+    """Return an SDK connection for the entry `name` of a clouds.yaml file."""
     return connect(yaml.safe_load(file.read_text(encoding="utf-8"))["clouds"][name])
 
 
 def connect(cloud: Mapping[str, Any]) -> Connection:
-    """A connection as one of these; nothing that the caller's environment says of other clouds matters."""
+    """Return an SDK connection for a clouds.yaml entry, ignoring OS_* variables and other configuration files."""
     config = OpenStackConfig(config_files=[], load_envvars=False)
     return openstack.connection.Connection(config=config.get_one(**cloud))

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The part of Nova's API that is about power: a server's state, `os-stop` and `os-start`.
+"""An emulation of Nova's power API: a server's state, `os-stop` and `os-start`.
 
-Nova itself would need a hypervisor. Who may ask is decided by Keystone and its middleware, as for every service.
+The real Nova would need a hypervisor. Keystone's real middleware still authenticates the requests.
 """
 
 from __future__ import annotations
@@ -29,14 +29,14 @@ from lab.site import PowerAction, State
 
 VERSION = "/v2.1"
 _SECONDS = 10
-# What Nova says of a server while its machine is in this state: its status, its vm_state and its task.
+# Maps a machine's state to the status, vm_state and task_state that Nova reports.
 _STATES: Mapping[State, tuple[str, str, str | None]] = {
     "RUNNING": ("ACTIVE", "active", None),
     "STOPPING": ("ACTIVE", "active", "powering-off"),
     "STOPPED": ("SHUTOFF", "stopped", None),
     "STARTING": ("SHUTOFF", "stopped", "powering-on"),
 }
-# The state that each action needs, the one that it leads to at once, and what happens to the machine.
+# For each server action: the required state, the transitional state, and the machine's power action.
 _ACTIONS: Mapping[str, tuple[State, State, PowerAction]] = {
     "os-stop": ("RUNNING", "STOPPING", "STOP"),
     "os-start": ("STOPPED", "STARTING", "START"),
@@ -44,27 +44,27 @@ _ACTIONS: Mapping[str, tuple[State, State, PowerAction]] = {
 
 
 class Caller(NamedTuple):
-    """What a token is for."""
+    """The project and the roles of a request's token."""
 
     project_id: str
     roles: frozenset[str]
 
 
 class RefusedError(Exception):
-    """An answer that says no."""
+    """A rejected request, with Nova's error response."""
 
     def __init__(self, status: int, kind: str, message: str) -> None:
         self.response = JSONResponse({kind: {"code": status, "message": message}}, status)
 
 
 class Gate:
-    """Asks the program `cloudvip_gate`, at this address, about each request."""
+    """A client of the program `cloudvip_gate`, which authenticates requests with Keystone's middleware."""
 
     def __init__(self, address: tuple[str, int]) -> None:
         self._address = address
 
     def admit(self, method: str, path: str, token: str) -> Caller:
-        """Who may send this request. Raises RefusedError."""
+        """Authenticate a request, and return its caller. Raises RefusedError."""
         connection = http.client.HTTPConnection(*self._address, timeout=_SECONDS)
         with contextlib.closing(connection):
             connection.request(method, path, headers={"X-Auth-Token": token} if token else {})
@@ -75,7 +75,7 @@ class Gate:
 
 
 class Compute:
-    """The power of servers. `power` begins an action of a machine, whose outcome `set_state` tells."""
+    """The servers' power states. `power` begins a machine's action, and `set_state` reports the outcome."""
 
     def __init__(self, servers: Iterable[Server], power: Callable[[str, PowerAction], Awaitable[None]]) -> None:
         self._servers = {server.id: server for server in servers}
@@ -89,7 +89,7 @@ class Compute:
         self._servers.update({server.id: server for server in servers})
 
     def set_state(self, name: str, state: State) -> None:
-        """Hear what became of a machine."""
+        """Record a machine's new power state."""
         self._states[name] = state
 
     def set_status(self, name: str, status: str) -> None:
@@ -115,7 +115,7 @@ class Compute:
         }
 
     async def act(self, caller: Caller, server_id: str, body: object) -> None:
-        """Begin an action. Raises RefusedError."""
+        """Begin the server action in the request's body. Raises RefusedError."""
         server = self._find(caller, server_id)
         (name,) = body if isinstance(body, dict) and len(body) == 1 else ("",)
         if name not in _ACTIONS:
@@ -147,7 +147,7 @@ def create_compute(
     report: Callable[[dict[str, Any]], None],
     servers: Mapping[str, Server],
 ) -> ASGIApp:
-    """The API. servers: those that may call it, by the address from which they do."""
+    """Create the compute API. `servers` maps source addresses to servers, to name the caller in faults and events."""
 
     def identify(address: str) -> str | None:
         return servers[address].name if address in servers else None

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a topology has, as objects of Neutron: networks, a router, and the ports of all instances."""
+"""Create a topology's objects in Neutron: networks, a router, security groups, and the ports of all instances."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ _EXTERNAL = "203.0.113.0/24"
 
 
 def furnish(plane: Plane, shape: Topology) -> dict[str, Server]:
-    """Create them all. Returns the nodes and clients, by each of their addresses."""
+    """Create the topology's objects in Neutron. Return the nodes and clients, by each of their addresses."""
     networks = {subnet.name: _network(plane, subnet) for subnet in shape.subnets}
     _connect(plane, [networks[subnet.name] for subnet in shape.subnets if not subnet.provider])
     groups = {subnet.name: _group(plane, subnet) for subnet in shape.subnets}
@@ -26,7 +26,7 @@ def furnish(plane: Plane, shape: Topology) -> dict[str, Server]:
 
 
 def _network(plane: Plane, subnet: Subnet) -> Network:
-    """The project's own, or one that the operator shares with all projects."""
+    """Create a subnet's network: a project network, or a provider network that is shared with all projects."""
     owner = plane.connect("admin" if subnet.provider else "member").network
     shared = {"is_shared": True, **_physical(subnet.name)} if subnet.provider else {}
     network = owner.create_network(name=subnet.name, **shared)
@@ -42,7 +42,7 @@ def _physical(name: str) -> dict[str, str]:
 
 
 def _connect(plane: Plane, networks: list[Network]) -> None:
-    """A router between the project's networks, with a way out where floating IPs come from."""
+    """Create a router between the project's networks, with an external network for floating IPs."""
     admin, member = plane.connect("admin").network, plane.connect("member").network
     public = admin.create_network(name="public", is_router_external=True, **_physical("public"))
     admin.create_subnet(name="public", network_id=public.id, ip_version=4, cidr=_EXTERNAL, is_dhcp_enabled=False)
@@ -53,7 +53,7 @@ def _connect(plane: Plane, networks: list[Network]) -> None:
 
 
 def _group(plane: Plane, subnet: Subnet) -> str:
-    """The id of the security group of all ports in a subnet, which lets in what the topology says."""
+    """Create the security group for all ports of a subnet, with the topology's ingress rules. Return its ID."""
     member = plane.connect("member").network
     group = member.create_security_group(name=subnet.name)
     for rule in subnet.group_rules:
@@ -68,7 +68,7 @@ def _group(plane: Plane, subnet: Subnet) -> str:
 def _server(
     plane: Plane, shape: Topology, instance: Instance, networks: dict[str, Network], groups: dict[str, str]
 ) -> Server:
-    # The same for a rebuilt lab, as everything else of a node.
+    # Derive the ID from the names, so that it stays the same when the lab is rebuilt.
     device_id = str(uuid.uuid5(uuid.NAMESPACE_DNS, f"{instance.name}.{shape.name}"))
     nics = []
     for vnic in instance.vnics:

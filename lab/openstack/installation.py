@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""OpenStack's programs and a cloud's first state: made once on a machine, and used by every lab and test there."""
+"""Install OpenStack's programs and initial databases once per machine, in a cache that all labs and tests share."""
 
 from __future__ import annotations
 
@@ -20,11 +20,11 @@ _FILES = resources.files("lab.openstack")
 
 
 class OpenStackError(RuntimeError):
-    """The control plane cannot be made or does not run; the message says why."""
+    """Keystone or Neutron could not be installed or started."""
 
 
 def home() -> Path:
-    """Where all of it is: with the lab's other images, or in the user's cache."""
+    """Return the cache directory: in the lab's state directory if that is writable, otherwise in the user's cache."""
     directory = paths.STATE / "openstack"
     try:
         directory.mkdir(mode=0o755, parents=True, exist_ok=True)
@@ -39,7 +39,7 @@ def home() -> Path:
 
 
 def programs() -> Path:
-    """The virtual environment with what requirements.txt has locked. Raises OpenStackError."""
+    """Return the virtual environment with the packages of requirements.txt, creating it once. Raises OpenStackError."""
     lock = _FILES.joinpath("requirements.txt").read_bytes()
     return once(f"programs-{digest(lock, sys.version.encode())}", lambda directory: _install(directory, lock))
 
@@ -48,7 +48,7 @@ def _install(directory: Path, lock: bytes) -> None:
     requirements = directory / "requirements.txt"
     requirements.write_bytes(lock)
     run(sys.executable, "-m", "venv", str(directory))
-    # The first start compiles what is needed, which is half of it.
+    # --no-compile saves time: only half of the modules are ever imported, and the first start compiles those.
     run(str(directory / "bin/python"), "-m", "pip", "install", "--quiet", "--disable-pip-version-check",
         "--no-compile", "--no-deps", "--requirement", str(requirements))  # fmt: skip
 
@@ -58,7 +58,7 @@ def digest(*parts: bytes) -> str:
 
 
 def once(name: str, make: Callable[[Path], None]) -> Path:
-    """The directory of that name below `home`, which `make` has filled, however many ask for it at once."""
+    """Return the directory `name` below `home`. `make` fills it exactly once, even with concurrent callers."""
     directory = home() / name
     finished = directory / "finished"
     with _alone(directory.with_suffix(".lock")):
@@ -78,13 +78,13 @@ def _alone(lock: Path) -> Iterator[None]:
 
 
 def environment() -> dict[str, str]:
-    """That of OpenStack's programs: nothing that is meant for others changes what they do."""
+    """Return the environment for OpenStack's programs, without the caller's OS_* and PYTHON* variables."""
     own = {k: v for k, v in os.environ.items() if not k.startswith(("OS_", "PYTHON"))}
     return {**own, "PYTHONWARNINGS": "ignore"}
 
 
 def run(*argv: str) -> None:
-    """Run one of them to its end. Raises OpenStackError with its last words."""
+    """Run a program and wait for it. Raises OpenStackError with the end of its output if it fails."""
     done = subprocess.run(
         argv, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False, env=environment()
     )

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Instances, as Neutron sees them. There is no Nova; what it would tell Neutron is told here."""
+"""Create the Neutron ports of instances, as Nova would. The lab has no Nova."""
 
 from __future__ import annotations
 
@@ -13,11 +13,11 @@ from lab.openstack.plane import Plane
 
 
 def launch(plane: Plane, network: Network, address: str, *, cloud: str = "member", **attributes: Any) -> Port:
-    """The port of a running instance, bound and active.
+    """Create and return the port of a running instance, bound and active.
 
-    :param cloud: whose project the instance is in
-    :param attributes: of the port: `name`, `mac_address`, `security_groups` …; with the `device_id` of another port,
-        this is one more interface of that instance
+    :param cloud: the clouds.yaml entry whose project owns the instance
+    :param attributes: further attributes of the port, such as `name`, `mac_address` or `security_groups`. With the
+    `device_id` of another port, the new one is an additional interface of that instance.
     """
     return plane.connect("admin").network.create_port(
         **{

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""OpenStack's metadata service: what an instance is told of itself. Who asks is told by the connection's address."""
+"""OpenStack's metadata service. It identifies the calling instance by the connection's source address."""
 
 from __future__ import annotations
 
@@ -84,7 +84,7 @@ _DOCUMENTS: Mapping[str, Callable[[Server], dict[str, Any]]] = {
 
 
 def create_metadata(servers: Mapping[str, Server], faults: Faults, report: Callable[[dict[str, Any]], None]) -> ASGIApp:
-    """The service for these servers, by the address that each of them asks from. The mapping may change."""
+    """Create the metadata service. `servers` maps source addresses to servers, and may change later."""
 
     async def document(request: Request) -> Response:
         server = next((each for each in servers.values() if each.name == request.scope["state"][CALLER]), None)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""From what Neutron knows to what the fabric has to enforce."""
+"""Translate Neutron's ports and security group rules into the port security that the fabric enforces."""
 
 from __future__ import annotations
 
@@ -15,10 +15,10 @@ _ANYWHERE = {"IPv4": ip_network("0.0.0.0/0"), "IPv6": ip_network("::/0")}
 
 
 def guards(known: Mapping[str, Any], links: Mapping[str, str]) -> list[Guard]:
-    """The rules for the ports that are plugged in. One that Neutron does not know sends and takes nothing.
+    """Return the port security of each link. A link without a Neutron port can neither send nor receive.
 
-    :param known: Neutron's `ports` and security group `rules`, as its API has them
-    :param links: by the MAC address of a port, its link in the fabric
+    :param known: Neutron's `ports` and security group `rules`, in the format of its API
+    :param links: maps a port's MAC address to its link in the fabric
     """
     members = defaultdict[str, list[Network]](list)
     for port in known["ports"]:
@@ -43,7 +43,7 @@ def guards(known: Mapping[str, Any], links: Mapping[str, str]) -> list[Guard]:
 
 
 def _sources(port: Mapping[str, Any]) -> Iterator[Source]:
-    """What a port has, what its address pairs allow, and the link-local address of its interface."""
+    """Yield a port's allowed sources: its fixed IPs, its allowed address pairs and its link-local address."""
     mac = port["mac_address"]
     for fixed in port["fixed_ips"]:
         yield Source(mac, ip_network(fixed["ip_address"]))
@@ -53,7 +53,7 @@ def _sources(port: Mapping[str, Any]) -> Iterator[Source]:
 
 
 def link_local(mac: str) -> IPv6Address:
-    """The address that an interface gives itself."""
+    """Return the EUI-64 link-local address for a MAC address."""
     octets = bytes.fromhex(mac.replace(":", ""))
     identifier = bytes([octets[0] ^ 2]) + octets[1:3] + b"\xff\xfe" + octets[3:]
     return IPv6Address(b"\xfe\x80" + bytes(6) + identifier)
@@ -68,6 +68,6 @@ def _entry(rule: Mapping[str, Any], members: Mapping[str, Iterable[Network]]) ->
     else:
         prefix = rule["remote_ip_prefix"]
         sources = (ip_network(prefix, strict=False) if prefix else _ANYWHERE[rule["ethertype"]],)
-    # Of ICMP, these are the type and the code.
+    # For ICMP, these fields hold the type and the code, so only use them for TCP and UDP.
     low, high = rule["port_range_min"], rule["port_range_max"]
     return Entry(sources, number, (low, high) if low is not None and number in (6, 17) else None)

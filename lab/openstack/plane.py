@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A control plane: Keystone, Neutron and who may ask Nova, at addresses of one's choice, with databases of its own."""
+"""An OpenStack control plane with its own databases: Keystone, Neutron, and authentication for the emulated Nova."""
 
 from __future__ import annotations
 
@@ -22,11 +22,12 @@ _DATABASES = ("keystone.sqlite", "neutron.sqlite")
 
 
 class Plane:
-    """What it needs is in `directory`, which must be empty. `clouds` is the path of its clouds.yaml.
+    """A running control plane that keeps its files in the empty `directory`. `clouds` is the path of its clouds.yaml.
 
-    :param identity: the socket for Keystone, `network` that for Neutron
-    :param compute: the socket at which the catalogue says that Nova is; whoever serves it asks `gate`
-    :param variables: what Neutron's driver finds in its environment
+    :param identity: the listening socket for Keystone
+    :param network: the listening socket for Neutron
+    :param compute: the socket that the catalogue lists for Nova; the caller serves it, and authenticates with `gate`
+    :param variables: environment variables for Neutron's driver
     """
 
     def __init__(
@@ -57,7 +58,7 @@ class Plane:
         }
 
     def wait(self) -> None:
-        """Until all answer. Raises OpenStackError."""
+        """Wait until all processes respond. Raises OpenStackError."""
         for process in self.processes.values():
             process.wait()
 
@@ -66,17 +67,17 @@ class Plane:
             process.stop()
 
     def connect(self, cloud: str) -> Connection:
-        """The connection of one of those in clouds.yaml."""
+        """Return the cached SDK connection for an entry of clouds.yaml."""
         if cloud not in self._connections:
             self._connections[cloud] = clouds.connect_as(self.clouds, cloud)
         return self._connections[cloud]
 
     def save(self, name: str = "first") -> None:
-        """Remember all of Neutron's objects for `restore`, under a name."""
+        """Save a snapshot of Neutron's database under a name, for `restore`."""
         _copy(self._neutron_database, self._saved(name))
 
     def restore(self, name: str = "first") -> None:
-        """Have Neutron know what it knew at `save`, and nothing else."""
+        """Replace Neutron's database with the snapshot that `save` has stored under this name."""
         _copy(self._saved(name), self._neutron_database)
 
     def dump(self) -> dict[str, bytes]:
@@ -113,7 +114,7 @@ def _copy(source: Path, target: Path) -> None:
 
 @contextlib.contextmanager
 def running(directory: Path) -> Iterator[Plane]:
-    """A control plane on loopback, at free ports."""
+    """Run a control plane on free loopback ports for the duration of the block."""
     plane = Plane(directory, listen(), listen(), listen())
     try:
         plane.wait()

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A program of OpenStack as a process, with its configuration."""
+"""Configure and run Keystone and Neutron as child processes."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ _STOP_SECONDS = 10
 
 
 def listen(address: str = "127.0.0.1", port: int = 0) -> socket.socket:
-    """A socket for a server; port 0 is any free one."""
+    """Return a listening TCP socket. Port 0 selects any free port."""
     listener = socket.socket()
     listener.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
     listener.bind((address, port))
@@ -28,13 +28,13 @@ def listen(address: str = "127.0.0.1", port: int = 0) -> socket.socket:
 
 
 def url(listener: socket.socket) -> str:
-    """What its clients call it by."""
+    """Return the HTTP URL of a listening socket."""
     address, port = listener.getsockname()
     return f"http://{address}:{port}"
 
 
 def configure(directory: Path, seed: Path, identity: str) -> None:
-    """Write the configuration of both, for databases in `directory` and Keystone at the URL `identity`."""
+    """Write keystone.conf and neutron.conf, for databases in `directory` and Keystone at the URL `identity`."""
     values = {"directory": directory, "seed": seed, "venv": installation.programs(), "identity": identity}
     (directory / "tmp").mkdir()
     for name in ("keystone.conf", "neutron.conf"):
@@ -43,9 +43,9 @@ def configure(directory: Path, seed: Path, identity: str) -> None:
 
 
 class Process:
-    """One of them. Who connects to its socket before it serves waits; so this closes the caller's copy.
+    """An OpenStack server process. It takes over `listener`, so early clients wait until the server is ready.
 
-    :param module: what it serves; by default its own
+    :param module: the WSGI module to serve; by default `<name>.wsgi.api`
     """
 
     def __init__(
@@ -53,7 +53,7 @@ class Process:
     ) -> None:
         self._log = directory / f"{name}.out"
         self._address = listener.getsockname()
-        # Neutron leaves marks there that are about one start.
+        # Neutron writes marker files for the current start to TMPDIR, so each control plane needs its own.
         settings = {
             f"OS_{name.upper()}_CONFIG_DIR": str(directory),
             f"OS_{name.upper()}_CONFIG_FILES": f"{name}.conf",
@@ -69,7 +69,7 @@ class Process:
             )  # fmt: skip
 
     def wait(self) -> None:
-        """Until it answers. Raises OpenStackError with its last words."""
+        """Wait until the server responds. Raises OpenStackError with the end of its log."""
         deadline = time.monotonic() + _START_SECONDS
         with contextlib.suppress(OSError), socket.create_connection(self._address, _START_SECONDS) as connection:
             connection.sendall(b"GET / HTTP/1.0\r\n\r\n")
@@ -80,7 +80,7 @@ class Process:
         raise OpenStackError("\n".join([f"{self._log.stem} {why}:", *words]))
 
     def stop(self) -> None:
-        """It ends with its standard input."""
+        """Stop the server by closing its standard input, and kill it if it does not exit in time."""
         assert self.process.stdin
         self.process.stdin.close()
         try:

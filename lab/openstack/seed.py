@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The state in which each control plane begins: an empty network, and some projects with their users."""
+"""Build the initial state of every OpenStack control plane: an empty Neutron, and Keystone's projects and users."""
 
 from __future__ import annotations
 
@@ -22,12 +22,12 @@ _DRIVER = "cloudvip_lab"
 
 
 def seed() -> Path:
-    """The directory with the databases, the keys and the programs. Raises OpenStackError."""
+    """Return the directory with the initial databases, keys and programs, creating it once. Raises OpenStackError."""
     programs = sorted(p.name for p in _FILES.joinpath("programs").iterdir() if p.is_file())
     parts = [_FILES.joinpath("programs", name).read_bytes() for name in programs]
     sources = [_FILES.joinpath(name).read_bytes() for name in _SOURCES]
     users = repr(clouds.USERS).encode()
-    # First, because both are made with the same lock held otherwise.
+    # Install the programs first, so that the seed's lock is not held during the installation.
     installation.programs()
     return installation.once(f"seed-{installation.digest(*parts, *sources, users)}", _sow)
 
@@ -58,7 +58,7 @@ def _sow(directory: Path) -> None:
 
 
 def _announce_driver(programs: Path) -> None:
-    """Neutron finds its drivers among the entry points of installed packages."""
+    """Register the lab's ML2 driver with a minimal dist-info, because Neutron finds drivers through entry points."""
     package = programs / f"{_DRIVER}-1.dist-info"
     package.mkdir()
     (package / "METADATA").write_text(f"Metadata-Version: 2.1\nName: {_DRIVER}\nVersion: 1\n", encoding="ascii")
@@ -68,14 +68,14 @@ def _announce_driver(programs: Path) -> None:
 
 
 def _keystone(identity: str, user: str, secret: str, project: str) -> Proxy:
-    """The API as somebody with a password."""
+    """Return a Keystone client that authenticates with this user's password."""
     api = clouds.connect(clouds.password(identity, user, secret, project)).identity
     assert isinstance(api, Proxy)
     return api
 
 
 def _populate(identity: str) -> None:
-    """Projects, Neutron's own user, the endpoints, and the users with their application credentials."""
+    """Create the projects, Neutron's service user, the endpoints, and the users with their application credentials."""
     keystone = _keystone(identity, "admin", clouds.ADMIN_PASSWORD, "admin")
     roles = {role.name: role for role in keystone.roles()}
     names = {"service", *(user.project for user in clouds.USERS)}

@@ -1,7 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Says for the lab's own compute API what Keystone's middleware says for every other one: who may send a request.
+"""Authenticates requests for the lab's emulated compute API, using Keystone's real middleware.
 
-Whoever sends it here with its method and path gets a refusal, or the project and the roles of the token.
+The compute API forwards each request's method, path and token here. The response is an error, or has the token's
+project and roles in its headers.
 """
 
 from __future__ import annotations
@@ -19,7 +20,7 @@ def _admitted(environment: dict[str, Any], start: Callable[..., object]) -> Iter
     return [b""]
 
 
-# It asks Keystone as Neutron does.
+# The middleware uses Neutron's service credentials to validate tokens with Keystone.
 _NEUTRON = Path(os.environ["OS_GATE_CONFIG_DIR"], "neutron.conf")
 application = AuthProtocol(
     _admitted, {"oslo_config_project": "neutron", "oslo_config_file": str(_NEUTRON), "service_type": "compute"}

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Neutron's driver for the lab: binds every port that has a host, and tells the lab what its fabric has to do."""
+"""Neutron's ML2 driver for the lab: binds every port that has a host, and sends changes to the lab's fabric."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from neutron_lib.plugins import directory
 from neutron_lib.plugins.ml2 import api
 
 LISTENER = "CLOUDVIP_LAB_LISTENER"
-"""The variable with the path of the socket at which the lab listens; without it, there is no fabric."""
+"""The environment variable with the path of the lab's Unix socket. If it is unset, no changes are sent."""
 
 
 class Driver(api.MechanismDriver):  # type: ignore[misc]
@@ -35,7 +35,7 @@ class Driver(api.MechanismDriver):  # type: ignore[misc]
 
 
 def _tell(*_: object, **__: object) -> None:
-    """Send the lab all that its fabric needs to know, and wait until it has done so."""
+    """Send all ports and security group rules to the lab, and wait until its fabric has applied them."""
     plugin, admin = directory.get_plugin(), context.get_admin_context()
     known = {"ports": plugin.get_ports(admin), "rules": plugin.get_security_group_rules(admin)}
     with socket.socket(socket.AF_UNIX, socket.SOCK_STREAM) as lab:

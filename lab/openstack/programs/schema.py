@@ -14,7 +14,7 @@ from neutron.db.migration.models import head
 
 
 def _default_rules() -> ModuleType:
-    """The one migration that also inserts rows: the rules that every new security group begins with."""
+    """Load the only Neutron migration that inserts rows: the default rules of new security groups."""
     (path,) = Path(migration.__file__).parent.glob("alembic_migrations/versions/*/expand/c33da356b165_*.py")
     spec = importlib.util.spec_from_file_location("default_rules", path)
     assert spec

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Serve an application of OpenStack on an open socket until standard input ends: serve.py MODULE DESCRIPTOR."""
+"""Serve an OpenStack WSGI application on an inherited socket until stdin closes: serve.py MODULE DESCRIPTOR."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ def _end_with_parent() -> None:
 
 def main() -> None:
     module, descriptor = sys.argv[1:]
-    # oslo.config would take the arguments for its own.
+    # oslo.config would try to parse these arguments.
     del sys.argv[1:]
     threading.Thread(target=_end_with_parent, daemon=True).start()
     application = importlib.import_module(module).application
@@ -27,9 +27,10 @@ def main() -> None:
         application,
         sockets=[socket.socket(fileno=int(descriptor))],
         ident=None,
-        # SQLite refuses a second writer, and Neutron answers that with 500.
+        # Use one thread: SQLite rejects a second writer, which Neutron reports as HTTP 500.
         threads=1,
-        # Clients keep their connections. Beyond the limit, a new one waits for minutes; select() cannot watch so many.
+        # Clients keep their connections open, and beyond the limit a new one waits for minutes. So many connections
+        # need poll() instead of select().
         connection_limit=10_000,
         asyncore_use_poll=True,
     )
