@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a port may send and what it takes, as commands for the table in guard.nft."""
+"""OpenStack's port security (anti-spoofing and ingress rules), as nftables commands for the table in guard.nft."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ _PORTS = {6: "tcp", 17: "udp"}
 
 @dataclass(frozen=True)
 class Source:
-    """What a port may send from: a MAC address together with an IP address, or with several."""
+    """An allowed source of a port: a MAC address together with an IP address or network."""
 
     mac: str
     network: Network
@@ -23,7 +23,7 @@ class Source:
 
 @dataclass(frozen=True)
 class Entry:
-    """Packets that a port takes: from these networks, of a protocol, to a range of ports. None: whichever."""
+    """An ingress rule: source networks, a protocol and a range of destination ports. None matches anything."""
 
     sources: tuple[Network, ...]
     protocol: int | None = None
@@ -32,7 +32,7 @@ class Entry:
 
 @dataclass(frozen=True)
 class Guard:
-    """The rules for the port with this link. One that is not `secure` sends and takes everything."""
+    """The port security of the port with this link. If `secure` is false, all traffic passes."""
 
     link: str
     secure: bool = True
@@ -41,12 +41,12 @@ class Guard:
 
 
 def table() -> str:
-    """The commands that make the table."""
+    """Return the nftables commands that create the table."""
     return resources.files("lab.fabric").joinpath("guard.nft").read_text(encoding="utf-8")
 
 
 def commands(guards: Iterable[Guard]) -> Iterator[str]:
-    """The commands after which these rules are in force, for their ports."""
+    """Yield the nftables commands that replace the rules of these ports."""
     for guard in guards:
         for direction, verdict in (("sends", "jump"), ("takes", "goto")):
             chain = f"{guard.link}-{direction}"
@@ -64,7 +64,7 @@ def _sends(sources: Iterable[Source]) -> Iterator[str]:
     for source in old:
         yield f"ether saddr {source.mac} arp saddr ip {source.network} return"
         yield f"ether saddr {source.mac} ip saddr {source.network} return"
-    # An advertisement is about the address that it names, whatever it is sent from. nft 1.0 has no name for that.
+    # Check a neighbour advertisement's target address, not its source. nft 1.0 has no name for that field.
     for network in dict.fromkeys(source.network for source in new):
         target = f"@th,64,128 & {int(network.netmask):#x} == {int(network.network_address):#x}"
         yield f"icmpv6 type nd-neighbor-advert {target} return"

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""IPv6 in the fabric: an address has a route and a permanent neighbour at its port, and a proxy at the others."""
+"""IPv6 in the fabric: an address has a route and a neighbour entry at its own port, and NDP proxies at the others."""
 
 from __future__ import annotations
 
@@ -15,7 +15,10 @@ GATEWAY = "fe80::1"
 
 
 class Entry(NamedTuple):
-    """Something of `ip -6` that goes with its link. `moves`: the OCID of the address that it delivers."""
+    """An IPv6 address, route or neighbour on a link.
+
+    `moves` is the OCID of the floating address that a route serves.
+    """
 
     kind: str
     words: str
@@ -27,7 +30,7 @@ class Entry(NamedTuple):
 
 
 def entries(view: View, up: Collection[str]) -> set[Entry]:
-    """What the kernel is to have on the links that are up."""
+    """Return the IPv6 entries that the view needs on the links that are up."""
     prefixes = {subnet.name: subnet.ipv6 for subnet in view.subnets}
     ports = {port.vnic_id: port for port in view.ports if prefixes[port.subnet]}
     owners = [(port.ipv6, port, "") for port in ports.values() if port.ipv6]
@@ -49,7 +52,10 @@ def entries(view: View, up: Collection[str]) -> set[Entry]:
 
 
 def change(present: set[Entry], wanted: set[Entry]) -> None:
-    """Add first, so that nothing is lost in between. What has gone with its link or was replaced cannot be deleted."""
+    """Apply the difference between two sets of entries, adding before deleting so that no packet is lost.
+
+    Errors are ignored, because an entry may have been replaced or have vanished with its link.
+    """
     lines = [entry.line("replace") for entry in sorted(wanted - present)]
     lines += [entry.line("delete") for entry in sorted(present - wanted)]
     if lines:

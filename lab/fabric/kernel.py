@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The data plane: one network namespace that routes as a VCN does, and the VNICs that plug into it.
 
-All of it happens in one worker thread that lives in the VCN's namespace; the public methods may be called from any
-thread but one at a time, which the control plane's lock sees to.
+All kernel calls run in one worker thread inside the VCN's namespace. The public methods may be called from any thread,
+but only one at a time, which the control plane's lock ensures.
 """
 
 from __future__ import annotations
@@ -50,11 +50,11 @@ class Fabric:
         self._current = Desired()
         self._commands = ""
         self._ipv6: set[ipv6.Entry] = set()
-        self._plugged: dict[int, Port] = {}  # by interface index
+        self._plugged: dict[int, Port] = {}  # the ports that are plugged in, by interface index
         self._up: dict[str, int] = {}  # port name -> interface index, for links that have a carrier
         self._ids: dict[str, int] = {}
-        self._silent: set[str] = set()  # instances
-        self._cut: set[tuple[str, str]] = set()  # instances, from the first to the second
+        self._silent: set[str] = set()  # instances whose traffic is dropped
+        self._cut: set[tuple[str, str]] = set()  # (source, target) instances between which traffic is dropped
         self._numbers = itertools.count(1)
         self._executor = ns.executor_in(VCN_NETNS, self._open)
 
@@ -70,7 +70,7 @@ class Fabric:
     # -- set-up ------------------------------------------------------------------------------------------------------
 
     async def build(self, view: View) -> None:
-        """Turn the empty namespace into a VCN: addresses that the fabric itself answers, sink, uplink, packet rules."""
+        """Turn the empty namespace into a VCN: add the fabric's own addresses, the sink, the uplink and the rules."""
         await self._run(self._build, view)
         asyncio.get_running_loop().add_reader(self._watch.fileno(), self._heard)
 
@@ -90,20 +90,22 @@ class Fabric:
         }.items():
             links.sysctl(key, value)
         lo = self._index("lo")
-        # The gateways first: the kernel takes the first address as the source of its own packets.
+        # Add the gateways first: the kernel uses the first address as the source of its own packets.
         for address in [*(str(s.gateway) for s in view.subnets), API_ADDRESS, METADATA_ADDRESS]:
             self._ip.addr("add", index=lo, address=address, prefixlen=32)
-        # With a route for the whole subnet the fabric answers ARP for any address; what goes there is dropped.
+        # Subnets are routed to this sink device, so that proxy ARP answers for unused addresses too. Its packets are
+        # dropped.
         subprocess.run(["ip", "tuntap", "add", SINK, "mode", "tun"], check=True)
-        # With a smaller MTU, a sender would learn it while a node is down, and fragment its packets after that.
+        # Give the sink the full MTU. Otherwise a sender would learn a smaller path MTU while a node is down, and keep
+        # fragmenting.
         self._ip.link("set", ifname=SINK, mtu=MTU, state="up")
         for subnet in view.subnets:
             self._add_subnet(subnet)
         links.connect_uplink(self._ip)
         files = (resources.files("lab.fabric").joinpath(name) for name in ("rules.nft", "security.nft"))
         self._nft.run("".join(file.read_text(encoding="utf-8") for file in files))
-        # A VCN is no router hop inside a subnet: give back the TTL that forwarding takes (VRRP checks for 255).
-        # nft 1.0 cannot add to a TTL, the xtables target can.
+        # Within a subnet, a VCN is not a router hop, so undo the TTL decrement of forwarding: VRRP requires a TTL of
+        # 255. This needs iptables, because nft 1.0 cannot increment a TTL.
         subprocess.run(
             [
                 "iptables-nft",
@@ -124,7 +126,7 @@ class Fabric:
         )
 
     async def add_subnet(self, subnet: SubnetView) -> None:
-        """Answer for a subnet's gateway and its free addresses. One that is there already is fine."""
+        """Add a subnet's gateway address, and route its unused addresses to the sink. Idempotent."""
         await self._run(self._add_subnet, subnet)
 
     def _add_subnet(self, subnet: SubnetView) -> None:
@@ -145,7 +147,7 @@ class Fabric:
         self._link_up(port)
 
     async def plug_bare(self, port: Port, netns: Path) -> None:
-        """Give the instance an interface as it gets that of a secondary VNIC: down and without an address."""
+        """Give the instance an interface that is down and has no address, like a newly attached secondary VNIC."""
 
         def work() -> None:
             self._add_link(port, netns)
@@ -170,7 +172,7 @@ class Fabric:
         name = port_name(port.instance, port.interface)
         index = self._index(name)
         self._ip.link("set", index=index, state="up")
-        # Permanent: the fabric knows its VNICs and learns nothing from ARP, gratuitous or not.
+        # State 0x80 is NUD_PERMANENT: like a VCN, the fabric never learns from ARP, including gratuitous ARP.
         self._ip.neigh("replace", dst=str(port.address), lladdr=port.mac, ifindex=index, state=0x80)
         self._plugged[index] = port
         if self._is_up(name):
@@ -178,11 +180,11 @@ class Fabric:
         self._reconcile()
 
     def _heard(self) -> None:
-        """An instance takes its end of a link up and down when it likes, and what is routed to it goes and comes."""
+        """Handle netlink link events: when an instance sets its interface up or down, add or remove its routes."""
         carriers = self._watch.read()
         if carriers:
             following = asyncio.get_running_loop().run_in_executor(self._executor, self._follow_carriers, carriers)
-            # Nobody waits for it: what it raises is raised again here, for the loop's exception handler.
+            # Nothing awaits this future, so re-raise its exception for the loop's exception handler.
             following.add_done_callback(lambda done: done.result())
 
     def _follow_carriers(self, carriers: Mapping[int, bool]) -> None:
@@ -198,7 +200,7 @@ class Fabric:
                 self._forget(name)
 
     async def unplug(self, port: Port) -> None:
-        """Take a link away, as when its instance is powered off. One that is gone already is fine."""
+        """Remove a port's link, as when its instance is powered off. Does nothing if the link is already gone."""
         await self._run(self._unplug, port_name(port.instance, port.interface))
 
     def _unplug(self, name: str) -> None:
@@ -232,7 +234,10 @@ class Fabric:
     # -- placement ---------------------------------------------------------------------------------------------------
 
     async def apply(self, view: View, commands: str = "") -> None:
-        """Make the kernel agree with the control plane. commands: those of nftables for a table of the caller's."""
+        """Configure the kernel according to `view`.
+
+        `commands` are further nftables commands, run if they have changed.
+        """
 
         def work() -> None:
             self._view = view
@@ -252,7 +257,7 @@ class Fabric:
             try:
                 self._apply(steps(self._current, desired))
             except OSError as error:
-                # A node that crashed took its links with it before anybody said so: go on without them.
+                # A crashed node's links can vanish before the fabric is notified. Plan again without them.
                 lost = [name for name in self._up if not self._is_up(name)]
                 if error.errno not in (errno.ENODEV, errno.ENETDOWN) or not lost:
                     raise
@@ -275,9 +280,9 @@ class Fabric:
         return False
 
     def _apply(self, todo: Steps) -> None:
-        """Take the steps. The current state follows each but the last: where one is refused, the next plan begins."""
+        """Apply the steps, and record each in the current state, so that planning can resume after a failed one."""
         now = self._current
-        # A destination is allowed before the packets turn and disallowed after: nothing is lost in between.
+        # Allow a new destination before rerouting, and disallow the old one afterwards, so that no packet is lost.
         self._change("add", todo.add_members)
         for name, members in todo.add_members.items():
             now.members[name].update(members)
@@ -300,7 +305,8 @@ class Fabric:
         for number in todo.del_nexthops:
             self._routes.del_nexthop(number)
             del now.nexthops[number]
-        # A port's table gets another number when a subnet goes, and the kernel takes no rule twice.
+        # Delete before adding: a port's table is renumbered when a subnet is removed, and the kernel rejects duplicate
+        # rules.
         for rule in todo.del_rules:
             self._rule("del", rule)
             now.rules.remove(rule)
@@ -322,10 +328,10 @@ class Fabric:
         self._ip.rule(verb, iifname=rule.port, dst=str(rule.subnet), table=254, priority=_OWN_SUBNET_PREFERENCE)
         self._ip.rule(verb, iifname=rule.port, table=rule.table, priority=_ROUTE_TABLE_PREFERENCE)
 
-    # -- nemesis -----------------------------------------------------------------------------------------------------
+    # -- fault injection ---------------------------------------------------------------------------------------------
 
     async def silence(self, instance: str, *, silent: bool) -> None:
-        """Let nothing in or out of an instance's VNICs: what the network sees of a machine without power."""
+        """Drop, or stop dropping, all traffic of an instance's VNICs, as if the machine had no power."""
 
         def work() -> None:
             self._silent = self._silent | {instance} if silent else self._silent - {instance}

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """An ordinary network: a switch for each subnet, and a router that is the gateway of them all.
 
-Who has an address is what ARP says. The router and the clients remember that as every Linux does.
+ARP alone decides which host has an address. The router and the clients use Linux's ordinary ARP cache.
 """
 
 from __future__ import annotations
@@ -30,21 +30,21 @@ from lab.topology import Topology, mac
 _MTU = 1500
 _OWN_SUBNET_PREFERENCE, _ROUTES_PREFERENCE, _FIRST_TABLE, _MAIN = 50, 51, 1001, 254
 _ETH_P_ARP = 0x0806
-# Of an Ethernet frame: what comes before the sender's addresses of an ARP packet, and these.
+# Extracts the sender's MAC and IP address from an Ethernet frame with an ARP packet.
 _ARP_SENDER = struct.Struct("!22x6s4s")
 
 OnArp = Callable[[IPv4Address, str, int], None]
-"""Called with an address, the MAC address that said to have it, and when (monotonic ns)."""
+"""Callback for each ARP packet: the sender's IP address, its MAC address, and the time (monotonic ns)."""
 
 
 def sender(frame: bytes) -> tuple[IPv4Address, str]:
-    """Which address the sender of an ARP packet says to have, and its MAC address."""
+    """Return the sender's IP address and MAC address of an ARP frame."""
     hardware, address = _ARP_SENDER.unpack_from(frame)
     return IPv4Address(address), hardware.hex(":")
 
 
 class Lan:
-    """The kernel's side of it, in one worker thread that lives in the router's namespace."""
+    """The bridges and the router of a plain network, managed by one worker thread in the router's namespace."""
 
     def __init__(self, topology: Topology, on_arp: OnArp) -> None:
         self._subnets = topology.subnets
@@ -53,8 +53,8 @@ class Lan:
             i.name: {v.interface: port_name(i.name, v.interface) for v in i.vnics} for i in topology.instances
         }
         self._on_arp = on_arp
-        self._silent: set[str] = set()  # instances
-        self._cut: set[tuple[str, str]] = set()  # instances, from the first to the second
+        self._silent: set[str] = set()  # instances whose traffic is dropped
+        self._cut: set[tuple[str, str]] = set()  # (source, target) instances between which traffic is dropped
         self._ears: list[socket.socket] = []
         self._executor = ns.executor_in(VCN_NETNS, self._open)
 
@@ -101,12 +101,12 @@ class Lan:
             for route in subnet.routes:
                 self._ip.route("add", dst=str(route.destination), gateway=str(route.via), table=table)
         links.connect_uplink(self._ip)
-        # A router forwards no link-local addresses. Beyond this one there may be a cloud that has a service there.
+        # Never forward link-local traffic: this machine may itself be in a cloud with a real metadata service.
         self._ip.route("add", dst="169.254.0.0/16", type="unreachable")
         self._nft.run(resources.files("lab.fabric").joinpath("lan.nft").read_text(encoding="utf-8"))
 
     async def serve_at(self, addresses: Iterable[str]) -> None:
-        """Have the router itself answer at these addresses."""
+        """Add these addresses to the router's loopback interface."""
 
         def work() -> None:
             for address in addresses:
@@ -115,7 +115,7 @@ class Lan:
         await self._run(work)
 
     async def filter(self, commands: str) -> None:
-        """Carry out these commands of nftables, all or none."""
+        """Run nftables commands in one transaction."""
         await self._run(self._nft.run, commands)
 
     def _hear(self, ear: socket.socket) -> None:
@@ -124,7 +124,7 @@ class Lan:
     # -- links ---------------------------------------------------------------------------------------------------------
 
     async def plug(self, port: Port, netns: Path) -> None:
-        """Connect the instance that lives in `netns` with its subnet's switch. Its interface is down and bare."""
+        """Connect the instance in `netns` to its subnet's switch. Its interface is down and has no address."""
 
         def work() -> None:
             name = port_name(port.instance, port.interface)
@@ -145,7 +145,7 @@ class Lan:
 
         await self._run(work)
 
-    # -- nemesis -------------------------------------------------------------------------------------------------------
+    # -- fault injection -----------------------------------------------------------------------------------------------
 
     async def silence(self, instance: str, *, silent: bool) -> None:
         self._silent = self._silent | {instance} if silent else self._silent - {instance}
@@ -157,7 +157,7 @@ class Lan:
         await self._run(self._nft.run, "\n".join(self._faults()))
 
     def _faults(self) -> Iterator[str]:
-        """The commands after which exactly what is to be broken is."""
+        """Yield the nftables commands that refill the sets `silent` and `cut` with the current faults."""
         yield from _fill("silent", ((port,) for i in self._silent for port in self._ports[i].values()))
         pairs = (itertools.product(self._ports[a].values(), self._ports[b].values()) for a, b in self._cut)
         yield from _fill("cut", itertools.chain.from_iterable(pairs))

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Links between a fabric and what is plugged into it. `ip` is an IPRoute of the fabric's namespace."""
+"""The veth links between a fabric and its instances. `ip` is an IPRoute in the fabric's namespace."""
 
 from __future__ import annotations
 
@@ -20,13 +20,13 @@ UPLINK_ADDRESS, UPLINK_HOST_ADDRESS, UPLINK_PREFIX = "198.18.255.1", "198.18.255
 
 
 def sysctl(key: str, value: int) -> None:
-    """Set what the calling thread's namespace has below /proc/sys/net."""
+    """Set a sysctl below /proc/sys/net in the calling thread's network namespace."""
     Path("/proc/sys/net", key).write_text(f"{value}\n", encoding="ascii")
 
 
 @contextlib.contextmanager
 def gone_is_fine() -> Iterator[None]:
-    """A link goes by itself, between any two calls, when the kernel gets round to the namespace of a node that died."""
+    """Ignore ENODEV: the kernel removes a dead node's links asynchronously, so they can vanish between two calls."""
     try:
         yield
     except NetlinkError as error:
@@ -35,7 +35,7 @@ def gone_is_fine() -> Iterator[None]:
 
 
 def index_of(ip: IPRoute, name: str) -> int:
-    """Raises OSError (ENODEV)."""
+    """Return a link's interface index. Raises OSError (ENODEV) if there is no such link."""
     found = ip.link_lookup(ifname=name)
     if not found:
         raise OSError(errno.ENODEV, f"{name}: no such link")
@@ -43,7 +43,7 @@ def index_of(ip: IPRoute, name: str) -> int:
 
 
 def connect_uplink(ip: IPRoute) -> None:
-    """Lead everything that is not for the lab to the machine."""
+    """Bring up the fabric's uplink, and route all traffic that leaves the lab to this machine."""
     uplink = index_of(ip, UPLINK)
     ip.addr("add", index=uplink, address=UPLINK_ADDRESS, prefixlen=UPLINK_PREFIX)
     ip.link("set", index=uplink, state="up")
@@ -51,7 +51,7 @@ def connect_uplink(ip: IPRoute) -> None:
 
 
 def add(ip: IPRoute, port: Port, netns: Path, mtu: int) -> None:
-    """Make the port's link, both ends down, one of them in `netns`."""
+    """Create a port's veth pair, with one end in `netns`. Both ends are down."""
     name = port_name(port.instance, port.interface)
     with open(netns, "rb") as target:
         peer = {"ifname": port.interface, "mtu": mtu, "address": port.mac, "net_ns_fd": target.fileno()}
@@ -59,7 +59,7 @@ def add(ip: IPRoute, port: Port, netns: Path, mtu: int) -> None:
 
 
 def remove(ip: IPRoute, name: str) -> None:
-    """Take the link away whose end in the fabric has this name. One that is gone already is fine."""
+    """Remove the link whose end in the fabric has this name. Does nothing if it is already gone."""
     with gone_is_fine():
         for index in ip.link_lookup(ifname=name):
             ip.link("set", index=index, state="down")

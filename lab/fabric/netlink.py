@@ -1,6 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What is said to the kernel without pyroute2: nexthop objects and routes that refer to one, which it cannot make, and
-the links' carriers, which are to be heard of without a thread.
+"""Raw netlink for nexthop objects and their routes, which pyroute2 lacks, and for link events without a thread.
 
 Message and attribute numbers are those of linux/nexthop.h and linux/rtnetlink.h.
 """
@@ -69,7 +68,7 @@ class RouteSocket:
         )
 
     def del_nexthop(self, number: int) -> None:
-        """Delete a nexthop object and with it every route that uses it. One that is gone already is fine."""
+        """Delete a nexthop object, and with it every route that uses it. Does nothing if it does not exist."""
         self._ignoring_absent(
             RTM_DELNEXTHOP,
             struct.pack("=BBBBI", socket.AF_UNSPEC, 0, 0, 0, 0) + _attribute(NHA_ID, _u32(number)),
@@ -95,7 +94,7 @@ class RouteSocket:
         self._request(RTM_NEWROUTE, NLM_F_CREATE | NLM_F_REPLACE, body)
 
     def del_route(self, table: int, destination: IPv4Network) -> None:
-        """Delete a route; one that is gone already is fine."""
+        """Delete a route. Does nothing if it does not exist."""
         self._ignoring_absent(RTM_DELROUTE, self._route(table, destination, 0, 255))
 
     def _ignoring_absent(self, kind: int, body: bytes) -> None:
@@ -117,7 +116,7 @@ class RouteSocket:
 
 
 def carriers(messages: bytes) -> dict[int, bool]:
-    """What a datagram about links says: by interface index, whether the link has a carrier."""
+    """Parse a netlink datagram, and return for each interface index in it whether the link has a carrier."""
     found: dict[int, bool] = {}
     while messages:
         length, kind = struct.unpack_from("=IH", messages)
@@ -129,7 +128,7 @@ def carriers(messages: bytes) -> dict[int, bool]:
 
 
 class LinkWatch:
-    """A socket that hears of the links of the namespace in which it was opened."""
+    """A netlink socket that receives the link events of the namespace in which it was opened."""
 
     def __init__(self) -> None:
         self._socket = socket.socket(socket.AF_NETLINK, socket.SOCK_RAW, socket.NETLINK_ROUTE)
@@ -140,7 +139,7 @@ class LinkWatch:
         return self._socket.fileno()
 
     def read(self) -> dict[int, bool]:
-        """The news of one datagram; see `carriers`. Raises OSError (ENOBUFS) when news was lost."""
+        """Read one datagram of link events; see `carriers`. Raises OSError (ENOBUFS) if events were lost."""
         return carriers(self._socket.recv(65536))
 
     def close(self) -> None:

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""libnftables in-process: a change costs a fraction of a millisecond, a child process several."""
+"""Call libnftables in-process: a change then takes under a millisecond, compared with several for running nft."""
 
 from __future__ import annotations
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Network namespaces without child processes: a thread steps into one, makes its sockets, and steps back."""
+"""Use network namespaces without child processes: a thread enters one with setns, opens sockets, and returns."""
 
 from __future__ import annotations
 
@@ -41,19 +41,19 @@ def enter(netns: str | Path) -> Iterator[None]:
 
 
 def move(netns: str) -> None:
-    """Have the calling thread live in `netns` for good. Raises OSError."""
+    """Move the calling thread into `netns` permanently. Raises OSError."""
     with open(NETNS / netns, "rb") as target:
         _setns(target.fileno())
 
 
 def socket_in(netns: str | Path, family: int, kind: int, proto: int = 0) -> socket.socket:
-    """A socket that belongs to `netns` wherever it is used. Raises OSError."""
+    """Create a socket in `netns`. It stays in that namespace, whichever thread uses it. Raises OSError."""
     with enter(netns):
         return socket.socket(family, kind, proto)
 
 
 def executor_in(netns: str, initializer: Callable[[], None] | None = None) -> ThreadPoolExecutor:
-    """One worker thread that lives in `netns` for good."""
+    """Return an executor whose single worker thread runs in `netns`."""
     ready = threading.Event()
 
     def initialize() -> None:

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""From the control plane's picture to kernel objects, and from two sets of kernel objects to the steps between them.
+"""Plan the kernel objects for a view of the network, and the steps from the current objects to the planned ones.
 
 A secondary private IP is one nexthop object. Its /32, every route rule that points at it and the anti-spoofing check
 (a reverse lookup of the /32) refer to that object, so replacing it moves all of them in one atomic instant.
@@ -24,11 +24,11 @@ FIRST_SUBNET_TABLE = 1001
 SetName: TypeAlias = Literal["owned", "forwards", "silent", "cut"]
 Member: TypeAlias = tuple[str | IPv4Address, ...]
 Members: TypeAlias = dict[SetName, set[Member]]
-"""What is in the sets of rules.nft."""
+"""The members of each nftables set in rules.nft."""
 
 
 def port_name(instance: str, interface: str) -> str:
-    """The fabric's end of an instance's interface; Linux allows 15 characters."""
+    """Return the name of the fabric's end of an instance's interface, shortened to Linux's 15 characters."""
     name = f"cv-{instance}-{interface}"
     return name if len(name) <= 15 else f"{name[:7]}-{hashlib.sha256(name.encode()).hexdigest()[:7]}"
 
@@ -63,7 +63,7 @@ def _no_members() -> Members:
 
 @dataclass(frozen=True)
 class Desired:
-    """Kernel objects. Whoever applies the steps to one keeps another, of what the kernel has, up to date with each."""
+    """A set of kernel objects: either the planned ones, or the fabric's record of those that the kernel has."""
 
     nexthops: dict[int, Nexthop] = field(default_factory=dict)
     routes: dict[tuple[int, IPv4Network], Target] = field(default_factory=dict)
@@ -73,7 +73,7 @@ class Desired:
     """The security rules of each port."""
 
     def without_device(self, device: str) -> Desired:
-        """What the kernel still has after it lost `device`: it drops the nexthops and routes of the link by itself."""
+        """Return the objects that remain after `device` is lost: the kernel deletes its nexthops and routes."""
         gone = {i for i, hop in self.nexthops.items() if hop.device == device}
         return replace(
             self,
@@ -104,11 +104,11 @@ def plan(
     silent: Iterable[str] = (),
     cut: Iterable[tuple[str, str]] = (),
 ) -> Desired:
-    """The kernel objects that make `view` true.
+    """Return the kernel objects that implement `view`.
 
-    `up` names the ports whose link is up: nothing can be routed to the others. `ids` maps a private IP's OCID to the
-    number of its nexthop object and must know every one of the view. Nothing gets in or out of the instances `silent`,
-    and nothing from the first to the second of a pair of `cut`, whichever ports they have.
+    `up` names the ports whose link is up; the others get no routes. `ids` maps the OCID of every private IP in the view
+    to the number of its nexthop object. All traffic of the instances in `silent` is dropped, and so is the traffic from
+    the first to the second instance of each pair in `cut`.
     """
     ports: dict[str, Port] = {p.vnic_id: p for p in view.ports}
     name = {p.vnic_id: port_name(p.instance, p.interface) for p in view.ports}
@@ -165,10 +165,10 @@ def plan(
 
 
 def steps(current: Desired, desired: Desired) -> Steps:
-    """What to do so that `current` becomes `desired`."""
+    """Return the steps that turn `current` into `desired`."""
     return Steps(
         add_members={name: members - current.members[name] for name, members in desired.members.items()},
-        # A port that is gone is opened: its name may come back in another subnet.
+        # Clear the rules of a removed port, because its name may be reused in another subnet.
         set_chains={
             port: desired.chains.get(port, OPEN)
             for port in sorted(current.chains.keys() | desired.chains.keys())

@@ -27,7 +27,7 @@ OPEN = Chains()
 
 
 class _Direction(NamedTuple):
-    """The names that nftables has for the port, for the far end's port and address, and the verdict that tracks."""
+    """The nftables terms for one direction: this port, the peer's port and address, and the statement that tracks."""
 
     port: str
     far_port: str
@@ -40,7 +40,7 @@ _EGRESS = _Direction("iifname", "oifname", "daddr", "meta mark set 1 return")
 
 
 def chains(port: Port, names: Mapping[str, str], *, has_ipv6: bool) -> Chains:
-    """Return the port's chains. `names` has the link of each VNIC."""
+    """Return a port's chains. `names` maps each VNIC's ID to the name of its link."""
     versions = {4, 6} if has_ipv6 else {4}
     if all(versions <= {rule.covers for rule in rules} for rules in (port.admits, port.sends)):
         return OPEN
@@ -49,7 +49,7 @@ def chains(port: Port, names: Mapping[str, str], *, has_ipv6: bool) -> Chains:
 
 
 def commands(link: str, wanted: Chains) -> Iterator[str]:
-    """Yield the commands after which the link has exactly these chains."""
+    """Yield the nftables commands that replace a link's chains with `wanted`."""
     for direction, rules in wanted._asdict().items():
         chain = f"{link}-{direction}"
         yield f"add chain inet cvl {chain}"
@@ -77,7 +77,7 @@ def _answers(port: str) -> Iterator[str]:
 
 def _match(rule: Admission, direction: _Direction, names: Mapping[str, str]) -> Iterator[str]:
     if isinstance(rule.peer, frozenset):
-        # A VNIC is known by its link, whatever addresses it has by then.
+        # Match a group's VNICs by their links, so that the rule needs no update when their addresses change.
         yield f"{direction.far_port} {{ {', '.join(sorted(names[vnic] for vnic in rule.peer))} }}"
     elif rule.peer.prefixlen:
         yield f"{_FAMILIES[rule.peer.version]} {direction.far_address} {rule.peer}"
@@ -88,5 +88,6 @@ def _match(rule: Admission, direction: _Direction, names: Mapping[str, str]) -> 
     for end, ports in (("sport", rule.source_ports), ("dport", rule.ports)):
         if ports:
             yield f"{_TRANSPORTS[rule.protocol]} {end} {ports[0]}-{ports[1]}"
-    # The type and the code are the first two bytes. By name, nftables would refuse ICMP with an address of IPv6.
+    # Match ICMP's type and code as the first two bytes: nftables rejects the named fields together with an IPv6
+    # address.
     yield from (f"@th,{8 * index},8 {value}" for index, value in enumerate(rule.icmp))

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Packets that turn to a private IP's new VNIC some time after the control plane has said so."""
+"""Delay the data plane: packets reach a moved private IP's new VNIC only some time after the API reports the move."""
 
 from __future__ import annotations
 
@@ -9,14 +9,14 @@ from lab.fabric.view import View
 
 
 class Turns:
-    """Remembers where each address has been. Times are seconds on any clock."""
+    """Tracks the pending moves of each address. Times are seconds on any one clock."""
 
     def __init__(self) -> None:
-        # For each private IP its VNICs, the oldest first, each with the time from which it gets the packets.
+        # For each private IP, pairs of a time and the VNIC that gets its packets from then on, oldest first.
         self._places: dict[str, list[tuple[float, str | None]]] = {}
 
     def note(self, view: View, at: float) -> None:
-        """The moves in the view take effect then. A new address is there at once."""
+        """Schedule the moves in `view` to take effect at the time `at`. A new address takes effect at once."""
         places = {f.private_ip_id: self._places.get(f.private_ip_id, [(0.0, f.vnic_id)]) for f in view.floatings}
         for floating in view.floatings:
             if places[floating.private_ip_id][-1][1] != floating.vnic_id:
@@ -24,7 +24,7 @@ class Turns:
         self._places = places
 
     def in_effect(self, view: View, now: float) -> View:
-        """The view that was noted last, with each address where its packets go now."""
+        """Return the most recently noted `view`, with each address on the VNIC that gets its packets at `now`."""
         vnics = {port.vnic_id for port in view.ports}
         floatings = []
         for floating in view.floatings:

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the control plane tells the fabric: a plain picture of who is attached where, with no cloud vocabulary left."""
+"""The fabric's input: a cloud-neutral description of the subnets, ports, floating addresses and routes."""
 
 from __future__ import annotations
 
@@ -9,9 +9,9 @@ from ipaddress import IPv4Address, IPv4Network, IPv6Address, IPv6Network
 
 @dataclass(frozen=True)
 class Admission:
-    """Packets that may pass a port. `peer` is their far end: a network, or the ports of these VNICs.
+    """A security rule that allows packets through a port. `peer` is the remote end: a network, or a set of VNIC IDs.
 
-    `ports` are the destination's, and `icmp` is a type, or a type and a code. What is None or empty does not matter.
+    `ports` are the destination ports, and `icmp` is a type, or a type and a code. None or empty matches anything.
     """
 
     peer: IPv4Network | IPv6Network | frozenset[str]
@@ -23,7 +23,7 @@ class Admission:
 
     @property
     def covers(self) -> int | None:
-        """The version of IP of which the rule matches every packet, if there is one."""
+        """The IP version (4 or 6) if the rule matches all packets of that version, otherwise None."""
         if isinstance(self.peer, frozenset) or self.peer.prefixlen or self.protocol is not None:
             return None
         return self.peer.version
@@ -36,7 +36,7 @@ ANYTHING = (Admission(IPv4Network("0.0.0.0/0")), Admission(IPv6Network("::/0")))
 class Port:
     """A VNIC: the fabric's end of an instance's interface.
 
-    `admits` has the rules for ingress, and `sends` those for egress. Other packets pass only as tracked answers.
+    `admits` has the ingress rules, and `sends` the egress rules. Other packets only pass as replies of a tracked flow.
     """
 
     vnic_id: str
@@ -58,7 +58,7 @@ class Port:
 class Floating:
     """A secondary private IP or an IPv6 address. `vnic_id` is None while it is reserved but not attached.
 
-    Without an address, it is only the target of rules.
+    An entry without an address only serves as the target of route rules.
     """
 
     private_ip_id: str
@@ -70,8 +70,8 @@ class Floating:
 class Rule:
     """Traffic entering the fabric from `subnet` for `destination` goes to the holder of `private_ip_id`.
 
-    An id that is no Floating of the view (deleted), or one that is not attached, is a black hole. Without an id,
-    the traffic goes where it would without any rules.
+    The rule drops the traffic if that private IP is not in the view (deleted) or not attached. Without a
+    `private_ip_id`, the traffic is routed as if there were no rules.
     """
 
     subnet: str
@@ -86,7 +86,7 @@ class SubnetView:
     gateway: IPv4Address
     ipv6: IPv6Network | None = None
     behind: str | None = None
-    """The subnet from which alone it can be reached. Peerings are not transitive."""
+    """The only other subnet that can reach this one, as with a peering, which is not transitive."""
 
 
 @dataclass(frozen=True)

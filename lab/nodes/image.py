@@ -1,9 +1,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The node image: a plain system with what a cloud's image has, built once and cached by its ingredients.
+"""Build the node image, a minimal system like a cloud's image. It is cached under a hash of its inputs.
 
-It is a Debian release, or an ordinary container image from a registry. Some releases are in the shape of an Oracle
-Linux: its facts, dnf with its repositories, and packages, services and files of its names. What the packages hold is
-Debian's all the same.
+The base is a Debian release or a container image from a registry. The "shaped" releases imitate Oracle Linux: they have
+its Ansible facts, dnf with its repositories, and its names for packages, services and files. Their software is still
+Debian's.
 """
 
 from __future__ import annotations
@@ -27,7 +27,7 @@ DEBIAN = ("bookworm", "bullseye", "trixie")
 
 
 class Base(NamedTuple):
-    """An ordinary container image that nodes are made of: what it is called, and which one that is now."""
+    """A container image that serves as the base of nodes: its reference, and the ID that this resolves to."""
 
     reference: str
     id: str
@@ -37,7 +37,7 @@ class Base(NamedTuple):
 
 
 class Shape(NamedTuple):
-    """What looks like an Oracle Linux to whoever asks: which one, and the Debian release that it is made of."""
+    """An imitation of Oracle Linux: its major version, and the Debian release that it is built from."""
 
     major: int
     debian: str
@@ -47,9 +47,9 @@ SHAPES = {"el8-shaped": Shape(8, "bookworm"), "el9-shaped": Shape(9, "bookworm")
 RELEASES = (*DEBIAN, *SHAPES)
 _HOOKS = {
     "bullseye": [
-        # The security archive of a release past its support names packages that it no longer has.
+        # The security archive of an end-of-life release lists packages that it no longer serves.
         '--setup-hook=sed -i /-security/d "$1/etc/apt/sources.list"',
-        # As the installer and the images of clouds have it; the upgrade to the next release insists on it.
+        # Merge /usr, as the installer and cloud images do. The upgrade to the next release requires it.
         '--setup-hook=for d in bin sbin lib lib64; do mkdir -p "$1/usr/$d" && ln -s "usr/$d" "$1/$d"; done',
     ]
 }
@@ -64,13 +64,13 @@ _CACHED_PACKAGES = (
 )  # fmt: skip
 # What the roles install on Debian for the lab's inventories.
 _PREINSTALLED = tuple(name for name in _CACHED_PACKAGES if name != "chrony")
-# What a shaped node is made of besides: dnf and its tools, what Enterprise Linux has as a part of another package, and
-# what the image's own packages get their content from.
+# The extra Debian packages of a shaped image: dnf and its tools, programs that Enterprise Linux ships inside other
+# packages, and the sources of the files in the stand-in RPMs.
 _SHAPED_PACKAGES = (
     "createrepo-c", "dnf", "dnf-plugins-core", "iptables", "libxml2-utils", "network-manager", "python3-systemd",
     "python3-venv", "rpm", *_CACHED_PACKAGES,
 )  # fmt: skip
-# `lab/` is beside it. An image of a service has a user and a program of its own, where a machine has root and init.
+# The build context has the directory `lab/`. USER and ENTRYPOINT undo an application image's own user and command.
 _CONTAINERFILE = """\
 FROM {id}
 USER root
@@ -79,8 +79,8 @@ RUN sh /lab/install.sh && sh /lab/customize.sh
 ENTRYPOINT []
 STOPSIGNAL SIGRTMIN+3
 """
-# A chroot needs no more than root and the machine's network. /etc/hosts is the image's own, because customize.sh writes
-# it; one layer, so that what is removed is gone.
+# --isolation chroot only needs root and the host's network. --no-hosts lets customize.sh write the image's /etc/hosts.
+# --layers=false makes deleted files really disappear.
 _PODMAN_BUILD = (
     "podman", "--runtime", "runc", "--cgroup-manager", "cgroupfs", "build", "--isolation", "chroot",
     "--network", "host", "--no-hosts", "--pull=missing", "--layers=false",
@@ -90,7 +90,7 @@ _DPKG = "/etc/dpkg/dpkg.cfg.d/lab-excluded"
 
 
 def ensure_ssh_keys() -> None:
-    """The key pair that opens every node of this lab, and the one that every node shows."""
+    """Create the SSH key that logs in to all nodes, their shared host key, and the known_hosts file."""
     paths.SSH_KEY.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
     for key in (paths.SSH_KEY, paths.SSH_HOST_KEY):
         if not key.exists():
@@ -114,21 +114,22 @@ def _ingredients(source: str | Base, ca: Path) -> dict[str, bytes]:
 
 
 def _packages(release: str) -> str:
-    # One release suffices. In trixie, the package conflicts with firewalld, which the lab's inventories install.
+    # Only bookworm gets cloud-init, which suffices for tests. In trixie, it conflicts with firewalld, which the lab's
+    # inventories install.
     debian = SHAPES[release].debian if release in SHAPES else release
     return f"{_PACKAGES},cloud-init" if debian == "bookworm" else _PACKAGES
 
 
 def _cached_packages(source: str | Base) -> tuple[str, ...]:
     if isinstance(source, Base):
-        # Not every release of every distribution has it, and whatever lacks one of these does not become a node.
+        # Leave out resource-agents: some distributions lack it, and one missing package would fail the image's build.
         return tuple(name for name in _CACHED_PACKAGES if name != "resource-agents")
     # Enterprise Linux has no crmsh.
     return _SHAPED_PACKAGES if source in SHAPES else (*_CACHED_PACKAGES, "crmsh")
 
 
 def _machine_files() -> dict[str, bytes]:
-    """What makes a machine of a container image."""
+    """Return the files that turn a container image into a bootable machine."""
     enterprise = resources.files("lab.nodes.enterprise")
     return {
         "install.sh": resources.files("lab.nodes.rootfs").joinpath("install.sh").read_bytes(),
@@ -138,7 +139,7 @@ def _machine_files() -> dict[str, bytes]:
 
 
 def _shape_files(source: str | Base) -> dict[str, bytes]:
-    """What gives a node its shape."""
+    """Return the files that make a shaped release imitate Oracle Linux; none for other sources."""
     if source not in SHAPES:
         return {}
     files = resources.files("lab.nodes.enterprise")
@@ -151,7 +152,7 @@ def _lines(words: tuple[str, ...]) -> bytes:
 
 
 def pull(reference: str) -> Base:
-    """The container image of that name, from its registry if it is not here. Raises HostError: podman's words."""
+    """Return a container image, pulling it if it is not present. Raises HostError with podman's message."""
     try:
         if not exists(reference):
             run("podman", "pull", "--quiet", reference)
@@ -162,14 +163,14 @@ def pull(reference: str) -> Base:
 
 
 def _label(source: str | Base) -> str:
-    """The start of an image's tag, for people: no reference gives that of a release."""
+    """Return the readable prefix of an image's tag. `from-` keeps references apart from the names of releases."""
     if isinstance(source, str):
         return source
     return "from-" + re.sub(r"[^A-Za-z0-9_.-]", "-", source.reference)[-80:]
 
 
 def tag(source: str | Base, ca: Path) -> str:
-    """The name of the image that is made of a release or a container image; it changes with anything that goes in."""
+    """Return the node image's name for a release or a container image. It contains a hash of all build inputs."""
     if isinstance(source, Base):
         recipe = _CONTAINERFILE.format(id=source.id)
     else:
@@ -181,7 +182,7 @@ def tag(source: str | Base, ca: Path) -> str:
 
 
 def exists(name: str) -> bool:
-    """Whether the image is there."""
+    """Return whether podman has the image locally."""
     return subprocess.run(["podman", "image", "exists", name], capture_output=True, check=False).returncode == 0
 
 
@@ -198,7 +199,7 @@ def _write(directory: Path, files: dict[str, bytes]) -> None:
 
 
 def build(source: str | Base, name: str, ca: Path) -> None:
-    """Build the image and drop its predecessors of that source. Raises HostError: the builder's words."""
+    """Build the image, and remove older images of the same source. Raises HostError with the builder's output."""
     with tempfile.TemporaryDirectory(prefix="cloudvip-lab-image-") as scratch:
         _write(Path(scratch, "lab"), _ingredients(source, ca))
         if isinstance(source, Base):
@@ -254,7 +255,8 @@ def _build_from_debian(release: str, name: str, scratch: Path) -> None:
     tar = scratch / "rootfs.tar"
     command = [
         "mmdebstrap", "--mode=root", "--variant=minbase", f"--include={_packages(release)}",
-        # Given these as --dpkgopt, mmdebstrap would start a filter in Python for each essential package.
+        # Exclude these paths in a hook: with --dpkgopt, mmdebstrap would start a Python filter for each essential
+        # package.
         *(f'--extract-hook=rm -rf "$1"{pattern}; echo "path-exclude={pattern}" >>"$1"{_DPKG}' for pattern in _EXCLUDED),
         "--dpkgopt=force-unsafe-io", "--skip=cleanup/apt",
         *_HOOKS.get(debian, []),
@@ -273,11 +275,11 @@ def _built() -> list[str]:
 
 def _drop(names: Iterable[str]) -> None:
     for name in names:
-        # One of which another lab's nodes are made is refused and stays. With --force podman would end them.
+        # podman refuses to remove an image that another lab's nodes use. --force would kill those nodes.
         subprocess.run(["podman", "rmi", name], capture_output=True, check=False)
 
 
 def remove_all() -> None:
-    """Drop the cached images, but those that another lab needs."""
+    """Remove the cached node images, except those that another lab uses."""
     if shutil.which("podman"):
         _drop(_built())

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The way into a running node for commands. `podman exec` would take ten times the processor time."""
+"""Run commands in a node with nsenter, which needs a tenth of the CPU time of `podman exec`."""
 
 from __future__ import annotations
 
@@ -10,10 +10,10 @@ from pathlib import Path
 from lab import paths
 from lab.control import LabError
 
-# As podman would have it.
+# The environment that `podman exec` would set.
 _ENVIRONMENT = ("PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", "HOME=/root", "container=podman")
-# A shell waits for the command. nsenter would stop for good when systemd stops all processes during a shutdown, and
-# the node could never end, because nothing would reap the command.
+# A shell, not nsenter, is the command's parent. nsenter would stay stopped after systemd has sent SIGSTOP to all
+# processes during a shutdown. Nothing would then reap the command, and the node could never exit.
 _PARENT = ("--no-fork", "--", "/bin/sh", "-c", '"$@"; exit', "sh")
 
 
@@ -27,19 +27,19 @@ def _birth(pid: int) -> str:
 
 
 def open_way(node: str, pid: int) -> None:
-    """Let commands into the node whose init has this pid, unless it has ended by now."""
+    """Record the PID of a node's init, so that commands can enter the node. Does nothing if init has exited."""
     with contextlib.suppress(FileNotFoundError, ProcessLookupError):
         birth = _birth(pid)
         _init_file(node).write_text(f"{pid} {birth}", encoding="ascii")
 
 
 def close_way(node: str) -> None:
-    """Let no more commands into a node: it is off, or stands still."""
+    """Remove the record of a node's init, so that commands fail while the node is off or paused."""
     _init_file(node).unlink(missing_ok=True)
 
 
 def init(node: str) -> int:
-    """The pid of a node's init. Raises LabError if nothing runs there now."""
+    """Return the PID of a node's init. Raises LabError if the node is off or paused."""
     try:
         pid, birth = _init_file(node).read_text(encoding="ascii").split()
         # If the lab's daemon was killed, another program of this machine may have the pid by now.
@@ -52,5 +52,5 @@ def init(node: str) -> int:
 
 
 def argv(node: str, command: Sequence[str]) -> list[str]:
-    """What runs a command in a node as root. Raises LabError if nothing runs there now."""
+    """Return the command line that runs `command` as root in a node. Raises LabError if it is off or paused."""
     return ["nsenter", f"--target={init(node)}", "--all", *_PARENT, "/usr/bin/env", "-i", *_ENVIRONMENT, *command]

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What an installer leaves on a machine's disk: static addresses, for the network manager that is there."""
+"""Write static network configuration to a node's disk, as an OS installer does: NetworkManager or systemd-networkd."""
 
 from __future__ import annotations
 
@@ -18,8 +18,8 @@ class Interface(NamedTuple):
 
 
 def install(root: Path, interfaces: Sequence[Interface]) -> None:
-    """Leave the interfaces' configuration on a disk that has not been booted from, and no more than once."""
-    # systemd gives every machine an id at its first boot.
+    """Write the interfaces' configuration below `root`. Does nothing if the disk has been booted before."""
+    # systemd writes the machine ID at the first boot.
     if (root / "etc/machine-id").read_text(encoding="ascii").strip():
         return
     # An installed machine has no cloud-init. Debian's would form an ordering cycle with firewalld and systemd-networkd.
@@ -35,7 +35,7 @@ def install(root: Path, interfaces: Sequence[Interface]) -> None:
             file = root / f"etc/systemd/network/{interface.name}.network"
             file.write_text(_network(interface), encoding="ascii")
         _enable(root, "systemd-networkd.service", "multi-user.target")
-        # The image has it masked, because nothing configures the network of most nodes.
+        # The image masks this unit, because most nodes have no network manager that it could wait for.
         (root / _UNITS / "systemd-networkd-wait-online.service").unlink(missing_ok=True)
         _enable(root, "systemd-networkd-wait-online.service", "network-online.target")
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A node as a virtual machine: power, and the ways in which one fails."""
+"""A node treated as a virtual machine: power on and off, shutdown, freeze and hang."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ log = logging.getLogger("lab")
 
 
 class Machine:
-    """One node. `on_state` hears of every change, also of those that the node makes itself (poweroff, crash).
+    """One node. `on_state` is called at every change of state, also if the node powers off or crashes by itself.
 
     :param has_realtime_share: whether the lab's real-time budget, if there is one, includes this node
     """
@@ -47,7 +47,7 @@ class Machine:
                 await self._boot()
 
     async def _boot(self) -> None:
-        """With the lock held. A boot that fails leaves the power off."""
+        """Boot the node; the caller holds the lock. If the boot fails, the node stays off."""
         name = self.node.name
         self._set("STARTING")
         try:
@@ -70,9 +70,9 @@ class Machine:
         self._set("RUNNING")
 
     async def follow(self) -> None:
-        """Plug the VNICs that the node has by now, and unplug those that it has no more. Without power, its boot will.
+        """Plug the node's new VNICs, and unplug its removed ones. For a node that is off, its next boot does this.
 
-        This has a lock of its own: a shutdown holds the power's for as long as the node's services ask for moves.
+        This uses a separate lock: a shutdown holds the power lock while the node's services still request moves.
         """
         async with self._plugging:
             if self._pid is None:
@@ -92,12 +92,12 @@ class Machine:
 
     async def _watch(self, pid: int, conmon: int) -> None:
         code = await self._end(pid, conmon)
-        # Whoever holds the lock waits for this end and takes the power away: then a reboot does not come to pass.
+        # If the lock is held, a power-off is waiting for this exit, and it takes precedence over the reboot.
         if code == podman.EXIT_REBOOT and not self._lock.locked():
             await self.power_on()
 
     def _watched(self, watcher: asyncio.Task[None]) -> None:
-        """Nobody may be waiting for the end of a node that ends by itself, and nobody is for its reboot."""
+        """Log the watcher's exception, because nothing awaits it when a node exits or reboots by itself."""
         if not watcher.cancelled() and (error := watcher.exception()):
             log.error("%s did not end or reboot as it should: %s", self.node.name, error)
 
@@ -110,15 +110,16 @@ class Machine:
                 plugged, self._pid, self._plugged = self._plugged, None, {}
                 for port in plugged.values():
                     await self._site.fabric.unplug(port)
-            # The last thing that conmon does is to unmount the disk: of the node's next life, if that has begun.
+            # Wait for conmon, whose last action unmounts the disk. It would otherwise do that during the node's next
+            # boot.
             await podman.gone(conmon)
             return await podman.exit_code(self.node.name)
         finally:
-            # Whatever else goes wrong, a node without a process can be started again.
+            # Mark the node as stopped even after an error, so that it can be started again.
             self._set("STOPPED")
 
     async def power_off(self) -> None:
-        """A power cut: silent first, because a killed node's kernel goes on answering for a tenth of a second."""
+        """Cut the power. Drop the node's traffic first: the kernel keeps answering for 0.1 s after the kill."""
         async with self._lock:
             if self.state == "RUNNING":
                 await self._site.fabric.silence(self.node.name, silent=True)
@@ -126,14 +127,15 @@ class Machine:
                 await self._ended()
 
     async def shut_down(self) -> None:
-        """An orderly shutdown: the node's services stop in order, then the power goes."""
+        """Shut the node down in an orderly way, and wait until it is off."""
         async with self._lock:
             if self.state == "RUNNING":
                 self._set("STOPPING")
                 try:
                     await podman.stop(self.node.name)
                 except podman.NodeError:
-                    # Refused, for example because it is paused: its power can still be cut.
+                    # podman refused to stop the node, for example because it is paused. Restore the state, so that a
+                    # power cut works.
                     if self._watcher and not self._watcher.done():
                         self._set("RUNNING")
                     raise
@@ -144,7 +146,7 @@ class Machine:
             await self._watcher
 
     async def freeze(self) -> None:
-        """A hypervisor stall: nothing runs, and nobody sees anything of the machine."""
+        """Emulate a hypervisor stall: pause all processes, and drop all of the node's traffic."""
         await self._site.fabric.silence(self.node.name, silent=True)
         await self.hang()
 
@@ -153,7 +155,7 @@ class Machine:
         await self._site.fabric.silence(self.node.name, silent=False)
 
     async def hang(self) -> None:
-        """Userspace stops; the kernel goes on answering ping, ARP and TCP handshakes."""
+        """Pause the node's processes. Its kernel still answers ping, ARP and TCP handshakes."""
         inside.close_way(self.node.name)
         await podman.pause(self.node.name)
 

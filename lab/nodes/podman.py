@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A node is a container with systemd, in a life cycle that treats it as a machine: create, init, plug, start.
+"""Run nodes as podman containers with systemd. A boot has four steps: create, init, plug the VNICs, start.
 
-`init` makes the namespaces without starting systemd, so that the VNICs are there before the first unit runs; and the
-network namespace dies with the node, so that a node without power does not go on answering ARP.
+`init` creates the namespaces without starting systemd, so that the VNICs exist before the first unit runs. The network
+namespace is destroyed with the node, so a node that is off does not answer ARP.
 """
 
 from __future__ import annotations
@@ -19,13 +19,13 @@ from pathlib import Path
 from lab import host, paths, trees
 from lab.fabric import links, ns
 
-# How systemd in a container tells its runtime what it wants: the exit status of its reboot(2) and poweroff(2).
+# The exit status with which systemd in a container requests a reboot.
 EXIT_REBOOT = 129
 _PRIVILEGES = ("--privileged", "--ulimit", "nofile=20000:20000", "--ulimit", "nproc=9000:9000")
 
 
 class NodeError(RuntimeError):
-    """podman refused; the message is its own."""
+    """A podman command has failed. The message contains podman's error output."""
 
 
 async def _podman(*arguments: str) -> str:
@@ -40,7 +40,7 @@ async def _podman(*arguments: str) -> str:
 
 
 def obstacle() -> str | None:
-    """Start a container of the machine's own programs, which needs no image. Return why that has failed, or None."""
+    """Test that containers start, using the host's own /usr instead of an image. Return the error, or None."""
     volumes = [f"--volume={path}:{path}:ro" for path in ("/usr", "/bin", "/lib", "/lib64") if os.path.exists(path)]
     with tempfile.TemporaryDirectory(prefix="cloudvip-lab-trial-") as root:
         try:
@@ -60,7 +60,8 @@ async def create(node: str, image: str, cpus: float, *, has_realtime_share: bool
         "create", "--name", paths.container(node), "--hostname", node, "--label", paths.PREFIX,
         "--network", "none", "--no-hosts", "--cgroup-parent", f"/{paths.PREFIX}", *realtime, *limit,
         *_PRIVILEGES, "--systemd", "always",
-        # Corosync and Pacemaker fill the 64 MB that a container has by default. A machine has half of its memory.
+        # Corosync and Pacemaker would fill a container's default /dev/shm of 64 MB. On a real machine, it is half of
+        # the RAM.
         "--shm-size", "512m", image, "/sbin/init",
     )  # fmt: skip
 
@@ -68,20 +69,20 @@ async def create(node: str, image: str, cpus: float, *, has_realtime_share: bool
 async def init(node: str, prepare: Callable[[Path], None]) -> tuple[int, int]:
     """Make the node's namespaces. Returns the pids of its future init and of the conmon that outlives it.
 
-    `prepare` is given the root of its disk, to write there what it is to find.
+    `prepare` is called with the node's root directory, to write files before the boot.
     """
     await _podman("init", paths.container(node))
     state = await _podman("inspect", paths.container(node), "--format", "{{.State.Pid}} {{.State.ConmonPid}}")
     pid, conmon = map(int, state.split())
     with ns.enter(netns(pid)):
-        # A namespace begins with the machine's setting, a kernel with this one.
+        # A new namespace inherits the host's ip_forward, whereas a freshly booted kernel has it off.
         links.sysctl("ipv4/ip_forward", 0)
     prepare(Path(f"/proc/{pid}/root"))
     return pid, conmon
 
 
 def set_name_server(root: Path, address: str) -> None:
-    """Have a node ask this name server."""
+    """Write a node's resolv.conf with this name server."""
     text = f"nameserver {address}\noptions timeout:2 attempts:2\n"
     (root / "etc/resolv.conf").write_text(text, encoding="ascii")
 
@@ -92,7 +93,7 @@ def netns(pid: int) -> Path:
 
 
 def announce_links(pid: int) -> None:
-    """Have a node know its interfaces as if it had udev: its network manager waits for that."""
+    """Write the udev database entries of a node's interfaces. Its network manager waits for them."""
     root = Path(f"/proc/{pid}/root")
     known = root / "run/udev/data"
     known.mkdir(parents=True, exist_ok=True)
@@ -105,12 +106,12 @@ async def start(node: str) -> None:
 
 
 async def kill(node: str) -> None:
-    """Cut the power. A paused node is cut as well."""
+    """Cut a node's power by killing its container, even if that is paused."""
     await _podman("kill", "--signal", "KILL", paths.container(node))
 
 
 def end(pid: int) -> None:
-    """Cut the power of a node whose init has this pid: podman kills none that it has not started."""
+    """Kill a node's init by its PID. `podman kill` refuses a container that is initialized but not started."""
     with contextlib.suppress(ProcessLookupError):
         os.kill(pid, signal.SIGKILL)
 
@@ -125,7 +126,7 @@ async def pause(node: str) -> None:
 
 
 async def unpause(node: str) -> None:
-    """Let a node go on. One that was powered off and on meanwhile, by a fence agent for example, does already."""
+    """Resume a node if it is paused. A fence agent may have power-cycled it in the meantime."""
     if "true" in await _podman("inspect", paths.container(node), "--format", "{{.State.Paused}}"):
         await _podman("unpause", paths.container(node))
 
@@ -146,12 +147,12 @@ async def layer(node: str) -> Path:
 
 
 async def exit_code(node: str) -> int:
-    """How a node ended whose conmon is gone: until then podman may not know yet."""
+    """Return a node's exit code. Call this after its conmon has exited; podman may not know the code earlier."""
     return int(await _podman("inspect", paths.container(node), "--format", "{{.State.ExitCode}}"))
 
 
 async def gone(pid: int) -> None:
-    """Return when the process has ended."""
+    """Wait until the process has exited."""
     try:
         fd = os.pidfd_open(pid)
     except ProcessLookupError:
@@ -167,7 +168,7 @@ async def gone(pid: int) -> None:
 
 
 def has_ended(pid: int) -> bool:
-    """Whether the process is dead, waited for or not."""
+    """Return whether the process has exited, even if it has not been reaped yet."""
     try:
         fd = os.pidfd_open(pid)
     except ProcessLookupError:
@@ -179,5 +180,5 @@ def has_ended(pid: int) -> bool:
 
 
 def exec_argv(node: str, argv: list[str], *, options: Sequence[str] = ()) -> list[str]:
-    """The command that runs `argv` inside a node as root. It reads nothing, unless podman's options say so."""
+    """Return the command line that runs `argv` as root in a node. It has no stdin unless `options` has -i."""
     return ["podman", "--runtime", "runc", "exec", *options, paths.container(node), *argv]

@@ -1,5 +1,5 @@
 ---
-# Two databases and a third machine, whose vote elects the one that leads. The subnet lets everything in.
+# Two database nodes, and a third node whose vote decides the leader election. The subnet allows all traffic.
 name: databases
 cidrs: [10.10.0.0/16]
 subnets:

@@ -1,5 +1,5 @@
 ---
-# Servers of a data centre in a subnet of their own, a neighbour there, and an office behind the gateway.
+# A data centre: two servers and a client in one subnet, and an office client behind the gateway.
 name: lan
 cidrs: [10.20.0.0/16]
 subnets:

@@ -9,7 +9,7 @@ subnets:
       - {from: 10.40.0.0/16, protocol: all}
       - {from: 0.0.0.0/0, protocol: icmp}
       - {from: 0.0.0.0/0, protocol: udp, ports: 7}
-      # Answers for connections that the interface of a new holder has not tracked. The gaps are the ports of pcsd,
+      # Allow replies for connections that a new holder's interface has not tracked. The gaps are the ports of pcsd,
       # conntrackd and Corosync.
       - {from: 0.0.0.0/0, protocol: tcp, ports: 1024-2223}
       - {from: 0.0.0.0/0, protocol: tcp, ports: 2225-65535}
@@ -18,9 +18,9 @@ subnets:
       - {from: 0.0.0.0/0, protocol: udp, ports: 5413-65535}
   public-b: {cidr: 10.40.2.0/24, ingress: *nat_rules}
   private: {cidr: 10.40.10.0/24}
-  # For VIPs that only routes lead to. The lab has the first address of each subnet.
+  # For VIPs outside of the VPC, which are only reached through routes. The lab uses the first address of each subnet.
   overlay: {cidr: 10.99.0.0/24, outside: true}
-  # Elastic IPs come from its upper half.
+  # Elastic IPs are allocated from the upper half of this subnet.
   internet: {cidr: 198.51.100.0/24, outside: true}
 nodes:
   n1:

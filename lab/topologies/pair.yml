@@ -1,6 +1,6 @@
 ---
-# Two nodes and one subnet: the shape of the two-node tutorials. Its security list is much like a new VCN's, so that
-# whatever a cluster's nodes say to each other needs a network security group.
+# Two nodes in one subnet, as in the two-node tutorials. The security list resembles a new VCN's default, so the traffic
+# between the cluster's nodes needs a network security group.
 name: pair
 cidrs: [10.10.0.0/16]
 subnets:

@@ -1,6 +1,6 @@
 ---
-# The same as tenancy, but the servers are in a network of the cloud's operator. There a project may not allow addresses
-# on its ports, nor choose the address of a new one.
+# Like `tenancy`, but the servers are in a provider network. There a project may neither add allowed address pairs to
+# its ports, nor choose the address of a new port.
 name: provider
 cidrs: [10.30.0.0/16]
 subnets:

@@ -1,7 +1,6 @@
 ---
-# Instances of a project in OpenStack, another server of the same project, and an office behind the router. As in many
-# projects, the security group of the nodes lets in what people need, and nothing that a cluster's nodes say to each
-# other.
+# An OpenStack project with two nodes, a client in the same network, and an office client behind the router. As in many
+# projects, the nodes' security group allows SSH, ICMP and the probe, but no cluster traffic.
 name: tenancy
 cidrs: [10.30.0.0/16]
 subnets:

@@ -22,7 +22,8 @@ subnets:
   pod1:
     cidr: 10.0.0.0/28
     ipv6: 2001:db8:0:a02::/64
-    # A POD's clients share its list with the routers, so the list also names the networks that the clients talk to.
+    # A POD's clients share its security list with the routers, so the list also names the networks that the clients
+    # talk to.
     <<: &pod_rules
       default_rules: true
       ingress: [{from: &clients [10.0.0.0/25, 172.20.136.16/28, "2001:db8:0:a00::/56"], protocol: all, stateless: true}]
