@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The files that explain a failure of a campaign."""
+"""Save the journals and the cluster's state after a campaign has failed."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from lab.shell import Exec, attempt
 def save_evidence(
     directory: Path, records: Mapping[str, Any], status: Status, engine: Engine, since: float, exec_on: Exec
 ) -> None:
-    """Write `records` by their file names, and each node's state and its journal from the Unix time `since`."""
+    """Write each of `records` as a JSON file, and save each node's state and its journal from the Unix time `since`."""
     directory.mkdir(parents=True, exist_ok=True)
     for name, content in {**records, "after.json": asdict(status)}.items():
         (directory / name).write_text(json.dumps(content, indent=2, default=str) + "\n", encoding="utf-8")

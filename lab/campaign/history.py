@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Draw a history from a seed: episodes of overlapping faults and operators' actions, each ended by a repair.
+"""Generate a random history from a seed: episodes of overlapping faults and operators' actions, each ended by a repair.
 
 An episode is a random walk that favours the few actions of one theme. A uniform walk would hardly ever repeat an action
 often enough to reach a limit, or line up the four steps that a stale holder needs.
@@ -18,7 +18,7 @@ from lab.campaign.strikes import cloud_fault
 from lab.control import Direction
 
 Episode = dict[int, Step]
-"""Steps by their numbers in the history."""
+"""The steps of one episode, by their numbers in the history."""
 
 
 class _Theme(NamedTuple):
@@ -35,7 +35,8 @@ _THEMES = (
     _Theme(18, {"kill": 1, "stop": 1, "freeze": 1, "hang": 1, "linkdown": 1, "partition": 4, "break cloud": 4}),
     _Theme(10, {**dict.fromkeys(MENDS, 8), "stop proxy": 5, "start proxy": 4, "verdict": 2, "reset damping": 1}),
 )
-# The weights outside of a theme. Undoing is likely, so that some node can serve most of the time. Playbooks are slow.
+# Weights of the actions that a theme does not list. Repairs are likely, so that some node can serve most of the time.
+# Playbook runs are rare, because they are slow.
 _RARE = 0.1
 _USUAL: Mapping[Action, float] = {
     "revive": 12, "reconnect": 6, "mend cloud": 6, "start proxy": 12, "mend service": 12, "maintenance off": 4,
@@ -46,12 +47,12 @@ _FAILURES: tuple[Action, ...] = (
     "kill", "stop", "freeze", "hang", "linkdown", "stop proxy", "break service", "crash service",
 )  # fmt: skip
 _BEHAVIOURS: tuple[Behaviour, ...] = ("failing-start", "crash-loop", "never-ready", "hang")
-# Of the failures of an intact pair, this share happens during a start or a stop.
+# The share of an intact pair's failures that are injected while the service is starting or stopping.
 _DURING = 0.35
 
 
 def history(seed: int, numbers: range, engine: EngineName, *, cloud: bool) -> Iterator[Episode]:
-    """Yield the episodes that have these steps. The first episode is whole, and the last step is a repair."""
+    """Yield the episodes that contain the steps `numbers`. The first episode is complete; the last step is a repair."""
     chance, start = random.Random(seed), 1
     while True:
         for theme in chance.sample(_THEMES, len(_THEMES)):
@@ -64,11 +65,12 @@ def history(seed: int, numbers: range, engine: EngineName, *, cloud: bool) -> It
 
 
 def _walk(chance: random.Random, theme: _Theme, model: Model, cloud: bool) -> Iterator[Step]:
-    # Only a guess, which aims the failures: the real holder depends on timing, and a seed must not.
+    # The holder is only estimated here, to aim the failures. The real holder depends on timing, and the generated
+    # history must depend on the seed alone.
     holder = 0
     usual = {**_USUAL, **theme.weights}
     if "verdict" in theme.weights:
-        # Chance alone would leave many histories without a power cut, or without one of the latent faults.
+        # Begin with a fixed sequence: random steps alone would often miss the power cut or one of the latent faults.
         yield from (Step("reset damping"), Step("verdict"))
         for fault in (action for action in _possible(model, 1, cloud) if action in MENDS):
             yield from (Step(fault, 1), Step("verdict"), Step(MENDS[fault], 1), Step("verdict"))
@@ -94,7 +96,7 @@ def _walk(chance: random.Random, theme: _Theme, model: Model, cloud: bool) -> It
 
 
 def _aim(model: Model, action: Action, node: int, holder: int) -> float:
-    """Return the factor for an action. Most failures are to hit a holder whose peer seems to work."""
+    """Return the factor for an action's weight, so that most failures hit a holder whose peer seems to work."""
     if action not in _FAILURES:
         return 0.2 if action in MENDS and node == holder else 1
     return 6 if node == holder and replace(model.nodes[1 - node], latent=set()).works else 0.7

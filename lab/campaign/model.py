@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a history has done to a pair, and which nodes could therefore serve. Nothing here asks the cluster."""
+"""A model of the faults injected into a pair, and of which nodes could serve. It never queries the cluster."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ Action = Literal[
 MENDS: Mapping[Action, Action] = {
     "break files": "mend files", "deny claims": "allow claims", "cut uplink": "mend uplink",
 }  # fmt: skip
-"""The latent faults, which clients do not notice on a standby, and the actions that end them."""
+"""Maps each latent fault, which clients do not notice on a standby, to the action that repairs it."""
 
 
 @dataclass(frozen=True)
@@ -96,9 +96,10 @@ class Model:
         return any(node.missed for node in self.nodes)
 
     def servers(self) -> list[int]:
-        """Return the nodes of which one has to serve; none if an outage is excused.
+        """Return the nodes of which one has to serve, or an empty list if an outage is acceptable.
 
-        A fault of the cloud is an excuse unless it ends after a request or two. An up-to-date node goes first.
+        A cloud fault makes an outage acceptable unless it ends after one or two requests. If an up-to-date node could
+        serve, nodes that have missed a change are left out.
         """
         if self.cloud_fault and self.cloud_fault.get("count") not in (1, 2):
             return []
@@ -119,7 +120,7 @@ class Model:
     def _record(self, step: Step, node: Node, peer: Node) -> None:
         has_votes = self.engine == "pacemaker"
         if step.action in ("kill", "stop", "linkdown"):
-            # The node returns with all of its cables plugged in.
+            # The node comes back with all of its links up, which ends a cut uplink.
             node.latent.discard("cut uplink")
         elif step.action in MENDS:
             node.latent.add(step.action)

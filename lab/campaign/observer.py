@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The definition of a cluster that is well, and the wait for one."""
+"""Check whether a cluster is healthy, and wait until it is."""
 
 from __future__ import annotations
 
@@ -20,8 +20,11 @@ _STEADY_NS = NS_PER_S
 
 @dataclass(frozen=True)
 class Sight:
-    """The cluster at one moment. `addresses` are by node, None for one that could not be asked; `samples` are the
-    probe's last ones."""
+    """A snapshot of the cluster.
+
+    `addresses` has the configured addresses of each node, or None if the node could not be queried. `samples` are the
+    probe's latest samples.
+    """
 
     status: Status
     engine: View
@@ -30,17 +33,18 @@ class Sight:
 
 
 def problems(sight: Sight, ids: Mapping[str, str]) -> list[str]:
-    """What is not as it must be; empty when all is well. `ids` are the OCIDs that the addresses had at the start.
+    """Return the cluster's problems, or an empty list if it is healthy. `ids` has each VIP's OCID at the start.
 
-    - every node is up
-    - Pacemaker: every node sees all of them as full members of a cluster with quorum; every resource runs on exactly
-      one node, and neither it nor an operation of it is failed: no entry among the failed actions, no fail count. A
-      failure that is over has to expire; one that a person must clean up would keep the node from being used again,
-      which only shows at the next failure. No constraint is left that says where something must or must not run.
-    - keepalived: it runs on every node, every instance is MASTER on exactly one of them, and none is in state FAULT
-    - every address is delivered, under its OCID of old, to a node that serves by the engine's word
-    - the address is configured on that node and on no other, not on its loopback interface either
-    - every packet of the last second was answered, by that node alone
+    A cluster is healthy if:
+
+    - Every node is up.
+    - Pacemaker: every node sees all nodes as full members of a cluster with quorum. Every resource runs on exactly one
+      node, without failed actions or a fail count. A past failure has to expire by itself: one that needs a manual
+      cleanup would block the node, which only shows at the next failure. No location constraint is left over.
+    - keepalived: it runs on every node, each instance is MASTER on exactly one node, and none is in state FAULT.
+    - Every VIP has its original OCID, and is delivered to a node that the engine reports as serving.
+    - The VIP is configured on that node and on no other, not even on a loopback interface.
+    - Every packet of the last second was answered, and only by that node.
     """
     return [*_cluster(sight), *_addresses(sight, ids), *_reachability(sight)]
 
@@ -88,9 +92,9 @@ def _reachability(sight: Sight) -> Iterator[str]:
 
 
 class Observer:
-    """Looks at the cluster until all is well.
+    """Polls the cluster until it is healthy.
 
-    ids: the OCIDs that the addresses must have. lingering: whether an old holder may still have them on lo.
+    ids: the OCID that each VIP must have. lingering: whether a former holder may still have the VIPs on `lo`.
     """
 
     def __init__(
@@ -109,7 +113,7 @@ class Observer:
         self._clock = clock or SystemClock()
 
     def wait(self, prober: Prober, within: float) -> list[str]:
-        """Wait until all is well. Returns what is still wrong after `within` seconds."""
+        """Wait until the cluster is healthy. Return the problems that remain after `within` seconds."""
         deadline = self._clock.now() + round(within * NS_PER_S)
         while wrong := problems(self.look(prober), self._ids):
             if self._clock.now() >= deadline:
@@ -118,7 +122,7 @@ class Observer:
         return wrong
 
     def look(self, prober: Prober) -> Sight:
-        """The cluster as it is, and the last second of the probe."""
+        """Return a snapshot of the cluster, with the probe's samples of the last second."""
         status = self._control.status()
         names = [n.name for n in status.nodes]
         view = engines.find(names, self._exec).view(names)

@@ -9,17 +9,17 @@ from lab.campaign.model import Model, Step
 from lab.drill import Clock
 from lab.probe import NS_PER_S, Sample, Target
 
-# Seconds: the longest pacing of a recovery, and the timers of the profile `fast`, rounded up.
+# In seconds: the longest delay by which cloudvip may pace a recovery, and the timers of the profile `fast`, rounded up.
 _PACING, _PROFILE = 60.0, 2.0
 # Seconds until a failed program or uplink is noticed: with Pacemaker, two runs of the check or one monitor.
 _DETECTION = 10.0
-# Seconds for which the service has to last. A node that returns or is cut off needs a while to do any harm.
+# Seconds for which clients must be served without a gap. After a node returns or is cut off, an outage may begin late.
 _STEADY, _STEADY_AFTER_ELECTION = 2.0, 6.0
 _POLL_SECONDS = 0.5
 
 
 def owed_vips(model: Model, vips: Sequence[str]) -> Sequence[str]:
-    """Return the VIPs that have to be served, of all `vips` in the order of their addition."""
+    """Return the VIPs that have to be served: those that an able node knows. `vips` is in the order of addition."""
     unknown = min((model.nodes[index].missed.count("add VIP") for index in model.servers()), default=len(vips))
     return vips[: len(vips) - unknown]
 
@@ -27,7 +27,7 @@ def owed_vips(model: Model, vips: Sequence[str]) -> Sequence[str]:
 def unserved(
     samples: Mapping[Target, Sequence[Sample]], runs_programs: Callable[[str], bool], barred: Collection[str]
 ) -> Iterator[str]:
-    """Yield the reasons why these packets were not served. `barred` are stale nodes beside an up-to-date server."""
+    """Yield the reasons why these packets were not served. `barred` lists outdated nodes that must not serve."""
     for target, packets in samples.items():
         if not packets or not all(packet.ok for packet in packets):
             yield f"{target.address} does not answer {target.source}"

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The cluster of a history, and the commands behind its steps.
+"""The two-node cluster on which a history is played, and the commands that carry out its steps.
 
 `proxy` runs on both nodes under a health check, `app` is an essential service, and the group fails back to n1.
 """
@@ -49,7 +49,8 @@ END
 echo 'grep -qx valid /etc/app.conf && test ! -e /run/app-broken' >/etc/app-test
 systemctl enable --now proxy
 """
-# The guest's port keeps the bridge's carrier up. systemd-networkd cannot manage a bridge without udev.
+# Moves the VIPs' interface into a bridge. A guest's veth port keeps the bridge's carrier up when the uplink fails. The
+# bridge is set up by hand, because systemd-networkd cannot manage one without udev.
 _BRIDGE = """
 systemctl mask --now systemd-networkd.socket systemd-networkd systemd-networkd-wait-online
 ip address flush dev {uplink}
@@ -70,7 +71,7 @@ END
 systemctl enable --now bridge
 """
 _DENIAL = {"effect": "status", "status": 404, "service": "api", "method": "PUT"}
-# A move forks into the background. Stopping this unit sends SIGKILL to all of its processes.
+# `cloudvip move` forks into the background. It runs in a transient unit, whose stop sends SIGKILL to all its processes.
 _MOVE = "systemd-run --unit=move --collect --property=KillSignal=SIGKILL"
 _SCRIPTS: Mapping[Action, str] = {
     "stop proxy": "systemctl stop proxy",
@@ -84,7 +85,7 @@ _SCRIPTS: Mapping[Action, str] = {
     "stop engine": "systemctl stop pacemaker corosync",
     "maintenance off --force": "cloudvip maintenance off --force",
     "move": "cloudvip move main",
-    # The stop of the service shows that the engine has been told to move the group.
+    # Once the service stops, the engine has received the request to move the group.
     "kill move": f"""
         {_MOVE} cloudvip move main
         while systemctl is-active move && systemctl is-active app; do sleep 0.02; done
@@ -162,7 +163,7 @@ class Pair:
         return next((status.holder(ip) for ip in status.floating if ip.address == self.vips[0]), None)
 
     def runs_programs(self, node: str) -> bool:
-        """Return whether the proxy runs and the service answers. A broken one's answers after a start do not count."""
+        """Return whether the proxy runs and the service responds. A service marked as broken never counts."""
         script = f"systemctl is-active --quiet proxy && test ! -e /run/app-broken && {app.ASK}"
         return attempt(exec_in, node, ["sh", "-c", script]) == node
 
@@ -172,7 +173,7 @@ class Pair:
             _wait("the nodes have not joined", lambda: self.engine.whole(NODES))
 
     def perform(self, step: Step, node: str) -> None:
-        """Carry out any step but `repair` and `verdict`."""
+        """Carry out a step. `repair` and `verdict` are handled by the player instead."""
         if step.during:
             self._begin_slow_move(step.during)
         match step.action:
@@ -192,7 +193,8 @@ class Pair:
             case "break cloud" | "mend cloud":
                 self._set_cloud_fault("all", step.fault)
             case "deny claims":
-                # A monitored node has cached the cloud's answers. One that has just booted would notice too easily.
+                # Fill the node's cache of API responses, as monitoring would. With an empty cache, the denial is too
+                # easy to detect.
                 attempt(exec_in, node, ["cloudvip", "status"])
                 self._set_cloud_fault(node, {**_DENIAL, "node": node})
             case "allow claims":
@@ -209,9 +211,9 @@ class Pair:
                 self._router_id += 1
                 self.converge(absent=peer_of(node))
             case "maintenance on" | "maintenance off":
-                # A failed start bars maintenance until the person who has repaired it says so.
+                # After a failed start, maintenance is refused until an operator has run `reset-damping`.
                 attempt(exec_in, peer_of(node), ["cloudvip", "reset-damping"])
-                # Both are rightly refused during a failback, and until the engine has forgotten a recent failure.
+                # Retry: both commands are refused during a failback, and until a recent failure has expired.
                 _wait("still refused", lambda: _sh(node, f"cloudvip {step.action}"))
             case _:
                 _sh(node, _SCRIPTS[step.action])
@@ -238,7 +240,7 @@ class Pair:
         self.control.nemesis(act, node)
 
     def _set_cloud_fault(self, scope: str, fault: Mapping[str, object]) -> None:
-        """Replace one fault, and keep the others: the lab can only clear all of them."""
+        """Replace the cloud fault of one scope. The lab can only clear all faults, so the others are added again."""
         self._cloud_faults[scope] = fault
         self.control.clear_faults()
         for each in filter(None, self._cloud_faults.values()):

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Play a history on the pair under a probe, and judge each step."""
+"""Execute a history's steps on the pair while probing the VIPs, and check after each step that clients are served."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ _MOVES = ("move", "kill move", "kill move --stand-aside")
 
 @dataclass
 class Result:
-    """How a step has ended. `seconds` is the wait for service, and `refusal` the error of a planned move."""
+    """The result of a step. `seconds` is the time until clients were served, `refusal` the error of a planned move."""
 
     number: int
     step: Step
@@ -56,7 +56,10 @@ class Result:
 
 
 class Player:
-    """`evidence` gets a directory for each failed step. After a repair, all has to be well `within` so many seconds."""
+    """Executes histories on a pair.
+
+    Each failed step gets a directory in `evidence`. After a repair, the cluster has `within` seconds to become healthy.
+    """
 
     def __init__(self, pair: Pair, evidence: Path, within: float = 120.0) -> None:
         self._pair, self._evidence, self._within = pair, evidence, within
@@ -91,7 +94,8 @@ class Player:
     def _play(self, number: int, step: Step) -> Result:
         is_intact = self._model == Model(self._pair.engine_name)
         if step.action in MENDS and is_intact and self._names[step.node] == self._pair.holder():
-            # The fault is meant for the standby. A history can only guess the holder, but intact nodes can swap roles.
+            # A latent fault is meant for the standby. If the history has guessed the holder wrongly, swap the two
+            # intact nodes.
             self._names = self._names[1], self._names[0]
         result = Result(number, step, self._names[step.node])
         try:
@@ -104,7 +108,7 @@ class Player:
             else:
                 began = self._clock.now()
                 self._perform(step)
-                # Clients wait for the forced return itself. Boots and playbooks take their own time.
+                # The duration of `maintenance off --force` counts as outage. That of a boot or a playbook run does not.
                 self._judge(result, began if step.action == "maintenance off --force" else self._clock.now())
         except LabError as error:
             result.problems.append(str(error))
@@ -145,7 +149,10 @@ class Player:
             result.problems = self._play(result.number, Step("revive", holder)).problems
 
     def _judge(self, result: Result, since: int, promised: Sequence[int] = ()) -> None:
-        """Wait for service. No injected fault excuses the nodes that a verdict has `promised`."""
+        """Wait until clients are served.
+
+        Nodes in `promised` must serve despite injected faults: the verdict said so.
+        """
         servers = promised or self._model.servers()
         if not servers:
             self._clock.sleep(result.step.seconds)
@@ -177,9 +184,9 @@ class Player:
         self._wait_until_well()
 
     def _restart(self) -> None:
-        """Keep the cause of a failure from failing the next episode too."""
+        """Rebuild or reboot the pair after a failed step, so that the next episode does not fail for the same cause."""
         if self._model.has_stale_node:
-            # A missed change outlasts a reboot, and so would the failure.
+            # Rebuild the pair: a node that has missed a change would still be outdated after a reboot.
             self._pair.build()
             self._model, self._ids = Model(self._pair.engine_name), {}
             self._find_vips()
@@ -188,7 +195,7 @@ class Player:
         self._wait_until_well()
 
     def _reboot(self) -> None:
-        """Cut the power of both nodes, and undo everything."""
+        """Cut the power of both nodes, undo all injected faults, and start the nodes again."""
         for index, node in enumerate(self._model.nodes):
             if node.fault and not node.is_off:
                 self._pair.perform(Step("revive"), self._names[index])
@@ -200,7 +207,7 @@ class Player:
             self._perform(step)
 
     def _find_vips(self) -> None:
-        """Plan the probe while all VIPs are served: a plain network has no record of an address that nobody has."""
+        """Choose the probe's targets. All VIPs must be served now: a plain network does not list unheld addresses."""
         status = self._pair.control.status()
         if missing := set(self._pair.vips) - {ip.address for ip in status.floating}:
             raise LabError(f"after site.yml, nobody has {', '.join(sorted(missing))}")

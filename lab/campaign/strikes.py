@@ -1,9 +1,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A campaign: random faults, one after the other, from a seed. After each the cluster must be well again by itself.
+"""A campaign of single random faults, generated from a seed. After each, the cluster must recover by itself.
 
-    draw a strike -> probe -> faults of the cloud and of a node -> a while -> heal -> wait until all is well -> next
+Each round starts the probe, injects faults into the cloud or a node, waits, ends the faults, and waits until the
+cluster is healthy.
 
-`observer.problems` defines well. A strike that does not end well ends the campaign, and its evidence is saved.
+`observer.problems` defines healthy. If the cluster does not recover, the campaign ends and saves the evidence.
 """
 
 from __future__ import annotations
@@ -31,13 +32,13 @@ from lab.upkeep import Upkeep, Work
 Victim = Literal["holder", "other"]
 
 _KINDS: tuple[Kind, ...] = ("kill", "freeze", "hang", "partition", "linkdown", "stop", "move")
-# With playbooks, one strike in so many is work of people, which takes minutes.
+# If playbooks are enabled, every 50th round runs them instead of injecting a fault. They take minutes.
 _WORK_EVERY = 50
 _STATUSES = (400, 401, 404, 409, 412, 429, 429, 500, 503)
 
 
 class Breaker(Controller, Protocol):
-    """What a campaign needs of lab.control.Control."""
+    """The methods of lab.control.Control that a campaign uses."""
 
     def add_fault(self, fault: Mapping[str, Any]) -> list[dict[str, Any]]: ...
 
@@ -46,9 +47,9 @@ class Breaker(Controller, Protocol):
 
 @dataclass(frozen=True)
 class Strike:
-    """One fault: of a node (`kind`), of the cloud (`faults`), or both at once, for `seconds`. Or `work` of people.
+    """One round of a campaign: a fault of a node (`kind`), of the cloud (`faults`) or of both, for `seconds`.
 
-    `which` chooses among the nodes that are not the holder, and among a node's interfaces, whatever their number.
+    A round with `work` runs playbooks instead. `which`, modulo their number, selects a standby and an interface.
     """
 
     number: int
@@ -63,7 +64,7 @@ class Strike:
 
     @property
     def strikes_node(self) -> bool:
-        """Whether it is about one of the nodes."""
+        """Whether the round affects a node, rather than only the cloud."""
         return self.kind is not None or self.work == "leave"
 
     def __str__(self) -> str:
@@ -79,10 +80,10 @@ class Strike:
 
 
 def draw(seed: int, number: int, *, cloud: bool = True, work: bool = False) -> Strike:
-    """The strike of that number: the same one for the same seed, whichever came before it.
+    """Generate the round with this number. It depends only on the seed and the number, not on earlier rounds.
 
-    :param cloud: whether there is a cloud that can be struck
-    :param work: whether people work on the cluster too
+    :param cloud: whether to inject faults into the cloud's API too
+    :param work: whether some rounds run playbooks
     """
     chance = random.Random(f"{seed}/{number}")
     sort = chance.choices(["node", "cloud", "both"], [4, 2, 4])[0] if cloud else "node"
@@ -92,7 +93,7 @@ def draw(seed: int, number: int, *, cloud: bool = True, work: bool = False) -> S
         victim="holder" if chance.random() < 0.8 else "other",
         which=chance.randrange(1000),
         direction=chance.choice(get_args(Direction)),
-        # From a hiccup that must go unnoticed to an outage that outlasts the takeover.
+        # Durations range from a glitch that must not cause a failover to an outage that outlasts the takeover.
         seconds=round(chance.choice([chance.uniform(0.2, 2), chance.uniform(2, 8), chance.uniform(8, 20)]), 1),
         cloud_heals_first=chance.random() < 0.5,
         faults=() if sort == "node" else tuple(cloud_fault(chance) for _ in range(chance.choice([1, 1, 2]))),
@@ -103,11 +104,11 @@ def draw(seed: int, number: int, *, cloud: bool = True, work: bool = False) -> S
 
 
 def cloud_fault(chance: random.Random) -> dict[str, Any]:
-    """Draw a fault of the cloud's services, as `Control.add_fault` takes it."""
+    """Generate a random fault of the cloud's services, in the format of `Control.add_fault`."""
     service = chance.choice(["api", "api", "api", "imds", "federation", "dns", None])
     effect = chance.choice(["latency", "status", "drop", "hang", "apply_then_fail", "clock"])
     if effect == "clock":
-        # A little, more than the API tolerates, and more than a token lives.
+        # Clock skews: a small one, one that the API rejects, and one longer than a token's lifetime.
         return {"effect": effect, "shift_s": chance.choice([90, 400, 7200]) * chance.choice([1, -1])}
     fault: dict[str, Any] = {
         "effect": effect,
@@ -129,8 +130,11 @@ def cloud_fault(chance: random.Random) -> dict[str, Any]:
 
 @dataclass(frozen=True)
 class Outcome:
-    """How a strike ended. `well_after` is the time from the healing until all was well, None if that did not come;
-    `outage_ms` the longest outage of any VIP or flow (None: one that did not end)."""
+    """The result of one round.
+
+    `well_after` is the seconds from the end of the fault until the cluster was healthy, or None if it did not recover.
+    `outage_ms` is the longest outage of any VIP or flow, or None if an outage did not end.
+    """
 
     strike: Strike
     node: str
@@ -157,11 +161,11 @@ def run(
     draw_in: list[Failover] | None = None,
     upkeep: Upkeep | None = None,
 ) -> Iterator[Outcome]:
-    """Do the strikes of these numbers. Ends after the first one that did not end well; what can be known of it is then
-    in `evidence`, a directory to be made.
+    """Run the rounds with these numbers. Stop at the first failed one, and save its evidence in `evidence`.
 
-    `within`: seconds from the healing until all must be well. `draw_in`: gets a picture of each strike. `upkeep`: has
-    people work on the cluster too. Raises LabError when all is not well to begin with, or a playbook fails.
+    `within`: the seconds that the cluster has to recover. `draw_in`: a list that receives each round's timeline for the
+    HTML report. `upkeep`: enables the rounds that run playbooks. Raises LabError if the cluster is not healthy at the
+    start, or if a playbook fails.
     """
     campaign = _Campaign(control, exec_on, clock or SystemClock(), within, probe_of, evidence, draw_in, upkeep)
     return campaign.run(seed, numbers)
@@ -195,7 +199,7 @@ class _Campaign:
         if not ids:
             raise LabError("there is no floating address: set up a cluster on the nodes first")
         self._observer = Observer(self._control, ids, self._exec, self._clock)
-        # Nothing that somebody left may be taken for an effect of the first strike.
+        # Clear leftover faults, whose effects would be blamed on the first round.
         self._control.clear_faults()
         with _probing(self._probe_of(plan_targets(before))) as prober:
             wrong = self._observer.wait(prober, self._within)
@@ -235,7 +239,8 @@ class _Campaign:
                     "events.json": self._control.events(began),
                 }
                 save_evidence(self._evidence, records, self._control.status(), engine, wall, self._exec)
-        # Only now: a packet that is on its way is none that was lost, and the probe's end waits for it.
+        # Read the samples after the probe has stopped: it waits for packets in flight, which would otherwise count as
+        # lost.
         samples = {t: prober.samples(t, began) for t in targets}
         outages = [o for found in samples.values() for o in analyse(found).outages]
         if self._draw_in is not None:

@@ -1,2 +1,2 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Undo each thing that a cluster has been given, one at a time, and see whether its verdict still tells the truth."""
+"""Undo each item of a cluster's configuration, one at a time, and check that the cluster's verdict stays true."""

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a cluster has been given in Oracle Cloud, as an administrator finds it with the SDK."""
+"""List the objects that a cluster has created or changed in Oracle Cloud, so that the sweep can undo each."""
 
 from __future__ import annotations
 
@@ -14,12 +14,12 @@ from lab.control import Status
 from lab.sweep.things import Thing
 from lab.topology import ocid
 
-# Lists the objects of one kind: how to undo each, by a name that it keeps when it is made anew.
+# Lists the objects of one kind. It maps a name, which survives the object's re-creation, to a function that undoes it.
 _Listing = Callable[[], dict[str, Callable[[], object]]]
 
 
 class Tenancy:
-    """The tenancy of a lab in which nothing but the cluster has made objects."""
+    """The lab's tenancy, accessed as its administrator. All objects beyond the topology must be the cluster's."""
 
     def __init__(self, status: Status) -> None:
         self._network, self._identity = client(oci.core.VirtualNetworkClient), client(oci.identity.IdentityClient)
@@ -27,7 +27,7 @@ class Tenancy:
         self._vnics = {f"{node.name} {vnic.interface}": vnic.vnic_id for node in status.nodes for vnic in node.vnics}
 
     def things(self) -> Iterator[Thing]:
-        """Every object, and every change of one."""
+        """Yield an item for each object that the cluster has created, and for each attribute that it has changed."""
         for listing in (self._addresses, self._routes, self._interfaces, self._security_rules, self._permissions):
             yield from (_thing(listing, name) for name in listing())
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the nodes and the CIB have been given: by the nodes' records, and by what the kernel and Pacemaker list."""
+"""List the configuration items on the nodes and in the CIB, from the nodes' records, the kernel and Pacemaker."""
 
 from __future__ import annotations
 
@@ -15,16 +15,16 @@ from lab.shell import attempt, exec_in
 _RECORD = "/var/lib/cloudvip-record/record.json"
 _ASIDE = "/var/tmp/swept"
 _TABLE = "inet cloudvip"
-# Pacemaker writes these itself.
+# The cluster properties that Pacemaker sets itself.
 _OWN_PROPERTIES = ("have-watchdog", "dc-version", "cluster-infrastructure", "last-lrm-refresh")
 
 
 @dataclass(frozen=True)
 class Thing:
-    """One thing that can be undone.
+    """One item of a cluster's configuration that the sweep can undo, such as a file, a unit or a route.
 
-    :param node: the node that has it; empty if the cluster or the cloud does
-    :param put_back: None if only the playbook can do that
+    :param node: the node that has the item; empty for an item in the CIB or in the cloud
+    :param put_back: restores the item; None if only the playbook can do that
     """
 
     kind: str
@@ -36,7 +36,7 @@ class Thing:
 
 
 def sh(node: str, command: str) -> str:
-    """Run a command of the shell on a node. Raises LabError."""
+    """Run a shell command on a node, and return its output. Raises LabError."""
     return exec_in(node, ["sh", "-c", command])
 
 
@@ -52,7 +52,7 @@ def _by_commands(kind: str, name: str, node: str, undo: str, test: str, put_back
 
 
 def of_node(node: str) -> Iterator[Thing]:
-    """All that a node has been given."""
+    """Yield a node's items: files, units, sysctls, routes and firewall rules."""
     record = json.loads(sh(node, f"cat {_RECORD}"))
     for declared in (role["declared"] for role in record["converged"].values()):
         for path in map(quote, declared["files"]):
@@ -109,7 +109,7 @@ def _firewalld(node: str) -> Iterator[Thing]:
 
 
 def of_cib(node: str) -> Iterator[Thing]:
-    """The resources, constraints, alerts and properties, if the node has a CIB."""
+    """Yield the CIB's resources, constraints, alerts and properties, or nothing if the node has no CIB."""
     configuration = attempt(exec_in, node, ["cibadmin", "--query", "--scope", "configuration"])
     if configuration is None:
         return
@@ -119,14 +119,14 @@ def of_cib(node: str) -> Iterator[Thing]:
     ):
         name = element.attrib["id"]
         xpath = quote(f"/cib/configuration//*[@id='{name}']")
-        # pcs also deletes what refers to a resource.
+        # Delete a resource with pcs, which also removes the constraints that refer to it.
         command = "stonith" if element.get("class") == "stonith" else "resource"
         undo = f"pcs {command} delete {name}" if element.tag == "primitive" else f"cibadmin --delete --xpath {xpath}"
         yield replace(_by_commands("CIB object", name, node, undo, f"cibadmin --query --xpath {xpath}"), node="")
     for pair in root.iterfind("crm_config//nvpair"):
         name, value = pair.attrib["name"], quote(pair.attrib["value"])
         change = f"crm_attribute --name {name}"
-        # Deleting a switch may only give it the same value by default.
+        # Invert a boolean instead of deleting it, because its default may be the same value.
         undo = {"true": "--update false", "false": "--update true"}.get(value, "--delete")
         commands = f"{change} {undo}", f'test "$({change} --query --quiet)" = {value}', f"{change} --update {value}"
         if name not in _OWN_PROPERTIES:

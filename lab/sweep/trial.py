@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Undo one thing. The cluster has to repair it, or report it with a remedy that works, or survive a power cut."""
+"""Undo one item. The cluster has to repair it, report it with a remedy that works, or survive a power cut."""
 
 from __future__ import annotations
 
@@ -21,12 +21,12 @@ from lab.sweep.things import Thing
 
 REPAIRED, REPORTED, HARMLESS, FAILED = "repaired", "reported", "harmless", "FAILED"
 _CONNECTIONS = 50
-# Seconds: for the cluster to become well, and for a node's services to notice a change.
+# Timeouts in seconds: for the cluster to become healthy, and for a node's services to notice a change.
 _WITHIN, _NOTICED = 120.0, 1.0
 
 
 class Remedy(NamedTuple):
-    """What a verdict advises. node: where a command is to run; empty for the playbook."""
+    """The remedy in a verdict. `node` is where to run the command `text`; it is empty if the remedy is the playbook."""
 
     text: str
     node: str = ""
@@ -55,9 +55,9 @@ def _findings(status: dict[str, Any]) -> list[dict[str, Any]]:
 
 
 class Sweep:
-    """A cluster in the lab. Every method raises LabError.
+    """Runs the sweep's trials on a cluster in the lab. Every method may raise LabError.
 
-    :param play: what ansible-playbook was told to build it
+    :param play: the ansible-playbook arguments with which the cluster was built
     """
 
     def __init__(self, control: Control, play: Sequence[str]) -> None:
@@ -65,17 +65,17 @@ class Sweep:
         self.nodes = [node.name for node in control.status().nodes]
         self._await_well()
         self.holder = min(self._holders())
-        # The files for which the verdict has named the playbook, and which that has yet to bring back.
+        # Files whose remedy is the playbook. `prove_postponed` checks them all with a single run at the end.
         self.postponed: list[Thing] = []
 
     def gather(self) -> None:
-        """Have the cluster well, with all groups on the holder."""
+        """Wait until the cluster is healthy, and move all groups back to the original holder."""
         self._await_well()
         if self._holders() != {self.holder}:
             self._run("playbooks/move.yml", "-e", f"move_to={self.holder}")
 
     def attempt(self, thing: Thing) -> tuple[str, str]:
-        """Return how it has ended, and the remedy."""
+        """Undo an item, and return the outcome (REPAIRED, REPORTED or HARMLESS) and the remedy's text."""
         boots = self._boots()
         thing.undo()
         if thing.kind != "file" and _soon(thing.is_there, _NOTICED):
@@ -99,7 +99,10 @@ class Sweep:
         return REPORTED, remedy.text
 
     def prove_postponed(self) -> None:
-        """Delete these files all at once, and have one run bring them back. A run for each would take an hour."""
+        """Delete all postponed files, and check that one playbook run restores them.
+
+        A run for each would take an hour.
+        """
         for thing in self.postponed:
             thing.undo()
         self._run("site.yml")
@@ -107,7 +110,7 @@ class Sweep:
             raise LabError(f"the playbook has not brought back {', '.join(lost)}")
 
     def restore(self, thing: Thing) -> None:
-        """Put a thing back without the verdict's help."""
+        """Restore an item directly or with the playbook, regardless of the verdict's remedy."""
         if thing.is_there():
             return
         if thing.put_back:
@@ -141,7 +144,8 @@ class Sweep:
     def _await_well(self) -> None:
         def problems() -> list[str]:
             statuses = self._statuses()
-            # A claim or a start may have failed during the damage, and the repair does not clear that.
+            # A claim or a start may have failed while the item was undone, and restoring it does not clear that
+            # failure.
             for node in (node for node, status in statuses.items() if status.get("has_failed_before")):
                 attempt(exec_in, node, ["cloudvip", "reset-damping"])
             found = [f"{node}: {each['text']}" for node, status in statuses.items() for each in _findings(status)]
@@ -151,7 +155,7 @@ class Sweep:
             raise LabError(f"the cluster is not well: {'; '.join(problems())}")
 
     def _verdict(self) -> Remedy | None:
-        """Return the first remedy, or None if all is well. status.yml says what the nodes say, and takes longer."""
+        """Return the first remedy, or None if all is well. Asks the nodes first, because status.yml is slower."""
         found = [(node, each) for node, status in self._statuses().items() for each in _findings(status)]
         if found:
             node, finding = min(found, key=lambda each: "reset-damping" in each[1]["remedy"])
@@ -164,7 +168,7 @@ class Sweep:
         return Remedy("run site.yml")
 
     def _cut_the_power(self) -> None:
-        """Insist that all VIPs, flows, services and connections survive that, and start the holder again."""
+        """Cut the holder's power, check that all VIPs, flows, services and connections survive, and start it again."""
         status, before = self._control.status(), _status(self.holder)
         standbys = [node for node in self.nodes if node != self.holder]
         with contextlib.ExitStack() as stack:
@@ -186,7 +190,7 @@ class Sweep:
                 raise LabError(f"all was well, and then only {survival}")
 
     def _start_holder(self) -> None:
-        # A cluster with fencing may be starting it already.
+        # With fencing, the cluster may already be starting the node.
         with contextlib.suppress(LabError):
             self._control.nemesis("start", self.holder)
         _await("the holder's return", lambda: _status(self.holder).get("would_take_over"))
