@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Which addresses there are in a network that nobody manages, and who has them: whoever answers."""
+"""Discover the addresses of a plain network, and the hosts that hold them, by probing the echo service."""
 
 from __future__ import annotations
 
@@ -23,10 +23,10 @@ _MAX_ANSWER = 512
 def hosts(
     questions: Sequence[tuple[str, str]], socket_for: Callable[[str], socket.socket], seconds: float, port: int = PORT
 ) -> dict[tuple[str, str], str]:
-    """Have clients ask for addresses, again and again, until each has an answer or the time is over.
+    """Probe addresses from the clients repeatedly, until each probe has a reply or `seconds` have passed.
 
-    :param questions: a client's name and an address
-    :return: by question, the host that answered first
+    :param questions: pairs of a client's name and an address to probe
+    :return: the host that replied first, for each pair that got a reply
     """
     found: dict[tuple[str, str], str] = {}
     deadline = time.monotonic() + seconds
@@ -37,7 +37,7 @@ def hosts(
             sock.setblocking(False)
         while (open_ := [q for q in questions if q not in found]) and (now := time.monotonic()) < deadline:
             for client, address in open_:
-                # To an address that nobody has, the kernel may refuse to send.
+                # Sending to an address that no host holds may fail.
                 with contextlib.suppress(OSError):
                     sockets[client].sendto(b"who", (address, port))
             again = min(now + _AGAIN_SECONDS, deadline)
@@ -50,7 +50,7 @@ def hosts(
 
 
 def configured(netns: Path) -> set[IPv4Address]:
-    """The addresses on the interfaces of a node; none if it has died."""
+    """Return the IPv4 addresses on a node's interfaces, or an empty set if the node is down."""
     try:
         with ns.enter(netns), IPRoute() as inside:
             return {IPv4Address(m.get_attr("IFA_LOCAL")) for m in inside.get_addr(family=socket.AF_INET)}

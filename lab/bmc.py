@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A management controller for each node of a plain network. It speaks IPMI 2.0, by the emulator of pyghmi.
+"""A baseboard management controller (BMC) for each node of a plain network: IPMI 2.0, emulated by pyghmi.
 
-All of them are one process in the router's namespace, so they answer while their nodes are off.
+One process in the router's namespace serves all BMCs, so they respond while their nodes are off.
 """
 
 from __future__ import annotations
@@ -19,12 +19,12 @@ _FIRST = IPv4Address("198.18.1.1")
 
 
 def addresses(nodes: list[str]) -> dict[str, str]:
-    """The address of each node's controller."""
+    """Return the address of each node's BMC."""
     return {node: str(_FIRST + number) for number, node in enumerate(nodes)}
 
 
 class Controller(Bmc):
-    """That of one node."""
+    """The BMC of one node."""
 
     def __init__(self, node: str, address: str) -> None:
         super().__init__({USER: PASSWORD}, address=address)
@@ -41,12 +41,12 @@ class Controller(Bmc):
         self._begin("start")
 
     def _begin(self, act: Act) -> None:
-        # A real one answers before it has switched, and does not hold up the others meanwhile.
+        # A real BMC responds before the power has switched. The thread also keeps the other BMCs responsive.
         threading.Thread(target=self._control.nemesis, args=(act, self._node), daemon=True).start()
 
 
 def main() -> None:
-    """Serve the controllers of the nodes that the arguments name."""
+    """Serve a BMC for each node named on the command line."""
     for node, address in addresses(sys.argv[1:]).items():
         Controller(node, address)
     Controller.listen()

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Copy the disks and the cloud of a running lab as they are at one instant, without disturbing its cluster.
+"""Take a consistent snapshot of a running lab's disks and cloud, without disturbing its cluster.
 
-The disks are copied again and again, until a pass finds no change in them, and the cloud has been quiet meanwhile.
+The disks are copied repeatedly, until one pass finds no change and the cloud has not changed during that pass.
 """
 
 from __future__ import annotations
@@ -17,15 +17,16 @@ from lab.nodes import disk, inside, podman
 from lab.nodes.machine import Machine
 from lab.site import Site
 
-# A failover or a fencing takes several steps. It counts as finished when none has followed for this long.
+# A failover or a fencing takes several steps. It counts as finished after this many seconds without a further step.
 QUIET_SECONDS = 2.0
 _PATIENCE_SECONDS = 40.0
-# If this many passes in a row find changes, a program never stops writing, and the nodes have to be paused for one.
+# If this many passes in a row find changes, some program never stops writing. The nodes are then paused for a last
+# pass.
 _PASSES = 30
 
 
 class Picture(NamedTuple):
-    """The part of a lab that is not on a disk."""
+    """The state of a lab apart from its disks: the cloud's objects, and each node's power state."""
 
     cloud: object
     power: dict[str, str]
@@ -43,7 +44,7 @@ async def capture(
     async def picture() -> Picture:
         return Picture(await site.export(), {name: machine.state for name, machine in machines.items()})
 
-    # The first copy takes as long as the disks are large, however quiet the lab is.
+    # The duration of the first copy depends on the size of the disks, so it does not count against the deadline.
     await _update(mirrors)
     deadline = time.monotonic() + _PATIENCE_SECONDS
     while time.monotonic() < deadline:
@@ -72,7 +73,7 @@ def _running(machines: Mapping[str, Machine]) -> list[Machine]:
 
 
 async def _update(mirrors: Sequence[disk.Mirror]) -> bool:
-    # One after the other, so that no thread goes on writing after a failure.
+    # Update the mirrors sequentially, so that no thread keeps writing after another one has failed.
     return any([await asyncio.to_thread(mirror.update) for mirror in mirrors])
 
 

@@ -30,11 +30,11 @@ from lab.openstack.installation import OpenStackError
 
 _console = Console(stderr=True)
 _BOOT_SECONDS = 60.0
-# Keystone and Neutron start first, and create what the topology has.
+# Startup timeout with OpenStack, where Keystone and Neutron must start and create the topology's objects first.
 _OPENSTACK_SECONDS = 180.0
 Power = Literal["on", "off", "cut"]
 Cloud = Literal["oci", "openstack", "aws", "hetzner", "none"]
-# The topology of a lab unless another one is asked for.
+# The default topology of each cloud.
 _SHAPES: Mapping[Cloud, str] = {
     "oci": "vrouters",
     "openstack": "tenancy",
@@ -45,7 +45,7 @@ _SHAPES: Mapping[Cloud, str] = {
 
 
 class _Lab(TyperGroup):
-    """The commands. What one of them cannot do, it says in a line."""
+    """The command group of `lab`. Prints expected errors as one line instead of a traceback."""
 
     def invoke(self, ctx: Any) -> Any:
         try:
@@ -72,15 +72,15 @@ def choose(
     context: typer.Context,
     name: Annotated[str, typer.Option("--name", envvar="LAB", help="Which of several labs, such as b.")] = "",
 ) -> None:
-    """Have the command run where the lab of that name is."""
-    # What follows `--` is another program's.
+    """Run the command in the network namespace of the lab that `--name` selects."""
+    # Arguments after `--` belong to another program.
     if not name or "--help" in itertools.takewhile(lambda word: word != "--", sys.argv):
         return
     network.check_name(name)
     # Saved labs belong to the machine, so these commands need no lab's network.
     if context.invoked_subcommand in ("saved", "forget"):
         return
-    # Whoever has set LAB in a network of their own has it already.
+    # The process already runs in this lab's network namespace.
     if name == paths.LAB and network.stands_apart():
         return
     if context.invoked_subcommand == "down":
@@ -136,7 +136,7 @@ def _answers_ssh(address: str) -> bool:
 
 
 def _wait_for_ssh(status: Status, nodes: Sequence[str] = ()) -> None:
-    """Until these nodes let somebody in, or all."""
+    """Wait until SSH responds on these nodes, or on all nodes if none is given."""
     for node in status.nodes:
         if not nodes or node.name in nodes:
             address = node.vnics[0].address
@@ -144,14 +144,14 @@ def _wait_for_ssh(status: Status, nodes: Sequence[str] = ()) -> None:
 
 
 def _install_openstack() -> None:
-    # The import takes as long as most commands.
+    # Imported late: the import alone takes as long as most commands.
     from lab.openstack.seed import seed
 
     seed()
 
 
 def _ensure_image(name: str, title: str, build: Callable[[], None]) -> None:
-    # A second build would give the name to another image, and the labs saved from the first would become unusable.
+    # Lock the build: a concurrent one would move the tag to another image, which breaks labs saved from the first.
     with host.alone(f"image-{name.partition(':')[2].rpartition('-')[0]}"):
         if not image.exists(name):
             if reason := podman.obstacle():
@@ -160,7 +160,7 @@ def _ensure_image(name: str, title: str, build: Callable[[], None]) -> None:
 
 
 def _stands(wanted: topology.Topology, node_image: str, cloud: str) -> bool:
-    """Whether a lab of that topology, image and cloud is up, with all its nodes or without some."""
+    """Return whether a lab with this topology, image and cloud is up, even if some of its nodes are off."""
     if host.daemon_pid() is None:
         return False
     try:
@@ -246,7 +246,7 @@ def up(
     if cloud == "openstack":
         _step("Keystone and Neutron", _install_openstack)
     _step("network", lambda: host.set_up(wanted, cloud))
-    # The daemon does not stay in the directory that a relative path is meant from.
+    # The daemon has another working directory, so it needs an absolute path.
     file = shape if shape in topology.names() else str(Path(shape).resolve())
     count = len(wanted.nodes)
     _step(
@@ -261,7 +261,7 @@ def up(
 def down(
     images: Annotated[bool, typer.Option("--images", help="Drop the cached node image too.")] = False,
 ) -> None:
-    """Take the lab away: containers, namespaces, links, rules, processes. Images, keys and saved labs stay."""
+    """Remove the lab's containers, namespaces, links, rules and processes. Images, keys and saved labs stay."""
     _need_root()
     _step("clean the host", host.tear_down)
     if images:
@@ -270,7 +270,7 @@ def down(
 
 @app.command()
 def status(as_json: Annotated[bool, typer.Option("--json")] = False) -> None:
-    """Who is up, and where the network delivers each address that may move."""
+    """Show the state of each machine, and the node to which the network delivers each floating address."""
     raw = Control().raw_status()
     if as_json:
         sys.stdout.write(json.dumps(raw, indent=2) + "\n")
@@ -290,7 +290,7 @@ def status(as_json: Annotated[bool, typer.Option("--json")] = False) -> None:
 
 
 def _answers(address: FloatingIp) -> str:
-    """Where an address is that is not at one place."""
+    """Describe which host answers each client, for an address that has no single holder."""
     found = {client: host for client, host in address.answers.items() if host}
     return ", ".join(f"{host} for {client}" for client, host in found.items()) or "nobody"
 
@@ -313,7 +313,7 @@ def power(
 
 @app.command(name="exec", context_settings={"allow_extra_args": True, "ignore_unknown_options": True})
 def exec_(context: typer.Context, node: str) -> None:
-    """Run a command as root on a node, or in a client's network: `lab exec vr1 -- pcs status`. It gets our input."""
+    """Run a command as root on a node, or in a client's network: `lab exec vr1 -- pcs status`. Passes on stdin."""
     if any(client.name == node for client in Control().status().clients):
         os.execvp("ip", ["ip", "netns", "exec", paths.client_netns(node), *(context.args or ["bash"])])
     name = Control().status().node(node).name
@@ -324,8 +324,8 @@ def exec_(context: typer.Context, node: str) -> None:
 
 @app.command(context_settings={"allow_extra_args": True, "ignore_unknown_options": True})
 def run(context: typer.Context) -> None:
-    """Run a program of this machine beside the lab: `lab --name b run -- ansible-playbook site.yml -i …`."""
-    # Without the lab, its addresses lead to whoever has them in the networks of this machine.
+    """Run a local program in the lab's network: `lab --name b run -- ansible-playbook site.yml -i …`."""
+    # Fail if the lab is down: its addresses could then reach unrelated hosts in this machine's networks.
     Control().status()
     argv = context.args or ["bash"]
     try:
@@ -336,7 +336,7 @@ def run(context: typer.Context) -> None:
 
 @app.command(context_settings={"allow_extra_args": True, "ignore_unknown_options": True})
 def log(context: typer.Context, node: str) -> None:
-    """A node's journal; further options go to journalctl: `lab log vr1 -u pacemaker -f`."""
+    """Show a node's journal; further options go to journalctl: `lab log vr1 -u pacemaker -f`."""
     name = Control().status().node(node).name
     argv = podman.exec_argv(name, ["journalctl", "--no-pager", "--output=short-precise", *context.args])
     os.execvp(argv[0], argv)
@@ -348,7 +348,7 @@ def reset(
         bool, typer.Option("--keep-cloud/--fresh-cloud", help="Keep the cloud's objects, or start with an empty one.")
     ] = False,
 ) -> None:
-    """Every node back to a bare machine."""
+    """Reset every node to a freshly installed machine."""
     control = Control()
     _step("reset", lambda: control.reset(fresh_cloud=not keep_cloud))
     _step("SSH", lambda: _wait_for_ssh(control.status()))

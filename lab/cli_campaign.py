@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""`lab campaign`."""
+"""The command `lab campaign`, which injects random faults and checks that the cluster recovers."""
 
 from __future__ import annotations
 
@@ -29,7 +29,6 @@ _stderr = Console(stderr=True, highlight=False)
 
 
 def register(app: typer.Typer) -> None:
-    """Add the command to `app`."""
     app.command()(campaign)
 
 
@@ -53,10 +52,10 @@ def campaign(
         bool, typer.Option("--keep-going", help="After a failed step of a history, restart the pair and go on.")
     ] = False,
 ) -> None:
-    """Random faults of nodes and of the cloud, alone and together; after each the cluster must be well by itself.
+    """Inject random faults into nodes and the cloud, alone and together. The cluster must recover by itself.
 
-    Well: every VIP is delivered to one node under its OCID, configured there and nowhere else, and answers; all nodes
-    are online; no failed action is left that a person would have to clean.
+    Recovered means: every VIP keeps its OCID, is delivered to one node, is configured only there, and answers; all
+    nodes are online; and no failed action needs a manual cleanup.
 
     With --engine, faults overlap with each other and with operators' actions. After each step of such a history,
     clients must be served within the timers plus 60 s if any node could serve them, and also after the power cut
@@ -83,7 +82,7 @@ def campaign(
             upkeep=Upkeep(shlex.split(play)) if play else None,
         ):  # fmt: skip
             outcomes.append(outcome)
-            # After each fault, because a campaign takes hours and may be stopped.
+            # Write the report after each fault, because a campaign takes hours and may be interrupted.
             if report_file and drawn:
                 report_file.write_text(page.page(f"Campaign with seed {seed}", drawn), encoding="utf-8")
             _print(outcome, numbers[-1], as_json)

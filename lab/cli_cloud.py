@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""`lab ids` and `lab env`: what other programs need to know of the lab's cloud."""
+"""`lab ids` and `lab env`: the IDs and environment variables with which other programs use the lab's cloud."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ from lab.hetzner.api import TOKEN
 from lab.openstack import installation
 from lab.topology import API_ADDRESS
 
-# Terraform's provider looks for Oracle's own host with every client that is not listed.
+# Terraform's OCI provider sends requests to Oracle's real endpoint for every client that is not listed here.
 CLIENTS = (
     *("oci_core.VirtualNetworkClient", "oci_core.ComputeClient", "oci_core.BlockstorageClient"),
     *("oci_identity.IdentityClient", "oci_work_requests.WorkRequestClient"),
@@ -28,7 +28,7 @@ CLIENTS = (
 
 
 def _also_trusting(authority: Path) -> Path:
-    """A file with the authorities that the shell trusts, and the lab's."""
+    """Return the path of a CA bundle that combines REQUESTS_CA_BUNDLE with the lab's CA certificate."""
     own, both = Path(os.environ["REQUESTS_CA_BUNDLE"]), paths.STATE / "pki/with-others.pem"
     if own != both:
         both.write_bytes(authority.read_bytes() + (own.read_bytes() if own.is_file() else b""))
@@ -46,7 +46,7 @@ def _of_oci() -> dict[str, object]:
         "OCI_CLI_AUTH": "api_key",
         "OCI_CLI_ENDPOINT": url,
         "OCI_CLI_CERT_BUNDLE": authority,
-        # If it is set, the SDK's HTTP library prefers it.
+        # If REQUESTS_CA_BUNDLE is set, the SDK's HTTP library prefers it to OCI_CLI_CERT_BUNDLE.
         **({"REQUESTS_CA_BUNDLE": _also_trusting(authority)} if os.environ.get("REQUESTS_CA_BUNDLE") else {}),
         "CLIENT_HOST_OVERRIDES": ";".join(f"{client}={url}" for client in CLIENTS),
         "custom_cert_location": authority,

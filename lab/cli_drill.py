@@ -33,7 +33,7 @@ _UNITS = {"ms": 0.001, "s": 1.0, "m": 60.0, "": 1.0}
 
 
 def parse_seconds(text: str) -> float:
-    """`20s`, `500ms`, `2m` or plain seconds as a number of seconds. Raises typer.BadParameter."""
+    """Convert `20s`, `500ms`, `2m` or a plain number to seconds. Raises typer.BadParameter."""
     found = re.fullmatch(r"(\d+(?:\.\d+)?)(ms|s|m|)", text)
     if not found:
         raise typer.BadParameter(f"{text!r}: expected a duration like 20s, 500ms or 2m")
@@ -41,7 +41,7 @@ def parse_seconds(text: str) -> float:
 
 
 def new_file(path: Path | None) -> Path | None:
-    """A file that can be written when all is over, which may be in hours. Raises typer.BadParameter."""
+    """Check now that an output file can be written, rather than after a run of hours. Raises typer.BadParameter."""
     if path is not None and (path.is_dir() or not os.access(path.absolute().parent, os.W_OK)):
         raise typer.BadParameter(f"{path}: expected a file in a directory that exists and can be written to")
     return path
@@ -53,7 +53,6 @@ ReportFile = Annotated[
 
 
 def register(app: typer.Typer) -> None:
-    """Add the commands to `app`."""
     app.command()(drill)
     app.command()(probe)
     app.add_typer(_api, name="api")
@@ -117,7 +116,7 @@ def _first_flow(control: Control) -> Flow:
 
 
 def print_report(report: DrillReport, out: Console) -> None:
-    """A drill's result for people."""
+    """Print a drill's result as a table."""
     what = f"{report.kind} {report.node}" + (f" {report.interface}" if report.interface else "")
     title = f"drill: {what} ({report.engine or 'no cluster engine'})"
     table = Table(title=title, title_justify="left", box=box.SIMPLE_HEAD, pad_edge=False, padding=(0, 1, 0, 0))
@@ -165,7 +164,7 @@ def print_report(report: DrillReport, out: Console) -> None:
 
 
 def _fencing(report: DrillReport) -> str:
-    """Who was fenced, and who kept the VIPs if none has moved."""
+    """Return a sentence that names the fenced nodes, and the holder if no VIP has moved."""
     text = f"{' and '.join(report.fenced)} {'was' if len(report.fenced) == 1 else 'were'} fenced"
     kept = {v.holder_before if v.holder_before == v.holder_moved == v.holder_after else None for v in report.vips}
     if kept and None not in kept:
@@ -189,7 +188,7 @@ def probe(
     interval: Annotated[str, typer.Option(help="Time between two packets to a target.")] = "10ms",
     as_json: Annotated[bool, typer.Option("--json")] = False,
 ) -> None:
-    """Ask every VIP and every routed flow all the time, and report what was lost. Ctrl-C ends it with the report."""
+    """Probe every VIP and routed flow continuously, and report the lost packets. Ctrl-C ends it with the report."""
     seconds = None if duration is None else parse_seconds(duration)
     every = parse_seconds(interval)
     if every <= 0:
@@ -214,7 +213,7 @@ def probe(
 
 
 def measurement_to_json(target: Target, measured: Measurement) -> dict[str, Any]:
-    """A target's measurement with the figures that people ask for first."""
+    """Return a target's measurement as JSON data, with the duration of each outage and of the longest one."""
     longest = measured.longest
     return {
         **asdict(target),
@@ -288,7 +287,7 @@ def add(
 
 @_api.command(name="list")
 def list_(as_json: Annotated[bool, typer.Option("--json")] = False) -> None:
-    """The faults there are, and how often each has struck."""
+    """List the injected faults, and how many requests each has hit."""
     with Control() as control:
         faults = control.faults()
     if as_json:
@@ -299,7 +298,7 @@ def list_(as_json: Annotated[bool, typer.Option("--json")] = False) -> None:
 
 @_api.command()
 def clear() -> None:
-    """Take all faults away."""
+    """Remove all injected faults."""
     with Control() as control:
         control.clear_faults()
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""`lab sweep`."""
+"""The command `lab sweep`, which undoes each part of a cluster's configuration and checks the verdict."""
 
 from __future__ import annotations
 
@@ -17,7 +17,6 @@ from lab.sweep.trial import FAILED, Sweep
 
 
 def register(app: typer.Typer) -> None:
-    """Add the command to `app`."""
     app.command()(sweep)
 
 
@@ -27,11 +26,11 @@ def sweep(
     count: Annotated[int, typer.Option(min=0, help="Only so many, picked at random (default: all).")] = 0,
     seed: Annotated[int, typer.Option(help="What --count picks by.")] = 0,
 ) -> None:
-    """Undo each thing that the cluster has been given, one at a time, on the holder and on a standby.
+    """Undo each item of the cluster's configuration, one at a time, on the holder and on a standby.
 
-    The cluster has to repair it, or to report it with a remedy that works, or to survive a power cut without it.
+    The cluster has to repair the item, report it with a remedy that works, or survive a power cut without it.
     """
-    # The SDK takes long to load, and no other command needs it.
+    # Imported late: the OCI SDK loads slowly, and no other command needs it.
     from lab.sweep.cloud import Tenancy
 
     with Control() as control:

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""TCP connections from one client to another, held open through the routers. Only the server speaks: see lab.talker."""
+"""TCP connections between two clients, held open through the routers. Only the server (lab.talker) sends data."""
 
 from __future__ import annotations
 
@@ -18,13 +18,13 @@ from lab.control import Flow, LabError
 from lab.fabric import ns
 
 _CONNECT_SECONDS = 10.0
-# A connection that is closed with a reset leaves nothing behind on the routers.
+# SO_LINGER value that closes a connection with a reset, which leaves no conntrack entry on the routers.
 _RESET = struct.pack("ii", 1, 0)
 
 
 @dataclass(frozen=True)
 class Survival:
-    """What has become of the connections. Those that have neither survived nor were reset hang."""
+    """How many of a flow's connections have survived or were reset. The remaining ones hang."""
 
     flow: str
     opened: int
@@ -43,7 +43,7 @@ class Connections:
         self._sockets = sockets
 
     def survival(self, within: float = 60.0) -> Survival:
-        """Wait until the server has been heard twice on each connection, beyond what was on its way."""
+        """Count the surviving connections. One survives if it receives data twice more after its buffered data."""
         needed, reset = dict.fromkeys(self._sockets, 3), 0
         deadline = time.monotonic() + within
         with selectors.EpollSelector() as selector:
@@ -70,7 +70,7 @@ def _read(connection: socket.socket) -> bool:
 
 @contextlib.contextmanager
 def held(flow: Flow, count: int) -> Iterator[Connections]:
-    """Open so many connections along a flow. Raises LabError if one cannot be opened."""
+    """Hold `count` TCP connections open along a flow. Raises LabError if one cannot be opened."""
     talker.allow_all_files()
     command = ["ip", "netns", "exec", paths.client_netns(flow.target), sys.executable, "-IS", talker.__file__]
     sockets: list[socket.socket] = []

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the lab's commands ask the lab's daemon, over its unix socket."""
+"""The client of the lab daemon's control API, which is served on a Unix socket."""
 
 from __future__ import annotations
 
@@ -16,12 +16,12 @@ Act = Literal[
     "kill", "start", "stop", "freeze", "thaw", "hang", "unhang", "partition", "heal", "linkdown", "linkup"
 ]  # fmt: skip
 Direction = Literal["both", "in", "out"]
-# An orderly shutdown waits for every service of the node, and a reset for all nodes to boot.
+# The timeout is long: a shutdown waits for all of a node's services, and a reset for all nodes to boot.
 _TIMEOUT_SECONDS = 180.0
 
 
 class LabError(RuntimeError):
-    """The lab did not do what was asked; the message is for the person at the command line."""
+    """An expected failure of the lab. The message is shown to the user without a traceback."""
 
 
 @dataclass(frozen=True)
@@ -53,7 +53,7 @@ class FloatingIp:
     subnet: str
     display_name: str
     answers: Mapping[str, str | None] = field(default_factory=dict)
-    """Without a cloud: which host answers for it, by the client that asks."""
+    """In a plain network: maps each client to the host that answers its probes of this address."""
 
 
 @dataclass(frozen=True)
@@ -74,10 +74,10 @@ class Status:
     flows: tuple[Flow, ...]
     cloud: str = "oci"
     public: Mapping[str, str] = field(default_factory=dict)
-    """By a private address, the public one at which this machine reaches it."""
+    """Maps private addresses to the public addresses at which this machine reaches them."""
 
     def node(self, name: str) -> Machine:
-        """The node of that name. Raises LabError with the names there are."""
+        """Return the node with this name. Raises LabError, which lists the valid names."""
         for node in self.nodes:
             if node.name == name:
                 return node
@@ -92,7 +92,7 @@ class Status:
 
 
 def parse_status(data: Mapping[str, Any]) -> Status:
-    """The daemon's answer to GET /status as a Status."""
+    """Parse the daemon's response to GET /status."""
     return Status(
         data["topology"],
         tuple(_machine(n) for n in data["nodes"]),
@@ -133,7 +133,7 @@ class Control:
         self._client.close()
 
     def raw_status(self) -> dict[str, Any]:
-        """GET /status as it comes."""
+        """Return the response to GET /status as unparsed JSON data."""
         status: dict[str, Any] = self._call("GET", "/status")
         return status
 
@@ -141,16 +141,16 @@ class Control:
         return parse_status(self.raw_status())
 
     def power(self, node: str) -> str:
-        """The state of a node, without the time that it takes to find the addresses."""
+        """Return a node's power state. This is faster than `status`, which has to locate the addresses."""
         return str(self._call("GET", f"/power/{node}"))
 
     def events(self, since: int) -> list[dict[str, Any]]:
-        """What happened from `since` on (monotonic ns), oldest first."""
+        """Return the lab's events from `since` (monotonic ns) on, oldest first."""
         events: list[dict[str, Any]] = self._call("GET", "/events", params={"since": since})
         return sorted(events, key=lambda event: int(event["t"]))
 
     def nemesis(self, act: Act, node: str, *, interface: str | None = None, direction: Direction = "both") -> None:
-        """Break something of a node, or make it whole again."""
+        """Inject a fault into a node, or end one."""
         self._call("POST", f"/nemesis/{act}", json={"node": node, "interface": interface, "direction": direction})
 
     def add_fault(self, fault: Mapping[str, Any]) -> list[dict[str, Any]]:
@@ -166,7 +166,7 @@ class Control:
         self._call("DELETE", "/faults")
 
     def reset(self, *, fresh_cloud: bool) -> dict[str, Any]:
-        """All nodes back to the bare image. Returns the status afterwards."""
+        """Reset all nodes to the bare image, and return the new status."""
         status: dict[str, Any] = self._call("POST", "/reset", json={"cloud": "fresh" if fresh_cloud else "keep"})
         return status
 
@@ -175,14 +175,14 @@ class Control:
         self._call("POST", "/save", json={"name": name})
 
     def restore(self, name: str) -> None:
-        """Boot a saved lab of the same cloud, topology and image. The caller keeps it from being deleted."""
+        """Boot a saved lab with the same cloud, topology and image. The caller must lock it against deletion."""
         self._call("POST", "/restore", json={"name": name})
 
     def _call(self, method: str, path: str, **kwargs: Any) -> Any:
         try:
             response = self._client.request(method, path, **kwargs)
         except httpx.ConnectError as error:
-            # `lab down` removes the log.
+            # `lab down` removes the log, so a leftover log means that the daemon has died.
             why = f"its daemon has ended, see {self._log}; " if self._log.exists() else ""
             raise LabError(f"the lab is not up: {why}run `lab up`") from error
         except httpx.HTTPError as error:

@@ -1,10 +1,11 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A drill: break the holder of the addresses in one of several ways, and measure what the clients see of it.
+"""A failover drill: inject a fault into the holder of the VIPs, and measure the outage that clients see.
 
-    probe all VIPs and flows -> steady -> fault -> everything moved and steady -> heal -> node back and steady -> report
+The drill probes all VIPs and flows until they answer steadily, injects the fault, and waits for the failover. It then
+ends the fault, waits for the node to rejoin, and reports.
 
-The lab knows nothing of who set the nodes up. It finds the holder in its network, and reads the nodes' journals for the
-lines in which corosync, pacemaker and keepalived say that they noticed something.
+The lab does not depend on how the nodes were set up. It finds the holder through its network, and takes the time of
+detection from the journal messages of corosync, Pacemaker and keepalived.
 """
 
 from __future__ import annotations
@@ -38,22 +39,22 @@ HEAL: Mapping[Act, Act] = {
     "partition": "heal",
     "linkdown": "linkup",
 }
-"""What breaks something of a node, and what makes it whole again."""
+"""Maps each fault of a node to the action that ends it."""
 
 STEADY_NS = NS_PER_S
-"""How long everything must answer before it counts as well."""
+"""How long all targets must answer without a loss to count as recovered."""
 AFTERWARDS_NS = 5 * NS_PER_S
-"""How long everything must go on answering after the healed node is back, and after the last move."""
+"""How long all targets must keep answering after the node has rejoined, and after the last move."""
 _POLL_SECONDS = 0.2
 
 
 class Clock(Protocol):
     def now(self) -> int:
-        """Monotonic ns."""
+        """Return the monotonic time in ns."""
         ...
 
     def wall(self) -> float:
-        """Seconds since the epoch."""
+        """Return the Unix time in seconds."""
         ...
 
     def sleep(self, seconds: float) -> None: ...
@@ -71,7 +72,7 @@ class SystemClock:
 
 
 class Controller(Protocol):
-    """What a drill needs of lab.control.Control."""
+    """The methods of lab.control.Control that a drill uses."""
 
     def status(self) -> Status: ...
 
@@ -81,7 +82,7 @@ class Controller(Protocol):
 
 
 class Prober(Protocol):
-    """What a drill needs of lab.probe.Probe."""
+    """The methods of lab.probe.Probe that a drill uses."""
 
     def start(self) -> None: ...
 
@@ -106,11 +107,12 @@ def run(
     progress: Callable[[str], None] = lambda _: None,
     keep: Callable[[Record], None] = lambda _: None,
 ) -> DrillReport:
-    """Do one drill and report. `within` is how many seconds each wait may take: to recover, and to come back.
+    """Run one drill and return its report. `within` is the timeout in seconds of each wait: recovery and rejoin.
 
-    `node` is the one to break (default: the holder of the most VIPs), `interface` the one that `linkdown` unplugs,
-    `direction` that of a partition. Raises LabError when there is nothing to drill, or when not everything answers
-    before the fault. What was broken is healed whatever happens. `keep` gets all that was seen.
+    `node` is the node to break (default: the holder of the most VIPs). `interface` is the interface that `linkdown`
+    unplugs, and `direction` the direction of a partition. `keep` is called with the raw observations. The fault is
+    always ended, also after an error. Raises LabError if there are no VIPs, or if a target does not answer before the
+    fault.
     """
     return _Drill(control, exec_on, clock or SystemClock(), within, progress).run(
         kind, node, interface, direction, probe_of, keep
@@ -196,10 +198,10 @@ class _Drill:
     def _recovered(
         self, probe: Prober, targets: Sequence[Target], before: Status, kind: Kind, node: str, fault_at: int
     ) -> bool:
-        """Wait until everything answers again.
+        """Wait until all targets answer again, and return whether they did in time.
 
-        A holder that is being shut down or cut off serves for a while yet: that everything answers says something only
-        once its addresses have moved or it has fenced another node, or, when it held none, after some seconds.
+        A holder that is being shut down or cut off keeps serving for a while. So answers only count after its addresses
+        have moved or it has fenced another node. If the node held no address, they must last several seconds.
         """
         held = {ip.address for ip in before.floating if before.holder(ip) == node}
 
@@ -230,13 +232,14 @@ class _Drill:
         self._progress(f"{node} is back; watching a little longer")
 
         def at_rest() -> bool:
-            # A cloud that moves one address after the other may still be busy, although the old holder answers.
+            # Wait for the last move too: a cloud that moves addresses one by one may still be busy while the old holder
+            # answers.
             moves = [int(event["t"]) for event in self._control.events(back) if event["kind"] == "moved"]
             return self._steady(probe, targets, max([back, *moves]) - IN_FLIGHT_NS, AFTERWARDS_NS)
 
         return self._wait(at_rest)
 
-    # -- what breaks and mends -----------------------------------------------------------------------------------------
+    # -- injecting and ending faults -----------------------------------------------------------------------------------
 
     def _break(self, kind: Kind, node: str, interface: str | None, direction: Direction) -> None:
         if kind == "move":
@@ -251,10 +254,10 @@ class _Drill:
             # A partition is healed in both directions, whichever was cut.
             self._control.nemesis(HEAL[kind], node, interface=interface)
 
-    # -- what the nodes say --------------------------------------------------------------------------------------------
+    # -- querying the nodes --------------------------------------------------------------------------------------------
 
     def _back(self, node: str) -> bool:
-        """Whether the node runs and its engine is at work again."""
+        """Return whether the node is running and has rejoined the cluster."""
         return self._control.status().node(node).state == "RUNNING" and self._engine.whole(self._members)
 
     def _configured(self, status: Status) -> dict[str, frozenset[str]]:
@@ -262,14 +265,14 @@ class _Drill:
         for node in status.nodes:
             text = attempt(self._exec, node.name, ["ip", "-json", "address"])
             if text is not None:
-                # An old holder may have an address on lo for a while. It draws no packets there.
+                # A former holder may keep an address on lo for a while, where it attracts no traffic.
                 links = (link for link in json.loads(text) if link.get("ifname") != "lo")
                 configured[node.name] = frozenset(a["local"] for link in links for a in link["addr_info"])
         return configured
 
 
 def journals(status: Status, since: float, exec_on: Exec) -> list[Line]:
-    """The journals of all nodes that can be asked, from `since` on, in seconds since the epoch."""
+    """Return the journal lines of all reachable nodes, from the Unix time `since` on."""
     argv = ["journalctl", "--no-pager", "--output=json", f"--since=@{int(since)}"]
     return [line for n in status.nodes for line in parse_journal(n.name, attempt(exec_on, n.name, argv) or "")]
 
@@ -282,7 +285,7 @@ def _main_holder(status: Status) -> str:
 
 
 def _vip_interface(status: Status, node: str) -> str:
-    """An interface of `node` that carries a VIP, and not the primary one if there is a choice: that carries more."""
+    """Return an interface of `node` with a VIP. Prefer a secondary one: the primary also carries other traffic."""
     vnics = status.node(node).vnics
     carrying = {ip.vnic_id for ip in status.floating}
     candidates = [v.interface for v in vnics if v.vnic_id in carrying] or [v.interface for v in vnics]

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The cluster engines: which one runs, whether it is well by its own word, and how it is asked for a move."""
+"""The lab's access to Pacemaker and keepalived: detect the engine, read its health, and request a move."""
 
 from __future__ import annotations
 
@@ -15,32 +15,32 @@ from lab.shell import Exec, attempt
 
 @dataclass(frozen=True)
 class View:
-    """What an engine says of itself. `serving` are the nodes on which it says that addresses are held."""
+    """The state that an engine reports. `serving` are the nodes that hold addresses according to it."""
 
     problems: tuple[str, ...]
     serving: frozenset[str]
 
 
 class Engine(Protocol):
-    """An engine of the nodes. `evidence`: what a node can say of it, by the name of the file that keeps it."""
+    """A cluster engine. `evidence` maps a file name to the command whose output is saved there after a failure."""
 
     name: ClassVar[str | None]
     evidence: ClassVar[Mapping[str, Sequence[str]]]
 
     def whole(self, nodes: Sequence[str], /) -> bool:
-        """Whether all of these nodes run it and see each other, in the eyes of all: a thawed node's own are stale."""
+        """Return whether all nodes are members. Every node is asked, because a thawed node has a stale view."""
         ...
 
     def view(self, nodes: Sequence[str]) -> View:
-        """All that it says of itself on these nodes."""
+        """Return the problems and the serving nodes that the engine reports on these nodes."""
         ...
 
     def move(self, node: str) -> None:
-        """Have it move what runs on `node` to wherever it likes. Raises LabError."""
+        """Ask the engine to move the resources of `node` to any other node. Raises LabError."""
         ...
 
     def settle(self, node: str) -> None:
-        """Take back, on any node, what the moves have said about where things are to be. Raises LabError."""
+        """Remove the location constraints that `move` has created. Works on any node. Raises LabError."""
         ...
 
 
@@ -61,7 +61,7 @@ class Pacemaker:
 
     def view(self, nodes: Sequence[str]) -> View:
         views = {n: attempt(self._exec, n, _CRM_MON) for n in nodes}
-        # A move by a person leaves a constraint, which has to be taken away again; all else has to go by itself.
+        # A manual move leaves a constraint, which counts as a problem until it is removed.
         query = ("cibadmin", "--query", "--scope", "constraints")
         constraints = next((c for n in nodes if (c := attempt(self._exec, n, query)) is not None), None)
         serving = {
@@ -155,25 +155,26 @@ class Keepalived:
         return View(tuple(_vrrp_problems(states)), serving)
 
     def states(self, node: str) -> dict[str, str] | None:
-        """Instance to its state; None if keepalived does not run there, or the node cannot be asked."""
-        # In this order: the journal goes on having the last word of one that does not run any more.
+        """Return each VRRP instance's state, or None if keepalived does not run or the node is unreachable."""
+        # Check last that keepalived runs: the journal keeps the final state of a keepalived that has stopped.
         journal = attempt(self._exec, node, _VRRP_JOURNAL)
         conf = attempt(self._exec, node, self.evidence["keepalived.conf"])
         if journal is None or conf is None or running(node, self._exec) != self.name:
             return None
-        # The journal also goes on having the last word of an instance that is gone.
+        # The journal also keeps the final state of an instance that was removed from the configuration.
         return {name: state for name, state in vrrp_states(journal).items() if f"vrrp_instance {name} " in conf}
 
     def move(self, node: str) -> None:
-        # A holder that goes tells the others at once; with nopreempt it takes nothing back when it returns.
+        # A stopping master notifies its peers at once. With nopreempt, it does not take the VIPs back after the
+        # restart.
         self._exec(node, ["systemctl", "restart", "keepalived"])
 
     def settle(self, node: str) -> None:
-        """Nothing: a move leaves nothing behind."""
+        """Do nothing: a move with keepalived leaves no constraint."""
 
 
 def vrrp_states(journal: str) -> dict[str, str]:
-    """VRRP instance to its state, by the last word of keepalived in a node's journal."""
+    """Return the last state that keepalived has logged for each VRRP instance."""
     return {instance: state.upper() for instance, state in _VRRP_STATE.findall(journal)}
 
 
@@ -195,13 +196,13 @@ def _vrrp_problems(states: Mapping[str, Mapping[str, str] | None]) -> Iterator[s
 
 
 class NoEngine:
-    """Stands for an engine where there is none."""
+    """A null object for nodes that run no cluster engine."""
 
     name: ClassVar[str | None] = None
     evidence: ClassVar[Mapping[str, Sequence[str]]] = {}
 
     def whole(self, *_: object) -> bool:
-        """Nothing is missing."""
+        """Return True: without an engine, there is no membership to wait for."""
         return True
 
     def view(self, nodes: Sequence[str]) -> View:
@@ -211,7 +212,7 @@ class NoEngine:
         raise LabError(f"{node} runs no engine that the lab can ask for a move (looked for {', '.join(ENGINES)})")
 
     def settle(self, node: str) -> None:
-        """Nothing: there was no move."""
+        """Do nothing: without an engine, there are no moves."""
 
 
 ENGINES: Mapping[str, Callable[[Exec], Engine]] = {"pacemaker": Pacemaker, "keepalived": Keepalived}
@@ -219,7 +220,7 @@ ENGINES: Mapping[str, Callable[[Exec], Engine]] = {"pacemaker": Pacemaker, "keep
 
 def running(node: str, exec_on: Exec) -> str | None:
     """The name of the cluster engine that runs on a node; None also if the node cannot be asked."""
-    # Fails when none of them is active.
+    # systemctl fails if none of the units is active.
     states = attempt(exec_on, node, ["systemctl", "is-active", *ENGINES]) or ""
     return next((name for name, state in zip(ENGINES, states.split(), strict=False) if state == "active"), None)
 

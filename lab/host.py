@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the lab changes on the host, and how it takes every bit of it back, also after a run that was killed."""
+"""Set up the lab's namespaces, routes and cgroups on the host, and remove them again, even after a killed run."""
 
 from __future__ import annotations
 
@@ -42,16 +42,16 @@ NODE_RT_RUNTIME_US = 80000
 """A node's real-time budget, in µs per second. All labs of a machine may not exceed 950000 in sum."""
 
 
-# How a line of the daemon's log begins; what it says may have more.
+# The start of a record in the daemon's log. A record may span several lines.
 _LOGGED = re.compile(r"\d{4}-\d\d-\d\d \S+ [A-Z]+ ")
 
 
 class HostError(RuntimeError):
-    """The host cannot carry the lab; the message says what is missing."""
+    """The host lacks something that the lab needs, or a command on it has failed."""
 
 
 def missing() -> str | None:
-    """One line that says why the lab cannot run here, or None."""
+    """Return a one-line reason why the lab cannot run on this machine, or None if it can."""
     if os.geteuid() != 0:
         return "the lab needs root: it makes network namespaces and containers"
     absent = sorted({package for program, package in PROGRAMS.items() if not shutil.which(program)})
@@ -61,7 +61,7 @@ def missing() -> str | None:
 
 
 def run(*argv: str, stdin: str = "") -> subprocess.CompletedProcess[str]:
-    """Run a program to its end. Raises HostError with what it said when it fails."""
+    """Run a program and wait for it. Raises HostError with its output if it fails."""
     done = subprocess.run(argv, input=stdin, capture_output=True, text=True, check=False)
     if done.returncode != 0:
         raise HostError(f"{' '.join(argv)}: {(done.stderr or done.stdout).strip()}")
@@ -70,14 +70,14 @@ def run(*argv: str, stdin: str = "") -> subprocess.CompletedProcess[str]:
 
 @contextlib.contextmanager
 def alone(work: str) -> Iterator[None]:
-    """Wait until no other lab does this work on the files and images that all labs share."""
+    """Hold the machine-wide lock named `work`, which protects files or images that all labs share."""
     with (paths.STATE / f"{work}.lock").open("w") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
         yield
 
 
 def set_up(topology: Topology, cloud: str) -> None:
-    """Namespaces, the uplink with its NAT, and the nodes' cgroup. Expects a clean host (`tear_down`)."""
+    """Create the namespaces, the uplink with its NAT, and the nodes' cgroup. Call `tear_down` first."""
     paths.RUN.mkdir(mode=0o700, exist_ok=True)
     ns.create(paths.VCN_NETNS)
     for client in topology.clients:
@@ -86,7 +86,7 @@ def set_up(topology: Topology, cloud: str) -> None:
         "peer", "name", UPLINK, "mtu", str(MTU), "netns", paths.VCN_NETNS)  # fmt: skip
     run("ip", "address", "add", f"{UPLINK_HOST_ADDRESS}/{UPLINK_PREFIX}", "dev", UPLINK_HOST)
     run("ip", "link", "set", UPLINK_HOST, "up")
-    # SSH needs the nodes' first subnets only, but no packet for another address of the lab may leave this machine.
+    # Route all of the lab's subnets, not only those for SSH, so that no packet for a lab address leaves this machine.
     public = [PUBLIC_ADDRESSES] if cloud == "oci" else []
     for cidr in {*([subnet.cidr for subnet in topology.subnets] or topology.cidrs), *public}:
         run("ip", "route", "add", str(cidr), "via", UPLINK_ADDRESS)
@@ -95,14 +95,14 @@ def set_up(topology: Topology, cloud: str) -> None:
     forward(paths.PREFIX, UPLINK_HOST, [*map(str, {*topology.cidrs, *public}), UPLINK_ADDRESS])
     if (_RT_CGROUP.parent / "cpu.rt_runtime_us").exists():
         _RT_CGROUP.mkdir(exist_ok=True)
-        # Another lab may have the budget. Without it corosync runs with a higher priority instead.
+        # Another lab may have used up the real-time budget. Corosync then falls back to a raised nice priority.
         with contextlib.suppress(OSError):
             (_RT_CGROUP / "cpu.rt_runtime_us").write_text(str(len(topology.nodes) * NODE_RT_RUNTIME_US))
 
 
 def forward(table: str, link: str, sources: Sequence[str]) -> None:
-    """Have this network forward what comes from these sources by a lab's link, as if it were its own."""
-    # Whether it did so before stands on the link, and goes with it: the last lab to go has to know.
+    """Forward and masquerade the packets that arrive from `sources` on a lab's link."""
+    # Store the original value of ip_forward in the link's alias, so that the last lab to be removed can restore it.
     before = next(iter(_forwarded_before().values()), _FORWARD.read_text().strip())
     run("ip", "link", "set", link, "alias", before)
     _FORWARD.write_text("1\n")
@@ -123,7 +123,7 @@ def forward(table: str, link: str, sources: Sequence[str]) -> None:
 
 
 def forward_no_more(table: str, link: str) -> None:
-    """Take back what `forward` did, if it did anything, and the link too."""
+    """Undo `forward` and delete the link. Safe to call if `forward` has not run."""
     before = _forwarded_before()
     if [*before] == [link]:
         _FORWARD.write_text(before[link])
@@ -133,7 +133,7 @@ def forward_no_more(table: str, link: str) -> None:
 
 
 def _forwarded_before() -> dict[str, str]:
-    """By the link of each lab in this network: what ip_forward was before the first of them."""
+    """Map the link of each lab in this namespace to the value that ip_forward had before the first lab."""
     links = json.loads(run("ip", "-json", "link").stdout)
     return {e["ifname"]: e["ifalias"] for e in links if e["ifname"].startswith(paths.prefix("")) and "ifalias" in e}
 
@@ -143,9 +143,9 @@ def _through(link: str) -> list[tuple[str, ...]]:
 
 
 def let_through(link: str = UPLINK_HOST) -> None:
-    """Have the host forward for the nodes where it refuses to: Docker, ufw and the images of clouds see to that."""
-    # Where nothing is refused, a rule would only leave a table behind. Some rules of nft's are not listed, but a chain
-    # with them can be added to.
+    """Accept a link's traffic in iptables' FORWARD chain, which Docker, ufw and cloud images often restrict."""
+    # Skip an unrestricted chain, where a rule would only leave a table behind. iptables cannot list some rules that nft
+    # has added, but it can still insert into such a chain.
     listing = ["iptables", "--wait", "-S", "FORWARD"]
     if subprocess.run(listing, capture_output=True, text=True, check=False).stdout != "-P FORWARD ACCEPT\n":
         for rule in _through(link):
@@ -153,13 +153,13 @@ def let_through(link: str = UPLINK_HOST) -> None:
 
 
 def let_through_no_more(link: str = UPLINK_HOST) -> None:
-    """Take back what `let_through` did, if it did anything."""
+    """Remove the rules of `let_through`, if there are any."""
     for rule in _through(link):
         subprocess.run(["iptables", "--wait", "-D", *rule], capture_output=True, check=False)
 
 
 def realtime_budget() -> bool:
-    """Whether the nodes have a share of the real-time time that the kernel hands out by cgroup."""
+    """Return whether the nodes' cgroup has a budget of real-time CPU time."""
     budget = _RT_CGROUP / "cpu.rt_runtime_us"
     return budget.exists() and int(budget.read_text()) > 0
 
@@ -204,11 +204,13 @@ def remove_containers() -> None:
 
 
 def _return_realtime_budget() -> None:
-    """Give the budget back before the cgroup goes: the kernel counts that of a removed one for a while still, as it
-    does that of the containers which have just gone, and then refuses it to the next lab."""
+    """Set the real-time budget of the nodes' cgroup to zero before the cgroup is removed.
+
+    The kernel keeps counting a removed cgroup's budget for a while, and would deny it to the next lab.
+    """
     if realtime_budget():
-        # A container that was killed together with its conmon leaves its cgroup, and the kernel refuses a group less
-        # than its children have.
+        # Zero the children first: a container that was killed together with its conmon leaves its cgroup behind, and
+        # the kernel rejects a parent's budget below the sum of its children's.
         for child in _RT_CGROUP.glob("**/cpu.rt_runtime_us"):
             if child.parent != _RT_CGROUP:
                 child.write_text("0")
@@ -216,8 +218,10 @@ def _return_realtime_budget() -> None:
 
 
 def _once_let_go(action: Callable[[], object]) -> None:
-    """Do what the kernel refuses as long as something of the containers that have just gone, a conmon for example, is
-    still on its way out. Raises OSError when that takes more than 5 s."""
+    """Retry a cgroup operation for up to 5 s, and then raise its OSError.
+
+    The kernel rejects it while processes of the removed containers, such as conmon, are still exiting.
+    """
     deadline = time.monotonic() + 5
     while True:
         try:
@@ -231,7 +235,7 @@ def _once_let_go(action: Callable[[], object]) -> None:
 
 
 def remove_cgroups(root: Path = Path("/sys/fs/cgroup")) -> None:
-    """Remove those of the nodes: with cgroup v1 each controller has one, with v2 there is one for all."""
+    """Remove the nodes' cgroups: one per controller with cgroup v1, a single one with v2."""
     for pattern in (paths.PREFIX, f"*/{paths.PREFIX}"):
         for group in root.glob(pattern):
             _remove_cgroup(group)
@@ -245,7 +249,7 @@ def _remove_cgroup(path: Path) -> None:
 
 
 def daemon_pid() -> int | None:
-    """The daemon's pid if it is alive: the pid file alone may be stale and its number somebody else's by now."""
+    """Return the daemon's PID, or None if it does not run. A stale PID file may name an unrelated process."""
     try:
         pid = int(paths.PID_FILE.read_text())
         command = Path(f"/proc/{pid}/cmdline").read_bytes()
@@ -255,7 +259,7 @@ def daemon_pid() -> int | None:
 
 
 def complaints(log: Path = paths.LOG_FILE) -> str:
-    """What the daemon's log has of errors, each with the end of its traceback; its last lines if there are none."""
+    """Return the errors in the daemon's log, each with its traceback's last line, or else the log's last lines."""
     lines = log.read_text(encoding="utf-8", errors="replace").strip().splitlines()
     errors: list[list[str]] = []
     for line in lines:

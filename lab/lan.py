@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A plain network, as in a data centre: no API, no metadata service, and nobody who delivers addresses."""
+"""A plain network, as in a data centre: no cloud API and no metadata service. Addresses move by ARP alone."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ from lab.site import Host, Service, State
 from lab.topology import Instance, Subnet, Topology, VnicSpec
 
 _PATIENCE_SECONDS = 1.0
-"""How long whoever has an address may take to say so, on a busy machine."""
+"""How long to wait for a host's reply to a probe of its address, even on a busy machine."""
 
 
 class Lan:
@@ -33,11 +33,11 @@ class Lan:
         self._own = {v.address: i.name for i in shape.instances for v in i.vnics}
         self._vnics = {v.mac: v for i in shape.instances for v in i.vnics}
         self._running: dict[str, int] = {}  # node -> the pid of its init
-        self._said: dict[IPv4Address, str] = {}  # address -> the MAC address that last said to have it
+        self._said: dict[IPv4Address, str] = {}  # address -> the MAC address that last announced it
         self._known: set[IPv4Address] = set()
 
     def _heard(self, address: IPv4Address, mac: str, at: int) -> None:
-        """An address has moved when another interface says to have it: everybody who hears that goes there."""
+        """Handle an ARP packet: report a move if a different interface than before announces a floating address."""
         if address in self._own or mac not in self._vnics or self._said.get(address) == mac:
             return
         self._said[address] = mac
@@ -89,14 +89,14 @@ class Lan:
         return installer.Interface(vnic.interface, address, subnet.gateway if vnic is machine.vnics[0] else None)
 
     async def plug(self, port: Port, pid: int) -> None:
-        """The interface is down and without an address until the node has booted."""
+        """Plug a node's interface. It stays down and without an address until the node's boot configures it."""
         self._running[port.instance] = pid
         await self.fabric.plug(port, podman.netns(pid))
         podman.announce_links(pid)
 
     async def floating(self) -> list[dict[str, Any]]:
         found = await asyncio.to_thread(self._find)
-        # Nobody can say whether a node without power still had one that nobody has now.
+        # While a node is off, keep the addresses that have vanished: that node may have held them.
         self._known = found if len(self._running) == len(self._shape.nodes) else self._known | found
         places = {a: s for a in sorted(self._known) for s in self._shape.subnets if a in s.cidr}
         questions = [(client, str(a)) for a, subnet in places.items() for client in self._askers(subnet.name)]
@@ -109,13 +109,13 @@ class Lan:
         ]
 
     def _find(self) -> set[IPv4Address]:
-        """The addresses on the nodes' interfaces that are not their own."""
+        """Return the addresses on the running nodes' interfaces, except the topology's static ones."""
         return {
             a for pid in [*self._running.values()] for a in answers.configured(podman.netns(pid))
         } - self._own.keys()
 
     def _askers(self, subnet: str) -> list[str]:
-        """The clients whose questions come in where the address is: neighbours, and those away from all nodes."""
+        """Return the clients that probe a subnet: those in it, and those that share no subnet with a node."""
         attached = {v.subnet for node in self._shape.nodes for v in node.vnics}
         places = {c.name: {v.subnet for v in c.vnics} for c in self._shape.clients}
         return [name for name, subnets in places.items() if subnet in subnets or not subnets & attached]
@@ -145,12 +145,12 @@ class Lan:
 
 
 def _port(vnic: VnicSpec) -> Port:
-    # What a network knows an interface by.
+    # In a plain network, the MAC address serves as the VNIC's ID.
     return Port(vnic.mac, vnic.instance, vnic.interface, vnic.mac, vnic.address, vnic.subnet, forwards=True)
 
 
 def _floating(address: IPv4Address, subnet: Subnet, found: Mapping[str, str | None], shape: Topology) -> dict[str, Any]:
-    """It is where all clients find it; while some do not, or find it elsewhere, it is nowhere."""
+    """Describe a floating address for `lab status`. It has a holder only if the same node answers all clients."""
     vnics = (v for n in shape.nodes for v in n.vnics if v.subnet == subnet.name and {n.name} == {*found.values()})
     vnic = next(vnics, None)
     return {

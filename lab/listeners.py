@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Servers at addresses of the fabric."""
+"""Run the lab's HTTP servers on addresses inside the fabric's namespace."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from lab.site import Service
 
 
 def listen(address: str, port: int) -> socket.socket:
-    """A listening socket at an address that the fabric itself has."""
+    """Return a TCP socket that listens on one of the fabric's own addresses."""
     listener = ns.socket_in(paths.VCN_NETNS, socket.AF_INET, socket.SOCK_STREAM)
     listener.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
     listener.bind((address, port))
@@ -22,10 +22,10 @@ def listen(address: str, port: int) -> socket.socket:
 
 
 def served(name: str, server: Server, listener: socket.socket) -> Service:
-    """This server as a part of the lab."""
+    """Wrap a server and its socket as a Service of the lab's daemon."""
     return Service(name, server.serve([listener]), partial(setattr, server, "should_exit", True))
 
 
 def web(name: str, server: Server, address: str, port: int) -> Service:
-    """The same, at an address of the fabric."""
+    """Return a Service that runs a server on one of the fabric's own addresses."""
     return served(name, server, listen(address, port))

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The network of a named lab: a namespace that stands for the machine, so that each lab is the only one in its own."""
+"""The network namespace of a named lab. It takes the host's place, so that several labs can use the same addresses."""
 
 from __future__ import annotations
 
@@ -17,24 +17,24 @@ from lab import host, paths
 from lab.control import LabError
 from lab.fabric import ns
 
-# Of the range for benchmarks, which nobody routes; the labs' own uplinks have other addresses of it.
+# A part of the unrouted benchmarking range 198.18.0.0/15. The uplinks inside a lab use another part.
 _UPLINKS = IPv4Network("198.19.128.0/17")
 _INSIDE = "uplink"
-# With what stands before and after it, it is the name of a link, of which Linux takes 15 letters.
+# A lab's name becomes part of a link's name, which Linux limits to 15 characters.
 _NAME = re.compile(r"[a-z0-9]{1,8}")
 
 
 def check_name(name: str) -> None:
-    """Raises LabError for a name that no lab can have."""
+    """Raise LabError if `name` is not a valid name for a lab."""
     if not _NAME.fullmatch(name):
         raise LabError(f"--name {name}: expected 1 to 8 small letters and digits, such as b")
 
 
 def stands_apart() -> bool:
-    """Whether this process is in a named network: that of a lab, or one that somebody has made for it."""
+    """Return whether this thread runs in a named network namespace, either a lab's or one that the user has made."""
     own = Path("/proc/thread-self/ns/net").stat().st_ino
     for file in paths.NETNS.glob("*"):
-        # Those of other labs come and go.
+        # Another lab's namespace may be deleted during this loop.
         with contextlib.suppress(FileNotFoundError):
             if file.stat().st_ino == own:
                 return True
@@ -42,14 +42,14 @@ def stands_apart() -> bool:
 
 
 def go(name: str, *, make: bool) -> None:
-    """Run this command anew in the network of that lab. Raises LabError if it has none and none is to be made."""
+    """Re-execute this command in a lab's namespace. Creates a missing one if `make`, or else raises LabError."""
     environment = _prepare(name, make=make)
     ns.move(paths.prefix(name))
     os.execve(sys.executable, _command(), environment)
 
 
 def down(name: str) -> int:
-    """Run this command, which is `lab down`, in the network of that lab, and take that away. Returns its status."""
+    """Run this command, `lab down`, in a lab's namespace, and remove the namespace. Return the exit status."""
     environment = _prepare(name, make=True)
     with ns.enter(paths.prefix(name)):
         status = subprocess.run(_command(), env=environment, check=False).returncode
@@ -58,14 +58,14 @@ def down(name: str) -> int:
 
 
 def _prepare(name: str, *, make: bool) -> dict[str, str]:
-    """The environment of a command in the network of that lab, which is there then."""
+    """Make sure that a lab's namespace exists, and return the environment for commands in it."""
     if os.geteuid() != 0:
         raise LabError("the lab needs root")
     if not ns.exists(paths.prefix(name)):
         if not make:
             raise LabError(f"lab {name} is not up: run `lab --name {name} up`")
         build(name)
-    # Ansible finds an open connection by the address, and the nodes of another lab have the same ones.
+    # Give each lab its own SSH control sockets: Ansible names them by address, and all labs use the same addresses.
     return {**os.environ, "LAB": name, "ANSIBLE_SSH_CONTROL_PATH_DIR": str(paths.run_directory(name) / "ssh")}
 
 
@@ -74,11 +74,11 @@ def _command() -> list[str]:
 
 
 def remove(name: str) -> None:
-    """Take the network of that lab away. Whoever is still in it has no way out any more."""
+    """Remove a lab's namespace and its uplink. Processes that remain in it lose their connectivity."""
     namespace = paths.prefix(name)
     inside = subprocess.run(["ip", "netns", "pids", namespace], capture_output=True, text=True, check=False)
     for pid in map(int, inside.stdout.split()):
-        # Ansible leaves its connections open for a minute.
+        # Kill the SSH master connections, which Ansible keeps open for a minute.
         with contextlib.suppress(OSError):
             if Path(f"/proc/{pid}/comm").read_text() == "ssh\n":
                 host.kill(pid)
@@ -93,7 +93,7 @@ def _outside(namespace: str) -> str:
 
 @contextlib.contextmanager
 def _alone() -> Iterator[None]:
-    """Two labs that come up at once would choose the same addresses."""
+    """Hold a machine-wide lock, so that two labs that start at once do not choose the same uplink addresses."""
     paths.STATE.mkdir(mode=0o755, exist_ok=True)
     directory = os.open(paths.STATE, os.O_RDONLY)
     try:
@@ -104,13 +104,13 @@ def _alone() -> Iterator[None]:
 
 
 def free_uplink(taken: str) -> IPv4Network:
-    """The first pair of addresses that is not among what `ip -oneline -4 address` says."""
+    """Return the first /30 for an uplink that overlaps nothing in `taken`, the output of `ip -oneline -4 address`."""
     used = [IPv4Interface(line.split()[3]).network for line in taken.splitlines()]
     return next(net for net in _UPLINKS.subnets(new_prefix=30) if not any(net.overlaps(other) for other in used))
 
 
 def build(name: str) -> None:
-    """Make a namespace with a way out, to fetch packages and to reach the machine's DNS. Raises HostError."""
+    """Create a lab's namespace with a NAT uplink, for package downloads and DNS. Raises HostError."""
     namespace = paths.prefix(name)
     outside = _outside(namespace)
     with _alone():

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Where the lab keeps its things. Every name that it gives to something on the host starts with PREFIX."""
+"""The lab's files and directories. The names of its namespaces, containers and cgroups start with PREFIX."""
 
 from __future__ import annotations
 
@@ -7,16 +7,16 @@ import os
 from pathlib import Path
 
 LAB = os.environ.get("LAB", "")
-"""The name of this lab among several on one machine; the only one has none."""
+"""The name of this lab, if the machine runs several. It is empty for the default lab."""
 
 
 def prefix(lab: str) -> str:
-    """What the names start with that the lab of that name gives."""
+    """Return the prefix of a lab's namespaces, containers, cgroups and nftables table."""
     return f"cvl{lab}"
 
 
 def run_directory(lab: str) -> Path:
-    """Where the lab of that name has what it needs while it is up."""
+    """Return the directory for a lab's runtime files: its control socket, PID file and log."""
     return Path(f"/run/cloudvip-lab{lab and '-'}{lab}")
 
 
@@ -37,10 +37,8 @@ VCN_NETNS = f"{PREFIX}-vcn"
 
 
 def client_netns(client: str) -> str:
-    """The name of a client's network namespace."""
     return f"{PREFIX}-{client}"
 
 
 def container(node: str) -> str:
-    """The name of a node's container."""
     return f"{PREFIX}-{node}"

@@ -11,7 +11,7 @@ from typing import NamedTuple
 
 
 class Case(NamedTuple):
-    """`when` tells the manual's reader who needs the `permissions`, in addition to those of the case `always`."""
+    """Permissions that the controller needs in addition to the case `always`. `when` explains this in the manual."""
 
     when: str
     permissions: tuple[str, ...]
@@ -21,7 +21,8 @@ def _actions(service: str, names: str) -> tuple[str, ...]:
     return tuple(f"{service}:{name}" for name in names.split())
 
 
-# Policy statements, without "allow group OPERATORS to". COMPARTMENT has the nodes, and NETWORK a subnet.
+# Policy statements, without "allow group OPERATORS to". COMPARTMENT stands for the nodes' compartment, and NETWORK for
+# another one that has a subnet.
 OCI = {
     "always": Case("always", ("manage virtual-network-family in compartment id COMPARTMENT",)),
     "iam": Case(

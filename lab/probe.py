@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the clients see: a numbered UDP packet every few ms to every VIP and along every routed flow.
+"""Measure outages as clients see them: send a numbered UDP packet every few ms to each VIP and along each routed flow.
 
-The echo server answers with its host's name, so that a sample says not only whether the address answered but who did.
-Sending and judging are apart: `Probe` collects samples, and pure functions make a Measurement of them.
+The echo server replies with its host name, so a sample also shows which host answered. `Probe` collects the samples,
+and pure functions turn them into a Measurement.
 """
 
 from __future__ import annotations
@@ -26,19 +26,18 @@ from lab.paths import client_netns
 
 NS_PER_MS = 1_000_000
 NS_PER_S = 1_000_000_000
-# An answer that comes later than this helps no client: it counts as lost. A hung node answers all that piled up in its
-# queue when it wakes, which must not make the outage look as if it had not been.
+# A later reply counts as lost. A hung node answers all queued packets when it resumes, which must not hide the outage.
 LATE_AFTER_NS = NS_PER_S
-# An answer may still be on its way for this long before its absence means anything.
+# A packet sent less than this long ago is not judged yet, because its reply may still be in flight.
 IN_FLIGHT_NS = 200 * NS_PER_MS
 _MAX_ANSWER = 512
-# Above the cluster's own priority on a busy machine, where the kernel allows it: a late probe sees less.
+# The probe thread's nice value, if permitted. On a busy machine, a delayed probe would miss short outages.
 _NICE = -15
 
 
 @dataclass(frozen=True)
 class Target:
-    """An address to ask (`address`), from a client's network namespace (`source`)."""
+    """An `address` to probe, from the network namespace of the client `source`."""
 
     kind: Literal["vip", "flow"]
     name: str
@@ -52,7 +51,7 @@ class Target:
 
 @dataclass(frozen=True)
 class Sample:
-    """One packet; times are monotonic ns. `others` are hosts that answered it besides `by`, the first one."""
+    """One probe packet, with times in monotonic ns. `by` is the first host that replied, `others` any further ones."""
 
     sequence: int
     sent: int
@@ -71,9 +70,9 @@ class Sample:
 
 @dataclass(frozen=True)
 class Outage:
-    """A run of lost packets: from the send time of its first to that of the first answered one after it.
+    """Consecutive lost packets. It lasts from sending the first lost packet to sending the next answered one.
 
-    `end` is None for an outage that lasted to the end of the samples, `last` being the last packet's send time.
+    `end` is None if the outage lasted to the end of the samples. `last` is then the send time of the last packet.
     """
 
     start: int
@@ -90,10 +89,10 @@ class Outage:
 
 @dataclass(frozen=True)
 class Measurement:
-    """`lost` includes `late`; `hosts` has who answered, in order, a host again when it came back.
+    """The summary of a target's samples. `lost` includes `late`. `hosts` is the sequence of the hosts that replied.
 
-    `resolution_ms` is the longest time between two packets: no outage below it can be told for sure.
-    `duplicates` are the sequences that different hosts answered: an address delivered to two VNICs.
+    `resolution_ms` is the longest gap between two packets; a shorter outage may have been missed. `duplicates` are the
+    packets that several hosts answered, which shows an address that is delivered to two VNICs.
     """
 
     sent: int
@@ -110,7 +109,7 @@ class Measurement:
 
 
 def analyse(samples: Sequence[Sample]) -> Measurement:
-    """Judge one target's samples, which are in the order of sending."""
+    """Find the outages and duplicates in one target's samples, which must be in the order of sending."""
     outages: list[Outage] = []
     hosts: list[str] = []
     first: Sample | None = None
@@ -141,9 +140,9 @@ def analyse(samples: Sequence[Sample]) -> Measurement:
 
 
 def steady(samples: Sequence[Sample], now: int, window: int, since: int = 0) -> bool:
-    """Whether every packet was answered over `window` ns that began at `since` or later.
+    """Return whether every packet of the last `window` ns was answered. The window must not begin before `since`.
 
-    The window ends where packets may still be answered, and a tenth of it may pass before its first packet.
+    The window ends IN_FLIGHT_NS before `now`. Its first packet must have been sent in its first tenth.
     """
     begin, end = now - window - IN_FLIGHT_NS, now - IN_FLIGHT_NS
     settled = [s for s in samples if begin <= s.sent <= end]
@@ -151,9 +150,9 @@ def steady(samples: Sequence[Sample], now: int, window: int, since: int = 0) -> 
 
 
 def plan_targets(status: Status) -> list[Target]:
-    """A target for every VIP and for every flow. Raises LabError when there is a VIP and no client to ask it.
+    """Return a target for every VIP and every flow. Raises LabError if there is a VIP but no client to probe it.
 
-    Without a cloud every client knows for itself where a VIP is: what the others send there are flows.
+    In a plain network, each client has its own ARP cache, so the other clients probe the VIP too, as flows.
     """
     vips = [
         Target("vip", ip.display_name or ip.address, _client_for(ip, status).name, ip.address)
@@ -173,7 +172,10 @@ def _flow_target(flow: Flow) -> Target:
 
 
 def _client_for(ip: FloatingIp, status: Status) -> Machine:
-    """A neighbour; or else a client away from all nodes, to whom a node answers on the VNIC that was asked."""
+    """Choose the client that probes a VIP: one in the VIP's subnet, or else one that shares no subnet with a node.
+
+    A node would reply to any other client through a different VNIC than the one that received the request.
+    """
     attached = {vnic.subnet for node in status.nodes for vnic in node.vnics}
 
     def distance(client: Machine) -> int:
@@ -194,7 +196,7 @@ def client_socket(client: str, family: int = socket.AF_INET) -> socket.socket:
 
 
 class Probe:
-    """Asks all `targets` every `interval_ms` from one background thread, from `start` to `stop`."""
+    """Probes all `targets` every `interval_ms` in a background thread, between `start` and `stop`."""
 
     def __init__(
         self,
@@ -213,7 +215,7 @@ class Probe:
         self._stop = threading.Event()
         self._thread: threading.Thread | None = None
         self._failure: Exception | None = None
-        # select(2) waits to the µs, where epoll rounds up to the next ms.
+        # select(2) has a timeout in µs, whereas epoll rounds up to whole ms.
         self._selector = selectors.SelectSelector()
         self._sockets: dict[tuple[str, int], socket.socket] = {}
 
@@ -225,7 +227,7 @@ class Probe:
         self.stop()
 
     def start(self) -> None:
-        """Make the sockets and begin. Raises LabError."""
+        """Open the sockets and start the probe thread. Raises LabError."""
         for source in {(t.source, t.family) for t in self.targets}:
             sock = self._socket_for(*source)
             sock.setblocking(False)
@@ -235,7 +237,7 @@ class Probe:
         self._thread.start()
 
     def stop(self) -> None:
-        """Send no more, wait for the answers that are on their way, and end. May be called again."""
+        """Stop sending, wait for the replies in flight, and close the sockets. Idempotent."""
         self._stop.set()
         if self._thread:
             self._thread.join()
@@ -246,7 +248,7 @@ class Probe:
     def samples(self, target: Target, since: int = 0) -> list[Sample]:
         """The target's packets that were sent from `since` on (monotonic ns). Usable while the probe runs.
 
-        Raises LabError when the probe has failed: what is not asked cannot be missed.
+        Raises LabError if the probe thread has failed, because missing samples would hide an outage.
         """
         if self._failure:
             raise LabError(f"the probe failed: {self._failure!r}") from self._failure
@@ -258,7 +260,7 @@ class Probe:
         return analyse(self.samples(target, since))
 
     def steady(self, target: Target, now: int, window: int, since: int = 0) -> bool:
-        """`steady` for the target's samples."""
+        """Return whether the target has answered every packet of the last `window` ns; see the function `steady`."""
         return steady(self.samples(target, now - window - IN_FLIGHT_NS), now, window, since)
 
     def _run(self) -> None:
@@ -279,7 +281,7 @@ class Probe:
                 self._receive((due - now) / NS_PER_S)
                 continue
             self._send()
-            # A slot that was missed is left out: a burst afterwards would measure nothing that happened in it.
+            # Skip missed time slots: a burst of late packets would not measure what happened during them.
             slot = (time.monotonic_ns() - start) // self._interval + 1
         deadline = time.monotonic_ns() + IN_FLIGHT_NS
         while self._awaited() and (left := deadline - time.monotonic_ns()) > 0:
@@ -290,7 +292,7 @@ class Probe:
             sent = self._sent[index]
             payload = b"%d %d" % (index, len(sent))
             sent.append(time.monotonic_ns())
-            # A packet that the kernel will not even send is lost like any other.
+            # A packet that the kernel refuses to send counts as lost.
             with contextlib.suppress(OSError):
                 self._sockets[target.source, target.family].sendto(payload, (target.address, self._port))
 
@@ -309,7 +311,7 @@ class Probe:
             number = int(sequence)
         except (ValueError, IndexError):
             return
-        # An answer from another address than the one asked is one that a connected client would never see.
+        # Ignore a reply from another address than the probed one: a connected socket would never receive it.
         if peer[:2] == (target.address, self._port):
             answers.setdefault(number, []).append((now, name.decode(errors="replace")))
 

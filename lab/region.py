@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A region of the emulated Oracle Cloud: its control plane, and the fabric that does what that says."""
+"""The lab's site for Oracle Cloud: connects the emulated control plane with the fabric that carries the packets."""
 
 from __future__ import annotations
 
@@ -40,7 +40,7 @@ class Region:
     def _moved(self, private_ip_id: str, port: str, at: int) -> None:
         self._host.event({"kind": "moved", "private_ip_id": private_ip_id, "port": port, "t": at})
 
-    # -- what the control plane makes happen (lab.cloud.state.Effects) -------------------------------------------------
+    # -- lab.cloud.state.Effects ---------------------------------------------------------------------------------------
 
     async def apply(self, view: View) -> None:
         delay, now = self._faults.turn_delay(), time.monotonic()
@@ -106,7 +106,7 @@ class Region:
         podman.set_name_server(root, topology.METADATA_ADDRESS)
 
     async def plug(self, port: Port, pid: int) -> None:
-        """A secondary VNIC is down and without an address, unless it is from a topology without `bare_vnics`."""
+        """Plug a VNIC. A secondary one is only configured if the topology defines it and does not set `bare_vnics`."""
         netns, vnics = podman.netns(pid), self._shape.instance(port.instance).vnics
         if port.vnic_id in (v.id for v in (vnics[:1] if self._shape.bare_vnics else vnics)):
             await self._plug_configured(port, netns)

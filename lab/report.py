@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a drill saw, judged."""
+"""Evaluate a drill's observations: the outage of each VIP and flow, and the problems that remain."""
 
 from __future__ import annotations
 
@@ -24,10 +24,12 @@ Kind = Literal["kill", "stop", "freeze", "hang", "partition", "linkdown", "move"
 
 @dataclass(frozen=True)
 class VipOutcome:
-    """A VIP over the drill. Holders are node names; `id_*` the OCIDs; `configured_on` the nodes that have the address.
+    """A drill's result for one VIP.
 
-    `outage_ms` is the longest outage between the fault and the healing (None: not over by then), `healing_ms` the
-    longest one after the healing.
+    Holders are node names, `id_*` are OCIDs, `configured_on` has the nodes with the VIP.
+
+    `outage_ms` is the longest outage that began while the fault lasted, or None if it did not end. `healing_ms` is the
+    longest outage after the fault was ended.
     """
 
     name: str
@@ -62,9 +64,12 @@ class FlowOutcome:
 
 @dataclass(frozen=True)
 class DrillReport:
-    """`recovered`: everything answered again before the fault was healed; `rejoined`: the node came back and nothing
-    stopped answering for good. `problems` is empty when all went as it must. `fenced`: the nodes that the cluster
-    switched off."""
+    """The result of a drill.
+
+    `recovered`: all targets answered again while the fault lasted. `rejoined`: the node returned to the cluster, and
+    all targets still answered. `problems` is empty if the drill has passed. `fenced`: the nodes that the cluster
+    powered off.
+    """
 
     kind: Kind
     node: str
@@ -80,7 +85,7 @@ class DrillReport:
     connections: Survival | None = None
 
     def with_connections(self, survival: Survival) -> DrillReport:
-        """The same report with what has become of the connections that were held open."""
+        """Return a copy of the report with the survival of the TCP connections that were held open."""
         lost = (f"only {survival}",) if survival.survived < survival.opened else ()
         return replace(self, connections=survival, problems=(*self.problems, *lost))
 
@@ -94,7 +99,7 @@ class DrillReport:
 
 @dataclass(frozen=True)
 class Record:
-    """What a drill saw, for `report` to judge. Times are monotonic ns; `samples` are by target.
+    """A drill's raw observations, which `report` evaluates. Times are monotonic ns; `samples` are by target.
 
     `wall` is the time of the fault in seconds since the epoch.
     """
@@ -116,11 +121,11 @@ class Record:
     events: Sequence[Mapping[str, Any]]
     journal: Sequence[Line]
     configured: Mapping[str, frozenset[str]]
-    """Node name to the addresses on its interfaces, of the nodes that could be asked after the drill."""
+    """The addresses on each node's interfaces after the drill. Unreachable nodes are missing."""
 
 
 def report(record: Record) -> DrillReport:
-    """Draw up the report of a drill."""
+    """Evaluate a drill's observations, and return its report."""
     ids_before = {ip.address: ip for ip in record.before.floating}
     vips, flows = [], []
     for target, samples in record.samples.items():
@@ -143,7 +148,7 @@ def report(record: Record) -> DrillReport:
 
 
 def fenced(kind: Kind, node: str, events: Iterable[Mapping[str, Any]]) -> tuple[str, ...]:
-    """The nodes whose power went off in the events, except the one that the drill itself switched off."""
+    """Return the nodes that were powered off in `events`, except the one that the drill itself switched off."""
     off = {event["node"] for event in events if event["kind"] == "power" and event["state"] == "STOPPED"}
     return tuple(sorted(off - {node} if kind in ("kill", "stop") else off))
 
@@ -188,7 +193,7 @@ def _longest(outages: Iterable[Outage], since: int, until: int) -> Outage | None
 
 
 def _ms(outage: Outage | None) -> float | None:
-    """0 without an outage, None for one that did not end."""
+    """Return an outage's duration in ms: 0 if there was none, and None if it did not end."""
     if outage is None:
         return 0.0
     return None if outage.end is None else outage.ms

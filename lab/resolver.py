@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The name server of a lab: it knows the nodes and the clients, and asks the machine's servers for the rest."""
+"""The lab's name server. It resolves the nodes and clients, and forwards other names to the host's resolvers."""
 
 from __future__ import annotations
 
@@ -15,7 +15,8 @@ from lab.fabric import ns
 from lab.site import Service
 
 _PORT = 53
-# In the fabric's namespace. Nodes reach it by way of lab.cloud.dns only, which can fail on purpose.
+# dnsmasq listens on loopback in the fabric's namespace. Nodes only reach it through lab.cloud.dns, which injects
+# faults.
 _DNSMASQ_ADDRESS = "127.0.0.1"
 
 
@@ -26,7 +27,7 @@ async def serve(
     at: Sequence[str],
     domains: Mapping[str, str],
 ) -> list[Service]:
-    """Serve the lab's DNS at these addresses of the fabric. `domains`: what all names of a domain lead to."""
+    """Serve DNS on the fabric's addresses `at`. `domains` maps a domain to the address of all names in it."""
     dnsmasq = await asyncio.create_subprocess_exec(
         "ip", "netns", "exec", paths.VCN_NETNS, "dnsmasq", "--keep-in-foreground", "--conf-file=/dev/null",
         "--no-resolv", "--no-hosts", "--bind-interfaces", "--user=root", "--pid-file=", "--log-facility=-",
@@ -63,7 +64,7 @@ def _ask() -> socket.socket:
 
 
 def _name_servers() -> list[str]:
-    """The host's own resolvers; a stub on loopback cannot be reached from a namespace, but it says whom it asks."""
+    """Return the host's name servers. A loopback stub is unreachable from a namespace, so use its upstream servers."""
     for file in (Path("/etc/resolv.conf"), Path("/run/systemd/resolve/resolv.conf")):
         if file.exists():
             lines = (line.split() for line in file.read_text(encoding="utf-8").splitlines())

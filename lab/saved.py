@@ -34,12 +34,12 @@ _DEFINITIONS = (
 FORMAT = hashlib.sha256(
     b"\0".join([_LAYOUT, *(resources.files("lab").joinpath(name).read_bytes() for name in _DEFINITIONS)])
 ).hexdigest()[:12]
-"""Only a lab with the same value can restore a saved one."""
+"""The version of the format of saved labs. A lab can only restore one that was saved with the same value."""
 
 
 @dataclass(frozen=True)
 class Manifest:
-    """What the commands know of a saved lab without loading it."""
+    """The metadata of a saved lab, which commands can read without loading the lab."""
 
     format: str
     cloud: str
@@ -87,7 +87,7 @@ def disk(name: str, node: str) -> Path:
 
 
 def manifest(name: str) -> Manifest:
-    """Raises LabError, with the reason, if this lab cannot restore the saved one."""
+    """Return a saved lab's manifest. Raises LabError with the reason if the lab cannot be restored."""
     if not _directory(name).exists():
         raise _unknown(name)
     remedy = f"Build it again, and delete this one with `lab forget {name}`"
@@ -152,7 +152,7 @@ class Draft:
         return self._directory / "disks" / node
 
     def publish(self, shape: Topology, cloud: str, state: object, nodes: dict[str, str], node_image: str) -> None:
-        """Raises LabError if another lab has taken the name meanwhile, and OSError."""
+        """Complete the saved lab under its name. Raises OSError, or LabError if the name has been taken meanwhile."""
         (self._directory / _CONTENT).write_bytes(pickle.dumps((shape, state)))
         described = Manifest(
             FORMAT, cloud, shape.name, nodes, node_image, image.identifier(node_image), _keys(), time.time()
@@ -193,7 +193,7 @@ def in_use(name: str) -> Iterator[Manifest]:
 def delete(name: str) -> None:
     """Delete a saved lab as soon as no restore reads it. Raises LabError if there is none."""
     with _locked(name, fcntl.LOCK_EX):
-        # Without its manifest, the rest of an interrupted deletion counts as damaged.
+        # Delete the manifest first, so that an interrupted deletion leaves a lab that is reported as damaged.
         (_directory(name) / _MANIFEST).unlink(missing_ok=True)
         trees.empty(_directory(name))
         shutil.rmtree(_directory(name))

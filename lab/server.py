@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The lab's daemon: a site, and the machines that stand in it, in one process."""
+"""The lab's daemon: one process that runs the site (a cloud or a plain network) and its nodes."""
 
 from __future__ import annotations
 
@@ -42,14 +42,14 @@ log = logging.getLogger("lab")
 
 
 def _tenancy(shape: topology.Topology, faults: Faults, host: Host) -> Site:
-    # It imports OpenStack's SDK, for which the other labs do not have to wait.
+    # Imported late, so that labs of other clouds do not wait for the OpenStack SDK to load.
     from lab.tenancy import Tenancy
 
     return Tenancy(shape, faults, host)
 
 
 def _vpc(shape: topology.Topology, faults: Faults, host: Host) -> Site:
-    # It imports AWS's.
+    # Imported late, so that labs of other clouds do not wait for botocore to load.
     from lab.vpc import Vpc
 
     return Vpc(shape, faults, host)
@@ -62,11 +62,11 @@ SITES: Mapping[str, Callable[[topology.Topology, Faults, Host], Site]] = {
     "hetzner": Hetzner,
     "none": Lan,
 }
-"""By the name of the cloud that a lab has."""
+"""The factory of each cloud's site, by the cloud's name."""
 
 
 class Lab:
-    """Everything that is up between `lab up` and `lab down`."""
+    """A running lab: its site, nodes, faults and events, from `lab up` to `lab down`."""
 
     def __init__(self, shape: topology.Topology, image: str, cloud: str) -> None:
         self.topology = shape
@@ -85,7 +85,7 @@ class Lab:
     # -- events ------------------------------------------------------------------------------------------------------
 
     def event(self, event: dict[str, Any]) -> None:
-        """Remember what happened and when, for whoever draws up a drill's time table."""
+        """Add an event with timestamps to the log, from which drills compute their timing."""
         self.events.append({"t": time.monotonic_ns(), "wall": time.time(), **event})
 
     def _node_state(self, node: str, state: State) -> None:
@@ -93,7 +93,7 @@ class Lab:
         if node in self.machines:
             self.site.set_state(node, state)
 
-    # -- what the site asks for (lab.site.Host) ------------------------------------------------------------------------
+    # -- lab.site.Host -------------------------------------------------------------------------------------------------
 
     async def follow(self) -> None:
         await asyncio.gather(*(m.follow() for m in self.machines.values()))
@@ -110,7 +110,7 @@ class Lab:
                 if action in ("START", "RESET", "SOFTRESET"):
                     await machine.power_on()
             except podman.NodeError as error:
-                # The request was answered long ago: the instance's state has to tell the caller.
+                # The API has already responded, so the client can only see the failure in the instance's state.
                 log.error("%s of %s: %s", action, instance, error)
                 self.site.set_state(instance, machine.state)
 
@@ -119,7 +119,8 @@ class Lab:
     async def reshape(self, shape: topology.Topology) -> None:
         self.topology = shape
         for node in (node for node in shape.nodes if node.name not in self.machines):
-            # The real-time budget covers the topology's nodes, and the kernel refuses a share beyond it.
+            # A node that is added later gets no real-time share: the budget only covers the topology's nodes, and the
+            # kernel rejects more.
             self.machines[node.name] = Machine(node, self.site, self._node_state, has_realtime_share=False)
             self._background(self._first_boot(self.machines[node.name]))
         for machine in [self.machines.pop(name) for name in self.machines.keys() - {n.name for n in shape.nodes}]:
@@ -131,7 +132,7 @@ class Lab:
         self._tasks.add(task)
         task.add_done_callback(self._tasks.discard)
 
-    # -- life ----------------------------------------------------------------------------------------------------------
+    # -- life cycle ----------------------------------------------------------------------------------------------------
 
     async def start(self) -> None:
         await self.site.start()
@@ -139,7 +140,7 @@ class Lab:
             _start_echo(client.name)
 
     async def boot(self) -> None:
-        """Make and start all nodes at once."""
+        """Create and boot all nodes in parallel."""
         await asyncio.gather(*(self._first_boot(m) for m in self.machines.values()))
         self.ready = True
 
@@ -148,7 +149,7 @@ class Lab:
         await machine.power_on()
 
     async def reset(self, *, fresh_cloud: bool) -> None:
-        """All nodes back to bare metal; the cloud's objects too where asked for."""
+        """Reset all nodes to the bare image. With `fresh_cloud`, also reset the cloud's objects."""
         self.ready = False
         await asyncio.gather(*(m.rebuild(self.image) for m in self.machines.values()))
         if fresh_cloud:
@@ -157,7 +158,7 @@ class Lab:
         self.ready = True
 
     async def save(self, name: str) -> None:
-        """Raises LabError, HostError, NodeError and OSError, and has saved nothing then."""
+        """Save the lab under `name`. Saves nothing if it raises LabError, HostError, NodeError or OSError."""
         if self.topology != self.first_shape:
             raise LabError("a client has created subnets or instances in this tenancy, which cannot be saved")
         if not self.ready:
@@ -178,7 +179,7 @@ class Lab:
         await asyncio.gather(*(m.power_off() for m in self.machines.values()))
         self.faults.clear()
         await self.site.load(exported)
-        # A reboot that a fence agent has requested would start its node in the middle of the restore.
+        # Wait for pending power actions: a fence agent's reboot would otherwise start its node during the restore.
         await asyncio.gather(*self._tasks)
         await asyncio.gather(*(self._restore_disk(m, saved.disk(name, node)) for node, m in self.machines.items()))
         await self.site.fabric.cut([*self.machines], [*self.machines], cut=False)
@@ -192,7 +193,7 @@ class Lab:
         await asyncio.to_thread(disk.fill, await podman.layer(machine.node.name), copy)
 
     async def nemesis(self, act: str, node: str, interface: str | None, direction: str) -> None:
-        """Do `act` to `node`. Raises KeyError for an unknown act, node or interface."""
+        """Inject or end the fault `act` on a node. Raises KeyError for an unknown act, node or interface."""
         machine = self.machines[node]
         peers = [n for n in self.machines if n != node]
         self.event({"kind": "nemesis", "act": act, "node": node, "interface": interface})
@@ -258,7 +259,7 @@ class Lab:
 
 
 def control_app(lab: Lab) -> Starlette:
-    """What `lab` the command talks to."""
+    """Create the daemon's control API, which the `lab` command calls."""
 
     async def status(_: Request) -> Response:
         return JSONResponse(await lab.status())
@@ -324,9 +325,9 @@ def control_app(lab: Lab) -> Starlette:
 
 
 def _start_echo(client: str) -> None:
-    """Have a client answer the probe, in a process that comes before others: a late answer counts as lost."""
+    """Start a client's echo server, with a high priority because a late reply counts as lost."""
     command = ["nice", "-n", "-15", sys.executable, "-IS", echo.__file__, "--name", client]
-    # It ends with its namespace, as does all that runs there.
+    # No handle is kept: `lab down` kills all processes in the client's namespace.
     subprocess.Popen(["ip", "netns", "exec", paths.client_netns(client), *command], stdin=subprocess.DEVNULL)
 
 
@@ -339,22 +340,22 @@ def _control(lab: Lab) -> Service:
 
 
 def stop_on_failure(stop: asyncio.Event) -> None:
-    """Have `stop` set, and the failure logged, when something fails in the running loop that nobody waits for.
+    """Log any unhandled exception in the running event loop, and set `stop`.
 
-    A lab of which a part has failed goes on to answer, and what is tested on it means nothing.
+    A partly failed lab would keep responding, and tests on it would give meaningless results.
     """
 
     def failed(loop: asyncio.AbstractEventLoop, context: dict[str, Any]) -> None:
         loop.default_exception_handler(context)
         log.error("the lab ends: something of it failed, see above")
-        # A task whose exception nobody has read is reported wherever its last reference goes, in any thread.
+        # This handler can run in any thread: an unretrieved exception is reported when its task is garbage-collected.
         loop.call_soon_threadsafe(stop.set)
 
     asyncio.get_running_loop().set_exception_handler(failed)
 
 
 async def vital(name: str, part: Awaitable[object], stop: asyncio.Event) -> None:
-    """Wait for the end of a part that the lab cannot be without; if it comes before `stop` is set, that is set."""
+    """Await an essential part of the lab. If that part ends or fails, log it and stop the whole lab."""
     try:
         await part
     except Exception:
@@ -385,7 +386,7 @@ async def serve(shape: topology.Topology, image: str, cloud: str, restored: str 
     await stop.wait()
     for service in services:
         service.end()
-    # Some are cancelled, and what has failed is in the log.
+    # Ignore exceptions: some services are cancelled, and failures have already been logged.
     await asyncio.gather(*running, return_exceptions=True)
     lab.site.fabric.close()
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Commands on nodes."""
+"""Run commands on the lab's nodes."""
 
 from __future__ import annotations
 
@@ -34,7 +34,7 @@ def exec_in(node: str, argv: Sequence[str], seconds: float = _EXEC_SECONDS) -> s
 
 
 def attempt(exec_on: Exec, node: str, argv: Sequence[str]) -> str | None:
-    """What a command wrote on a node, or None when it failed: the node may be off, frozen or hung."""
+    """Return a command's output on a node, or None if it fails, for example because the node is off or frozen."""
     try:
         return exec_on(node, argv)
     except LabError:

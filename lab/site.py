@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a lab's nodes are plugged into, whatever it is: a region of a cloud or a plain network."""
+"""The interfaces between the lab's daemon and a site, which is the nodes' environment: a cloud or a plain network."""
 
 from __future__ import annotations
 
@@ -17,26 +17,26 @@ State = Literal["STOPPED", "STARTING", "RUNNING", "STOPPING"]
 
 
 class Host(Protocol):
-    """What a site needs of the lab that it is in."""
+    """The methods of the lab's daemon that a site calls."""
 
     def event(self, event: dict[str, Any]) -> None:
-        """Remember what happened."""
+        """Add an event to the lab's event log."""
 
     async def follow(self) -> None:
-        """Give every running node the interfaces that it is to have by now."""
+        """Plug and unplug the interfaces of every running node to match `Site.ports`."""
 
     async def power(self, instance: str, action: PowerAction) -> None:
-        """Begin a power action. Its outcome is told by `Site.set_state`."""
+        """Begin a power action. The daemon reports the outcome through `Site.set_state`."""
 
     async def reshape(self, shape: Topology) -> None:
-        """Begin to boot the nodes that are new, and remove those that are gone."""
+        """Start booting the topology's new nodes, and remove the nodes that it no longer has."""
 
 
 class Fabric(Protocol):
-    """What can happen to the links of nodes and clients."""
+    """The operations that disconnect nodes and clients from the network."""
 
     async def silence(self, instance: str, *, silent: bool) -> None:
-        """Let nothing in or out of an instance: what the network sees of a machine without power."""
+        """Drop, or stop dropping, all traffic of an instance, as if the machine had no power."""
 
     async def cut(self, sources: list[str], targets: list[str], *, cut: bool) -> None:
         """Cut (or heal) every path from the instances `sources` to the instances `targets`, in that direction."""
@@ -45,14 +45,14 @@ class Fabric(Protocol):
         """Pull or plug an interface's cable: the instance sees its carrier go or come. Raises ValueError."""
 
     async def unplug(self, port: Port) -> None:
-        """Take a link away, as when its instance is powered off. One that is gone already is fine."""
+        """Remove a port's link, as when its instance is powered off. Does nothing if the link is already gone."""
 
     def close(self) -> None: ...
 
 
 @dataclass(frozen=True)
 class Service:
-    """A part that the lab cannot be without: `run` ends when the part does, and `end` has it end."""
+    """An essential server of the lab. `run` completes when the server exits, and `end` stops it."""
 
     name: str
     run: Awaitable[object]
@@ -67,31 +67,31 @@ class Site(Protocol):
         """Build the network and plug the clients."""
 
     async def services(self) -> list[Service]:
-        """What is to be served there, from now on."""
+        """Start and return the site's servers, such as its API, metadata service and DNS."""
 
     def ports(self, instance: str) -> Sequence[Port]:
-        """The interfaces that a node or a client is to have by now."""
+        """Return the interfaces that a node or a client should currently have."""
 
     def prepare(self, node: str, root: Path) -> None:
-        """Write what a node finds on its disk, before it boots."""
+        """Write the site's files, such as resolv.conf, to a node's disk before it boots."""
 
     async def plug(self, port: Port, pid: int) -> None:
         """Give a node, whose init has this pid, one of its interfaces."""
 
     async def floating(self) -> list[dict[str, Any]]:
-        """The addresses that may move from node to node, and where each of them is."""
+        """Return the floating addresses, each with its current holder."""
 
     def ids(self) -> list[tuple[str, str]]:
         """The ID and the name of each object in the cloud."""
 
     def check(self, fault: Fault) -> None:
-        """Raises ValueError, with the reason, for a fault that cannot happen there."""
+        """Raise ValueError, with the reason, if this site does not support the fault."""
 
     def set_state(self, node: str, state: State) -> None:
-        """Hear what became of a node's power."""
+        """Record a node's new power state."""
 
     async def reset(self) -> None:
-        """Back to what the topology says."""
+        """Reset the cloud's objects to the topology's initial state."""
 
     async def export(self) -> Any:
         """A comparable, picklable copy of the cloud's objects. Raises LabError while a power action is delayed."""

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A TCP server that sends a byte on each connection in turn. It says its port, and ends with its input.
+"""A TCP server that sends one byte on each connection in turn. It prints its port, and exits when stdin closes.
 
-TCP sends the next byte only when the last one was acknowledged. So two that arrive apart prove both directions.
+TCP only sends the next byte after the previous one was acknowledged, so two separate bytes prove both directions.
 """
 
 import contextlib
@@ -12,12 +12,12 @@ import sys
 import time
 
 RATE = 2000
-"""The most bytes in a second. No connection gets more than one."""
+"""The maximum of bytes per second over all connections. Each connection gets at most one per second."""
 _TURNS = 50
 
 
 def allow_all_files() -> None:
-    """Let this process have as many sockets as the system lets it."""
+    """Raise this process's limit of open files to the hard limit."""
     most = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
     resource.setrlimit(resource.RLIMIT_NOFILE, (most, most))
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A project in OpenStack: a plain network in which each port sends and takes only what Neutron's database permits."""
+"""The lab's site for OpenStack: a plain network that enforces the port security in Neutron's database."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ class Tenancy(Lan):
     def __init__(self, shape: topology.Topology, faults: Faults, host: Host) -> None:
         super().__init__(shape, faults, host)
         self._links = {v.mac: port_name(v.instance, v.interface) for i in shape.instances for v in i.vnics}
-        self._told: Mapping[str, Any] = {}  # what Neutron said last
+        self._told: Mapping[str, Any] = {}  # Neutron's last report of its ports and rules
 
     # -- lab.site.Site -------------------------------------------------------------------------------------------------
 
@@ -90,15 +90,18 @@ class Tenancy(Lan):
         await super().load(None)
         self._compute.slow.forget()
         await asyncio.to_thread(self._plane.load, databases)
-        # Each lab has other IDs for its ports. The metadata service holds this dictionary.
+        # Port IDs differ between labs. Update the dictionary in place, because the metadata service shares it.
         self._servers.update(servers)
         self._compute.know(server for server in servers.values() if self._shape.instance(server.name).is_node)
         await self._enforce(told)
 
-    # -- what Neutron says ---------------------------------------------------------------------------------------------
+    # -- reports from Neutron ------------------------------------------------------------------------------------------
 
     async def _hear_neutron(self, reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
-        """Neutron answers its client when this has ended: whoever has allowed an address can use it at once."""
+        """Apply a report from Neutron's driver.
+
+        Neutron waits for this, so a change is in force when its API responds.
+        """
         await self._enforce(json.loads(await reader.read()))
         writer.close()
 
@@ -106,16 +109,16 @@ class Tenancy(Lan):
         self._told = known
         await self.fabric.filter("\n".join(guard.commands(picture.guards(known, self._links))))
 
-    # -- what there is from the start ----------------------------------------------------------------------------------
+    # -- start-up ------------------------------------------------------------------------------------------------------
 
     def _begin(self, listener: str) -> tuple[Plane, dict[str, Server]]:
-        """Start the control plane and tell it of the networks and machines of the topology."""
+        """Start the control plane, and create the topology's networks and ports in it."""
         directory = paths.RUN / "openstack"
         directory.mkdir()
         identity, network, compute = (
             listen(topology.API_ADDRESS, port) for port in (IDENTITY_PORT, NETWORK_PORT, COMPUTE_PORT)
         )
-        # The same in every lab, so that an inventory can name it.
+        # This file's path and content are the same for every lab, so that an inventory can refer to it.
         clouds.write(installation.home() / "clouds.yaml", url(identity))
         plane = Plane(directory, identity, network, compute, CLOUDVIP_LAB_LISTENER=listener)
         plane.wait()

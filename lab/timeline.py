@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a drill or a campaign saw, as `lab.page` draws it."""
+"""Convert the observations of a drill or a campaign into the timeline that `lab.page` renders."""
 
 from __future__ import annotations
 
@@ -18,12 +18,12 @@ WHAT: Mapping[Kind, str] = {
     "linkdown": "an interface of {} unplugged",
     "move": "the engine moved the VIPs off {}",
 }
-# So much of the time before the disturbance is drawn.
+# How much time before the fault the timeline shows.
 _BEFORE_NS = 2 * NS_PER_S
 
 
 def of_drill(record: Record, judged: DrillReport) -> page.Failover:
-    """A drill."""
+    """Return the timeline of a drill."""
     connections = [str(judged.connections)] if judged.connections else []
     return failover(
         WHAT[record.kind].format(record.node),
@@ -48,7 +48,7 @@ def failover(
     facts: tuple[str, ...] = (),
     problems: tuple[str, ...] = (),
 ) -> page.Failover:
-    """Any disturbance. `wall` is its time in seconds since the epoch; `began` and `healed` are monotonic ns."""
+    """Return the timeline of one fault. `wall` is its Unix time; `began` and `healed` are monotonic ns."""
 
     def ms(at: int) -> float:
         return (at - began) / NS_PER_MS
@@ -59,7 +59,7 @@ def failover(
             target.name,
             target.address,
             tuple(page.Outage(ms(o.start), None if o.end is None else ms(o.end)) for o in measured[target].outages),
-            # What answers at the end of a flow is no node.
+            # Only VIPs have holders: a flow is answered by a client.
             tuple(page.HolderPeriod(node, ms(start), ms(end)) for node, start, end in _holders(found, began))
             if target.kind == "vip"
             else (),
@@ -84,7 +84,7 @@ def failover(
 
 
 def _holders(samples: Sequence[Sample], began: int) -> list[tuple[str, int, int]]:
-    """Who answered, from its first answer to its last one before another node's or a lost packet."""
+    """Return (node, start, end) for each unbroken series of replies from one node."""
     runs: list[tuple[str, int, int]] = []
     whole = False
     for sample in samples:

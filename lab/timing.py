@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Where the time of a takeover went, by what the nodes and the network noted."""
+"""Split a failover's duration into detection, decision, API and data plane, from the journals and the lab's events."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from lab.probe import (
 
 @dataclass(frozen=True)
 class Line:
-    """A line of a node's journal; `t` is monotonic ns: the nodes have the host's clock."""
+    """A line of a node's journal. `t` is in monotonic ns, and comparable because all nodes share the host's clock."""
 
     node: str
     t: int
@@ -25,11 +25,11 @@ class Line:
 
 
 def parse_journal(node: str, text: str) -> list[Line]:
-    """The output of `journalctl --output=json` as lines."""
+    """Parse the output of `journalctl --output=json`."""
     lines = []
     for record in map(json.loads, text.splitlines()):
         message = record.get("MESSAGE")
-        # A message that is not UTF-8 comes as a list of numbers; none that matters here is.
+        # journalctl outputs a message that is not UTF-8 as a list of numbers. No relevant message is like that.
         if isinstance(message, str):
             program = record.get("SYSLOG_IDENTIFIER") or record.get("_COMM") or ""
             lines.append(Line(node, int(record["__MONOTONIC_TIMESTAMP"]) * 1000, program, message))
@@ -38,7 +38,7 @@ def parse_journal(node: str, text: str) -> list[Line]:
 
 @dataclass(frozen=True)
 class _Sign:
-    """What an engine writes when it notices. `at_holder`: every node writes it, and only the next holder's counts."""
+    """A journal message with which an engine detects a failure. With `at_holder`, only the new holder's counts."""
 
     pattern: re.Pattern[str]
     at_holder: bool
@@ -55,9 +55,9 @@ _SIGNS = (
 
 @dataclass(frozen=True)
 class Breakdown:
-    """Where the time from the fault to the first answer went, in ms; None where no trace of the step was found.
+    """The phases from the fault to the first reply, in ms. A phase is None if its end was not observed.
 
-    Then the next step that was found includes it, so that the sum stays what it is.
+    The next observed phase then includes its time, so the phases still add up to the total.
     """
 
     detection_ms: float | None
@@ -77,12 +77,12 @@ def breakdown(
     journal: Iterable[Line],
     answered_at: int | None,
 ) -> Breakdown:
-    """Split the time from `fault_at` to `answered_at` (monotonic ns) at what the nodes and the cloud noted.
+    """Split the time from `fault_at` to `answered_at` (monotonic ns) into phases, using the journal and the events.
 
-    `holder` is the node that has the address afterwards, `ports` are the fabric's names of its VNICs, `answered_at` is
-    the send time of the first packet that was answered after the outage. Detection ends with an engine's own words,
-    decision with the holder's first request to the cloud, API with the change of the route to the address. Without a
-    cloud, decision ends when the holder announces the address, and there is no time for an API.
+    `holder` is the address's new holder, and `ports` are the fabric's names of its VNICs. `answered_at` is the send
+    time of the first answered packet after the outage. Detection ends with the engine's journal message, decision with
+    the holder's first API request, and API with the change of the address's route. In a plain network, decision ends
+    when the holder announces the address, and there is no API phase.
     """
     events = list(events)
     end = answered_at if answered_at is not None else max((int(e["t"]) for e in events), default=fault_at)

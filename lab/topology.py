@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A lab's shape, read from a small YAML file: one VCN, its subnets, the nodes and the clients."""
+"""Load a lab's topology from a YAML file: one VCN, its subnets, the nodes and the clients."""
 
 from __future__ import annotations
 
@@ -18,7 +18,8 @@ REGION_KEY = "LAB"
 REALM_KEY = "oc99"
 REALM_DOMAIN = "ocilab.internal"
 API_ADDRESS = "198.18.0.1"
-# The machine routes them to the lab, so they are from the range that the lab has for its API and its uplinks.
+# The pool of public IPs. The host routes it to the lab, so it is in the unrouted range that also has the API and the
+# uplinks.
 PUBLIC_ADDRESSES = IPv4Network("198.18.113.0/24")
 METADATA_ADDRESS = "169.254.169.254"
 _PROTOCOLS = {"all": "all", "icmp": "1", "tcp": "6", "udp": "17", "icmpv6": "58", "vrrp": "112"}
@@ -45,8 +46,8 @@ def mac(name: str) -> str:
 class RouteRule:
     """A rule of a subnet's route table: traffic that leaves the subnet for `destination` goes to the private IP `via`.
 
-    `via` is an address; the rule binds to the OCID of the first private IP that is created there and then keeps that
-    OCID for good, as a rule in a real VCN does: when the object is deleted, the rule is a black hole.
+    `via` is an address. The rule binds to the OCID of the first private IP that is created with that address, and keeps
+    it, as in a real VCN: after that private IP is deleted, the rule drops its packets.
     """
 
     destination: IPv4Network
@@ -71,11 +72,11 @@ class ListRule:
 
 @dataclass(frozen=True)
 class Subnet:
-    """`ipv6` is its IPv6 prefix where it has one.
+    """A subnet of the topology. `ipv6` is its IPv6 prefix, if it has one.
 
-    `ingress` and `egress` are the rules of its security list. `provider`: in OpenStack, it belongs to the operator and
-    not to the project. `behind`: in Oracle Cloud, the subnet with which it is peered, and from which alone it can be
-    reached. `outside`: in AWS, it is no part of the VPC, and only Elastic IPs reach it.
+    `ingress` and `egress` are the rules of its security list. `provider` (OpenStack): the network belongs to the
+    operator, not to the project. `behind` (Oracle Cloud): the peered subnet, the only one that can reach this one.
+    `outside` (AWS): the subnet is not part of the VPC, and only Elastic IPs reach it.
     """
 
     name: str
@@ -98,7 +99,7 @@ class Subnet:
 
     @property
     def group_rules(self) -> tuple[ListRule, ...]:
-        """The rules for the security group of its ports in AWS and OpenStack, where all rules are stateful."""
+        """The ingress rules for this subnet's security group in AWS and OpenStack, where all rules are stateful."""
         return tuple(r for r in self.ingress if r.peer.version == 4 and not r.icmp and not r.source_ports)
 
 
@@ -156,7 +157,7 @@ class Topology:
 
     @property
     def digest(self) -> str:
-        """Changes with anything that the lab is made of."""
+        """A hash of the whole topology, which shows whether a running lab has the same one."""
         return hashlib.sha256(repr(self).encode()).hexdigest()
 
     @property
@@ -168,7 +169,7 @@ class Topology:
         return tuple(i for i in self.instances if not i.is_node)
 
     def with_nodes(self, count: int) -> Topology:
-        """The same with so many nodes: the first ones, then more that are like the last. Raises TopologyError."""
+        """Return a copy with `count` nodes, by dropping the last ones or cloning the last. Raises TopologyError."""
         nodes = list(self.nodes[:count])
         if count and not nodes:
             raise TopologyError(f"--nodes {count}: the topology {self.name} has no node to copy")
@@ -179,11 +180,11 @@ class Topology:
         return changed
 
     def subnet(self, name: str) -> Subnet:
-        """The subnet of that name. Raises KeyError."""
+        """Return the subnet with this name. Raises KeyError."""
         return {s.name: s for s in self.subnets}[name]
 
     def instance(self, name: str) -> Instance:
-        """The node or client of that name. Raises KeyError."""
+        """Return the node or client with this name. Raises KeyError."""
         return {i.name: i for i in self.instances}[name]
 
 
@@ -269,7 +270,7 @@ def _range(ports: int | str) -> tuple[int, int]:
 
 
 def _next(node: Instance) -> Instance:
-    """Another node like this one: n3 at 10.0.0.13 after n2 at 10.0.0.12."""
+    """Return a clone of a node with the next name and addresses: n3 at 10.0.0.13 after n2 at 10.0.0.12."""
     stem = node.name.rstrip("0123456789")
     name = f"{stem}{int(node.name.removeprefix(stem) or 1) + 1}"
     vnics = tuple(replace(v, address=v.address + 1, instance=name) for v in node.vnics)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Deleting a node's thousands of files. A file system that discards each freed block makes a plain `rm` take 20 s."""
+"""Delete a node's thousands of files in parallel. On a file system with online discard, a plain `rm` takes 20 s."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ _THREADS = 32
 
 
 def empty(root: Path) -> None:
-    """Delete the content of a directory in parallel. The caller's removal of the directory reports what resists."""
+    """Delete a directory's content in parallel. Ignores errors, which the caller's removal of the directory reports."""
     files: list[list[str]] = []
     levels: dict[int, list[str]] = defaultdict(list)
     for directory, _, names in os.walk(root):

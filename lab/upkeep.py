@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What people do to a cluster between two faults: run the playbook again, or take a node away and bring it back."""
+"""Operators' work during a campaign: run the playbook again, or remove a node and add it back."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ _LAST_LINES = 40
 
 
 class Upkeep:
-    """Runs the playbooks of the working directory. `arguments`: what ansible-playbook was told to build the cluster."""
+    """Runs the playbooks of the working directory with the `arguments` with which the cluster was built."""
 
     def __init__(self, arguments: Sequence[str]) -> None:
         self._arguments = arguments

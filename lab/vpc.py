@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A VPC in the emulated AWS: its control plane, and the fabric that does what that has said a moment ago."""
+"""The lab's site for AWS: connects the emulated EC2 with the fabric, which applies each change after a delay."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ from lab.listeners import web
 from lab.nodes import podman
 from lab.site import Host, PowerAction, Service, State
 
-# Seconds from an answer until the packets follow it, unless a fault says otherwise. AWS's users report so much.
+# Seconds from an API response until the data plane follows, as AWS's users report. The fault `slow_turn` overrides it.
 TURN = 1.2
 _STATES = {"STOPPED": "stopped", "STARTING": "pending", "RUNNING": "running", "STOPPING": "stopping"}
 
