@@ -1,2 +1,2 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""`make bench`: the mover against Oracle's CLI and the agent that is built on it, side by side in the lab."""
+"""`make bench`: compare cloudvip with other tools and with its previous release, side by side in the lab."""

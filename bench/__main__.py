@@ -65,7 +65,7 @@ class Part(enum.StrEnum):
 
 @dataclass
 class Results:
-    """What there is to report, of the parts that were run. `beyond`: the names of the packages that are too many."""
+    """The results of the parts that have run. `beyond` names the packages that the agent uses but should not need."""
 
     mover: list[Measure] = field(default_factory=list)
     curve: list[measures.Claims] = field(default_factory=list)
@@ -162,8 +162,10 @@ def main(
     ] = None,
     output: Annotated[Path, typer.Option("--json", help="Where the results go as JSON.")] = CACHE / "results.json",
 ) -> None:
-    """Measure the mover, failovers and the playbooks in the lab, against what people use without it and
-    against its released version. Fails if a budget is missed."""
+    """Measure the mover, failovers and the playbooks in the lab, against other tools and the released version.
+
+    Fails if a budget is missed.
+    """
     results = Results()
     try:
         if only in (None, Part.MOVER):

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Runs on a backup and says when it has heard the master.
+"""Runs on a VRRP backup, and prints the time and the interval of the master's adverts.
 
-Its source is the argument of `python3 -c`: standard library only.
+The source is passed to `python3 -c`, so it may only import the standard library.
 """
 
 import json
@@ -26,7 +26,7 @@ def _next_advert(channel: socket.socket) -> int:
 
 
 def listen(channel: socket.socket) -> dict[str, int]:
-    """When the second of two adverts came (monotonic ns), and how long after the first. Raises TimeoutError."""
+    """Wait for two adverts. Return the second one's time (monotonic ns) and the interval. Raises TimeoutError."""
     first = _next_advert(channel)
     at = _next_advert(channel)
     return {"at": at, "interval": at - first}

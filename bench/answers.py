@@ -1,12 +1,12 @@
 #!/usr/bin/python3 -IS
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Stands in for ssh. Keeps what the nodes of cluster 1 answer to a run of the playbook, or answers for any cluster.
+"""A replacement for ssh that records the responses of cluster 1's nodes, or replays them for any cluster.
 
-A run with nothing to do asks every node the same things in the same order, so the answers are played back by their
-number. What makes one cluster differ from another is replaced: names, networks, MAC addresses, the revisions of
-groups, the digests of configurations, and the checksums of the files that contain any of these.
+An idle run sends every node the same commands in the same order, so responses are replayed by their sequence number.
+The values that differ between clusters are substituted: names, networks, MAC addresses, the revisions of groups, the
+digests of configurations, and the checksums of the files that contain any of these.
 
-Its own time counts as the controller's, so it imports next to nothing, and takes little longer than ssh would.
+This program's time is measured as the controller's, so it imports very little, and is nearly as fast as ssh.
 """
 
 from __future__ import annotations
@@ -15,15 +15,15 @@ import os
 import sys
 
 FOLDER, MODE = "CLOUDVIP_BENCH_ANSWERS", "CLOUDVIP_BENCH_SSH"
-"""Variables of the environment: where the answers are, and whether to `record` or to `replay` them."""
+"""Environment variables: the directory of the recorded responses, and the mode, `record` or `replay`."""
 LARGEST = 200
-"""The number of the last cluster that answers to the end."""
+"""The highest number of a healthy cluster."""
 BROKEN = LARGEST + 1
 """The number of a cluster whose first node dies in mid-run."""
 _ANSWERS_BEFORE_DEATH = 4
 _FIRST_NETWORK = 20
 _LOCK = "/run/cloudvip-run.lock"
-# What Ansible waits for before it sends a module; 32 letters follow, other ones for each command.
+# The marker that Ansible waits for before it sends a module. It is followed by 32 random letters for each command.
 _READY = b"BECOME-SUCCESS-"
 _LETTERS = 32
 # The text between the path of a file and its checksum in an answer.
@@ -31,22 +31,22 @@ _CHECKSUM = b'": {"sha256": "'
 
 
 def network(cluster: int) -> str:
-    """How the addresses of a cluster begin. Those of the lab's default topology are those of cluster 1."""
+    """Return the first two octets of a cluster's addresses. Cluster 1 has those of the lab's default topology."""
     return f"172.{_FIRST_NETWORK + cluster - 1}."
 
 
 def name(cluster: int) -> str:
-    """The name of a cluster, with which the names of its nodes begin. No checksum in an answer can contain it."""
+    """Return a cluster's name, the prefix of its nodes' names. It is not hexadecimal, so no checksum contains it."""
     return f"web{cluster:03}"
 
 
 def revisions_file(folder: str, cluster: int) -> str:
-    """The file in which each line has a revision or a digest of cluster 1, and what it is in that cluster."""
+    """Return the path of the file that maps cluster 1's revisions and digests to this cluster's, a pair per line."""
     return f"{folder}/revisions-{cluster}"
 
 
 def as_of(cluster: int, answer: bytes, folder: str) -> bytes:
-    """What the same node of another cluster would have answered."""
+    """Rewrite a recorded response of cluster 1 as the response of the same node in another cluster."""
     file = revisions_file(folder, cluster)
     revisions = _read(file).decode().splitlines() if os.path.exists(file) else []
     for first, its in (
@@ -60,7 +60,7 @@ def as_of(cluster: int, answer: bytes, folder: str) -> bytes:
 
 
 def _count(file: str) -> int:
-    """How many commands a host has had before this one."""
+    """Return the sequence number of a host's current command, and increment the counter in `file`."""
     count = int(_read(file)) if os.path.exists(file) else 0
     _write(file, b"%d" % (count + 1))
     return count
@@ -77,13 +77,13 @@ def _write(file: str, data: bytes) -> None:
 
 
 def _checksums(answer: bytes) -> list[tuple[str, str]]:
-    """The path and the checksum of each file that an answer tells of."""
+    """Return the path and the checksum of each file in a response."""
     parts = answer.split(_CHECKSUM)
     return [(parts[n].rpartition(b'"')[2].decode(), after[:64].decode()) for n, after in enumerate(parts[1:])]
 
 
 def _with_own_checksums(cluster: int, answer: bytes, folder: str) -> bytes:
-    """The answer with the checksums that its files have in that cluster."""
+    """Return the response with each file's checksum recomputed for this cluster."""
     for _, checksum in _checksums(answer):
         import hashlib
 
@@ -110,7 +110,7 @@ def _record(answer: str) -> int:
 
 
 def _ready(text: bytes) -> bytes:
-    """The sign that a command has begun, if there is one in the text."""
+    """Return the BECOME-SUCCESS marker in the text, or empty bytes if there is none."""
     begins = text.find(_READY)
     return text[begins : begins + len(_READY) + _LETTERS] if begins >= 0 else b""
 
@@ -130,15 +130,16 @@ def _replay(answer: str, cluster: int, command: str) -> int:
 
 
 def main() -> int:
-    """Answer for the host that ssh was told to ask."""
+    """Record or replay the response to the ssh command in the arguments."""
     if len(sys.argv) == 3:
-        # Ansible only asks whether ssh knows an option.
+        # Ansible is only testing whether ssh supports an option, so run the real ssh.
         os.execvp("ssh", ["ssh", *sys.argv[1:]])
     host, command = sys.argv[-2:]
     folder, replay = os.environ[FOLDER], os.environ[MODE] == "replay"
     cluster = int(host.split(".")[1]) - _FIRST_NETWORK + 1
     if _LOCK in command:
-        # A run renews its lock by the clock, so these commands have no number. All get the same answer.
+        # A run renews its lock at timed intervals, so these commands have no sequence number. All get the same
+        # response.
         answer = f"{folder}/lock"
         return _replay(answer, cluster, command) if replay else _record(answer)
     count = _count(f"{folder}/{host}.count")

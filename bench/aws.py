@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Takeovers in AWS, against the agents of ClusterLabs and the AWS CLI as Debian has them."""
+"""Benchmark takeovers in AWS against the ClusterLabs resource agents and the AWS CLI, as packaged by Debian."""
 
 from __future__ import annotations
 
@@ -57,7 +57,7 @@ def _settings() -> dict[str, Any]:
 
 
 class Contest:
-    """A pair whose engine is stopped. Each takeover is from n1 to n2. Its methods raise BenchError."""
+    """A pair in AWS whose engine is stopped, for timing takeovers from n1 to n2. Its methods raise BenchError."""
 
     def __init__(self) -> None:
         host("lab", "down")
@@ -89,7 +89,7 @@ class Contest:
     def takeover(self, group: str, script: str) -> float:
         """Milliseconds from the start of the agents until the last of the addresses has answered on the new holder."""
         targets = [Target("vip", address, "client", address) for address in _GROUPS[group]]
-        # Unlike the agent's stop, this leaves nothing that lingers and answers.
+        # Unlike the agent's stop, `release` leaves no lingering address that would still answer.
         self._new.sh(f"{COMMAND} release {group}")
         self.run(f"{AGENT} stop; {AGENT} start", group, self._old)
 
@@ -105,7 +105,10 @@ class Contest:
 
 
 def _awsvip(addresses: Sequence[str], is_hurried: bool) -> str:
-    """One agent after the other, as in a group; or all at once and without their delay. `ip` stands for IPaddr2."""
+    """Return a script that starts awsvip for each address. `ip` takes the place of IPaddr2.
+
+    The agents run sequentially, as in a Pacemaker group, or with `is_hurried` in parallel and without their delay.
+    """
     start = f"OCF_RESKEY_api_delay={0 if is_hurried else 3} {_THEIRS}/awsvip start"
     end = "&" if is_hurried else ";"
     each = (f"(OCF_RESKEY_secondary_private_ip={a} {start}; ip address add {a}/24 dev ens3){end}" for a in addresses)
@@ -113,7 +116,7 @@ def _awsvip(addresses: Sequence[str], is_hurried: bool) -> str:
 
 
 def aws(count: int) -> list[Measure]:
-    """Take each measure so many times. Raises BenchError."""
+    """Run each AWS measurement `count` times. Raises BenchError."""
     contest, addresses = Contest(), _GROUPS["addresses"]
 
     def measure(contenders: Mapping[str, Callable[[], float]]) -> dict[str, Series]:
@@ -139,7 +142,7 @@ def aws(count: int) -> list[Measure]:
         ours = took.pop("cloudvip")
         measures += [Measure(f"takeover of {title}", name, ours, series, 1 / 2) for name, series in took.items()]
         contest.takeover(group, scripts["cloudvip"])
-        # Without `monapi`, the agent for routes would not ask the cloud at all.
+        # Without `monapi`, the monitor of aws-vpc-move-ip would not call the API at all.
         monitors = {"ours": AGENT, "theirs": f"OCF_RESKEY_monapi=true {_THEIRS}/{agent}"}
         used = measure({name: functools.partial(cpu, each, group) for name, each in monitors.items()})
         measures.append(Measure(f"CPU of a monitor for {title}", f"one {agent}", used["ours"], used["theirs"], 1 / 10))

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What certainty costs a failover: a pair with a quorum device and fencing against one without, both in one lab."""
+"""Measure how much a quorum device and fencing slow down a failover, with one pair that has them and one without."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ from lab.shell import attempt, exec_in
 SIMPLE, CERTAIN = "simple", "certain"
 CLUSTERS: Mapping[str, tuple[str, str]] = {SIMPLE: ("n1", "n2"), CERTAIN: ("n3", "n4")}
 VIPS = {SIMPLE: "10.10.1.50", CERTAIN: "10.10.1.60"}
-# What a node says when all votes are there, that of the device included.
+# The text in `cloudvip status` when all votes are present, including the quorum device's.
 _WHOLE = "one more node can be lost"
 _STEADY_NS = 500 * NS_PER_MS
 
@@ -27,13 +27,13 @@ class Pairs(Bed):
     """Two clusters of two nodes. Each has a VIP."""
 
     def build(self) -> None:
-        """A fresh lab and its clusters. Raises BenchError."""
+        """Reset the lab and build both clusters. Raises BenchError."""
         host("lab", "up", "--topology", str(ROOT / "tests" / "lab" / "pairs.yml"))
         host("lab", "reset", "--fresh-cloud")
         self.play("inventory_certainty")
 
     def cut_power(self, cluster: str) -> float:
-        """Cut the power of a cluster's holder and give it back. Returns the outage in ms. Raises BenchError."""
+        """Cut the power of a cluster's holder, and start it again. Return the outage in ms. Raises BenchError."""
         until(functools.partial(self._well, CLUSTERS[cluster]), f"a whole cluster {cluster}", 120)
         status = self.control.status()
         holder = str(next(status.holder(ip) for ip in status.floating if ip.address == VIPS[cluster]))
@@ -62,7 +62,7 @@ class Pairs(Bed):
 
 
 def failovers(pairs: Pairs, repetitions: int) -> list[Measure]:
-    """Power cuts of the two clusters, in turns."""
+    """Measure the outage of a power cut, alternating between the two clusters."""
     found: dict[str, list[float]] = {name: [] for name in CLUSTERS}
 
     def cut(name: str) -> None:

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a run of a playbook takes for many clusters. Three nodes answer, and their answers are used for the others."""
+"""Measure a playbook run for many clusters. The responses of three real nodes are replayed for all clusters."""
 
 from __future__ import annotations
 
@@ -35,20 +35,20 @@ _LOG = CACHE / "clusters.log"
 # The exit status of a run in which a node has not answered.
 _UNREACHABLE = 4
 FEW = 10
-"""How many clusters the run has to which the one for many is compared."""
+"""The number of clusters in the small run, which is the baseline for the run with many."""
 
 
 class Job(enum.Enum):
-    """What is done to every cluster: a playbook, and the last parts of its VIPs' addresses."""
+    """A job for every cluster: a playbook, and the last octets of the VIPs that it configures."""
 
     NOTHING = ("site.yml", (140, 141))
     ADD = ("playbooks/vips.yml", (140, 141, 142))
 
 
 class Took(NamedTuple):
-    """Seconds of wall-clock time and of the controller's processors. MB: of its largest process, and of all together.
+    """The cost of a run: seconds of wall-clock and controller CPU time, and MB of the largest process and of all.
 
-    tasks: for each cluster, how many tasks its nodes have passed and changed, and how many failed in either way.
+    tasks: for each cluster, the counts ok, changed, unreachable and failed from Ansible's recap.
     """
 
     wall: float
@@ -64,7 +64,8 @@ def _cluster(number: int, vips: Iterable[int]) -> dict[str, Any]:
         "hosts": {f"{name}n{node}": {"ansible_host": f"{subnet}.{130 + node}"} for node in (1, 2, 3)},
         "vars": {
             "cloudvip_cloud": "none",
-            # It would be derived from the cluster's name, and differ from the one in the answers.
+            # Fix the router ID: by default it is derived from the cluster's name, and would differ from the recorded
+            # one.
             "cloudvip_virtual_router_ids": {"main": 231},
             "cloudvip_vips": [{"name": f"vip{last}", "address": f"{subnet}.{last}", "prefix": 28} for last in vips],
         },
@@ -107,7 +108,7 @@ def _tasks(log: str) -> dict[str, Counter[str]]:
 
 
 def memory(pid: int) -> float:
-    """The MB of a process and its descendants, in which a page that they share counts once. 0 if it has ended."""
+    """Return the PSS of a process and its descendants in MB, so shared pages count once. 0 if it has exited."""
     with contextlib.suppress(OSError):
         own = re.findall(r"^Pss: +(\d+) kB", Path(f"/proc/{pid}/smaps_rollup").read_text(), re.MULTILINE)
         children = Path(f"/proc/{pid}/task/{pid}/children").read_text().split()
@@ -116,7 +117,7 @@ def memory(pid: int) -> float:
 
 
 def _play(clusters: Sequence[int], job: Job, mode: str) -> Took:
-    """Do a job to the clusters with these numbers. Raises BenchError."""
+    """Run a job's playbook for the clusters with these numbers, and return its cost. Raises BenchError."""
     folder = _ANSWERS / job.name.lower()
     if mode == "record":
         shutil.rmtree(folder, ignore_errors=True)
@@ -163,21 +164,22 @@ def _play(clusters: Sequence[int], job: Job, mode: str) -> Took:
 
 
 def record() -> None:
-    """Build a cluster in a fresh lab, and keep what its nodes answer to each job. Raises BenchError."""
+    """Build a cluster in a fresh lab, and record its nodes' responses for each job. Raises BenchError."""
     shutil.rmtree(_INVENTORY, ignore_errors=True)
     variables = _INVENTORY / "group_vars"
     variables.mkdir(parents=True)
     shutil.copy(ROOT / "inventory" / "lab-l2" / "group_vars" / "all.yml", variables)
     host("lab", "down")
     host("lab", "up", "--cloud", "none", "--topology", "vrouters")
-    # The second run learns what only a node with a cluster knows.
+    # The first run builds the cluster, and the second picks up facts that only exist then. The third is the idle run to
+    # keep.
     for _ in range(3):
         _play([1], Job.NOTHING, "record")
     _play([1], Job.ADD, "record")
 
 
 def replay(clusters: int) -> list[Measure]:
-    """Do each job to one cluster, to a few, and to many, of which the first one breaks."""
+    """Replay each job for one cluster, for a few, and for many. Among the many, the first cluster fails."""
     healthy = range(1, clusters)
     measures = []
     for job, title, cpu_budget, memory_budget in (
@@ -187,7 +189,7 @@ def replay(clusters: int) -> list[Measure]:
         one, few = _play([1], job, "replay"), _play(range(1, FEW + 1), job, "replay")
         many = _play([answers.BROKEN, *healthy], job, "replay")
         among_few = Series(((few.cpu - one.cpu) / (FEW - 1),), "s")
-        # The broken cluster takes less time, which must not make the others look cheaper.
+        # Leave the broken cluster out of the count: it takes less time, and would make the others look cheaper.
         each = Series(((many.cpu - one.cpu) / (len(healthy) - 1),), "s")
         first, *others = (many.tasks[answers.name(number)] for number in healthy)
         usual, alone = few.tasks[answers.name(2)], one.tasks[answers.name(1)]

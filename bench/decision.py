@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A takeover, and the outage when the holder dies: this version against the released one."""
+"""Compare this version with the released one: the time of a takeover, and the outage when the holder dies."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ def monitor(site: Site) -> float:
 
 
 def takeovers(before: Site, now: Site, repetitions: int) -> list[Measure]:
-    """Claims and monitors of the two clusters, in turns, while Pacemaker leaves the VIPs alone."""
+    """Time claims and monitors, alternating between the two clusters, with Pacemaker in maintenance mode."""
     theirs: list[float] = []
     ours: list[float] = []
     their_cpu: list[float] = []
@@ -54,7 +54,7 @@ def takeovers(before: Site, now: Site, repetitions: int) -> list[Measure]:
 
 
 def cut_power(site: Site) -> float:
-    """Bring the VIPs to the coordinator and cut its power. Returns the longest outage in ms. Raises BenchError."""
+    """Move the VIPs to Pacemaker's DC and cut its power. Return the longest outage in ms. Raises BenchError."""
     coordinator = site.run(f"{_SETTLE} && crmadmin --dc_lookup --quiet")
     if site.run(f"{_GROUP} --locate --quiet") != coordinator:
         site.run(f"{_GROUP} --move --node {coordinator} && {_SETTLE} && {_GROUP} --clear && {_SETTLE}")
@@ -65,7 +65,7 @@ def cut_power(site: Site) -> float:
 
 
 def failovers(before: Site, now: Site, repetitions: int) -> list[Measure]:
-    """Power cuts of the two clusters, in turns."""
+    """Measure the outage of a power cut, alternating between the two clusters."""
     theirs: list[float] = []
     ours: list[float] = []
     turns(repetitions, lambda: theirs.append(cut_power(before)), lambda: ours.append(cut_power(now)))

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Failovers with keepalived: the tutorials' configuration against this project's, on the same two nodes in turns."""
+"""Compare failovers with keepalived: the tutorials' configuration and cloudvip's, alternating on the same two nodes."""
 
 from __future__ import annotations
 
@@ -20,10 +20,10 @@ from lab.control import Machine
 from lab.probe import NS_PER_MS, Probe, Sample, Target, analyse
 
 COUNTS = (1, 3, 10)
-"""How many VIPs are failed over. A contender is set up with the first ones, so that none has to be taken away."""
+"""The numbers of VIPs to fail over. Each case uses the first VIPs of the same list, so none has to be deleted."""
 HOLDER, SUCCESSOR = "n1", "n2"
 TUTORIAL, EQUAL, BALANCED, FAST = "tutorial", "equal timers", "balanced", "fast"
-# What the playbook is run with. The tutorials leave a master's timers as they are in VRRP.
+# The playbook's extra variables for each set of timers. EQUAL matches the tutorials, which keep VRRP's defaults.
 TIMERS: Mapping[str, Mapping[str, Any]] = {
     EQUAL: {"keepalived_advert_int": 1, "keepalived_down_timer_adverts": 3},
     BALANCED: {},
@@ -32,7 +32,7 @@ TIMERS: Mapping[str, Mapping[str, Any]] = {
 _LATENCY_MS = 150
 _CLIENT = "client"
 _KEEPALIVED = "/etc/keepalived/keepalived.conf"
-# Where keepalived accepts a script of root's: no part of the path can be written by anybody else.
+# keepalived only runs a script as root if no other user can write to any part of its path.
 _SCRIPT = "/root/claim-vips"
 _STEADY_NS = 500 * NS_PER_MS
 _BACK_NS = 200 * NS_PER_MS
@@ -41,7 +41,7 @@ _POLL_SECONDS = 0.1
 
 @dataclass(frozen=True)
 class Failovers:
-    """One contender's failovers of so many VIPs. `outages`: for each of them the VIPs' in ms, the shortest first."""
+    """One contender's failovers of `vips` VIPs. `outages` has each failover's outages per VIP in ms, shortest first."""
 
     contender: str
     vips: int
@@ -80,7 +80,7 @@ def outages(samples: Iterable[Sequence[Sample]]) -> tuple[float, ...]:
 
 
 def measures(found: Iterable[Failovers]) -> list[Measure]:
-    """What has a budget."""
+    """Return the comparisons with the tutorials that have a budget."""
     by_name = {(each.contender, each.vips): each for each in found}
 
     def against(contender: str, vips: int) -> tuple[Failovers, Failovers]:
@@ -130,14 +130,14 @@ vrrp_instance bench {{
 
 
 def tutorial_script(vnic_id: str, addresses: Iterable[str]) -> str:
-    """The script of the tutorials: one call of Oracle's CLI after the other."""
+    """Return the tutorials' notify script, which calls Oracle's CLI once per address, sequentially."""
     exports = [f"export {name}={shlex.quote(value)}" for name, value in CLI_ENVIRONMENT.items()]
     calls = [shlex.join(assign_argv(vnic_id, address)) for address in addresses]
     return "\n".join(["#!/bin/sh", *exports, *calls, ""])
 
 
 def with_vips(config: str, addresses: Iterable[str]) -> str:
-    """A node's configuration as the playbook has written it, with no VIPs of its group but these."""
+    """Return a node's config.json with its only group reduced to these addresses."""
     data = json.loads(config)
     (group,) = data["groups"].values()
     group["vips"] = [vip for vip in group["vips"] if vip["address"] in set(addresses)]
@@ -146,7 +146,7 @@ def with_vips(config: str, addresses: Iterable[str]) -> str:
 
 
 def until(condition: Callable[[], bool], what: str, seconds: float = 60.0) -> None:
-    """Wait for the condition. Raises BenchError that says what was waited for."""
+    """Wait until `condition` is true. Raises BenchError, which names `what`, after `seconds`."""
     deadline = time.monotonic() + seconds
     while not condition():
         if time.monotonic() >= deadline:
@@ -155,7 +155,7 @@ def until(condition: Callable[[], bool], what: str, seconds: float = 60.0) -> No
 
 
 class Pair(Bed):
-    """Two nodes with keepalived, and the VIPs that go from one to the other."""
+    """Two nodes with keepalived, and the VIPs that fail over between them."""
 
     def __init__(self) -> None:
         super().__init__()
@@ -163,13 +163,13 @@ class Pair(Bed):
         self.nodes: dict[str, Node] = {}
         self.vips: list[Address] = []
         self.configurations: dict[str, str] = {}
-        """Of the mover, by node: the same with all timers."""
+        """Each node's config.json, which is the same for all timers."""
         self.keepalived: dict[str, dict[str, str]] = {}
         """keepalived.conf by timers and node."""
         self._adverts = (Path(__file__).parent / "adverts.py").read_text(encoding="utf-8")
 
     def build(self) -> None:
-        """A fresh lab, and keepalived as the playbook sets it up with each of the timers. Raises BenchError."""
+        """Reset the lab, run the playbook with each set of timers, and keep its keepalived.conf. Raises BenchError."""
         self.fresh()
         for name, options in TIMERS.items():
             self.play("inventory_failover", "--extra-vars", json.dumps(options))
@@ -177,7 +177,7 @@ class Pair(Bed):
         self.look()
 
     def look(self) -> None:
-        """Learn the nodes and the VIPs of the cluster that stands."""
+        """Read the nodes, their configurations and the VIPs from the running cluster."""
         self.nodes = {name: Node(name) for name in (HOLDER, SUCCESSOR)}
         self.configurations = {n: node.sh(f"cat {CONFIG}") for n, node in self.nodes.items()}
         status = self.control.status()
@@ -187,18 +187,19 @@ class Pair(Bed):
         self.vips.sort(key=lambda vip: vip.address)
 
     def install(self) -> dict[str, str]:
-        """Oracle's CLI on both nodes. Returns the versions of what is compared."""
+        """Install Oracle's CLI on both nodes. Return the versions of the CLI and of keepalived."""
         here = self.delivered()
         vip = self.vips[0]
         for node in self.nodes.values():
             release = self.install_cli(node)
-            # Once uncounted, so that it has its bytecode; the address is there already.
+            # An untimed first call compiles the CLI's bytecode. It moves nothing, because the address is already on
+            # that VNIC.
             node.time(assign_argv(str(here[vip.id]), vip.address), CLI_ENVIRONMENT)
         keepalived = self.nodes[HOLDER].sh("dpkg-query -W -f '${Version}' keepalived")
         return {"oci-cli": release, "keepalived": keepalived}
 
     def fail_over(self, count: int) -> tuple[float, ...]:
-        """Silence the holder of the first `count` VIPs, and give it back its voice when the other node serves them.
+        """Freeze the holder of the first `count` VIPs, and thaw it once the other node serves them.
 
         Returns each VIP's outage in ms, the shortest first. Raises BenchError.
         """
@@ -213,11 +214,13 @@ class Pair(Bed):
             since = time.monotonic_ns()
             until(lambda: answered(_STEADY_NS, since), f"answers of {count} VIPs on {HOLDER}")
             with self.latency(_LATENCY_MS, SUCCESSOR):
-                # Where a power cut is on average: how long its detection takes is not to be left to chance.
+                # Inject the fault midway between two adverts, the average case, so that the detection time does not
+                # vary by chance.
                 middle = self.hear()
                 time.sleep(max(0, middle - time.monotonic_ns()) / 1e9)
                 fault = time.monotonic_ns()
-                # As a power cut looks to everybody else: silent first, and then it does nothing more.
+                # To the other hosts, a freeze looks like a power cut: the node's traffic stops, and so do its
+                # processes.
                 self.control.nemesis("freeze", HOLDER)
                 silent = time.monotonic_ns()
                 try:
@@ -233,7 +236,7 @@ class Pair(Bed):
         return all(here[vip.id] == vip.away for vip in self.vips[:count])
 
     def hear(self) -> int:
-        """Wait until the successor has heard two of the holder's adverts. Returns the middle of the next interval."""
+        """Wait until the successor has received two adverts. Return the middle of the next interval (monotonic ns)."""
         heard = json.loads(self.nodes[SUCCESSOR].sh(f"python3 -IS -c {shlex.quote(self._adverts)}"))
         middle: int = heard["at"] + heard["interval"] // 2
         return middle
@@ -245,20 +248,20 @@ class Contender(Protocol):
     name: str
 
     def start(self) -> None:
-        """Before the first `begin`; no other contender runs."""
+        """Prepare the nodes before the first `begin`. No other contender is running."""
         ...
 
     def begin(self, count: int) -> None:
-        """See to it that the holder serves the first `count` VIPs and the successor backs it."""
+        """Make the holder serve the first `count` VIPs, with the successor as its backup."""
         ...
 
     def stop(self) -> None:
-        """Nothing of it runs any more, and no VIP is on an interface."""
+        """Stop the contender's services, and remove the VIPs from the interfaces."""
         ...
 
 
 class Tutorial:
-    """keepalived as the tutorials set it up. The VIPs are on the interfaces of both nodes for good."""
+    """keepalived as the tutorials set it up. The VIPs are permanently configured on both nodes."""
 
     name = TUTORIAL
 
@@ -279,17 +282,17 @@ class Tutorial:
         for name, node in self._pair.nodes.items():
             script = tutorial_script(self._pair.machines[name].vnics[0].vnic_id, addresses)
             node.sh(f"cat > {_SCRIPT} && chmod 755 {_SCRIPT}", script.encode())
-        # The holder is master already, or becomes it and claims. The successor forgets that it has been one.
-        # The unit is the playbook's and brings cloudvip's own with it, of which nothing is to run beside the tutorial.
+        # The holder is already master, or becomes master and claims. The restart makes the successor a backup again.
+        # The playbook's keepalived unit also starts cloudvip-vrrp, which must not run beside the tutorial's set-up.
         self._pair.nodes[HOLDER].sh("systemctl start keepalived && systemctl stop cloudvip-vrrp")
         self._pair.nodes[SUCCESSOR].sh("systemctl restart keepalived && systemctl stop cloudvip-vrrp")
         self._pair.hear()
         until(self._idle, f"the end of {HOLDER}'s first claim")
-        # A holder that is thawed is master as before and claims nothing.
+        # A thawed holder is still master and runs no notify script, so move the VIPs back through the API.
         self._pair.put_away(vips)
 
     def stop(self) -> None:
-        # In this order, or the successor would claim.
+        # Stop the successor first, or it would become master and claim the VIPs.
         for name in (SUCCESSOR, HOLDER):
             self._pair.nodes[name].sh("systemctl stop keepalived")
             self._addresses(name, "delete")
@@ -306,7 +309,7 @@ class Tutorial:
 
 
 class Cloudvip:
-    """keepalived as the playbook has set it up with one of the timers."""
+    """keepalived as cloudvip's playbook sets it up, with one set of timers."""
 
     def __init__(self, pair: Pair, name: str) -> None:
         self.name = name
@@ -321,7 +324,7 @@ class Cloudvip:
         for name, node in self._pair.nodes.items():
             configuration = with_vips(self._pair.configurations[name], addresses)
             node.sh(f"cat > {CONFIG}", configuration.encode())
-        # The first of the two to start becomes master, and stays it: when it is thawed it takes back what it had.
+        # The node that starts first becomes master and remains master: after a thaw, it takes its VIPs back.
         for name in (HOLDER, SUCCESSOR):
             self._pair.nodes[name].sh("systemctl start keepalived")
         until(lambda: self._taken_up(count), f"{count} VIPs on {HOLDER}")
@@ -337,7 +340,7 @@ class Cloudvip:
 
 
 def failovers(pair: Pair, repetitions: int) -> list[Failovers]:
-    """Every contender fails over every number of VIPs so many times, in turns."""
+    """Run `repetitions` failovers for each contender and number of VIPs, alternating between the contenders."""
     found: dict[tuple[str, int], list[tuple[float, ...]]] = defaultdict(list)
 
     def work(contender: Contender) -> None:
@@ -348,7 +351,7 @@ def failovers(pair: Pair, repetitions: int) -> list[Failovers]:
         contender.stop()
 
     ours = [Cloudvip(pair, name) for name in TIMERS]
-    # As the playbook has left them, the last one runs.
+    # The last playbook run has left its configuration running.
     ours[-1].stop()
     contenders: list[Contender] = [Tutorial(pair), *ours]
     turns(repetitions, *(functools.partial(work, contender) for contender in contenders))

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The CPU and the memory of our units on an idle node, beside those of the engine."""
+"""Measure the CPU and memory of cloudvip's units on an idle node, compared with the engine's."""
 
 from __future__ import annotations
 
@@ -48,7 +48,10 @@ def _megabytes(cgroup: Path) -> float:
 
 
 def watch(nodes: Mapping[str, str], seconds: float = 120) -> list[Measure]:
-    """Watch the nodes, which map to their titles, for a multiple of the timers' intervals. Raises BenchError."""
+    """Measure the nodes' CPU and memory for `seconds`. `nodes` maps each node to its title. Raises BenchError.
+
+    `seconds` should be a multiple of the systemd timers' intervals.
+    """
     for node in nodes:
         Node(node).sh(_SLICES)
     before = {node: _cpu_seconds(node) for node in nodes}
@@ -69,7 +72,7 @@ def watch(nodes: Mapping[str, str], seconds: float = 120) -> list[Measure]:
 
 
 def idle(engine: str) -> list[Measure]:
-    """Build two routers, and watch both. Raises BenchError."""
+    """Build two routers, and measure the idle CPU and memory of both. Raises BenchError."""
     standby = Routers(engine).standby(0)
     # The health service polls more often for half a minute after a run.
     time.sleep(35)

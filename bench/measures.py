@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What is measured, and how: everything that is compared takes turns, so that a busy machine is busy for both."""
+"""The measurements of the mover. Contenders alternate, so that load on the machine affects them equally."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from lab.cloud.auth import TOKEN_TTL
 LATENCIES_MS = (0, 150, 1000)
 _ASSIGN = "oci network vnic assign-private-ip"
 _STEADY_NODES = ("n1", "n2")
-# As long as several audits, and as long as no audit can come any more by chance.
+# Seconds for counting API calls: with the audit, enough for several audits; without it, enough that one would have run.
 _STEADY_SECONDS = 180.0
 _QUIET_SECONDS = 100.0
 _INSTALLED = (
@@ -46,7 +46,7 @@ class Claims:
 
 
 def turns(repetitions: int, *contenders: Callable[[], None]) -> None:
-    """Call each so many times, one after the other, and the other way round every second time."""
+    """Call each contender `repetitions` times, reversing their order in every second round."""
     for number in range(repetitions):
         for contender in contenders if number % 2 == 0 else reversed(contenders):
             contender()
@@ -65,7 +65,7 @@ def _peak(runs: Iterable[Run]) -> Series:
 
 
 def claims(rig: Rig, repetitions: int, latency_ms: int, cgroup: int = -1) -> Claims:
-    """The mover and the CLI claim the same VIP in turns."""
+    """Time claims of the same VIP, alternating between the mover and Oracle's CLI."""
     ours: list[tuple[Run, float]] = []
     theirs: list[tuple[Run, float]] = []
 
@@ -95,7 +95,7 @@ def claims(rig: Rig, repetitions: int, latency_ms: int, cgroup: int = -1) -> Cla
 
 
 def limited(rig: Rig, repetitions: int) -> Claims:
-    """claims() with an eighth of a core."""
+    """Run `claims` in a cgroup that is limited to an eighth of a core."""
     with eighth_of_a_core() as cgroup:
         return claims(rig, repetitions, 0, cgroup)
 
@@ -109,7 +109,7 @@ def memory(found: Claims) -> Measure:
 
 
 def many(rig: Rig, repetitions: int) -> Measure:
-    """A claim of 32 VIPs on three VNICs against a claim of one."""
+    """Compare a claim of 32 VIPs on three VNICs with a claim of one VIP."""
     group: list[Run] = []
     single: list[Run] = []
 
@@ -130,7 +130,7 @@ def many(rig: Rig, repetitions: int) -> Measure:
 
 
 def monitor(rig: Rig, repetitions: int) -> Measure:
-    """The processor time of a monitor: the whole group by the mover, one VIP by the agent that asks the cloud."""
+    """Compare the CPU time of a monitor: cloudvip's for 32 VIPs, and ocivip's, which calls the API, for one."""
     ours: list[Run] = []
     theirs: list[Run] = []
     rig.claim("many")
@@ -147,7 +147,7 @@ def monitor(rig: Rig, repetitions: int) -> Measure:
 
 
 class Window:
-    """A stretch of steady state of the cluster beside the timed node, and what its nodes ask in it."""
+    """A time window in which the API requests of the idle cluster are counted. The timed node is not included."""
 
     def __init__(self, rig: Rig, seconds: float) -> None:
         self._rig = rig
@@ -155,7 +155,7 @@ class Window:
         self._began = time.monotonic_ns()
 
     def close(self) -> tuple[list[Mapping[str, Any]], float]:
-        """The requests in it and its length in seconds, which is not less than what was asked for."""
+        """Wait until the window has lasted its minimum time. Return its requests and its length in seconds."""
         lasted = (time.monotonic_ns() - self._began) / 1e9
         time.sleep(max(0.0, self._seconds - lasted))
         now = time.monotonic_ns()
@@ -167,13 +167,13 @@ def steady(rig: Rig) -> Window:
 
 
 def quiet(rig: Rig) -> Window:
-    """Turn the audit off, and watch from then on."""
+    """Turn the audit off, and start a window for counting requests."""
     rig.audit_off()
     return Window(rig, _QUIET_SECONDS)
 
 
 def another_run(first: float, again: float) -> Measure:
-    """How long the playbook takes to find that nothing is to be done, in seconds."""
+    """Compare the seconds of an idle playbook run with those of the run that builds the cluster."""
     return Measure(
         "another run of the playbook",
         "the run that builds the cluster",
@@ -184,7 +184,7 @@ def another_run(first: float, again: float) -> Measure:
 
 
 def traffic(rig: Rig, audited: Window) -> Measure:
-    """What the group's holder asks of the cloud and of the metadata service, its token's renewal included."""
+    """Measure the holder's calls per minute to the API and the metadata service, including token renewals."""
     window, seconds = audited.close()
     began = time.monotonic_ns()
     rig.node.sh(f"{COMMAND} token refresh")
@@ -194,7 +194,10 @@ def traffic(rig: Rig, audited: Window) -> Measure:
 
 
 def silence(unaudited: Window) -> Measure:
-    """The same without the audit. The renewal of the token is not the group's: a node without VIPs renews as often."""
+    """Measure the calls per minute without the audit.
+
+    Token renewals do not count: a node without VIPs makes them too.
+    """
     window, seconds = unaudited.close()
     if any(e["service"] == "federation" for e in window):
         raise BenchError("a token was renewed while the calls of a group without an audit were counted: try again")
@@ -202,13 +205,13 @@ def silence(unaudited: Window) -> Measure:
 
 
 def size(rig: Rig) -> Measure:
-    """What the role puts on a node: source, bytecode, entry points and units."""
+    """Measure the size of the agent's files on a node: source, bytecode, entry points and units."""
     listed = rig.node.sh(f"find {' '.join(_INSTALLED)} -type f -printf '%s\\n'")
     return Measure("installed size", "", Series((sum(map(int, listed.split())) / 1000,), "kB"), None, 1120)
 
 
 def packages(rig: Rig) -> tuple[Measure, list[str]]:
-    """The packages of the system that the mover takes files from, beyond what it may need; and their names."""
+    """Count and list the packages whose files the agent uses, apart from _PACKAGES, essential ones and dependencies."""
     ocf = {**OCF_ENVIRONMENT, "OCF_RESKEY_group": "one", "OCF_RESKEY_CRM_meta_timeout": "60000"}
     files: set[str] = set()
     for argv, environment in (
@@ -234,5 +237,5 @@ def packages(rig: Rig) -> tuple[Measure, list[str]]:
     return Measure(name, "", Series((float(len(beyond)),), "packages"), None, 0), beyond
 
 
-# A package may list a file under a directory that is a link into /usr today; a file of no package is named itself.
+# Prints the package that owns $f, or $f itself if none does. With a merged /usr, dpkg may list the file without /usr.
 _OWNER = '{ dpkg-query -S "$f" || dpkg-query -S "${f#/usr}" || echo "$f:"; } 2>/dev/null | head -n 1 | cut -d: -f1'

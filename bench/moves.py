@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Planned moves of one VIP in a slow cloud: this project with each engine, and the two set-ups of the tutorials."""
+"""Measure planned moves of one VIP in a slow cloud: cloudvip with each engine, ocivip, and the tutorials' script."""
 
 from __future__ import annotations
 
@@ -52,7 +52,7 @@ def _gap(pair: Pair, address: str, target: str, move: Callable[[], object]) -> f
 
 
 def _there_and_back(pair: Pair, address: str, count: int, command: str) -> Series:
-    """The gaps of moves that the holder makes by a command, in which `{}` is the target."""
+    """Move the address back and forth `count` times, and return the outages. `{}` in `command` is the target node."""
     status = pair.control.status()
     holder = str(next(status.holder(ip) for ip in status.floating if ip.address == address))
     gaps = []
@@ -64,7 +64,7 @@ def _there_and_back(pair: Pair, address: str, count: int, command: str) -> Serie
 
 
 def _tutorial(pair: Pair, count: int) -> Series:
-    """Its holder stops keepalived, and the script of the next master calls the CLI."""
+    """Measure moves as in the tutorials: the holder stops keepalived, and the new master's script calls the CLI."""
     for node in pair.nodes.values():
         node.sh("cp /etc/keepalived/keepalived.conf /root")
         node.sh(f"systemctl stop keepalived cloudvip-vrrp && {COMMAND} release main")
@@ -80,7 +80,7 @@ def _tutorial(pair: Pair, count: int) -> Series:
 
 
 def _ocivip(pair: Pair, count: int) -> Series:
-    """The agent deletes the private IP when it stops, and makes a new one when it starts."""
+    """Measure moves with ocivip, which deletes the private IP on stop and creates a new one on start."""
     identity = admin.client(oci.identity.IdentityClient)
     statement = "allow dynamic-group cloudvip-failover to manage virtual-network-family"
     statement += f" in compartment id {COMPARTMENT_ID}"
@@ -98,7 +98,7 @@ def _ocivip(pair: Pair, count: int) -> Series:
 
 
 def moves(count: int) -> list[Measure]:
-    """Build each set-up on the same two nodes, and move its VIP so many times. Raises BenchError."""
+    """Build each set-up on the same two nodes, and move its VIP `count` times. Raises BenchError."""
     pair, ours = Pair(), f"{COMMAND} move --to {{}}"
     pair.fresh()
     pair.play("inventory_failover", "--extra-vars", json.dumps(_VIPS))

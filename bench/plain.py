@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Failovers with Pacemaker where nodes announce their addresses: this project against the agent IPaddr2.
+"""Compare failovers with Pacemaker in a plain network: cloudvip and the resource agent IPaddr2.
 
-Both have an address on the same node of the same cluster, so that each power cut is one for both.
+Both have an address on the same node of one cluster, so each power cut measures both.
 """
 
 from __future__ import annotations
@@ -22,7 +22,7 @@ TIMERS: Mapping[str, tuple[int, int]] = {DEFAULTS: (3000, 3600), BALANCED: (2000
 _IPADDR2 = "/usr/lib/ocf/resource.d/heartbeat/IPaddr2"
 _NODES = ("n1", "n2")
 _BASELINE = "IPaddr2 as in the tutorial"
-# All begin on one node and stay together, because each stays where it is. A colocation would have one wait for another.
+# All resources start on one node, and stickiness keeps them together. A colocation would make one wait for another.
 _RESOURCES = f"""
 pcs node standby {_NODES[1]} --wait
 pcs resource create bench ocf:heartbeat:IPaddr2 ip={THEIRS} cidr_netmask=24 op monitor interval=10s \\
@@ -35,7 +35,7 @@ class Plain(Bed):
     """Two nodes in a plain network, with one and with ten VIPs of this project, and one of IPaddr2."""
 
     def build(self) -> None:
-        """A fresh lab and its cluster. Raises BenchError."""
+        """Reset the lab and build the cluster. Raises BenchError."""
         host("lab", "up", "--cloud", "none")
         host("lab", "reset")
         self.play("inventory_plain")
@@ -53,7 +53,7 @@ class Plain(Bed):
         until(together, "all addresses on one node")
 
     def set_timers(self, name: str) -> None:
-        """Have corosync use these timers from now on."""
+        """Write a set of TIMERS to corosync.conf on both nodes, and reload corosync."""
         token, consensus = TIMERS[name]
         words = f"s/^( *token:).*/\\1 {token}/; s/^( *consensus:).*/\\1 {consensus}/"
         for node in _NODES:
@@ -61,7 +61,7 @@ class Plain(Bed):
         Node(_NODES[0]).sh("corosync-cfgtool -R")
 
     def cut_power(self) -> tuple[float, float]:
-        """Cut the holder's power and give it back. Returns the outages in ms, this project's first.
+        """Cut the holder's power, and start it again. Return the outages of cloudvip and of IPaddr2 in ms.
 
         Raises BenchError.
         """
@@ -71,13 +71,13 @@ class Plain(Bed):
         return found[OURS], found[THEIRS]
 
     def monitor(self, group: str) -> Run:
-        """The recurring monitor of a VIP group. Raises BenchError."""
+        """Time the recurring monitor of a VIP group. Raises BenchError."""
         recurring = {"OCF_CHECK_LEVEL": "0", "OCF_RESKEY_CRM_meta_interval": "5000"}
         environment = {"OCF_RESKEY_group": group, "OCF_RESKEY_CRM_meta_timeout": "20000", **recurring}
         return self._holder().time([AGENT, "monitor"], {**OCF_ENVIRONMENT, **environment})
 
     def monitor_ipaddr2(self) -> Run:
-        """The recurring monitor of one address by IPaddr2. Raises BenchError."""
+        """Time IPaddr2's recurring monitor of one address. Raises BenchError."""
         resource = {
             "OCF_RESOURCE_INSTANCE": "bench",
             "OCF_RESOURCE_TYPE": "IPaddr2",
@@ -96,7 +96,7 @@ class Plain(Bed):
 
 
 def failovers(plain: Plain, repetitions: int) -> list[Measure]:
-    """Power cuts with each of the timers, in turns."""
+    """Measure the outage of a power cut, alternating between the sets of timers."""
     found: dict[str, list[tuple[float, float]]] = {name: [] for name in TIMERS}
 
     def cut(name: str) -> None:

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a run of the playbook takes: this version against the released one, each on three nodes of its own."""
+"""Compare the duration of playbook runs between this version and the released one, each on its own three nodes."""
 
 from __future__ import annotations
 
@@ -26,14 +26,14 @@ _VIPS = [
 ]
 _BY_SITE = {"name": "second", "address": "10.0.0.12", "prefix": 28}
 _BY_VIPS = {"name": "third", "address": "10.0.0.44", "prefix": 28}
-# The runs of one round, each with the VIPs that it has besides the usual ones. A round leaves the cluster as it was.
+# The runs of one round: title, playbook, additional VIPs and budget. A complete round leaves the cluster unchanged.
 _CHANGES = (
     ("a VIP added by site.yml", "site.yml", [_BY_SITE], 0.8),
     ("a VIP added by vips.yml", "playbooks/vips.yml", [_BY_SITE, _BY_VIPS], 1.4),
     ("both removed by vips.yml", "playbooks/vips.yml", [{**v, "state": "absent"} for v in (_BY_SITE, _BY_VIPS)], None),
 )
 _LOG = CACHE / "playbook.log"
-# What a person types on a node to add an address, and to remove it. The cloud learns nothing of it.
+# The pcs commands with which an operator adds and removes an address by hand. They do not involve the cloud.
 _PCS_ADD = (
     "pcs resource create by-hand ocf:heartbeat:IPaddr2 ip=10.0.0.13 cidr_netmask=28 --disabled",
     "pcs constraint colocation add by-hand with cloudvip-main",
@@ -43,7 +43,7 @@ _PCS_REMOVE = "pcs resource delete by-hand"
 
 
 class Took(NamedTuple):
-    """Seconds: of wall-clock time, and of the controller's processors."""
+    """The wall-clock time and the controller's CPU time of a run, in seconds."""
 
     wall: float
     cpu: float
@@ -63,13 +63,14 @@ class Site:
         # The released version works only in a tenancy that lists the rules of dynamic groups.
         host(*self._lab, "api", "add", "--effect", "listed_rules")
         first = self.play()
-        # What only a second run finds, such as facts that a node caches, is no part of what is measured.
+        # Run again without timing it, so that one-time work of a second run, such as caching facts, is not measured
+        # later.
         self.play()
         return first
 
     def play(self, playbook: str = "site.yml", more_vips: Sequence[Mapping[str, object]] = ()) -> Took:
         """Run a playbook with the usual VIPs and `more_vips`. Raises BenchError."""
-        # The inventories of the two versions differ.
+        # Pass the VIPs explicitly, because the inventories of the two versions differ.
         options = ("--extra-vars", json.dumps({"cloudvip_vips": [*_VIPS, *more_vips]}))
         argv = [*self._lab, "run", "--", "ansible-playbook", playbook, "-i", _INVENTORY, *options]
         began, before = time.monotonic(), resource.getrusage(resource.RUSAGE_CHILDREN)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The results for people and for programs."""
+"""Format the benchmark's results as tables and as JSON."""
 
 from __future__ import annotations
 
@@ -49,7 +49,7 @@ def measures_table(measures: Sequence[Measure]) -> Table:
 
 
 def curve_table(curve: Sequence[Claims]) -> Table:
-    """The time of a claim over the latency of the API."""
+    """Return the table of a claim's duration for each latency of the API."""
     title = "claim of 1 VIP, start to done, by the time an API call takes"
     table = Table(title=title, title_justify="left", box=box.SIMPLE_HEAD, pad_edge=False, padding=(0, 1, 0, 0))
     for heading in ("API latency", "cloudvip", "oci CLI", "ratio"):
@@ -79,7 +79,7 @@ def failovers_table(found: Sequence[Failovers]) -> Table:
 
 
 def machine() -> dict[str, Any]:
-    """What the benchmark runs on, without which its times say little."""
+    """Describe the benchmark's machine, so that its timings can be interpreted."""
     pages = os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE")
     return {"cpus": os.cpu_count(), "memory_gib": round(pages / 2**30), "kernel": platform.release()}
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the benchmark runs on: the lab, the clusters that the playbook builds in it, and the baselines."""
+"""The benchmark's test bed: the lab, the clusters that the playbook builds in it, and the tools to compare with."""
 
 from __future__ import annotations
 
@@ -25,9 +25,9 @@ from lab.nodes import inside
 ROOT = Path(__file__).resolve().parent.parent
 CACHE = ROOT / ".cache" / "bench"
 NODE = "n3"
-"""The node on which the mover is timed. It is out of the cluster by then."""
+"""The node on which the mover is timed, after it has left the cluster."""
 AWAY = "n1"
-"""Where addresses are in the cloud before each claim."""
+"""The node to which the cloud assigns the addresses before each timed claim."""
 AGENT = "/usr/lib/ocf/resource.d/cloudvip/vips"
 COMMAND = "/usr/sbin/cloudvip"
 CLI = "/usr/local/bin/oci"
@@ -49,7 +49,7 @@ ENVIRONMENT = {
 CLI_ENVIRONMENT = {
     **ENVIRONMENT,
     "OCI_CLI_AUTH": "instance_principal",
-    # What a user of a private realm would set; the region itself comes from the metadata service.
+    # The setting for a private realm. The region itself comes from the metadata service.
     "OCI_CLI_USE_INSTANCE_METADATA_SERVICE": "1",
     "REQUESTS_CA_BUNDLE": "/etc/ssl/certs/ca-certificates.crt",
 }
@@ -58,7 +58,7 @@ _PERIOD_US = 100_000
 
 
 class BenchError(RuntimeError):
-    """The benchmark cannot go on; the message says what failed and what it said."""
+    """A step of the benchmark has failed. The message names the command and has its output."""
 
 
 @dataclass(frozen=True)
@@ -79,7 +79,7 @@ class Run:
 
 @dataclass(frozen=True)
 class Address:
-    """A VIP of the benchmark. `away` is the VNIC on which it waits, `vnic_id` the node's own."""
+    """A VIP of the benchmark. `vnic_id` is the claiming node's VNIC, and `away` the VNIC that has it before a claim."""
 
     id: str
     address: str
@@ -99,7 +99,7 @@ def host(*argv: str, cwd: Path = ROOT, log: Path | None = None) -> str:
 
 
 class Node:
-    """A node's programs, started from the host without a container engine in between."""
+    """Runs programs on a node with nsenter, so that podman adds no overhead to the timings."""
 
     def __init__(self, name: str) -> None:
         self.name = name
@@ -125,7 +125,7 @@ class Node:
             raise BenchError(f"{self.name}: {tree} cannot be copied to {target}")
 
     def time(self, argv: Sequence[str], environment: Mapping[str, str], cgroup: int = -1) -> Run:
-        """Run a program in the cgroup with this list of processes and say what it took. Raises BenchError."""
+        """Run and time a program. `cgroup` is an open cgroup.procs file to join, or -1. Raises BenchError."""
         done = subprocess.run(
             [*self._enter, "python3", "-IS", "-c", self._timed, str(cgroup), *argv],
             env=dict(environment), capture_output=True, text=True, check=False, stdin=subprocess.DEVNULL,
@@ -139,7 +139,7 @@ class Node:
         return run
 
     def trace(self, argv: Sequence[str], environment: Mapping[str, str]) -> list[str]:
-        """Run a Python program and list the files that it takes from the system. Raises BenchError."""
+        """Run a Python program, and list the modules, libraries and programs that it uses. Raises BenchError."""
         listing = "/run/bench-files.json"
         done = subprocess.run(
             [*self._enter, "python3", "-IS", "-c", self._traced, listing, *argv],
@@ -153,7 +153,7 @@ class Node:
 
 @contextmanager
 def eighth_of_a_core() -> Iterator[int]:
-    """A cgroup with an eighth of a core for its processes; the descriptor of the list that they enter it by."""
+    """Create a cgroup that is limited to an eighth of a core, and yield a descriptor of its cgroup.procs."""
     legacy = Path("/sys/fs/cgroup/cpu/cpu.cfs_quota_us").exists() or Path("/sys/fs/cgroup/cpu/tasks").exists()
     group = Path("/sys/fs/cgroup/cpu" if legacy else "/sys/fs/cgroup", f"{paths.PREFIX}-bench")
     if not legacy:
@@ -175,7 +175,7 @@ def eighth_of_a_core() -> Iterator[int]:
 
 
 def assign_argv(vnic_id: str, address: str) -> list[str]:
-    """The command that moves a VIP by Oracle's CLI, as the scripts around that CLI do."""
+    """Return the command that moves a VIP with Oracle's CLI, as the tutorials' scripts do."""
     return [
         CLI, "network", "vnic", "assign-private-ip", "--vnic-id", vnic_id,
         "--ip-address", address, "--unassign-if-already-assigned",
@@ -183,15 +183,15 @@ def assign_argv(vnic_id: str, address: str) -> list[str]:
 
 
 class Bed:
-    """The lab, and what is done to it by all that is measured there."""
+    """The test bed: the operations on the lab that all parts of the benchmark share."""
 
     def __init__(self) -> None:
         CACHE.mkdir(parents=True, exist_ok=True)
         self.control = Control()
 
     def fresh(self) -> None:
-        """A lab with bare nodes. Raises BenchError."""
-        # A lab of another topology is replaced, and that is as fresh as it gets.
+        """Start or reset the benchmark's lab, so that its nodes are bare. Raises BenchError."""
+        # `lab up` replaces a lab with another topology, so only a reused lab needs a reset.
         used = self._topology() == "bench"
         host("lab", "up", "--topology", str(ROOT / "bench" / "topology.yml"))
         if used:
@@ -212,7 +212,7 @@ class Bed:
         return time.monotonic() - began
 
     def install_cli(self, node: Node) -> str:
-        """Oracle's CLI from PyPI, on the node. Returns its version."""
+        """Install Oracle's CLI from PyPI on a node, and return its version."""
         release = version("oci-cli")
         python = node.sh("python3 -c 'import sys; print(\"%d.%d\" % sys.version_info[:2])'").strip()
         tree = CACHE / f"oci-cli-{release}-{python}"
@@ -230,7 +230,7 @@ class Bed:
         return release
 
     def put_away(self, addresses: Sequence[Address]) -> None:
-        """Back to the VNICs on which they wait, in the cloud. Raises oci.exceptions.ServiceError."""
+        """Move the addresses back to their `away` VNICs through the API. Raises oci.exceptions.ServiceError."""
         for each in addresses:
             self._network.update_private_ip(each.id, oci.core.models.UpdatePrivateIpDetails(vnic_id=each.away))
 
@@ -240,7 +240,7 @@ class Bed:
 
     @contextmanager
     def latency(self, milliseconds: int, node: str) -> Iterator[None]:
-        """Every answer of the API to the node takes this much longer. The metadata service is as fast as ever."""
+        """Delay every API response to the node during the block. The metadata service is not delayed."""
         if milliseconds:
             self.control.add_fault({"effect": "latency", "service": "api", "node": node, "latency_ms": milliseconds})
         try:
@@ -258,24 +258,24 @@ class Rig(Bed):
         self.many: list[Address] = []
 
     def build(self) -> tuple[float, float]:
-        """A fresh lab, and the cluster in it. Returns the seconds of the run that builds it, and of another one, which
-        has nothing to do. Raises BenchError."""
+        """Reset the lab and build the cluster. Return the seconds of that run and of an idle one. Raises BenchError."""
         self.fresh()
         took = self.play("inventory"), self.play("inventory")
         self.node = Node(NODE)
         self.cluster = Node(AWAY)
-        # The cluster goes on with the other two, and nobody but the benchmark claims anything on this one.
+        # Take the timed node out of the cluster, so that only the benchmark claims VIPs there. The other two nodes
+        # carry on.
         self.node.sh("pcs cluster stop")
         return took
 
     def prepare(self) -> None:
-        """The benchmark's own VIPs, in the cloud and in the node's configuration: one, and 32 on three VNICs."""
+        """Create the benchmark's groups in the cloud and in the node's configuration: 1 VIP, and 32 on three VNICs."""
         config = json.loads(self.node.sh(f"cat {CONFIG}"))
         (group,) = config["groups"].values()
         status = self.control.raw_status()
         vnics = {n["name"]: {v["interface"]: v for v in n["vnics"]} for n in status["nodes"]}
         vips = []
-        # One more than the group has, with as many on each interface: the first is the group of one.
+        # Mirror the cluster's VIPs on the same interfaces. The first is duplicated, to form the group `one`.
         for number, vip in enumerate([group["vips"][0], *group["vips"]]):
             home, away = (vnics[name][vip["interface"]] for name in (NODE, AWAY))
             address = "{}.{}".format(vip["address"].rsplit(".", 1)[0], 150 + number)
@@ -292,57 +292,57 @@ class Rig(Bed):
         self.node.sh(f"{COMMAND} token refresh")
 
     def install_baselines(self) -> dict[str, str]:
-        """Oracle's CLI from PyPI and the agent that uses it from Debian, on the node. Returns their versions."""
+        """Install Oracle's CLI from PyPI and Debian's resource-agents on the node. Return their versions."""
         release = self.install_cli(self.node)
         install = "apt-get install -qy --no-install-recommends resource-agents jq curl"
         self.node.sh(f"DEBIAN_FRONTEND=noninteractive {install}")
         agents = self.node.sh("dpkg-query -W -f '${Version}' resource-agents")
-        # Once uncounted, so that it has its bytecode as a pip that compiles would have left it.
+        # An untimed first call compiles the CLI's bytecode, as a normal pip install would have done.
         self.assign()
         self.put_away([self.one])
         return {"oci-cli": release, "resource-agents": agents}
 
-    # -- what is timed -------------------------------------------------------------------------------------------------
+    # -- timed operations ----------------------------------------------------------------------------------------------
 
     def claim(self, group: str, cgroup: int = -1) -> Run:
-        """The claim of a group: the start of cloudvip's agent. Raises BenchError."""
+        """Time a group's claim, which is the start action of cloudvip's resource agent. Raises BenchError."""
         environment = {**OCF_ENVIRONMENT, "OCF_RESKEY_group": group, "OCF_RESKEY_CRM_meta_timeout": "60000"}
         return self.node.time([AGENT, "start"], environment, cgroup)
 
     def monitor(self, group: str) -> Run:
-        """The recurring monitor of cloudvip's agent, without the audit. Raises BenchError."""
+        """Time the recurring monitor of cloudvip's resource agent, without the audit. Raises BenchError."""
         interval = {"OCF_CHECK_LEVEL": "0", "OCF_RESKEY_CRM_meta_interval": "5000"}
         environment = {**OCF_ENVIRONMENT, "OCF_RESKEY_group": group, "OCF_RESKEY_CRM_meta_timeout": "20000", **interval}
         return self.node.time([AGENT, "monitor"], environment)
 
     def assign(self, cgroup: int = -1) -> Run:
-        """What the agents that are scripts around Oracle's CLI do for a claim of one VIP."""
+        """Time the claim of one VIP with Oracle's CLI, the call that script-based agents make."""
         return self.node.time(assign_argv(self.one.vnic_id, self.one.address), CLI_ENVIRONMENT, cgroup)
 
     def ocivip_monitor(self) -> Run:
-        """The recurring monitor of the agent that asks the cloud by Oracle's CLI, of one VIP. Raises BenchError."""
+        """Time the recurring monitor of ocivip for one VIP, which queries the cloud with the CLI. Raises BenchError."""
         environment = {
             **OCF_ENVIRONMENT, **CLI_ENVIRONMENT, "OCF_RESOURCE_INSTANCE": "bench", "OCF_RESOURCE_TYPE": "ocivip",
             "OCF_RESKEY_secondary_private_ip": self.one.address, "OCF_RESKEY_CRM_meta_interval": "20000",
         }  # fmt: skip
         return self.node.time([OCIVIP, "monitor"], environment)
 
-    # -- what is not ---------------------------------------------------------------------------------------------------
+    # -- untimed operations --------------------------------------------------------------------------------------------
 
     def release(self, group: str) -> None:
-        """Off the interfaces, and in the cloud away from the node."""
+        """Remove a group's VIPs from the node's interfaces, and move them back to the node AWAY in the cloud."""
         self.node.sh(f"OCF_ROOT=/usr/lib/ocf OCF_RESKEY_group={group} {AGENT} stop")
         self.put_away([self.one] if group == "one" else self.many)
 
     def check_claimed(self, addresses: Sequence[Address]) -> None:
-        """Raises BenchError unless the cloud delivers all of them to the node: a claim that did nothing is not fast."""
+        """Raise BenchError unless the cloud delivers all addresses to the node, so that a no-op claim cannot score."""
         here = self.delivered()
         wrong = [a.address for a in addresses if here[a.id] != a.vnic_id]
         if wrong:
             raise BenchError(f"claimed without an error, but not delivered to {NODE}: {', '.join(wrong)}")
 
     def audit_off(self) -> None:
-        """Take the audit out of the cluster's operations. Returns when the cluster has done so."""
+        """Delete the audit monitor from the CIB, and wait until the cluster has settled."""
         level = "instance_attributes/nvpair[@name='OCF_CHECK_LEVEL' and @value='10']"
         self.cluster.sh(f'cibadmin --delete-all --force --xpath "//primitive//op[{level}]"')
         self.cluster.sh("crm_resource --wait --timeout 60")

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What connections cost a failover of two routers, and what customers cost a run."""
+"""Measure how tracked connections affect a router failover, and how the number of customers affects a playbook run."""
 
 from __future__ import annotations
 
@@ -23,7 +23,8 @@ from lab.probe import client_socket
 NODES = ("vr1", "vr2")
 _INVENTORY = CACHE / "routers"
 _CONNECTIONS, _MANY, _CUSTOMERS = 10_000, 100_000, 500
-# Of each socket. The kernel compares a committed connection with all others that have the same source port.
+# The destination ports of each socket. They are few, because the kernel compares a committed connection with all others
+# that have the same source port.
 _PORTS = range(10_000, 10_100)
 
 
@@ -44,7 +45,7 @@ class Routers:
         self.play("site.yml", 1)
 
     def play(self, playbook: str, customers: int) -> float:
-        """Run a playbook with so many customers behind the first POD, and return the seconds that it took."""
+        """Run a playbook with this number of customers behind the first POD, and return its duration in seconds."""
         more = [{"name": f"c{n}", "destination": f"10.{100 + n // 256}.{n % 256}.0/24"} for n in range(1, customers)]
         self._settings["cloudvip_vips"][1]["networks"][1:] = more
         self._file.write_text(yaml.safe_dump(self._settings), encoding="utf-8")
@@ -57,14 +58,17 @@ class Routers:
         return shared
 
     def standby(self, connections: int) -> str:
-        """The standby, as soon as it knows so many connections."""
+        """Wait until the standby has received at least this many connections, and return its name."""
         status = self.control.status()
         (node,) = set(NODES) - {status.holder(ip) for ip in status.floating}
         until(lambda: (self._shared(node)["known"] or 0) >= connections, f"{connections} connections on {node}", 120)
         return node
 
     def cut_power(self, connections: int) -> tuple[float, float, float]:
-        """The outage and the first commit in ms, and the MB of the standby's conntrackd."""
+        """Cut the holder's power.
+
+        Return the outage and the first conntrack commit in ms, and conntrackd's size in MB.
+        """
         standby = self.standby(connections)
         memory = int(Node(standby).sh("ps -o rss= -C conntrackd")) / 1000
         began = time.time() - 1
@@ -78,7 +82,7 @@ class Routers:
         return max(flow["outage_ms"] for flow in report["flows"]), float(next(iter(commits()), 0)), memory
 
     def with_connections(self) -> tuple[float, float, float]:
-        """The same while TCP connections are open, which have to survive."""
+        """Run `cut_power` with open TCP connections, all of which have to survive."""
         with held(self.control.status().flows[0], _CONNECTIONS) as connections:
             measured = self.cut_power(_CONNECTIONS)
             if (survival := connections.survival()).survived < _CONNECTIONS:
@@ -88,7 +92,7 @@ class Routers:
         return measured
 
     def with_many(self) -> tuple[float, float, float]:
-        """The same with flows of UDP: a process may not have as many sockets."""
+        """Run `cut_power` with 100,000 UDP flows. A process could not open that many TCP sockets."""
         flow = self.control.status().flows[0]
         for node in NODES:
             Node(node).sh("sysctl -w net.netfilter.nf_conntrack_udp_timeout=600")
@@ -97,13 +101,13 @@ class Routers:
                 sender = stack.enter_context(client_socket(flow.source))
                 for port in _PORTS:
                     sender.sendto(b".", (flow.address, port))
-                # So that no buffer on the way is overrun.
+                # Pace the packets, so that no buffer on the path overflows.
                 time.sleep(0.01)
         return self.cut_power(_MANY)
 
 
 def routers(count: int) -> list[Measure]:
-    """Take each measure so many times, and that with the most connections once. Raises BenchError."""
+    """Run each router measurement `count` times, but the one with the most connections once. Raises BenchError."""
     pair = Routers()
     runs: dict[int, list[float]] = {1: [], _CUSTOMERS: []}
     cuts: dict[int, list[tuple[float, float, float]]] = {0: [], _CONNECTIONS: []}

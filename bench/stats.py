@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Figures, budgets and verdicts. No input or output."""
+"""Statistics and budgets for the benchmark's measurements. No I/O."""
 
 from __future__ import annotations
 
@@ -35,9 +35,9 @@ class Series:
 
 @dataclass(frozen=True)
 class Measure:
-    """What was measured and what it may be: `ours` against `theirs` if there is a baseline, else for itself.
+    """A measurement and its budget. `ours` is compared with `theirs` if there is a baseline.
 
-    `limit` bounds the quotient of the medians, or without a baseline the median. None: there is no budget.
+    `limit` is the maximum ratio of the medians, or without a baseline the maximum median. None means no budget.
     """
 
     name: str
@@ -67,7 +67,7 @@ class Measure:
 
 
 def fraction(value: float) -> str:
-    """A quotient as people say it: 1/8 rather than 0.125, but 0.75 x."""
+    """Format a ratio: as a fraction such as 1/8 up to one half, and otherwise as a factor such as 0.75 x."""
     return f"1/{1 / value:.3g}" if 0 < value <= 0.5 else f"{value:.3g} x"
 
 
@@ -85,13 +85,13 @@ def first_put(events: Iterable[Mapping[str, Any]], node: str, since: int) -> flo
 
 
 def per_minute(window: Sequence[Mapping[str, Any]], seconds: float, renewal: int, renewal_every: float) -> float:
-    """Calls per minute in the long run, from a window that may be too short to have a renewal of the token in it."""
+    """Return the long-run calls per minute. If the window has no token renewal, add the renewals' average rate."""
     rate = len(window) * 60 / seconds
     return rate if any(e["service"] == "federation" for e in window) else rate + renewal * 60 / renewal_every
 
 
 def required(packages: Mapping[str, Iterable[str]], roots: Iterable[str]) -> set[str]:
-    """The packages that come with `roots`: they, and what they depend on. `packages`: name to dependencies."""
+    """Return the packages `roots` and their transitive dependencies. `packages` maps a name to its dependencies."""
     found: set[str] = set()
     waiting = list(roots)
     while waiting:
@@ -103,5 +103,5 @@ def required(packages: Mapping[str, Iterable[str]], roots: Iterable[str]) -> set
 
 
 def parse_depends(text: str) -> list[str]:
-    """The names in a Debian package's dependencies; of alternatives all, as at least one is there."""
+    """Return the package names in a Debian Depends field, including all alternatives."""
     return [part.split()[0].split(":")[0] for part in text.replace("|", ",").split(",") if part.strip()]

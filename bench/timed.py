@@ -1,8 +1,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Runs one program on a node and says what it took. Its source is the argument of `python3 -c`: standard library only.
+"""Runs one program on a node, and prints its time, CPU time and peak memory as JSON.
 
-A small process of its own is the parent: the kernel counts the memory of the process that forks as the child's peak,
-and neither a container engine's start nor the benchmark's own size is to be in the figures.
+The source is passed to `python3 -c`, so it may only import the standard library. The program gets this small parent
+because the kernel counts the forking process's memory toward the child's peak. The figures thus include neither the
+benchmark's own size nor the start of a container engine.
 """
 
 import json
@@ -13,7 +14,7 @@ from collections.abc import Sequence
 
 
 def main(argv: Sequence[str]) -> int:
-    """argv: the descriptor of a cgroup's list of processes or -1, and the program with its arguments."""
+    """Run the program. `argv` is a descriptor of a cgroup.procs file, or -1, followed by the command."""
     cgroup, program = int(argv[0]), argv[1:]
     out = os.dup(1)
     os.set_inheritable(out, False)

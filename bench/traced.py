@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Runs a Python program on a node and lists every file that it takes from the system: modules, libraries, programs.
+"""Runs a Python program on a node, and lists every module, library and program that it uses.
 
-Its source is the argument of `python3 -c`: standard library only.
+The source is passed to `python3 -c`, so it may only import the standard library.
 """
 
 import json
@@ -20,7 +20,7 @@ def main(entry: str, output: str) -> int:
             programs.add(os.fsdecode(arguments[0]))
 
     sys.addaudithook(hook)
-    # A program that ends with os._exit would take the listing with it.
+    # If the program called the real os._exit, the listing would never be written.
     vars(os)["_exit"] = sys.exit
     status = 0
     try:
@@ -39,7 +39,7 @@ def main(entry: str, output: str) -> int:
 
 
 if __name__ == "__main__":
-    # As the program itself ends: a thread of it may still be at work, and an orderly end now and then aborts then.
+    # Exit with os._exit, as the program does: one of its threads may still run, which sometimes aborts a normal exit.
     leave = os._exit
     target, sys.argv = sys.argv[1], sys.argv[2:]
     leave(main(sys.argv[0], target))

@@ -1,5 +1,5 @@
 ---
-# Two clusters of the topology `pairs`: one by itself, the other with a quorum device and fencing.
+# Two clusters in the topology `pairs`: a plain pair, and one with a quorum device and fencing.
 cloudvip:
   children:
     simple:
