@@ -36,7 +36,7 @@ def version() -> str:
 
 
 def resolved(release: str) -> list[dict[str, Any]]:
-    """What this release of oci-cli needs on any Python: packages in the form of PEP 751."""
+    """Resolve the dependencies of this oci-cli release for all Pythons. Return the packages in PEP 751's format."""
     command = [
         "uv",
         "pip",
@@ -58,7 +58,7 @@ def resolved(release: str) -> list[dict[str, Any]]:
 
 
 def environment(python: str, machine: str) -> dict[str, str]:
-    """What markers are evaluated with on such a node."""
+    """Return the values of the environment markers on a node with this Python and architecture."""
     minor = python.rpartition(".")[0]
     return {
         "implementation_name": "cpython",
@@ -73,7 +73,7 @@ def environment(python: str, machine: str) -> dict[str, str]:
 
 
 def accepted(python: str, machine: str) -> frozenset[Tag]:
-    """The wheels that pip takes on such a node, however old or new its glibc."""
+    """Return the wheel tags that pip accepts on a node with this Python and architecture, for any glibc version."""
     major, minor, _ = (int(n) for n in python.split("."))
     platforms = [f"manylinux_2_{n}_{machine}" for n in range(5, 51)]
     platforms += [f"{legacy}_{machine}" for legacy in ("manylinux2014", "manylinux2010", "manylinux1")]
@@ -87,7 +87,7 @@ def accepted(python: str, machine: str) -> frozenset[Tag]:
 
 
 def requirements(packages: list[dict[str, Any]]) -> Iterator[str]:
-    """The lines for pip, one for each package that some node needs.
+    """Yield a pinned requirement with hashes for each package that some supported node needs.
 
     Raises ValueError if there is a node for which a package has no wheel.
     """

@@ -45,7 +45,7 @@ def _mount(source: str, target: Path, kind: str = "", flags: int = 0, options: s
 
 
 def become(directory: Path, mounts: Mapping[Path, Path]) -> None:
-    """Turn this process into the user of `directory`. It can reach Python, and each source of `mounts` at its key."""
+    """Switch this process to the user created in `directory`. `mounts` maps bind-mount targets to their sources."""
     if _LIBC.unshare(_CLONE_NEWNS):
         raise OSError(ctypes.get_errno(), "cannot create a mount namespace")
     _mount("none", Path("/"), flags=_MS_PRIVATE_RECURSIVE)
@@ -54,7 +54,8 @@ def become(directory: Path, mounts: Mapping[Path, Path]) -> None:
     accounts = {Path("/etc", name): directory / name for name in ("passwd", "group")}
     sources = {target: os.open(source, os.O_PATH) for target, source in {**kept, **accounts, **mounts}.items()}
     for target, source in sources.items():
-        # Python may be below a directory that only root may enter, such as /root. An empty one takes its place.
+        # Python may be below a directory that only root may enter, such as /root. Mount an empty tmpfs over such a
+        # directory.
         for parent in reversed(target.parents):
             if parent.exists() and not parent.stat().st_mode & stat.S_IXOTH:
                 _mount("tmpfs", parent, "tmpfs", options="mode=755")

@@ -47,7 +47,7 @@ def install_tools() -> None:
 def write_pip_settings(listing: str, path: Path) -> None:
     """Write the output of `pip config list` as a file, because ansible-test passes no PIP_ variable on."""
     settings = configparser.RawConfigParser()
-    # The environment comes last, because it overrides the files.
+    # Sort the settings from the environment last, because they override those from files.
     for line in sorted(listing.splitlines(), key=lambda line: line.startswith(":env:")):
         name, value = line.split("=", 1)
         section, key = name.replace(":env:", "global").split(".", 1)

@@ -25,7 +25,7 @@ def _default(name: str, row: Any) -> str:
 
 
 def _spec(name: str, row: Any) -> str:
-    # Not as `choices`: the model also understands them in capitals.
+    # List the choices in the description only: `choices` would reject upper-case values, which the model accepts.
     choices = f" One of {', '.join(f'V({choice})' for choice in row.choices)}." if row.choices else ""
     lines = textwrap.wrap(row.description + choices, 130, break_on_hyphens=False, break_long_words=False)
     description = "".join(f"    {line}\n" for line in lines)
@@ -39,7 +39,7 @@ def _with(path: Path, rows: str) -> str:
 
 
 def files() -> dict[Path, str]:
-    """The text that each of the two files is to have."""
+    """Return the generated content of the role's defaults and argument specs, by path."""
     writers = {"defaults/main.yml": _default, "meta/argument_specs.yml": _spec}
     paths = {ROOT / "roles" / "node" / name: write for name, write in writers.items()}
     return {path: _with(path, "".join(write(*row) for row in TABLE.items())) for path, write in paths.items()}

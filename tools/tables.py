@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The parts of the manual that follow from tables in the code. `reference.py` writes them."""
+"""Generate the parts of the manual that are derived from tables in the code. `reference.py` writes them."""
 
 from __future__ import annotations
 
@@ -23,13 +23,13 @@ OPERATIONS = {
 
 
 def source(module: str) -> Any:
-    """A module of the checkout, wherever the program was started."""
+    """Import a module from the checkout, regardless of the working directory."""
     sys.path += [str(path) for path in (ROOT, ROOT / "collections") if str(path) not in sys.path]
     return importlib.import_module(module)
 
 
 def filled(page: Path, parts: Mapping[str, Iterable[str]]) -> str:
-    """A page with the lines of each part between the two comments that name it."""
+    """Return a page's text, with the lines of each part inserted between its begin and end comments."""
     content = page.read_text(encoding="utf-8")
     for name, lines in parts.items():
         begin, end = (f"<!-- {edge} of {name}, which `make reference` writes -->\n" for edge in ("begin", "end"))
@@ -47,7 +47,7 @@ def table(head: tuple[str, ...], rows: Iterable[Iterable[str]]) -> list[str]:
 
 
 def permissions(page: Path) -> str:
-    """The page about permissions. Ends the program if a feature's policy is not what its calls need."""
+    """Return the page about permissions. Exits if a feature's policy differs from what its API calls need."""
     oci = "ansible_collections.cloudvip.ha.plugins.module_utils._oci"
     needs, policy = source(f"{oci}.errors").PERMISSIONS, source(f"{oci}.permissions")
     parts = {}
@@ -106,6 +106,6 @@ def aws_policy(_file: Path) -> str:
 
 
 def pages() -> dict[Path, str]:
-    """The text that each page is to have."""
+    """Return the generated content of each page, by path."""
     writers = {"permissions.md": permissions, "aws.md": aws, "aws-controller.json": aws_policy}
     return {ROOT / "docs" / name: write(ROOT / "docs" / name) for name, write in writers.items()}
