@@ -17,7 +17,7 @@ def launch(plane: Plane, network: Network, address: str, *, cloud: str = "member
 
     :param cloud: the clouds.yaml entry whose project owns the instance
     :param attributes: further attributes of the port, such as `name`, `mac_address` or `security_groups`. With the
-    `device_id` of another port, the new one is an additional interface of that instance.
+        `device_id` of another port, the new one is an additional interface of that instance.
     """
     return plane.connect("admin").network.create_port(
         **{
