@@ -18,10 +18,10 @@ from lab.listeners import listen, served, web
 from lab.nodes import podman
 from lab.openstack import clouds, installation, picture
 from lab.openstack.compute import Compute, create_compute
-from lab.openstack.furnish import furnish
 from lab.openstack.metadata import Server, create_metadata
 from lab.openstack.plane import Plane
 from lab.openstack.process import url
+from lab.openstack.provision import provision
 from lab.site import Host, Service, State
 
 IDENTITY_PORT, NETWORK_PORT, COMPUTE_PORT = 5000, 9696, 8774
@@ -122,4 +122,4 @@ class Tenancy(Lan):
         clouds.write(installation.home() / "clouds.yaml", url(identity))
         plane = Plane(directory, identity, network, compute, CLOUDVIP_LAB_LISTENER=listener)
         plane.wait()
-        return plane, furnish(plane, self._shape)
+        return plane, provision(plane, self._shape)

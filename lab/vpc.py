@@ -12,7 +12,7 @@ from typing import Any
 
 from lab import paths, resolver, topology
 from lab.aws import keys, picture
-from lab.aws.account import Account, History, furnish, stable_id
+from lab.aws.account import Account, History, create_account, stable_id
 from lab.aws.api import Ec2
 from lab.aws.metadata import DOMAIN, create_metadata
 from lab.aws.wire import Object
@@ -39,7 +39,7 @@ class Vpc:
         self.fabric = Fabric(
             lambda key, port, at: host.event({"kind": "moved", "private_ip_id": key, "port": port, "t": at})
         )
-        self._ec2 = Ec2(History(furnish(shape)), faults, self._changed)
+        self._ec2 = Ec2(History(create_account(shape)), faults, self._changed)
         self._in_effect = self._ec2.history.keep()
         self._turns = asyncio.Queue[tuple[float, Account, History]]()
         self._names = {stable_id("i", instance.name): instance.name for instance in shape.instances}
@@ -125,7 +125,7 @@ class Vpc:
         self._ec2.history.keep()
 
     async def reset(self) -> None:
-        await self.load(furnish(self._shape))
+        await self.load(create_account(self._shape))
 
     async def export(self) -> Account:
         self._power.refuse_if_waiting()

@@ -101,7 +101,7 @@ class Account:
         return [IPv4Network(each["CidrBlock"]) for each in self.objects[VPC]["CidrBlockAssociationSet"]]
 
 
-def furnish(shape: Topology) -> Account:
+def create_account(shape: Topology) -> Account:
     """Create the account for a topology.
 
     Each subnet gets a route table and a security group named after it. Subnets with nodes get a route to the internet

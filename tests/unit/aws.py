@@ -14,7 +14,7 @@ from ansible_collections.cloudvip.ha.plugins.module_utils._aws.session import Aw
 
 from lab import topology
 from lab.aws import keys
-from lab.aws.account import History, furnish, stable_id
+from lab.aws.account import History, create_account, stable_id
 from lab.aws.api import Ec2
 from lab.aws.metadata import create_metadata
 from lab.cloud import pki
@@ -39,7 +39,7 @@ class Account:
             pass
 
         self.faults, self.events = Faults(), []
-        self.ec2 = Ec2(History(furnish(SHAPE)), self.faults, changed, stale=0)
+        self.ec2 = Ec2(History(create_account(SHAPE)), self.faults, changed, stale=0)
         found = pki.ensure(directory, replace(SHAPE, instances=()))
         self.servers = {
             server(
@@ -95,7 +95,7 @@ def emptied(account, monkeypatch):
     for name in ("AWS_ENDPOINT_URL", "AWS_ENDPOINT_URL_EC2", "AWS_ENDPOINT_URL_IAM", "HTTPS_PROXY", "https_proxy"):
         monkeypatch.delenv(name, raising=False)
     monkeypatch.setattr("botocore.session.create_loader", _LOADER)
-    account.ec2.reset(History(furnish(SHAPE)))
+    account.ec2.reset(History(create_account(SHAPE)))
     account.faults.clear()
     account.events.clear()
     return account

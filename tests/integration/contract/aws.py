@@ -9,7 +9,7 @@ from ansible_collections.cloudvip.ha.plugins.plugin_utils._clouds import CLOUDS
 
 from lab import topology
 from lab.aws import addresses, iam, instances
-from lab.aws.account import OWNER, VPC, History, furnish, stable_id
+from lab.aws.account import OWNER, VPC, History, create_account, stable_id
 from tests.integration.contract.tenancy import MACHINES, CloudResource, Tenancy
 from tests.unit.aws import CLIENT, PRIVATE_TABLE, SHAPE, SUBNET
 
@@ -50,7 +50,7 @@ class Aws(Tenancy):
         self.account, self.connection = account, {**account.login, "timeout": 5}
         self.shape, self.memory = shape or _SHAPE, {}
         if shape is None:
-            account.ec2.reset(History(furnish(_SHAPE)))
+            account.ec2.reset(History(create_account(_SHAPE)))
         named = ("reservation", "public address")
         self.impossible = {
             **{

@@ -10,7 +10,7 @@ import yaml
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.problems import RefusalError
 
 from lab import topology
-from lab.aws.account import History, furnish, stable_id
+from lab.aws.account import History, create_account, stable_id
 from lab.openstack.instances import launch
 from tests.integration.contract.oci import SHAPE
 from tests.integration.contract.tenancy import MACHINES, Site
@@ -42,7 +42,7 @@ def report_second_interfaces(cloud, monkeypatch, interfaces):
 def attach_in_aws(cloud, monkeypatch):
     added = {m: topology.VnicSpec("eth1", "private", IPv4Address(f"10.10.2.1{m[1]}"), m) for m in NODES}
     nodes = (replace(i, vnics=(*i.vnics, added[i.name])) if i.name in added else i for i in cloud.shape.instances)
-    cloud.account.ec2.reset(History(furnish(replace(cloud.shape, instances=tuple(nodes)))))
+    cloud.account.ec2.reset(History(create_account(replace(cloud.shape, instances=tuple(nodes)))))
     interfaces = {
         machine: {"vnic_id": stable_id("eni", f"{machine}/eth1"), "mac": vnic.mac, "private_ip": str(vnic.address)}
         for machine, vnic in added.items()

@@ -13,9 +13,9 @@ from openstack.exceptions import ForbiddenException
 from starlette.types import ASGIApp
 
 from lab.cloud.faults import Faults
-from lab.openstack.furnish import furnish
 from lab.openstack.metadata import Server, create_metadata
 from lab.openstack.plane import Plane
+from lab.openstack.provision import provision
 from lab.topology import load
 
 
@@ -23,7 +23,7 @@ from lab.topology import load
 def servers(control_plane: Plane) -> Mapping[str, Server]:
     """The servers of the topology `provider`, whose nodes are in a network that the operator owns."""
     control_plane.restore()
-    return furnish(control_plane, load("provider"))
+    return provision(control_plane, load("provider"))
 
 
 def test_a_project_may_allow_addresses_in_its_own_network_and_not_in_the_operators(

@@ -16,7 +16,7 @@ from lab.topology import Instance, Subnet, Topology
 _EXTERNAL = "203.0.113.0/24"
 
 
-def furnish(plane: Plane, shape: Topology) -> dict[str, Server]:
+def provision(plane: Plane, shape: Topology) -> dict[str, Server]:
     """Create the topology's objects in Neutron. Return the nodes and clients, by each of their addresses."""
     networks = {subnet.name: _network(plane, subnet) for subnet in shape.subnets}
     _connect(plane, [networks[subnet.name] for subnet in shape.subnets if not subnet.provider])
