@@ -25,7 +25,7 @@ _PATIENCE_SECONDS = 40.0
 _PASSES = 30
 
 
-class Picture(NamedTuple):
+class Snapshot(NamedTuple):
     """The state of a lab apart from its disks: the cloud's objects, and each node's power state."""
 
     cloud: object
@@ -34,27 +34,27 @@ class Picture(NamedTuple):
 
 async def capture(
     site: Site, machines: Mapping[str, Machine], target: Callable[[str], Path], quiet_for: Callable[[], float]
-) -> Picture:
+) -> Snapshot:
     """Copy each node's disk to `target(node)`. Raises LabError, HostError, NodeError and OSError.
 
     :param quiet_for: returns the seconds since the last move of an address or change of a node's power
     """
     mirrors = [disk.Mirror(await podman.layer(name), target(name)) for name in machines]
 
-    async def picture() -> Picture:
-        return Picture(await site.export(), {name: machine.state for name, machine in machines.items()})
+    async def snapshot() -> Snapshot:
+        return Snapshot(await site.export(), {name: machine.state for name, machine in machines.items()})
 
     # The duration of the first copy depends on the size of the disks, so it does not count against the deadline.
     await _update(mirrors)
     deadline = time.monotonic() + _PATIENCE_SECONDS
     while time.monotonic() < deadline:
-        before = await picture()
+        before = await snapshot()
         if quiet_for() < QUIET_SECONDS or not {*before.power.values()} <= {"RUNNING", "STOPPED"}:
             await asyncio.sleep(0.2)
             continue
         began = time.monotonic()
         await _catch_up(mirrors, _running(machines))
-        if await picture() == before and quiet_for() > time.monotonic() - began:
+        if await snapshot() == before and quiet_for() > time.monotonic() - began:
             return before
     raise LabError(
         f"the lab did not come to rest within {_PATIENCE_SECONDS:.0f} s: addresses keep moving, a node is starting or "

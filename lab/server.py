@@ -164,8 +164,10 @@ class Lab:
         if not self.ready:
             raise LabError("the lab is not ready: run `lab up`")
         with saved.Draft(name) as draft:
-            picture = await capture(self.site, self.machines, draft.disk, self._quiet_for)
-            await asyncio.to_thread(draft.publish, self.topology, self.cloud, picture.cloud, picture.power, self.image)
+            snapshot = await capture(self.site, self.machines, draft.disk, self._quiet_for)
+            await asyncio.to_thread(
+                draft.publish, self.topology, self.cloud, snapshot.cloud, snapshot.power, self.image
+            )
 
     def _quiet_for(self) -> float:
         last = next((e for e in reversed(self.events) if e["kind"] in ("moved", "nemesis", "power")), None)

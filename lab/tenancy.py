@@ -16,7 +16,7 @@ from lab.fabric.plan import port_name
 from lab.lan import Lan
 from lab.listeners import listen, served, web
 from lab.nodes import podman
-from lab.openstack import clouds, installation, picture
+from lab.openstack import clouds, installation, port_security
 from lab.openstack.compute import Compute, create_compute
 from lab.openstack.metadata import Server, create_metadata
 from lab.openstack.plane import Plane
@@ -107,7 +107,7 @@ class Tenancy(Lan):
 
     async def _enforce(self, known: Mapping[str, Any]) -> None:
         self._told = known
-        await self.fabric.filter("\n".join(guard.commands(picture.guards(known, self._links))))
+        await self.fabric.filter("\n".join(guard.commands(port_security.guards(known, self._links))))
 
     # -- start-up ------------------------------------------------------------------------------------------------------
 

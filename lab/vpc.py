@@ -11,7 +11,7 @@ from pathlib import Path
 from typing import Any
 
 from lab import paths, resolver, topology
-from lab.aws import keys, picture
+from lab.aws import dataplane, keys
 from lab.aws.account import Account, History, create_account, stable_id
 from lab.aws.api import Ec2
 from lab.aws.metadata import DOMAIN, create_metadata
@@ -67,7 +67,7 @@ class Vpc:
 
     async def _apply(self, account: Account) -> None:
         self._in_effect = account
-        await self.fabric.apply(picture.view(self._shape, account), picture.internet_gateway(self._shape, account))
+        await self.fabric.apply(dataplane.view(self._shape, account), dataplane.internet_gateway(self._shape, account))
 
     def _instance_at(self, address: str) -> str | None:
         interface = self._in_effect.owner(address)
@@ -76,7 +76,7 @@ class Vpc:
     # -- lab.site.Site -------------------------------------------------------------------------------------------------
 
     async def start(self) -> None:
-        await self.fabric.build(picture.view(self._shape, self._in_effect))
+        await self.fabric.build(dataplane.view(self._shape, self._in_effect))
         await self._apply(self._in_effect)
         for client in self._shape.clients:
             for port in self.ports(client.name):
@@ -97,7 +97,7 @@ class Vpc:
         ]
 
     def ports(self, instance: str) -> list[Port]:
-        return [port for port in picture.view(self._shape, self._in_effect).ports if port.instance == instance]
+        return [port for port in dataplane.view(self._shape, self._in_effect).ports if port.instance == instance]
 
     def prepare(self, _: str, root: Path) -> None:
         podman.set_name_server(root, topology.METADATA_ADDRESS)
@@ -110,7 +110,7 @@ class Vpc:
         await self.fabric.plug(port, netns, subnet.gateway, subnet.cidr.prefixlen, default_route=port.mac == first.mac)
 
     async def floating(self) -> list[dict[str, Any]]:
-        return picture.floating(self._shape, self._in_effect)
+        return dataplane.floating(self._shape, self._in_effect)
 
     def ids(self) -> list[tuple[str, str]]:
         names = {stable_id(kind, each.name): each.name for kind in ("subnet", "rtb") for each in self._shape.subnets}

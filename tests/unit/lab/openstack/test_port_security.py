@@ -9,7 +9,7 @@ from typing import Any
 import pytest
 
 from lab.fabric.guard import Entry, Guard, Source, commands
-from lab.openstack.picture import guards
+from lab.openstack.port_security import guards
 
 MAC, OTHER = "02:00:17:00:00:01", "02:00:17:00:00:02"
 LINK_LOCAL = Source(MAC, ip_network("fe80::17ff:fe00:1"))
