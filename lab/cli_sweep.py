@@ -12,7 +12,7 @@ from typing import Annotated
 import typer
 
 from lab.control import Control, LabError
-from lab.sweep.things import of_cib, of_node
+from lab.sweep.items import of_cib, of_node
 from lab.sweep.trial import FAILED, Sweep
 
 
@@ -39,22 +39,22 @@ def sweep(
         standby = next(node for node in cluster.nodes if node != cluster.holder)
         places = {cluster.holder: "holder", standby: "standby", "": "cluster"}
         found = [*of_node(standby), *of_node(cluster.holder), *of_cib(standby)]
-        found += Tenancy(status).things() if status.cloud == "oci" else ()
-        things = {f"{places[thing.node]}: {thing.kind} {thing.name}": thing for thing in found}
-        lines = [line for line in things if re.search(only, line)]
+        found += Tenancy(status).items() if status.cloud == "oci" else ()
+        items = {f"{places[item.node]}: {item.kind} {item.name}": item for item in found}
+        lines = [line for line in items if re.search(only, line)]
         if count:
             lines = random.Random(seed).sample(lines, min(count, len(lines)))
         ends: Counter[str] = Counter()
         for number, line in enumerate(lines, 1):
             try:
-                end, detail = cluster.attempt(things[line])
+                end, detail = cluster.attempt(items[line])
                 cluster.gather()
             except LabError as error:
                 end, detail = FAILED, str(error)
             ends[end] += 1
             typer.echo(f"{number}/{len(lines)} {line}: {end}" + (f" ({detail})" if detail else ""))
             if end == FAILED:
-                cluster.restore(things[line])
+                cluster.restore(items[line])
                 cluster.gather()
         if cluster.postponed:
             cluster.prove_postponed()

@@ -11,7 +11,7 @@ import oci
 
 from lab.cloud.admin import client
 from lab.control import Status
-from lab.sweep.things import Thing
+from lab.sweep.items import Item
 from lab.topology import ocid
 
 # Lists the objects of one kind. It maps a name, which survives the object's re-creation, to a function that undoes it.
@@ -26,10 +26,10 @@ class Tenancy:
         self._compartment = ocid("compartment", "cloudvip")
         self._vnics = {f"{node.name} {vnic.interface}": vnic.vnic_id for node in status.nodes for vnic in node.vnics}
 
-    def things(self) -> Iterator[Thing]:
+    def items(self) -> Iterator[Item]:
         """Yield an item for each object that the cluster has created, and for each attribute that it has changed."""
         for listing in (self._addresses, self._routes, self._interfaces, self._security_rules, self._permissions):
-            yield from (_thing(listing, name) for name in listing())
+            yield from (_item(listing, name) for name in listing())
 
     def _addresses(self) -> dict[str, Any]:
         network = self._network
@@ -88,5 +88,5 @@ class Tenancy:
         }
 
 
-def _thing(listing: _Listing, name: str) -> Thing:
-    return Thing("cloud object", name, "", lambda: listing()[name](), lambda: name in listing())
+def _item(listing: _Listing, name: str) -> Item:
+    return Item("cloud object", name, "", lambda: listing()[name](), lambda: name in listing())

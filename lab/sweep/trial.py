@@ -17,7 +17,7 @@ from lab.connections import held
 from lab.control import Control, LabError
 from lab.probe import NS_PER_S, Probe, plan_targets
 from lab.shell import attempt, exec_in
-from lab.sweep.things import Thing
+from lab.sweep.items import Item
 
 REPAIRED, REPORTED, HARMLESS, FAILED = "repaired", "reported", "harmless", "FAILED"
 _CONNECTIONS = 50
@@ -66,7 +66,7 @@ class Sweep:
         self._await_well()
         self.holder = min(self._holders())
         # Files whose remedy is the playbook. `prove_postponed` checks them all with a single run at the end.
-        self.postponed: list[Thing] = []
+        self.postponed: list[Item] = []
 
     def gather(self) -> None:
         """Wait until the cluster is healthy, and move all groups back to the original holder."""
@@ -74,27 +74,27 @@ class Sweep:
         if self._holders() != {self.holder}:
             self._run("playbooks/move.yml", "-e", f"move_to={self.holder}")
 
-    def attempt(self, thing: Thing) -> tuple[str, str]:
+    def attempt(self, item: Item) -> tuple[str, str]:
         """Undo an item, and return the outcome (REPAIRED, REPORTED or HARMLESS) and the remedy's text."""
         boots = self._boots()
-        thing.undo()
-        if thing.kind != "file" and _soon(thing.is_there, _NOTICED):
+        item.undo()
+        if item.kind != "file" and _soon(item.is_there, _NOTICED):
             return REPAIRED, ""
         remedy = self._verdict()
-        if thing.is_there():
+        if item.is_there():
             return REPAIRED, ""
         if remedy is None:
             self._cut_the_power()
-            self.restore(thing)
+            self.restore(item)
             return HARMLESS, ""
         if remedy.node:
             attempt(exec_in, remedy.node, ["sh", "-c", remedy.text])
-        elif thing.kind == "file" and thing.put_back and _status(thing.node).get("would_take_over"):
-            thing.put_back()
-            self.postponed.append(thing)
+        elif item.kind == "file" and item.put_back and _status(item.node).get("would_take_over"):
+            item.put_back()
+            self.postponed.append(item)
         else:
             self._repair(boots)
-        if not thing.is_there():
+        if not item.is_there():
             raise LabError(f"the remedy has not brought it back: {remedy.text}")
         return REPORTED, remedy.text
 
@@ -103,18 +103,18 @@ class Sweep:
 
         A run for each would take an hour.
         """
-        for thing in self.postponed:
-            thing.undo()
+        for item in self.postponed:
+            item.undo()
         self._run("site.yml")
-        if lost := [thing.name for thing in self.postponed if not thing.is_there()]:
+        if lost := [item.name for item in self.postponed if not item.is_there()]:
             raise LabError(f"the playbook has not brought back {', '.join(lost)}")
 
-    def restore(self, thing: Thing) -> None:
+    def restore(self, item: Item) -> None:
         """Restore an item directly or with the playbook, regardless of the verdict's remedy."""
-        if thing.is_there():
+        if item.is_there():
             return
-        if thing.put_back:
-            thing.put_back()
+        if item.put_back:
+            item.put_back()
         else:
             self._run("site.yml")
 

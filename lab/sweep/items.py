@@ -20,7 +20,7 @@ _OWN_PROPERTIES = ("have-watchdog", "dc-version", "cluster-infrastructure", "las
 
 
 @dataclass(frozen=True)
-class Thing:
+class Item:
     """One item of a cluster's configuration that the sweep can undo, such as a file, a unit or a route.
 
     :param node: the node that has the item; empty for an item in the CIB or in the cloud
@@ -40,8 +40,8 @@ def sh(node: str, command: str) -> str:
     return exec_in(node, ["sh", "-c", command])
 
 
-def _by_commands(kind: str, name: str, node: str, undo: str, test: str, put_back: str = "") -> Thing:
-    return Thing(
+def _by_commands(kind: str, name: str, node: str, undo: str, test: str, put_back: str = "") -> Item:
+    return Item(
         kind,
         name,
         node,
@@ -51,7 +51,7 @@ def _by_commands(kind: str, name: str, node: str, undo: str, test: str, put_back
     )
 
 
-def of_node(node: str) -> Iterator[Thing]:
+def of_node(node: str) -> Iterator[Item]:
     """Yield a node's items: files, units, sysctls, routes and firewall rules."""
     record = json.loads(sh(node, f"cat {_RECORD}"))
     for declared in (role["declared"] for role in record["converged"].values()):
@@ -68,7 +68,7 @@ def of_node(node: str) -> Iterator[Thing]:
     yield from _firewalld(node)
 
 
-def _unit(node: str, unit: str) -> Iterator[Thing]:
+def _unit(node: str, unit: str) -> Iterator[Item]:
     ways = [("running unit", ("stop", "is-active", "start"))]
     if sh(node, f"systemctl is-enabled {unit}").strip() == "enabled":
         ways.append(("enabled unit", ("disable", "is-enabled", "enable")))
@@ -76,7 +76,7 @@ def _unit(node: str, unit: str) -> Iterator[Thing]:
         yield _by_commands(kind, unit, node, *(f"systemctl {verb} {unit}" for verb in (undo, test, put_back)))
 
 
-def _routing(node: str) -> Iterator[Thing]:
+def _routing(node: str) -> Iterator[Item]:
     for route in re.findall(
         r"(?m)^.* (?:metric 7000|table 7\d{3})\b.*?(?= *$)", sh(node, "ip -4 route show table all")
     ):
@@ -87,7 +87,7 @@ def _routing(node: str) -> Iterator[Thing]:
         yield _by_commands("routing rule", rule, node, undo, f"ip -4 rule | grep -qF {quote(rule)}", put_back)
 
 
-def _nftables(node: str) -> Iterator[Thing]:
+def _nftables(node: str) -> Iterator[Item]:
     table = attempt(exec_in, node, ["nft", "--stateless", "list", "table", _TABLE]) or ""
     for chain, body in re.findall(r"(?s)chain (\w+) \{\n[^\n]*\n(.*?)\n\t\}", table):
         for rule in map(str.strip, body.splitlines()):
@@ -96,7 +96,7 @@ def _nftables(node: str) -> Iterator[Thing]:
             yield _by_commands("firewall rule", f"{chain}: {rule}", node, undo, find)
 
 
-def _firewalld(node: str) -> Iterator[Thing]:
+def _firewalld(node: str) -> Iterator[Item]:
     policies = (attempt(exec_in, node, ["firewall-cmd", "--get-policies"]) or "").split()
     # Until its first reload, firewalld has the rules for the other nodes in a policy of its own.
     for policy in [name for name in policies if name.startswith("cloudvip")] or policies:
@@ -108,7 +108,7 @@ def _firewalld(node: str) -> Iterator[Thing]:
                 yield _by_commands("firewall rule", rule, node, *commands)
 
 
-def of_cib(node: str) -> Iterator[Thing]:
+def of_cib(node: str) -> Iterator[Item]:
     """Yield the CIB's resources, constraints, alerts and properties, or nothing if the node has no CIB."""
     configuration = attempt(exec_in, node, ["cibadmin", "--query", "--scope", "configuration"])
     if configuration is None:
