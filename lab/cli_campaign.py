@@ -15,12 +15,12 @@ import typer
 from rich.console import Console
 
 from lab import page
-from lab.campaign import strikes
+from lab.campaign import rounds
 from lab.campaign.history import history
 from lab.campaign.model import EngineName
 from lab.campaign.pair import Cloud, Pair
 from lab.campaign.player import Player
-from lab.campaign.strikes import Outcome
+from lab.campaign.rounds import Outcome
 from lab.cli_drill import ReportFile, parse_seconds
 from lab.control import Control
 from lab.upkeep import Upkeep
@@ -77,7 +77,7 @@ def campaign(
     outcomes: list[Outcome] = []
     drawn: list[page.Failover] | None = [] if report_file else None
     with Control() as control:
-        for outcome in strikes.run(
+        for outcome in rounds.run(
             seed, numbers, control=control, evidence=evidence, within=seconds, draw_in=drawn,
             upkeep=Upkeep(shlex.split(play)) if play else None,
         ):  # fmt: skip
@@ -136,11 +136,11 @@ def _print(outcome: Outcome, last: int, as_json: bool) -> None:
         sys.stdout.flush()
         return
     out = Console(highlight=False, soft_wrap=True)
-    strike = outcome.strike
+    round_ = outcome.strike
     verdict = "[red]not well[/red]" if outcome.problems else f"[green]well[/green] after {outcome.well_after:.1f} s"
     moved = f"{outcome.holder_before} → {outcome.holder_after or 'nobody'}"
     outage = "outage not over" if outcome.outage_ms is None else f"outage {outcome.outage_ms:.0f} ms"
-    what = f"{strike} ({outcome.node})" if outcome.node else f"{strike}"
-    out.print(f"{strike.number}/{last} {what}: {verdict}, {moved}, {outage}")
+    what = f"{round_} ({outcome.node})" if outcome.node else f"{round_}"
+    out.print(f"{round_.number}/{last} {what}: {verdict}, {moved}, {outage}")
     for problem in outcome.problems:
         out.print(f"  [red]problem:[/red] {problem}")

@@ -14,7 +14,7 @@ from typing import NamedTuple, get_args
 
 from lab.app import Behaviour
 from lab.campaign.model import MENDS, Action, EngineName, Model, Phase, Step
-from lab.campaign.strikes import cloud_fault
+from lab.campaign.rounds import cloud_fault
 from lab.control import Direction
 
 Episode = dict[int, Step]

@@ -181,9 +181,9 @@ class Pair:
                 _sh(node, f"touch /run/app-broken; {app.behave(step.behaviour)}")
             case "kill" | "stop" | "freeze" | "hang" | "linkdown":
                 self._faults[node] = step.action
-                self._strike(step.action, node)
+                self._inject(step.action, node)
             case "revive":
-                self._strike(HEAL[self._faults[node]], node)
+                self._inject(HEAL[self._faults[node]], node)
                 booted = ["systemctl", "is-active", "multi-user.target"]
                 _wait(f"{node} has not booted", lambda: attempt(exec_in, node, booted))
             case "partition":
@@ -234,7 +234,7 @@ class Pair:
         for node in NODES:
             _sh(node, app.MEND)
 
-    def _strike(self, act: Act, node: str) -> None:
+    def _inject(self, act: Act, node: str) -> None:
         if self._site is _BRIDGED and act in ("linkdown", "linkup"):
             self.control.nemesis(act, node, interface=_UPLINK)
         self.control.nemesis(act, node)

@@ -63,7 +63,7 @@ class Dns(asyncio.DatagramProtocol):
         wait, fault = self._faults.take("dns", QUERY, name, self._identify(client[0]) or USER)
         if wait > 0:
             await self._faults.sleep(wait)
-        answer = await self._forward(query) if fault is None else _struck(fault, query, end)
+        answer = await self._forward(query) if fault is None else _faulty_answer(fault, query, end)
         if answer:
             self._transport.sendto(answer, client)
 
@@ -77,7 +77,7 @@ class Dns(asyncio.DatagramProtocol):
                 return None
 
 
-def _struck(fault: Fault, query: bytes, end: int) -> bytes | None:
+def _faulty_answer(fault: Fault, query: bytes, end: int) -> bytes | None:
     return refusal(query, end, fault.code) if fault.effect == "status" else None
 
 

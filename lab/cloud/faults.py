@@ -296,9 +296,9 @@ class FaultMiddleware:
                 message = {**message, "headers": [*message["headers"], (b"date", date.encode())]}
             await send(message)
 
-        await self._strike(scope, receive, dated)
+        await self._inject(scope, receive, dated)
 
-    async def _strike(self, scope: Scope, receive: Receive, send: Send) -> None:
+    async def _inject(self, scope: Scope, receive: Receive, send: Send) -> None:
         path = scope["path"]
         wait, fault = self._faults.take(self._service_of(path), scope["method"], path, scope["state"][CALLER])
         if wait > 0:

@@ -12,7 +12,7 @@ from typing import Any, get_args
 import pytest
 
 from lab.campaign.observer import Sight, problems
-from lab.campaign.strikes import Outcome, Strike, draw, run
+from lab.campaign.rounds import Outcome, Round, draw, run
 from lab.cloud.faults import Effect, Fault, Service
 from lab.control import Act, Direction, FloatingIp, LabError, Machine, Status, Vnic
 from lab.engines import View
@@ -237,9 +237,9 @@ class World:
 
 def strikes(monkeypatch: pytest.MonkeyPatch, *kinds: Kind | None, **changes: Any) -> None:
     """Have the strikes 1, 2, … be of these kinds."""
-    strike = Strike(0, None, "holder", 0, "out", 4.0, True, ({"effect": "drop"},))
+    strike = Round(0, None, "holder", 0, "out", 4.0, True, ({"effect": "drop"},))
     drawn = [replace(strike, number=n, kind=kind, **changes) for n, kind in enumerate(kinds, 1)]
-    monkeypatch.setattr("lab.campaign.strikes.draw", lambda seed, number, **_: drawn[number - 1] if seed == 7 else None)
+    monkeypatch.setattr("lab.campaign.rounds.draw", lambda seed, number, **_: drawn[number - 1] if seed == 7 else None)
 
 
 def test_a_campaign_injects_and_heals_each_fault_and_measures_the_recovery(

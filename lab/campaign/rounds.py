@@ -37,7 +37,7 @@ _WORK_EVERY = 50
 _STATUSES = (400, 401, 404, 409, 412, 429, 429, 500, 503)
 
 
-class Breaker(Controller, Protocol):
+class FaultInjector(Controller, Protocol):
     """The methods of lab.control.Control that a campaign uses."""
 
     def add_fault(self, fault: Mapping[str, Any]) -> list[dict[str, Any]]: ...
@@ -46,7 +46,7 @@ class Breaker(Controller, Protocol):
 
 
 @dataclass(frozen=True)
-class Strike:
+class Round:
     """One round of a campaign: a fault of a node (`kind`), of the cloud (`faults`) or of both, for `seconds`.
 
     A round with `work` runs playbooks instead. `which`, modulo their number, selects a standby and an interface.
@@ -63,7 +63,7 @@ class Strike:
     work: Work | None = None
 
     @property
-    def strikes_node(self) -> bool:
+    def affects_node(self) -> bool:
         """Whether the round affects a node, rather than only the cloud."""
         return self.kind is not None or self.work == "leave"
 
@@ -79,7 +79,7 @@ class Strike:
         return f"{' + '.join(what)} for {self.seconds:.1f} s"
 
 
-def draw(seed: int, number: int, *, cloud: bool = True, work: bool = False) -> Strike:
+def draw(seed: int, number: int, *, cloud: bool = True, work: bool = False) -> Round:
     """Generate the round with this number. It depends only on the seed and the number, not on earlier rounds.
 
     :param cloud: whether to inject faults into the cloud's API too
@@ -87,7 +87,7 @@ def draw(seed: int, number: int, *, cloud: bool = True, work: bool = False) -> S
     """
     chance = random.Random(f"{seed}/{number}")
     sort = chance.choices(["node", "cloud", "both"], [4, 2, 4])[0] if cloud else "node"
-    strike = Strike(
+    round_ = Round(
         number=number,
         kind=None if sort == "cloud" else chance.choice(_KINDS),
         victim="holder" if chance.random() < 0.8 else "other",
@@ -99,8 +99,8 @@ def draw(seed: int, number: int, *, cloud: bool = True, work: bool = False) -> S
         faults=() if sort == "node" else tuple(cloud_fault(chance) for _ in range(chance.choice([1, 1, 2]))),
     )
     if not work or number % _WORK_EVERY:
-        return strike
-    return replace(strike, kind=None, faults=(), work="leave" if number % (2 * _WORK_EVERY) else "rerun")
+        return round_
+    return replace(round_, kind=None, faults=(), work="leave" if number % (2 * _WORK_EVERY) else "rerun")
 
 
 def cloud_fault(chance: random.Random) -> dict[str, Any]:
@@ -130,13 +130,13 @@ def cloud_fault(chance: random.Random) -> dict[str, Any]:
 
 @dataclass(frozen=True)
 class Outcome:
-    """The result of one round.
+    """The result of one round. The field `strike` has the round, under its key in the JSON output.
 
     `well_after` is the seconds from the end of the fault until the cluster was healthy, or None if it did not recover.
     `outage_ms` is the longest outage of any VIP or flow, or None if an outage did not end.
     """
 
-    strike: Strike
+    strike: Round
     node: str
     holder_before: str
     holder_after: str | None
@@ -152,7 +152,7 @@ def run(
     seed: int,
     numbers: Sequence[int],
     *,
-    control: Breaker,
+    control: FaultInjector,
     evidence: Path,
     within: float = 120.0,
     exec_on: Exec = exec_in,
@@ -174,7 +174,7 @@ def run(
 class _Campaign:
     def __init__(
         self,
-        control: Breaker,
+        control: FaultInjector,
         exec_on: Exec,
         clock: Clock,
         within: float,
@@ -206,35 +206,35 @@ class _Campaign:
         if wrong:
             raise LabError(f"no campaign: before any fault, {'; '.join(wrong)}")
         for number in numbers:
-            outcome = self._strike(draw(seed, number, cloud=before.cloud == "oci", work=bool(self._upkeep)))
+            outcome = self._run_round(draw(seed, number, cloud=before.cloud == "oci", work=bool(self._upkeep)))
             yield outcome
             if outcome.problems:
                 return
 
-    def _strike(self, strike: Strike) -> Outcome:
+    def _run_round(self, round_: Round) -> Outcome:
         before = self._control.status()
         holder = next(h for ip in before.floating if (h := before.holder(ip)))
-        node = self._node(before, strike, holder)
+        node = self._node(before, round_, holder)
         engine = engines.find([n.name for n in before.nodes], self._exec)
         interface = None
-        if strike.kind == "linkdown":
+        if round_.kind == "linkdown":
             vnics = before.node(node).vnics
-            interface = vnics[strike.which % len(vnics)].interface
+            interface = vnics[round_.which % len(vnics)].interface
         targets = plan_targets(before)
         began, wall = self._clock.now(), self._clock.wall()
         with _probing(self._probe_of(targets)) as prober:
             try:
-                for fault in strike.faults:
+                for fault in round_.faults:
                     self._control.add_fault(fault)
-                self._break(strike, engine, node, interface)
-                self._clock.sleep(strike.seconds)
+                self._break(round_, engine, node, interface)
+                self._clock.sleep(round_.seconds)
             finally:
-                self._heal(strike, engine, node, interface)
+                self._heal(round_, engine, node, interface)
             healed = self._clock.now()
             wrong = self._observer.wait(prober, self._within)
             if wrong:
                 records = {
-                    "strike.json": {"strike": asdict(strike), "text": str(strike), "node": node, "problems": wrong},
+                    "strike.json": {"strike": asdict(round_), "text": str(round_), "node": node, "problems": wrong},
                     "before.json": asdict(before),
                     "events.json": self._control.events(began),
                 }
@@ -245,14 +245,14 @@ class _Campaign:
         outages = [o for found in samples.values() for o in analyse(found).outages]
         if self._draw_in is not None:
             journal = journals(before, wall, self._exec)
-            what = f"{strike} ({node})" if strike.strikes_node else str(strike)
+            what = f"{round_} ({node})" if round_.affects_node else str(round_)
             self._draw_in.append(
                 failover(what, samples, journal, wall=wall, began=began, healed=healed, problems=tuple(wrong))
             )
         after = self._control.status()
         return Outcome(
-            strike=strike,
-            node=node if strike.strikes_node else "",
+            strike=round_,
+            node=node if round_.affects_node else "",
             holder_before=holder,
             holder_after=next((h for ip in after.floating if (h := after.holder(ip))), None),
             well_after=None if wrong else (self._clock.now() - healed) / NS_PER_S,
@@ -261,26 +261,26 @@ class _Campaign:
         )
 
     @staticmethod
-    def _node(status: Status, strike: Strike, holder: str) -> str:
+    def _node(status: Status, round_: Round, holder: str) -> str:
         others = [n.name for n in status.nodes if n.name != holder]
-        return holder if strike.victim == "holder" or not others else others[strike.which % len(others)]
+        return holder if round_.victim == "holder" or not others else others[round_.which % len(others)]
 
-    def _break(self, strike: Strike, engine: Engine, node: str, interface: str | None) -> None:
-        if self._upkeep and strike.work == "leave":
+    def _break(self, round_: Round, engine: Engine, node: str, interface: str | None) -> None:
+        if self._upkeep and round_.work == "leave":
             self._upkeep.remove(node)
-        elif strike.kind == "move":
+        elif round_.kind == "move":
             engine.move(node)
-        elif strike.kind:
-            self._control.nemesis(strike.kind, node, interface=interface, direction=strike.direction)
+        elif round_.kind:
+            self._control.nemesis(round_.kind, node, interface=interface, direction=round_.direction)
 
-    def _heal(self, strike: Strike, engine: Engine, node: str, interface: str | None) -> None:
-        if strike.cloud_heals_first:
+    def _heal(self, round_: Round, engine: Engine, node: str, interface: str | None) -> None:
+        if round_.cloud_heals_first:
             self._control.clear_faults()
         engine.settle(node)
-        if strike.kind and strike.kind != "move":
+        if round_.kind and round_.kind != "move":
             # A partition is healed in both directions, whichever was cut.
-            self._control.nemesis(HEAL[strike.kind], node, interface=interface)
-        if self._upkeep and strike.work:
+            self._control.nemesis(HEAL[round_.kind], node, interface=interface)
+        if self._upkeep and round_.work:
             self._upkeep.build()
         self._control.clear_faults()
 
