@@ -23,7 +23,7 @@ from lab.campaign.player import Player
 from lab.campaign.rounds import Outcome
 from lab.cli_drill import ReportFile, parse_seconds
 from lab.control import Control
-from lab.upkeep import Upkeep
+from lab.playbooks import Playbooks
 
 _stderr = Console(stderr=True, highlight=False)
 
@@ -79,7 +79,7 @@ def campaign(
     with Control() as control:
         for outcome in rounds.run(
             seed, numbers, control=control, evidence=evidence, within=seconds, draw_in=drawn,
-            upkeep=Upkeep(shlex.split(play)) if play else None,
+            playbooks=Playbooks(shlex.split(play)) if play else None,
         ):  # fmt: skip
             outcomes.append(outcome)
             # Write the report after each fault, because a campaign takes hours and may be interrupted.

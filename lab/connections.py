@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""TCP connections between two clients, held open through the routers. Only the server (lab.talker) sends data."""
+"""TCP connections between two clients, held open through the routers. Only the server (lab.tcp_sender) sends data."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ import time
 from collections.abc import Iterator
 from dataclasses import dataclass
 
-from lab import paths, talker
+from lab import paths, tcp_sender
 from lab.control import Flow, LabError
 from lab.fabric import ns
 
@@ -71,8 +71,8 @@ def _read(connection: socket.socket) -> bool:
 @contextlib.contextmanager
 def held(flow: Flow, count: int) -> Iterator[Connections]:
     """Hold `count` TCP connections open along a flow. Raises LabError if one cannot be opened."""
-    talker.allow_all_files()
-    command = ["ip", "netns", "exec", paths.client_netns(flow.target), sys.executable, "-IS", talker.__file__]
+    tcp_sender.raise_file_limit()
+    command = ["ip", "netns", "exec", paths.client_netns(flow.target), sys.executable, "-IS", tcp_sender.__file__]
     sockets: list[socket.socket] = []
     with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as server:
         try:

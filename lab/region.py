@@ -16,8 +16,8 @@ from lab.cloud.faults import Fault, Faults
 from lab.cloud.http import server
 from lab.cloud.imds import create_imds
 from lab.cloud.state import Cloud, Ipv6, PrivateIp
+from lab.fabric.delayed_moves import DelayedMoves
 from lab.fabric.kernel import Fabric
-from lab.fabric.turns import Turns
 from lab.fabric.view import Port, View
 from lab.listeners import web
 from lab.nodes import podman
@@ -34,7 +34,7 @@ class Region:
         self._pki = pki.ensure(paths.STATE, shape)
         self.cloud = Cloud(shape, self, on_event=host.event)
         self._view = self.cloud.view()
-        self._turns = Turns()
+        self._moves = DelayedMoves()
         self._turning: set[asyncio.Task[None]] = set()
 
     def _moved(self, private_ip_id: str, port: str, at: int) -> None:
@@ -45,8 +45,8 @@ class Region:
     async def apply(self, view: View) -> None:
         delay, now = self._faults.turn_delay(), time.monotonic()
         self._view = view
-        self._turns.note(view, now + delay)
-        await self._enforce(self._turns.in_effect(view, now))
+        self._moves.note(view, now + delay)
+        await self._enforce(self._moves.in_effect(view, now))
         if delay:
             task = asyncio.create_task(self._turn(now + delay))
             self._turning.add(task)
@@ -55,7 +55,7 @@ class Region:
 
     async def _turn(self, at: float) -> None:
         await asyncio.sleep(at - time.monotonic())
-        await self._enforce(self._turns.in_effect(self._view, max(at, time.monotonic())))
+        await self._enforce(self._moves.in_effect(self._view, max(at, time.monotonic())))
 
     async def _enforce(self, view: View) -> None:
         await self.fabric.apply(view, gateway.commands(self.cloud, is_internet=self._began_empty))

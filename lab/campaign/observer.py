@@ -19,7 +19,7 @@ _STEADY_NS = NS_PER_S
 
 
 @dataclass(frozen=True)
-class Sight:
+class Observation:
     """A snapshot of the cluster.
 
     `addresses` has the configured addresses of each node, or None if the node could not be queried. `samples` are the
@@ -32,7 +32,7 @@ class Sight:
     samples: Mapping[Target, Sequence[Sample]]
 
 
-def problems(sight: Sight, ids: Mapping[str, str]) -> list[str]:
+def problems(observation: Observation, ids: Mapping[str, str]) -> list[str]:
     """Return the cluster's problems, or an empty list if it is healthy. `ids` has each VIP's OCID at the start.
 
     A cluster is healthy if:
@@ -46,41 +46,41 @@ def problems(sight: Sight, ids: Mapping[str, str]) -> list[str]:
     - The VIP is configured on that node and on no other, not even on a loopback interface.
     - Every packet of the last second was answered, and only by that node.
     """
-    return [*_cluster(sight), *_addresses(sight, ids), *_reachability(sight)]
+    return [*_cluster(observation), *_addresses(observation, ids), *_reachability(observation)]
 
 
-def _cluster(sight: Sight) -> Iterator[str]:
-    for node in sight.status.nodes:
+def _cluster(observation: Observation) -> Iterator[str]:
+    for node in observation.status.nodes:
         if node.state != "RUNNING":
             yield f"{node.name} is {node.state}"
-    yield from sight.engine.problems
+    yield from observation.engine.problems
 
 
-def _addresses(sight: Sight, ids: Mapping[str, str]) -> Iterator[str]:
-    found = {ip.address: ip for ip in sight.status.floating}
+def _addresses(observation: Observation, ids: Mapping[str, str]) -> Iterator[str]:
+    found = {ip.address: ip for ip in observation.status.floating}
     for address, ocid in ids.items():
         if address not in found:
             yield f"{address} is gone"
             continue
         if found[address].id != ocid:
             yield f"{address} was {ocid} and is {found[address].id}"
-        holder = sight.status.holder(found[address])
+        holder = observation.status.holder(found[address])
         if holder is None:
             yield f"{address} is delivered to nobody"
-        elif holder not in sight.engine.serving:
+        elif holder not in observation.engine.serving:
             yield f"{address} is delivered to {holder}, which runs nothing"
-        configured = [name for name, addresses in sight.addresses.items() if addresses and address in addresses]
+        configured = [name for name, addresses in observation.addresses.items() if addresses and address in addresses]
         if configured != [holder]:
             on = ", ".join(configured) or "no node"
             yield f"{address} is delivered to {holder or 'nobody'}, configured on {on}"
-    for name, addresses in sight.addresses.items():
+    for name, addresses in observation.addresses.items():
         if addresses is None:
             yield f"{name}: the interfaces cannot be looked at"
 
 
-def _reachability(sight: Sight) -> Iterator[str]:
-    holders = {ip.address: sight.status.holder(ip) for ip in sight.status.floating}
-    for target, samples in sight.samples.items():
+def _reachability(observation: Observation) -> Iterator[str]:
+    holders = {ip.address: observation.status.holder(ip) for ip in observation.status.floating}
+    for target, samples in observation.samples.items():
         silent = sum(not s.ok for s in samples)
         if silent or not samples:
             yield f"{target.name}: {silent} of the last {len(samples)} packets were not answered"
@@ -121,7 +121,7 @@ class Observer:
             self._clock.sleep(_POLL_SECONDS)
         return wrong
 
-    def look(self, prober: Prober) -> Sight:
+    def look(self, prober: Prober) -> Observation:
         """Return a snapshot of the cluster, with the probe's samples of the last second."""
         status = self._control.status()
         names = [n.name for n in status.nodes]
@@ -129,7 +129,7 @@ class Observer:
         addresses = {n: self._addresses(n) for n in names}
         end = self._clock.now() - IN_FLIGHT_NS
         begin = end - _STEADY_NS
-        return Sight(
+        return Observation(
             status, view, addresses,
             {t: [s for s in prober.samples(t, begin) if s.sent <= end] for t in plan_targets(status)},
         )  # fmt: skip

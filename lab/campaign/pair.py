@@ -18,8 +18,8 @@ from lab import app, engines
 from lab.campaign.model import Action, EngineName, Phase, Step
 from lab.control import Act, Control, LabError
 from lab.drill import HEAL
+from lab.playbooks import Playbooks
 from lab.shell import attempt, exec_in
-from lab.upkeep import Upkeep
 
 Cloud = Literal["oci", "none"]
 NODES = ("n1", "n2")
@@ -140,7 +140,7 @@ class Pair:
     def verdict(self) -> str:
         return self._playbooks().verdict()
 
-    def _playbooks(self, absent: str = "") -> Upkeep:
+    def _playbooks(self, absent: str = "") -> Playbooks:
         each_vip = {"preferred_node": NODES[0], "ports": [{"port": app.PORT, "from": f"{self._site.network}.0/24"}]}
         variables: dict[str, object] = {
             "cloudvip_engine": self.engine_name,
@@ -155,7 +155,7 @@ class Pair:
             variables["cloudvip_virtual_router_ids"] = {"main": self._router_id}
         if absent:
             variables["cloudvip_absent_nodes"] = absent
-        return Upkeep(["-i", self._site.inventory, "-e", json.dumps(variables)])
+        return Playbooks(["-i", self._site.inventory, "-e", json.dumps(variables)])
 
     def holder(self) -> str | None:
         """Return the node to which the network delivers the first VIP."""

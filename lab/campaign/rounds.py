@@ -23,11 +23,11 @@ from lab.control import Direction, LabError, Status
 from lab.drill import HEAL, Clock, Controller, Prober, SystemClock, journals
 from lab.engines import Engine
 from lab.page import Failover
+from lab.playbooks import Playbooks, Work
 from lab.probe import NS_PER_S, Probe, Target, analyse, plan_targets
 from lab.report import Kind
 from lab.shell import Exec, exec_in
 from lab.timeline import failover
-from lab.upkeep import Upkeep, Work
 
 Victim = Literal["holder", "other"]
 
@@ -159,15 +159,15 @@ def run(
     probe_of: Callable[[Sequence[Target]], Prober] = Probe,
     clock: Clock | None = None,
     draw_in: list[Failover] | None = None,
-    upkeep: Upkeep | None = None,
+    playbooks: Playbooks | None = None,
 ) -> Iterator[Outcome]:
     """Run the rounds with these numbers. Stop at the first failed one, and save its evidence in `evidence`.
 
     `within`: the seconds that the cluster has to recover. `draw_in`: a list that receives each round's timeline for the
-    HTML report. `upkeep`: enables the rounds that run playbooks. Raises LabError if the cluster is not healthy at the
+    HTML report. `playbooks`: enables the rounds that run them. Raises LabError if the cluster is not healthy at the
     start, or if a playbook fails.
     """
-    campaign = _Campaign(control, exec_on, clock or SystemClock(), within, probe_of, evidence, draw_in, upkeep)
+    campaign = _Campaign(control, exec_on, clock or SystemClock(), within, probe_of, evidence, draw_in, playbooks)
     return campaign.run(seed, numbers)
 
 
@@ -181,7 +181,7 @@ class _Campaign:
         probe_of: Callable[[Sequence[Target]], Prober],
         evidence: Path,
         draw_in: list[Failover] | None,
-        upkeep: Upkeep | None,
+        playbooks: Playbooks | None,
     ) -> None:
         self._control = control
         self._exec = exec_on
@@ -190,7 +190,7 @@ class _Campaign:
         self._probe_of = probe_of
         self._evidence = evidence
         self._draw_in = draw_in
-        self._upkeep = upkeep
+        self._playbooks = playbooks
         self._observer = Observer(control, {}, exec_on, clock)
 
     def run(self, seed: int, numbers: Sequence[int]) -> Iterator[Outcome]:
@@ -206,7 +206,7 @@ class _Campaign:
         if wrong:
             raise LabError(f"no campaign: before any fault, {'; '.join(wrong)}")
         for number in numbers:
-            outcome = self._run_round(draw(seed, number, cloud=before.cloud == "oci", work=bool(self._upkeep)))
+            outcome = self._run_round(draw(seed, number, cloud=before.cloud == "oci", work=bool(self._playbooks)))
             yield outcome
             if outcome.problems:
                 return
@@ -266,8 +266,8 @@ class _Campaign:
         return holder if round_.victim == "holder" or not others else others[round_.which % len(others)]
 
     def _break(self, round_: Round, engine: Engine, node: str, interface: str | None) -> None:
-        if self._upkeep and round_.work == "leave":
-            self._upkeep.remove(node)
+        if self._playbooks and round_.work == "leave":
+            self._playbooks.remove(node)
         elif round_.kind == "move":
             engine.move(node)
         elif round_.kind:
@@ -280,8 +280,8 @@ class _Campaign:
         if round_.kind and round_.kind != "move":
             # A partition is healed in both directions, whichever was cut.
             self._control.nemesis(HEAL[round_.kind], node, interface=interface)
-        if self._upkeep and round_.work:
-            self._upkeep.build()
+        if self._playbooks and round_.work:
+            self._playbooks.build()
         self._control.clear_faults()
 
 

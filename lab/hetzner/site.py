@@ -14,8 +14,8 @@ from lab import paths, resolver, topology
 from lab.cloud.faults import Fault, Faults
 from lab.cloud.http import server
 from lab.fabric import links, ns
+from lab.fabric.delayed_moves import DelayedMoves
 from lab.fabric.kernel import Fabric
-from lab.fabric.turns import Turns
 from lab.fabric.view import Floating, Port, SubnetView, View
 from lab.hetzner.api import RateLimit, create_api
 from lab.hetzner.project import Project
@@ -46,7 +46,7 @@ class Hetzner:
         )
         self._project = Project(shape, self._deliver)
         self._limit = RateLimit()
-        self._turns = Turns()
+        self._moves = DelayedMoves()
         self._ports = tuple(
             Port(vnic.mac, vnic.instance, vnic.interface, vnic.mac, vnic.address, vnic.subnet, forwards=False)
             for instance in shape.instances
@@ -65,9 +65,9 @@ class Hetzner:
 
     async def _deliver(self) -> None:
         due = time.monotonic() + self._faults.turn_delay()
-        self._turns.note(self._view(), due)
+        self._moves.note(self._view(), due)
         await asyncio.sleep(due - time.monotonic())
-        await self.fabric.apply(self._turns.in_effect(self._view(), max(due, time.monotonic())))
+        await self.fabric.apply(self._moves.in_effect(self._view(), max(due, time.monotonic())))
 
     async def _plug(self, port: Port, netns: Path) -> None:
         """Configure an interface as Hetzner's DHCP does: with a /32, and every neighbour behind the gateway."""
@@ -139,5 +139,5 @@ class Hetzner:
     async def load(self, exported: dict[int, int]) -> None:
         self._project.load(exported)
         self._limit.refill()
-        self._turns = Turns()
+        self._moves = DelayedMoves()
         await self._deliver()

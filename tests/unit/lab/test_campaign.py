@@ -11,7 +11,7 @@ from typing import Any, get_args
 
 import pytest
 
-from lab.campaign.observer import Sight, problems
+from lab.campaign.observer import Observation, problems
 from lab.campaign.rounds import Outcome, Round, draw, run
 from lab.cloud.faults import Effect, Fault, Service
 from lab.control import Act, Direction, FloatingIp, LabError, Machine, Status, Vnic
@@ -41,7 +41,7 @@ def packets(by: str | None = "vr1", others: tuple[str, ...] = ()) -> list[Sample
     return [Sample(n, n * 10, n * 10 + 1 if by else None, by, others) for n in range(100)]
 
 
-WELL = Sight(
+WELL = Observation(
     status=status(),
     engine=View((), frozenset({"vr1"})),
     addresses={"vr1": frozenset({"10.0.2.2", VIP}), "vr2": frozenset({"10.0.2.3"}), "vr3": frozenset()},
@@ -74,7 +74,7 @@ WELL = Sight(
         (replace(WELL, samples={TARGET: packets("vr3")}), "pod1: answered by vr3, delivered to vr1"),
     ],
 )  # fmt: skip
-def test_what_is_wrong_is_said(sight: Sight, expected: str) -> None:
+def test_what_is_wrong_is_said(sight: Observation, expected: str) -> None:
     assert any(expected in problem for problem in problems(sight, IDS)), problems(sight, IDS)
 
 
@@ -284,7 +284,7 @@ def test_a_campaign_injects_and_heals_each_fault_and_measures_the_recovery(
 def test_each_kind_of_round_performs_its_actions_in_order(monkeypatch, tmp_path, engine, kind, changes, steps):
     strikes(monkeypatch, kind, **changes)
     world = World(engine=engine)
-    (outcome,) = world.run([1], tmp_path, upkeep=world)
+    (outcome,) = world.run([1], tmp_path, playbooks=world)
     assert outcome.problems == ()
     assert ", ".join(" ".join(act[:2]) for act in world.done[1:]) == steps
 

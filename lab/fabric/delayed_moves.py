@@ -8,7 +8,7 @@ from dataclasses import replace
 from lab.fabric.view import View
 
 
-class Turns:
+class DelayedMoves:
     """Tracks the pending moves of each address. Times are seconds on any one clock."""
 
     def __init__(self) -> None:

@@ -17,7 +17,7 @@ _ANSIBLE_PLAYBOOK = str(Path(sys.executable).with_name("ansible-playbook"))
 _LAST_LINES = 40
 
 
-class Upkeep:
+class Playbooks:
     """Runs the playbooks of the working directory with the `arguments` with which the cluster was built."""
 
     def __init__(self, arguments: Sequence[str]) -> None:

@@ -16,7 +16,7 @@ RATE = 2000
 _TURNS = 50
 
 
-def allow_all_files() -> None:
+def raise_file_limit() -> None:
     """Raise this process's limit of open files to the hard limit."""
     most = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
     resource.setrlimit(resource.RLIMIT_NOFILE, (most, most))
@@ -40,7 +40,7 @@ def serve(listener: socket.socket) -> None:
 
 
 def main() -> None:
-    allow_all_files()
+    raise_file_limit()
     with socket.create_server(("", 0), backlog=4096) as listener:
         sys.stdout.write(f"{listener.getsockname()[1]}\n")
         sys.stdout.flush()

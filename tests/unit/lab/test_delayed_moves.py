@@ -4,7 +4,7 @@
 from ipaddress import IPv4Address
 from types import SimpleNamespace
 
-from lab.fabric.turns import Turns
+from lab.fabric.delayed_moves import DelayedMoves
 from lab.fabric.view import Floating, View
 
 
@@ -13,7 +13,7 @@ def view(vnic, vnics="abc"):
 
 
 def test_each_move_takes_effect_at_its_time_and_a_new_address_at_once():
-    turns = Turns()
+    turns = DelayedMoves()
     for vnic, at in (("a", 5.0), ("b", 10.0), ("c", 12.0)):
         turns.note(view(vnic), at)
 
@@ -21,7 +21,7 @@ def test_each_move_takes_effect_at_its_time_and_a_new_address_at_once():
 
 
 def test_no_packet_goes_to_a_vnic_that_is_gone():
-    turns = Turns()
+    turns = DelayedMoves()
     turns.note(view("a"), 0.0)
     turns.note(view("b", "bc"), 10.0)
 
