@@ -81,7 +81,7 @@ def choose(
     if context.invoked_subcommand in ("saved", "forget"):
         return
     # The process already runs in this lab's network namespace.
-    if name == paths.LAB and network.stands_apart():
+    if name == paths.LAB and network.is_in_named_namespace():
         return
     if context.invoked_subcommand == "down":
         raise typer.Exit(network.down(name))
@@ -111,7 +111,7 @@ def _run_daemon(origin: Sequence[str], node_image: str, cloud: str) -> None:
 
 def _ready(daemon: subprocess.Popen[bytes]) -> bool:
     if daemon.poll() is not None:
-        raise host.HostError(f"the lab's daemon ended: {host.complaints()}")
+        raise host.HostError(f"the lab's daemon ended: {host.logged_errors()}")
     try:
         return bool(Control().raw_status()["ready"])
     except LabError:
@@ -122,7 +122,7 @@ def _until(condition: Callable[[], bool], what: str, seconds: float = _BOOT_SECO
     deadline = time.monotonic() + seconds
     while not condition():
         if time.monotonic() > deadline:
-            text = f"{what} was not ready within {seconds:.0f} s: {host.complaints()}"
+            text = f"{what} was not ready within {seconds:.0f} s: {host.logged_errors()}"
             raise host.HostError(f"{text}\nMore is in {paths.LOG_FILE}")
         select.select([], [], [], 0.05)
 
@@ -152,14 +152,14 @@ def _install_openstack() -> None:
 
 def _ensure_image(name: str, title: str, build: Callable[[], None]) -> None:
     # Lock the build: a concurrent one would move the tag to another image, which breaks labs saved from the first.
-    with host.alone(f"image-{name.partition(':')[2].rpartition('-')[0]}"):
+    with host.locked(f"image-{name.partition(':')[2].rpartition('-')[0]}"):
         if not image.exists(name):
             if reason := podman.obstacle():
                 raise LabError(reason)
             _step(f"{title} (once)", build)
 
 
-def _stands(wanted: topology.Topology, node_image: str, cloud: str) -> bool:
+def _is_up(wanted: topology.Topology, node_image: str, cloud: str) -> bool:
     """Return whether a lab with this topology, image and cloud is up, even if some of its nodes are off."""
     if host.daemon_pid() is None:
         return False
@@ -228,13 +228,13 @@ def up(
     if not wanted.subnets and cloud != "oci":
         raise LabError(f"--cloud {cloud}: only Oracle Cloud can begin without a network")
     paths.STATE.mkdir(mode=0o755, exist_ok=True)
-    with host.alone("keys"):
+    with host.locked("keys"):
         keys = pki.ensure(paths.STATE, wanted)
         image.ensure_ssh_keys()
     source = image.pull(reference) if reference is not None else release or image.RELEASES[0]
     plain = image.tag(source, keys.ca_file)
     name = image.preinstalled_tag(plain) if preinstalled else plain
-    if _stands(wanted, name, cloud):
+    if _is_up(wanted, name, cloud):
         if off := [node["name"] for node in Control().raw_status()["nodes"] if node["state"] != "RUNNING"]:
             _power_on(off)
         _console.print(f"lab {wanted.name} is up")
@@ -365,7 +365,7 @@ def save(name: str) -> None:
 
 
 def _restores_in_place(shape: topology.Topology, manifest: saved.Manifest) -> bool:
-    if not _stands(shape, manifest.image, manifest.cloud):
+    if not _is_up(shape, manifest.image, manifest.cloud):
         return False
     raw = Control().raw_status()
     return raw.get("saved_format") == saved.FORMAT and not raw["reshaped"]

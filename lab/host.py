@@ -69,7 +69,7 @@ def run(*argv: str, stdin: str = "") -> subprocess.CompletedProcess[str]:
 
 
 @contextlib.contextmanager
-def alone(work: str) -> Iterator[None]:
+def locked(work: str) -> Iterator[None]:
     """Hold the machine-wide lock named `work`, which protects files or images that all labs share."""
     with (paths.STATE / f"{work}.lock").open("w") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
@@ -119,17 +119,17 @@ def forward(table: str, link: str, sources: Sequence[str]) -> None:
           }}
         }}"""
     run("nft", "-f", "-", stdin=rules)
-    let_through(link)
+    allow_forwarding(link)
 
 
-def forward_no_more(table: str, link: str) -> None:
+def undo_forward(table: str, link: str) -> None:
     """Undo `forward` and delete the link. Safe to call if `forward` has not run."""
     before = _forwarded_before()
     if [*before] == [link]:
         _FORWARD.write_text(before[link])
     subprocess.run(["ip", "link", "delete", link], capture_output=True, check=False)
     subprocess.run(["nft", "delete", "table", "ip", table], capture_output=True, check=False)
-    let_through_no_more(link)
+    undo_allow_forwarding(link)
 
 
 def _forwarded_before() -> dict[str, str]:
@@ -138,23 +138,23 @@ def _forwarded_before() -> dict[str, str]:
     return {e["ifname"]: e["ifalias"] for e in links if e["ifname"].startswith(paths.prefix("")) and "ifalias" in e}
 
 
-def _through(link: str) -> list[tuple[str, ...]]:
+def _accept_rules(link: str) -> list[tuple[str, ...]]:
     return [("FORWARD", way, link, "-j", "ACCEPT") for way in ("-i", "-o")]
 
 
-def let_through(link: str = UPLINK_HOST) -> None:
+def allow_forwarding(link: str = UPLINK_HOST) -> None:
     """Accept a link's traffic in iptables' FORWARD chain, which Docker, ufw and cloud images often restrict."""
     # Skip an unrestricted chain, where a rule would only leave a table behind. iptables cannot list some rules that nft
     # has added, but it can still insert into such a chain.
     listing = ["iptables", "--wait", "-S", "FORWARD"]
     if subprocess.run(listing, capture_output=True, text=True, check=False).stdout != "-P FORWARD ACCEPT\n":
-        for rule in _through(link):
+        for rule in _accept_rules(link):
             run("iptables", "--wait", "-I", *rule)
 
 
-def let_through_no_more(link: str = UPLINK_HOST) -> None:
-    """Remove the rules of `let_through`, if there are any."""
-    for rule in _through(link):
+def undo_allow_forwarding(link: str = UPLINK_HOST) -> None:
+    """Remove the rules of `allow_forwarding`, if there are any."""
+    for rule in _accept_rules(link):
         subprocess.run(["iptables", "--wait", "-D", *rule], capture_output=True, check=False)
 
 
@@ -168,7 +168,7 @@ def tear_down() -> None:
     """Remove everything that `set_up`, the daemon and the nodes left on the host. Idempotent."""
     _stop_daemon()
     remove_containers()
-    forward_no_more(paths.PREFIX, UPLINK_HOST)
+    undo_forward(paths.PREFIX, UPLINK_HOST)
     for name in sorted(p.name for p in paths.NETNS.glob(f"{paths.PREFIX}-*")) if paths.NETNS.is_dir() else []:
         for pid in subprocess.run(
             ["ip", "netns", "pids", name], capture_output=True, text=True, check=False
@@ -214,10 +214,10 @@ def _return_realtime_budget() -> None:
         for child in _RT_CGROUP.glob("**/cpu.rt_runtime_us"):
             if child.parent != _RT_CGROUP:
                 child.write_text("0")
-        _once_let_go(lambda: (_RT_CGROUP / "cpu.rt_runtime_us").write_text("0"))
+        _retry_while_busy(lambda: (_RT_CGROUP / "cpu.rt_runtime_us").write_text("0"))
 
 
-def _once_let_go(action: Callable[[], object]) -> None:
+def _retry_while_busy(action: Callable[[], object]) -> None:
     """Retry a cgroup operation for up to 5 s, and then raise its OSError.
 
     The kernel rejects it while processes of the removed containers, such as conmon, are still exiting.
@@ -245,7 +245,7 @@ def _remove_cgroup(path: Path) -> None:
     for child in path.iterdir():
         if child.is_dir():
             _remove_cgroup(child)
-    _once_let_go(path.rmdir)
+    _retry_while_busy(path.rmdir)
 
 
 def daemon_pid() -> int | None:
@@ -258,7 +258,7 @@ def daemon_pid() -> int | None:
     return pid if b"lab.server" in command else None
 
 
-def complaints(log: Path = paths.LOG_FILE) -> str:
+def logged_errors(log: Path = paths.LOG_FILE) -> str:
     """Return the errors in the daemon's log, each with its traceback's last line, or else the log's last lines."""
     lines = log.read_text(encoding="utf-8", errors="replace").strip().splitlines()
     errors: list[list[str]] = []

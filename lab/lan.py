@@ -29,14 +29,14 @@ class Lan:
         self._shape = shape
         self._faults = faults
         self._host = host
-        self.fabric = lan.Lan(shape, self._heard)
+        self.fabric = lan.Lan(shape, self._on_arp)
         self._own = {v.address: i.name for i in shape.instances for v in i.vnics}
         self._vnics = {v.mac: v for i in shape.instances for v in i.vnics}
         self._running: dict[str, int] = {}  # node -> the pid of its init
         self._said: dict[IPv4Address, str] = {}  # address -> the MAC address that last announced it
         self._known: set[IPv4Address] = set()
 
-    def _heard(self, address: IPv4Address, mac: str, at: int) -> None:
+    def _on_arp(self, address: IPv4Address, mac: str, at: int) -> None:
         """Handle an ARP packet: report a move if a different interface than before announces a floating address."""
         if address in self._own or mac not in self._vnics or self._said.get(address) == mac:
             return
@@ -99,7 +99,7 @@ class Lan:
         # While a node is off, keep the addresses that have vanished: that node may have held them.
         self._known = found if len(self._running) == len(self._shape.nodes) else self._known | found
         places = {a: s for a in sorted(self._known) for s in self._shape.subnets if a in s.cidr}
-        questions = [(client, str(a)) for a, subnet in places.items() for client in self._askers(subnet.name)]
+        questions = [(client, str(a)) for a, subnet in places.items() for client in self._probing_clients(subnet.name)]
         answered = await asyncio.to_thread(answers.hosts, questions, client_socket, _PATIENCE_SECONDS)
         return [
             _floating(
@@ -114,7 +114,7 @@ class Lan:
             a for pid in [*self._running.values()] for a in answers.configured(podman.netns(pid))
         } - self._own.keys()
 
-    def _askers(self, subnet: str) -> list[str]:
+    def _probing_clients(self, subnet: str) -> list[str]:
         """Return the clients that probe a subnet: those in it, and those that share no subnet with a node."""
         attached = {v.subnet for node in self._shape.nodes for v in node.vnics}
         places = {c.name: {v.subnet for v in c.vnics} for c in self._shape.clients}

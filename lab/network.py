@@ -30,7 +30,7 @@ def check_name(name: str) -> None:
         raise LabError(f"--name {name}: expected 1 to 8 small letters and digits, such as b")
 
 
-def stands_apart() -> bool:
+def is_in_named_namespace() -> bool:
     """Return whether this thread runs in a named network namespace, either a lab's or one that the user has made."""
     own = Path("/proc/thread-self/ns/net").stat().st_ino
     for file in paths.NETNS.glob("*"):
@@ -82,8 +82,8 @@ def remove(name: str) -> None:
         with contextlib.suppress(OSError):
             if Path(f"/proc/{pid}/comm").read_text() == "ssh\n":
                 host.kill(pid)
-    with _alone():
-        host.forward_no_more(namespace, _outside(namespace))
+    with _locked():
+        host.undo_forward(namespace, _outside(namespace))
         ns.delete(namespace)
 
 
@@ -92,7 +92,7 @@ def _outside(namespace: str) -> str:
 
 
 @contextlib.contextmanager
-def _alone() -> Iterator[None]:
+def _locked() -> Iterator[None]:
     """Hold a machine-wide lock, so that two labs that start at once do not choose the same uplink addresses."""
     paths.STATE.mkdir(mode=0o755, exist_ok=True)
     directory = os.open(paths.STATE, os.O_RDONLY)
@@ -113,7 +113,7 @@ def build(name: str) -> None:
     """Create a lab's namespace with a NAT uplink, for package downloads and DNS. Raises HostError."""
     namespace = paths.prefix(name)
     outside = _outside(namespace)
-    with _alone():
+    with _locked():
         uplink = free_uplink(host.run("ip", "-oneline", "-4", "address").stdout)
         machine, lab = uplink.hosts()
         ns.create(namespace)

@@ -356,7 +356,7 @@ def stop_on_failure(stop: asyncio.Event) -> None:
     asyncio.get_running_loop().set_exception_handler(failed)
 
 
-async def vital(name: str, part: Awaitable[object], stop: asyncio.Event) -> None:
+async def supervise(name: str, part: Awaitable[object], stop: asyncio.Event) -> None:
     """Await an essential part of the lab. If that part ends or fails, log it and stop the whole lab."""
     try:
         await part
@@ -374,7 +374,7 @@ async def serve(shape: topology.Topology, image: str, cloud: str, restored: str 
     lab = Lab(shape, image, cloud)
     await lab.start()
     services = [*await lab.site.services(), _control(lab)]
-    running = [asyncio.create_task(vital(s.name, s.run, stop)) for s in services]
+    running = [asyncio.create_task(supervise(s.name, s.run, stop)) for s in services]
     for number in (signal.SIGTERM, signal.SIGINT):
         asyncio.get_running_loop().add_signal_handler(number, stop.set)
     boot = asyncio.create_task(lab.restore(restored) if restored else lab.boot())

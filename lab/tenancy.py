@@ -42,7 +42,7 @@ class Tenancy(Lan):
         await self.fabric.serve_at([topology.API_ADDRESS, topology.METADATA_ADDRESS])
         await self.fabric.filter(guard.table())
         socket = paths.RUN / "neutron.sock"
-        self._listener = await asyncio.start_unix_server(self._hear_neutron, socket)
+        self._listener = await asyncio.start_unix_server(self._on_neutron_report, socket)
         self._plane, self._servers = await asyncio.to_thread(self._begin, str(socket))
         self._first = await asyncio.to_thread(self._export)
         nodes = {node.name for node in self._shape.nodes}
@@ -97,7 +97,7 @@ class Tenancy(Lan):
 
     # -- reports from Neutron ------------------------------------------------------------------------------------------
 
-    async def _hear_neutron(self, reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
+    async def _on_neutron_report(self, reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
         """Apply a report from Neutron's driver.
 
         Neutron waits for this, so a change is in force when its API responds.

@@ -245,7 +245,7 @@ _KINDS = (
         Cloud.delete_security_list,
     ),
     _Kind("SUBNET", "subnets", _OF_SUBNET, _add_subnet, iaas.get_subnet, Cloud.delete_subnet),
-    _Kind("INSTANCE", "instances", _OF_INSTANCE, _launch, iaas.get_instance, Cloud.scrap, _TO_TERMINATE),
+    _Kind("INSTANCE", "instances", _OF_INSTANCE, _launch, iaas.get_instance, Cloud.delete_instance, _TO_TERMINATE),
 )
 
 OPERATIONS = (

@@ -74,7 +74,7 @@ def _compartment(call: Call, compartment_id: str) -> dict[str, Any]:
     }
 
 
-def _at_home(call: Call) -> None:
+def _require_home_region(call: Call) -> None:
     """Raise ApiError 403 unless the request was sent to the tenancy's home region, the only one that accepts changes.
 
     One server handles all regions, so the region comes from the host name. A host without one is the home region.
@@ -136,7 +136,7 @@ async def get_dynamic_group(call: Call) -> Reply:
 
 async def create_dynamic_group(call: Call) -> Reply:
     call.require(TENANCY_ID, "DYNAMIC_GROUP_CREATE")
-    _at_home(call)
+    _require_home_region(call)
     names = ("compartmentId", "name", "matchingRule", "description")
     body = call.body(*names, "freeformTags", "definedTags")
     compartment_id, name, rule, description = _required(body, *names)
@@ -148,7 +148,7 @@ async def create_dynamic_group(call: Call) -> Reply:
 
 async def update_dynamic_group(call: Call) -> Reply:
     call.require(TENANCY_ID, "DYNAMIC_GROUP_UPDATE")
-    _at_home(call)
+    _require_home_region(call)
     body = call.body("matchingRule", "description", "freeformTags", "definedTags")
     changes = _tags(body)
     for key, attribute in (("matchingRule", "matching_rule"), ("description", "description")):
@@ -160,7 +160,7 @@ async def update_dynamic_group(call: Call) -> Reply:
 
 async def delete_dynamic_group(call: Call) -> Reply:
     call.require(TENANCY_ID, "DYNAMIC_GROUP_DELETE")
-    _at_home(call)
+    _require_home_region(call)
     call.cloud.iam.delete_dynamic_group(_classic_group(call).id, call.if_match)
     return Reply(None, 204)
 
@@ -199,7 +199,7 @@ async def create_policy(call: Call) -> Reply:
     body = call.body(*names, "statements", "versionDate", "freeformTags", "definedTags")
     compartment_id, name, description = _required(body, *names)
     call.require(compartment_id, "POLICY_CREATE")
-    _at_home(call)
+    _require_home_region(call)
     policy = call.cloud.iam.create_policy(
         compartment_id, name, description, _statements(body), typed(body, "versionDate", str), **_tags(body)
     )
@@ -208,7 +208,7 @@ async def create_policy(call: Call) -> Reply:
 
 async def update_policy(call: Call) -> Reply:
     policy = _policy_at(call, "POLICY_UPDATE")
-    _at_home(call)
+    _require_home_region(call)
     body = call.body("statements", "description", "versionDate", "freeformTags", "definedTags")
     changes = _tags(body)
     if "statements" in body:
@@ -222,7 +222,7 @@ async def update_policy(call: Call) -> Reply:
 
 async def delete_policy(call: Call) -> Reply:
     policy = _policy_at(call, "POLICY_DELETE")
-    _at_home(call)
+    _require_home_region(call)
     call.cloud.iam.delete_policy(policy.id, call.if_match)
     return Reply(None, 204)
 

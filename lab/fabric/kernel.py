@@ -72,7 +72,7 @@ class Fabric:
     async def build(self, view: View) -> None:
         """Turn the empty namespace into a VCN: add the fabric's own addresses, the sink, the uplink and the rules."""
         await self._run(self._build, view)
-        asyncio.get_running_loop().add_reader(self._watch.fileno(), self._heard)
+        asyncio.get_running_loop().add_reader(self._watch.fileno(), self._on_link_event)
 
     def _build(self, view: View) -> None:
         for key, value in {
@@ -179,7 +179,7 @@ class Fabric:
             self._up[name] = index
         self._reconcile()
 
-    def _heard(self) -> None:
+    def _on_link_event(self) -> None:
         """Handle netlink link events: when an instance sets its interface up or down, add or remove its routes."""
         carriers = self._watch.read()
         if carriers:
@@ -274,7 +274,7 @@ class Fabric:
         self._ipv6 = wanted
 
     def _is_up(self, name: str) -> bool:
-        with links.gone_is_fine():
+        with links.ignore_missing_link():
             for index in self._ip.link_lookup(ifname=name):
                 return bool(self._ip.link("get", index=index)[0].get("carrier"))
         return False

@@ -55,7 +55,7 @@ class Lan:
         self._on_arp = on_arp
         self._silent: set[str] = set()  # instances whose traffic is dropped
         self._cut: set[tuple[str, str]] = set()  # (source, target) instances between which traffic is dropped
-        self._ears: list[socket.socket] = []
+        self._arp_sockets: list[socket.socket] = []
         self._executor = ns.executor_in(VCN_NETNS, self._open)
 
     def _open(self) -> None:
@@ -68,8 +68,8 @@ class Lan:
     async def build(self) -> None:
         """Turn the empty namespace into the router, with a switch at each of its interfaces."""
         await self._run(self._build)
-        for ear in self._ears:
-            asyncio.get_running_loop().add_reader(ear, partial(self._hear, ear))
+        for arp_socket in self._arp_sockets:
+            asyncio.get_running_loop().add_reader(arp_socket, partial(self._read_arp, arp_socket))
 
     def _build(self) -> None:
         for key, value in {"ip_forward": 1, "conf/all/rp_filter": 0, "conf/default/rp_filter": 0}.items():
@@ -88,10 +88,10 @@ class Lan:
             index = links.index_of(self._ip, switch)
             self._ip.addr("add", index=index, address=str(subnet.gateway), prefixlen=subnet.cidr.prefixlen)
             self._ip.link("set", index=index, state="up")
-            ear = socket.socket(socket.AF_PACKET, socket.SOCK_RAW, socket.htons(_ETH_P_ARP))
-            ear.bind((switch, _ETH_P_ARP))
-            ear.setblocking(False)
-            self._ears.append(ear)
+            arp_socket = socket.socket(socket.AF_PACKET, socket.SOCK_RAW, socket.htons(_ETH_P_ARP))
+            arp_socket.bind((switch, _ETH_P_ARP))
+            arp_socket.setblocking(False)
+            self._arp_sockets.append(arp_socket)
         for table, subnet in enumerate(self._subnets, _FIRST_TABLE):
             if subnet.routes:
                 switch = self._switches[subnet.name]
@@ -118,8 +118,8 @@ class Lan:
         """Run nftables commands in one transaction."""
         await self._run(self._nft.run, commands)
 
-    def _hear(self, ear: socket.socket) -> None:
-        self._on_arp(*sender(ear.recv(128)), time.monotonic_ns())
+    def _read_arp(self, arp_socket: socket.socket) -> None:
+        self._on_arp(*sender(arp_socket.recv(128)), time.monotonic_ns())
 
     # -- links ---------------------------------------------------------------------------------------------------------
 
@@ -163,8 +163,8 @@ class Lan:
         yield from _fill("cut", itertools.chain.from_iterable(pairs))
 
     def close(self) -> None:
-        for ear in self._ears:
-            asyncio.get_running_loop().remove_reader(ear)
+        for arp_socket in self._arp_sockets:
+            asyncio.get_running_loop().remove_reader(arp_socket)
         self._executor.shutdown()
 
 

@@ -25,7 +25,7 @@ def sysctl(key: str, value: int) -> None:
 
 
 @contextlib.contextmanager
-def gone_is_fine() -> Iterator[None]:
+def ignore_missing_link() -> Iterator[None]:
     """Ignore ENODEV: the kernel removes a dead node's links asynchronously, so they can vanish between two calls."""
     try:
         yield
@@ -60,7 +60,7 @@ def add(ip: IPRoute, port: Port, netns: Path, mtu: int) -> None:
 
 def remove(ip: IPRoute, name: str) -> None:
     """Remove the link whose end in the fabric has this name. Does nothing if it is already gone."""
-    with gone_is_fine():
+    with ignore_missing_link():
         for index in ip.link_lookup(ifname=name):
             ip.link("set", index=index, state="down")
             ip.link("del", index=index)

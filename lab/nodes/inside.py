@@ -26,14 +26,14 @@ def _birth(pid: int) -> str:
     return Path(f"/proc/{pid}/stat").read_text(encoding="ascii", errors="replace").rpartition(")")[2].split()[19]
 
 
-def open_way(node: str, pid: int) -> None:
+def register_init(node: str, pid: int) -> None:
     """Record the PID of a node's init, so that commands can enter the node. Does nothing if init has exited."""
     with contextlib.suppress(FileNotFoundError, ProcessLookupError):
         birth = _birth(pid)
         _init_file(node).write_text(f"{pid} {birth}", encoding="ascii")
 
 
-def close_way(node: str) -> None:
+def unregister_init(node: str) -> None:
     """Remove the record of a node's init, so that commands fail while the node is off or paused."""
     _init_file(node).unlink(missing_ok=True)
 

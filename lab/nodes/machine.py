@@ -66,7 +66,7 @@ class Machine:
             raise
         self._watcher = asyncio.create_task(self._watch(pid, conmon), name=f"watch-{name}")
         self._watcher.add_done_callback(self._watched)
-        inside.open_way(name, pid)
+        inside.register_init(name, pid)
         self._set("RUNNING")
 
     async def follow(self) -> None:
@@ -104,7 +104,7 @@ class Machine:
     async def _end(self, pid: int, conmon: int) -> int:
         """Wait until the node's process has ended, and tidy up. Returns its exit code."""
         await podman.gone(pid)
-        inside.close_way(self.node.name)
+        inside.unregister_init(self.node.name)
         try:
             async with self._plugging:
                 plugged, self._pid, self._plugged = self._plugged, None, {}
@@ -156,13 +156,13 @@ class Machine:
 
     async def hang(self) -> None:
         """Pause the node's processes. Its kernel still answers ping, ARP and TCP handshakes."""
-        inside.close_way(self.node.name)
+        inside.unregister_init(self.node.name)
         await podman.pause(self.node.name)
 
     async def unhang(self) -> None:
         await podman.unpause(self.node.name)
         if self._pid is not None:
-            inside.open_way(self.node.name, self._pid)
+            inside.register_init(self.node.name, self._pid)
 
     async def create(self, image: str) -> None:
         """Make the node's disk from `image`; the power is off afterwards."""

@@ -61,7 +61,7 @@ def once(name: str, make: Callable[[Path], None]) -> Path:
     """Return the directory `name` below `home`. `make` fills it exactly once, even with concurrent callers."""
     directory = home() / name
     finished = directory / "finished"
-    with _alone(directory.with_suffix(".lock")):
+    with _locked(directory.with_suffix(".lock")):
         if not finished.exists():
             shutil.rmtree(directory, ignore_errors=True)
             directory.mkdir()
@@ -71,7 +71,7 @@ def once(name: str, make: Callable[[Path], None]) -> Path:
 
 
 @contextmanager
-def _alone(lock: Path) -> Iterator[None]:
+def _locked(lock: Path) -> Iterator[None]:
     with lock.open("w") as file:
         fcntl.flock(file, fcntl.LOCK_EX)
         yield

@@ -29,10 +29,10 @@ def seed() -> Path:
     users = repr(clouds.USERS).encode()
     # Install the programs first, so that the seed's lock is not held during the installation.
     installation.programs()
-    return installation.once(f"seed-{installation.digest(*parts, *sources, users)}", _sow)
+    return installation.once(f"seed-{installation.digest(*parts, *sources, users)}", _build)
 
 
-def _sow(directory: Path) -> None:
+def _build(directory: Path) -> None:
     programs = directory / "programs"
     shutil.copytree(Path(str(_FILES.joinpath("programs"))), programs, ignore=shutil.ignore_patterns("__pycache__"))
     _announce_driver(programs)

@@ -17,7 +17,7 @@ from tests.lab.support.web import WEB_HOOK, listening
 @pytest.fixture(scope="session")
 def lab(request):
     # Outside of a named lab's network namespace, packets to its nodes' addresses would leave this machine.
-    if paths.LAB and not network.stands_apart():
+    if paths.LAB and not network.is_in_named_namespace():
         pytest.exit(f"LAB={paths.LAB}: run `lab up`, and then the tests in its network: `lab run -- pytest …`", 2)
     lab = Lab()
     yield lab

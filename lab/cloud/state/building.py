@@ -88,7 +88,7 @@ class Building(Vnics):
         if public:
             await self.create_public_ip(primary_of(vnic).id, lifetime="EPHEMERAL")
 
-    async def scrap(self, key: str) -> None:
+    async def delete_instance(self, key: str) -> None:
         """Terminate an instance, and remove its machine and its ephemeral public IP."""
         await self.terminate(find(self.instances, key).name)
         kept = (p for p in self.public_ips.values() if p.lifetime == "RESERVED" or p.private_ip_id in self.private_ips)

@@ -23,7 +23,7 @@ class Driver(api.MechanismDriver):  # type: ignore[misc]
         if LISTENER in os.environ:
             for resource in (resources.PORT, resources.SECURITY_GROUP, resources.SECURITY_GROUP_RULE):
                 for event in (events.AFTER_CREATE, events.AFTER_UPDATE, events.AFTER_DELETE):
-                    registry.subscribe(_tell, resource, event)
+                    registry.subscribe(_notify_lab, resource, event)
 
     def bind_port(self, context: Any) -> None:
         context.set_binding(
@@ -34,7 +34,7 @@ class Driver(api.MechanismDriver):  # type: ignore[misc]
         )
 
 
-def _tell(*_: object, **__: object) -> None:
+def _notify_lab(*_: object, **__: object) -> None:
     """Send all ports and security group rules to the lab, and wait until its fabric has applied them."""
     plugin, admin = directory.get_plugin(), context.get_admin_context()
     known = {"ports": plugin.get_ports(admin), "rules": plugin.get_security_group_rules(admin)}

@@ -42,20 +42,20 @@ def test_a_host_that_drops_forwarded_packets_accepts_the_labs_until_the_rules_ar
     subprocess.run(refusal, check=True)
     before = rules()
 
-    host.let_through()
+    host.allow_forwarding()
 
     found = rules()
     first = next(number for number, rule in enumerate(found) if "hook forward" in rule) + 1
     assert sorted(found[first : first + 2]) == UPLINK
-    host.let_through_no_more()
+    host.undo_allow_forwarding()
     assert rules() == before
 
 
 @pytest.mark.usefixtures("namespace")
 @pytest.mark.root
 def test_no_rule_is_added_to_a_host_without_a_firewall() -> None:
-    host.let_through()
+    host.allow_forwarding()
     assert rules() == []
 
-    host.let_through_no_more()
+    host.undo_allow_forwarding()
     assert rules() == []

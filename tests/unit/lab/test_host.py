@@ -24,7 +24,7 @@ def test_the_errors_and_the_last_line_of_a_traceback_are_extracted_from_the_daem
     log, at = tmp_path / "server.log", "2026-01-02 03:04:05,678"
     crash = 'Traceback (most recent call last):\n  File "x.py", line 1\nOSError: address in use\n'
     log.write_text(f"{at} INFO lab: built\n{at} ERROR lab: boot failed\n{crash}{at} INFO lab: shutting down\n")
-    assert host.complaints(log).splitlines() == ["lab: boot failed", "  OSError: address in use"]
+    assert host.logged_errors(log).splitlines() == ["lab: boot failed", "  OSError: address in use"]
 
     log.write_text(crash)
-    assert host.complaints(log).endswith("OSError: address in use")
+    assert host.logged_errors(log).endswith("OSError: address in use")

@@ -100,7 +100,7 @@ async def part(failure: str) -> None:
 @pytest.mark.parametrize("failure", ["the kernel said no", ""])
 async def test_the_lab_stops_when_one_of_its_vital_tasks_ends(failure: str, caplog: pytest.LogCaptureFixture) -> None:
     stop = asyncio.Event()
-    await server.vital("DNS", part(failure), stop)
+    await server.supervise("DNS", part(failure), stop)
     assert stop.is_set()
 
     assert "DNS ended" in caplog.text
@@ -110,6 +110,6 @@ async def test_the_lab_stops_when_one_of_its_vital_tasks_ends(failure: str, capl
 async def test_a_vital_task_that_ends_during_shutdown_logs_nothing(caplog: pytest.LogCaptureFixture) -> None:
     stop = asyncio.Event()
     stop.set()
-    await server.vital("DNS", part(""), stop)
+    await server.supervise("DNS", part(""), stop)
 
     assert not caplog.text

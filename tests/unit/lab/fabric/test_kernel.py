@@ -184,7 +184,7 @@ class Fabric(kernel.Fabric):
         loop.set_exception_handler(lambda _, context: reported.put_nowait(str(context["exception"])))
         self._plugged = {9: port}
         self._watch = News(carriers)
-        loop.call_soon(self._heard)
+        loop.call_soon(self._on_link_event)
         return await asyncio.wait_for(reported.get(), 10)
 
 

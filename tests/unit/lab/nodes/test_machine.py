@@ -315,7 +315,7 @@ def test_a_command_is_refused_if_the_pid_file_lacks_the_right_process_start_time
     monkeypatch: pytest.MonkeyPatch, tmp_path: Path, text: str
 ) -> None:
     monkeypatch.setattr(paths, "RUN", tmp_path)
-    inside.open_way("n1", os.getpid())
+    inside.register_init("n1", os.getpid())
     assert inside.init("n1") == os.getpid()
 
     (tmp_path / "n1.init").write_text(text.format(pid=os.getpid()))
