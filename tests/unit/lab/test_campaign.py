@@ -74,7 +74,7 @@ WELL = Observation(
         (replace(WELL, samples={TARGET: packets("vr3")}), "pod1: answered by vr3, delivered to vr1"),
     ],
 )  # fmt: skip
-def test_what_is_wrong_is_said(sight: Observation, expected: str) -> None:
+def test_each_kind_of_unhealthy_state_is_reported_as_a_problem(sight: Observation, expected: str) -> None:
     assert any(expected in problem for problem in problems(sight, IDS)), problems(sight, IDS)
 
 
@@ -236,7 +236,7 @@ class World:
 
 
 def strikes(monkeypatch: pytest.MonkeyPatch, *kinds: Kind | None, **changes: Any) -> None:
-    """Have the strikes 1, 2, … be of these kinds."""
+    """Make the campaign draw these kinds of fault for the rounds 1, 2, and so on."""
     strike = Round(0, None, "holder", 0, "out", 4.0, True, ({"effect": "drop"},))
     drawn = [replace(strike, number=n, kind=kind, **changes) for n, kind in enumerate(kinds, 1)]
     monkeypatch.setattr("lab.campaign.rounds.draw", lambda seed, number, **_: drawn[number - 1] if seed == 7 else None)
