@@ -3,18 +3,19 @@
 
 import contextlib
 import threading
-from typing import Optional
+from typing import List, Optional
 
 from cloudvip.base import crash
 from cloudvip.base.clock import Deadline
 from cloudvip.base.config import Config
+from cloudvip.base.model import Presence
+from cloudvip.clouds.driver import Location
 from cloudvip.core.evidence import OF_CLAIM, Evidence
 from cloudvip.core.mover import Mover
-from cloudvip.engines.move import delivered_to
-from cloudvip.engines.steering import MoveError
 
 # Seconds between two queries of the API. Only a query this soon after a claim tells why the claim has failed.
 _INTERVAL = 20.0
+_CLOUD_TIMEOUT = 10.0
 
 
 class ClaimReview:
@@ -36,24 +37,28 @@ class ClaimReview:
         mover = self._mover
         for group in self._config.groups:
             name, failure = OF_CLAIM + group, self._doubtful(group)
-            is_reachable = failure and self._is_reachable(group)
+            is_late = bool(failure and not self._is_recent(failure))
+            unknown = self._unknown_locations(group) if failure else []
             # Another claim may have ended during the query.
             if failure and failure == mover.evidence(name):
                 with contextlib.suppress(OSError):
-                    if not is_reachable:
+                    if unknown:
+                        # A denial is an answer, and no outage. Long after the claim, it says nothing about the cause.
+                        is_outage = not any(place.refused or place.permanent for place in unknown)
                         for state in (mover.state, mover.durable):
-                            state.update(name, failure._replace(is_transient=True)._asdict())
+                            state.update(name, failure._replace(is_transient=is_outage or is_late)._asdict())
                     elif failure.is_transient:
                         mover.state.remove(name)
                         mover.durable.remove(name)
 
     def _doubtful(self, group: str) -> Optional[Evidence]:
         found = self._mover.evidence(OF_CLAIM + group)
-        is_due = found and found.problem and (found.is_transient or self._mover.clock.now() < found.at + _INTERVAL)
+        is_due = found and found.problem and (found.is_transient or self._is_recent(found))
         return found if is_due else None
 
-    def _is_reachable(self, group: str) -> bool:
-        with contextlib.suppress(MoveError):
-            delivered_to(self._mover, self._config, group)
-            return True
-        return False
+    def _is_recent(self, failure: Evidence) -> bool:
+        return self._mover.clock.now() < failure.at + _INTERVAL
+
+    def _unknown_locations(self, group: str) -> List[Location]:
+        places = self._mover.cloud(self._config).holders(self._config.groups[group].vips, _CLOUD_TIMEOUT)
+        return [place for place in places.values() if place.presence is Presence.UNKNOWN]

@@ -26,6 +26,8 @@ _RENEW_INTERVAL, _MAX_AGE = 20.0, 60.0
 _INTERVAL, _CALM_INTERVAL = 4.0, 10.0
 # Seconds after a request, or a change of this node's health, until the cluster counts as calm again.
 _SETTLING = 30.0
+# Seconds between two warnings of a cleanup that keeps failing.
+_WARNING_INTERVAL = 60.0
 _HEALTH_VALUE = re.compile(r'host="([^"]+)" value="(\d+)-((?:[0-9a-f]{2})+)"')
 
 
@@ -46,7 +48,7 @@ class AttributeHealthExchange(HealthExchange):
     def __init__(self, mover: Mover, config: Config) -> None:
         super().__init__(mover, config)
         self._published: Optional[Tuple[HealthMessage, Set[str]]] = None
-        self._due = self._queried_at = self._active_at = -math.inf
+        self._due = self._queried_at = self._active_at = self._warned_at = -math.inf
         self._received: Dict[str, HealthMessage] = {}
         self._tokens: Set[str] = set()
         self._cleanup: Optional[Callable[[str], None]] = None
@@ -76,8 +78,14 @@ class AttributeHealthExchange(HealthExchange):
             from cloudvip.engines.pacemaker.retries import FailureCleanup
 
             self._cleanup = self._cleanup or FailureCleanup(self._mover.clock).step
-            with contextlib.suppress(process.ProcessError):
+            try:
                 self._cleanup(self._config.node)
+            except process.ProcessError as error:
+                # crm_mon fails whenever Pacemaker is stopped, which doctor reports.
+                now = self._mover.clock.monotonic()
+                if not str(error).startswith("crm_mon") and now >= self._warned_at + _WARNING_INTERVAL:
+                    self._warned_at = now
+                    self._mover.log.warning(f"health: cannot clear a failure that bars this node: {error}")
 
     def query(self) -> Dict[str, HealthMessage]:
         """Return the peers' health from their node attributes, without stale entries."""

@@ -1,0 +1,58 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The health service clears only the failures that are over, and logs those that it cannot clear."""
+
+from unittest.mock import Mock
+
+import pytest
+from cloudvip.base import process
+from cloudvip.base.errors import CloudError, ErrorKind
+from cloudvip.base.model import Presence
+from cloudvip.clouds.driver import Location, unknown_location
+from cloudvip.core.evidence import OF_CLAIM, record_evidence
+from cloudvip.engines.exchange import HealthMessage
+from cloudvip.engines.pacemaker.exchange import AttributeHealthExchange
+from cloudvip.policy.claim_review import ClaimReview
+
+from tests.unit.roles.vip_agent.engines.test_retries import MOVED, STATUS
+
+
+@pytest.mark.parametrize(
+    ("kind", "was_transient", "age", "is_kept"),
+    [
+        (ErrorKind.PERMISSION, False, 0, True),
+        (ErrorKind.FATAL, False, 0, True),
+        pytest.param(ErrorKind.PERMISSION, True, 0, True, id="a denied claim after an outage"),
+        pytest.param(ErrorKind.PERMISSION, True, 60, False, id="a denial long after an outage"),
+        (ErrorKind.RETRYABLE, False, 0, False),
+    ],
+)
+def test_a_denied_read_is_no_outage_that_would_excuse_a_claim(bench, monkeypatch, kind, was_transient, age, is_kept):
+    mover, review = bench.mover, ClaimReview(bench.mover, bench.mover.config())
+    record_evidence(mover.state, mover.clock, OF_CLAIM + "main", "has failed", is_transient=was_transient)
+    mover.clock.sleep(age)
+
+    for place in (unknown_location(CloudError(kind, "no")), Location(Presence.ELSEWHERE)):
+        monkeypatch.setattr(mover, "cloud", Mock(**{"return_value.holders.return_value": {"vip": place}}))
+        review.review()
+
+    assert bool(mover.evidence(OF_CLAIM + "main")) is is_kept
+
+
+@pytest.mark.parametrize(("failing", "warnings"), [("crm_resource", 2), ("crm_mon", 0), ("", 0)])
+def test_a_cleanup_that_keeps_failing_is_logged_once_a_minute(bench, monkeypatch, failing, warnings):
+    bench.amend(site={"units": ["web"]})
+    mover, config = bench.mover, bench.mover.config()
+    status = STATUS.format(**MOVED | {"id": "cloudvip-main", "agent": "ocf:cloudvip:vips", "node": "elsewhere"})
+
+    def run(argv, **_):
+        if argv[0] == failing:
+            raise process.ProcessError(f"{failing} failed with status 102")
+        return status.replace('"n1"', f'"{config.node}"').encode()
+
+    monkeypatch.setattr(process, "run", run)
+    monkeypatch.setattr(mover.log, "warning", Mock())
+    exchange = AttributeHealthExchange(mover, config)
+    for _ in range(50):
+        exchange.publish(HealthMessage("", {}), (), 2)
+
+    assert ["crm_resource failed" in call.args[0] for call in mover.log.warning.mock_calls] == [True] * warnings
