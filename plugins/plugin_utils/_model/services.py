@@ -8,7 +8,7 @@ from __future__ import annotations
 import posixpath
 import re
 import shlex
-from collections.abc import Collection, Iterable, Mapping
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from pathlib import PurePosixPath
 from typing import Any
 
@@ -81,6 +81,7 @@ def parse_services(
             services.append(service)
     _refuse_deadlocks(services, checks, problems)
     _refuse_files_on_disks(services, problems)
+    _refuse_optional_disks(services, problems)
     return services
 
 
@@ -211,6 +212,18 @@ def _refuse_files_on_disks(services: Collection[Mapping[str, Any]], problems: Pr
                     f"cloudvip_services: the files of {service['name']} include {path}: expected a path apart from "
                     f"{directory}, because only the holder has that disk mounted"
                 )
+
+
+def _refuse_optional_disks(services: Sequence[Mapping[str, Any]], problems: Problems) -> None:
+    """Refuse a disk that is not essential before an essential service, which would not wait for it."""
+    for index, disk in enumerate(services):
+        later = [each["name"] for each in services[index:] if each["essential"] and each["group"] == disk["group"]]
+        if disk_of(disk) and not disk["essential"] and later:
+            problems.add_message(
+                f"cloudvip_services: the disk {disk['name']} has essential: false: expected an essential disk before "
+                f"the essential service {later[0]}, which could otherwise start without it, and write below its mount "
+                f"point. Remove essential: false; or, if no essential service needs the disk, list it after {later[-1]}"
+            )
 
 
 def _timeouts(label: str, given: Mapping[str, Any], problems: Problems) -> dict[str, Any]:

@@ -17,8 +17,10 @@ from .._engines import systemd
 from .._engines.pacemaker import agents, devices, plan, repositories
 from .._engines.pacemaker.plan import PacemakerCluster
 from .._engines.pacemaker.resources import AGENT, pacemaker_resources, running_resources
+from .._engines.pacemaker.services import check_properties
 from .._inventory.inputs import facts_of
 from .._model.devices import fence_devices
+from .._model.services import disk_of
 from .role import Result, RolePlanner
 
 _CIB_DIFFERS = "the CIB differs"
@@ -91,6 +93,7 @@ class PacemakerPlanner(RolePlanner):
 
     def cib(self) -> dict[str, Any]:
         """Return the options of the module `pacemaker_cib`."""
+        self._check_properties()
         units = [self.task.variable_of(node, "__pacemaker_plan", {}).get("units", "") for node in self.nodes]
         planned = pacemaker_resources(self.model, self.input("revisions"), units, int(self.input("token")))
         # The entry point `vips` may run without a plan.
@@ -156,12 +159,17 @@ class PacemakerPlanner(RolePlanner):
     def _check_options(self) -> None:
         distribution = self.task.variables["ansible_facts"]["distribution"]
         plan.check_shell(self.input("shell"), self.internal("shells"), bool(self.input("pcs_password")), distribution)
+        self._check_properties()
         device = self.model.get("quorum_device")
         if device and device not in self.task.hostvars:
             raise RefusalError(
                 f"cloudvip_quorum_device = '{device}': expected a host of the inventory. Add it there, outside of the "
                 "group cloudvip. Nothing was touched."
             )
+
+    def _check_properties(self) -> None:
+        disks = [service["name"] for service in self.model.get("services", ()) if disk_of(service)]
+        check_properties(self.input("properties"), disks)
 
     def _units(self, units: list[str]) -> str:
         shown: str = self.task.command(systemd.command(units))["stdout"] if units else ""

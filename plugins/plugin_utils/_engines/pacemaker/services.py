@@ -8,6 +8,9 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
+from ..._base.problems import RefusalError
+from ..._base.values import format_value
+
 # The ID prefix of the services' objects. It cannot collide with a VIP group's ID, which never contains a dot.
 PREFIX = "cloudvip."
 UNIT_AGENT = "ocf:cloudvip:unit"
@@ -17,6 +20,15 @@ _FAILURE_SECONDS = 600
 _AGENT_SECONDS = {"start": 120, "stop": 120, "monitor": 60}
 # Timeouts for a unit whose own are unknown, as in check mode on a new node: systemd's default plus a margin.
 _UNIT_SECONDS = {"start": 100, "stop": 100}
+# Pacemaker's spellings of false.
+_OFF = ("false", "no", "n", "off", "0")
+# The values of cluster properties with which two nodes could mount a disk.
+_UNSAFE_FOR_DISKS = {
+    "no-quorum-policy": ("ignore",),
+    "stonith-enabled": _OFF,
+    "startup-fencing": _OFF,
+    "enable-startup-probes": _OFF,
+}
 
 
 def plan(
@@ -67,6 +79,16 @@ def failure_timeout(services: Sequence[Mapping[str, Any]], timeouts: Mapping[str
     times = [_timeouts(service, timeouts) for service in services]
     recovery = max((each["start"] for each in times), default=0) + sum(each["stop"] for each in times)
     return f"{max(_FAILURE_SECONDS, recovery + 60)}s"
+
+
+def check_properties(properties: Mapping[str, object], disks: Sequence[str]) -> None:
+    """Raise RefusalError if `pacemaker_properties` would let two nodes mount the disk of one of these services."""
+    for name, value in properties.items() if disks else ():
+        if str(value).lower() in _UNSAFE_FOR_DISKS.get(name, ()):
+            raise RefusalError(
+                f"pacemaker_properties has {name}: {format_value(value)}: expected no such property beside the disk "
+                f"{disks[0]}, because two nodes could then mount it. Remove the property. Nothing was touched."
+            )
 
 
 def _orders(services: Sequence[Mapping[str, Any]]) -> Iterator[dict[str, str]]:

@@ -4,12 +4,14 @@
 from __future__ import annotations
 
 from typing import Any
+from unittest.mock import MagicMock
 
 import pytest
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.problems import Problems
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.problems import Problems, RefusalError
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines import systemd
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines.pacemaker import services as _service_plan
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._model.services import parse_services
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._roles import pacemaker
 
 WEB = {"name": "web", "unit": "nginx"}
 DISK = {"name": "data", "agent": "ocf:heartbeat:Filesystem", "options": {"device": "/dev/vg/data", "run_fsck": True}}
@@ -211,3 +213,50 @@ def test_the_timeouts_of_an_agent_change_nothing_else_so_pacemaker_restarts_noth
     # No failure expires during a restart.
     assert expiries[0] == 600 <= expiries[1] > int(expected[0][:-1]) + int(expected[1][:-1])
     assert plain == timed
+
+
+MOUNTED = {**DISK, "options": {"device": "/dev/vg/data", "directory": "/srv"}}
+OPTIONAL = {**MOUNTED, "essential": False}
+
+
+@pytest.mark.parametrize(
+    ("entries", "is_refused"),
+    [
+        ([OPTIONAL, WEB], True),
+        ([MOUNTED, WEB], False),
+        ([WEB, OPTIONAL], False),
+        ([OPTIONAL, {**WEB, "essential": False}], False),
+        ([OPTIONAL, {**WEB, "group": "other"}], False),
+        ([{"name": "mail", "agent": "ocf:heartbeat:MailTo", "essential": False}, WEB], False),
+    ],
+)
+def test_an_essential_service_cannot_follow_a_disk_that_is_not(entries: list[object], is_refused: bool) -> None:
+    _, problems = parsed(entries, groups=["main", "other"])
+
+    assert ["the disk data has essential: false" in each for each in problems] == [True] * is_refused
+
+
+def preflight(entry: object, properties: dict[str, object]) -> None:
+    role = pacemaker.PacemakerPlanner(MagicMock())
+    role.model = {"services": parsed([entry])[0]}
+    role.input = {"properties": properties, "shell": "pcs", "pcs_password": ""}.get
+    role.cluster = MagicMock()
+    role.wanted_cluster()
+
+
+@pytest.mark.parametrize(
+    "properties",
+    [
+        {"no-quorum-policy": "ignore"},
+        {"no-quorum-policy": "Ignore"},
+        {"stonith-enabled": False},
+        {"startup-fencing": "off"},
+        {"enable-startup-probes": 0},
+    ],
+)
+def test_a_property_that_lets_two_nodes_mount_a_disk_is_refused_beside_one(properties: dict[str, object]) -> None:
+    preflight(WEB, properties)
+    preflight(MOUNTED, {"no-quorum-policy": "freeze", "stonith-enabled": True})
+
+    with pytest.raises(RefusalError, match=f"pacemaker_properties has {next(iter(properties))}: .* the disk data"):
+        preflight(MOUNTED, properties)
