@@ -91,7 +91,9 @@ def main() -> None:
     try:
         report = getattr(trial.CheckTrial(request["user"], request["checks"], request["services"]), stage)()
         if stage == "before":
-            report.update(trial.try_tests(request["tests"]), **trial.try_disks(request["disks"]))
+            report.update(trial.try_disks(request["disks"], request["services"]))
+            # The run is refused then, and a test that reads from the disk would trigger its automount.
+            report.update(trial.try_tests({} if any(report["mounted_by"].values()) else request["tests"]))
     except trial.ERRORS as error:
         module.fail_json(msg=f"The health checks could not be tried: {error}")
         return

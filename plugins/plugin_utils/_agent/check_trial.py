@@ -29,7 +29,8 @@ _MODULES = (
     *(f"cloudvip/base/{name}" for name in ("__init__", "clock", "config", "crash", "model")),
     *(f"cloudvip/base/{name}" for name in ("fapolicyd", "process", "state", "systemd")),
     "cloudvip/__init__",
-    *(f"cloudvip/core/{name}" for name in ("__init__", "checks", "disks", "service_check", "service_test")),
+    *(f"cloudvip/core/{name}" for name in ("__init__", "automounts", "checks", "disks")),
+    *(f"cloudvip/core/{name}" for name in ("service_check", "service_test")),
     *(f"cloudvip_check_trial/{name}" for name in ("__init__", "dependencies", "script_permissions", "trial")),
 )
 SERVICE_CHECK = "/etc/cloudvip/check-{}.service.json"
@@ -111,7 +112,7 @@ def _own_check(model: Model, service: Mapping[str, Any]) -> dict[str, Any] | Non
 
 def review_before_run(model: Model, reports: Reports) -> CheckReview:
     """Review the trial that runs all checks before the run has changed anything."""
-    review = CheckReview(refusals=[*_unsafe(model, reports), *_locked_out(reports), *_mounted_at_boot(reports)])
+    review = CheckReview(refusals=[*_unsafe(model, reports), *_locked_out(reports), *_other_mounters(reports)])
     if review.refusals:
         return review
     for check in model.get("checks", ()):
@@ -212,14 +213,15 @@ def _unsafe(model: Model, reports: Reports) -> Iterator[str]:
             )
 
 
-def _mounted_at_boot(reports: Reports) -> Iterator[str]:
+def _other_mounters(reports: Reports) -> Iterator[str]:
     for node, report in reports.items():
-        for name, files in report.get("mounted_at_boot", {}).items():
-            yield from (
-                f"cloudvip_services: on {node}, {file} mounts the disk of {name} at boot: expected that only the "
-                "cluster mounts it, because two mounts destroy a file system. Remove that entry."
-                for file in files
-            )
+        yield from (
+            f"cloudvip_services: on {node}, {', '.join(starters)} would mount the disk of {name}: expected that only "
+            "the cluster mounts it, because two mounts destroy a file system. Remove the disk's fstab entry (also one "
+            "with noauto), mount unit or autofs entry, and run systemctl daemon-reload."
+            for name, starters in report.get("mounted_by", {}).items()
+            if starters
+        )
 
 
 def _locked_out(reports: Reports) -> Iterator[str]:

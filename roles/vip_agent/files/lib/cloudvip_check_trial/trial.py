@@ -12,6 +12,7 @@ from cloudvip.base.process import ProcessError
 from cloudvip.base.state import State
 from cloudvip.base.systemd import RUNNING, Systemctl, Unit, systemctl
 from cloudvip.core import checks, service_check
+from cloudvip.core.automounts import mounted_by
 from cloudvip.core.disks import Disk
 from cloudvip.core.service_check import CHECK_PAUSE
 from cloudvip.core.service_test import INCONCLUSIVE, ServiceTest, argv_of, run_tests
@@ -189,13 +190,21 @@ def try_tests(tests: Mapping[str, Mapping[str, Any]]) -> Dict[str, Any]:
     return {"unsafe_tests": unsafe, "tests": {**dict.fromkeys(new, ""), **failures}}
 
 
-def try_disks(disks: Mapping[str, Mapping[str, str]]) -> Dict[str, Any]:
-    """Report, by service, the files that would make a boot mount a disk which is new to this node."""
+def try_disks(disks: Mapping[str, Mapping[str, str]], services: Sequence[Mapping[str, Any]]) -> Dict[str, Any]:
+    """Report, by service, the files and units that would mount a new disk, and the new units that would mount any."""
     agents = _content(CONFIG_FILE).get("ocf_services", {}).values()
     # Earlier versions have stored only the name.
     known = {each["name"]: each.get("disk", disks.get(each["name"])) for group in agents for each in group}
-    new = {name: Disk(**disk) for name, disk in disks.items() if disk != known.get(name)}
-    return {"mounted_at_boot": {name: disk.mounted_at_boot_by() for name, disk in new.items()}}
+    units = [each["unit"] for each in services]
+    new_units = {unit + ".service" for unit in units if not os.path.exists(_DROP_IN.format(unit))}
+    new = {name for name, disk in disks.items() if disk != known.get(name)}
+    return {
+        "mounted_by": {
+            name: [each for each in mounted_by(Disk(**disk), units) if name in new or each in new_units]
+            for name, disk in disks.items()
+            if name in new or new_units
+        }
+    }
 
 
 def _unsafe(definitions: Mapping[str, Mapping[str, Any]]) -> Dict[str, str]:

@@ -1,14 +1,19 @@
 """What the verdict, a run and a planned move know of a service's disk."""
 
+import contextlib
+import fcntl
 import io
 import os
 import subprocess
+import sys
+from fnmatch import fnmatch
 from types import SimpleNamespace
 
 import pytest
+from cloudvip.base import process
 from cloudvip.cli import background
-from cloudvip.cli.disk_users import disk_warnings
 from cloudvip.engines.steering import MoveError
+from cloudvip.policy.disk_users import disk_warnings
 from cloudvip_check_trial import trial
 
 from tests.unit.roles.vip_agent.core.test_evidence import bench, verdict, web
@@ -18,13 +23,30 @@ __all__ = ["bench", "web"]
 
 @pytest.fixture
 def disk(bench, web, tmp_path, monkeypatch):
-    """A standby on which the disk starts before the service web. `configure` changes the disk."""
+    """A standby on which the disk starts before the service web. `configure` changes the disk.
+
+    `loaded` and `unloaded` have the dependencies of units, as systemd shows them.
+    """
     del web
     disk = SimpleNamespace(directory=tmp_path / "srv", fstab=tmp_path / "fstab", mounts=tmp_path / "mounts")
     disk.directory.mkdir()
-    monkeypatch.setattr("cloudvip.core.disks.FSTAB", str(disk.fstab))
+    disk.units, disk.loaded, disk.unloaded, run = tmp_path / "units", {}, {}, process.run
+    disk.units.mkdir()
+
+    def systemctl(argv, *arguments, **options):
+        if "--all" not in argv:
+            return run(argv, *arguments, **options)
+        units = {name: shown for name, shown in disk.loaded.items() if any(fnmatch(name, each) for each in argv)}
+        units |= {name: shown for name, shown in disk.unloaded.items() if name in argv}
+        asked = next(each for each in argv if each.startswith("--property=")).partition("=")[2].split(",")
+        blocks = (f"{shown}\n" * (shown.partition("=")[0] in asked) + f"Id={name}\n" for name, shown in units.items())
+        return "\n".join(blocks).encode()
+
+    monkeypatch.setattr(process, "run", systemctl)
+    monkeypatch.setattr("cloudvip.core.automounts.FSTAB", str(disk.fstab))
+    monkeypatch.setattr("cloudvip.core.automounts.AUTOFS_MAPS", f"{tmp_path}/auto.*")
+    monkeypatch.setattr("cloudvip.core.automounts.UNIT_DIRECTORIES", [str(disk.units)])
     monkeypatch.setattr("cloudvip.core.disks.MOUNTS", str(disk.mounts))
-    monkeypatch.setattr("cloudvip.core.disks.ENABLED_UNITS", f"{tmp_path}/*.mount")
     monkeypatch.setattr("cloudvip.report.doctor.services._AGENT", "/bin/sh")
 
     def configure(position=0, **options):
@@ -41,12 +63,45 @@ def failures(bench):
     return " ".join(each.text for each in verdict(bench.mover).failures)
 
 
+def refused(disk):
+    """What a run's trial finds that would mount the disk."""
+    return trial.try_disks({"data": disk.options}, [{"unit": "web"}])["mounted_by"].get("data", [])
+
+
+def hold(bench, disk, options="rw"):
+    disk.mounts.write_text(f"/dev/null {disk.directory} xfs {options} 0 0\n")
+    bench.mover.claim("main", 20)
+
+
+@contextlib.contextmanager
+def shell_in(directory, has_terminal):
+    terminal = os.openpty()
+    script = f"exec 3<{os.ttyname(terminal[1]) if has_terminal else os.devnull}; echo; read line"
+    pipes = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE}
+    with subprocess.Popen(["sh", "-c", script], cwd=directory, start_new_session=True, **pipes) as shell:
+        shell.stdout.readline()
+        yield shell
+    for descriptor in terminal:
+        os.close(descriptor)
+
+
 @pytest.mark.parametrize(
     ("line", "fails"),
     [
         ("/dev/null /mnt ext4 defaults,nofail 0 0", True),
         ("\t/dev/zero\t{}/  xfs\r", True),
         ("/dev/null {} ext4 noauto,x-systemd.automount", True),
+        ("/dev/null {} ext4 noauto,comment=systemd.automount", True),
+        ("/dev/null {} ext4 noauto,x-systemd.wanted-by=multi-user.target", True),
+        ("/dev/null {} ext4 noauto,x-systemd.required-by=web.service", True),
+        ("/dev/null {} ext4 noauto,auto", True),
+        ("/dev/null {0} ext4 noauto\n{0}/export /export none bind", True),
+        ("/dev/null {0} ext4 noauto\ntmpfs {0}/cache tmpfs defaults", True),
+        ("/dev/null {0} ext4 noauto\n{0}/swapfile none swap sw", True),
+        ("/dev/null /mnt ext4 noauto\n/dev/zero /a xfs x-systemd.requires=mnt.mount", True),
+        ("/dev/null /mnt ext4 noauto\n/dev/zero /a xfs x-systemd.requires-mounts-for=/mnt/b", True),
+        ("/dev/null /mnt ext4 noauto\n/dev/zero /a xfs x-systemd.after=/mnt", False),
+        ("/dev/null {0} ext4 noauto\n/dev/zero {0}/log xfs noauto", False),
         ("/dev/null {} ext4 rw,noauto 0 0", False),
         ("  #/dev/null {} ext4 defaults 0 0", False),
         ("/dev/zero {}2 ext4 defaults 0 0", False),
@@ -55,15 +110,143 @@ def failures(bench):
 def test_a_disk_that_a_boot_would_mount_fails_the_verdict_and_the_trial(bench, disk, line, fails):
     disk.fstab.write_text(line.format(disk.directory))
 
-    assert ("mounted at boot" in failures(bench)) is fails
-    assert bool(trial.try_disks({"data": disk.options})["mounted_at_boot"]["data"]) is fails
+    assert (f"would be mounted by {disk.fstab}" in failures(bench)) is fails
+    assert bool(refused(disk)) is fails
 
 
-@pytest.mark.usefixtures("disk")
-def test_an_enabled_mount_unit_counts_like_fstab(bench, tmp_path):
-    (tmp_path / "mnt.mount").write_text("[Mount]\nWhat = /dev/null\nWhere=/mnt\n")
+@pytest.mark.parametrize("is_in_fstab", [True, False])
+@pytest.mark.parametrize(
+    ("shown", "fails"),
+    [
+        ("RequiresMountsFor=/etc/db /mnt/my-data/17/main", True),
+        ('WantsMountsFor="/mnt/my-data/a b"', True),
+        *((rf'{key}=a.target "mnt-my\\x2ddata.mount"', True) for key in ("Requires", "Wants", "BindsTo", "Triggers")),
+        (r"Requires=mnt-my\x2ddata.mount", True),
+        (r"After=mnt-my\x2ddata.mount", False),
+        ("RequiresMountsFor=/mnt /mnt/my-data2", False),
+    ],
+)
+def test_a_service_that_pulls_the_mount_in_fails_the_verdict_and_the_trial(bench, disk, is_in_fstab, shown, fails):
+    disk.unloaded["web.service"] = shown
+    # Without a definition of the mount, systemd has nothing to start.
+    assert not failures(bench)
 
-    assert "mnt.mount" in failures(bench)
+    if is_in_fstab:
+        disk.fstab.write_text("/dev/null /mnt/my-data xfs noauto")
+    else:
+        (disk.units / r"mnt-my\x2ddata.mount").write_text("[Mount]\nWhat = /dev/null\nWhere=/mnt/my-data\n")
+
+    assert ("would be mounted by web.service" in failures(bench)) is fails
+    assert refused(disk) == ["web.service"] * fails
+
+
+def test_other_units_count_whether_they_are_loaded_or_not_and_other_mounts_only_if_they_are_started(disk):
+    disk.fstab.write_text("/dev/null /mnt xfs noauto")
+    (disk.units / "export.mount").touch()
+    disk.loaded["export.mount"] = disk.unloaded["backup.service"] = "RequiresMountsFor=/mnt/a"
+    assert refused(disk) == []
+
+    (disk.units / "backup.service").touch()
+    disk.loaded["nfs@1.service"] = "Requires=export.mount"
+
+    assert refused(disk) == ["backup.service", "nfs@1.service"]
+
+
+def test_an_enabled_mount_unit_counts_like_fstab(bench, disk):
+    (disk.units / "mnt.mount").write_text("[Mount]\nWhat = /dev/null\nWhere=/mnt\n")
+    (disk.units / "local-fs.target.wants").mkdir()
+    (disk.units / "local-fs.target.wants/mnt.mount").symlink_to("../mnt.mount")
+
+    assert "local-fs.target.wants/mnt.mount" in failures(bench)
+
+
+@pytest.mark.parametrize(("entry", "fails"), [("data -fstype=xfs :/dev/null", True), ("#cd :/dev/null", False)])
+def test_an_autofs_map_counts_like_fstab(bench, disk, tmp_path, entry, fails):
+    del disk
+    (tmp_path / "auto.misc").write_text(f"home nas:/dev/null\n{entry}\n")
+
+    assert ("auto.misc" in failures(bench)) is fails
+
+
+def test_links_to_the_device_and_to_the_directory_are_followed(bench, disk, tmp_path):
+    (tmp_path / "device").symlink_to("/dev/null")
+    (tmp_path / "link").symlink_to("srv")
+    disk.configure(directory=f"{tmp_path}/link/")
+
+    for line in (f"{tmp_path}/device /mnt xfs defaults", f"/dev/zero {disk.directory} xfs defaults"):
+        disk.fstab.write_text(line)
+        assert "would be mounted" in failures(bench)
+
+
+def test_a_run_beside_a_known_disk_refuses_only_a_new_service(disk, tmp_path, monkeypatch):
+    monkeypatch.setattr(trial, "_content", lambda _: {"ocf_services": {"main": [{"name": "data"}]}})
+    monkeypatch.setattr(trial, "_DROP_IN", f"{tmp_path}/{{}}.conf")
+    disk.fstab.write_text("/dev/null /mnt xfs noauto")
+    disk.loaded["web.service"] = disk.loaded["backup@1.service"] = "Requires=mnt.mount"
+    assert refused(disk) == ["web.service"]
+
+    (tmp_path / "web.conf").touch()
+
+    assert refused(disk) == []
+
+
+def test_the_verdict_does_not_trigger_an_automount_on_a_standby(bench, disk):
+    disk.mounts.write_text(f"systemd-1 {disk.directory} autofs rw,direct 0 0\n")
+    bench.amend(site={"tests": {"web": f"touch {disk.directory}/triggered"}})
+
+    assert "on this standby" in failures(bench)
+    assert not list(disk.directory.iterdir())
+
+
+def test_a_writable_disk_passes_and_keeps_no_trace(bench, disk):
+    hold(bench, disk)
+
+    assert (failures(bench), verdict(bench.mover).untested, list(disk.directory.iterdir())) == ("", [], [])
+
+
+@pytest.mark.parametrize(
+    ("call", "error", "options", "failure"),
+    [
+        ("stat", "EIO", "ro", "cannot read"),
+        ("statvfs", "ESTALE", "", "Stale file handle"),
+        ("fsync", "EIO", "", "Input/output error"),
+        ("open", "ENOSPC", "", "No space left"),
+        ("open", "EACCES", "", ""),
+        ("open", "EROFS", "ro", ""),
+    ],
+)
+def test_a_disk_that_fails_is_noticed_whatever_its_mount_options(
+    bench, disk, monkeypatch, call, error, options, failure
+):
+    fault = (
+        f"import errno, os, tempfile\ndef fail(*_, **__): raise OSError(errno.{error}, os.strerror(errno.{error}))\n"
+    )
+    fault += f"os.{call} = fail\n"
+    run = process.run
+
+    def with_fault(argv, *arguments, **options):
+        return run(
+            [*argv[:2], fault + argv[2], *argv[3:]] if argv[0] == sys.executable else argv, *arguments, **options
+        )
+
+    monkeypatch.setattr(process, "run", with_fault)
+    disk.configure(options=options)
+    hold(bench, disk)
+
+    assert failure in failures(bench) if failure else not failures(bench)
+
+
+def test_a_hanging_disk_fails_the_verdict_which_then_keeps_off_the_disk(bench, disk, monkeypatch):
+    monkeypatch.setattr("cloudvip.report.doctor.disks._SECONDS", 0.2)
+    bench.amend(site={"tests": {"web": f"touch {disk.directory}/hangs"}})
+    hold(bench, disk)
+
+    # An earlier probe that hangs in the kernel still has the lock.
+    with open(bench.state.path("probe-data"), "w", encoding="ascii") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        assert f"cannot write to {disk.directory}: no answer" in failures(bench)
+
+    assert not list(disk.directory.iterdir())
 
 
 @pytest.mark.parametrize(
@@ -118,13 +301,10 @@ def test_a_move_leaves_the_directory_that_it_may_unmount(tmp_path, monkeypatch):
 
 
 @pytest.mark.parametrize("has_terminal", [False, True])
-def test_a_move_names_the_users_of_a_disk_and_is_refused_for_a_session(bench, disk, monkeypatch, has_terminal):
-    monkeypatch.setattr(os.path, "ismount", lambda _: True)
-    terminal = os.openpty()
-    script = f"exec 3<{os.ttyname(terminal[1]) if has_terminal else os.devnull}; echo; read line"
-    pipes = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE}
-    with subprocess.Popen(["sh", "-c", script], cwd=disk.directory, start_new_session=True, **pipes) as shell:
-        shell.stdout.readline()
+def test_a_move_names_the_users_of_a_disk_and_is_refused_for_a_session(bench, disk, has_terminal):
+    with shell_in(disk.directory, has_terminal) as shell:
+        assert not list(disk_warnings(bench.mover.config(), ["main"]))
+        hold(bench, disk)
 
         (warning,) = disk_warnings(bench.mover.config(), ["main"], force=has_terminal)
 
@@ -132,5 +312,3 @@ def test_a_move_names_the_users_of_a_disk_and_is_refused_for_a_session(bench, di
         if has_terminal:
             with pytest.raises(MoveError, match=f"PID {shell.pid}"):
                 list(disk_warnings(bench.mover.config(), ["main"]))
-    for descriptor in terminal:
-        os.close(descriptor)

@@ -19,6 +19,7 @@ from cloudvip.report.doctor import doctor
 from cloudvip.report.status import status, status_and_verdict
 from cloudvip.report.status_text import table
 
+from tests.unit.roles.vip_agent.core.test_disks import shell_in
 from tests.unit.roles.vip_agent.simulation import HOUR
 
 pytestmark = pytest.mark.usefixtures("root")
@@ -231,3 +232,28 @@ def test_only_an_administrators_successful_move_pins_the_group(bench, monkeypatc
 
     assert cli.main(["cloudvip", "move", "main", *options], Mock(), Mock(), lambda: bench.mover) == 0
     assert [pin.node for pin in load_pins(bench.mover).values()] == pinned
+
+
+def add_disk(cluster, directory):
+    disk = {"device": "/dev/null", "directory": str(directory)}
+    cluster.configure(ocf_services={"main": [{"name": "data", "essential": True, "agent": "a:b:c", "disk": disk}]})
+
+
+def test_a_shell_on_the_disk_postpones_the_failback_and_costs_no_budget(cluster, tmp_path):
+    add_disk(cluster, tmp_path)
+
+    with shell_in(tmp_path, has_terminal=True) as shell:
+        assert cluster.run(ENOUGH) == "n2"
+        assert f"{tmp_path} is in use by sh (PID {shell.pid})" in cluster.n2.failback()["text"]
+        assert not MoveBudget(cluster.n2.mover).moves()
+
+    assert cluster.run(40) == "n1"
+
+
+@pytest.mark.parametrize(("has_terminal", "defects"), [(False, ()), (True, ("any",))])
+def test_a_background_job_postpones_no_failback_and_a_shell_no_giving_way(cluster, tmp_path, has_terminal, defects):
+    add_disk(cluster, tmp_path)
+    cluster.n2.defects.update(defects)
+
+    with shell_in(tmp_path, has_terminal):
+        assert cluster.run(ENOUGH) != "n2"

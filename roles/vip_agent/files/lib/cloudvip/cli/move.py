@@ -9,7 +9,6 @@ from cloudvip.base.process import ProcessError
 from cloudvip.base.state import BusyError
 from cloudvip.base.systemd import is_shutting_down
 from cloudvip.cli import background
-from cloudvip.cli.disk_users import disk_warnings
 from cloudvip.cli.handlers import Invocation
 from cloudvip.cli.targets import MoveTargets
 from cloudvip.core.mover import MOVING, Mover
@@ -18,6 +17,7 @@ from cloudvip.engines.move import PlannedMove, delivered_to, move, wait_for_pack
 from cloudvip.engines.peers import peers
 from cloudvip.engines.registry import active_engine
 from cloudvip.engines.steering import MoveError, Steering
+from cloudvip.policy.disk_users import disk_warnings
 from cloudvip.report.doctor import doctor
 from cloudvip.report.verdict import NodeVerdict
 

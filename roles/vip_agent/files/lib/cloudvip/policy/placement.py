@@ -15,6 +15,7 @@ from cloudvip.engines.engine import Engine
 from cloudvip.engines.exchange import HealthExchange, HealthMessage
 from cloudvip.policy.attempt import Attempt
 from cloudvip.policy.decision import MoveDecision, Situation, decide
+from cloudvip.policy.disk_users import terminal_sessions
 from cloudvip.report.doctor.staying import BY_HAND, DECISION
 
 
@@ -36,7 +37,7 @@ class Placement:
             self._run_seen_at = now
         self._since = {group: self._since.get(group, {}) for group in own.held}
         decisions = {
-            group: decide(self._situation(group, own, others, now)) if group in own.held else MoveDecision()
+            group: self._decide(group, own, others, now) if group in own.held else MoveDecision()
             for group in self._config.groups
         }
         due = {group: decision for group, decision in decisions.items() if decision.targets}
@@ -50,6 +51,12 @@ class Placement:
         # Copy the dictionary, because the attempt's thread may change it.
         moving = dict(self._attempt.due) if self._attempt else {}
         return [group for group, decision in moving.items() if decision.kind == FAILBACK]
+
+    def _decide(self, group: str, own: HealthMessage, others: Mapping[str, HealthMessage], now: float) -> MoveDecision:
+        decision = decide(self._situation(group, own, others, now))
+        # A shell delays the unmount, and so the clients. Unlike the other moves, a failback can wait for it.
+        sessions = terminal_sessions(self._config, group) if decision.kind == FAILBACK and decision.targets else ""
+        return MoveDecision(FAILBACK, sessions) if sessions else decision
 
     def _situation(self, group: str, own: HealthMessage, others: Mapping[str, HealthMessage], now: float) -> Situation:
         config, fitness = self._config, own.fitness[group]

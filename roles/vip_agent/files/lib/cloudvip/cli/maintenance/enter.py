@@ -7,7 +7,6 @@ from typing import Dict, List
 from cloudvip.base.clock import Deadline
 from cloudvip.base.process import ProcessError
 from cloudvip.base.state import BusyError
-from cloudvip.cli.disk_users import disk_warnings
 from cloudvip.cli.maintenance.transition import UNCHANGED, MaintenanceTransition
 from cloudvip.cli.targets import MoveTargets
 from cloudvip.core.events import MAINTENANCE_ON
@@ -16,6 +15,7 @@ from cloudvip.core.mover import MOVING
 from cloudvip.engines.move import PlannedMove, delivered_to, move, steering_to, wait_for_packets
 from cloudvip.engines.peers import peers
 from cloudvip.engines.steering import MoveError, Steering
+from cloudvip.policy.disk_users import disk_warnings
 
 # Seconds: the poll interval, and how long the hand-over may go without progress.
 _PAUSE, _STALLED = 0.5, 60.0

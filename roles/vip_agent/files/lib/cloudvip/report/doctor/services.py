@@ -37,6 +37,7 @@ class _Placed(NamedTuple):
 def examine(node: ExaminedNode) -> Iterator[Finding]:
     """Report each service as passed, failed or untested."""
     services, commands = list(_placed(node)), node.config.site.get("tests", {})
+    yield from _examine_disks(node, services)
     tests = {s.service.unit: _test(node, s, commands[s.service.unit]) for s in services if s.service.unit in commands}
     failing = run_tests(tests, node.at_most(TEST_SECONDS))
     for placed in services:
@@ -62,6 +63,22 @@ def _placed(node: ExaminedNode) -> Iterator[_Placed]:
             yield _Placed(service, group, services[:index], is_held, state)
 
 
+def _examine_disks(node: ExaminedNode, services: List[_Placed]) -> Iterator[Finding]:
+    """Report the disks' problems, and remove the services that cannot be examined further from `services`."""
+    for placed in list(services):
+        name, disk = placed.service.unit, placed.service.disk
+        if not disk or placed not in services:
+            continue
+        try:
+            for text, remedy in disk_problems(node, name, disk, placed.earlier, placed.is_held):
+                yield _obstacle(placed, text, remedy)
+                # A look at the later services' files could hang on the disk, or trigger its automount.
+                later = [each for each in services if placed.service in each.earlier] if disk.own_mount() else []
+                services[:] = [each for each in services if each not in (placed, *later)]
+        except process.ProcessError as error:
+            yield untested("service " + name, f"the disk of {name} cannot be examined", str(error))
+
+
 def _test(node: ExaminedNode, placed: _Placed, command: str) -> ServiceTest:
     addresses = [vip.address for vip in node.config.groups[placed.group].vips]
     disks = [each.disk for each in placed.earlier if each.disk]
@@ -72,17 +89,14 @@ def _examine(node: ExaminedNode, placed: _Placed, failed_test: str) -> Iterator[
     service, state = placed.service, placed.state
     name, subject = service.unit, "service " + service.unit
     if not (placed.is_held or state in (*RUNNING, "inactive", "failed")):
-        yield _unavailable(name, state)
+        yield _unavailable(name, state)._replace(groups=(placed.group,))
         return
     unit = None if service.agent else UnitFile(name)
     changed = _record_files(node, service, unit)
     if node.units[name]["listed_files"] is None:
         text = f"its `files` are not compared: they exceed {MAX_FILES} files or {MAX_MEGABYTES} MB"
         yield defect(subject, text, "list only its configuration and its certificates")
-    problems = list(disk_problems(service.disk, placed.earlier, placed.is_held)) if service.disk else []
-    if problems:
-        yield from (_obstacle(placed, text, remedy) for text, remedy in problems)
-    elif state in ("inactive", "failed") and not placed.is_held:
+    if state in ("inactive", "failed") and not placed.is_held:
         yield _on_standby(node, placed, unit, changed, failed_test)
     elif state in RUNNING:
         if unit:
