@@ -77,7 +77,7 @@ def _target(cluster: ClusterStatuses, group: str, holder: str, wanted: str, forc
         ready_nodes(cluster, nodes, group, Occasion.FAILOVER),
     )
     if ready or (force and ready_for_failover):
-        return min(ready or ready_for_failover, key=lambda node: bool(failed_starts(cluster, [node])))
+        return min(ready or ready_for_failover, key=lambda node: bool(failed_starts(cluster, [node], group)))
     reasons = ". ".join(refusals(cluster, nodes, group)) or f"The cluster has no other node than {holder}"
     raise RefusalError(reasons + (". To insist, add -e move_force=true" if ready_for_failover else ""))
 

@@ -127,13 +127,19 @@ def unseen_refusals(cluster: ClusterStatuses, holder: str, groups: Iterable[str]
     ]
 
 
-def failed_starts(cluster: ClusterStatuses, nodes: Iterable[str]) -> list[str]:
-    """Return a message for each essential service whose last start has failed on one of `nodes`."""
+def failed_starts(cluster: ClusterStatuses, nodes: Iterable[str], group: str = "") -> list[str]:
+    """Return a message for each essential service of `group`, or of any, whose last start has failed on a node."""
     return [
         f"{service} has failed on {node} (repair it; then move its group there, or run cloudvip reset-damping there)"
         for node in nodes
-        for service in cluster.statuses.get(node, {}).get("failed_services", ())
+        for service in _failed_services(cluster.statuses.get(node, {}), group)
     ]
+
+
+def _failed_services(status: Status, group: str) -> Iterable[str]:
+    # An older agent lists the failed services only for the whole node.
+    of_group = status.get("groups", {}).get(group, {})
+    return list(of_group.get("failed_services", status.get("failed_services", ())))
 
 
 def objection_kinds(cluster: ClusterStatuses, node: str) -> set[str]:

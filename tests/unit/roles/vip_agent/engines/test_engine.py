@@ -407,3 +407,16 @@ def test_an_obstacle_of_the_former_instance_also_concerns_the_new_group(bench, a
         # The health messages use the virtual router 0.
         senders[0] = senders.pop(77)
     assert texts(bench) == ["it does not hear n1: no VRRP advert of group main arrives at this node"]
+
+
+@pytest.mark.usefixtures("systemd")
+@pytest.mark.parametrize(("policy", "has_disk"), [("ignore", True), ("ignore", False), ("stop", True)])
+def test_a_quorum_that_is_ignored_by_hand_is_a_defect_beside_a_disk(
+    bench: Bench, monkeypatch: pytest.MonkeyPatch, policy: str, has_disk: bool
+) -> None:
+    status = ElementTree.fromstring(WELL.replace('policy="stop"', f'policy="{policy}"'))
+    monkeypatch.setattr("cloudvip.engines.pacemaker.crm_mon.query", lambda: status)
+    disk = {"device": "/dev/vg/data", "directory": "/srv"} if has_disk else None
+    bench.amend(ocf_services={"main": [{"name": "data", "essential": True, "agent": "a:b:c", "disk": disk}]})
+
+    assert [each.subject for each in look(bench).findings] == ["no-quorum-policy"] * (policy == "ignore" and has_disk)

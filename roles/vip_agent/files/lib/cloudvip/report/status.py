@@ -96,6 +96,7 @@ def vip_locations(mover: Mover, config: Config) -> Tuple[Dict[str, Any], Dict[st
             "failback": staying.failback(mover, config, name),
             "audit": _audit(mover, name, now),
             "services": service_states(config.file, name),
+            "failed_services": failed_services(mover, config, name),
             "vips": [_vip(s, claims[name], locations[s.vip.address], now, config) for s in group],
         }
         for name, group in seen.items()

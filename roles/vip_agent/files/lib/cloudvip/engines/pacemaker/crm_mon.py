@@ -84,25 +84,36 @@ def find_obstacles(status: ElementTree.Element, me: str) -> Iterator[Obstacle]:
         )
     failed = barred_by_failure(status, me)
     bans = {b.get("resource", ""): b.get("id", "") for b in status.findall("bans/ban") if b.get("node") == me}
-    # A VIP group's essential services form a resource group, so a failed or banned service keeps the VIPs away too.
-    for name in [resource.get("id", "") for resource in status.findall("resources/group/resource")]:
-        if name.startswith(SERVICE) and name in failed:
-            text = f"service {name[len(SERVICE) :]} has failed on this node"
-            yield Obstacle(text, f"repair it, and then: crm_resource --resource {name} --cleanup")
-        if name.startswith(SERVICE) and name in bans:
-            yield _ban(name, bans[name])
-    yield from (_ban(name, ban) for name, ban in bans.items() if name.startswith(SERVICES))
-    for resource in vip_resources(status):
-        name = resource.get("id", "")
-        change = f"crm_resource --resource {name}"
-        if resource.get("managed") == "false" and not maintenance and node.get("maintenance") != "true":
-            yield Obstacle(f"{name} is not managed", f"{change} --meta --delete-parameter is-managed", MAINTENANCE)
-        if resource.get("target_role", "").lower() == "stopped":
-            yield Obstacle(f"{name} is to be stopped", f"{change} --meta --delete-parameter target-role", SETUP)
+    idle = maintenance or node.get("maintenance") == "true"
+    unmanaged = {each.get("id") for each in vip_resources(status) if each.get("managed") == "false" and not idle}
+    stopped = {each.get("id") for each in vip_resources(status) if each.get("target_role", "").lower() == "stopped"}
+    for name, group in vital_resources(status).items():
+        change, groups = f"crm_resource --resource {name}", (group,)
+        if name in unmanaged:
+            remedy = f"{change} --meta --delete-parameter is-managed"
+            yield Obstacle(f"{name} is not managed", remedy, MAINTENANCE, groups)
+        if name in stopped:
+            yield Obstacle(f"{name} is to be stopped", f"{change} --meta --delete-parameter target-role", SETUP, groups)
         if name in bans:
-            yield _ban(name, bans[name])
-        if name in failed:
-            yield Obstacle(f"{name} has failed on this node", f"journalctl -t cloudvip; {change} --cleanup")
+            yield _ban(name, bans[name])._replace(groups=groups)
+        if name in failed and name.startswith(SERVICE):
+            text = f"service {name[len(SERVICE) :]} has failed on this node"
+            yield Obstacle(text, f"repair it, and then: {change} --cleanup", groups=groups)
+        elif name in failed:
+            yield Obstacle(f"{name} has failed on this node", f"journalctl -t cloudvip; {change} --cleanup", "", groups)
+
+
+def vital_resources(status: ElementTree.Element) -> Dict[str, str]:
+    """Return the resources without which a VIP group does not run on a node, each with the name of that group."""
+    found: Dict[str, str] = {}
+    # A VIP group's essential services form a resource group, so a failed or banned service keeps the VIPs away too.
+    for group in status.findall("resources/group"):
+        name = group.get("id", "")
+        if name.startswith(SERVICES):
+            found.update({each.get("id", ""): name[len(SERVICES) :] for each in (*group, group)})
+    for name in (each.get("id", "") for each in vip_resources(status)):
+        found[name] = name.partition("-")[2]
+    return found
 
 
 def is_in_maintenance(status: ElementTree.Element, node: str) -> bool:

@@ -60,7 +60,8 @@ class PacemakerEngine(Engine):
         return os.path.exists(_MARK)
 
     def engine_status(self, mover: Mover, config: Config) -> EngineStatus:
-        """Return this node's status. Simulate a failover only if crm_mon and the resource agent show no obstacle."""
+        """Return this node's status. Simulate a failover only if some group has no other obstacle."""
+        from cloudvip.core.services import all_services
         from cloudvip.engines.pacemaker import crm_mon
         from cloudvip.engines.pacemaker.ocf import knows_by_revision
         from cloudvip.engines.pacemaker.scheduler import Scheduler
@@ -88,10 +89,18 @@ class PacemakerEngine(Engine):
             found.append(Obstacle(f"Pacemaker could not run the resource agent: {error}", PLAYBOOK))
         objects = config.file.values().get("engine_objects", ())
         is_fencing = crm_mon.DEVICE in objects
-        problems = [] if found else list(scheduler.failover_problems(me, is_fencing))
-        found += [Obstacle(problem.text, problem.remedy) for problem in problems if problem.is_vital]
+        barred = {group for each in found for group in each.groups or known}
+        is_barred = found and barred.issuperset(known)
+        problems = [] if is_barred else list(scheduler.failover_problems(me, is_fencing))
+        problems = [each for each in problems if not (each.groups and barred.issuperset(each.groups))]
+        found += [Obstacle(each.text, each.remedy, groups=each.groups) for each in problems if each.is_vital]
+        # During a regrouping, a resource with a former name serves the VIPs of other groups.
+        found = [each if config.groups.keys() >= set(each.groups) else each._replace(groups=()) for each in found]
         findings = [defect("failover", problem.text, problem.remedy) for problem in problems if not problem.is_vital]
         findings += regrouping_defects(former_names)
+        has_disk = any(each.disk for group in config.groups for each in all_services(config.file, group))
+        if has_disk and status.find("summary/cluster_options[@no-quorum-policy='ignore']") is not None:
+            findings.append(defect("no-quorum-policy", "is ignore, so two nodes could mount a disk", PLAYBOOK))
         if _is_changing_key():
             findings.append(defect("corosync's key", "its change is not finished on all nodes", PLAYBOOK))
         lacking = scheduler.missing_ids(objects)

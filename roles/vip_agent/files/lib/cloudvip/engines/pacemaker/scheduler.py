@@ -3,7 +3,7 @@
 
 import copy
 import re
-from typing import Dict, Iterator, List, NamedTuple, Optional, Sequence, Set
+from typing import Dict, Iterator, List, NamedTuple, Optional, Sequence, Set, Tuple
 from xml.etree import ElementTree
 
 from cloudvip.base import process
@@ -15,11 +15,15 @@ _STARTED = re.compile(r"^[\s*]*(\S+)\s+\(.+?\):\s+Started (\S+)", re.MULTILINE)
 
 
 class FailoverProblem(NamedTuple):
-    """A problem that a simulated failover has found. is_vital: it affects VIPs, an essential service or disk data."""
+    """A problem that a simulated failover has found. is_vital: it affects VIPs, an essential service or disk data.
+
+    groups: the VIP groups that a vital problem affects; empty for all.
+    """
 
     text: str
     remedy: str
     is_vital: bool
+    groups: Tuple[str, ...] = ()
 
 
 class Scheduler:
@@ -73,9 +77,9 @@ class Scheduler:
         revised = re.split("Revised cluster status:", simulation, flags=re.IGNORECASE)[-1]
         stranded = set(self._running[holder]) - {name for name, node in _STARTED.findall(revised) if node == successor}
         if stranded:
-            essential = {member.get("id") for member in self._status.findall("resources/group/resource")}
+            groups = {group for name, group in crm_mon.vital_resources(self._status).items() if name in stranded}
             text = f"if {holder} failed, Pacemaker would not start {', '.join(sorted(stranded))} on this node"
-            yield FailoverProblem(text, self._remedy(stranded, holder), bool(stranded & {*self._vips, *essential}))
+            yield FailoverProblem(text, self._remedy(stranded, holder), bool(groups), tuple(sorted(groups)))
 
     def _remedy(self, stranded: Set[str], holder: str) -> str:
         """Return commands that delete the users' constraints on the stranded resources, or a diagnostic command."""

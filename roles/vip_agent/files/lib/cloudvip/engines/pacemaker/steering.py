@@ -20,7 +20,7 @@ class PacemakerSteering(Steering):
     """Moves a group with a temporary location constraint, from any node. The constructor raises MoveError to refuse."""
 
     def __init__(self, group: str, target: str) -> None:
-        self._resource = "cloudvip-" + group
+        self._group, self._resource = group, "cloudvip-" + group
         self._constraint = "cloudvip.move." + group
         status = crm_mon.query()
         self.source = _node_of(status, self._resource)
@@ -40,7 +40,8 @@ class PacemakerSteering(Steering):
         others = [name for name in (n.get("name", "") for n in status.findall("nodes/node")) if name != self.source]
         reasons: List[str] = []
         for node in [wanted] if wanted else sorted(others, key=lambda name: name not in preferred):
-            found = [f"{o.text.replace('this node', node)} ({o.remedy})" for o in crm_mon.find_obstacles(status, node)]
+            obstacles = [o for o in crm_mon.find_obstacles(status, node) if not o.groups or self._group in o.groups]
+            found = [f"{o.text.replace('this node', node)} ({o.remedy})" for o in obstacles]
             if status.find(f"nodes/node[@name='{node}'][@shutdown='true']") is not None:
                 found.append(f"{node} is shutting down")
             found += [
