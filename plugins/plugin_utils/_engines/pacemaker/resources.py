@@ -28,7 +28,7 @@ FAILURE_TIMEOUT = "5s"
 # cannot know which. So it stops both and starts one, which claims the VIPs again in less than a second.
 MULTIPLE_ACTIVE = "stop_start"
 # A threshold that no node reaches. Above it, Pacemaker runs one action at a time, so a VIP or a service would wait for
-# a fencing, or for the monitor that watches another service's first seconds.
+# a fencing, or for another service's slow start.
 _UNTHROTTLED = {"load-threshold": "10000%"}
 # The Pacemaker alert that triggers notifications when a node is lost, is fenced, or returns.
 ALERT = {"id": "cloudvip.lost", "path": "/usr/lib/cloudvip/alert", "events": ["nodes", "fencing"]}

@@ -29,6 +29,8 @@ _UNSAFE_FOR_DISKS = {
     "startup-fencing": _OFF,
     "enable-startup-probes": _OFF,
 }
+# The agent's least start period, in which systemd may retry a unit's start.
+_START_PERIOD = 60
 
 
 def plan(
@@ -113,7 +115,8 @@ def _timeouts(service: Mapping[str, Any], timeouts: Mapping[str, Mapping[str, in
     times = timeouts.get(unit, _UNIT_SECONDS) if unit else {**_AGENT_SECONDS, **service.get("timeouts", {})}
     # A start is complete only when the service's check passes, so add the check's time to the start timeout.
     check = service.get("check")
-    return {**times, "start": times["start"] + (check["start_period"] + 2 * check["timeout"] if check else 0)}
+    checking = check["start_period"] + 2 * check["timeout"] if check else 0
+    return {**times, "start": times["start"] + checking + (_START_PERIOD if unit else 0)}
 
 
 def _resource(

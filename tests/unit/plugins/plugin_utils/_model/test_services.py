@@ -190,7 +190,7 @@ def test_a_check_changes_only_the_time_for_a_start_so_pacemaker_restarts_nothing
 
     starts = [plan["resources"][0]["operations"][0]["attributes"].pop("timeout") for plan in (plain, checked)]
 
-    assert starts == ["100s", "410s"]
+    assert starts == ["160s", "470s"]
     assert plain == checked
 
 

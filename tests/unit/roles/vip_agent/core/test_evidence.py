@@ -71,7 +71,9 @@ def web(bench, monkeypatch):
 
 def start(web, state):
     web["ActiveState"] = state
-    unit_agent.main(["unit", "start"], {"OCF_RESKEY_unit": "web"}, io.StringIO(), io.StringIO())
+    environment = {"OCF_RESKEY_unit": "web", "OCF_RESKEY_CRM_meta_interval": "10000"}
+    for action in ("start", "monitor"):
+        unit_agent.main(["unit", action], environment, io.StringIO(), io.StringIO())
     web["ActiveState"] = "inactive"
 
 
@@ -166,9 +168,21 @@ def test_a_service_on_a_standby_is_passed_failed_or_untested(bench, web, shown, 
     assert (verdict(bench.mover).exit_status, said(bench.mover)) == (status, summary)
 
 
+@pytest.mark.parametrize(("uptime", "defects"), [(9, ["has not yet stayed up for 10 s"]), (10, [])])
+def test_a_holder_is_well_only_after_the_start_is_proved(bench, web, tmp_path, monkeypatch, uptime, defects):
+    monkeypatch.setattr("cloudvip.base.systemd.PERMITS", str(tmp_path / "permits"))
+    monkeypatch.setattr(unit_agent, "Clock", lambda: Mock(now=lambda: 1e9, monotonic=lambda: uptime))
+    bench.mover.claim("main", 10)
+
+    start(web, "active")
+
+    web["ActiveState"] = "active"
+    assert [each.text for each in doctor(bench.mover) if each.subject == "service web" and each.kind] == defects
+
+
 def test_a_successful_start_counts_as_the_service_s_test_until_its_unit_changes(bench, web, tmp_path, monkeypatch):
     monkeypatch.setattr("cloudvip.base.systemd.PERMITS", str(tmp_path / "permits"))
-    monkeypatch.setattr(unit_agent, "Clock", lambda: Mock(now=lambda: 1e9, monotonic=lambda: 9))
+    monkeypatch.setattr(unit_agent, "Clock", lambda: Mock(now=lambda: 1e9, monotonic=lambda: 10))
     start(web, "failed")
     reboot(bench.mover, tmp_path)
     assert verdict(bench.mover).exit_status == 1

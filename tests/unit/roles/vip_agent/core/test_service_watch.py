@@ -5,8 +5,9 @@ import math
 
 import pytest
 from cloudvip.core.evidence import OF_SERVICE
+from cloudvip.core.services import starting_groups
 from cloudvip.engines.pacemaker import unit as unit_agent
-from cloudvip.engines.services import ServiceRunner, starting_groups
+from cloudvip.engines.services import ServiceRunner
 
 
 class Systemd:
@@ -50,13 +51,15 @@ class Systemd:
 
 
 def with_pacemaker(bench, systemd):
-    """Yield after each monitor whether the group moves at once, without a restart in place."""
+    """Yield after each monitor whether the group moves. After a first failure, the unit restarts in place."""
 
     def run(action):
         environment = {"OCF_RESKEY_unit": "web", "OCF_RESKEY_CRM_meta_interval": "10000"}
         return unit_agent.main(["unit", action], environment, io.StringIO(), io.StringIO(), systemd)
 
-    while not run("start"):
+    for _ in range(2):
+        if run("start"):
+            break
         while not (code := run("monitor")):
             yield False
             bench.clock.sleep(10)
@@ -108,7 +111,7 @@ def test_a_unit_that_exits_after_each_start_fails(bench, systemd, moves_within, 
 def test_a_unit_that_keeps_exiting_with_status_0_fails(systemd, moves_within):
     systemd.restart_delay, systemd.end_state, systemd.lives = None, "inactive", 1
 
-    assert moves_within(20)
+    assert moves_within(25)
 
 
 @pytest.mark.parametrize("restart_delay", [0.1, 5, 600])
@@ -143,10 +146,24 @@ def test_a_crash_after_a_successful_start_is_no_standing_failure(bench, systemd,
     assert bench.mover.evidence(OF_SERVICE + "web").problem == ""
 
 
-@pytest.mark.parametrize(("lives", "starting"), [(1, ["main"]), (math.inf, [])])
-def test_a_new_master_tells_its_peers_only_of_a_service_that_has_stayed_up(bench, systemd, lives, starting):
-    systemd.lives = lives
+@pytest.mark.parametrize("engine", [with_pacemaker, with_keepalived])
+@pytest.mark.parametrize(
+    ("lives", "seconds", "is_proved"), [(8, 40, False), (math.inf, 5, False), (math.inf, 15, True)]
+)
+def test_only_ten_seconds_of_uptime_prove_a_start(bench, systemd, engine, lives, seconds, is_proved):
+    systemd.lives, steps = lives, engine(bench, systemd)
 
-    ServiceRunner(bench.mover, "main", systemd).converge(True)
+    while not next(steps) and bench.clock.monotonic() + 5 < seconds:
+        pass
 
-    assert starting_groups(bench.mover, bench.mover.config(), ["main"]) == starting
+    assert starting_groups(bench.mover.config().file, bench.state, ["main"]) == ([] if is_proved else ["main"])
+    assert bool(bench.mover.evidence(OF_SERVICE + "web")) == is_proved
+
+
+def test_the_record_of_an_earlier_release_is_a_proved_start(bench, systemd, moves_within):
+    bench.state.write("exits-web.service", {"restarts": 0, "exits": 0, "needs": 0, "seen_at": bench.clock.monotonic()})
+    assert starting_groups(bench.mover.config().file, bench.state, ["main"]) == []
+
+    systemd.exit()
+
+    assert not moves_within(100)

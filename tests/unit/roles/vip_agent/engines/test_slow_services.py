@@ -109,3 +109,30 @@ def test_a_move_ends_only_when_a_monitor_has_passed_after_the_start(monkeypatch,
     monkeypatch.setattr(crm_mon, "query", lambda: ElementTree.fromstring(shown))
 
     assert steering.PacemakerSteering("main", "n2").progress().holder == holder
+
+
+@pytest.mark.usefixtures("cluster")
+@pytest.mark.parametrize(
+    ("is_starting", "failed_on", "expected"),
+    [(False, [], ("n2", False)), (True, [], ("", True)), (True, ["n2"], ("", False))],
+)
+def test_a_move_ends_only_when_the_target_has_proved_the_start(monkeypatch, is_starting, failed_on, expected):
+    move = steering.PacemakerSteering("main", "n2", lambda _: is_starting)
+    monkeypatch.setattr(steering, "_node_of", lambda *_: "n2")
+    monkeypatch.setattr(steering, "_is_monitored", lambda *_: True)
+    monkeypatch.setattr(steering, "_failures", lambda _: failures(failed_on))
+
+    assert (move.progress().holder, move.progress().busy) == expected
+
+
+@pytest.mark.parametrize(("failed_on", "is_busy"), [(["n2"], True), (["n2", "n1"], False)])
+def test_the_turns_of_a_service_that_fails_on_both_nodes_are_no_progress(cluster, monkeypatch, failed_on, is_busy):
+    move = steering.PacemakerSteering("main", "n2")
+    cluster.role = "Starting"
+    monkeypatch.setattr(steering, "_failures", lambda _: failures(failed_on))
+
+    assert move.progress().busy == is_busy
+
+
+def failures(nodes):
+    return {(node, "cloudvip.service.data_start_0", "9"): ElementTree.Element("failure") for node in nodes}

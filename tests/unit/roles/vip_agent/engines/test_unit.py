@@ -129,14 +129,14 @@ def test_a_failed_start_has_a_reason() -> None:
     code, reason = run("start", Systemd("failed", broken=True))
 
     assert code == 1
-    assert reason == "ocf-exit-reason:systemctl failed with status 1: Job for web.service failed\n"
+    assert reason == "ocf-exit-reason:web.service has failed; see journalctl -u web.service\n"
 
 
 def test_a_failed_service_names_the_journal_that_says_why() -> None:
     code, reason = run("monitor", Systemd("failed"))
 
     assert code == 1
-    assert reason == "ocf-exit-reason:web.service is failed; see journalctl -u web.service\n"
+    assert reason == "ocf-exit-reason:web.service has failed; see journalctl -u web.service\n"
 
 
 def test_a_unit_that_is_gone_is_stopped_and_one_that_goes_on_is_not() -> None:

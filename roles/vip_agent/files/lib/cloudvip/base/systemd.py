@@ -3,6 +3,7 @@
 
 import contextlib
 import os
+import re
 import time
 from typing import Callable, NamedTuple, Sequence
 
@@ -17,6 +18,7 @@ PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 # The ActiveState values of a running service.
 RUNNING = ("active", "reloading", "refreshing")
 _CHANGING = ("activating", "deactivating", "maintenance")
+_SECONDS = {"s": 1, "min": 60, "h": 3600}
 # Runs systemctl, given its arguments and a timeout in seconds, and returns its stdout. Raises ProcessError.
 Systemctl = Callable[[Sequence[str], float], bytes]
 
@@ -66,6 +68,7 @@ class UnitStatus(NamedTuple):
     """A unit's ActiveState, and its automatic restarts. The times are in seconds of the monotonic clock.
 
     awaits_restart: the unit has exited, and systemd waits for its `RestartSec`. `restarts` does not count that yet.
+    is_queued: the unit's start waits for another unit. start_timeout: its `TimeoutStartSec`; 0 if it has none.
     """
 
     state: str
@@ -74,6 +77,8 @@ class UnitStatus(NamedTuple):
     restarts: int
     active_since: float
     changed_at: float
+    is_queued: bool
+    start_timeout: int
 
 
 class Unit:
@@ -104,8 +109,8 @@ class Unit:
         with contextlib.suppress(OSError):
             os.unlink(os.path.join(PERMITS, self.name))
 
-    def run_verb(self, verb: str) -> str:
-        """Run `systemctl VERB` on the unit, and return the error message, or an empty string on success."""
+    def run_verb(self, verb: str, seconds: float = float("inf")) -> str:
+        """Run `systemctl VERB` on the unit for up to `seconds`. Return the error message, or "" on success."""
         try:
             if verb == "stop" and self._is_caller_stopping():
                 # systemd orders the unit's stop after the engine's, but the engine waits for the unit. The first call
@@ -113,7 +118,7 @@ class Unit:
                 self._run([verb, "--no-block", self.name], self.seconds_left())
                 self._run([verb, "--job-mode=ignore-dependencies", self.name], self.seconds_left())
             else:
-                self._run([verb, self.name], self.seconds_left())
+                self._run([verb, self.name], min(seconds, self.seconds_left()))
         except process.ProcessError as error:
             return str(error)
         return ""
@@ -135,7 +140,7 @@ class Unit:
     def status(self) -> UnitStatus:
         """Query systemd once. Raises ProcessError."""
         numbers = ("NRestarts", "ActiveEnterTimestampMonotonic", "StateChangeTimestampMonotonic")
-        names = ",".join(("ActiveState", "SubState", "Job", *numbers))
+        names = ",".join(("ActiveState", "SubState", "Job", "TimeoutStartUSec", *numbers))
         shown = self._run(["show", "--property=" + names, self.name], self.seconds_left()).decode("utf-8", "replace")
         values = dict(line.split("=", 1) for line in shown.splitlines() if "=" in line)
         if "ActiveState" not in values:
@@ -143,9 +148,17 @@ class Unit:
         restarts, active_since, changed_at = (int(values.get(name) or 0) for name in numbers)
         # Between the stop and the start of a restart, only the queued job shows that the unit is not down.
         state, has_job = values["ActiveState"], values.get("Job", "") not in ("", "0")
-        awaits_restart = values.get("SubState") == "auto-restart" and not has_job
+        has_exited = values.get("SubState", "").startswith("auto-restart")
+        timeout = re.findall(r"([0-9.]+)(s|min|h)\b", values.get("TimeoutStartUSec", ""))
         return UnitStatus(
-            state, state in _CHANGING or has_job, awaits_restart, restarts, active_since / 1e6, changed_at / 1e6
+            state,
+            is_changing=state in _CHANGING or has_job,
+            awaits_restart=has_exited and not has_job,
+            restarts=restarts,
+            active_since=active_since / 1e6,
+            changed_at=changed_at / 1e6,
+            is_queued=has_job and (has_exited or state in ("inactive", "failed")),
+            start_timeout=int(sum(float(number) * _SECONDS[unit] for number, unit in timeout)),
         )
 
     def started(self) -> float:

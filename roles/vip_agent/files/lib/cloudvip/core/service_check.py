@@ -7,6 +7,7 @@ same sandbox as the active check, but only records the result.
 
 import contextlib
 import enum
+import json
 import math
 import os
 from typing import Any, Callable, Dict, Optional
@@ -100,6 +101,15 @@ class ServiceHealth:
         if seen["passed"]:
             return HealthState.FAILED if seen["failures"] >= fall else HealthState.HEALTHY
         return HealthState.FAILED if now >= seen["since"] + start_period else HealthState.STARTING
+
+
+def check_start_period(unit: str) -> int:
+    """Return the `start_period` of a service's health check; 0 if it has no readable check."""
+    try:
+        with open(ACTIVE_CHECK_FILE.format(unit + ".service"), encoding="utf-8") as stream:
+            return int(json.load(stream)["start_period"])
+    except (OSError, ValueError, KeyError, TypeError):
+        return 0
 
 
 def last_failure(state: State, unit: str) -> str:

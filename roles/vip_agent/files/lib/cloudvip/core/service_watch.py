@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Decide whether a service's unit stays up, for all engines.
+"""Decide whether a service's unit stays up, and record the result of its start, for all engines.
 
 The unit's state does not tell: with `Restart=always`, one that crashes in a loop may never reach `failed`. So this
 counts the exits after which systemd restarts the unit. A person's `systemctl restart` is not among them.
@@ -7,29 +7,67 @@ counts the exits after which systemd restarts the unit. A person's `systemctl re
 
 import contextlib
 import enum
-from typing import Any, Dict, Tuple
+from typing import NamedTuple, Optional, Tuple
 
 from cloudvip.base.clock import Clock, Deadline
 from cloudvip.base.state import State
 from cloudvip.base.systemd import RUNNING, Systemctl, Unit, UnitStatus
+from cloudvip.core.evidence import OF_SERVICE, latest_evidence, record_evidence
+from cloudvip.core.service_check import check_start_period
 
-# Seconds for which a unit has to stay up after a start by the cluster, and after an exit.
-AFTER_START, AFTER_EXIT = 3, 50
+# Seconds: the least start period, the uptime that proves a start, and the uptime after which an exit is a single crash.
+START_PERIOD, PROVEN_UPTIME, STABLE_UPTIME = 60, 10, 50
 # Seconds after which the cluster cuts a `RestartSec` short, and gives up a start that has no timeout of its own.
 _RESTART_DELAY, _LONGEST_START = 6, 3600
 # Seconds: the timeout of a systemctl call, and the polling interval.
 _TIMEOUT, _PAUSE = 10.0, 0.25
+_FILE = "exits-{}.service"
 
 
 class UnitCondition(enum.Enum):
-    """Each value completes a sentence about the unit. EXITED and FAILED follow a successful start."""
+    """Each value completes a sentence about the unit. After EXITED, the unit may be started again."""
 
     UP = "runs"
-    JUST_STARTED = "has just started"
     CHANGING = "is starting or stopping"
     EXITED = "has stopped"
-    FAILED = "is failed"
+    FAILED = "has failed"
     UNSTABLE = "does not stay up"
+    BLOCKED = "waits too long for another unit"
+
+
+class _Record(NamedTuple):
+    """The observations since the cluster has started or adopted a unit. Times are on the monotonic clock.
+
+    restarts, exits: systemd's counts at `seen_at`. needs: the uptime to reach before another exit is tolerated.
+    period_end: the end of the start period. ends_at_proof: the start period also ends when the start is proved.
+    is_unproved: the start has yet to be proved. worked_for: the uptime at which the present run last worked.
+    queued_at: since when the unit's start waits for another unit.
+    """
+
+    restarts: int = 0
+    exits: int = 0
+    needs: float = 0
+    seen_at: Optional[float] = None
+    period_end: float = 0
+    ends_at_proof: bool = False
+    is_unproved: bool = False
+    worked_for: Optional[float] = STABLE_UPTIME
+    queued_at: Optional[float] = None
+
+
+def _read(state: State, name: str) -> Optional[_Record]:
+    stored = state.read(_FILE.format(name))
+    return _Record(**{key: stored[key] for key in _Record._fields if key in stored}) if stored else None
+
+
+def is_watched(state: State, name: str) -> bool:
+    """Return whether the cluster has started or adopted a unit on this node."""
+    return _read(state, name) is not None
+
+
+def is_unproved(state: State, name: str) -> bool:
+    """Return whether the cluster has started a unit that has not yet worked for PROVEN_UPTIME."""
+    return (_read(state, name) or _Record()).is_unproved
 
 
 class ServiceWatch:
@@ -37,71 +75,110 @@ class ServiceWatch:
 
     def __init__(self, name: str, run: Systemctl, state: State, clock: Clock) -> None:
         self._name, self._run, self._state, self._clock = name, run, state, clock
-        self._file = f"exits-{name}.service"
+        self._uptime = 0.0
 
-    def expect_start(self, uptime: float = AFTER_START) -> None:
-        """Reset systemd's count of restarts and its start limit. The next run has to last for `uptime` seconds."""
+    def expect_start(self) -> None:
+        """Begin the start period, and reset systemd's count of restarts and its start limit."""
         self._unit().reset_failed()
-        self._store({"restarts": 0, "exits": 0, "needs": uptime, "seen_at": None})
+        of_check = check_start_period(self._name)
+        # A check may pass while the service still waits for something. After a failed start, it gets the whole period.
+        last = latest_evidence(OF_SERVICE + self._name, self._state)
+        is_early = bool(of_check) and not (last and last.problem)
+        end = self._clock.monotonic() + max(START_PERIOD, of_check)
+        self._store(_Record(period_end=end, ends_at_proof=is_early, is_unproved=True, worked_for=None))
+
+    def restart(self) -> None:
+        """Restart a unit that has exited, in place of systemd."""
+        self._unit().reset_failed()
+        self._store(_after_exit(self._record(), self._clock.monotonic())._replace(restarts=0, exits=0))
+        self._run(["restart", "--no-block", self._name + ".service"], _TIMEOUT)
 
     def forget(self) -> None:
         """Delete the record of a unit that the cluster stops."""
         with contextlib.suppress(OSError):
-            self._state.remove(self._file)
+            self._state.remove(_FILE.format(self._name))
 
     def describe(self, condition: UnitCondition) -> str:
-        return f"{self._name}.service {condition.value}; see journalctl -u {self._name}.service"
+        advice = "systemctl list-jobs" if condition is UnitCondition.BLOCKED else f"journalctl -u {self._name}.service"
+        return f"{self._name}.service {condition.value}; see {advice}"
 
     def settled(self, seconds: float) -> UnitCondition:
-        """Wait up to `seconds` until the unit is up or has failed, and return its condition."""
+        """Poll for up to `seconds` while the unit changes, or has just been restarted after an exit."""
         deadline = Deadline(self._clock, seconds)
         while True:
-            condition = self.poll()
-            if condition not in (UnitCondition.CHANGING, UnitCondition.JUST_STARTED) or deadline.remaining() <= 0:
+            condition, record = self.poll(), self._record()
+            may_exit_again = record.needs and self._uptime < PROVEN_UPTIME
+            is_open = condition is UnitCondition.CHANGING or (condition is UnitCondition.UP and may_exit_again)
+            if not is_open or deadline.remaining() <= 0:
                 return condition
             self._clock.sleep(_PAUSE)
 
     def poll(self) -> UnitCondition:
         """Return the unit's condition. Restart it if systemd delays that for too long."""
-        status = self._unit().status()
-        condition, record = _judge(status, self._state.read(self._file) or {}, self._clock.monotonic())
-        waited = self._clock.monotonic() - status.changed_at
-        if condition is UnitCondition.CHANGING and status.awaits_restart and waited >= _RESTART_DELAY:
-            self.expect_start(AFTER_EXIT)
-            self._run(["restart", "--no-block", self._name + ".service"], _TIMEOUT)
-        else:
-            self._store(record)
+        status, now = self._unit().status(), self._clock.monotonic()
+        condition, record = _judge(status, self._record(), now)
+        self._store(record)
+        self._uptime = now - status.active_since
+        if condition is UnitCondition.CHANGING and record.queued_at is not None:
+            limit = max(START_PERIOD, check_start_period(self._name), status.start_timeout)
+            return UnitCondition.BLOCKED if now >= record.queued_at + limit else condition
+        if condition is UnitCondition.CHANGING and status.awaits_restart and now >= status.changed_at + _RESTART_DELAY:
+            self.restart()
         return condition
+
+    def record_success(self) -> None:
+        """Record that the unit works: the last poll found it UP, and its check has passed."""
+        record = self._record()._replace(worked_for=self._uptime)
+        if self._uptime >= PROVEN_UPTIME:
+            record_evidence(self._state, self._clock, OF_SERVICE + self._name, renew=record.is_unproved)
+            record = record._replace(is_unproved=False, period_end=0 if record.ends_at_proof else record.period_end)
+        self._store(record)
+
+    def record_failure(self, problem: str) -> None:
+        """Record a failed start, unless the unit had worked for STABLE_UPTIME."""
+        if (self._record().worked_for or 0) < STABLE_UPTIME:
+            record_evidence(self._state, self._clock, OF_SERVICE + self._name, problem)
 
     def _unit(self) -> Unit:
         return Unit(self._name, _TIMEOUT, self._run)
 
-    def _store(self, record: Dict[str, Any]) -> None:
+    def _record(self) -> _Record:
+        return _read(self._state, self._name) or _Record()
+
+    def _store(self, record: _Record) -> None:
         # A full /run must not fail a healthy service.
         with contextlib.suppress(OSError):
-            self._state.write(self._file, record)
+            self._state.write(_FILE.format(self._name), record._asdict())
 
 
-def _judge(status: UnitStatus, before: Dict[str, Any], now: float) -> Tuple[UnitCondition, Dict[str, Any]]:
-    """Return a unit's condition and its new record, in which `needs` is the uptime that it has yet to reach."""
-    exits = status.restarts + status.awaits_restart
+def _after_exit(record: _Record, now: float) -> _Record:
+    is_unproved = record.is_unproved or now < record.period_end
+    return record._replace(needs=STABLE_UPTIME, is_unproved=is_unproved, worked_for=None)
+
+
+def _judge(status: UnitStatus, record: _Record, now: float) -> Tuple[UnitCondition, _Record]:
+    """Return a unit's condition and its new record."""
+    # An exit has happened at some time since the last poll, so the start period has to have ended by then.
+    last_poll = now if record.seen_at is None else record.seen_at
+    is_starting = last_poll < record.period_end
+    is_adopted = record.seen_at is None and not record.period_end
     # A person's restart resets systemd's count. Exits while nobody was watching may lie far apart.
-    if not before or status.restarts < before["restarts"] or now - (before["seen_at"] or now) > AFTER_EXIT:
-        before = {"exits": status.restarts, "needs": 0}
-    new, needs = max(0, exits - before["exits"]), before["needs"]
-    is_unstable = new > 1 or bool(new and needs)
-    needs = AFTER_EXIT if new else needs
-    if is_unstable:
-        condition = UnitCondition.UNSTABLE
-    elif status.state in RUNNING:
-        uptime = now - status.active_since
-        needs = 0 if uptime >= needs else needs
-        condition = UnitCondition.JUST_STARTED if needs and uptime < AFTER_START else UnitCondition.UP
-    elif status.is_changing:
+    if is_adopted or status.restarts < record.restarts or now - last_poll > STABLE_UPTIME:
+        record = record._replace(exits=status.restarts, needs=0)
+    new = max(0, status.restarts + status.awaits_restart - record.exits)
+    tolerates_exit = is_starting or not record.needs
+    queued_at = (now if record.queued_at is None else record.queued_at) if status.is_queued else None
+    record = _after_exit(record, last_poll) if new else record
+    record = record._replace(restarts=status.restarts, exits=record.exits + new, seen_at=now, queued_at=queued_at)
+    if new and not (is_starting or (tolerates_exit and new == 1)):
+        return UnitCondition.UNSTABLE, record
+    if status.state in RUNNING:
+        return UnitCondition.UP, record._replace(needs=0) if now - status.active_since >= record.needs else record
+    if status.is_changing:
         is_stuck = status.state == "activating" and 0 < status.changed_at < now - _LONGEST_START
-        condition = UnitCondition.UNSTABLE if is_stuck else UnitCondition.CHANGING
-    elif needs:
-        condition = UnitCondition.UNSTABLE
-    else:
-        condition = UnitCondition.FAILED if status.state == "failed" else UnitCondition.EXITED
-    return condition, {"restarts": status.restarts, "exits": before["exits"] + new, "needs": needs, "seen_at": now}
+        return UnitCondition.UNSTABLE if is_stuck else UnitCondition.CHANGING, record
+    if not tolerates_exit:
+        return UnitCondition.UNSTABLE, record
+    # A unit also stays inactive if one of its conditions or required units fails.
+    has_run = status.state == "inactive" and record.worked_for is not None
+    return UnitCondition.EXITED if has_run else UnitCondition.FAILED, record

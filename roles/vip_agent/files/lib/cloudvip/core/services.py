@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The systemd services that run on the holder of a VIP group, and their state on this node."""
 
-from typing import Dict, List, NamedTuple, Optional
+from typing import Dict, List, NamedTuple, Optional, Sequence
 
 from cloudvip.base.config import Reader
 from cloudvip.base.process import ProcessError
@@ -9,6 +9,7 @@ from cloudvip.base.state import State
 from cloudvip.base.systemd import RUNNING, Systemctl, systemctl
 from cloudvip.core.disks import Disk
 from cloudvip.core.service_check import last_failure
+from cloudvip.core.service_watch import is_unproved, is_watched
 
 # Timeout of a systemctl call, in seconds.
 _TIMEOUT = 10.0
@@ -46,6 +47,12 @@ def all_services(file: Reader, group: str) -> List[Service]:
         disk = Disk(**each["disk"]) if each.get("disk") else None
         services.insert(each.get("position", index), Service(each["name"], each["essential"], each["agent"], disk))
     return services
+
+
+def starting_groups(file: Reader, state: State, held: Sequence[str]) -> List[str]:
+    """Return those of the `held` groups with an essential unit whose start is not yet proved. Raises ConfigError."""
+    units = ((group, each.unit) for group in held for each in configured_services(file, group) if each.essential)
+    return sorted({group for group, unit in units if is_unproved(state, unit) or not is_watched(state, unit)})
 
 
 def service_states(file: Reader, group: str, run: Systemctl = systemctl) -> Dict[str, str]:

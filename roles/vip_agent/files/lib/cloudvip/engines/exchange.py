@@ -25,7 +25,7 @@ class HealthMessage(NamedTuple):
     routers: see HealthExchange.routers(). held: the groups that it has claimed. in_run: a playbook is running there.
     holders: by group, the address of the other node that holds it, which an out-of-date peer may not know.
     moves, pins: the recent voluntary moves and the pins that it knows. failing_back: the groups that it hands back.
-    starting: the held groups whose essential services are not all up, with an engine that does not know that itself.
+    starting: the held groups with an essential unit whose start is not yet proved.
     """
 
     revision: str

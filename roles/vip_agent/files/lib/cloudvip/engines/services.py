@@ -4,20 +4,18 @@
 The election does not wait for services. So the VIPs move first, and the services start and stop in a separate thread.
 """
 
-import contextlib
 import math
 import threading
-from typing import Dict, List, Optional, Sequence, Set
+from typing import Dict, List, Optional, Set
 
 from cloudvip.base import crash
-from cloudvip.base.config import Config, ConfigError, EngineKnows, engine_always_knows
+from cloudvip.base.config import ConfigError, EngineKnows, engine_always_knows
 from cloudvip.base.process import ProcessError
 from cloudvip.base.systemd import RUNNING, Systemctl, Unit, systemctl
-from cloudvip.core.evidence import OF_SERVICE, record_evidence
 from cloudvip.core.failures import PACE, SERVICE
 from cloudvip.core.mover import Mover
 from cloudvip.core.service_check import CHECK_PAUSE, HealthState, ServiceHealth
-from cloudvip.core.service_watch import AFTER_EXIT, AFTER_START, ServiceWatch, UnitCondition
+from cloudvip.core.service_watch import ServiceWatch, UnitCondition
 from cloudvip.core.services import Service, configured_services
 from cloudvip.core.succession import successors, unknown_successors
 
@@ -26,14 +24,6 @@ _TIMEOUT = 10.0
 _PAUSE = 0.2
 # Seconds before a start or stop that did not complete is retried, and at least between two checks of a service.
 _RETRY, _CHECK_INTERVAL = 5.0, 2.0
-# Prefix of the state file that exists while all essential services of a group are up.
-_READY = "services-ready-"
-
-
-def starting_groups(mover: Mover, config: Config, held: Sequence[str]) -> List[str]:
-    """Return those of the `held` groups whose essential services are not all up. Raises ConfigError."""
-    unready = (group for group in held if not mover.state.read(_READY + group))
-    return [group for group in unready if any(each.essential for each in configured_services(config.file, group))]
 
 
 class ServiceRunner:
@@ -131,7 +121,6 @@ class ServiceRunner:
         gone = [name for name in self._started if name not in names and name not in kept]
         try:
             if not wanted:
-                self._publish(is_ready=False)
                 return all(self._stop(name, wanted) for name in reversed(names + gone) if name not in kept)
             return all(self._stop(name, wanted) for name in reversed(gone)) and self._run_all(services)
         except (ProcessError, OSError) as error:
@@ -141,17 +130,14 @@ class ServiceRunner:
     def _run_all(self, services: List[Service]) -> bool:
         """Poll the services until the essential ones are up or one has failed. Return False if the group has left."""
         while not self._has_left():
-            last, is_ready = UnitCondition.UP, True
+            last = UnitCondition.UP
             for service in services:
                 condition = self._keep_running(service)
-                if service.essential:
-                    last, is_ready = condition, is_ready and condition is UnitCondition.UP
+                last = condition if service.essential else last
                 # Do not start the later services, which may depend on this one.
-                if last in (UnitCondition.CHANGING, UnitCondition.FAILED) or self._has_left():
-                    is_ready = False
+                if last is not UnitCondition.UP or self._has_left():
                     break
-            self._publish(is_ready)
-            if is_ready or last is UnitCondition.FAILED:
+            if last is not UnitCondition.CHANGING and not self._has_left():
                 return True
             self._mover.clock.sleep(CHECK_PAUSE)
         return False
@@ -160,7 +146,7 @@ class ServiceRunner:
         return self._wanted is False
 
     def _keep_running(self, service: Service) -> UnitCondition:
-        """Start or check a service. Return UP, JUST_STARTED, CHANGING or FAILED."""
+        """Start or check a service. Return UP, CHANGING or FAILED."""
         name, now = service.unit, self._mover.clock.monotonic()
         watch = self._watch(name)
         if name in self._restart_at:
@@ -168,49 +154,50 @@ class ServiceRunner:
                 return UnitCondition.FAILED
             self._restarted_at[name] = now
         if name not in self._started:
-            self._start(name, AFTER_START)
+            self._start(name)
         condition = watch.poll()
         if condition is UnitCondition.EXITED:
-            self._start(name, AFTER_EXIT)
+            self._mover.log.decision("service", self._group, "start", unit=name)
+            watch.restart()
             return UnitCondition.CHANGING
-        if condition in (UnitCondition.FAILED, UnitCondition.UNSTABLE):
-            return self._fail(service, watch.describe(condition), condition is UnitCondition.UNSTABLE)
-        return condition if condition is UnitCondition.CHANGING else self._check(service, condition)
+        if condition is UnitCondition.UP:
+            return self._check(service, watch)
+        return condition if condition is UnitCondition.CHANGING else self._fail(service, watch.describe(condition))
 
-    def _check(self, service: Service, condition: UnitCondition) -> UnitCondition:
+    def _check(self, service: Service, watch: ServiceWatch) -> UnitCondition:
         """Run the health check of a running service, and return its resulting condition."""
         name, mover = service.unit, self._mover
         checked_at = self._started[name]
         # The quick polls for a starting service must not use up the `fall` of another one.
         if checked_at is not None and mover.clock.monotonic() < checked_at + _CHECK_INTERVAL:
-            return condition
+            return UnitCondition.UP
         checker = self._health_check(name)
         health = checker.check()
         if health is HealthState.FAILED:
-            return self._fail(service, checker.reason, checked_at is None)
+            return self._fail(service, checker.reason)
         if health is HealthState.STARTING:
             return UnitCondition.CHANGING
         self._started[name] = mover.clock.monotonic()
-        record_evidence(mover.state, mover.clock, OF_SERVICE + name, renew=checked_at is None)
-        return condition
+        if not checker.reason:
+            watch.record_success()
+        return UnitCondition.UP
 
-    def _fail(self, service: Service, problem: str, is_failed_start: bool) -> UnitCondition:
-        name, mover = service.unit, self._mover
-        mover.log.decision("service", self._group, "failed", unit=name, problem=problem)
-        if is_failed_start:
-            record_evidence(mover.state, mover.clock, OF_SERVICE + name, problem)
+    def _fail(self, service: Service, problem: str) -> UnitCondition:
+        name = service.unit
+        self._mover.log.decision("service", self._group, "failed", unit=name, problem=problem)
+        self._watch(name).record_failure(problem)
         with self._changed:
             self._restart_at[name] = math.inf if service.essential else self._restarted_at.get(name, -PACE) + PACE
         return UnitCondition.FAILED
 
-    def _start(self, name: str, uptime: float) -> None:
+    def _start(self, name: str) -> None:
         """Start a unit, or adopt it if it runs. systemd goes on with a slow start after the call has timed out."""
         unit = Unit(name, _TIMEOUT, self._run)
         unit.permit()
         if unit.active_state() not in RUNNING:
             self._mover.log.decision("service", self._group, "start", unit=name)
             self._health_check(name).reset()
-            self._watch(name).expect_start(uptime)
+            self._watch(name).expect_start()
             unit.run_verb("start")
         self._started[name] = None
 
@@ -240,10 +227,6 @@ class ServiceRunner:
         with self._changed:
             del self._restart_at[name]
         return True
-
-    def _publish(self, is_ready: bool) -> None:
-        with contextlib.suppress(OSError):
-            self._mover.state.update(_READY + self._group, {"ready": True} if is_ready else {})
 
     def _watch(self, name: str) -> ServiceWatch:
         return ServiceWatch(name, self._run, self._mover.state, self._mover.clock)

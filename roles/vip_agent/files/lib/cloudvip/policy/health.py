@@ -26,6 +26,7 @@ from cloudvip.core.mover import FAILING_BACK, HANDING_OVER, MOVING, Mover
 from cloudvip.core.pins import Pin, merge_pins
 from cloudvip.core.router.settings import routing_of
 from cloudvip.core.run_lease import is_playbook_running
+from cloudvip.core.services import starting_groups
 from cloudvip.engines.engine import Engine
 from cloudvip.engines.exchange import HealthExchange, HealthMessage
 from cloudvip.engines.peers import peers
@@ -97,11 +98,13 @@ class HealthLoop:
         interval = 2 * _ROUND if any(holder.unserved for holder in holders.values()) else _PROBE_EVERY
         if has_changed or (was_busy and not examiner.is_busy) or mover.clock.monotonic() >= self._probed_at + interval:
             self._probe()
+        held = mover.state.claimed_groups()
         own = self._message._replace(
             fitness=self._fitness(others),
             answered=examiner.answered,
             routers=self._exchange.routers(),
-            held=mover.state.claimed_groups(),
+            held=held,
+            starting=starting_groups(self._config.file, mover.state, held),
             holders={g: at for at, node in peers(self._config).items() if node in others for g in others[node].held},
             in_run=is_playbook_running(mover.clock),
             pins=pins,

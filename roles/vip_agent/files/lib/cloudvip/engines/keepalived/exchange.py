@@ -21,7 +21,6 @@ from cloudvip.engines.keepalived.config import router_ids
 from cloudvip.engines.keepalived.fault import NEUTRAL
 from cloudvip.engines.keepalived.worker import last_state
 from cloudvip.engines.peers import peers
-from cloudvip.engines.services import starting_groups
 
 # A request that ends with a token asks for a run of doctor.
 _REQUEST, _REPLY = b"\x30\x00cloudvip?", b"\x30\x00cloudvip!"
@@ -66,7 +65,6 @@ class VrrpHealthExchange(HealthExchange):
             if not each.has(UNFIT) and (not is_running or last_state(state, group) == "FAULT"):
                 fitness[group] = each.with_flaw(UNFIT, "keepalived is stopped or in FAULT (see cloudvip doctor there)")
         health = health._replace(fitness=fitness, answered=health.answered if is_running else None)
-        health = health._replace(starting=starting_groups(self._mover, self._config, health.held))
         self._open()
         reply = _REPLY + health.encode()
         # A long message may omit the groups' addresses, unless a peer has missed a configuration change and needs them.

@@ -128,10 +128,10 @@ class PacemakerEngine(Engine):
         return _MANAGED.format(group, found.group(1).decode("utf-8", "replace"), consequence) if found else ""
 
     def steering(self, mover: Mover, config: Config, group: str, target: str) -> Steering:
+        from cloudvip.engines.pacemaker.exchange import AttributeHealthExchange
         from cloudvip.engines.pacemaker.steering import PacemakerSteering
 
-        del mover, config
-        return PacemakerSteering(group, target)
+        return PacemakerSteering(group, target, lambda node: AttributeHealthExchange(mover, config).starts(node, group))
 
     def withdrawal(self, mover: Mover, config: Config) -> Withdrawal:
         from cloudvip.engines.pacemaker.withdrawal import PacemakerWithdrawal

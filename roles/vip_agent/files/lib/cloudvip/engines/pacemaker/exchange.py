@@ -9,6 +9,7 @@ from typing import Callable, Collection, Dict, Optional, Set, Tuple
 from cloudvip.base import process
 from cloudvip.base.config import Config
 from cloudvip.core.mover import Mover
+from cloudvip.core.services import starting_groups
 from cloudvip.engines.exchange import HealthExchange, HealthMessage, decode
 from cloudvip.engines.pacemaker.quorum import restore_device
 from cloudvip.engines.peers import peers
@@ -95,6 +96,13 @@ class AttributeHealthExchange(HealthExchange):
             if health and node != self._config.node and self._is_fresh(node, int(at)):
                 found[node] = health
         return found
+
+    def starts(self, node: str, group: str) -> bool:
+        """Return whether a node has yet to prove the start of a group's units; False if it sends no health."""
+        if node == self._config.node:
+            return bool(starting_groups(self._config.file, self._mover.state, [group]))
+        health = self.query().get(node)
+        return health is not None and (group not in health.held or group in health.starting)
 
     def cached(self) -> Dict[str, HealthMessage]:
         """Return the peers' health, cached for some seconds unless some node cannot serve a group."""

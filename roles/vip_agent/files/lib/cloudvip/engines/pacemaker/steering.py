@@ -3,7 +3,7 @@
 
 import math
 import time
-from typing import Dict, List, Set, Tuple
+from typing import Callable, Dict, List, Set, Tuple
 from xml.etree import ElementTree
 
 from cloudvip.base import process
@@ -17,9 +17,13 @@ _ALWAYS = ("INFINITY", "+INFINITY", "1000000")
 
 
 class PacemakerSteering(Steering):
-    """Moves a group with a temporary location constraint, from any node. The constructor raises MoveError to refuse."""
+    """Moves a group with a temporary location constraint, from any node. The constructor raises MoveError to refuse.
 
-    def __init__(self, group: str, target: str) -> None:
+    is_starting: returns whether a node has yet to prove the start of the group's units, which Pacemaker does not know.
+    """
+
+    def __init__(self, group: str, target: str, is_starting: Callable[[str], bool] = lambda _: False) -> None:
+        self._is_starting = is_starting
         self._group, self._resource = group, "cloudvip-" + group
         self._constraint = "cloudvip.move." + group
         status = crm_mon.query()
@@ -76,16 +80,22 @@ class PacemakerSteering(Steering):
         except ProcessError:
             return MoveProgress()
         places = {_node_of(status, name) for name in self._moving}
-        failures = [
-            f"{key[1].rsplit('_', 2)[0]} has failed on "
-            f"{self.target}: {failure.get('exitreason') or failure.get('exitstatus')}"
-            for key, failure in _failures(status).items()
-            if key not in self._failed_before and key[0] == self.target and key[1].rsplit("_", 2)[0] in self._moving
+        failed = [
+            (node, operation.rsplit("_", 2)[0], failure.get("exitreason") or failure.get("exitstatus"))
+            for (node, operation, call), failure in _failures(status).items()
+            if (node, operation, call) not in self._failed_before and operation.rsplit("_", 2)[0] in self._moving
         ]
+        failures = [f"{name} has failed on {node}: {reason}" for node, name, reason in failed if node == self.target]
         holder = places.pop() if len(places) == 1 else ""
-        # Only a service's first monitor shows that it stays up.
-        is_proven = all(_is_monitored(status, name, holder) for name in self._moving[1:])
-        return MoveProgress(holder if is_proven else "", _listed(failures), bool(crm_mon.busy_resources(status)))
+        # Only a service's first monitor shows that it runs.
+        is_monitored = all(_is_monitored(status, name, holder) for name in self._moving[1:])
+        is_starting = holder == self.target and len(self._moving) > 1 and self._is_starting(holder)
+        is_busy = (is_starting and not failures) or bool(crm_mon.busy_resources(status))
+        # Nodes on which a service fails take turns for ever. That is no progress.
+        takes_turns = {self.source, self.target} <= {node for node, _name, _reason in failed}
+        return MoveProgress(
+            holder if is_monitored and not is_starting else "", _listed(failures), is_busy and not takes_turns
+        )
 
     def end(self) -> None:
         """Delete the move's constraint. Resource stickiness then keeps the group where it is."""

@@ -14,7 +14,6 @@ from cloudvip.base import crash, process
 from cloudvip.base.clock import Clock
 from cloudvip.base.state import State
 from cloudvip.base.systemd import Systemctl, Unit, systemctl, unit_of_resource
-from cloudvip.core.evidence import OF_SERVICE, record_evidence
 from cloudvip.core.service_check import CHECK_PAUSE, HealthState, ServiceHealth
 from cloudvip.core.service_watch import ServiceWatch, UnitCondition
 
@@ -28,7 +27,11 @@ OCF_NOT_RUNNING = 7
 # Seconds of the operation's timeout that are reserved for reporting, and the minimum timeout of a health check.
 _MARGIN = 2.0
 _PAUSE = 0.1
-_ALIVE = (UnitCondition.UP, UnitCondition.JUST_STARTED, UnitCondition.CHANGING)
+# Seconds for which `systemctl start` may block. After that, polling shows what the start is waiting for.
+_BLOCKING_START = 10.0
+_ALIVE = (UnitCondition.UP, UnitCondition.CHANGING)
+# Pacemaker restarts a resource in place after these codes. It moves the resource at once after OCF_ERR_INSTALLED.
+_CODES = {UnitCondition.EXITED: OCF_NOT_RUNNING, UnitCondition.FAILED: OCF_ERR_GENERIC}
 _UNIT = re.compile(r"[A-Za-z0-9][A-Za-z0-9:_.@\\-]*\Z")
 
 
@@ -76,12 +79,13 @@ def _run(argv: Sequence[str], environment: Mapping[str, str], output: TextIO, er
         allowed = 20.0
     unit = Unit(name, max(allowed - _MARGIN, allowed / 2), run)
     once = environment.get("OCF_RESKEY_CRM_meta_interval", "0") in ("", "0")
+    watch = ServiceWatch(name, run, State(), Clock())
     try:
-        code, reason = _act(action, unit, ServiceWatch(name, run, State(), Clock()), resource, once)
+        code, reason = _act(action, unit, watch, resource, once)
     except (process.ProcessError, OSError) as error:
         code, reason = OCF_ERR_GENERIC, str(error)
-    if action == "start":
-        _record_start(unit, reason)
+    if reason and action != "stop":
+        watch.record_failure(reason)
     if reason:
         errors.write("ocf-exit-reason:{}\n".format(reason.replace("\n", " ")))
         _count_failure(name)
@@ -121,19 +125,22 @@ def _start(unit: Unit, watch: ServiceWatch, resource: str) -> str:
     unit.permit(resource)
     checker.reset()
     watch.expect_start()
-    problem = unit.run_verb("start")
-    while not problem:
+    problem = unit.run_verb("start", _BLOCKING_START)
+    while True:
+        # The first attempt's failure does not count while systemd retries.
         condition = watch.poll()
         if condition not in _ALIVE:
             return watch.describe(condition)
-        health = checker.check(max(_PAUSE, unit.seconds_left() - _MARGIN))
-        if health is HealthState.HEALTHY:
-            return ""
-        if health is HealthState.FAILED or unit.seconds_left() < 2 * _MARGIN:
-            return checker.reason
+        is_late = unit.seconds_left() < 2 * _MARGIN
+        if condition is UnitCondition.UP or not problem:
+            health, problem = checker.check(max(_PAUSE, unit.seconds_left() - _MARGIN)), ""
+            if health is HealthState.HEALTHY:
+                return ""
+            if health is HealthState.FAILED or is_late:
+                return checker.reason
+        elif is_late:
+            return watch.describe(condition)
         time.sleep(CHECK_PAUSE)
-    # Pacemaker shows only 128 characters, which would cut systemctl's advice off.
-    return problem.partition("\nSee ")[0]
 
 
 def _stop(unit: Unit, watch: ServiceWatch) -> str:
@@ -147,23 +154,15 @@ def _stop(unit: Unit, watch: ServiceWatch) -> str:
 
 
 def _monitor(unit: Unit, watch: ServiceWatch, resource: str) -> Tuple[int, str]:
-    """Check the unit. The wait for a new unit to stay up is here, because in `start` it would delay later services."""
     condition = watch.settled(unit.seconds_left() / 2)
-    if condition is UnitCondition.UNSTABLE:
-        _record_start(unit, watch.describe(condition))
-        # Pacemaker moves a resource for this code at once. Another restart in place would only prolong the outage.
-        return OCF_ERR_INSTALLED, watch.describe(condition)
     if condition not in _ALIVE:
-        return OCF_NOT_RUNNING if condition is UnitCondition.EXITED else OCF_ERR_GENERIC, watch.describe(condition)
+        return _CODES.get(condition, OCF_ERR_INSTALLED), watch.describe(condition)
     # Pacemaker never calls `start` for a service that it found already running.
     unit.permit(resource)
     if condition is UnitCondition.UP:
         checker = ServiceHealth(unit.name, unit.started)
         if checker.check(max(_PAUSE, unit.seconds_left() - _MARGIN)) is HealthState.FAILED:
             return OCF_ERR_GENERIC, checker.reason
-        _record_start(unit, "", renew=False)
+        if not checker.reason:
+            watch.record_success()
     return OCF_SUCCESS, ""
-
-
-def _record_start(unit: Unit, problem: str, renew: bool = True) -> None:
-    record_evidence(State(), Clock(), OF_SERVICE + unit.name[: -len(".service")], problem, renew)

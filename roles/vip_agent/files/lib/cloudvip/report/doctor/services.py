@@ -12,6 +12,7 @@ from cloudvip.core.checks import TIMED_OUT
 from cloudvip.core.evidence import OF_SERVICE, TO_CLEAR
 from cloudvip.core.mover import Mover
 from cloudvip.core.service_test import INCONCLUSIVE, TEST_SECONDS, ServiceTest, run_tests
+from cloudvip.core.service_watch import PROVEN_UPTIME, is_unproved
 from cloudvip.core.services import Service, all_services, service_states
 from cloudvip.report.doctor.claims import date_of
 from cloudvip.report.doctor.disks import disk_problems
@@ -99,7 +100,9 @@ def _examine(node: ExaminedNode, placed: _Placed, failed_test: str) -> Iterator[
     if state in ("inactive", "failed") and not placed.is_held:
         yield _on_standby(node, placed, unit, changed, failed_test)
     elif state in RUNNING:
-        if unit:
+        if is_unproved(node.mover.state, name):
+            yield defect(subject, f"has not yet stayed up for {PROVEN_UPTIME} s", f"wait; journalctl -u {name}")
+        elif unit:
             yield ok(subject, "active")
         if failed_test:
             yield warning("test of " + name, failed_test, "repair that before the service has to start here again")
