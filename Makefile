@@ -98,7 +98,7 @@ oracle-linux:
 previous-release:
 	$(IN_LAB) -m 'not soak' tests/lab/upgrades/test_previous_release.py
 
-integration-tests:
+integration-tests: .cache/pacemaker
 	$(AS_USER) $(PYTEST) --quiet -m 'not slow and not soak and not root' tests/integration
 	$(PYTEST) --quiet -m 'not slow and not soak and root' tests/integration
 
@@ -153,16 +153,19 @@ unit: test-tools
 	@tools/bootstrap dev
 	$(PYTEST) $(PARALLEL) --quiet -m '$(SELECT)' tests/unit tests/integration
 
-# Some integration tests need a browser, hcloud or promtool.
-test-tools: $(if $(shell command -v promtool),,.cache/prometheus)
+# Some integration tests need a browser, hcloud, promtool or crm_simulate.
+test-tools: .cache/pacemaker $(if $(shell command -v promtool),,.cache/prometheus)
 	@tools/bootstrap programs
 
-# The tests of the alerts need promtool. Its package is only unpacked: installed, it would start a server.
-.cache/prometheus:
+# These packages are only unpacked, with the dependencies that this machine lacks: installed, they would start servers.
+.cache/prometheus: PACKAGES = prometheus
+.cache/pacemaker: PACKAGES = $$(apt-get install --simulate --no-install-recommends pacemaker-cli-utils | awk '/^Inst/ {print $$2}')
+.cache/prometheus .cache/pacemaker:
 	mkdir -p $@.partial
-	cd $@.partial && apt-get download --quiet prometheus && dpkg-deb --extract prometheus_*.deb . \
-	  && rm prometheus_*.deb && mv $(CURDIR)/$@.partial $(CURDIR)/$@ \
-	  || { rm -rf $(CURDIR)/$@.partial; echo 'no promtool: the tests of the alerts are left out'; }
+	[ "$$(id -u)" -ne 0 ] || apt-get update --quiet || true
+	cd $@.partial && apt-get download --quiet $(PACKAGES) && for each in *.deb; do dpkg-deb --extract "$$each" . || exit; done \
+	  && rm ./*.deb && mv $(CURDIR)/$@.partial $(CURDIR)/$@ \
+	  || { rm -rf $(CURDIR)/$@.partial; echo 'no $(@F): the tests that need it are skipped'; }
 
 molecule: setup
 	@$(MAKE) $(ALL_OF) $(SCENARIOS:%=molecule-%)

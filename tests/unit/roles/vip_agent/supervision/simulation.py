@@ -1,0 +1,147 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A discrete-event simulation with a fake clock, in which blocking code runs unchanged.
+
+Each simulated process has a thread. Only one of them runs at a time, so a run is deterministic.
+"""
+
+import contextlib
+import heapq
+import itertools
+import math
+import threading
+
+
+class _Ended(BaseException):
+    """Unwinds a process at the end of the simulation. The agent's `except Exception` does not catch it."""
+
+
+class _Process:
+    def __init__(self, node):
+        self.node = node
+        self.turn = threading.Semaphore(0)
+
+
+class Simulation:
+    """The clock and the processes. It has the functions of the module `time` that the agent uses.
+
+    history: (time, node, text) of everything that `log` was given.
+    """
+
+    # The monotonic clock of a node does not begin at zero when a cluster starts a service.
+    _BOOTED = 1000.0
+
+    def __init__(self):
+        self.now, self.history = 0.0, []
+        self._events, self._order = [], itertools.count()
+        self._main = self._current = _Process("")
+        self._threads, self._error, self._has_ended = {}, None, False
+
+    @property
+    def node(self):
+        """The node on which the calling process runs."""
+        return self._current.node
+
+    @contextlib.contextmanager
+    def on(self, node):
+        """Let the calling process run on another node."""
+        process, before = self._current, self.node
+        process.node = node
+        yield
+        process.node = before
+
+    def monotonic(self):
+        return self._BOOTED + self.now
+
+    time = monotonic
+
+    def log(self, node, text):
+        self.history.append((self.now, node, text))
+
+    def after(self, seconds, action):
+        """Call `action`, which must not block, in so many seconds. Clear the returned list to cancel that."""
+        holder = [action]
+        if seconds < math.inf:
+            heapq.heappush(self._events, (self.now + seconds, next(self._order), holder))
+        return holder
+
+    def spawn(self, node, function):
+        process = _Process(node)
+
+        def run():
+            try:
+                self._await_turn(process)
+                function()
+                self._hand_over()
+            except _Ended:
+                pass
+            except BaseException as error:
+                self._error = error
+                self._main.turn.release()
+
+        self._threads[process] = threading.Thread(target=run, daemon=True)
+        self._threads[process].start()
+        self.after(0, process)
+
+    def sleep(self, seconds):
+        self.wait([], seconds)
+
+    def wait(self, waiters, seconds=math.inf):
+        """Block until `wake` is called with the same list, or for so many seconds."""
+        process = self._current
+        waiters.append(self.after(seconds, process))
+        if self._hand_over(process) is not process:
+            self._await_turn(process)
+
+    def wake(self, waiters):
+        for holder in filter(None, waiters):
+            self.after(0, holder.pop())
+        waiters.clear()
+
+    def run(self, seconds):
+        """Run all processes for so many seconds, and end them. Raises the first exception of a process."""
+        try:
+            self.sleep(seconds)
+        finally:
+            self._has_ended = True
+            for process, thread in self._threads.items():
+                process.turn.release()
+                thread.join()
+        if self._error:
+            raise self._error
+
+    def _await_turn(self, process):
+        process.turn.acquire()
+        if self._has_ended:
+            raise _Ended
+
+    def _hand_over(self, caller=None):
+        """Run the actions that are due before the next process, and return that process."""
+        while True:
+            self.now, _order, holder = heapq.heappop(self._events)
+            action = holder.pop() if holder else None
+            if isinstance(action, _Process):
+                self._current = action
+                if action is not caller:
+                    action.turn.release()
+                return action
+            if action:
+                action()
+
+
+class Condition:
+    """Stands in for threading.Condition. It needs no lock, because only one process runs at a time."""
+
+    def __init__(self, simulation):
+        self._simulation, self._waiters = simulation, []
+
+    def __enter__(self):
+        return self
+
+    def __exit__(self, *_):
+        pass
+
+    def wait(self, seconds=math.inf):
+        self._simulation.wait(self._waiters, seconds)
+
+    def notify(self):
+        self._simulation.wake(self._waiters)

@@ -1,0 +1,18 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Generated services keep the manual's promises under keepalived. tests/integration has the same for Pacemaker."""
+
+from tests.unit.roles.vip_agent.supervision.cases import draw
+from tests.unit.roles.vip_agent.supervision.examples import drawn, named
+from tests.unit.roles.vip_agent.supervision.pair import keepalived
+from tests.unit.roles.vip_agent.supervision.properties import check
+
+
+@named
+def test_a_typical_service_is_served_or_fails_over(case, monkeypatch, tmp_path):
+    check(case, keepalived, monkeypatch, tmp_path)
+
+
+@drawn(in_ci=100)
+def test_drawn_services_are_served_or_fail_over(seeds, monkeypatch, tmp_path):
+    for seed in seeds:
+        check(draw(seed), keepalived, monkeypatch, tmp_path)
