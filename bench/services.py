@@ -6,6 +6,7 @@ Each contender has a pair of its own, and all three run at the same time.
 from __future__ import annotations
 
 import contextlib
+import json
 import socket
 import time
 from collections.abc import Iterator, Mapping
@@ -29,6 +30,7 @@ _SCRIPTS: Mapping[str, str] = {
     "hangs": app.behave("hang"),
     "stops slowly in a move": f"{app.behave('slow-stop')} && systemd-run sh -c 'MOVE'",
 }
+_WITH_DATABASE: Mapping[str, str] = {"waits for its database in a move": "systemd-run sh -c 'MOVE'"}
 
 
 class _Contender(NamedTuple):
@@ -49,6 +51,12 @@ _RESOURCES = f"""
 pcs resource create address ocf:heartbeat:IPaddr2 ip={_CONTROL.vip} cidr_netmask=24 --group plain &&
 pcs resource create app systemd:app op monitor interval={INTERVAL}s start timeout=35s stop timeout=100s \\
   meta migration-threshold=2 resource-stickiness=100 --group plain --wait
+"""
+_WITH_DATABASE_RESOURCES = f"""
+pcs resource delete app && for unit in db shop; do
+  pcs resource create $unit systemd:$unit op monitor interval={INTERVAL}s start timeout=100s stop timeout=100s \\
+    meta migration-threshold=2 resource-stickiness=100 --group plain --wait || exit
+done
 """
 
 
@@ -90,9 +98,22 @@ def _trial(contender: _Contender, script: str, delay: float) -> float:
     return _outage(contender.vip, new)
 
 
-def _outages(contender: _Contender, count: int) -> list[Series]:
-    delays = [INTERVAL * (1 + index / count) for index in range(count)]
-    return [Series(tuple(_trial(contender, script, delay) for delay in delays), "s") for script in _SCRIPTS.values()]
+def _outages(contender: _Contender, scripts: Mapping[str, str], count: int) -> list[Series]:
+    # In the first interval, a move of ours still waits for the proof of the start.
+    delays = [INTERVAL * (2 + index / count) for index in range(count)]
+    return [Series(tuple(_trial(contender, script, delay) for delay in delays), "s") for script in scripts.values()]
+
+
+def _compare(scripts: Mapping[str, str], count: int) -> Iterator[Measure]:
+    with ThreadPoolExecutor() as pool:
+        control, *ours = pool.map(lambda each: _outages(each, scripts, count), (_CONTROL, *_OURS))
+    for behaviour, theirs, *outages in zip(scripts, control, *ours, strict=True):
+        for contender, series in zip(_OURS, outages, strict=True):
+            name = f"a service {behaviour}, {contender.name}"
+            if theirs.median < NEVER:
+                yield Measure(name, _CONTROL.name, series, theirs, 1 + INTERVAL / theirs.median)
+            else:
+                yield Measure(name, f"{_CONTROL.name}, which does not recover", series, None, NEVER - 1)
 
 
 def services(count: int) -> Iterator[Measure]:
@@ -105,12 +126,8 @@ def services(count: int) -> Iterator[Measure]:
         node.sh(app.INSTALL)
     Bed().play("inventory_services", "--extra-vars", "firewall_provider=none")
     Node(_CONTROL.nodes[0]).sh(_RESOURCES)
-    with ThreadPoolExecutor() as pool:
-        control, *ours = pool.map(lambda each: _outages(each, count), contenders)
-    for behaviour, theirs, *outages in zip(_SCRIPTS, control, *ours, strict=True):
-        for contender, series in zip(_OURS, outages, strict=True):
-            name = f"a service {behaviour}, {contender.name}"
-            if theirs.median < NEVER:
-                yield Measure(name, _CONTROL.name, series, theirs, 1 + INTERVAL / theirs.median)
-            else:
-                yield Measure(name, f"{_CONTROL.name}, which does not recover", series, None, NEVER - 1)
+    yield from _compare(_SCRIPTS, count)
+    variables = json.dumps({"firewall_provider": "none", "cloudvip_services": app.WITH_DATABASE})
+    Bed().play("inventory_services", "--limit", "pacemaker:keepalived", "--extra-vars", variables)
+    Node(_CONTROL.nodes[0]).sh(_WITH_DATABASE_RESOURCES)
+    yield from _compare(_WITH_DATABASE, count)

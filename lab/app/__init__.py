@@ -12,6 +12,8 @@ Behaviour = Literal["slow-start", "slow-stop", "hang", "crash-once", "crash-loop
 
 FAULTS, PORT = program.FAULTS, program.PORT
 CHECK = {"type": "http", "url": f"http://127.0.0.1:{PORT}/"}
+# The same program as the unit `shop`, which exits until `db` is ready. Neither tells systemd when it is ready.
+WITH_DATABASE = [{"name": name, "unit": name} for name in ("db", "shop")]
 INSTALL = f"""
 cat >/usr/local/lib/app.py <<'END'
 {Path(program.__file__).read_text(encoding="utf-8")}
@@ -26,6 +28,17 @@ ExecStart=/usr/bin/python3 -IS /usr/local/lib/app.py
 Restart=always
 RestartSec=5
 TimeoutStartSec=25
+END
+cat >/etc/systemd/system/db.service <<END
+[Service]
+RuntimeDirectory=db
+ExecStart=/bin/sh -c 'sleep 2; touch /run/db/ready; exec sleep infinity'
+END
+cat >/etc/systemd/system/shop.service <<END
+[Service]
+ExecStart=/bin/sh -c 'test -e /run/db/ready && exec /usr/bin/python3 -IS /usr/local/lib/app.py'
+Restart=always
+RestartSec=1
 END
 systemctl daemon-reload
 """

@@ -42,7 +42,8 @@ def main() -> None:
         time.sleep(_TICK)
     server = socket.create_server(("", PORT))
     server.settimeout(_TICK)
-    socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM).sendto(b"READY=1", os.environ["NOTIFY_SOCKET"])
+    if address := os.environ.get("NOTIFY_SOCKET"):
+        socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM).sendto(b"READY=1", address)
     ready = time.monotonic()
     while (uptime := time.monotonic() - ready) <= _seconds("crash-loop", uptime):
         if uptime > _seconds("hang", uptime):

@@ -10,18 +10,24 @@ from tests.lab.support.lab import wait_until
 from tests.lab.support.recipe import on
 
 pytestmark = on(*WITH_APP)
+DROP_IN = "/etc/systemd/system/app.service.d/test.conf"
+HANGING_UNIT = "printf '[Service]\\nType=oneshot\\nExecStart=sleep infinity\\n' >/run/systemd/system/hangs.service"
 
 
 @pytest.fixture(autouse=True)
 def _working_service(cluster):
     wait_for_service(cluster, cluster.holder)
-    # An exit right after the start would count as a failed start.
-    assert cluster.stays(4)
+    # Until then, systemd may retry for the whole start period.
+    wait_until("the proof of the start", lambda: not cluster.status(cluster.holder)["defects"])
     yield
-    cluster.everywhere(f"{app.MEND} {SICK}; {FORGET_FAILURES}")
+    cluster.everywhere(f"{app.MEND} {SICK}; {FORGET_FAILURES}; rm -f {DROP_IN}; systemctl daemon-reload")
     if cluster.engine == "pacemaker":
         # Pacemaker remembers a single failure for ten minutes, and a second one would move the group.
         cluster.sh("n1", "crm_resource --cleanup")
+
+
+def amend_unit(cluster, node, lines):
+    cluster.sh(node, f"printf '{lines}\\n' >{DROP_IN} && systemctl daemon-reload")
 
 
 def wait_for_service(cluster, node, seconds=30):
@@ -76,10 +82,37 @@ def test_the_group_returns_from_a_node_on_which_the_service_fails(cluster, comma
 
 
 @pytest.mark.causes_failures
+def test_a_service_that_dies_seconds_after_each_start_is_a_failed_start(cluster):
+    holder, standby = cluster.holder, cluster.standby
+    amend_unit(cluster, standby, "[Service]\\nRestart=no")
+    cluster.sh(standby, app.behave("crash-loop", 15))
+
+    cluster.command(holder, "cloudvip move")
+
+    wait_for_service(cluster, holder, 90)
+    wait_until("the standby to stop", lambda: "inactive" in cluster.command(standby, "systemctl is-active app")[1])
+    assert "service app: has failed here" in cluster.command(standby, "cloudvip doctor --verbose")[1]
+
+
+@pytest.mark.causes_failures
+def test_the_group_returns_from_a_node_on_which_a_required_unit_hangs(cluster):
+    holder, standby = cluster.holder, cluster.standby
+    cluster.sh(standby, HANGING_UNIT)
+    amend_unit(cluster, standby, "[Unit]\\nRequires=hangs.service\\nAfter=hangs.service")
+
+    status, output = cluster.command(holder, "timeout 120 cloudvip move")
+
+    cluster.sh(standby, "systemctl stop hangs")
+    assert (status, f"has failed, and {holder} serves it" in output) == (1, True), output
+    wait_for_service(cluster, holder)
+    assert "waits too long for another unit" in cluster.command(standby, "cloudvip doctor")[1]
+
+
+@pytest.mark.causes_failures
 def test_a_service_that_has_failed_on_both_nodes_is_retried_within_a_minute(cluster):
     cluster.everywhere(app.behave("failing-start"))
     for node in cluster.nodes:
-        wait_until(f"a failure on {node}", lambda n=node: cluster.status(n).get("failed_services"), 60)
+        wait_until(f"a failure on {node}", lambda n=node: cluster.status(n).get("failed_services"), 90)
 
     cluster.sh("n1", app.MEND)
 
