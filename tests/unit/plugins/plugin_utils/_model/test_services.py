@@ -185,12 +185,12 @@ def test_only_vips_with_a_disk_wait_until_a_silent_node_is_off() -> None:
 
 
 def test_a_check_changes_only_the_time_for_a_start_so_pacemaker_restarts_nothing() -> None:
-    check = {"type": "tcp", "port": 80, "start_period": 300}
+    check = {"type": "tcp", "port": 80, "start_period": 200}
     plain, checked = (_service_plan.plan(parsed([entry])[0], {}) for entry in (WEB, {**WEB, "check": check}))
 
     starts = [plan["resources"][0]["operations"][0]["attributes"].pop("timeout") for plan in (plain, checked)]
 
-    assert starts == ["160s", "470s"]
+    assert starts == ["160s", "370s"]
     assert plain == checked
 
 
