@@ -1,5 +1,5 @@
 ---
-# Alerts for Prometheus on what `cloudvip metrics` says; docs/monitoring.md says how it gets there. Load this file with `rule_files`.
+# Alerts for Prometheus on what `cloudvip metrics` says; docs/notifications.md says how it gets there. Load this file with `rule_files`.
 groups:
   - name: cloudvip
     rules:

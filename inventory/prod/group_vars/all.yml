@@ -17,7 +17,7 @@ ansible_user: opc
 # 8 and 9 have a package, and other systems need PyPI: see roles/oci_cli/README.md.
 cloudvip_oci_cli: true
 
-# Writes metrics for Prometheus on every node, see docs/monitoring.md.
+# Writes metrics for Prometheus on every node, see docs/notifications.md.
 # cloudvip_metrics: true
 
 # The playbook opens the cluster's ports in the firewall that a node has. If a node has none, the

@@ -23,7 +23,7 @@ from tests.unit.roles.vip_agent.engines.test_vrrp import left, rig
 __all__ = ["left", "rig"]
 
 ROOT = Path(__file__).parents[4]
-ROWS = re.sub(r"\[(.*?)\]\(.*?\)", r"\1", (ROOT / "docs/automatic-actions.md").read_text())
+ROWS = re.sub(r"\[(.*?)\]\(.*?\)", r"\1", (ROOT / "docs/moves.md").read_text())
 LIMITS = {cells[1].strip(): cells[2:4] for cells in (line.split("|") for line in ROWS.splitlines()) if cells[4:]}
 
 
