@@ -7,6 +7,7 @@ from tests.lab.support.recipe import on_bare, soak
 from tests.lab.upgrades.story import build_with_the_release, release, upgrade
 
 PIDS = "systemctl show --property=MainPID --value db shop"
+DROP_INS = "/run/systemd/system/shop.service.d"
 
 
 def with_database(commit, engine):
@@ -14,10 +15,14 @@ def with_database(commit, engine):
 
 
 def build(cluster):
-    cluster.everywhere(f"{app.INSTALL}\nsystemctl start db shop")
-    wait_until("the applications", lambda: cluster.everywhere(app.ASK, check=False) == cluster.nodes)
+    cluster.everywhere(app.INSTALL)
+    # That release takes the retries for a crash loop, and serves such an application only until its next start.
+    if cluster.recipe.release == "3752d82d":
+        cluster.everywhere(f"mkdir {DROP_INS} && printf '[Service]\\nExecStartPre=sleep 5\\n' >{DROP_INS}/wait.conf")
     build_with_the_release(cluster)
+    cluster.everywhere(f"rm -rf {DROP_INS} && systemctl daemon-reload")
     cluster.begin()
+    wait_until("the application", lambda: cluster.sh(cluster.holder, app.ASK, check=False))
 
 
 def assert_a_move_is_served(cluster):
