@@ -125,6 +125,18 @@ def test_a_move_ends_only_when_the_target_has_proved_the_start(monkeypatch, is_s
     assert (move.progress().holder, move.progress().busy) == expected
 
 
+@pytest.mark.usefixtures("cluster")
+def test_a_move_does_not_wait_for_the_proof_of_a_disabled_service(monkeypatch):
+    services = SERVICE.replace("</group>", '<resource id="cloudvip.service.web" target_role="Stopped"/></group>')
+    status = ElementTree.fromstring(WELL.replace("</resources>", services.format("Started")))
+    monkeypatch.setattr(crm_mon, "query", lambda: status)
+    move = steering.PacemakerSteering("main", "n2", lambda _: True)
+    monkeypatch.setattr(steering, "_node_of", lambda *_: "n2")
+    monkeypatch.setattr(steering, "_is_monitored", lambda *_: True)
+
+    assert move.progress().holder == "n2"
+
+
 @pytest.mark.parametrize(("failed_on", "is_busy"), [(["n2"], True), (["n2", "n1"], False)])
 def test_the_turns_of_a_service_that_fails_on_both_nodes_are_no_progress(cluster, monkeypatch, failed_on, is_busy):
     move = steering.PacemakerSteering("main", "n2")

@@ -23,7 +23,6 @@ class PacemakerSteering(Steering):
     """
 
     def __init__(self, group: str, target: str, is_starting: Callable[[str], bool] = lambda _: False) -> None:
-        self._is_starting = is_starting
         self._group, self._resource = group, "cloudvip-" + group
         self._constraint = "cloudvip.move." + group
         status = crm_mon.query()
@@ -32,6 +31,8 @@ class PacemakerSteering(Steering):
             raise MoveError(f"no node holds group {group} at present; cloudvip status says why")
         services = status.findall(f"resources/group[@id='cloudvip.services.{group}']/resource")
         self._moving = [self._resource, *(s.get("id", "") for s in services if s.get("target_role") != "Stopped")]
+        # The start of a disabled service would never be proved.
+        self._is_starting = is_starting if 0 < len(services) == len(self._moving[1:]) else lambda _: False
         self._renew_at = math.inf
         self._failed_before = set(_failures(status))
         self.target = target if target == self.source else self._choose(status, target)
@@ -89,7 +90,7 @@ class PacemakerSteering(Steering):
         holder = places.pop() if len(places) == 1 else ""
         # Only a service's first monitor shows that it runs.
         is_monitored = all(_is_monitored(status, name, holder) for name in self._moving[1:])
-        is_starting = holder == self.target and len(self._moving) > 1 and self._is_starting(holder)
+        is_starting = holder == self.target and self._is_starting(holder)
         is_busy = (is_starting and not failures) or bool(crm_mon.busy_resources(status))
         # Nodes on which a service fails take turns for ever. That is no progress.
         takes_turns = {self.source, self.target} <= {node for node, _name, _reason in failed}
