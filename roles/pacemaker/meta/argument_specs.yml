@@ -66,7 +66,7 @@ argument_specs:
       pacemaker_consensus: &consensus
         description: >-
           Time in milliseconds in which the others agree on a new membership.
-          A dead node is replaced after the token timeout plus this time. From 51 to 360000.
+          A dead node is replaced after the token timeout plus this time, which a run raises until the sum exceeds 1 s. From 51 to 360000.
           By default 120% of the token timeout; with two nodes 30%, or as little as 15% with a quorum device.
         type: int
       pacemaker_secure_logging:

@@ -23,9 +23,9 @@ def default(name: str, **inputs: Any) -> Any:
     return NativeEnvironment(undefined=StrictUndefined).from_string(DEFAULTS[name]).render(**inputs)
 
 
-def rendered(nodes: int, profile: str, device: str = "") -> str:
+def rendered(nodes: int, profile: str, device: str = "", token: int = 0, consensus: int = 0) -> str:
     names = [f"n{index}" for index in range(1, nodes + 1)]
-    token = default("pacemaker_token", __pacemaker_profiles=PROFILES, pacemaker_profile=profile)
+    token = token or default("pacemaker_token", __pacemaker_profiles=PROFILES, pacemaker_profile=profile)
     environment = Environment(loader=FileSystemLoader(ROLE / "templates"), trim_blocks=True, undefined=StrictUndefined)
     environment.filters["comment"] = lambda text: f"# {text}"
     return environment.get_template("corosync.conf.j2").render(
@@ -41,7 +41,8 @@ def rendered(nodes: int, profile: str, device: str = "") -> str:
         __pacemaker_ids={name: index * 10 for index, name in enumerate(names, 1)},
         __pacemaker_mark=VARS["__pacemaker_mark"],
         pacemaker_token=token,
-        pacemaker_consensus=default(
+        pacemaker_consensus=consensus
+        or default(
             "pacemaker_consensus", pacemaker_token=token, pacemaker_nodes=names, __pacemaker_quorum_device=device
         ),
     )
@@ -75,6 +76,18 @@ def test_with_three_or_more_nodes_the_consensus_timeout_exceeds_the_token_timeou
 
     assert value(text, "consensus") >= 1.2 * value(text, "token")
     assert "two_node" not in text
+
+
+@pytest.mark.parametrize(
+    ("nodes", "token", "given", "consensus"),
+    [(2, 200, 0, 801), (3, 400, 0, 601), (2, 900, 100, 101), (2, 900, 102, 102), (2, 800, 0, 240), (2, 1000, 51, 51)],
+)
+def test_the_consensus_timeout_is_raised_only_if_a_node_would_be_replaced_within_a_second(
+    nodes: int, token: int, given: int, consensus: int
+) -> None:
+    text = rendered(nodes, "fast", token=token, consensus=given)
+
+    assert (value(text, "token"), value(text, "consensus")) == (token, consensus)
 
 
 @pytest.mark.parametrize("profile", PROFILES)
