@@ -8,6 +8,7 @@ Ansible itself only warns about a file that it cannot parse, and then runs the p
 
 from __future__ import annotations
 
+import contextlib
 import os
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
@@ -23,6 +24,8 @@ VARIABLE_DIRECTORIES = ("group_vars", "host_vars")
 # Ansible reads a file as YAML only if its name has one of these endings, in lower case, or none.
 EXTENSIONS = (".yml", ".yaml", ".json")
 _FENCE = re.compile(r"^```", re.MULTILINE)
+# Text that is copied from a web page may have no-break spaces, which YAML does not treat as white space.
+_NO_BREAK = re.compile(r" *(?:- +)?(?:(?P<key>[\w.-]+):)?\u00a0")
 
 
 def problems(sources: Iterable[str], groups: Mapping[str, Sequence[str]], root: str = "cloudvip") -> list[str]:
@@ -116,10 +119,15 @@ def _yaml_errors(path: str, hosts: bool) -> Iterator[str]:
             # Quote only the key, because the value may be a secret.
             key = re.match(r"\s*([\w.-]+):(\s|$)", lines[tab])
             yield f"{path}, line {tab + 1}: expected spaces; there is a tab{f' before {key[1]}' if key else ''}"
+        elif blamed := next(_no_break_errors(path, _failed_lines(text, error)), None):
+            yield blamed
         else:
             mark = error.problem_mark
             yield f"{path}, line {mark.line + 1 if mark else 1}: expected YAML; {without_lines(str(error.problem))}"
         return
+    # Valid YAML, too, can have a key and its value in one string: as the whole file, or as a host's only variable.
+    prefixes = "" if isinstance(tree, yaml.ScalarNode) else ("cloudvip_", "ansible_")
+    yield from _no_break_errors(path, (each for each in _plain_scalars(text) if each[1].startswith(prefixes)))
     # Refuse overlong lists here, because Ansible would take a minute to load them.
     for variable, entries in _pairs(tree):
         if str(variable.value).startswith("cloudvip_") and not isinstance(entries, yaml.ScalarNode):
@@ -128,6 +136,29 @@ def _yaml_errors(path: str, hosts: bool) -> Iterator[str]:
         if name.tag.rpartition(":")[2] in ("int", "float", "bool", "timestamp"):
             where = f"{path}, line {name.start_mark.line + 1}"
             yield f"{where}: expected a host name in quotes, '{name.value}'; unquoted, it is not a YAML string"
+
+
+def _no_break_errors(path: str, lines: Iterable[tuple[int, str]]) -> Iterator[str]:
+    """Yield an error for each line, numbered from 0, with a no-break space in its indentation or after its key."""
+    for number, line in lines:
+        if found := _NO_BREAK.match(line):
+            where = f"after {found['key']}:" if found["key"] else "in the indentation"
+            yield f"{path}, line {number + 1}: expected a space; there is a no-break space (U+00A0) {where}"
+
+
+def _failed_lines(text: str, error: yaml.MarkedYAMLError) -> list[tuple[int, str]]:
+    """Return the numbered lines that may have caused an error: from the parser's last token to the error's line."""
+    last = error.problem_mark.line if error.problem_mark else 0
+    first = min([last, *(number for number, _value in list(_plain_scalars(text))[-1:])])
+    return list(enumerate(text.split("\n")))[first : last + 1]
+
+
+def _plain_scalars(text: str) -> Iterator[tuple[int, str]]:
+    """Yield each unquoted string with its line, up to a syntax error. Skips a text without no-break spaces."""
+    with contextlib.suppress(yaml.YAMLError):
+        for event in yaml.parse(text, Loader=yaml.SafeLoader) if "\u00a0" in text else ():
+            if isinstance(event, yaml.ScalarEvent) and event.start_mark and not event.style:
+                yield event.start_mark.line, event.value
 
 
 def _host_names(groups: yaml.Node | None) -> Iterator[yaml.Node]:

@@ -52,3 +52,38 @@ def test_a_list_past_its_limit_is_refused_before_ansible_loads_it(tmp_path: Path
     (problem,) = unreadable_variables([str(tmp_path)], {"web": ["n1"]})
 
     assert problem.endswith("web.yml: cloudvip_vips has 1001 entries: expected at most 1000")
+
+
+@pytest.mark.parametrize(
+    ("text", "line", "where"),
+    [
+        ("cloudvip_cloud:~none\ncloudvip_engine: keepalived\n", 1, "after cloudvip_cloud:"),
+        ("cloudvip_cloud: none\npassword:~hush\n", 2, "after password:"),
+        ("cloudvip_vips:\n  - name:~web\n    address: 192.0.2.50/24\n", 2, "after name:"),
+        ("cloudvip_vips:~\n  - {name: web}\n", 1, "after cloudvip_vips:"),
+        ("cloudvip_vips:\n  - name: web\n~ ~ address: 192.0.2.50/24\n  - name: db\n", 3, "in the indentation"),
+        # Valid YAML, in which the key and its value are one string.
+        ("# The password\npassword:~hush\n", 2, "after password:"),
+        ("web1:\n  ansible_host:~192.0.2.11\n", 2, "after ansible_host:"),
+    ],
+)
+def test_a_no_break_space_in_place_of_a_space_is_named_with_its_line(
+    tmp_path: Path, text: str, line: int, where: str
+) -> None:
+    (problem,) = variable_problems(tmp_path, text)
+
+    assert problem.endswith(f"web.yml, line {line}: expected a space; there is a no-break space (U+00A0) {where}")
+
+
+def test_a_no_break_space_in_a_value_or_a_comment_is_neither_refused_nor_blamed(tmp_path: Path) -> None:
+    text = "# note:~a\nmotd: Note:~b\nnotes:\n  - Note:~c\nscript: |\n  cloudvip_cloud:~d\nname: ~web\n"
+
+    assert variable_problems(tmp_path, text) == []
+    assert "no-break" not in variable_problems(tmp_path, f"{text}a: b: c\n")[0]
+
+
+def variable_problems(inventory: Path, text: str) -> list[str]:
+    """Return the errors of a file of group variables. In `text`, a tilde stands for a no-break space."""
+    (inventory / "group_vars").mkdir(exist_ok=True)
+    (inventory / "group_vars/web.yml").write_text(text.replace("~", "\u00a0"), encoding="utf-8")
+    return unreadable_variables([str(inventory)], {"web": ["n1"]})
