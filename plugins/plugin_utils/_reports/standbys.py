@@ -64,6 +64,20 @@ def unequal_files(cluster: ClusterStatuses) -> Iterator[tuple[str, str]]:
             yield text, "copy the right version to all nodes, or correct the service's `files`"
 
 
+def socket_warnings(status: Status) -> Iterator[str]:
+    """Yield a warning for each port at which systemd listens for a service that only another node may start."""
+    idle = {
+        unit for group in status["groups"].values() if not group.get("claimed") for unit in group.get("services", ())
+    }
+    sockets = (*status.get("listeners", ()), *status.get("udp_listeners", ()))
+    activating = {(each["unit"], each["port"]) for each in sockets if each["program"] == "systemd"}
+    for unit, port in sorted(each for each in activating if each[0] in idle):
+        yield (
+            f"a socket unit of {unit} listens at port {port}, where nothing answers while this node is a standby. "
+            "Find it with systemctl list-sockets, and run systemctl disable --now for it"
+        )
+
+
 def _other_files(unit: str, holder: Status, standby: Status) -> list[str]:
     """Return the files that differ, unless the standby has started the service since their last change anywhere."""
     own, running = (status.get("units", {}).get(unit) for status in (standby, holder))

@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import copy
 from dataclasses import replace
 from typing import Any
 
@@ -299,3 +300,30 @@ def test_a_vip_that_the_cloud_delivers_elsewhere_is_reported_as_not_served():
     holder["groups"]["a"]["vips"][0]["cloud"] = "elsewhere"
 
     assert judge(cluster(holder, node())).result == "Cluster 'web' cannot serve all clients of 192.0.2.50."
+
+
+@pytest.mark.parametrize(
+    ("key", "program", "unit", "is_holder", "is_warned"),
+    [
+        ("listeners", "systemd", "dns", False, True),
+        ("udp_listeners", "systemd", "dns", False, True),
+        ("listeners", "systemd", "dns", True, False),
+        ("listeners", "systemd", "ssh", False, False),
+        ("listeners", "named", "dns", False, False),
+    ],
+)
+def test_a_socket_unit_of_a_service_on_a_standby_gives_a_warning_and_fails_nothing(
+    key, program, unit, is_holder, is_warned
+):
+    holder, standby = copy.deepcopy(HOLDER), copy.deepcopy(node())
+    holder["groups"]["a"]["services"], standby["groups"]["a"]["services"] = {"dns": "active"}, {"dns": "inactive"}
+    sockets = [{"address": address, "port": 53, "program": program, "unit": unit} for address in ("0.0.0.0", "::")]
+    (holder if is_holder else standby)[key] = sockets
+    verdict = judge(cluster(holder, standby))
+
+    warnings = [line for line in report([verdict], strict=True) if "warning" in line]
+
+    assert not verdict.fails(strict=True)
+    assert [line.partition(",")[0] for line in warnings] == [
+        "n2: warning: a socket unit of dns listens at port 53"
+    ] * is_warned
