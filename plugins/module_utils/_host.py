@@ -11,10 +11,12 @@ import json
 import os
 import re
 import subprocess
+from contextlib import suppress
 from typing import Any, Dict, FrozenSet, List, Mapping, NamedTuple, Optional, Sequence
 
 from . import _persistence
 from ._persistence import Persistence, Run
+from ._record.store import Record
 
 CONFIG_FILE = "/etc/cloudvip/config.json"
 
@@ -222,8 +224,8 @@ def read_config(path: str = CONFIG_FILE) -> ConfiguredState:
 def _site(config: Mapping[str, Any]) -> Dict[str, Any]:
     """Return the cluster settings that site.yml has stored in config.json, plus the state that a run must know.
 
-    That state is the VIP groups (including former ones that still need cleanup), the configuration's generations, and
-    whether the router service is installed.
+    That state is the VIP groups (including former ones that still need cleanup), the configuration's generations,
+    whether the router service is installed, and the metrics files in the node's record.
     """
     site = dict(config.get("site", {}))
     if site:
@@ -234,6 +236,10 @@ def _site(config: Mapping[str, Any]) -> Dict[str, Any]:
         site["generations"] = _generations(config)
         if os.path.exists(_ROUTER_UNIT):
             site["routing"] = True
+        # The module that writes the record reports one that cannot be read.
+        with suppress(OSError):
+            files = [path for path in Record(check_mode=True).entries["files"] if path.endswith("/cloudvip.prom")]
+            site.update({"metrics_files": files} if files else {})
     return site
 
 

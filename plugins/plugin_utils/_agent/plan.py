@@ -6,9 +6,11 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
+from pathlib import PurePosixPath
 from typing import Any
 
 from .._base.types import Model
+from .._base.values import switch
 from .._clouds import cloud_name, cloud_of
 from .._clouds.record import VariableLookup
 from .._engines import engine_of
@@ -52,6 +54,13 @@ def features(model: Model, fact: Mapping[str, Any], inputs: VariableLookup) -> d
         "writes_hooks": bool(kinds or site.get("notify")),
         "topic_settings": topic,
     }
+
+
+def stale_metrics_files(fact: Mapping[str, Any], inputs: VariableLookup) -> list[str]:
+    """Return the metrics files that the node no longer updates, whose values node_exporter would export for ever."""
+    current = str(PurePosixPath(inputs("vip_agent_metrics_directory"), "cloudvip.prom"))
+    written = fact.get("site", {}).get("metrics_files", ())
+    return [path for path in written if path != current or not switch(inputs("vip_agent_metrics"))]
 
 
 def services(model: Model, fact: Mapping[str, Any]) -> dict[str, Any]:

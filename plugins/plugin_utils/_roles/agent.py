@@ -53,6 +53,7 @@ class AgentPlanner(RolePlanner):
             "network": network.plan(model, node, fact, keep_retired=not is_released),
             "new_interfaces": network.new_interfaces(model, node, fact),
             "services": plan.services(model, fact),
+            "stale_metrics_files": plan.stale_metrics_files(fact, task.variable),
         }
 
     def other_work(self) -> Iterator[str]:

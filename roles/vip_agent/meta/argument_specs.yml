@@ -55,9 +55,7 @@ argument_specs:
         type: bool
         default: false
       vip_agent_metrics_directory: &metrics_directory
-        description:
-          - The directory from which node_exporter reads the metrics, its option C(--collector.textfile.directory).
-          - To stop writing them, set C(cloudvip_metrics) to false for one run before you remove this variable, so that the run can delete the file.
+        description: The directory from which node_exporter reads the metrics, its option C(--collector.textfile.directory).
         type: path
         default: /var/lib/prometheus/node-exporter
       vip_agent_notify: &notify

@@ -6,6 +6,13 @@
     state: stopped
   when: not vip_agent_metrics | bool and '/etc/systemd/system/cloudvip-metrics.timer' in __vip_agent_plan.drift.paths
 
+# A running timer may write the file as soon as its unit names a new directory. The record would then back it up as the user's.
+- name: Install | Record the metrics file for teardown
+  cloudvip.ha.record:
+    role: vip_agent
+    files: ["{{ vip_agent_metrics_directory }}/cloudvip.prom"]
+  when: vip_agent_metrics | bool
+
 - name: Install | Write the agent's archive, entry points and units
   cloudvip.ha.templates:
     record: vip_agent

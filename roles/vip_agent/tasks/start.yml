@@ -1,9 +1,10 @@
 ---
-- name: Start | Record the metrics file for teardown
-  cloudvip.ha.record:
-    role: vip_agent
-    files: ["{{ vip_agent_metrics_directory }}/cloudvip.prom"]
-  when: vip_agent_metrics | bool
+# By now, the timer is stopped or systemd has loaded the new directory, so nothing writes these files again.
+- name: Start | Delete the metrics files that the node no longer updates
+  cloudvip.ha.templates:
+    record: vip_agent
+    files: "{{ __vip_agent_metrics_files }}"
+  when: __vip_agent_plan.stale_metrics_files | length > 0
 
 - name: Start | Start the units for the event history, the move at shutdown, token renewal and metrics
   ansible.builtin.systemd_service:

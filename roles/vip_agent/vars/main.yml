@@ -34,8 +34,6 @@ __vip_agent_system_files:
   - {src: cloudvip-token.timer.j2, dest: /etc/systemd/system/cloudvip-token.timer}
   - {src: cloudvip-metrics.service.j2, dest: /etc/systemd/system/cloudvip-metrics.service, wanted: "{{ vip_agent_metrics | bool }}"}
   - {src: cloudvip-metrics.timer.j2, dest: /etc/systemd/system/cloudvip-metrics.timer, wanted: "{{ vip_agent_metrics | bool }}"}
-  # Delete the metrics file when metrics are turned off, or node_exporter would export stale values for ever.
-  - {dest: "{{ vip_agent_metrics_directory }}/cloudvip.prom", wanted: false, when: "{{ not vip_agent_metrics | bool }}"}
   # Delete the unit of the role `external` if the cluster no longer has an elector. The service exits once its unit file is gone.
   - dest: [/etc/systemd/system/multi-user.target.wants/cloudvip-elector.service, /etc/systemd/system/cloudvip-elector.service]
     wanted: false
@@ -66,6 +64,9 @@ __vip_agent_trial_files: "{{ __vip_agent_entry_points + __vip_agent_config_files
 
 __vip_agent_notify_files:
   - {src: notify.json.j2, dest: /etc/cloudvip/notify.json, mode: "0600", when: "{{ __vip_agent_plan.writes_hooks }}"}
+
+__vip_agent_metrics_files:
+  - {dest: "{{ __vip_agent_plan.stale_metrics_files }}", wanted: false}
 
 __vip_agent_service_files:
   - {src: service.conf.j2, dest: "{{ __vip_agent_plan.services.following | map(attribute='drop_in') | list }}"}
@@ -105,7 +106,8 @@ __vip_agent_declared:
   program: "{{ __vip_agent_program }}"
   files: >-
     {{ __vip_agent_entry_points + __vip_agent_system_files + __vip_agent_plan.cloud_files + __vip_agent_config_files
-       + __vip_agent_fencing_files + __vip_agent_script_files + __vip_agent_notify_files + __vip_agent_service_files + __vip_agent_network_files }}
+       + __vip_agent_fencing_files + __vip_agent_script_files + __vip_agent_notify_files + __vip_agent_service_files + __vip_agent_network_files
+       + __vip_agent_metrics_files }}
   users: "{{ __vip_agent_users }}"
   units: "{{ __vip_agent_units + __vip_agent_optional_units | selectattr('runs') | map(attribute='name') | list }}"
   stopped_units: "{{ __vip_agent_optional_units | rejectattr('runs') | map(attribute='name') | list }}"

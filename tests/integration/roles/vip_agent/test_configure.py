@@ -5,6 +5,8 @@ import json
 import stat
 
 import pytest
+from ansible_collections.cloudvip.ha.plugins.module_utils._host import read_config
+from ansible_collections.cloudvip.ha.plugins.module_utils._record.store import Record
 from cloudvip.core.checks import load
 
 from tests.integration.roles.fake_nodes import Nodes
@@ -63,6 +65,29 @@ def test_the_fencing_credential_is_readable_only_by_root_and_deleted_without_fen
     configure(nodes, cloud="openstack", fencing="none")
 
     assert list(modes(folder)) == ["cloudvip", "config.json"]
+
+
+def test_the_metrics_file_is_deleted_when_its_directory_is_changed_or_its_variable_removed(tmp_path, monkeypatch):
+    nodes, root = Nodes(tmp_path, ("vr1",)), tmp_path / "vr1"
+    old, new = root / "old/cloudvip.prom", root / "new/cloudvip.prom"
+    monkeypatch.setenv("CLOUDVIP_ROOT", str(root))
+    record = Record(check_mode=False)
+    for file in (old, new):
+        record.add_file("vip_agent", file)
+        file.parent.mkdir()
+        file.touch()
+    record.save()
+    (root / "config.json").write_text('{"site": {"cluster": "web"}}')
+
+    def run(**variables):
+        vnic = {**VNIC, "site": read_config(str(root / "config.json")).site}
+        inputs = {"vip_agent_model": MODEL, "vip_agent_vnic": vnic, "__vip_agent_units": []}
+        good, _, output = nodes.play("vip_agent", "plan", "start", **inputs, **variables)
+        assert good, output
+        return old.exists(), new.exists()
+
+    assert run(cloudvip_metrics_directory=f"{new.parent}/") == (False, True)
+    assert run() == (False, False)
 
 
 def test_pacemaker_stops_fencing_only_when_the_trial_has_passed(tmp_path):
