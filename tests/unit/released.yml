@@ -1,5 +1,5 @@
 ---
-# The public interface of the released versions, commits d1d1889, 766c948, 00ddd675, 41aa3d85, 9108459b and 8c6c1723.
+# The public interface of the released versions, commits d1d1889, 766c948, 00ddd675, 41aa3d85, 9108459b, 8c6c1723 and 3752d82d.
 # An input that is `required` there may become optional, and not the reverse. NAME=VALUE is a value that an input may have. What is
 # documented as internal is not promised, nor are the options of `cloudvip health` that only the agent itself passes.
 variables:
@@ -665,7 +665,7 @@ modules:
     optional: [corosync, cib]
     returns:
       [key, conf, running, services, resources, resources.id, resources.agent, references,
-       references.id, references.resources, maintenance]
+       references.id, references.resources, maintenance, quorum]
   packet_filter:
     required: [services.protocol]
     optional:
@@ -696,7 +696,9 @@ modules:
        ansible_facts.cloudvip_vnic.vnics.owned, ansible_facts.cloudvip_vnic.vnics.table,
        ansible_facts.cloudvip_vnic.vnics.way_out, ansible_facts.cloudvip_vnic.vnics.answers_for_others,
        ansible_facts.cloudvip_vnic.vnics.other_addresses, ansible_facts.cloudvip_vnic.fault_domain,
-       ansible_facts.cloudvip_vnic.vnics.needs_ocid]
+       ansible_facts.cloudvip_vnic.vnics.needs_ocid, ansible_facts.cloudvip_vnic.vnics.transient,
+       ansible_facts.cloudvip_vnic.vnics.transient_routes, ansible_facts.cloudvip_vnic.vnics.has_profile,
+       ansible_facts.cloudvip_vnic.vnics.further_addresses, ansible_facts.cloudvip_vnic.vnics.mtu]
   vrrp_info:
     required: [addresses]
     returns: [running]
@@ -1072,6 +1074,7 @@ commands:
     - lab restore mine
     - lab saved
     - lab forget mine
+    - lab up --preinstalled
 # The keys of the --json output; [] stands for each entry of a list, * for each VIP group.
 # Keys that need an engine or a router's kernel are compared on real nodes, by tests/lab/upgrades.
 answers:
@@ -1089,7 +1092,7 @@ answers:
      'reasons[].remedy', 'reasons[].temporary', 'reasons[].kind', unheard, warnings, fencing, defects,
      missing, 'groups.*.vips[].gone', 'groups.*.vips[].missing', generation, generation.number,
      generation.digest, maintenance, 'reasons[].groups', 'groups.*.failback',
-     has_failed_before, untested]
+     has_failed_before, untested, failed_services, 'groups.*.failed_services']
   cloudvip doctor --json:
     ['[].level', '[].subject', '[].text', '[].remedy', '[].temporary', '[].operation',
      '[].permissions', '[].kind', '[].groups']
@@ -1225,6 +1228,10 @@ later_clusters:
     vips: [{name: web, address: 192.0.2.50/24}]
     services: [{name: web, unit: nginx, test: nginx -t}]
     notify: [{command: /usr/local/bin/page, "on": [flapping]}]
+  - cloud: none
+    forwarding: none
+    vips: [{name: web, address: 192.0.2.50/24}, {name: inner, address: 10.0.0.4/28}]
+    services: [{name: web, unit: nginx, files: [/etc/nginx, /etc/ssl/web/*.pem]}]
 # The files on a node of d1d1889 that runs Pacemaker and serves a VIP.
 files:
   /etc/cloudvip/config.json:
