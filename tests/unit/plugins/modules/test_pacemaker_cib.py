@@ -168,10 +168,15 @@ def test_a_change_is_checked_and_sent_as_one_patch(run: Run, cluster: Cluster) -
     assert cluster.calls() == [READY, QUERY, READY]
 
 
-def test_a_cib_with_other_xml_quoting_than_pythons_is_still_patched(run: Run, cluster: Cluster) -> None:
-    cluster.cib.write_text(cluster.cib.read_text().replace('"', "'"))
+def test_other_xml_quoting_than_pythons_is_neither_a_change_nor_an_obstacle_to_one(run: Run, cluster: Cluster) -> None:
+    def push_with_single_quotes() -> bool:
+        cluster.cib.write_text(cluster.cib.read_text().replace('"', "'"))
+        cluster.calls()
+        return bool(push(run)["changed"])
 
-    assert push(run)["changed"] is True
+    assert push_with_single_quotes() is True
+    assert push_with_single_quotes() is False
+    assert cluster.calls() == [READY, QUERY, READY]
 
 
 def test_check_mode_assumes_an_empty_cib_if_pacemaker_is_not_installed(

@@ -604,10 +604,22 @@ def test_a_marker_left_by_a_killed_keepalived_is_trusted_only_after_a_delay(rig:
 
 def test_a_claimed_group_is_released_if_keepalived_has_no_marker_for_it(rig: Rig) -> None:
     rig.bench.mover.claim("main", 50)
-    rig.bench.configure(TRANSIT, POD1)
     rig.keepalived.start()
 
     rig.consumer.open()
+
+    assert not rig.bench.has(POD1["address"])
+
+
+def test_a_claimed_group_is_released_if_keepalived_no_longer_has_its_instance(rig: Rig) -> None:
+    rig.bench.mover.claim("main", 50)
+    rig.bench.configure(TRANSIT, POD1, edge=[ADDED])
+    # The marker is that of another group, which has got the router ID.
+    rig.route(edge=ROUTER)
+    rig.keepalived.mark()
+    assert rig.held()
+
+    rig.open()
 
     assert not rig.bench.has(POD1["address"])
 
