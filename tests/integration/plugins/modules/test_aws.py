@@ -140,6 +140,22 @@ def test_an_absent_vip_does_not_remove_an_address_that_the_user_has_assigned(vip
     assert account.now.owner("10.10.1.50") == N1
 
 
+@pytest.mark.parametrize("is_brought", [False, True])
+@pytest.mark.parametrize("state", ["present", "absent"])
+def test_an_absent_vip_leaves_its_address_to_the_machine_that_has_it_now(vips, account, is_brought, state):
+    def assign(interface):
+        where = {"NetworkInterfaceId": interface, "PrivateIpAddresses": ["10.10.1.50"], "AllowReassignment": True}
+        account.admin.call("ec2:AssignPrivateIpAddresses", where)
+
+    if is_brought:
+        assign(N1)
+    vips({"address": "10.10.1.50"})
+    assign(CLIENT)
+
+    assert vips({"address": "10.10.1.50", "state": "absent"}, state=state)["changed"]
+    assert account.now.owner("10.10.1.50") == CLIENT
+
+
 def test_a_vip_in_the_users_cidr_reservation_belongs_to_one_cluster_until_its_teardown(vips, account):
     reservation = {"SubnetId": SUBNET, "Cidr": "10.10.1.48/28", "ReservationType": "explicit"}
     account.admin.call("ec2:CreateSubnetCidrReservation", reservation)

@@ -168,7 +168,7 @@ def test_a_removed_pod_stays_isolated_until_its_vip_has_gone(router):
     router.run()
     router.configure(has_pod=False)
     router.run()
-    assert 'iifname "pod" oifname "pod"' in router.sh("nft list ruleset")
+    assert 'iifname "pod" oifname "pod" counter drop\n' in router.sh("nft --stateless list ruleset")
 
     router.sh(f"ip address delete {POD_VIP}/32 dev pod")
 

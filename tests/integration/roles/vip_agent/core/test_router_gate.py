@@ -83,7 +83,7 @@ def test_an_older_saved_table_that_is_loaded_right_after_a_repair_is_replaced(ro
 
     router.run()
 
-    assert 'iifname "pod" oifname "pod"' in router.sh("nft list ruleset")
+    assert 'iifname "pod" oifname "pod" counter drop\n' in router.sh("nft --stateless list ruleset")
 
 
 def test_a_translated_connection_survives_a_flush_during_which_the_customer_sends(router):

@@ -67,6 +67,13 @@ def test_a_change_of_vips_groups_nodes_checks_or_services_starts_a_new_generatio
     assert run(model, FIRST)["generation"]["number"] == 2
 
 
+@pytest.mark.parametrize("key", ["node_ids", "instances", "fence_agents"])
+def test_a_change_of_a_nodes_id_instance_or_fence_agent_starts_a_new_generation(key):
+    before, after = ({**MODEL, key: {"vr1": "a", "vr2": peer}} for peer in ("b", "c"))
+
+    assert run(after, run(before))["generation"]["number"] == 2
+
+
 def test_changes_of_preferences_hooks_tags_or_interface_names_keep_the_generation():
     model = copy.deepcopy({**with_group(preferred_node="vr2"), "notify": ["webhook"], "lingering": ["main"]})
     vip = model["groups"][0]["vips"][0]

@@ -74,6 +74,13 @@ def test_the_score_of_the_preferred_node_is_lower_than_the_stickiness() -> None:
     assert 0 < int(location["score"]) < int(plan["resources"][0]["meta"]["resource-stickiness"])
 
 
+def test_the_health_score_outweighs_the_preferred_node_but_not_the_stickiness() -> None:
+    plan = pacemaker_resources(model("main", preferred="vr2"), {"main": "r"})
+
+    (preference,), (health,), (resource,) = plan["locations"], plan["last_choices"], plan["resources"]
+    assert int(preference["score"]) < int(health["score"]) < int(resource["meta"]["resource-stickiness"])
+
+
 def test_resources_of_our_agent_that_belong_to_no_group_are_purged() -> None:
     plan = pacemaker_resources(model("main", absent=("main", "old")), {"main": "r"})
 

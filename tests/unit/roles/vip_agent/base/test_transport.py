@@ -10,12 +10,16 @@ import ssl
 import threading
 import time
 from collections.abc import Callable, Iterator
+from dataclasses import replace
+from pathlib import Path
 
 import pytest
 from cloudvip.base.errors import CloudError, ErrorKind
 from cloudvip.base.state import State
 from cloudvip.base.transport import Endpoint, Response, parse, raise_for_status
 
+from lab import topology
+from lab.cloud import pki
 from tests.unit.roles.vip_agent.tapped import TappedCloud
 
 
@@ -47,6 +51,20 @@ def test_a_certificate_of_another_host_is_refused(cloud: TappedCloud, state: Sta
 
     with pytest.raises(CloudError, match="Hostname mismatch"):
         get(Endpoint(f"https://iaas.example.com:{port}", str(cloud.ca_file), state))
+
+
+@pytest.mark.parametrize("trust", ["the system's bundle", "the system's directory", "another CA"])
+def test_a_certificate_of_an_unknown_ca_is_refused(
+    cloud: TappedCloud, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, trust: str
+) -> None:
+    other = pki.ensure(tmp_path / "other", replace(topology.load("pair"), instances=())).ca_file
+    monkeypatch.setenv("SSL_CERT_FILE", str(other))
+    monkeypatch.setenv("SSL_CERT_DIR", str(tmp_path))
+    if trust == "the system's directory":
+        (tmp_path / "ca-certificates.crt").touch()
+
+    with pytest.raises(CloudError, match="CERTIFICATE_VERIFY_FAILED"):
+        get(Endpoint(cloud.url, str(other) if trust == "another CA" else None))
 
 
 def test_a_dead_cached_address_causes_a_new_dns_lookup(cloud: TappedCloud, state: State) -> None:
