@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Copies of a node's writable layer: all that distinguishes its disk from the node image.
+"""Copy a node's writable layer, which holds every difference between its disk and the node image.
 
-`podman commit` cannot serve here. It is consistent only if the node is paused for seconds, which causes a failover, and
-it blocks every other lab's podman meanwhile.
+`podman commit` is unsuitable: its copy is consistent only if the node is paused for seconds, which causes a failover,
+and it blocks every other lab's podman meanwhile.
 """
 
 from __future__ import annotations
@@ -14,7 +14,7 @@ from pathlib import Path
 
 from lab import host
 
-# Overlayfs marks a replaced directory with an extended attribute, and programs have their capabilities in one.
+# Keep extended attributes: they hold overlayfs' mark of a replaced directory, and the capabilities of programs.
 _TAR = ("tar", "--numeric-owner", "--xattrs", "--xattrs-include=*", "--blocking-factor=512")
 
 
@@ -28,11 +28,11 @@ class Mirror:
         target.mkdir(parents=True)
 
     def update(self) -> bool:
-        """Return whether anything had changed. If not, the copy is exact. Raises HostError."""
+        """Copy the changes, and return whether there were any. If not, the copy is exact. Raises HostError."""
         found = _scan(self._source)
         removed = self._copied.keys() - found.keys()
         changed = sorted(name for name, stamp in found.items() if stamp != self._copied.get(name))
-        # In reverse order, a directory follows its content.
+        # Delete in reverse order, so that a directory is empty when it is deleted.
         for path in (self._target / name for name in sorted(removed, reverse=True)):
             # A file that vanished before tar read it was never copied.
             with contextlib.suppress(FileNotFoundError, NotADirectoryError):
@@ -43,7 +43,7 @@ class Mirror:
         return bool(removed or changed)
 
     def _transfer(self, names: list[str]) -> None:
-        # The reader's complaints about files that change or vanish do not matter: the next update finds those files.
+        # Ignore the reading tar's errors about files that change or vanish: the next update finds those files.
         read = [*_TAR, "-C", str(self._source), "--create", "--sparse", "--no-recursion", "--null", "--files-from=-"]
         write = [*_TAR, "-C", str(self._target), "--extract", "--preserve-permissions", "--read-full-records"]
         with (
@@ -61,7 +61,7 @@ class Mirror:
 
 
 def _scan(root: Path) -> dict[str, tuple[int, int, int]]:
-    """Map the relative path of each entry to numbers that change with its content or its attributes."""
+    """Return the inode, size and ctime of each entry below `root` by relative path, to detect changes."""
     found = {}
     for directory, directories, files in os.walk(root):
         relative = "." + directory.removeprefix(str(root))
@@ -73,5 +73,5 @@ def _scan(root: Path) -> dict[str, tuple[int, int, int]]:
 
 
 def fill(layer: Path, copy: Path) -> None:
-    """Put a copy into the empty layer of a node that has not booted yet. Raises HostError."""
+    """Restore a saved layer into the empty writable layer of a node that has not booted yet. Raises HostError."""
     host.run("cp", "--archive", "--reflink=auto", "--no-target-directory", str(copy), str(layer))
