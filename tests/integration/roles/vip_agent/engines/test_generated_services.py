@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Generated services keep the manual's promises under Pacemaker, whose real scheduler decides."""
+"""Generated services run or fail over as the manual describes, with Pacemaker's real scheduler."""
 
 import pytest
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The services that a user wants to follow a VIP group, and what is refused before a node is touched."""
+"""The validation of `cloudvip_services` and of their systemd units, and their Pacemaker resources."""
 
 from __future__ import annotations
 
@@ -79,14 +79,16 @@ def test_services_keep_their_order_and_get_their_defaults() -> None:
         ({**WEB, "timeouts": {"stop": 300}}, {"engine": "keepalived"}, "TimeoutStopSec"),
     ],
 )
-def test_what_cannot_work_is_refused(entry: dict[str, Any], given: dict[str, Any], message: str) -> None:
+def test_an_invalid_service_is_refused_with_the_cause(
+    entry: dict[str, Any], given: dict[str, Any], message: str
+) -> None:
     _, problems = parsed([entry], **given)
 
     assert len(problems) == 1, problems
     assert message in problems[0]
 
 
-def test_a_name_and_a_unit_are_used_once() -> None:
+def test_a_duplicate_service_name_or_unit_is_refused() -> None:
     _, problems = parsed([WEB, {**WEB, "unit": "other"}, {"name": "more", "unit": "nginx"}])
 
     assert len(problems) == 2
@@ -151,13 +153,13 @@ def test_an_empty_wrapper_and_a_unit_that_ends_at_once_are_refused(units: system
     assert why in problem
 
 
-def test_a_unit_gets_the_time_that_it_needs_on_the_slowest_node() -> None:
+def test_a_units_timeouts_are_the_longest_on_any_node_plus_a_margin() -> None:
     slow = systemd.parse(SHOWN.replace("1min 30s", "5min"))
 
     assert systemd.timeouts([systemd.parse(SHOWN), slow])["nginx"] == {"start": 3610, "stop": 310}
 
 
-def test_a_service_that_is_not_essential_stands_alone_and_starts_after_the_earlier_ones() -> None:
+def test_a_non_essential_service_is_outside_the_resource_group_and_starts_after_the_earlier_ones() -> None:
     services, _ = parsed([{"name": "db", "unit": "db"}, WEB, {"name": "reports", "unit": "r", "essential": False}])
 
     plan = _service_plan.plan(services, {"db": {"start": 20, "stop": 100}})
@@ -175,7 +177,7 @@ def test_a_service_that_is_not_essential_stands_alone_and_starts_after_the_earli
     assert plan["resources"][0]["operations"][1]["attributes"] == {"timeout": "100s"}
 
 
-def test_only_vips_with_a_disk_wait_until_a_silent_node_is_off() -> None:
+def test_only_the_services_of_a_group_with_a_disk_require_fencing() -> None:
     services, _ = parsed([DISK, {"name": "db", "unit": "db"}, {**WEB, "group": "b"}], groups=["main", "b"])
 
     fenced = _service_plan.plan(services, {}, is_fencing=True)["resources"]
@@ -184,7 +186,7 @@ def test_only_vips_with_a_disk_wait_until_a_silent_node_is_off() -> None:
     assert all("requires" not in resource["meta"] for resource in _service_plan.plan(services[2:], {})["resources"])
 
 
-def test_a_check_changes_only_the_time_for_a_start_so_pacemaker_restarts_nothing() -> None:
+def test_adding_a_check_changes_only_the_start_timeout_so_pacemaker_restarts_nothing() -> None:
     check = {"type": "tcp", "port": 80, "start_period": 200}
     plain, checked = (_service_plan.plan(parsed([entry])[0], {}) for entry in (WEB, {**WEB, "check": check}))
 
@@ -210,7 +212,7 @@ def test_the_timeouts_of_an_agent_change_nothing_else_so_pacemaker_restarts_noth
     expiries = [int(plan["resources"][0]["meta"].pop("failure-timeout")[:-1]) for plan in (plain, timed)]
 
     assert found[1] == expected
-    # No failure expires during a restart.
+    # The failure timeout outlasts a stop and a start, so that no failure expires during a restart.
     assert expiries[0] == 600 <= expiries[1] > int(expected[0][:-1]) + int(expected[1][:-1])
     assert plain == timed
 
@@ -230,7 +232,7 @@ OPTIONAL = {**MOUNTED, "essential": False}
         ([{"name": "mail", "agent": "ocf:heartbeat:MailTo", "essential": False}, WEB], False),
     ],
 )
-def test_an_essential_service_cannot_follow_a_disk_that_is_not(entries: list[object], is_refused: bool) -> None:
+def test_an_essential_service_after_a_non_essential_disk_is_refused(entries: list[object], is_refused: bool) -> None:
     _, problems = parsed(entries, groups=["main", "other"])
 
     assert ["the disk data has essential: false" in each for each in problems] == [True] * is_refused
@@ -254,7 +256,9 @@ def preflight(entry: object, properties: dict[str, object]) -> None:
         {"enable-startup-probes": 0},
     ],
 )
-def test_a_property_that_lets_two_nodes_mount_a_disk_is_refused_beside_one(properties: dict[str, object]) -> None:
+def test_a_property_that_allows_a_double_mount_is_refused_only_if_a_service_is_a_disk(
+    properties: dict[str, object],
+) -> None:
     preflight(WEB, properties)
     preflight(MOUNTED, {"no-quorum-policy": "freeze", "stonith-enabled": True})
 

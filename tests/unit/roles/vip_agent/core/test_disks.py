@@ -1,4 +1,4 @@
-"""What the verdict, a run and a planned move know of a service's disk."""
+"""The checks of a service's shared disk in the verdict, in a run's trial and before a planned move."""
 
 import contextlib
 import fcntl
@@ -25,7 +25,7 @@ __all__ = ["bench", "web"]
 def disk(bench, web, tmp_path, monkeypatch):
     """A standby on which the disk starts before the service web. `configure` changes the disk.
 
-    `loaded` and `unloaded` have the dependencies of units, as systemd shows them.
+    `loaded` and `unloaded` map the names of units to their dependencies, as `systemctl show` prints them.
     """
     del web
     disk = SimpleNamespace(directory=tmp_path / "srv", fstab=tmp_path / "fstab", mounts=tmp_path / "mounts")
@@ -64,7 +64,7 @@ def failures(bench):
 
 
 def refused(disk):
-    """What a run's trial finds that would mount the disk."""
+    """Return the files and units that would mount the disk, according to a run's trial."""
     return trial.try_disks({"data": disk.options}, [{"unit": "web"}])["mounted_by"].get("data", [])
 
 
@@ -126,7 +126,9 @@ def test_a_disk_that_a_boot_would_mount_fails_the_verdict_and_the_trial(bench, d
         ("RequiresMountsFor=/mnt /mnt/my-data2", False),
     ],
 )
-def test_a_service_that_pulls_the_mount_in_fails_the_verdict_and_the_trial(bench, disk, is_in_fstab, shown, fails):
+def test_a_service_that_depends_on_the_disks_mount_fails_the_verdict_and_the_trial(
+    bench, disk, is_in_fstab, shown, fails
+):
     disk.unloaded["web.service"] = shown
     # Without a definition of the mount, systemd has nothing to start.
     assert not failures(bench)
@@ -140,7 +142,7 @@ def test_a_service_that_pulls_the_mount_in_fails_the_verdict_and_the_trial(bench
     assert refused(disk) == ["web.service"] * fails
 
 
-def test_other_units_count_whether_they_are_loaded_or_not_and_other_mounts_only_if_they_are_started(disk):
+def test_any_service_that_needs_the_disks_mount_is_refused_but_not_a_mount_unit_that_nothing_starts(disk):
     disk.fstab.write_text("/dev/null /mnt xfs noauto")
     (disk.units / "export.mount").touch()
     disk.loaded["export.mount"] = disk.unloaded["backup.service"] = "RequiresMountsFor=/mnt/a"
@@ -152,7 +154,7 @@ def test_other_units_count_whether_they_are_loaded_or_not_and_other_mounts_only_
     assert refused(disk) == ["backup.service", "nfs@1.service"]
 
 
-def test_an_enabled_mount_unit_counts_like_fstab(bench, disk):
+def test_an_enabled_mount_unit_for_the_disk_fails_the_verdict(bench, disk):
     (disk.units / "mnt.mount").write_text("[Mount]\nWhat = /dev/null\nWhere=/mnt\n")
     (disk.units / "local-fs.target.wants").mkdir()
     (disk.units / "local-fs.target.wants/mnt.mount").symlink_to("../mnt.mount")
@@ -161,14 +163,14 @@ def test_an_enabled_mount_unit_counts_like_fstab(bench, disk):
 
 
 @pytest.mark.parametrize(("entry", "fails"), [("data -fstype=xfs :/dev/null", True), ("#cd :/dev/null", False)])
-def test_an_autofs_map_counts_like_fstab(bench, disk, tmp_path, entry, fails):
+def test_an_autofs_map_with_the_disk_fails_the_verdict(bench, disk, tmp_path, entry, fails):
     del disk
     (tmp_path / "auto.misc").write_text(f"home nas:/dev/null\n{entry}\n")
 
     assert ("auto.misc" in failures(bench)) is fails
 
 
-def test_links_to_the_device_and_to_the_directory_are_followed(bench, disk, tmp_path):
+def test_an_fstab_entry_is_found_through_symlinks_to_the_device_or_the_directory(bench, disk, tmp_path):
     (tmp_path / "device").symlink_to("/dev/null")
     (tmp_path / "link").symlink_to("srv")
     disk.configure(directory=f"{tmp_path}/link/")
@@ -178,7 +180,9 @@ def test_links_to_the_device_and_to_the_directory_are_followed(bench, disk, tmp_
         assert "would be mounted" in failures(bench)
 
 
-def test_a_run_beside_a_known_disk_refuses_only_a_new_service(disk, tmp_path, monkeypatch):
+def test_with_an_already_configured_disk_a_run_refuses_only_a_new_service_that_would_mount_it(
+    disk, tmp_path, monkeypatch
+):
     monkeypatch.setattr(trial, "_content", lambda _: {"ocf_services": {"main": [{"name": "data"}]}})
     monkeypatch.setattr(trial, "_DROP_IN", f"{tmp_path}/{{}}.conf")
     disk.fstab.write_text("/dev/null /mnt xfs noauto")
@@ -198,7 +202,7 @@ def test_the_verdict_does_not_trigger_an_automount_on_a_standby(bench, disk):
     assert not list(disk.directory.iterdir())
 
 
-def test_a_writable_disk_passes_and_keeps_no_trace(bench, disk):
+def test_a_writable_disk_passes_the_write_test_which_leaves_no_file(bench, disk):
     hold(bench, disk)
 
     assert (failures(bench), verdict(bench.mover).untested, list(disk.directory.iterdir())) == ("", [], [])
@@ -215,7 +219,7 @@ def test_a_writable_disk_passes_and_keeps_no_trace(bench, disk):
         ("open", "EROFS", "ro", ""),
     ],
 )
-def test_a_disk_that_fails_is_noticed_whatever_its_mount_options(
+def test_an_io_error_on_the_disk_fails_the_verdict_whatever_the_mount_options(
     bench, disk, monkeypatch, call, error, options, failure
 ):
     fault = (
@@ -236,7 +240,7 @@ def test_a_disk_that_fails_is_noticed_whatever_its_mount_options(
     assert failure in failures(bench) if failure else not failures(bench)
 
 
-def test_a_hanging_disk_fails_the_verdict_which_then_keeps_off_the_disk(bench, disk, monkeypatch):
+def test_a_hanging_disk_fails_the_verdict_and_the_later_services_tests_are_skipped(bench, disk, monkeypatch):
     monkeypatch.setattr("cloudvip.report.doctor.disks._SECONDS", 0.2)
     bench.amend(site={"tests": {"web": f"touch {disk.directory}/hangs"}})
     hold(bench, disk)
@@ -260,7 +264,7 @@ def test_a_missing_device_is_a_failure_unless_an_earlier_service_may_provide_it(
 
 
 @pytest.mark.parametrize(("wanted", "actual", "fails"), [("", "ro", True), ("ro", "ro", False), ("", "rw", False)])
-def test_a_disk_is_mounted_only_on_the_holder_and_as_wanted(bench, disk, wanted, actual, fails):
+def test_a_disk_mounted_on_a_standby_or_unexpectedly_read_only_fails_the_verdict(bench, disk, wanted, actual, fails):
     disk.configure(options=wanted)
     disk.mounts.write_text(f"/dev/null {disk.directory} ext4 {actual},errors=remount-ro 0 0\n")
     assert "on this standby" in failures(bench)
@@ -278,7 +282,9 @@ def test_a_disk_is_mounted_only_on_the_holder_and_as_wanted(bench, disk, wanted,
         ("User", "missing", True),
     ],
 )
-def test_a_standby_may_lack_only_what_is_on_the_disk(bench, web, disk, key, value, fails):
+def test_a_missing_program_or_user_fails_a_standby_unless_the_program_is_on_the_disk(
+    bench, web, disk, key, value, fails
+):
     web[key] = value.replace("DISK", str(disk.directory))
 
     assert ("lacks" in failures(bench)) is fails
@@ -294,14 +300,14 @@ def test_a_test_that_needs_the_disk_leaves_its_service_untested_and_is_not_refus
     assert tried["tests"] == {"web": ""}
 
 
-def test_a_move_leaves_the_directory_that_it_may_unmount(tmp_path, monkeypatch):
+def test_a_move_runs_in_the_root_directory_so_that_it_keeps_no_disk_busy(tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
 
     assert background.run(lambda _: len(os.readlink("/proc/self/cwd")), 30, io.StringIO(), io.StringIO()) == len("/")
 
 
 @pytest.mark.parametrize("has_terminal", [False, True])
-def test_a_move_names_the_users_of_a_disk_and_is_refused_for_a_session(bench, disk, has_terminal):
+def test_a_move_names_the_processes_that_use_a_disk_and_is_refused_if_one_has_a_terminal(bench, disk, has_terminal):
     with shell_in(disk.directory, has_terminal) as shell:
         assert not list(disk_warnings(bench.mover.config(), ["main"]))
         hold(bench, disk)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The check of a service, with Pacemaker's agent and with the follower of the other engines."""
+"""A service's health check, in Pacemaker's resource agent and in the other engines' ServiceRunner."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ from tests.unit.roles.vip_agent.health_checks import exists
 
 
 class Web:
-    """systemd with one running service, whose check passes while the file `page` is there."""
+    """A fake systemctl with one running service, whose check passes while the file `page` exists."""
 
     def __init__(self, bench: Bench, directory: Path) -> None:
         self.bench = bench
@@ -34,7 +34,7 @@ class Web:
         self.file.write_text(json.dumps(self.check))
         self.state, self.starts = "active", 0
         self.done: list[str] = []
-        # Seconds after a start until the page is there.
+        # Seconds from the service's start until the file `page` exists.
         self.needs: float | None = None
         self._ready = float("inf")
 
@@ -91,11 +91,11 @@ def test_a_monitor_fails_when_the_check_has_failed_twice_in_a_row(web: Web) -> N
     file = Reader({"services": {"main": [{"unit": "web"}]}}, "config.json")
     shown = service_states(file, "main", lambda *_: b"LoadState=loaded\nActiveState=active")
     assert shown["web"].startswith("active, but the check of web.service fails")
-    # A probe only says whether it runs.
+    # A probe (interval 0) reports only whether the service runs, and ignores the check.
     assert web.agent("monitor", "0") == (0, "")
 
 
-def test_the_check_does_not_count_where_the_service_does_not_run(web: Web) -> None:
+def test_a_failing_check_is_ignored_on_a_node_where_the_service_is_stopped(web: Web) -> None:
     web.page.unlink()
     web.state = "inactive"
 
@@ -104,14 +104,14 @@ def test_the_check_does_not_count_where_the_service_does_not_run(web: Web) -> No
 
 
 @pytest.mark.parametrize(("needs", "code"), [(2, 0), (5, 1)])
-def test_a_start_waits_for_the_check_as_long_as_its_start_period(web: Web, needs: float, code: int) -> None:
+def test_a_start_fails_unless_the_check_passes_within_the_start_period(web: Web, needs: float, code: int) -> None:
     web.page.unlink()
     web.needs = needs
 
     assert web.agent("start")[0] == code
 
 
-def test_a_restart_by_systemd_gives_it_time_again_unless_it_never_passed(web: Web) -> None:
+def test_a_restart_by_systemd_renews_the_start_period_only_if_the_check_has_passed_since_the_last(web: Web) -> None:
     web.agent("monitor")
     web.page.unlink()
     codes = []
@@ -123,13 +123,13 @@ def test_a_restart_by_systemd_gives_it_time_again_unless_it_never_passed(web: We
     assert codes == [0, 0, 0, 1, 1]
 
 
-def test_a_check_that_cannot_be_read_moves_nothing(web: Web) -> None:
+def test_a_corrupt_check_file_does_not_fail_the_monitor(web: Web) -> None:
     web.file.write_text("{")
 
     assert web.agent("monitor") == (0, "")
 
 
-def test_another_node_gets_its_turn_and_where_the_group_stays_the_service_restarts(web: Web) -> None:
+def test_a_failing_check_first_asks_for_a_failover_and_restarts_the_service_if_the_group_stays(web: Web) -> None:
     follower = web.follower()
     follower.converge(True)
     web.page.unlink()
@@ -148,7 +148,9 @@ def test_another_node_gets_its_turn_and_where_the_group_stays_the_service_restar
 
 
 @pytest.mark.parametrize(("needs", "failed"), [(2, ""), (5, "web")])
-def test_a_follower_gives_it_its_start_period(web: Web, needs: float, failed: str) -> None:
+def test_the_runner_fails_a_service_unless_its_check_passes_within_the_start_period(
+    web: Web, needs: float, failed: str
+) -> None:
     web.page.unlink()
     web.state, web.needs = "inactive", needs
     follower = web.follower()
@@ -158,7 +160,7 @@ def test_a_follower_gives_it_its_start_period(web: Web, needs: float, failed: st
     assert (follower.failed(), web.done) == (failed, ["start"])
 
 
-def test_a_service_that_is_not_essential_only_restarts(web: Web) -> None:
+def test_a_failing_check_restarts_a_non_essential_service_without_a_failover(web: Web) -> None:
     follower = web.follower(essential=False)
     follower.converge(True)
     web.page.unlink()
@@ -171,7 +173,7 @@ def test_a_service_that_is_not_essential_only_restarts(web: Web) -> None:
 
 
 @pytest.mark.parametrize("passes", [True, False])
-def test_the_engine_tries_a_new_check_and_does_not_act_on_it(
+def test_the_trial_of_a_new_check_reports_its_result_and_never_fails_the_monitor(
     web: Web, monkeypatch: pytest.MonkeyPatch, *, passes: bool
 ) -> None:
     web.file.unlink()
@@ -190,7 +192,7 @@ def test_the_engine_tries_a_new_check_and_does_not_act_on_it(
     assert not [name for name in web.bench.state.names() if name.startswith("candidate")]
 
 
-def test_a_new_check_that_has_passed_its_trial_counts_at_once(web: Web) -> None:
+def test_a_new_check_that_has_passed_its_trial_gets_no_start_period(web: Web) -> None:
     web.file.unlink()
     web.bench.state.write("candidate-web.service", web.check)
     web.agent("monitor")

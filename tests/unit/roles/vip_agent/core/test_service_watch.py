@@ -1,4 +1,4 @@
-"""A unit that does not stay up fails with every engine, and one that only restarts now and then does not."""
+"""With every engine, a unit in a crash loop causes a failover, and one that rarely restarts does not."""
 
 import io
 import math
@@ -87,7 +87,7 @@ def systemd(bench, tmp_path, monkeypatch):
 
 @pytest.fixture(params=[with_pacemaker, with_keepalived])
 def moves_within(request, bench, systemd):
-    """Run the engine for so many seconds, and return whether it moves the group."""
+    """A function that runs the engine for `seconds`, and returns whether the engine moved the group."""
     engine = request.param(bench, systemd)
 
     def run(seconds):
@@ -115,13 +115,13 @@ def test_a_unit_that_keeps_exiting_with_status_0_fails(systemd, moves_within):
 
 
 @pytest.mark.parametrize("restart_delay", [0.1, 5, 600])
-def test_a_worker_that_exits_every_two_minutes_moves_nothing(systemd, moves_within, restart_delay):
+def test_a_service_that_exits_every_two_minutes_causes_no_failover(systemd, moves_within, restart_delay):
     systemd.restart_delay, systemd.lives = restart_delay, 120
 
     assert not moves_within(1800)
 
 
-def test_a_long_restart_delay_is_cut_short(systemd, moves_within):
+def test_a_crashed_unit_is_restarted_without_waiting_for_its_long_restart_delay(systemd, moves_within):
     systemd.restart_delay = 600
     systemd.exit()
 
@@ -129,7 +129,7 @@ def test_a_long_restart_delay_is_cut_short(systemd, moves_within):
 
 
 @pytest.mark.parametrize("starts_in", [0, 80])
-def test_restarts_by_a_person_move_nothing(systemd, moves_within, starts_in):
+def test_manual_restarts_of_a_unit_cause_no_failover(systemd, moves_within, starts_in):
     systemd.starts_in = starts_in
     for _ in range(5):
         systemd(["restart"], 1)
@@ -137,7 +137,7 @@ def test_restarts_by_a_person_move_nothing(systemd, moves_within, starts_in):
         assert not moves_within(starts_in + 1)
 
 
-def test_a_crash_after_a_successful_start_is_no_standing_failure(bench, systemd, moves_within):
+def test_a_crash_after_a_successful_start_is_not_recorded_as_a_failed_start(bench, systemd, moves_within):
     systemd.restart_delay = None
     systemd.exit()
 
@@ -150,7 +150,9 @@ def test_a_crash_after_a_successful_start_is_no_standing_failure(bench, systemd,
 @pytest.mark.parametrize(
     ("lives", "seconds", "is_proved"), [(8, 40, False), (math.inf, 5, False), (math.inf, 15, True)]
 )
-def test_only_ten_seconds_of_uptime_prove_a_start(bench, systemd, engine, lives, seconds, is_proved):
+def test_a_start_counts_as_successful_only_after_ten_seconds_of_uptime(
+    bench, systemd, engine, lives, seconds, is_proved
+):
     systemd.lives, steps = lives, engine(bench, systemd)
 
     while not next(steps) and bench.clock.monotonic() + 5 < seconds:
@@ -160,7 +162,7 @@ def test_only_ten_seconds_of_uptime_prove_a_start(bench, systemd, engine, lives,
     assert bool(bench.mover.evidence(OF_SERVICE + "web")) == is_proved
 
 
-def test_the_record_of_an_earlier_release_is_a_proved_start(bench, systemd, moves_within):
+def test_a_units_state_file_from_an_earlier_release_counts_as_a_successful_start(bench, systemd, moves_within):
     bench.state.write("exits-web.service", {"restarts": 0, "exits": 0, "needs": 0, "seen_at": bench.clock.monotonic()})
     assert starting_groups(bench.mover.config().file, bench.state, ["main"]) == []
 

@@ -1,4 +1,4 @@
-"""A node clears a failure within a minute, but only after Pacemaker has acted on it."""
+"""A node clears a resource's fail count within a minute, but only after Pacemaker has acted on it."""
 
 import pytest
 from cloudvip.base import process
@@ -33,7 +33,7 @@ MOVED = {"id": WEB, "agent": "", "flags": "", "node": "n2", "other": "Started", 
         pytest.param({"id": "mine"}, [], id="somebody else's resource"),
     ],
 )
-def test_when_a_failure_is_cleared(monkeypatch, status, cleared_at):
+def test_a_fail_count_is_cleared_only_after_pacemaker_has_acted_on_it(monkeypatch, status, cleared_at):
     clock, cleared = FakeClock(), []
 
     def run(argv, **_):

@@ -89,7 +89,7 @@ def test_a_broken_essential_service_is_reported_as_failed_so_that_the_group_move
     assert follower.failed() == "db"
 
 
-def test_a_service_that_failed_where_the_group_stays_is_started_again(bench: Bench, systemd: Systemd) -> None:
+def test_a_failed_service_is_started_again_if_its_group_stays_on_the_node(bench: Bench, systemd: Systemd) -> None:
     configure(bench, "web")
     follower = ServiceRunner(bench.mover, "main", systemd)
     follower.converge(True)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What keeps one VIP group off a node does not keep the other groups away."""
+"""A failure or a ban that keeps one VIP group off a node does not keep the other groups off it."""
 
 import json
 
@@ -54,7 +54,7 @@ def objections(bench, group):
 
 
 @pytest.mark.parametrize("change", OBSTACLES.values(), ids=OBSTACLES)
-def test_an_obstacle_refuses_only_the_move_of_its_group(bench, shown, change):
+def test_a_failure_or_ban_on_the_target_refuses_only_the_move_of_its_own_group(bench, shown, change):
     shown["crm_mon"] = shown["crm_mon"].replace(*change)
 
     assert (len(objections(bench, "main")), objections(bench, "other")) == (1, [])
@@ -64,11 +64,11 @@ def test_an_obstacle_refuses_only_the_move_of_its_group(bench, shown, change):
 
 
 @pytest.mark.usefixtures("shown")
-def test_a_simulated_failover_counts_for_the_group_that_it_strands(bench):
+def test_a_failed_failover_simulation_concerns_only_the_group_that_would_not_start(bench):
     assert (len(objections(bench, "main")), objections(bench, "other")) == (1, [])
 
 
-def test_the_failover_of_the_other_group_is_still_simulated(bench, shown):
+def test_a_groups_failover_is_still_simulated_when_another_groups_service_has_failed(bench, shown):
     shown["crm_mon"], shown["crm_simulate"] = shown["crm_mon"].replace(*OBSTACLES["failed service"]), ""
 
     assert "would not start" in objections(bench, "other")[0]

@@ -19,7 +19,7 @@ SERVICE = """<group id="cloudvip.services.main">
 
 @pytest.fixture
 def cluster(monkeypatch):
-    """A pair whose service has the state `role`. `expiry` is the end of the move's constraint, or None."""
+    """A two-node cluster whose service has the state `role`. `expiry` is the end of the move's constraint, or None."""
     state = SimpleNamespace(role="Started", now=0.0, expiry=None)
 
     def query():
@@ -38,7 +38,7 @@ def cluster(monkeypatch):
 
 
 @pytest.mark.parametrize(("role", "is_busy"), [("Stopping", True), ("Starting", True), ("Started", False)])
-def test_a_start_or_stop_counts_as_progress(cluster, role, is_busy):
+def test_a_move_and_a_maintenance_keep_waiting_while_a_service_starts_or_stops(cluster, role, is_busy):
     move = steering.PacemakerSteering("main", "n2")
     maintenance = PacemakerWithdrawal(None, SimpleNamespace(node="n1", site={}))
 
@@ -57,7 +57,9 @@ def test_a_start_or_stop_counts_as_progress(cluster, role, is_busy):
         ("stop", -1, "false", "Started"),
     ],
 )
-def test_an_operation_that_outlasts_the_failure_timeout_still_counts(monkeypatch, task, call, online, state):
+def test_a_pending_start_or_stop_is_detected_although_crm_mon_shows_the_service_as_started(
+    monkeypatch, task, call, online, state
+):
     history = f"""<node name="n1"><resource_history id="cloudvip.service.data">
       <operation_history call="{call}" task="{task}"/></resource_history></node></node_history>"""
     shown = WELL.replace("</resources>", SERVICE.format("Started")).replace("</node_history>", history)
@@ -75,7 +77,7 @@ def test_an_operation_that_outlasts_the_failure_timeout_still_counts(monkeypatch
     "resource",
     ['id="cloudvip-db" resource_agent="ocf:cloudvip:vips"', 'id="cloudvip-fence" resource_agent="stonith:fence_x"'],
 )
-def test_the_endless_retries_in_a_cloud_outage_are_no_progress(monkeypatch, resource):
+def test_a_move_and_a_maintenance_do_not_wait_for_the_endless_retries_in_a_cloud_outage(monkeypatch, resource):
     status = WELL.replace("</resources>", f'<resource {resource} role="Starting"/></resources>')
     move = steering.PacemakerSteering("main", "n2")
     maintenance = PacemakerWithdrawal(None, SimpleNamespace(node="n2", site={}))
@@ -116,7 +118,7 @@ def test_a_move_ends_only_when_a_monitor_has_passed_after_the_start(monkeypatch,
     ("is_starting", "failed_on", "expected"),
     [(False, [], ("n2", False)), (True, [], ("", True)), (True, ["n2"], ("", False))],
 )
-def test_a_move_ends_only_when_the_target_has_proved_the_start(monkeypatch, is_starting, failed_on, expected):
+def test_a_move_ends_only_when_the_service_has_stayed_up_on_the_target(monkeypatch, is_starting, failed_on, expected):
     move = steering.PacemakerSteering("main", "n2", lambda _: is_starting)
     monkeypatch.setattr(steering, "_node_of", lambda *_: "n2")
     monkeypatch.setattr(steering, "_is_monitored", lambda *_: True)
@@ -138,7 +140,7 @@ def test_a_move_does_not_wait_for_the_proof_of_a_disabled_service(monkeypatch):
 
 
 @pytest.mark.parametrize(("failed_on", "is_busy"), [(["n2"], True), (["n2", "n1"], False)])
-def test_the_turns_of_a_service_that_fails_on_both_nodes_are_no_progress(cluster, monkeypatch, failed_on, is_busy):
+def test_a_move_stops_waiting_for_a_service_that_has_failed_on_both_nodes(cluster, monkeypatch, failed_on, is_busy):
     move = steering.PacemakerSteering("main", "n2")
     cluster.role = "Starting"
     monkeypatch.setattr(steering, "_failures", lambda _: failures(failed_on))

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The agent that runs a systemd service beside a VIP group."""
+"""The resource agent ocf:cloudvip:unit, which runs a systemd service on a VIP group's holder."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ UNORDERED = ["stop --no-block", "stop --job-mode=ignore-dependencies"]
 
 
 class Systemd:
-    """A unit with a state. later: the states that it goes through when it is looked at again."""
+    """A fake systemctl with one unit. Successive calls of `show` return `state`, and then the `later` states."""
 
     def __init__(self, state: str, *later: str, broken: bool = False) -> None:
         self.states = [state, *later]
@@ -55,12 +55,12 @@ def run(action: str, systemd: Systemd, interval: str = "10000", unit: str = "web
 
 @pytest.fixture(autouse=True)
 def permits(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
-    """The directory whose files let systemd start units."""
+    """The directory of the permits: a unit's drop-in lets systemd start the unit only if its file is there."""
     monkeypatch.setattr("cloudvip.base.systemd.PERMITS", str(tmp_path / "units"))
     return tmp_path / "units"
 
 
-def test_systemd_may_start_it_only_where_the_cluster_wants_it(permits: Path) -> None:
+def test_a_start_or_monitor_lets_systemd_start_the_unit_and_a_probe_or_stop_does_not(permits: Path) -> None:
     run("monitor", Systemd("active"), "0")
     assert not permits.exists()
     for action in ("start", "monitor"):
@@ -77,13 +77,13 @@ def test_systemd_may_start_it_only_where_the_cluster_wants_it(permits: Path) -> 
         (["reloading"], "10000", 0),
         (["inactive"], "10000", 7),
         (["failed"], "10000", 1),
-        # What has failed before the cluster looks for the first time does not run, and need not be stopped.
+        # A probe reports a failed unit as not running, because it need not be stopped.
         (["failed"], "0", 7),
-        # systemd starts it again by itself.
+        # The monitor waits while systemd restarts the unit.
         (["activating", "activating", "active"], "10000", 0),
     ],
 )
-def test_a_monitor_says_what_systemd_says(states: list[str], interval: str, code: int) -> None:
+def test_a_monitor_maps_the_units_state_to_an_ocf_exit_code(states: list[str], interval: str, code: int) -> None:
     assert run("monitor", Systemd(*states), interval)[0] == code
 
 
@@ -100,13 +100,13 @@ def test_a_start_and_a_stop_end_when_systemd_is_done() -> None:
     [
         ("565 pacemaker.service stop running", UNORDERED),
         ("565 pacemaker.service restart running", UNORDERED),
-        # During a shutdown, the groups move away before Pacemaker's turn.
+        # During a shutdown, the groups move away before systemd stops Pacemaker.
         ("565 pacemaker.service stop waiting", UNORDERED),
         ("565 pacemaker.service start running", ["stop"]),
         ("566 cron.service stop running", ["stop"]),
     ],
 )
-def test_a_stop_does_not_wait_for_a_pacemaker_that_waits_for_it(job, stops, monkeypatch) -> None:
+def test_a_stop_ignores_systemds_ordering_while_pacemaker_is_stopping(job, stops, monkeypatch) -> None:
     monkeypatch.setattr("cloudvip.base.systemd.unit_of_process", {"self": "pacemaker"}.get)
     systemd = Systemd("active")
     systemd.jobs = job
@@ -125,31 +125,31 @@ def test_a_deleted_resource_that_was_found_running_is_stopped_without_its_parame
     assert len(systemd.asked) == 3
 
 
-def test_a_failed_start_has_a_reason() -> None:
+def test_the_exit_reason_of_a_failed_start_points_to_the_journal() -> None:
     code, reason = run("start", Systemd("failed", broken=True))
 
     assert code == 1
     assert reason == "ocf-exit-reason:web.service has failed; see journalctl -u web.service\n"
 
 
-def test_a_failed_service_names_the_journal_that_says_why() -> None:
+def test_the_exit_reason_of_a_failed_monitor_points_to_the_journal() -> None:
     code, reason = run("monitor", Systemd("failed"))
 
     assert code == 1
     assert reason == "ocf-exit-reason:web.service has failed; see journalctl -u web.service\n"
 
 
-def test_a_unit_that_is_gone_is_stopped_and_one_that_goes_on_is_not() -> None:
+def test_an_error_of_systemctl_fails_a_stop_only_if_the_unit_is_still_active() -> None:
     assert run("stop", Systemd("inactive", broken=True)) == (0, "")
     assert run("stop", Systemd("active", broken=True))[0] == 1
 
 
-def test_a_name_cannot_be_an_option_and_an_action_must_be_known() -> None:
+def test_a_unit_name_that_looks_like_an_option_and_an_unknown_action_are_refused() -> None:
     assert run("start", Systemd("active"), unit="--now")[0] == 2
     assert run("promote", Systemd("active"))[0] == 3
 
 
-def test_its_description_can_be_read() -> None:
+def test_the_meta_data_is_xml_with_the_start_stop_and_monitor_actions() -> None:
     output = io.StringIO()
 
     assert main(["unit", "meta-data"], {}, output, io.StringIO()) == 0

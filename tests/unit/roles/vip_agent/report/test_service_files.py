@@ -1,4 +1,4 @@
-"""The files of a service, from the nodes' fingerprints to the controller's comparison."""
+"""The nodes compute fingerprints of a service's files, and the controller reports the differences."""
 
 import json
 import shutil
@@ -46,7 +46,7 @@ def test_too_many_or_too_large_files_are_not_read(tmp_path, script):
     assert listed_fingerprints([str(tmp_path)]) is None
 
 
-def test_without_a_list_only_the_files_that_the_unit_or_the_test_names_count(tmp_path):
+def test_by_default_only_the_unit_file_and_the_paths_in_it_or_in_the_test_are_compared(tmp_path):
     unit = tmp_path / "web.service"
     unit.write_text("# /etc/hosts\nEnvironmentFile=/etc/profile\n")
 

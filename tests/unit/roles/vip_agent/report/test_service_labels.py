@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A label that would keep a service from starting is named, and no other."""
+"""Doctor reports the SELinux labels that would keep a service from starting, and no others."""
 
 import pytest
 from cloudvip.base import process
@@ -43,11 +43,11 @@ def verdict(bench):
     return NodeVerdict([each for each in doctor(bench.mover) if "service web" in each.subject + each.text])
 
 
-def test_right_labels_cost_no_restorecon(bench, policy):
+def test_correct_labels_pass_without_a_call_of_restorecon(bench, policy):
     assert (verdict(bench).exit_status, verdict(bench).untested, policy.restorecons) == (0, [], 0)
 
 
-def test_a_file_from_a_home_directory_is_a_defect_although_the_test_passes(bench, policy, conf):
+def test_a_file_with_a_home_directorys_label_is_a_defect_although_the_services_test_passes(bench, policy, conf):
     policy.labels[conf] = "user_home_t"
 
     (found,) = verdict(bench).defects
@@ -56,7 +56,7 @@ def test_a_file_from_a_home_directory_is_a_defect_although_the_test_passes(bench
     assert found.remedy == f"restorecon -Rv {conf}"
 
 
-def test_a_listed_file_bars_a_standby_and_not_the_holder(bench, policy, conf):
+def test_a_wrong_label_on_a_listed_file_is_a_failure_on_a_standby_and_a_defect_on_the_holder(bench, policy, conf):
     bench.amend(site={"files": {"web": [str(conf.parent)]}})
     policy.labels |= {conf: "user_home_t", conf.parent: "user_home_t"}
 
@@ -67,13 +67,13 @@ def test_a_listed_file_bars_a_standby_and_not_the_holder(bench, policy, conf):
     assert f"restorecon -Rv {conf.parent}" in [each.remedy for each in verdict(bench).defects]
 
 
-def test_a_program_that_systemd_may_not_start_bars_a_standby(bench, policy, tmp_path):
+def test_a_label_that_keeps_systemd_from_starting_the_program_is_a_failure_on_a_standby(bench, policy, tmp_path):
     policy.labels[tmp_path / "nginx"] = "user_home_t"
 
     assert [each.remedy for each in verdict(bench).failures] == [f"restorecon -Rv {tmp_path}/nginx"]
 
 
-def test_a_link_counts_with_the_label_of_its_target(bench, policy, conf, tmp_path):
+def test_the_label_of_a_symlinks_target_is_checked(bench, policy, conf, tmp_path):
     (tmp_path / "key.pem").touch()
     conf.with_name("key.pem").symlink_to(tmp_path / "key.pem")
     conf.with_name("dangling").symlink_to("/nowhere")
@@ -92,14 +92,14 @@ HARMLESS = {
 
 
 @pytest.mark.parametrize("case", HARMLESS)
-def test_a_label_that_does_no_harm_is_no_alarm(bench, policy, conf, case):
+def test_a_harmless_label_is_not_reported(bench, policy, conf, case):
     policy.labels[conf] = "user_home_t"
     HARMLESS[case](policy, conf)
 
     assert (verdict(bench).exit_status, verdict(bench).untested) == (0, [])
 
 
-def test_a_kernel_that_cannot_be_asked_leaves_the_service_untested(bench, policy):
+def test_an_unreadable_selinux_policy_leaves_the_service_untested(bench, policy):
     (policy.directory / "class/file/index").unlink()
 
     assert (verdict(bench).exit_status, len(verdict(bench).untested)) == (0, 1)
