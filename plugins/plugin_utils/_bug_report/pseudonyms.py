@@ -40,6 +40,8 @@ _START, _END = r"(?:(?<![0-9a-z])|(?<=\\[nt]))", r"(?![0-9a-z])"
 _GROUP, _QUAD = r"[0-9a-f]{1,4}", r"\d{1,3}(?:\.\d{1,3}){3}"
 _GROUPS = rf"(?:{_GROUP}(?::{_GROUP}){{0,6}})?"
 _AWS_TYPES = "i|eni|eni-attach|subnet|vpc|vpce|sg|sgr|rtb|rtbassoc|eipalloc|eipassoc|igw|nat|acl|ami|vol|pl|pcx"
+# The letter of a preceding \n or \t is not part of the type.
+_ANY_TYPE = r"(?!(?<=\\)[nt][a-z])[a-z]{1,16}"
 # At one position, the first pattern that matches wins.
 _PATTERNS = {
     "request": rf"(?:request[-_ ]?id['\"]?[ :=]+['\"]?|\brequests=)[\w/,-]+|{_START}req-[0-9a-f-]{{36}}",
@@ -49,7 +51,7 @@ _PATTERNS = {
     "ocid": r"ocid1(?:\.[\w-]*){3,4}\.[\w-]+",
     "arn": r"arn:aws[\w-]*:[\w-]+:[\w-]*:\w*:[\w+=.@/*-]*[\w*]",
     "uuid": rf"{_START}(?:[0-9a-f]{{8}}(?:-[0-9a-f]{{4}}){{3}}-[0-9a-f]{{12}}|[0-9a-f]{{32}}){_END}",
-    "resource": rf"{_START}(?:(?:{_AWS_TYPES})-[0-9a-f]{{8}}|[a-z]{{1,16}}-[0-9a-f]{{17}}){_END}",
+    "resource": rf"{_START}(?:(?:{_AWS_TYPES})-[0-9a-f]{{8}}|{_ANY_TYPE}-[0-9a-f]{{17}}){_END}",
     "principal": rf"{_START}(?-i:A(?:ROA|IDA|IPA|KIA|SIA)[A-Z0-9]{{16,17}}){_END}",
     "account": rf"{_START}(?<!\d\.)\d{{12}}{_END}(?!\.\d)",
     # Six hex pairs are a MAC address, and sixteen are the fingerprint of an API key.

@@ -6,7 +6,7 @@ import itertools
 
 import pytest
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._bug_report.pseudonyms import Pseudonyms
-from hypothesis import given
+from hypothesis import example, given
 from hypothesis import strategies as st
 
 UUID = "6f0f4c0e-4c1b-4d55-9c35-0b1c1b1f2a77"
@@ -80,6 +80,7 @@ SURROUNDINGS = st.sampled_from(
 
 
 @given(st.lists(ADDRESSES.map(str) | IDS, min_size=1, max_size=8, unique=True), st.lists(SURROUNDINGS, max_size=4))
+@example(["eni-0123456789abcdef0"], [r"a\n{}"])
 def test_each_value_gets_one_unique_pseudonym_in_any_context(values, surroundings):
     pseudonyms = Pseudonyms()
 
