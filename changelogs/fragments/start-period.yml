@@ -10,3 +10,4 @@ bugfixes:
   - The group moves if a service's start waits for a unit that hangs. If a required unit needs longer than 90 s, raise the
     service's ``TimeoutStartSec``.
   - With Pacemaker, ``cloudvip move`` ends if the service fails on both nodes.
+  - With keepalived, ``cloudvip move`` no longer reports a success at the moment at which the new master gives the group up.

@@ -69,13 +69,15 @@ class VrrpSteering(Steering):
                 self._elected = self.source
             else:
                 return MoveProgress()
-        if self._elected == self.source:
-            failure = "no other node has become master: does keepalived run there, and do its checks pass?"
-        elif last_state(state, group) == "MASTER":
-            failure = f"{self._elected} has become master and given up; see journalctl -t cloudvip there"
-        else:
+        # A peer that steps down sends a last advert, so this node's own state decides.
+        is_master, is_late = last_state(state, group) == "MASTER", self._elected == self.source
+        if not is_master and (master or not is_late):
             return self._services_on(master)
-        return MoveProgress(self.source if claim and claim.complete else master, failure)
+        if is_late:
+            failure = "no other node has become master: does keepalived run there, and do its checks pass?"
+        else:
+            failure = f"{self._elected} has become master and given up; see journalctl -t cloudvip there"
+        return MoveProgress(self.source if claim and claim.complete else "", failure)
 
     def _services_on(self, master: str) -> MoveProgress:
         """Return the progress of the essential services on the new master, which steps down if one of them fails."""
