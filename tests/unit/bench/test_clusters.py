@@ -17,7 +17,7 @@ def configuration(number, job):
 
 
 @pytest.mark.parametrize("job", clusters.Job)
-def test_a_replayed_node_has_the_configuration_that_the_controller_expects(tmp_path, job):
+def test_recorded_output_replayed_for_another_cluster_contains_that_clusters_config_json(tmp_path, job):
     clusters.write_revisions(tmp_path, 12)
 
     replayed = answers.as_of(12, configuration(1, job).encode(), str(tmp_path))

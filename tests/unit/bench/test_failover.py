@@ -30,7 +30,7 @@ def found(first: dict[str, float], last: dict[str, float]) -> list[Failovers]:
     ]
 
 
-def test_an_outage_is_from_the_first_lost_packet_to_the_first_that_the_successor_answers() -> None:
+def test_an_outage_lasts_from_the_first_lost_packet_to_the_first_reply_of_the_new_vip_holder() -> None:
     slow = packets(HOLDER, None, None, None, SUCCESSOR, SUCCESSOR)
     quick = packets(HOLDER, HOLDER, None, SUCCESSOR, SUCCESSOR, SUCCESSOR)
     again = packets(HOLDER, None, None, SUCCESSOR, None, SUCCESSOR)
@@ -50,12 +50,12 @@ def test_packets_still_in_flight_at_the_end_do_not_count_as_an_outage() -> None:
     ],
     ids=["nothing lost", "not back", "back on the holder"],
 )
-def test_samples_without_a_failover_to_the_successor_raise_an_error(samples: Sequence[Sample]) -> None:
+def test_packet_samples_that_show_no_failover_to_the_standby_raise_an_error(samples: Sequence[Sample]) -> None:
     with pytest.raises(BenchError, match=SUCCESSOR):
         failover.outages([packets(HOLDER, None, SUCCESSOR), samples])
 
 
-def test_each_failover_budget_compares_the_outages_of_the_right_vip_and_vip_count() -> None:
+def test_each_failover_time_limit_is_checked_against_the_baseline_with_the_same_number_of_vips() -> None:
     outages = {
         (TUTORIAL, 1): ((4000.0,), (4400.0,)),
         (TUTORIAL, 10): ((5000.0, 20000.0), (5000.0, 20000.0)),
@@ -69,7 +69,7 @@ def test_each_failover_budget_compares_the_outages_of_the_right_vip_and_vip_coun
     assert all(m.ok for m in measures)
 
 
-def test_a_budget_that_is_missed_is_reported_and_fails_the_run() -> None:
+def test_exceeding_a_failover_time_limit_marks_the_benchmark_report_as_failed() -> None:
     times = {TUTORIAL: 4000.0, EQUAL: 3100.0, BALANCED: 1000.0, FAST: 500.0}
     results = found(times, times)
     measures = failover.measures(results)

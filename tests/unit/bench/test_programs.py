@@ -46,7 +46,7 @@ def test_a_trace_lists_the_imported_modules_and_the_executed_programs_that_exist
     assert "/no/such/true" not in files
 
 
-def test_recorded_answers_are_replayed_in_order_with_the_names_and_checksums_of_the_target_cluster(tmp_path):
+def test_recorded_ssh_output_is_replayed_in_order_with_the_host_names_and_checksums_of_another_cluster(tmp_path):
     def ask(command):
         environment = {**os.environ, answers.FOLDER: str(tmp_path), answers.MODE: "replay"}
         argv = [answers.__file__, "-o", "ControlPersist=60s", f"{answers.network(3)}136.131", command]

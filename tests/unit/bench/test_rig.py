@@ -40,7 +40,7 @@ def test_each_benchmark_inventory_matches_the_addresses_of_the_topology(inventor
     assert all(host["ansible_host"] == str(SHAPE.instance(name).vnics[0].address) for name, host in hosts.items())
 
 
-def test_the_contenders_take_turns_to_run_first():
+def test_cloudvip_and_the_baseline_take_turns_to_be_measured_first():
     order = []
     turns(4, lambda: order.append("ours"), lambda: order.append("theirs"))
     assert order == ["ours", "theirs", "theirs", "ours"] * 2
@@ -78,13 +78,13 @@ def test_the_baseline_script_moves_one_vip_after_the_other_with_the_oci_cli():
     assert said.splitlines() == [f"{command} {vip} --unassign-if-already-assigned" for vip in VIPS]
 
 
-def test_a_configuration_with_fewer_vips_gets_a_new_revision_and_keeps_its_vrrp_settings():
+def test_trimming_config_json_to_fewer_vips_changes_its_vip_checksum_and_keeps_its_vrrp_settings():
     cut = [json.loads(failover.with_vips(json.dumps(CONFIG), VIPS[:count])) for count in COUNTS]
     assert len({config["groups"]["main"]["revision"] for config in cut}) == len(COUNTS)
     assert (cut[0]["vrrp"], cut[0]["groups"]["main"]["vips"]) == (CONFIG["vrrp"], [{"address": VIPS[0]}])
 
 
-def test_the_contenders_run_one_at_a_time_and_are_ready_before_each_failover():
+def test_cloudvip_and_the_baseline_run_one_at_a_time_and_are_ready_before_each_measured_failover():
     log, vnic = [], SimpleNamespace(interface="ens3", vnic_id="vnic", address="")
 
     def node(name):

@@ -32,7 +32,9 @@ def test_a_series_computes_its_median_and_95th_percentile() -> None:
 
 
 @pytest.mark.parametrize(("ours", "ok"), [(99, True), (100, True), (101, False)])
-def test_a_budget_limits_the_ratio_of_our_median_to_the_median_of_the_baseline(ours: float, ok: bool) -> None:
+def test_a_performance_budget_limits_the_ratio_of_our_median_to_the_median_of_the_baseline(
+    ours: float, ok: bool
+) -> None:
     # The result is the same on a machine that is ten times as slow.
     for slow in (1, 10):
         measure = Measure("", "", ms(1, ours * slow, 9999), ms(800 * slow, 1, 99999), 1 / 8)
@@ -40,7 +42,7 @@ def test_a_budget_limits_the_ratio_of_our_median_to_the_median_of_the_baseline(o
 
 
 @pytest.mark.parametrize(("ours", "ok"), [(6, True), (6.1, False)])
-def test_without_a_baseline_the_budget_is_an_absolute_limit(ours: float, ok: bool) -> None:
+def test_without_a_baseline_a_performance_budget_is_an_absolute_limit(ours: float, ok: bool) -> None:
     assert Measure("", "", Series((ours,), "calls/min"), None, 6).ok is ok
 
 
@@ -67,14 +69,14 @@ def test_calls_to_all_cloud_services_are_counted_only_inside_the_time_window() -
     assert calls([*outside, *inside], ["n3"], 10 * MS, 20 * MS) == inside
 
 
-def test_the_call_rate_includes_a_share_of_a_token_renewal_if_the_window_has_none() -> None:
+def test_the_api_call_rate_includes_a_prorated_token_renewal_if_none_fell_into_the_measured_period() -> None:
     audits = [request(n) for n in range(9)]
     assert per_minute(audits, 180, renewal=6, renewal_every=600) == pytest.approx(3.6)
     renewal = [request(10, service="imds"), request(11, service="federation"), request(12)]
     assert per_minute([*audits, *renewal], 180, renewal=6, renewal_every=600) == pytest.approx(4)
 
 
-def test_the_required_packages_include_installed_transitive_dependencies():
+def test_the_debian_packages_that_a_package_requires_include_installed_transitive_dependencies():
     depends = parse_depends("python3.11:any (>= 3.5~), debconf | debconf-2.0, ")
     assert depends == ["python3.11", "debconf", "debconf-2.0"]
     packages = {"python3": depends, "python3.11": ["libc6"], "libc6": [], "jq": []}
@@ -82,6 +84,6 @@ def test_the_required_packages_include_installed_transitive_dependencies():
 
 
 @pytest.mark.parametrize(("counts", "runs"), [((10, 1), "of 10 runs"), ((100, 100, 10), "of 10 or 100 runs")])
-def test_a_table_says_how_many_runs_its_measures_have(counts, runs):
+def test_the_title_of_a_results_table_gives_the_number_of_benchmark_runs(counts, runs):
     measures = [Measure("claim", "", ms(*range(count)), None, None) for count in counts]
     assert runs in report.measures_table(measures).title
