@@ -23,7 +23,7 @@ MAY_IMPORT = {
 }
 
 
-def test_each_directory_imports_only_those_below_it():
+def test_each_plugin_directory_imports_only_from_lower_layers():
     def is_allowed(name, other):
         importer, imported = name.split(".")[1], other.split(".")[1]
         return imported in {importer, *MAY_IMPORT[importer]}

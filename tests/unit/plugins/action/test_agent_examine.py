@@ -17,14 +17,14 @@ def examine(monkeypatch, *looks, cluster=False):
     return made, made.act(function="run_doctor", cluster=cluster, timeout=300)["failures"]
 
 
-def test_progress_is_reported_while_a_node_waits_for_a_permission(monkeypatch):
+def test_progress_is_reported_while_a_node_waits_for_an_iam_permission_to_take_effect(monkeypatch):
     made, failures = examine(monkeypatch, [REFUSED], [REFUSED], [])
 
     assert (failures, len(made.calls)) == ([], 3)
     assert made.told == ["waiting, 0 of at most 300 s: vr1 may not yet UpdatePrivateIp"]
 
 
-def test_the_wait_for_a_permission_ends_at_the_timeout_and_returns_the_failure(monkeypatch):
+def test_the_wait_for_an_iam_permission_ends_at_the_timeout_and_returns_the_denied_call(monkeypatch):
     made, failures = examine(monkeypatch, [REFUSED])
 
     assert failures == [REFUSED]
@@ -32,12 +32,12 @@ def test_the_wait_for_a_permission_ends_at_the_timeout_and_returns_the_failure(m
 
 
 @pytest.mark.parametrize("found", [[], [LINK], [LINK, REFUSED]])
-def test_doctor_is_not_repeated_if_it_finds_no_failure_or_a_permanent_one(monkeypatch, found):
+def test_the_doctor_command_is_not_retried_after_a_success_or_a_permanent_failure(monkeypatch, found):
     made, failures = examine(monkeypatch, found)
 
     assert (failures, made.calls) == (found, ["doctor --json"])
 
 
 @pytest.mark.parametrize("cluster", [False, True])
-def test_cluster_failures_are_ignored_unless_the_cluster_is_expected_to_have_formed(monkeypatch, cluster):
+def test_doctor_failures_about_the_cluster_are_ignored_until_the_cluster_should_have_formed(monkeypatch, cluster):
     assert examine(monkeypatch, [CLUSTER], cluster=cluster)[1] == [CLUSTER] * cluster

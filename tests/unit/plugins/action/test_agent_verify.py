@@ -36,13 +36,13 @@ def test_a_correctly_placed_vip_is_verified_with_one_status_call(monkeypatch, ha
     assert (made.calls, result["changed"], result["has_leftovers"]) == (["status --json"], False, leftovers)
 
 
-def test_a_holder_that_has_missed_a_change_applies_it(monkeypatch):
+def test_cloudvip_apply_is_run_on_a_vip_holder_that_still_serves_an_old_vip_list(monkeypatch):
     made, result = verify(monkeypatch, status("r0"), {**NOTHING, "stdout": "main"}, status())
 
     assert (made.calls, result["changed"]) == (["status --json", "apply", "status --json"], True)
 
 
-def test_the_progress_message_names_the_mismatch_that_verification_waits_for(monkeypatch):
+def test_the_progress_message_names_the_vip_that_is_not_yet_on_its_interface(monkeypatch):
     early = status(local="elsewhere")
 
     made, _ = verify(monkeypatch, early, NOTHING, early, status())
@@ -59,6 +59,8 @@ def test_the_progress_message_names_the_mismatch_that_verification_waits_for(mon
         (({"rc": 1, "stdout": "", "stderr": "no configuration"},), "vr1: no configuration"),
     ],
 )
-def test_verification_fails_with_the_mismatch_or_the_error_of_the_command(monkeypatch, answers, problem):
+def test_vip_verification_fails_with_the_misplaced_vip_or_the_error_of_the_cloudvip_command(
+    monkeypatch, answers, problem
+):
     with pytest.raises(RefusalError, match=problem):
         verify(monkeypatch, *answers)

@@ -32,7 +32,7 @@ def calls():
             yield name, set(call) - {"function", "runs"}
 
 
-def test_each_function_is_used_by_a_task_and_every_call_matches_its_signature():
+def test_each_function_of_the_call_action_is_used_by_a_task_whose_arguments_match_its_signature():
     assert {name for name, _ in calls()} == set(FUNCTIONS)
     for name, arguments in calls():
         spec = argument_spec(FUNCTIONS[name])

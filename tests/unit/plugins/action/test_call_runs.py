@@ -122,7 +122,7 @@ def expected_runs(call):
     return CHANGES.get(call["function"], set())
 
 
-def test_each_task_lists_the_modules_and_commands_that_make_its_changes():
+def test_the_runs_argument_of_each_call_task_lists_the_modules_and_commands_that_change_the_node():
     wrong = {
         call["function"]: sorted(expected_runs(call))
         for call in calls()
@@ -132,7 +132,7 @@ def test_each_task_lists_the_modules_and_commands_that_make_its_changes():
     assert wrong == {}, "list these in the task's `runs`, or add those that only read to READ_ONLY_* of this file"
 
 
-def test_changes_are_made_only_in_the_file_of_the_called_function():
+def test_no_function_of_the_call_action_changes_a_node_through_a_helper_in_another_file():
     """`changes_in` does not follow imports, so it would miss a change that a function makes through another file."""
     text = "".join(SOURCES)
 
@@ -140,7 +140,7 @@ def test_changes_are_made_only_in_the_file_of_the_called_function():
     assert [name for name in CHANGES if len(re.findall(rf"\b{name}\(", text)) > 1] == []
 
 
-def test_the_action_accepts_the_arguments_of_each_task():
+def test_the_arguments_of_each_call_task_pass_the_argument_spec_of_the_call_action():
     for call in calls():
         action = object.__new__(ActionModule)
         action._task = SimpleNamespace(args=call)
@@ -151,7 +151,7 @@ def test_the_action_accepts_the_arguments_of_each_task():
         assert ArgumentSpecValidator({name: spec[name] for name in literal}).validate(literal).error_messages == []
 
 
-def test_the_function_does_not_get_runs(monkeypatch):
+def test_the_runs_argument_of_a_task_is_not_passed_to_the_called_python_function(monkeypatch):
     assert [name for name, function in FUNCTIONS.items() if "runs" in argument_spec(function)] == []
     monkeypatch.setitem(FUNCTIONS, "echo", lambda _task, **arguments: arguments)
 
@@ -170,7 +170,7 @@ def test_the_function_does_not_get_runs(monkeypatch):
         ('task.try_command(["sh", "-c", script])', "a script in _helper"),
     ],
 )
-def test_the_search_finds_a_change_in_a_private_helper(statement, found):
+def test_the_source_scan_for_node_changing_calls_follows_private_helper_functions(statement, found):
     source = f"def step(task):\n    _helper(task)\ndef _helper(task):\n    {statement}"
 
     assert changes_in(source) == ({"step": {found}} if found else {})

@@ -19,7 +19,7 @@ def with_reports(monkeypatch, **reports):
     return task
 
 
-def test_a_node_restarts_its_services_if_a_check_fails_without_them_on_another_node(monkeypatch):
+def test_services_stopped_to_try_a_health_check_are_started_again_if_it_fails_on_another_node(monkeypatch):
     stopped = {"stopped": ["web"], "broken": {}}
     task = with_reports(monkeypatch, vr1=stopped, vr2={**stopped, "broken": {"page": "refused"}})
 
@@ -29,7 +29,7 @@ def test_a_node_restarts_its_services_if_a_check_fails_without_them_on_another_n
     assert task.calls == ["start web.service"]
 
 
-def test_a_service_check_is_installed_only_if_it_has_passed_where_the_service_runs(monkeypatch):
+def test_a_services_health_check_is_installed_only_if_it_passes_on_the_node_that_runs_the_service(monkeypatch):
     def review(problem):
         task = with_reports(monkeypatch, vr1={"tried": {}}, vr2={"tried": {"web": problem}})
         return task.act(function="review_service_checks", model=MODEL, registered="tried")

@@ -21,7 +21,9 @@ def test_the_wait_for_a_node_in_standby_or_maintenance_is_cut_short(monkeypatch,
 
 
 @pytest.mark.parametrize(("is_temporary", "polls"), [(False, 1), (True, 36)])
-def test_before_a_move_doctor_runs_and_only_a_temporary_cause_is_awaited(monkeypatch, is_temporary, polls):
+def test_before_a_vip_move_the_doctor_command_runs_and_only_temporary_problems_are_waited_out(
+    monkeypatch, is_temporary, polls
+):
     reasons = [{"text": "why", "remedy": "how", "temporary": is_temporary, "kind": ""}]
     task = action(monkeypatch, lambda _calls: said({"reasons": reasons, "groups": {}}))
 

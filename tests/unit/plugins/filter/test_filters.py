@@ -31,7 +31,7 @@ def test_for_platform_picks_the_most_specific_entry(distribution, family, versio
     assert cluster.for_platform(TABLE, facts) == entry
 
 
-def test_cloud_record_ignores_case_and_spaces_in_the_name_and_defaults_to_oci():
+def test_the_cloud_record_filter_ignores_case_and_spaces_in_the_cloud_name_and_defaults_to_oci():
     assert cluster.cloud_record(" OpenStack ")["role"] == "openstack"
     assert cluster.cloud_record("")["role"] == "oci"
     assert cluster.cloud_record("none")["role"] == ""

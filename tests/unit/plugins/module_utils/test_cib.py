@@ -83,7 +83,7 @@ def test_a_new_resource_has_the_same_xml_that_pcs_creates() -> None:
     assert ET.tostring(primitive) == ET.tostring(known)
 
 
-def test_properties_are_set_beside_those_that_exist() -> None:
+def test_setting_cluster_properties_keeps_the_other_existing_properties() -> None:
     root = applied(FRESH, properties={"stonith-enabled": False, "cluster-name": "renamed"})
 
     pairs = {pair.get("name"): pair for pair in root.iterfind("configuration/crm_config/cluster_property_set/nvpair")}
@@ -127,7 +127,7 @@ def test_meta_attributes_that_an_operator_has_set_are_kept() -> None:
     }
 
 
-def test_the_operations_are_exactly_the_wanted_ones() -> None:
+def test_a_resource_ends_up_with_exactly_the_requested_operations() -> None:
     operations = [
         {"name": "monitor", "interval": "5s", "attributes": {"timeout": "20s"}, "params": {}},
         {"name": "monitor", "interval": "60s", "attributes": {"timeout": "31s"}, "params": {}},
@@ -174,7 +174,7 @@ VIPS = "ocf:cloudvip:vips"
 RENAMED = {**MAIN, "id": "cloudvip-web", "params": {"group": "web"}}
 
 
-def test_the_description_includes_the_resources_that_will_be_purged() -> None:
+def test_the_cib_summary_for_the_diff_includes_the_resources_that_will_be_purged() -> None:
     text = _cib.describe(_cib.parse(CONVERGED), request(resources=[RENAMED], purge_agent=VIPS))
 
     assert text.splitlines()[0] == "resource cloudvip-main ocf:cloudvip:vips"
@@ -216,7 +216,7 @@ def test_text_that_is_not_a_cib_is_refused(xml: str, problem: str) -> None:
         _cib.parse(xml)
 
 
-def test_the_description_covers_only_the_requested_properties_and_resources_with_their_constraints() -> None:
+def test_the_cib_summary_for_the_diff_has_only_the_requested_properties_resources_and_their_constraints() -> None:
     wanted = request(properties={"stonith-enabled": False}, resources=[MAIN], locations=[PREFERS])
 
     text = _cib.describe(_cib.parse(CONVERGED), wanted)
@@ -354,7 +354,7 @@ def test_a_property_that_is_requested_by_its_new_name_keeps_that_value() -> None
 @pytest.mark.parametrize(
     ("provider", "code", "found"), [("cloudvip", 5, [("n1", "vips")]), ("cloudvip", 7, []), ("heartbeat", 5, [])]
 )
-def test_a_node_that_has_booted_without_our_agent_is_probed_again(provider, code, found):
+def test_a_node_whose_probe_found_our_resource_agent_not_installed_is_probed_again(provider, code, found):
     probe = f'<lrm_rsc_op operation="monitor" interval="0" rc-code="{code}"/>'
     history = f'<lrm_resource id="vips" provider="{provider}">{probe}</lrm_resource>'
     root = ET.fromstring(f'<cib><status><node_state uname="n1" crmd="online">{history}</node_state></status></cib>')
@@ -363,7 +363,7 @@ def test_a_node_that_has_booted_without_our_agent_is_probed_again(provider, code
 
 
 @pytest.mark.parametrize(("code", "is_removed"), [("0", True), ("1", False)])
-def test_only_the_last_failure_entry_of_a_probe_that_found_the_group_running_is_removed(
+def test_a_probe_that_found_the_vip_resource_already_running_is_cleared_from_the_failure_history(
     code: str, is_removed: bool
 ) -> None:
     entries = "".join(

@@ -94,7 +94,7 @@ def test_resources_and_constraints_that_an_operator_has_added_are_kept() -> None
     assert [found.get("id") for found in last.iter("resource_ref")] == ["mine"]
 
 
-def test_our_alert_is_added_and_removed_without_touching_other_alerts() -> None:
+def test_our_pacemaker_alert_is_added_and_removed_without_touching_other_alerts() -> None:
     root = after(CONVERGED, request(alerts=[{"id": "mine", "path": "/bin/mine", "events": ["fencing"]}]))
 
     root = after(
@@ -131,7 +131,7 @@ Executing Cluster Transition:
 
 
 @pytest.mark.parametrize(("text", "count"), [(SIMULATION, 1), ("Current cluster status:\n", 0)])
-def test_the_interrupted_resources_of_a_change_exclude_those_that_it_removes(text: str, count: int) -> None:
+def test_resources_that_a_cib_change_removes_are_not_listed_as_interrupted_by_it(text: str, count: int) -> None:
     found = interrupted(text, {"cloudvip.service.old"})
 
     assert len(found) == count
@@ -139,7 +139,7 @@ def test_the_interrupted_resources_of_a_change_exclude_those_that_it_removes(tex
 
 
 @pytest.mark.parametrize("kept", [(), ("db",)])
-def test_removed_services_are_stopped_in_order_in_a_separate_banned_group(kept):
+def test_services_to_remove_are_first_stopped_in_order_in_a_resource_group_banned_from_all_nodes(kept):
     everything, wanted = request("data", "db", "web"), request(*kept)
     before = after(CONVERGED, everything)
     removed = [name for name in ("data", "db", "web") if name not in kept]

@@ -32,14 +32,16 @@ WELL = ("Started n1", "Started n2")
         (("Stopped", "Stopped"), ("Stopped", "Stopped"), True, []),
     ],
 )
-def test_only_a_stop_or_a_lost_failover_that_the_change_causes_is_a_regression(form, old, new, failover, found):
+def test_a_cib_change_is_harmful_only_if_it_newly_stops_a_resource_or_prevents_its_failover(
+    form, old, new, failover, found
+):
     def simulation(states):
         return lambda failed: form.format(states[failed is not None])
 
     assert regressions(simulation(old), simulation(new), ["main"], failover) == found
 
 
-def test_the_simulation_pins_the_services_of_a_running_group_to_its_node_and_drops_their_ordering():
+def test_the_cib_for_crm_simulate_pins_services_to_the_node_that_already_holds_their_vips():
     constraints = "".join(
         f'<rsc_colocation rsc="{name}.web" with-rsc="{name}" score="INFINITY"/><rsc_order first="{name}"/>'
         for name in ("adopted", "other")

@@ -28,7 +28,7 @@ trusted
 """
 
 
-def test_peer_rules_go_into_the_fallback_policy_until_firewalld_has_loaded_their_own_policy() -> None:
+def test_rules_for_cluster_traffic_go_into_a_built_in_firewalld_policy_until_ours_is_loaded() -> None:
     wanted = {"peers": FirewalldPolicy([VRRP], True)}
 
     first = firewalld.plan(wanted, {"peers": None, FALLBACK_POLICY: [OTHER, GONE]})
@@ -43,7 +43,7 @@ def test_peer_rules_go_into_the_fallback_policy_until_firewalld_has_loaded_their
     assert later == ([[f"--policy={FALLBACK_POLICY}", f"--remove-rich-rule={VRRP}"]], [])
 
 
-def test_forwarding_rules_have_no_fallback_policy_and_need_a_reload() -> None:
+def test_forwarding_rules_need_a_firewalld_reload_if_their_policy_is_not_loaded_yet() -> None:
     assert firewalld.plan(
         {"forward": FirewalldPolicy(["rule accept"], False)}, {"forward": None, FALLBACK_POLICY: []}
     ) == (

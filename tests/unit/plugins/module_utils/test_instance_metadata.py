@@ -61,7 +61,9 @@ def test_transient_http_errors_are_retried_after_a_pause(service: Service, statu
     assert pauses == [1.0, 1.0]
 
 
-def test_the_attempts_are_bounded_and_the_last_problem_is_named(service: Service) -> None:
+def test_metadata_requests_are_retried_a_limited_number_of_times_and_the_last_error_is_reported(
+    service: Service,
+) -> None:
     pauses: list[float] = []
 
     with pytest.raises(_instance_metadata.MetadataError, match=r"GET http://127.0.0.1:\d+/opc/v2/x: HTTP status 404"):
@@ -208,7 +210,7 @@ def test_a_mac_address_maps_to_the_physical_interface_and_not_to_a_bridge_on_it(
     assert _host.interfaces_by_mac(str(tmp_path)) == {"02:00:17:aa:bb:cc": "ens3", "02:00:17:aa:bb:dd": "ens5"}
 
 
-def test_only_interfaces_with_their_original_mac_address_count_as_permanent(tmp_path: Path) -> None:
+def test_only_interfaces_with_their_hardware_mac_address_are_listed_as_having_a_permanent_mac(tmp_path: Path) -> None:
     for name, assigned in {"ens3": "0", "ens5": "3"}.items():
         interface(tmp_path, name, "02:00:17:aa:bb:cc")
         (tmp_path / name / "addr_assign_type").write_text(f"{assigned}\n")
@@ -230,14 +232,18 @@ def test_a_vnic_without_an_interface_is_reported_as_unconfigured() -> None:
 
 
 @pytest.mark.parametrize("addresses", [{}, {"ens3": {"192.0.2.111", "10.0.0.4"}}, {"ens5": {"192.0.2.11"}}])
-def test_a_vnic_is_addressed_only_if_its_own_interface_has_its_primary_address(addresses: dict[str, set[str]]) -> None:
+def test_a_vnic_counts_as_configured_only_if_its_primary_ip_is_on_its_own_linux_interface(
+    addresses: dict[str, set[str]],
+) -> None:
     host = HOST._replace(addresses={name: frozenset(found) for name, found in addresses.items()})
 
     assert vnic(host)["addressed"] is False
 
 
 @pytest.mark.parametrize(("kind", "owned"), [("tables", True), ("shared", False)])
-def test_an_interface_with_a_routing_table_is_managed_by_cloudvip_unless_it_is_shared(kind: str, owned: bool) -> None:
+def test_an_interface_with_a_routing_table_in_config_json_is_owned_by_cloudvip_unless_listed_as_shared(
+    kind: str, owned: bool
+) -> None:
     found = vnic(HOST._replace(**{kind: {MAC: 7004}}))
 
     assert (found["owned"], found["table"]) == (owned, 7004)
@@ -246,7 +252,9 @@ def test_an_interface_with_a_routing_table_is_managed_by_cloudvip_unless_it_is_s
 @pytest.mark.parametrize(
     ("text", "expected"), [('[{"dst":"198.51.100.1","gateway":"10.8.0.1","dev":"tun0","flags":[]}]', False), ("", True)]
 )
-def test_way_out_is_false_if_a_vpn_has_taken_the_default_route(text: str, expected: bool) -> None:
+def test_a_vnic_is_not_reported_as_the_default_route_interface_if_a_vpn_has_taken_that_route(
+    text: str, expected: bool
+) -> None:
     assert vnic(HOST._replace(default_route_interface=_host.default_route_interface(text)))["way_out"] is expected
 
 
@@ -263,7 +271,7 @@ RULES = json.dumps(
 )
 
 
-def test_an_interface_left_over_by_an_interrupted_run_is_recognised_by_its_routing_rule() -> None:
+def test_an_interface_that_an_interrupted_run_configured_is_recognised_as_ours_by_its_ip_rule() -> None:
     rules = _host.tables_by_source(RULES)
     found = vnic(HOST._replace(rules=rules))
 
@@ -303,7 +311,7 @@ def test_the_routing_tables_of_interfaces_are_read_from_the_agents_configuration
     assert _host.read_config(str(file)).tables == {MAC: 7001}
 
 
-def test_the_vips_of_all_groups_are_read_from_the_agents_configuration(tmp_path: Path) -> None:
+def test_the_vips_of_all_vip_groups_are_read_from_the_nodes_config_json(tmp_path: Path) -> None:
     file = tmp_path / "config.json"
     vips = {"main": "192.0.2.50", "other": "2001:db8::50"}
     file.write_text(json.dumps({"groups": {g: {"vips": [{"mac": MAC, "address": a}]} for g, a in vips.items()}}))
@@ -359,7 +367,7 @@ def test_only_an_active_default_profile_generated_by_networkmanager_counts_as_au
     assert _host.automatic_profiles(lambda _: f"{active}\n", str(tmp_path)) == expected
 
 
-def test_an_interface_with_only_an_automatic_profile_counts_as_unaddressed_unless_it_serves_a_vip() -> None:
+def test_an_interface_with_only_networkmanagers_auto_profile_counts_as_unconfigured_unless_it_has_a_vip() -> None:
     host = HOST._replace(auto_profile_interfaces=frozenset({"ens3"}), default_route_interface="ens5")
 
     assert vnic(host)["addressed"] is False

@@ -71,7 +71,7 @@ def test_additional_subnets_of_an_interface_are_reported_except_in_a_cloud() -> 
     assert gather(*links, has_ports=True) == gather(ETH0)
 
 
-def test_a_node_with_only_host_addresses_uses_the_one_that_is_not_a_vip() -> None:
+def test_a_node_with_only_slash_32_addresses_takes_the_one_that_is_not_a_vip_as_its_own() -> None:
     own = link("eth0", "02:aa:00:00:00:01", address("10.0.0.50", 32), address("10.0.0.11", 32))
     overlay = link("flannel.1", "02:aa:00:00:00:07", address("10.42.0.0", 32))
 
@@ -97,7 +97,7 @@ def test_an_address_is_probed_on_the_interface_of_its_subnet() -> None:
     ]
 
 
-def test_a_routed_address_is_probed_on_its_configured_interface() -> None:
+def test_a_vip_outside_all_subnets_is_arp_probed_on_the_interface_configured_for_it() -> None:
     found = _l2.probe_targets(["192.0.2.1"], lambda _: json.dumps([ETH0, ETH1]), {"192.0.2.1": "eth1"})
 
     assert found == [("eth1", "02:aa:00:00:00:02", "192.0.2.1", "0.0.0.0")]

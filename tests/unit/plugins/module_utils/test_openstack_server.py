@@ -41,14 +41,16 @@ def identify(url: str, drive: Path | None = None, dmi: Path | None = None) -> Se
     return _openstack_server.identify(metadata, run, [str(drive)] if drive else [], str(dmi))
 
 
-def test_the_metadata_service_takes_precedence_over_the_firmware(service: Service, dmi: Path) -> None:
+def test_the_server_uuid_from_the_metadata_service_takes_precedence_over_the_one_from_dmi(
+    service: Service, dmi: Path
+) -> None:
     service.bodies["/openstack/latest/meta_data.json"] = DESCRIPTION
 
     assert identify(f"{service.origin}/openstack/latest", dmi=dmi) == (UUID, PROJECT, ())
 
 
 @pytest.mark.parametrize("body", [None, "", "<html>", "[]", "{}", '{"uuid": "i-1"}'])
-def test_the_firmware_is_used_if_the_metadata_service_returns_no_valid_uuid(
+def test_the_server_uuid_is_read_from_dmi_if_the_metadata_service_returns_no_valid_one(
     service: Service, dmi: Path, body: str | None
 ) -> None:
     if body is not None:
@@ -68,7 +70,7 @@ def drive(tmp_path: Path) -> Path:
     return image
 
 
-def test_the_firmware_is_used_if_the_config_drive_is_empty(tmp_path: Path, dmi: Path) -> None:
+def test_the_server_uuid_is_read_from_dmi_if_the_config_drive_is_empty(tmp_path: Path, dmi: Path) -> None:
     empty = tmp_path / "config-2"
     empty.write_bytes(bytes(4096))
 

@@ -31,7 +31,7 @@ def table(*lines: str) -> str:
         (["-A guard -s 203.0.113.7/32 -j DROP", "-A INPUT -i ens3 -j guard", "-A INPUT -j REJECT"], 2),
     ],
 )
-def test_peer_rules_are_inserted_before_the_first_rule_that_drops_or_rejects_anything(
+def test_iptables_rules_for_cluster_traffic_are_inserted_before_the_first_drop_or_reject(
     lines: list[str], place: int
 ) -> None:
     edit = rules.edit_iptables(table(*lines), OURS)
@@ -58,7 +58,7 @@ def test_the_forward_rule_is_inserted_before_the_first_unconditional_drop_or_rej
 
 
 @pytest.mark.parametrize("text", ["", "*nat\n-A INPUT -j DROP\nCOMMIT\n", "*filter\n-A INPUT -j DROP\n"])
-def test_a_table_that_is_not_loaded_gets_no_rules(text: str) -> None:
+def test_no_rules_are_added_if_the_iptables_filter_table_is_not_loaded(text: str) -> None:
     assert rules.edit_iptables(text, OURS) == (text, [])
 
 
@@ -83,7 +83,7 @@ def test_our_rules_are_recognised_in_the_spellings_of_other_iptables_versions(fo
         "-s 192.0.2.12/32 -p udp -m comment --comment cloudvip -j ACCEPT",
     ],
 )
-def test_a_rule_of_ours_that_somebody_has_changed_is_replaced(found: str) -> None:
+def test_one_of_our_iptables_rules_that_was_edited_by_hand_is_replaced(found: str) -> None:
     edit = rules.edit_iptables(table(f"-A INPUT {found}"), OURS)
 
     assert edit.text == table(f"-A INPUT {OURS['INPUT'][0]}")
@@ -181,7 +181,9 @@ SHOP = rules.Openings(ports=[rules.VipPort("192.0.2.50", "tcp", "443", "0.0.0.0/
         ("-m conntrack --ctstate INVALID -j DROP", False),
     ],
 )
-def test_a_port_of_a_vip_comes_before_the_rules_that_close_it_and_after_blocklists(rule: str, is_above: bool) -> None:
+def test_the_iptables_rule_that_opens_a_vip_port_goes_before_rules_that_close_it_and_after_blocklists(
+    rule: str, is_above: bool
+) -> None:
     text = table("-A refuse -p tcp -j REJECT", "-A banned -s 203.0.113.7/32 -j DROP", f"-A INPUT {rule}")
 
     (command,) = rules.edit_iptables(text, rules.iptables_rules(SHOP, 4)).commands

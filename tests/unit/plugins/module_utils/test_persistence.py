@@ -43,11 +43,11 @@ PERSISTENT = {
 
 
 @pytest.mark.parametrize("case", [*TRANSIENT, *PERSISTENT])
-def test_an_address_added_after_boot_is_transient_unless_a_network_manager_would_restore_it(read, case):
+def test_an_address_added_after_boot_counts_as_lost_at_reboot_unless_a_network_manager_restores_it(read, case):
     assert read({**TRANSIENT, **PERSISTENT}[case]).transient == ({OWN} if case in TRANSIENT else set())
 
 
-def test_an_address_from_a_boot_script_persists_but_one_from_oci_utils_does_not(read):
+def test_an_address_from_a_boot_script_counts_as_surviving_a_reboot_but_one_from_oci_utils_does_not(read):
     assert read({}, DURING_BOOT).transient == set()
     assert read({"rule show": f"32765:\tfrom {OWN} lookup ort3\n"}, DURING_BOOT).transient == {OWN}
 
@@ -63,7 +63,7 @@ def test_systemd_networkd_restores_only_its_own_addresses(read, tmp_path, settin
     assert read({}, networkd=f"  Network File: {file}\n  Address: {OWN}{origin}\n").transient == transient
 
 
-def test_the_routes_of_a_transient_interface_are_listed(read):
+def test_routes_are_listed_for_an_interface_whose_address_a_reboot_would_lose(read):
     routes = "default via 203.0.113.1 dev ens3 \n198.51.100.0/24 via 192.0.2.1 dev ens5 \n"
 
     assert read({"route show": routes}).routes == {"ens5": ["198.51.100.0/24"]}

@@ -72,7 +72,7 @@ def test_a_known_secret_is_masked_however_an_exception_quotes_it(suffix):
     assert "CANARY" not in redact(f"{secret} {secret!r} {json.dumps(secret)}", [secret])
 
 
-def test_the_secrets_of_an_inventory_are_found_whole_and_in_parts():
+def test_passwords_webhook_paths_and_command_arguments_from_the_inventory_are_masked():
     variables = {
         "ansible_become_pass": 20261229,
         "pacemaker_pcs_password": "for-pcs",
@@ -88,7 +88,7 @@ def test_the_secrets_of_an_inventory_are_found_whole_and_in_parts():
     assert masked == f"… … … … … {harmless}"
 
 
-def test_the_secrets_of_services_and_of_unusual_hooks_are_found():
+def test_secrets_in_service_options_webhook_host_names_and_vault_variables_are_masked():
     variables = {
         "cloudvip_services": [
             {"name": "db", "agent": "ocf:heartbeat:pgsql", "options": {"dsn": "user=ha;key=for-option"}},

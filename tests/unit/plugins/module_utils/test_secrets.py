@@ -133,7 +133,7 @@ def test_the_error_for_a_variable_that_differs_between_nodes_does_not_show_its_s
             assert MARK not in "\n".join(problems)
 
 
-def test_a_refusal_still_says_which_hook_is_meant() -> None:
+def test_the_error_for_an_invalid_notification_hook_identifies_it_although_its_secret_is_masked() -> None:
     hooks = [{"url": f"{HOOK} x"}, {"command": f"page --key {MARK}"}, {"url": HOOK, "on": "move"}]
 
     said = "\n".join(vip_problems(VIPS, cluster="web", nodes=["a", "b"], notify=hooks))

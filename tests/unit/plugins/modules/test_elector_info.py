@@ -31,7 +31,7 @@ def node(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 @pytest.mark.parametrize("host", ["127.0.0.1", "127.0.1.1", "::1", "localhost", "me", "172.17.0.1"])
-def test_every_way_to_name_the_node_itself_is_accepted(run: Run, host: str) -> None:
+def test_every_spelling_of_the_local_host_is_accepted_in_the_leader_election_url(run: Run, host: str) -> None:
     answer = run(elector_info.main, host=host)
 
     assert not answer.get("failed")
@@ -39,7 +39,9 @@ def test_every_way_to_name_the_node_itself_is_accepted(run: Run, host: str) -> N
 
 
 @pytest.mark.parametrize("host", ["10.0.0.12", "n2", "all", "2001:db8::12", "unknown"])
-def test_any_other_host_is_refused_with_an_example_of_a_local_url(run: Run, host: str) -> None:
+def test_a_remote_host_in_the_leader_election_url_is_refused_with_an_example_of_a_local_url(
+    run: Run, host: str
+) -> None:
     answer = run(elector_info.main, check=True, host=host)
 
     assert answer["failed"]

@@ -75,7 +75,7 @@ def test_the_journal_gets_the_paths_and_not_the_contents(tmp_path: Path) -> None
     assert "Welcome" not in logged
 
 
-def test_an_exact_directory_is_created_with_the_listed_files_and_modes(tmp_path: Path) -> None:
+def test_a_fully_managed_directory_is_created_with_the_listed_files_and_modes(tmp_path: Path) -> None:
     target = tmp_path / "new" / "tree"
 
     first, second = run(target, FILES), run(target, FILES)
@@ -86,7 +86,7 @@ def test_an_exact_directory_is_created_with_the_listed_files_and_modes(tmp_path:
     assert stat.S_IMODE((target / "sub").stat().st_mode) == 0o755
 
 
-def test_unlisted_files_are_removed_from_an_exact_directory_except_compiled_ones(tmp_path: Path) -> None:
+def test_unlisted_files_except_python_bytecode_are_removed_from_a_fully_managed_directory(tmp_path: Path) -> None:
     run(tmp_path, FILES)
     (tmp_path / "__pycache__").mkdir()
     (tmp_path / "__pycache__" / "a.pyc").write_text("compiled")
@@ -150,7 +150,7 @@ def test_check_mode_predicts_the_same_and_does_nothing(tmp_path: Path) -> None:
     assert {"before": "x = 1\n", "after": "x = 9\n"}.items() <= predicted["diff"][0].items()
 
 
-def test_check_mode_on_a_bare_node_writes_and_packs_nothing(tmp_path: Path) -> None:
+def test_check_mode_creates_no_files_or_zip_archives_on_a_fresh_node(tmp_path: Path) -> None:
     target = tmp_path / "none"
 
     assert run(target, FILES, check=True)["changed"] is True
@@ -173,7 +173,7 @@ def test_a_mode_that_is_not_octal_is_refused(tmp_path: Path) -> None:
     assert "'rwx'" in result["msg"]
 
 
-def test_a_file_outside_the_exact_directories_gets_its_mode_and_leaves_other_files_alone(tmp_path: Path) -> None:
+def test_a_single_file_is_written_with_its_mode_and_other_files_in_its_directory_are_kept(tmp_path: Path) -> None:
     (tmp_path / "neighbour").write_text("stays")
     entry = {"path": str(tmp_path / "bin" / "command"), "content": "#!/bin/sh\n", "mode": "0755"}
 
@@ -211,7 +211,7 @@ def test_a_secret_is_never_in_a_file_that_others_may_read(tmp_path: Path, monkey
     assert modes == {0o600}
 
 
-def test_a_write_that_fails_leaves_no_copy(tmp_path: Path) -> None:
+def test_a_failed_write_leaves_no_temporary_file_with_the_content(tmp_path: Path) -> None:
     (tmp_path / "secret").mkdir()
 
     result = run_module({"files": [{"path": f"{tmp_path}/secret", "content": "canary", "mode": "0600"}]})
@@ -255,7 +255,7 @@ def answer(path: Path, *parts: str, python: str = sys.executable) -> str:
     return done.stdout.strip()
 
 
-def test_a_program_is_packed_into_one_zip_archive_with_precompiled_bytecode(tmp_path: Path) -> None:
+def test_python_sources_are_packed_into_one_zip_archive_with_precompiled_bytecode(tmp_path: Path) -> None:
     first, second = program(tmp_path, SOURCES), program(tmp_path, SOURCES)
 
     assert (first["changed"], second["changed"]) == (True, False)
@@ -265,7 +265,7 @@ def test_a_program_is_packed_into_one_zip_archive_with_precompiled_bytecode(tmp_
     assert "return 42" not in json.dumps(second), "the program is sent back to the controller"
 
 
-def test_a_source_that_is_not_to_be_compiled_stays_source(tmp_path: Path) -> None:
+def test_python_files_listed_as_uncompiled_are_zipped_without_bytecode(tmp_path: Path) -> None:
     entry = {"path": str(tmp_path / "pkg.zip"), "sources": SOURCES, "python": sys.executable}
     options = {"files": [], "programs": [{**entry, "uncompiled": ["pkg/ma*.py"]}]}
     program(tmp_path, SOURCES)
@@ -278,7 +278,7 @@ def test_a_source_that_is_not_to_be_compiled_stays_source(tmp_path: Path) -> Non
         assert set(archive.namelist()) == {f"{tag}/pkg/__init__.pyc", "src/pkg/__init__.py", "src/pkg/main.py"}
 
 
-def test_a_program_is_packed_anew_for_changed_sources_and_for_another_interpreter(tmp_path: Path) -> None:
+def test_the_python_zip_archive_is_rebuilt_if_the_sources_or_the_interpreter_change(tmp_path: Path) -> None:
     program(tmp_path, SOURCES)
     changed = {"pkg/__init__.py": "", "pkg/main.py": "def answer():\n    return 43\n"}
     other = tmp_path / "python"
@@ -301,7 +301,7 @@ def test_a_program_is_packed_anew_for_changed_sources_and_for_another_interprete
     assert program(archive, changed, python=str(other))["changed"] is False
 
 
-def test_a_broken_archive_is_replaced(tmp_path: Path) -> None:
+def test_a_corrupt_zip_archive_of_python_code_is_rebuilt(tmp_path: Path) -> None:
     (tmp_path / "pkg.zip").write_bytes(b"PK\x03\x04 and then nothing")
 
     assert program(tmp_path, SOURCES)["changed"] is True
@@ -339,7 +339,7 @@ def test_the_interpreter_runs_in_the_c_locale_and_keeps_the_rest_of_the_environm
 @pytest.mark.parametrize(
     ("options", "named"), [({"python": "/nowhere/python"}, "/nowhere/python"), ({"sources": {"x.py": "("}}, "x.py")]
 )
-def test_a_program_that_cannot_be_compiled_leaves_the_old_one(
+def test_the_installed_zip_archive_is_kept_if_the_new_python_sources_cannot_be_compiled(
     tmp_path: Path, options: dict[str, Any], named: str
 ) -> None:
     program(tmp_path, SOURCES)
@@ -352,7 +352,7 @@ def test_a_program_that_cannot_be_compiled_leaves_the_old_one(
 
 
 @pytest.mark.parametrize("old", ['{"elector": "old-canary", "vips": 1}', "damaged old-canary", '["old-canary"]'])
-def test_a_private_json_file_is_shown_without_its_hidden_keys(tmp_path: Path, old: str) -> None:
+def test_the_diff_of_a_json_file_omits_the_values_of_the_keys_in_hidden_keys(tmp_path: Path, old: str) -> None:
     path = tmp_path / "config.json"
     path.write_text(old)
     entry = {"path": str(path), "content": '{"elector": "new-canary", "vips": 2}\n', "mode": "0640"}

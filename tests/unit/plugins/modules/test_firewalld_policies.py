@@ -32,7 +32,7 @@ class Module:
 
 
 @pytest.mark.parametrize(("saved_port", "may_reload"), [("80/tcp", True), ("443/tcp", False)])
-def test_only_unsaved_changes_in_foreign_policies_prevent_a_reload(saved_port, may_reload):
+def test_unsaved_runtime_changes_prevent_a_firewalld_reload_only_in_policies_that_are_not_ours(saved_port, may_reload):
     assert Firewalld(Module(saved_port)).runtime_is_permanent(["cloudvip-forward"]) is may_reload
 
 
@@ -41,7 +41,7 @@ def test_only_unsaved_changes_in_foreign_policies_prevent_a_reload(saved_port, m
     ("program", "foreign"),
     [("", ""), ("iptables-save", "-A DOCKER-USER -j DROP"), ("ip6tables-save", "-A Bare -j DROP")],
 )
-def test_a_reload_loses_only_iptables_rules_that_are_not_permanent_direct_rules_or_passthroughs(
+def test_iptables_rules_count_as_lost_by_a_reload_unless_firewalld_has_them_as_permanent_direct_rules(
     version, program, foreign
 ):
     module = Module("80/tcp")
@@ -77,7 +77,7 @@ class Bus:
 
 
 @pytest.mark.parametrize("check_mode", [False, True])
-def test_a_retired_interface_is_removed_only_from_the_default_zone_and_only_if_it_is_permanent_there(check_mode):
+def test_an_interface_no_longer_in_use_is_unbound_only_if_it_is_permanently_in_the_default_zone(check_mode):
     bus = Bus(check_mode)
 
     changes = Firewalld(bus).unbind(["pod", "gone", "automatic", "moved"])

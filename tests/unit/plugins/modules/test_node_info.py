@@ -62,7 +62,9 @@ def test_an_empty_apt_lists_directory_has_no_age(tmp_path: Path) -> None:
     assert node_info.lists_age(tmp_path, 1000) == 600
 
 
-def test_units_count_as_started_or_stopped_only_if_a_reboot_would_keep_that_state(tmp_path: Path, run: Run) -> None:
+def test_a_systemd_unit_counts_as_started_or_stopped_only_if_a_reboot_would_keep_that_state(
+    tmp_path: Path, run: Run
+) -> None:
     states = {
         "missing": ("inactive", ""),
         "on": ("active", "enabled"),
@@ -97,7 +99,7 @@ def test_units_have_no_state_if_systemd_does_not_answer(tmp_path: Path, run: Run
     ],
     ids=["content", "mode", "deleted", "link", "unwanted file", "unwanted link"],
 )
-def test_a_file_counts_as_written_only_while_the_files_module_has_nothing_to_repair(
+def test_a_file_counts_as_up_to_date_only_if_the_files_module_would_not_change_it(
     tmp_path: Path, run: Run, harm: Callable[[Path], object]
 ) -> None:
     path, old = tmp_path / "conf", str(tmp_path / "old")
@@ -115,7 +117,7 @@ def test_a_file_counts_as_written_only_while_the_files_module_has_nothing_to_rep
     assert written()
 
 
-def test_a_file_that_was_not_surveyed_does_not_count_as_written() -> None:
+def test_a_file_that_node_info_has_not_examined_does_not_count_as_up_to_date() -> None:
     assert not is_written([{"path": "/etc/example", "content": ""}], {})
     assert not is_written([], {"files": {}}, ["/etc/example"])
 

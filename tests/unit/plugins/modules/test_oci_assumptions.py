@@ -13,7 +13,9 @@ from tests.unit.plugins.world import World
 ADDRESS = "10.0.0.8"
 
 
-def test_all_assumptions_hold_in_the_emulator_and_no_objects_are_left_behind(world: World, run: Run) -> None:
+def test_our_assumptions_about_the_oci_api_hold_in_the_emulator_and_the_test_objects_are_deleted(
+    world: World, run: Run
+) -> None:
     vnics = [world.vnic(node, "ens5") for node in ("vr1", "vr2")]
     before = world.cloud.network.private_ips(world.topology.subnet("pod1").id)
 
@@ -26,7 +28,7 @@ def test_all_assumptions_hold_in_the_emulator_and_no_objects_are_left_behind(wor
     assert world.cloud.network.public_ips(COMPARTMENT_ID) == []
 
 
-def test_an_address_of_somebody_else_is_left_alone(world: World, run: Run) -> None:
+def test_the_module_fails_without_touching_its_test_address_if_that_is_already_in_use(world: World, run: Run) -> None:
     vnics = [world.vnic(node, "ens5") for node in ("vr1", "vr2")]
     taken = world.add(ADDRESS, vnics[0])
 

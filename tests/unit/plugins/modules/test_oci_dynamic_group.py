@@ -16,7 +16,7 @@ WANTED: dict[str, Any] = {"name": "nodes", "instance_ids": ["b", "a"], "descript
 RULE = "ANY {instance.id = 'a', instance.id = 'b'}"
 
 
-def test_a_group_is_made_once(world: World, run: Run) -> None:
+def test_creating_a_dynamic_group_is_idempotent(world: World, run: Run) -> None:
     predicted = run(main, world.connect, **WANTED, check=True)
     first = run(main, world.connect, **WANTED)
     world.calls()
@@ -80,7 +80,9 @@ def test_an_equivalent_matching_rule_is_not_rewritten(world: World, run: Run) ->
     assert (again["changed"], again["dynamic_group"]) == (False, theirs["dynamic_group"])
 
 
-def test_a_group_of_another_domain_is_made_changed_and_deleted(world: World, run: Run) -> None:
+def test_a_dynamic_group_in_a_non_default_identity_domain_is_created_updated_and_deleted(
+    world: World, run: Run
+) -> None:
     there = {**WANTED, "domain": FURTHER_DOMAIN}
     groups = world.cloud.identity.dynamic_groups(TENANCY_ID, FURTHER_DOMAIN)
 

@@ -39,7 +39,7 @@ def listed(world: World, run: Run, place: dict[str, str]) -> Any:
     return run(info, world.connect, **place)["network_security_groups"]
 
 
-def test_a_group_is_made_once_with_rules_and_members(
+def test_creating_a_security_group_with_rules_and_vnics_is_idempotent(
     world: World, run: Run, place: dict[str, str], wanted: dict[str, Any]
 ) -> None:
     predicted = run(main, world.connect, **wanted, check=True)
@@ -77,7 +77,7 @@ def test_an_update_changes_only_the_rules_that_differ(world: World, run: Run, wa
     assert run(main, world.connect, **wanted)["changed"] is False
 
 
-def test_an_engine_change_adds_the_new_rules_first_and_removes_the_old_ones_in_a_second_call(
+def test_vrrp_rules_can_be_added_in_one_call_and_pacemakers_rules_removed_in_a_later_one(
     world: World, run: Run, wanted: dict[str, Any]
 ) -> None:
     run(main, world.connect, **wanted)
@@ -93,7 +93,7 @@ def test_an_engine_change_adds_the_new_rules_first_and_removes_the_old_ones_in_a
     assert {r["protocol"] for r in one["network_security_group"]["rules"]} == {"vrrp"}
 
 
-def test_a_removed_vnic_leaves_the_group_and_keeps_its_other_groups(
+def test_a_vnic_dropped_from_vnic_ids_leaves_this_security_group_and_keeps_its_others(
     world: World, run: Run, wanted: dict[str, Any], vnic_ids: list[str]
 ) -> None:
     other = run(main, world.connect, **{**wanted, "name": "other"})["network_security_group"]["id"]
@@ -129,7 +129,7 @@ def test_without_a_vnic_the_vcn_has_to_be_given(world: World, run: Run) -> None:
     assert answer["msg"].startswith("vnic_ids = []: expected at least one VNIC")
 
 
-def test_deleting_a_group_removes_its_vnics_first_and_is_idempotent(
+def test_deleting_a_security_group_removes_its_vnics_first_and_is_idempotent(
     world: World, run: Run, place: dict[str, str], wanted: dict[str, Any], vnic_ids: list[str]
 ) -> None:
     made = run(main, world.connect, **wanted)["network_security_group"]
@@ -146,7 +146,7 @@ def test_deleting_a_group_removes_its_vnics_first_and_is_idempotent(
     assert run(main, world.connect, **gone)["changed"] is False
 
 
-def test_a_group_that_others_use_is_not_deleted(
+def test_a_security_group_that_contains_unlisted_vnics_is_not_deleted(
     world: World, run: Run, place: dict[str, str], wanted: dict[str, Any], vnic_ids: list[str]
 ) -> None:
     made = run(main, world.connect, **wanted)["network_security_group"]

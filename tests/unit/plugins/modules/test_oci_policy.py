@@ -23,7 +23,7 @@ def wanted(world: World) -> dict[str, Any]:
     return {"name": "move", "compartment_id": COMPARTMENT_ID, "description": "Move", "statements": texts}
 
 
-def test_a_policy_is_made_once(world: World, run: Run, wanted: dict[str, Any]) -> None:
+def test_creating_an_iam_policy_is_idempotent(world: World, run: Run, wanted: dict[str, Any]) -> None:
     predicted = run(main, world.connect, **wanted, check=True)
     first = run(main, world.connect, **wanted)
     world.calls()
@@ -44,7 +44,9 @@ def test_a_policy_is_made_once(world: World, run: Run, wanted: dict[str, Any]) -
     assert (second["changed"], second["policy"]) == (False, first["policy"])
 
 
-def test_a_wide_policy_is_narrowed(world: World, run: Run, wanted: dict[str, Any]) -> None:
+def test_broader_statements_in_an_existing_iam_policy_are_replaced_with_the_requested_ones(
+    world: World, run: Run, wanted: dict[str, Any]
+) -> None:
     wide = ["allow dynamic-group nodes to manage virtual-network-family in compartment cloudvip"]
     first = run(main, world.connect, **{**wanted, "statements": wide, "description": "Wide"})
 
@@ -81,7 +83,7 @@ def test_a_policy_is_read_again_before_an_update_so_a_concurrent_change_is_seen(
     assert set(world.calls()) == {("GET", "policies")}
 
 
-def test_a_policy_is_deleted_once(world: World, run: Run, wanted: dict[str, Any]) -> None:
+def test_deleting_an_iam_policy_is_idempotent(world: World, run: Run, wanted: dict[str, Any]) -> None:
     run(main, world.connect, **wanted)
 
     predicted = run(main, world.connect, **GONE, check=True)

@@ -24,7 +24,7 @@ def allow(world: World, name: str, statement: str, compartment_id: str = COMPART
     return {"id": policy.id, "name": name, **policy.fields}
 
 
-def test_policies_are_read(world: World, run: Run) -> None:
+def test_the_iam_policies_of_a_compartment_are_returned(world: World, run: Run) -> None:
     world.dynamic_group()
     one, two = (allow(world, name, "nodes to use vnics in compartment cloudvip") for name in ("one", "two"))
 
@@ -55,7 +55,9 @@ def test_permissions_that_no_policy_in_or_above_the_compartment_grants_are_repor
     assert other["missing_permissions"] == ["VNIC_ASSIGN", "VNIC_UNASSIGN"]
 
 
-def test_a_group_of_another_domain_is_found_by_its_name(world: World, run: Run) -> None:
+def test_a_statement_that_names_a_dynamic_group_of_a_non_default_identity_domain_is_recognised(
+    world: World, run: Run
+) -> None:
     group_id = world.dynamic_group(FURTHER_DOMAIN)
     allow(world, "here", f"'{FURTHER_DOMAIN}'/'nodes' to use virtual-network-family in compartment id {COMPARTMENT_ID}")
 

@@ -95,7 +95,9 @@ def test_an_update_does_not_move_an_address_from_the_vnic_where_the_cluster_put_
 
 
 @pytest.mark.parametrize("address", [POD1, POD1_V6])
-def test_an_ephemeral_address_is_adopted_with_its_ocid_and_deleted(world: World, run: Run, address: str) -> None:
+def test_an_existing_ephemeral_private_ip_becomes_reserved_keeps_its_ocid_and_can_be_deleted(
+    world: World, run: Run, address: str
+) -> None:
     key = world.add(address, world.vnic("vr2", "ens5"))
     wanted = entry(world, address, "ens5", display_name="vrouters-pod1", tags={"team": "x"})
 
@@ -132,7 +134,9 @@ def test_every_address_that_is_not_ours_is_named_and_nothing_is_changed(
 
 
 @pytest.mark.parametrize("placed", [False, True])
-def test_an_absent_address_is_deleted_once(world: World, run: Run, both: list[dict[str, Any]], placed: bool) -> None:
+def test_state_absent_deletes_a_private_ip_and_is_idempotent(
+    world: World, run: Run, both: list[dict[str, Any]], placed: bool
+) -> None:
     made = run(main, world.connect, private_ips=both)["private_ips"]
     if placed:
         world.move(made[POD1]["id"], world.vnic("vr1", "ens5"))
@@ -356,7 +360,7 @@ def test_a_vnic_is_required_in_a_region_without_reserved_private_ips(world: Worl
     ]
 
 
-def test_an_address_that_a_listing_lacks_is_not_made_again(
+def test_an_existing_private_ip_that_oci_omits_from_a_listing_is_not_created_again(
     world: World, run: Run, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     wanted = entry(world, POD1, "ens5")

@@ -141,7 +141,7 @@ def test_the_subnet_is_not_read_if_the_public_ip_is_already_assigned(world: Worl
     assert world.calls() == [("GET", "publicIps")]
 
 
-def test_an_absent_public_ip_is_deleted_once(world: World, run: Run, vip: str, other: str) -> None:
+def test_state_absent_deletes_a_public_ip_and_is_idempotent(world: World, run: Run, vip: str, other: str) -> None:
     run(main, world.connect, **options(web(vip), {"display_name": "db", "private_ip_id": other}))
     gone = options(web(vip, state="absent"))
 

@@ -70,7 +70,7 @@ def test_a_second_run_only_reads(world: World, run: Run, vip: str) -> None:
 
 
 @pytest.mark.parametrize("named", [False, True])
-def test_a_rule_is_removed(world: World, run: Run, other: str, named: bool) -> None:
+def test_state_absent_removes_only_the_given_route_rule(world: World, run: Run, other: str, named: bool) -> None:
     rule = {"destination": "198.51.100.0/24", "state": "absent", **({"private_ip_id": other} if named else {})}
 
     answer = run(main, world.connect, route_table_id=TABLE, rules=[rule])
@@ -89,7 +89,7 @@ def test_check_mode_predicts_also_for_an_address_that_is_not_there_yet(world: Wo
     assert table(world, run) == [("198.51.100.0/24", other), ("203.0.113.0/24", other)]
 
 
-def test_every_problem_is_named(world: World, run: Run, vip: str) -> None:
+def test_all_invalid_route_rules_are_reported_at_once(world: World, run: Run, vip: str) -> None:
     rules = [
         {"destination": "10.0.0.1/28", "private_ip_id": vip},
         {"destination": "10.0.0.0/28"},
@@ -107,7 +107,7 @@ def test_every_problem_is_named(world: World, run: Run, vip: str) -> None:
 
 
 @pytest.mark.parametrize(("times", "done"), [(5, True), (1000, False)])
-def test_changes_by_others_are_kept_and_the_module_tries_again_for_a_while(
+def test_concurrent_route_table_changes_are_kept_and_the_update_is_retried_a_limited_number_of_times(
     world: World, run: Run, vip: str, other: str, times: int, done: bool, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     routing, read, races = world.cloud.routing, world.cloud.routing.route_table, iter(range(times))
@@ -150,7 +150,7 @@ def test_a_target_whose_vnic_has_the_source_destination_check_is_refused(world: 
     assert answer["msg"].startswith(f"{TABLE}: UpdateRouteTable failed: 400")
 
 
-def test_an_unknown_table_is_reported_with_the_permission_that_may_be_missing(world: World, run: Run) -> None:
+def test_an_unknown_route_table_is_reported_with_the_permission_that_may_be_missing(world: World, run: Run) -> None:
     answer = run(info, world.connect, route_table_id="ocid1.routetable.nowhere")
 
     assert answer["msg"].startswith("GetRouteTable failed: 404")

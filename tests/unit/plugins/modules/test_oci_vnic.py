@@ -17,7 +17,9 @@ def vnic_ids(world: World) -> list[str]:
     return [world.vnic("vr1", "ens5"), world.vnic("vr2", "ens5")]
 
 
-def test_only_what_differs_is_changed_and_only_once(world: World, run: Run, vnic_ids: list[str]) -> None:
+def test_skip_source_dest_check_is_updated_only_on_vnics_where_it_differs(
+    world: World, run: Run, vnic_ids: list[str]
+) -> None:
     world.forward(vnic_ids[0])
     predicted = run(main, world.connect, vnic_ids=vnic_ids, skip_source_dest_check=True, check=True)
     world.calls()

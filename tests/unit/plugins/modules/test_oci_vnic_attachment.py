@@ -74,7 +74,7 @@ def test_missing_vnics_are_attached(world: World, run: Run, attachments: list[di
     assert answer["diff"]["after"]["vr1 isv"] == {"display_name": "cloudvip-isv", "private_ip": "172.20.136.21"}
 
 
-def test_an_instance_gets_one_vnic_after_the_other(world: World, run: Run) -> None:
+def test_several_vnics_for_one_instance_are_attached_one_after_the_other(world: World, run: Run) -> None:
     both = [entry(world, "vr1", subnet, label=subnet) for subnet in ("isv", "pod3")]
 
     answer = run(main, world.connect, compartment_id=COMPARTMENT_ID, attachments=both)
@@ -83,7 +83,7 @@ def test_an_instance_gets_one_vnic_after_the_other(world: World, run: Run) -> No
     assert [call for call in world.calls() if call in (ATTACH, VNIC)] == [ATTACH, VNIC, ATTACH, VNIC, VNIC]
 
 
-def test_all_attachments_are_begun_before_one_is_waited_for_and_a_second_run_lists_each_instance_once(
+def test_vnics_of_different_instances_are_attached_concurrently_and_a_second_run_only_reads(
     world: World, run: Run, attachments: list[dict[str, Any]]
 ) -> None:
     first = run(main, world.connect, compartment_id=COMPARTMENT_ID, attachments=attachments)
@@ -121,7 +121,7 @@ def test_check_mode_predicts_and_attaches_nothing(world: World, run: Run, attach
     assert answer["vnics"]["vr2 isv"]["subnet_cidr"] == "172.20.136.16/28"
 
 
-def test_a_vnic_is_detached_once(world: World, run: Run, attachments: list[dict[str, Any]]) -> None:
+def test_detaching_a_vnic_is_idempotent(world: World, run: Run, attachments: list[dict[str, Any]]) -> None:
     run(main, world.connect, compartment_id=COMPARTMENT_ID, attachments=attachments)
     attachments[0]["state"] = "absent"
 
@@ -156,7 +156,7 @@ def test_detaching_a_primary_vnic_or_one_with_secondary_ips_is_refused_and_nothi
     assert len(vnics_of(world, run, "vr1")) == 3
 
 
-def test_an_api_error_names_the_label_of_the_failed_attachment(
+def test_an_api_error_says_which_of_the_requested_vnic_attachments_has_failed(
     world: World, run: Run, attachments: list[dict[str, Any]]
 ) -> None:
     attachments[1]["private_ip"] = "172.20.136.21"

@@ -15,11 +15,11 @@ from tests.unit.plugins.modules.conftest import Run
 SECRET = "nobody-must-see-this"
 
 
-def test_a_file_that_does_not_exist_is_reported(run: Run, tmp_path: Path) -> None:
+def test_a_missing_clouds_yaml_is_reported(run: Run, tmp_path: Path) -> None:
     assert "expected a clouds.yaml" in run(main, cluster="web", config_file=str(tmp_path / "clouds.yml"))["msg"]
 
 
-def test_a_file_with_a_mistake_is_reported_without_the_secret_in_it(run: Run, tmp_path: Path) -> None:
+def test_a_syntax_error_in_clouds_yaml_is_reported_without_showing_the_password(run: Run, tmp_path: Path) -> None:
     file = tmp_path / "clouds.yaml"
     file.write_text(f"clouds:\n  mine:\n    auth: {{password: '{SECRET}}}\n")
 

@@ -151,7 +151,7 @@ def push(run: Run, **options: Any) -> dict[str, Any]:
     return run(pacemaker_cib.main, **{**given, "wait_timeout": 0, **options})
 
 
-def test_a_change_is_checked_and_sent_as_one_patch(run: Run, cluster: Cluster) -> None:
+def test_a_cib_change_is_validated_with_crm_verify_and_sent_as_one_patch(run: Run, cluster: Cluster) -> None:
     predicted = push(run, check=True)
     assert cluster.calls() == [QUERY, VERIFY]
 
@@ -168,7 +168,7 @@ def test_a_change_is_checked_and_sent_as_one_patch(run: Run, cluster: Cluster) -
     assert cluster.calls() == [READY, QUERY, READY]
 
 
-def test_other_xml_quoting_than_pythons_is_neither_a_change_nor_an_obstacle_to_one(run: Run, cluster: Cluster) -> None:
+def test_single_quotes_in_the_cib_xml_neither_count_as_a_change_nor_prevent_one(run: Run, cluster: Cluster) -> None:
     def push_with_single_quotes() -> bool:
         cluster.cib.write_text(cluster.cib.read_text().replace('"', "'"))
         cluster.calls()
@@ -204,7 +204,9 @@ def test_check_mode_assumes_an_empty_cib_and_warns_if_the_cluster_is_not_running
     assert "Transport endpoint is not connected" in warnings[0]
 
 
-def test_missing_tools_are_named(run: Run, cluster: Cluster, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_the_error_names_the_pacemaker_commands_that_are_not_installed(
+    run: Run, cluster: Cluster, monkeypatch: pytest.MonkeyPatch
+) -> None:
     monkeypatch.setattr(pacemaker_cib, "TOOLS", (*pacemaker_cib.TOOLS, "tool-that-no-system-has"))
 
     assert push(run)["msg"] == "not installed: tool-that-no-system-has (package pacemaker-cli-utils)"
@@ -218,7 +220,9 @@ def test_nothing_is_written_before_all_nodes_are_online(run: Run, cluster: Clust
     assert cluster.calls() == [READY]
 
 
-def test_with_patience_the_module_returns_the_awaited_conditions_instead_of_failing(run: Run, cluster: Cluster) -> None:
+def test_with_the_patience_option_an_offline_node_is_returned_as_awaited_instead_of_failing_the_module(
+    run: Run, cluster: Cluster
+) -> None:
     answer = push(run, nodes=["vr1", "vr2", "vr3"], patience=0)
 
     assert answer["awaited"] == ["node 'vr3' is not online in the cluster"]
@@ -309,7 +313,7 @@ def test_an_unmanaged_resource_causes_a_warning(run: Run, cluster: Cluster, warn
     assert [text.partition(":")[0] for text in warnings] == ["resource 'cloudvip-main' is unmanaged"]
 
 
-def test_a_renamed_group_replaces_the_old_resource(run: Run, cluster: Cluster) -> None:
+def test_renaming_a_vip_group_replaces_its_old_pacemaker_resource(run: Run, cluster: Cluster) -> None:
     push(run, purge_agent="ocf:cloudvip:vips")
     status = cluster.status.read_text()
     cluster.status.write_text(status.replace('id="cloudvip-main"', 'id="cloudvip-web"'))
@@ -367,7 +371,7 @@ def test_node_maintenance_left_by_an_interrupted_engine_change_is_ended(run: Run
     assert push(run, end_maintenance=True)["changed"] is False
 
 
-def test_maintenance_is_ended_before_the_change(run: Run, cluster: Cluster) -> None:
+def test_end_maintenance_takes_a_node_out_of_maintenance_before_the_cib_is_patched(run: Run, cluster: Cluster) -> None:
     maintenance(cluster, "vr2")
 
     answer = push(run, end_maintenance=True)
@@ -392,7 +396,7 @@ def test_node_maintenance_is_changed_only_if_it_is_on_and_end_maintenance_is_set
     ("pair_id", "is_asked", "ends"),
     [(_cib.STOPPED_ID, True, True), (_cib.STOPPED_ID, False, False), ("operator-maintenance-mode", True, False)],
 )
-def test_cluster_maintenance_mode_is_ended_only_if_the_role_itself_has_set_it(
+def test_cluster_maintenance_mode_is_ended_only_if_cloudvip_itself_has_set_it(
     run: Run, cluster: Cluster, pair_id: str, is_asked: bool, ends: bool
 ) -> None:
     push(run)
@@ -454,7 +458,9 @@ def test_the_result_lists_the_resources_that_a_change_interrupts(run: Run, clust
 
 
 @pytest.mark.parametrize("locations", [[], [{"id": "mine", "resource": "cloudvip-main", "node": "vr1", "score": "1"}]])
-def test_an_opt_in_cluster_is_refused_if_only_the_health_rule_would_allow_the_group_on_a_node(run, cluster, locations):
+def test_symmetric_cluster_false_is_refused_unless_a_location_constraint_allows_the_vips_on_a_node(
+    run, cluster, locations
+):
     shutil.copy(cluster.bin / "crm_mon", cluster.bin / "crm_simulate")
     health = {"id": "health", "resource": "cloudvip-main", "attribute": "unhealthy", "score": "75"}
     options = {"last_choices": [health], "locations": locations, "protected_agent": RESOURCE["agent"]}
@@ -464,7 +470,7 @@ def test_an_opt_in_cluster_is_refused_if_only_the_health_rule_would_allow_the_gr
     assert answer["changed"] if locations else "cloudvip-main would stop" in answer["msg"]
 
 
-def test_a_harmful_change_is_refused_in_a_cluster_that_is_opt_in_already(run, cluster):
+def test_a_change_that_would_stop_the_vips_is_refused_if_symmetric_cluster_is_already_false(run, cluster):
     health = {"id": "health", "resource": "cloudvip-main", "attribute": "unhealthy", "score": "75"}
     push(run, properties={"symmetric-cluster": False}, last_choices=[health])
     shutil.copy(cluster.bin / "crm_mon", cluster.bin / "crm_simulate")
@@ -511,7 +517,9 @@ def test_the_wait_falls_back_to_crm_resource_if_the_simulation_fails(run: Run, c
     assert cluster.calls()[-5:] == [PATCH, LOOK, SETTLE, QUERY, READY]
 
 
-def test_a_slow_service_gets_its_own_timeouts_when_it_is_added_and_when_it_is_removed(run, cluster, monkeypatch):
+def test_the_wait_after_adding_or_removing_a_slow_service_is_extended_by_its_start_and_stop_timeouts(
+    run, cluster, monkeypatch
+):
     operations = [{"name": name, "interval": "0s", "attributes": {"timeout": "600s"}} for name in ("start", "stop")]
     service = {"id": "cloudvip.service.data", "agent": "ocf:heartbeat:Dummy", "operations": operations}
     waits = []
@@ -530,7 +538,7 @@ def test_a_slow_service_gets_its_own_timeouts_when_it_is_added_and_when_it_is_re
     assert waits == [(1207, True, False), (1207, True, True), (1207, False, False)]
 
 
-def test_the_next_run_finishes_a_removal_that_has_only_stopped_the_service(run, cluster):
+def test_the_next_run_deletes_a_service_resource_that_a_failed_run_had_only_stopped(run, cluster):
     service = {"id": "cloudvip.service.data", "agent": "ocf:heartbeat:Dummy"}
     push(run, resources=[RESOURCE, service], purge_prefix="cloudvip.")
     cluster.breaks("crm_resource", "Timed out")

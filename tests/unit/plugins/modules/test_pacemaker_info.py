@@ -73,7 +73,7 @@ def test_a_cluster_member_reports_its_configuration_and_resources_without_secret
 
 
 @pytest.mark.parametrize(("pair_id", "was_stopped"), [("cloudvip-stopped", True), ("of-an-operator", False)])
-def test_maintenance_mode_set_by_the_roles_stop_is_distinguished_from_an_operators(
+def test_maintenance_mode_set_by_cloudvip_is_distinguished_from_that_set_by_an_operator(
     node: Path, run: Run, pair_id: str, was_stopped: bool
 ) -> None:
     mode = f'<cluster_property_set><nvpair id="{pair_id}" name="maintenance-mode" value="true"/></cluster_property_set>'

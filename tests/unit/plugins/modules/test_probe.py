@@ -156,7 +156,7 @@ def test_a_dry_run_sends_nothing_and_needs_no_route(
 
 @pytest.mark.parametrize(("address", "client"), [(VIP, "192.0.2.9"), ("2001:db8::50", "2001:db8::9")])
 @pytest.mark.parametrize("sender_kind", ["socket", "iputils", "busybox"])
-def test_a_node_confirms_only_pings_from_another_host_that_carry_the_token(
+def test_a_node_confirms_receiving_pings_only_if_they_come_from_another_host_with_our_payload(
     address: str, client: str, sender_kind: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     family = series.family_of(address)

@@ -116,7 +116,7 @@ def node(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Node:
 
 
 @pytest.mark.parametrize("trigger", ["due.timer", "due.path"])
-def test_a_service_that_its_timer_or_path_unit_starts_during_the_removal_is_stopped(node: Node, trigger: str) -> None:
+def test_uninstalling_stops_a_service_that_its_timer_or_path_unit_starts_meanwhile(node: Node, trigger: str) -> None:
     node.write("vip_agent", {f"/etc/systemd/system/{unit}": "ours" for unit in ("due.service", trigger)})
     node.unit(trigger, "active", "enabled")
 
@@ -145,7 +145,7 @@ def test_a_backup_that_selinux_has_relabelled_is_restored_with_the_default_label
     assert calls == ["-R /etc/keepalived/keepalived.conf", "-R /var/lib/pacemaker/cib"] * is_reset
 
 
-def test_a_removal_deletes_only_our_files_and_restores_those_that_we_replaced(node: Node) -> None:
+def test_uninstalling_deletes_only_our_files_and_restores_those_that_we_replaced(node: Node) -> None:
     for path in THEIRS:
         node.put(path, "about cloudvip\n")
     node.put("/etc/needrestart/conf.d/cloudvip.conf", "theirs\n", 0o600)
@@ -163,7 +163,7 @@ def test_a_removal_deletes_only_our_files_and_restores_those_that_we_replaced(no
     assert (node.remove(), node.state()) == ([], before)
 
 
-def test_files_written_without_a_record_are_kept_by_a_removal(node: Node) -> None:
+def test_uninstalling_keeps_files_that_were_written_without_being_recorded_as_ours(node: Node) -> None:
     node.write(None, {"/etc/cloudvip-app.conf": "mine"})
     before = node.state()
 
@@ -173,7 +173,7 @@ def test_files_written_without_a_record_are_kept_by_a_removal(node: Node) -> Non
     assert not node.at("/var/lib/cloudvip-record").exists()
 
 
-def test_the_original_file_is_restored_when_a_role_no_longer_needs_its_replacement(node: Node) -> None:
+def test_a_file_that_a_role_overwrote_is_restored_when_the_role_no_longer_needs_it(node: Node) -> None:
     node.put(THEIRS[4], "theirs")
     node.write("vip_agent", {THEIRS[4]: "ours"})
 
@@ -182,7 +182,7 @@ def test_the_original_file_is_restored_when_a_role_no_longer_needs_its_replaceme
     assert (changed, node.at(THEIRS[4]).read_text()) == ([True, False], "theirs")
 
 
-def test_a_removal_reports_everything_that_it_leaves_behind(node: Node) -> None:
+def test_uninstalling_reports_the_files_units_and_sysctls_that_it_leaves_behind(node: Node) -> None:
     node.kernel.write_text("1\n")
     node.note(
         "node", settings=["net.ipv4.conf.all.rp_filter"], report_only_units=["chrony.service"], watched={"/w": "why"}
@@ -252,7 +252,7 @@ def older_program(node: Node) -> None:
 
 
 @pytest.mark.parametrize("updated", [False, True])
-def test_files_from_a_release_without_a_record_are_recognised_by_their_paths_and_markers(
+def test_uninstalling_finds_the_unrecorded_files_of_an_old_release_by_path_and_marker_comment(
     node: Node, updated: bool
 ) -> None:
     for path in (*THEIRS, "/usr/sbin/x", "/usr/lib/x", "/srv/100%/x"):
@@ -270,7 +270,7 @@ def test_files_from_a_release_without_a_record_are_recognised_by_their_paths_and
 
 @pytest.mark.parametrize("updated", [False, True])
 @pytest.mark.parametrize(("replaced", "key"), [("", f"{KEY}.old"), ("ring0_addr: 192.0.2.1", KEY)])
-def test_the_corosync_key_of_a_node_from_a_release_without_a_record_is_never_deleted(
+def test_uninstalling_never_deletes_a_corosync_key_whose_origin_an_old_release_did_not_record(
     node: Node, replaced: str, key: str, updated: bool
 ) -> None:
     for path, text in {CONF: OLDER, KEY: "whose?", CIB: "ours", f"{CONF}.dist": replaced}.items():
@@ -288,7 +288,7 @@ def test_the_corosync_key_of_a_node_from_a_release_without_a_record_is_never_del
 
 
 @pytest.mark.parametrize("role", marks.CONFIGURATIONS)
-def test_the_record_recognises_the_marker_comment_in_each_engines_configuration(node: Node, role: str) -> None:
+def test_our_corosync_conf_and_keepalived_conf_are_recognised_by_their_marker_comment(node: Node, role: str) -> None:
     pacemaker = yaml.safe_load((ROOT / "roles/pacemaker/vars/main.yml").read_text())["__pacemaker_mark"]
     mark = {"pacemaker": pacemaker, "keepalived": lines.MARK}[role]
     node.put(marks.CONFIGURATIONS[role], mark)
@@ -297,7 +297,7 @@ def test_the_record_recognises_the_marker_comment_in_each_engines_configuration(
 
 
 @pytest.mark.parametrize("text", [json.dumps({"version": 2}), "{"])
-def test_a_record_that_cannot_be_read_stops_a_change(node: Node, text: str) -> None:
+def test_no_file_is_written_if_the_record_of_installed_files_is_unreadable(node: Node, text: str) -> None:
     node.put("/var/lib/cloudvip-record/record.json", text)
 
     result = node.write("node", {"/etc/file": ""})

@@ -21,7 +21,9 @@ def host(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 @pytest.mark.parametrize("check", [False, True])
-def test_the_fact_is_returned_and_nothing_changes(run: Run, monkeypatch: pytest.MonkeyPatch, check: bool) -> None:
+def test_the_module_returns_the_cloudvip_vnic_fact_and_reports_no_change(
+    run: Run, monkeypatch: pytest.MonkeyPatch, check: bool
+) -> None:
     monkeypatch.setattr(_instance_metadata, "gather", lambda *_: {"region": "r"})
 
     answer = run(vnic_facts.main, check=check)

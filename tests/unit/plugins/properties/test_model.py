@@ -91,17 +91,21 @@ def test_the_base_inventory_of_the_mutation_tests_is_valid() -> None:
 
 @pytest.mark.parametrize("name", LISTS)
 @given(data=st.data())
-def test_any_malformed_list_variable_gives_a_model_or_problems(name: str, data: st.DataObject) -> None:
+def test_any_malformed_list_variable_gives_a_cluster_model_or_validation_errors_but_no_crash(
+    name: str, data: st.DataObject
+) -> None:
     review(**{name: data.draw(mutated(VARIABLES[name], VALUES) | damaged(json.dumps(VARIABLES[name])))})
 
 
 @given(st.dictionaries(st.sampled_from(list(VARIABLES)), VALUES, min_size=1, max_size=4))
-def test_any_settings_give_a_model_or_problems(changes: dict[str, Any]) -> None:
+def test_arbitrary_settings_give_a_cluster_model_or_validation_errors_but_no_crash(changes: dict[str, Any]) -> None:
     review(**changes)
 
 
 @given(st.data())
-def test_any_fence_device_or_tls_gives_a_model_or_problems(data: st.DataObject) -> None:
+def test_arbitrary_fence_device_or_tls_settings_give_a_cluster_model_or_validation_errors_but_no_crash(
+    data: st.DataObject,
+) -> None:
     device = {"agent": "fence_pve", "options": {"plug": 101, "ssl": True}}
     differing = {"fence_device": {NODES[0]: {**device, "options": {}}, NODES[1]: data.draw(mutated(device, VALUES))}}
     tls = data.draw(mutated({"cafile": "/etc/ca.pem", "server_name": "db"}, VALUES))
@@ -123,7 +127,9 @@ GOOD_VIPS = st.lists(
 
 @settings(max_examples=50)
 @given(GOOD_VIPS, st.sampled_from(["pacemaker", "keepalived"]), st.sampled_from(["oci", "openstack", "none"]))
-def test_good_vips_give_one_model_however_they_are_written(vips: list[Any], engine: str, cloud: str) -> None:
+def test_valid_vips_give_the_same_cluster_model_as_a_list_a_dict_or_a_json_string(
+    vips: list[Any], engine: str, cloud: str
+) -> None:
     plain = dict.fromkeys(("pods", "services", "notify", "virtual_router_ids", "fencing_tag", "quorum_device"), "")
     inputs = {**plain, "engine": engine, "cloud": cloud, "fencing": "none"}
     by_name = {vip["name"]: {key: value for key, value in vip.items() if key != "name"} for vip in vips}

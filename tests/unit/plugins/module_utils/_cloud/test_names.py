@@ -17,11 +17,11 @@ NAMES = {"ocid1.vnic.a": "n1's interface 10.0.0.5", "rtb-1": described("route ta
         ("run `aws ec2 delete-route --route-table-id rtb-1`", None),
     ],
 )
-def test_an_id_is_replaced_only_as_a_whole_word_outside_of_commands_and_descriptions(text, said):
+def test_cloud_ids_in_error_messages_become_readable_names_except_in_commands_or_longer_ids(text, said):
     assert with_names(text, NAMES) == (said or text)
 
 
-def test_a_description_includes_the_name_and_the_address_only_if_they_are_known():
+def test_a_cloud_object_is_described_by_its_id_plus_its_name_and_ip_address_if_they_are_known():
     assert [described("port", "p", *parts) for parts in (("a", "10.0.0.5"), ("", "10.0.0.5"), (None, None))] == [
         "the port 'a' with 10.0.0.5 (p)",
         "the port 10.0.0.5 (p)",

@@ -92,18 +92,18 @@ def option(**changes: Any) -> dict[str, Any]:
         pytest.param(UNWANTED, [replace(THERE, mark=Mark("db", True))], [], id="another cluster's"),
     ],
 )
-def test_the_plan_makes_the_right_calls_for_each_state_of_the_group(
+def test_the_right_api_calls_are_planned_for_each_existing_state_of_a_security_group(
     request_: SecurityGroupRequest, found: list[SecurityGroupState], expected: list[Any]
 ) -> None:
     assert calls(request_, *found) == expected
 
 
-def test_the_group_of_another_cluster_is_refused() -> None:
+def test_a_security_group_that_belongs_to_another_cluster_is_refused() -> None:
     with pytest.raises(PlanError, match="group-1 belongs to the cluster 'db'"):
         calls(WANTED, replace(THERE, mark=Mark("db", True)))
 
 
-def test_a_group_is_chosen_by_its_ownership_mark_before_its_name() -> None:
+def test_a_clusters_security_group_is_found_by_its_owner_tag_in_preference_to_its_name() -> None:
     renamed, theirs = replace(THERE, name="other"), SecurityGroupState("group-2", "web", {}, ["z"])
 
     assert choose(WANTED, [theirs, renamed]) == [renamed]
@@ -127,7 +127,7 @@ def test_a_group_is_chosen_by_its_ownership_mark_before_its_name() -> None:
         (option(description="web"), SecurityRule("ingress", "6", "self", None, "web")),
     ],
 )
-def test_a_rule_is_parsed_into_the_apis_form_and_survives_a_round_trip_through_its_output(
+def test_a_security_rule_is_parsed_into_the_api_form_and_its_output_parses_to_the_same_rule(
     given: dict[str, Any], rule: SecurityRule
 ) -> None:
     assert parse([given]) == (rule,)
@@ -177,7 +177,7 @@ def test_more_than_120_rules_are_refused() -> None:
         ("keepalived", {("112", None)}),
     ],
 )
-def test_the_peer_rules_allow_the_engines_traffic_only_between_members_of_the_group(
+def test_security_rules_for_corosync_or_vrrp_admit_only_members_of_the_same_security_group(
     engine: str, needed: set[tuple[str, tuple[int, int] | None]]
 ) -> None:
     rules = parse(peer_rules(ENGINES[engine].traffic))
@@ -187,7 +187,7 @@ def test_the_peer_rules_allow_the_engines_traffic_only_between_members_of_the_gr
         assert {(r.protocol, r.ports) for r in rules if r.direction == direction} == needed
 
 
-def test_only_the_peer_rules_of_another_engine_are_marked_for_removal() -> None:
+def test_after_a_change_of_cluster_engine_only_the_old_engines_security_rules_are_removed() -> None:
     shown = [
         {**rule.shown(), "is_stateless": False} for rule in (SSH, *parse(peer_rules(ENGINES["pacemaker"].traffic)))
     ]

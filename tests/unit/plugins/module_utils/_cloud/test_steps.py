@@ -22,7 +22,7 @@ def failing(kind):
     return Plan([Step("the address", None, "new", take)])
 
 
-def test_a_step_that_is_planned_again_after_a_stale_read_is_applied_only_once():
+def test_a_cloud_change_that_is_planned_again_after_a_stale_read_is_applied_only_once():
     taken = []
     plan = Plan([Step("the address", None, "new", lambda: taken.append(1))])
 
@@ -32,12 +32,12 @@ def test_a_step_that_is_planned_again_after_a_stale_read_is_applied_only_once():
     assert result == {"id": 7, "changed": True, "diff": {"before": {}, "after": {"the address": "new"}}}
 
 
-def test_no_step_is_applied_in_check_mode_or_outside_the_selected_phases():
+def test_no_cloud_change_is_applied_in_check_mode_or_if_its_phase_is_not_selected():
     assert settled([failing("refused")], check_mode=True).result["changed"] is True
     assert settled([failing("refused")], phases=["leftovers"]).result["changed"] is False
 
 
-def test_a_plan_with_a_problem_applies_no_step():
+def test_no_cloud_change_is_applied_if_planning_has_found_a_problem():
     with pytest.raises(PlanError, match="1 problem"):
         settled([Plan(failing("refused").steps, problems=["taken", "taken"])])
 
@@ -46,6 +46,6 @@ def test_a_plan_with_a_problem_applies_no_step():
     ("plan", "awaited"),
     [(failing("changed"), "others to stop changing"), (Plan([Step("the address", 1, 2, dict)]), "the cloud to show")],
 )
-def test_a_plan_that_never_converges_times_out_with_the_reason(plan, awaited):
+def test_a_cloud_that_never_reaches_the_desired_state_causes_a_timeout_with_the_reason(plan, awaited):
     with pytest.raises(WaitError, match=awaited):
         settled([plan])

@@ -19,7 +19,7 @@ def begin(world: World) -> VnicAttachment:
     return world.cloud.compute.attach_vnic(VnicAttachmentRequest(*place, "isv", None, (), False, "present", "isv"))
 
 
-def test_an_attachment_that_fails_is_an_error(world: World) -> None:
+def test_a_vnic_attachment_that_starts_detaching_while_it_is_awaited_is_an_error(world: World) -> None:
     begun = begin(world)
     cloud = world.lab.cloud
     world.lab.call(cloud.settle, [cloud.attachments[begun.id]])

@@ -35,7 +35,7 @@ def groups(world: World, request: pytest.FixtureRequest) -> Store[DynamicGroup]:
     return world.cloud.identity.dynamic_groups(TENANCY_ID, request.param)
 
 
-def test_a_group_is_made_found_changed_and_deleted(groups: Store[DynamicGroup]) -> None:
+def test_a_dynamic_group_can_be_created_found_updated_and_deleted(groups: Store[DynamicGroup]) -> None:
     assert groups.find("nodes") is None
     assert groups.all() == []
 
@@ -55,7 +55,9 @@ def test_a_group_is_made_found_changed_and_deleted(groups: Store[DynamicGroup]) 
     groups.delete(changed)
 
 
-def test_a_group_that_someone_else_changed_is_left_alone(groups: Store[DynamicGroup]) -> None:
+def test_a_dynamic_group_that_changed_since_it_was_read_is_neither_updated_nor_deleted(
+    groups: Store[DynamicGroup],
+) -> None:
     read = groups.create("nodes", GROUP)
     groups.update(read, {"description": "Theirs"})
 
@@ -90,14 +92,14 @@ def test_a_policy_that_someone_else_changed_is_left_alone(world: World) -> None:
 # ---- eventual consistency, errors, paging and the home region ----
 
 
-def test_a_group_that_iam_does_not_find_yet_is_waited_for(world: World) -> None:
+def test_creating_a_dynamic_group_waits_while_iam_still_answers_404_for_it(world: World) -> None:
     groups = world.cloud.identity.dynamic_groups(TENANCY_ID, None)
     world.lab.fault(effect="status", status=404, path="/dynamicGroups/", method="GET", count=2)
 
     assert groups.create("nodes", GROUP).name == "nodes"
 
 
-def test_a_policy_waits_until_iam_knows_the_group(world: World) -> None:
+def test_creating_an_iam_policy_is_retried_until_iam_knows_its_dynamic_group(world: World) -> None:
     fields = {"description": "Move", "statements": move(world)}
     message = "The dynamic group specified in the policy statement does not exist under current compartment hierarchy."
     world.lab.fault(effect="status", status=400, path="/policies$", method="POST", message=message, count=3)
@@ -124,7 +126,7 @@ def test_the_error_detail_of_an_identity_domain_appears_in_the_message(world: Wo
         groups.create("nodes", {**GROUP, "matching_rule": "?"})
 
 
-def test_all_pages_of_a_domain_are_read(world: World) -> None:
+def test_all_pages_of_the_dynamic_groups_of_an_identity_domain_are_read(world: World) -> None:
     groups = world.cloud.identity.dynamic_groups(TENANCY_ID, FURTHER_DOMAIN)
     names = [f"g{n:03}" for n in range(101)]
     for name in names:

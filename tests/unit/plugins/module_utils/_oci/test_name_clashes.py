@@ -40,7 +40,7 @@ def group(rule: str, description: str = "x") -> dict[str, Any]:
         ("ALL {any {instance.id = 'i'}}", None),
     ],
 )
-def test_covers_says_whether_a_matching_rule_includes_an_instance_or_none_if_unknown(
+def test_covers_tells_whether_a_dynamic_groups_matching_rule_includes_an_instance_or_none_if_unknown(
     rule: str, inside: bool | None
 ) -> None:
     assert covers(rule, "i", "c") is inside
@@ -64,7 +64,7 @@ def test_covers_says_whether_a_matching_rule_includes_an_instance_or_none_if_unk
         ({"description": OURS, "statements": ["allow dynamic-group id g to read buckets in tenancy"]}, False),
     ],
 )
-def test_the_roles_own_groups_and_policies_are_recognised_by_description_and_content(
+def test_dynamic_groups_and_iam_policies_made_by_cloudvip_are_recognised_by_description_and_content(
     found: dict[str, Any], own: bool
 ) -> None:
     assert is_own(found, OURS) is own
@@ -81,7 +81,7 @@ def test_an_existing_dynamic_group_is_refused_if_it_does_not_include_all_nodes()
     assert problem.endswith(f"set its name: {instances_rule(NODES.values())}")
 
 
-def test_the_group_of_a_cluster_with_the_same_name_is_refused() -> None:
+def test_the_dynamic_group_of_another_cluster_with_the_same_name_is_refused() -> None:
     assert (
         group_problems(group(instances_rule([NODES["web1"], "ocid1.instance.oc1.z"]), OURS), "g", OURS, NODES, "c")
         == []
@@ -90,7 +90,7 @@ def test_the_group_of_a_cluster_with_the_same_name_is_refused() -> None:
     assert "it has others, ocid1.instance.oc1.z. Names of clusters must be unique" in problem
 
 
-def test_a_policy_that_is_not_enough_is_refused_with_the_statements_to_add() -> None:
+def test_an_existing_iam_policy_that_lacks_permissions_is_refused_with_the_statements_to_add() -> None:
     assert policy_problems("p", ["allow x"], []) == []
     (problem,) = policy_problems("p", ["allow x", "allow y"], ["VNIC_READ"])
     assert "grants VNIC_READ" in problem

@@ -48,7 +48,7 @@ def pod1(world: World) -> str:
 
 
 @pytest.mark.parametrize("address", [POD1, POD1_V6])
-def test_in_a_region_without_reserved_private_ips_an_address_is_created_on_the_fallback_vnic(
+def test_in_a_region_without_reserved_private_ips_a_private_ip_is_created_on_a_given_vnic(
     world: World, pod1: str, address: str
 ) -> None:
     world.reserve_nothing()
@@ -66,7 +66,9 @@ def test_in_a_region_without_reserved_private_ips_an_address_is_created_on_the_f
 
 
 @pytest.mark.parametrize("address", [POD1, POD1_V6])
-def test_an_update_keeps_the_vnic_and_all_fields_that_it_does_not_name(world: World, pod1: str, address: str) -> None:
+def test_updating_a_private_ip_keeps_its_vnic_and_all_fields_that_are_not_given(
+    world: World, pod1: str, address: str
+) -> None:
     vnic_id = world.vnic("vr2", "ens5")
     found = there(world, pod1, world.add(address, vnic_id))
 
@@ -79,7 +81,9 @@ def test_an_update_keeps_the_vnic_and_all_fields_that_it_does_not_name(world: Wo
 
 @pytest.mark.parametrize(("address", "path"), [(POD1, "privateIps"), (POD1_V6, "ipv6")])
 @pytest.mark.parametrize("lifetime", ["EPHEMERAL", "RESERVED"])
-def test_an_assigned_address_is_deleted(world: World, pod1: str, lifetime: str, address: str, path: str) -> None:
+def test_a_private_ip_that_is_assigned_to_a_vnic_can_be_deleted(
+    world: World, pod1: str, lifetime: str, address: str, path: str
+) -> None:
     found = there(world, pod1, world.add(address, world.vnic("vr2", "ens5"), lifetime))
     world.calls()
 

@@ -151,7 +151,7 @@ def test_permissions_that_a_statement_grants_are_not_reported_as_missing(stateme
         "define tenancy other as ocid1.tenancy.y",
     ],
 )
-def test_a_statement_that_does_not_provably_apply_leaves_all_permissions_missing(statement: str) -> None:
+def test_a_policy_statement_that_may_not_apply_to_the_nodes_counts_as_granting_no_permission(statement: str) -> None:
     assert missing(statement) == sorted(MOVE)
 
 
@@ -172,7 +172,7 @@ def test_a_tag_limits_which_instances_may_be_stopped_and_its_statement_is_recogn
     assert missing_permissions([stop], GROUP, {}, COMPARTMENT, needed) == ["INSTANCE_READ"]
 
 
-def test_the_fencing_statement_keeps_its_permission_condition_even_with_whole_verbs() -> None:
+def test_the_iam_statement_for_fencing_stays_limited_to_named_permissions_even_with_the_whole_verbs_option() -> None:
     (statement,) = statements(GROUP, COMPARTMENT, {"fence"}, whole_verbs=True)
 
     assert "where any {request.permission='INSTANCE_READ'" in statement

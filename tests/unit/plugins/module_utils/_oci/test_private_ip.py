@@ -186,7 +186,7 @@ OF_SHOP = replace(WANTED, cluster="shop", display_name="shop-web", tags={}, rena
 
 
 @pytest.mark.parametrize("name", ["shop-web", "sales-web", "privateip2026"])
-def test_an_untagged_address_is_tagged_as_user_supplied_and_never_deleted_whatever_its_name(name: str) -> None:
+def test_an_existing_untagged_private_ip_is_tagged_as_user_supplied_and_never_deleted(name: str) -> None:
     found = replace(OURS, display_name=name, tags={}, vnic_id=None)
 
     assert planned(plan, [OF_SHOP], [found], {}, {}).calls == [

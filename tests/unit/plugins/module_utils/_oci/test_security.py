@@ -42,12 +42,12 @@ def rules_of(world: World, group_id: str) -> dict[str, SecurityRule]:
     return dict(next(g.rules for g in groups if g.id == group_id))
 
 
-def test_creating_a_group_in_an_unknown_vcn_fails_and_names_the_required_permissions(world: World) -> None:
+def test_creating_a_security_group_in_an_unknown_vcn_fails_and_names_the_required_permissions(world: World) -> None:
     with pytest.raises(OciError, match="NETWORK_SECURITY_GROUP_CREATE, VCN_ATTACH"):
         world.cloud.security.create_group(COMPARTMENT_ID, "ocid1.vcn.oc99.lab.nowhere", "web")
 
 
-def test_a_hundred_rules_are_read_as_they_were_added_and_are_removed(world: World, key: str) -> None:
+def test_a_hundred_security_rules_can_be_added_read_back_and_removed(world: World, key: str) -> None:
     many = [PCSD, COROSYNC, PING, VRRP, *(rule("ingress", str(n), "10.0.0.0/8") for n in range(96))]
 
     world.cloud.security.add_rules(key, many)
@@ -68,7 +68,7 @@ def test_a_vnic_that_someone_else_changed_meanwhile_is_left_alone(world: World) 
     assert (caught.value.kind, world.cloud.network.vnic(vnic_id).group_ids) == ("changed", (second,))
 
 
-def test_a_group_with_a_vnic_is_not_deleted(world: World, key: str) -> None:
+def test_deleting_a_security_group_that_still_has_a_vnic_fails(world: World, key: str) -> None:
     world.cloud.network.update_vnic(world.cloud.network.vnic(world.vnic("vr1", "ens3")), {"nsg_ids": [key]})
 
     with pytest.raises(OciError) as caught:
@@ -81,7 +81,9 @@ def test_a_group_with_a_vnic_is_not_deleted(world: World, key: str) -> None:
 
 
 @pytest.mark.parametrize("lost", [{}, {"status": 500}])
-def test_rules_are_added_once_though_the_answer_is_lost(world: World, key: str, lost: dict[str, int]) -> None:
+def test_security_rules_are_added_only_once_if_the_api_response_is_lost(
+    world: World, key: str, lost: dict[str, int]
+) -> None:
     world.lab.fault(effect="apply_then_fail", method="POST", count=1, **lost)
 
     world.cloud.security.add_rules(key, [PCSD, COROSYNC])
@@ -89,7 +91,7 @@ def test_rules_are_added_once_though_the_answer_is_lost(world: World, key: str, 
     assert list(rules_of(world, key).values()) == [PCSD, COROSYNC]
 
 
-def test_rules_are_removed_though_the_answer_is_lost(world: World, key: str) -> None:
+def test_removing_security_rules_succeeds_if_the_api_response_is_lost(world: World, key: str) -> None:
     world.cloud.security.add_rules(key, [PCSD, COROSYNC])
     world.lab.fault(effect="apply_then_fail", method="POST", count=1)
 
@@ -98,7 +100,7 @@ def test_rules_are_removed_though_the_answer_is_lost(world: World, key: str) -> 
     assert rules_of(world, key) == {}
 
 
-def test_deleting_a_group_is_retried_while_oci_still_reports_members(world: World, key: str) -> None:
+def test_deleting_a_security_group_is_retried_while_oci_still_reports_members(world: World, key: str) -> None:
     world.lab.fault(effect="status", status=412, code="PreconditionFailed", method="DELETE", count=2)
 
     world.cloud.security.delete_group(key)
@@ -106,7 +108,7 @@ def test_deleting_a_group_is_retried_while_oci_still_reports_members(world: Worl
     assert world.cloud.security.groups(COMPARTMENT_ID, vcn_id(world)) == []
 
 
-def test_rules_with_options_that_the_modules_do_not_offer_are_still_read(
+def test_security_rules_with_options_that_our_modules_cannot_set_can_still_be_read(
     world: World, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     models = oci.core.models

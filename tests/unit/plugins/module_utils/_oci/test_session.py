@@ -84,7 +84,9 @@ def test_the_error_for_an_instance_principal_names_the_missing_permission(on_vr1
 
 # A profile from `oci session authenticate` has no user, so it is also recognised with the default `auth_type`.
 @pytest.mark.parametrize("auth_type", ["security_token", "api_key"])
-def test_a_token_authenticates_with_the_key_of_its_session(on_vr1: World, tmp_path: Path, auth_type: str) -> None:
+def test_a_security_token_file_and_its_session_key_authenticate_to_oci(
+    on_vr1: World, tmp_path: Path, auth_type: str
+) -> None:
     federated = oci.auth.signers.InstancePrincipalsSecurityTokenSigner().federation_client
     (tmp_path / "token").write_text(federated.get_security_token(), encoding="utf-8")
     (tmp_path / "key.pem").write_bytes(federated.session_key_supplier.get_key_pair()["private"].private_bytes(*PEM))
@@ -148,7 +150,7 @@ def test_an_untrusted_certificate_fails_without_retries_and_suggests_ca_bundle(
     assert caught.value.kind == "refused"
 
 
-def test_identity_can_have_an_endpoint_of_its_own(world: World) -> None:
+def test_the_identity_api_can_have_a_different_endpoint_from_the_other_oci_apis(world: World) -> None:
     cloud = world.session(endpoint="http://127.0.0.1:9", identity_endpoint=world.lab.url)
 
     assert cloud.identity.dynamic_groups(TENANCY_ID, None).find("nodes") is None

@@ -35,7 +35,7 @@ OTHER = replace(OURS, id="vnic-2", display_name="someone's")
         pytest.param(UNWANTED, [OTHER], None, id="another name stays"),
     ],
 )
-def test_a_request_matches_a_vnic_of_its_instance_and_subnet_preferably_by_name(
+def test_a_requested_attachment_matches_an_existing_vnic_by_instance_and_subnet_and_then_by_name(
     request_: VnicAttachmentRequest, vnics: list[AttachedVnic], meant: AttachedVnic | None
 ) -> None:
     assert find(request_, vnics) == meant

@@ -30,7 +30,7 @@ def port(*pairs: tuple[str, str], **more: Any) -> NeutronPort:
         (("0.0.0.0/0", MAC), (VIP,)),
     ],
 )
-def test_a_pair_is_added_unless_one_has_exactly_the_address_and_the_ports_mac(
+def test_an_allowed_address_pair_is_added_unless_one_has_exactly_the_vip_and_the_ports_mac(
     stored: tuple[str, str], added: tuple[str, ...]
 ) -> None:
     change = merge(port(stored), [VIP], [])
@@ -54,7 +54,7 @@ def test_a_port_without_port_security_is_left_alone() -> None:
     assert (change.added, change.removed) == ((), ())
 
 
-def test_pairs_are_shown_normalised_and_without_duplicates() -> None:
+def test_allowed_address_pairs_are_shown_normalised_and_without_duplicates() -> None:
     pairs = [("2001:DB8:0::0050/128", MAC), ("192.0.2.50/26", MAC), (VIP, MAC), (f"{VIP}/32", MAC), (VIP, OTHER_MAC)]
 
     assert shown(port(*pairs)) == ["192.0.2.0/26", VIP, f"{VIP} {OTHER_MAC}", "2001:db8::50"]

@@ -55,7 +55,7 @@ def neutron(network: Any) -> Neutron:
         (("standard-attr-revisions",), 3, 0),
     ],
 )
-def test_the_trial_update_of_address_pairs_is_sent_only_if_neutron_supports_if_match(
+def test_a_dry_run_update_of_allowed_address_pairs_is_sent_only_if_neutron_supports_if_match(
     extensions: tuple[str, ...], revision: int | None, tries: int
 ) -> None:
     network = Network(*extensions)
@@ -92,7 +92,7 @@ def test_an_administrator_creates_objects_in_the_project_of_the_nodes(project_id
         ("tags", "standard-attr-tag", "tags", ()),
     ],
 )
-def test_the_field_of_an_extension_may_be_missing_only_if_neutron_lacks_the_extension(
+def test_a_port_field_may_be_missing_from_a_response_only_if_neutron_lacks_its_api_extension(
     field: str, extension: str, attribute: str, default: object
 ) -> None:
     pages = [{"ports": [{key: value for key, value in PORT.items() if key != field}]}]
@@ -110,7 +110,7 @@ def test_a_null_name_or_description_of_a_port_is_read_as_empty() -> None:
     assert (port.name, port.description) == ("", "")
 
 
-def test_all_pages_are_read_although_the_link_names_an_internal_host() -> None:
+def test_all_pages_of_a_listing_are_read_although_the_next_link_names_an_unreachable_host() -> None:
     links = [{"rel": "next", "href": "http://neutron.invalid/v2.0/ports?project_id=mine&limit=1&marker=p"}]
     network = Network(pages=[{"ports": [PORT], "ports_links": links}, {"ports": [{**PORT, "id": "q"}]}])
 

@@ -59,7 +59,7 @@ def run_until(series, condition):
 
 
 @pytest.mark.parametrize(("shortest", "chosen"), [(0.002, 0.02), (0.1, 0.1), (0.2, 0.2), (1, 1)])
-def test_the_shortest_interval_that_the_program_permits_is_used(install, shortest, chosen):
+def test_the_shortest_interval_that_the_installed_ping_command_permits_is_used(install, shortest, chosen):
     install(shortest=shortest)
 
     assert program.find(socket.AF_INET).interval == chosen
@@ -88,7 +88,7 @@ def test_the_error_message_of_an_unprivileged_ping_is_passed_on(install, tmp_pat
 
 
 @pytest.mark.parametrize("reply", REPLIES.values(), ids=REPLIES)
-def test_replies_are_read_while_the_program_runs(install, reply):
+def test_replies_are_read_while_the_ping_command_is_still_running(install, reply):
     series = program.ProgramSeries(install(lines=[reply.format(1), *NOISE, reply.format(4)]), VIP, b"token", 0)
 
     run_until(series, lambda: len(series.answered) == 2)
@@ -98,7 +98,7 @@ def test_replies_are_read_while_the_program_runs(install, reply):
     assert series.round_trip() == pytest.approx(0.4)
 
 
-def test_a_program_that_exits_is_started_again(install):
+def test_a_ping_process_that_exits_is_started_again(install):
     series = program.ProgramSeries(install(lines=[REPLIES["busybox"].format(0)], stays=0), VIP, b"token", 0)
 
     run_until(series, lambda: len(series.answered) == 2)
@@ -116,7 +116,7 @@ def test_pinging_stops_when_the_source_address_of_the_route_changes(install, mon
     assert series.descriptors() == []
 
 
-def test_the_program_ends_when_the_module_is_killed(install, tmp_path):
+def test_the_ping_process_ends_when_the_ansible_module_is_killed(install, tmp_path):
     found = install(lines=["started"])
     module = f"""
 import select, sys

@@ -60,7 +60,7 @@ def reports(*nodes: dict[str, Any], **all_nodes: Any) -> dict[str, Any]:
         ([SICK, SICK], {}, "fails on every node"),
     ],
 )
-def test_a_check_that_depends_on_a_managed_service_is_refused_with_a_valid_service_entry_to_use(
+def test_a_cluster_health_check_that_needs_a_managed_service_is_refused_and_a_service_check_suggested(
     nodes, all_nodes, why
 ) -> None:
     (refusal,) = review_before_run(model(WEB), reports(*nodes, **all_nodes)).refusals
@@ -91,7 +91,7 @@ def test_checks_that_do_not_depend_on_a_managed_service_are_accepted(services, n
     assert review_before_run(model(*services), reports(*nodes, **all_nodes)).refusals == []
 
 
-def test_a_check_is_new_if_it_has_changed_or_another_user_runs_it() -> None:
+def test_a_health_check_counts_as_new_if_its_definition_or_its_unix_user_has_changed() -> None:
     assert new_checks(model(), {"checks": [PAGE]}) == []
     assert new_checks(model(), {"checks": [{**PAGE, "status": 204}]}) == ["page"]
     assert new_checks({**model(), "engine": "keepalived"}, {"user": "root", "checks": [PAGE]}) == ["page"]
@@ -111,7 +111,7 @@ def test_a_check_that_fails_on_one_of_two_standbys_only_causes_a_warning() -> No
     assert "n3 cannot hold a group" in warning
 
 
-def test_two_checks_that_together_fail_on_all_standbys_are_refused() -> None:
+def test_two_health_checks_that_between_them_fail_on_every_standby_are_refused() -> None:
     found = reports(HOLDS, SICK, {"failing": {"disk": "status 1"}}, new_checks=["page", "disk"])
 
     assert len(review_before_run(model(checks=(PAGE, script("disk", "/bin/true"))), found).refusals) == 2
@@ -126,13 +126,13 @@ def test_two_checks_that_together_fail_on_all_standbys_are_refused() -> None:
         ({"locked_out": "the program does not start"}, "every check failed, because on n2 the program"),
     ],
 )
-def test_a_check_is_refused_if_a_single_node_finds_it_unsafe_or_unusable(found, why) -> None:
+def test_a_health_check_is_refused_if_even_one_node_finds_it_unsafe_or_unusable(found, why) -> None:
     (refusal,) = review_before_run(model(WEB), reports(HOLDS, found, {})).refusals
 
     assert why in refusal
 
 
-def test_a_check_that_fails_once_the_service_has_stopped_is_refused() -> None:
+def test_a_cluster_health_check_that_fails_when_a_managed_service_is_stopped_is_refused() -> None:
     found = {"n1": {"stopped": [], "broken": {}}, "n2": {"stopped": ["nginx"], "broken": {"page": "status 7"}}}
 
     (refusal,) = review_without_services(model(WEB), found).refusals
@@ -150,20 +150,20 @@ def test_a_new_check_that_fails_on_a_running_service_is_refused_and_the_old_chec
     assert review.outdated == []
 
 
-def test_the_old_check_of_a_service_that_is_not_running_is_removed_when_it_is_replaced() -> None:
+def test_changing_the_health_check_of_a_stopped_service_removes_the_old_check_file() -> None:
     review = review_before_run(model({**WEB, "check": OWN}, checks=()), reports(HOLDS, {}, pending=["nginx"]))
 
     assert (review.refusals, review.pending, review.outdated) == ([], True, [FILE])
 
 
-def test_the_check_of_a_service_has_to_pass_its_trial_again_after_an_engine_change() -> None:
+def test_a_services_health_check_is_tried_again_after_a_switch_between_pacemaker_and_keepalived() -> None:
     found = reports({**HOLDS, "tried": {"nginx": ""}}, {}, pending=["nginx"], of_other_engine=["nginx"])
 
     assert review_before_run(model({**WEB, "check": OWN}, checks=()), found).outdated == [FILE]
 
 
 @pytest.mark.parametrize(("tried", "accepted"), [({"nginx": ""}, True), ({"nginx": "timed out"}, False), ({}, False)])
-def test_the_check_of_a_service_is_installed_only_after_it_has_passed_its_trial(tried, accepted) -> None:
+def test_a_services_health_check_is_installed_only_after_a_successful_trial_run(tried, accepted) -> None:
     wanted = model({**WEB, "check": OWN})
 
     review = review_by_engine(wanted, {"n1": {"tried": tried}, "n2": {"tried": {}}})
@@ -172,7 +172,7 @@ def test_the_check_of_a_service_is_installed_only_after_it_has_passed_its_trial(
     assert json.loads(review.files[0]["content"]) == request(wanted)["services"][0]["check"]
 
 
-def test_the_check_trial_archive_runs_without_the_rest_of_the_agent(tmp_path: Path) -> None:
+def test_the_zip_archive_that_tries_out_health_checks_runs_without_cloudvip_installed(tmp_path: Path) -> None:
     (tmp_path / "trial.zip").write_bytes(archive())
     code = (
         "import sys; sys.path.insert(0, 'trial.zip'); from cloudvip_check_trial.trial import CheckTrial, State;"
@@ -187,7 +187,7 @@ def test_the_check_trial_archive_runs_without_the_rest_of_the_agent(tmp_path: Pa
 @pytest.mark.parametrize(
     ("results", "refusals"), [(["", "bad"], 1), (["bad", ""], 0), (["", "bad", ""], 0), ([None, "bad"], 0)]
 )
-def test_a_new_test_command_of_a_service_has_to_pass_on_at_least_one_standby(results, refusals):
+def test_a_new_config_test_command_of_a_service_has_to_pass_on_at_least_one_standby(results, refusals):
     found = reports(*({"tests": {} if result is None else {"nginx": result}} for result in results))
     found["n1"].update(HOLDS)
 

@@ -135,7 +135,7 @@ def test_the_agent_parses_the_generated_configuration() -> None:
     ]
 
 
-def test_the_revision_is_the_same_on_all_nodes_and_for_the_cluster() -> None:
+def test_a_vip_groups_revision_hash_is_the_same_on_all_nodes_and_on_the_controller() -> None:
     revisions = {agent_config(MODEL, node, VNICS, PRIVATE_IPS, OCI)["groups"]["main"]["revision"] for node in NODES}
 
     assert revisions == set(vip_revisions(MODEL, PRIVATE_IPS).values())
@@ -143,7 +143,7 @@ def test_the_revision_is_the_same_on_all_nodes_and_for_the_cluster() -> None:
     assert revisions == {hashlib.sha256(text.encode()).hexdigest()[:12]}
 
 
-def test_the_revision_changes_with_the_addresses_and_not_with_their_order_or_names() -> None:
+def test_a_vip_groups_revision_hash_changes_with_its_addresses_but_not_with_their_order_or_names() -> None:
     renamed = copy.deepcopy(MODEL)
     renamed["groups"][0]["vips"].reverse()
     renamed["groups"][0]["vips"][0]["name"] = "other"
@@ -166,7 +166,7 @@ def test_the_revision_changes_with_the_addresses_and_not_with_their_order_or_nam
         ({**PRIVATE_IPS, "10.0.0.4": {"id": "ocid1.privateip.oc99..pod1"}}, "subnet_id"),
     ],
 )
-def test_a_missing_private_ip_or_subnet_id_is_refused_except_in_a_prediction(
+def test_a_missing_private_ip_or_subnet_id_is_refused_except_in_check_mode(
     private_ips: dict[str, Any], missing: str
 ) -> None:
     with pytest.raises(RefusalError, match=f"private_ips has no {missing} for "):
@@ -176,7 +176,7 @@ def test_a_missing_private_ip_or_subnet_id_is_refused_except_in_a_prediction(
     assert "known after creation" in json.dumps(config)
 
 
-def test_a_vnic_that_is_not_attached_yet_is_only_missing_from_the_other_nodes_vnic_map() -> None:
+def test_a_vnic_yet_to_be_attached_changes_other_nodes_config_only_in_the_map_of_vnics_to_nodes() -> None:
     model = copy.deepcopy(MODEL)
     del model["groups"][0]["vips"][1]["bindings"]["vr2"]
 
@@ -189,7 +189,7 @@ def test_a_vnic_that_is_not_attached_yet_is_only_missing_from_the_other_nodes_vn
     assert [vip["name"] for vip in config("vr2", model)["groups"]["main"]["vips"]] == ["transit"]
 
 
-def test_the_configuration_maps_each_group_to_its_vrrp_router_id() -> None:
+def test_config_json_maps_each_vip_group_to_its_vrrp_router_id() -> None:
     config = agent_config(MODEL, "vr1", VNICS, PRIVATE_IPS, OCI)
 
     assert config["vrrp"] == parse(config, "config.json").vrrp == {"main": 77}
@@ -227,7 +227,7 @@ def test_the_agent_configures_a_vnic_that_nothing_else_has_addressed() -> None:
     ],
     ids=["something else configures it", "it is the primary one", "it carries no VIP"],
 )
-def test_a_vnic_that_is_primary_already_addressed_or_without_vips_is_left_alone(
+def test_the_agent_does_not_configure_a_vnic_that_is_primary_already_has_an_address_or_has_no_vips(
     vnics: tuple[dict[str, Any], ...],
 ) -> None:
     assert interfaces(*vnics) == []
@@ -269,13 +269,13 @@ def test_a_vip_on_an_externally_configured_interface_gets_a_routing_table_for_it
     assert interfaces(*again, vips=POD, **SHARED) == found
 
 
-def test_a_router_has_no_shared_interfaces_and_replies_through_the_main_table() -> None:
+def test_a_router_adds_no_routing_table_for_replies_on_externally_configured_interfaces() -> None:
     """A route of the VIP's subnet may target the VIP, so a reply sent to that subnet's gateway would loop back."""
     assert interfaces(*VNICS, kind="shared_interfaces", router=True) == []
 
 
 @pytest.mark.parametrize(("changes", "count"), [({}, 0), ({"way_out": False}, 1), ({"table": 7000}, 1)])
-def test_a_single_vnic_gets_a_routing_table_only_if_it_has_lost_the_default_route_or_already_has_one(
+def test_a_nodes_only_vnic_gets_its_own_routing_table_only_if_it_lacks_the_default_route_or_had_one(
     changes: dict[str, Any], count: int
 ) -> None:
     vips = {"transit": VIPS["transit"]}
@@ -350,7 +350,7 @@ def test_a_changed_engine_profile_check_or_node_address_needs_the_site_playbook(
     assert said in site_changes({**CLUSTER, **setting}, configured(CLUSTER))
 
 
-def test_another_version_of_the_program_needs_the_site_playbook() -> None:
+def test_a_node_with_another_version_of_the_cloudvip_agent_needs_a_run_of_site_yml() -> None:
     nodes = configured(CLUSTER)
     nodes["vr2"]["site"]["program"] = "0123456789abcdef"
 
@@ -371,7 +371,7 @@ def test_an_openstack_node_gets_the_server_ids_that_it_needs_for_fencing() -> No
     assert "openstack" not in agent_config(without, "vr1", VNICS)
 
 
-def test_a_node_gets_the_units_of_each_group_in_their_order() -> None:
+def test_config_json_lists_the_systemd_units_of_each_vip_group_in_inventory_order() -> None:
     unit: dict[str, Any] = {"group": "main", "agent": None, "options": {}, "essential": True}
     disk = {**unit, "name": "data", "unit": None, "agent": "ocf:heartbeat:Filesystem"}
     services = [
@@ -396,7 +396,7 @@ def test_nodes_that_are_not_routers_also_exchange_health_messages(engine):
     assert agent_config(model, "vr1", VNICS, PRIVATE_IPS, OCI)["watches_health"]
 
 
-def test_a_routers_replies_avoid_a_default_route_through_a_vnic_with_the_source_check():
+def test_a_router_replies_to_its_vip_subnets_through_the_main_routing_table():
     pods = [{**BARE, "way_out": False}, vnic_fact("ens6", "10.0.0.37", subnet_cidr="10.0.0.32/28", way_out=False)]
 
     (router,) = interfaces(PRIMARY, *pods, vips={"pod1": VIPS["pod1"], "pod2": ("10.0.0.36", "ens6")})

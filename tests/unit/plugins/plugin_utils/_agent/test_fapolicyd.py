@@ -55,7 +55,9 @@ def refusal(model, *hooks):
 
 @pytest.mark.parametrize("is_installed", [False, True])
 @pytest.mark.parametrize("user", USES)
-def test_each_denial_is_refused_with_the_same_rules_that_allow_all_our_programs(put, user, is_installed):
+def test_a_fapolicyd_denial_refuses_the_run_and_prints_rules_that_allow_all_cloudvip_executables(
+    put, user, is_installed
+):
     for path in (AGENT, VIPS, UNIT) if is_installed else ():
         put(path)
 
@@ -64,7 +66,7 @@ def test_each_denial_is_refused_with_the_same_rules_that_allow_all_our_programs(
 
 
 @pytest.mark.parametrize("user", USES)
-def test_a_new_node_is_accepted_after_the_suggested_rules_are_installed(put, tmp_path, user):
+def test_a_new_node_is_accepted_after_the_suggested_fapolicyd_rules_are_installed(put, tmp_path, user):
     put("/etc/fapolicyd/rules.d/31-cloudvip.rules", "")
     put("systemctl", "#!/bin/sh\n")
     subprocess.run(["sh", "-ec", ALLOW_OWN.replace("> /etc", f"> {tmp_path}/etc")], check=True)
@@ -88,7 +90,7 @@ def test_an_installed_program_is_checked_by_running_it_and_not_by_reading_the_ru
     assert refusal(USES["cloudvip-notify"]) == ""
 
 
-def test_a_hook_in_python_needs_trust_and_a_shell_script_does_not(put):
+def test_a_python_notification_hook_must_be_in_fapolicyds_trust_database_but_a_shell_script_need_not(put):
     put(AGENT)
     put("allowed", AGENT)
     put("/opt/page.py")

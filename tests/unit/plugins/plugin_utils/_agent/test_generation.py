@@ -41,7 +41,7 @@ def released(config):
 FIRST = run(MODEL)
 
 
-def test_a_run_without_a_change_keeps_the_generation_and_all_nodes_get_the_same():
+def test_a_run_without_changes_keeps_the_config_generation_number_and_gives_it_to_all_nodes():
     second = run(FEWER_VIPS, FIRST)
 
     assert second["generation"]["number"] == 2
@@ -63,18 +63,18 @@ def test_a_run_without_a_change_keeps_the_generation_and_all_nodes_get_the_same(
         {**MODEL, "services": [{"name": "web", "unit": "web.service", "group": "main", "essential": True}]},
     ],
 )
-def test_a_change_of_vips_groups_nodes_checks_or_services_starts_a_new_generation(model):
+def test_changing_vips_nodes_health_checks_or_services_increments_the_config_generation_number(model):
     assert run(model, FIRST)["generation"]["number"] == 2
 
 
 @pytest.mark.parametrize("key", ["node_ids", "instances", "fence_agents"])
-def test_a_change_of_a_nodes_id_instance_or_fence_agent_starts_a_new_generation(key):
+def test_changing_a_nodes_id_instance_or_fence_agent_increments_the_config_generation_number(key):
     before, after = ({**MODEL, key: {"vr1": "a", "vr2": peer}} for peer in ("b", "c"))
 
     assert run(after, run(before))["generation"]["number"] == 2
 
 
-def test_changes_of_preferences_hooks_tags_or_interface_names_keep_the_generation():
+def test_changing_preferred_nodes_hooks_tags_or_interface_names_keeps_the_config_generation_number():
     model = copy.deepcopy({**with_group(preferred_node="vr2"), "notify": ["webhook"], "lingering": ["main"]})
     vip = model["groups"][0]["vips"][0]
     vip["tags"], vip["bindings"]["vr2"]["interface"] = {"team": "network"}, "eth0"
@@ -82,12 +82,12 @@ def test_changes_of_preferences_hooks_tags_or_interface_names_keep_the_generatio
     assert run(model, FIRST)["generation"] == FIRST["generation"]
 
 
-def test_a_run_gets_a_higher_generation_than_both_of_two_diverged_configurations():
+def test_if_two_nodes_have_diverged_configs_the_next_config_generation_number_exceeds_both():
     assert run(CHECKED, run(CHECKED, FIRST), run(FEWER_VIPS, FIRST))["generation"]["number"] == 3
 
 
 @pytest.mark.parametrize(("heard", "number"), [('{"number": 7, "digest": "x"}', 8), ("[", 1), ('{"number": "7"}', 1)])
-def test_a_run_gets_a_higher_generation_than_one_that_a_node_received_from_a_lost_peer(
+def test_the_next_config_generation_number_exceeds_one_that_a_node_heard_from_a_peer_now_down(
     tmp_path, monkeypatch, heard, number
 ):
     (tmp_path / "config.json").write_text(json.dumps(FIRST))
@@ -111,14 +111,14 @@ CASES = {
 
 
 @pytest.mark.parametrize(("a", "b", "outdated"), CASES.values(), ids=CASES)
-def test_the_nodes_and_the_controller_agree_who_is_out_of_date(a, b, outdated):
+def test_the_nodes_and_the_controller_agree_on_which_node_has_missed_a_config_change(a, b, outdated):
     own = {"a": generation_of(parse(a, "a")), "b": generation_of(parse(b, "b"))}
 
     assert [node for node in own if any(map(own[node].has_missed, own.values()))] == outdated
     assert list(outdated_nodes({"a": a, "b": b})) == outdated
 
 
-def test_a_node_that_misses_a_change_of_an_agents_timeouts_is_not_out_of_date():
+def test_changing_a_resource_agents_timeouts_keeps_the_config_generation_number():
     disk = {"name": "data", "group": "main", "unit": None, "agent": "ocf:heartbeat:Dummy", "essential": True}
     before = run({**MODEL, "services": [disk]})
 

@@ -39,7 +39,7 @@ def ask(tmp_path, monkeypatch):
     return preflight
 
 
-def test_the_refusal_names_the_modules_and_the_package(ask):
+def test_the_error_names_the_missing_kernel_modules_and_the_package_that_provides_them(ask):
     with pytest.raises(
         RefusalError, match=f"vr1 cannot load nft_nat, nf_conntrack_netlink, .*kernel-uek-modules-{UEK}"
     ):

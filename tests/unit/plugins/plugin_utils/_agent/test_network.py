@@ -28,18 +28,20 @@ def node(monkeypatch):
 
 
 @pytest.mark.parametrize(("has_vips", "macs"), [(True, [MINE, LEAVING]), (False, [MINE])])
-def test_a_retired_interface_stays_unmanaged_while_it_may_still_have_a_vip(node, has_vips, macs):
+def test_network_managers_keep_ignoring_an_interface_dropped_from_the_config_while_it_may_have_a_vip(
+    node, has_vips, macs
+):
     vnic = node([MINE], {MINE: True, LEAVING: True, THEIRS: False})
 
     assert network.plan(MODEL, "vr1", vnic, keep_retired=has_vips)["unmanaged"] == macs
 
 
 @pytest.mark.parametrize("owned", [True, False])
-def test_an_interface_left_by_an_interrupted_removal_counts_as_a_leftover(node, owned):
+def test_an_interface_that_cloudvip_configured_but_no_longer_lists_is_detected_as_needing_cleanup(node, owned):
     assert network.has_leftovers(MODEL, "vr1", node([], {LEAVING: owned})) is owned
 
 
-def test_an_interface_without_a_permanent_mac_address_is_unmanaged_by_name(node):
+def test_network_managers_are_told_to_ignore_an_interface_by_name_if_it_has_no_permanent_mac(node):
     vnic = node([MINE, OTHERS], {MINE: True, OTHERS: True, THEIRS: False})
 
     assert network.plan(MODEL, "vr1", vnic, keep_retired=True)["unmanaged_names"] == ["ens8"]

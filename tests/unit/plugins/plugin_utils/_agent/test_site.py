@@ -97,7 +97,7 @@ def change_of(name):
 
 
 @pytest.mark.parametrize("name", TABLE)
-def test_a_changed_setting_is_refused_by_name_exactly_if_it_is_marked_needs_site(name):
+def test_the_vips_playbook_refuses_exactly_the_changed_settings_that_need_a_full_run_of_site_yml(name):
     others, value = change_of(name)
 
     lines = both_ways(model(**others), model(**{**others, name: value}))
@@ -107,20 +107,20 @@ def test_a_changed_setting_is_refused_by_name_exactly_if_it_is_marked_needs_site
 
 @pytest.mark.parametrize("pod", [POD, NEW_POD], ids=["attached", "new"])
 @pytest.mark.parametrize("key", [key for key in POD_KEYS if key != "id"])
-def test_no_change_of_a_pod_needs_the_site_playbook(key, pod):
+def test_adding_or_changing_a_customer_subnet_in_cloudvip_pods_does_not_need_a_run_of_site_yml(key, pod):
     changed = model(pods=[{**pod, key: KEYS[key]}])
 
     assert both_ways(model(pods=[pod]), changed) == both_ways(model(), changed) == []
 
 
-def test_an_unknown_key_of_the_model_neither_needs_the_site_playbook_nor_is_stored():
+def test_an_unknown_key_in_the_cluster_model_is_not_stored_on_nodes_and_needs_no_run_of_site_yml():
     later = {**model(), "of_a_later_version": [{"bindings": {}}]}
 
     assert both_ways(model(), later) == []
     assert site(later, "n0") == site(model(), "n0")
 
 
-def test_a_new_vip_does_not_need_the_site_playbook_although_it_changes_the_rate_limit_share():
+def test_a_new_vip_needs_no_run_of_site_yml_although_it_changes_how_the_api_rate_limit_is_divided():
     one, two = (model(vips, **SCRIPT, command_rate_limit=300) for vips in (VIPS[:1], VIPS))
 
     assert one["cloud_settings"] != two["cloud_settings"]
@@ -140,7 +140,7 @@ def test_a_refusal_shows_the_new_value_and_the_value_that_the_cluster_runs_with(
     assert site_changes(model(**before, **after), configured(model(**before)))[0] == said
 
 
-def test_a_node_with_an_older_agent_is_refused_for_its_version_and_its_stored_settings():
+def test_the_vips_playbook_reports_both_the_old_agent_version_and_the_differing_settings_of_a_node():
     nodes = configured(model())
     stored = {"cluster": "routers", "engine": "pacemaker", "profile": "fast", "unattached": [{"bindings": {}}]}
     nodes["n1"]["site"] = {**stored, "program": "0123456789abcdef", "addresses": model()["addresses"]}

@@ -52,7 +52,7 @@ class Plan:
 
 @pytest.mark.parametrize("cloud", ["oci", "aws", "openstack"])
 @pytest.mark.parametrize("served", [NONE, {MAC}], ids=["first run", "running cluster"])
-def test_in_a_cloud_the_run_takes_the_interface_over_once_and_keeps_its_mtu(cloud, served):
+def test_in_a_cloud_cloudvip_adopts_an_interface_whose_address_a_reboot_would_lose_and_keeps_its_mtu(cloud, served):
     first = Plan(host(served=served), cloud)
 
     (entry,) = first.configured
@@ -75,7 +75,7 @@ def test_an_interface_that_the_boot_configures_is_left_alone(cloud):
     [(host(), "none"), (host(), "oci", [VIP, "2001:db8::9"]), (host(VIP, connected=POD),)],
     ids=["a plain network", "an IPv6 VIP", "NetworkManager would remove a served VIP"],
 )
-def test_the_run_warns_if_it_cannot_take_the_interface_over(arguments):
+def test_a_run_warns_of_an_address_that_a_reboot_would_lose_if_cloudvip_cannot_adopt_its_interface(arguments):
     plan = Plan(*arguments)
 
     (warning,) = plan.warnings
@@ -83,7 +83,7 @@ def test_the_run_warns_if_it_cannot_take_the_interface_over(arguments):
     assert (plan.configured, plan.changes) == ([], [])
 
 
-def test_an_interface_without_vips_is_taken_over_from_a_profile_that_does_not_start_at_boot():
+def test_cloudvip_adopts_an_interface_without_vips_whose_network_profile_does_not_start_at_boot():
     assert [entry["address"] for entry in Plan(host(connected=POD)).configured] == [OWN]
 
 

@@ -32,7 +32,7 @@ def test_a_long_line_is_cut_without_leaving_half_of_a_secret_or_of_an_address():
     assert ("[cut]" in text, "hush" in text, "10.2" in text) == (True, False, False)
 
 
-def test_the_failed_calls_of_the_controller_and_the_nodes_are_listed():
+def test_a_bug_report_lists_the_failed_cloud_api_calls_of_the_controller_and_the_nodes():
     failed = [
         'operation=claim outcome=success retried="UpdatePrivateIp: 429 TooManyRequests (request-id 4C1F)"',
         'operation=claim problem="UpdatePrivateIp: 404 NotAuthorizedOrNotFound (opc-request-id 77A0)"',
@@ -49,7 +49,7 @@ def test_the_failed_calls_of_the_controller_and_the_nodes_are_listed():
     ]
 
 
-def test_an_incomplete_status_breaks_only_the_verdict_section_of_the_report():
+def test_an_incomplete_node_status_breaks_only_the_health_summary_of_a_bug_report():
     outputs = [(VERDICT, '{"engine": "pacemaker"}'), (DOCTOR, "all is well")]
 
     assert section("Cluster web: verdict", outputs).startswith("Unexpected KeyError: 'groups'")

@@ -95,7 +95,7 @@ def test_each_value_gets_one_unique_pseudonym_in_any_context(values, surrounding
 
 
 @given(st.lists(ADDRESSES, min_size=2, max_size=6))
-def test_two_addresses_have_the_same_network_name_exactly_if_they_are_in_one_network(addresses):
+def test_two_addresses_share_a_network_pseudonym_exactly_if_they_are_in_the_same_subnet(addresses):
     pseudonyms = Pseudonyms()
 
     def network(address):

@@ -34,7 +34,7 @@ def given(script):
     return {**inputs("command"), "command": str(script), "command_secrets": {"KEY": SECRET}}
 
 
-def test_a_vip_outside_of_the_subnets_needs_no_interface_and_the_secret_stays_out_of_the_model(given):
+def test_with_a_custom_cloud_script_a_vip_outside_all_subnets_defaults_to_the_primary_interface(given):
     model = vip_model([WEB], **given, differing={"command_node_id": {"n1": 4711, "n2": ""}})
     config = agent_config(model, "n1", facts(1)["vnics"])
 
@@ -64,7 +64,7 @@ def test_a_node_id_may_be_pasted_with_invisible_characters(given):
     assert model["node_ids"] == {"n1": "4711", "n2": "4712"}
 
 
-def test_a_changed_vip_id_changes_the_revision_so_that_the_holder_claims_again(given):
+def test_changing_a_vips_provider_id_changes_the_revision_hash_so_that_the_vip_is_assigned_again(given):
     assert vip_revisions(vip_model([WEB], **given)) != vip_revisions(vip_model([{**WEB, "id": 124}], **given))
 
 
@@ -131,7 +131,9 @@ def test_invalid_settings_for_the_command_cloud_are_refused_by_variable_name(giv
         (b"#!/bin/sh\n", 0o757, "not everybody may change"),
     ],
 )
-def test_a_script_that_nodes_cannot_or_must_not_run_is_refused(given, script, content, mode, expected):
+def test_a_custom_cloud_script_with_unusable_content_or_unsafe_permissions_is_refused(
+    given, script, content, mode, expected
+):
     script.write_bytes(content)
     script.chmod(mode)
 

@@ -7,7 +7,7 @@ from ansible_collections.cloudvip.ha.plugins.plugin_utils._clouds import CLOUDS
 from cloudvip import clouds
 
 
-def test_the_controller_and_the_agent_agree_on_which_clouds_are_exclusive() -> None:
+def test_the_controller_and_the_agent_agree_on_which_clouds_deliver_a_vip_to_only_one_node() -> None:
     assert {name: cloud.exclusive for name, cloud in CLOUDS.items()} == {
         name: cloud.exclusive for name, cloud in clouds.CLOUDS.items()
     }

@@ -39,7 +39,9 @@ def problems(before, after, dead="", devices=("", ""), leaving=""):
         ({"before": "n1 n2 n3 n4", "after": "n1 n2 n3 n4 n5 n6", "devices": (WITNESS, OTHER)}, "add n5", "set cloud"),
     ],
 )
-def test_a_combined_change_is_refused_with_the_two_runs_to_make(change, first, second):
+def test_node_and_quorum_device_changes_that_are_unsafe_together_are_refused_with_two_runs_to_make(
+    change, first, second
+):
     (problem,) = problems(**change)
 
     assert f"1. {first}" in problem
@@ -64,5 +66,5 @@ def test_a_combined_change_is_refused_with_the_two_runs_to_make(change, first, s
         ),
     ],
 )
-def test_a_single_change_or_a_node_replacement_is_accepted_in_one_run(change):
+def test_a_single_node_or_quorum_device_change_or_a_node_replacement_is_accepted_in_one_run(change):
     assert problems(**change) == []

@@ -152,7 +152,7 @@ def test_the_preferred_node_has_the_highest_priority_and_the_others_follow_in_in
     assert priorities(model(2)) == {"vr1": 240, "vr2": 160}
 
 
-def test_sixteen_nodes_have_priorities_of_their_own() -> None:
+def test_sixteen_nodes_get_distinct_valid_vrrp_priorities() -> None:
     found = priorities(model(16))
 
     assert len(set(found.values())) == 16
@@ -174,7 +174,7 @@ def test_an_unknown_node_is_refused() -> None:
         instance(model(), "vr9")
 
 
-def test_keepalived_starts_first_on_the_node_that_already_holds_a_group() -> None:
+def test_keepalived_starts_first_on_the_node_that_already_holds_a_vip_group() -> None:
     statuses = {"vr1": status(), "vr2": status("main"), "vr3": status()}
 
     found = {node: keepalived_first_groups(model(main="vr1", other=None), node, statuses) for node in statuses}
@@ -182,7 +182,7 @@ def test_keepalived_starts_first_on_the_node_that_already_holds_a_group() -> Non
     assert found == {"vr1": [], "vr2": ["main"], "vr3": []}
 
 
-def test_a_group_without_a_holder_starts_on_its_preferred_node() -> None:
+def test_a_vip_group_that_no_node_holds_starts_on_its_preferred_node() -> None:
     statuses = {"vr1": status("other"), "vr2": status(), "vr3": status()}
     wanted = model(main="vr2", other="vr2")
 
@@ -198,7 +198,7 @@ def test_a_group_without_a_holder_starts_on_its_preferred_node() -> None:
         pytest.param("vr2", {}, [], id="keepalived runs everywhere"),
     ],
 )
-def test_a_node_that_joins_a_running_cluster_starts_only_with_groups_that_it_may_still_hold(
+def test_a_node_joining_a_running_cluster_is_started_first_only_for_vip_groups_it_may_still_hold(
     preferred, statuses, groups
 ):
     assert keepalived_first_groups(model(main=preferred), "vr2", statuses) == groups
@@ -242,7 +242,7 @@ def test_a_foreign_configuration_is_not_checked_for_manual_edits_even_if_it_ment
     assert keepalived_own_lines({"n1": conf}, TEMPLATE) == []
 
 
-def test_each_line_of_the_template_is_listed_so_that_later_versions_recognise_it() -> None:
+def test_each_line_of_the_keepalived_conf_template_is_known_so_it_is_not_taken_for_a_manual_edit() -> None:
     """If this fails, add the line to EVER_WRITTEN."""
     written = re.sub(r"{{.*?}}", "x", re.sub(r"{%.*?%}|{#.*?#}|{{ ansible_managed .*?}}", "", TEMPLATE))
 

@@ -89,7 +89,9 @@ def judge(
         ),
     ],
 )
-def test_a_node_that_the_other_members_no_longer_list_is_outdated(looks: dict[str, Look], outdated: list[str]) -> None:
+def test_a_node_that_the_other_members_no_longer_list_counts_as_having_a_stale_corosync_conf(
+    looks: dict[str, Look], outdated: list[str]
+) -> None:
     found = judge(looks)
 
     assert (found["outdated"], found["problems"]) == (outdated, [])
@@ -109,7 +111,7 @@ def test_node_ids_are_taken_only_from_the_configurations_of_current_members() ->
     }
 
 
-def test_members_with_new_names_are_refused() -> None:
+def test_renaming_running_corosync_members_is_refused() -> None:
     member = look("a@192.0.2.11", "b@192.0.2.12")
     member["running"] += "".join(f"runtime.members.{number}.status (str) = joined\n" for number in (1, 2))
 
@@ -216,7 +218,7 @@ def test_a_change_to_keepalived_is_refused_if_pacemaker_has_user_resources(engin
     )
 
 
-def test_services_from_the_inventory_do_not_block_the_removal_of_their_group_or_cluster() -> None:
+def test_managed_services_do_not_block_the_removal_of_their_vip_group_or_cluster() -> None:
     disk = {"id": "cloudvip.service.disk", "agent": "ocf:heartbeat:Filesystem"}
     references = [{"id": "cloudvip.services.main.with", "resources": ["cloudvip.services.main", "cloudvip-main"]}]
     looks = dict.fromkeys(("n1", "n2"), look("n1", "n2", resources=[OURS, disk], references=references))
@@ -233,7 +235,7 @@ def test_a_cluster_with_user_resources_is_not_removed() -> None:
     assert "resources of yours" in problem
 
 
-def test_removing_a_group_is_refused_if_user_constraints_refer_to_it() -> None:
+def test_removing_a_vip_group_is_refused_if_a_users_pacemaker_constraints_refer_to_it() -> None:
     references = [
         {"id": "colocation-web", "resources": ["database", "cloudvip-old"]},
         {"id": "cli-prefer-cloudvip-old", "resources": ["cloudvip-old"]},
@@ -300,7 +302,7 @@ def test_other_engines_and_teardown_leave_a_foreign_corosync_cluster_alone(engin
     assert (found["deciding"], found["problems"], found["own"]) == ([], [], [])
 
 
-def test_a_cluster_that_is_disabled_or_as_debian_ships_it_is_replaced() -> None:
+def test_a_foreign_corosync_conf_is_overwritten_if_it_is_disabled_or_is_debians_default() -> None:
     shipped = {**look("node1@127.0.0.1", key="", resources=[]), "conf": "cluster_name: debian\nring0_addr: 127.0.0.1\n"}
 
     assert judge({"n1": theirs(running=False, enabled=False, key=""), "n2": shipped})["problems"] == []
@@ -313,7 +315,7 @@ def test_a_cluster_that_is_disabled_or_as_debian_ships_it_is_replaced() -> None:
         pytest.param("", [OURS], id="pcs has dropped the comments"),
     ],
 )
-def test_our_cluster_is_recognised_by_an_old_comment_or_its_resources_if_the_marker_is_missing(
+def test_a_corosync_conf_without_our_current_marker_comment_is_recognised_by_an_old_one_or_our_resources(
     comment: str, resources: list[Look]
 ) -> None:
     member = look("n1", "n2", resources=resources)
@@ -334,7 +336,7 @@ def test_our_cluster_is_recognised_by_an_old_comment_or_its_resources_if_the_mar
         pytest.param("n1 n2 n3", "n1 n2", " host: 192.0.2.9\n", False, id="a new quorum device"),
     ],
 )
-def test_a_leaving_node_is_removed_at_once_only_if_corosync_conf_gains_no_new_peer(before, after, more, at_once):
+def test_a_reload_alone_removes_a_leaving_node_only_if_corosync_conf_gains_no_new_peer(before, after, more, at_once):
     member = look(*before.split())
     member["services"] |= {"corosync-qdevice": {"enabled": False}, "cloudvip-vrrp": {"installed": False}}
 

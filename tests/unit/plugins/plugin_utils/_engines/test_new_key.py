@@ -39,20 +39,20 @@ def test_a_new_key_file_on_one_member_starts_the_rotation_on_all_members(new_key
     assert ("corosync gets a new key" in cluster(*members).work_on("n1", "")["reasons"]) is bool(new_key)
 
 
-def test_each_partition_reloads_after_a_restart_during_an_interrupted_key_rotation():
+def test_an_interrupted_corosync_key_rotation_is_resumed_by_reloading_one_node_in_each_partition():
     rest = member(sees="23", new_key=NEW)
 
     assert steps(member("new", "1", new_key=NEW), rest, rest)["reloading"] == ["n1", "n3"]
 
 
-def test_a_started_key_rotation_continues_without_an_absent_node_but_is_not_finalised():
+def test_a_started_corosync_key_rotation_continues_while_a_node_is_down_but_is_not_finalised():
     begun = member("new", "12", new_key=NEW), member(sees="12", new_key=NEW)
 
     assert steps(*begun) == {"source": "n1", "reloading": ["n2"], "is_final": False}
     assert steps(member("new", "1", new_key=NEW, quorum=FORCED))["reloading"] == []
 
 
-def test_a_leaving_node_is_not_removed_by_a_reload_while_the_keys_differ():
+def test_a_leaving_node_is_not_removed_by_a_corosync_reload_during_a_key_rotation():
     planned = cluster(member("new", new_key=NEW), member(new_key=NEW), leaving="n3")
 
     assert (planned.problems, planned.work_on("n1", look("n1", "n2")["conf"])["only_removes_node"]) == ([], False)

@@ -20,7 +20,7 @@ def model(*groups: str, absent: tuple[str, ...] = (), preferred: str | None = No
     }
 
 
-def test_a_group_is_one_resource_with_its_revision() -> None:
+def test_each_vip_group_becomes_one_pacemaker_resource_with_a_hash_of_its_vips_as_a_parameter() -> None:
     (resource,) = pacemaker_resources(model("main"), {"main": "0f3c2a9b71de"})["resources"]
 
     assert (resource["id"], resource["state"], resource["agent"]) == ("cloudvip-main", "present", "ocf:cloudvip:vips")
@@ -48,14 +48,14 @@ def test_every_operation_timeout_is_longer_than_the_corosync_token_timeout() -> 
     assert min(int(op["attributes"]["timeout"][:-1]) for op in resource["operations"]) > 90
 
 
-def test_a_group_moves_after_one_failure_and_the_failure_expires_after_five_seconds() -> None:
+def test_a_vip_resource_moves_after_one_failure_and_the_failure_expires_after_five_seconds() -> None:
     (resource,) = pacemaker_resources(model("main"), {"main": "r"})["resources"]
 
     assert resource["meta"]["migration-threshold"] == "1"
     assert resource["meta"]["failure-timeout"] == "5s"
 
 
-def test_a_group_that_is_active_on_several_nodes_is_stopped_and_started_again() -> None:
+def test_a_vip_resource_that_is_active_on_several_nodes_is_stopped_and_started_again() -> None:
     (resource,) = pacemaker_resources(model("main"), {"main": "r"})["resources"]
 
     assert resource["meta"]["multiple-active"] == "stop_start"
@@ -74,21 +74,21 @@ def test_the_score_of_the_preferred_node_is_lower_than_the_stickiness() -> None:
     assert 0 < int(location["score"]) < int(plan["resources"][0]["meta"]["resource-stickiness"])
 
 
-def test_the_health_score_outweighs_the_preferred_node_but_not_the_stickiness() -> None:
+def test_the_location_score_for_node_health_outweighs_the_preferred_node_but_not_the_stickiness() -> None:
     plan = pacemaker_resources(model("main", preferred="vr2"), {"main": "r"})
 
     (preference,), (health,), (resource,) = plan["locations"], plan["last_choices"], plan["resources"]
     assert int(preference["score"]) < int(health["score"]) < int(resource["meta"]["resource-stickiness"])
 
 
-def test_resources_of_our_agent_that_belong_to_no_group_are_purged() -> None:
+def test_vip_resources_whose_vip_group_is_no_longer_in_the_inventory_are_purged() -> None:
     plan = pacemaker_resources(model("main", absent=("main", "old")), {"main": "r"})
 
     assert [resource["id"] for resource in plan["resources"]] == ["cloudvip-main"]
     assert plan["purge_agent"] == "ocf:cloudvip:vips"
 
 
-def test_a_cluster_without_services_and_notifications_gets_nothing_but_its_groups() -> None:
+def test_without_services_or_notifications_no_resource_groups_colocations_orders_or_alerts_are_planned() -> None:
     plan = pacemaker_resources(model("main"), {"main": "r"})
     told = pacemaker_resources({**model("main"), "notify": ["url"]}, {"main": "r"})
 
@@ -96,7 +96,7 @@ def test_a_cluster_without_services_and_notifications_gets_nothing_but_its_group
     assert [alert["events"] for alert in told["alerts"]] == [["nodes", "fencing"]]
 
 
-def test_a_group_without_a_revision_is_refused() -> None:
+def test_planning_a_vip_resource_fails_if_the_hash_of_its_vips_is_not_given() -> None:
     with pytest.raises(RefusalError, match=r"expected one for each group, \['other'\] have none"):
         pacemaker_resources(model("main", "other"), {"main": "r"})
 
@@ -266,7 +266,7 @@ def test_the_cluster_tries_to_fence_through_an_outage_of_the_api_of_four_hours()
     assert attempts * 150 >= 4 * 3600
 
 
-def test_in_a_pair_the_holder_of_the_first_group_wins_the_fence_race_wherever_the_others_run() -> None:
+def test_in_a_two_node_cluster_the_holder_of_the_first_vip_group_always_wins_the_fence_race() -> None:
     plan = pacemaker_resources(fenced("vr1", "vr2"), REVISIONS)
 
     first, *others = (int(group["meta"]["priority"]) for group in plan["resources"][1:])
@@ -275,7 +275,7 @@ def test_in_a_pair_the_holder_of_the_first_group_wins_the_fence_race_wherever_th
     assert plan["properties"]["priority-fencing-delay"] == "10s"
 
 
-def test_with_a_hundred_groups_the_first_priority_outweighs_all_others_and_none_is_zero() -> None:
+def test_with_a_hundred_vip_groups_the_first_has_a_higher_resource_priority_than_all_others_together() -> None:
     names = [f"g{number}" for number in range(100)]
     plan = pacemaker_resources({**fenced("vr1", "vr2"), **model(*names)}, dict.fromkeys(names, "r"))
 

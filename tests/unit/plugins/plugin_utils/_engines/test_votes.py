@@ -29,7 +29,7 @@ def cluster(votes, device=DEVICE):
 
 
 @pytest.mark.parametrize("votes", [WHOLE, WITH_DEVICE, FORCED])
-def test_a_missed_reload_is_postponed_unless_the_nodes_have_quorum_without_the_device(votes):
+def test_a_pending_corosync_reload_is_postponed_while_quorum_depends_on_the_quorum_device(votes):
     work = cluster(votes).work_on("n1", CONF)
 
     assert (work["needs_reload"], work["postpones_reload"]) == (votes == WHOLE, votes != WHOLE)

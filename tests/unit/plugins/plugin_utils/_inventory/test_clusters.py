@@ -27,7 +27,7 @@ def different(first: dict[str, Any], second: dict[str, Any], third: dict[str, An
         ({"cloudvip_engine": "pacemaker", "ansible_host": "a"}, {"cloudvip_engine": "pacemaker", "ansible_host": "b"}),
     ],
 )
-def test_list_order_null_keys_and_host_variables_do_not_count_as_differences(
+def test_list_order_null_keys_and_per_host_settings_do_not_count_as_differences_between_nodes(
     first: dict[str, Any], second: dict[str, Any]
 ) -> None:
     assert different(first, second) == []
@@ -69,7 +69,7 @@ def test_a_difference_is_reported_with_its_variable_key_node_and_values(
     assert different(first, second) == [problem]
 
 
-def test_every_node_is_compared_with_the_first() -> None:
+def test_the_variables_of_every_node_are_compared_with_those_of_the_first_node() -> None:
     found = different({"cloudvip_engine": "a"}, {"cloudvip_engine": "b"}, {"cloudvip_engine": "c"})
 
     assert [problem.split(":")[0] for problem in found] == [

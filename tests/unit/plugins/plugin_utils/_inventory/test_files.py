@@ -45,7 +45,7 @@ def test_a_valid_inventory_is_accepted_and_unrelated_files_are_ignored(tmp_path:
     assert problems([str(tmp_path)], {"cloudvip": ["web1", "102"]}) == []
 
 
-def test_a_list_past_its_limit_is_refused_before_ansible_loads_it(tmp_path: Path) -> None:
+def test_a_vip_list_with_over_a_thousand_entries_is_refused_before_ansible_loads_it(tmp_path: Path) -> None:
     (tmp_path / "group_vars").mkdir()
     (tmp_path / "group_vars/web.yml").write_text("cloudvip_vips:\n" + "  - {name: web}\n" * 1001)
 

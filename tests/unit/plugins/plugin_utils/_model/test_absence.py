@@ -47,7 +47,7 @@ def cluster(**others: dict[str, Any]) -> dict[str, Any]:
     return {**found, "n2": {"__node_identity": {"unreachable": True}}, **others}
 
 
-def test_the_facts_of_an_absent_node_are_taken_from_the_configuration_of_the_others() -> None:
+def test_the_facts_of_a_node_listed_as_down_are_taken_from_the_other_nodes_config_json() -> None:
     facts, problems = stored_facts(NODES, ["n2"], cluster(), [], "keepalived")
 
     assert problems == []
@@ -65,13 +65,15 @@ def test_the_facts_of_an_absent_node_are_taken_from_the_configuration_of_the_oth
         (NODES, "cloudvip_absent_nodes = 'n1, n2, n3': expected at least one node that is up"),
     ],
 )
-def test_an_unknown_absent_node_or_a_list_of_all_nodes_is_refused(absent: list[str], expected: str) -> None:
+def test_cloudvip_absent_nodes_is_refused_if_it_names_an_unknown_node_or_all_nodes(
+    absent: list[str], expected: str
+) -> None:
     (found,) = list_problems(NODES, absent, [*NODES, "other"])
 
     assert found.startswith(expected)
 
 
-def test_the_absent_nodes_may_include_nodes_of_another_cluster() -> None:
+def test_cloudvip_absent_nodes_may_name_nodes_of_another_cluster() -> None:
     assert list_problems(NODES, ["n2", "other"], [*NODES, "other"]) == []
 
 
@@ -93,7 +95,7 @@ def test_an_absent_node_without_stored_facts_on_the_other_nodes_is_refused() -> 
     assert "take it out of hosts.yml until it is up" in found
 
 
-def test_a_new_pod_or_an_engine_change_is_refused_while_a_node_is_absent() -> None:
+def test_a_new_customer_subnet_or_a_change_of_cluster_engine_is_refused_while_a_node_is_down() -> None:
     pods = [("old", ip_address("192.0.2.50")), ("new", ip_address("198.51.100.5"))]
 
     _, (pod, engine) = stored_facts(NODES, ["n2"], cluster(), pods, "pacemaker")

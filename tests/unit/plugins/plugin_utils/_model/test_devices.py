@@ -18,7 +18,7 @@ def review(second=SECOND, **shared):
     return reviewed({"fence_device": FIRST}, {"fence_device": second}, **{"fencing": "devices", **shared})
 
 
-def test_fence_devices_permit_a_disk_service_and_keep_their_passwords_out_of_the_model():
+def test_with_fence_devices_a_shared_disk_is_accepted_and_their_passwords_stay_out_of_the_cluster_model():
     model = review(services=[DISK])["model"]
 
     assert model["fence_agents"] == {"n1": "fence_ipmilan", "n2": "fence_pve"}

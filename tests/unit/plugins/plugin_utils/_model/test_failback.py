@@ -20,7 +20,7 @@ def test_without_a_failback_delay_the_nodes_configuration_has_no_failback_keys(o
     assert not any(word in str(config(**off)) for word in ("failback", "preferred"))
 
 
-def test_the_delay_and_preferred_nodes_reach_the_nodes_without_a_new_generation():
+def test_setting_a_failback_delay_updates_config_json_but_not_the_config_generation_number():
     found = config(failback_delay="300")
 
     assert (found["site"]["failback_delay"], found["preferred_nodes"]) == (300, {"main": "n1"})
@@ -35,7 +35,7 @@ def test_the_delay_and_preferred_nodes_reach_the_nodes_without_a_new_generation(
         ({}, {"failback_delay": 300}, "no VIP has a preferred_node"),
     ],
 )
-def test_a_delay_that_cannot_work_is_refused_by_name(vip, settings, expected):
+def test_an_unusable_failback_delay_is_refused_with_the_variable_name(vip, settings, expected):
     (problem,) = reviewed(vip, **settings)["problems"]
 
     assert problem.startswith("cloudvip_failback_delay = ")

@@ -28,7 +28,7 @@ def served(vips, **settings):
 
 
 @pytest.mark.parametrize("own", [[SHOP], SHOP, {"shop": {"address": SHOP["address"]}}, [SERVICE, SHOP]])
-def test_generated_vips_are_kept_when_the_user_adds_vips(own):
+def test_terraform_generated_vips_are_kept_when_the_user_adds_vips(own):
     assert served(own) == [("service", "10.20.0.50", True), ("shop", "10.20.0.51", None)]
 
 
@@ -40,15 +40,15 @@ def test_generated_vips_are_kept_when_the_user_adds_vips(own):
         ({**SERVICE, "state": "absent"}, []),
     ],
 )
-def test_an_entry_with_the_same_name_or_address_replaces_the_generated_one(own, expected):
+def test_a_users_vip_replaces_a_terraform_generated_one_with_the_same_name_or_address(own, expected):
     assert served([own, SHOP]) == [*expected, ("shop", "10.20.0.51", None)]
 
 
-def test_generated_pods_are_kept_when_the_user_adds_pods():
+def test_terraform_generated_customer_subnets_are_kept_when_the_user_adds_more():
     assert [name for name, *_ in served([], generated_pods=[POD], pods=[OWN_POD])] == ["service", "pod1", "own"]
 
 
-def test_a_refusal_names_the_list_and_the_place_of_the_mistake():
+def test_the_error_for_an_invalid_vip_names_the_generated_or_user_list_and_the_index_in_it():
     problems = reviewed([{**SHOP, "address": "x/24"}], generated_vips=[{**SERVICE, "state": "off"}])["problems"]
 
     assert [problem.partition(" = ")[0] for problem in problems] == [
@@ -64,7 +64,7 @@ def test_the_teardown_confirmation_lists_the_generated_vips():
     assert "VIPs: service 10.20.0.50, shop 10.20.0.51, pod1 10.20.1.50" in belongings(["first1"], {"first1": variables})
 
 
-def test_both_generated_and_user_pods_get_vnic_attachments():
+def test_both_terraform_generated_and_user_defined_customer_subnets_get_vnic_attachments():
     given = OciInputs(
         "first1", {"first1": {"instance_id": "i", "vnics": []}}, cluster="first", pods=[OWN_POD], generated_pods=[POD]
     )

@@ -19,7 +19,9 @@ VIPS = [WEB, {**DMZ, "group": "dmz"}]
         ({"engine": "external"}, [], []),
     ],
 )
-def test_only_groups_without_services_linger_on_the_old_holder_during_a_move(settings, groups, interfaces):
+def test_the_old_holder_keeps_answering_during_a_move_only_for_vip_groups_without_services(
+    settings, groups, interfaces
+):
     model = vip_model(VIPS, **inputs(), **settings)
 
     assert (model["lingering"], model["strict_arp"]) == (groups, {"n1": interfaces, "n2": interfaces})

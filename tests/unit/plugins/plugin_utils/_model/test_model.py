@@ -151,7 +151,7 @@ def test_derived_virtual_router_ids_that_collide_are_refused() -> None:
     assert all("expected an id of its own: group 'g" in problem for problem in found)
 
 
-def test_the_virtual_router_id_is_also_checked_for_a_pod_that_is_not_attached_yet() -> None:
+def test_vrrp_router_id_conflicts_are_also_found_for_a_customer_subnet_without_vnics_yet() -> None:
     inputs = {"pods": [{**POD3, "group": "b"}], "predicted": True, "virtual_router_ids": {"b": 91}}
 
     (found,) = problems(POD1, engine="keepalived", **inputs)
@@ -192,7 +192,7 @@ def test_an_invalid_vip_causes_no_second_error_for_the_router_id_of_its_group() 
     assert "prefix = 99" in found
 
 
-def test_virtual_routers_lists_the_ids_of_the_models_groups_and_of_unattached_pods() -> None:
+def test_the_vrrp_router_ids_of_all_vip_groups_are_listed_including_those_without_vnics_yet() -> None:
     vips = [TRANSIT, {**POD1, "group": "b", "preferred_node": "vr2"}]
     pods, ids = [{**POD3, "group": "c"}], {"b": 5}
 
@@ -229,13 +229,13 @@ def test_keepalived_needs_the_primary_interface_of_every_node() -> None:
         ([TRANSIT, {**POD1, "routes": [ROUTE], "state": "absent"}], False),
     ],
 )
-def test_a_cluster_is_a_router_if_a_group_spans_several_subnets_or_a_vip_has_routes(
+def test_a_cluster_is_a_router_if_a_vip_group_spans_several_subnets_or_a_vip_has_routes(
     vips: list[dict[str, Any]], router: bool
 ) -> None:
     assert model(*vips)["router"] is router
 
 
-def test_groups_keep_the_order_of_the_list() -> None:
+def test_vip_groups_keep_the_order_in_which_they_first_appear_in_cloudvip_vips() -> None:
     built = model({**POD2, "group": "zulu"}, {**POD1, "group": "alpha"}, {**TRANSIT, "group": "zulu"})
 
     assert [(group["name"], [vip["name"] for vip in group["vips"]]) for group in built["groups"]] == [
@@ -255,7 +255,7 @@ def test_groups_keep_the_order_of_the_list() -> None:
     ids=["nothing configures it", "cloudvip does already", "another interface", "the primary one"],
 )
 @pytest.mark.parametrize("predicted", [False, True])
-def test_an_ipv6_vip_needs_an_interface_that_something_else_configures(
+def test_an_ipv6_vip_is_refused_on_an_interface_that_cloudvip_itself_would_have_to_configure(
     index: int, values: dict[str, Any], refused: bool, predicted: bool
 ) -> None:
     facts = vnics()
@@ -273,7 +273,7 @@ def test_an_ipv6_vip_needs_an_interface_that_something_else_configures(
     assert problems(TRANSIT, {**IPV6, "state": "absent"}, vnics=facts, predicted=predicted) == []
 
 
-def test_an_ipv6_pod_is_refused_if_a_node_still_needs_a_vnic_for_it() -> None:
+def test_an_ipv6_customer_subnet_is_refused_if_a_node_has_no_vnic_in_it_yet() -> None:
     facts, pod = vnics(), {**IPV6, "subnet_id": SUBNET}
     assert problems(TRANSIT, pods=[pod], predicted=True) == []
     del facts["vr3"]["vnics"][1]
@@ -339,19 +339,19 @@ def test_an_entry_of_cloudvip_pods_becomes_a_vip_of_the_model() -> None:
         ([POD3], "cloudvip_pods[0] (pod3).address = '10.0.0.68': expected an address in a subnet of vr1"),
     ],
 )
-def test_a_bad_pod_is_refused(pods: object, expected: str) -> None:
+def test_an_invalid_entry_of_cloudvip_pods_is_refused(pods: object, expected: str) -> None:
     found = problems(TRANSIT, pods=pods)
 
     assert any(problem.startswith(expected) for problem in found), found
 
 
-def test_a_predicted_model_omits_a_pod_for_which_no_node_has_a_vnic() -> None:
+def test_check_mode_omits_the_vip_of_a_customer_subnet_in_which_no_node_has_a_vnic_yet() -> None:
     built = model(TRANSIT, pods=[POD3], predicted=True)
 
     assert [vip["name"] for vip in built["groups"][0]["vips"]] == ["transit"]
 
 
-def test_a_predicted_model_keeps_a_pod_for_which_only_a_new_node_lacks_a_vnic() -> None:
+def test_check_mode_keeps_the_vip_of_a_customer_subnet_in_which_only_a_new_node_lacks_a_vnic() -> None:
     facts, pods = vnics(), [{**POD1, "subnet_id": SUBNET}]
     del facts["vr3"]["vnics"][1]
 
@@ -363,13 +363,15 @@ def test_a_predicted_model_keeps_a_pod_for_which_only_a_new_node_lacks_a_vnic() 
 
 
 @pytest.mark.parametrize("predicted", [False, True])
-def test_an_absent_pod_without_vnics_stays_in_the_model_so_that_its_private_ip_is_deleted(predicted: bool) -> None:
+def test_a_removed_customer_subnet_without_vnics_is_still_listed_so_that_its_private_ip_is_deleted(
+    predicted: bool,
+) -> None:
     (gone,) = model(TRANSIT, pods=[{**POD3, "state": "absent"}], predicted=predicted)["absent"]
 
     assert (gone["name"], gone["subnet_id"], gone["bindings"]) == ("pod3", SUBNET, {})
 
 
-def test_the_stored_member_facts_omit_the_vnics_that_the_removal_of_a_pod_detaches() -> None:
+def test_the_node_facts_saved_in_config_json_omit_the_vnics_of_a_customer_subnet_being_removed() -> None:
     pods, detached = [{**POD1, "subnet_id": SUBNET, "state": "absent"}], vnics()
     for fact in detached.values():
         del fact["vnics"][1]
@@ -379,7 +381,7 @@ def test_the_stored_member_facts_omit_the_vnics_that_the_removal_of_a_pod_detach
     assert model(TRANSIT, beside, pods=pods)["members"] == model(TRANSIT)["members"]
 
 
-def test_an_absent_pod_of_which_a_vnic_is_left_is_still_to_be_removed() -> None:
+def test_removing_a_customer_subnet_continues_on_the_nodes_that_still_have_a_vnic_in_it() -> None:
     facts = vnics()
     del facts["vr1"]["vnics"][1]
 
@@ -462,7 +464,7 @@ def test_a_placeholder_is_reported_once_and_not_also_as_an_invalid_value() -> No
     assert len(problems({**POD1, "address": "CHANGE_ME", "preferred_node": "CHANGE_ME"})) == 2
 
 
-def test_an_empty_list_is_refused() -> None:
+def test_an_empty_cloudvip_vips_is_refused() -> None:
     (found,) = problems()
 
     assert found.startswith("cloudvip_vips = []: expected at least one VIP")
@@ -612,7 +614,7 @@ def test_all_problems_are_raised_at_once() -> None:
     assert all(part in str(error.value) for part in ("3 problems", "prefix = 99", "bogus = 1", "cloudvip_engine = 'x'"))
 
 
-def test_without_node_facts_the_model_has_no_bindings_or_addresses() -> None:
+def test_without_node_facts_the_cluster_model_has_no_vip_interfaces_or_node_addresses() -> None:
     built = model(TRANSIT, vnics=None)
 
     assert built["groups"][0]["vips"][0]["bindings"] == {}
@@ -664,7 +666,7 @@ def test_public_ips_and_tags_are_refused_without_a_cloud(extra: dict[str, Any], 
     assert expected in found
 
 
-def test_pods_are_refused_in_a_plain_network() -> None:
+def test_cloudvip_pods_is_refused_without_a_cloud() -> None:
     found = problems(POD1, pods=[{**POD1, "name": "new", "subnet_id": SUBNET}], vnics=None, cloud="none")
 
     assert any(message.startswith("cloudvip_pods = ") and "write cloudvip_vips" in message for message in found)
@@ -687,7 +689,7 @@ def test_unknown_cloudvip_variables_are_accepted_unless_they_look_like_a_misspel
 
 
 @pytest.mark.parametrize(("value", "expected"), [("perhaps", "'perhaps'"), (2, "2")])
-def test_a_switch_that_is_neither_on_nor_off_is_refused(value: object, expected: str) -> None:
+def test_a_boolean_setting_that_is_neither_true_nor_false_is_refused(value: object, expected: str) -> None:
     settings = {"cloudvip_metrics": value, "cloudvip_oci_cli": "Yes", "cloudvip_secure_logging": ""}
 
     assert problems(POD1, settings=settings) == [f"cloudvip_metrics = {expected}: expected true or false"]
@@ -709,7 +711,7 @@ def test_every_documented_variable_is_known() -> None:
         ((9, 9), {"quorum_device": "qd1"}, False),
     ],
 )
-def test_a_pair_with_fencing_needs_a_vip_with_room_for_one_more_tag(
+def test_oci_fencing_of_two_nodes_needs_a_vip_that_is_below_the_limit_of_oci_tags(
     counts: tuple[int, int], inputs: dict[str, Any], refused: bool
 ) -> None:
     vips = [{**v, "tags": {f"t{n}": "x" for n in range(count)}} for v, count in zip((POD1, POD2), counts, strict=True)]

@@ -69,7 +69,7 @@ def test_two_mtus_for_one_interface_are_refused():
 
 
 @pytest.mark.parametrize(("subnet", "count"), [(7, 1), (8, 0)])
-def test_two_mtus_for_the_subnet_of_new_pods_are_refused_before_it_gets_interfaces(subnet, count):
+def test_two_mtus_for_one_new_customer_subnet_are_refused_before_its_vnics_are_attached(subnet, count):
     pods = [
         {"name": name, "address": f"10.0.{n}.{last}/24", "subnet_id": f"ocid1.subnet.oc1..{n}", "mtu": mtu}
         for name, n, last, mtu in (("one", 7, 9, 1500), ("two", subnet, 10, 1400))
@@ -109,7 +109,7 @@ def test_an_mtu_that_the_interface_cannot_take_is_refused(links, expected):
     )
 
 
-def test_a_changed_mtu_is_in_the_summary_and_outdates_an_absent_node():
+def test_an_mtu_change_appears_in_the_run_summary_and_increments_the_config_generation_number():
     plain, narrow = (reviewed([{**BACK, **keys}])["model"] for keys in ({}, {"mtu": 1400}))
 
     def summary(before, after):

@@ -80,7 +80,7 @@ def test_an_invalid_hook_is_refused_without_showing_its_secret(raw: object, mess
     assert "secret" not in problems[0]
 
 
-def test_a_topic_hook_is_refused_outside_of_oci() -> None:
+def test_notifying_an_oci_topic_is_refused_outside_of_oci() -> None:
     _, problems = parsed([{"topic": "ocid1.onstopic.oc1.iad.x"}], "none")
 
     assert "cloudvip_cloud: none cannot reach topics" in problems[0]

@@ -55,7 +55,7 @@ def test_the_ports_of_an_ipv6_vip_need_ipv6_source_networks():
         ({"port": "1-65535", "from": WORLD}, "apart from TCP 2224"),
     ],
 )
-def test_a_wrong_entry_opens_nothing_and_is_explained(entry, message):
+def test_an_invalid_ports_entry_opens_no_port_and_gives_an_error_message(entry, message):
     ports, problems = parsed([entry])
     assert not ports
     assert message in problems

@@ -39,7 +39,7 @@ def config(*vips, **more):
     return agent_config(vip_model(list(vips), **inputs(**more)), "n1", facts(1, **more)["vnics"])
 
 
-def test_vips_in_additional_subnets_and_routed_addresses_do_not_make_the_cluster_a_router():
+def test_vips_in_an_interfaces_additional_subnets_or_in_no_subnet_do_not_make_the_cluster_a_router():
     found = config(WEB, SECOND, ROUTED, {"name": "six", "address": "2001:db8:9::50/64"})
 
     assert {(vip["interface"], vip["primary"]) for vip in found["groups"]["main"]["vips"]} == {("eth0", "10.0.1.1")}
@@ -64,7 +64,7 @@ def test_a_vip_that_fits_no_interface_is_refused_with_a_remedy(vip, cloud, expec
     assert expected in problem
 
 
-def test_moving_a_routed_address_to_another_interface_changes_the_groups_revision():
+def test_changing_the_interface_of_a_vip_outside_all_subnets_changes_its_vip_groups_revision_hash():
     before, after = config(ROUTED), config({**ROUTED, "interface": "eth0.3"})
 
     assert before["groups"]["main"]["revision"] != after["groups"]["main"]["revision"]

@@ -41,7 +41,7 @@ def model(pod, *more, **settings):
     return found["model"]
 
 
-def test_the_model_has_no_routing_section_if_snat_isolated_and_networks_are_unused():
+def test_the_cluster_model_has_no_routing_section_if_no_vip_sets_snat_isolated_or_networks():
     assert "routing" not in model({"snat": False, "isolated": "no", "networks": []})
 
 
@@ -49,7 +49,7 @@ def test_the_model_has_no_routing_section_if_snat_isolated_and_networks_are_unus
     "written",
     [[CUSTOMER], CUSTOMER, {"one": {"destination": "172.16.1.0/24"}}, [{**CUSTOMER, "destination": " 172.16.1.0/24 "}]],
 )
-def test_a_network_is_routed_through_the_subnets_gateway_unless_it_has_via(written):
+def test_a_customer_network_is_routed_through_the_subnets_gateway_unless_via_names_a_next_hop(written):
     (subnet,) = routing.node_routing(model({"networks": written}), "n0", vnics(0))["subnets"]
     (other,) = routing.node_routing(model({"networks": [{**CUSTOMER, "via": "10.1.0.9"}]}), "n0", vnics(0))["subnets"]
 
@@ -57,14 +57,14 @@ def test_a_network_is_routed_through_the_subnets_gateway_unless_it_has_via(writt
     assert other["networks"] == [{**CUSTOMER, "via": "10.1.0.9"}]
 
 
-def test_adding_a_customer_network_neither_changes_the_revision_nor_needs_the_site_playbook():
+def test_adding_a_customer_network_leaves_the_vip_groups_unchanged_and_needs_no_run_of_site_yml():
     before, after = model({}), model({"networks": [CUSTOMER], "snat": True, "isolated": True})
 
     assert before["groups"] == after["groups"]
     assert site_changes(after, {node: {"site": site(before, node)} for node in before["nodes"]}) == []
 
 
-def test_a_single_vip_with_networks_makes_the_cluster_a_router():
+def test_a_single_vip_with_customer_networks_behind_it_makes_the_cluster_a_router():
     found = review([{**TRANSIT, "networks": [CUSTOMER]}], Settings("routers", ["a", "b"], cloud="none"))
 
     assert found["model"]["router"]
@@ -114,7 +114,7 @@ def test_two_snat_vips_on_one_interface_are_refused():
         ({}, [{"name": "x", "address": "10.0.0.101/24", "group": "other", "snat": True}], "not in main and other"),
     ],
 )
-def test_sync_connections_needs_exactly_one_routed_group(pod, more, said):
+def test_conntrack_sync_needs_exactly_one_vip_group_that_routes_traffic(pod, more, said):
     assert said in "".join(reviewed(pod, *more, sync_connections=True)["problems"])
 
 
@@ -147,7 +147,7 @@ def test_the_conntrackd_unit_and_file_for_a_removed_peer_are_deleted():
         ("172.16.2.9", "eth0", "", False),
     ],
 )
-def test_a_network_is_refused_if_it_would_divert_the_route_to_a_host_that_the_node_needs(
+def test_a_customer_network_is_refused_if_its_route_would_divert_traffic_to_the_nodes_name_server(
     address, interface, via, is_refused
 ):
     path = {"address": address, "what": "a name server", "interface": interface, "via": via}
@@ -167,14 +167,16 @@ def test_a_network_is_refused_if_it_would_divert_the_route_to_a_host_that_the_no
         ({"router": True}, "routed", "routed"),
     ],
 )
-def test_older_routers_keep_forwarding_everything_until_the_user_sets_forwarding_to_routed(site, setting, expected):
+def test_routers_set_up_by_an_older_release_keep_forwarding_everything_until_the_user_restricts_it(
+    site, setting, expected
+):
     facts = {"old": {"site": site or {}, "vips": [] if site is None else ["10.0.0.4"]}, "new": {"site": {}, "vips": []}}
 
     assert forwarding_of(Settings("web", list(facts), facts, forwarding=setting)) == expected
 
 
 @pytest.mark.parametrize(("settings", "noted"), [({}, True), ({"give_way": False}, False)])
-def test_the_give_way_setting_is_stored_in_the_nodes_configuration(settings, noted):
+def test_the_value_of_cloudvip_give_way_is_stored_in_the_nodes_config_json(settings, noted):
     assert site(model({}, **settings), "n0")["give_way"] is noted
 
 

@@ -134,7 +134,9 @@ def oneshot(*programs: str, remains: str = "yes") -> systemd.Units:
 
 
 @pytest.mark.parametrize("programs", [["/usr/bin/wg-quick"], ["/usr/sbin/rpc.nfsd", "/bin/true"]])
-def test_a_unit_that_systemd_cannot_watch_is_accepted_with_a_warning_unless_it_has_a_check(programs: list[str]) -> None:
+def test_a_oneshot_systemd_unit_without_a_health_check_gets_a_warning_that_it_is_unmonitored(
+    programs: list[str],
+) -> None:
     units, service = oneshot(*programs), {"name": "office", "unit": "vpn"}
 
     assert systemd.problems("vr1", ["vpn"], units) == []
@@ -147,7 +149,9 @@ def test_a_unit_that_systemd_cannot_watch_is_accepted_with_a_warning_unless_it_h
     ("units", "why"),
     [(oneshot("/bin/true"), "runs no program"), (oneshot("/bin/work", remains="no"), "RemainAfterExit=yes")],
 )
-def test_an_empty_wrapper_and_a_unit_that_ends_at_once_are_refused(units: systemd.Units, why: str) -> None:
+def test_a_systemd_unit_that_runs_no_program_or_becomes_inactive_at_once_is_refused_as_a_service(
+    units: systemd.Units, why: str
+) -> None:
     (problem,) = systemd.problems("vr1", ["vpn"], units)
 
     assert why in problem
@@ -177,7 +181,7 @@ def test_a_non_essential_service_is_outside_the_resource_group_and_starts_after_
     assert plan["resources"][0]["operations"][1]["attributes"] == {"timeout": "100s"}
 
 
-def test_only_the_services_of_a_group_with_a_disk_require_fencing() -> None:
+def test_only_the_services_of_a_vip_group_with_a_shared_disk_require_fencing() -> None:
     services, _ = parsed([DISK, {"name": "db", "unit": "db"}, {**WEB, "group": "b"}], groups=["main", "b"])
 
     fenced = _service_plan.plan(services, {}, is_fencing=True)["resources"]
@@ -186,7 +190,7 @@ def test_only_the_services_of_a_group_with_a_disk_require_fencing() -> None:
     assert all("requires" not in resource["meta"] for resource in _service_plan.plan(services[2:], {})["resources"])
 
 
-def test_adding_a_check_changes_only_the_start_timeout_so_pacemaker_restarts_nothing() -> None:
+def test_adding_a_health_check_to_a_service_changes_only_its_start_timeout_so_nothing_restarts() -> None:
     check = {"type": "tcp", "port": 80, "start_period": 200}
     plain, checked = (_service_plan.plan(parsed([entry])[0], {}) for entry in (WEB, {**WEB, "check": check}))
 
@@ -204,7 +208,7 @@ def test_adding_a_check_changes_only_the_start_timeout_so_pacemaker_restarts_not
         ({"start": 300, "stop": 3600, "monitor": 10}, ["300s", "3600s", "10s"]),
     ],
 )
-def test_the_timeouts_of_an_agent_change_nothing_else_so_pacemaker_restarts_nothing(timeouts, expected):
+def test_custom_timeouts_for_an_ocf_agent_change_no_resource_parameter_so_nothing_restarts(timeouts, expected):
     plain, timed = (_service_plan.plan(parsed([entry])[0], {}) for entry in (DISK, {**DISK, "timeouts": timeouts}))
 
     found = [[op["attributes"].pop("timeout") for op in plan["resources"][0]["operations"]] for plan in (plain, timed)]
@@ -256,7 +260,7 @@ def preflight(entry: object, properties: dict[str, object]) -> None:
         {"enable-startup-probes": 0},
     ],
 )
-def test_a_property_that_allows_a_double_mount_is_refused_only_if_a_service_is_a_disk(
+def test_a_pacemaker_property_that_risks_a_double_mount_is_refused_only_with_a_shared_disk(
     properties: dict[str, object],
 ) -> None:
     preflight(WEB, properties)

@@ -179,7 +179,9 @@ def test_only_the_tags_that_need_quotes_are_named() -> None:
         ),
     ],
 )
-def test_an_ambiguous_value_gives_one_error_with_the_corrected_line(written: str, expected: str) -> None:
+def test_an_ambiguous_yaml_value_in_a_vip_gives_one_error_that_shows_the_corrected_line(
+    written: str, expected: str
+) -> None:
     (found,) = problems([{**SHOP, **yaml.safe_load(written)}])
 
     assert found.startswith("cloudvip_vips[0]")
@@ -192,7 +194,7 @@ def test_the_error_for_a_malformed_json_list_points_to_its_quotes_commas_or_brac
     assert found.endswith("; this is a text, with a mistake in its quotes, commas or brackets")
 
 
-def test_an_address_in_no_subnet_is_one_problem_for_all_nodes() -> None:
+def test_a_vip_outside_all_subnets_gives_one_error_instead_of_one_per_node() -> None:
     assert problems([{**SHOP, "address": "198.51.100.9"}]) == [
         "cloudvip_vips[0] (shop).address = '198.51.100.9': "
         "expected an address in a subnet of web1.example.com, web2.example.com: 192.0.2.0/24"

@@ -41,7 +41,7 @@ def plan(nodes: dict[str, dict[str, Any]], **options: Any) -> dict[str, Any]:
 PAIR = {"a": node(holds=("main",)), "b": node(holds=("db",))}
 
 
-def test_the_default_drill_moves_the_group() -> None:
+def test_the_default_failover_drill_is_a_planned_move_of_the_vip_group() -> None:
     planned = plan(PAIR, group="main")
 
     assert planned["problems"] == []
@@ -50,7 +50,7 @@ def test_the_default_drill_moves_the_group() -> None:
 
 
 @pytest.mark.parametrize(("more", "option"), [({}, ""), ({"failback": None}, " --temporary")])
-def test_a_recent_agent_runs_the_drill_with_cloudvip_move_and_keeps_failback_possible(more, option):
+def test_a_failover_drill_uses_cloudvip_move_if_the_agent_has_it_and_does_not_disable_failback(more, option):
     groups = {"main": {"claimed": True, "lingering": None, "vips": [], **more}}
 
     planned = plan({"a": node(groups=groups), "b": node()})
@@ -58,7 +58,7 @@ def test_a_recent_agent_runs_the_drill_with_cloudvip_move_and_keeps_failback_pos
     assert planned["command"].endswith(f"&& /usr/sbin/cloudvip move main{option}")
 
 
-def test_hosts_behind_the_cluster_are_pinged_too() -> None:
+def test_a_failover_drill_also_pings_the_given_hosts_behind_a_router_cluster() -> None:
     for flows in ("10.0.0.44, 2001:db8::44", ["10.0.0.44", "2001:db8::44"]):
         assert plan(PAIR, group="main", prober="office", flows=flows)["pinged"] == {
             "192.0.2.50": "shop",
@@ -75,7 +75,9 @@ def test_hosts_behind_the_cluster_are_pinged_too() -> None:
         ("freeze", "--signal=CONT corosync pacemaker"),
     ],
 )
-def test_the_repair_is_scheduled_on_the_node_before_the_fault_is_injected(kind: str, mended: str) -> None:
+def test_a_failover_drill_schedules_the_undoing_of_its_fault_on_the_node_before_injecting_it(
+    kind: str, mended: str
+) -> None:
     mends, now, does = plan(PAIR, kind=kind)["command"].split(" && ")
 
     assert mends.startswith("systemd-run ")
@@ -85,7 +87,7 @@ def test_the_repair_is_scheduled_on_the_node_before_the_fault_is_injected(kind: 
 
 
 @pytest.mark.parametrize("kind", ["stop", "freeze"])
-def test_a_keepalived_drill_hits_only_keepalived_and_not_the_service_that_releases_the_vips(kind: str) -> None:
+def test_a_drill_stops_or_freezes_only_keepalived_and_not_the_service_that_releases_the_vips(kind: str) -> None:
     pair = {"a": node(engine="keepalived", holds=("main",)), "b": node(engine="keepalived")}
 
     assert plan(pair, kind=kind)["command"].endswith(" keepalived")
@@ -135,7 +137,9 @@ def test_a_successful_drill_reports_the_move_and_the_outage() -> None:
     assert result["verdict"] in result["page"]
 
 
-def test_the_timeline_shows_the_new_holder_from_the_end_of_the_outage(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_the_drill_reports_timeline_shows_the_new_vip_holder_from_the_end_of_the_outage(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
     monkeypatch.setattr(page, "page", lambda _title, failovers: failovers[0].lanes[0].held)
 
     # The new holder logs its claim only at 0.4 s.
@@ -144,13 +148,13 @@ def test_the_timeline_shows_the_new_holder_from_the_end_of_the_outage(monkeypatc
     assert [(h.node, h.start, h.end) for h in held] == [("a", -2000, 375), ("b", 375, 9000)]
 
 
-def test_an_endless_outage_an_unmoved_group_or_an_unfit_node_fails_the_drill() -> None:
+def test_a_failover_drill_fails_if_pings_never_resume_the_vips_stay_or_a_node_cannot_take_over() -> None:
     assert not judged((0.1, None))["well"]
     assert judged(holder="a")["problems"] == ["group main is on a, where it was"]
     assert "a: would not take over: banned" in judged(obstacles=["banned"])["problems"]
 
 
-def test_a_failed_move_is_reported_with_the_error_of_the_other_nodes_claim() -> None:
+def test_a_failed_drill_shows_the_error_that_the_standby_logged_when_taking_the_vips() -> None:
     text = 'operation=claim group=main outcome=failed problem="Read-only file system"'
     journal = {"stdout": json.dumps({"MESSAGE": text, "__REALTIME_TIMESTAMP": int(BEGAN * 1e6)})}
     after = {**PAIR, "b": {**PAIR["b"], "journal": journal}}

@@ -64,14 +64,14 @@ def test_a_service_that_never_stops_is_named_in_the_timeout_message():
         ({"msg": "No route to host"}, "n2 does not answer (No route to host)"),
     ],
 )
-def test_the_wait_ends_after_a_minute_in_which_nothing_happens(other, said):
+def test_the_wait_for_another_node_to_take_over_the_vips_ends_after_a_minute_without_progress(other, said):
     ended, _, last = wait(lambda _: {"n1": node(), "n2": other})
 
     assert 60 < ended < 70
     assert said in last.overdue
 
 
-def test_the_polling_rounds_last_until_the_overall_timeout_while_services_keep_stopping():
+def test_the_wait_for_a_takeover_lasts_until_the_overall_timeout_while_services_are_still_stopping():
     def seen_at(now):
         return {"n1": {**node(), "busy": [{"name": f"service at {now}", "operation": "stop", "timeout": "1h"}]}}
 
@@ -88,18 +88,18 @@ def planned(name, engine="pacemaker", started=(), keys=None, **more):
     return plan(name, ["n1", "n2", "n3"], status, units, "update.yml")
 
 
-def test_a_move_names_its_target_only_if_pacemaker_could_pick_a_node_that_is_not_updated_yet():
+def test_a_rolling_update_names_the_vips_target_node_only_if_pacemaker_could_pick_one_not_yet_updated():
     anywhere = ["/usr/sbin/cloudvip", "move", "--wait", "15"]
 
     assert " ".join(planned("n2")["move"]) == "/usr/sbin/cloudvip move --to n1 --wait 15"
     assert planned("n1")["move"] == planned("n3")["move"] == planned("n2", "keepalived")["move"] == anywhere
 
 
-def test_a_node_with_an_older_agent_leaves_without_moving_its_groups_first():
+def test_a_node_whose_agent_lacks_the_move_command_is_taken_out_without_moving_its_vips_first():
     assert planned("n2", keys={})["move"] == []
 
 
-def test_only_the_daemons_that_ran_before_are_started_again():
+def test_after_a_node_update_only_the_cluster_daemons_that_ran_before_are_started_again():
     found = planned("n1", started=["a.service"])
 
     assert found["start"] == [["systemctl", "enable", "a.service"], ["systemctl", "start", "a.service"]]
@@ -107,7 +107,7 @@ def test_only_the_daemons_that_ran_before_are_started_again():
     assert "run systemctl enable --now keepalived.service," in planned("n1", "keepalived")["by_hand"]
 
 
-def test_a_node_whose_agent_supports_maintenance_mode_uses_it_to_leave_and_return():
+def test_a_rolling_update_uses_cloudvip_maintenance_on_and_off_if_the_nodes_agent_supports_it():
     found = planned("n2", maintenance=None)
 
     assert (found["move"], found["leave"][1:]) == ([], ["maintenance", "on", "--reason=update.yml", "--prefer", "n1"])

@@ -34,14 +34,14 @@ def test_the_link_drill_takes_down_the_given_interface_or_that_of_the_first_vip(
         ({"obstacles": ["it is in standby"]}, {}, "no node could take group main over"),
     ],
 )
-def test_the_link_drill_is_refused_for_a_wrong_interface_or_an_unfit_standby(standby, options, cause):
+def test_a_link_down_drill_is_refused_for_a_wrong_interface_or_a_standby_that_cannot_take_over(standby, options, cause):
     (problem,) = plan({**PAIR, "b": node(**standby)}, **{"kind": "link", **options})["problems"]
 
     assert cause in problem
 
 
 @pytest.mark.parametrize(("rc", "cause"), [(4, "ens3 of a must stay up: the cause"), (2, "run site.yml first")])
-def test_the_link_drill_is_refused_if_the_holder_objects_or_its_agent_is_too_old(rc, cause):
+def test_a_link_down_drill_is_refused_if_the_vip_holders_precheck_fails_or_its_agent_is_too_old(rc, cause):
     with pytest.raises(RefusalError, match=cause):
         drill_nodes.examine_drilled_holder(answering(rc, stderr="the cause"), plan=plan(PAIR, kind="link"))
 
@@ -92,7 +92,9 @@ def test_a_drill_allows_for_the_timeouts_of_the_services(engine, shown):
         (["running\nnot-found"] * 2, [[{"name": "service db", "operation": "stop"}]], 2),
     ],
 )
-def test_a_drill_waits_until_the_node_has_settled(states, busy, polls):
+def test_after_a_drill_the_playbook_waits_until_the_node_is_reachable_and_has_no_pending_operations(
+    states, busy, polls
+):
     answers, busy, reasons = iter(states), iter(busy), []
 
     def wait(awaited, _timeout, **_):

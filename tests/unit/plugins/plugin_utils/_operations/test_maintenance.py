@@ -27,7 +27,7 @@ def test_maintenance_state_accepts_the_booleans_that_yaml_makes_of_on_and_off(st
 @pytest.mark.parametrize(
     ("name", "value"), [("node", None), ("node", "c"), ("state", None), ("state", "of"), ("reason", "two\nlines")]
 )
-def test_wrong_input_is_refused_by_name(name, value):
+def test_an_invalid_maintenance_variable_is_refused_with_its_name(name, value):
     with pytest.raises(RefusalError, match=f"- maintenance_{name}.*expected"):
         request(**{name: value})
 
@@ -50,7 +50,7 @@ def test_the_standby_of_a_pair_may_enter_maintenance_but_the_last_serving_node_m
         maintenance.check(ClusterStatuses.of({"a": answer(holds=True), "b": answer("disk")}), "a", is_on=True)
 
 
-def test_an_update_resumes_with_the_node_that_an_interrupted_update_left_outside_the_cluster():
+def test_an_interrupted_rolling_update_resumes_with_the_node_that_it_left_outside_the_cluster():
     tight = {"quorum_problem": "no spare vote"}
     answers = {"a": answer(**tight), "b": answer(holds=True, **tight), "c": answer("update.yml", kinds=["no member"])}
 

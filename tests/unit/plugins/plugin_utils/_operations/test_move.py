@@ -21,20 +21,20 @@ def commands(answers, group="", target=""):
     return [(move["aside"], f"{move['holder']}: {' '.join(move['argv'][1:])}") for move in moves]
 
 
-def test_the_first_node_that_would_take_over_gets_the_group():
+def test_without_a_target_a_vip_group_moves_to_the_first_node_that_can_take_over():
     answers = {"a": DEAD, "b": node("x"), "c": node(obstacle="in standby"), "d": node("y")}
 
     assert commands(answers, "x") == [([], "b: move x --to d")]
 
 
-def test_a_target_gets_all_groups_that_it_does_not_have():
+def test_a_move_with_only_a_target_node_moves_all_vip_groups_that_it_does_not_hold_yet():
     answers = {"a": node("x"), "b": node("y")}
 
     assert commands(answers, target="b") == [([], "a: move x --to b")]
     assert plan(answers, "", "b")["summary"] == ["x moves from a to b", "y is on b already"]
 
 
-def test_with_keepalived_the_nodes_other_than_the_target_stand_aside_before_the_move():
+def test_with_keepalived_the_other_standbys_are_held_back_so_that_the_vips_move_to_the_target_node():
     answers = {name: node(*holds, engine="keepalived") for name, holds in (("a", "xy"), ("b", ""), ("c", ""))}
 
     assert commands(answers, "x", "c") == [(["b"], "a: move x")]
@@ -52,6 +52,8 @@ def test_with_keepalived_the_nodes_other_than_the_target_stand_aside_before_the_
         (node(new=False), "x", "", "b: expected the program of this version"),
     ],
 )
-def test_a_move_with_an_unknown_group_an_unfit_target_or_two_holders_is_refused(other, group, target, said):
+def test_moving_a_vip_group_is_refused_if_it_is_unknown_held_twice_or_the_target_cannot_take_over(
+    other, group, target, said
+):
     with pytest.raises(RefusalError, match=said):
         plan({"a": node("x", "y"), "b": other}, group, target)

@@ -18,7 +18,7 @@ from ansible_collections.cloudvip.ha.plugins.plugin_utils._operations.removal im
 from tests.unit.plugins.plugin_utils._model.test_model import POD1, TRANSIT, model
 
 
-def test_the_model_for_a_teardown_has_all_vips_absent() -> None:
+def test_a_cluster_teardown_sets_all_vips_to_state_absent() -> None:
     left = without_vips(model({**TRANSIT, "state": "absent"}, POD1))
 
     assert left["groups"] == []
@@ -83,7 +83,7 @@ def test_a_node_may_leave_a_cluster_that_can_do_without_it(
         ({"a": says(True, engine="external"), "b": says(), "c": says()}, "have whoever elects the leader choose"),
     ],
 )
-def test_a_removal_is_refused_if_the_remaining_nodes_are_too_few_unreachable_or_unfit(
+def test_removing_a_node_is_refused_if_the_others_are_too_few_unreachable_or_cannot_take_over(
     answers: dict[str, dict[str, Any]], problem: str
 ) -> None:
     present = [node for node in answers if node != "away"]

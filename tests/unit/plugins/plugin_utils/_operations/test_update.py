@@ -15,7 +15,7 @@ def says(**values):
     return {"rc": 0, "stdout": json.dumps(node(**values))}
 
 
-def test_the_holder_is_updated_last():
+def test_a_rolling_update_does_the_node_that_holds_the_vips_last():
     answers = {"a": says(holds=True), "b": says(), "c": says()}
 
     planned = plan("web", "a", answers)
@@ -54,7 +54,7 @@ def test_a_cluster_with_nothing_to_update_is_not_called_updated(check_mode):
     assert " updated" in summary("web", updates, check_mode)[0]
 
 
-def test_the_summary_names_what_each_node_got():
+def test_the_update_summary_says_for_each_node_whether_it_gets_packages_and_a_reboot():
     updates = {
         "a": {"new_packages": True, "reboot_reason": "there is a new kernel"},
         "b": {"new_packages": False, "reboot_reason": ""},

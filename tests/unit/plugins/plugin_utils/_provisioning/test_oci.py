@@ -55,7 +55,7 @@ MODEL: dict[str, Any] = {
 }
 
 
-def test_a_request_names_the_vnics_in_the_order_of_the_nodes() -> None:
+def test_a_private_ip_request_lists_the_vnics_in_the_order_of_the_nodes() -> None:
     assert oci_private_ip_requests(MODEL)[0] == {
         "address": "10.0.0.4",
         "vnic_ids": ["vnic-vr1-pod1", "vnic-vr2-pod1"],
@@ -67,20 +67,20 @@ def test_a_request_names_the_vnics_in_the_order_of_the_nodes() -> None:
     }
 
 
-def test_a_request_has_a_subnet_id_if_one_of_its_vnics_is_known() -> None:
+def test_a_private_ip_request_has_a_subnet_id_if_the_subnet_of_one_of_its_vnics_is_known() -> None:
     known = {"vnic-vr2-pod1": {"subnet_id": "subnet-pod1"}, "vnic-vr1-other": {"subnet_id": "subnet-other"}}
 
     assert [r["subnet_id"] for r in oci_private_ip_requests(MODEL, vnics=known)] == ["subnet-pod1", None, None]
 
 
-def test_the_request_for_an_absent_vip_omits_a_node_whose_vnic_is_already_detached() -> None:
+def test_the_request_to_delete_a_vips_private_ip_omits_a_node_whose_vnic_is_already_detached() -> None:
     gone = vip("old", "10.0.0.9", "absent")
     del gone["bindings"]["vr1"]
 
     assert oci_private_ip_requests({**MODEL, "absent": [gone]}, "absent")[0]["vnic_ids"] == ["vnic-vr2-old"]
 
 
-def test_the_private_ip_of_an_absent_pod_without_vnics_is_looked_up_by_its_subnet() -> None:
+def test_the_private_ip_of_a_removed_customer_subnet_without_vnics_is_looked_up_by_subnet_id() -> None:
     pods = [{**vip("pod3", "10.0.0.68", "absent"), "subnet_id": "ocid1.subnet.pod3"}]
     (with_vnics,) = oci_private_ip_requests({**MODEL, "absent": pods}, "absent")
     pods[0]["bindings"] = {}
@@ -137,7 +137,7 @@ def test_a_public_ip_request_is_made_only_for_a_vip_that_sets_public_ip(state: s
     assert oci_public_ip_requests(one(state, public_ip=False), {}, state) == []
 
 
-def test_the_public_ip_of_an_absent_vip_is_never_guessed_by_its_name() -> None:
+def test_the_public_ip_of_a_removed_vip_is_never_looked_up_by_its_name_alone() -> None:
     assert oci_public_ip_requests(one("absent", public_ip=True), {}, "absent") == []
     assert oci_public_ip_requests(one(public_ip=True), {"10.0.0.4": {"id": None}}, "present") != []
 
@@ -198,7 +198,7 @@ def facts(**cidrs: list[str]) -> dict[str, Any]:
 POD = {"name": "pod3", "address": "10.0.0.68", "prefix": 28, "subnet_id": "ocid1.subnet.pod3"}
 
 
-def test_a_vnic_is_attached_where_a_node_has_none_in_the_subnet_of_the_pod() -> None:
+def test_a_vnic_is_attached_only_to_nodes_that_have_none_in_a_customer_subnet() -> None:
     found = oci_new_vnics([POD], "vrouters", facts(vr1=["10.0.0.0/28", "10.0.0.64/28"], vr2=["10.0.0.0/28"]))
 
     assert found == [
@@ -222,14 +222,14 @@ def test_a_vnic_is_attached_where_a_node_has_none_in_the_subnet_of_the_pod() -> 
     ],
     ids=["by name", "JSON in an INI inventory", "upper case and blanks"],
 )
-def test_a_pod_gets_the_same_vnics_and_address_however_it_is_written(written: object) -> None:
+def test_every_spelling_of_a_cloudvip_pods_entry_gives_the_same_vnics_and_address(written: object) -> None:
     inputs = ("vrouters", facts(vr1=["10.0.0.0/28"]))
 
     assert oci_new_vnics(written, *inputs) == oci_new_vnics([POD], *inputs)
     assert oci_new_addresses(written, *inputs) == oci_new_addresses([POD], *inputs)
 
 
-def test_the_address_of_a_pod_is_reserved_before_a_vnic_can_get_it() -> None:
+def test_the_vip_of_a_new_customer_subnet_is_reserved_before_a_new_vnic_can_get_that_address() -> None:
     settled = {**POD, "name": "pod1", "address": "10.0.0.4", "subnet_id": "ocid1.subnet.pod1"}
 
     found = oci_new_addresses(
@@ -248,14 +248,14 @@ def test_the_address_of_a_pod_is_reserved_before_a_vnic_can_get_it() -> None:
     ]
 
 
-def test_two_pods_of_one_subnet_share_a_vnic_and_an_absent_one_gets_none() -> None:
+def test_two_cloudvip_pods_entries_in_one_subnet_share_a_vnic_and_one_with_state_absent_gets_none() -> None:
     again = {**POD, "name": "pod4", "address": "10.0.0.69", "state": None}
     pods = [POD, again, {**POD, "subnet_id": "ocid1.subnet.other", "state": "absent"}]
 
     assert [a["label"] for a in oci_new_vnics(pods, "vrouters", facts(vr1=[]))] == ["cloudvip_pods (pod3) on vr1"]
 
 
-def test_the_vnics_of_an_absent_pod_are_detached_unless_another_vip_needs_them() -> None:
+def test_the_vnics_in_a_removed_customer_subnet_are_detached_unless_another_vip_needs_them() -> None:
     gone = {**vip("pod3", "10.0.0.68", "absent"), "subnet_id": "ocid1.subnet.pod3"}
     vnics = facts(vr1=[], vr2=[])
 
@@ -270,7 +270,7 @@ def test_the_vnics_of_an_absent_pod_are_detached_unless_another_vip_needs_them()
     assert oci_old_vnics({**MODEL, "absent": [shared]}, vnics) == []
 
 
-def test_only_a_router_forwards_on_the_vnics_of_its_vips() -> None:
+def test_only_a_router_cluster_gets_the_source_destination_check_disabled_on_its_vips_vnics() -> None:
     assert oci_forwarding_vnics(MODEL) == ["vnic-vr1-pod1", "vnic-vr1-pod2", "vnic-vr2-pod1", "vnic-vr2-pod2"]
     assert oci_forwarding_vnics({**MODEL, "router": False}) == []
 
@@ -279,7 +279,7 @@ def test_statements_have_a_placeholder_for_a_dynamic_group_that_does_not_exist_y
     assert all("id (known when the dynamic group exists) to" in s for s in oci_statements(None, "ocid1.compartment"))
 
 
-def test_statements_are_for_the_features_that_are_asked_for() -> None:
+def test_iam_policy_statements_cover_only_the_requested_features_and_unknown_features_are_refused() -> None:
     found = oci_statements("ocid1.group", "ocid1.compartment", ["ipv6"])
 
     verbs = [s.removeprefix("allow dynamic-group id ocid1.group to ").split(" in ")[0] for s in found]
@@ -290,14 +290,14 @@ def test_statements_are_for_the_features_that_are_asked_for() -> None:
         oci_statements("ocid1.group", "ocid1.compartment", ["move", "flying"])
 
 
-def test_whole_verbs_are_granted_without_a_condition() -> None:
+def test_the_whole_verbs_option_gives_iam_statements_without_a_where_clause() -> None:
     assert oci_statements("g", "c", ["move"], whole_verbs=True) == [
         "allow dynamic-group id g to use private-ips in compartment id c",
         "allow dynamic-group id g to use vnics in compartment id c",
     ]
 
 
-def test_a_vip_that_was_dropped_from_the_list_gets_the_inventory_line_that_deletes_it() -> None:
+def test_a_vip_in_oci_but_not_in_the_inventory_is_reported_with_the_yaml_line_that_deletes_it() -> None:
     fact = {"vnic_id": "v", "mac": "m", "private_ip": "192.0.2.11", "subnet_cidr": "192.0.2.0/24"}
     vnics = [{**fact, "virtual_router_ip": "192.0.2.1", "interface": "ens3"}]
     found = {"192.0.2.50": {"display_name": "web-shop"}, "198.51.100.1": {"display_name": "web-far"}}
@@ -317,7 +317,9 @@ def test_a_vip_that_was_dropped_from_the_list_gets_the_inventory_line_that_delet
         (["10.0.0.4", "2001:db8::4"], ["move", "ipv6"]),
     ],
 )
-def test_the_policy_features_follow_the_address_families_of_the_vips(addresses: list[str], features: list[str]) -> None:
+def test_the_iam_policy_covers_ipv4_or_ipv6_according_to_the_vips_address_families(
+    addresses: list[str], features: list[str]
+) -> None:
     vips = [vip(f"v{n}", address) for n, address in enumerate(addresses)]
 
     assert oci_features({**MODEL, "groups": [{"name": "main", "vips": vips}], "absent": []}) == features

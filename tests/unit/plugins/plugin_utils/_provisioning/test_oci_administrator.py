@@ -25,7 +25,9 @@ FENCING = {"fencing": "oci"}
         (INSTALLED | FENCING, FENCING | {"fencing_tag": "a.b=c"}, {}, True),
     ],
 )
-def test_the_statements_are_needed_for_a_new_node_or_a_new_permission(site, settings, more_vips, is_needed):
+def test_iam_statements_are_shown_to_the_administrator_only_for_a_new_node_or_a_new_permission(
+    site, settings, more_vips, is_needed
+):
     vips = {"192.0.2.5": "own", **more_vips}
     given = OciInputs(
         "n1",

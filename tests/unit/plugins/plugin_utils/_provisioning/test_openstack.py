@@ -51,7 +51,7 @@ def test_a_vip_is_requested_as_an_address_pair_on_the_ports_of_all_nodes() -> No
 
 
 @pytest.mark.parametrize(("given", "name"), [({}, None), ({"display_name": "front door"}, "front door")])
-def test_a_port_that_a_person_has_made_keeps_its_name_unless_the_inventory_has_one(
+def test_a_user_created_neutron_port_keeps_its_name_unless_the_vip_sets_a_display_name(
     given: dict[str, str], name: str | None
 ) -> None:
     (vip,) = openstack_requests(model({**SHOP, **given}), VNICS)["vips"]
@@ -81,7 +81,7 @@ def test_a_misspelt_state_is_refused() -> None:
         openstack_requests(model(SHOP), VNICS, "abcent")
 
 
-def test_a_group_has_a_new_revision_when_an_address_has_a_new_port() -> None:
+def test_a_vip_groups_revision_hash_changes_when_a_vip_gets_a_new_neutron_port() -> None:
     revisions = {
         port_id: openstack_model(model(SHOP), {"192.0.2.50": {"id": port_id}})["groups"][0]["revision"]
         for port_id in ("port-1", "port-2", None)
@@ -99,7 +99,7 @@ def test_the_ports_of_reachable_nodes_are_checked_while_another_node_is_down() -
     assert needed["members"] == PORTS[:1]
 
 
-def test_a_vip_that_was_dropped_from_the_list_gets_the_line_that_deletes_it() -> None:
+def test_a_vip_in_neutron_but_not_in_the_inventory_is_reported_with_the_yaml_line_that_deletes_it() -> None:
     (line,) = openstack_unlisted_vips({"192.0.2.50": {"name": "shop", "cidr": "192.0.2.0/24"}})
 
     assert line == "- {name: shop, address: '192.0.2.50', prefix: 24, state: absent}"

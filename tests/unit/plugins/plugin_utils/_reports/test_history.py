@@ -22,7 +22,7 @@ def shown(**nodes: list[dict[str, Any]] | None) -> list[str]:
     return cluster_history(nodes, hostvars, "answer")
 
 
-def test_the_history_shows_each_move_and_release_with_its_node_and_reason() -> None:
+def test_the_history_shows_each_takeover_and_release_of_a_vip_group_with_its_node_and_reason() -> None:
     lines = shown(
         a=[event(0, "moved"), event(3600, "released", "check web, failure 2 in a row")],
         b=[event(3601, "moved", outage_seconds=0.31)],
@@ -38,25 +38,25 @@ def test_the_history_shows_each_move_and_release_with_its_node_and_reason() -> N
     assert "Clients also waited" in lines[-1]
 
 
-def test_a_move_names_the_previous_holder_if_that_node_never_released_the_group() -> None:
+def test_a_takeover_in_the_history_names_the_previous_holder_if_it_never_released_the_vips() -> None:
     lines = shown(a=[event(0, "moved")], b=[event(100, "moved")])
 
     assert lines[-1].endswith("the cluster started it here; a had not released it")
 
 
-def test_a_release_logged_just_after_its_move_is_not_reported_as_missing() -> None:
+def test_a_vip_release_logged_just_after_the_new_holders_takeover_is_not_reported_as_missing() -> None:
     lines = shown(a=[event(0, "moved"), event(100.5, "released")], b=[event(100, "moved")])
 
     assert "had not released" not in "".join(lines)
 
 
-def test_a_lost_node_is_shown_once() -> None:
+def test_a_node_failure_that_several_peers_have_logged_appears_once_in_the_history() -> None:
     lines = shown(a=[event(9, "lost", lost="c")], b=[event(9.4, "lost", lost="c"), event(500, "lost", lost="c")])
 
     assert [line.split()[3:5] for line in lines[1:]] == [["c", "lost"]] * 2
 
 
-def test_a_fencing_and_a_return_are_shown_once() -> None:
+def test_the_fencing_and_rejoining_of_a_node_appear_once_although_several_peers_logged_them() -> None:
     seen = [event(9, "lost", lost="c"), event(12, "fenced", peer="c"), event(60, "returned", peer="c")]
 
     assert [line.split()[4] for line in shown(a=seen, b=seen)[1:]] == ["lost", "fenced", "returned"]

@@ -74,21 +74,23 @@ def changed(node: str, holder: str | None, **values: Any) -> list[str]:
         (changed("vr1", "vr2", wanted=False), "vr1: 10.0.0.4 is not configured"),
     ],
 )
-def test_each_mismatch_between_a_nodes_claim_its_interface_and_the_cloud_is_reported(
+def test_a_vip_is_reported_if_the_node_state_the_linux_interface_and_the_cloud_disagree_on_its_place(
     problems: list[str], expected: str
 ) -> None:
     assert len(problems) == 1
     assert expected in problems[0]
 
 
-def test_with_an_external_elector_a_group_without_a_holder_is_not_a_disagreement() -> None:
+def test_with_external_leader_election_a_vip_group_that_no_node_holds_is_not_an_error() -> None:
     external = {**MODEL, "engine": "external"}
 
     assert vip_disagreements({node: status(node, None) for node in NODES}, external) == []
 
 
 @pytest.mark.parametrize(("group", "named"), [("main", "10.0.0.9"), ("old", "10.0.0.9 of group old")])
-def test_an_address_or_a_group_that_is_no_longer_configured_has_to_be_gone(group: str, named: str) -> None:
+def test_a_vip_that_is_no_longer_configured_is_reported_while_it_is_still_on_an_interface(
+    group: str, named: str
+) -> None:
     data = status("vr1", "vr1")
     entry = {**data["groups"]["main"]["vips"][0], "address": "10.0.0.9", "wanted": False}
     data["groups"].setdefault(group, {"vips": []})["vips"].append(entry)
@@ -98,11 +100,11 @@ def test_an_address_or_a_group_that_is_no_longer_configured_has_to_be_gone(group
     assert vip_unsettled(data, MODEL, "vr1") == []
 
 
-def test_a_group_that_is_missing_from_a_nodes_status_is_reported() -> None:
+def test_a_vip_group_that_is_missing_from_a_nodes_status_is_reported() -> None:
     assert vip_unsettled({"groups": {}}, MODEL, "vr1") == ["vr1: group main is not configured"]
 
 
-def test_a_group_that_is_split_over_two_nodes_is_a_problem_even_if_each_status_is_consistent() -> None:
+def test_a_vip_group_split_over_two_nodes_is_a_problem_even_if_each_nodes_status_is_consistent() -> None:
     first, second = status("vr1", "vr1"), status("vr2", "vr1")
     first["groups"]["main"]["vips"][1].update(
         cloud="elsewhere", local="elsewhere", cloud_vnic_id=vnic("vr2", "ens5"), claimed=False
@@ -126,7 +128,7 @@ REFUSED = {
 LINK = {"subject": "ens5", "text": "no carrier", "remedy": "ip link set ens5 up", "permissions": []}
 
 
-def test_a_report_has_each_failure_with_its_remedy() -> None:
+def test_the_doctor_report_shows_each_failure_with_its_remedy() -> None:
     assert doctor_report([LINK, REFUSED]).splitlines() == [
         "ens5: no carrier",
         "  -> ip link set ens5 up",
@@ -142,7 +144,7 @@ def test_a_report_names_exactly_the_permission_that_no_policy_grants() -> None:
     assert last == "No policy grants the nodes' dynamic group VNIC_UNASSIGN; nothing else is lacking."
 
 
-def test_a_report_suggests_whole_verbs_if_a_call_is_denied_although_the_policies_grant_it() -> None:
+def test_cloudvip_oci_whole_verbs_is_suggested_if_oci_denies_a_call_that_the_iam_policies_grant() -> None:
     granted = doctor_report([REFUSED], missing=[])
     assert "The policies grant all of it." in granted
     assert "set cloudvip_oci_whole_verbs: true" in granted
@@ -163,12 +165,12 @@ def test_the_progress_message_names_each_node_and_the_operations_that_it_is_stil
     )
 
 
-def test_temporary_failures_are_not_awaited_while_another_node_has_a_permanent_one() -> None:
+def test_temporary_doctor_failures_are_not_waited_out_while_another_node_has_a_permanent_one() -> None:
     assert doctor_awaited({"n1": [failure("GetPrivateIp")], "n2": [failure(temporary=False)]}) == ""
     assert doctor_awaited({"n1": [], "n2": []}) == ""
 
 
-def test_a_failing_check_is_a_refusal_on_the_holder_and_a_warning_on_a_standby() -> None:
+def test_a_failing_health_check_refuses_the_run_on_the_vip_holder_and_only_warns_on_a_standby() -> None:
     reason = "port 80 of 127.0.0.1: Connection refused"
     holder, standby = (json.dumps({"failing": {"web": reason}, "serves": groups}) for groups in (["main"], []))
 
@@ -182,7 +184,7 @@ def test_a_failing_check_is_a_refusal_on_the_holder_and_a_warning_on_a_standby()
     assert checks_report("", "n1", serving=True) == ""
 
 
-def test_the_holder_is_updated_last() -> None:
+def test_the_update_order_puts_the_node_that_holds_the_vips_last() -> None:
     hostvars = {node: {"asked": {"stdout": json.dumps(status(node, NODES[0]))}} for node in NODES}
 
     assert update_order(NODES, hostvars, "asked") == [*NODES[1:], NODES[0]]

@@ -30,7 +30,7 @@ def of_first_release(**values):
         (of_first_release(obstacles=["in standby"]), ""),
     ],
 )
-def test_a_node_that_is_unfit_for_a_move_does_not_count_as_a_failover_target_either(target, kind):
+def test_a_node_that_is_refused_as_the_target_of_a_vip_move_is_not_counted_as_a_failover_target(target, kind):
     pair = cluster(HOLDER, target)
 
     assert [objection.kind for objection in objections(pair, "n2", "a")] == [kind]
@@ -47,13 +47,13 @@ def test_a_node_that_is_unfit_for_a_move_does_not_count_as_a_failover_target_eit
         ({"quorum_problem": "no spare vote"}, [Occasion.DEPARTURE]),
     ],
 )
-def test_unsynced_connections_block_planned_moves_and_a_tight_quorum_blocks_only_a_departure(values, refused):
+def test_unsynced_conntrack_blocks_planned_vip_moves_but_no_spare_quorum_vote_blocks_only_node_stops(values, refused):
     pair = cluster(HOLDER, node(**values))
 
     assert [occasion for occasion in Occasion if objections(pair, "n2", occasion=occasion)] == refused
 
 
-def test_an_objection_that_concerns_one_group_leaves_the_others_free_to_move():
+def test_a_node_that_cannot_take_over_one_vip_group_may_still_take_the_others():
     sick = node(kind="unserved")
     sick["reasons"][0]["groups"] = ["b"]
     pair = cluster(HOLDER, sick)
@@ -61,7 +61,7 @@ def test_an_objection_that_concerns_one_group_leaves_the_others_free_to_move():
     assert [bool(objections(pair, "n2", group)) for group in ("a", "b", "")] == [False, True, True]
 
 
-def test_a_group_may_leave_a_holder_that_is_out_of_date():
+def test_a_vip_group_may_be_moved_away_from_a_node_that_has_missed_a_config_change():
     older, newer = ({"number": number, "digest": str(number)} for number in (1, 2))
     pair = cluster(with_revision(node(holds=True, generation=older), "r0"), node(generation=newer))
 

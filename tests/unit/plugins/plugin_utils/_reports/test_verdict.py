@@ -81,7 +81,7 @@ def test_a_run_fails_only_for_critical_problems_and_the_status_playbook_for_any_
         assert report([verdict], strict)[-1].startswith("All is well") is (case in WELL)
 
 
-def test_the_result_names_the_cause_the_remedy_and_the_consequence() -> None:
+def test_a_broken_standby_is_reported_with_cause_remedy_and_that_the_cluster_cannot_fail_over() -> None:
     verdict = judge(HARMED["the other one is broken"])
 
     assert verdict.lines() == ["n2: would not take over: why", "  -> how"]
@@ -95,7 +95,7 @@ def test_the_result_names_the_service_or_vip_that_is_not_served() -> None:
     assert judge(HARMED["nobody serves"]).result == "Cluster 'web' has no node that is known to serve 192.0.2.50."
 
 
-def test_the_remedy_for_an_outdated_holder_with_a_dead_peer_is_a_run_without_that_peer() -> None:
+def test_a_vip_holder_with_a_stale_config_and_a_dead_peer_is_advised_to_run_site_yml_without_the_peer() -> None:
     lines = judge(cluster(None, node(holds=True, kind="out of date"))).lines()
 
     assert lines[0].startswith("n2 serves with an outdated configuration")
@@ -108,7 +108,7 @@ def test_ports_that_a_node_cannot_examine_are_reported_as_untested() -> None:
     assert lines[-2] == "untested: the services' ports cannot be examined on n2: ss: not found"
 
 
-def test_a_holder_that_forwards_nothing_is_not_said_to_serve() -> None:
+def test_a_router_that_holds_the_vips_but_does_not_forward_is_reported_as_not_routing() -> None:
     verdict = judge(HARMED["the holder forwards nothing"])
 
     assert verdict.result == "Cluster 'web' does not route everything: n1 has the VIPs and does not forward."
@@ -121,7 +121,7 @@ def test_a_run_reports_that_a_pair_with_a_node_in_standby_mode_cannot_fail_over(
     assert lines[-1] == "Cluster 'web' serves its VIPs, but cannot fail over without n2."
 
 
-def test_a_run_says_that_nobody_serves_until_there_is_a_leader() -> None:
+def test_a_new_cluster_is_reported_as_not_serving_its_vips_until_a_leader_is_elected() -> None:
     verdict = judge(TOLERATED["no elector"])
 
     assert report([verdict], strict=False)[-1].endswith("A new cluster gets them when a leader is elected.")
@@ -152,14 +152,14 @@ def test_a_failing_cluster_does_not_hide_the_others() -> None:
     assert lines[-1] == "These clusters are well: web."
 
 
-def test_not_all_is_well_if_the_run_has_failed_for_another_cluster() -> None:
+def test_the_all_is_well_line_is_omitted_if_the_run_has_failed_for_another_cluster() -> None:
     lines = report([judge(WELL["a pair"])], False, ["db"])
 
     assert ALL_IS_WELL not in lines
     assert lines[-1] == "The run has failed for cluster 'db'."
 
 
-def test_only_temporary_problems_are_polled_until_the_timeout() -> None:
+def test_the_cluster_status_is_polled_until_the_timeout_only_for_temporary_problems() -> None:
     starting, lasting = (judge(cluster(HOLDER, node(kind="", temporary=flag))) for flag in (True, False))
 
     assert [starting.should_poll_again(waited, 120) for waited in (0, 119, 120)] == [True, True, False]
@@ -180,7 +180,7 @@ def test_the_sudo_timeout_of_a_dead_node_is_reported_as_an_ssh_timeout() -> None
     ]
 
 
-def test_services_and_agents_are_shown_where_they_run() -> None:
+def test_the_status_table_shows_the_node_on_which_each_systemd_or_ocf_service_runs() -> None:
     agents = {"disk": {"agent": "ocf:heartbeat:Filesystem", "node": "n2", "state": "Started"}}
     pair = cluster(node(services={"nginx": "inactive"}), node(holds=True, services={"nginx": "active"}, agents=agents))
 
@@ -193,7 +193,7 @@ def test_services_and_agents_are_shown_where_they_run() -> None:
     ]
 
 
-def test_a_run_reminds_of_the_nodes_that_it_has_left_out() -> None:
+def test_a_run_ends_with_a_reminder_to_rerun_site_yml_for_nodes_skipped_as_down() -> None:
     (line,) = left_out([WELL["a pair"], TOLERATED["absent"]], ["n1", "n2"])
 
     assert line.startswith("n2 of cluster 'web' was left out. When up again, run site.yml")
@@ -207,7 +207,7 @@ def test_the_status_says_which_version_the_nodes_run() -> None:
     assert mixed[-3:-1] == ["cloudvip 0.1.0 runs on n2.", "cloudvip 0.2.0 runs on n1."]
 
 
-def test_a_missing_cloud_object_is_reported_once_and_not_as_a_failover_problem() -> None:
+def test_a_vip_deleted_in_the_cloud_is_reported_once_and_not_also_as_a_failover_problem() -> None:
     lacks = [{"text": "it does not exist", "remedy": "run the playbook"}]
     statuses = [node(holds=True, missing=lacks), node(missing=lacks)]
     for status in statuses:
@@ -220,13 +220,13 @@ def test_a_missing_cloud_object_is_reported_once_and_not_as_a_failover_problem()
     assert verdict.result == "Cluster 'web' cannot serve all clients of 192.0.2.50."
 
 
-def test_a_service_that_the_engine_runs_nowhere_has_a_remedy():
+def test_a_service_that_runs_on_no_node_is_reported_with_the_advice_to_run_site_yml():
     (problem,) = judge(cluster(HOLDER, node(agents={"disk": {"node": "", "state": "Stopped"}}))).problems
 
     assert (problem.text, "run site.yml" in problem.remedy) == ("service disk does not run", True)
 
 
-def test_a_vip_that_is_missing_from_the_holders_configuration_is_critical_and_not_awaited() -> None:
+def test_a_vip_missing_from_the_config_of_the_active_node_is_reported_as_critical_without_waiting() -> None:
     standby = node()
     known = standby["groups"]["a"]
     known.update(revision="r2", vips=[*known["vips"], {**known["vips"][0], "address": "192.0.2.51"}])
@@ -246,7 +246,7 @@ def test_a_pending_failback_is_shown_and_is_no_problem() -> None:
     assert report([judge(cluster(holder, node()))], True)[-2:] == ["n1: a fails back to n2 in 40 s", ALL_IS_WELL]
 
 
-def test_each_untested_item_gets_a_line_and_does_not_fail_the_verdict():
+def test_a_service_never_started_on_a_standby_is_reported_as_untested_without_failing_the_status():
     standby = node(untested=[{"subject": "service web", "text": "web has never started", "remedy": "run a drill"}])
     verdict = judge(cluster(HOLDER, standby, standby))
 
@@ -312,7 +312,7 @@ def test_a_vip_that_the_cloud_delivers_elsewhere_is_reported_as_not_served():
         ("listeners", "named", "dns", False, False),
     ],
 )
-def test_a_socket_unit_of_a_service_on_a_standby_gives_a_warning_and_fails_nothing(
+def test_a_services_systemd_socket_listening_on_a_standby_gives_only_a_warning(
     key, program, unit, is_holder, is_warned
 ):
     holder, standby = copy.deepcopy(HOLDER), copy.deepcopy(node())

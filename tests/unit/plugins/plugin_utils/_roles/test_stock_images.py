@@ -21,7 +21,7 @@ def dnf(repositories, offered=""):
 
 
 @pytest.mark.parametrize("name", ["ol9_addons", "ol9_x86_64_addons", "ol9_addons-aarch64"])
-def test_the_repository_is_found_under_each_of_its_names(name):
+def test_the_dnf_repository_to_enable_is_found_under_each_of_its_alternative_ids(name):
     assert to_enable("n1", ["ol9_addons"], dnf(f"{name} Extras disabled\nol9_addons_source x disabled")) == [name]
     assert to_enable("n1", ["ol9_addons"], dnf(f"{name} Extras enabled")) == []
 
@@ -75,7 +75,7 @@ def test_a_package_that_cannot_be_installed_is_refused(run, said):
         (["/usr/sbin/chronyd", "/etc/chrony/sources.d/cloudvip.sources"], True, "cloud"),
     ],
 )
-def test_a_time_source_that_works_is_kept(found, uses_chrony, server):
+def test_an_existing_working_time_synchronisation_setup_is_kept(found, uses_chrony, server):
     plan = plan_for(found, False, "cloud")
 
     assert (plan["uses_chrony"], plan["time_server"]) == (uses_chrony, server)

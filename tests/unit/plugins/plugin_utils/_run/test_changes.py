@@ -29,7 +29,7 @@ MODEL: dict[str, Any] = {
 BUILT = {"site": site(MODEL, "a"), "vips": ["192.0.2.50"], "health_checks": {"checks": MODEL["checks"]}}
 
 
-def test_the_summary_lists_changes_of_the_command_script_its_secrets_and_its_time_limit() -> None:
+def test_the_summary_lists_changes_to_the_custom_cloud_script_its_secrets_and_its_timeout() -> None:
     drift = [f"/etc/cloudvip/{name} differs" for name in ("config.json", "command", "command-secrets.json")]
     model = {**MODEL, "groups": vips(50, 51), "cloud_settings": {"timeout": 9}}
 
@@ -78,7 +78,7 @@ def routers(*networks: tuple[str, str], snat: bool = False, isolated: bool = Fal
     return {**MODEL, "router": True, "routing": {"subnets": [subnet], "synced_group": ""}}
 
 
-def test_the_summary_lists_changed_router_networks_with_their_customers() -> None:
+def test_the_summary_lists_added_and_removed_customer_networks_and_changes_of_snat_and_isolation() -> None:
     before = routers(("one", "172.16.1.0/24"), ("two", "172.16.2.0/24"), isolated=True)
     after = routers(("one", "172.16.1.0/24"), ("three", "172.16.3.0/24"), snat=True)
 

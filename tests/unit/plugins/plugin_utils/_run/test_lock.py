@@ -31,7 +31,7 @@ def gets_it(lease, breaking=""):
     return True
 
 
-def test_only_one_of_many_concurrent_runs_gets_the_lease(node):
+def test_only_one_of_many_concurrent_playbook_runs_gets_the_lock(node):
     leases = [node.lease(OWN._replace(user=f"user $(false) {number}")) for number in range(8)]
 
     with ThreadPoolExecutor(8) as pool:
@@ -68,7 +68,7 @@ def test_the_lease_of_an_exited_run_on_the_same_controller_is_free_at_once(node)
         assert gets_it(node.lease(OWN))
 
 
-def test_the_refusal_says_how_to_break_the_lock_of_that_run_only(node):
+def test_the_error_for_a_locked_cluster_gives_an_option_that_breaks_only_the_current_lock(node):
     node.lease(COLLEAGUE).take()
     with pytest.raises(RefusalError) as refusal:
         node.lease(OWN).take()
@@ -92,7 +92,9 @@ def test_a_renewal_fails_if_another_run_has_taken_and_released_the_lease_meanwhi
         node.lease(OWN).renew()
 
 
-def test_a_lease_lost_in_a_reboot_is_restored_only_while_it_is_valid_on_another_node(node, tmp_path, monkeypatch):
+def test_a_run_regains_its_lock_on_a_rebooted_node_only_while_it_still_holds_it_on_another_node(
+    node, tmp_path, monkeypatch
+):
     other = Node(tmp_path / "b")
     for each in (node, other):
         each.lease(OWN).take()

@@ -55,7 +55,7 @@ def test_a_new_address_is_refused_while_another_node_is_absent():
     assert stopped(KNOWN["n2"], present=["n2"]) == []
 
 
-def test_the_address_of_another_node_is_refused_unless_the_machine_is_that_nodes_too():
+def test_a_node_with_another_nodes_ip_address_is_refused_unless_it_is_that_same_machine():
     with pytest.raises(RefusalError, match=r"the cluster knows n1 at 192\.0\.2\.11"):
         stopped(KNOWN["n1"])
 
@@ -63,7 +63,9 @@ def test_the_address_of_another_node_is_refused_unless_the_machine_is_that_nodes
 
 
 @pytest.mark.parametrize(("machine", "looked_for"), [("n2", {}), ("a stranger", {"n2": KNOWN["n2"]})])
-def test_the_old_address_is_checked_for_a_running_keepalived_only_if_the_machine_was_replaced(machine, looked_for):
+def test_a_nodes_old_ip_address_is_checked_for_a_running_keepalived_only_if_the_machine_was_replaced(
+    machine, looked_for
+):
     facts = {"n1": fact("n1", KNOWN["n1"]), "n2": fact(machine, NEW)}
 
     assert dropped_peers(list(facts), {node: {"ansible_facts": each} for node, each in facts.items()}, []) == looked_for

@@ -38,7 +38,7 @@ def surveyed(work=(), outdated=(), claimed_revision="r1", **more):
         ({"claimed_revision": "r0"}, {}, ALL),
     ],
 )
-def test_a_run_ends_early_only_if_nothing_differs_and_all_is_well(holder, standby, roles):
+def test_a_run_skips_all_roles_only_if_no_node_has_drifted_and_the_cluster_is_healthy(holder, standby, roles):
     assert roles_with_work(MODEL, {"n1": surveyed(holds=True, **holder), "n2": surveyed(**standby)}) == roles
 
 
@@ -75,14 +75,14 @@ NEW_VIP = {"drift": {"vip_agent": [CONFIG]}, "other": {"pacemaker": ["the CIB di
         ({**NEW_VIP, "other": {"pacemaker": ["the CIB could not be compared"]}}, {}, False),
     ],
 )
-def test_the_short_path_is_taken_only_if_nothing_but_the_vips_differs_on_any_node(second_node, settings, is_short):
+def test_a_run_takes_the_vips_only_shortcut_only_if_nothing_else_differs_on_any_node(second_node, settings, is_short):
     facts = {name: {"site": site(RUNNING, name)} for name in RUNNING["nodes"]}
     surveys = {"n1": survey(**NEW_VIP), "n2": survey(**second_node)}
 
     assert only_vips_differ(RUNNING | settings, surveys, facts) is is_short
 
 
-def test_an_unhealthy_cluster_without_drift_takes_the_full_path():
+def test_an_unhealthy_cluster_without_config_drift_gets_a_full_run_and_not_the_vips_only_shortcut():
     facts = {name: {"site": site(RUNNING, name)} for name in RUNNING["nodes"]}
 
     assert not only_vips_differ(RUNNING, {"n1": survey(), "n2": survey()}, facts)

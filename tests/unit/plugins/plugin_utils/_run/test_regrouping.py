@@ -46,7 +46,7 @@ def facts(engine: str = "keepalived", configured: dict[str, str] = BEFORE) -> di
         pytest.param({"main": "ab", "edge": "ce"}, id="a VIP that nobody serves"),
     ],
 )
-def test_regroupings_that_move_no_vip_are_accepted(groups: dict[str, str]) -> None:
+def test_changes_of_vip_groups_that_move_no_vip_to_another_node_are_accepted(groups: dict[str, str]) -> None:
     assert list(forced_moves(model(groups), facts())) == []
 
 
@@ -60,7 +60,7 @@ def test_regroupings_that_move_no_vip_are_accepted(groups: dict[str, str]) -> No
     ],
 )
 @pytest.mark.parametrize("engine", ["keepalived", "pacemaker"])
-def test_vips_on_different_nodes_cannot_be_merged_into_one_group_before_a_move(
+def test_vips_held_by_different_nodes_cannot_be_merged_into_one_vip_group_until_they_are_moved(
     groups: dict[str, str], variable: str, move: str, engine: str
 ) -> None:
     (refusal,) = forced_moves(model(groups, engine), facts(engine))
@@ -69,7 +69,7 @@ def test_vips_on_different_nodes_cannot_be_merged_into_one_group_before_a_move(
     assert refusal.endswith(move)
 
 
-def test_with_an_external_elector_the_refusal_asks_for_the_move_through_the_elector() -> None:
+def test_with_external_leader_election_a_refused_vip_group_merge_says_to_change_the_leader_first() -> None:
     (refusal,) = forced_moves(model({"main": "abc"}, "external"), facts("external"))
 
     assert refusal.endswith("have your elector give group 'edge' to n1")
@@ -79,27 +79,27 @@ def test_with_an_external_elector_the_refusal_asks_for_the_move_through_the_elec
     ("engine", "taken_from", "refusals"),
     [("keepalived", "edge", 1), ("keepalived", "near", 0), ("pacemaker", "edge", 0)],
 )
-def test_a_group_cannot_get_the_router_id_of_a_master_on_another_node(
+def test_a_vip_group_cannot_take_a_vrrp_router_id_whose_master_is_on_another_node(
     engine: str, taken_from: str, refusals: int
 ) -> None:
     assert len(list(forced_moves(model({"new": "ab"}, engine, new=IDS[taken_from]), facts(engine)))) == refusals
 
 
-def test_an_interrupted_merge_can_be_finished_after_one_of_its_groups_has_failed_over() -> None:
+def test_an_interrupted_merge_of_two_vip_groups_can_be_finished_after_one_has_failed_over() -> None:
     assert list(forced_moves(model({"main": "abc"}), facts(configured={"main": "abc", "edge": "c"}))) == []
 
 
-def test_a_new_cluster_has_no_forced_moves() -> None:
+def test_any_grouping_of_vips_is_accepted_for_a_new_cluster() -> None:
     assert list(forced_moves(model(BEFORE), {"n1": {"site": {}}, "n2": {}})) == []
 
 
-def test_a_renamed_groups_resource_is_expected_on_the_node_that_holds_its_vips() -> None:
+def test_a_renamed_vip_groups_pacemaker_resource_is_expected_on_the_node_that_holds_its_vips() -> None:
     found = running_resources(model({"new": "zc", "main": "ab", "other": "y"}), facts())
 
     assert found == {"cloudvip-new": "n2", "cloudvip-main": "n1"}
 
 
-def test_a_node_reports_only_its_complete_claims(tmp_path: Path) -> None:
+def test_a_node_reports_holding_only_the_vip_groups_that_it_has_completely_taken_over(tmp_path: Path) -> None:
     (tmp_path / "config.json").write_text(json.dumps({"vrrp": IDS}))
     (tmp_path / "claimed-broken.json").write_text("{")
     for name, complete in (("main", True), ("edge", False)):

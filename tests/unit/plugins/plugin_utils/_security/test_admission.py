@@ -49,7 +49,7 @@ def test_an_untracked_connection_survives_a_failover_only_with_an_egress_rule_fo
     assert (outcome(HTTPS, tracks=False), outcome(HTTPS, ANSWERS, tracks=False)) == ("no", "yes")
 
 
-def test_rules_that_cannot_be_read_may_admit_anything():
+def test_whether_a_connection_is_admitted_is_unknown_if_the_security_rules_cannot_be_read():
     assert outcome(problem="denied") == "perhaps"
 
 

@@ -152,7 +152,7 @@ def only_on_the_holder(*rules, nodes=2):
 
 
 @pytest.mark.parametrize("needs_stateless", [True, False])
-def test_routers_behind_the_default_lists_are_not_well_until_the_printed_rules_are_added(needs_stateless):
+def test_routers_with_ocis_default_security_lists_are_unhealthy_until_the_suggested_rules_are_added(needs_stateless):
     cloud = Cloud(TRANSIT, POD, sync_connections=True, needs_stateless=needs_stateless)
 
     verdict = cloud.verdict()
@@ -195,7 +195,7 @@ def test_one_narrow_security_rule_is_enough_for_routers_to_count_as_reachable(tr
         pytest.param([*DEFAULT, Rule("ingress", "17", "10.0.0.0/24", (5405, 5412))], DEFAULT, id="only corosync"),
     ],
 )
-def test_routers_are_unreachable_unless_some_client_can_pass_both_interfaces(transit, pod):
+def test_routers_count_as_unreachable_unless_security_rules_let_some_client_through_both_interfaces(transit, pod):
     cloud = Cloud(TRANSIT, POD)
     cloud.lists[:2] = [list(transit), list(pod)]
 
@@ -204,7 +204,7 @@ def test_routers_are_unreachable_unless_some_client_can_pass_both_interfaces(tra
     assert cloud.is_well(), cloud.verdict()
 
 
-def test_a_nat_pair_needs_rules_for_its_clients_and_with_connection_sync_also_for_the_replies():
+def test_nat_routers_need_security_rules_for_clients_and_with_conntrack_sync_also_for_replies():
     nat = {**TRANSIT, "snat": True, "routes": [{"route_table_id": TABLE, "destination": WORLD}]}
     cloud = Cloud(nat, sync_connections=True, needs_stateless=False)
 
@@ -215,7 +215,7 @@ def test_a_nat_pair_needs_rules_for_its_clients_and_with_connection_sync_also_fo
     assert cloud.is_well(), cloud.verdict()
 
 
-def test_a_new_network_without_a_rule_gets_a_notice_once_and_no_alarm():
+def test_a_new_customer_network_without_a_security_rule_gives_a_one_time_notice_and_no_failure():
     cloud = Cloud(TRANSIT, {**POD, "networks": [*POD["networks"], {"name": "new", "destination": SECOND}]})
     cloud.lists[1] += stateless(CUSTOMER)
     vips = ["10.0.0.50", "10.0.1.50"]
@@ -229,7 +229,7 @@ def test_a_new_network_without_a_rule_gets_a_notice_once_and_no_alarm():
     assert cloud.notices(vips, [CUSTOMER]) == ""
 
 
-def test_the_notice_for_a_new_pod_without_networks_uses_its_subnet_as_the_customer_network():
+def test_a_new_customer_subnet_with_no_networks_behind_it_gets_suggested_security_rules_for_its_own_cidr():
     cloud = routers({"name": "pod2", "address": "10.0.2.50/24"}, sync_connections=True)
     cloud.lists[2] += [Rule("ingress", "all", "192.168.0.0/16", is_stateless=True)]
 
@@ -240,7 +240,7 @@ def test_the_notice_for_a_new_pod_without_networks_uses_its_subnet_as_the_custom
 
 
 @pytest.mark.parametrize("isolated", [True, False])
-def test_the_notice_names_the_outgoing_interface_if_only_that_one_blocks_the_traffic(isolated):
+def test_the_notice_about_blocked_customers_names_the_outgoing_interface_if_only_that_one_blocks_them(isolated):
     cloud = Cloud(TRANSIT, {**POD, "isolated": isolated})
     cloud.lists[0] = [Rule("ingress", "all", VENDOR)]
     cloud.lists[1] += stateless(CUSTOMER)
@@ -251,7 +251,7 @@ def test_the_notice_names_the_outgoing_interface_if_only_that_one_blocks_the_tra
 
 
 @pytest.mark.parametrize("snat", [False, True])
-def test_connection_sync_is_healthy_with_stateless_rules_next_to_the_default_list(snat):
+def test_routers_with_conntrack_sync_are_healthy_with_stateless_rules_beside_the_default_security_list(snat):
     cloud = routers(transit={**TRANSIT, "snat": snat}, sync_connections=True)
     cloud.lists[0] += [Rule("ingress", "6", "10.9.0.0/24", (9100, 9100))]
     cloud.holder["listeners"] = [listener(9100, "exporter")]
@@ -267,7 +267,7 @@ def test_connection_sync_is_healthy_with_stateless_rules_next_to_the_default_lis
         ([], stateless(CUSTOMER), f"eth0 .* admits all protocols to {VENDOR}"),
     ],
 )
-def test_forwarding_by_stateful_rules_is_a_defect_only_with_connection_sync(transit, pod, named):
+def test_stateful_security_rules_for_forwarded_traffic_are_a_problem_only_with_conntrack_sync(transit, pod, named):
     plain, synced = Cloud(TRANSIT, POD), Cloud(TRANSIT, POD, sync_connections=True)
     for cloud in (plain, synced):
         cloud.lists[0] += transit
@@ -309,7 +309,7 @@ def test_a_standby_whose_port_lacks_the_holders_address_pair_would_not_take_over
 # Services
 
 
-def test_a_service_whose_ports_are_all_closed_is_a_problem_and_the_remedy_is_the_ports_key():
+def test_a_service_whose_ports_the_security_rules_all_block_is_reported_with_a_ports_entry_to_add():
     cloud = web_server(80, 443)
 
     verdict = cloud.verdict()
@@ -411,7 +411,7 @@ def test_differences_between_security_groups_that_affect_no_client_raise_no_alar
     assert cloud.is_well(), cloud.verdict()
 
 
-def test_a_rule_for_a_group_that_both_nodes_have_does_not_hide_a_difference():
+def test_a_rule_admitting_a_shared_security_group_does_not_hide_that_the_standby_blocks_clients():
     cloud = only_on_the_holder(HTTPS)
     cloud.lists[0] += [Rule("ingress", "all", "sg-default")]
 
@@ -426,7 +426,7 @@ def test_a_rule_for_a_group_that_both_nodes_have_does_not_hide_a_difference():
         (HTTPS, RuleSet(GROUP, "group2", problem="404"), "the rules of the security group group2 cannot be read"),
     ],
 )
-def test_rules_whose_effect_is_unknown_are_reported_as_untested(rule, standby, line):
+def test_security_rules_whose_effect_is_unknown_are_reported_as_untested(rule, standby, line):
     cloud = only_on_the_holder(rule)
     cloud.groups["n2"] = [standby] if standby else []
 
@@ -434,7 +434,7 @@ def test_rules_whose_effect_is_unknown_are_reported_as_untested(rule, standby, l
     assert cloud.verdict().endswith("All is well, but not everything is tested.")
 
 
-def test_no_playbook_moves_a_group_to_a_standby_that_would_refuse_its_clients():
+def test_no_playbook_moves_vips_to_a_standby_whose_security_rules_would_block_their_clients():
     cloud = only_on_the_holder(HTTPS, nodes=3)
     cloud.groups["n3"] = cloud.groups["n1"]
     answers, examined, nodes = cloud.answers, cloud.examined, list(cloud.facts)
@@ -454,7 +454,7 @@ def test_no_playbook_moves_a_group_to_a_standby_that_would_refuse_its_clients():
     maintenance.check(cloud.statuses, "n2", is_on=True)
 
 
-def test_the_verdict_handles_a_thousand_customer_networks_of_which_every_fifth_has_a_rule():
+def test_the_reachability_check_handles_a_thousand_customer_networks_with_security_rules_for_a_fifth():
     networks = [{"name": f"c{n}", "destination": f"172.{17 + n // 128}.{n % 128 * 2}.0/24"} for n in range(1000)]
     cloud = Cloud(TRANSIT, {**POD, "networks": networks, "routes": []}, sync_connections=True)
     cloud.lists[0] += stateless("192.168.0.0/24")
