@@ -98,7 +98,7 @@ def plain_site(cloud):
     [("oci", 1), ("aws", 1), ("openstack", 1), ("openstack", 2)],
     indirect=["cloud"],
 )
-def test_the_suggested_absent_entry_deletes_a_vip_after_nodes_have_left_its_subnet(cloud, monkeypatch, lost):
+def test_the_suggested_state_absent_entry_deletes_a_vip_in_a_subnet_that_nodes_have_left(cloud, monkeypatch, lost):
     detach = ATTACH[cloud.name](cloud, monkeypatch)
     site = plain_site(cloud)
     site.vips.append({"name": "second", "address": f"{VIP}/24"})
@@ -115,7 +115,7 @@ def test_the_suggested_absent_entry_deletes_a_vip_after_nodes_have_left_its_subn
 
 
 @only_oci
-def test_the_suggested_absent_entry_works_in_an_absent_pods_subnet_and_warns_in_an_unknown_one(cloud):
+def test_a_vip_with_state_absent_is_deleted_in_a_removed_pods_subnet_and_gets_a_warning_in_an_unknown_subnet(cloud):
     cloud.further(site := Site(cloud, "web", {"n1": "m1", "n2": "m2"}, [{"name": "app", "address": cloud.address(51)}]))
     site.run()
     site.variables["pods"][0]["state"] = "absent"
@@ -133,7 +133,7 @@ def test_the_suggested_absent_entry_works_in_an_absent_pods_subnet_and_warns_in_
 
 
 @only_oci
-def test_the_suggested_absent_entry_deletes_a_pod_that_was_half_attached_in_a_full_subnet(cloud):
+def test_the_suggested_state_absent_entry_deletes_the_vip_of_a_pod_whose_vnic_only_one_node_got(cloud):
     site = plain_site(cloud)
     site.run()
     for host in set(range(2, 254)) - {50, 100}:
@@ -151,7 +151,7 @@ def test_the_suggested_absent_entry_deletes_a_pod_that_was_half_attached_in_a_fu
 
 
 @only_oci
-def test_the_suggested_absent_entry_needs_no_interface_where_nodes_have_two_in_the_subnet(cloud, monkeypatch):
+def test_deleting_a_vip_needs_no_interface_name_although_nodes_have_two_interfaces_in_its_subnet(cloud, monkeypatch):
     for _ in range(2):
         attach_in_oci(cloud, monkeypatch)
     site = plain_site(cloud)
@@ -167,7 +167,9 @@ def test_the_suggested_absent_entry_needs_no_interface_where_nodes_have_two_in_t
 
 @only_oci
 @pytest.mark.parametrize("is_brought", [False, True])
-def test_a_teardown_from_new_machines_deletes_the_address_that_the_cluster_made_for_a_pod(cloud, is_brought):
+def test_a_teardown_after_all_machines_were_replaced_deletes_a_pods_vip_only_if_the_cluster_created_it(
+    cloud, is_brought
+):
     if is_brought:
         cloud.lab.do(cloud.cloud.create_private_ip(subnet_id=POD, address=VIP))
     site = Site.full(cloud)

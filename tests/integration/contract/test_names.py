@@ -15,7 +15,7 @@ BARE_ID = re.compile(r"(?<= )(ocid1\.\S+|(eni|eipalloc|scr|sg|i)-[0-9a-f]{8,}|[0
 
 
 @each_cloud
-def test_the_reported_changes_contain_no_bare_id_and_no_internal_term(cloud):
+def test_the_summary_of_cloud_changes_names_objects_by_more_than_their_ids(cloud):
     site = Site.full(cloud)
     site.vip("shop")["ports"] = [{"port": 443, "from": "0.0.0.0/0"}]
     changes = site.run().changes

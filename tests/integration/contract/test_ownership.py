@@ -87,7 +87,7 @@ def test_a_teardown_deletes_every_created_object_and_leaves_another_cluster_alon
 
 
 @each_cloud
-def test_the_users_own_objects_are_used_and_a_teardown_restores_them(cloud):
+def test_cloud_objects_that_the_user_created_are_used_and_a_teardown_returns_them_to_their_prior_state(cloud):
     site = Site.full(cloud)
     brought = cloud.bring(site)
     before = cloud.snapshot()
@@ -106,7 +106,7 @@ def test_the_users_own_objects_are_used_and_a_teardown_restores_them(cloud):
 
 
 @each_cloud
-def test_a_run_that_finds_the_tags_removed_names_the_objects_that_a_teardown_will_leave(cloud):
+def test_a_run_warns_that_a_teardown_will_leave_cloud_objects_whose_ownership_tags_were_removed(cloud):
     site, before, _ = built(cloud)
     cloud.untag()
 
@@ -125,7 +125,7 @@ def test_a_run_that_finds_the_tags_removed_names_the_objects_that_a_teardown_wil
 
 
 @each_cloud
-def test_renamed_objects_are_still_found_and_torn_down(cloud):
+def test_cloud_objects_that_were_renamed_by_hand_are_still_found_and_torn_down(cloud):
     site, before, ours = built(cloud)
     public = assert_served(site)
     for kind in possible(cloud, "rename"):
@@ -170,7 +170,7 @@ def test_objects_deleted_by_hand_are_reported_and_recreated_and_do_not_block_a_t
 
 
 @each_kind
-def test_an_object_reassigned_to_another_machine_is_kept_and_the_teardown_reports_it(cloud, kind):
+def test_a_teardown_keeps_and_reports_a_cloud_object_that_was_reassigned_to_a_foreign_machine(cloud, kind):
     if (kind, "give away") in cloud.impossible:
         assert cloud.impossible[kind, "give away"]
         return

@@ -165,12 +165,12 @@ def is_named(cloud, permission, message):
     return f"`{permission}`" in message
 
 
-def test_every_documented_case_has_a_scenario_or_a_reason_for_having_none():
+def test_every_use_case_in_the_manuals_permission_tables_has_a_test_scenario_or_an_exemption():
     assert {(name, case) for name, table in TABLES.items() for case in table} == {*SCENARIOS, *WITHOUT_SCENARIO}
 
 
 @pytest.mark.parametrize(("cloud", "case"), picked(SCENARIOS, pytest.mark.slow), indirect=["cloud"])
-def test_the_documented_permissions_of_each_case_are_sufficient(cloud, case, tmp_path):
+def test_the_cloud_permissions_that_the_manual_lists_for_each_use_case_are_sufficient(cloud, case, tmp_path):
     grant(cloud, needed(cloud.name, case), tmp_path)
 
     SCENARIOS[cloud.name, case].play(cloud)
@@ -208,7 +208,7 @@ def test_a_run_reports_a_former_node_whose_instance_it_may_not_read(cloud, tmp_p
 @pytest.mark.soak
 @pytest.mark.parametrize("part", range(PARTS))
 @pytest.mark.parametrize("cloud", ["oci"], indirect=True)
-def test_the_refusal_names_a_single_permission_that_the_policy_excludes(cloud, monkeypatch, part):
+def test_a_run_that_lacks_one_iam_permission_is_refused_with_the_name_of_that_permission(cloud, monkeypatch, part):
     """The manual allows policies narrower than whole verbs. A first run records which permissions are in use."""
     iam, restore, used, unnamed = cloud.cloud.iam, cloud.lab.remember(), set(), {}
     permitted, statements = iam.permitted, iam.granted

@@ -40,7 +40,7 @@ def many(count, first=10000):
 
 
 @each_cloud
-def test_ports_open_and_close_with_their_entries_and_teardown_leaves_nothing(cloud):
+def test_security_rules_follow_the_ports_listed_for_a_vip_and_a_teardown_removes_them(cloud):
     site, before = shop(cloud, HTTPS), cloud.snapshot()
     assert "add the security group cloudvip-web-ports-shop" in "\n".join(site.run(check=True).changes)
     assert cloud.snapshot() == before
@@ -85,7 +85,7 @@ def test_the_security_group_is_reused_after_a_renamed_vip_a_new_vip_and_a_new_no
 
 
 @each_cloud
-def test_a_deleted_group_is_reported_and_made_again(cloud):
+def test_a_security_group_that_was_deleted_by_hand_is_reported_and_created_again(cloud):
     site = shop(cloud)
     site.run()
     before = cloud.snapshot()
@@ -102,7 +102,7 @@ def test_a_deleted_group_is_reported_and_made_again(cloud):
 
 
 @each_cloud
-def test_more_rules_than_the_cloud_allows_are_refused_before_any_change(cloud, request):
+def test_more_security_rules_than_the_cloud_allows_are_refused_before_any_change(cloud, request):
     site, before = shop(cloud, *many(100)), cloud.snapshot()
     if cloud.name == "openstack":
         # The lab's projects have no limit, and this is Neutron's default.
@@ -118,7 +118,7 @@ def test_more_rules_than_the_cloud_allows_are_refused_before_any_change(cloud, r
 
 
 @pytest.mark.parametrize("cloud", ["openstack"], indirect=True)
-def test_the_address_pairs_of_the_nodes_ports_are_read(cloud):
+def test_examining_openstack_returns_the_allowed_address_pairs_of_the_nodes_neutron_ports(cloud):
     site = shop(cloud)
     site.run()
 
@@ -128,7 +128,7 @@ def test_the_address_pairs_of_the_nodes_ports_are_read(cloud):
 
 
 @each_cloud
-def test_without_managed_security_the_run_prints_the_rules(cloud):
+def test_with_security_false_the_run_prints_the_ingress_rules_instead_of_creating_them(cloud):
     site = shop(cloud, HTTPS, DNS)
     site.settings["security"] = False
 
@@ -157,7 +157,7 @@ def groups_of_pod(site):
 
 
 @in_oci
-def test_a_port_opens_only_on_its_vips_interfaces_and_its_group_is_deleted_with_the_pod(cloud):
+def test_a_vips_port_opens_only_on_that_vips_interfaces_and_a_removed_pod_loses_its_security_group(cloud):
     site, pod = with_pod(cloud, ports=[DNS])
     site.vip("shop")["ports"] = [HTTPS]
     site.run()
@@ -184,7 +184,7 @@ def test_a_rule_added_by_hand_to_the_clusters_security_group_is_removed(cloud):
 
 
 @in_oci
-def test_a_vnic_without_room_for_both_of_the_clusters_groups_is_refused(cloud):
+def test_a_vnic_that_would_exceed_the_limit_of_five_security_groups_is_refused(cloud):
     cloud.lab.do(
         cloud.cloud.update_vnic(cloud.vnics("m2")[0].id, {"nsg_ids": dict.fromkeys(users_groups(cloud, 4), now())})
     )
@@ -197,7 +197,7 @@ def test_a_vnic_without_room_for_both_of_the_clusters_groups_is_refused(cloud):
 
 
 @in_oci
-def test_a_pods_vnics_follow_its_nsg_ids_and_keep_the_groups_added_by_hand(cloud):
+def test_a_pods_vnics_join_the_security_groups_in_nsg_ids_and_stay_in_those_added_by_hand(cloud):
     first, second, by_hand = users_groups(cloud, 3)
     site, pod = with_pod(cloud, nsg_ids=[first])
     cloud.prepare(site)
@@ -218,7 +218,7 @@ def test_a_pods_vnics_follow_its_nsg_ids_and_keep_the_groups_added_by_hand(cloud
 
 
 @in_oci
-def test_a_pod_with_an_unknown_group_gets_no_vnic(cloud):
+def test_a_nonexistent_security_group_in_a_pods_nsg_ids_is_refused_before_a_vnic_is_attached(cloud):
     site, _pod = with_pod(cloud, nsg_ids=[ocid("networksecuritygroup", "typo")])
 
     with pytest.raises(RefusalError, match=r"nsg_ids = .*this one does not exist"):

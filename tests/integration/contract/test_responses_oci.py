@@ -270,7 +270,7 @@ def test_a_route_table_is_not_written_back_with_a_rule_that_the_sdk_cannot_repre
     assert tenancy.cloud.route_tables[TABLE].rules == rules
 
 
-def test_a_run_and_a_teardown_refuse_if_no_response_has_the_vips_tags(tenancy):
+def test_a_run_and_a_teardown_are_refused_if_the_api_omits_the_freeform_tags_of_private_ips(tenancy):
     site, untagged = in_domain(tenancy), setting("freeformTags", value=None)
     site.run()
     before = tenancy.snapshot()
@@ -285,7 +285,7 @@ def test_a_run_and_a_teardown_refuse_if_no_response_has_the_vips_tags(tenancy):
     assert tenancy.snapshot() == before
 
 
-def test_only_the_rule_of_the_clusters_own_dynamic_group_is_read(tenancy):
+def test_a_run_fetches_the_details_of_no_dynamic_group_but_the_clusters_own(tenancy):
     site = Site(tenancy, "web", {"n1": "m1", "n2": "m2"}, [{"name": "app", "address": tenancy.address(50)}])
 
     site.run()

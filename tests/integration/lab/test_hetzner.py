@@ -86,7 +86,7 @@ def test_a_claim_returns_when_the_address_has_moved(cloud, vip):
         assert cloud.locate() == node
 
 
-def test_a_claim_unassigns_only_from_another_server_and_only_after_floating_ip_assigned(cloud):
+def test_the_claim_script_unassigns_a_floating_ip_only_if_the_api_says_that_another_server_has_it(cloud):
     cloud.project.assigned[int(VIP1)] = int(N2)
     refusal = {"effect": "status", "method": "POST", "count": 1}
 
@@ -106,7 +106,7 @@ def test_the_example_inventories_give_each_floating_ips_id(inventory):
     assert all("id" in vip for vip in settings["cloudvip_vips"])
 
 
-def test_locate_prints_gone_for_a_deleted_floating_ip(cloud):
+def test_the_scripts_locate_action_prints_gone_for_a_deleted_floating_ip(cloud):
     assert cloud.run("hcloud", "floating-ip", "delete", "vip1").returncode == 0
 
     answers = [cloud.run(SCRIPT, "locate", CLOUDVIP_VIP_ID=vip_id) for vip_id in ("", VIP1)]
@@ -114,7 +114,7 @@ def test_locate_prints_gone_for_a_deleted_floating_ip(cloud):
     assert [(done.returncode, done.stdout) for done in answers] == [(0, "gone\n")] * 2
 
 
-def test_locate_prints_other_for_a_server_outside_of_the_cluster(cloud):
+def test_the_scripts_locate_action_prints_other_for_a_server_outside_of_the_cluster(cloud):
     cloud.project.assigned[int(VIP1)] = int(STRANGER)
 
     assert cloud.locate() == "other"
@@ -134,20 +134,20 @@ def test_hcloud_assigns_and_unassigns_by_names(cloud):
     [{"effect": "drop"}, *({"effect": "status", "status": status} for status in (401, 404, 423, 429, 503))],
     ids=lambda fault: str(fault.get("status", "drop")),
 )
-def test_locate_and_claim_fail_when_the_api_returns_an_error(cloud, fault):
+def test_the_scripts_locate_and_claim_actions_fail_when_the_api_returns_an_error(cloud, fault):
     cloud.faults.add(Fault.from_json(fault))
 
     assert cloud.locate() is None
     assert cloud.run(SCRIPT, "claim").returncode != 0
 
 
-def test_locate_fails_if_the_response_has_no_floating_ip(cloud):
+def test_the_scripts_locate_action_fails_if_the_response_has_no_floating_ip(cloud):
     cloud.faults.add(Fault.from_json({"effect": "status", "status": 200}))
 
     assert [cloud.locate(), cloud.locate(CLOUDVIP_VIP_ID=VIP1)] == [None, None]
 
 
-def test_locate_fails_if_the_response_lacks_the_field_server(cloud, monkeypatch):
+def test_the_scripts_locate_action_fails_if_the_response_lacks_the_field_server(cloud, monkeypatch):
     described = cloud.project.describe_floating_ips()
     del described[int(VIP1)]["server"]
     monkeypatch.setattr(cloud.project, "describe_floating_ips", lambda: described)
@@ -160,15 +160,15 @@ def test_locate_fails_if_the_response_lacks_the_field_server(cloud, monkeypatch)
     [{"HCLOUD_TOKEN": "x" * 64}, {"CLOUDVIP_VIP_ID": "7", "CLOUDVIP_NODE_ID": "8"}, {"CLOUDVIP_VIP_ID": VIP2}],
     ids=["token", "project", "address"],
 )
-def test_locate_fails_with_a_wrong_token_project_or_floating_ip_id(cloud, mistake):
+def test_the_scripts_locate_action_fails_with_a_wrong_token_project_or_floating_ip_id(cloud, mistake):
     assert cloud.locate(**mistake) is None
 
 
-def test_locate_fails_if_the_node_id_is_a_servers_name(cloud):
+def test_the_scripts_locate_action_fails_if_the_node_id_is_a_servers_name(cloud):
     assert cloud.locate(CLOUDVIP_NODE_ID="n1", CLOUDVIP_NODE_IDS=f"n1 {N2}") is None
 
 
-def test_a_running_action_locks_its_address_and_its_server(cloud, monkeypatch):
+def test_an_assignment_in_progress_locks_its_floating_ip_and_its_server(cloud, monkeypatch):
     monkeypatch.setattr(project, "ACTION_SECONDS", 60)
     assert cloud.assign(VIP1, N1).json()["action"]["status"] == "running"
 
@@ -178,7 +178,7 @@ def test_a_running_action_locks_its_address_and_its_server(cloud, monkeypatch):
     assert cloud.assign(VIP2, N2).status_code == 201
 
 
-def test_the_rate_limit_gives_back_one_request_a_second(cloud, monkeypatch):
+def test_the_api_rate_limit_refills_by_one_request_a_second(cloud, monkeypatch):
     clock = SimpleNamespace(monotonic=lambda: 0.0, time=time.time)
     monkeypatch.setattr(api, "time", clock)
     cloud.limit.refill()

@@ -38,7 +38,9 @@ def rules() -> list[str]:
     "refusal", [["iptables", "-P", "FORWARD", "DROP"], ["iptables", "-A", "FORWARD", "-j", "REJECT"], ["nft", NATIVE]]
 )
 @pytest.mark.root
-def test_a_host_that_drops_forwarded_packets_accepts_the_labs_until_the_rules_are_removed(refusal: list[str]) -> None:
+def test_a_host_firewall_that_drops_forwarded_packets_gets_accept_rules_for_the_lab_and_is_restored_later(
+    refusal: list[str],
+) -> None:
     subprocess.run(refusal, check=True)
     before = rules()
 
@@ -53,7 +55,7 @@ def test_a_host_that_drops_forwarded_packets_accepts_the_labs_until_the_rules_ar
 
 @pytest.mark.usefixtures("namespace")
 @pytest.mark.root
-def test_no_rule_is_added_to_a_host_without_a_firewall() -> None:
+def test_no_forwarding_rule_is_added_to_a_host_without_a_firewall() -> None:
     host.allow_forwarding()
     assert rules() == []
 

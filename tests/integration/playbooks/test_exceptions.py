@@ -89,13 +89,13 @@ def test_every_module_reports_its_exceptions():
     assert endings == dict.fromkeys(MODULES, "run_module(main)")
 
 
-def test_every_action_shows_the_type_the_message_and_the_location(collection):
+def test_an_exception_in_any_action_plugin_is_shown_with_its_type_message_and_location(collection):
     places = {name: collection.replace_act(name, f"raise LookupError('in {name}')") for name in ACTIONS}
 
     assert missing(collection.play(tasks_for(ACTIONS)), places) == []
 
 
-def test_the_end_of_the_run_has_the_exception_of_a_module_that_an_action_has_called(collection):
+def test_the_final_summary_shows_the_exception_of_a_module_that_an_action_plugin_has_called(collection):
     place = collection.break_module("oci_cluster", LEAK)
     collection.replace_act("call", "return self.module_or_refuse('cloudvip.ha.oci_cluster', {})")
 

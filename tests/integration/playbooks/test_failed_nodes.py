@@ -31,7 +31,7 @@ FAIL = {"ansible.builtin.fail": {"msg": "broken"}, "when": "inventory_hostname =
 REACHED = {"ansible.builtin.debug": {"msg": "reached"}}
 
 
-def test_a_failed_node_ends_the_run_for_its_own_cluster_and_an_absent_one_for_itself(tmp_path: Path) -> None:
+def test_a_failed_node_stops_its_whole_cluster_unless_the_inventory_lists_it_as_absent(tmp_path: Path) -> None:
     """This holds for the rest of the play, and for the next play."""
     plays = [
         {"hosts": "all", "gather_facts": False, "tasks": tasks}
@@ -44,7 +44,7 @@ def test_a_failed_node_ends_the_run_for_its_own_cluster_and_an_absent_one_for_it
     assert played.ok == {"a": 0, "b": 0, "c": 2, "d": 2, "e": 0, "f": 2}, played.output
 
 
-def test_first_node_only_picks_one_present_node_of_each_intact_cluster_for_one_play(
+def test_first_node_only_yml_limits_one_play_to_one_node_of_each_cluster_that_has_not_failed(
     tmp_path: Path,
 ) -> None:
     first_nodes = {"ansible.builtin.import_tasks": str(ROOT / "playbooks/tasks/first_node_only.yml")}

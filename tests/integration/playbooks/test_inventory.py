@@ -91,7 +91,9 @@ def test_an_inventory_without_clusters_is_refused_with_the_reason(
     ],
     ids=["groups within groups", "a group for every tag"],
 )
-def test_the_cluster_is_the_innermost_group(tmp_path: Path, inventory: dict[str, Any]) -> None:
+def test_a_hosts_cluster_is_its_innermost_group_in_a_nested_inventory(
+    tmp_path: Path, inventory: dict[str, Any]
+) -> None:
     played = play(tmp_path, ROOT / "site.yml", inventory, "--extra-vars", '{"cloudvip_vips": []}')
 
     assert "cloudvip_vips = []" in last_lines(played)

@@ -124,7 +124,7 @@ def test_a_run_that_finds_one_node_locked_locks_no_further_node(cluster):
     assert not cluster.b.file.exists()
 
 
-def test_a_run_sees_another_runs_lock_on_an_absent_node_although_a_third_node_is_dead(cluster):
+def test_a_run_respects_another_runs_lock_that_is_only_on_a_node_listed_as_absent(cluster):
     cluster.a.power_off()
     cluster.c.lease(COLLEAGUE).take()
 
@@ -138,7 +138,7 @@ def test_an_absent_node_that_is_broken_does_not_stop_the_run(cluster):
     assert cluster.c.is_locked()
 
 
-def test_an_unlisted_dead_node_fails_the_locking_except_with_lock_despite_dead_nodes(cluster):
+def test_taking_the_run_lock_fails_with_a_dead_node_unless_lock_despite_dead_nodes_is_set(cluster):
     cluster.a.power_off()
 
     assert not cluster.play(locking("taken")).good

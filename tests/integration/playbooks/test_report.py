@@ -134,7 +134,7 @@ def test_the_report_has_the_state_of_a_cluster_that_runs(mixed):
     assert sections["Node b: protections"].startswith("SELinux: ")
 
 
-def test_the_missing_parts_are_named_with_their_reasons(mixed):
+def test_the_bug_report_lists_what_it_could_not_collect_and_why(mixed):
     output, sections = mixed
     agent, config, dead = sections["Not collected"].splitlines()
 
@@ -152,7 +152,7 @@ def test_no_secret_is_in_the_report_or_in_the_verbose_output(mixed):
     assert re.findall(r"\S*canary", json.dumps(sections) + output) == []
 
 
-def test_an_address_has_the_same_pseudonym_everywhere(mixed):
+def test_an_ip_address_has_the_same_pseudonym_throughout_the_bug_report(mixed):
     _, sections = mixed
     titles = ("Cluster web: verdict", "Cluster new: inventory", "Node a: doctor", "Node b: doctor")
 
@@ -160,7 +160,7 @@ def test_an_address_has_the_same_pseudonym_everywhere(mixed):
     assert re.findall(rf"10\.20\.|{OCID}|5100000|7200000", json.dumps(sections)) == []
 
 
-def test_a_report_works_with_dead_nodes_and_undefined_variables_without_sudo_and_keeps_addresses(tmp_path):
+def test_a_bug_report_is_written_despite_dead_nodes_and_undefined_variables(tmp_path):
     write(tmp_path / "sudo", f"#!/bin/sh\ntouch {tmp_path}/sudo-ran\nexit 1\n")
     write(tmp_path / "report.txt", "an earlier file that everybody may read")
     locked = {"ansible_become_password": "{{ in_a_locked_vault }}"}
@@ -176,7 +176,7 @@ def test_a_report_works_with_dead_nodes_and_undefined_variables_without_sudo_and
 
 
 @pytest.mark.slow
-def test_the_report_examines_the_cloud_of_bare_nodes_and_a_cloud_error_omits_only_that_part(tmp_path, topology, keys):
+def test_the_bug_report_examines_the_cloud_before_any_installation_and_survives_a_cloud_error(tmp_path, topology, keys):
     with running(topology, keys, tls=True) as cloud:
         nodes = {name: instance(tmp_path / name, Cluster(cloud, topology).facts(name)) for name in ("vr1", "vr2")}
         variables = {
@@ -199,7 +199,7 @@ def test_the_report_examines_the_cloud_of_bare_nodes_and_a_cloud_error_omits_onl
 
 
 @pytest.mark.parametrize("group", ["servers", "cloudvip"])
-def test_an_inventory_without_a_cluster_gives_a_report_with_the_refusal(tmp_path, group):
+def test_the_bug_report_of_an_inventory_without_a_cluster_says_that_the_inventory_is_unusable(tmp_path, group):
     _, sections = report(tmp_path, {group: {"hosts": {"a": DEAD}}})
 
     assert sections["Inventory"].startswith("The inventory cannot be used")

@@ -54,7 +54,7 @@ def test_the_placeholders_of_the_example_inventory_are_refused(tmp_path: Path) -
         assert f"{variable} = '{value}': expected a value of your own" in output
 
 
-def test_the_example_for_openstack_lacks_nothing_but_the_addresses(tmp_path: Path) -> None:
+def test_the_example_inventory_for_openstack_is_refused_only_for_its_placeholder_addresses(tmp_path: Path) -> None:
     output = refusal(tmp_path, ROOT / "inventory/prod-openstack")
 
     found = re.findall(r"^ *- (\S.*) = 'CHANGE_ME_\w+': expected a value of your own", output, re.MULTILINE)
@@ -79,7 +79,7 @@ def test_a_cloud_that_does_not_exist_is_refused(tmp_path: Path) -> None:
     )
 
 
-def test_the_inputs_of_roles_are_refused_also_from_a_playbook_that_imports_this_one(tmp_path: Path) -> None:
+def test_invalid_role_variables_are_refused_also_when_another_playbook_imports_site_yml(tmp_path: Path) -> None:
     wrong = {"node_time_sync": "perhaps", "firewall_provider": "x", "vip_agent_metrics": "x", "pacemaker_token": "2s"}
     importing = [{"import_playbook": str(ROOT / "playbooks/site.yml"), "vars": wrong}]
 
@@ -88,7 +88,7 @@ def test_the_inputs_of_roles_are_refused_also_from_a_playbook_that_imports_this_
     assert [name for name, value in wrong.items() if f"\n- {name} = '{value}': expected" not in output] == [], output
 
 
-def test_a_wrong_setting_that_roles_inherit_is_reported_once_under_its_own_name(tmp_path: Path) -> None:
+def test_an_invalid_cloudvip_variable_that_several_roles_inherit_is_reported_only_once(tmp_path: Path) -> None:
     output = refusal(tmp_path, inventory(tmp_path), cloudvip_secure_logging="maybe")
 
     assert re.findall(r"^- (\w+) = 'maybe'", output, re.MULTILINE) == ["cloudvip_secure_logging"]
@@ -136,7 +136,7 @@ def test_nodes_with_different_cluster_settings_are_refused(tmp_path: Path) -> No
     assert "cloudvip_profile of b = 'fast': expected None as on a" in output
 
 
-def test_the_lines_that_the_refusal_suggests_resolve_nodes_in_several_cluster_groups(tmp_path: Path) -> None:
+def test_nodes_in_two_clusters_inventory_groups_are_refused_and_the_suggested_group_vars_fix_it(tmp_path: Path) -> None:
     inventory(tmp_path, vips="[]")
     hosts = (tmp_path / "hosts.yml").read_text()
     (tmp_path / "hosts.yml").write_text(f"{hosts}    wide:\n      hosts: {{a: , b: }}\n")
@@ -174,7 +174,7 @@ def test_a_tag_that_selects_no_task_is_refused(tmp_path: Path, playbook: str, ta
     assert f"--tags = {tag}: expected" in played.output
 
 
-def test_new_pods_get_their_interfaces_after_all_refusals_of_the_first_play(tmp_path: Path) -> None:
+def test_interfaces_for_new_pods_are_attached_only_after_all_preflight_checks(tmp_path: Path) -> None:
     listed = play(tmp_path, ROOT / "playbooks/site.yml", inventory(tmp_path), "--list-tasks").output
 
     before, step, after = listed.partition("play #2")[0].partition("Attach network interfaces for new PODs")

@@ -54,7 +54,9 @@ def answering(folder: Path, **statuses: dict) -> dict:
 @pytest.mark.parametrize(
     ("is_served", "code", "last"), [(True, 0, "All is well"), (False, 2, "Cluster 'web' has no node")]
 )
-def test_the_exit_status_agrees_with_the_last_line(tmp_path: Path, is_served: bool, code: int, last: str) -> None:
+def test_the_exit_status_of_status_yml_agrees_with_the_verdict_in_its_last_line(
+    tmp_path: Path, is_served: bool, code: int, last: str
+) -> None:
     local = answering(tmp_path, a=node(holds=is_served), b=node())
 
     played = play(tmp_path, ROOT / "playbooks/status.yml", PAIR, "--connection=local", **local)
@@ -74,7 +76,9 @@ def test_a_run_fails_if_it_leaves_no_node_to_take_over(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize(("silent_rounds", "code", "last"), [(1, 0, "All is well"), (9, 2, "Cluster 'web' cannot")])
-def test_a_run_waits_for_a_node_until_the_deadline(tmp_path: Path, silent_rounds: int, code: int, last: str) -> None:
+def test_the_final_health_verdict_waits_for_a_silent_node_until_verdict_timeout(
+    tmp_path: Path, silent_rounds: int, code: int, last: str
+) -> None:
     for name, status in {"a": node(holds=True), "b": node()}.items():
         result, asked = json.dumps({"rc": 0, "stdout": json.dumps(status)}), tmp_path / f"{name}.asked"
         silence = f"echo >> {asked}; test $(wc -l < {asked}) -gt {silent_rounds} || exit 1" if name == "b" else ""
@@ -94,7 +98,7 @@ def test_a_run_waits_for_a_node_until_the_deadline(tmp_path: Path, silent_rounds
 
 
 @pytest.mark.parametrize("playbook", ["status", "history"])
-def test_check_mode_asks_the_nodes_too(tmp_path: Path, playbook: str) -> None:
+def test_the_nodes_are_queried_for_their_state_also_in_check_mode(tmp_path: Path, playbook: str) -> None:
     inventory = tmp_path / "hosts.yml"
     inventory.write_text(HOSTS.replace("ansible_port: 1", "ansible_connection: local, ansible_become: false"))
 

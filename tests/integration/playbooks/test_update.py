@@ -66,7 +66,7 @@ def test_a_node_whose_doctor_crashes_stays_out_of_service(tmp_path):
     assert "systemctl start" not in (tmp_path / "calls").read_text()
 
 
-def test_the_engine_is_stopped_after_the_handover_and_starts_only_after_doctor(tmp_path):
+def test_an_update_stops_corosync_after_the_vips_have_moved_and_restarts_it_only_after_doctor_has_run(tmp_path):
     played = update(tmp_path)
 
     assert played.good, played.output

@@ -58,7 +58,7 @@ def test_lists_in_group_vars_add_to_the_generated_ones(clone):
     assert read.stderr == ""
 
 
-def test_a_pod_stays_until_the_playbook_has_removed_it(clone):
+def test_terraform_keeps_a_removed_pods_subnet_until_the_playbook_has_deleted_its_vip(clone):
     wanted = {"ocpus": [3, 3], "pods": 1}
     clone.tofu("apply", **{**wanted, "pods": 2})
     vip = clone.lab.do(clone.cloud.create_private_ip(subnet_id=ocid("subnet", "first-pod2"), address="10.20.2.50"))
@@ -92,7 +92,7 @@ def test_a_failed_apply_leaves_the_inventory_and_the_next_one_repairs_it(clone):
     assert len(clone.inventory["cloudvip_pods"]) == 1
 
 
-def test_a_route_of_a_vip_stays_in_the_table_of_the_nodes(clone):
+def test_terraform_plans_no_change_for_a_route_to_a_vip_that_was_added_to_the_nodes_route_table(clone):
     clone.tofu("apply")
     table = clone.cloud.route_tables[ocid("routetable", "first-nodes")]
     vip = clone.lab.do(clone.cloud.create_private_ip(subnet_id=ocid("subnet", "first-nodes"), address="10.20.0.50"))

@@ -19,7 +19,7 @@ from tests.lab.support.traffic import ask
 
 
 @on(NAT)
-def test_a_nat_pair_keeps_its_port_and_connections_after_a_power_cut_and_a_planned_move(cluster):
+def test_a_nat_pair_keeps_its_open_tcp_port_and_its_connections_through_a_power_cut_and_a_planned_move(cluster):
     old = cluster.holder
     start_servers(cluster)
     assert_only_the_named_port_is_served("internet", ELASTIC_IP, old)

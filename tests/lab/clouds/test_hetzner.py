@@ -80,7 +80,7 @@ def test_all_vips_survive_a_power_cut(lab):
 
 
 @on(FIVE_IPS, soak(FIVE_IPS_PACEMAKER))
-def test_one_node_has_the_addresses_after_a_split_has_healed(cluster, lab):
+def test_one_node_answers_on_all_floating_ips_after_a_network_split_has_healed(cluster, lab):
     assert_drill_passes(lab.drill("partition"))
 
     assert floating_ip_answers() == [cluster.holder] * 5

@@ -68,7 +68,7 @@ def test_disabling_fencing_deletes_its_credential_from_the_nodes(cluster):
 
 
 @on(OPENSTACK, soak(OPENSTACK_KEEPALIVED))
-def test_the_vips_and_a_port_survive_a_power_cut(cluster, lab):
+def test_the_vips_and_their_open_tcp_port_are_served_after_a_power_cut_of_the_holder(cluster, lab):
     old, new = cluster.holder, cluster.standby
     start_servers(cluster)
     assert_only_the_named_port_is_served("office", WEB, old)

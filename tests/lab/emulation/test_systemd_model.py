@@ -103,7 +103,7 @@ def is_subsequence(part, whole):
 
 
 @on_bare(Recipe("bare-pair", "lab-pair", "--topology pair --preinstalled"))
-def test_drawn_units_go_through_the_states_that_the_model_predicts(cluster):
+def test_random_units_go_through_the_same_states_in_real_systemd_as_in_the_simulated_one(cluster):
     units = drawn_units()
     names, seen = " ".join(units), {name: [] for name in units}
     for name, drawn in units.items():

@@ -86,7 +86,7 @@ def test_a_changed_node_address_leaves_one_holder_and_does_not_prevent_a_takeove
 
 
 @on(soak(PACEMAKER))
-def test_a_run_that_adopts_a_new_address_may_be_killed_after_each_phase(cluster):
+def test_a_run_that_adopts_a_nodes_new_ip_address_can_be_killed_after_each_phase_without_packet_loss(cluster):
     steps, killed_after = [], set()
 
     def should_kill(step, boundary):

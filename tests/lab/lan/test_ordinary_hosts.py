@@ -61,7 +61,7 @@ def wait_for_one_holder(cluster):
 
 
 @builds(*ORDINARY_HOSTS)
-def test_all_vips_are_served_and_the_run_warns_that_systemd_cannot_monitor_the_service(cluster):
+def test_the_first_run_serves_all_vips_and_warns_of_a_service_that_systemd_cannot_monitor(cluster):
     first = cluster.converge()
 
     holder = wait_until("a holder", lambda: serving(cluster))
@@ -75,7 +75,7 @@ def test_all_vips_are_served_and_the_run_warns_that_systemd_cannot_monitor_the_s
 
 @on(*ORDINARY_HOSTS)
 @pytest.mark.parametrize("incident", [*INCIDENTS, "cable pulled"])
-def test_one_node_serves_and_the_other_is_ready_after_an_incident_on_the_holders_interface(cluster, lab, incident):
+def test_exactly_one_node_serves_after_each_kind_of_disruption_of_the_holders_network_interface(cluster, lab, incident):
     holder = wait_until("a holder", lambda: serving(cluster))
 
     if incident in INCIDENTS:
@@ -93,7 +93,7 @@ def test_one_node_serves_and_the_other_is_ready_after_an_incident_on_the_holders
 
 
 @on(*ORDINARY_HOSTS)
-def test_new_mac_addresses_move_nothing_and_a_checked_service_recovers_and_fails_over(cluster):
+def test_changing_the_nodes_mac_addresses_moves_no_vip_and_failover_still_works(cluster):
     holder = wait_until("a holder", lambda: serving(cluster))
     history = cluster.history(other(holder))
     for number, node in enumerate(cluster.nodes):

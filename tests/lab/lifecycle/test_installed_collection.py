@@ -51,7 +51,7 @@ def test_bare_nodes_become_a_cluster_whose_holder_runs_the_service(cluster):
 
 @on(SERVERS)
 @pytest.mark.parametrize("_installed", ["git"], indirect=True)
-def test_a_second_run_and_the_reports_change_nothing(cluster):
+def test_a_second_site_yml_doctor_yml_and_status_yml_change_nothing(cluster):
     for playbook in ("site", "doctor", "status"):
         play = cluster.run(playbook)
 

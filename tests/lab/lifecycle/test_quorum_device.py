@@ -25,12 +25,12 @@ def run_without_loss(cluster, **settings):
 
 
 @builds(WITH_DEVICE)
-def test_the_device_is_added_without_a_lost_packet(cluster):
+def test_the_quorum_device_is_added_without_a_lost_packet(cluster):
     run_without_loss(cluster)
 
 
 @on(WITH_DEVICE)
-def test_a_second_run_changes_nothing_and_the_nodes_know_the_device(cluster):
+def test_a_second_run_changes_nothing_and_the_nodes_know_the_quorum_device(cluster):
     again = cluster.run("site.yml")
 
     assert set(again.changed.values()) == {0}, again.output
@@ -62,7 +62,7 @@ def test_when_the_holder_dies_the_standby_takes_over(cluster):
 
 
 @on(WITH_DEVICE)
-def test_a_dead_device_is_reported_and_moves_nothing(cluster, traffic):
+def test_a_dead_quorum_device_is_reported_and_moves_nothing(cluster, traffic):
     cluster.hit("kill", WITNESS)
     for node in cluster.nodes:
         wait_until(f"{node} to miss it", functools.partial(reports, cluster, node, f"{WITNESS} does not answer"))
@@ -91,7 +91,7 @@ def test_a_forced_quorum_needs_no_quorum_device_and_survives_a_playbook_run(clus
 
 
 @on(WITH_DEVICE)
-def test_a_run_keeps_the_vote_of_the_device_while_a_node_is_stopped(cluster, traffic):
+def test_a_run_keeps_the_vote_of_the_quorum_device_while_a_node_is_stopped(cluster, traffic):
     cluster.settings["cloudvip_profile"] = "balanced"
     holder, (standby,) = cluster.holder, cluster.standbys
     cluster.sh(standby, "cloudvip maintenance on && systemctl stop pacemaker corosync")
@@ -121,7 +121,7 @@ def test_with_fencing_too_only_the_node_that_has_lost_the_vote_is_switched_off(c
 
 
 @on(soak(WITH_DEVICE))
-def test_the_device_is_removed_and_the_pair_fails_over_without_it(cluster):
+def test_the_quorum_device_is_removed_and_the_pair_fails_over_without_it(cluster):
     # Its host may be gone from the inventory as well.
     (cluster.inventory / "witness.yml").unlink()
     del cluster.settings["cloudvip_quorum_device"]

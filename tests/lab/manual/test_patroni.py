@@ -92,7 +92,7 @@ def follow(cluster, new, since):
 
 
 @builds(DATABASES)
-def test_the_example_puts_the_vip_on_the_leader(cluster):
+def test_the_manuals_example_puts_the_vip_on_the_patroni_leader(cluster):
     cluster.converge()
 
     assert ask("client", "10.10.1.50") == leader(cluster)

@@ -112,7 +112,7 @@ def test_dnf_automatic_excludes_the_engines_packages_and_manual_dnf_does_not(lab
 
 @pytest.mark.usefixtures("_cluster")
 @pytest.mark.soak
-def test_a_refused_teardown_prints_no_warning(reader):
+def test_a_teardown_refused_for_a_wrong_cluster_name_prints_no_ansible_warning(reader):
     assert "WARNING" not in reader(f"{PLAY} playbooks/teardown.yml -e cloudvip_teardown=other", status=2)
 
 

@@ -48,7 +48,7 @@ def test_01_an_api_or_auth_hiccup_moves_nothing(cluster, traffic, fault):
     assert traffic.lost() == {}
 
 
-def test_02_a_stop_takes_the_addresses_off_while_the_api_is_down(cluster, lab):
+def test_02_stopping_the_pacemaker_resource_removes_the_vips_from_the_node_while_the_cloud_api_hangs(cluster, lab):
     holder = cluster.holder
     cluster.fault("hang", service="api")
     engines.move(cluster)

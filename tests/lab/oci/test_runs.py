@@ -63,7 +63,9 @@ def test_a_run_repairs_manual_changes_on_the_nodes_and_check_mode_then_predicts_
 
 
 @on(DEMO)
-def test_a_vip_that_cannot_be_claimed_stays_pending_and_harms_no_other(cluster, lab, traffic):
+def test_a_new_vip_that_the_cloud_refuses_to_assign_stays_pending_and_the_other_vips_lose_no_packet(
+    cluster, lab, traffic
+):
     holder, address = cluster.holder, NEW_VIP["address"]
     known = "|".join(map(re.escape, cluster.vip_ids.values()))
     # The trial would take a 404 for a missing permission, and end the run before the first claim.

@@ -22,7 +22,7 @@ PROCESSES = "systemctl show --property MainPID cloudvip-health keepalived pacema
 
 
 @builds(*WITH_CHECKS)
-def test_checks_are_added_without_a_move_or_a_lost_packet(cluster, traffic):
+def test_health_checks_are_added_without_a_move_or_a_lost_packet(cluster, traffic):
     cluster.converge()
 
     cluster.wait_until_well()
@@ -30,7 +30,7 @@ def test_checks_are_added_without_a_move_or_a_lost_packet(cluster, traffic):
 
 
 @on(soak(WITH_CHECKS[0]))
-def test_a_failing_new_check_is_refused_and_the_next_run_changes_nothing(cluster, traffic):
+def test_a_failing_new_health_check_is_refused_and_the_next_run_changes_nothing(cluster, traffic):
     missing = {"name": "missing", "type": "tcp", "port": 8090}
     refused = cluster.play("site.yml", *extra(cloudvip_checks=[*CHECKS, missing]))
     again = cluster.run("site.yml")
@@ -43,7 +43,7 @@ def test_a_failing_new_check_is_refused_and_the_next_run_changes_nothing(cluster
 
 @on(*WITH_CHECKS)
 @pytest.mark.parametrize("check", BREAK)
-def test_a_failing_check_moves_the_group_and_a_passing_one_does_not_move_it_back(cluster, check):
+def test_a_failing_health_check_moves_the_vip_group_and_a_passing_one_does_not_move_it_back(cluster, check):
     holder = cluster.holder
     assert cluster.sh(holder, "cloudvip check") == ""
     cluster.sh(holder, BREAK[check])
@@ -55,7 +55,7 @@ def test_a_failing_check_moves_the_group_and_a_passing_one_does_not_move_it_back
 
 
 @on(*WITH_CHECKS)
-def test_no_node_serves_while_a_check_fails_everywhere(cluster):
+def test_no_node_serves_while_a_health_check_fails_everywhere(cluster):
     cluster.everywhere(BREAK["ready"])
 
     wait_until("no node to have the VIP", lambda: not cluster.carriers(VIP))
@@ -65,7 +65,7 @@ def test_no_node_serves_while_a_check_fails_everywhere(cluster):
 
 @on(soak(WITH_CHECKS[0]), WITH_CHECKS[1])
 @pytest.mark.timed
-def test_failback_has_no_gap_and_waits_during_maintenance_a_failing_check_and_after_a_manual_move(cluster):
+def test_failback_loses_no_packet_and_is_held_back_by_maintenance_a_failing_check_or_a_manual_move(cluster):
     def wait_for_status(text):
         wait_until(text, lambda: text in str(cluster.status(standby)["groups"]["main"]["failback"]), 60)
 

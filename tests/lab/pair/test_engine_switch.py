@@ -17,7 +17,7 @@ def test_the_vip_is_served_during_the_switch(cluster, traffic):
 
 
 @on(*BOTH)
-def test_a_run_that_skips_no_task_changes_nothing(cluster, traffic):
+def test_a_run_that_is_forced_to_execute_every_task_on_a_converged_cluster_changes_nothing(cluster, traffic):
     again = cluster.run("site.yml", "-vv", *extra(__cloudvip_assume_drift=True))
     assert (traffic.lost(), cluster.moves()) == ({}, [])
 

@@ -73,7 +73,7 @@ def test_a_move_whose_claim_is_refused_loses_nothing_and_says_why(cluster):
 
 @on(soak(KEEPALIVED))
 @pytest.mark.causes_failures
-def test_the_playbook_says_why_the_target_could_not_claim_the_group(cluster):
+def test_the_playbook_says_why_the_target_could_not_claim_the_vip_group(cluster):
     holder, standby = cluster.holder, cluster.standby
     # `cloudvip doctor` accepts a 412 for its trial write, as the sign of a concurrent takeover. So the move starts.
     conflict = {"effect": "status", "status": 412, "method": "PUT", "node": standby}

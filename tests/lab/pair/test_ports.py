@@ -50,7 +50,7 @@ def test_with_iptables_a_port_is_open_only_at_its_vip_and_closes_when_removed_fr
 
 
 @on(PACEMAKER)
-def test_no_group_moves_to_a_standby_outside_of_the_security_group_that_admits_the_clients(cluster):
+def test_no_vip_group_moves_to_a_standby_outside_of_the_security_group_that_admits_the_clients(cluster):
     cluster.spoil()
     network, models, holder, standby = cluster.lab.network(), oci.core.models, cluster.holder, cluster.standby
     details = {"compartmentId": COMPARTMENT_ID, "vcnId": ocid("vcn", "pair"), "displayName": "clients"}

@@ -14,7 +14,7 @@ NOTICED = "journalctl --quiet --since -20s --identifier cloudvip --grep 'cannot 
 
 
 @on(*BOTH)
-def test_connections_and_isolation_survive_a_move_and_a_failover_that_skips_a_defective_standby(cluster):
+def test_tcp_connections_survive_a_move_and_a_failover_that_skips_a_standby_that_cannot_forward(cluster):
     with held_connections(cluster, 1000) as connections:
         cluster.wait_for_connections(1000)
         with slow_cloud(cluster):

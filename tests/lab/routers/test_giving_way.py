@@ -28,13 +28,13 @@ json.dump({"at": time.monotonic(), "moves": moves}, open("/run/cloudvip/moves.js
 
 
 @on(*BOTH)
-def test_stopping_the_shutdown_service_moves_nothing(cluster):
+def test_stopping_cloudvip_shutdown_service_by_hand_moves_no_vip(cluster):
     with cluster.damaged(cluster.holder, "systemctl stop cloudvip-shutdown", "systemctl start cloudvip-shutdown"):
         assert cluster.stays(5)
 
 
 @on(soak(KEEPALIVED), PACEMAKER)
-def test_a_defect_that_follows_the_vip_exhausts_the_budget_of_three_moves_and_raises_an_alarm(cluster):
+def test_a_forwarding_fault_that_hits_every_new_holder_stops_the_moves_after_three_and_raises_an_alarm(cluster):
     cluster.spoil()
     first = cluster.holder
     cluster.sh(cluster.standby, f"python3 -c {shlex.quote(TWO_EARLIER_MOVES)}")
@@ -59,7 +59,7 @@ def test_a_defect_that_follows_the_vip_exhausts_the_budget_of_three_moves_and_ra
 
 
 @on(KEEPALIVED, soak(PACEMAKER))
-def test_a_defect_of_all_nodes_moves_nothing_and_the_first_node_that_is_repaired_gets_the_group(cluster):
+def test_if_no_node_can_forward_the_vips_stay_and_then_move_to_the_first_node_that_is_repaired(cluster):
     cluster.spoil()
     holder, repaired = cluster.holder, cluster.standbys[-1]
     for node in (*cluster.standbys, holder):
@@ -75,7 +75,7 @@ def test_a_defect_of_all_nodes_moves_nothing_and_the_first_node_that_is_repaired
 
 
 @on(*map(soak, BOTH))
-def test_a_holder_whose_pod_interface_has_lost_its_address_hands_over_its_group(cluster):
+def test_a_holder_whose_pod_interface_has_lost_its_address_hands_over_its_vip_group(cluster):
     cluster.spoil()
     old = cluster.holder
 
@@ -87,7 +87,7 @@ def test_a_holder_whose_pod_interface_has_lost_its_address_hands_over_its_group(
 
 
 @on(soak(PACEMAKER))
-def test_with_give_way_false_a_defective_holder_keeps_its_group_and_no_daemon_restarts(cluster):
+def test_with_give_way_false_a_defective_holder_keeps_its_vip_group_and_no_daemon_restarts(cluster):
     cluster.spoil()
     holder = cluster.holder
     processes = "systemctl show --property MainPID cloudvip-health cloudvip-router keepalived pacemaker"
@@ -102,7 +102,7 @@ def test_with_give_way_false_a_defective_holder_keeps_its_group_and_no_daemon_re
 
 
 @on(PACEMAKER)
-def test_a_node_in_maintenance_repairs_nothing_and_cannot_leave_it_while_forwarding_is_blocked(cluster):
+def test_a_node_that_cannot_forward_does_not_repair_itself_in_maintenance_and_cannot_leave_maintenance(cluster):
     node = cluster.standby
     cluster.sh(node, "cloudvip maintenance on && sysctl net.ipv4.ip_forward=0")
     with cluster.damaged(node, DROP, UNDROP):

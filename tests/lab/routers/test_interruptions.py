@@ -40,7 +40,7 @@ def names(value):
 
 
 @builds(UNFENCED)
-def test_the_routers_serve_and_isolate_after_each_step_of_an_engine_switch(cluster):
+def test_the_routers_forward_and_keep_customers_apart_after_each_step_of_an_engine_switch(cluster):
     Change(cluster, may_lack_an_engine=True).finish_with_pauses()
 
 
@@ -51,13 +51,13 @@ def test_the_routers_serve_and_could_fail_over_after_each_step_that_adds_fencing
 
 @pytest.mark.soak
 @pytest.mark.parametrize(("recipe", "changes"), PAUSED, ids=names)
-def test_the_routers_serve_and_could_fail_over_after_each_step_of_a_change(cluster, changes):
+def test_the_routers_serve_and_could_fail_over_after_each_step_of_a_run_that_reconfigures_them(cluster, changes):
     for prepare in changes:
         prepare(cluster).finish_with_pauses()
 
 
 @pytest.mark.parametrize(("recipe", "changes"), KILLS, ids=names)
-def test_a_run_may_be_killed_between_two_phases(cluster, changes):
+def test_the_routers_still_fail_over_after_a_playbook_run_is_killed_between_two_phases(cluster, changes):
     for prepare, phase in changes.items():
         change, last = prepare(cluster), PHASES.index(phase) + 1
 

@@ -30,7 +30,7 @@ RESTARTS = {
 
 
 @on(KEEPALIVED)
-def test_the_holder_repairs_its_rules_and_without_its_services_it_fails_closed(cluster):
+def test_the_holder_restores_deleted_nftables_rules_and_forwards_nothing_if_its_repair_daemons_are_stopped(cluster):
     holder, services = cluster.holder, "cloudvip-health cloudvip-router cloudvip-sync"
     damage = "nft delete table inet cloudvip; ip route delete 172.16.3.0/24"
 

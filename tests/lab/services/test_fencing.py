@@ -36,7 +36,7 @@ def test_fencing_and_a_disk_are_added_without_a_lost_packet(cluster, traffic):
 
 @on(FENCED)
 @pytest.mark.parametrize("before", [":", "crm_attribute --name maintenance-mode --update false"])
-def test_stop_yml_keeps_the_scheduler_from_fencing_a_holder_that_leaves_with_active_resources(cluster, before):
+def test_the_roles_stop_tasks_keep_pacemaker_from_fencing_a_holder_that_leaves_with_active_resources(cluster, before):
     pause = yaml.safe_load((ROOT / "roles/pacemaker/tasks/stop.yml").read_text())[0]["ansible.builtin.shell"]["cmd"]
     holder = cluster.holder
     # The state that support/stopping.py describes. `crm_simulate --node-down` would also delete the resources' history.
@@ -56,13 +56,15 @@ def test_stop_yml_keeps_the_scheduler_from_fencing_a_holder_that_leaves_with_act
 
 
 @on(FENCED)
-def test_a_split_ends_with_the_holder_untouched_and_the_other_node_back(cluster):
+def test_in_a_network_split_the_holder_keeps_serving_and_the_fenced_standby_rejoins(cluster):
     split(cluster, SLOW_POWER_OFF)
 
 
 @on(FENCED)
 @pytest.mark.parametrize("pacemaker", ["running", "stopped"])
-def test_a_node_in_maintenance_fences_no_peer_and_when_forced_starts_its_disk_after_the_fencing(cluster, pacemaker):
+def test_a_node_in_maintenance_fences_its_peer_only_when_forced_and_starts_the_shared_disk_afterwards(
+    cluster, pacemaker
+):
     holder, last = cluster.holder, cluster.standby
     cluster.sh(last, "cloudvip maintenance on && stonith_admin --cleanup --history '*'")
     if pacemaker == "stopped":
@@ -83,7 +85,7 @@ def test_a_node_in_maintenance_fences_no_peer_and_when_forced_starts_its_disk_af
 
 @on(FENCED)
 @pytest.mark.causes_failures
-def test_doctor_reports_an_agents_failed_start_until_a_start_succeeds(cluster):
+def test_doctor_reports_a_resource_agents_failed_start_until_a_start_succeeds(cluster):
     agent = "/usr/lib/ocf/resource.d/heartbeat/Dummy"
     old, new = cluster.holder, cluster.standby
     cluster.sh(new, f"""sed -i '1a test "$1" = start && exit 1' {agent}""")

@@ -83,7 +83,7 @@ def test_an_engine_restart_or_a_reboot_moves_the_service_and_stops_its_partof_un
 
 
 @on(*WITH_WEB)
-def test_a_group_is_served_by_hand_without_a_cluster_and_then_by_the_cluster_again(cluster, traffic):
+def test_vips_can_be_served_by_hand_with_the_cluster_stopped_and_then_handed_back_without_an_outage(cluster, traffic):
     """The test follows the manual's emergency procedure."""
     old, new = cluster.holder, cluster.standby
     units = {"pacemaker": "pacemaker corosync", "keepalived": "keepalived cloudvip-vrrp"}[cluster.engine]

@@ -53,7 +53,7 @@ def test_one_node_of_a_split_pair_stops_the_other(lab, fault):
 
 
 @on(AWS)
-def test_the_assumptions_drill_passes_and_teardown_leaves_nothing(cluster, tmp_path):
+def test_the_assumptions_about_ec2s_behaviour_hold_and_a_teardown_leaves_nothing(cluster, tmp_path):
     assert_assumptions_hold(cluster, "10.10.1.99", tmp_path)
     assert_teardown_leaves_nothing(cluster)
 

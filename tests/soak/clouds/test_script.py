@@ -47,7 +47,7 @@ def refusal(cluster, *arguments):
 
 
 @on(HETZNER)
-def test_the_trial_refuses_a_script_that_needs_more_than_the_sandbox(cluster):
+def test_a_provider_script_that_writes_outside_of_its_sandbox_is_refused_before_it_is_installed(cluster):
     output = refusal(cluster, *script(cluster, ": > /var/cache/provider"))
 
     assert "Nothing was switched" in output
@@ -55,7 +55,7 @@ def test_the_trial_refuses_a_script_that_needs_more_than_the_sandbox(cluster):
 
 
 @on(HETZNER)
-def test_the_trial_refuses_a_wrong_secret(cluster):
+def test_a_wrong_api_token_for_the_provider_script_is_refused_and_not_printed(cluster):
     wrong = TOKEN.swapcase()
     cluster.settings["cloudvip_command_secrets"]["HCLOUD_TOKEN"] = wrong
 
@@ -68,12 +68,12 @@ def test_the_trial_refuses_a_wrong_secret(cluster):
 
 @on(HETZNER)
 @pytest.mark.parametrize(("name", "value", "message"), WRONG_WITH_SCRIPT, ids=[row[0] for row in WRONG_WITH_SCRIPT])
-def test_a_wrong_input_of_the_role_is_refused(cluster, name, value, message):
+def test_an_invalid_variable_for_the_provider_script_is_refused(cluster, name, value, message):
     assert message in refusal(cluster, *extra(**{name: value}))
 
 
 @on(HETZNER_PACEMAKER)
-def test_a_script_that_breaks_on_the_nodes_moves_nothing_and_a_run_repairs_it(cluster, tmp_path):
+def test_a_provider_script_that_breaks_on_the_nodes_moves_no_vip_and_a_run_restores_it(cluster, tmp_path):
     holder, report = cluster.holder, tmp_path / "report.txt"
     audit = "/run/cloudvip/audit-main.json"
 

@@ -55,7 +55,9 @@ def add_setting_file_and_task(checkout):
 
 
 @on_bare(Recipe("toy", "lab-l2", "--cloud none --preinstalled", TOY))
-def test_a_toy_cloud_gets_a_cluster_a_new_setting_and_a_teardown(cluster, tmp_path):
+def test_a_cluster_is_built_reconfigured_and_removed_with_a_cloud_added_as_the_contributor_docs_describe(
+    cluster, tmp_path
+):
     cluster.checkout = copy_of_checkout(tmp_path)
     add_toy_cloud(cluster.checkout)
     built = cluster.run("site.yml", "-v")

@@ -42,7 +42,7 @@ def serving():
 
 
 @on_bare(TWO_NETWORKS)
-def test_an_engine_takes_over_from_an_elector_and_moves_the_group_when_a_vlan_disappears(cluster, lab):
+def test_a_cluster_switches_from_the_engine_external_and_then_fails_over_when_a_vips_interface_disappears(cluster, lab):
     external = extra(cloudvip_engine="external")
     for node in cluster.nodes:
         cluster.sh(node, "ip link set eth1 address $(cat /sys/class/net/eth0/address)")
@@ -68,7 +68,7 @@ def test_an_engine_takes_over_from_an_elector_and_moves_the_group_when_a_vlan_di
 
 
 @on_bare(TWO_NETWORKS)
-def test_the_group_moves_when_the_uplink_fails_or_leaves_the_bridge(cluster):
+def test_the_vip_group_moves_when_the_uplink_fails_or_leaves_the_bridge(cluster):
     for node in cluster.nodes:
         cluster.sh(node, BRIDGE.format(number=node[-1]))
     del cluster.vips[0]

@@ -58,7 +58,7 @@ HYPERVISORS = Recipe("hypervisors", "lab-l2", "--cloud none", SETTINGS, prepare=
 
 
 @on_bare(HYPERVISORS)
-def test_running_engines_are_refused_and_the_documented_takeover_leaves_corosync_alone(cluster):
+def test_a_users_running_corosync_or_keepalived_is_refused_and_replacing_keepalived_leaves_corosync_alone(cluster):
     corosync, keepalived = state(cluster, "corosync"), state(cluster, "keepalived")
     for engine, mode, message in (
         ("pacemaker", (), "in the corosync cluster 'hypervisors' (it runs; members: 10.20.1.11, 10.20.1.12)"),

@@ -34,7 +34,9 @@ def replace_a_vip_without(cluster, dead, playbook):
 
 
 @on(TRIO)
-def test_a_wrong_playbook_a_wrong_teardown_name_and_a_dropped_holder_are_refused(cluster):
+def test_fence_agent_yml_a_teardown_with_the_wrong_cluster_name_and_an_inventory_without_the_holder_are_refused(
+    cluster,
+):
     message = "expected a node of a cluster that another program has built"
     assert message in refusal(cluster, "playbooks/fence_agent.yml", "--limit", "n1")
     message = "expected the name of the cluster to remove, pair"

@@ -15,7 +15,7 @@ COUNT = 100
 HISTORY = (Step("kill", 0), Step("add VIP", 1), Step("revive", 0), Step("stop proxy", 1), Step("start proxy", 1))
 
 
-def test_a_node_that_has_missed_a_vip_serves_only_while_the_check_of_its_peer_fails(lab, tmp_path):
+def test_a_node_that_was_off_when_a_vip_was_added_serves_only_while_its_peers_health_check_fails(lab, tmp_path):
     lab.current = None
     pair = Pair(lab.control, "keepalived", "none")
     pair.build()

@@ -176,7 +176,7 @@ def test_a_vip_on_the_second_vnic_serves_another_subnet_after_reboots_too(cluste
 
 @on(DEMO)
 @pytest.mark.parametrize("attached_by", ["a person", "the playbook"])
-def test_a_pod_comes_and_goes_and_the_others_lose_no_packet(cluster, lab, attached_by):
+def test_adding_and_removing_a_pod_costs_the_other_vips_no_packet(cluster, lab, attached_by):
     pod = dict(NEW_POD)
 
     def converge():

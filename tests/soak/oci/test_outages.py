@@ -31,7 +31,7 @@ METADATA = [{"effect": "hang", "service": "imds"}, {"effect": "drop", "service":
 @pytest.mark.parametrize(
     ("faults", "truth"), [(DNS + METADATA, "here"), (STORM + DNS + METADATA, "unknown")], ids=["api is up", "all"]
 )
-def test_an_outage_moves_nothing_and_loses_nothing(cluster, traffic, request, faults, truth):
+def test_an_outage_of_the_clouds_services_moves_no_vip_and_loses_no_packet(cluster, traffic, request, faults, truth):
     holder = cluster.holder
     for fault in faults:
         cluster.control.add_fault(fault)

@@ -56,7 +56,7 @@ def test_an_address_that_cannot_be_a_vip_is_refused_before_anything_is_touched(c
 # This test needs routers: doctor uses VNIC_READ only to read their source/destination check.
 @on(ORACLE)
 @pytest.mark.parametrize("permission", PERMISSIONS)
-def test_the_policy_has_five_permissions_and_doctor_names_one_that_is_taken_away(cluster, lab, permission):
+def test_the_iam_policy_has_five_permissions_and_doctor_names_one_that_is_taken_away(cluster, lab, permission):
     identity, details = lab.identity(), oci.identity.models.UpdatePolicyDetails
     (policy,) = identity.list_policies(COMPARTMENT_ID).data
     assert sorted(re.findall(r"request.permission='(\w+)'", " ".join(policy.statements))) == sorted(PERMISSIONS)
@@ -73,7 +73,7 @@ def test_the_policy_has_five_permissions_and_doctor_names_one_that_is_taken_away
 
 
 @on(DEMO)
-def test_a_vip_changes_groups_and_none_loses_a_packet(cluster, traffic):
+def test_a_vip_is_put_into_another_vip_group_and_no_vip_loses_a_packet(cluster, traffic):
     grouped = [{**vip, "group": "edge"} if vip["name"] == "pod1" else vip for vip in DEMO_VIPS]
 
     cluster.run("site.yml", *extra(cloudvip_vips=grouped))
@@ -100,7 +100,7 @@ def test_a_node_that_is_rebuilt_under_its_name_joins_and_moves_nothing(cluster, 
 
 
 @on(DEMO)
-def test_the_last_of_three_routers_serves_alone_and_a_users_constraint_brings_the_group_back(cluster, lab):
+def test_the_last_of_three_routers_serves_alone_and_a_location_constraint_moves_the_vips_back_later(cluster, lab):
     cluster.spoil()
     cluster.run("site.yml", *ALONE)
     cluster.sh("vr1", "pcs constraint location cloudvip-main prefers vr1=1000")

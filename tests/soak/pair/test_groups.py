@@ -76,7 +76,7 @@ def refuses_to_join_the_vips_of_two_nodes(cluster):
 
 
 @on(*BOTH)
-def test_regrouping_moves_nothing_and_vips_on_different_nodes_are_merged_only_after_a_move(cluster):
+def test_changing_vip_groups_moves_no_vip_and_merging_groups_on_different_nodes_is_refused(cluster):
     build(cluster)
 
     regroup(cluster, AFTER, "playbooks/vips.yml")

@@ -37,7 +37,7 @@ def miss_a_change(cluster, stale):
 
 
 @on(*BOTH)
-def test_an_outdated_standby_takes_over_only_from_a_dead_holder_and_a_run_updates_it(cluster, lab):
+def test_a_standby_that_missed_a_configuration_change_takes_over_only_from_a_dead_holder(cluster, lab):
     cluster.spoil()
     current, stale = cluster.holder, cluster.standby
     miss_a_change(cluster, stale)

@@ -63,7 +63,7 @@ def test_adding_or_removing_a_vip_skips_the_full_converge_unless_a_node_has_drif
 
 
 @on(*BOTH)
-def test_a_deleted_vip_blocks_no_failover_and_a_run_or_the_audit_restores_lost_vips(cluster, lab):
+def test_a_vip_deleted_in_the_cloud_does_not_block_a_failover_and_is_restored_later(cluster, lab):
     cluster.vips.append({"name": "lost", "address": DELETED, "prefix": 24})
     cluster.run("playbooks/vips.yml")
     first, began = lab.holders()[VIP], time.time()
@@ -93,7 +93,7 @@ def test_a_deleted_vip_blocks_no_failover_and_a_run_or_the_audit_restores_lost_v
 
 
 @on(KEEPALIVED)
-def test_a_group_gets_another_name_and_router_id_in_a_run_that_upgrades_the_program(cluster, traffic):
+def test_renaming_a_vip_group_and_changing_its_vrrp_id_during_an_agent_upgrade_loses_no_packet(cluster, traffic):
     # With this profile, a new VRRP instance takes longest to elect a master.
     slow = extra(cloudvip_profile="tolerant")
     vips = [{"name": "app", "address": VIP, "prefix": 24, "group": "edge"}]

@@ -171,7 +171,7 @@ def test_the_cloud_vrrp_and_the_interfaces_agree_soon_after_each_random_loss_of_
 
 @on(TEN_GROUPS)
 @pytest.mark.parametrize("upset", [kill_a_consumer, break_the_api])
-def test_each_group_gets_one_holder_after_lost_adverts_combined_with_a_second_fault(
+def test_each_vip_group_gets_one_holder_after_lost_adverts_combined_with_a_second_fault(
     cluster, show, seed, request, upset
 ):
     took = flap(cluster, seed, math.ceil(request.config.getoption("--flaps") / 5), upset)
@@ -179,7 +179,7 @@ def test_each_group_gets_one_holder_after_lost_adverts_combined_with_a_second_fa
 
 
 @on(TEN_GROUPS)
-def test_each_group_has_one_lasting_holder_after_a_freeze(cluster, show, seed, request):
+def test_each_vip_group_has_one_lasting_holder_after_a_freeze(cluster, show, seed, request):
     chance = random.Random(seed)
     took: list[float] = []
     groups = VrrpGroups(cluster)

@@ -35,7 +35,7 @@ def test_a_run_with_a_wrong_input_loses_no_packet_and_keeps_failover_working(clu
 
 
 @on(PACEMAKER)
-def test_a_run_succeeds_with_the_harmless_inputs(cluster, traffic):
+def test_a_run_with_unusual_but_harmless_variables_succeeds_and_keeps_failover_working(cluster, traffic):
     cluster.run("site.yml", *extra(**HARMLESS))
 
     assert (traffic.lost(), cluster.moves()) == ({}, [])

@@ -19,7 +19,7 @@ DISK_DAMAGE = {
 
 
 @on(KEEPALIVED)
-def test_a_sample_of_manual_changes_is_repaired_or_reported(cluster, lab):
+def test_six_random_manual_changes_to_units_sysctls_and_routes_are_each_repaired_or_reported(cluster, lab):
     cluster.write_inventory()
     picks = ("--count", "6", "--seed", "1", "--only", "unit cloudvip-|setting|: route |rule \\w+:")
 
@@ -43,7 +43,7 @@ def test_a_disabled_router_unit_is_reported_and_the_node_still_boots_with_its_nf
 
 
 @on(PACEMAKER)
-def test_a_deleted_route_rule_and_a_stricter_firewalld_zone_are_reported_and_a_run_repairs_both(cluster, lab):
+def test_status_reports_a_deleted_oci_route_and_a_blocking_firewalld_zone_and_a_run_repairs_both(cluster, lab):
     cluster.spoil()
     node = cluster.standby
     lab.network().update_route_table(cluster.settings["route_tables"]["customer3"], {"routeRules": []})
@@ -66,7 +66,9 @@ def test_a_deleted_route_rule_and_a_stricter_firewalld_zone_are_reported_and_a_r
 
 
 @on(PACEMAKER)
-def test_a_disk_that_cannot_fail_over_is_reported_and_the_printed_remedy_works(cluster, lab, subtests):
+def test_status_reports_a_standby_that_could_not_start_a_shared_disk_resource_and_prints_a_working_fix(
+    cluster, lab, subtests
+):
     cluster.settings["cloudvip_services"] = [{"name": "disk", "agent": "ocf:heartbeat:Dummy", "group": "files"}]
     cluster.vips.append({"name": "files", "address": "172.20.136.141/28", "group": "files"})
     cluster.run("site.yml")

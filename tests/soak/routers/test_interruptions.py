@@ -12,14 +12,14 @@ from tests.lab.support.recipe import on
 
 
 @on(*BOTH)
-def test_a_run_with_nothing_to_do_ends_after_the_survey(cluster):
+def test_a_run_on_unchanged_routers_ends_early_without_running_the_vip_agent_role(cluster):
     idle = cluster.run("site.yml", "-v")
 
     assert "cloudvip.ha.vip_agent :" not in idle.output, idle.output.partition("drift on the node")[2][:9000]
 
 
 @on(KEEPALIVED)
-def test_a_failed_trial_ends_the_run_without_waiting_and_keeps_the_customers_isolated(cluster):
+def test_a_run_whose_new_configuration_fails_its_pre_install_test_ends_at_once_and_keeps_customers_isolated(cluster):
     plain = [{key: each[key] for key in ("name", "address", "routes")} for each in cluster.vips]
     without = extra(cloudvip_vips=plain, cloudvip_sync_connections=False)
 
@@ -34,7 +34,7 @@ def test_a_failed_trial_ends_the_run_without_waiting_and_keeps_the_customers_iso
 @on(KEEPALIVED)
 @pytest.mark.long
 @pytest.mark.timeout(3600)
-def test_a_run_may_be_killed_after_each_step(cluster, tmp_path):
+def test_the_routers_still_fail_over_after_a_playbook_run_is_killed_at_any_step(cluster, tmp_path):
     """Each run goes one step further than the previous one."""
     change, steps = additions(cluster), tmp_path / "steps"
 

@@ -44,7 +44,7 @@ def refusal(cluster, operation, holder, target):
 
 
 @on(KEEPALIVED)
-def test_a_network_that_would_cut_the_nodes_off_is_refused(cluster):
+def test_a_routed_network_that_would_cut_the_nodes_off_from_ssh_or_the_cloud_api_is_refused(cluster):
     cluster.vips[1]["networks"].append({"name": "greedy", "destination": "198.18.0.0/15"})
 
     play = cluster.play("playbooks/vips.yml")
@@ -63,7 +63,7 @@ def test_a_cib_that_would_stop_resources_is_refused_before_a_node_changes(cluste
 
 
 @on(PACEMAKER)
-def test_a_group_moves_to_the_only_fit_standby_and_without_one_every_operation_is_refused(cluster):
+def test_a_move_picks_the_only_standby_that_could_serve_and_is_refused_if_there_is_none(cluster):
     # With equal health, both engines would choose the first standby.
     former, (unfit, fit) = cluster.holder, cluster.standbys
 
@@ -84,7 +84,7 @@ def test_a_group_moves_to_the_only_fit_standby_and_without_one_every_operation_i
 
 
 @on(KEEPALIVED)
-def test_a_move_avoids_a_node_that_only_cloudvip_finds_unfit_except_at_shutdown(cluster):
+def test_a_planned_move_avoids_nodes_that_could_not_take_over_unless_the_holder_is_shutting_down(cluster):
     former, (unfit, fit) = cluster.holder, cluster.standbys
 
     with refused_by_the_cloud(cluster, unfit, method="PUT"):

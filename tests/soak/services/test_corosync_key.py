@@ -27,7 +27,7 @@ def assert_has_changed_unnoticed(cluster, traffic, key, since):
 
 
 @on(FENCED)
-def test_a_new_key_loses_no_packet_and_is_in_no_log(cluster, traffic):
+def test_a_new_corosync_authkey_loses_no_packet_and_is_in_no_log(cluster, traffic):
     since, key = time.time(), request_key(cluster)
 
     output = cluster.run("site.yml", "--diff", "-vvv").output
@@ -40,7 +40,7 @@ def test_a_new_key_loses_no_packet_and_is_in_no_log(cluster, traffic):
 
 
 @on(FENCED)
-def test_an_interrupted_change_is_finished_although_a_node_has_restarted(cluster, traffic):
+def test_an_interrupted_authkey_rotation_is_finished_by_the_next_run_although_a_node_has_restarted(cluster, traffic):
     since, key, standby = time.time(), request_key(cluster), cluster.standby
     with interrupting(lambda step, **_: step.endswith("Replace the authkey")):
         assert cluster.play("site.yml").returncode == KILLED

@@ -35,7 +35,7 @@ def replace_by_a_busy_machine(cluster, dead, machine):
 
 
 @on_bare(WITH_SPARE)
-def test_a_takeover_by_a_busy_replacement_node_does_not_wait_for_the_fencing(cluster, show):
+def test_a_replacement_node_under_load_takes_over_without_waiting_for_the_dead_node_to_be_fenced(cluster, show):
     cluster.converge()
     dead, _ = cut_the_power_for_good(cluster)
     replace_by_a_busy_machine(cluster, dead, "n3")

@@ -36,7 +36,7 @@ def verdict(cluster):
 
 
 @on(*BOTH)
-def test_the_verdict_follows_a_service_from_untested_to_failed_and_passed(cluster):
+def test_status_and_doctor_report_whether_a_service_is_untested_failing_or_working_on_the_standby(cluster):
     holder, standby = cluster.holder, other(cluster.holder)
 
     def doctor(node=standby):

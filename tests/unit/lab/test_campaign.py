@@ -281,7 +281,9 @@ def test_a_campaign_injects_and_heals_each_fault_and_measures_the_recovery(
         ("pacemaker", None, {"work": "rerun"}, "clear, build, clear"),
     ],
 )
-def test_each_kind_of_round_performs_its_actions_in_order(monkeypatch, tmp_path, engine, kind, changes, steps):
+def test_each_kind_of_campaign_round_injects_and_undoes_its_faults_in_the_expected_order(
+    monkeypatch, tmp_path, engine, kind, changes, steps
+):
     strikes(monkeypatch, kind, **changes)
     world = World(engine=engine)
     (outcome,) = world.run([1], tmp_path, playbooks=world)

@@ -24,7 +24,7 @@ def after(engine, text):
     return model
 
 
-def test_a_slice_of_a_history_starts_at_its_episode_has_the_same_steps_and_ends_with_a_repair():
+def test_a_range_of_steps_of_a_seeded_fault_history_matches_the_full_history_and_ends_with_a_repair():
     whole, part = steps(7, range(1, 151)), steps(7, range(42, 60))
     assert list(whole) == list(range(1, 151))
     assert whole != steps(8, range(1, 151))
@@ -51,14 +51,14 @@ def test_histories_draw_every_action_that_applies_to_the_engine_and_the_cloud(en
 
 
 @pytest.mark.parametrize(("cloud", "fault"), [(True, "deny claims"), (False, "cut uplink")])
-def test_the_first_100_steps_ask_for_the_verdict_with_and_without_each_latent_fault(cloud, fault):
+def test_the_first_100_steps_check_the_clusters_status_with_and_without_each_hidden_standby_fault(cloud, fault):
     for seed in range(20):
         text = ", ".join(map(str, steps(seed, range(1, 101), cloud=cloud).values()))
         assert all(f"verdict, {each}, verdict, {MENDS[each]}, verdict" in text for each in ("break files", fault))
 
 
 @pytest.mark.parametrize(("verdict", "cut"), [("All is well: yes", True), ("All is well, but", False), ("No", False)])
-def test_a_broken_standby_must_survive_a_power_cut_of_the_holder_if_the_verdict_was_all_is_well(
+def test_a_campaign_cuts_the_holders_power_and_requires_a_failover_if_status_said_all_is_well(
     monkeypatch, tmp_path, verdict, cut
 ):
     pair = MagicMock(engine_name="keepalived", vips=[], holder=lambda: "n1", verdict=lambda: verdict)
@@ -73,7 +73,7 @@ def test_a_broken_standby_must_survive_a_power_cut_of_the_holder_if_the_verdict_
 
 
 @pytest.mark.parametrize("engine", get_args(EngineName))
-def test_most_steps_leave_a_node_that_must_serve_and_a_repair_step_undoes_all_faults(engine):
+def test_most_random_fault_steps_leave_a_node_able_to_serve_and_a_repair_step_undoes_all_faults(engine):
     model, required = Model(engine), 0
     for step in steps(1, range(1, 1001), engine).values():
         for each in [*model.repairs(), step] if step.action == "repair" else [step]:
@@ -126,7 +126,7 @@ def test_a_node_with_an_outdated_configuration_must_serve_only_the_vips_that_it_
         (packets("vr3"), ["clients reach vr3, which is out of date"]),
     ],
 )
-def test_an_answer_counts_only_from_a_node_that_can_serve(samples, problems):
+def test_a_probe_reply_counts_as_service_only_from_an_up_to_date_node_that_runs_the_application(samples, problems):
     assert list(oracle.unserved({TARGET: samples}, lambda node: node != "vr2", ["vr3"])) == problems
 
 
@@ -134,7 +134,7 @@ def test_an_answer_counts_only_from_a_node_that_can_serve(samples, problems):
     ("action", "begin", "end", "passes"),
     [("kill", 0, 61, True), ("kill", 0, 64, False), ("stop proxy", 0, 71, True), ("revive", 4, 64, False)],
 )
-def test_an_outage_is_tolerated_for_the_detection_time_plus_one_minute(action, begin, end, passes):
+def test_a_campaign_step_tolerates_an_outage_for_the_failure_detection_time_plus_one_minute(action, begin, end, passes):
     clock = World(now_ns=0)
 
     def look():

@@ -167,7 +167,7 @@ def test_lab_run_refuses_to_start_a_program_while_the_lab_is_down(
     assert "run `lab up`" in result.stderr
 
 
-def test_a_help_option_for_a_program_on_a_node_does_not_stop_exec_from_entering_the_named_lab(monkeypatch):
+def test_lab_exec_enters_the_named_lab_although_the_nodes_command_has_a_help_option(monkeypatch):
     arguments = ["--name", "other", "exec", "n1", "--", "cloudvip", "--help"]
     monkeypatch.setattr("sys.argv", ["lab", *arguments])
     entered = []

@@ -21,7 +21,7 @@ def stall(request):
         (stall, "did not answer POST /nemesis/kill: timed out"),
     ],
 )
-def test_a_failed_call_says_why(answer, reason):
+def test_a_failed_call_to_the_lab_daemon_raises_an_error_with_the_reason(answer, reason):
     with pytest.raises(LabError, match=reason):
         Control(transport=httpx.MockTransport(answer)).nemesis("kill", "n1")
 

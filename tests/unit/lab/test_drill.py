@@ -234,7 +234,7 @@ def test_a_drill_ends_only_when_the_cloud_has_stopped_moving_addresses() -> None
     ],
     ids=["the holder serves for a while", "the outage begins after the move", "a standby", "no engine"],
 )
-def test_a_node_is_healed_only_when_the_whole_outage_was_seen(world, node, outage, earliest_healing):
+def test_a_drill_undoes_its_fault_only_after_it_has_measured_the_whole_outage(world, node, outage, earliest_healing):
     result = world.drill("stop", node)
     assert result.ok, result.problems
     assert (result.node, result.vips[0].outage_ms) == (node or "vr1", outage)
@@ -249,7 +249,9 @@ def test_a_node_is_healed_only_when_the_whole_outage_was_seen(world, node, outag
         ("linkdown", {"interface": "ens3"}, "ens3", None),
     ],
 )
-def test_the_fault_has_the_chosen_interface_and_direction(kind, options, interface, direction):
+def test_a_drill_injects_its_fault_on_the_requested_interface_and_in_the_requested_direction(
+    kind, options, interface, direction
+):
     world = World()
     result = world.drill(kind, **options)
     assert [act[1:4] for act in world.acts] == [("vr1", interface, direction or "both"), ("vr1", interface, "both")]
@@ -300,7 +302,7 @@ def test_an_outage_caused_by_healing_is_reported_separately_from_the_failover() 
     assert {(line.node, line.at) for line in picture.journal} == {("vr2", 1000), ("vr3", 1000)}
 
 
-def test_an_outage_that_does_not_end_is_a_problem_in_the_timeline():
+def test_the_html_timeline_flags_an_outage_that_never_ended():
     _, picture = drawn(World(back_after=None))
     assert picture.lanes[0].outages == (Outage(0, None),)
     assert picture.problems

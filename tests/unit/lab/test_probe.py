@@ -69,7 +69,7 @@ def test_an_answer_that_takes_more_than_a_second_counts_as_lost() -> None:
     assert measured.longest == Outage(2 * TICK, 3 * TICK, 3 * TICK, 1, "a", "a")
 
 
-def test_the_resolution_is_the_longest_gap_between_packets() -> None:
+def test_a_measurements_resolution_is_the_longest_gap_between_sent_probes() -> None:
     assert probe.analyse([Sample(0, 0, 1, "a"), Sample(1, TICK, None), Sample(2, 5 * TICK, None)]).resolution_ms == 40
 
 
@@ -89,7 +89,7 @@ def test_a_target_is_steady_only_if_a_full_window_of_packets_was_answered(line: 
     assert probe.steady(samples(line), len(line) * TICK, 200 * NS_PER_MS) is expected
 
 
-def test_steady_ignores_samples_before_the_since_argument() -> None:
+def test_the_check_for_steady_replies_ignores_samples_from_before_its_start_time() -> None:
     line = samples("a" * 60)
     assert probe.steady(line, 60 * TICK, 200 * NS_PER_MS, 20 * TICK)
     assert not probe.steady(line, 60 * TICK, 200 * NS_PER_MS, 21 * TICK)
@@ -120,7 +120,7 @@ def test_a_vip_is_probed_from_its_own_subnet_or_else_preferably_from_outside_the
     assert probe.plan_targets(status) == [Target("vip", "vip", source, "10.0.7.7")]
 
 
-def test_a_probe_without_its_client_is_refused():
+def test_probing_a_vip_fails_with_an_error_if_no_client_namespace_can_reach_it():
     with pytest.raises(LabError, match=r"no client .* 10\.0\.7\.7"):
         probe.plan_targets(Status("t", (NODE,), (), (FloatingIp("ip", "10.0.7.7", "n1-0", "pod", "vip"),), ()))
     with pytest.raises(LabError, match=r"no-such-client .* is the lab up"):

@@ -29,7 +29,7 @@ def save(name):
 
 @pytest.mark.parametrize("name", ["", ".", "..", "../pki", "a/b", ".draft-cvl", "-a", "a b", "a\n", "a" * 101])
 @pytest.mark.parametrize("action", [save, saved.manifest, saved.delete])
-def test_a_bad_name_is_refused(action, name):
+def test_an_invalid_name_for_a_saved_lab_is_refused(action, name):
     with pytest.raises(LabError, match="expected up to 100 letters"):
         action(name)
 

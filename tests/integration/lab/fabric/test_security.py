@@ -53,7 +53,9 @@ def set_rules(vcn, ingress, egress, peers=("0.0.0.0/0", "::/0"), host="near"):
         pytest.param([STATELESS], [STATELESS], INWARD | OUTWARD, id="stateless both ways"),
     ],
 )
-def test_an_answer_needs_a_tracked_connection_or_a_rule(vcn, ingress, egress, served):
+def test_a_reply_packet_passes_only_by_connection_tracking_or_by_a_security_rule_of_its_own(
+    vcn, ingress, egress, served
+):
     set_rules(vcn, ingress, egress)
 
     assert vcn.served(INWARD | OUTWARD) == served
@@ -62,13 +64,13 @@ def test_an_answer_needs_a_tracked_connection_or_a_rule(vcn, ingress, egress, se
 @pytest.mark.parametrize(
     ("peer", "version"), [("0.0.0.0/0", 4), ("10.1.1.0/24", 4), ("::/0", 6), ("2001:db8:0:1::/64", 6)]
 )
-def test_a_rule_admits_only_its_own_ip_version(vcn, peer, version):
+def test_a_security_rule_admits_only_its_own_ip_version(vcn, peer, version):
     set_rules(vcn, [ALL], [], [peer])
 
     assert vcn.served(INWARD) == {each for each in INWARD if each.version == version}
 
 
-def test_a_stateless_answer_matches_an_egress_rule_by_the_servers_source_port(vcn):
+def test_a_reply_under_stateless_rules_matches_an_egress_rule_by_the_servers_source_port(vcn):
     set_rules(vcn, [STATELESS], [{"protocol": "6", "tcpOptions": {"sourcePortRange": {"min": 80, "max": 81}}}])
 
     assert {each.port for each in vcn.served([Connection("a", "near", port=p) for p in range(79, 83)])} == {80, 81}
@@ -86,7 +88,7 @@ def icmp(kind, code=0):
     return struct.pack("!BBHI", kind, code, 0xFFFF - (kind << 8 | code), 0)
 
 
-def test_a_rule_for_one_type_of_icmp_admits_no_other_and_a_ping_is_answered(vcn):
+def test_a_security_rule_for_one_type_of_icmp_admits_no_other_and_a_ping_is_answered(vcn):
     set_rules(vcn, [{"protocol": "1", "icmpOptions": {"type": 3, "code": 4}}], [ALL], ["0.0.0.0/0"])
     near = vcn.address("near")
 

@@ -26,7 +26,7 @@ def servers(control_plane: Plane) -> Mapping[str, Server]:
     return provision(control_plane, load("provider"))
 
 
-def test_a_project_may_allow_addresses_in_its_own_network_and_not_in_the_operators(
+def test_a_project_may_set_allowed_address_pairs_in_its_own_network_but_not_in_the_operators(
     control_plane: Plane, servers: Mapping[str, Server]
 ) -> None:
     member = control_plane.connect("member").network

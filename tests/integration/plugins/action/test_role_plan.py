@@ -27,7 +27,7 @@ CONVERGE = [
 
 
 @pytest.mark.root
-def test_the_converge_tasks_run_only_when_a_file_or_the_role_itself_has_changed(tmp_path):
+def test_a_role_skips_its_converge_tasks_unless_a_managed_file_or_the_roles_source_has_changed(tmp_path):
     role = tmp_path / "roles/toy"
     for name, text in {
         "tasks/main.yml": MAIN,

@@ -49,7 +49,9 @@ def without_empty_tags(account):
     ],
     ids=["vip", "security_group", "policy"],
 )
-def test_check_mode_creation_and_removal_are_correct_although_reads_are_stale(play, account, module, options):
+def test_modules_predict_create_and_remove_correctly_despite_the_eventual_consistency_of_aws(
+    play, account, module, options
+):
     before = without_empty_tags(account)
     account.fault(effect="stale_reads", delay_s=0.3)
 
@@ -89,7 +91,7 @@ def test_a_new_vip_is_created_on_the_current_holder_and_no_vip_is_moved(vips, pl
         ({**NAT, "routes": [{"table": PRIVATE_TABLE, "destination": "192.0.2.0/24"}]}, f"it leads to {GATEWAY}"),
     ],
 )
-def test_an_impossible_vip_is_refused_before_anything_changes(vips, account, vip, cause):
+def test_a_vip_that_aws_cannot_provide_is_refused_with_the_cause_before_anything_changes(vips, account, vip, cause):
     route = {"RouteTableId": PRIVATE_TABLE, "DestinationCidrBlock": "192.0.2.0/24", "GatewayId": GATEWAY}
     account.admin.call("ec2:CreateRoute", route)
     before = copy.deepcopy(account.now)
@@ -115,7 +117,7 @@ def test_the_vips_of_another_cluster_are_refused_and_stay(vips, account):
     assert account.now == before
 
 
-def test_an_unlisted_vip_is_kept_and_a_dropped_route_is_deleted_only_with_purge(vips, account):
+def test_a_vip_that_is_no_longer_listed_is_kept_and_an_unlisted_route_is_deleted_only_with_purge(vips, account):
     vips(WEB, NAT)
     fewer = {**NAT, "routes": []}
 
@@ -179,7 +181,7 @@ def test_the_security_group_is_added_to_the_existing_ones_and_has_no_egress_rule
     assert [(rule["direction"], rule["protocol"]) for rule in group["rules"]] == [("ingress", "vrrp")]
 
 
-def test_a_node_keeps_the_profile_and_the_policies_that_it_has(play, account):
+def test_a_node_keeps_its_existing_instance_profile_and_iam_policies(play, account):
     role, profile = {"RoleName": "theirs"}, {"InstanceProfileName": "theirs"}
     account.admin.call("iam:CreateRole", {**role, "AssumeRolePolicyDocument": "{}"})
     account.admin.call("iam:PutRolePolicy", {**role, "PolicyName": "theirs", "PolicyDocument": json.dumps({})})
@@ -222,7 +224,7 @@ def test_an_instance_that_fencing_could_not_stop_is_refused(play, account):
 
 
 @pytest.mark.parametrize("address", ["10.10.1.99", "10.99.0.99"])
-def test_aws_assumptions_passes_in_the_lab_and_leaves_nothing_behind(play, account, address):
+def test_the_module_that_verifies_assumptions_about_ec2_passes_on_the_emulator_and_cleans_up(play, account, address):
     before = copy.deepcopy(account.now)
 
     facts = play(aws_assumptions, interfaces=[N1, N2], address=address)["facts"]

@@ -100,7 +100,7 @@ def automatic(account):
 
 
 @pytest.mark.usefixtures("automatic")
-def test_a_node_that_would_lose_its_route_to_ec2_is_refused_with_fencing_and_else_a_warning(plan):
+def test_a_node_that_reaches_ec2_by_an_automatic_public_ip_is_refused_with_fencing_and_else_gets_a_warning(plan):
     fenced, unfenced = plan(PUBLIC, fencing="aws"), plan(PUBLIC)
 
     assert "releases 203.0.113.9, the public address by which n2 reaches EC2" in fenced.problems
@@ -117,7 +117,7 @@ def test_fencing_is_refused_if_a_second_interface_prevents_a_new_automatic_publi
 
 @pytest.mark.usefixtures("automatic")
 @pytest.mark.parametrize("way", ["a new address", "an endpoint", "a named endpoint", "a NAT gateway"])
-def test_a_node_that_still_reaches_ec2_after_fencing_only_gets_a_warning_about_its_address(plan, account, way):
+def test_a_node_that_loses_its_public_ip_by_fencing_gets_only_a_warning_if_it_can_still_reach_ec2(plan, account, way):
     if way == "an endpoint":
         service = {"ServiceName": f"com.amazonaws.{REGION}.ec2", "PrivateDnsEnabled": True}
         account.now.objects["vpce-1"] = {"VpcEndpointId": "vpce-1", "VpcId": VPC, **service}
@@ -144,7 +144,7 @@ def encrypt(account, manager):
         ("CUSTOMER", [], "none", []),
     ],
 )
-def test_the_nodes_may_start_a_fenced_node_whose_disk_has_a_customers_key(
+def test_the_iam_policy_grants_kms_access_to_restart_a_fenced_node_whose_disk_has_a_customer_managed_key(
     plan, account, manager, denied, fencing, keys
 ):
     encrypt(account, manager)
@@ -215,7 +215,7 @@ def test_the_security_group_lets_no_ipv6_out(pair, account, is_old):
     assert [rule["IpProtocol"] for rule in group["IpPermissionsEgress"]] == ["112"]
 
 
-def test_a_policy_is_refused_exactly_when_it_would_not_fit_on_the_role(pair, plan, cloud):
+def test_an_inline_iam_policy_is_refused_exactly_when_it_would_exceed_the_iam_roles_size_limit(pair, plan, cloud):
     cloud.give_role("servers", "m1", "m2")
     ours = len(json.dumps({"Version": "2012-10-17", "Statement": plan(NAT).statements}, separators=(",", ":")))
 
@@ -258,7 +258,7 @@ def test_in_a_local_zone_the_elastic_ip_must_belong_to_that_zone(pair, plan, clo
     assert cloud.snapshot() == before
 
 
-def test_the_policys_arns_use_the_partition_of_the_subnets_arn(plan, account):
+def test_the_iam_policys_arns_use_the_partition_of_the_subnets_arn(plan, account):
     for subnet in account.now.all("subnet"):
         subnet["SubnetArn"] = subnet["SubnetArn"].replace("arn:aws:", "arn:aws-iso-b:")
 
@@ -288,7 +288,7 @@ def test_clusters_in_two_vpcs_may_route_the_same_address(plan):
     assert plan(NAT).vips == {"10.99.0.10": {"subnet_id": VPC}}
 
 
-def test_the_policy_names_a_dropped_route_until_it_is_deleted(pair, cloud):
+def test_the_iam_policy_covers_the_route_table_of_an_unlisted_route_until_the_route_is_deleted(pair, cloud):
     pair({**WEB, "routes": [cloud.route("192.0.2.0/24")]}).run()
     site = pair(WEB)
 
@@ -298,7 +298,7 @@ def test_the_policy_names_a_dropped_route_until_it_is_deleted(pair, cloud):
     assert PRIVATE_TABLE not in str(cloud.now.roles)
 
 
-def test_an_elastic_ips_anchor_addresses_are_removed_after_it_was_released_by_hand(pair, cloud):
+def test_a_teardown_removes_the_private_addresses_behind_an_elastic_ip_that_was_released_by_hand(pair, cloud):
     site, before = pair(NAT), cloud.snapshot()
     site.run()
     cloud.delete(next(key for key in cloud.snapshot() if key.startswith("public address")))
@@ -359,7 +359,7 @@ def test_the_iam_role_of_a_terminated_node_loses_the_clusters_policy(pair, cloud
     assert cloud.now.roles["second"]["policies"] == {}
 
 
-def test_a_teardown_keeps_a_group_that_other_rules_refer_to_and_an_untagged_profile(pair, cloud):
+def test_a_teardown_keeps_a_security_group_that_is_still_referenced_and_an_untagged_instance_profile(pair, cloud):
     site = pair()
     site.run()
     theirs, ours = cloud.now.all("sg")[0], cloud.now.all("sg")[-1]
@@ -442,7 +442,7 @@ ALIASES = {"run/systemd/network/70-ens3.network.d/ec2net_alias.conf": "Address=1
         ({**ALIASES, "etc/netplan/own.yaml": "- 10.10.1.77/24"}, True, "accepted"),
     ],
 )
-def test_a_secondary_address_that_a_node_would_lose_causes_a_refusal_or_a_warning(
+def test_a_users_secondary_ip_that_setup_would_take_off_a_node_causes_a_refusal_or_a_warning(
     plan, cloud, on_second, files, is_up, outcome
 ):
     cloud.do("AssignPrivateIpAddresses", NetworkInterfaceId=N2, PrivateIpAddresses=["10.10.1.77", "10.10.1.50"])
@@ -456,7 +456,7 @@ def test_a_secondary_address_that_a_node_would_lose_causes_a_refusal_or_a_warnin
         assert (said.problems, "not VIPs: 10.10.1.77." in said.warnings) == ("", outcome == "warned")
 
 
-def test_the_drop_in_with_secondary_addresses_is_overridden_also_with_amazons_file_names():
+def test_the_networkd_drop_in_of_amazon_ec2_net_utils_is_overridden_whatever_the_network_files_name():
     fact = {"vnics": [{"interface": "ens5", "network_file": "/run/systemd/network/07-ens5.network"}]}
 
     assert "/etc/systemd/network/07-ens5.network.d/ec2net_alias.conf" in [
@@ -476,7 +476,7 @@ def test_the_nodes_may_fence_until_the_end_of_the_run_that_switches_fencing_off(
     assert site.run().changes == []
 
 
-def test_the_reported_change_of_a_source_check_names_the_node_and_the_new_state(pair, cloud):
+def test_the_summary_names_the_node_whose_source_destination_check_was_switched_off(pair, cloud):
     changes = pair({**WEB, "routes": [cloud.route("192.0.2.0/24")]}).run().changes
 
     assert "cloud: switch off the source/destination check of n2's interface 10.10.1.12" in changes

@@ -33,7 +33,7 @@ def replace_value(monkeypatch):
     return replace_value
 
 
-def test_unknown_states_and_types_cause_no_change_and_do_not_weaken_the_ownership_check(cloud, replace_value):
+def test_unknown_enum_values_from_ec2_cause_no_change_and_another_clusters_objects_stay_protected(cloud, replace_value):
     site, before = Site.full(cloud), cloud.snapshot()
     site.run()
     for element, value in (
@@ -63,7 +63,7 @@ def test_an_unknown_type_of_reservation_or_root_device_is_refused_and_named(clou
 @pytest.mark.parametrize(
     ("target", "named"), [({"CoreNetworkArn": "arn:aws:core"}, "arn:aws:core"), ({}, "does not know")]
 )
-def test_a_route_to_an_unusual_target_is_refused_and_not_replaced(cloud, target, named):
+def test_an_existing_vpc_route_with_an_unusual_target_is_refused_and_not_replaced(cloud, target, named):
     cloud.now.objects[PRIVATE_TABLE]["Routes"].append({"DestinationCidrBlock": "172.16.50.0/24", **target})
     cloud.account.ec2.history.keep()
 

@@ -57,7 +57,7 @@ def pairs(tenant: Tenant, run: Run) -> Pairs:
     return Pairs(tenant, run)
 
 
-def test_a_node_gets_and_loses_the_pair_of_a_vip_and_keeps_the_pairs_of_others(pairs: Pairs) -> None:
+def test_a_vips_allowed_address_pair_is_added_and_removed_without_touching_other_pairs(pairs: Pairs) -> None:
     pairs.write(FOREIGN, "10.9.0.0/16", {"ip_address": VIP, "mac_address": "00:00:5e:00:01:0a"})
 
     predicted = pairs(check=True)
@@ -109,7 +109,7 @@ def disturbed(disturb: Callable[[], object]) -> Callable[[AnsibleModule], Neutro
     return connecting(Disturbed)
 
 
-def test_four_controllers_that_add_different_vips_at_once_leave_four_pairs(pairs: Pairs) -> None:
+def test_four_concurrent_runs_that_add_different_vips_to_one_port_lose_no_address_pair(pairs: Pairs) -> None:
     addresses = [f"172.16.0.{100 + number}" for number in range(4)]
 
     def control(first: str, *others: str) -> None:

@@ -63,7 +63,7 @@ def test_the_objects_of_0_2_0_can_be_torn_down_without_a_run_before(cloud):
     assert cloud.snapshot() == before
 
 
-def test_a_teardown_keeps_a_port_and_a_floating_ip_that_an_old_release_has_only_tagged(cloud):
+def test_a_teardown_keeps_a_neutron_port_and_a_floating_ip_that_an_old_release_tagged_but_did_not_create(cloud):
     site = Site.full(cloud)
     site.vips = [site.vip("shop")]
     marks = [CLUSTER, "cloudvip-vip=shop"]

@@ -139,7 +139,7 @@ def test_a_wrong_secret_is_refused_and_not_shown(read: ModuleRunner) -> None:
     assert f"{read.member['auth']['auth_url']}/auth/tokens" in answer["msg"]
 
 
-def test_a_cloud_that_is_not_in_the_file_is_reported(run: Run, tenant: Tenant) -> None:
+def test_a_cloud_name_that_is_not_in_clouds_yaml_is_reported(run: Run, tenant: Tenant) -> None:
     answer = run(main, cluster="web", **{**tenant.access(), "cloud": "production"})
 
     assert "Cloud production was not found" in answer["msg"]

@@ -46,7 +46,7 @@ def group(tenant: Tenant, run: Run) -> Group:
     return Group(tenant, run)
 
 
-def test_the_nodes_join_and_leave_the_group_and_keep_their_other_groups(group: Group) -> None:
+def test_the_nodes_join_and_leave_the_security_group_and_keep_their_other_groups(group: Group) -> None:
     others = group.groups_of(NODES[0])
 
     predicted = group(check=True)
@@ -76,7 +76,7 @@ def test_the_nodes_join_and_leave_the_group_and_keep_their_other_groups(group: G
     assert (removed["changed"], removed["security_group"], group.there) == (True, None, [])
 
 
-def test_the_default_rules_are_removed_from_a_group_that_an_interrupted_run_has_created(group: Group) -> None:
+def test_the_default_rules_are_removed_from_a_security_group_that_an_interrupted_run_has_created(group: Group) -> None:
     group.neutron.create_security_group(name=group.name, description=f"cloudvip-cluster={group.tenant.cluster}")
 
     group(purge_rules=False)
@@ -85,7 +85,7 @@ def test_the_default_rules_are_removed_from_a_group_that_an_interrupted_run_has_
     assert {rule["remote_group_id"] for rule in made.security_group_rules} == {made.id}
 
 
-def test_the_rules_of_another_engine_are_added_and_the_old_ones_removed_on_request(group: Group) -> None:
+def test_an_engine_switch_adds_vrrp_security_rules_and_removes_those_of_corosync_only_on_request(group: Group) -> None:
     group()
 
     both = group(rules=peer_rules(ENGINES["keepalived"].traffic), purge_rules=False)
@@ -97,7 +97,7 @@ def test_the_rules_of_another_engine_are_added_and_the_old_ones_removed_on_reque
     assert len(one["security_group"]["port_ids"]) == 2
 
 
-def test_an_administrator_makes_the_group_in_the_project_of_the_nodes(group: Group) -> None:
+def test_an_administrator_makes_the_security_group_in_the_project_of_the_nodes(group: Group) -> None:
     assert group("admin")["changed"] is True
     assert group()["changed"] is False
 
@@ -105,7 +105,7 @@ def test_an_administrator_makes_the_group_in_the_project_of_the_nodes(group: Gro
     assert made.project_id == group.tenant.project_id
 
 
-def test_an_untagged_group_with_the_same_name_is_refused_with_the_command_that_adopts_it(group: Group) -> None:
+def test_an_untagged_security_group_with_the_same_name_is_refused_with_the_command_that_adopts_it(group: Group) -> None:
     other = group.neutron.create_security_group(name=group.name)
 
     (problem,) = group()["problems"]
@@ -113,7 +113,7 @@ def test_an_untagged_group_with_the_same_name_is_refused_with_the_command_that_a
     assert problem.endswith(f"openstack security group set --tag cloudvip-cluster={group.tenant.cluster} {other.id}")
 
 
-def test_the_users_group_with_another_servers_port_is_refused_and_keeps_that_port(group: Group) -> None:
+def test_a_security_group_that_also_contains_a_foreign_servers_port_is_refused_and_not_changed(group: Group) -> None:
     theirs = group.neutron.create_security_group(name=group.name)
     group.neutron.set_tags(theirs, [f"cloudvip-cluster={group.tenant.cluster}"])
     group.tenant.node("172.16.0.13", security_group_ids=[theirs.id])
@@ -125,7 +125,7 @@ def test_the_users_group_with_another_servers_port_is_refused_and_keeps_that_por
     assert group.groups_of("172.16.0.13") == [theirs.id]
 
 
-def test_a_port_without_port_security_is_in_no_group(group: Group) -> None:
+def test_a_port_without_port_security_is_in_no_security_group(group: Group) -> None:
     port = group.tenant.at(NODES[0])
     assert port is not None
     group.tenant.plane.connect("admin").network.update_port(port, security_group_ids=[], is_port_security_enabled=False)

@@ -103,7 +103,7 @@ def test_a_port_that_a_concurrent_run_has_just_created_for_the_address_is_adopte
     assert port.tags == [f"cloudvip-cluster={tenant.cluster}", "cloudvip-vip=shop"]
 
 
-def test_an_address_that_an_invisible_port_has_is_refused(vips: Cluster, tenant: Tenant) -> None:
+def test_an_address_that_another_projects_invisible_neutron_port_has_is_refused(vips: Cluster, tenant: Tenant) -> None:
     class Blind(Neutron):
         def ports_at(self, *_: Iterable[str]) -> list[NeutronPort]:
             return []

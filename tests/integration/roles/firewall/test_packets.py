@@ -38,7 +38,9 @@ def outgoing(rules: str) -> list[str]:
 
 
 @pytest.mark.parametrize("host", ["iptables", "iptables-legacy", "nftables", "ufw"], indirect=True)
-def test_only_peers_get_in_also_after_a_boot_and_a_removal_leaves_no_trace(host: Host) -> None:
+def test_only_peer_nodes_reach_the_cluster_ports_also_after_a_reboot_and_removal_restores_the_firewall(
+    host: Host,
+) -> None:
     before = host.rules(), host.files()
     modes = {name: (host.etc / name).stat().st_mode for name in host.files()}
     assert host.heard() == NOTHING
@@ -121,7 +123,7 @@ def test_removal_restores_the_rule_files_after_the_firewalls_programs_were_unins
 
 
 @pytest.mark.parametrize("host", ["iptables"], indirect=True)
-def test_rules_that_two_services_load_are_changed_once(host: Host) -> None:
+def test_iptables_rules_are_idempotent_and_removable_when_two_systemd_services_load_them(host: Host) -> None:
     (host.etc / "sysconfig").mkdir()
     (host.etc / "sysconfig/iptables").write_text(RULES_V4)
     host.unit("iptables.service", "active")
@@ -134,7 +136,7 @@ def test_rules_that_two_services_load_are_changed_once(host: Host) -> None:
     assert (host.rules(), (host.etc / "sysconfig/iptables").read_text()) == (before, RULES_V4)
 
 
-def test_no_packet_of_a_peer_is_lost_while_rules_change(host: Host) -> None:
+def test_no_packet_of_a_peer_is_lost_while_firewall_rules_change(host: Host) -> None:
     host.filter()
     host.heard()
     done = threading.Event()
@@ -180,7 +182,9 @@ def test_the_clusters_rules_are_moved_before_a_drop_rule_that_was_inserted_above
 
 
 @pytest.mark.parametrize("host", ["iptables"], indirect=True)
-def test_rules_that_fail2ban_adds_and_that_are_saved_from_the_kernel_change_nothing(host: Host) -> None:
+def test_the_module_reports_no_change_after_fail2ban_adds_rules_and_iptables_save_rewrites_the_rules_file(
+    host: Host,
+) -> None:
     host.filter()
     host.run("iptables", "-N", "f2b-sshd")
     host.run("iptables", "-A", "f2b-sshd", "-s", "203.0.113.7", "-j", "REJECT")
@@ -245,7 +249,9 @@ def test_nftables_boots_although_the_clusters_file_is_missing_or_names_a_renamed
 
 
 @pytest.mark.parametrize(("provider", "expected"), [("iptables", "/etc/sysconfig/iptables"), ("nftables", "active")])
-def test_a_provider_without_its_service_is_refused(tmp_path: Path, provider: str, expected: str) -> None:
+def test_a_firewall_provider_whose_systemd_service_is_missing_is_refused(
+    tmp_path: Path, provider: str, expected: str
+) -> None:
     with Host(tmp_path, "none").make() as host:
         assert expected in host.filter(provider=provider)["msg"]
         assert host.filter()["provider"] == "none"
@@ -286,7 +292,7 @@ def test_a_disabled_ufw_gets_rules_only_as_the_named_provider_and_they_work_once
 
 
 @pytest.mark.parametrize("host", ["nftables"], indirect=True)
-def test_a_ufw_beside_another_firewall_is_opened_too(host: Host) -> None:
+def test_the_cluster_ports_are_also_opened_in_a_ufw_that_runs_beside_nftables(host: Host) -> None:
     host.install_ufw("yes")
     host.provider = "ufw"
     host.boot()

@@ -174,7 +174,7 @@ NARROWER = {
     ["nftables", "iptables", "ufw"],
     indirect=True,
 )
-def test_old_peers_ports_and_forwarding_stay_open_until_the_entry_point_close(host: Host) -> None:
+def test_firewall_rules_for_former_peers_and_forwarding_stay_until_the_roles_entry_point_close_runs(host: Host) -> None:
     if host.provider == "ufw":
         host.program("systemctl", UNIT_RUNS + (host.root / "bin/systemctl").read_text())
     host.play("main", model={"forwarding": "routed"})
@@ -187,7 +187,9 @@ def test_old_peers_ports_and_forwarding_stay_open_until_the_entry_point_close(ho
     assert (host.heard(), host.forwards()) == ({PEER: set(), STRANGER: {"protocol 112"}}, set())
 
 
-def test_firewalld_policies_are_repaired_without_a_reload_and_narrowed_only_by_close(firewalld: Host) -> None:
+def test_firewalld_policies_are_repaired_without_a_reload_and_lose_rules_only_in_the_entry_point_close(
+    firewalld: Host,
+) -> None:
     def options() -> list[str]:
         return [call.split()[1].partition("=")[0] for call in calls(firewalld)]
 
@@ -248,7 +250,7 @@ def policies(host: Host, *, present: bool = True, interfaces: tuple[str, ...] = 
     return host.module("firewalld_policies", policies=texts, interfaces=interfaces)
 
 
-def test_policies_are_applied_without_a_reload_while_a_runtime_only_port_is_open(firewalld: Host) -> None:
+def test_firewalld_policies_are_applied_without_a_reload_while_a_runtime_only_port_is_open(firewalld: Host) -> None:
     (firewalld.root / "in-force/ports").write_text("8080/tcp")
     (firewalld.root / "in-force/zones").write_text('"public" 2 "interfaces" 0 "sources" 0')
     with firewalld.make():
@@ -262,7 +264,9 @@ def test_policies_are_applied_without_a_reload_while_a_runtime_only_port_is_open
         assert (firewalld.root / "in-force/allow-host-ipv6").read_text() == IPV6
 
 
-def test_the_interface_of_a_removed_pod_leaves_its_zone_after_the_switch(firewalld: Host) -> None:
+def test_the_interface_of_a_removed_pod_leaves_its_firewalld_zone_only_in_the_entry_point_close(
+    firewalld: Host,
+) -> None:
     facts = {"cloudvip_vnic": {"vnics": [{"interface": name, "owned": True} for name in ("near", "far")]}}
     model = {"groups": [{"vips": [{"bindings": {NODE: {"interface": "near"}}}]}]}
     removed = []
@@ -275,7 +279,9 @@ def test_the_interface_of_a_removed_pod_leaves_its_zone_after_the_switch(firewal
     assert removed == [set(), {"removeInterface far"}]
 
 
-def test_for_a_router_between_zones_firewalld_is_reloaded_if_that_closes_nothing(firewalld: Host) -> None:
+def test_a_router_with_interfaces_in_two_zones_reloads_firewalld_only_if_no_open_port_would_close(
+    firewalld: Host,
+) -> None:
     ports = firewalld.root / "in-force/ports"
     apart = '"dmz" 1 "interfaces" 1 "near" "public" 1 "interfaces" 1 "far"'
     (firewalld.root / "in-force/zones").write_text(apart)
@@ -297,7 +303,9 @@ def test_for_a_router_between_zones_firewalld_is_reloaded_if_that_closes_nothing
 
 
 @pytest.mark.parametrize("entry", ["main", "remove"])
-def test_the_next_run_applies_the_policies_that_a_failed_run_has_only_written(firewalld: Host, entry: str) -> None:
+def test_the_next_run_applies_firewalld_policies_that_a_failed_run_wrote_but_did_not_load(
+    firewalld: Host, entry: str
+) -> None:
     broken = firewalld.root / "in-force/broken"
     with firewalld.make():
         if entry == "remove":
@@ -316,7 +324,9 @@ def test_the_next_run_applies_the_policies_that_a_failed_run_has_only_written(fi
 
 
 @pytest.mark.parametrize("opened", ["", "8080/tcp"])
-def test_removed_policies_are_unloaded_unless_the_reload_would_close_a_port(firewalld: Host, opened: str) -> None:
+def test_removed_firewalld_policies_are_unloaded_unless_the_reload_would_close_a_runtime_port(
+    firewalld: Host, opened: str
+) -> None:
     policy = firewalld.root / "in-force/cloudvip-peers"
     policy.touch()
     (firewalld.root / "in-force/ports").write_text(opened)

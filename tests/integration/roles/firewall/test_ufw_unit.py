@@ -13,7 +13,7 @@ from tests.unit.interpreter import ROOT
 pytestmark = [pytest.mark.root, pytest.mark.ansible]
 
 
-def test_the_unit_admits_only_the_peers_despite_a_drop_policy_and_its_stop_removes_the_rules(tmp_path):
+def test_the_systemd_unit_opens_the_cluster_ports_to_peers_only_and_removes_its_rules_when_stopped(tmp_path):
     environment = Environment(loader=FileSystemLoader(ROOT / "templates/firewall"), trim_blocks=True)
     environment.filters["comment"] = str
     plan = {"peers": PEERS, "services": [COROSYNC, VRRP]}

@@ -148,7 +148,7 @@ def test_an_invalid_port_entry_is_refused_without_a_change(host: Host, wrong: di
 @pytest.mark.slow
 @pytest.mark.ansible
 @pytest.mark.parametrize("host", ["iptables"], indirect=True)
-def test_the_role_closes_a_deleted_port_only_after_the_switch(host: Host) -> None:
+def test_a_port_removed_from_a_vip_stays_open_until_the_roles_entry_point_close_runs(host: Host) -> None:
     def model(ports: list[dict[str, str]]) -> dict[str, Any]:
         vips = [{"address": port["address"], "ports": [port]} for port in ports]
         return {"router": False, "groups": [{"vips": vips}]}

@@ -62,7 +62,7 @@ def start(nodes: Nodes, wanted: dict[str, Any], absent: tuple[str, ...] = ()) ->
     return changed, output
 
 
-def test_each_groups_instance_starts_on_its_holder_before_the_other_nodes_get_it(nodes: Nodes) -> None:
+def test_a_vip_groups_vrrp_instance_starts_on_its_current_holder_before_the_other_nodes(nodes: Nodes) -> None:
     hold(nodes, "vr1", "other")
     hold(nodes, "vr2", "main")
 
@@ -108,7 +108,9 @@ def test_keepalived_starts_on_the_standbys_after_the_holder_is_master_and_is_ide
     ]
 
 
-def test_the_holder_gets_a_renamed_groups_new_instance_first_and_loses_the_old_one_last(nodes: Nodes) -> None:
+def test_the_holder_of_a_renamed_vip_group_is_first_to_get_the_new_vrrp_instance_and_last_to_lose_the_old(
+    nodes: Nodes,
+) -> None:
     hold(nodes, "vr1")
     hold(nodes, "vr2", "main")
     start(nodes, model(main=None))
@@ -130,7 +132,7 @@ def test_the_holder_gets_a_renamed_groups_new_instance_first_and_loses_the_old_o
     ]
 
 
-def test_a_group_without_a_holder_starts_on_its_preferred_node(nodes: Nodes) -> None:
+def test_a_vip_group_without_a_holder_starts_on_its_preferred_node(nodes: Nodes) -> None:
     for name in NAMES:
         hold(nodes, name)
 

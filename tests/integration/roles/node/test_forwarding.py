@@ -76,7 +76,7 @@ def node(tmp_path: Path) -> Iterator[Node]:
 
 
 @pytest.mark.root
-def test_a_routers_sysctls_are_loaded_whenever_they_differ_and_are_kept_until_prune(node: Node) -> None:
+def test_a_routers_sysctls_are_reloaded_when_they_drift_and_stay_until_the_entry_point_prune_runs(node: Node) -> None:
     def changes(*arguments: str, **options: Any) -> int:
         played = node.play(*arguments, **options)
         assert played.good, played.output

@@ -89,7 +89,9 @@ def test_two_clusters_with_the_same_vip_and_empty_instance_ids_are_no_conflict(t
     assert "Model |" in played.output
 
 
-def test_conflicts_between_later_clusters_are_named_once_and_stop_all_clusters(tmp_path: Path) -> None:
+def test_a_conflict_between_two_clusters_of_an_inventory_is_reported_once_and_stops_all_clusters(
+    tmp_path: Path,
+) -> None:
     first, web, other = (cluster(name, "pacemaker", start, {}) for name, start in (("c", 17), ("a", 1), ("A", 8)))
     route = {"route_table_id": "ocid1.routetable.x", "destination": "198.51.100.0/24"}
     for each in (web, other):
@@ -111,7 +113,7 @@ def test_conflicts_between_later_clusters_are_named_once_and_stop_all_clusters(t
         assert played.output.count(problem) == 1, played.output
 
 
-def test_only_vips_refuses_a_changed_setting_and_accepts_an_unchanged_one(tmp_path: Path) -> None:
+def test_a_run_that_changes_only_vips_is_refused_if_another_cluster_setting_has_changed(tmp_path: Path) -> None:
     web = cluster("a", "pacemaker", 1, {})
     site = {"cluster": "a", "cloud": "oci", "engine": "pacemaker", "profile": "fast", "fencing": "none"}
     site |= {"router": False, "linger": True, "give_way": True, "sync_connections": False, "forwarding": "routed"}

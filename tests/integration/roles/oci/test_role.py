@@ -133,7 +133,9 @@ def test_the_role_creates_what_check_mode_predicts_is_idempotent_and_removes_eve
     assert not any((player.addresses(), cloud.iam.policies, cloud.iam.dynamic_groups, cloud.network_security_groups))
 
 
-def test_absent_deletes_a_vip_with_its_references_and_the_rules_of_the_previous_engine(player: RoleRunner) -> None:
+def test_the_cleanup_deletes_an_absent_vip_with_its_public_ip_and_routes_and_the_old_engines_security_rules(
+    player: RoleRunner,
+) -> None:
     cloud, pod1 = player.lab.cloud, player.vip("pod1", POD1, "ens5")
     before = cloud.route_tables[TABLE].rules
     player.build(player.model(pod1, player.web(), player.vip("dropped", "10.0.0.8", "ens5")))
@@ -199,7 +201,9 @@ def test_a_long_wait_for_the_vnics_of_a_pod_says_what_is_missing(player: RoleRun
     assert sorted(attached) == sorted(NODES), played.output
 
 
-def test_without_iam_the_statements_are_shown_only_when_a_node_is_refused(player: RoleRunner) -> None:
+def test_with_iam_false_the_policy_statements_are_printed_only_when_a_node_lacks_a_permission(
+    player: RoleRunner,
+) -> None:
     installed = {n: {"test_vnic": {**player.facts(n), "site": {"groups": {"pod1": [POD1]}}}} for n in NODES}
     refusal = {"name": "Refuse", "ansible.builtin.set_fact": {"vip_agent_failures": [{"permissions": ["VNIC_ASSIGN"]}]}}
     model = player.model(player.vip("pod1", POD1, "ens5"))

@@ -69,7 +69,7 @@ def protocols(cloud):
     return {rule["protocol"] for rule in group["security_group_rules"]}
 
 
-def test_a_cluster_is_built_without_showing_its_secret_examined_and_removed(site, hypervisor, tmp_path):
+def test_the_role_builds_examines_and_removes_a_cluster_without_printing_the_fencing_secret(site, hypervisor, tmp_path):
     cloud, second = site.cloud, site.cloud.machines["m2"].id
     hypervisor.reset({node: fact["instance_id"] for node, fact in site.facts.items()})
     site.vips.append({"name": "blog", "address": f"{BLOG}/24", "public_ip": True})
@@ -116,7 +116,7 @@ def test_a_vip_that_replaces_another_needs_a_free_address_pair_beside_the_old_on
     assert_refused(site.cloud, site.run, f"expected room for {SHOP}", "max_allowed_address_pair")
 
 
-def test_the_documented_credential_can_replace_a_vip_and_switch_the_engines_rules(site, tmp_path):
+def test_the_manuals_application_credential_suffices_to_replace_a_vip_and_switch_the_engine(site, tmp_path):
     (rules,) = re.findall(r"--access-rules '(.+?)'", (ROOT / "docs/permissions.md").read_text(), re.DOTALL)
     site.cloud.restrict(json.loads(rules), tmp_path)
     site.variables["engine"] = "pacemaker"

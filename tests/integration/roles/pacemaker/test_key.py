@@ -41,7 +41,9 @@ def play(nodes: Nodes, *entries: str) -> list[str]:
     return nodes.calls()
 
 
-def test_a_new_node_stops_its_packages_cluster_and_gets_the_key_while_a_member_keeps_running(nodes: Nodes) -> None:
+def test_a_new_node_stops_debians_default_cluster_and_gets_the_authkey_while_a_member_keeps_running(
+    nodes: Nodes,
+) -> None:
     path = nodes.root / "vr1/etc/corosync/authkey"
     path.parent.mkdir(parents=True)
     path.write_bytes(b"of the cluster")
@@ -50,7 +52,7 @@ def test_a_new_node_stops_its_packages_cluster_and_gets_the_key_while_a_member_k
     assert keys(nodes) == [b"of the cluster"] * 2
 
 
-def test_a_new_key_is_reloaded_only_when_all_members_have_it(nodes: Nodes) -> None:
+def test_corosync_reloads_a_new_authkey_only_when_all_members_have_it(nodes: Nodes) -> None:
     build(nodes, OURS, conf=look("vr1@192.0.2.11", "vr2@192.0.2.12")["conf"], key=b"old")
     new = b"never in a log " * 16
     (nodes.root / "vr2/etc/corosync/authkey.new").write_bytes(new)
@@ -107,7 +109,7 @@ def test_a_cloudvip_cluster_that_has_lost_its_key_is_stopped(
     assert sorted(play(nodes)) == sorted(STOPPED)
 
 
-def test_the_first_run_replaces_the_cluster_of_the_package_and_keeps_its_configuration(nodes: Nodes) -> None:
+def test_the_first_run_replaces_debians_default_cluster_and_backs_up_its_corosync_conf(nodes: Nodes) -> None:
     build(nodes, conf=SHIPPED)
     kept = nodes.root / "vr1/etc/corosync/corosync.conf.dist"
 
@@ -121,7 +123,9 @@ def test_the_first_run_replaces_the_cluster_of_the_package_and_keeps_its_configu
     assert (kept.read_text(), kept.stat().st_mode & 0o777) == (SHIPPED, 0o600)
 
 
-def test_a_node_that_the_others_have_removed_is_stopped_by_rejoin_and_not_by_preflight(nodes: Nodes) -> None:
+def test_a_node_that_was_removed_from_the_cluster_is_stopped_when_it_rejoins_and_not_during_preflight(
+    nodes: Nodes,
+) -> None:
     members = [f"node {{\n name: {n}\n nodeid: {a[-1]}\n ring0_addr: {a}\n}}\n" for n, a in ADDRESSES.items()]
     build(nodes, OURS, conf="".join(members), key=b"of the cluster")
     (nodes.root / "vr1/etc/corosync/corosync.conf").write_text(members[0] + members[1].replace("2", "3"))

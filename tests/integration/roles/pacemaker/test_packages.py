@@ -83,7 +83,7 @@ def test_the_host_of_the_quorum_device_gets_its_own_repositories(tmp_path):
     assert "from ol8_addons." in found.output
 
 
-def test_the_preflight_refuses_a_new_node_without_packages_and_skips_the_search_on_a_member(tmp_path):
+def test_preflight_refuses_a_new_node_whose_repositories_lack_pcs_and_does_not_search_on_existing_members(tmp_path):
     nodes = Nodes(tmp_path, ("member", "new"))
     (tmp_path / "member/etc/corosync").mkdir()
     (tmp_path / "member/etc/corosync/authkey").write_text("of the cluster")

@@ -53,7 +53,7 @@ def test_corosync_qdevice_starts_and_stops_with_the_device_after_corosync_is_rel
     assert {f"{name} systemctl stop corosync-qdevice.service" for name in NAMES} <= set(calls)
 
 
-def test_a_server_that_another_cluster_of_this_name_uses_is_refused(tmp_path: Path) -> None:
+def test_a_qnetd_server_that_already_serves_another_cluster_of_the_same_name_is_refused(tmp_path: Path) -> None:
     nodes = Nodes(tmp_path, NAMES)
     nodes.run("corosync.service")
     certificate = tmp_path / "n1/etc/corosync/qnetd/nssdb/qnetd-cacert.crt"

@@ -95,6 +95,6 @@ def test_a_failed_pcs_authentication_names_the_port_and_not_the_password(nodes: 
         (["pcs", "crmsh"], "Debian", "x", "expected pcs, as pacemaker_pcs_password is set. Write pacemaker_shell: pcs"),
     ],
 )
-def test_a_shell_that_cannot_be_used_is_refused(shells, distribution, password, expected):
+def test_pacemaker_shell_crmsh_is_refused_where_it_cannot_be_used(shells, distribution, password, expected):
     with pytest.raises(RefusalError, match=f"pacemaker_shell = 'crmsh': {expected}"):
         check_shell("crmsh", shells, bool(password), distribution)

@@ -90,7 +90,7 @@ def test_the_metrics_file_is_deleted_when_its_directory_is_changed_or_its_variab
     assert run() == (False, False)
 
 
-def test_pacemaker_stops_fencing_only_when_the_trial_has_passed(tmp_path):
+def test_stonith_is_disabled_only_after_the_new_agent_configuration_has_passed_its_pre_install_test(tmp_path):
     nodes = Nodes(tmp_path, ("vr1",), skipped=("install", "start"))
     # This stub succeeds for every query, so the role sees a Pacemaker with fencing enabled.
     nodes.program("cibadmin", "#!/bin/sh\n")

@@ -21,7 +21,7 @@ FAILURE = {"subject": "10.0.0.4", "text": "may not be moved", "remedy": "grant i
         (["VNIC_ASSIGN"], "dynamic group VNIC_ASSIGN; nothing else"),
     ],
 )
-def test_the_failure_mentions_the_policies_only_if_they_were_examined(
+def test_the_error_for_a_node_that_cannot_take_over_mentions_iam_policies_only_if_they_were_examined(
     tmp_path: Path, missing: object, told: str | None
 ) -> None:
     failures = {"vip_agent_failures": [FAILURE], "vip_agent_missing_permissions": missing}

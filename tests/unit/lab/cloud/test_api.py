@@ -97,7 +97,7 @@ def test_listing_private_ips_applies_filters_and_refuses_conflicting_parameters(
     assert refusal(lambda: network.list_private_ips(vnic_id="ocid1.vnic.none")) == (404, "NotAuthorizedOrNotFound")
 
 
-def test_the_answer_to_a_move_has_no_vnic_and_another_etag_than_the_next_read(lab, network):
+def test_the_response_to_moving_a_private_ip_lacks_the_vnic_id_and_has_another_etag_than_the_next_get(lab, network):
     created = reserve(lab, network).data
 
     moved = network.update_private_ip(created.id, UpdatePrivateIpDetails(vnic_id=vnic(lab, "vr1")))
@@ -107,7 +107,7 @@ def test_the_answer_to_a_move_has_no_vnic_and_another_etag_than_the_next_read(la
     assert moved.headers["etag"] != read.headers["etag"]
 
 
-def test_a_list_of_addresses_or_of_iam_objects_ends_with_an_empty_page(lab, network, identity):
+def test_a_paginated_listing_of_private_ips_or_compartments_ends_with_an_empty_page(lab, network, identity):
     for listing in (
         partial(network.list_private_ips, vnic_id=vnic(lab, "vr1")),
         partial(identity.list_compartments, TENANCY_ID),

@@ -49,7 +49,7 @@ def test_a_fault_hits_only_requests_that_match_its_service_method_path_and_node(
     assert [f.hits for f in listed.items()] == [int(hit)]
 
 
-def test_a_fault_with_a_probability_is_drawn_anew_for_each_request() -> None:
+def test_a_fault_with_a_probability_is_decided_at_random_for_each_request() -> None:
     listed = faults(0.3, 0.29, 0.0, 0.9)
     listed.add(Fault.from_json({"effect": "drop", "probability": 0.3}))
     assert [decided(listed) for _ in range(3)] == [None, "drop", None]

@@ -65,7 +65,7 @@ def test_a_request_whose_handler_raises_is_reported_with_status_0() -> None:
     assert [m["status"] for m in sent] == [0]
 
 
-def test_a_caller_with_an_unknown_address_gets_the_default_name() -> None:
+def test_a_request_from_an_unknown_source_address_is_attributed_to_the_default_caller() -> None:
     by_address = caller_by_address({"10.0.0.5": "vr1"}.get, "user")
     assert by_address({"client": ("10.0.0.5", 1)}) == "vr1"
     assert by_address({"client": ("192.0.2.1", 1)}) == "user"

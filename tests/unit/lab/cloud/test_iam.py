@@ -74,7 +74,7 @@ def test_a_policy_with_a_bad_statement_is_refused(iam: Iam, compartment: str, st
     assert not iam.policies
 
 
-def test_duplicate_group_or_policy_names_and_invalid_matching_rules_are_refused(iam: Iam) -> None:
+def test_duplicate_dynamic_group_or_policy_names_and_invalid_matching_rules_are_refused(iam: Iam) -> None:
     group = iam.create_dynamic_group("g", "instance.id = 'x'", "d")
     assert refusal(iam.create_dynamic_group, "G", "instance.id = 'x'", "d") == (409, "IdcsConversionError")
     assert refusal(iam.create_dynamic_group, "h", "instance.name = 'x'", "d") == (400, "InvalidParameter")
@@ -85,7 +85,9 @@ def test_duplicate_group_or_policy_names_and_invalid_matching_rules_are_refused(
 
 
 @pytest.mark.parametrize("by", ["name", "id"])
-def test_a_policy_can_name_a_group_of_another_identity_domain_by_qualified_name_or_id(iam: Iam, by: str) -> None:
+def test_a_policy_can_name_a_dynamic_group_of_another_identity_domain_by_qualified_name_or_id(
+    iam: Iam, by: str
+) -> None:
     iam.create_dynamic_group("g", "instance.id = 'classic'", "d")
     group = iam.create_dynamic_group("g", "instance.id = 'one'", "d", domain=FURTHER_DOMAIN)
     subject = {"name": f"'{FURTHER_DOMAIN.upper()}'/'g'", "id": f"id {group.id}"}[by]

@@ -122,7 +122,7 @@ def test_the_matching_rule_is_returned_only_if_the_request_asks_for_that_attribu
     assert [g.matching_rule for g in listed.resources] == [RULE]
 
 
-def test_a_domain_group_is_found_by_a_quoted_name_and_can_be_replaced_but_not_renamed(domain):
+def test_an_identity_domains_dynamic_group_is_found_by_a_quoted_name_and_can_be_updated_but_not_renamed(domain):
     name, listed, put = 'b "two"', domain.list_dynamic_resource_groups, domain.put_dynamic_resource_group
     for each in ("a", name):
         domain.create_dynamic_resource_group(dynamic_resource_group=new(each, description="d"))

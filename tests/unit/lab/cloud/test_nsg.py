@@ -60,7 +60,9 @@ def admitted(lab: Running, instance: str) -> tuple[Admission, ...]:
 # ---- groups ----
 
 
-def test_a_new_group_is_provisioning_in_the_response_and_available_on_the_next_read(lab: Running, network: Any) -> None:
+def test_a_new_security_group_is_provisioning_in_the_response_and_available_on_the_next_read(
+    lab: Running, network: Any
+) -> None:
     created = create(lab, network)
 
     found = network.get_network_security_group(created.data.id)
@@ -70,7 +72,7 @@ def test_a_new_group_is_provisioning_in_the_response_and_available_on_the_next_r
     assert found.headers["etag"] == created.headers["etag"]
 
 
-def test_deleting_a_group_with_a_stale_etag_is_refused(lab: Running, network: Any) -> None:
+def test_deleting_a_security_group_with_a_stale_etag_is_refused(lab: Running, network: Any) -> None:
     created = create(lab, network)
     details = UpdateNetworkSecurityGroupDetails(display_name="renamed", freeform_tags={"a": "b"})
     stale = created.headers["etag"]
@@ -82,7 +84,7 @@ def test_deleting_a_group_with_a_stale_etag_is_refused(lab: Running, network: An
     assert refusal(lambda: late(created.data.id, if_match=stale)) == (412, "NoEtagMatch")
 
 
-def test_groups_are_listed_by_name_vcn_and_compartment(lab, network):
+def test_security_groups_are_listed_by_name_vcn_and_compartment(lab, network):
     create(lab, network)
     other, listed = create(lab, network, "other").data, network.list_network_security_groups
     assert [g.id for g in listed(compartment_id=COMPARTMENT_ID, display_name="other").data] == [other.id]
@@ -93,7 +95,7 @@ def test_groups_are_listed_by_name_vcn_and_compartment(lab, network):
 # ---- members ----
 
 
-def test_updating_other_attributes_of_a_vnic_keeps_its_group_memberships(lab: Running, network: Any) -> None:
+def test_updating_other_attributes_of_a_vnic_keeps_its_security_group_memberships(lab: Running, network: Any) -> None:
     group = create(lab, network).data.id
     join(network, vnic(lab, "vr1"), group)
     members = network.list_network_security_group_vnics(group).data
@@ -105,7 +107,7 @@ def test_updating_other_attributes_of_a_vnic_keeps_its_group_memberships(lab: Ru
     assert network.list_network_security_group_vnics(group).data == members
 
 
-def test_a_vnic_can_be_in_at_most_five_groups(lab: Running, network: Any) -> None:
+def test_a_vnic_can_be_in_at_most_five_security_groups(lab: Running, network: Any) -> None:
     groups = [create(lab, network).data.id for _ in range(6)]
 
     assert len(join(network, vnic(lab, "vr1"), *groups[:5]).data.nsg_ids) == 5
@@ -116,7 +118,7 @@ def test_a_vnic_can_be_in_at_most_five_groups(lab: Running, network: Any) -> Non
 # ---- rules ----
 
 
-def test_rules_are_added_changed_and_removed_by_their_ids(lab: Running, network: Any) -> None:
+def test_security_rules_are_added_changed_and_removed_by_their_ids(lab: Running, network: Any) -> None:
     group = create(lab, network).data.id
     ports = TcpOptions(destination_port_range=PortRange(min=2224, max=2224))
     peers = {"direction": "INGRESS", "source": group, "source_type": "NETWORK_SECURITY_GROUP"}
@@ -143,7 +145,7 @@ def test_rules_are_added_changed_and_removed_by_their_ids(lab: Running, network:
     assert refusal(lambda: remove(group, gone)) == (404, "NotAuthorizedOrNotFound")
 
 
-def test_rules_are_listed_by_direction(lab: Running, network: Any) -> None:
+def test_security_rules_are_listed_by_direction(lab: Running, network: Any) -> None:
     group = create(lab, network).data.id
     out = {"direction": "EGRESS", "destination": "10.0.0.0/8", "destination_type": "CIDR_BLOCK", "protocol": "all"}
     add(network, group, {**ANYWHERE, "protocol": "all"}, out)
@@ -153,7 +155,7 @@ def test_rules_are_listed_by_direction(lab: Running, network: Any) -> None:
     assert (found.destination, found.source, found.protocol) == ("10.0.0.0/8", None, "all")
 
 
-def test_a_group_accepts_at_most_120_rules_and_25_in_one_request(lab: Running, network: Any) -> None:
+def test_a_security_group_accepts_at_most_120_rules_and_25_in_one_request(lab: Running, network: Any) -> None:
     group = create(lab, network).data.id
     rules = [{**ANYWHERE, "protocol": str(n)} for n in range(121)]
     for start in range(0, 120, 24):
@@ -194,7 +196,7 @@ def test_an_invalid_security_rule_is_refused_and_not_stored(
     assert network.list_network_security_group_security_rules(group).data == []
 
 
-def test_a_rule_that_refers_to_a_deleted_group_becomes_invalid(lab: Running, network: Any) -> None:
+def test_a_rule_that_refers_to_a_deleted_security_group_becomes_invalid(lab: Running, network: Any) -> None:
     group, other = create(lab, network).data.id, create(lab, network).data.id
     add(network, group, {**ANYWHERE, "source": other, "source_type": "NETWORK_SECURITY_GROUP", "protocol": "all"})
 
@@ -220,7 +222,7 @@ def test_the_security_list_of_a_subnet_can_be_read_through_the_api(network: Any)
     assert (found.egress_security_rules[0].destination, found.egress_security_rules[0].protocol) == ("0.0.0.0/0", "all")
 
 
-def test_a_rule_that_is_appended_to_a_list_takes_effect_and_the_list_reads_back_the_same(lab, network) -> None:
+def test_a_rule_appended_to_a_security_list_takes_effect_and_is_returned_unchanged(lab, network) -> None:
     list_id = ocid("securitylist", "transit")
     before = network.get_security_list(list_id)
     answers = UdpOptions(source_port_range=PortRange(min=53, max=53))
@@ -250,7 +252,7 @@ def test_updating_only_the_ingress_rules_keeps_the_egress_rules_and_a_reset_rest
     assert network.get_security_list(list_id).data == before
 
 
-def test_a_subnet_has_the_rules_of_up_to_five_lists(lab, network) -> None:
+def test_a_subnet_combines_the_rules_of_up_to_five_security_lists(lab, network) -> None:
     lists = [ocid("securitylist", subnet.name) for subnet in lab.cloud.topology.subnets]
 
     subnet = network.update_subnet(ocid("subnet", "transit"), {"securityListIds": lists}).data
@@ -261,7 +263,9 @@ def test_a_subnet_has_the_rules_of_up_to_five_lists(lab, network) -> None:
         network.update_subnet(subnet.id, {"securityListIds": [*lists, lists[0]]})
 
 
-def test_the_fabric_gets_the_ingress_rules_of_the_security_list_and_the_groups(lab: Running, network: Any) -> None:
+def test_the_fabric_gets_the_ingress_rules_of_the_security_list_and_the_security_groups(
+    lab: Running, network: Any
+) -> None:
     group = create(lab, network).data.id
     peers = {"direction": "INGRESS", "source": group, "source_type": "NETWORK_SECURITY_GROUP"}
     corosync = UdpOptions(destination_port_range=PortRange(min=5405, max=5412))
@@ -302,7 +306,7 @@ ASSOCIATE = ("VNIC_UPDATE", "NETWORK_SECURITY_GROUP_UPDATE_MEMBERS", "VNIC_ASSOC
         (ASSOCIATE[1:], set()),
     ],
 )
-def test_an_operation_needs_every_permission_of_the_policy_reference(
+def test_each_security_group_operation_needs_all_permissions_that_oracles_policy_reference_lists(
     lab, network, identity, monkeypatch, granted, allowed
 ):
     group = create(lab, network).data.id

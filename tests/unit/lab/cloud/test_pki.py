@@ -24,7 +24,7 @@ def contents(base: Path) -> dict[str, bytes]:
     return {str(p.relative_to(base)): p.read_bytes() for p in base.rglob("*") if p.is_file() and p.name != "config"}
 
 
-def test_ensure_is_idempotent_and_adds_certificates_for_the_instances_of_another_topology(own_base, topology):
+def test_regenerating_the_pki_keeps_existing_files_and_adds_certificates_for_new_instances(own_base, topology):
     before = contents(own_base)
     ensure(own_base, topology)
     assert contents(own_base) == before

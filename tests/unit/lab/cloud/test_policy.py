@@ -50,7 +50,7 @@ def test_a_matching_rule_is_evaluated_against_the_attributes_of_an_instance(rule
         "instance.id = 'a",
     ],
 )
-def test_a_broken_matching_rule_is_refused(rule: str) -> None:
+def test_a_malformed_matching_rule_of_a_dynamic_group_is_refused(rule: str) -> None:
     with pytest.raises(PolicyError):
         parse_rule(rule)
 
@@ -152,6 +152,6 @@ def test_a_statement_applies_only_to_the_dynamic_group_that_it_names(subject: st
         "dynamic-group g to use private-ips in tenancy",
     ],
 )
-def test_a_broken_statement_is_refused(statement: str) -> None:
+def test_a_malformed_policy_statement_is_refused(statement: str) -> None:
     with pytest.raises(PolicyError):
         parse_statement(statement)

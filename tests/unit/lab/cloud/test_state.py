@@ -68,7 +68,9 @@ class Slow(NullEffects):
         await super().apply(view)
 
 
-def test_changes_that_arrive_during_an_apply_are_batched_into_the_next_one(topology: Topology) -> None:
+def test_ip_moves_that_arrive_while_the_network_is_being_updated_are_batched_into_the_next_update(
+    topology: Topology,
+) -> None:
     effects = Slow()
     cloud = Cloud(topology, effects)
     vip, other = reserve(cloud), reserve(cloud, "172.20.136.141")
@@ -87,7 +89,7 @@ def test_changes_that_arrive_during_an_apply_are_batched_into_the_next_one(topol
     ]
 
 
-def test_a_failed_apply_rolls_back_only_the_changes_that_have_not_taken_effect(topology: Topology) -> None:
+def test_a_failed_network_update_rolls_back_only_the_api_changes_that_have_not_taken_effect(topology: Topology) -> None:
     effects = Slow()
     cloud = Cloud(topology, effects)
     vip, other = reserve(cloud), reserve(cloud, "172.20.136.141")
@@ -110,7 +112,9 @@ def test_a_failed_apply_rolls_back_only_the_changes_that_have_not_taken_effect(t
     assert [f.vnic_id for f in effects.views[-1].floatings] == [vnic(cloud, "vr1"), vnic(cloud, "vr3")]
 
 
-def test_route_rules_bind_to_the_first_private_ip_at_their_target_address_even_after_its_deletion(cloud: Cloud) -> None:
+def test_a_route_rule_keeps_targeting_a_deleted_private_ip_although_a_new_one_has_the_same_address(
+    cloud: Cloud,
+) -> None:
     first = reserve(cloud, "10.0.0.4", "pod1")
     other = reserve(cloud, "10.0.0.9", "pod1")
     expected = (
@@ -151,7 +155,7 @@ def test_an_address_can_be_used_again_after_its_private_ip_is_deleted(cloud: Clo
     assert reserve(cloud).address == IPv4Address(TRANSIT_VIP)
 
 
-def test_the_cloud_picks_the_first_free_address(cloud: Cloud) -> None:
+def test_a_private_ip_created_without_an_address_gets_the_first_free_one_of_the_subnet(cloud: Cloud) -> None:
     picked = [run(cloud.create_private_ip(vnic_id=vnic(cloud, "vr1"))) for _ in range(3)]
     assert [str(p.address) for p in picked] == ["172.20.136.130", "172.20.136.134", "172.20.136.135"]
     assert {p.lifetime for p in picked} == {"EPHEMERAL"}
@@ -253,7 +257,7 @@ def test_each_change_of_an_ipv6_assignment_is_applied_to_the_fabric(cloud: Cloud
         ("STARTING", "RESET", None),
     ],
 )
-def test_power_actions_need_the_right_state(
+def test_a_power_action_on_an_instance_in_the_wrong_lifecycle_state_gets_a_409(
     cloud: Cloud, effects: NullEffects, state: str, action: Action, then: str | None
 ) -> None:
     instance = cloud.set_instance_state("vr1", state)

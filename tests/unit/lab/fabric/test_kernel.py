@@ -218,7 +218,7 @@ def attached(*places: str) -> View:
     return View((SubnetView("s", IPv4Network("10.0.0.0/28"), IPv4Address("10.0.0.1")),), ports, (), ())
 
 
-async def test_silence_and_partition_faults_cover_new_ports_and_drop_removed_ones() -> None:
+async def test_packet_drop_and_partition_faults_extend_to_a_nodes_new_interfaces_and_forget_removed_ones() -> None:
     fabric = Fabric(Steady())
 
     await fabric.apply(attached("vr1 ens3", "vr1 ens5", "vr2 ens3"))
@@ -281,7 +281,7 @@ OTHER = replace(
     ],
     ids=["the first step", "the second nexthop", "a route", "the last step"],
 )
-async def test_the_previous_view_can_be_restored_after_the_kernel_refuses_a_step(
+async def test_the_previous_network_state_can_be_restored_after_the_kernel_refuses_a_route_or_nftables_change(
     before: View, after: View, words: str, keys: set[Any]
 ) -> None:
     ip = Steady()

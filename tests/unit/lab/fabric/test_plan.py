@@ -38,7 +38,7 @@ def test_port_names_are_unique_and_fit_the_15_character_limit_even_for_long_node
     assert {name for name in names if len(name) > 15 or not name.startswith("cv-")} == set()
 
 
-def test_a_move_replaces_one_nexthop_and_touches_no_route() -> None:
+def test_moving_a_vip_replaces_one_kernel_nexthop_and_changes_no_route() -> None:
     todo = steps(plan(view("a"), UP, IDS), plan(view("b"), UP, IDS))
     assert todo.set_nexthops == {7: Nexthop(IPv4Address("10.0.0.6"), "cv-b-ens3")}
     assert not todo.set_routes
@@ -83,15 +83,15 @@ def admitting(*admissions: Admission) -> View:
     return replace(view("a"), ports=(replace(port("a", 5), admits=admissions), port("b", 6)))
 
 
-def test_a_port_that_lets_everything_pass_has_no_rules() -> None:
+def test_a_port_whose_security_rules_admit_everything_gets_no_filter_rules() -> None:
     assert plan(admitting(Admission(CIDR, 6), *ANYTHING), UP, IDS).chains["cv-a-ens3"] == OPEN
 
 
-def test_a_rule_whose_source_group_is_empty_admits_no_traffic() -> None:
+def test_a_security_rule_whose_source_security_group_is_empty_admits_no_traffic() -> None:
     assert plan(admitting(Admission(frozenset())), UP, IDS).chains == plan(admitting(), UP, IDS).chains
 
 
-def test_only_ports_whose_rules_changed_are_touched_and_a_move_touches_none() -> None:
+def test_a_ports_nftables_chain_is_rewritten_only_when_its_security_rules_change_and_not_for_a_vip_move() -> None:
     before, after = plan(view("a"), UP, IDS), plan(admitting(Admission(CIDR, 6)), UP, IDS)
 
     assert steps(before, after).set_chains == {"cv-a-ens3": after.chains["cv-a-ens3"]}
@@ -99,14 +99,14 @@ def test_only_ports_whose_rules_changed_are_touched_and_a_move_touches_none() ->
     assert not steps(before, plan(view("b"), UP, IDS)).set_chains
 
 
-def test_the_rules_of_a_removed_port_are_cleared_before_its_name_is_reused() -> None:
+def test_the_security_rules_of_a_removed_port_are_cleared_before_its_name_is_reused() -> None:
     strict = admitting(Admission(CIDR, 6))
     gone = plan(replace(strict, ports=strict.ports[1:], floatings=()), UP, IDS)
 
     assert steps(plan(strict, UP, IDS), gone).set_chains == {"cv-a-ens3": OPEN}
 
 
-def test_a_port_without_link_keeps_its_rules() -> None:
+def test_a_port_without_link_keeps_its_security_rules() -> None:
     full = plan(admitting(Admission(CIDR, 6)), UP, IDS)
 
     assert not steps(full.without_device("cv-a-ens3"), full).set_chains

@@ -105,7 +105,7 @@ def test_a_node_image_built_from_a_container_image_gets_the_same_packages_as_deb
     assert left_out == {"crmsh", "resource-agents"}
 
 
-def test_the_tag_follows_the_id_of_a_container_image_and_is_short_enough_for_podman(ca):
+def test_a_node_images_tag_changes_with_its_base_images_id_and_is_short_enough_for_podman(ca):
     assert image.tag(ORACLE._replace(id="7d9002923983"), ca) != image.tag(ORACLE, ca)
     assert len(image.tag(ORACLE._replace(reference="x" * 150), ca).partition(":")[2]) < 128
 
@@ -183,7 +183,7 @@ def test_an_el_shaped_image_offers_all_packages_that_the_roles_install(major: in
 
 
 @pytest.mark.parametrize("major", [8, 9, 10])
-def test_pacemaker_is_in_a_repository_that_has_to_be_enabled(major: int) -> None:
+def test_the_oracle_linux_imitation_has_pacemaker_in_a_repository_that_is_disabled_by_default(major: int) -> None:
     (wanted,) = called("pacemaker", "repositories", ("RedHat", "OracleLinux", str(major)))
     found = {repositories(major)[name] for name in ("corosync", "pacemaker", "pcs", "resource-agents")}
 

@@ -72,17 +72,17 @@ def test_a_port_may_send_from_its_own_addresses_and_its_allowed_address_pairs() 
         ),
     ],
 )
-def test_an_ingress_rule_becomes_an_entry_with_its_sources_protocol_and_ports(
+def test_a_neutron_ingress_rule_becomes_a_packet_filter_entry_with_its_sources_protocol_and_ports(
     changes: dict[str, Any], expected: Entry
 ) -> None:
     assert guard(port(), rules=(rule(**changes),)).entries == (expected,)
 
 
-def test_egress_rules_and_the_rules_of_other_groups_admit_no_traffic() -> None:
+def test_egress_rules_and_the_rules_of_other_security_groups_admit_no_traffic() -> None:
     assert guard(port(), rules=(rule(direction="egress"), rule(security_group_id="other"))).entries == ()
 
 
-def test_a_remote_group_covers_the_addresses_and_address_pairs_of_its_members() -> None:
+def test_a_remote_security_group_covers_the_addresses_and_address_pairs_of_its_members() -> None:
     vip = {"ip_address": "10.0.0.50", "mac_address": OTHER}
     member = port(OTHER, "10.0.0.12", allowed_address_pairs=[vip], security_groups=["peers"])
     (entry,) = guard(port(), member, rules=(rule(remote_group_id="peers"),)).entries
@@ -94,7 +94,7 @@ def test_a_port_without_port_security_has_no_rules() -> None:
     assert not [command for command in commands([free]) if command.startswith("add rule")]
 
 
-def test_a_rule_whose_remote_group_is_empty_admits_no_traffic() -> None:
+def test_a_rule_whose_remote_security_group_is_empty_admits_no_traffic() -> None:
     lonely = guard(port(), rules=(rule(remote_group_id="nobody"),))
     assert [c for c in commands([lonely]) if "n1-takes" in c and c.endswith("accept")] == []
 

@@ -25,7 +25,7 @@ def test_a_hook_whose_program_is_missing_is_refused_and_the_node_is_named() -> N
 
 
 @pytest.mark.root
-def test_a_program_that_only_root_may_run_is_refused(tmp_path: Path) -> None:
+def test_a_notification_hook_that_only_root_may_execute_is_refused(tmp_path: Path) -> None:
     (tmp_path / "hook").touch(mode=0o700)
 
     assert "the user cloudvip-notify may run" in refusals(f"{tmp_path}/hook")[0]

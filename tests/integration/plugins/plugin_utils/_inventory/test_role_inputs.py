@@ -72,7 +72,7 @@ def test_the_validation_makes_no_deep_copy_of_a_value() -> None:
     assert problems(pacemaker_properties=Linked(a=1), vip_agent_notify=[Linked(a=1)]) == []
 
 
-def test_a_value_that_depends_on_the_run_is_not_refused(tmp_path: Path) -> None:
+def test_a_role_variable_that_cannot_be_evaluated_before_the_run_is_not_refused(tmp_path: Path) -> None:
     check = {
         "ansible.builtin.assert": {"that": "found == ['pacemaker_token = \\'2s\\': expected a whole number']"},
         "vars": {"found": "{{ ['a'] | cloudvip.ha.role_input_problems(hostvars, ['pacemaker']) }}"},
@@ -88,7 +88,7 @@ def test_a_value_that_depends_on_the_run_is_not_refused(tmp_path: Path) -> None:
     assert played.good, played.output
 
 
-def test_switches_lists_every_shared_boolean_that_the_settings_table_lacks() -> None:
+def test_every_boolean_cloudvip_variable_in_the_roles_defaults_is_covered_by_validation() -> None:
     switches = {"oci_cli"}
     for defaults in ROOT.glob("roles/*/defaults/main.yml"):
         specs = yaml.safe_load((defaults.parents[1] / "meta/argument_specs.yml").read_text(encoding="utf-8"))
@@ -116,7 +116,7 @@ def test_switches_lists_every_shared_boolean_that_the_settings_table_lacks() -> 
         *REFUSED,
     ],
 )
-def test_an_input_that_would_harm_the_cluster_is_refused(name, value, expected):
+def test_a_role_variable_whose_value_would_harm_the_cluster_is_refused(name, value, expected):
     (found,) = role_input_problems({}, ["a", "b"], {"a": {name: value}, "b": {name: value}}, [*ROLES, "keepalived"])
 
     assert found.startswith(f"{name} = ")
@@ -124,7 +124,7 @@ def test_an_input_that_would_harm_the_cluster_is_refused(name, value, expected):
 
 
 @pytest.mark.parametrize(("nodes", "count"), [("ab", 0), ("abc", 1)])
-def test_only_a_pair_may_have_a_consensus_below_its_token(nodes, count):
+def test_only_a_two_node_cluster_may_have_a_corosync_consensus_timeout_below_its_token_timeout(nodes, count):
     timers = {"pacemaker_token": 3000, "pacemaker_consensus": 300}
 
     assert len(role_input_problems({}, list(nodes), dict.fromkeys(nodes, timers), ["pacemaker"])) == count

@@ -102,7 +102,7 @@ def test_a_public_ip_follows_a_vip_whose_address_is_edited(cluster: Cluster) -> 
     assert [p.private_ip_id for p in cluster.lab.cloud.public_ips.values()] == [cluster.addresses()["10.0.0.8"].id]
 
 
-def test_the_security_rules_of_the_previous_engine_stay_until_the_step_absent(cluster: Cluster) -> None:
+def test_after_an_engine_switch_the_old_engines_security_rules_stay_until_the_cleanup_step(cluster: Cluster) -> None:
     cluster.build(web(cluster))
 
     for step, engines in (("main", {"Corosync", "VRRP"}), ("absent", {"VRRP"})):
@@ -117,7 +117,7 @@ def test_with_security_false_no_security_group_is_created(cluster: Cluster) -> N
     assert cluster.lab.cloud.network_security_groups == {}
 
 
-def test_with_iam_false_no_iam_call_is_made_and_the_run_prints_the_rule_and_the_statements(cluster):
+def test_with_iam_false_the_run_makes_no_iam_call_and_prints_the_matching_rule_and_policy_statements(cluster):
     cluster.build(web(cluster), iam=False, domain="Other")
     told = "\n".join(cluster.step(web(cluster), iam=False)["found"]["for_administrator"])
     cluster.step(web(cluster), "remove", iam=False)
@@ -149,7 +149,9 @@ def test_a_policy_is_changed_when_only_its_statements_differ(cluster: Cluster) -
     assert not any(" where " in statement for statement in policy.statements)
 
 
-def test_a_policy_in_another_compartment_has_its_own_name_and_no_power_over_instances(cluster: Cluster) -> None:
+def test_the_iam_policy_for_a_second_compartment_has_its_own_name_and_permits_no_power_actions(
+    cluster: Cluster,
+) -> None:
     cluster.move_to_another_compartment("pod1")
 
     cluster.build({**web(cluster), "fencing": "oci"})
@@ -190,7 +192,9 @@ def test_a_teardown_deletes_the_objects_of_0_2_0_except_its_untagged_public_ip(
     assert "does not delete the public IP 198.18.113.1" in str(said)
 
 
-def test_conflicts_with_other_owners_groups_policy_and_route_are_all_in_one_refusal(cluster: Cluster) -> None:
+def test_conflicts_with_a_foreign_dynamic_group_policy_security_group_and_route_are_reported_together(
+    cluster: Cluster,
+) -> None:
     lab, cloud = cluster.lab, cluster.lab.cloud
     lab.call(cloud.iam.create_dynamic_group, "databases", "ANY {instance.id = 'ocid1.instance.oc1.iad.a'}", "Databases")
     statement = f"allow dynamic-group databases to inspect vnics in compartment id {COMPARTMENT_ID}"
@@ -263,7 +267,7 @@ def test_a_node_without_room_for_the_security_group_is_refused(cluster: Cluster)
     assert f"{vnic_id} is in 5 others" in cluster.step(web(cluster))["refusal"]
 
 
-def test_an_absent_address_stays_until_the_cluster_has_released_it(cluster: Cluster) -> None:
+def test_the_private_ip_of_a_vip_with_state_absent_is_deleted_only_in_the_cleanup_step(cluster: Cluster) -> None:
     pod1 = cluster.vip("pod1", POD1, "ens5")
     cluster.build(cluster.model(pod1, cluster.vip("web", WEB, "ens5")))
     model = cluster.model(pod1, cluster.vip("web", WEB, "ens5", "absent"))
@@ -326,7 +330,7 @@ def planned(cluster: Cluster, step: Any, /, **options: Any) -> dict[str, Any]:
     )
 
 
-def test_nodes_that_have_the_vnics_of_a_pod_get_no_others(cluster: Cluster) -> None:
+def test_no_vnic_is_attached_to_nodes_that_already_have_one_in_a_pods_subnet(cluster: Cluster) -> None:
     pods = [{"name": "pod2", "address": POD2, "prefix": 28, "subnet_id": "ocid1.subnet.x"}]
 
     assert planned(cluster, plan_pods, pods=pods)["attachments"] == []

@@ -99,7 +99,7 @@ def judge(vcn, sets, connection, tracks):
     return tuple(bool(bound & one) for bound in admitted(sets, direction, connection.client_port, tracks))
 
 
-def test_admitted_agrees_with_the_packet_filter_on_random_rules(keys):
+def test_the_prediction_of_admitted_connections_matches_real_packets_for_random_security_rules(keys):
     rng, outcomes = random.Random(SEED), Counter()
 
     with filtering(keys) as vcn:

@@ -135,7 +135,7 @@ print(json.dumps({**found, "left": [*left, *interfaces.read().routes, *interface
 """
 
 
-def test_a_routers_vip_replies_to_listed_networks_by_the_main_table_and_teardown_keeps_its_address():
+def test_a_routers_vip_replies_to_the_configured_networks_through_the_main_routing_table():
     pod = VipInterface("02:00:17:00:00:05", "10.0.5.5", 24, "10.0.5.1", 7000, ("10.0.5.9",), 1500)
 
     found = in_namespaces(SERVER, ROUTER, json.dumps(pod._replace(via_main_table=("10.0.0.0/8", "203.0.113.7/32"))))

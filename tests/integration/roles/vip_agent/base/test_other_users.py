@@ -12,7 +12,7 @@ pytestmark = pytest.mark.root
 __all__ = ["program"]
 
 
-def test_a_program_runs_without_the_user_and_the_groups_of_root():
+def test_a_program_run_as_nobody_has_neither_the_uid_nor_the_unix_groups_of_root():
     assert process.run_as("nobody", ["id"]) == process.run(["id", "nobody"])
 
 

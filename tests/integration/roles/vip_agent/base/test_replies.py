@@ -194,14 +194,14 @@ def router(tmp_path):
 
 
 @pytest.mark.parametrize("version", VERSIONS)
-def test_a_vip_answers_the_expected_clients_with_each_versions_configuration(router, version):
+def test_a_vip_answers_the_expected_clients_with_the_configuration_of_each_release(router, version):
     router.configure(version)
 
     assert router.answered() == VERSIONS[version][1]
     assert router.apply() == []
 
 
-def test_the_pods_clients_get_replies_although_the_first_interface_has_a_source_check(router):
+def test_clients_in_a_pods_subnet_get_replies_although_the_primary_interface_drops_foreign_source_addresses(router):
     router.machines.permit("n1", "10.0.0.1")
 
     router.configure(interfaces=["pod"])
@@ -225,7 +225,7 @@ def test_an_idle_client_keeps_its_connection_through_an_upgrade(router, version,
 
 
 @pytest.mark.parametrize("damage", ["flush ruleset", "flush chain ip cloudvip_replies output"])
-def test_without_its_rules_a_vip_answers_as_in_0_6_0_until_they_are_repaired(router, damage):
+def test_damaged_nftables_rules_for_routing_a_vips_replies_are_reported_and_repaired(router, damage):
     router.configure()
 
     router.sh("nft " + damage)
@@ -238,7 +238,7 @@ def test_without_its_rules_a_vip_answers_as_in_0_6_0_until_they_are_repaired(rou
     assert router.machines.cloudvip("n1", "interfaces").returncode == 0
 
 
-def test_a_firewall_that_has_saved_the_table_can_load_it_again(router):
+def test_a_saved_nftables_ruleset_that_includes_cloudvips_reply_table_can_be_loaded_again(router):
     router.configure()
 
     router.sh('saved=$(nft list ruleset); echo "flush ruleset; $saved" | nft --file -')
@@ -247,7 +247,7 @@ def test_a_firewall_that_has_saved_the_table_can_load_it_again(router):
     assert router.answered() == set(CLIENTS)
 
 
-def test_a_lingering_vip_answers_all_clients_behind_a_stateful_firewall(router):
+def test_a_vip_kept_on_loopback_after_a_move_answers_all_clients_despite_a_stateful_firewall(router):
     router.configure()
     router.sh("""nft 'table inet user { chain input { type filter hook input priority 0; ct state invalid drop; }
                                         chain forward { type filter hook forward priority 0; policy drop; }
@@ -268,7 +268,7 @@ def test_another_programs_conntrack_mark_is_not_overwritten(router):
     assert router.answered() == VERSIONS["0.6.0"][1]
 
 
-def test_a_route_through_another_router_in_the_pod_still_carries_the_replies(router):
+def test_replies_from_a_vip_follow_a_static_route_through_another_router_in_the_pods_subnet(router):
     router.configure()
 
     router.sh("ip route add 172.16.0.0/24 via 10.1.0.9")
@@ -278,7 +278,7 @@ def test_a_route_through_another_router_in_the_pod_still_carries_the_replies(rou
     assert router.answered() == set(CLIENTS)
 
 
-def test_a_teardown_removes_the_table_and_the_rules(router):
+def test_a_teardown_removes_the_nftables_table_and_the_ip_rules_that_route_replies(router):
     before = router.sh("nft list ruleset; ip rule")
     router.configure()
     router.sh(f"ip address delete {VIP}/32 dev pod")

@@ -25,7 +25,9 @@ STACKS = {
 
 
 @pytest.mark.parametrize(("master", "expected"), [("br1", {"br0", "patch"}), ("ovs-system", set())])
-def test_a_physical_device_with_any_name_is_an_uplink_and_open_vswitch_is_not_judged(monkeypatch, master, expected):
+def test_a_physical_bridge_port_with_any_name_counts_as_an_uplink_and_open_vswitch_is_skipped(
+    monkeypatch, master, expected
+):
     monkeypatch.setattr("os.path.exists", lambda path: path == "/sys/class/net/wan/device")
     links = {"wan": {"master": master}, master: {}, "peer": {"master": master, "link": "patch"}}
     links |= {"patch": {"master": "br0", "link": "peer", "flags": ["LOWER_UP"]}, "br0": {"flags": ["LOWER_UP"]}}

@@ -194,7 +194,9 @@ ONLY_LINK = LinkLoss(True, frozenset({5403}), frozenset(), False, False)
         ({"quorum_device": "witness"}, {"cut_ports": set()}, "would keep the vote"),
     ],
 )
-def test_the_drill_reports_a_risk_unless_the_standby_would_win_the_split_of_pacemaker(monkeypatch, cluster, loss, risk):
+def test_the_link_down_drill_warns_unless_the_standby_would_win_the_resulting_pacemaker_split(
+    monkeypatch, cluster, loss, risk
+):
     site = {**cluster, "addresses": dict.fromkeys(range(cluster.get("nodes", 2)))}
     config = SimpleNamespace(site={**site, "instances": cluster.get("fencing") == "oci"})
     properties = {"stonith-enabled": str("fencing" in cluster), "stonith-action": cluster.get("action", "reboot")}

@@ -158,7 +158,7 @@ def test_five_minutes_of_throttled_audits_release_no_vip(node, account):
     assert node.mover.state.claim("main") is not None
 
 
-def test_the_policy_does_not_let_a_node_touch_another_instance(node):
+def test_the_iam_policy_does_not_let_a_node_touch_another_instance(node):
     driver = AwsDriver(node.mover.config(), node.mover.state, node.clock)
     for action, parameters in (
         ("AssignPrivateIpAddresses", {"NetworkInterfaceId": CLIENT, "PrivateIpAddress.1": "10.10.1.77"}),

@@ -93,7 +93,7 @@ def pair(account, tmp_path):
 
 
 @pytest.mark.parametrize("what", ["route", "table", "Elastic IP"])
-def test_a_claim_moves_the_objects_that_exist_and_audits_do_not_retry_a_deleted_one(pair, account, what):
+def test_a_deleted_route_or_elastic_ip_does_not_fail_a_claim_and_is_not_retried_by_audits(pair, account, what):
     pair.delete(what)
 
     assert pair.n2.claim("main", 30).outcome is Outcome.SUCCESS
@@ -106,7 +106,7 @@ def test_a_claim_moves_the_objects_that_exist_and_audits_do_not_retry_a_deleted_
     assert pair.events() == ["missing"]
 
 
-def test_a_refused_call_means_a_missing_object_only_if_a_read_confirms_it(pair, account):
+def test_a_403_from_ec2_fails_a_claim_unless_a_read_confirms_that_the_elastic_ip_is_deleted(pair, account):
     account.fault(effect="status", status=403, path="AssociateAddress")
     assert pair.n2.claim("main", 30).outcome is Outcome.FAILED
 
@@ -129,7 +129,7 @@ def test_a_vip_that_has_become_an_interfaces_primary_address_counts_as_missing(p
     assert list(pair.n2.state.claim("main").pending) == [SECONDARY]
 
 
-def test_a_route_that_exists_again_is_claimed(pair, account):
+def test_the_audit_points_a_deleted_and_recreated_route_at_the_holder_again(pair, account):
     pair.delete("route")
     pair.n2.claim("main", 30)
     pair.route("CreateRoute", PRIVATE_TABLE)
@@ -200,7 +200,7 @@ def test_in_a_split_with_pacemaker_the_vips_stay_with_the_node_that_claimed_last
     assert pair.n1.state.claim("main") is None
 
 
-def test_the_survivor_of_a_fencing_takes_back_what_the_other_node_took_last(pair):
+def test_a_node_that_has_fenced_its_peer_takes_back_the_vips_that_the_peer_claimed_last(pair):
     pair.n2.claim("main", 30)
     pair.n1.claim("main", 30)
     pair.n2.state.write("has-fenced", {"at": pair.clock.now()})

@@ -106,7 +106,7 @@ def test_polling_a_state_that_never_settles_respects_the_rate_limit_and_delays_n
     assert node.clock.skipped == before
 
 
-def test_a_pair_can_be_watched_and_moved_with_100_requests_an_hour(tmp_path, provider):
+def test_status_polling_and_four_moves_fit_into_a_rate_limit_of_100_requests_an_hour(tmp_path, provider):
     node = ScriptedNode(tmp_path / "n1", tmp_path, 1, command_rate_limit=100)
 
     for seconds in (1800, 30, 30, 1700):
@@ -170,7 +170,9 @@ def test_polling_does_not_delay_the_retry_of_a_claim(node, provider, ask):
 
 
 @pytest.mark.parametrize(("limit", "outage"), [(3600, 60), (3600, 900), (1200, 200)])
-def test_a_watched_holder_takes_vips_back_within_a_minute_of_the_end_of_an_outage(tmp_path, provider, limit, outage):
+def test_despite_status_polling_a_holder_reclaims_its_vips_within_a_minute_after_an_api_outage(
+    tmp_path, provider, limit, outage
+):
     node = ScriptedNode(tmp_path / "n1", tmp_path, 5, command_rate_limit=limit)
     claim(node)
     provider.owners.update(vip1="other", vip2="other")
@@ -184,7 +186,7 @@ def test_a_watched_holder_takes_vips_back_within_a_minute_of_the_end_of_an_outag
     assert set(provider.owners.values()) == {"n1"}
 
 
-def test_a_holder_is_polled_through_an_outage_and_answers_soon_after_it(node, provider):
+def test_status_polling_during_an_api_outage_respects_the_rate_limit_and_recovers_within_ten_seconds(node, provider):
     claim(node)
     provider.failing = ("locate",)
 

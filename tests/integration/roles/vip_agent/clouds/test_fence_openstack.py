@@ -78,7 +78,7 @@ def agent(hypervisor: Hypervisor, tmp_path: Path) -> Agent:
     return Agent(hypervisor, tmp_path)
 
 
-def test_off_succeeds_only_after_nova_reports_the_server_as_shut_off(agent: Agent) -> None:
+def test_the_off_action_succeeds_only_after_nova_reports_the_server_as_shut_off(agent: Agent) -> None:
     assert agent.run("off") == (0, "")
 
     assert agent.hypervisor.state("n2") == ("SHUTOFF", None)
@@ -93,7 +93,7 @@ def test_a_reboot_stops_the_server_and_then_starts_it(agent: Agent) -> None:
     assert agent.hypervisor.state("n2") == ("SHUTOFF", "powering-on")
 
 
-def test_off_fails_in_time_if_the_server_never_stops(agent: Agent) -> None:
+def test_the_off_action_fails_in_time_if_the_server_never_stops(agent: Agent) -> None:
     agent.hypervisor.seconds = None
 
     code, errors = agent.run("off")
@@ -109,7 +109,7 @@ def test_off_fails_in_time_if_the_server_never_stops(agent: Agent) -> None:
     "fault",
     [*({"effect": "status", "status": status} for status in (200, 401, 404, 409, 429, 503)), {"effect": "drop"}],
 )
-def test_off_and_status_fail_when_the_api_returns_an_error_or_no_state(
+def test_the_off_and_status_actions_fail_when_the_api_returns_an_error_or_no_state(
     agent: Agent, monkeypatch: pytest.MonkeyPatch, fault: dict[str, Any]
 ) -> None:
     monkeypatch.setattr("cloudvip.core.fencing._POWER_SECONDS", 8)
@@ -159,7 +159,7 @@ def test_a_node_that_is_powering_off_itself_does_not_fence_its_peer(agent: Agent
     assert agent.hypervisor.actions == []
 
 
-def test_monitor_fails_and_names_access_rules_that_do_not_permit_the_call(
+def test_the_monitor_action_fails_and_names_access_rules_that_do_not_permit_the_call(
     hypervisor: Hypervisor, tmp_path: Path
 ) -> None:
     code, errors = Agent(hypervisor, tmp_path, "limited").run("monitor")
@@ -169,7 +169,9 @@ def test_monitor_fails_and_names_access_rules_that_do_not_permit_the_call(
     assert "service_type" in errors
 
 
-def test_monitor_fails_and_names_a_credential_that_keystone_rejects(hypervisor: Hypervisor, tmp_path: Path) -> None:
+def test_the_monitor_action_fails_and_names_a_credential_that_keystone_rejects(
+    hypervisor: Hypervisor, tmp_path: Path
+) -> None:
     agent = Agent(hypervisor, tmp_path)
     (tmp_path / "fencing.json").write_text(json.dumps({**hypervisor.credential("power"), "secret": "old"}))
 

@@ -31,7 +31,7 @@ def both_hold(net: Network) -> None:
         assert net.agent(node, "start") == RUNNING
 
 
-def test_a_holder_repeats_its_announcements_until_the_group_is_released(net: Network) -> None:
+def test_a_holder_repeats_its_announcements_until_the_vip_group_is_released(net: Network) -> None:
     assert net.agent("n1", "start") == RUNNING
     # The resource agent has exited, so the one remaining process is the announcer in the background.
     assert len(net.announcers("n1")) == 1
@@ -54,7 +54,7 @@ def test_the_announcer_exits_after_its_node_was_frozen(net: Network) -> None:
     until(lambda: net.announcers("n1") == [], seconds=1)
 
 
-def test_the_new_holder_keeps_announcing_while_a_frozen_old_holder_answers_arp(net: Network) -> None:
+def test_the_new_holder_keeps_sending_gratuitous_arp_while_a_frozen_old_holder_answers_arp(net: Network) -> None:
     assert net.agent("n1", "start") == RUNNING
     net.silence()
     assert net.agent("n2", "start") == RUNNING
@@ -121,7 +121,7 @@ def test_the_monitor_restores_a_missing_address_unless_another_node_has_taken_it
     assert not net.has("n1")
 
 
-def test_both_nodes_know_the_holder_and_a_manual_claim_of_a_held_group_is_refused(net: Network) -> None:
+def test_both_nodes_know_the_holder_and_a_manual_claim_of_a_held_vip_group_is_refused(net: Network) -> None:
     assert net.agent("n1", "start") == RUNNING
     assert "held by n1" in net.cloudvip("n2", "status").stdout
     assert net.cloudvip("n1", "audit").stdout == "main: as it should be, held by this node\n"
@@ -135,7 +135,9 @@ def test_both_nodes_know_the_holder_and_a_manual_claim_of_a_held_group_is_refuse
     assert net.cloudvip("n2", "claim", "main").returncode == 0
 
 
-def test_doctor_accepts_a_foreign_address_and_a_default_route_on_another_interface(net: Network) -> None:
+def test_doctor_accepts_another_programs_ip_address_and_a_default_route_on_an_interface_without_vips(
+    net: Network,
+) -> None:
     assert net.agent("n1", "start") == RUNNING
     # An address of another program, and a default route by an interface that no VIP is on.
     net.run("n1", "ip", "address", "add", "10.0.0.77/32", "dev", "eth0")
@@ -186,7 +188,9 @@ def readdress(net: Network, node: str, new: str) -> None:
 
 
 @pytest.mark.parametrize("new", ["10.0.0.21/24", ""])
-def test_a_standby_without_its_address_claims_only_a_group_that_nobody_serves(net: Network, new: str) -> None:
+def test_a_standby_whose_own_ip_address_has_changed_claims_vips_only_if_no_other_node_serves_them(
+    net: Network, new: str
+) -> None:
     assert net.agent("n2", "start") == RUNNING
     readdress(net, "n1", new)
 

@@ -35,7 +35,7 @@ def net(tmp_path: Path) -> Iterator[Network]:
         yield machines
 
 
-def test_the_nodes_see_who_has_a_vip(net: Network) -> None:
+def test_a_standby_shows_which_node_holds_the_vips_and_refuses_to_claim_them(net: Network) -> None:
     assert net.agent("n1", "start") == 0
     net.silence()
 
@@ -45,7 +45,7 @@ def test_the_nodes_see_who_has_a_vip(net: Network) -> None:
     assert "n1 has group main" in refused.stderr
 
 
-def test_doctor_names_the_vip_that_the_port_may_not_send_from(net: Network) -> None:
+def test_doctor_reports_a_vip_that_is_missing_from_the_allowed_address_pairs_of_the_nodes_port(net: Network) -> None:
     assert net.agent("n1", "start") == 0
     assert DROPPED not in net.cloudvip("n1", "doctor").stdout
 

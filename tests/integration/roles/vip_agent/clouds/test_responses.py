@@ -129,7 +129,9 @@ OCI_ACCIDENTS = {
 
 
 @pytest.mark.parametrize("accident", ["claim", *OCI_ACCIDENTS])
-def test_a_claim_or_audit_in_oci_is_right_or_unknown_with_any_field_missing(swept, cloud, tmp_path, accident):
+def test_a_claim_or_audit_in_oci_never_gives_a_wrong_result_when_an_api_response_lacks_a_field(
+    swept, cloud, tmp_path, accident
+):
     def placement():
         objects = (*cloud.lab.cloud.private_ips.values(), *cloud.lab.cloud.ipv6s.values())
         return {str(each.address): each.vnic_id for each in objects}
@@ -151,7 +153,7 @@ def test_a_claim_or_audit_in_oci_is_right_or_unknown_with_any_field_missing(swep
 
 
 @pytest.mark.parametrize("action", ["doctor", "status", "off", "no configuration"])
-def test_doctor_and_fencing_in_oci_are_right_or_unknown_with_any_field_missing(
+def test_doctor_and_fencing_in_oci_never_give_a_wrong_result_when_an_api_response_lacks_a_field(
     swept, served, tmp_path, monkeypatch, action
 ):
     monkeypatch.setattr("cloudvip.clouds.oci.examine.ocid", lambda _: ())
@@ -180,7 +182,9 @@ def test_doctor_and_fencing_in_oci_are_right_or_unknown_with_any_field_missing(
 
 
 @pytest.mark.parametrize("action", ["claim", "none", "all taken", "route deleted", "doctor", "status", "off"])
-def test_every_operation_in_aws_is_right_or_unknown_with_any_field_missing(swept, account, tmp_path, action):
+def test_every_operation_in_aws_never_gives_a_wrong_result_when_an_api_response_lacks_a_field(
+    swept, account, tmp_path, action
+):
     node = test_aws.Node(account, tmp_path, "aws")
     mover, start, addresses = node.mover, copy.deepcopy(account.now), copy.deepcopy(node.ip.addresses)
 
@@ -226,7 +230,7 @@ def test_every_operation_in_aws_is_right_or_unknown_with_any_field_missing(swept
 
 
 @pytest.mark.parametrize(("action", "state"), [("status", "RUNNING"), ("status", "STOPPED"), ("off", "RUNNING")])
-def test_fencing_in_openstack_is_right_or_unknown_with_any_field_missing(
+def test_fencing_in_openstack_never_gives_a_wrong_result_when_an_api_response_lacks_a_field(
     swept, hypervisor, tmp_path, monkeypatch, action, state
 ):
     monkeypatch.setattr(hypervisor, "credential", cache(hypervisor.credential))

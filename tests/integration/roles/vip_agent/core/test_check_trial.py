@@ -60,7 +60,7 @@ def test_the_safety_check_covers_symlinks_group_rights_and_missing_files_but_not
 
 
 @pytest.mark.root
-def test_the_trial_skips_an_unsafe_script_as_root_and_an_active_check_still_runs_it(
+def test_a_world_writable_check_script_is_not_tried_as_root_but_an_already_installed_check_still_runs_it(
     program: Path, tmp_path: Path
 ) -> None:
     program.chmod(0o777)
@@ -73,7 +73,9 @@ def test_the_trial_skips_an_unsafe_script_as_root_and_an_active_check_still_runs
 
 
 @pytest.mark.root
-def test_checks_still_run_if_the_installed_program_is_too_old_for_the_trials_options(program, tmp_path, monkeypatch):
+def test_health_checks_still_run_if_the_installed_cloudvip_command_is_too_old_for_the_new_options(
+    program, tmp_path, monkeypatch
+):
     program.write_text("#!/bin/sh\necho 'cloudvip: error: unrecognized arguments: --json --file' >&2\nexit 2\n")
     monkeypatch.setattr("cloudvip.core.checks.PROGRAM", str(program))
     file = tmp_path / "checks.json"
@@ -83,7 +85,7 @@ def test_checks_still_run_if_the_installed_program_is_too_old_for_the_trials_opt
 
 
 @pytest.mark.root
-def test_checks_run_through_the_installed_program_as_their_configured_user(
+def test_health_checks_run_through_the_installed_cloudvip_command_as_their_configured_user(
     program: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr("cloudvip.core.checks.PROGRAM", str(program), raising=False)

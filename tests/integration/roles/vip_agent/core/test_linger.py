@@ -69,7 +69,7 @@ def test_a_lingering_node_answers_no_arp_or_neighbour_solicitation_for_the_vip(n
     assert "held by nobody" in net.cloudvip("n2", "status").stdout
 
 
-def test_status_and_metrics_show_a_lingering_group_and_doctor_finds_no_fault(net):
+def test_status_and_metrics_show_a_lingering_vip_group_and_doctor_finds_no_fault(net):
     net.agent("n1", "stop")
     net.agent("n2", "start")
     net.talk("10.0.0.1", "n2")
@@ -83,7 +83,7 @@ def test_status_and_metrics_show_a_lingering_group_and_doctor_finds_no_fault(net
         assert [f for f in findings if f["level"] != "ok" and VIP in f["subject"]] == []
 
 
-def test_lingering_survives_a_second_stop_and_ends_with_a_release(net):
+def test_the_old_holder_keeps_answering_after_a_second_stop_and_ceases_with_cloudvip_release(net):
     net.agent("n1", "stop")
     net.agent("n1", "stop")
     assert places(net) == LINGERING
@@ -95,7 +95,7 @@ def test_lingering_survives_a_second_stop_and_ends_with_a_release(net):
     assert places(net) == {}
 
 
-def test_a_new_claim_puts_lingering_vips_back_on_their_interface_without_a_lifetime(net):
+def test_a_new_claim_moves_lingering_vips_from_loopback_back_to_their_interface_without_an_expiry(net):
     net.agent("n1", "stop")
 
     assert net.agent("n1", "start") == RUNNING
@@ -129,7 +129,9 @@ def remove_ipv4(config):
     ],
     ids=["a removed VIP", "a new service", "a removed group"],
 )
-def test_a_vip_does_not_linger_once_the_configuration_drops_it_or_its_lingering(net, change, left, is_first):
+def test_the_old_holder_drops_a_vip_once_the_configuration_removes_it_or_disables_lingering(
+    net, change, left, is_first
+):
     if not is_first:
         net.agent("n1", "stop")
     configure(net, "n1", change)

@@ -101,7 +101,7 @@ def test_a_deleted_vip_does_not_hide_that_another_node_has_taken_the_rest(bench)
     assert bench.audits(1) == [Outcome.NOT_RUNNING]
 
 
-def test_with_a_silent_elector_a_node_keeps_deleted_vips_until_another_node_has_one(scene):
+def test_while_patroni_is_silent_a_leader_whose_vips_were_deleted_steps_down_only_when_a_peer_has_one(scene):
     bench = scene.bench
     scene.hear(True)
     for vip in (TRANSIT, POD1):
@@ -113,7 +113,7 @@ def test_with_a_silent_elector_a_node_keeps_deleted_vips_until_another_node_has_
     assert not scene.hear(None)
 
 
-def test_an_elected_node_does_not_repeat_its_claim_because_of_a_deleted_vip(scene):
+def test_the_patroni_leader_does_not_repeat_its_claim_because_one_vip_was_deleted_in_the_cloud(scene):
     scene.bench.cloud.delete(POD1)
 
     for _ in range(15):
@@ -133,7 +133,7 @@ def test_a_planned_move_succeeds_once_the_vips_that_still_exist_have_arrived(hol
     assert holder.mover.lingering.get("main")
 
 
-def test_a_served_group_is_adopted_without_its_deleted_vip(bench):
+def test_a_node_adopts_the_vip_group_that_it_already_serves_although_one_vip_was_deleted_in_the_cloud(bench):
     bench.mover.claim("main", 50)
     bench.state.remove_claim("main")
     bench.cloud.delete(POD1)
@@ -185,7 +185,7 @@ def test_a_detached_vip_is_reclaimed_at_every_audit_without_a_back_off(bench):
         assert bench.cloud.vnic_of(POD1) == VNICS["ens5"]
 
 
-def test_a_vip_that_stays_away_is_reported_once_and_is_back_after_a_claim(bench, history):
+def test_a_vip_that_audits_fail_to_reclaim_is_logged_once_as_taken_and_after_a_claim_as_restored(bench, history):
     bench.mover.claim("main", 50)
     bench.lose(POD1)
     bench.cloud.faults.append(Fault("PUT", "", 400, {"code": "X", "message": "y"}, count=3))

@@ -79,7 +79,7 @@ def router(tmp_path):
         yield Router(machines)
 
 
-def test_a_network_gets_its_route_and_loses_it_and_nothing_else_is_touched(router):
+def test_the_route_of_a_routed_network_is_added_and_removed_without_touching_foreign_routes(router):
     router.sh("ip route add 172.16.2.0/24 via 10.1.0.8; ip route add 172.16.9.0/24 via 10.1.0.9 metric 7000")
     router.sh("ip route add 172.16.8.0/24 via 10.1.0.9 protocol static metric 7000")
     before = router.sh("ip route; nft list ruleset")
@@ -95,7 +95,7 @@ def test_a_network_gets_its_route_and_loses_it_and_nothing_else_is_touched(route
     assert router.sh("ip route; nft list ruleset") == before
 
 
-def test_a_network_that_gets_another_router_keeps_one_route(router):
+def test_changing_the_next_hop_of_a_routed_network_replaces_its_route(router):
     router.configure()
     router.run()
     router.configure(networks=[{**CUSTOMERS[0], "via": "10.1.0.10"}])
@@ -105,7 +105,7 @@ def test_a_network_that_gets_another_router_keeps_one_route(router):
     assert router.run() == []
 
 
-def test_the_route_of_an_earlier_version_stays_and_gets_a_second_one_that_frr_can_announce(router):
+def test_a_route_of_an_earlier_release_is_kept_beside_a_new_static_route_that_frr_can_announce(router):
     router.sh("ip route add 172.16.1.0/24 via 10.1.0.9 protocol kernel metric 7000")
     router.configure()
 
@@ -163,7 +163,7 @@ def test_a_flushed_nftables_table_or_chain_is_replaced(router, sabotage):
     assert router.sh("nft --stateless list ruleset") == loaded
 
 
-def test_a_removed_pod_stays_isolated_until_its_vip_has_gone(router):
+def test_the_isolation_rules_of_a_removed_pod_stay_until_its_vip_has_left_the_node(router):
     router.configure(isolated=True)
     router.run()
     router.configure(has_pod=False)
@@ -186,7 +186,7 @@ def test_a_failure_to_add_routes_is_reported_and_the_nftables_table_is_loaded_an
     assert "drop" in router.sh("nft list ruleset")
 
 
-def test_the_purge_deletes_routed_connections_and_keeps_the_nodes_own(router):
+def test_the_conntrack_purge_deletes_forwarded_connections_and_keeps_the_nodes_own(router):
     router.configure(snat=True)
     router.run()
     for sender in ("n1", "n3"):
@@ -210,7 +210,7 @@ print(*(f"{each.text} -> {each.remedy}" for each in found if each.subject == "SN
 """
 
 
-def test_the_trial_finds_a_table_that_the_kernel_refuses_and_loads_none(router):
+def test_a_dry_run_detects_an_nftables_table_that_the_kernel_would_refuse_and_loads_nothing(router):
     router.configure(snat=True, isolated=True)
     program = f"import sys; sys.path.insert(0, {str(PACKAGE.parent)!r})\n{TRIAL}"
     command = ["n1", sys.executable, "-c", program, str(router.machines.directory / "n1")]

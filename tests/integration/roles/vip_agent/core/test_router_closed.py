@@ -42,7 +42,7 @@ def forwarding(router):
     return [each for each in findings if each["subject"] == "forwarding" and each["level"] != "ok"]
 
 
-def test_without_its_service_a_router_forwards_nothing_after_a_flush_until_the_next_apply(router):
+def test_after_nft_flush_ruleset_a_router_forwards_nothing_until_its_rules_are_applied_again(router):
     router.sh("sysctl -w net.ipv4.conf.all.rp_filter=2")
     before = router.sh("ip xfrm policy; ip rule; ip -4 route show table all")
     router.configure(snat=True)
@@ -77,7 +77,7 @@ def test_a_node_forwards_nothing_after_a_teardown_until_it_is_a_router_again(rou
     assert router.source_seen("n3", "10.1.0.9") == POD_VIP
 
 
-def test_a_flow_that_began_before_its_route_never_passes_untranslated_and_is_soon_translated(router):
+def test_a_flow_that_began_before_its_route_existed_is_never_forwarded_without_snat_and_soon_gets_it(router):
     flow = ("n4", "n3", "10.0.0.3", "172.16.1.1")
     router.sh("ip route add default via 10.0.0.2; echo 0 | tee /proc/sys/net/ipv4/conf/*/send_redirects")
     router.configure(snat=True, networks=[])

@@ -85,7 +85,7 @@ def examined(router, action="look", slow="no program"):
         ),
     ],
 )
-def test_a_route_or_rule_that_blocks_some_networks_is_a_warning_and_is_not_undone(router, decision):
+def test_an_administrators_route_or_ip_rule_that_blocks_some_networks_gets_a_warning_and_is_kept(router, decision):
     router.sh(decision)
     everything = "ip rule; ip -4 route show table all; nft --stateless list ruleset"
     before = set(router.sh(everything).splitlines())
@@ -135,7 +135,7 @@ def test_routes_and_rules_that_change_nothing_for_the_routed_networks_get_no_war
         pytest.param("nft flush ruleset", marks=pytest.mark.slow),
     ],
 )
-def test_a_defect_of_a_whole_interface_makes_the_router_unfit_also_beside_a_null_route(router, defect):
+def test_a_router_whose_whole_interface_cannot_forward_is_unfit_even_if_it_also_has_a_blackhole_route(router, defect):
     router.sh("ip route add blackhole 172.16.1.0/24; " + defect)
 
     found = examined(router)
@@ -144,7 +144,7 @@ def test_a_defect_of_a_whole_interface_makes_the_router_unfit_also_beside_a_null
     assert POD_VIP in found["unserved"]
 
 
-def test_a_network_that_is_cut_off_by_a_rule_that_does_not_name_it_is_a_defect(router):
+def test_an_ip_rule_that_blackholes_all_traffic_from_an_interface_makes_the_router_unfit(router):
     router.sh(
         "ip route add blackhole default table 9; ip route add 10.1.0.0/28 dev pod table 9; "
         "ip rule add iif eth0 lookup 9 priority 9"
@@ -154,7 +154,7 @@ def test_a_network_that_is_cut_off_by_a_rule_that_does_not_name_it_is_a_defect(r
     assert examined(router) == {"fit": False, "unserved": [POD_VIP], "warnings": []}
 
 
-def test_a_long_blocklist_that_covers_the_probed_hosts_of_a_network_is_only_a_warning(router):
+def test_many_blackhole_routes_for_single_hosts_of_a_routed_network_cause_only_one_warning(router):
     router.sh("; ".join(f"ip route add blackhole 172.16.1.{host}" for host in (*range(1, 12), 254)))
     router.sh("; ".join(f"ip route add blackhole 172.16.1.{host}/31" for host in range(20, 40, 2)))
 
@@ -183,7 +183,7 @@ def test_a_strict_reverse_path_check_that_drops_no_routed_network_is_a_warning(r
         ),
     ],
 )
-def test_a_probe_that_times_out_makes_the_fitness_unknown_and_forwarding_continues(router, slow):
+def test_a_forwarding_check_that_times_out_leaves_the_routers_health_unknown_and_traffic_flowing(router, slow):
     for action in ("look", "repair"):
         assert examined(router, action, slow) == {"fit": None, "unserved": [], "warnings": []}
     assert router.source_seen("n3", "172.16.1.1") == POD_VIP

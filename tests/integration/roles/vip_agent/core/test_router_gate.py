@@ -63,7 +63,7 @@ def is_answered(router, address, port):
     return "ConnectionRefusedError" in router.machines.run("n4", sys.executable, "-c", CONNECT, address, port).stderr
 
 
-def test_rules_that_were_saved_to_any_file_load_again_and_list_as_json(router, tmp_path):
+def test_a_routers_nftables_ruleset_can_be_saved_to_a_file_reloaded_and_listed_as_json(router, tmp_path):
     router.sh("nft 'add table inet own; add chain inet own input { type filter hook input priority 0; }'")
     (tmp_path / "main.nft").write_text(f'flush ruleset\ninclude "{tmp_path}/saved.nft"\n')
     with service(router):
@@ -74,7 +74,7 @@ def test_rules_that_were_saved_to_any_file_load_again_and_list_as_json(router, t
         soon(lambda: router.source_seen("n3", "172.16.1.1") == POD_VIP)
 
 
-def test_an_older_saved_table_that_is_loaded_right_after_a_repair_is_replaced(router, tmp_path):
+def test_an_outdated_nftables_table_that_is_restored_right_after_a_repair_is_replaced_again(router, tmp_path):
     router.configure(snat=True)
     router.run()
     router.sh(f"(echo flush ruleset; nft list ruleset) > {tmp_path}/saved.nft")
@@ -86,7 +86,7 @@ def test_an_older_saved_table_that_is_loaded_right_after_a_repair_is_replaced(ro
     assert 'iifname "pod" oifname "pod" counter drop\n' in router.sh("nft --stateless list ruleset")
 
 
-def test_a_translated_connection_survives_a_flush_during_which_the_customer_sends(router):
+def test_a_snat_connection_survives_an_nftables_flush_during_which_the_client_sends(router):
     router.run()
     argv = router.machines.argv("n4", sys.executable, "-c", SURVIVE)
     with subprocess.Popen(argv, stdout=subprocess.PIPE, text=True) as customer:
@@ -97,13 +97,13 @@ def test_a_translated_connection_survives_a_flush_during_which_the_customer_send
         assert customer.stdout.read() == "b'alive'\n"
 
 
-def test_the_marking_chain_comes_first_so_that_a_flush_removes_it_before_the_other_rules(router):
+def test_the_nftables_chain_that_marks_packets_is_first_in_its_table_so_that_a_flush_removes_it_first(router):
     router.run()
 
     assert router.sh("nft list table inet cloudvip").splitlines()[1].split()[:2] == ["chain", "marking"]
 
 
-def test_ssh_and_heartbeats_arrive_if_the_local_table_is_not_the_first(router):
+def test_ssh_and_heartbeats_arrive_although_the_ip_rule_for_the_local_routing_table_is_not_the_first(router):
     router.sh(MOVE_LOCAL_TABLE)
     router.run()
     assert router.source_seen("n3", "172.16.1.1") == POD_VIP
@@ -116,7 +116,7 @@ def test_ssh_and_heartbeats_arrive_if_the_local_table_is_not_the_first(router):
     assert (is_answered(router, "10.1.0.5", "22"), is_answered(router, POD_VIP, "22")) == (True, True)
 
 
-def test_the_gate_does_not_disturb_local_services_the_firewall_or_reverse_path_checks(router):
+def test_the_fail_closed_xfrm_policies_do_not_disturb_local_services_iptables_or_strict_rp_filter(router):
     router.sh("for name in all eth0 pod; do sysctl -w net.ipv4.conf.$name.rp_filter=1; done")
     router.sh("iptables -A INPUT -m mark ! --mark 0 -j DROP; iptables -A FORWARD -m mark ! --mark 0 -j DROP")
     router.sh(f"iptables -t nat -A PREROUTING -d {POD_VIP} -p tcp --dport 81 -j DNAT --to 10.1.0.5")
@@ -126,7 +126,7 @@ def test_the_gate_does_not_disturb_local_services_the_firewall_or_reverse_path_c
     assert (is_answered(router, POD_VIP, "8080"), is_answered(router, POD_VIP, "81")) == (True, True)
 
 
-def test_the_gates_xfrm_policies_are_repaired_and_removed_and_other_policies_stay(router):
+def test_the_routers_fail_closed_xfrm_policies_are_repaired_and_removed_and_foreign_ones_stay(router):
     router.sh("ip xfrm policy add dst 192.0.2.0/24 dir fwd action block priority 7000")
     before = router.sh("ip xfrm policy")
     router.run()
@@ -141,14 +141,14 @@ def test_the_gates_xfrm_policies_are_repaired_and_removed_and_other_policies_sta
 
 
 @pytest.mark.slow
-def test_doctor_names_a_setting_that_switches_the_gate_off(router):
+def test_doctor_reports_the_sysctl_disable_policy_that_bypasses_the_fail_closed_xfrm_policies(router):
     router.run()
     router.sh("sysctl -w net.ipv4.conf.eth0.disable_policy=1")
 
     assert "net.ipv4.conf.eth0.disable_policy is set" in router.machines.cloudvip("n1", "doctor").stdout
 
 
-def test_the_routing_rules_of_an_earlier_version_are_replaced(router):
+def test_the_ip_rule_and_routing_table_that_an_earlier_release_used_to_fail_closed_are_removed(router):
     before = router.sh("ip rule")
     router.sh("ip route add default dev lo table 6999 protocol kernel")
     router.sh("ip rule add iif pod fwmark 0/0xffffffff lookup 6999 priority 1 protocol kernel")
@@ -159,7 +159,7 @@ def test_the_routing_rules_of_an_earlier_version_are_replaced(router):
     assert "6999" not in router.sh("ip route show table all")
 
 
-def test_the_gate_is_not_installed_while_an_older_router_service_would_remove_its_marks(router):
+def test_the_fail_closed_xfrm_policies_are_not_installed_while_an_older_router_service_still_runs(router):
     directory = router.machines.directory / "n1/run"
     with State(str(directory)).lock("router-copy."):
         router.run()
@@ -189,7 +189,7 @@ def test_if_nft_refuses_the_ipsec_exemption_snat_still_works_and_doctor_warns_of
     assert "clear text" in router.machines.cloudvip("n1", "doctor").stdout
 
 
-def test_the_purge_of_untranslated_flows_keeps_the_flows_of_an_ipsec_tunnel(router):
+def test_purging_conntrack_entries_that_lack_snat_keeps_those_of_an_ipsec_tunnel(router):
     router.sh("iptables -A FORWARD -m conntrack --ctstate NEW; ip route add 172.16.0.0/16 via 10.1.0.9")
     for address in ("172.16.1.1", "172.16.2.1"):
         seen(router, "n4", "n3", "10.0.0.3", address)

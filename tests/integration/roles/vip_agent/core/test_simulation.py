@@ -98,7 +98,7 @@ def suffer(cluster, hours, troubles):
     cluster.run(hours * HOUR)
 
 
-def test_no_group_moves_more_than_three_times_an_hour_and_a_lasting_defect_ends_with_a_healthy_holder(cluster):
+def test_no_vip_group_moves_more_than_three_times_an_hour_and_a_permanently_broken_node_ends_up_with_none(cluster):
     cluster.configure(site={"failback_delay": 60}, preferred_nodes={"other": "n1"})
     suffer(cluster, 4, EVERYTHING)
     cluster.cancel_events()
@@ -116,20 +116,20 @@ def test_no_group_moves_more_than_three_times_an_hour_and_a_lasting_defect_ends_
     assert sick not in cluster.holders.values()
 
 
-def test_the_move_budget_holds_while_a_defect_follows_the_vip_despite_reboots_and_lost_messages(cluster):
+def test_at_most_three_moves_an_hour_happen_if_every_new_holder_breaks_despite_reboots_and_lost_messages(cluster):
     cluster.follows_after = 6
     suffer(cluster, 3, MISHAPS)
 
     assert 1 <= cluster.most_moves_in_an_hour() <= 3
 
 
-def test_shared_defects_and_probes_without_an_answer_move_nothing(cluster):
+def test_no_vip_moves_for_a_fault_that_all_nodes_share_or_for_a_health_probe_without_a_result(cluster):
     suffer(cluster, 3, [*[shared, unknown] * 3, *MISHAPS])
 
     assert cluster.most_moves_in_an_hour() == 0
 
 
-def test_without_giving_way_and_failback_a_cluster_makes_no_voluntary_move(cluster):
+def test_with_give_way_false_and_no_failback_no_vip_moves_away_from_a_living_node(cluster):
     cluster.configure(site={"give_way": False})
     suffer(cluster, 2, EVERYTHING)
 

@@ -41,7 +41,7 @@ def keepalived(bench):
 
 
 @pytest.mark.parametrize("engine", [pacemaker, keepalived])
-def test_a_repeatedly_stolen_group_is_reclaimed_every_ten_minutes_and_doctor_reports_it(holder, engine):
+def test_a_repeatedly_stolen_vip_group_is_reclaimed_every_ten_minutes_and_doctor_reports_it(holder, engine):
     minute, taken_back = engine(holder), 0
     for _ in range(35):
         holder.lose(TRANSIT, POD1)
@@ -92,7 +92,7 @@ def in_hold_down(bench):
 
 
 @pytest.mark.parametrize("owner", [None, "ocid1.vnic.oc1..stranger"])
-def test_a_master_that_has_yielded_to_a_peer_claims_as_soon_as_no_peer_has_the_group(bench, owner):
+def test_a_vrrp_master_that_has_yielded_its_vips_to_a_peer_reclaims_them_as_soon_as_no_peer_has_them(bench, owner):
     minute = in_hold_down(bench)
 
     for vip in (TRANSIT, POD1):
@@ -102,7 +102,9 @@ def test_a_master_that_has_yielded_to_a_peer_claims_as_soon_as_no_peer_has_the_g
     assert bench.cloud.vnic_of(POD1) == VNICS["ens5"]
 
 
-def test_a_stale_master_that_has_left_the_group_to_a_peer_claims_as_soon_as_the_peer_has_failed(bench, monkeypatch):
+def test_a_vrrp_master_with_an_outdated_configuration_claims_the_vips_as_soon_as_its_peer_has_failed(
+    bench, monkeypatch
+):
     minute = in_hold_down(bench)
 
     monkeypatch.setattr(bench.clock, "uptime", bench.clock.monotonic)

@@ -52,7 +52,9 @@ def test_the_masters_adverts_reach_its_peer_and_no_other_machine(net: Network) -
     assert listen(net, "n3") == [{}, {}]
 
 
-def test_adverts_that_the_nodes_firewall_drops_count_as_arrived_but_not_as_received(net: Network) -> None:
+def test_vrrp_adverts_that_the_local_firewall_drops_are_seen_on_the_wire_but_not_counted_as_received(
+    net: Network,
+) -> None:
     assert net.run("n2", "nft", DROP).returncode == 0
 
     assert listen(net, "n2") == [FROM_N1, {}]

@@ -141,7 +141,7 @@ def scene(bench: Bench, monkeypatch: pytest.MonkeyPatch) -> Iterator[ElectorNode
         elector.shutdown()
 
 
-def test_a_leader_keeps_the_group_for_30_seconds_after_its_elector_falls_silent(scene: ElectorNode) -> None:
+def test_a_leader_keeps_the_vip_group_for_30_seconds_after_its_elector_falls_silent(scene: ElectorNode) -> None:
     scene.hear(True)
     assert scene.hear(None)
     scene.bench.clock.sleep(29)
@@ -151,7 +151,7 @@ def test_a_leader_keeps_the_group_for_30_seconds_after_its_elector_falls_silent(
     assert scene.hear(True)
 
 
-def test_a_restarted_elector_service_keeps_the_group_until_a_long_silence(scene: ElectorNode) -> None:
+def test_a_restarted_agent_keeps_the_vips_until_patroni_has_been_silent_for_30_seconds(scene: ElectorNode) -> None:
     scene.hear(True)
     scene.guard = scene.start()
 
@@ -160,7 +160,7 @@ def test_a_restarted_elector_service_keeps_the_group_until_a_long_silence(scene:
     assert not scene.hear(None)
 
 
-def test_a_node_keeps_its_group_until_the_elector_answers_for_the_first_time(scene: ElectorNode) -> None:
+def test_a_node_keeps_its_vip_group_until_the_elector_answers_for_the_first_time(scene: ElectorNode) -> None:
     scene.bench.mover.claim("main", 20)
 
     scene.hear(None)
@@ -181,7 +181,7 @@ def test_while_the_elector_is_silent_nothing_is_taken_back_from_another_node(sce
 
 
 @pytest.mark.parametrize("change", REGROUPED)
-def test_a_vip_that_gets_a_new_group_never_leaves_the_leader(scene: ElectorNode, change: str) -> None:
+def test_a_vip_that_is_put_into_another_vip_group_stays_on_the_patroni_leader(scene: ElectorNode, change: str) -> None:
     scene.hear(True)
     scene.bench.ip.batches.clear()
     scene.bench.regroup(REGROUPED[change])
@@ -199,7 +199,7 @@ def test_a_manual_claim_on_a_node_that_is_not_the_leader_is_released(scene: Elec
     assert not scene.hear(False)
 
 
-def test_a_promotion_during_an_outage_of_the_cloud_is_served_after_it(scene: ElectorNode) -> None:
+def test_a_node_promoted_during_a_cloud_api_outage_gets_the_vips_when_the_api_is_back(scene: ElectorNode) -> None:
     scene.bench.cloud.faults.append(Fault("PUT", "", 400, None, count=2))
 
     assert not scene.hear(True)
@@ -207,7 +207,7 @@ def test_a_promotion_during_an_outage_of_the_cloud_is_served_after_it(scene: Ele
     assert scene.hear(True)
 
 
-def test_the_elector_service_exits_and_keeps_the_group_when_the_engine_is_switched(scene: ElectorNode) -> None:
+def test_the_elector_service_exits_and_keeps_the_vip_group_when_the_engine_is_switched(scene: ElectorNode) -> None:
     scene.hear(True)
     scene.name(None)
 
@@ -215,7 +215,7 @@ def test_the_elector_service_exits_and_keeps_the_group_when_the_engine_is_switch
     assert scene.bench.has(POD1["address"])
 
 
-def test_a_node_with_a_silent_elector_releases_the_group_when_the_cloud_has_moved_it(scene: ElectorNode) -> None:
+def test_a_node_with_a_silent_elector_releases_the_vip_group_when_the_cloud_has_moved_it(scene: ElectorNode) -> None:
     scene.hear(True)
     scene.hear(None)
     scene.bench.lose(TRANSIT, POD1)
@@ -394,7 +394,9 @@ def test_in_a_cloud_the_former_leader_reports_no_leader_until_another_node_has_t
     assert not is_said()
 
 
-def test_the_engine_external_without_an_elector_url_reports_no_obstacle(scene: ElectorNode) -> None:
+def test_the_status_of_the_engine_external_reports_no_problem_if_no_elector_url_is_configured(
+    scene: ElectorNode,
+) -> None:
     scene.name("")
 
     assert engine_status(scene.bench.mover, scene.bench.mover.config())[:3] == ("external", (), "")
@@ -458,7 +460,9 @@ def tls(scene: ElectorNode, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> 
     return {"cafile": "db1.pem", "certfile": "client.pem", "keyfile": "client.key", "server_name": "db1"}
 
 
-def test_the_groups_follow_an_elector_that_wants_a_client_certificate(scene: ElectorNode, tls: dict[str, str]) -> None:
+def test_the_vip_groups_follow_an_elector_that_wants_a_client_certificate(
+    scene: ElectorNode, tls: dict[str, str]
+) -> None:
     scene.name(scene.elector.url, **tls)
 
     assert [scene.hear(answer) for answer in (True, False)] == [True, False]
@@ -473,7 +477,7 @@ def test_the_groups_follow_an_elector_that_wants_a_client_certificate(scene: Ele
         ({"certfile": "", "keyfile": ""}, "certificate required"),
     ],
 )
-def test_a_wrong_tls_setting_is_refused_by_the_trial_and_reported_by_the_engine_status(
+def test_a_wrong_tls_setting_for_patroni_is_refused_before_installation_and_reported_by_status(
     scene: ElectorNode, tls: dict[str, str], wrong: dict[str, str], expected: str
 ) -> None:
     scene.name(scene.elector.url, **tls)

@@ -12,11 +12,13 @@ pytestmark = pytest.mark.skipif(not IS_AVAILABLE, reason="needs crm_simulate, wh
 
 
 @named
-def test_a_typical_service_is_served_or_fails_over(case, monkeypatch, tmp_path):
+def test_each_typical_kind_of_service_keeps_running_or_fails_over_with_pacemakers_scheduler(
+    case, monkeypatch, tmp_path
+):
     check(case, SimulatedPacemaker, monkeypatch, tmp_path)
 
 
 @drawn(in_ci=50)
-def test_drawn_services_are_served_or_fail_over(seeds, monkeypatch, tmp_path):
+def test_randomly_drawn_services_keep_running_or_fail_over_with_pacemakers_scheduler(seeds, monkeypatch, tmp_path):
     for seed in seeds:
         check(draw(seed), SimulatedPacemaker, monkeypatch, tmp_path)

@@ -32,7 +32,7 @@ def printed(script):
     return subprocess.check_output(command, cwd=LIBRARY, text=True, timeout=60).split()
 
 
-def test_a_long_list_of_vips_goes_only_to_a_node_that_asks_or_has_missed_a_change():
+def test_a_health_message_includes_the_vip_list_only_for_a_peer_that_asks_or_has_an_outdated_configuration():
     script = """
 keepalived = socket.socket(socket.AF_INET, socket.SOCK_RAW, 112)
 
@@ -56,7 +56,7 @@ def test_a_node_does_not_wait_for_a_peer_whose_keepalived_is_stopped():
     assert printed("print(stale.query())") == ["{}"]
 
 
-def test_a_single_message_with_another_generation_is_ignored():
+def test_a_peers_new_configuration_version_is_believed_only_after_two_consecutive_health_messages():
     script = """
 keepalived = socket.socket(socket.AF_INET, socket.SOCK_RAW, 112)
 stale.publish(old, (), 0)

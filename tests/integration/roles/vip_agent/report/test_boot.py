@@ -63,7 +63,7 @@ def cycles(directory, family):
 
 
 @pytest.mark.parametrize("family", [DEBIAN, ENTERPRISE], ids=["Debian", "Enterprise Linux"])
-def test_the_boot_has_no_ordering_cycle(tmp_path, family):
+def test_cloudvips_systemd_units_cause_no_ordering_cycle_at_boot(tmp_path, family):
     assert cycles(tmp_path, family) == []
 
 
@@ -76,7 +76,9 @@ def test_the_boot_has_no_ordering_cycle(tmp_path, family):
         ("mine", "After=cloud-final.service;Before=cloud-final.service", ""),
     ],
 )
-def test_doctor_reports_a_cycle_that_concerns_the_cluster(bench, monkeypatch, tmp_path, unit, order, remedy):
+def test_doctor_reports_a_systemd_ordering_cycle_that_involves_the_clusters_units(
+    bench, monkeypatch, tmp_path, unit, order, remedy
+):
     found = cycles(tmp_path, {**DEBIAN, unit: order})
     monkeypatch.setattr(boot, "_cached_cycles", lambda _: found)
     bench.amend(site={"engine": "pacemaker"})

@@ -56,7 +56,9 @@ def nftables(rule: str) -> str:
         (nftables("counter").replace("chain", "flags dormant; chain"), {4, 6}),
     ],
 )
-def test_rules_of_nftables_are_judged_for_the_address_of_the_vip(node: Host, rules: str, versions: set[int]) -> None:
+def test_the_agent_predicts_from_nftables_rules_whether_clients_reach_a_vips_port(
+    node: Host, rules: str, versions: set[int]
+) -> None:
     node.run("nft", "-f", "-", stdin=rules)
 
     assert served(node) == versions
@@ -75,13 +77,15 @@ def test_rules_of_nftables_are_judged_for_the_address_of_the_vip(node: Host, rul
         ),
     ],
 )
-def test_rules_of_iptables_are_judged_for_the_address_of_the_vip(node: Host, command: str, versions: set[int]) -> None:
+def test_the_agent_predicts_from_iptables_rules_whether_clients_reach_a_vips_port(
+    node: Host, command: str, versions: set[int]
+) -> None:
     node.run("sh", "-ec", f"iptables -A INPUT -j REJECT; ip6tables -A INPUT -j REJECT; {command}")
 
     assert served(node) == versions
 
 
-def test_unconnected_udp_sockets_are_listeners(node: Host) -> None:
+def test_only_unconnected_udp_sockets_count_as_listening(node: Host) -> None:
     with (
         ns.enter(f"{node.name}-node"),
         socket.socket(type=socket.SOCK_DGRAM) as sender,

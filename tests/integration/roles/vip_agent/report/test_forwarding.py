@@ -162,7 +162,7 @@ def test_a_node_forwards_once_the_module_packet_filter_has_added_its_rules(tmp_p
 
 
 @pytest.mark.parametrize("provider", ["iptables", "nftables", "ufw"])
-def test_the_agent_predicts_from_the_rules_which_senders_the_clusters_ports_are_closed_to(tmp_path, provider):
+def test_the_agent_predicts_from_the_firewall_rules_that_only_peers_reach_the_clusters_ports(tmp_path, provider):
     peer, stranger = (
         {Packet("near", "", ADDRESSES[who][0], *what) for what in (("udp", 5405), ("vrrp", 0))}
         for who in (PEER, STRANGER)

@@ -44,7 +44,7 @@ def stage(directory, library):
     ],
 )
 @pytest.mark.root
-def test_the_trial_fails_for_an_agent_with_a_module_that_cannot_be_imported(tmp_path, module):
+def test_the_pre_install_test_of_a_new_agent_fails_if_one_of_its_python_modules_cannot_be_imported(tmp_path, module):
     library = shutil.copytree(ROOT / "roles/vip_agent/files/lib/cloudvip", tmp_path / "library")
     if module:
         with (library / module).open("a") as source:
