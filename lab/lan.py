@@ -96,7 +96,8 @@ class Lan:
 
     async def floating(self) -> list[dict[str, Any]]:
         found = await asyncio.to_thread(self._find)
-        # While a node is off, keep the addresses that have vanished: that node may have held them.
+        # VIPs are discovered on the interfaces of running nodes. While a node is powered off, also keep listing the
+        # VIPs that were found earlier: that node may have held them.
         self._known = found if len(self._running) == len(self._shape.nodes) else self._known | found
         places = {a: s for a in sorted(self._known) for s in self._shape.subnets if a in s.cidr}
         questions = [(client, str(a)) for a, subnet in places.items() for client in self._probing_clients(subnet.name)]
@@ -115,7 +116,7 @@ class Lan:
         } - self._own.keys()
 
     def _probing_clients(self, subnet: str) -> list[str]:
-        """Return the clients that probe a subnet: those in it, and those that share no subnet with a node."""
+        """Return the clients that probe a subnet's VIPs: those in that subnet, and those in a subnet without nodes."""
         attached = {v.subnet for node in self._shape.nodes for v in node.vnics}
         places = {c.name: {v.subnet for v in c.vnics} for c in self._shape.clients}
         return [name for name, subnets in places.items() if subnet in subnets or not subnets & attached]

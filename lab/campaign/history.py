@@ -1,8 +1,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Generate a random history from a seed: episodes of overlapping faults and operators' actions, each ended by a repair.
+"""Generate a history from a seed: a random sequence of faults and admin actions to run on a two-node cluster.
 
-An episode is a random walk that favours the few actions of one theme. A uniform walk would hardly ever repeat an action
-often enough to reach a limit, or line up the four steps that a stale holder needs.
+A history consists of episodes, each of which ends by repairing all faults. An episode favours a few related actions
+(its theme). Uniform draws would hardly ever repeat an action often enough to reach a retry limit, or produce a sequence
+such as: power off a node, add a VIP, boot that node with its old configuration, make its peer fail.
 """
 
 from __future__ import annotations
@@ -47,7 +48,7 @@ _FAILURES: tuple[Action, ...] = (
     "kill", "stop", "freeze", "hang", "linkdown", "stop proxy", "break service", "crash service",
 )  # fmt: skip
 _BEHAVIOURS: tuple[Behaviour, ...] = ("failing-start", "crash-loop", "never-ready", "hang")
-# The share of an intact pair's failures that are injected while the service is starting or stopping.
+# The probability that a fault in a healthy cluster is injected while the clustered service is starting or stopping.
 _DURING = 0.35
 
 
@@ -65,12 +66,13 @@ def history(seed: int, numbers: range, engine: EngineName, *, cloud: bool) -> It
 
 
 def _walk(chance: random.Random, theme: _Theme, model: Model, cloud: bool) -> Iterator[Step]:
-    # The holder is only estimated here, to aim the failures. The real holder depends on timing, and the generated
-    # history must depend on the seed alone.
+    # Guess which node holds the VIPs, so that most faults hit it. The real holder depends on timing, and the generated
+    # steps must depend on the seed alone.
     holder = 0
     usual = {**_USUAL, **theme.weights}
     if "verdict" in theme.weights:
-        # Begin with a fixed sequence: random steps alone would often miss the power cut or one of the latent faults.
+        # Check the cluster's status without a fault, and then with each fault that clients do not notice on a standby.
+        # These steps are fixed, because random ones would often miss a case.
         yield from (Step("reset damping"), Step("verdict"))
         for fault in (action for action in _possible(model, 1, cloud) if action in MENDS):
             yield from (Step(fault, 1), Step("verdict"), Step(MENDS[fault], 1), Step("verdict"))
@@ -125,7 +127,8 @@ def _possible(model: Model, index: int, cloud: bool) -> list[Action]:
         "reset damping": not peer.fault,
         "verdict": not peer.fault,
         "poll status": not node.polling,
-        # A stale or broken node that wins the VIPs in a split would leave the healthy one in its hold-down.
+        # In a network split, a node with an old configuration or a broken service could win the VIPs. The healthy node
+        # would then not reclaim them until the split ends.
         "partition": model.connected and not (model.has_stale_node or has_broken_service),
         "reconnect": model.partitioned,
         "break cloud": cloud and not model.cloud_fault,

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Execute a history's steps on the pair while probing the VIPs, and check after each step that clients are served."""
+"""Run a sequence of faults and admin actions on a two-node cluster, and check after each that the VIPs answer."""
 
 from __future__ import annotations
 
@@ -56,7 +56,7 @@ class Result:
 
 
 class Player:
-    """Executes histories on a pair.
+    """Runs generated sequences of faults and admin actions (histories) on a two-node cluster.
 
     Each failed step gets a directory in `evidence`. After a repair, the cluster has `within` seconds to become healthy.
     """
@@ -70,9 +70,10 @@ class Player:
         self._ids: dict[str, str] = {}
 
     def play(self, episodes: Iterable[Episode], *, keep_going: bool = False) -> Iterator[Result]:
-        """Yield each step's result. Raises LabError if the cluster is not well at the start or after a restart.
+        """Yield each step's result. Raises LabError if the cluster is unhealthy at the start or after a restart.
 
-        A failed step ends the history and leaves the cluster as it is. With `keep_going`, it only ends its episode.
+        A failed step ends the run and leaves the cluster as it is. With `keep_going`, the cluster is restarted instead,
+        and the run continues with the next episode (a series of faults that ends with a repair).
         """
         self._find_vips()
         self._wait_until_well()
@@ -94,8 +95,8 @@ class Player:
     def _play(self, number: int, step: Step) -> Result:
         is_intact = self._model == Model(self._pair.engine_name)
         if step.action in MENDS and is_intact and self._names[step.node] == self._pair.holder():
-            # A latent fault is meant for the standby. If the history has guessed the holder wrongly, swap the two
-            # intact nodes.
+            # This fault, such as a denied cloud permission, is meant to lie unnoticed on the standby until a takeover.
+            # The step would hit the node that holds the VIPs, so swap the nodes' roles: neither has a fault yet.
             self._names = self._names[1], self._names[0]
         result = Result(number, step, self._names[step.node])
         try:
@@ -126,7 +127,7 @@ class Player:
             self._find_vips()
 
     def _move(self, result: Result) -> None:
-        """Run a move on the actual holder, or `--stand-aside` on its peer. A voluntary move may be refused."""
+        """Run `cloudvip move` on the node with the VIPs, or with `--stand-aside` on its peer. It may be refused."""
         holder = self._pair.holder() or result.node
         result.node = peer_of(holder) if result.step.action == "kill move --stand-aside" else holder
         try:
@@ -136,7 +137,7 @@ class Player:
         self._judge(result, self._clock.now())
 
     def _test_verdict(self, result: Result) -> None:
-        """If all is well and tested, cut the holder's power, require service from its peer, and start it again."""
+        """If the cluster reports "All is well", test that: power off the VIPs' holder and require a failover."""
         result.verdict = self._pair.verdict()
         if not result.verdict.startswith("All is well:"):
             self._judge(result, self._clock.now())
@@ -151,7 +152,7 @@ class Player:
     def _judge(self, result: Result, since: int, promised: Sequence[int] = ()) -> None:
         """Wait until clients are served.
 
-        Nodes in `promised` must serve despite injected faults: the verdict said so.
+        Nodes in `promised` must serve despite their injected faults, because the cluster has reported "All is well".
         """
         servers = promised or self._model.servers()
         if not servers:
@@ -186,7 +187,7 @@ class Player:
     def _restart(self) -> None:
         """Rebuild or reboot the pair after a failed step, so that the next episode does not fail for the same cause."""
         if self._model.has_stale_node:
-            # Rebuild the pair: a node that has missed a change would still be outdated after a reboot.
+            # Rebuild the cluster: a node that was off during a playbook run keeps its old configuration after a reboot.
             self._pair.build()
             self._model, self._ids = Model(self._pair.engine_name), {}
             self._find_vips()
@@ -207,7 +208,7 @@ class Player:
             self._perform(step)
 
     def _find_vips(self) -> None:
-        """Choose the probe's targets. All VIPs must be served now: a plain network does not list unheld addresses."""
+        """Choose the VIPs to probe. All must be up: without a cloud API, the lab finds only those that a node has."""
         status = self._pair.control.status()
         if missing := set(self._pair.vips) - {ip.address for ip in status.floating}:
             raise LabError(f"after site.yml, nobody has {', '.join(sorted(missing))}")

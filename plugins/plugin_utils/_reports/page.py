@@ -99,7 +99,7 @@ def is_decision(program: str, text: str) -> bool:
     return any(who.match(program) and what.search(text) for who, what in _DECISIONS)
 
 
-# Summary text
+# The functions below write the page's headline: where the VIPs moved, and how long clients got no answer.
 
 
 def longest(failover: Failover) -> float | None:
@@ -142,7 +142,7 @@ def _duration(ms: float) -> str:
     return f"{ms:.0f} ms" if ms < 10_000 else f"{ms / 1000:.1f} s"
 
 
-# HTML timeline
+# The code below renders the HTML page, with a timeline of each failover's outages and journal lines.
 
 
 @dataclass(frozen=True)
