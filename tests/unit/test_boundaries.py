@@ -49,7 +49,7 @@ def compared(tree):
         yield from (part.value for part in parts if isinstance(part, ast.Constant) and part.value in NAMES)
 
 
-def test_no_python_outside_of_clouds_and_engines_compares_their_names():
+def test_generic_python_code_does_not_branch_on_the_name_of_a_cloud_or_cluster_manager():
     """Modules are exempt: they cannot import the records of the clouds and engines."""
     wrong = [
         f"{path}: {name}"
@@ -61,7 +61,7 @@ def test_no_python_outside_of_clouds_and_engines_compares_their_names():
     assert wrong == []
 
 
-def test_no_role_or_playbook_compares_the_name_of_a_cloud_or_an_engine():
+def test_no_role_or_playbook_branches_on_the_name_of_a_cloud_or_cluster_manager():
     name = rf"['\"](?:{'|'.join(NAMES)})['\"]"
     comparison = re.compile(
         rf"(?:[=!]=|'(?:eq|ne)',|\bin [\[(][^\])]*) *{name}|{name} *(?:[=!]=|(?:not )?in\b)|cloud *[=!]= *'none'"
@@ -81,7 +81,7 @@ def test_the_internal_variables_of_a_role_are_not_read_outside_of_it(role):
     assert [str(path) for path, text in outside.items() if re.search(rf"\b__{role}_{longer}", text)] == []
 
 
-def test_the_python_of_a_role_reads_only_the_internals_of_that_role():
+def test_the_python_code_of_a_role_reads_no_internal_variables_of_another_role():
     """To learn something about another role, a role's class calls a method of that role's class."""
     owners = {f"{role.__module__.rpartition('.')[2]}.py": name for name, role in PLANNERS.items()}
     owners["agent_proofs.py"] = "vip_agent"
@@ -97,7 +97,7 @@ def test_the_python_of_a_role_reads_only_the_internals_of_that_role():
     assert wrong == []
 
 
-def test_no_task_file_includes_itself_or_is_named_after_how_often_it_runs():
+def test_no_task_file_includes_itself_or_has_a_name_ending_in_rare_or_again():
     wrong = [
         str(path)
         for path, text in TEXTS.items()
@@ -129,7 +129,7 @@ def test_the_filters_that_are_kept_for_compatibility_are_deprecated_and_not_used
     assert {name for name, entry in routing.items() if "deprecation" in entry} == kept
 
 
-def test_only_one_file_reads_whether_a_node_would_take_over():
+def test_only_one_controller_module_interprets_the_takeover_readiness_in_a_node_s_status():
     """Other code that read these status keys, or the level of doctor's findings, could reach a different verdict."""
     keys = {"would_take_over", "reasons", "obstacles", "failing_checks", "engine_problem", "catching_up", "level"}
     in_python = {

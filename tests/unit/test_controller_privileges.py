@@ -47,7 +47,7 @@ def test_every_task_on_the_controller_overrides_ansible_become(delegated):
     assert [name for name, become in local.items() if become is not False] == []
 
 
-def test_every_task_that_may_run_on_the_controller_takes_become_from_the_plan(delegated):
+def test_drill_tasks_that_may_be_delegated_to_the_controller_set_become_per_delegate_host(delegated):
     wrong = [
         name
         for name, delegate, become in delegated
@@ -57,5 +57,5 @@ def test_every_task_that_may_run_on_the_controller_takes_become_from_the_plan(de
     assert wrong == []
 
 
-def test_every_other_delegate_is_a_node(delegated):
+def test_tasks_are_delegated_only_to_localhost_or_to_a_known_list_of_host_expressions(delegated):
     assert {delegate for _, delegate, _ in delegated} - {"localhost"} - CHOSEN - NODES == set()

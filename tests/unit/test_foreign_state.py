@@ -42,7 +42,7 @@ def state(kind: str, name: str, value: str, **packages: str) -> dict[str, Any]:
         ("settings", "net.ipv4.conf.all.rp_filter", "1", "2", False),
     ],
 )
-def test_only_leftovers_of_packages_and_those_that_the_run_reports_are_excused(
+def test_after_a_teardown_only_changes_made_by_packages_or_reported_by_the_playbook_may_remain(
     kind: str, name: str, old: str, now: str, explained: bool
 ) -> None:
     found = unexplained(state(kind, name, old), state(kind, name, now, corosync="3"), OUTPUT)

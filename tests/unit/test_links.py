@@ -36,7 +36,7 @@ def test_every_link_of_a_page_has_an_existing_target(page: Path) -> None:
 
 
 @pytest.mark.parametrize("page", ["docs/operations.md", "docs/diagnosis.md"])
-def test_the_sections_that_messages_name_exist(page: str) -> None:
+def test_the_manual_sections_that_error_messages_refer_to_exist(page: str) -> None:
     sections = headings(ROOT / page)
     code = "\n".join(path.read_text(encoding="utf-8") for path in ROOT.glob("plugins/**/*.py"))
     named = re.findall(rf"'([^'\n]+)' in {page}|{page}, '([^'\n]+)'", code)

@@ -71,7 +71,7 @@ class Parsed(HTMLParser):
         ),
     ],
 )
-def test_the_page_summarises_each_kind_of_failover_in_one_sentence(seen: Failover, said: str) -> None:
+def test_the_html_report_summarises_each_kind_of_failover_in_one_sentence(seen: Failover, said: str) -> None:
     assert verdict(seen) == said
     for failovers in ([seen], [seen, seen]):
         text = Parsed(page("Drill", failovers)).text
@@ -79,7 +79,7 @@ def test_the_page_summarises_each_kind_of_failover_in_one_sentence(seen: Failove
         assert "2023-11-14 22:13:20 UTC" in text
 
 
-def test_a_page_with_a_problem_names_it_and_says_that_not_all_is_well() -> None:
+def test_the_html_report_names_a_problem_of_the_failover_and_shows_a_warning() -> None:
     text = Parsed(page("Drill", [failover(problems=("vr1 did not come back",))])).text
 
     assert "Not all is well" in text
@@ -114,7 +114,7 @@ def test_the_page_loads_no_external_resources_and_every_link_has_a_target() -> N
     assert "default-src 'none'" in parsed.values("content")[1]
 
 
-def test_a_page_with_several_failovers_expands_only_the_failed_ones() -> None:
+def test_an_html_report_of_several_failovers_expands_only_the_failed_ones() -> None:
     parsed = Parsed(page("Campaign", [failover(), failover(ends=False), failover(500)]))
 
     assert "1 of 3 ended badly. The longest outage that ended took 3400 ms." in parsed.text
@@ -138,7 +138,7 @@ def test_a_page_with_several_failovers_expands_only_the_failed_ones() -> None:
         ("sshd", "operation=claim", False),
     ],
 )
-def test_only_journal_lines_about_membership_failures_and_takeovers_count_as_decisions(
+def test_only_journal_lines_about_membership_failures_or_takeovers_are_classed_as_cluster_decisions(
     program: str, text: str, is_one: bool
 ) -> None:
     assert is_decision(program, text) is is_one

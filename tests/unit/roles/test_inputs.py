@@ -163,7 +163,7 @@ def test_the_role_defaults_match_the_argument_specs(role: str) -> None:
 
 
 @pytest.mark.parametrize("role", ROLES)
-def test_an_input_is_the_same_at_all_entry_points(role: str) -> None:
+def test_a_role_variable_has_the_same_argument_spec_at_all_entry_points(role: str) -> None:
     assert all(option == inputs(role)[name] for options in specs(role).values() for name, option in options.items())
 
 
@@ -241,7 +241,7 @@ def test_the_example_of_the_readme_uses_inputs_that_exist(role: str) -> None:
 
 
 @pytest.mark.parametrize("role", ["pacemaker", "keepalived"])
-def test_an_engine_role_takes_its_profile_from_the_normalized_model(role: str) -> None:
+def test_the_pacemaker_and_keepalived_roles_get_the_timing_profile_s_name_in_lower_case(role: str) -> None:
     """The inventory may spell the profile in upper case."""
     profile = NativeEnvironment(undefined=StrictUndefined).from_string(defaults(role)[f"{role}_profile"])
 

@@ -92,7 +92,7 @@ def left_by(module: str, options: dict[str, Any]) -> list[str]:
 
 
 @pytest.mark.parametrize("role", ROLES)
-def test_every_task_that_writes_files_names_its_role_as_the_record(role: str) -> None:
+def test_every_task_that_writes_files_lists_them_in_its_role_s_uninstall_record(role: str) -> None:
     unrecorded = [
         name
         for name, module, options in of_role(role)
@@ -106,7 +106,7 @@ def test_every_task_that_writes_files_names_its_role_as_the_record(role: str) ->
 
 
 @pytest.mark.parametrize("role", ROLES)
-def test_changes_made_with_other_modules_are_entered_in_the_record(role: str) -> None:
+def test_changes_made_with_other_ansible_modules_are_also_listed_in_the_uninstall_record(role: str) -> None:
     notes = [options for _, module, options in of_role(role) if module == "cloudvip.ha.record"]
     unnoted = []
     for name, module, options in of_role(role):
@@ -129,7 +129,7 @@ def test_changes_made_with_other_modules_are_entered_in_the_record(role: str) ->
 
 
 @pytest.mark.parametrize("role", ["firewall", "keepalived", "node", "pacemaker", "vip_agent"])
-def test_a_role_is_removed_by_its_record_and_never_by_a_search(role: str) -> None:
+def test_uninstalling_a_role_deletes_what_was_recorded_at_installation_and_never_searches_for_files(role: str) -> None:
     removal = list(tasks(parse_yaml((ROOT / f"roles/{role}/tasks/remove.yml").read_text())))
     searching = {"ansible.builtin.find", "ansible.builtin.file", "ansible.builtin.user", "cloudvip.ha.files"}
 
@@ -138,7 +138,7 @@ def test_a_role_is_removed_by_its_record_and_never_by_a_search(role: str) -> Non
 
 
 @pytest.mark.parametrize("role", MARKS)
-def test_the_templates_keep_the_marks_by_which_their_files_are_recognised(role: str) -> None:
+def test_templates_still_contain_the_strings_that_identify_their_files_as_written_by_cloudvip(role: str) -> None:
     """Some marks are comments, which are easy to reword by mistake."""
     sources = [*ROOT.glob(f"templates/{role}/*"), ROOT / f"roles/{role}/vars/main.yml"]
     text = "".join(path.read_text() for path in sources)

@@ -14,7 +14,7 @@ def test_conntrackd_starts_through_env_because_its_selinux_domain_may_not_use_ou
     assert "\nExecStart=/usr/bin/env " in (ROOT / "templates/router/cloudvip-conntrackd@.service.j2").read_text()
 
 
-def test_pacemaker_s_agents_run_neither_nft_nor_conntrackd_which_selinux_would_confine():
+def test_pacemaker_resource_agents_run_neither_nft_nor_conntrackd_because_selinux_would_confine_them():
     imports = ImportGraph(LIB / "cloudvip").imports
     reached = [f"cloudvip.engines.pacemaker.{agent}" for agent in ("ocf", "unit", "fence")]
     for module in reached:
@@ -24,7 +24,7 @@ def test_pacemaker_s_agents_run_neither_nft_nor_conntrackd_which_selinux_would_c
     assert [file for file in files if re.search(r'["/](nft|conntrackd)"', file.read_text())] == []
 
 
-def test_keepalived_s_domain_is_permissive_before_it_starts():
+def test_keepalived_s_selinux_domain_is_made_permissive_before_keepalived_starts():
     tasks = (ROOT / "roles/keepalived/tasks/main.yml").read_text()
 
     assert tasks.index("selinux.yml") < tasks.index("converge.yml")

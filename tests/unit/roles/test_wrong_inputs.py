@@ -9,7 +9,7 @@ from tests.wrong_inputs import HARMLESS, REFUSED, WRONG, WRONG_WITH_SCRIPT
 
 
 @pytest.mark.parametrize("role", ["vip_agent", "pacemaker", "keepalived"])
-def test_every_input_not_limited_by_its_type_has_a_wrong_value_to_test(role):
+def test_every_free_form_role_variable_has_an_invalid_value_among_the_test_cases(role):
     """test_role_inputs.py tests the refusal of types, choices and ranges."""
     specs = yaml.safe_load((ROOT / f"roles/{role}/meta/argument_specs.yml").read_text())["argument_specs"]
     options = {name: option for spec in specs.values() for name, option in spec.get("options", {}).items()}

@@ -18,14 +18,14 @@ def test_a_readme_shows_no_jinja_and_a_role_names_no_deprecated_filter(role):
     assert "cloudvip.ha.vip_model" not in str(reference.specs(role))
 
 
-def test_a_readme_omits_the_steps_and_inputs_of_the_playbooks():
+def test_a_role_s_readme_omits_entry_points_and_variables_that_only_the_playbooks_use():
     shown = set(re.findall(r"(?m)^\| `(\w+)`", reference.variables(reference.ROOT / "roles/pacemaker")))
 
     assert {"main", "remove", "pacemaker_token", "pacemaker_shell"} <= shown
     assert not {"forget", "pacemaker_leaving_node", "pacemaker_model", "pacemaker_absent_nodes"} & shown
 
 
-def test_a_templated_default_is_shown_in_the_words_of_its_description():
+def test_a_readme_shows_a_jinja_default_as_the_plain_words_from_the_variable_s_description():
     option = {"type": "float", "description": ["Seconds. By default 1.5 times C(x).", "At most 9."]}
 
     row = reference.input_row("pause", option, "{{ x * 1.5 }}")
@@ -38,7 +38,7 @@ def test_a_templated_default_without_an_explanation_is_refused():
         reference.input_row("pause", {"type": "float", "description": "Seconds."}, "{{ x * 1.5 }}")
 
 
-def test_the_index_has_each_function_once_with_a_link_to_its_definition():
+def test_the_function_index_lists_each_function_once_with_a_link_to_its_definition():
     rows = re.findall(r"(?m)^\| `(\w+)` \| \[.+?\]\((.+?)\) \| \w", reference.function_index())
 
     assert [name for name, _ in rows] == sorted(FUNCTIONS)

@@ -8,7 +8,7 @@ import pytest
 from tools import sanity
 
 
-def test_the_exemptions_are_few_and_each_has_a_reason():
+def test_the_ansible_sanity_ignore_file_is_short_and_each_entry_has_a_reason():
     lines = (sanity.SETTINGS / "ignore.txt").read_text().splitlines()
 
     assert len(lines) <= 30
@@ -49,7 +49,7 @@ def test_a_warning_or_error_of_the_galaxy_importer_fails_even_if_it_accepts_the_
     assert sanity.galaxy_importer(tmp_path / "package.tar.gz") == result
 
 
-def test_the_mirror_in_the_environment_reaches_the_pip_of_ansible_test(tmp_path):
+def test_a_pip_index_url_set_in_the_environment_is_written_to_the_pip_conf_for_ansible_test(tmp_path):
     listing = ":env:.index-url='https://example.org/a%20b'\nglobal.index-url='https://example.com'\ninstall.pre='1'\n"
     sanity.write_pip_settings(listing, tmp_path / "pip.conf")
 

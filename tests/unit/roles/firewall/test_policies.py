@@ -103,7 +103,7 @@ def test_the_port_of_pcs_is_open_only_with_pacemaker_and_a_pcs_password(
     assert [service["protocol"] for service in found] == opened
 
 
-def test_the_policies_come_before_the_zones_and_leave_the_rest_to_them() -> None:
+def test_the_firewalld_policy_for_peers_runs_before_the_zones_and_passes_unmatched_packets_on_to_them() -> None:
     policy = rendered("cloudvip-peers")
 
     assert int(policy.attrib["priority"]) < 0
@@ -115,7 +115,7 @@ def test_the_policies_come_before_the_zones_and_leave_the_rest_to_them() -> None
 
 
 @pytest.mark.parametrize(("router", "rules"), [(True, ['rule priority="-1" accept']), (False, [])])
-def test_only_a_router_forwards(router: bool, rules: list[str]) -> None:
+def test_the_firewalld_forwarding_policy_has_rules_only_on_a_router(router: bool, rules: list[str]) -> None:
     policy = rendered("cloudvip-forward", router)
 
     assert rich_rules(ET.tostring(policy, "unicode")) == rules
@@ -124,7 +124,7 @@ def test_only_a_router_forwards(router: bool, rules: list[str]) -> None:
     assert (policy.attrib["target"], int(policy.attrib["priority"]) < 0) == ("CONTINUE", True)
 
 
-def test_rules_are_spelled_as_firewall_cmd_lists_them() -> None:
+def test_rich_rules_are_spelled_exactly_as_firewall_cmd_lists_them() -> None:
     policy = rendered("cloudvip-peers", engines=("pacemaker", "keepalived"))
 
     # Copied from firewalld 1.3.3.
@@ -137,7 +137,7 @@ def test_rules_are_spelled_as_firewall_cmd_lists_them() -> None:
 
 
 @pytest.mark.parametrize("engine", ["pacemaker", "keepalived"])
-def test_every_rule_for_peers_is_loaded_once_and_removed_again_before_firewalld_has_reloaded(engine):
+def test_rich_rules_for_peers_added_before_a_firewalld_reload_are_not_added_twice_and_can_be_removed(engine):
     policy = rendered("cloudvip-peers", engines=(engine,), pcs=True, sync_connections=True)
     rules = rich_rules(ET.tostring(policy, "unicode"))
     foreign = 'rule family="ipv4" source address="192.0.2.11" port port="22" protocol="tcp" accept'
@@ -165,11 +165,13 @@ def test_a_port_of_a_vip_is_a_rich_rule_as_firewall_cmd_lists_it() -> None:
     ("family", "version", "is_after"),
     [("RedHat", "9", True), ("Debian", "22", True), ("RedHat", "8", False), ("Debian", "11", False)],
 )
-def test_vip_ports_have_a_priority_after_the_zones_except_on_older_platforms(family, version, is_after) -> None:
+def test_the_firewalld_policy_for_vip_ports_runs_after_the_zones_except_on_older_platforms(
+    family, version, is_after
+) -> None:
     assert (ports_priority({"os_family": family, "distribution_major_version": version}) > 0) is is_after
 
 
-def test_only_our_ports_are_removed_from_the_fallback_policy() -> None:
+def test_closing_a_vip_port_keeps_foreign_rich_rules_in_firewalld_s_allow_host_ipv6_policy() -> None:
     in_force = {"ports": None, firewalld.FALLBACK_POLICY: [SHOP_RULE.replace(' priority="25847"', ""), SHOP_RULE]}
 
     assert firewalld.plan({"ports": firewalld.FirewalldPolicy([SHOP_RULE], True)}, in_force) == ([], [])
@@ -178,7 +180,7 @@ def test_only_our_ports_are_removed_from_the_fallback_policy() -> None:
     ]
 
 
-def test_a_vip_port_saved_permanently_in_the_fallback_policy_is_removed() -> None:
+def test_a_rich_rule_of_cloudvip_saved_permanently_in_firewalld_s_allow_host_ipv6_policy_is_removed() -> None:
     saved = """<policy><rule family="ipv6"><icmp-type name="redirect"/><accept/></rule>
       <rule family="ipv6" priority="25847"><source address="::/0"/><destination address="2001:db8::50"/>
       <port port="80-81" protocol="tcp"/><accept/></rule></policy>"""
@@ -188,7 +190,7 @@ def test_a_vip_port_saved_permanently_in_the_fallback_policy_is_removed() -> Non
     ]
 
 
-def test_a_cluster_without_vip_ports_stores_the_same_format_as_older_versions() -> None:
+def test_without_vip_ports_the_stored_firewall_settings_have_the_same_keys_as_in_older_versions() -> None:
     stored = planned("pacemaker", {})["opening"]
 
     again = planned("pacemaker", {}, kept=active_opening(json.dumps(stored), {}, "n1"))
@@ -197,11 +199,11 @@ def test_a_cluster_without_vip_ports_stores_the_same_format_as_older_versions() 
     assert (again["opening"], again["closes_later"]) == (stored, False)
 
 
-def test_the_message_for_an_unknown_firewall_names_the_ports_of_vips() -> None:
+def test_the_list_of_ports_to_open_by_hand_in_an_unsupported_firewall_includes_the_vip_ports() -> None:
     assert planned("external", {}, groups=SHOP)["needed"] == "from ::/0 to 2001:db8::50: tcp 80-81"
 
 
-def test_only_an_interface_that_cloudvip_has_configured_and_no_longer_routes_leaves_its_zone():
+def test_an_interface_leaves_its_firewalld_zone_only_if_cloudvip_configured_it_and_no_longer_routes_it():
     vnics = [{"interface": name, "owned": name != "theirs"} for name in ("kept", "pod", "theirs", "never")]
 
     assert former_interfaces(Opening(interfaces=["kept", "pod", "theirs"]), ["kept"], {"vnics": vnics}) == ["pod"]

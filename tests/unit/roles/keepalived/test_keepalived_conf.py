@@ -98,7 +98,9 @@ def main(wanted: Block | None = None, **options: Any) -> Block:
 
 @pytest.mark.parametrize(("profile", "seconds"), [("fast", 0.5), ("balanced", 1.2), ("tolerant", 20)])
 @pytest.mark.parametrize("known", [KEYWORDS, []])
-def test_the_master_down_interval_matches_the_profile(profile: str, seconds: float, known: list[str]) -> None:
+def test_the_vrrp_master_down_interval_matches_the_configured_timing_profile(
+    profile: str, seconds: float, known: list[str]
+) -> None:
     found = main(profile=profile, known=known)
 
     silence = float(found["advert_int"]) * int(found.get("down_timer_adverts", 3))
@@ -124,7 +126,7 @@ def test_keywords_that_the_installed_keepalived_lacks_are_omitted() -> None:
     assert not main(known=[]).keys() & set(KEYWORDS)
 
 
-def test_the_only_virtual_address_of_an_instance_is_its_marker_on_loopback() -> None:
+def test_a_vrrp_instance_has_only_a_dummy_address_on_loopback_and_none_of_the_real_vips() -> None:
     found = conf(model())
 
     assert {name: list(block["virtual_ipaddress"].items()) for name, block in found.items() if "instance" in name} == {
@@ -143,7 +145,7 @@ def test_adverts_are_exchanged_by_unicast_with_the_other_nodes_only() -> None:
     assert found["global_defs"]["vrrp_version"] == "3"
 
 
-def test_state_changes_are_written_to_the_fifo_of_the_consumer() -> None:
+def test_keepalived_writes_vrrp_state_changes_to_cloudvip_s_notify_fifo() -> None:
     assert conf(model())["global_defs"]["vrrp_notify_fifo"] == "/run/cloudvip/vrrp.fifo"
 
 
@@ -183,7 +185,7 @@ def test_every_instance_tracks_whether_the_fifo_consumer_is_running() -> None:
     assert list(main()["track_script"]) == ["cloudvip_consumer"]
 
 
-def test_the_consumer_s_track_script_and_watchdog_use_the_timeout_of_the_profile() -> None:
+def test_the_track_script_and_the_systemd_watchdog_of_the_fifo_consumer_have_the_same_timeout() -> None:
     check = conf(model())["vrrp_script cloudvip_consumer"]
 
     assert int(check["timeout"]) == int(check["interval"]) * int(check["fall"]) == 30
@@ -205,7 +207,7 @@ def settings(name: str, **extra: object) -> dict[str, list[str]]:
     return found
 
 
-def test_the_consumer_is_always_restarted_and_its_exit_does_not_stop_keepalived() -> None:
+def test_the_fifo_consumer_is_always_restarted_and_its_exit_does_not_stop_keepalived() -> None:
     unit, keepalived = settings("cloudvip-vrrp.service.j2"), settings("cloudvip.conf.j2")
 
     assert (unit["Restart"], unit["StartLimitIntervalSec"]) == (["always"], ["0"])
@@ -213,7 +215,7 @@ def test_the_consumer_is_always_restarted_and_its_exit_does_not_stop_keepalived(
     assert not keepalived.keys() & {"Requires", "BindsTo", "PartOf", "Requisite"}
 
 
-def test_keepalived_starts_only_with_the_consumer_and_is_always_restarted() -> None:
+def test_keepalived_starts_only_with_the_fifo_consumer_and_is_always_restarted() -> None:
     keepalived = settings("cloudvip.conf.j2")
 
     assert "cloudvip-vrrp.service" in keepalived["ExecStartPre"]
@@ -227,7 +229,7 @@ def test_the_unit_s_rttime_limit_is_below_keepalived_s_own_so_that_a_reload_cann
     assert int(conf(model())["global_defs"]["vrrp_rlimit_rttime"]) > 1_000_000
 
 
-def test_keepalived_2_2_8_keeps_the_track_files_and_is_not_reloaded_during_its_startup_delay() -> None:
+def test_keepalived_conf_never_resets_track_files_and_a_reload_waits_for_the_startup_delay() -> None:
     unit = settings("cloudvip.conf.j2")
 
     assert "init_file" not in written(model())
@@ -235,7 +237,7 @@ def test_keepalived_2_2_8_keeps_the_track_files_and_is_not_reloaded_during_its_s
     assert "/run/cloudvip/vrrp-reloadable" in " ".join(unit["ExecReload"][: unit["ExecReload"].index("-HUP")])
 
 
-def test_the_consumer_has_only_network_capabilities_and_a_read_only_file_system() -> None:
+def test_the_fifo_consumer_has_only_network_capabilities_and_a_read_only_file_system() -> None:
     unit = settings("cloudvip-vrrp.service.j2")
 
     assert unit["CapabilityBoundingSet"] == ["CAP_NET_ADMIN", "CAP_NET_RAW"]

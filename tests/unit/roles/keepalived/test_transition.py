@@ -89,7 +89,9 @@ class Vrrp:
 
 @pytest.mark.parametrize("change", CHANGES)
 @pytest.mark.parametrize("interrupted_after", [0, 1, 2])
-def test_every_vip_keeps_its_master_and_its_backups(change: str, interrupted_after: int) -> None:
+def test_every_vip_keeps_its_master_and_backups_while_vrrp_instances_are_reconfigured_node_by_node(
+    change: str, interrupted_after: int
+) -> None:
     for order in permutations(NODES):
         vrrp = Vrrp({"a": order[0], "b": order[0], "c": order[2], "d": order[0]}, CHANGES[change])
 
@@ -100,13 +102,13 @@ def test_every_vip_keeps_its_master_and_its_backups(change: str, interrupted_aft
 
 
 @pytest.mark.parametrize("after", [BEFORE, {**BEFORE, "new": (4, "z")}, CHANGES["renamed with the same ID"]])
-def test_one_reload_is_enough_if_no_served_vip_gets_another_instance(after: Groups) -> None:
+def test_one_keepalived_reload_is_enough_if_no_served_vip_moves_to_another_vrrp_instance(after: Groups) -> None:
     vrrp = Vrrp(dict.fromkeys("abcd", "vr2"), after)
 
     assert not any(vrrp.plan(node)["needs_steps"] for node in NODES)
 
 
-def test_an_old_instance_still_tracks_the_interfaces_of_its_vips() -> None:
+def test_a_vrrp_instance_that_is_being_replaced_still_tracks_the_interfaces_of_its_vips() -> None:
     vrrp = Vrrp(dict.fromkeys("abcd", "vr2"), CHANGES["renamed on two nodes"])
 
     assert {each["name"]: each["tracked"] for each in vrrp.plan("vr1")["first"]} == {name: ["ens5"] for name in BEFORE}

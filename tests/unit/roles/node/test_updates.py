@@ -39,7 +39,9 @@ def written(folder, name):
         ("corosync-qnetd.service", True),
     ],
 )
-def test_needrestart_excludes_the_engines_and_no_other_unit(unit: str, restarted: bool, tmp_path) -> None:
+def test_needrestart_is_configured_to_skip_the_cluster_daemons_and_no_other_unit(
+    unit: str, restarted: bool, tmp_path
+) -> None:
     path = written(tmp_path, "needrestart.conf")
 
     done = subprocess.run(["perl", "-e", RESTARTED, str(path), unit], check=False, capture_output=True, text=True)
@@ -48,7 +50,7 @@ def test_needrestart_excludes_the_engines_and_no_other_unit(unit: str, restarted
     assert (done.returncode == 0) == restarted
 
 
-def test_unattended_upgrades_leave_out_the_engines_packages(tmp_path) -> None:
+def test_unattended_upgrades_skip_the_packages_of_the_cluster_software(tmp_path) -> None:
     path = written(tmp_path, "apt.conf")
 
     shown = subprocess.run(

@@ -32,11 +32,11 @@ def source(distribution: str, major: str, **given: Any) -> tuple[str, str]:
 
 
 @pytest.mark.parametrize("major", ["8", "9"])
-def test_oracle_linux_uses_its_package_unless_wheels_or_a_python_are_configured(major: str) -> None:
+def test_oracle_linux_installs_the_oci_cli_rpm_unless_wheels_or_a_python_are_configured(major: str) -> None:
     assert source("OracleLinux", major) == ("package", "/usr/bin/oci")
     for given in ({"wheel_dir": "/tmp"}, {"has_index": True}, {"python": "/usr/bin/python3.11"}):
         assert source("OracleLinux", major, **given) == WHEELS
 
 
-def test_other_platforms_get_wheels() -> None:
+def test_platforms_other_than_oracle_linux_install_the_oci_cli_from_wheels() -> None:
     assert source("OracleLinux", "10") == source("Rocky", "9") == WHEELS

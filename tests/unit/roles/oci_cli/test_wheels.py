@@ -23,14 +23,14 @@ def listed() -> list[Requirement]:
     return [Requirement(found["pin"]) for found in PIN.finditer(WHEELS.read_text(encoding="utf-8"))]
 
 
-def test_the_list_has_only_pinned_versions_with_hashes() -> None:
+def test_the_requirements_file_has_only_pinned_versions_with_hashes() -> None:
     rest = PIN.sub("", WHEELS.read_text(encoding="utf-8"))
 
     assert [line for line in rest.splitlines() if not line.startswith("#")] == []
     assert all(str(r.specifier).startswith("==") for r in listed())
 
 
-def test_the_role_supports_the_pythons_and_architectures_of_the_list() -> None:
+def test_the_role_supports_the_same_pythons_and_architectures_as_its_requirements_file() -> None:
     constants = yaml.safe_load((ROLE / "vars/main.yml").read_text(encoding="utf-8"))
 
     assert constants["__oci_cli_pythons"] == [f"cpython {python.rpartition('.')[0]}" for python in PYTHONS]
@@ -43,7 +43,7 @@ def package(*wheels: str, marker: str = "") -> dict[str, Any]:
     return {"name": "example", "version": "1.0", "wheels": files} | ({"marker": marker} if marker else {})
 
 
-def test_wheels_that_no_node_can_use_are_left_out() -> None:
+def test_wheels_for_unsupported_platforms_are_left_out_of_the_requirements_file() -> None:
     found = requirements(
         [
             package("example-1.0-py3-none-any.whl", marker="sys_platform == 'win32'"),
@@ -63,7 +63,7 @@ def test_wheels_that_no_node_can_use_are_left_out() -> None:
     ]
 
 
-def test_a_package_that_some_node_cannot_install_is_refused() -> None:
+def test_a_python_package_without_a_wheel_for_some_supported_platform_is_refused() -> None:
     wheels = [f"example-1.0-cp39-abi3-manylinux_2_17_{machine}.whl" for machine in ("x86_64", "ppc64le")]
 
     with pytest.raises(ValueError, match=r"^example 1\.0: no wheel for Python 3\.9\.2 on aarch64$"):

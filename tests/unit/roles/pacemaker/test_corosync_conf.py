@@ -102,7 +102,7 @@ def test_the_knet_ping_timers_scale_with_the_token_timeout(profile: str, nodes: 
 
 
 @pytest.mark.parametrize("profile", PROFILES)
-def test_a_pause_shorter_than_the_token_does_not_take_the_link_of_a_pair_down(profile: str) -> None:
+def test_a_pause_shorter_than_the_token_timeout_does_not_take_down_the_knet_link_of_two_nodes(profile: str) -> None:
     text = rendered(2, profile)
     # knet checks its timers every 200 ms, so a ping can be that late. A pause can have such a gap at both ends.
     between_pings = value(text, "knet_ping_interval") + 200
@@ -125,7 +125,7 @@ def test_each_node_has_its_name_address_and_number() -> None:
 
 
 @pytest.mark.parametrize(("profile", "timeout"), [("fast", 1250), ("balanced", 2000), ("tolerant", 10000)])
-def test_the_timeout_of_the_quorum_device_follows_the_profile(profile: str, timeout: int) -> None:
+def test_the_timeout_of_the_quorum_device_follows_the_configured_timing_profile(profile: str, timeout: int) -> None:
     text = rendered(2, profile, "qd1")
 
     # Corosync does not start with both two_node and a quorum device.
@@ -136,7 +136,7 @@ def test_the_timeout_of_the_quorum_device_follows_the_profile(profile: str, time
     assert text.count("{") == text.count("}")
 
 
-def test_four_nodes_with_a_quorum_device_do_not_wait_for_all() -> None:
+def test_wait_for_all_is_not_set_for_four_nodes_with_a_quorum_device() -> None:
     assert "wait_for_all" not in rendered(4, "fast", "qd1")
 
 

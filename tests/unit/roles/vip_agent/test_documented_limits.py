@@ -37,7 +37,7 @@ def setting(unit, name):
     return int(re.match(r"\d+", value)[0])
 
 
-def test_the_shutdown_timeout_covers_the_examination_and_the_slowest_claim():
+def test_the_shutdown_timeout_covers_checking_the_target_node_and_the_slowest_claim():
     assert shutdown_timeout({"pace": {"claim_timeout": 240}}) > 20 + 240
 
 
@@ -56,7 +56,7 @@ FIGURES = {
 
 
 @pytest.mark.parametrize("action", FIGURES)
-def test_the_table_of_automatic_actions_matches_the_limits_in_the_code(action):
+def test_the_manual_s_table_of_automatic_actions_matches_the_limits_in_the_code(action):
     assert figures(action) == FIGURES[action]
 
 
@@ -77,7 +77,7 @@ def times_of_calls(bench, count):
     return times, call
 
 
-def test_a_router_that_never_stops_changing_is_repaired_at_the_documented_rate(bench, monkeypatch):
+def test_router_settings_that_keep_being_changed_are_repaired_at_the_documented_rate(bench, monkeypatch):
     times, call = times_of_calls(bench, 4)
     monkeypatch.setattr(watch, "repair", call)
     monkeypatch.setattr(watch, "NetlinkWatcher", Mock())

@@ -60,7 +60,7 @@ def test_the_installed_files_fit_into_the_size_budget(node: Path) -> None:
     assert sum(p.stat().st_size for p in files) <= BUDGET
 
 
-def test_the_entry_points_run(node: Path) -> None:
+def test_the_installed_cli_resource_agents_and_fence_agent_all_run(node: Path) -> None:
     assert run(node / "cloudvip", "--version") == f"cloudvip {VERSION}\n"
     assert '<resource-agent name="vips"' in run(node / "vips", "meta-data")
     assert '<resource-agent name="unit"' in run(node / "unit", "meta-data")
@@ -78,7 +78,7 @@ syslog.syslog = lambda _, text: print("journal:", text)
 
 
 @pytest.mark.parametrize("name", [t.stem for t in sorted(TEMPLATES.glob("*.j2")) if "import main" in t.read_text()])
-def test_every_program_reports_an_exception_and_fails(node: Path, name: str) -> None:
+def test_every_installed_executable_reports_an_unexpected_exception_and_exits_with_1(node: Path, name: str) -> None:
     program = (node / name).read_text().replace("\nleave(", BROKEN_ARGUMENTS + "leave(")
 
     done = subprocess.run([sys.executable, "-IS", "-c", program], capture_output=True, text=True, check=False)
@@ -120,7 +120,7 @@ def test_interfaces_are_configured_before_the_cluster_starts(node: Path) -> None
     assert {"systemd-networkd.service", "NetworkManager.service"} <= set(order["After"].split())
 
 
-def test_leave_flushes_the_output_and_does_not_wait_for_threads(node: Path) -> None:
+def test_the_exit_function_flushes_the_output_and_does_not_wait_for_threads(node: Path) -> None:
     program = (
         f"import sys; sys.path.insert(0, '{node}/cloudvip.zip/src')\n"
         "import threading; from cloudvip.base.process import leave\n"

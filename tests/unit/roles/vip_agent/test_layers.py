@@ -25,7 +25,7 @@ def folders(layer):
     return [f"{layer}.{file.parent.name}" for file in (PACKAGE / layer).glob("*/__init__.py")]
 
 
-def test_a_package_imports_only_those_below_it():
+def test_a_python_package_imports_only_packages_of_lower_layers():
     assert GRAPH.children("cloudvip") == set(LAYERS)
     assert GRAPH.upward_imports("cloudvip", LAYERS) == []
 
@@ -38,7 +38,7 @@ def test_there_are_no_circular_imports():
     GRAPH.check_no_cycle()
 
 
-def test_only_the_registry_imports_a_cloud_s_package():
+def test_only_the_driver_registry_imports_the_package_of_a_specific_cloud():
     # A cloud may build on the driver of a plain network.
     outside = [
         (name, other)
@@ -51,7 +51,7 @@ def test_only_the_registry_imports_a_cloud_s_package():
     assert outside == []
 
 
-def test_only_the_registry_the_commands_and_the_history_import_an_engine():
+def test_only_the_registry_cli_and_history_modules_import_pacemaker_or_keepalived_specific_code():
     # The commands start the engines' services. The history reads Pacemaker's alerts, and why an engine moved a group.
     outside = {
         name for folder in folders("engines") for name, other in EDGES if is_in(other, folder) > is_in(name, folder)
@@ -77,7 +77,7 @@ def test_the_name_of_a_cloud_appears_only_in_its_package_and_the_registry(cloud)
 
 
 @pytest.mark.parametrize("engine", ENGINES)
-def test_the_name_of_an_engine_appears_only_in_its_package(engine):
+def test_a_cluster_manager_such_as_pacemaker_is_named_only_in_its_own_python_package(engine):
     found = {name: names_in(tree, {engine}) for name, tree in TREES.items() if not is_in(name, f"engines.{engine}")}
     if engine == "external":
         # conntrackd has a cache of that name.

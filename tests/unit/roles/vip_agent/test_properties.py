@@ -106,7 +106,7 @@ def test_an_apply_never_fails_and_does_not_touch_served_vips(group, options):
 
 
 @given(GROUPS, OPTIONS)
-def test_an_audit_treats_an_unknown_cloud_location_like_here(group, options):
+def test_an_audit_treats_a_vip_whose_cloud_location_is_unknown_as_assigned_to_this_node(group, options):
     unknown = [seen._replace(cloud=Presence.UNKNOWN) for seen in group]
     here = [seen._replace(cloud=Presence.HERE) for seen in group]
 
@@ -140,7 +140,7 @@ def test_any_http_response_is_parsed_or_incomplete_or_raises_value_error(head, r
 
 
 @pytest.mark.parametrize("answer", [CHUNKED + b"-2\r\nab\r\n0\r\n", b"HTTP/1.1 200 OK\r\ncontent-length: -1\r\n\r\nab"])
-def test_a_negative_length_is_refused(answer):
+def test_an_http_response_with_a_negative_length_is_refused(answer):
     with pytest.raises(ValueError, match="length"):
         transport.parse(answer, True)
 

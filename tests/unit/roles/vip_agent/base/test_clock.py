@@ -28,7 +28,7 @@ class ObservedClock(FakeClock):
             assert self._reads.acquire(timeout=10)
 
 
-def test_a_freeze_is_remembered_until_the_guard_is_queried() -> None:
+def test_the_stall_guard_still_reports_a_freeze_of_the_node_that_ended_before_it_was_queried() -> None:
     clock = ObservedClock()
 
     with StallGuard(clock, 1.0) as guard:
@@ -38,7 +38,7 @@ def test_a_freeze_is_remembered_until_the_guard_is_queried() -> None:
         assert guard.stalled() == "this node stalled for 31 s"
 
 
-def test_several_short_pauses_do_not_add_up_to_a_stall() -> None:
+def test_several_short_freezes_of_the_node_do_not_add_up_to_a_stall() -> None:
     clock = ObservedClock()
 
     with StallGuard(clock, 1.0) as guard:
@@ -48,7 +48,7 @@ def test_several_short_pauses_do_not_add_up_to_a_stall() -> None:
         assert guard.stalled() == ""
 
 
-def test_a_freeze_before_the_guard_starts_is_ignored() -> None:
+def test_a_freeze_of_the_node_before_the_stall_guard_starts_is_ignored() -> None:
     clock = FakeClock()
     guard = StallGuard(clock, 1.0)
     clock.frozen += 31

@@ -108,5 +108,5 @@ def test_a_file_that_is_not_a_json_object_is_refused(tmp_path: Path, text: str) 
 @pytest.mark.parametrize(
     ("name", "good"), [("main", True), ("a.b-c_1", True), ("", False), ("../x", False), ("a\n", False)]
 )
-def test_group_names_allow_only_safe_characters(name: str, good: bool) -> None:
+def test_vip_group_names_allow_only_safe_characters(name: str, good: bool) -> None:
     assert is_group_name(name) is good

@@ -132,7 +132,7 @@ def test_a_crash_fails_the_claim_with_a_report_and_leaves_no_address(bench, monk
 @pytest.mark.parametrize(
     "place", [*(f"clouds.oci.driver.OciDriver.{name}" for name in ("locate", "find", "get")), "core.audit._decide"]
 )
-def test_a_crash_in_an_audit_causes_no_failover(bench, monkeypatch, journal, place):
+def test_an_exception_in_the_periodic_cloud_audit_causes_no_failover(bench, monkeypatch, journal, place):
     bench.mover.claim("main", 50)
     bench.lose(TRANSIT, POD1)
     monkeypatch.setattr("cloudvip." + place, bug)
@@ -154,7 +154,7 @@ def test_a_crash_in_doctor_becomes_a_failure_finding(node, monkeypatch, place):
     assert any(REPORT.search(finding["text"]) for finding in json.loads(output) if finding["level"] == "failure")
 
 
-def test_a_crash_while_querying_the_elector_counts_as_no_answer(monkeypatch, journal):
+def test_an_exception_while_asking_an_external_leader_election_counts_as_no_answer(monkeypatch, journal):
     monkeypatch.setattr("cloudvip.engines.external.elector.query_elector", bug)
     asker, answers = _ElectorPoller(), []
 
@@ -164,7 +164,7 @@ def test_a_crash_while_querying_the_elector_counts_as_no_answer(monkeypatch, jou
     assert "unexpected LookupError: a bug" in journal.read_text()
 
 
-def test_the_service_runner_still_stops_services_after_a_crash(bench, monkeypatch, journal):
+def test_services_can_still_be_stopped_after_an_exception_in_the_thread_that_starts_them(bench, monkeypatch, journal):
     runner, stopped = ServiceRunner(bench.mover, "main"), threading.Event()
     monkeypatch.setattr(runner, "_services", lambda: ["web"])
     monkeypatch.setattr(runner, "converge", lambda wanted: bug() if wanted else stopped.set() or True)

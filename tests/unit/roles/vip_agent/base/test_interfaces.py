@@ -154,7 +154,9 @@ class FakeKernel:
         (CONFIGURED._replace(rules=frozenset({PolicyRule("10.0.2.5", 7000, PRIORITY)})), ALL[6:]),
     ],
 )
-def test_the_plan_has_only_the_missing_settings(current: KernelState, expected: list[str]) -> None:
+def test_only_the_missing_addresses_routes_and_ip_rules_of_an_interface_are_planned(
+    current: KernelState, expected: list[str]
+) -> None:
     assert plan([POD2], current) == expected
 
 
@@ -190,7 +192,7 @@ def test_a_removed_interface_still_in_use_does_not_delay_the_cleanup_of_another(
     assert plan([], current) == ["rule delete from 10.0.3.5 lookup 7001 priority 7000"]
 
 
-def test_an_interface_that_gets_another_table_keeps_its_address() -> None:
+def test_an_interface_that_gets_another_routing_table_keeps_its_address() -> None:
     lines = plan([POD2._replace(table=7003)], CONFIGURED)
 
     assert not [line for line in lines if line.startswith(("address", "link"))]
@@ -198,7 +200,7 @@ def test_an_interface_that_gets_another_table_keeps_its_address() -> None:
     assert lines[-1] == "route delete default via 10.0.2.1 dev ens7 table 7000"
 
 
-def test_foreign_tables_rules_and_interfaces_are_ignored() -> None:
+def test_foreign_routing_tables_ip_rules_and_interfaces_are_ignored() -> None:
     links = [{"ifname": "ens3", "mtu": 9000, "flags": ["UP"], "addr_info": [{"local": "10.0.2.5", "prefixlen": 28}]}]
     routes = [
         {"dst": "default", "gateway": "10.9.9.1", "dev": "ens3"},
@@ -213,7 +215,7 @@ def test_foreign_tables_rules_and_interfaces_are_ignored() -> None:
     assert plan([], current) == []
 
 
-def test_a_rule_for_a_network_that_points_at_one_of_our_tables_is_deleted() -> None:
+def test_an_unexpected_ip_rule_that_points_at_a_cloudvip_routing_table_is_deleted() -> None:
     rules = [{"priority": 9, "src": "10.9.0.0", "srclen": 16, "table": "7042"}]
 
     assert plan([], parse("[]", "[]", json.dumps(rules))) == ["rule delete from 10.9.0.0/16 lookup 7042 priority 9"]
@@ -308,7 +310,7 @@ def test_the_interfaces_command_lists_pending_changes_without_applying_them(
     assert kernel.batches == []
 
 
-def test_in_maintenance_the_timer_applies_only_once_after_a_boot(command, kernel, bench):
+def test_in_maintenance_the_periodic_timer_configures_the_interfaces_only_once_per_boot(command, kernel, bench):
     bench.mover.maintenance.enter(MaintenancePeriod("", 0))
     assert command("interfaces", "apply", "--periodic")[1]
     configure(bench, POD2._replace(table=7001))
@@ -363,7 +365,9 @@ def test_doctor_reports_a_missing_interface_with_a_vip_only_once(bench: Bench, k
     assert [finding.level for finding in own(bench)] == [Level.OK]
 
 
-def test_doctor_passes_a_configured_interface_and_reports_nothing_without_one(bench: Bench, kernel: FakeKernel) -> None:
+def test_doctor_reports_ok_for_an_interface_that_cloudvip_has_configured_and_nothing_if_there_is_none(
+    bench: Bench, kernel: FakeKernel
+) -> None:
     assert own(bench) == []
 
     configure(bench, POD2)
@@ -373,7 +377,7 @@ def test_doctor_passes_a_configured_interface_and_reports_nothing_without_one(be
 
 
 @pytest.mark.parametrize("before", [[POD2._replace(vips=("10.0.2.9", "10.0.2.10"))], [POD2, POD3]])
-def test_the_leftovers_of_a_removed_vip_or_interface_prevent_no_takeover(bench, kernel, before):
+def test_routes_and_ip_rules_left_from_a_removed_vip_or_interface_are_only_a_warning(bench, kernel, before):
     kernel.links["ens8"] = KernelLink("ens8", POD3.mac, 1500, False, frozenset())
     InterfaceConfigurator(FakeClock(), kernel).apply(before, 0)
     configure(bench, POD2)
@@ -532,7 +536,7 @@ def test_an_interface_without_a_known_gateway_gets_no_default_route():
     assert plan([POD2._replace(gateway="")], BARE) == [line for line in ALL if "default" not in line]
 
 
-def test_only_the_rules_of_oci_utils_for_vips_are_deleted():
+def test_of_the_ip_rules_that_oci_utils_creates_only_those_for_vips_are_deleted():
     rules = "6994:\tfrom 10.0.2.9 lookup ort4\n6995:\tfrom 10.0.2.7 lookup ort4\n6996:\tfrom 10.0.2.9 lookup vpn\n"
     run = Mock(return_value=rules.encode())
 

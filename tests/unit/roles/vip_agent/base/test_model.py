@@ -72,7 +72,7 @@ UNCLAIMED = {"claimed": False}
         pytest.param(UNCLAIMED | GONE, UNCLAIMED | GONE, True, (), NO, NO, id="claim cut short, nothing there"),
     ],
 )
-def test_the_outcome_and_repairs_of_a_monitor_follow_the_state_of_the_interfaces(
+def test_a_monitor_decides_its_result_and_which_vips_to_add_back_from_the_interface_state(
     first: dict[str, object],
     second: dict[str, object],
     interrupted: bool,
@@ -122,7 +122,7 @@ def test_a_failed_monitor_names_the_address_and_what_is_wrong_with_it(observatio
         (ELSEWHERE, ELSEWHERE, NO, (), BOTH),
     ],
 )
-def test_the_outcome_and_repairs_of_an_audit_follow_where_the_cloud_has_the_vips(
+def test_an_audit_decides_to_reclaim_or_release_vips_from_where_the_cloud_has_assigned_them(
     first: Presence, second: Presence, outcome: Outcome, assign: tuple[Vip, ...], remove: tuple[Vip, ...]
 ) -> None:
     observations = [seen(A, cloud=first), seen(B, cloud=second)]
@@ -201,5 +201,7 @@ def test_claim_removes_vips_that_are_no_longer_configured() -> None:
         ),
     ],
 )
-def test_apply_touches_only_what_changed(observation: Observation, expected: Decision) -> None:
+def test_applying_a_new_configuration_touches_only_the_vips_that_changed(
+    observation: Observation, expected: Decision
+) -> None:
     assert decide(Operation.APPLY, [seen(A), observation]) == expected

@@ -42,7 +42,7 @@ def test_an_externally_changed_mtu_is_kept_when_the_setting_is_deleted(apply, ke
     assert apply({}) == []
 
 
-def test_an_interrupted_return_to_the_former_mtu_fails_and_is_repeated(apply, bench, kernel):
+def test_a_failed_restore_of_the_original_mtu_is_reported_and_retried_by_the_next_apply(apply, bench, kernel):
     apply({OWN: 1500})
     bench.amend(mtus={})
     kernel.stuck.add("link set dev ens8 mtu 9000")
@@ -61,7 +61,9 @@ def test_the_mtu_is_not_set_until_the_network_manager_has_configured_the_interfa
 
 
 @pytest.mark.parametrize(("remaining", "mtu"), [([POD2], 9000), ([], 1500)], ids=["key deleted", "teardown"])
-def test_an_own_interface_returns_to_its_default_mtu_or_at_teardown_to_its_original_one(apply, bench, remaining, mtu):
+def test_removing_the_mtu_setting_restores_the_default_mtu_and_a_teardown_restores_the_original_one(
+    apply, bench, remaining, mtu
+):
     configure(bench, POD2._replace(mtu=1400))
     assert apply({POD2.address: 1400}) == ["ens7 mtu 1400"]
 
@@ -70,7 +72,7 @@ def test_an_own_interface_returns_to_its_default_mtu_or_at_teardown_to_its_origi
     assert [apply({}), apply({})] == [[f"ens7 mtu {mtu}"], []]
 
 
-def test_an_mtu_reset_by_the_network_manager_is_a_defect_until_it_is_repaired(apply, bench, kernel):
+def test_doctor_reports_an_mtu_that_the_network_manager_has_reset(apply, bench, kernel):
     def defects():
         return [each.text for each in NodeVerdict(doctor(bench.mover)).defects if each.subject == "MTU"]
 

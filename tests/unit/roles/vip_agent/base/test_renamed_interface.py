@@ -32,7 +32,7 @@ def node(bench, monkeypatch):
         pytest.param("ens5", ["ens3"], False, id="one direction is closed on purpose"),
     ],
 )
-def test_a_pod_is_unserved_if_the_firewall_knows_only_the_old_name_of_its_interface(
+def test_a_routed_subnet_is_reported_as_unserved_if_the_firewall_has_only_the_old_name_of_its_interface(
     node, monkeypatch, name, zone, fails
 ):
     # A zone of firewalld forwards by the name of the outgoing interface.

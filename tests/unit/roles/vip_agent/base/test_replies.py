@@ -38,7 +38,7 @@ def test_a_node_that_is_not_a_router_never_calls_nftables(monkeypatch):
     assert reply_table_differences([POD2], interfaces.read()) == []
 
 
-def test_the_reply_table_loaded_early_at_boot_stays_valid_when_the_default_route_appears(monkeypatch):
+def test_nftables_rules_for_replies_loaded_early_at_boot_stay_valid_when_the_default_route_appears(monkeypatch):
     links = (KernelLink("lo", "", 65536, True, frozenset()), KernelLink("ens3", "", 9000, False, frozenset()))
     booting = CONFIGURED._replace(links=(*links, *CONFIGURED.links), default_interface="")
     monkeypatch.setattr(replies, "is_loaded", (asked := []).append)
@@ -49,7 +49,7 @@ def test_the_reply_table_loaded_early_at_boot_stays_valid_when_the_default_route
     assert asked[0] == asked[1] != asked[2]
 
 
-def test_a_kernel_without_dup_gets_the_other_rules(monkeypatch):
+def test_a_kernel_without_the_nftables_dup_statement_still_gets_the_other_reply_rules(monkeypatch):
     loaded = []
 
     def nft(commands):
@@ -66,7 +66,7 @@ def test_a_kernel_without_dup_gets_the_other_rules(monkeypatch):
     assert replies.is_loaded(chains)
 
 
-def test_only_the_connections_of_the_vips_are_adopted(monkeypatch):
+def test_only_existing_connections_to_the_vips_are_added_to_the_nftables_set_for_reply_routing(monkeypatch):
     listed = b"""
 ESTAB      0 0          10.0.2.9:443            172.16.0.10:40000
 CLOSE-WAIT 1 0 [::ffff:10.0.2.9]:80    [::ffff:172.16.0.11]:40001

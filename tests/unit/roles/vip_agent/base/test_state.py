@@ -61,7 +61,7 @@ def test_a_claim_written_by_a_version_without_subnet_ids_is_still_valid(tmp_path
     assert not Vip.from_json({**POD1, "private_ip_id": "ocid1.privateip.x.new"}).is_same(claim.vips[0])
 
 
-def test_a_group_s_lock_admits_one_process_at_a_time(tmp_path: Path) -> None:
+def test_a_vip_group_s_lock_admits_one_process_at_a_time(tmp_path: Path) -> None:
     state = State(str(tmp_path / "run"))
 
     with state.lock("main") as lock:
@@ -74,7 +74,7 @@ def test_a_group_s_lock_admits_one_process_at_a_time(tmp_path: Path) -> None:
     assert stat.S_IMODE((tmp_path / "run" / "lock-main").stat().st_mode) == 0o600
 
 
-def test_the_group_lock_is_released_when_its_process_dies(tmp_path: Path) -> None:
+def test_the_vip_group_lock_is_released_when_its_process_dies(tmp_path: Path) -> None:
     script = "import sys, os; from cloudvip.base.state import State; lock = State(sys.argv[1]).lock('main'); os.abort()"
     package = str(Path(__file__).parents[5] / "roles" / "vip_agent" / "files" / "lib")
 

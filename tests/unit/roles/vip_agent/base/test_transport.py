@@ -36,7 +36,7 @@ def no_dns(*_: object, **__: object) -> None:
     raise socket.gaierror(-3, "Temporary failure in name resolution")
 
 
-def test_a_connection_error_says_that_the_configured_proxy_is_not_used(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_connection_error_says_that_the_https_proxy_variable_is_ignored(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("https_proxy", "http://proxy.example.com:3128")
     with socket.create_server(("127.0.0.1", 0)) as server:
         port = server.getsockname()[1]
@@ -74,7 +74,9 @@ def test_a_dead_cached_address_causes_a_new_dns_lookup(cloud: TappedCloud, state
     assert state.read("endpoint-127.0.0.1") == {"addresses": ["127.0.0.1"]}
 
 
-def test_a_cached_address_with_another_server_causes_a_new_dns_lookup(cloud: TappedCloud, state: State) -> None:
+def test_a_cached_ip_address_at_which_the_wrong_server_answers_causes_a_new_dns_lookup(
+    cloud: TappedCloud, state: State
+) -> None:
     state.write("endpoint-127.0.0.1", {"addresses": ["127.0.0.2"]})
     port = int(cloud.url.rsplit(":", 1)[1])
 

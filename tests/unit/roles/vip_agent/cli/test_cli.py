@@ -23,7 +23,7 @@ ROOT = Path(__file__).parents[5]
 pytestmark = pytest.mark.usefixtures("root")
 
 
-def test_audit_passes_on_a_holder_and_on_a_standby(bench: Bench) -> None:
+def test_the_audit_command_succeeds_both_on_the_node_that_holds_the_vips_and_on_a_standby(bench: Bench) -> None:
     assert bench.cloudvip("audit") == (0, "main: as it should be, not held by this node\n", "")
 
     bench.mover.claim("main", 50)
@@ -35,7 +35,7 @@ def test_audit_passes_on_a_holder_and_on_a_standby(bench: Bench) -> None:
     )
 
 
-def test_audit_reports_differences_from_the_claim_and_repairs_nothing(holder: Bench) -> None:
+def test_the_audit_command_reports_claimed_vips_that_are_out_of_place_and_repairs_nothing(holder: Bench) -> None:
     holder.cloud.move(POD1, OTHER_VNIC)
     del holder.ip.addresses["ens3"][TRANSIT["address"]]
     holder.ip.no_carrier.add("ens5")
@@ -52,7 +52,9 @@ def test_audit_reports_differences_from_the_claim_and_repairs_nothing(holder: Be
     assert not holder.has(TRANSIT["address"])
 
 
-def test_adopt_prints_the_groups_that_it_has_adopted(bench: Bench) -> None:
+def test_the_adopt_command_prints_each_vip_group_whose_existing_addresses_it_took_under_management(
+    bench: Bench,
+) -> None:
     assert bench.cloudvip("adopt") == (0, "", "")
     for address in (TRANSIT, POD1):
         bench.ip.addresses[address["interface"]][address["address"]] = 28
@@ -75,7 +77,7 @@ def test_apply_adds_a_new_vip_on_the_holder_and_does_nothing_on_a_standby(bench:
     assert bench.cloudvip("apply") == (0, "", "")
 
 
-def test_handover_stores_its_deadline_and_never_shortens_it(bench: Bench) -> None:
+def test_a_second_handover_command_never_shortens_the_deadline_stored_by_the_first(bench: Bench) -> None:
     assert bench.cloudvip("handover", "60") == (0, "", "")
 
     assert bench.state.read("handover") == {"until": bench.clock.uptime() + 60}
@@ -125,7 +127,7 @@ def test_audit_exits_with_3_if_the_state_is_unknown_and_with_1_if_there_is_also_
 
 @pytest.mark.parametrize("command", ["claim", "release", "apply", "audit"])
 @pytest.mark.parametrize("group", ["other", "../main"])
-def test_the_error_for_an_unknown_group_lists_the_configured_groups(bench: Bench, command: str, group: str) -> None:
+def test_the_error_for_an_unknown_vip_group_lists_the_configured_groups(bench: Bench, command: str, group: str) -> None:
     code, _, errors = bench.cloudvip(command, group)
 
     assert code == 1
@@ -133,7 +135,7 @@ def test_the_error_for_an_unknown_group_lists_the_configured_groups(bench: Bench
     assert "expected one of: main" in errors
 
 
-def test_a_claimed_group_can_be_released_without_a_configuration(holder: Bench) -> None:
+def test_a_claimed_vip_group_can_be_released_without_a_configuration(holder: Bench) -> None:
     holder.config_file.unlink()
 
     assert holder.cloudvip("release", "main") == (0, "", "")
@@ -163,7 +165,7 @@ def pacemaker(monkeypatch: pytest.MonkeyPatch) -> list[list[str]]:
     ("command", "consequence"),
     [("claim", "that node releases it at its next audit"), ("release", "the next monitor finds it gone")],
 )
-def test_a_manual_claim_or_release_warns_if_pacemaker_manages_the_group(
+def test_a_manual_claim_or_release_warns_if_pacemaker_manages_the_vip_group(
     bench: Bench, pacemaker: list[list[str]], command: str, consequence: str
 ) -> None:
     code, _, errors = bench.cloudvip(command, "main")
@@ -175,7 +177,7 @@ def test_a_manual_claim_or_release_warns_if_pacemaker_manages_the_group(
     assert len(pacemaker) == 1
 
 
-def test_a_manual_claim_does_not_warn_if_pacemaker_does_not_manage_the_group(
+def test_a_manual_claim_does_not_warn_if_pacemaker_does_not_manage_the_vip_group(
     bench: Bench, pacemaker: list[list[str]]
 ) -> None:
     groups = json.loads(bench.config_file.read_text())
@@ -205,7 +207,9 @@ def test_check_says_which_checks_fail_and_why(bench: Bench, checks_file: Path, t
     assert bench.cloudvip("check", "own") == (0, "", "")
 
 
-def test_checks_can_be_tried_before_they_are_in_effect(bench: Bench, checks_file: Path, tmp_path: Path) -> None:
+def test_the_check_command_runs_health_checks_from_a_file_that_is_not_installed_yet(
+    bench: Bench, checks_file: Path, tmp_path: Path
+) -> None:
     new = tmp_path / "new.json"
     write(new, script("web", "/bin/false"))
     write(checks_file, script("own", "/bin/true"))
@@ -215,7 +219,7 @@ def test_checks_can_be_tried_before_they_are_in_effect(bench: Bench, checks_file
     assert (code, json.loads(output)["failing"]) == (1, {"web": "/bin/false failed with status 1"})
 
 
-def test_the_error_for_an_unknown_check_lists_the_configured_checks(bench: Bench, checks_file: Path) -> None:
+def test_the_error_for_an_unknown_health_check_lists_the_configured_checks(bench: Bench, checks_file: Path) -> None:
     expected = "cloudvip: check 'wbe' is not configured on this node; expected one of: {}\n"
     assert bench.cloudvip("check", "wbe") == (2, "", expected.format("none is configured"))
 
@@ -224,7 +228,9 @@ def test_the_error_for_an_unknown_check_lists_the_configured_checks(bench: Bench
     assert bench.cloudvip("check", "wbe") == (2, "", expected.format("web, own"))
 
 
-def test_check_optional_passes_for_a_check_that_is_not_configured(bench: Bench, checks_file: Path) -> None:
+def test_the_check_command_with_the_optional_flag_succeeds_for_an_unknown_health_check(
+    bench: Bench, checks_file: Path
+) -> None:
     write(checks_file, script("web", "/bin/false"))
 
     assert bench.cloudvip("check", "--optional", "wbe") == (0, "", "")

@@ -88,7 +88,7 @@ def operator(bench, monkeypatch):
     return Operator(bench, monkeypatch)
 
 
-def test_on_and_off_are_idempotent_and_a_new_reason_keeps_the_start_time(operator, bench):
+def test_maintenance_on_and_off_are_idempotent_and_a_new_reason_keeps_the_start_time(operator, bench):
     assert (operator.runs("on", "--check"), operator.state) == (0, (None, False))
     assert (operator.runs("on", "--reason", "disk"), operator.state) == (0, ("disk", True))
     assert "even if the holder fails" in operator.saw
@@ -140,7 +140,7 @@ def test_a_node_that_fails_doctor_stays_in_maintenance_unless_forced(operator, s
     assert (operator.runs("off", "--force"), operator.state) == (0, (None, False))
 
 
-def test_after_force_a_claim_works_even_if_the_engine_does_not_start(operator, bench):
+def test_after_a_forced_maintenance_off_vips_can_be_claimed_even_if_corosync_does_not_start(operator, bench):
     operator.runs("on")
     operator.withdrawal.resume = Mock(side_effect=MoveError("corosync has failed"))
 
@@ -148,7 +148,7 @@ def test_after_force_a_claim_works_even_if_the_engine_does_not_start(operator, b
     assert bench.mover.claim("main", 50).outcome is Outcome.SUCCESS
 
 
-def test_only_force_overrides_the_quorum_of_a_node_in_service_and_it_states_the_risk(operator):
+def test_maintenance_off_overrides_a_missing_quorum_only_with_force_and_warns_of_split_brain(operator):
     operator.withdrawal.resume = Mock()
     assert (operator.runs("off", "--force"), "Nothing was changed" in operator.saw) == (0, True)
     operator.withdrawal.lacks_quorum = lambda: True
@@ -158,13 +158,13 @@ def test_only_force_overrides_the_quorum_of_a_node_in_service_and_it_states_the_
     operator.withdrawal.resume.assert_called_once_with(True)
 
 
-def test_off_also_restores_a_node_that_was_put_in_standby_by_hand(operator):
+def test_maintenance_off_also_restores_a_node_that_was_put_in_standby_by_hand(operator):
     operator.withdrawal.out = True
 
     assert (operator.runs("off"), operator.state, operator.doctor.call_count) == (0, (None, False), 2)
 
 
-def test_maintenance_is_refused_with_the_external_engine(operator):
+def test_maintenance_is_refused_if_external_software_elects_the_active_node(operator):
     operator.engine = ExternalEngine()
 
     assert (operator.runs("on"), "'external'" in operator.saw) == (4, True)
@@ -176,7 +176,7 @@ def test_a_reason_with_control_characters_or_too_many_characters_is_refused(oper
         operator.runs("on", "--reason", reason)
 
 
-def test_a_node_in_maintenance_claims_only_a_group_that_it_is_still_handing_over(bench):
+def test_a_node_in_maintenance_claims_only_a_vip_group_that_it_is_still_handing_over(bench):
     bench.mover.maintenance.enter(PERIOD)
 
     assert LEAVE_COMMAND in bench.mover.claim("main", 50).reason
@@ -209,7 +209,7 @@ def test_the_roles_use_the_same_maintenance_file_paths_as_the_agent():
     assert f"=|{State().path(runtime.write.call_args[0][0])}\n" in unit
 
 
-def test_the_reports_show_the_reason_and_start_of_maintenance_and_an_engine_still_in_service(bench):
+def test_status_and_metrics_show_the_reason_and_start_time_of_a_node_s_maintenance(bench):
     assert status(bench.mover)["maintenance"] is None
     bench.mover.maintenance.enter(PERIOD)
 
@@ -234,7 +234,7 @@ def test_the_reports_show_the_reason_and_start_of_maintenance_and_an_engine_stil
         ("abcd", "b", QuorumStatus("spare", "", True), "stop", False),
     ],
 )
-def test_the_quorum_must_survive_a_reboot_of_all_nodes_in_maintenance(
+def test_maintenance_is_refused_if_rebooting_all_nodes_in_maintenance_would_lose_quorum(
     monkeypatch, nodes, resting, votes, policy, is_refused
 ):
     listed = "".join(f'<node name="{name}" online="true"/>' for name in nodes)
@@ -263,7 +263,7 @@ def leave_alone_with_pacemaker(operator, bench, monkeypatch, is_granted):
     operator.engine.withdrawal.return_value = pacemaker.PacemakerWithdrawal(bench.mover, bench.mover.config())
 
 
-def test_without_quorum_off_fails_within_seconds_and_suggests_force(operator, bench, monkeypatch):
+def test_without_quorum_maintenance_off_fails_within_seconds_and_suggests_force(operator, bench, monkeypatch):
     leave_alone_with_pacemaker(operator, bench, monkeypatch, True)
     began = bench.clock.monotonic()
 
@@ -273,7 +273,7 @@ def test_without_quorum_off_fails_within_seconds_and_suggests_force(operator, be
 
 
 @pytest.mark.parametrize("is_granted", [True, False])
-def test_force_succeeds_only_if_corosync_grants_the_quorum(operator, bench, monkeypatch, is_granted):
+def test_a_forced_maintenance_off_succeeds_only_if_corosync_grants_quorum(operator, bench, monkeypatch, is_granted):
     leave_alone_with_pacemaker(operator, bench, monkeypatch, is_granted)
 
     assert (operator.runs("off", "--force") == 0, bench.mover.maintenance.read()) == (is_granted, None)

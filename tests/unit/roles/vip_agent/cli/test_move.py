@@ -65,7 +65,7 @@ def test_a_move_ends_only_when_the_cloud_delivers_every_vip_to_the_target(holder
     assert (ended.failure, ended.result) == ("", "main has moved from vr1 to vr2 in 8.8 s")
 
 
-def test_the_group_lingers_until_the_target_s_claim_fails_and_then_returns_to_the_source(holder):
+def test_if_the_target_s_claim_fails_the_source_node_which_kept_the_vips_on_loopback_serves_them_again(holder):
     def script(seconds):
         assert holder.mover.lingering.get("main")
         if seconds < 100:
@@ -89,7 +89,7 @@ def test_a_move_is_refused_if_the_cloud_does_not_answer(holder):
         delivered_to(holder.mover, holder.mover.config(), "main")
 
 
-def test_after_a_failed_claim_the_vips_linger_again_for_their_remaining_time(holder):
+def test_after_a_failed_claim_released_vips_go_back_on_loopback_for_the_rest_of_their_grace_period(holder):
     holder.mover.release("main", planned=True)
     holder.clock.sleep(10)
     holder.cloud.faults.append(Fault("PUT", "privateIps", 503, count=1000))
@@ -102,7 +102,7 @@ def test_after_a_failed_claim_the_vips_linger_again_for_their_remaining_time(hol
     assert all("valid_lft 2" in line for line in holder.ip.batches[-1])
 
 
-def test_a_release_succeeds_even_if_the_vips_cannot_linger_on_loopback(holder):
+def test_a_release_succeeds_even_if_the_vips_cannot_be_kept_on_loopback_for_a_grace_period(holder):
     def without_lo(argv, data):
         return holder.ip(argv, b"\n".join(line for line in data.splitlines() if b" dev lo " not in line))
 
@@ -150,7 +150,7 @@ def test_doctor_warns_the_holder_of_a_reboot_that_oracle_has_scheduled(holder):
     assert warnings() == ["Oracle reboots this instance at 2030-01-02T03:00:00Z, and it holds VIPs"]
 
 
-def test_a_lingering_address_that_is_about_to_expire_is_not_reported_as_stale(holder):
+def test_doctor_does_not_call_a_released_vip_stale_while_it_is_about_to_expire_from_loopback(holder):
     holder.mover.release("main", planned=True)
     holder.clock.sleep(31)
 

@@ -15,7 +15,7 @@ def target(cluster, group="main", at_shutdown=False):
     return cluster.n1.targets(at_shutdown).steering(group, "").target
 
 
-def test_each_node_is_examined_once_and_a_target_is_chosen_for_each_group(trio):
+def test_a_move_checks_each_candidate_node_once_and_chooses_a_target_for_each_vip_group(trio):
     trio.n2.unserved, targets = {POD1["address"]}, trio.n1.targets()
 
     assert [targets.steering(group, "").target for group in ("main", "other")] == ["n3", "n2"]
@@ -23,7 +23,7 @@ def test_each_node_is_examined_once_and_a_target_is_chosen_for_each_group(trio):
 
 
 @pytest.mark.parametrize("cause", [{"findings": [BROKEN]}, {"sync": BEHIND}, {"is_unknown": True}])
-def test_a_rejected_node_is_the_last_choice_of_the_election_that_follows(trio, cause):
+def test_a_node_rejected_as_move_target_gets_the_lowest_priority_in_the_following_election(trio, cause):
     trio.chooses_target = False
     vars(trio.n2).update(cause)
 
@@ -35,7 +35,7 @@ def test_a_rejected_node_is_the_last_choice_of_the_election_that_follows(trio, c
     assert (trio.n2.last_choice, trio.n2.examinations) == (set(), 1)
 
 
-def test_each_move_command_examines_the_target_again(pair):
+def test_each_move_command_checks_the_health_of_the_target_node_again(pair):
     target(pair)
     pair.n2.findings = [BROKEN]
 
@@ -55,7 +55,7 @@ def test_a_move_waits_for_an_unfit_target_only_if_the_cause_is_temporary(pair, i
     assert least <= pair.time - began <= most
 
 
-def test_a_node_whose_examination_hangs_is_no_target(trio):
+def test_a_node_whose_health_examination_hangs_is_not_chosen_as_move_target(trio):
     trio.n2.seconds = 3600
 
     assert target(trio) == "n3"
@@ -70,13 +70,13 @@ def test_a_move_waits_for_a_slow_examination_of_a_target_except_at_shutdown(trio
         target(trio, at_shutdown=True)
 
 
-def test_a_defect_that_the_holder_shares_does_not_rule_out_a_target(pair):
+def test_a_node_is_accepted_as_move_target_if_the_current_holder_has_the_same_fault(pair):
     pair.n1.unserved = pair.n2.unserved = {POD1["address"]}
 
     assert target(pair) == "n2"
 
 
-def test_only_a_routed_group_needs_the_target_s_connections_synced_when_the_examination_ends(pair):
+def test_a_move_needs_synced_conntrack_state_on_the_target_only_if_the_vip_group_routes_traffic(pair):
     pair.n2.seconds = 25
     pair.after(10, lambda: setattr(pair.n2, "sync", BEHIND))
 
@@ -94,7 +94,7 @@ def test_a_move_by_election_is_refused_if_the_only_candidates_are_unfit_or_dead(
         target(trio)
 
 
-def test_a_node_s_verdict_fits_into_one_packet(pair):
+def test_a_node_s_health_message_fits_into_one_packet_however_many_failures_it_has(pair):
     pair.n2.findings = [failure("x" * 999, "y", "z" * 999)._replace(kind=str(n % 4)) for n in range(40)]
 
     with pytest.raises(MoveError):
@@ -103,7 +103,7 @@ def test_a_node_s_verdict_fits_into_one_packet(pair):
     assert len(pair.n2.message) < 1200
 
 
-def test_no_move_is_planned_while_the_holder_serves_a_vip_with_its_former_group(pair):
+def test_a_move_is_refused_while_a_vip_s_change_to_another_vip_group_is_unfinished(pair):
     pair.n1.configure(former_groups={"other": [POD1["address"]]})
     assert target(pair) == "n2"
 

@@ -102,7 +102,7 @@ def having(request, tmp_path, monkeypatch):
 
 @pytest.mark.parametrize("state", UNFIT)
 @pytest.mark.parametrize("operation", OPERATIONS)
-def test_the_refusal_names_the_node_the_cause_and_the_remedy(having, operation, state):
+def test_a_refusal_to_fail_over_to_an_unfit_node_names_the_node_the_cause_and_the_remedy(having, operation, state):
     refusal = having(n2="in maintenance", n3=state).refusal(operation)
 
     assert UNFIT[state].is_named("n3", refusal), refusal
@@ -114,7 +114,7 @@ def test_nothing_is_refused_in_a_healthy_cluster(having, operation):
 
 
 @pytest.mark.parametrize("state", UNFIT)
-def test_a_group_moves_to_the_one_fit_node_of_three(having, state):
+def test_a_vip_group_moves_to_the_one_fit_node_of_three(having, state):
     operations = having(n2=state, n3="well")
 
     assert operations.move()["moves"][0]["target"] == "n3"
@@ -130,7 +130,7 @@ def test_a_dead_node_can_be_removed_while_another_one_is_in_maintenance(having):
     having(n2="dead", n3="in maintenance").remove_node("n2")
 
 
-def test_a_drill_that_leaves_the_choice_to_the_engine_needs_every_electable_node_fit(having):
+def test_a_failover_drill_without_a_fixed_target_is_refused_if_any_electable_node_is_unfit(having):
     having(n2="in maintenance", n3="well").drill("stop")
 
     with pytest.raises(RefusalError, match="n2 would not take over"):

@@ -107,7 +107,9 @@ def test_the_script_gets_the_documented_environment_and_nothing_else(make, monke
 
 
 @pytest.mark.parametrize(("locate", "message"), BAD_LOCATES.values(), ids=BAD_LOCATES)
-def test_invalid_output_of_locate_counts_as_unknown_and_moves_nothing(holder, locate, message):
+def test_invalid_output_of_the_provider_script_s_locate_action_counts_as_unknown_and_moves_nothing(
+    holder, locate, message
+):
     holder.install(locate=locate)
 
     assert audit(holder.mover, "main", 20, repair=True).outcome is Outcome.SUCCESS
@@ -118,7 +120,7 @@ def test_invalid_output_of_locate_counts_as_unknown_and_moves_nothing(holder, lo
 
 
 @pytest.mark.parametrize(("locate", "message"), BAD_LOCATES.values(), ids=BAD_LOCATES)
-def test_a_bad_locate_fails_the_trial_before_any_claim(make, holder, locate, message):
+def test_a_new_provider_script_with_a_broken_locate_action_is_rejected_before_any_claim(make, holder, locate, message):
     new = make("new")
     new.install(locate=locate)
 
@@ -158,7 +160,7 @@ def test_a_claim_that_exits_0_without_moving_anything_fails(make):
     assert len(node.calls()) <= 22
 
 
-def test_a_claim_that_returns_before_the_move_is_awaited_and_not_repeated(make):
+def test_if_the_provider_script_exits_before_the_vip_has_moved_the_agent_polls_and_does_not_claim_again(make):
     node = make()
     node.install(claim="true", locate=f'test $(wc -l < "$HOSTER/calls") -lt 4 || {CLAIM}; {LOCATE}')
 
@@ -166,7 +168,7 @@ def test_a_claim_that_returns_before_the_move_is_awaited_and_not_repeated(make):
     assert node.calls() == ["claim vip1", *["locate vip1"] * 3]
 
 
-def test_a_claim_succeeds_if_locate_cannot_confirm_it(make):
+def test_a_claim_succeeds_even_if_the_script_s_locate_action_cannot_confirm_it(make):
     node = make()
     node.install(locate="exit 1")
 
@@ -306,7 +308,7 @@ def test_a_background_process_of_the_script_is_neither_awaited_nor_left_behind(h
     until(lambda: is_dead(wait_for_hang(holder)), seconds=20)
 
 
-def test_claims_of_several_groups_never_overlap(make):
+def test_claims_of_several_vip_groups_never_overlap(make):
     node = make(count=4)
     node.install(claim=f'mkdir "$HOSTER/busy"; sleep 0.05; {CLAIM}; rmdir "$HOSTER/busy"')
     results = []
@@ -336,7 +338,9 @@ def test_a_script_that_others_may_change_is_not_run(holder, file):
 @pytest.mark.parametrize(
     ("owner", "expected"), [("nobody", ""), ("n1", ""), ("n2", ""), ("other", "is assigned to a server outside")]
 )
-def test_the_first_trial_refuses_only_a_foreign_server_s_address_and_claims_nothing(make, owner, expected):
+def test_the_first_test_of_a_provider_script_claims_nothing_and_refuses_a_vip_on_a_foreign_server(
+    make, owner, expected
+):
     node = make()
     node.assign("vip1", owner)
 
@@ -344,7 +348,7 @@ def test_the_first_trial_refuses_only_a_foreign_server_s_address_and_claims_noth
     assert node.calls() == ["locate vip1"]
 
 
-def test_a_first_run_adopts_an_address_that_the_node_serves_already(make):
+def test_a_vip_that_the_node_already_serves_is_taken_under_management_without_a_claim_at_the_provider(make):
     node = make()
     node.assign("vip1", "n1")
     node.ip.addresses["ens3"]["203.0.113.1"] = 32
@@ -353,7 +357,7 @@ def test_a_first_run_adopts_an_address_that_the_node_serves_already(make):
     assert node.calls() == ["locate vip1"]
 
 
-def test_the_trial_refuses_a_new_vip_on_a_foreign_server_but_not_a_stolen_existing_one(make, holder):
+def test_a_configuration_test_refuses_a_new_vip_on_a_foreign_server_but_not_an_existing_vip_moved_there(make, holder):
     new = make("new", count=2)
     holder.assign("vip1", "other")
     assert trial(new, holder) == ""
@@ -371,7 +375,9 @@ def test_the_trial_refuses_a_new_vip_on_a_foreign_server_but_not_a_stolen_existi
         ({"claim": HANG}, "claim did not finish within 1 s"),
     ],
 )
-def test_a_changed_script_that_would_harm_the_holder_fails_its_trial(make, holder, change, expected):
+def test_a_changed_provider_script_that_would_harm_the_active_node_is_rejected_by_its_test_run(
+    make, holder, change, expected
+):
     new = make("new", command_timeout=1)
     new.install(**change)
 
@@ -379,7 +385,7 @@ def test_a_changed_script_that_would_harm_the_holder_fails_its_trial(make, holde
     assert (holder.owner(), holder.addresses()) == ("n1", ["203.0.113.1"])
 
 
-def test_a_script_that_names_every_node_as_the_owner_fails_on_the_standby(make):
+def test_a_provider_script_that_names_every_node_as_the_vip_s_owner_is_rejected_on_the_standby(make):
     standby, new = make(), make("new")
     standby.assign("vip1", "n2")
     new.install(locate='echo "$CLOUDVIP_NODE_ID"')
@@ -388,7 +394,9 @@ def test_a_script_that_names_every_node_as_the_owner_fails_on_the_standby(make):
 
 
 @pytest.mark.parametrize("is_held", [True, False])
-def test_a_new_secret_replaces_a_revoked_one_and_only_the_holder_tries_a_claim(make, holder, is_held):
+def test_a_provider_script_with_a_new_secret_passes_its_test_run_although_the_old_secret_is_revoked(
+    make, holder, is_held
+):
     new = make("new")
     new.install(key="rotated")
     holder.install(locate="exit 1")
@@ -402,7 +410,7 @@ def test_a_new_secret_replaces_a_revoked_one_and_only_the_holder_tries_a_claim(m
 @pytest.mark.parametrize(
     ("old_answer", "expected"), [("exit 1", ""), ("echo n1", "is served here, but the script's locate names nobody")]
 )
-def test_the_trial_accepts_an_unassigned_new_id_for_a_served_vip_only_if_the_old_id_is_gone(
+def test_a_served_vip_may_get_an_unassigned_new_provider_id_only_if_its_old_id_is_gone(
     make, holder, old_answer, expected
 ):
     new = make("new", vip_id=7)
@@ -412,12 +420,12 @@ def test_the_trial_accepts_an_unassigned_new_id_for_a_served_vip_only_if_the_old
     assert trial(new, holder) == expected
 
 
-def test_an_unchanged_script_makes_no_claim_in_its_trial(make, holder):
+def test_testing_an_unchanged_provider_script_does_not_claim_a_vip(make, holder):
     assert trial(make("new"), holder) == ""
     assert holder.calls() == ["locate vip1"]
 
 
-def test_the_trial_has_the_sandbox_of_keepalived_s_service():
+def test_a_provider_script_is_tested_in_the_same_systemd_sandbox_as_it_runs_in_with_keepalived():
     templates = Environment(loader=FileSystemLoader(ROOT / "templates/keepalived"))
     templates.filters["comment"] = str
     unit = templates.get_template("cloudvip-vrrp.service.j2").render(

@@ -110,7 +110,7 @@ def rack(tmp_path, monkeypatch):
     return Rack(tmp_path)
 
 
-def test_a_reboot_confirms_power_off_before_power_on_and_does_not_use_the_local_device(rack):
+def test_a_fencing_reboot_confirms_that_the_peer_is_off_before_powering_it_on(rack):
     (rack.sbin / "n1").unlink()
 
     assert rack.run("reboot") == (0, "")
@@ -118,7 +118,7 @@ def test_a_reboot_confirms_power_off_before_power_on_and_does_not_use_the_local_
     assert rack.calls() == [f"{action} n2" for action in ("status", "off", "status", "status", "on", "status")]
 
 
-def test_an_agent_error_with_the_exit_status_of_off_fails_the_fencing_and_hides_the_password(rack):
+def test_a_fence_agent_error_with_the_same_exit_status_as_powered_off_fails_the_fencing(rack):
     rack.configure(password="canary-wrong")
 
     code, said = rack.run("off")
@@ -141,7 +141,7 @@ def test_after_a_failed_attempt_a_node_waits_for_its_own_time_slot_to_fence(rack
     assert rack.clock.now() - began >= 20
 
 
-def test_a_broken_device_does_not_fail_the_monitor_but_a_missing_agent_does(rack):
+def test_the_fencing_monitor_fails_for_a_missing_fence_agent_but_not_for_a_broken_device(rack):
     (rack.sbin / "n2").unlink()
     assert rack.run("monitor")[0] == 0
 
@@ -153,7 +153,9 @@ def test_a_broken_device_does_not_fail_the_monitor_but_a_missing_agent_does(rack
     ("has_disk", "unheard", "level"),
     [(True, (), Level.FAILURE), (False, (), Level.WARNING), (True, ("n2",), Level.WARNING)],
 )
-def test_a_broken_fence_device_is_a_failure_only_if_a_disk_s_takeover_depends_on_it(rack, has_disk, unheard, level):
+def test_a_broken_fence_device_is_a_failure_only_if_the_takeover_of_a_shared_disk_depends_on_it(
+    rack, has_disk, unheard, level
+):
     node = ExaminedNode(rack.mover, rack.mover.config(), Deadline(rack.clock, 60))
     agents = (AgentResource("disk", "ocf:heartbeat:Filesystem", "n2", "Started"),) if has_disk else ()
     node.engine_status = EngineStatus("pacemaker", unreachable=unheard, agents=agents)
@@ -227,7 +229,7 @@ def test_disabled_flags_in_a_file_of_an_older_version_are_not_passed_to_the_agen
 
 
 @pytest.mark.parametrize(("flag", "is_proved"), [("0", False), ("1", True)])
-def test_an_upgrade_tests_a_device_again_if_its_flag_is_no_longer_treated_as_true(rack, flag, is_proved):
+def test_an_upgrade_retests_a_fence_device_whose_boolean_option_was_formerly_misread_as_true(rack, flag, is_proved):
     rack.configure(ssl_insecure=flag)
     (rack.directory / "etc/cloudvip").mkdir(parents=True)
     rack.file.rename(rack.directory / "etc/cloudvip/fence-devices.json")

@@ -244,7 +244,9 @@ def test_a_claim_ends_at_its_deadline_when_the_metadata_service_hangs(cloud: Tap
     assert cloud.calls == []
 
 
-def test_a_node_that_stalled_between_two_attempts_does_not_make_the_second(client: Client, cloud: TappedCloud) -> None:
+def test_a_node_that_froze_after_a_failed_attempt_to_claim_a_vip_does_not_retry(
+    client: Client, cloud: TappedCloud
+) -> None:
     cloud.faults.append(Fault("PUT", "", 503))
     client.refusals = ["", "this node stalled for 31 s"]
 
@@ -443,7 +445,7 @@ def test_a_node_whose_clock_is_six_minutes_off_gets_its_first_token(
     assert len(cloud.of("PUT", "")) == 1
 
 
-def test_the_stored_skew_is_dropped_once_the_clock_is_corrected(
+def test_the_stored_clock_skew_is_dropped_once_the_clock_is_corrected(
     client: Client, cloud: TappedCloud, tmp_path: Path
 ) -> None:
     cloud.ahead = 360.0

@@ -150,13 +150,13 @@ def test_an_invalid_date_header_does_not_change_the_skew(state: State, date: str
 
 
 @pytest.mark.parametrize("skew", ["x", None, []])
-def test_an_invalid_stored_skew_is_ignored(state: State, skew: object) -> None:
+def test_an_invalid_stored_clock_skew_is_ignored(state: State, skew: object) -> None:
     state.write("clock", {"skew": skew})
 
     assert SigningClock(FakeClock(NOW), state).now() == NOW
 
 
-def test_a_skew_is_applied_even_if_it_cannot_be_stored(tmp_path: Path) -> None:
+def test_a_clock_skew_is_applied_even_if_it_cannot_be_stored(tmp_path: Path) -> None:
     (tmp_path / "run").write_text("a file where the directory should be")
     clock = SigningClock(FakeClock(NOW), State(str(tmp_path / "run")))
 

@@ -62,7 +62,7 @@ def test_a_vip_that_changes_groups_never_leaves_its_interface(holder: Bench, fir
 
 
 @pytest.mark.parametrize("order", [("main", "edge"), ("edge", "main")])
-def test_a_node_that_releases_all_groups_keeps_no_vip_that_changes_groups(
+def test_releasing_all_vip_groups_also_removes_a_vip_that_is_being_moved_between_groups(
     holder: Bench, order: tuple[str, str]
 ) -> None:
     holder.configure(TRANSIT, edge=[POD1])
@@ -87,7 +87,7 @@ def test_a_served_group_is_adopted_and_gets_its_new_vip_without_a_restart(bench,
     assert bench.state.claim("main").pending == {}
 
 
-def test_a_new_vip_that_the_cloud_refuses_does_not_prevent_adopting_the_served_ones(bench):
+def test_a_new_vip_that_the_cloud_refuses_does_not_prevent_adopting_the_vips_already_served(bench):
     served_without_a_claim(bench)
     del bench.ip.addresses["ens5"][POD1["address"]]
     bench.cloud.move(POD1, None)
@@ -111,7 +111,7 @@ def test_a_group_of_which_another_machine_has_a_vip_is_not_adopted(bench: Bench,
     assert bench.ip.batches == []
 
 
-def test_adopt_raises_if_the_cloud_cannot_confirm_a_served_group(bench: Bench) -> None:
+def test_adopt_raises_if_the_cloud_cannot_confirm_a_served_vip_group(bench: Bench) -> None:
     served_without_a_claim(bench)
     bench.cloud.faults.append(Fault("GET", "/privateIps", 500, None, count=100))
 
@@ -143,7 +143,7 @@ def test_adopt_makes_no_cloud_call_if_no_vip_is_served(bench: Bench) -> None:
     assert bench.cloud.calls == []
 
 
-def test_an_engine_that_has_not_learnt_the_new_name_of_a_group_can_still_start_it(bench):
+def test_a_renamed_vip_group_can_still_be_claimed_under_its_old_name(bench):
     config = json.loads(bench.config_file.read_text())
     former = {"old": [TRANSIT["address"], POD1["address"], "192.0.2.99"]}
     bench.config_file.write_text(json.dumps(with_former_groups(config, former)))
@@ -172,7 +172,9 @@ def start_with_keepalived(bench, engine_knows):
 
 @pytest.mark.parametrize("engine_knows", [False, True])
 @pytest.mark.parametrize("start", [start_with_pacemaker, start_with_keepalived])
-def test_a_vip_fails_over_with_its_old_group_until_the_engine_knows_the_new_one(bench, start, engine_knows):
+def test_a_regrouped_vip_fails_over_with_its_old_group_until_the_cluster_manager_knows_the_new_one(
+    bench, start, engine_knows
+):
     bench.configure(TRANSIT, edge=[POD1])
     config = json.loads(bench.config_file.read_text())
     bench.config_file.write_text(json.dumps(with_former_groups(config, {"main": [POD1["address"]]})))
@@ -184,7 +186,9 @@ def test_a_vip_fails_over_with_its_old_group_until_the_engine_knows_the_new_one(
 
 
 @pytest.mark.parametrize("holds", [True, False])
-def test_the_service_of_a_new_group_keeps_running_only_on_the_holder(bench, holds, tmp_path, monkeypatch):
+def test_the_service_of_a_newly_managed_vip_group_keeps_running_on_the_holder_and_stops_on_a_standby(
+    bench, holds, tmp_path, monkeypatch
+):
     stopped, permit = [], tmp_path / "web.service"
     permit.write_text("until adoption")
     monkeypatch.setattr("cloudvip.base.systemd.PERMITS", str(tmp_path))
@@ -201,7 +205,9 @@ def test_the_service_of_a_new_group_keeps_running_only_on_the_holder(bench, hold
 
 @pytest.mark.parametrize("change", REGROUPED)
 @pytest.mark.parametrize("is_pinned", [False, True])
-def test_a_new_group_inherits_the_pin_of_its_vips(holder: Bench, change: str, is_pinned: bool) -> None:
+def test_a_new_vip_group_stays_pinned_to_the_node_that_its_vips_were_pinned_to(
+    holder: Bench, change: str, is_pinned: bool
+) -> None:
     holder.regroup(REGROUPED[change], node="vr1")
     pin_group(holder.mover, "main", "vr1" if is_pinned else "")
 
@@ -211,7 +217,7 @@ def test_a_new_group_inherits_the_pin_of_its_vips(holder: Bench, change: str, is
 
 
 @pytest.mark.usefixtures("root")
-def test_apply_releases_a_former_group_silently_once_its_successor_is_claimed(
+def test_apply_releases_a_renamed_vip_group_s_old_name_without_an_event_once_the_new_name_is_claimed(
     holder: Bench, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     events = []
@@ -227,7 +233,9 @@ def test_apply_releases_a_former_group_silently_once_its_successor_is_claimed(
 
 @pytest.mark.usefixtures("root")
 @pytest.mark.parametrize("has_failed_over", [False, True])
-def test_the_next_run_drops_an_adoption_whose_vips_have_failed_over(holder: Bench, has_failed_over: bool) -> None:
+def test_adopt_drops_its_earlier_claim_of_a_vip_group_whose_vips_have_since_failed_over(
+    holder: Bench, has_failed_over: bool
+) -> None:
     holder.regroup(REGROUPED["renamed"])
     holder.cloudvip("adopt")
     holder.mover.release("main")
@@ -241,7 +249,7 @@ def test_the_next_run_drops_an_adoption_whose_vips_have_failed_over(holder: Benc
 
 @pytest.mark.parametrize("change", REGROUPED)
 @pytest.mark.parametrize("engine_knows", [False, True])
-def test_an_adopted_group_is_released_with_its_former_group_until_keepalived_knows_it(
+def test_regrouped_vips_are_released_with_their_old_group_until_keepalived_knows_the_new_one(
     holder: Bench, change: str, engine_knows: bool
 ) -> None:
     holder.regroup(REGROUPED[change])

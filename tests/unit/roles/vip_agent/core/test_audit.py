@@ -87,7 +87,7 @@ def test_a_vip_that_is_stolen_repeatedly_is_reclaimed_only_every_ten_minutes(hol
 
 
 @pytest.mark.parametrize("reset", ["claim", "apply"])
-def test_a_claim_or_an_apply_resets_the_hold_down_of_reclaims(holder: Bench, reset: str) -> None:
+def test_a_claim_or_an_apply_resets_the_rate_limit_on_reclaiming_stolen_vips(holder: Bench, reset: str) -> None:
     holder.lose(POD1)
     holder.audits(1)
     getattr(holder.mover, reset)("main", 50)
@@ -98,7 +98,7 @@ def test_a_claim_or_an_apply_resets_the_hold_down_of_reclaims(holder: Bench, res
     assert holder.cloud.vnic_of(POD1) == VNICS["ens5"]
 
 
-def test_retrying_a_pending_address_does_not_reset_the_hold_down_of_reclaims(holder: Bench) -> None:
+def test_retrying_an_unclaimed_new_vip_does_not_reset_the_rate_limit_on_reclaiming_stolen_vips(holder: Bench) -> None:
     holder.configure(TRANSIT, POD1, ADDED)
     holder.mover.apply("main", 20)
     holder.lose(POD1)
@@ -148,7 +148,7 @@ def yielded(bench: Bench, split: dict[str, int]) -> None:
     bench.cloud.calls.clear()
 
 
-def test_a_group_released_during_a_split_is_not_reclaimed_for_ten_minutes(bench: Bench) -> None:
+def test_a_vip_group_lost_to_a_peer_in_a_split_brain_is_not_reclaimed_for_ten_minutes(bench: Bench) -> None:
     yielded(bench, {"vr2": 1})
 
     result = bench.mover.claim("main", 50, lambda: {"vr2": 1})
@@ -177,7 +177,7 @@ def test_a_group_released_during_a_split_is_not_reclaimed_for_ten_minutes(bench:
     ],
     ids=["healed", "healed before the other one died", "another one", "one more", "split since", "never split"],
 )
-def test_a_released_group_is_claimed_at_once_if_the_split_has_changed(
+def test_a_vip_group_lost_in_a_split_brain_is_claimed_at_once_if_the_cluster_membership_has_changed(
     bench: Bench, at_audit: dict[str, int], at_claim: dict[str, int]
 ) -> None:
     yielded(bench, at_audit)
@@ -185,7 +185,7 @@ def test_a_released_group_is_claimed_at_once_if_the_split_has_changed(
     assert bench.mover.claim("main", 50, lambda: at_claim).outcome is Outcome.SUCCESS
 
 
-def test_releasing_unassigned_vips_during_a_split_starts_no_hold_down(holder: Bench) -> None:
+def test_releasing_vips_that_no_node_has_during_a_split_brain_does_not_delay_the_next_claim(holder: Bench) -> None:
     for address in (TRANSIT, POD1):
         holder.cloud.move(address, None)
     # The audit releases the group only if this node cannot reclaim it.
@@ -195,7 +195,7 @@ def test_releasing_unassigned_vips_during_a_split_starts_no_hold_down(holder: Be
     assert holder.mover.claim("main", 50, lambda: {"vr2": 1}).outcome is Outcome.SUCCESS
 
 
-def test_a_manual_claim_overrides_and_clears_the_hold_down_of_a_split(bench: Bench) -> None:
+def test_a_manual_claim_overrides_and_clears_the_waiting_period_after_a_split_brain(bench: Bench) -> None:
     yielded(bench, {"vr2": 1})
 
     assert bench.mover.claim("main", 50).outcome is Outcome.SUCCESS
@@ -256,7 +256,7 @@ def test_an_audit_succeeds_even_if_its_result_cannot_be_stored(holder: Bench, mo
     assert audit(holder.mover, "main", 25, True).outcome is Outcome.SUCCESS
 
 
-def test_audit_claims_a_pending_address_when_it_can(holder: Bench) -> None:
+def test_audit_retries_a_vip_that_could_not_be_claimed_earlier(holder: Bench) -> None:
     holder.configure(TRANSIT, POD1, ADDED)
     holder.mover.apply("main", 20)
     holder.cloud.create(ADDED)
@@ -286,7 +286,7 @@ def test_audit_leaves_a_vip_to_its_new_group_which_has_claimed_it_already(holder
     assert holder.cloud.vnic_of(POD1) == OTHER_VNIC
 
 
-def test_audit_claims_nothing_for_a_group_that_another_node_has_taken_over(holder: Bench) -> None:
+def test_audit_claims_nothing_for_a_vip_group_that_another_node_has_taken_over(holder: Bench) -> None:
     holder.configure(TRANSIT, POD1, ADDED)
     holder.mover.apply("main", 20)
     holder.cloud.create(ADDED, OTHER_VNIC)
@@ -296,7 +296,7 @@ def test_audit_claims_nothing_for_a_group_that_another_node_has_taken_over(holde
     assert {holder.cloud.vnic_of(address) for address in (TRANSIT, POD1, ADDED)} == {OTHER_VNIC}
 
 
-def test_on_a_plain_network_a_released_group_is_claimed_as_soon_as_no_other_node_answers(bench: Bench) -> None:
+def test_on_a_plain_network_a_released_vip_group_is_claimed_as_soon_as_no_other_node_answers(bench: Bench) -> None:
     driver = bench.share()
     bench.mover.claim("main", 50)
     driver.elsewhere = {TRANSIT["address"], POD1["address"]}

@@ -25,7 +25,7 @@ def ages(budget):
 
 
 @pytest.mark.parametrize("uptime", [0, 600])
-def test_the_age_of_a_move_survives_a_reboot_and_counts_only_uptime(tmp_path, uptime):
+def test_the_age_of_a_move_counted_against_the_rate_limit_survives_a_reboot_and_counts_only_uptime(tmp_path, uptime):
     budget, clock = boot(tmp_path)
     budget.spend("main", "n1")
     clock.sleep(1800)
@@ -48,7 +48,7 @@ def test_expired_moves_reported_by_a_peer_that_was_off_for_long_are_ignored(tmp_
     assert budget.moves() == ()
 
 
-def test_recent_moves_in_a_file_of_version_0_4_count_against_the_budget(tmp_path):
+def test_recent_moves_stored_by_version_0_4_count_against_the_rate_limit_on_automatic_moves(tmp_path):
     moves = [["main", 1, "n1", 14400, True], ["main", 2, "n2", 600, False]]
     State(str(tmp_path / "disk")).write("moves", {"at": 9999, "moves": moves})
 
@@ -64,7 +64,7 @@ def test_moves_are_counted_even_if_they_cannot_be_written_to_disk(tmp_path):
 
 
 @pytest.mark.parametrize("content", ["", "[]", '{"at": 1}', '{"at": 1, "moves": [["main", 1e999, "n1", 0, false]]}'])
-def test_a_damaged_file_is_replaced(tmp_path, content):
+def test_a_corrupt_file_of_recent_vip_moves_is_replaced_at_the_next_move(tmp_path, content):
     budget, clock = boot(tmp_path)
     (tmp_path / "disk").mkdir()
     (tmp_path / "disk/moves.json").write_text(content)

@@ -19,7 +19,9 @@ from tests.unit.roles.vip_agent.health_checks import exists, http, script, tcp
 
 
 @pytest.mark.parametrize("bound", ["127.0.0.1", "127.0.0.2"])
-def test_a_check_is_traced_to_the_process_that_answers_it(monkeypatch: pytest.MonkeyPatch, bound: str) -> None:
+def test_a_tcp_or_http_check_is_mapped_to_the_systemd_unit_that_listens_on_its_port(
+    monkeypatch: pytest.MonkeyPatch, bound: str
+) -> None:
     monkeypatch.setattr(
         "cloudvip_check_trial.dependencies.unit_of_process", lambda pid: "web" if int(pid) == os.getpid() else ""
     )
@@ -30,7 +32,9 @@ def test_a_check_is_traced_to_the_process_that_answers_it(monkeypatch: pytest.Mo
 
 
 @pytest.mark.parametrize("needs_service", [True, False])
-def test_a_standby_shows_whether_its_checks_pass_without_a_new_service(tmp_path: Path, *, needs_service: bool) -> None:
+def test_a_standby_stops_a_newly_managed_service_to_find_health_checks_that_depend_on_it(
+    tmp_path: Path, *, needs_service: bool
+) -> None:
     running = tmp_path / "running"
     running.touch()
 

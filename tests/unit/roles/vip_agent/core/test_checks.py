@@ -102,7 +102,9 @@ def answering(answer: bytes, heard: list[bytes] | None = None) -> Answer:
         ({"type": "script", "command": "/bin/echo '"}, 'checks[0].command: "/bin/echo \'": expected an absolute path'),
     ],
 )
-def test_a_bad_check_is_named_with_its_file_key_and_value(tmp_path: Path, change: dict[str, Any], message: str) -> None:
+def test_a_bad_health_check_is_named_with_its_file_key_and_value(
+    tmp_path: Path, change: dict[str, Any], message: str
+) -> None:
     file = tmp_path / "checks.json"
     write(file, {**tcp("web", 80), **change})
 
@@ -113,7 +115,7 @@ def test_a_bad_check_is_named_with_its_file_key_and_value(tmp_path: Path, change
 
 
 @pytest.mark.parametrize("text", ["", "[]", "{}", '{"checks": {}}', '{"checks": [1]}'])
-def test_a_checks_file_without_a_list_of_checks_is_refused(tmp_path: Path, text: str) -> None:
+def test_a_health_checks_file_without_a_list_of_checks_is_refused(tmp_path: Path, text: str) -> None:
     file = tmp_path / "checks.json"
     file.write_text(text)
 
@@ -121,7 +123,7 @@ def test_a_checks_file_without_a_list_of_checks_is_refused(tmp_path: Path, text:
         load(str(file))
 
 
-def test_every_check_that_the_inventory_accepts_loads_on_the_node(tmp_path: Path) -> None:
+def test_every_health_check_that_the_inventory_accepts_loads_on_the_node(tmp_path: Path) -> None:
     problems = Problems()
     checks = parse_checks(
         [
@@ -157,7 +159,7 @@ def test_a_tcp_check_times_out_on_a_stuck_listener(tmp_path: Path, deaf: int) ->
 
 
 @pytest.mark.parametrize("host", ["a..b", "a" * 64])
-def test_an_invalid_host_name_fails_the_check_with_a_reason(tmp_path: Path, host: str) -> None:
+def test_an_invalid_host_name_fails_the_health_check_with_a_reason(tmp_path: Path, host: str) -> None:
     assert "label" in run(tmp_path, tcp("db", 80, host=host))["db"]
 
 
@@ -341,7 +343,7 @@ def test_a_script_that_times_out_is_killed_with_its_children(tmp_path: Path) -> 
     os.close(reader)
 
 
-def test_all_checks_run_at_the_same_time() -> None:
+def test_all_health_checks_run_at_the_same_time() -> None:
     together = threading.Barrier(3)
 
     def wait(seconds: float) -> str:
@@ -351,7 +353,7 @@ def test_all_checks_run_at_the_same_time() -> None:
     assert run_checks([Check(name, 20, 2, wait) for name in "abc"]) == dict.fromkeys("abc", "seen")
 
 
-def test_a_check_gets_the_smaller_of_its_own_timeout_and_the_caller_s() -> None:
+def test_a_health_check_gets_the_smaller_of_its_own_timeout_and_the_caller_s() -> None:
     given: list[float] = []
 
     def note(seconds: float) -> str:

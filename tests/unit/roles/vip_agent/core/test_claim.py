@@ -104,7 +104,7 @@ def test_claim_gives_up_on_a_second_401(bench: Bench) -> None:
     assert len(bench.cloud.of("PUT", POD1_ID)) == 2
 
 
-def test_claim_does_not_believe_an_answer_that_names_another_vnic(bench: Bench) -> None:
+def test_a_claim_is_retried_if_the_api_response_shows_the_vip_on_another_vnic(bench: Bench) -> None:
     liar = {"id": POD1_ID, "ipAddress": POD1["address"], "vnicId": OTHER_VNIC}
     bench.cloud.faults.append(Fault("PUT", POD1_ID, 200, liar))
 
@@ -124,7 +124,7 @@ def test_claim_refuses_before_it_moves_anything_when_an_interface_has_no_carrier
 
 
 @pytest.mark.parametrize(("operation", "outcome"), [("claim", Outcome.FAILED), ("apply", Outcome.SUCCESS)])
-def test_a_claim_or_apply_waits_for_a_locked_group_and_then_reports_the_lock(
+def test_a_claim_or_apply_waits_for_a_locked_vip_group_and_then_reports_the_lock(
     holder: Bench, operation: str, outcome: Outcome
 ) -> None:
     with holder.state.lock("main"):
@@ -145,7 +145,7 @@ def test_a_second_claim_proceeds_when_the_first_releases_the_lock(
     assert bench.mover.claim("main", 50).outcome is Outcome.SUCCESS
 
 
-def test_claiming_a_held_group_again_does_not_disturb_a_monitor(bench: Bench) -> None:
+def test_claiming_a_held_vip_group_again_does_not_disturb_a_monitor(bench: Bench) -> None:
     client = bench.use(FakeDriver())
     bench.mover.claim("main", 50)
     bench.configure(TRANSIT, POD1, ADDED)
@@ -209,7 +209,7 @@ def test_a_vip_that_cannot_be_added_to_the_interface_is_not_moved_in_the_cloud(b
     assert not bench.has(TRANSIT["address"])
 
 
-def test_the_driver_s_note_on_a_claim_is_logged(bench: Bench) -> None:
+def test_a_remark_that_the_cloud_driver_returns_with_a_claim_is_logged(bench: Bench) -> None:
     bench.use(FakeDriver(note="found again under another OCID"))
 
     assert bench.mover.claim("main", 50).outcome is Outcome.SUCCESS

@@ -107,7 +107,7 @@ def shell_in(directory, has_terminal):
         ("/dev/zero {}2 ext4 defaults 0 0", False),
     ],
 )
-def test_a_disk_that_a_boot_would_mount_fails_the_verdict_and_the_trial(bench, disk, line, fails):
+def test_a_shared_disk_that_fstab_mounts_at_boot_is_reported_as_a_failure_and_refused(bench, disk, line, fails):
     disk.fstab.write_text(line.format(disk.directory))
 
     assert (f"would be mounted by {disk.fstab}" in failures(bench)) is fails
@@ -126,7 +126,7 @@ def test_a_disk_that_a_boot_would_mount_fails_the_verdict_and_the_trial(bench, d
         ("RequiresMountsFor=/mnt /mnt/my-data2", False),
     ],
 )
-def test_a_service_that_depends_on_the_disks_mount_fails_the_verdict_and_the_trial(
+def test_a_systemd_service_that_would_mount_the_shared_disk_as_a_dependency_is_reported_and_refused(
     bench, disk, is_in_fstab, shown, fails
 ):
     disk.unloaded["web.service"] = shown
@@ -142,7 +142,7 @@ def test_a_service_that_depends_on_the_disks_mount_fails_the_verdict_and_the_tri
     assert refused(disk) == ["web.service"] * fails
 
 
-def test_any_service_that_needs_the_disks_mount_is_refused_but_not_a_mount_unit_that_nothing_starts(disk):
+def test_a_service_that_requires_the_shared_disk_s_mount_is_refused_but_an_unused_mount_unit_is_not(disk):
     disk.fstab.write_text("/dev/null /mnt xfs noauto")
     (disk.units / "export.mount").touch()
     disk.loaded["export.mount"] = disk.unloaded["backup.service"] = "RequiresMountsFor=/mnt/a"
@@ -154,7 +154,7 @@ def test_any_service_that_needs_the_disks_mount_is_refused_but_not_a_mount_unit_
     assert refused(disk) == ["backup.service", "nfs@1.service"]
 
 
-def test_an_enabled_mount_unit_for_the_disk_fails_the_verdict(bench, disk):
+def test_an_enabled_mount_unit_for_the_shared_disk_is_reported_as_a_failure(bench, disk):
     (disk.units / "mnt.mount").write_text("[Mount]\nWhat = /dev/null\nWhere=/mnt\n")
     (disk.units / "local-fs.target.wants").mkdir()
     (disk.units / "local-fs.target.wants/mnt.mount").symlink_to("../mnt.mount")
@@ -163,7 +163,7 @@ def test_an_enabled_mount_unit_for_the_disk_fails_the_verdict(bench, disk):
 
 
 @pytest.mark.parametrize(("entry", "fails"), [("data -fstype=xfs :/dev/null", True), ("#cd :/dev/null", False)])
-def test_an_autofs_map_with_the_disk_fails_the_verdict(bench, disk, tmp_path, entry, fails):
+def test_an_autofs_map_that_lists_the_shared_disk_is_reported_as_a_failure(bench, disk, tmp_path, entry, fails):
     del disk
     (tmp_path / "auto.misc").write_text(f"home nas:/dev/null\n{entry}\n")
 
@@ -180,7 +180,7 @@ def test_an_fstab_entry_is_found_through_symlinks_to_the_device_or_the_directory
         assert "would be mounted" in failures(bench)
 
 
-def test_with_an_already_configured_disk_a_run_refuses_only_a_new_service_that_would_mount_it(
+def test_for_an_already_configured_shared_disk_only_a_new_service_that_would_mount_it_is_refused(
     disk, tmp_path, monkeypatch
 ):
     monkeypatch.setattr(trial, "_content", lambda _: {"ocf_services": {"main": [{"name": "data"}]}})
@@ -194,7 +194,7 @@ def test_with_an_already_configured_disk_a_run_refuses_only_a_new_service_that_w
     assert refused(disk) == []
 
 
-def test_the_verdict_does_not_trigger_an_automount_on_a_standby(bench, disk):
+def test_checking_a_standby_does_not_trigger_an_automount_of_the_shared_disk(bench, disk):
     disk.mounts.write_text(f"systemd-1 {disk.directory} autofs rw,direct 0 0\n")
     bench.amend(site={"tests": {"web": f"touch {disk.directory}/triggered"}})
 
@@ -219,7 +219,7 @@ def test_a_writable_disk_passes_the_write_test_which_leaves_no_file(bench, disk)
         ("open", "EROFS", "ro", ""),
     ],
 )
-def test_an_io_error_on_the_disk_fails_the_verdict_whatever_the_mount_options(
+def test_an_io_error_on_the_shared_disk_is_reported_as_a_failure_whatever_the_mount_options(
     bench, disk, monkeypatch, call, error, options, failure
 ):
     fault = (
@@ -240,7 +240,9 @@ def test_an_io_error_on_the_disk_fails_the_verdict_whatever_the_mount_options(
     assert failure in failures(bench) if failure else not failures(bench)
 
 
-def test_a_hanging_disk_fails_the_verdict_and_the_later_services_tests_are_skipped(bench, disk, monkeypatch):
+def test_a_hanging_shared_disk_is_reported_as_a_failure_and_services_that_use_it_are_not_tested(
+    bench, disk, monkeypatch
+):
     monkeypatch.setattr("cloudvip.report.doctor.disks._SECONDS", 0.2)
     bench.amend(site={"tests": {"web": f"touch {disk.directory}/hangs"}})
     hold(bench, disk)
@@ -257,14 +259,18 @@ def test_a_hanging_disk_fails_the_verdict_and_the_later_services_tests_are_skipp
     ("device", "position", "fails"),
     [("/dev/vg/lost", 0, True), ("-L no-such-label", 0, True), ("/dev/vg/lost", 1, False), ("nas:/export", 0, False)],
 )
-def test_a_missing_device_is_a_failure_unless_an_earlier_service_may_provide_it(bench, disk, device, position, fails):
+def test_a_missing_block_device_is_a_failure_unless_a_service_that_starts_earlier_may_provide_it(
+    bench, disk, device, position, fails
+):
     disk.configure(position, device=device)
 
     assert ("lacks the device" in failures(bench)) is fails
 
 
 @pytest.mark.parametrize(("wanted", "actual", "fails"), [("", "ro", True), ("ro", "ro", False), ("", "rw", False)])
-def test_a_disk_mounted_on_a_standby_or_unexpectedly_read_only_fails_the_verdict(bench, disk, wanted, actual, fails):
+def test_a_shared_disk_mounted_on_a_standby_or_unexpectedly_read_only_is_reported_as_a_failure(
+    bench, disk, wanted, actual, fails
+):
     disk.configure(options=wanted)
     disk.mounts.write_text(f"/dev/null {disk.directory} ext4 {actual},errors=remount-ro 0 0\n")
     assert "on this standby" in failures(bench)
@@ -282,7 +288,7 @@ def test_a_disk_mounted_on_a_standby_or_unexpectedly_read_only_fails_the_verdict
         ("User", "missing", True),
     ],
 )
-def test_a_missing_program_or_user_fails_a_standby_unless_the_program_is_on_the_disk(
+def test_a_service_s_missing_user_or_executable_fails_a_standby_unless_the_file_is_on_the_shared_disk(
     bench, web, disk, key, value, fails
 ):
     web[key] = value.replace("DISK", str(disk.directory))
@@ -290,7 +296,7 @@ def test_a_missing_program_or_user_fails_a_standby_unless_the_program_is_on_the_
     assert ("lacks" in failures(bench)) is fails
 
 
-def test_a_test_that_needs_the_disk_leaves_its_service_untested_and_is_not_refused(bench, disk):
+def test_a_service_whose_test_command_needs_the_unmounted_shared_disk_is_reported_as_untested(bench, disk):
     command = f"cat {disk.directory}/log"
     bench.amend(site={"tests": {"web": command}})
 

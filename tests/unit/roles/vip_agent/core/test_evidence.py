@@ -95,7 +95,7 @@ def test_a_failed_claim_is_logged_at_once_and_reported_until_a_claim_succeeds(sc
     assert said(mover) == WELL
 
 
-def test_a_reset_failure_and_a_cancelled_claim_leave_the_script_reported_as_untested(scripted, tmp_path):
+def test_after_a_failed_claim_is_reset_a_cancelled_claim_leaves_the_vip_group_reported_as_untested(scripted, tmp_path):
     mover = scripted.mover
     scripted.install(claim=READ_ONLY)
     mover.claim("main", 5)
@@ -109,7 +109,9 @@ def test_a_reset_failure_and_a_cancelled_claim_leave_the_script_reported_as_unte
 
 
 @pytest.mark.parametrize("was_unreachable", [True, False])
-def test_a_reachable_api_clears_a_failed_claim_only_if_it_failed_for_being_unreachable(scripted, was_unreachable):
+def test_a_recorded_claim_failure_is_cleared_when_the_api_returns_only_if_an_api_outage_caused_it(
+    scripted, was_unreachable
+):
     mover, review = scripted.mover, ClaimReview(scripted.mover, scripted.config)
     scripted.install(claim=READ_ONLY, **({"locate": "exit 1"} if was_unreachable else {}))
     mover.claim("main", 5)
@@ -123,7 +125,7 @@ def test_a_reachable_api_clears_a_failed_claim_only_if_it_failed_for_being_unrea
     assert (mover.evidence("tried-claim-main") is None) is was_unreachable
 
 
-def test_a_claim_cancelled_by_the_end_of_a_short_isolation_does_not_fail_the_verdict(scripted):
+def test_a_claim_cancelled_because_the_vrrp_master_came_back_is_not_reported_as_a_failure(scripted):
     end = scripted.clock.monotonic() + 8
     scripted.install(claim="exit 1")
 
@@ -133,7 +135,7 @@ def test_a_claim_cancelled_by_the_end_of_a_short_isolation_does_not_fail_the_ver
     assert verdict(scripted.mover).exit_status == 0
 
 
-def test_a_lost_vip_is_a_failure_until_it_is_back(scripted):
+def test_a_vip_lost_to_another_machine_is_reported_as_a_failure_until_it_is_reclaimed(scripted):
     mover = scripted.mover
     mover.claim("main", 60)
     (scripted.provider / "vip2").write_text("other\n")
@@ -161,7 +163,9 @@ def test_a_lost_vip_is_a_failure_until_it_is_back(scripted):
         ({"ActiveState": "failed"}, "true", 1, "this node would try to take over, but its last attempt has failed"),
     ],
 )
-def test_a_service_on_a_standby_is_passed_failed_or_untested(bench, web, shown, test, status, summary):
+def test_a_standby_reports_each_service_as_passed_failed_or_untested_from_its_unit_and_test_command(
+    bench, web, shown, test, status, summary
+):
     web.update(shown)
     bench.amend(site={"tests": {"web": test} if test else {}})
 
@@ -169,7 +173,9 @@ def test_a_service_on_a_standby_is_passed_failed_or_untested(bench, web, shown, 
 
 
 @pytest.mark.parametrize(("uptime", "defects"), [(9, ["has not yet stayed up for 10 s"]), (10, [])])
-def test_a_holder_is_well_only_after_the_start_is_proved(bench, web, tmp_path, monkeypatch, uptime, defects):
+def test_doctor_reports_a_service_on_the_active_node_until_it_has_stayed_up_long_enough_after_its_start(
+    bench, web, tmp_path, monkeypatch, uptime, defects
+):
     monkeypatch.setattr("cloudvip.base.systemd.PERMITS", str(tmp_path / "permits"))
     monkeypatch.setattr(unit_agent, "Clock", lambda: Mock(now=lambda: 1e9, monotonic=lambda: uptime))
     bench.mover.claim("main", 10)
@@ -180,7 +186,9 @@ def test_a_holder_is_well_only_after_the_start_is_proved(bench, web, tmp_path, m
     assert [each.text for each in doctor(bench.mover) if each.subject == "service web" and each.kind] == defects
 
 
-def test_a_successful_start_counts_as_the_service_s_test_until_its_unit_changes(bench, web, tmp_path, monkeypatch):
+def test_a_service_that_started_successfully_counts_as_tested_until_its_unit_file_changes(
+    bench, web, tmp_path, monkeypatch
+):
     monkeypatch.setattr("cloudvip.base.systemd.PERMITS", str(tmp_path / "permits"))
     monkeypatch.setattr(unit_agent, "Clock", lambda: Mock(now=lambda: 1e9, monotonic=lambda: 10))
     start(web, "failed")
@@ -204,7 +212,9 @@ def test_a_successful_start_counts_as_the_service_s_test_until_its_unit_changes(
         ("monitor 20000 0 1", "drill"),
     ],
 )
-def test_pacemakers_alert_reports_the_start_of_an_agent(bench, tmp_path, monkeypatch, operation, summary):
+def test_a_pacemaker_alert_records_whether_the_start_of_an_ocf_resource_succeeded(
+    bench, tmp_path, monkeypatch, operation, summary
+):
     monkeypatch.setattr("cloudvip.report.doctor.services._AGENT", "/bin/sh")
     disk = {"name": "data", "essential": True, "agent": "ocf:heartbeat:Filesystem"}
     bench.amend(site={"agents": ["data"]}, ocf_services={"main": [disk]})
@@ -227,7 +237,7 @@ def test_pacemakers_alert_reports_the_start_of_an_agent(bench, tmp_path, monkeyp
         (EngineStatus("pacemaker"), False),
     ],
 )
-def test_doctor_names_the_hold_down_while_a_split_lasts(bench, monkeypatch, engine, is_reported):
+def test_doctor_reports_that_claims_are_suspended_while_a_split_brain_lasts(bench, monkeypatch, engine, is_reported):
     monkeypatch.setattr("cloudvip.report.doctor.engine_status", lambda *_: engine)
     bench.mover.claim("main", 20)
     bench.lose(TRANSIT, POD1)
@@ -238,13 +248,13 @@ def test_doctor_names_the_hold_down_while_a_split_lasts(bench, monkeypatch, engi
     assert remedies == ["repair the network; or if the other node is off: cloudvip claim main"] * is_reported
 
 
-def test_a_new_section_of_the_configuration_starts_as_untested(bench):
+def test_a_configuration_section_that_doctor_has_no_check_for_is_reported_as_untested(bench):
     bench.amend(tunnels=["gre0"])
 
     assert "nothing tests the setting tunnels" in said(bench.mover)
 
 
-def test_a_failed_service_on_the_holder_is_a_defect(bench, web):
+def test_doctor_reports_a_failed_service_on_the_node_that_holds_its_vips(bench, web):
     bench.mover.claim("main", 20)
     web["ActiveState"] = "failed"
 

@@ -78,12 +78,12 @@ def test_rolling_restarts_are_never_delayed(flapping):
     assert flapping.flap(10, after=21) == [0] * 10
 
 
-def test_claims_are_delayed_if_a_check_fails_after_each_claim_on_all_nodes_but_manual_ones_are_not(flapping, bench):
+def test_if_a_health_check_fails_after_each_claim_on_all_nodes_only_automatic_claims_are_delayed(flapping, bench):
     assert flapping.flap(5) == [0, 0, 0, 45, 45]
     assert bench.cloudvip("claim", "main")[0] == 0
 
 
-def test_a_failure_that_cannot_be_counted_still_moves_the_group(flapping, bench):
+def test_failover_is_not_delayed_if_the_failure_counter_cannot_be_written(flapping, bench):
     (bench.run / "failures-main.json").mkdir(parents=True)
 
     assert flapping.flap(5) == [0] * 5
@@ -105,7 +105,7 @@ def test_doctor_the_metrics_and_one_event_report_flapping_until_it_ends(flapping
 
 
 @pytest.mark.parametrize(("unstable", "expected"), [({"main": False}, [0, 5, 55, 105]), ({}, list(range(0, 110, 5)))])
-def test_with_keepalived_the_move_for_a_broken_service_is_delayed_only_without_a_stable_peer(
+def test_with_keepalived_failover_of_a_broken_service_is_delayed_only_if_all_peers_are_flapping_too(
     bench, systemd, unstable, expected
 ):
     configure(bench, "web")
@@ -126,7 +126,7 @@ def test_with_keepalived_the_move_for_a_broken_service_is_delayed_only_without_a
     assert systemd.done.count("start web") == 22
 
 
-def test_a_claim_waits_only_while_the_group_is_flapping_on_every_living_node(trio):
+def test_a_claim_waits_only_while_the_vip_group_is_flapping_on_every_living_node(trio):
     def flap(*nodes):
         for node in nodes * 3:
             trio.elect("main", [node])
@@ -145,7 +145,9 @@ def test_a_claim_waits_only_while_the_group_is_flapping_on_every_living_node(tri
 
 
 @pytest.mark.parametrize(("preempts", "count", "seconds"), [(True, 1, 45), (False, 3, 45), (True, 3, HOUR)])
-def test_a_node_whose_claims_failed_is_the_last_choice_for_a_limited_time(pair, preempts, count, seconds):
+def test_a_node_whose_claims_failed_gets_the_lowest_election_priority_for_a_limited_time(
+    pair, preempts, count, seconds
+):
     pair.preempts = lambda: preempts
     for _ in range(count):
         pair.n2.mover.failures("main").count(CLAIM)
@@ -156,7 +158,7 @@ def test_a_node_whose_claims_failed_is_the_last_choice_for_a_limited_time(pair, 
     assert pair.n2.last_choice == set()
 
 
-def test_a_failed_claim_counts_as_a_failure(bench):
+def test_a_failed_claim_counts_towards_flap_detection(bench):
     bench.cloud.faults.append(Fault("PUT", "", 400, None, count=100))
 
     bench.mover.claim("main", 30)
@@ -165,7 +167,7 @@ def test_a_failed_claim_counts_as_a_failure(bench):
 
 
 @pytest.mark.usefixtures("systemd")
-def test_with_pacemaker_a_failed_start_of_an_essential_service_counts_as_a_failure(bench, monkeypatch):
+def test_with_pacemaker_a_failed_start_of_an_essential_service_counts_towards_flap_detection(bench, monkeypatch):
     configure(bench, "web")
     bench.mover.claim("main", 30)
     monkeypatch.setattr("cloudvip.core.mover.Mover", lambda: bench.mover)
@@ -175,7 +177,7 @@ def test_with_pacemaker_a_failed_start_of_an_essential_service_counts_as_a_failu
     assert bench.mover.failures("main").within(1) == [SERVICE]
 
 
-def test_the_third_node_stays_the_first_choice_even_if_a_service_takes_minutes_to_fail(trio):
+def test_a_node_whose_service_failed_keeps_a_low_election_priority_for_minutes_after_the_failover(trio):
     for _ in range(2):
         trio.run(HOUR)
         trio.n1.mover.failures("main").count(SERVICE)
@@ -185,7 +187,7 @@ def test_the_third_node_stays_the_first_choice_even_if_a_service_takes_minutes_t
     assert ["main" in node.last_choice for node in trio.nodes] == [True, False, False]
 
 
-def test_an_old_failure_makes_a_node_the_last_choice_until_the_others_have_had_their_turn(trio):
+def test_a_node_whose_claim_failed_keeps_a_low_election_priority_until_the_other_nodes_have_failed_too(trio):
     def fail(node):
         record_evidence(node.mover.state, node.mover.clock, OF_CLAIM + "main", "refused")
 

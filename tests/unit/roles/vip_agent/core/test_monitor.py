@@ -69,7 +69,7 @@ def test_after_a_reboot_the_holder_reports_not_running_although_the_cloud_still_
     assert holder.has(POD1["address"])
 
 
-def test_recurring_monitor_leaves_a_group_alone_that_another_process_works_on(holder: Bench) -> None:
+def test_recurring_monitor_leaves_a_vip_group_alone_that_another_process_works_on(holder: Bench) -> None:
     del holder.ip.addresses["ens5"][POD1["address"]]
 
     with holder.state.lock("main"):
@@ -79,7 +79,7 @@ def test_recurring_monitor_leaves_a_group_alone_that_another_process_works_on(ho
     assert not holder.has(POD1["address"])
 
 
-def test_a_restored_address_is_removed_again_if_the_group_was_released_meanwhile(holder: Bench) -> None:
+def test_a_restored_address_is_removed_again_if_the_vip_group_was_released_meanwhile(holder: Bench) -> None:
     del holder.ip.addresses["ens5"][POD1["address"]]
     holder.ip.meanwhile = lambda: holder.mover.release("main")
 

@@ -51,7 +51,7 @@ def test_release_warns_if_neither_the_claim_nor_the_configuration_is_readable(ho
     assert "warning: release main: neither the claim nor the configuration can be read" in holder.log.lines
 
 
-def test_without_a_working_ip_command_a_release_fails_only_if_the_group_was_claimed(bench: Bench) -> None:
+def test_without_a_working_ip_command_a_release_fails_only_if_the_vip_group_was_claimed(bench: Bench) -> None:
     bench.ip.broken = "ip cannot be run: No such file or directory"
     assert bench.mover.monitor("main", False).outcome is Outcome.NOT_RUNNING
     assert bench.mover.claim("main", 50).outcome is Outcome.FAILED
@@ -96,7 +96,7 @@ def test_release_fails_only_if_an_address_is_still_there(holder: Bench) -> None:
     assert not holder.has(TRANSIT["address"])
 
 
-def test_release_does_not_wait_for_the_group_s_lock(holder: Bench) -> None:
+def test_release_does_not_wait_for_the_vip_group_s_lock(holder: Bench) -> None:
     with holder.state.lock("main"):
         assert holder.mover.release("main").outcome is Outcome.SUCCESS
 
@@ -106,7 +106,9 @@ def test_release_does_not_wait_for_the_group_s_lock(holder: Bench) -> None:
 
 
 @pytest.mark.parametrize("operation", ["claim", "claim again", "apply", "audit"])
-def test_an_operation_in_progress_is_undone_if_the_group_is_released_meanwhile(bench: Bench, operation: str) -> None:
+def test_an_operation_in_progress_is_undone_if_the_vip_group_is_released_meanwhile(
+    bench: Bench, operation: str
+) -> None:
     client = bench.use(FakeDriver())
     if operation != "claim":
         bench.mover.claim("main", 50)

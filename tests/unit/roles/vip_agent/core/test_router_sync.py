@@ -92,7 +92,9 @@ def node(tmp_path, monkeypatch):
 
 
 @pytest.mark.parametrize("claimed", ["main", "renamed"])
-def test_the_holder_of_a_renamed_group_shares_its_connections_under_either_name(node, tmp_path, claimed):
+def test_conntrack_sync_recognises_the_holder_of_a_renamed_vip_group_under_its_old_and_new_name(
+    node, tmp_path, claimed
+):
     config = json.loads((tmp_path / "config.json").read_text())
     config["routing"]["sync"]["group"] = "renamed"
     config["groups"] = {"renamed": {"revision": "r1", "vips": [TRANSIT]}}
@@ -107,7 +109,7 @@ def test_the_holder_of_a_renamed_group_shares_its_connections_under_either_name(
     assert (node.status["holder"], node.status["problem"]) == ("c", "")
 
 
-def test_a_new_holder_commits_the_cache_during_the_claim_and_again_if_it_has_grown(node):
+def test_a_new_active_router_commits_the_conntrackd_cache_during_the_claim_and_again_if_it_grows(node):
     node.cached["a"] = 100
     node.claim(complete=False)
     node.run(2)
@@ -137,7 +139,7 @@ def test_a_failed_claim_keeps_the_cached_connections(node):
     assert node.sent == []
 
 
-def test_a_standby_keeps_the_old_holder_s_cache_until_the_new_holder_has_sent_everything(node):
+def test_a_standby_keeps_the_old_active_router_s_conntrack_cache_until_the_new_one_has_sent_everything(node):
     node.cached.update(a=100, b=3)
     node.run(20, b=-100)
     assert node.cached == {"a": 100, "b": 3}
@@ -149,7 +151,7 @@ def test_a_standby_keeps_the_old_holder_s_cache_until_the_new_holder_has_sent_ev
 
 
 @pytest.mark.parametrize(("first", "last"), ["ab", "ba"])
-def test_if_the_new_holder_dies_at_once_its_connections_are_committed_last(node, first, last):
+def test_after_two_quick_failovers_the_conntrack_cache_of_the_latest_active_router_is_committed_last(node, first, last):
     node.cached[first] = 100
     node.run(3, **{first: 100})
     node.cached[last] = 5
@@ -160,7 +162,7 @@ def test_if_the_new_holder_dies_at_once_its_connections_are_committed_last(node,
     assert node.commands("-c") == [(first, "-c"), (last, "-c")]
 
 
-def test_in_a_split_brain_a_standby_keeps_the_caches_of_both_holders(node):
+def test_in_a_split_brain_a_standby_keeps_the_conntrack_caches_of_both_active_routers(node):
     node.cached.update(a=100, b=100)
     node.run(20, a=100, b=100)
 
@@ -204,7 +206,7 @@ def test_a_running_sync_service_with_a_stale_report_is_reported_as_unknown(node)
     assert (node.status["running"], node.status["unknown"]) == (False, False)
 
 
-def test_a_restart_of_the_sync_service_on_the_holder_does_not_commit_the_cache_again(node):
+def test_restarting_the_sync_service_on_the_active_router_does_not_commit_the_conntrack_cache_again(node):
     node.claim(complete=True)
     node.run(5)
     node.cached["a"] = 7
@@ -214,7 +216,7 @@ def test_a_restart_of_the_sync_service_on_the_holder_does_not_commit_the_cache_a
     assert node.commands("-c") == []
 
 
-def test_a_former_holder_purges_its_connections_once_after_lingering_if_another_node_is_holder(node):
+def test_a_former_active_router_purges_its_conntrack_entries_once_and_only_if_another_router_is_active(node):
     node.claim(complete=True)
     node.run(5)
     node.mover.state.remove_claim("main")
@@ -257,7 +259,7 @@ def test_a_restarted_conntrackd_requests_a_full_resync_even_for_a_few_connection
     assert node.told == [("a", "-n")] * 2
 
 
-def test_a_standby_gets_some_seconds_to_catch_up_before_that_is_a_defect(node):
+def test_a_standby_whose_conntrack_sync_lags_counts_as_catching_up_only_for_some_seconds(node):
     node.run(10, a=1000)
     assert (bool(node.status["problem"]), node.status["catching_up"]) == (True, True)
 

@@ -111,7 +111,9 @@ def test_a_start_fails_unless_the_check_passes_within_the_start_period(web: Web,
     assert web.agent("start")[0] == code
 
 
-def test_a_restart_by_systemd_renews_the_start_period_only_if_the_check_has_passed_since_the_last(web: Web) -> None:
+def test_a_systemd_restart_gives_a_service_a_new_grace_period_only_if_its_check_passed_since_the_last_one(
+    web: Web,
+) -> None:
     web.agent("monitor")
     web.page.unlink()
     codes = []
@@ -129,7 +131,7 @@ def test_a_corrupt_check_file_does_not_fail_the_monitor(web: Web) -> None:
     assert web.agent("monitor") == (0, "")
 
 
-def test_a_failing_check_first_asks_for_a_failover_and_restarts_the_service_if_the_group_stays(web: Web) -> None:
+def test_a_failing_service_check_first_asks_for_a_failover_and_restarts_the_service_if_none_happens(web: Web) -> None:
     follower = web.follower()
     follower.converge(True)
     web.page.unlink()
@@ -148,7 +150,7 @@ def test_a_failing_check_first_asks_for_a_failover_and_restarts_the_service_if_t
 
 
 @pytest.mark.parametrize(("needs", "failed"), [(2, ""), (5, "web")])
-def test_the_runner_fails_a_service_unless_its_check_passes_within_the_start_period(
+def test_without_pacemaker_a_service_fails_unless_its_check_passes_within_the_startup_grace_period(
     web: Web, needs: float, failed: str
 ) -> None:
     web.page.unlink()
@@ -173,7 +175,7 @@ def test_a_failing_check_restarts_a_non_essential_service_without_a_failover(web
 
 
 @pytest.mark.parametrize("passes", [True, False])
-def test_the_trial_of_a_new_check_reports_its_result_and_never_fails_the_monitor(
+def test_trying_out_a_new_service_check_reports_its_result_and_never_fails_the_pacemaker_monitor(
     web: Web, monkeypatch: pytest.MonkeyPatch, *, passes: bool
 ) -> None:
     web.file.unlink()
@@ -192,7 +194,7 @@ def test_the_trial_of_a_new_check_reports_its_result_and_never_fails_the_monitor
     assert not [name for name in web.bench.state.names() if name.startswith("candidate")]
 
 
-def test_a_new_check_that_has_passed_its_trial_gets_no_start_period(web: Web) -> None:
+def test_a_new_check_that_already_passed_on_the_running_service_gets_no_startup_grace_period(web: Web) -> None:
     web.file.unlink()
     web.bench.state.write("candidate-web.service", web.check)
     web.agent("monitor")

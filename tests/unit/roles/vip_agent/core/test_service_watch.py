@@ -100,7 +100,9 @@ def moves_within(request, bench, systemd):
 
 @pytest.mark.parametrize("restart_delay", [0.1, 5, 600])
 @pytest.mark.parametrize(("starts_in", "lives"), [(0, 1), (0, 30), (math.inf, 0.1), (math.inf, 90)])
-def test_a_unit_that_exits_after_each_start_fails(bench, systemd, moves_within, restart_delay, starts_in, lives):
+def test_a_systemd_unit_that_exits_soon_after_each_start_causes_a_failover(
+    bench, systemd, moves_within, restart_delay, starts_in, lives
+):
     systemd.restart_delay, systemd.starts_in, systemd.lives = restart_delay, starts_in, lives
     systemd.exit()
 
@@ -162,7 +164,9 @@ def test_a_start_counts_as_successful_only_after_ten_seconds_of_uptime(
     assert bool(bench.mover.evidence(OF_SERVICE + "web")) == is_proved
 
 
-def test_a_units_state_file_from_an_earlier_release_counts_as_a_successful_start(bench, systemd, moves_within):
+def test_a_service_with_a_state_file_from_an_earlier_version_counts_as_successfully_started(
+    bench, systemd, moves_within
+):
     bench.state.write("exits-web.service", {"restarts": 0, "exits": 0, "needs": 0, "seen_at": bench.clock.monotonic()})
     assert starting_groups(bench.mover.config().file, bench.state, ["main"]) == []
 

@@ -74,7 +74,7 @@ def obstacles(text: str, node: str = "n2") -> list[str]:
         ('fail-count="0"', 'fail-count="INFINITY"', "cloudvip-main has failed on this node"),
     ],
 )
-def test_each_pacemaker_state_that_prevents_a_takeover_is_an_obstacle(well: str, forgotten: str, said: str) -> None:
+def test_each_pacemaker_state_that_prevents_a_takeover_is_reported(well: str, forgotten: str, said: str) -> None:
     assert well in WELL
     (found,) = obstacles(WELL.replace(well, forgotten))
     assert found.startswith(said)
@@ -116,7 +116,7 @@ def look(bench: Bench) -> EngineStatus:
 
 
 @pytest.mark.usefixtures("systemd")
-def test_the_engine_status_is_empty_before_an_engine_is_installed(bench: Bench, tmp_path: Path) -> None:
+def test_the_cluster_status_is_empty_before_pacemaker_or_keepalived_is_installed(bench: Bench, tmp_path: Path) -> None:
     (tmp_path / "_PACEMAKER_MARK").unlink()
 
     assert look(bench) == EngineStatus("")
@@ -124,7 +124,7 @@ def test_the_engine_status_is_empty_before_an_engine_is_installed(bench: Bench, 
 
 @pytest.mark.usefixtures("systemd")
 @pytest.mark.parametrize(("new", "is_reported"), [("", False), ("requested", False), ("installed", True)])
-def test_an_unfinished_change_of_corosync_s_key_is_a_defect(
+def test_an_unfinished_rotation_of_the_corosync_authkey_is_reported_but_blocks_no_takeover(
     bench: Bench, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, new: str, is_reported: bool
 ) -> None:
     monkeypatch.setattr(pacemaker, "_KEY", str(tmp_path / "authkey"))
@@ -137,7 +137,7 @@ def test_an_unfinished_change_of_corosync_s_key_is_a_defect(
     assert (status.obstacles, [each.subject for each in status.findings]) == ((), ["corosync's key"] * is_reported)
 
 
-def test_a_stopped_pacemaker_is_an_obstacle(bench: Bench, systemd: dict[str, str]) -> None:
+def test_a_stopped_pacemaker_is_reported_as_preventing_a_takeover(bench: Bench, systemd: dict[str, str]) -> None:
     assert look(bench)[:3] == ("pacemaker", (), "")
 
     systemd["pacemaker.service"] = "failed"
@@ -149,7 +149,7 @@ def test_a_stopped_pacemaker_is_an_obstacle(bench: Bench, systemd: dict[str, str
 @pytest.mark.parametrize(
     ("slow", "hint"), [("NetworkManager-wait-online.service", "nmcli device"), ("cloud-init.service", "list-jobs")]
 )
-def test_an_engine_waiting_for_a_boot_job_names_that_job_instead_of_suggesting_a_start(
+def test_a_cluster_service_waiting_for_a_systemd_boot_job_is_reported_with_that_job_s_name(
     bench: Bench, systemd: dict[str, str], slow: str, hint: str
 ) -> None:
     systemd.update(dict.fromkeys(pacemaker.UNITS, "inactive"))
@@ -165,14 +165,16 @@ def test_an_engine_waiting_for_a_boot_job_names_that_job_instead_of_suggesting_a
     assert all(hint in obstacle.remedy and "systemctl start" not in obstacle.remedy for obstacle in found)
 
 
-def test_a_resource_agent_that_cannot_run_is_an_obstacle(bench: Bench, systemd: dict[str, str]) -> None:
+def test_a_resource_agent_that_cannot_run_is_reported_as_preventing_a_takeover(
+    bench: Bench, systemd: dict[str, str]
+) -> None:
     systemd["agent"] = "vips cannot be run: Permission denied"
 
     assert texts(bench) == ["Pacemaker could not run the resource agent: vips cannot be run: Permission denied"]
 
 
 @pytest.mark.usefixtures("systemd")
-def test_a_group_without_a_pacemaker_resource_is_an_obstacle(bench: Bench) -> None:
+def test_a_vip_group_without_a_pacemaker_resource_is_reported_as_preventing_a_takeover(bench: Bench) -> None:
     bench.configure(TRANSIT, second=[POD1])
 
     assert texts(bench) == ["Pacemaker does not have a resource for each VIP group"]
@@ -189,7 +191,7 @@ SERVICES = WELL.replace(
 )
 
 
-def test_a_failed_essential_service_is_an_obstacle() -> None:
+def test_a_failed_essential_service_is_reported_as_preventing_a_takeover() -> None:
     history = '<resource_history id="cloudvip.service.web" migration-threshold="2" fail-count="2"/><resource_history'
 
     assert obstacles(SERVICES) == []
@@ -227,7 +229,9 @@ def adverts(bench: Bench, systemd: dict[str, str], tmp_path: Path, monkeypatch: 
 
 
 @pytest.mark.usefixtures("adverts")
-def test_a_keepalived_in_fault_or_a_stopped_consumer_is_an_obstacle(bench: Bench, systemd: dict[str, str]) -> None:
+def test_keepalived_in_fault_state_or_a_stopped_fifo_consumer_is_reported_as_preventing_a_takeover(
+    bench: Bench, systemd: dict[str, str]
+) -> None:
     assert look(bench)[:3] == ("keepalived", (), "")
 
     bench.state.write("vrrp-main", {"word": "FAULT"})
@@ -253,7 +257,7 @@ def test_doctor_reports_a_missing_interface_but_not_the_resulting_vrrp_fault(ben
 
 
 @pytest.mark.usefixtures("adverts")
-def test_a_keepalived_confined_by_selinux_is_an_obstacle(bench, tmp_path, monkeypatch):
+def test_a_keepalived_confined_by_selinux_is_reported_as_preventing_a_takeover(bench, tmp_path, monkeypatch):
     policy = SELinux(tmp_path / "selinux", monkeypatch)
     policy.labels[Path(keepalived.FIFO)] = "var_run_t"
     policy.start("77", "keepalived_t")
@@ -268,7 +272,7 @@ def test_a_keepalived_confined_by_selinux_is_an_obstacle(bench, tmp_path, monkey
     assert texts(bench) == []
 
 
-def test_a_firewall_that_drops_the_adverts_is_named_as_the_one_cause(
+def test_a_firewall_that_drops_vrrp_adverts_is_reported_instead_of_the_resulting_fault_state(
     bench: Bench, adverts: Adverts, tmp_path: Path
 ) -> None:
     bench.state.write("vrrp-main", {"word": "FAULT"})
@@ -284,7 +288,7 @@ def test_a_firewall_that_drops_the_adverts_is_named_as_the_one_cause(
 
 
 @pytest.mark.usefixtures("adverts")
-def test_a_backup_without_a_socket_would_not_take_over_although_the_node_hears_the_master(
+def test_a_backup_whose_keepalived_has_lost_its_vrrp_socket_is_reported_as_unable_to_take_over(
     bench: Bench, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     bench.state.write("vrrp-main", {"word": "BACKUP"})
@@ -293,7 +297,7 @@ def test_a_backup_without_a_socket_would_not_take_over_although_the_node_hears_t
     assert texts(bench) == ["keepalived has lost its socket, so it neither hears nor sends adverts"]
 
 
-def test_adverts_that_do_not_arrive_matter_only_to_a_backup(bench: Bench, adverts: Adverts) -> None:
+def test_missing_vrrp_adverts_are_reported_on_a_backup_but_not_on_the_master(bench: Bench, adverts: Adverts) -> None:
     adverts.accepted.clear()
     adverts.arrived.clear()
 
@@ -313,7 +317,7 @@ def test_a_stopped_and_disabled_keepalived_counts_as_standby(bench: Bench, syste
     assert look(bench).obstacles[0].kind == STANDBY
 
 
-def test_a_simulated_failover_that_leaves_the_group_stopped_is_an_obstacle(bench, systemd):
+def test_a_simulated_failover_that_leaves_the_vip_group_stopped_is_reported_as_preventing_a_takeover(bench, systemd):
     systemd["then"] = "Stopped"
 
     (found,) = look(bench).obstacles
@@ -330,7 +334,7 @@ def test_a_simulated_failover_that_leaves_the_group_stopped_is_an_obstacle(bench
         ("<item/>", "", ["Pacemaker would not fence n1"]),
     ],
 )
-def test_a_holder_that_would_not_be_fenced_prevents_the_takeover_of_a_disk(
+def test_an_active_node_that_could_not_be_fenced_prevents_the_takeover_of_a_shared_disk(
     monkeypatch, devices, action, said, has_disk
 ):
     disk = '<resource id="cloudvip.service.disk" resource_agent="ocf:heartbeat:Dummy"><node name="n1"/></resource>'
@@ -375,7 +379,7 @@ def engine_with_main(request, bench, systemd, tmp_path):
 
 @pytest.mark.usefixtures("engine_with_main")
 @pytest.mark.parametrize("change", [SPLIT, RENAMED])
-def test_a_new_group_that_still_fails_over_with_its_former_group_is_a_defect_but_no_obstacle(bench, change):
+def test_a_new_vip_group_that_still_fails_over_with_its_old_group_is_reported_but_blocks_no_takeover(bench, change):
     regroup(bench, *change)
 
     assert texts(bench) == []
@@ -383,21 +387,21 @@ def test_a_new_group_that_still_fails_over_with_its_former_group_is_a_defect_but
 
 
 @pytest.mark.usefixtures("engine_with_main")
-def test_a_group_with_a_vip_that_no_former_group_would_start_is_an_obstacle(bench):
+def test_a_new_vip_group_with_a_vip_that_no_existing_cluster_resource_would_start_blocks_a_takeover(bench):
     regroup(bench, RENAMED[0], SPLIT[1])
 
     assert texts(bench)
 
 
 @pytest.mark.usefixtures("systemd")
-def test_pacemaker_does_not_start_the_former_vips_of_a_group_whose_revision_is_current(bench):
+def test_vips_split_off_from_a_group_whose_pacemaker_resource_is_already_updated_need_their_own_resource(bench):
     regroup(bench, {"main": [TRANSIT, {**TRANSIT, "address": "172.20.136.141"}], "edge": [POD1]}, SPLIT[1])
 
     assert texts(bench) == ["Pacemaker does not have a resource for each VIP group"]
 
 
 @pytest.mark.parametrize("change", [SPLIT, RENAMED])
-def test_an_obstacle_of_the_former_instance_also_concerns_the_new_group(bench, adverts, change):
+def test_a_fault_of_the_old_vrrp_instance_is_also_reported_for_the_vip_group_that_replaces_it(bench, adverts, change):
     regroup(bench, *change)
     bench.state.write("vrrp-main", {"word": "FAULT"})
     assert [obstacle.groups for obstacle in look(bench).obstacles] == [("main", "edge")]
@@ -411,7 +415,7 @@ def test_an_obstacle_of_the_former_instance_also_concerns_the_new_group(bench, a
 
 @pytest.mark.usefixtures("systemd")
 @pytest.mark.parametrize(("policy", "has_disk"), [("ignore", True), ("ignore", False), ("stop", True)])
-def test_a_quorum_that_is_ignored_by_hand_is_a_defect_beside_a_disk(
+def test_no_quorum_policy_set_to_ignore_is_reported_if_the_cluster_has_a_shared_disk(
     bench: Bench, monkeypatch: pytest.MonkeyPatch, policy: str, has_disk: bool
 ) -> None:
     status = ElementTree.fromstring(WELL.replace('policy="stop"', f'policy="{policy}"'))

@@ -528,7 +528,9 @@ def fill_with_tags(agent: Agent, *ids: str) -> None:
 
 
 @pytest.mark.parametrize("first_is", ["full of tags", "deleted"])
-def test_the_tie_break_uses_the_first_vip_that_can_take_its_tag(agent: Agent, first_is: str) -> None:
+def test_the_tie_break_tag_against_mutual_fencing_is_set_on_the_first_vip_that_can_take_a_tag(
+    agent: Agent, first_is: str
+) -> None:
     first, second = vip_ids(agent)
     if first_is == "deleted":
         agent.lab.fault(effect="status", status=404, path=first)
@@ -542,7 +544,9 @@ def test_the_tie_break_uses_the_first_vip_that_can_take_its_tag(agent: Agent, fi
 
 
 @pytest.mark.parametrize("all_are", ["full of tags", "deleted"])
-def test_fencing_without_a_usable_tie_break_logs_a_warning(agent: Agent, all_are: str) -> None:
+def test_fencing_logs_a_warning_if_no_vip_can_take_the_tag_that_prevents_mutual_fencing(
+    agent: Agent, all_are: str
+) -> None:
     if all_are == "deleted":
         agent.lab.fault(effect="status", status=404, path="privateIps/")
     else:
@@ -553,7 +557,7 @@ def test_fencing_without_a_usable_tie_break_logs_a_warning(agent: Agent, all_are
     assert sum("both nodes may switch each other off" in line for line in agent.node.log.lines) == 1
 
 
-def test_doctor_warns_if_no_vip_has_room_for_the_tie_break_tag(agent: Agent) -> None:
+def test_doctor_warns_if_no_vip_has_room_for_the_oci_tag_that_prevents_mutual_fencing(agent: Agent) -> None:
     def warned() -> list[str]:
         return [f.text for f in doctor(agent.node.mover) if f.level is Level.WARNING and f.subject == "fencing"]
 

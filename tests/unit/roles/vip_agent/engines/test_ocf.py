@@ -82,7 +82,7 @@ def run(action: str, mover: Mover, **environment: str) -> tuple[int, str]:
     ],
 )
 @pytest.mark.parametrize(("outcome", "code"), [(Outcome.SUCCESS, 0), (Outcome.FAILED, 1), (Outcome.NOT_RUNNING, 7)])
-def test_actions_call_the_mover_and_return_its_result(
+def test_each_ocf_action_runs_its_vip_operation_and_maps_the_result_to_an_ocf_exit_code(
     action: str, asked: tuple[object, ...], outcome: Outcome, code: int
 ) -> None:
     mover = FakeMover(Result(outcome, "because"))
@@ -100,7 +100,7 @@ def test_actions_call_the_mover_and_return_its_result(
         ({}, False),
     ],
 )
-def test_only_recurring_monitors_may_repair(environment: dict[str, str], repair: bool) -> None:
+def test_only_a_recurring_monitor_may_repair_missing_vips(environment: dict[str, str], repair: bool) -> None:
     mover = FakeMover(Result(Outcome.SUCCESS))
 
     run("monitor", mover, **environment)
@@ -130,7 +130,7 @@ def test_an_operation_s_deadline_is_shorter_than_pacemaker_s_timeout(timeout: st
     ],
 )
 @pytest.mark.parametrize("environment", [{}, {"OCF_CHECK_LEVEL": "10"}])
-def test_the_mover_can_query_the_lost_nodes_of_a_split_and_their_join_counts(
+def test_the_resource_agent_reads_the_lost_nodes_and_their_join_counts_from_corosync(
     monkeypatch: pytest.MonkeyPatch, said: bytes | None, missing: dict[str, int], environment: dict[str, str]
 ) -> None:
     answers = {
@@ -173,7 +173,7 @@ def test_unknown_actions_are_unimplemented(action: str) -> None:
     assert run(action, FakeMover(Result(Outcome.SUCCESS)))[0] == 3
 
 
-def test_a_deleted_resource_that_was_found_running_is_stopped_without_its_parameters() -> None:
+def test_stop_without_parameters_takes_the_vip_group_from_the_name_of_the_deleted_resource() -> None:
     mover = FakeMover(Result(Outcome.SUCCESS))
 
     assert run("stop", mover, OCF_RESKEY_group="", OCF_RESOURCE_INSTANCE="cloudvip-pod-1") == (0, "")
@@ -182,7 +182,7 @@ def test_a_deleted_resource_that_was_found_running_is_stopped_without_its_parame
 
 
 @pytest.mark.parametrize("group", ["", "../../etc/passwd"])
-def test_an_invalid_group_name_is_an_argument_error(group: str) -> None:
+def test_an_invalid_vip_group_name_is_an_argument_error(group: str) -> None:
     code, errors = run("start", FakeMover(Result(Outcome.SUCCESS)), OCF_RESKEY_group=group)
 
     assert code == 2
@@ -203,7 +203,7 @@ def test_a_missing_configuration_is_a_soft_error_with_a_reason(bench: Bench) -> 
     assert run("stop", bench.mover) == (0, "")
 
 
-def test_validate_all_knows_the_configured_groups(bench: Bench) -> None:
+def test_validate_all_knows_the_configured_vip_groups(bench: Bench) -> None:
     assert run("validate-all", bench.mover) == (0, "")
     assert run("validate-all", bench.mover, OCF_RESKEY_group="other")[0] == 1
 
@@ -217,7 +217,9 @@ def test_a_sequence_of_actions_returns_the_ocf_codes_that_pacemaker_expects(benc
 @pytest.mark.parametrize(
     ("first", "second"), [("10.0.0.1", "10.0.0.11"), ("10.0.0.11", "10.0.0.1"), ("10.0.0.11", "10.0.0.111")]
 )
-def test_one_address_is_never_taken_for_another_that_contains_it(bench: Bench, first: str, second: str) -> None:
+def test_a_vip_is_not_confused_with_an_address_that_contains_it_as_a_substring(
+    bench: Bench, first: str, second: str
+) -> None:
     claimed, other = vip("claimed", first, "ens5"), vip("other", second, "ens5")
     bench.configure(claimed)
     bench.cloud.delete(POD1)
@@ -241,7 +243,7 @@ def test_a_probe_before_the_network_is_up_reports_not_running_and_stop_still_suc
     assert run("stop", bench.mover) == (0, "")
 
 
-def test_a_start_is_refused_at_once_while_a_check_fails(bench: Bench, tmp_path: Path) -> None:
+def test_a_start_is_refused_at_once_while_a_health_check_fails(bench: Bench, tmp_path: Path) -> None:
     write(bench.checks_file, script("well", "/bin/true"), exists("web", tmp_path / "up"))
 
     assert run("start", bench.mover) == (1, "ocf-exit-reason:check web: /usr/bin/test failed with status 1\n")
@@ -256,7 +258,7 @@ def test_a_start_is_refused_at_once_while_a_check_fails(bench: Bench, tmp_path: 
     assert bench.has("10.0.0.4")
 
 
-def test_a_group_moves_when_a_check_has_failed_often_enough_in_a_row(bench: Bench, tmp_path: Path) -> None:
+def test_a_vip_group_moves_when_a_health_check_has_failed_often_enough_in_a_row(bench: Bench, tmp_path: Path) -> None:
     up = tmp_path / "up"
     up.touch()
     write(bench.checks_file, exists("web", up, fall=3), script("own", "/bin/true", fall=1))
@@ -273,7 +275,7 @@ def test_a_group_moves_when_a_check_has_failed_often_enough_in_a_row(bench: Benc
     assert "failure 2 in a row" in bench.log.lines[-2]
 
 
-def test_a_stop_resets_the_failure_counts_of_the_checks(bench: Bench, tmp_path: Path) -> None:
+def test_a_stop_resets_the_failure_counts_of_the_health_checks(bench: Bench, tmp_path: Path) -> None:
     write(bench.checks_file, exists("web", tmp_path / "up"))
     (tmp_path / "up").touch()
     run("start", bench.mover)
@@ -286,7 +288,9 @@ def test_a_stop_resets_the_failure_counts_of_the_checks(bench: Bench, tmp_path: 
 
 
 @pytest.mark.parametrize("environment", [{}, {**RECURRING, "OCF_CHECK_LEVEL": "10"}])
-def test_neither_a_probe_nor_an_audit_runs_checks(bench: Bench, tmp_path: Path, environment: dict[str, str]) -> None:
+def test_neither_a_probe_nor_an_audit_runs_health_checks(
+    bench: Bench, tmp_path: Path, environment: dict[str, str]
+) -> None:
     run("start", bench.mover)
     write(bench.checks_file, script("own", f"/usr/bin/touch {tmp_path}/ran", fall=1))
 
@@ -297,7 +301,7 @@ def test_neither_a_probe_nor_an_audit_runs_checks(bench: Bench, tmp_path: Path, 
     assert (tmp_path / "ran").exists()
 
 
-def test_a_stop_and_the_monitor_of_a_stopped_group_run_no_checks(bench: Bench, tmp_path: Path) -> None:
+def test_a_stop_and_the_monitor_of_a_stopped_vip_group_run_no_health_checks(bench: Bench, tmp_path: Path) -> None:
     write(bench.checks_file, script("own", f"/usr/bin/touch {tmp_path}/ran", fall=1))
 
     assert run("monitor", bench.mover, **RECURRING)[0] == 7
@@ -305,7 +309,7 @@ def test_a_stop_and_the_monitor_of_a_stopped_group_run_no_checks(bench: Bench, t
     assert not (tmp_path / "ran").exists()
 
 
-def test_an_invalid_checks_file_refuses_a_start_but_does_not_fail_a_running_group(bench: Bench) -> None:
+def test_an_invalid_health_checks_file_refuses_a_start_but_does_not_fail_a_running_vip_group(bench: Bench) -> None:
     run("start", bench.mover)
     bench.checks_file.write_text("{}")
 
@@ -317,7 +321,7 @@ def test_an_invalid_checks_file_refuses_a_start_but_does_not_fail_a_running_grou
     assert errors == f"ocf-exit-reason:{bench.checks_file}.checks: missing; expected a list\n"
 
 
-def test_a_check_failure_that_cannot_be_stored_does_not_fail_the_monitor(bench: Bench, tmp_path: Path) -> None:
+def test_a_health_check_failure_that_cannot_be_stored_does_not_fail_the_monitor(bench: Bench, tmp_path: Path) -> None:
     run("start", bench.mover)
     write(bench.checks_file, exists("web", tmp_path / "up", fall=1))
     (bench.run / "checks-main.json").mkdir()
@@ -326,7 +330,7 @@ def test_a_check_failure_that_cannot_be_stored_does_not_fail_the_monitor(bench: 
     assert "the checks are not known to pass" in bench.log.lines[-1]
 
 
-def test_checks_get_only_a_part_of_the_operation_s_timeout(
+def test_health_checks_get_only_a_part_of_the_operation_s_timeout(
     bench: Bench, monkeypatch: pytest.MonkeyPatch, tmp_path: Path
 ) -> None:
     clock, given = FakeClock(), []
@@ -350,7 +354,7 @@ def test_checks_get_only_a_part_of_the_operation_s_timeout(
 
 
 @pytest.mark.parametrize(("token", "limit"), [(1000, 1.0), (10000, 8.0)])
-def test_the_stall_limit_follows_corosync_s_token_timeout(
+def test_the_longest_tolerated_freeze_of_the_node_follows_corosync_s_token_timeout(
     bench: Bench, monkeypatch: pytest.MonkeyPatch, tmp_path: Path, token: int, limit: float
 ) -> None:
     conf = tmp_path / "corosync.conf"
@@ -362,7 +366,7 @@ def test_the_stall_limit_follows_corosync_s_token_timeout(
     assert bench.mover.stall_limit == limit
 
 
-def test_a_node_that_stalled_while_its_checks_ran_claims_nothing(
+def test_a_node_that_stalled_while_its_health_checks_ran_claims_nothing(
     bench: Bench, monkeypatch: pytest.MonkeyPatch, tmp_path: Path
 ) -> None:
     def freeze(checks: object, seconds: float) -> dict[str, str]:
@@ -429,7 +433,7 @@ def test_a_stop_allows_a_slow_ip_command_more_than_the_default_timeout(bench, mo
     assert not bench.has(POD1["address"])
 
 
-def test_a_failing_monitor_alternates_its_exit_code_only_between_a_start_and_a_stop():
+def test_a_failing_monitor_alternates_between_not_running_and_error_only_while_the_resource_is_started():
     def monitors():
         return [run("monitor", FakeMover(Result(Outcome.NOT_RUNNING)), **RECURRING)[0] for _ in range(3)]
 

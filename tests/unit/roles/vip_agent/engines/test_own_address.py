@@ -57,13 +57,13 @@ def readdress(ip, *addresses):
         ),
     ],
 )
-def test_a_changed_address_is_distinguished_from_a_missing_one(bench, addresses, found):
+def test_a_changed_node_address_is_distinguished_from_a_missing_one(bench, addresses, found):
     bench.ip.addresses["ens3"] = addresses
 
     assert lost_address(bench.mover.config(), bench.mover.netdev.read()) == found
 
 
-def test_the_doctor_of_a_clone_does_not_advise_taking_the_address_of_the_original(bench):
+def test_doctor_on_a_cloned_machine_does_not_advise_taking_the_original_node_s_address(bench):
     bench.amend(site=site("vr1", mac="02:00:17:00:00:99"))
     readdress(bench.ip, NEW)
 
@@ -73,7 +73,7 @@ def test_the_doctor_of_a_clone_does_not_advise_taking_the_address_of_the_origina
     assert ("'Clone a node'" in reason.remedy, OLD in reason.remedy) == (True, False)
 
 
-def test_an_external_elector_does_not_depend_on_the_address(bench):
+def test_a_changed_node_address_is_ignored_if_external_software_elects_the_active_node(bench):
     bench.amend(elector="")
     readdress(bench.ip, NEW)
 
@@ -94,7 +94,7 @@ def test_doctor_names_the_old_and_new_address_and_does_not_suggest_starting_the_
 
 
 @pytest.mark.parametrize("new", [(), (NEW,)])
-def test_in_a_cloud_a_standby_claims_nothing_until_its_address_is_back(bench, new):
+def test_in_a_cloud_a_standby_that_lost_its_own_ip_address_claims_no_vip_until_the_address_is_back(bench, new):
     readdress(bench.ip, *new)
 
     refused = bench.mover.claim("main", 10)
@@ -108,7 +108,7 @@ def test_in_a_cloud_a_standby_claims_nothing_until_its_address_is_back(bench, ne
     assert bench.mover.claim("main", 10).outcome is Outcome.SUCCESS
 
 
-def test_in_a_plain_network_a_standby_whose_address_has_just_returned_claims_only_unserved_vips(bench, plain):
+def test_on_a_plain_network_a_standby_whose_own_ip_has_just_returned_claims_only_vips_that_nobody_serves(bench, plain):
     plain.elsewhere.add(TRANSIT["address"])
     readdress(bench.ip, NEW)
     bench.mover.claim("main", 10)
@@ -129,7 +129,7 @@ def weights(bench, guard, rounds):
 
 
 @pytest.mark.parametrize("new", [(), (NEW,)])
-def test_a_backup_is_in_fault_until_its_address_is_back(bench, new):
+def test_a_vrrp_backup_that_lost_its_own_ip_address_is_in_fault_state_until_the_address_is_back(bench, new):
     guard = AddressGuard(bench.mover)
     readdress(bench.ip, *new)
     assert weights(bench, guard, 5) == [FAULT] * 5
@@ -139,7 +139,9 @@ def test_a_backup_is_in_fault_until_its_address_is_back(bench, new):
     assert weights(bench, guard, 1) == [NEUTRAL]
 
 
-def test_a_backup_in_a_plain_network_leaves_fault_only_while_nobody_answers_for_the_group(bench, plain):
+def test_on_a_plain_network_a_backup_without_its_own_ip_leaves_fault_state_only_while_nobody_serves_the_vips(
+    bench, plain
+):
     guard = AddressGuard(bench.mover)
     readdress(bench.ip, NEW)
     assert weights(bench, guard, 4) == [FAULT, FAULT, FAULT, NEUTRAL]
@@ -149,7 +151,7 @@ def test_a_backup_in_a_plain_network_leaves_fault_only_while_nobody_answers_for_
     assert weights(bench, guard, 5)[1:] == [FAULT] * 4
 
 
-def test_a_master_stays_master_without_its_address(bench):
+def test_a_vrrp_master_that_lost_its_own_ip_address_stays_master(bench):
     assert bench.mover.claim("main", 10).outcome is Outcome.SUCCESS
     readdress(bench.ip)
 
@@ -161,7 +163,7 @@ def test_a_master_stays_master_without_its_address(bench):
     ("addresses", "holds", "fences"),
     [((OLD,), False, True), ((), False, False), ((NEW,), False, False), ((), True, True), ((NEW,), True, False)],
 )
-def test_a_node_without_its_address_fences_only_if_it_is_the_holder_and_has_no_new_address(
+def test_a_node_that_lost_its_own_ip_address_fences_only_if_it_holds_the_vips_and_has_no_new_address(
     rack, addresses, holds, fences
 ):
     file = rack.directory / "config.json"

@@ -60,7 +60,7 @@ def test_the_quorum_status_is_empty_if_the_output_has_no_votes() -> None:
 
 
 @pytest.mark.parametrize(("engine", "counts"), [("pacemaker", True), ("keepalived", False), ("external", False)])
-def test_the_votes_of_a_corosync_beside_another_engine_do_not_count(monkeypatch, engine, counts):
+def test_corosync_s_votes_are_ignored_if_the_cluster_does_not_use_pacemaker(monkeypatch, engine, counts):
     monkeypatch.setattr("cloudvip.engines.pacemaker.quorum.run", lambda *_, **__: b"Total votes: 2\nQuorum: 2\n")
     config = SimpleNamespace(site={"engine": engine})
 

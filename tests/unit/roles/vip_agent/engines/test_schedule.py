@@ -109,7 +109,7 @@ def test_a_demotion_cancels_the_pending_tasks(simulation: Simulation) -> None:
     assert simulation.pass_time(1000) == []
 
 
-def test_a_late_request_of_the_other_master_triggers_a_new_claim(holder: Simulation) -> None:
+def test_a_master_claims_again_if_the_other_master_s_late_cloud_request_takes_the_vips_away(holder: Simulation) -> None:
     holder.schedule.contest(holder.now)
     assert times(holder.pass_time(2), GroupTask.CLAIM) == []
 
@@ -130,7 +130,9 @@ def test_constant_adverts_of_another_master_cause_only_rate_limited_cloud_checks
 
 
 @pytest.mark.parametrize("words", [300, 310, 320, 330, 340])
-def test_a_group_lost_in_the_last_of_many_flaps_is_reclaimed_within_a_second(holder: Simulation, words: int) -> None:
+def test_a_vip_group_lost_in_the_last_of_many_flaps_is_reclaimed_within_a_second(
+    holder: Simulation, words: int
+) -> None:
     for _ in range(words):
         holder.schedule.contest(holder.now)
         holder.pass_time(0.1)
@@ -139,7 +141,7 @@ def test_a_group_lost_in_the_last_of_many_flaps_is_reclaimed_within_a_second(hol
     assert times(holder.pass_time(5), GroupTask.CLAIM)[0] <= 1.0
 
 
-def test_a_master_that_loses_the_group_in_a_split_reclaims_it_only_once(holder: Simulation) -> None:
+def test_a_master_that_loses_the_vip_group_in_a_split_reclaims_it_only_once(holder: Simulation) -> None:
     """The other master reclaims the group after each claim of this one."""
     claims = 0
     holder.elsewhere = True
@@ -157,7 +159,7 @@ def test_a_master_claims_at_once_when_it_hears_the_other_master_after_a_split(ho
     assert times(holder.pass_time(5), GroupTask.CLAIM)[:1] == [0.0]
 
 
-def test_a_group_released_in_a_split_is_claimed_again_after_the_hold_down(holder: Simulation) -> None:
+def test_a_vip_group_released_in_a_split_brain_is_claimed_again_after_a_waiting_period(holder: Simulation) -> None:
     holder.elsewhere = True
     holder.pass_time(120)
     holder.elsewhere = False
@@ -165,7 +167,7 @@ def test_a_group_released_in_a_split_is_claimed_again_after_the_hold_down(holder
     assert len(times(holder.pass_time(600), GroupTask.CLAIM)) == 1
 
 
-def test_a_group_that_is_lost_after_each_claim_is_claimed_every_ten_minutes(holder: Simulation) -> None:
+def test_a_vip_group_that_is_lost_after_each_claim_is_claimed_every_ten_minutes(holder: Simulation) -> None:
     """The other master reclaims the group 40 seconds after each claim."""
     claims: list[float] = []
     for second in range(2000):
@@ -175,7 +177,7 @@ def test_a_group_that_is_lost_after_each_claim_is_claimed_every_ten_minutes(hold
     assert [later - claims[0] for later in claims] == [0, 600, 1200, 1800]
 
 
-def test_a_group_that_is_lost_again_much_later_is_taken_back_at_once(holder: Simulation) -> None:
+def test_a_vip_group_that_is_lost_again_much_later_is_taken_back_at_once(holder: Simulation) -> None:
     for _ in range(2):
         holder.elsewhere = True
         holder.pass_time(30)
@@ -193,13 +195,13 @@ def test_a_release_that_failed_is_tried_again(holder: Simulation) -> None:
     assert holder.pass_time(60) == [(1.0, GroupTask.RELEASE)]
 
 
-def test_a_master_claims_a_manually_released_group_again(holder: Simulation) -> None:
+def test_a_master_claims_a_manually_released_vip_group_again(holder: Simulation) -> None:
     holder.held = False
 
     assert len(times(holder.pass_time(6), GroupTask.CLAIM)) == 1
 
 
-def test_during_a_change_of_engine_the_release_is_delayed(holder: Simulation) -> None:
+def test_the_release_of_vips_is_delayed_during_a_switch_between_keepalived_and_pacemaker(holder: Simulation) -> None:
     assert not holder.schedule.demote(holder.now, delay=30)
 
     assert holder.pass_time(60) == [(30.0, GroupTask.RELEASE)]

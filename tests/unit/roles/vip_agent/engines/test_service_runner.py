@@ -71,7 +71,7 @@ def test_a_service_that_is_no_longer_listed_stops(bench: Bench, systemd: Systemd
     assert systemd.done[2:] == ["stop db"]
 
 
-def test_a_broken_essential_service_is_reported_as_failed_so_that_the_group_moves(
+def test_a_broken_essential_service_is_reported_as_failed_so_that_the_vip_group_moves(
     bench: Bench, systemd: Systemd
 ) -> None:
     configure(bench, "db", "web")
@@ -89,7 +89,7 @@ def test_a_broken_essential_service_is_reported_as_failed_so_that_the_group_move
     assert follower.failed() == "db"
 
 
-def test_a_failed_service_is_started_again_if_its_group_stays_on_the_node(bench: Bench, systemd: Systemd) -> None:
+def test_a_failed_service_is_started_again_if_its_vip_group_stays_on_the_node(bench: Bench, systemd: Systemd) -> None:
     configure(bench, "web")
     follower = ServiceRunner(bench.mover, "main", systemd)
     follower.converge(True)
@@ -115,7 +115,7 @@ def test_a_systemctl_timeout_does_not_count_as_a_service_failure(bench: Bench) -
     assert follower.failed() == ""
 
 
-def test_a_failed_non_essential_service_does_not_move_the_group(bench: Bench, systemd: Systemd) -> None:
+def test_a_failed_non_essential_service_does_not_move_the_vip_group(bench: Bench, systemd: Systemd) -> None:
     configure(bench, "reports", "web", essential=False)
     systemd.broken.add("reports")
     follower = ServiceRunner(bench.mover, "main", systemd)
@@ -170,7 +170,7 @@ def test_a_service_keeps_running_while_its_vip_gets_a_new_group(holder: Bench, s
 
 
 @pytest.mark.parametrize("change", REGROUPED)
-def test_a_service_fails_over_with_the_former_group_until_the_engine_knows_the_new_one(
+def test_a_service_fails_over_with_its_old_vip_group_until_keepalived_knows_the_new_one(
     holder: Bench, systemd: Systemd, change: str
 ) -> None:
     holder.regroup(REGROUPED[change], services={"edge": [{"unit": "web"}]})

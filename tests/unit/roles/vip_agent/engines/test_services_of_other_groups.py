@@ -54,7 +54,7 @@ def objections(bench, group):
 
 
 @pytest.mark.parametrize("change", OBSTACLES.values(), ids=OBSTACLES)
-def test_a_failure_or_ban_on_the_target_refuses_only_the_move_of_its_own_group(bench, shown, change):
+def test_a_failure_or_ban_of_one_vip_group_on_the_target_does_not_block_moves_of_other_groups(bench, shown, change):
     shown["crm_mon"] = shown["crm_mon"].replace(*change)
 
     assert (len(objections(bench, "main")), objections(bench, "other")) == (1, [])
@@ -64,17 +64,17 @@ def test_a_failure_or_ban_on_the_target_refuses_only_the_move_of_its_own_group(b
 
 
 @pytest.mark.usefixtures("shown")
-def test_a_failed_failover_simulation_concerns_only_the_group_that_would_not_start(bench):
+def test_a_failed_failover_simulation_concerns_only_the_vip_group_that_would_not_start(bench):
     assert (len(objections(bench, "main")), objections(bench, "other")) == (1, [])
 
 
-def test_a_groups_failover_is_still_simulated_when_another_groups_service_has_failed(bench, shown):
+def test_the_failover_of_a_vip_group_is_still_simulated_when_a_service_of_another_group_has_failed(bench, shown):
     shown["crm_mon"], shown["crm_simulate"] = shown["crm_mon"].replace(*OBSTACLES["failed service"]), ""
 
     assert "would not start" in objections(bench, "other")[0]
 
 
-def test_a_unit_that_cannot_run_concerns_only_its_group(bench, shown):
+def test_a_systemd_unit_that_cannot_run_on_a_node_blocks_the_takeover_of_its_own_vip_group_only(bench, shown):
     bench.amend(services={"main": [{"unit": "web", "essential": True}]})
     shown["crm_simulate"] += "".join(
         f"\n * {name} (a): Started n2" for name in ("cloudvip-main", "cloudvip.service.disk")
@@ -83,7 +83,7 @@ def test_a_unit_that_cannot_run_concerns_only_its_group(bench, shown):
     assert ("cannot run here" in objections(bench, "main")[0], objections(bench, "other")) == (True, [])
 
 
-def test_the_playbook_prefers_a_node_on_which_only_another_groups_service_has_failed():
+def test_a_move_prefers_a_target_on_which_only_a_service_of_another_vip_group_has_failed():
     def answer(holds=False, failed="", of_group=()):
         said = node(holds, failed_services=[failed] if failed else [])
         said["groups"]["a"].update(lingering=None, failed_services=of_group)

@@ -128,7 +128,7 @@ def test_a_move_ends_only_when_the_service_has_stayed_up_on_the_target(monkeypat
 
 
 @pytest.mark.usefixtures("cluster")
-def test_a_move_does_not_wait_for_the_proof_of_a_disabled_service(monkeypatch):
+def test_a_move_does_not_wait_for_a_disabled_service_to_start_on_the_target(monkeypatch):
     services = SERVICE.replace("</group>", '<resource id="cloudvip.service.web" target_role="Stopped"/></group>')
     status = ElementTree.fromstring(WELL.replace("</resources>", services.format("Started")))
     monkeypatch.setattr(crm_mon, "query", lambda: status)

@@ -60,7 +60,9 @@ def permits(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     return tmp_path / "units"
 
 
-def test_a_start_or_monitor_lets_systemd_start_the_unit_and_a_probe_or_stop_does_not(permits: Path) -> None:
+def test_systemd_is_permitted_to_start_the_unit_after_a_start_or_monitor_but_not_after_a_probe_or_stop(
+    permits: Path,
+) -> None:
     run("monitor", Systemd("active"), "0")
     assert not permits.exists()
     for action in ("start", "monitor"):
@@ -115,7 +117,7 @@ def test_a_stop_ignores_systemds_ordering_while_pacemaker_is_stopping(job, stops
     assert systemd.asked == [*stops, "show"]
 
 
-def test_a_deleted_resource_that_was_found_running_is_stopped_without_its_parameters() -> None:
+def test_stop_without_parameters_takes_the_systemd_unit_from_the_name_of_the_deleted_resource() -> None:
     systemd = Systemd("active")
 
     run("monitor", systemd)

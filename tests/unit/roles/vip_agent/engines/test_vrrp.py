@@ -206,7 +206,9 @@ def test_a_claim_in_progress_is_abandoned_on_a_backup_event(rig: Rig) -> None:
     assert not rig.bench.state.has_claim("main")
 
 
-def test_a_claim_that_begins_after_its_release_sends_nothing(rig: Rig, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_claim_that_begins_after_the_node_has_become_backup_again_moves_no_vip(
+    rig: Rig, monkeypatch: pytest.MonkeyPatch
+) -> None:
     """BACKUP arrives after the decision to claim, but before the claim first checks the release marker."""
     rig.open()
     claim = rig.bench.mover.claim
@@ -262,7 +264,7 @@ def test_a_node_that_stepped_down_stays_in_fault_until_the_cloud_answers_again(r
     until(lambda: weight.read_text() == "0")
 
 
-def test_a_holder_keeps_its_group_if_a_repeated_claim_fails(rig: Rig) -> None:
+def test_a_holder_keeps_its_vip_group_if_a_repeated_claim_fails(rig: Rig) -> None:
     rig.settle()
     rig.bench.lose(TRANSIT, POD1)
     rig.bench.cloud.faults.append(Fault("PUT", "", 400, None, count=2))
@@ -302,7 +304,9 @@ def test_the_survivor_of_a_split_announces_its_vips_at_once(bench: Bench) -> Non
     assert driver.told == [0.0]
 
 
-def test_a_master_that_released_to_another_master_claims_again_only_after_that_one_dies(bench: Bench) -> None:
+def test_a_master_that_released_its_vips_to_a_second_master_claims_them_again_only_after_that_one_dies(
+    bench: Bench,
+) -> None:
     """Neither master receives the other's adverts, and both would answer for the VIPs."""
     driver = bench.share()
     worker = VrrpWorker(bench.mover, "main")
@@ -349,7 +353,7 @@ def test_a_master_without_adverts_from_peers_does_not_claim_while_another_node_s
     assert bench.has(POD1["address"])
 
 
-def test_a_deferring_node_leaves_fault_as_soon_as_it_receives_the_master_s_adverts(
+def test_a_node_in_fault_state_because_a_peer_serves_the_vips_recovers_on_receiving_that_peer_s_adverts(
     bench: Bench, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """The node's firewall has been opened for VRRP. The holder keeps serving."""
@@ -391,7 +395,7 @@ def test_a_master_without_adverts_from_peers_claims_as_soon_as_the_holder_has_re
 @pytest.mark.parametrize(
     ("holders", "outdated"), [(["n2"], {}), (["n2"] * 20, {"n2": True})], ids=["a move", "out of date"]
 )
-def test_a_node_that_has_just_started_does_not_defer_to_a_leaving_or_stale_holder(
+def test_a_newly_started_master_claims_the_vips_from_a_peer_that_is_leaving_or_has_an_old_configuration(
     bench, monkeypatch, holders, outdated
 ):
     bench.share()
@@ -437,7 +441,7 @@ def test_in_a_cloud_a_node_without_peers_does_not_claim_while_another_machine_se
     assert not fault.has_stepped_down(bench.mover, "main")
 
 
-def test_a_fault_lasts_until_each_owner_has_withdrawn_it_or_it_has_expired(bench):
+def test_a_forced_fault_state_lasts_until_each_requester_has_withdrawn_it_or_it_has_expired(bench):
     for owner, seconds in ((fault.MOVE, 10), (fault.WORKER, 99), (fault.WORKER, 0)):
         fault.set_fault(bench.mover, "main", owner, seconds)
     assert fault.has_stepped_down(bench.mover, "main")
@@ -448,7 +452,7 @@ def test_a_fault_lasts_until_each_owner_has_withdrawn_it_or_it_has_expired(bench
 
 
 @pytest.mark.parametrize(("seconds", "alone"), [(2.6, True), (4.0, False)])
-def test_a_new_master_counts_as_alone_only_if_it_was_backup_just_for_the_startup_time(
+def test_a_master_elected_right_after_keepalived_s_startup_delay_is_taken_to_have_heard_no_peer(
     rig: Rig, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, seconds: float, alone: bool
 ) -> None:
     conf = tmp_path / "keepalived.conf"
@@ -476,7 +480,7 @@ def test_a_master_whose_vip_interface_is_missing_steps_down(rig: Rig) -> None:
     until(lambda: 2.0 in rig.bench.clock.sleeps)
 
 
-def test_a_node_that_is_alone_keeps_its_addresses_although_a_service_is_broken(
+def test_a_node_without_a_peer_to_take_over_keeps_its_vips_although_a_service_is_broken(
     rig: Rig, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     rig.settle()
@@ -512,7 +516,7 @@ def test_vips_taken_by_another_master_are_reclaimed_when_it_gives_way(rig: Rig) 
     until(rig.here)
 
 
-def test_a_consumer_that_starts_while_keepalived_is_master_claims_without_a_new_event(rig: Rig) -> None:
+def test_a_fifo_consumer_that_starts_while_keepalived_is_master_claims_without_a_new_event(rig: Rig) -> None:
     rig.keepalived.start()
     rig.keepalived.mark()
     rig.keepalived.say(MASTER)
@@ -522,7 +526,7 @@ def test_a_consumer_that_starts_while_keepalived_is_master_claims_without_a_new_
     until(rig.held)
 
 
-def test_a_consumer_restarted_on_a_master_releases_nothing_and_reclaims_lost_vips(rig: Rig) -> None:
+def test_a_fifo_consumer_restarted_on_a_master_releases_nothing_and_reclaims_lost_vips(rig: Rig) -> None:
     rig.bench.mover.claim("main", 50)
     rig.keepalived.start()
     rig.keepalived.mark()
@@ -534,7 +538,7 @@ def test_a_consumer_restarted_on_a_master_releases_nothing_and_reclaims_lost_vip
     until(rig.here)
 
 
-def test_a_consumer_that_starts_on_a_backup_releases_the_claim_of_its_predecessor(rig: Rig) -> None:
+def test_a_fifo_consumer_that_starts_on_a_backup_releases_the_claim_of_its_predecessor(rig: Rig) -> None:
     rig.bench.mover.claim("main", 50)
     rig.keepalived.start()
     rig.keepalived.say(MASTER, BACKUP)
@@ -544,7 +548,7 @@ def test_a_consumer_that_starts_on_a_backup_releases_the_claim_of_its_predecesso
     assert not rig.bench.has(POD1["address"])
 
 
-def test_a_marker_address_is_ignored_if_keepalived_is_not_running(rig: Rig) -> None:
+def test_vips_are_released_if_keepalived_is_not_running_even_though_its_dummy_address_remains(rig: Rig) -> None:
     rig.bench.mover.claim("main", 50)
     rig.keepalived.mark()
 
@@ -576,7 +580,7 @@ def test_a_reload_of_keepalived_releases_nothing(rig: Rig) -> None:
     assert rig.held()
 
 
-def test_a_slow_reload_releases_nothing_until_the_stall_limit(rig: Rig) -> None:
+def test_a_slow_keepalived_reload_releases_the_vips_only_after_a_timeout(rig: Rig) -> None:
     rig.settle()
     rig.bench.mover.stall_limit = 19
     rig.keepalived.die()
@@ -587,7 +591,7 @@ def test_a_slow_reload_releases_nothing_until_the_stall_limit(rig: Rig) -> None:
         assert rig.held() == is_held
 
 
-def test_a_marker_left_by_a_killed_keepalived_is_trusted_only_after_a_delay(rig: Rig) -> None:
+def test_a_dummy_address_left_by_a_killed_keepalived_counts_as_master_state_only_after_a_delay(rig: Rig) -> None:
     rig.consumer.open()
     rig.keepalived.mark()
     rig.keepalived.start()
@@ -602,7 +606,9 @@ def test_a_marker_left_by_a_killed_keepalived_is_trusted_only_after_a_delay(rig:
     assert rig.consumer.worker("main").schedule.master
 
 
-def test_a_claimed_group_is_released_if_keepalived_has_no_marker_for_it(rig: Rig) -> None:
+def test_claimed_vips_are_released_at_startup_if_keepalived_lacks_the_dummy_address_that_shows_it_is_master(
+    rig: Rig,
+) -> None:
     rig.bench.mover.claim("main", 50)
     rig.keepalived.start()
 
@@ -611,7 +617,7 @@ def test_a_claimed_group_is_released_if_keepalived_has_no_marker_for_it(rig: Rig
     assert not rig.bench.has(POD1["address"])
 
 
-def test_a_claimed_group_is_released_if_keepalived_no_longer_has_its_instance(rig: Rig) -> None:
+def test_a_claimed_vip_group_is_released_if_keepalived_no_longer_has_its_instance(rig: Rig) -> None:
     rig.bench.mover.claim("main", 50)
     rig.bench.configure(TRANSIT, POD1, edge=[ADDED])
     # The marker is that of another group, which has got the router ID.
@@ -624,7 +630,7 @@ def test_a_claimed_group_is_released_if_keepalived_no_longer_has_its_instance(ri
     assert not rig.bench.has(POD1["address"])
 
 
-def test_a_consumer_that_starts_while_keepalived_has_the_old_router_id_releases_nothing(rig: Rig) -> None:
+def test_a_fifo_consumer_that_starts_while_keepalived_has_the_old_router_id_releases_nothing(rig: Rig) -> None:
     rig.bench.mover.claim("main", 50)
     rig.keepalived.start()
     rig.keepalived.mark()
@@ -635,7 +641,7 @@ def test_a_consumer_that_starts_while_keepalived_has_the_old_router_id_releases_
     assert rig.held()
 
 
-def test_a_group_with_another_name_under_the_same_router_id_is_found_after_the_reload(rig: Rig) -> None:
+def test_a_vip_group_with_another_name_under_the_same_router_id_is_found_after_the_reload(rig: Rig) -> None:
     rig.settle()
     rig.keepalived.mark()
     rig.bench.configure(edge=[TRANSIT, POD1])
@@ -663,7 +669,7 @@ def test_a_renamed_instance_keeps_its_state_even_if_the_reload_goes_unnoticed(ri
 
 
 @pytest.mark.parametrize("change", REGROUPED)
-def test_a_consumer_that_starts_before_keepalived_has_an_adopted_group_keeps_it(
+def test_a_fifo_consumer_that_starts_before_keepalived_knows_a_new_vip_group_keeps_its_vips(
     rig: Rig, tmp_path: Path, change: str
 ) -> None:
     conf = tmp_path / "keepalived.conf"
@@ -681,11 +687,11 @@ def test_a_consumer_that_starts_before_keepalived_has_an_adopted_group_keeps_it(
     assert consumer.worker("main").schedule.master
 
 
-def test_events_of_a_former_instance_are_ignored() -> None:
+def test_fifo_events_of_a_vrrp_instance_with_the_suffix_former_are_ignored() -> None:
     assert latest_events([b'INSTANCE "main.former" FAULT 240']) == []
 
 
-def test_nothing_is_released_while_the_engines_are_switched(rig: Rig) -> None:
+def test_no_vip_is_released_during_a_switch_between_keepalived_and_pacemaker(rig: Rig) -> None:
     rig.open()
     rig.hear(MASTER)
     until(rig.held)
@@ -711,7 +717,7 @@ def test_an_unexpected_exception_in_a_worker_ends_the_process(
     assert left.wait(10)
 
 
-def test_a_manually_released_group_is_claimed_again_at_the_next_check(rig: Rig) -> None:
+def test_a_manually_released_vip_group_is_claimed_again_at_the_next_check(rig: Rig) -> None:
     rig.settle()
     assert rig.bench.mover.release("main").outcome is Outcome.SUCCESS
 
@@ -739,7 +745,9 @@ def test_interfaces_conf_gives_keepalived_the_current_names_of_renamed_interface
     [(["STOP"], 0, True), (["FAULT"], -254, True), (["FAULT"], 0, False), (["BACKUP", "FAULT"], 0, False)],
     ids=["a stop", "a planned move", "a failed check", "a check that fails later"],
 )
-def test_vips_linger_after_a_stop_or_a_planned_move_but_not_after_a_failed_check(rig, words, weight, lingers):
+def test_released_vips_stay_briefly_on_loopback_after_a_stop_or_planned_move_but_not_after_a_failed_check(
+    rig, words, weight, lingers
+):
     rig.bench.amend(lingering=["main"])
     rig.settle()
     rig.bench.state.write("weight-main", weight)
@@ -752,7 +760,9 @@ def test_vips_linger_after_a_stop_or_a_planned_move_but_not_after_a_failed_check
 
 
 @pytest.mark.parametrize(("timers", "limit"), [("0.1\ndown_timer_adverts 5", 0.45), ("1\ndown_timer_adverts 20", 19)])
-def test_the_stall_limit_follows_the_vrrp_timers(rig: Rig, tmp_path: Path, timers: str, limit: float) -> None:
+def test_the_longest_tolerated_freeze_of_the_node_follows_the_vrrp_timers(
+    rig: Rig, tmp_path: Path, timers: str, limit: float
+) -> None:
     conf = tmp_path / "keepalived.conf"
     conf.write_text(f"advert_int {timers}\n")
 

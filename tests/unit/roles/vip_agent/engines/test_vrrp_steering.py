@@ -32,7 +32,7 @@ def move(holder, monkeypatch):
     return move
 
 
-def test_the_last_advert_of_a_master_that_gives_up_is_no_success(move, holder):
+def test_a_move_fails_if_the_target_becomes_vrrp_master_and_gives_up_again(move, holder):
     move.advertiser = "n2"
     move.progress()
 
@@ -42,7 +42,7 @@ def test_the_last_advert_of_a_master_that_gives_up_is_no_success(move, holder):
     assert (progress.holder, "has become master and given up" in progress.failure) == ("", True)
 
 
-def test_a_backup_that_is_elected_late_has_to_start_its_services_too(move, holder):
+def test_a_move_keeps_waiting_for_the_services_of_a_backup_that_becomes_master_late(move, holder):
     holder.clock.sleep(5)
     assert "no other node has become master" in move.progress().failure
 

@@ -37,7 +37,7 @@ def cluster(trio):
     return trio
 
 
-def test_the_group_fails_back_after_the_delay_and_the_wait_costs_no_cloud_call(cluster):
+def test_the_vip_group_fails_back_after_the_delay_and_the_wait_costs_no_cloud_call(cluster):
     assert cluster.run(DELAY - 18) == "n2"
     assert cluster.n2.failback() == {"node": "n1", "seconds_left": 20, "text": "main fails back to n1 in 20 s"}
     assert (cluster.n1.examinations, cluster.cloud.called) == (0, False)
@@ -49,7 +49,7 @@ def test_the_group_fails_back_after_the_delay_and_the_wait_costs_no_cloud_call(c
 
 
 @pytest.mark.parametrize("names", [("n1", "n2", "n3"), ("n1",), ("n2",)])
-def test_nothing_fails_back_unless_both_nodes_have_the_setting(cluster, names):
+def test_nothing_fails_back_unless_both_nodes_have_the_preferred_node_configured(cluster, names):
     for name in names:
         getattr(cluster, name).configure(site={}, preferred_nodes={})
 
@@ -68,7 +68,7 @@ OBSTACLES = {
 
 
 @pytest.mark.parametrize(("cause", "text"), OBSTACLES.values(), ids=OBSTACLES)
-def test_an_obstacle_to_failback_is_shown_and_restarts_the_delay(cluster, cause, text):
+def test_a_problem_that_blocks_the_failback_is_shown_and_restarts_the_failback_delay(cluster, cause, text):
     cluster.run(DELAY - 20)
     cause(cluster)
     assert cluster.run(ENOUGH) == "n2"
@@ -91,7 +91,7 @@ def test_a_failback_waits_for_a_node_that_is_catching_up_on_connections(cluster)
     assert (cluster.run(12), cluster.n2.events("stayed")) == ("n1", [])
 
 
-def test_a_holder_that_enters_maintenance_moves_the_group_itself(cluster):
+def test_a_holder_that_enters_maintenance_moves_the_vip_group_itself(cluster):
     cluster.n2.mover.maintenance.enter(MaintenancePeriod("", 0))
 
     assert cluster.run(ENOUGH) == "n2"
@@ -107,7 +107,7 @@ def test_a_playbook_run_postpones_the_failback_only_until_shortly_after_its_end(
 
 
 @pytest.mark.parametrize("event", ["run", "sick"])
-def test_an_obstacle_that_arises_during_the_examination_cancels_the_failback(cluster, event):
+def test_a_problem_that_arises_while_the_preferred_node_is_being_checked_cancels_the_failback(cluster, event):
     cluster.n1.seconds = 30
     cluster.run(DELAY + 16)
     assert cluster.n1.examinations == 1
@@ -118,7 +118,7 @@ def test_an_obstacle_that_arises_during_the_examination_cancels_the_failback(clu
     assert [move for move in MoveBudget(cluster.n2.mover).moves() if move.group == "main"] == []
 
 
-def test_a_group_that_was_moved_by_hand_stays_through_reboots_until_it_fails_over(cluster):
+def test_a_vip_group_that_was_moved_by_hand_stays_through_reboots_until_it_fails_over(cluster):
     pin_group(cluster.n1.mover, "main", "n2")
     cluster.n1.boot()
     assert cluster.run(2 * ENOUGH) == "n2"
@@ -137,7 +137,7 @@ def test_the_failback_delay_does_not_run_during_a_manual_move(cluster):
         assert cluster.run(2 * ENOUGH) == "n2"
 
 
-def test_a_defect_that_appears_after_each_failback_leaves_the_group_on_a_healthy_node(cluster):
+def test_a_preferred_node_that_breaks_after_each_failback_stops_getting_the_vips_back_for_a_while(cluster):
     for _ in range(4):
         cluster.n1.defects = {"any"} if cluster.run(ENOUGH) == "n1" else set()
 
@@ -146,7 +146,7 @@ def test_a_defect_that_appears_after_each_failback_leaves_the_group_on_a_healthy
     assert cluster.run(HOUR) == "n1"
 
 
-def test_a_preferred_node_that_keeps_crashing_gets_the_group_back_only_twice(cluster):
+def test_a_preferred_node_that_keeps_crashing_gets_the_vip_group_back_only_twice(cluster):
     for _ in range(4):
         cluster.run(ENOUGH)
         cluster.n1.boot()
@@ -156,7 +156,7 @@ def test_a_preferred_node_that_keeps_crashing_gets_the_group_back_only_twice(clu
 
 
 @pytest.mark.parametrize("cause", ["verdict", "cloud"])
-def test_a_refused_failback_uses_no_budget_is_reported_once_and_restarts_the_delay(cluster, cause):
+def test_a_refused_failback_is_reported_once_and_does_not_count_against_the_move_rate_limit(cluster, cause):
     if cause == "verdict":
         cluster.n1.cloud_findings = [failure("cloud", "403", "")]
     else:
@@ -169,7 +169,7 @@ def test_a_refused_failback_uses_no_budget_is_reported_once_and_restarts_the_del
     assert all("403" in text for text in (cluster.n2.failback()["text"], event))
 
 
-def test_a_failed_failback_counts_against_the_budget(cluster):
+def test_a_failed_failback_counts_against_the_rate_limit_on_automatic_moves(cluster):
     cluster.failing_moves = 1
     cluster.run(HOUR)
 
@@ -177,14 +177,14 @@ def test_a_failed_failback_counts_against_the_budget(cluster):
     assert second - first >= DELAY
 
 
-def test_nothing_moves_before_the_preferred_node_has_stored_the_move(cluster):
+def test_a_failback_waits_until_the_preferred_node_has_confirmed_the_planned_move(cluster):
     cluster.n1.query = dict
 
     assert cluster.run(ENOUGH + 20) == "n2"
     assert "n1 has not confirmed" in cluster.n2.failback()["text"]
 
 
-def test_the_examination_of_a_waiting_node_runs_the_checks_but_does_not_call_the_cloud(bench, monkeypatch):
+def test_a_preferred_node_waiting_for_failback_runs_its_health_checks_without_calling_the_cloud(bench, monkeypatch):
     call = Mock(side_effect=AssertionError)
     monkeypatch.setattr("cloudvip.base.transport.Endpoint.call", call)
     ready = []
@@ -223,7 +223,9 @@ def test_status_and_doctor_show_a_failback_at_its_limit_without_failing(bench):
     ("options", "new_holder", "pinned"),
     [([], "vr2", ["vr2"]), ([], "", []), (["--temporary"], "vr2", []), (["--at-shutdown"], "vr2", [])],
 )
-def test_only_an_administrators_successful_move_pins_the_group(bench, monkeypatch, options, new_holder, pinned):
+def test_only_a_successful_manual_move_pins_the_vip_group_to_its_new_node(
+    bench, monkeypatch, options, new_holder, pinned
+):
     ended = SimpleNamespace(group="main", new_holder=new_holder, failure="", result="done")
     monkeypatch.setattr(move_command, "is_shutting_down", lambda: True)
     monkeypatch.setattr(move_command, "_plan", lambda *_: {"main": Mock()})
@@ -239,7 +241,7 @@ def add_disk(cluster, directory):
     cluster.configure(ocf_services={"main": [{"name": "data", "essential": True, "agent": "a:b:c", "disk": disk}]})
 
 
-def test_a_shell_on_the_disk_postpones_the_failback_and_costs_no_budget(cluster, tmp_path):
+def test_a_login_shell_on_the_shared_disk_postpones_the_failback_without_counting_as_a_move(cluster, tmp_path):
     add_disk(cluster, tmp_path)
 
     with shell_in(tmp_path, has_terminal=True) as shell:
@@ -251,7 +253,9 @@ def test_a_shell_on_the_disk_postpones_the_failback_and_costs_no_budget(cluster,
 
 
 @pytest.mark.parametrize(("has_terminal", "defects"), [(False, ()), (True, ("any",))])
-def test_a_background_job_postpones_no_failback_and_a_shell_no_giving_way(cluster, tmp_path, has_terminal, defects):
+def test_a_background_job_on_the_shared_disk_delays_no_failback_and_a_shell_no_move_off_a_faulty_node(
+    cluster, tmp_path, has_terminal, defects
+):
     add_disk(cluster, tmp_path)
     cluster.n2.defects.update(defects)
 

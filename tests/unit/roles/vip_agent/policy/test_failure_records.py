@@ -26,7 +26,9 @@ from tests.unit.roles.vip_agent.engines.test_retries import MOVED, STATUS
         (ErrorKind.RETRYABLE, False, 0, False),
     ],
 )
-def test_a_denied_read_is_no_outage_that_would_excuse_a_claim(bench, monkeypatch, kind, was_transient, age, is_kept):
+def test_a_permission_error_from_the_cloud_is_not_taken_for_an_outage_that_clears_a_recorded_claim_failure(
+    bench, monkeypatch, kind, was_transient, age, is_kept
+):
     mover, review = bench.mover, ClaimReview(bench.mover, bench.mover.config())
     record_evidence(mover.state, mover.clock, OF_CLAIM + "main", "has failed", is_transient=was_transient)
     mover.clock.sleep(age)
@@ -39,7 +41,7 @@ def test_a_denied_read_is_no_outage_that_would_excuse_a_claim(bench, monkeypatch
 
 
 @pytest.mark.parametrize(("failing", "warnings"), [("crm_resource", 2), ("crm_mon", 0), ("", 0)])
-def test_a_cleanup_that_keeps_failing_is_logged_once_a_minute(bench, monkeypatch, failing, warnings):
+def test_a_pacemaker_resource_cleanup_that_keeps_failing_is_logged_once_a_minute(bench, monkeypatch, failing, warnings):
     bench.amend(site={"units": ["web"]})
     mover, config = bench.mover, bench.mover.config()
     status = STATUS.format(**MOVED | {"id": "cloudvip-main", "agent": "ocf:cloudvip:vips", "node": "elsewhere"})

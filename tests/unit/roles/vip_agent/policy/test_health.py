@@ -37,7 +37,7 @@ MASKED = failure("service web", "cannot run here: masked", "install it")
 @pytest.mark.parametrize(
     "worse", [{"unserved": {A}}, {"sync": {"problem": "none", "running": True}}, {"findings": [MASKED]}]
 )
-def test_a_holder_with_a_defect_gives_way_to_the_fittest_node(trio, worse):
+def test_a_faulty_active_node_hands_its_vip_group_to_the_healthiest_standby(trio, worse):
     trio.n1.unserved = {A, B}
     vars(trio.n2).update(worse)
 
@@ -64,14 +64,14 @@ NO_BETTER = {
 
 
 @pytest.mark.parametrize("cause", NO_BETTER)
-def test_a_holder_keeps_the_group_unless_another_node_is_known_to_be_fitter(pair, cause):
+def test_the_active_node_keeps_its_vips_unless_another_node_is_known_to_be_healthier(pair, cause):
     pair.n1.unserved = {A}
     NO_BETTER[cause](pair.n2)
 
     assert (pair.run(300), pair.moves["main"]) == ("n1", [])
 
 
-def test_refused_moves_use_no_budget_and_the_repaired_standby_gets_the_group(pair):
+def test_a_faulty_active_node_hands_over_once_the_standby_is_repaired_however_often_it_was_refused(pair):
     pair.n1.unserved, pair.n2.findings = {A}, [MASKED]
     pair.run(600)
     (event,) = pair.n1.events("stayed")
@@ -81,7 +81,7 @@ def test_refused_moves_use_no_budget_and_the_repaired_standby_gets_the_group(pai
     assert pair.run(110) == "n2"
 
 
-def test_a_repair_that_reaches_the_standby_some_seconds_earlier_moves_nothing(pair):
+def test_no_vip_moves_if_a_fault_on_both_nodes_is_repaired_seconds_earlier_on_the_standby(pair):
     pair.n1.unserved, pair.n2.unserved = {A}, {A}
     pair.run(60)
     pair.n2.unserved.clear()
@@ -91,19 +91,19 @@ def test_a_repair_that_reaches_the_standby_some_seconds_earlier_moves_nothing(pa
     assert pair.run(60) == "n1"
 
 
-def test_a_holder_does_not_give_way_while_the_cloud_does_not_answer(pair):
+def test_a_faulty_active_node_does_not_hand_over_its_vips_while_the_cloud_does_not_answer(pair):
     pair.n1.unserved, pair.cloud.side_effect = {A}, MoveError("the cloud does not say")
 
     assert pair.run(120) == "n1"
 
 
-def test_a_playbook_run_delays_giving_way_by_a_minute_at_most(pair):
+def test_a_playbook_run_delays_the_handover_from_a_faulty_node_by_a_minute_at_most(pair):
     pair.n1.unserved, pair.in_run = {A}, True
 
     assert (pair.run(58), pair.run(20)) == ("n1", "n2")
 
 
-def test_an_expired_lease_does_not_count_as_a_running_playbook(bench, tmp_path, monkeypatch):
+def test_a_playbook_s_expired_lease_file_does_not_count_as_a_running_playbook(bench, tmp_path, monkeypatch):
     monkeypatch.setattr("cloudvip.core.run_lease.FILE", str(tmp_path / "lease"))
     (tmp_path / "lease").write_text("a run\n60\n")
     assert is_playbook_running(bench.clock)
@@ -113,7 +113,9 @@ def test_an_expired_lease_does_not_count_as_a_running_playbook(bench, tmp_path, 
 
 
 @pytest.mark.parametrize(("groups", "holder"), [(ADDED, "n2"), (GROUPS, "n1")])
-def test_an_outdated_holder_hands_over_for_a_new_vip_regardless_of_budget_and_give_way(pair, groups, holder):
+def test_an_active_node_whose_configuration_lacks_a_new_vip_hands_over_even_if_automatic_moves_are_off(
+    pair, groups, holder
+):
     pair.configure(site={"give_way": False}, generation={"number": 1, "digest": "old"})
     pair.n2.configure(groups, generation={"number": 2, "digest": "new"})
 
@@ -133,7 +135,7 @@ def test_moves_older_than_an_hour_are_dropped_from_the_health_message(pair):
     assert [decode(node.message).moves for node in pair.nodes] == [(), ()]
 
 
-def test_nodes_with_other_routing_or_another_program_have_another_revision(bench):
+def test_the_configuration_digest_of_a_node_changes_with_its_routing_settings_and_agent_version(bench):
     def revision(**keys):
         bench.config_file.write_text(json.dumps({**base, **keys}))
         return health.revision_of(bench.mover.config())
@@ -154,7 +156,9 @@ def test_nodes_with_other_routing_or_another_program_have_another_revision(bench
     ("site", "moves", "cause"),
     [({}, 3, "too often"), ({"give_way": False}, 0, "cloudvip_give_way is false")],
 )
-def test_a_stuck_group_is_reported_once_and_until_the_holder_recovers(pair, site, moves, cause):
+def test_a_vip_group_stuck_on_a_faulty_node_sends_one_event_and_is_reported_until_the_node_recovers(
+    pair, site, moves, cause
+):
     pair.configure(site=site)
     pair.n1.unserved, pair.failing_moves = {A}, 1
     pair.run(300)
@@ -172,7 +176,7 @@ def test_a_stuck_group_is_reported_once_and_until_the_holder_recovers(pair, site
     assert not staying.is_stuck(pair.n1.mover, "main")
 
 
-def test_the_verdict_and_the_metrics_show_a_stuck_group(bench):
+def test_status_and_metrics_show_a_vip_group_that_is_stuck_on_a_faulty_node(bench):
     bench.mover.claim("main", 50)
     bench.state.write("decision-main", {"kind": GIVING_WAY, "reason": "too often", "is_stuck": True})
     assert status(bench.mover)["defects"] == []
@@ -206,7 +210,7 @@ def test_with_pacemaker_a_peer_is_alive_while_it_renews_its_attribute_despite_cl
     assert attributes.cached() == {}
 
 
-def test_with_pacemaker_an_idle_cluster_is_polled_rarely_until_a_peer_requests_an_examination(bench, monkeypatch):
+def test_with_pacemaker_peer_health_is_polled_rarely_until_a_peer_requests_a_readiness_check(bench, monkeypatch):
     clock, attributes = bench.mover.clock, exchange.AttributeHealthExchange(bench.mover, bench.mover.config())
     values = {}
     run = Mock(side_effect=lambda argv, **_: f'host="n2" value="{values.get(argv[2])}"'.encode())
@@ -229,21 +233,21 @@ def test_with_pacemaker_an_idle_cluster_is_polled_rarely_until_a_peer_requests_a
         assert peer in [step(peer), step(peer)]
 
 
-def test_the_message_of_an_earlier_version_is_understood():
+def test_the_health_message_of_a_peer_with_an_earlier_version_is_understood():
     message = b'{"connections": "", "ineligible": [], "revision": "r1", "unserved": {}, "why": ""}'
 
     assert "another version" in decode(message).fitness_for("main", WELL.generation).reason
     assert json.loads(message).keys() <= json.loads(WELL.encode()).keys()
 
 
-def test_only_a_standby_is_the_last_choice(pair):
+def test_a_fault_lowers_the_election_priority_of_a_standby_but_not_of_the_active_node(pair):
     pair.n1.unserved = pair.n2.unserved = {A}
     pair.run(2)
 
     assert [node.last_choice for node in pair.nodes] == [set(), {"main"}]
 
 
-def test_a_probe_that_times_out_neither_makes_a_standby_the_last_choice_nor_clears_it(pair):
+def test_a_health_probe_that_times_out_leaves_a_standby_s_election_priority_unchanged(pair):
     marks = []
     for is_unknown, unserved in ((True, ()), (False, {A}), (True, ()), (False, ())):
         pair.n2.is_unknown, pair.n2.unserved = is_unknown, unserved
@@ -264,7 +268,7 @@ def test_a_damaged_health_message_decodes_to_a_message_or_none(at, length, inste
     assert isinstance(decode(message[:at] + instead + message[at + length :]), HealthMessage | None)
 
 
-def test_an_outdated_holder_hands_the_group_back_within_a_minute_of_the_peer_s_failure(pair):
+def test_an_active_node_with_an_old_configuration_hands_over_within_a_minute_to_a_peer_that_just_failed(pair):
     pair.configure(generation={"number": 1, "digest": "old"})
     pair.n2.configure(ADDED, generation={"number": 2, "digest": "new"})
     pair.n2.mover.failures("main").count("a health check")
@@ -273,7 +277,7 @@ def test_an_outdated_holder_hands_the_group_back_within_a_minute_of_the_peer_s_f
     assert pair.n2.mover.state.read("no-stable-peer") is None
 
 
-def test_a_run_that_repairs_a_shared_defect_node_by_node_moves_nothing(pair):
+def test_no_vip_moves_while_a_playbook_repairs_the_same_fault_on_one_node_after_the_other(pair):
     pair.n1.unserved, pair.n2.unserved, pair.in_run = {A}, {A}, True
     pair.run(120)
     pair.n2.unserved.clear()
@@ -288,7 +292,7 @@ def test_a_peer_whose_probe_times_out_raises_no_alarm(pair):
     assert pair.n1.events("stayed") == []
 
 
-def test_an_up_to_date_node_without_synced_connections_is_preferred_to_an_outdated_standby(trio):
+def test_an_up_to_date_standby_without_conntrack_sync_is_preferred_to_one_with_an_old_configuration(trio):
     trio.configure(generation={"number": 1, "digest": "old"})
     trio.n3.configure(ADDED, generation={"number": 2, "digest": "new"})
     trio.n3.sync = {"problem": "stopped", "running": False}

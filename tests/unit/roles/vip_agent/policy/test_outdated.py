@@ -72,7 +72,7 @@ def stale(bench):
     return Node(bench)
 
 
-def test_an_outdated_node_fails_doctor_and_is_the_last_choice_until_updated_even_if_its_peer_dies(stale):
+def test_a_node_that_missed_a_configuration_change_is_reported_as_unfit_until_it_is_updated(stale):
     stale.hear(vr2=peer())
     stale.restart()
     stale.hear(60)
@@ -87,7 +87,7 @@ def test_an_outdated_node_fails_doctor_and_is_the_last_choice_until_updated_even
     assert stale.last_choice == set()
 
 
-def test_a_node_knows_that_it_is_outdated_even_with_a_full_disk(stale, monkeypatch):
+def test_a_node_detects_that_it_missed_a_configuration_change_even_with_a_full_disk(stale, monkeypatch):
     monkeypatch.setattr(stale.mover.durable, "write", Mock(side_effect=OSError("No space left on device")))
 
     stale.hear(vr2=peer())
@@ -95,14 +95,14 @@ def test_a_node_knows_that_it_is_outdated_even_with_a_full_disk(stale, monkeypat
     assert stale.failures
 
 
-def test_a_node_is_no_longer_outdated_once_the_change_is_reverted(stale):
+def test_a_node_that_missed_a_configuration_change_is_fit_again_once_the_change_is_reverted(stale):
     stale.hear(vr2=peer())
     stale.hear(vr2=peer(3, "old"))
 
     assert stale.failures == []
 
 
-def test_a_node_whose_peer_was_changed_separately_is_unfit_but_keeps_its_vips(stale):
+def test_a_node_whose_configuration_has_diverged_from_its_peer_s_is_unfit_but_keeps_its_vips(stale):
     stale.hear(vr2=peer(1, held=["apart"]))
     stale.claim()
 
@@ -110,7 +110,7 @@ def test_a_node_whose_peer_was_changed_separately_is_unfit_but_keeps_its_vips(st
     assert stale.served == {STAYING, LEAVING}
 
 
-def test_a_peer_of_a_version_without_generations_is_outdated_only_if_its_vips_differ(stale):
+def test_a_peer_without_a_configuration_serial_number_counts_as_outdated_only_if_its_vips_differ(stale):
     own = generation_of(stale.mover.config())
 
     def released(revision):
@@ -125,7 +125,7 @@ def test_a_peer_of_a_version_without_generations_is_outdated_only_if_its_vips_di
 
 
 @pytest.mark.parametrize("groups", [SPLIT, {"main": [STAYING]}], ids=["in another group", "removed"])
-def test_an_outdated_node_claims_a_vip_removed_from_its_group_only_after_the_current_node_dies(stale, groups):
+def test_a_node_with_an_old_configuration_claims_a_since_removed_vip_only_after_the_updated_peer_dies(stale, groups):
     stale.hear(60, vr2=peer(groups=groups))
 
     assert stale.claim() is Outcome.SUCCESS
@@ -135,7 +135,7 @@ def test_an_outdated_node_claims_a_vip_removed_from_its_group_only_after_the_cur
     assert stale.served == {STAYING, LEAVING}
 
 
-def test_an_outdated_node_releases_a_regrouped_vip_only_when_a_current_node_serves_it(stale):
+def test_a_node_with_an_old_configuration_releases_a_regrouped_vip_only_when_an_updated_peer_serves_it(stale):
     stale.claim()
 
     stale.hear(60, vr2=peer())
@@ -144,7 +144,7 @@ def test_an_outdated_node_releases_a_regrouped_vip_only_when_a_current_node_serv
     assert stale.served == {STAYING}
 
 
-def test_an_outdated_node_releases_a_renamed_group_and_does_not_claim_it_again(stale):
+def test_a_node_with_an_old_configuration_releases_a_vip_group_that_a_peer_serves_under_a_new_name(stale):
     stale.claim()
     stale.hear(vr2=peer(groups={"renamed": [STAYING, LEAVING]}, held=["renamed"]))
 
@@ -152,7 +152,7 @@ def test_an_outdated_node_releases_a_renamed_group_and_does_not_claim_it_again(s
     assert stale.served == set()
 
 
-def test_updating_an_outdated_node_does_not_let_its_former_group_claim_the_vips(stale):
+def test_a_node_that_catches_up_on_a_vip_group_s_rename_claims_the_vips_only_under_the_new_name(stale):
     current = peer(groups={"renamed": [STAYING, LEAVING]}, held=["renamed"])
     stale.hear(vr2=current)
     stale.update(2, "new", renamed=[TRANSIT, POD1], former={"main": [STAYING, LEAVING]})
@@ -163,7 +163,7 @@ def test_updating_an_outdated_node_does_not_let_its_former_group_claim_the_vips(
 
 
 @pytest.mark.parametrize("holds", [True, False], ids=["holder", "standby"])
-def test_a_run_that_has_reached_only_the_peer_takes_no_vip_from_this_node(stale, holds):
+def test_a_playbook_run_that_has_reconfigured_only_the_peer_takes_no_vip_from_this_node(stale, holds):
     if holds:
         stale.claim()
 
@@ -174,7 +174,7 @@ def test_a_run_that_has_reached_only_the_peer_takes_no_vip_from_this_node(stale,
     assert stale.served == {STAYING, LEAVING}
 
 
-def test_the_health_service_applies_no_new_configuration_before_the_engine_does(stale):
+def test_the_health_service_does_not_apply_a_new_vip_configuration_before_the_cluster_manager_does(stale):
     stale.claim()
     stale.update(2, "new", TRANSIT, apart=[POD1], former={"main": [LEAVING]})
     stale.hear(60, vr2=peer())
@@ -182,7 +182,7 @@ def test_the_health_service_applies_no_new_configuration_before_the_engine_does(
     assert stale.served == {STAYING, LEAVING}
 
 
-def test_a_node_compares_generations_with_its_peers_before_its_engine_starts(stale, monkeypatch):
+def test_a_node_asks_its_peers_for_missed_configuration_changes_before_the_cluster_manager_starts(stale, monkeypatch):
     monkeypatch.setattr(health, "active_engine", lambda _: Mock(exchange=lambda *_: stale))
     stale.others = {"vr2": peer(groups={})}
 
@@ -192,21 +192,21 @@ def test_a_node_compares_generations_with_its_peers_before_its_engine_starts(sta
     assert stale.claim() is Outcome.FAILED
 
 
-def test_a_node_forgets_a_generation_that_its_peer_no_longer_reports(stale):
+def test_a_node_forgets_a_newer_configuration_version_that_its_peer_no_longer_reports(stale):
     stale.hear(vr2=peer(2**53))
     stale.hear(vr2=peer(1, "old"))
 
     assert stale.failures == []
 
 
-def test_an_outdated_node_leaves_no_vip_to_an_unfit_peer(stale):
+def test_a_node_with_an_old_configuration_keeps_all_vips_if_the_updated_peer_is_unfit(stale):
     stale.hear(vr2=peer(flaws=(UNFIT,)))
     stale.claim()
 
     assert stale.served == {STAYING, LEAVING}
 
 
-def test_a_node_with_an_old_router_id_defers_to_the_holder_until_its_engine_has_the_new_id(stale):
+def test_a_node_with_an_old_vrrp_router_id_leaves_the_vips_to_its_peer_until_keepalived_has_the_new_id(stale):
     holder = peer(groups={"main": [STAYING, LEAVING]}, held=["main"], router=2)
     stale.claim()
     stale.hear(vr2=holder)
@@ -222,7 +222,9 @@ def test_a_node_with_an_old_router_id_defers_to_the_holder_until_its_engine_has_
 
 
 @pytest.mark.parametrize(("holder", "outcome"), [("10.0.1.3", Outcome.SUCCESS), ("10.0.1.4", Outcome.FAILED)])
-def test_an_outdated_node_defers_to_a_new_holder_whose_adverts_its_engine_ignores(stale, holder, outcome):
+def test_a_node_with_an_old_configuration_leaves_the_vips_to_a_newly_added_node_that_it_does_not_know(
+    stale, holder, outcome
+):
     stale.bench.amend(site={"addresses": {"vr2": "10.0.1.2", "vr3": "10.0.1.3"}})
     stale.restart()
     stale.hear(vr2=peer()._replace(holders={"main": holder}))

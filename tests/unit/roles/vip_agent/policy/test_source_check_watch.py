@@ -64,21 +64,21 @@ def switch(nodes, check):
 
 
 @pytest.mark.parametrize("phase", range(0, 30, 8))
-def test_a_holder_with_the_source_check_on_gives_way_within_a_minute_to_a_node_without_it(routers, phase):
+def test_an_active_router_with_the_source_dest_check_on_hands_over_within_a_minute_to_one_without_it(routers, phase):
     routers.run(phase)
     switch(routers.nodes[:2], "on")
 
     assert (routers.run(60), len(routers.moves["main"]), routers.moves["other"]) == ("n3", 1, [])
 
 
-def test_a_move_to_a_standby_with_the_source_check_on_is_refused_at_once(routers):
+def test_a_move_to_a_standby_with_the_source_dest_check_on_is_refused_at_once(routers):
     routers.n2.check = "on"
 
     with pytest.raises(MoveError, match="n2 would not take over: source/destination check: is on"):
         routers.n1.targets().steering("main", "n2")
 
 
-def test_a_standby_with_the_source_check_on_is_the_last_choice_but_takes_over_if_alone(routers):
+def test_a_standby_with_the_source_dest_check_on_gets_the_lowest_priority_but_takes_over_if_alone(routers):
     routers.n2.check = "on"
     routers.run(66)
     assert set(routers.n2.last_choice) == {"main"}
@@ -89,7 +89,7 @@ def test_a_standby_with_the_source_check_on_is_the_last_choice_but_takes_over_if
 
 
 @pytest.mark.parametrize("phase", range(0, 60, 14))
-def test_a_source_check_switched_on_and_off_on_all_nodes_moves_nothing(routers, phase):
+def test_a_source_dest_check_switched_on_and_off_on_all_nodes_moves_nothing(routers, phase):
     routers.run(phase)
     switch(routers.nodes, "on")
     routers.run(120 + phase)
@@ -102,7 +102,7 @@ def test_a_source_check_switched_on_and_off_on_all_nodes_moves_nothing(routers, 
     assert (routers.run(120), routers.moves["main"]) == ("n1", [])
 
 
-def test_a_cloud_that_does_not_answer_moves_nothing(routers):
+def test_no_vip_moves_if_the_cloud_does_not_report_the_state_of_the_source_dest_check(routers):
     routers.n1.check = "unknown"
     assert routers.run(120) == "n1"
 
@@ -114,7 +114,7 @@ def test_a_cloud_that_does_not_answer_moves_nothing(routers):
 
 
 @pytest.mark.parametrize("check", ["off", "on", "unknown"])
-def test_the_holder_reads_the_source_check_twice_a_minute_and_a_standby_once(routers, check):
+def test_the_holder_reads_the_source_dest_check_twice_a_minute_and_a_standby_once(routers, check):
     switch(routers.nodes, check)
     routers.run(240)
     for node in routers.nodes:

@@ -7,7 +7,7 @@ from cloudvip.report.doctor import boot
 
 
 @pytest.mark.parametrize("result", [(127, "env: not found"), (-9, ""), (1, "Failed to initialize manager: No space")])
-def test_a_failed_computation_of_the_boot_raises_instead_of_reporting_no_cycles(monkeypatch, result):
+def test_a_failed_systemd_boot_simulation_raises_instead_of_reporting_no_ordering_cycles(monkeypatch, result):
     monkeypatch.setattr(process, "run_unchecked", lambda *_: result)
 
     with pytest.raises(process.ProcessError):

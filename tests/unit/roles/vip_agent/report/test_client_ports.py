@@ -46,7 +46,7 @@ def rules(bench, monkeypatch):
     return lines
 
 
-def test_a_port_that_is_open_for_one_vip_is_closed_at_the_other(bench, rules):
+def test_a_firewall_port_opened_for_one_vip_is_reported_as_closed_for_another_vip(bench, rules):
     rules += [f"-A INPUT -d {SHOP}/32 -p tcp --dport 443 -j ACCEPT", "-A INPUT -p udp --sport 123 -j ACCEPT"]
 
     udp = [(1, 122), (124, 65535)]
@@ -112,7 +112,9 @@ def accept(ports, source="10.0.0.0/8", address=SHOP):
         (["-A nowhere -j ACCEPT"], "untested"),
     ],
 )
-def test_a_declared_port_fails_only_if_it_is_certainly_closed(bench, rules, lines, expected):
+def test_a_port_configured_for_a_vip_is_reported_as_a_failure_only_if_the_firewall_certainly_closes_it(
+    bench, rules, lines, expected
+):
     declare(bench, "80-81")
     rules += lines
 
@@ -125,13 +127,13 @@ def test_a_declared_port_fails_only_if_it_is_certainly_closed(bench, rules, line
 
 
 @pytest.mark.usefixtures("rules")
-def test_a_closed_port_does_not_keep_a_run_from_starting_the_engine(bench):
+def test_a_closed_vip_port_does_not_keep_the_playbook_from_starting_the_cluster(bench):
     declare(bench, "80")
 
     assert [each.subject for each in doctor(bench.mover) if "closes port" in each.text] == ["cluster"]
 
 
-def test_a_group_moves_only_to_a_node_that_closes_no_additional_declared_port(bench, rules):
+def test_a_vip_group_moves_only_to_a_node_whose_firewall_closes_no_more_of_its_ports_than_the_current_one(bench, rules):
     def fitness(*opened):
         rules[:] = map(accept, opened)
         config = bench.mover.config()

@@ -39,7 +39,7 @@ def remedies(bench):
     return [finding.remedy for finding in NodeVerdict(doctor(bench.mover)).defects]
 
 
-def test_an_edited_or_missing_file_and_a_sysctl_not_in_force_are_defects(bench, file):
+def test_doctor_reports_an_edited_or_missing_managed_file_and_a_sysctl_that_is_not_in_force(bench, file):
     assert remedies(bench) == []
 
     file.write_text("kernel.ostype = Plan9\n")
@@ -61,13 +61,13 @@ def test_an_edited_or_missing_file_and_a_sysctl_not_in_force_are_defects(bench, 
         ("ActiveState=inactive\nJob=7", []),
     ],
 )
-def test_a_disabled_missing_or_failed_unit_is_a_defect(bench, monkeypatch, state, expected):
+def test_doctor_reports_a_disabled_missing_or_failed_systemd_unit(bench, monkeypatch, state, expected):
     monkeypatch.setattr(declared, "systemctl", lambda *_: (WELL + state).encode())
 
     assert remedies(bench) == expected
 
 
-def test_a_nearly_full_conntrack_table_is_a_defect(bench, monkeypatch):
+def test_doctor_reports_a_nearly_full_conntrack_table(bench, monkeypatch):
     monkeypatch.setattr("cloudvip.report.connections.sysctl", lambda name: "95" if name.endswith("count") else "100")
 
     assert "nf_conntrack_max" in remedies(bench)[0]

@@ -412,7 +412,7 @@ def test_doctor_does_not_wait_for_permanent_failures(node: Node) -> None:
     assert node.clock.sleeps == []
 
 
-def test_a_missing_object_is_not_taken_for_a_missing_permission(node: Node) -> None:
+def test_a_deleted_private_ip_is_not_reported_as_a_missing_permission(node: Node) -> None:
     node.lab.do(node.lab.cloud.delete_private_ip(node.vips[1]["private_ip_id"]))
 
     findings = doctor(node.mover, wait=300)
@@ -478,7 +478,7 @@ def test_a_denied_read_of_one_private_ip_is_a_failure(node: Node) -> None:
     assert (only(node).level, only(node).subject) == (Level.FAILURE, "GetPrivateIp")
 
 
-def test_the_write_test_does_not_move_back_a_vip_that_another_node_takes_meanwhile(
+def test_testing_the_update_permission_does_not_move_back_a_vip_that_another_node_takes_meanwhile(
     node: Node, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     def move(interface_of: str) -> None:
@@ -544,7 +544,7 @@ def test_a_recreated_private_ip_is_reported_with_its_new_ocid(node: Node) -> Non
     assert private_ip(node.lab, POD1).id in holder.text
 
 
-def test_an_unclaimed_vip_is_stale_and_an_ordinary_secondary_ip_is_not(node: Node) -> None:
+def test_doctor_warns_of_an_unclaimed_vip_on_an_interface_but_not_of_an_ordinary_secondary_ip(node: Node) -> None:
     node.ip.addresses["ens5"] |= {POD1_ADDRESS: 32, "10.0.0.9": 32, "10.0.0.10": 28}
 
     configured = only(node)
@@ -553,13 +553,13 @@ def test_an_unclaimed_vip_is_stale_and_an_ordinary_secondary_ip_is_not(node: Nod
     assert configured.remedy == "cloudvip release main"
 
 
-def test_an_unclaimed_vip_on_an_interface_is_stale_whatever_its_prefix(node: Node) -> None:
+def test_doctor_warns_of_an_unclaimed_vip_on_an_interface_whatever_its_prefix_length(node: Node) -> None:
     node.ip.addresses["ens5"][POD1_ADDRESS] = 28
 
     assert only(node).subject == f"stale {POD1_ADDRESS}"
 
 
-def test_a_held_group_that_is_no_longer_configured_is_a_warning(node: Node) -> None:
+def test_a_held_vip_group_that_is_no_longer_configured_is_a_warning(node: Node) -> None:
     node.mover.claim("main", 20)
     node.configure(groups={"other": {"revision": "r1", "vips": node.vips[:1]}})
 
@@ -579,7 +579,9 @@ def test_a_held_group_that_is_no_longer_configured_is_a_warning(node: Node) -> N
         ("crm_mon failed with status 102: Not connected", 9999, "is it starting?"),
     ],
 )
-def test_a_full_disk_is_named(node: Node, monkeypatch: pytest.MonkeyPatch, said: str, free: int, remedy: str) -> None:
+def test_doctor_names_a_full_disk_in_its_remedy(
+    node: Node, monkeypatch: pytest.MonkeyPatch, said: str, free: int, remedy: str
+) -> None:
     monkeypatch.setattr("cloudvip.report.doctor.engine_status", lambda *_: EngineStatus("pacemaker", (), said))
     monkeypatch.setattr("os.statvfs", lambda _: os.statvfs_result((4096, 4096, 9999, free, free, 9, 9, 9, 0, 255)))
 
@@ -599,7 +601,7 @@ def test_a_throttled_call_is_not_reported_as_an_unreachable_api(bench: Bench, me
     assert all("throttles" in remedy and "at all" not in remedy for remedy in remedies)
 
 
-def test_the_name_of_the_dynamic_group_is_not_guessed(node: Node) -> None:
+def test_a_suggested_iam_policy_has_a_placeholder_instead_of_a_guessed_dynamic_group_name(node: Node) -> None:
     file = Path(node.mover.config_file)
     file.write_text(json.dumps({**json.loads(file.read_text()), "cluster": "web"}))
     grant(node.lab, READ)

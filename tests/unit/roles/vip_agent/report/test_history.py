@@ -102,7 +102,9 @@ def test_a_release_records_the_service_that_has_failed(bench: Bench, history: No
     assert history.events()[-1]["reason"] == "the cluster stopped it here; web has failed"
 
 
-def test_a_second_claim_and_an_idle_release_are_no_events(bench: Bench, history: NodeHistory) -> None:
+def test_claiming_a_held_vip_group_or_releasing_an_unheld_one_records_no_event(
+    bench: Bench, history: NodeHistory
+) -> None:
     bench.mover.release("main")
     bench.mover.claim("main", 50)
     bench.mover.claim("main", 50)
@@ -147,7 +149,9 @@ def test_a_release_records_which_check_has_failed(bench: Bench, history: NodeHis
     assert history.events()[-1]["reason"].startswith("check web, failure 1 in a row")
 
 
-def test_a_release_after_the_cloud_delivers_the_group_elsewhere_is_recorded(bench: Bench, history: NodeHistory) -> None:
+def test_a_release_after_the_cloud_delivers_the_vip_group_elsewhere_is_recorded(
+    bench: Bench, history: NodeHistory
+) -> None:
     bench.mover.claim("main", 50)
     bench.lose(TRANSIT, POD1)
     bench.audits(1)
@@ -158,7 +162,9 @@ def test_a_release_after_the_cloud_delivers_the_group_elsewhere_is_recorded(benc
     assert "the cloud delivers 10.0.0.4 to" in reasons["taken"]
 
 
-def test_every_node_records_a_lost_node_but_only_the_first_member_notifies(history: NodeHistory) -> None:
+def test_every_node_records_a_lost_node_but_only_the_first_cluster_member_sends_the_notification(
+    history: NodeHistory,
+) -> None:
     history.notify.write_text(json.dumps({"hooks": [{"kind": "command", "target": "/bin/true", "on": ["lost"]}]}))
     node = os.uname().nodename
     for first, told in (("a", []), (node, ["lost"])):
@@ -200,7 +206,9 @@ def test_hooks_are_notified_when_a_node_is_lost_leaves_is_fenced_or_returns(
     assert [event.get("lost") for event in events] == ["vr3" if text == "is lost" else None for text in said]
 
 
-def test_a_return_is_notified_even_if_the_returning_node_is_the_first_member(history: NodeHistory) -> None:
+def test_a_node_s_return_is_notified_even_if_it_is_the_first_member_which_normally_sends_notifications(
+    history: NodeHistory,
+) -> None:
     history.notify.write_text(json.dumps({"hooks": [{"kind": "command", "target": "/bin/true", "on": ["returned"]}]}))
     history.state.write("history", {"events": [{"id": "x", "at": 1, "event": "lost", "lost": "0first"}]})
     history.members = f"1 0first member\n2 {os.uname().nodename} member\n"

@@ -81,5 +81,5 @@ def test_a_sysctl_line_that_is_overridden_or_agrees_with_ours_is_not_reported(ex
 
 @settings(suppress_health_check=[HealthCheck.function_scoped_fixture])
 @given(text=st.text("net./*[]-= \n#1"))
-def test_a_damaged_file_gives_no_traceback(examine, text):
+def test_a_malformed_sysctl_conf_does_not_crash_doctor(examine, text):
     assert {subject for subject, _kind, _text in examine({"sysctl.conf": text})} <= {FORWARD, OWN}

@@ -143,7 +143,7 @@ def test_the_quorum_device_metric_shows_whether_the_device_answers(
     assert values(metrics(bench.mover), "cloudvip_quorum_device") == expected
 
 
-def test_a_failing_check_is_exported_and_makes_the_node_not_ready(bench: Bench) -> None:
+def test_a_failing_health_check_is_exported_and_makes_the_node_not_ready(bench: Bench) -> None:
     one = {"type": "process", "process": "no-such-program", "timeout": 1, "fall": 2}
     bench.checks_file.write_text(json.dumps({"checks": [{"name": "web", **one}]}))
 

@@ -51,7 +51,7 @@ def cached_defects(bench):
     return examine(cached_node(bench.mover, bench.mover.config())).defects
 
 
-def test_a_program_that_its_user_cannot_start_is_a_defect(bench, agent):
+def test_doctor_reports_a_resource_agent_that_its_unprivileged_user_cannot_execute(bench, agent):
     assert defects(bench) == []
 
     agent.chmod(0o644)
@@ -61,7 +61,9 @@ def test_a_program_that_its_user_cannot_start_is_a_defect(bench, agent):
     assert "fapolicyd" not in found.remedy
 
 
-def test_an_unreadable_archive_is_one_defect_for_all_programs(bench, agent, monkeypatch):
+def test_an_unreadable_zip_of_the_agent_s_code_is_reported_once_and_not_for_each_executable_that_needs_it(
+    bench, agent, monkeypatch
+):
     agent.write_text("#!/bin/sh\necho Traceback >&2; echo \"Permission denied: '/lib/a.zip'\" >&2; exit 1\n")
     agent.with_name("unit").symlink_to(agent)
     commands = [(ME, (str(agent.with_name(name)),)) for name in ("vips", "unit")]
@@ -70,7 +72,7 @@ def test_an_unreadable_archive_is_one_defect_for_all_programs(bench, agent, monk
     assert [each.remedy.partition("see ")[2] for each in defects(bench)] == ["namei -l /lib/a.zip"]
 
 
-def test_status_and_metrics_repeat_a_passed_trial_only_after_ten_minutes(bench, agent):
+def test_status_and_metrics_repeat_a_successful_test_run_of_the_resource_agent_only_after_ten_minutes(bench, agent):
     for pause in (0, 590, 20):
         bench.clock.sleep(pause)
         cached_defects(bench)
@@ -79,7 +81,7 @@ def test_status_and_metrics_repeat_a_passed_trial_only_after_ten_minutes(bench, 
     assert agent.with_name("starts").read_text() == "\n" * 2
 
 
-def test_status_agrees_with_doctor_at_once(bench, agent):
+def test_status_shows_a_broken_or_repaired_resource_agent_at_once_after_doctor_has_found_it(bench, agent):
     assert cached_defects(bench) == []
     agent.chmod(0o644)
     assert defects(bench) == cached_defects(bench) != []
@@ -87,7 +89,7 @@ def test_status_agrees_with_doctor_at_once(bench, agent):
     assert cached_defects(bench) == []
 
 
-def test_a_slow_start_is_no_defect(bench, agent, monkeypatch):
+def test_a_resource_agent_that_is_slow_to_start_is_not_reported_as_broken(bench, agent, monkeypatch):
     monkeypatch.setattr(programs, "_SECONDS", 0.1)
     agent.write_text("#!/bin/sh\nsleep 60\n")
 
@@ -126,7 +128,7 @@ def test_fapolicyd_denials_for_pacemaker_and_the_notifier_give_one_finding(bench
         ("/opt/ready failed with status 1: rm: cannot remove '/tmp/x': Operation not permitted", None),
     ],
 )
-def test_fapolicyd_is_named_only_for_its_own_error_and_while_it_runs(pid_file, error, remedy):
+def test_fapolicyd_is_blamed_only_if_it_is_running_and_the_error_matches_its_denials(pid_file, error, remedy):
     assert remedy in fapolicyd.remedy(error) if remedy else not fapolicyd.remedy(error)
 
     pid_file.unlink()
@@ -144,7 +146,9 @@ def test_a_check_that_fapolicyd_denies_gets_the_allow_command_as_its_remedy(benc
     assert "fapolicyd-cli --file add /opt/ready" in found.remedy
 
 
-def test_an_selinux_label_that_keeps_systemd_from_starting_the_agent_is_a_defect(bench, agent, tmp_path, monkeypatch):
+def test_doctor_reports_an_selinux_label_that_keeps_systemd_from_starting_the_agent(
+    bench, agent, tmp_path, monkeypatch
+):
     monkeypatch.setattr(programs, "PROGRAM", str(agent))
     policy = SELinux(tmp_path / "selinux", monkeypatch)
     policy.labels[agent] = policy.defaults[agent] = "bin_t"
@@ -154,7 +158,7 @@ def test_an_selinux_label_that_keeps_systemd_from_starting_the_agent_is_a_defect
     assert [each.remedy for each in defects(bench)] == [f"restorecon -Rv {agent}"]
 
 
-def test_every_entry_point_has_a_fapolicyd_rule_and_a_test_run():
+def test_every_installed_executable_has_a_fapolicyd_rule_and_is_test_run_by_doctor():
     commands = [argv[0] for _user, argv in PacemakerEngine.unprivileged_commands]
     declared = (ROOT / "roles/vip_agent/vars/main.yml").read_text()
     entry_points = re.findall(r'dest: (\S+), mode: "0755"', declared)

@@ -24,7 +24,7 @@ SETUP = "mkdir certs conf.d empty; echo secret | tee web.cfg certs/a.pem conf.d/
         ("rmdir empty", "empty is missing on n1"),
     ],
 )
-def test_a_difference_in_the_listed_files_is_a_defect(tmp_path, change, problem):
+def test_a_service_s_configuration_file_that_differs_between_nodes_is_reported(tmp_path, change, problem):
     def status(script, holds):
         (tmp_path / "etc").mkdir()
         subprocess.run(["sh", "-ec", script], cwd=tmp_path / "etc", check=True)
@@ -40,13 +40,13 @@ def test_a_difference_in_the_listed_files_is_a_defect(tmp_path, change, problem)
 
 
 @pytest.mark.parametrize("script", [f"truncate --size {MAX_MEGABYTES + 1}M big", "ln -s . a; ln -s . b"])
-def test_too_many_or_too_large_files_are_not_read(tmp_path, script):
+def test_a_service_s_files_are_not_hashed_if_they_are_too_many_or_too_large(tmp_path, script):
     subprocess.run(["sh", "-ec", script], cwd=tmp_path, check=True)
 
     assert listed_fingerprints([str(tmp_path)]) is None
 
 
-def test_by_default_only_the_unit_file_and_the_paths_in_it_or_in_the_test_are_compared(tmp_path):
+def test_by_default_nodes_compare_only_a_service_s_unit_file_and_the_paths_in_it_or_in_its_test_command(tmp_path):
     unit = tmp_path / "web.service"
     unit.write_text("# /etc/hosts\nEnvironmentFile=/etc/profile\n")
 

@@ -43,11 +43,11 @@ def verdict(bench):
     return NodeVerdict([each for each in doctor(bench.mover) if "service web" in each.subject + each.text])
 
 
-def test_correct_labels_pass_without_a_call_of_restorecon(bench, policy):
+def test_correct_selinux_labels_pass_without_a_call_of_restorecon(bench, policy):
     assert (verdict(bench).exit_status, verdict(bench).untested, policy.restorecons) == (0, [], 0)
 
 
-def test_a_file_with_a_home_directorys_label_is_a_defect_although_the_services_test_passes(bench, policy, conf):
+def test_doctor_reports_a_service_s_config_file_with_the_selinux_label_user_home_t(bench, policy, conf):
     policy.labels[conf] = "user_home_t"
 
     (found,) = verdict(bench).defects
@@ -56,7 +56,9 @@ def test_a_file_with_a_home_directorys_label_is_a_defect_although_the_services_t
     assert found.remedy == f"restorecon -Rv {conf}"
 
 
-def test_a_wrong_label_on_a_listed_file_is_a_failure_on_a_standby_and_a_defect_on_the_holder(bench, policy, conf):
+def test_a_wrong_selinux_label_on_a_service_s_file_is_a_failure_on_a_standby_but_not_on_the_active_node(
+    bench, policy, conf
+):
     bench.amend(site={"files": {"web": [str(conf.parent)]}})
     policy.labels |= {conf: "user_home_t", conf.parent: "user_home_t"}
 
@@ -67,13 +69,13 @@ def test_a_wrong_label_on_a_listed_file_is_a_failure_on_a_standby_and_a_defect_o
     assert f"restorecon -Rv {conf.parent}" in [each.remedy for each in verdict(bench).defects]
 
 
-def test_a_label_that_keeps_systemd_from_starting_the_program_is_a_failure_on_a_standby(bench, policy, tmp_path):
+def test_an_selinux_label_that_keeps_systemd_from_starting_a_service_is_a_failure_on_a_standby(bench, policy, tmp_path):
     policy.labels[tmp_path / "nginx"] = "user_home_t"
 
     assert [each.remedy for each in verdict(bench).failures] == [f"restorecon -Rv {tmp_path}/nginx"]
 
 
-def test_the_label_of_a_symlinks_target_is_checked(bench, policy, conf, tmp_path):
+def test_the_selinux_label_of_a_symlink_s_target_is_checked(bench, policy, conf, tmp_path):
     (tmp_path / "key.pem").touch()
     conf.with_name("key.pem").symlink_to(tmp_path / "key.pem")
     conf.with_name("dangling").symlink_to("/nowhere")
@@ -92,7 +94,7 @@ HARMLESS = {
 
 
 @pytest.mark.parametrize("case", HARMLESS)
-def test_a_harmless_label_is_not_reported(bench, policy, conf, case):
+def test_a_wrong_selinux_label_that_would_not_block_the_service_is_not_reported(bench, policy, conf, case):
     policy.labels[conf] = "user_home_t"
     HARMLESS[case](policy, conf)
 

@@ -25,7 +25,7 @@ def would_take_over(node):
     return json.loads(node.run("status", "--json")[1])["would_take_over"]
 
 
-def test_doctor_fails_and_names_the_vnic(router):
+def test_doctor_fails_and_names_the_vnic_whose_source_dest_check_is_on(router):
     router.check_source("ens5", True)
 
     status, output, _ = router.run("doctor")
@@ -36,7 +36,7 @@ def test_doctor_fails_and_names_the_vnic(router):
     assert "ens3" not in output
 
 
-def test_the_fitness_status_and_metrics_follow_doctor_at_once_in_both_directions(router):
+def test_status_and_metrics_show_a_change_of_the_source_dest_check_as_soon_as_doctor_has_seen_it(router):
     assert would_take_over(router)
 
     router.check_source("ens5", True)
@@ -54,7 +54,7 @@ def test_the_fitness_status_and_metrics_follow_doctor_at_once_in_both_directions
     assert (fitness(router).flaws, would_take_over(router)) == ((), True)
 
 
-def test_the_status_shows_a_repair_after_20_seconds_without_doctor(router):
+def test_status_notices_after_20_seconds_that_the_source_dest_check_is_off_again(router):
     router.check_source("ens5", True)
     assert would_take_over(router) is False
     router.check_source("ens5", False)
@@ -75,7 +75,7 @@ def test_the_probes_of_the_health_service_do_not_call_the_cloud(router):
 
 
 @pytest.mark.parametrize("is_on", [False, True])
-def test_a_source_check_that_cannot_be_read_keeps_its_last_known_state(router, is_on):
+def test_a_source_dest_check_that_cannot_be_read_keeps_its_last_known_state(router, is_on):
     router.check_source("ens5", is_on)
     doctor(router.mover)
     router.check_source("ens5", not is_on)
@@ -87,7 +87,7 @@ def test_a_source_check_that_cannot_be_read_keeps_its_last_known_state(router, i
     assert (NodeVerdict(findings).would_take_over, fitness(router).has(DEGRADED)) == (not is_on, is_on)
 
 
-def test_a_slow_read_of_the_source_check_does_not_overwrite_a_later_result(router, monkeypatch):
+def test_a_slow_read_of_the_source_dest_check_does_not_overwrite_a_later_result(router, monkeypatch):
     def repair_meanwhile(*arguments):
         monkeypatch.setattr(router.mover, "cloud", connect)
         yield from list(driver.examine_source_checks(*arguments))
@@ -106,7 +106,7 @@ def test_a_slow_read_of_the_source_check_does_not_overwrite_a_later_result(route
 
 
 @pytest.mark.parametrize("routed", [[], ["main"]], ids=["a server", "a router"])
-def test_an_interface_that_routes_nothing_may_have_the_source_check_on(router, routed):
+def test_an_interface_that_routes_nothing_may_have_the_source_dest_check_on(router, routed):
     router.check_source("ens5", True)
     doctor(router.mover)
     router.routing = {"router": bool(routed), "routed_groups": routed}

@@ -100,7 +100,7 @@ def test_a_recreated_ipv6_object_is_found_in_any_notation(bench: Bench) -> None:
     ]
 
 
-def test_the_table_has_a_row_per_vip_the_token_s_age_and_the_verdict(node: Node) -> None:
+def test_the_status_table_shows_each_vip_the_token_s_age_and_whether_the_node_would_take_over(node: Node) -> None:
     node.mover.claim("main", 20)
     data(node)
     node.clock.sleep(50)
@@ -164,7 +164,7 @@ def test_interfaces_that_cannot_be_read_are_unknown(node: Node) -> None:
     assert "interfaces: unknown: ip cannot be run" in node.run("status")[1]
 
 
-def test_failing_checks_are_listed_with_their_reasons(node: Node, tmp_path: Path) -> None:
+def test_failing_health_checks_are_listed_with_their_reasons(node: Node, tmp_path: Path) -> None:
     write(node.checks_file, exists("web", tmp_path / "up"), script("own", "/bin/true"))
 
     assert data(node)["failing_checks"] == {"web": "/usr/bin/test failed with status 1"}
@@ -226,7 +226,7 @@ def test_removed_and_pending_vips_have_a_note(node: Node) -> None:
     assert pending["NOTE"] == "404 no such object"
 
 
-def test_a_held_group_that_is_no_longer_configured_is_still_shown(node: Node) -> None:
+def test_a_held_vip_group_that_is_no_longer_configured_is_still_shown(node: Node) -> None:
     node.mover.claim("main", 20)
     node.configure(groups={})
 

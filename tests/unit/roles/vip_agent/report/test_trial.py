@@ -10,7 +10,7 @@ from cloudvip.report.trial import configuration
 from tests.unit.roles.vip_agent.emulated import holders
 
 
-def test_a_configuration_that_works_passes_and_moves_nothing(node):
+def test_trying_out_a_valid_configuration_passes_and_moves_no_vip(node):
     assert configuration(node.mover) == []
     assert holders(node.lab) == {None}
 
@@ -24,7 +24,7 @@ def test_a_configuration_that_works_passes_and_moves_nothing(node):
         ({"instance_id": "ocid1.instance.oc1..other"}, "the configuration is that of"),
     ],
 )
-def test_a_setting_that_cannot_work_fails_and_is_not_waited_for(node, wrong, said):
+def test_trying_out_a_configuration_with_a_wrong_setting_gives_a_permanent_failure(node, wrong, said):
     node.configure(**wrong)
 
     lasting = [finding.text for finding in configuration(node.mover) if not finding.temporary]
@@ -53,12 +53,12 @@ def test_a_missing_openssl_is_a_permanent_failure(node, monkeypatch):
     ("wrong", "said"),
     [({"private_ip_id": "ocid1.privateip.oc1..gone"}, "its object is"), ({"mac": "02:00:00:00:00:99"}, "no interface")],
 )
-def test_the_trial_finds_a_wrong_ocid_or_mac_address_of_any_vip(node, wrong, said):
+def test_trying_out_a_configuration_finds_a_wrong_ocid_or_mac_address_of_any_vip(node, wrong, said):
     node.configure({"main": {"revision": "r1", "vips": [node.vips[0], {**node.vips[1], **wrong}]}})
 
     assert said in " ".join(finding.text for finding in configuration(node.mover))
 
 
 @pytest.mark.parametrize(("rc", "stdout"), [(0, ""), (1, "[]"), (0, "{}"), (139, "")])
-def test_a_trial_with_unexpected_output_or_exit_status_fails(rc, stdout):
+def test_a_test_run_of_the_new_agent_fails_on_unexpected_output_or_exit_status(rc, stdout):
     assert _trial.failures({"rc": rc, "stdout": stdout, "stderr": ""}) != []

@@ -46,7 +46,7 @@ BREAKS: dict[str, Callable[[Node], object]] = {
 
 
 @pytest.mark.parametrize("fault", BREAKS)
-def test_all_reports_say_not_ready_after_a_fault_that_would_fail_a_claim(node: Node, fault: str) -> None:
+def test_status_doctor_and_metrics_say_not_ready_after_a_fault_that_would_fail_a_claim(node: Node, fault: str) -> None:
     BREAKS[fault](node)
 
     assert answers(node) == {False}
@@ -56,7 +56,7 @@ def test_all_reports_say_not_ready_after_a_fault_that_would_fail_a_claim(node: N
     "engine",
     [EngineStatus("pacemaker", (Obstacle("this node is in standby", "end it"),)), EngineStatus("pacemaker", (), "?")],
 )
-def test_all_reports_say_not_ready_if_the_engine_would_not_choose_the_node(
+def test_status_doctor_and_metrics_say_not_ready_if_the_cluster_manager_would_not_choose_the_node(
     node: Node, monkeypatch: pytest.MonkeyPatch, engine: EngineStatus
 ) -> None:
     monkeypatch.setattr("cloudvip.report.doctor.engine_status", lambda *_: engine)
@@ -64,7 +64,7 @@ def test_all_reports_say_not_ready_if_the_engine_would_not_choose_the_node(
     assert answers(node) == {False}
 
 
-def test_all_reports_say_not_ready_while_a_process_holds_the_group_s_lock(node: Node) -> None:
+def test_status_doctor_and_metrics_say_not_ready_while_a_process_holds_the_vip_group_s_lock(node: Node) -> None:
     with node.state.lock("main"):
         assert answers(node) == {False}
     assert answers(node) == {True}
@@ -82,7 +82,7 @@ def test_doctor_fails_if_the_interface_of_an_ipv6_vip_has_ipv6_disabled(
 
 
 @pytest.mark.parametrize(("state", "temporary"), [("deactivating", True), ("not-found", False)])
-def test_a_service_that_is_stopping_is_waited_for_and_a_missing_one_is_not(
+def test_status_reports_a_stopping_service_as_a_temporary_problem_and_a_missing_one_as_permanent(
     node: Node, monkeypatch: pytest.MonkeyPatch, state: str, temporary: bool
 ) -> None:
     monkeypatch.setattr("cloudvip.report.doctor.services.all_services", lambda *_: [Service("nginx", True)])
@@ -93,7 +93,7 @@ def test_a_service_that_is_stopping_is_waited_for_and_a_missing_one_is_not(
     assert reason["temporary"] is temporary
 
 
-def test_a_wrong_setting_and_its_repair_show_at_once(node: Node) -> None:
+def test_status_and_doctor_show_a_wrong_setting_and_its_repair_at_once(node: Node) -> None:
     assert answers(node) == {True}
     assert ready(node)
 

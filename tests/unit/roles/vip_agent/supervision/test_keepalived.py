@@ -8,11 +8,13 @@ from tests.unit.roles.vip_agent.supervision.properties import check
 
 
 @named
-def test_a_typical_service_is_served_or_fails_over(case, monkeypatch, tmp_path):
+def test_a_service_with_typical_start_and_crash_behaviour_keeps_running_or_fails_over(case, monkeypatch, tmp_path):
     check(case, keepalived, monkeypatch, tmp_path)
 
 
 @drawn(in_ci=100)
-def test_drawn_services_are_served_or_fail_over(seeds, monkeypatch, tmp_path):
+def test_randomly_drawn_services_with_varied_start_and_crash_behaviour_keep_running_or_fail_over(
+    seeds, monkeypatch, tmp_path
+):
     for seed in seeds:
         check(draw(seed), keepalived, monkeypatch, tmp_path)
