@@ -65,7 +65,10 @@ class Part(enum.StrEnum):
 
 @dataclass
 class Results:
-    """The results of the parts that have run. `beyond` names the packages that the agent uses but should not need."""
+    """The results of the benchmark's parts that have run.
+
+    `beyond` names the Debian packages that cloudvip's node agent uses, apart from its documented dependencies.
+    """
 
     mover: list[Measure] = field(default_factory=list)
     curve: list[measures.Claims] = field(default_factory=list)
@@ -162,9 +165,9 @@ def main(
     ] = None,
     output: Annotated[Path, typer.Option("--json", help="Where the results go as JSON.")] = CACHE / "results.json",
 ) -> None:
-    """Measure the mover, failovers and the playbooks in the lab, against other tools and the released version.
+    """Measure cloudvip's node agent, failovers and playbooks in the lab, against other tools and the released version.
 
-    Fails if a budget is missed.
+    Fails if a measurement exceeds its budget (the highest acceptable value).
     """
     results = Results()
     try:

@@ -10,12 +10,16 @@ import sys
 import time
 
 _VRRP = 112
-# The slowest profile advertises every 1 s, and a master has to be elected first.
+# The timeout for receiving a VRRP advert. With the slowest timers, adverts are 1 s apart, and a master has to be
+# elected first.
 _PATIENCE_SECONDS = 20.0
 
 
 def _next_advert(channel: socket.socket) -> int:
-    """Wait for an advert, and return its time. cloudvip's health messages are VRRP too, for the virtual router 0."""
+    """Wait for a VRRP advert, and return its time of arrival.
+
+    Skip packets with the virtual router ID 0: they are cloudvip's health messages, not keepalived's adverts.
+    """
     deadline = time.monotonic() + _PATIENCE_SECONDS
     while time.monotonic() < deadline:
         packet = channel.recv(65535)

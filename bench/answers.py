@@ -1,12 +1,12 @@
 #!/usr/bin/python3 -IS
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A replacement for ssh that records the responses of cluster 1's nodes, or replays them for any cluster.
+"""A replacement for ssh that records the responses of one real cluster (cluster 1), or replays them for any cluster.
 
-An idle run sends every node the same commands in the same order, so responses are replayed by their sequence number.
-The values that differ between clusters are substituted: names, networks, MAC addresses, the revisions of groups, the
-digests of configurations, and the checksums of the files that contain any of these.
+A playbook run that changes nothing sends every node the same commands in the same order, so responses are replayed by
+their sequence number. The values that differ between clusters are substituted: names, networks, MAC addresses, the
+revisions of VIP groups, the digests of configurations, and the checksums of the files that contain any of these.
 
-This program's time is measured as the controller's, so it imports very little, and is nearly as fast as ssh.
+This program's time counts toward the Ansible controller's, so it imports very little, and is nearly as fast as ssh.
 """
 
 from __future__ import annotations
@@ -17,36 +17,42 @@ import sys
 FOLDER, MODE = "CLOUDVIP_BENCH_ANSWERS", "CLOUDVIP_BENCH_SSH"
 """Environment variables: the directory of the recorded responses, and the mode, `record` or `replay`."""
 LARGEST = 200
-"""The highest number of a healthy cluster."""
+"""Simulated clusters are numbered from 1. This is the highest number that a healthy one may have."""
 BROKEN = LARGEST + 1
-"""The number of a cluster whose first node dies in mid-run."""
+"""The number that identifies the simulated cluster whose first node becomes unreachable during the playbook run."""
 _ANSWERS_BEFORE_DEATH = 4
 _FIRST_NETWORK = 20
 _LOCK = "/run/cloudvip-run.lock"
 # The marker that Ansible waits for before it sends a module. It is followed by 32 random letters for each command.
 _READY = b"BECOME-SUCCESS-"
 _LETTERS = 32
-# The text between the path of a file and its checksum in an answer.
+# The bytes between a file's path and its SHA-256 checksum in a node's JSON response.
 _CHECKSUM = b'": {"sha256": "'
 
 
 def network(cluster: int) -> str:
-    """Return the first two octets of a cluster's addresses. Cluster 1 has those of the lab's default topology."""
+    """Return the first two octets of a simulated cluster's IP addresses. Cluster 1 uses the lab's default network."""
     return f"172.{_FIRST_NETWORK + cluster - 1}."
 
 
 def name(cluster: int) -> str:
-    """Return a cluster's name, the prefix of its nodes' names. It is not hexadecimal, so no checksum contains it."""
+    """Return a simulated cluster's name, with which its nodes' names begin.
+
+    The name has non-hexadecimal letters, so a search and replace of it in a response cannot alter a checksum.
+    """
     return f"web{cluster:03}"
 
 
 def revisions_file(folder: str, cluster: int) -> str:
-    """Return the path of the file that maps cluster 1's revisions and digests to this cluster's, a pair per line."""
+    """Return the path of the file with the hashes to substitute when SSH responses are replayed for this cluster.
+
+    Each line has a configuration hash of the recorded cluster, and the corresponding hash of this one.
+    """
     return f"{folder}/revisions-{cluster}"
 
 
 def as_of(cluster: int, answer: bytes, folder: str) -> bytes:
-    """Rewrite a recorded response of cluster 1 as the response of the same node in another cluster."""
+    """Adapt an SSH response recorded on cluster 1 to another cluster, by substituting names, addresses and hashes."""
     file = revisions_file(folder, cluster)
     revisions = _read(file).decode().splitlines() if os.path.exists(file) else []
     for first, its in (
@@ -83,7 +89,7 @@ def _checksums(answer: bytes) -> list[tuple[str, str]]:
 
 
 def _with_own_checksums(cluster: int, answer: bytes, folder: str) -> bytes:
-    """Return the response with each file's checksum recomputed for this cluster."""
+    """Return a recorded SSH response, with its file checksums recomputed for the files of the simulated `cluster`."""
     for _, checksum in _checksums(answer):
         import hashlib
 
@@ -138,8 +144,8 @@ def main() -> int:
     folder, replay = os.environ[FOLDER], os.environ[MODE] == "replay"
     cluster = int(host.split(".")[1]) - _FIRST_NETWORK + 1
     if _LOCK in command:
-        # A run renews its lock at timed intervals, so these commands have no sequence number. All get the same
-        # response.
+        # The playbook renews its lock on the node by a timer, so these SSH commands come in no fixed order. Use one
+        # recorded response for all of them.
         answer = f"{folder}/lock"
         return _replay(answer, cluster, command) if replay else _record(answer)
     count = _count(f"{folder}/{host}.count")

@@ -57,7 +57,10 @@ def _settings() -> dict[str, Any]:
 
 
 class Contest:
-    """A pair in AWS whose engine is stopped, for timing takeovers from n1 to n2. Its methods raise BenchError."""
+    """Two nodes in the emulated AWS, for timing VIP takeovers from n1 to n2. The methods raise BenchError.
+
+    keepalived is stopped, so only the benchmark moves the VIPs.
+    """
 
     def __init__(self) -> None:
         host("lab", "down")
@@ -83,13 +86,14 @@ class Contest:
         Control().add_fault(_LATENCY)
 
     def run(self, script: str, group: str, node: Node | None = None) -> Run:
-        """Run agents on a node, by default the new holder."""
+        """Run and time a shell script that calls resource agents, by default on the node that takes the VIPs over."""
         return (node or self._new).time(["/bin/sh", "-ec", script], {**_ENVIRONMENT, "OCF_RESKEY_group": group})
 
     def takeover(self, group: str, script: str) -> float:
-        """Milliseconds from the start of the agents until the last of the addresses has answered on the new holder."""
+        """Return the ms from starting the resource agents until every VIP answers from the node that takes over."""
         targets = [Target("vip", address, "client", address) for address in _GROUPS[group]]
-        # Unlike the agent's stop, `release` leaves no lingering address that would still answer.
+        # Use `cloudvip release`: the resource agent's stop would keep the VIPs on loopback for a while, where they
+        # would still answer.
         self._new.sh(f"{COMMAND} release {group}")
         self.run(f"{AGENT} stop; {AGENT} start", group, self._old)
 
@@ -105,9 +109,9 @@ class Contest:
 
 
 def _awsvip(addresses: Sequence[str], is_hurried: bool) -> str:
-    """Return a script that starts awsvip for each address. `ip` takes the place of IPaddr2.
+    """Return a script that starts the resource agent awsvip for each address, and adds the address with `ip`.
 
-    The agents run sequentially, as in a Pacemaker group, or with `is_hurried` in parallel and without their delay.
+    The agents run sequentially, as in a Pacemaker group, or with `is_hurried` in parallel and with api_delay=0.
     """
     start = f"OCF_RESKEY_api_delay={0 if is_hurried else 3} {_THEIRS}/awsvip start"
     end = "&" if is_hurried else ";"
@@ -142,7 +146,8 @@ def aws(count: int) -> list[Measure]:
         ours = took.pop("cloudvip")
         measures += [Measure(f"takeover of {title}", name, ours, series, 1 / 2) for name, series in took.items()]
         contest.takeover(group, scripts["cloudvip"])
-        # Without `monapi`, the monitor of aws-vpc-move-ip would not call the API at all.
+        # Set the parameter `monapi`. Without it, the monitor action of the resource agent aws-vpc-move-ip would not
+        # call the EC2 API at all.
         monitors = {"ours": AGENT, "theirs": f"OCF_RESKEY_monapi=true {_THEIRS}/{agent}"}
         used = measure({name: functools.partial(cpu, each, group) for name, each in monitors.items()})
         measures.append(Measure(f"CPU of a monitor for {title}", f"one {agent}", used["ours"], used["theirs"], 1 / 10))

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Measure how much a quorum device and fencing slow down a failover, with one pair that has them and one without."""
+"""Measure how much a quorum device and fencing slow down a failover, by comparing two clusters with and without."""
 
 from __future__ import annotations
 
@@ -33,7 +33,10 @@ class Pairs(Bed):
         self.play("inventory_certainty")
 
     def cut_power(self, cluster: str) -> float:
-        """Cut the power of a cluster's holder, and start it again. Return the outage in ms. Raises BenchError."""
+        """Cut the power of the node with the cluster's VIP, and boot it again. Return the VIP's outage in ms.
+
+        Raises BenchError.
+        """
         until(functools.partial(self._well, CLUSTERS[cluster]), f"a whole cluster {cluster}", 120)
         status = self.control.status()
         holder = str(next(status.holder(ip) for ip in status.floating if ip.address == VIPS[cluster]))
@@ -62,7 +65,7 @@ class Pairs(Bed):
 
 
 def failovers(pairs: Pairs, repetitions: int) -> list[Measure]:
-    """Measure the outage of a power cut, alternating between the two clusters."""
+    """Measure the VIP's outage after a power cut, alternating between the clusters with and without fencing."""
     found: dict[str, list[float]] = {name: [] for name in CLUSTERS}
 
     def cut(name: str) -> None:

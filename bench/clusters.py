@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Measure a playbook run for many clusters. The responses of three real nodes are replayed for all clusters."""
+"""Measure one playbook run against many simulated clusters, which replay the SSH responses of three real nodes."""
 
 from __future__ import annotations
 
@@ -32,23 +32,25 @@ _MODEL, _SETTINGS, _GENERATION = (
 _ANSWERS = CACHE / "answers"
 _INVENTORY = CACHE / "clusters"
 _LOG = CACHE / "clusters.log"
-# The exit status of a run in which a node has not answered.
+# The exit status of ansible-playbook when a host is unreachable.
 _UNREACHABLE = 4
 FEW = 10
-"""The number of clusters in the small run, which is the baseline for the run with many."""
+"""The number of clusters in a small playbook run, whose CPU time per cluster is the baseline for the large run."""
 
 
 class Job(enum.Enum):
-    """A job for every cluster: a playbook, and the last octets of the VIPs that it configures."""
+    """A benchmark scenario for all clusters: the playbook to run, and the last octets of the VIPs to configure."""
 
     NOTHING = ("site.yml", (140, 141))
     ADD = ("playbooks/vips.yml", (140, 141, 142))
 
 
 class Took(NamedTuple):
-    """The cost of a run: seconds of wall-clock and controller CPU time, and MB of the largest process and of all.
+    """The time and memory that a playbook run has used.
 
-    tasks: for each cluster, the counts ok, changed, unreachable and failed from Ansible's recap.
+    `wall` and `cpu` (on the controller) are in seconds. `largest` is the memory of the largest process and `memory`
+    that of all processes, in MB. `tasks` has each cluster's counts ok, changed, unreachable and failed from Ansible's
+    recap.
     """
 
     wall: float
@@ -64,8 +66,8 @@ def _cluster(number: int, vips: Iterable[int]) -> dict[str, Any]:
         "hosts": {f"{name}n{node}": {"ansible_host": f"{subnet}.{130 + node}"} for node in (1, 2, 3)},
         "vars": {
             "cloudvip_cloud": "none",
-            # Fix the router ID: by default it is derived from the cluster's name, and would differ from the recorded
-            # one.
+            # Pin the VRRP router ID. By default it is derived from the cluster's name, and would then differ from the
+            # ID in the recorded SSH responses.
             "cloudvip_virtual_router_ids": {"main": 231},
             "cloudvip_vips": [{"name": f"vip{last}", "address": f"{subnet}.{last}", "prefix": 28} for last in vips],
         },
@@ -73,7 +75,10 @@ def _cluster(number: int, vips: Iterable[int]) -> dict[str, Any]:
 
 
 def model(number: int, job: Job) -> Any:
-    """Return the model of a cluster after the job. Its nodes have only the interface of the VIPs."""
+    """Return the configuration model that cloudvip computes for a simulated cluster with the VIPs of `job`.
+
+    Each node has a single network interface.
+    """
     cluster, facts = _cluster(number, job.value[1]), {}
     for index, (node, variables) in enumerate(cluster["hosts"].items()):
         mac = f"02:{number - 1:02x}:17:00:00:{index:02x}"
@@ -86,7 +91,7 @@ def model(number: int, job: Job) -> Any:
 
 
 def _revisions(number: int) -> Iterator[str]:
-    """Yield the revision of a cluster's group and the digest of its configuration, after each job."""
+    """Yield a simulated cluster's configuration hashes for each scenario: its VIP group's revision, and its digest."""
     for job in Job:
         built = model(number, job)
         yield built["groups"][0]["revision"]
@@ -94,7 +99,7 @@ def _revisions(number: int) -> Iterator[str]:
 
 
 def write_revisions(folder: Path, number: int) -> None:
-    """Write the file from which `answers.as_of` reads a cluster's revisions and digests."""
+    """Write the file that pairs the recorded cluster's configuration hashes with those of this simulated cluster."""
     lines = (f"{first} {own}\n" for first, own in zip(_revisions(1), _revisions(number), strict=True))
     Path(answers.revisions_file(str(folder), number)).write_text("".join(lines), encoding="utf-8")
 
@@ -117,7 +122,10 @@ def memory(pid: int) -> float:
 
 
 def _play(clusters: Sequence[int], job: Job, mode: str) -> Took:
-    """Run a job's playbook for the clusters with these numbers, and return its cost. Raises BenchError."""
+    """Run a scenario's playbook against the clusters with these numbers, and return the time and memory used.
+
+    Raises BenchError.
+    """
     folder = _ANSWERS / job.name.lower()
     if mode == "record":
         shutil.rmtree(folder, ignore_errors=True)
@@ -164,22 +172,25 @@ def _play(clusters: Sequence[int], job: Job, mode: str) -> Took:
 
 
 def record() -> None:
-    """Build a cluster in a fresh lab, and record its nodes' responses for each job. Raises BenchError."""
+    """Build a real cluster in a fresh lab, and record its nodes' SSH responses in each scenario. Raises BenchError."""
     shutil.rmtree(_INVENTORY, ignore_errors=True)
     variables = _INVENTORY / "group_vars"
     variables.mkdir(parents=True)
     shutil.copy(ROOT / "inventory" / "lab-l2" / "group_vars" / "all.yml", variables)
     host("lab", "down")
     host("lab", "up", "--cloud", "none", "--topology", "vrouters")
-    # The first run builds the cluster, and the second picks up facts that only exist then. The third is the idle run to
-    # keep.
+    # The first playbook run builds the cluster, and the second gathers facts that only exist afterwards. Only the
+    # recording of the third run, which changes nothing, is kept.
     for _ in range(3):
         _play([1], Job.NOTHING, "record")
     _play([1], Job.ADD, "record")
 
 
 def replay(clusters: int) -> list[Measure]:
-    """Replay each job for one cluster, for a few, and for many. Among the many, the first cluster fails."""
+    """Time each scenario's playbook against 1, FEW and `clusters` simulated clusters.
+
+    In the largest run, a node of the first cluster becomes unreachable.
+    """
     healthy = range(1, clusters)
     measures = []
     for job, title, cpu_budget, memory_budget in (
@@ -189,11 +200,13 @@ def replay(clusters: int) -> list[Measure]:
         one, few = _play([1], job, "replay"), _play(range(1, FEW + 1), job, "replay")
         many = _play([answers.BROKEN, *healthy], job, "replay")
         among_few = Series(((few.cpu - one.cpu) / (FEW - 1),), "s")
-        # Leave the broken cluster out of the count: it takes less time, and would make the others look cheaper.
+        # Compute the CPU time per cluster without counting the cluster with the unreachable node: that one ends early,
+        # and would lower the average.
         each = Series(((many.cpu - one.cpu) / (len(healthy) - 1),), "s")
         first, *others = (many.tasks[answers.name(number)] for number in healthy)
         usual, alone = few.tasks[answers.name(2)], one.tasks[answers.name(1)]
-        # The first healthy cluster also runs some or all of the tasks that run once for all clusters.
+        # The first healthy cluster may have higher task counts than the others, because Ansible's recap attributes
+        # run-once tasks to it.
         harmed = sum(tasks != usual for tasks in others) + (not usual <= first <= alone)
         measures += [
             Measure(f"{title}: controller's CPU for the first cluster", "", Series((one.cpu,), "s"), None, 60),

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Compare this version with the released one: the time of a takeover, and the outage when the holder dies."""
+"""Compare this version of cloudvip with the released one: a VIP takeover's duration, and the outage of a power cut."""
 
 from __future__ import annotations
 
@@ -18,13 +18,16 @@ _AGENT = "OCF_ROOT=/usr/lib/ocf OCF_RESKEY_group=main /usr/lib/ocf/resource.d/cl
 
 
 def claim(site: Site) -> float:
-    """Let the first node release the VIPs and claim them again. Returns the ms of the claim. Raises BenchError."""
+    """Stop and start the VIPs' resource agent on the first node, and return the start's duration in ms.
+
+    Raises BenchError.
+    """
     timed = f"began=$(date +%s%N) && {_AGENT} start >&2 && echo $(($(date +%s%N) - began))"
     return int(site.run(f"{_AGENT} stop >&2 && {timed}")) / 1e6
 
 
 def monitor(site: Site) -> float:
-    """Return the ms of processor time that a monitor takes on the first node. Raises BenchError."""
+    """Return the CPU time in ms of the resource agent's monitor action on the first node. Raises BenchError."""
     timer = shlex.quote(Path(__file__).with_name("timed.py").read_text(encoding="utf-8"))
     took = json.loads(site.run(f"python3 -c {timer} -1 /usr/bin/env {_AGENT} monitor"))
     if took["status"] != 0:
@@ -33,7 +36,10 @@ def monitor(site: Site) -> float:
 
 
 def takeovers(before: Site, now: Site, repetitions: int) -> list[Measure]:
-    """Time claims and monitors, alternating between the two clusters, with Pacemaker in maintenance mode."""
+    """Time the resource agent's start and monitor actions, alternating between the released and the current version.
+
+    Pacemaker is in maintenance mode meanwhile.
+    """
     theirs: list[float] = []
     ours: list[float] = []
     their_cpu: list[float] = []
@@ -54,7 +60,10 @@ def takeovers(before: Site, now: Site, repetitions: int) -> list[Measure]:
 
 
 def cut_power(site: Site) -> float:
-    """Move the VIPs to Pacemaker's DC and cut its power. Return the longest outage in ms. Raises BenchError."""
+    """Move the VIPs to Pacemaker's designated controller, and cut that node's power.
+
+    Return the longest outage of any VIP in ms. Raises BenchError.
+    """
     coordinator = site.run(f"{_SETTLE} && crmadmin --dc_lookup --quiet")
     if site.run(f"{_GROUP} --locate --quiet") != coordinator:
         site.run(f"{_GROUP} --move --node {coordinator} && {_SETTLE} && {_GROUP} --clear && {_SETTLE}")
@@ -65,7 +74,7 @@ def cut_power(site: Site) -> float:
 
 
 def failovers(before: Site, now: Site, repetitions: int) -> list[Measure]:
-    """Measure the outage of a power cut, alternating between the two clusters."""
+    """Measure the VIPs' outage after a power cut, alternating between the released and the current version."""
     theirs: list[float] = []
     ours: list[float] = []
     turns(repetitions, lambda: theirs.append(cut_power(before)), lambda: ours.append(cut_power(now)))

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Compare failovers with keepalived: the tutorials' configuration and cloudvip's, alternating on the same two nodes."""
+"""Compare the failover times of keepalived as public tutorials configure it and as cloudvip does, on the same nodes."""
 
 from __future__ import annotations
 
@@ -20,10 +20,11 @@ from lab.control import Machine
 from lab.probe import NS_PER_MS, Probe, Sample, Target, analyse
 
 COUNTS = (1, 3, 10)
-"""The numbers of VIPs to fail over. Each case uses the first VIPs of the same list, so none has to be deleted."""
+"""The numbers of VIPs to fail over. Each case takes a prefix of the same VIP list, so no VIP is deleted in between."""
 HOLDER, SUCCESSOR = "n1", "n2"
 TUTORIAL, EQUAL, BALANCED, FAST = "tutorial", "equal timers", "balanced", "fast"
-# The playbook's extra variables for each set of timers. EQUAL matches the tutorials, which keep VRRP's defaults.
+# The playbook's extra variables for each set of VRRP timers. EQUAL has VRRP's default timers, like the keepalived
+# tutorials that cloudvip is compared with.
 TIMERS: Mapping[str, Mapping[str, Any]] = {
     EQUAL: {"keepalived_advert_int": 1, "keepalived_down_timer_adverts": 3},
     BALANCED: {},
@@ -41,7 +42,10 @@ _POLL_SECONDS = 0.1
 
 @dataclass(frozen=True)
 class Failovers:
-    """One contender's failovers of `vips` VIPs. `outages` has each failover's outages per VIP in ms, shortest first."""
+    """The measured failovers of `vips` VIPs with one keepalived configuration (`contender`).
+
+    `outages` has a tuple for each failover, with each VIP's outage in ms, shortest first.
+    """
 
     contender: str
     vips: int
@@ -49,12 +53,12 @@ class Failovers:
 
     @property
     def first(self) -> Series:
-        """The outages of the VIP that was back first."""
+        """For each failover, the outage in ms of the VIP that recovered first."""
         return Series(tuple(each[0] for each in self.outages), "ms")
 
     @property
     def last(self) -> Series:
-        """The outages of the VIP that was back last."""
+        """For each failover, the outage in ms of the VIP that recovered last."""
         return Series(tuple(each[-1] for each in self.outages), "ms")
 
     def to_json(self) -> dict[str, Any]:
@@ -68,7 +72,10 @@ class Failovers:
 
 
 def outages(samples: Iterable[Sequence[Sample]]) -> tuple[float, ...]:
-    """Each VIP's outage in ms, the shortest first, from its samples since the fault. Raises BenchError without one."""
+    """Return each VIP's outage in ms, shortest first, computed from the probe packets sent since the fault.
+
+    Raises BenchError if a VIP had no outage, or did not recover on the standby node.
+    """
     found = []
     for each in samples:
         ended = [o for o in analyse(each).outages if o.end is not None]
@@ -80,7 +87,7 @@ def outages(samples: Iterable[Sequence[Sample]]) -> tuple[float, ...]:
 
 
 def measures(found: Iterable[Failovers]) -> list[Measure]:
-    """Return the comparisons with the tutorials that have a budget."""
+    """Return the ratios of cloudvip's outages to those of the tutorials' keepalived that must stay below a limit."""
     by_name = {(each.contender, each.vips): each for each in found}
 
     def against(contender: str, vips: int) -> tuple[Failovers, Failovers]:
@@ -99,7 +106,7 @@ def measures(found: Iterable[Failovers]) -> list[Measure]:
 
 
 def tutorial_configuration(own: Machine, peer: Machine) -> str:
-    """keepalived.conf with what the tutorials set, and the defaults that they rely on."""
+    """Return a keepalived.conf as in public tutorials for Oracle Cloud, with their implicit defaults spelled out."""
     state, priority = ("MASTER", 200) if own.name == HOLDER else ("BACKUP", 100)
     interface = own.vnics[0].interface
     tracked = "\n        ".join(vnic.interface for vnic in own.vnics)
@@ -130,14 +137,14 @@ vrrp_instance bench {{
 
 
 def tutorial_script(vnic_id: str, addresses: Iterable[str]) -> str:
-    """Return the tutorials' notify script, which calls Oracle's CLI once per address, sequentially."""
+    """Return a keepalived notify script as in public tutorials: it moves one VIP after another with Oracle's CLI."""
     exports = [f"export {name}={shlex.quote(value)}" for name, value in CLI_ENVIRONMENT.items()]
     calls = [shlex.join(assign_argv(vnic_id, address)) for address in addresses]
     return "\n".join(["#!/bin/sh", *exports, *calls, ""])
 
 
 def with_vips(config: str, addresses: Iterable[str]) -> str:
-    """Return a node's config.json with its only group reduced to these addresses."""
+    """Return the text of cloudvip's config.json, with all VIPs except `addresses` removed from its only VIP group."""
     data = json.loads(config)
     (group,) = data["groups"].values()
     group["vips"] = [vip for vip in group["vips"] if vip["address"] in set(addresses)]
@@ -163,13 +170,16 @@ class Pair(Bed):
         self.nodes: dict[str, Node] = {}
         self.vips: list[Address] = []
         self.configurations: dict[str, str] = {}
-        """Each node's config.json, which is the same for all timers."""
+        """The text of cloudvip's config.json on each node. It does not depend on the VRRP timers."""
         self.keepalived: dict[str, dict[str, str]] = {}
-        """keepalived.conf by timers and node."""
+        """The text of keepalived.conf, indexed by the name of the set of VRRP timers and then by the node."""
         self._adverts = (Path(__file__).parent / "adverts.py").read_text(encoding="utf-8")
 
     def build(self) -> None:
-        """Reset the lab, run the playbook with each set of timers, and keep its keepalived.conf. Raises BenchError."""
+        """Reset the lab, run the playbook once per set of VRRP timers, and save each keepalived.conf.
+
+        Raises BenchError.
+        """
         self.fresh()
         for name, options in TIMERS.items():
             self.play("inventory_failover", "--extra-vars", json.dumps(options))
@@ -192,8 +202,8 @@ class Pair(Bed):
         vip = self.vips[0]
         for node in self.nodes.values():
             release = self.install_cli(node)
-            # An untimed first call compiles the CLI's bytecode. It moves nothing, because the address is already on
-            # that VNIC.
+            # Call the CLI once, untimed, so that Python compiles its bytecode. The call assigns the VIP to the VNIC
+            # that already has it, so nothing moves.
             node.time(assign_argv(str(here[vip.id]), vip.address), CLI_ENVIRONMENT)
         keepalived = self.nodes[HOLDER].sh("dpkg-query -W -f '${Version}' keepalived")
         return {"oci-cli": release, "keepalived": keepalived}
@@ -231,37 +241,43 @@ class Pair(Bed):
         return outages([s for s in probe.samples(target, fault) if s.sent < back] for target in targets)
 
     def held(self, count: int) -> bool:
-        """Whether the cloud delivers the first `count` VIPs to the holder."""
+        """Return whether the cloud has the first `count` VIPs assigned to the node that is master before a failover."""
         here = self.delivered()
         return all(here[vip.id] == vip.away for vip in self.vips[:count])
 
     def hear(self) -> int:
-        """Wait until the successor has received two adverts. Return the middle of the next interval (monotonic ns)."""
+        """Wait until the backup node has received two VRRP adverts.
+
+        Return the time (monotonic ns) halfway between the second advert and the next one.
+        """
         heard = json.loads(self.nodes[SUCCESSOR].sh(f"python3 -IS -c {shlex.quote(self._adverts)}"))
         middle: int = heard["at"] + heard["interval"] // 2
         return middle
 
 
 class Contender(Protocol):
-    """A way to set keepalived up on both nodes of a Pair."""
+    """One of the keepalived configurations that the benchmark compares, applied to both nodes."""
 
     name: str
 
     def start(self) -> None:
-        """Prepare the nodes before the first `begin`. No other contender is running."""
+        """Install this keepalived configuration on the nodes. No other configuration is running at this point."""
         ...
 
     def begin(self, count: int) -> None:
-        """Make the holder serve the first `count` VIPs, with the successor as its backup."""
+        """Start keepalived so that HOLDER is master and serves the first `count` VIPs, and SUCCESSOR is its backup."""
         ...
 
     def stop(self) -> None:
-        """Stop the contender's services, and remove the VIPs from the interfaces."""
+        """Stop keepalived on both nodes, and remove the VIPs from their interfaces."""
         ...
 
 
 class Tutorial:
-    """keepalived as the tutorials set it up. The VIPs are permanently configured on both nodes."""
+    """keepalived as public tutorials configure it, without cloudvip.
+
+    Both nodes always have the VIPs on an interface.
+    """
 
     name = TUTORIAL
 
@@ -282,17 +298,19 @@ class Tutorial:
         for name, node in self._pair.nodes.items():
             script = tutorial_script(self._pair.machines[name].vnics[0].vnic_id, addresses)
             node.sh(f"cat > {_SCRIPT} && chmod 755 {_SCRIPT}", script.encode())
-        # The holder is already master, or becomes master and claims. The restart makes the successor a backup again.
-        # The playbook's keepalived unit also starts cloudvip-vrrp, which must not run beside the tutorial's set-up.
+        # Make HOLDER the VRRP master, and restart keepalived on SUCCESSOR so that it is a backup again. Starting
+        # keepalived also starts the unit cloudvip-vrrp; stop that, because this configuration must run without
+        # cloudvip.
         self._pair.nodes[HOLDER].sh("systemctl start keepalived && systemctl stop cloudvip-vrrp")
         self._pair.nodes[SUCCESSOR].sh("systemctl restart keepalived && systemctl stop cloudvip-vrrp")
         self._pair.hear()
         until(self._idle, f"the end of {HOLDER}'s first claim")
-        # A thawed holder is still master and runs no notify script, so move the VIPs back through the API.
+        # After being frozen and resumed, the old master still considers itself master and runs no notify script. So
+        # move the VIPs back to it through the cloud's API.
         self._pair.put_away(vips)
 
     def stop(self) -> None:
-        # Stop the successor first, or it would become master and claim the VIPs.
+        # Stop keepalived on the backup node first, or that node would become master and take the VIPs.
         for name in (SUCCESSOR, HOLDER):
             self._pair.nodes[name].sh("systemctl stop keepalived")
             self._addresses(name, "delete")
@@ -309,7 +327,7 @@ class Tutorial:
 
 
 class Cloudvip:
-    """keepalived as cloudvip's playbook sets it up, with one set of timers."""
+    """keepalived as cloudvip's playbook configures it, with one set of VRRP timers."""
 
     def __init__(self, pair: Pair, name: str) -> None:
         self.name = name
@@ -324,7 +342,8 @@ class Cloudvip:
         for name, node in self._pair.nodes.items():
             configuration = with_vips(self._pair.configurations[name], addresses)
             node.sh(f"cat > {CONFIG}", configuration.encode())
-        # The node that starts first becomes master and remains master: after a thaw, it takes its VIPs back.
+        # The node whose keepalived starts first becomes master. It stays master when it is frozen and resumed, and then
+        # takes its VIPs back.
         for name in (HOLDER, SUCCESSOR):
             self._pair.nodes[name].sh("systemctl start keepalived")
         until(lambda: self._taken_up(count), f"{count} VIPs on {HOLDER}")
@@ -340,7 +359,7 @@ class Cloudvip:
 
 
 def failovers(pair: Pair, repetitions: int) -> list[Failovers]:
-    """Run `repetitions` failovers for each contender and number of VIPs, alternating between the contenders."""
+    """Run `repetitions` failovers for each keepalived configuration and number of VIPs, in alternating order."""
     found: dict[tuple[str, int], list[tuple[float, ...]]] = defaultdict(list)
 
     def work(contender: Contender) -> None:
@@ -351,7 +370,7 @@ def failovers(pair: Pair, repetitions: int) -> list[Failovers]:
         contender.stop()
 
     ours = [Cloudvip(pair, name) for name in TIMERS]
-    # The last playbook run has left its configuration running.
+    # keepalived is still running from the last playbook run, so stop it before the first measurement.
     ours[-1].stop()
     contenders: list[Contender] = [Tutorial(pair), *ours]
     turns(repetitions, *(functools.partial(work, contender) for contender in contenders))

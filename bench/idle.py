@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Measure the CPU and memory of cloudvip's units on an idle node, compared with the engine's."""
+"""Measure the CPU and memory of cloudvip's systemd units on an idle node, compared with Pacemaker or keepalived."""
 
 from __future__ import annotations
 
@@ -15,7 +15,8 @@ from bench.stats import Measure, Series
 from lab.nodes import inside
 
 _ENGINE = ("corosync", "pacemaker", "keepalived")
-# The cgroup of a timer's service ends with each run, so give each one a slice, which keeps the sum.
+# systemd removes the cgroup of a timer-started service after each run. Put each such service into its own slice, whose
+# cgroup accumulates the CPU time of all runs.
 _SLICES = r"""
 for unit in $(cd /etc/systemd/system && basename -s .timer cloudvip-*.timer); do
     mkdir -p /run/systemd/system/$unit.service.d
@@ -26,7 +27,7 @@ systemctl daemon-reload
 
 
 def _cgroups(node: str) -> dict[str, Path]:
-    """Return the cgroups of our units and the engine's, by the unit's name."""
+    """Return the cgroup paths of cloudvip's systemd units and of corosync, Pacemaker and keepalived, by unit name."""
     mount = re.findall(r"(\S+) cgroup2 ", Path("/proc/mounts").read_text())[0]
     init = Path(f"/proc/{inside.init(node)}/cgroup").read_text().partition("0::/")[2].strip()
     root = Path(mount, init).parent
@@ -39,7 +40,10 @@ def _cpu_seconds(node: str) -> dict[str, float]:
 
 
 def _megabytes(cgroup: Path) -> float:
-    """Add up the processes' proportional set sizes. With cgroup v1, a container's units have no memory controller."""
+    """Return a cgroup's memory in MB, as the sum of its processes' proportional set sizes (PSS).
+
+    The memory controller cannot be used: with cgroup v1, the units inside a container have none.
+    """
     total = 0
     for pid in (cgroup / "cgroup.procs").read_text().split():
         with contextlib.suppress(OSError):
@@ -48,9 +52,9 @@ def _megabytes(cgroup: Path) -> float:
 
 
 def watch(nodes: Mapping[str, str], seconds: float = 120) -> list[Measure]:
-    """Measure the nodes' CPU and memory for `seconds`. `nodes` maps each node to its title. Raises BenchError.
+    """Measure the nodes' CPU and memory use for `seconds`. Raises BenchError.
 
-    `seconds` should be a multiple of the systemd timers' intervals.
+    `nodes` maps each node to its label in the report. `seconds` should be a multiple of the systemd timers' intervals.
     """
     for node in nodes:
         Node(node).sh(_SLICES)
@@ -74,6 +78,7 @@ def watch(nodes: Mapping[str, str], seconds: float = 120) -> list[Measure]:
 def idle(engine: str) -> list[Measure]:
     """Build two routers, and measure the idle CPU and memory of both. Raises BenchError."""
     standby = Routers(engine).standby(0)
-    # The health service polls more often for half a minute after a run.
+    # Wait, because cloudvip's health service polls more often for half a minute after a playbook run, which would
+    # inflate the idle figures.
     time.sleep(35)
     return watch({node: f"idle {'standby' if node == standby else 'holder'}" for node in NODES})

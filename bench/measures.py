@@ -1,5 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The measurements of the mover. Contenders alternate, so that load on the machine affects them equally."""
+"""Benchmarks of cloudvip's node agent, which moves VIPs through the cloud's API.
+
+The compared tools run alternately, so that load on the machine affects them equally.
+"""
 
 from __future__ import annotations
 
@@ -15,7 +18,8 @@ from lab.cloud.auth import TOKEN_TTL
 LATENCIES_MS = (0, 150, 1000)
 _ASSIGN = "oci network vnic assign-private-ip"
 _STEADY_NODES = ("n1", "n2")
-# Seconds for counting API calls: with the audit, enough for several audits; without it, enough that one would have run.
+# For how many seconds API calls are counted, with and without the periodic check of the VIPs against the cloud (the
+# audit). The first period spans several audits, and the second would span at least one.
 _STEADY_SECONDS = 180.0
 _QUIET_SECONDS = 100.0
 _INSTALLED = (
@@ -27,7 +31,7 @@ _PACKAGES = ("python3", "openssl", "iproute2")
 
 @dataclass(frozen=True)
 class Claims:
-    """Claims of one VIP at one latency of the API, by the mover and by Oracle's CLI."""
+    """Timings of moving one VIP at a given API latency, with cloudvip (`ours`) and Oracle's CLI (`theirs`)."""
 
     latency_ms: int
     ours: Series
@@ -46,7 +50,7 @@ class Claims:
 
 
 def turns(repetitions: int, *contenders: Callable[[], None]) -> None:
-    """Call each contender `repetitions` times, reversing their order in every second round."""
+    """Call each of the compared functions `repetitions` times, reversing their order in every second round."""
     for number in range(repetitions):
         for contender in contenders if number % 2 == 0 else reversed(contenders):
             contender()
@@ -65,7 +69,7 @@ def _peak(runs: Iterable[Run]) -> Series:
 
 
 def claims(rig: Rig, repetitions: int, latency_ms: int, cgroup: int = -1) -> Claims:
-    """Time claims of the same VIP, alternating between the mover and Oracle's CLI."""
+    """Time moving one VIP to the node, alternating between cloudvip's resource agent and Oracle's CLI."""
     ours: list[tuple[Run, float]] = []
     theirs: list[tuple[Run, float]] = []
 
@@ -95,7 +99,7 @@ def claims(rig: Rig, repetitions: int, latency_ms: int, cgroup: int = -1) -> Cla
 
 
 def limited(rig: Rig, repetitions: int) -> Claims:
-    """Run `claims` in a cgroup that is limited to an eighth of a core."""
+    """Time moving one VIP to the node, as `claims` does, in a cgroup that is limited to an eighth of a core."""
     with eighth_of_a_core() as cgroup:
         return claims(rig, repetitions, 0, cgroup)
 
@@ -109,7 +113,7 @@ def memory(found: Claims) -> Measure:
 
 
 def many(rig: Rig, repetitions: int) -> Measure:
-    """Compare a claim of 32 VIPs on three VNICs with a claim of one VIP."""
+    """Compare the time to move 32 VIPs on three VNICs to a node with the time to move one VIP."""
     group: list[Run] = []
     single: list[Run] = []
 
@@ -130,7 +134,7 @@ def many(rig: Rig, repetitions: int) -> Measure:
 
 
 def monitor(rig: Rig, repetitions: int) -> Measure:
-    """Compare the CPU time of a monitor: cloudvip's for 32 VIPs, and ocivip's, which calls the API, for one."""
+    """Compare the CPU time of the monitor action of two resource agents: cloudvip's with 32 VIPs, ocivip with one."""
     ours: list[Run] = []
     theirs: list[Run] = []
     rig.claim("many")
@@ -147,7 +151,10 @@ def monitor(rig: Rig, repetitions: int) -> Measure:
 
 
 class Window:
-    """A time window in which the API requests of the idle cluster are counted. The timed node is not included."""
+    """A period in which the cloud API requests of the idle cluster's nodes are counted.
+
+    The node that runs the timed commands has left the cluster, and its requests do not count.
+    """
 
     def __init__(self, rig: Rig, seconds: float) -> None:
         self._rig = rig
@@ -155,7 +162,7 @@ class Window:
         self._began = time.monotonic_ns()
 
     def close(self) -> tuple[list[Mapping[str, Any]], float]:
-        """Wait until the window has lasted its minimum time. Return its requests and its length in seconds."""
+        """Wait until the counting period is over. Return the API requests made during it, and its length in seconds."""
         lasted = (time.monotonic_ns() - self._began) / 1e9
         time.sleep(max(0.0, self._seconds - lasted))
         now = time.monotonic_ns()
@@ -167,13 +174,13 @@ def steady(rig: Rig) -> Window:
 
 
 def quiet(rig: Rig) -> Window:
-    """Turn the audit off, and start a window for counting requests."""
+    """Turn off the periodic check of the VIPs against the cloud (the audit), and start counting API requests."""
     rig.audit_off()
     return Window(rig, _QUIET_SECONDS)
 
 
 def another_run(first: float, again: float) -> Measure:
-    """Compare the seconds of an idle playbook run with those of the run that builds the cluster."""
+    """Compare the duration of a playbook run that changes nothing with that of the run that builds the cluster."""
     return Measure(
         "another run of the playbook",
         "the run that builds the cluster",
@@ -184,7 +191,7 @@ def another_run(first: float, again: float) -> Measure:
 
 
 def traffic(rig: Rig, audited: Window) -> Measure:
-    """Measure the holder's calls per minute to the API and the metadata service, including token renewals."""
+    """Measure the idle cluster's calls per minute to the cloud's API and metadata service, including token renewals."""
     window, seconds = audited.close()
     began = time.monotonic_ns()
     rig.node.sh(f"{COMMAND} token refresh")
@@ -194,7 +201,7 @@ def traffic(rig: Rig, audited: Window) -> Measure:
 
 
 def silence(unaudited: Window) -> Measure:
-    """Measure the calls per minute without the audit.
+    """Measure the idle cluster's API calls per minute while the periodic check of the VIPs against the cloud is off.
 
     Token renewals do not count: a node without VIPs makes them too.
     """
@@ -205,13 +212,16 @@ def silence(unaudited: Window) -> Measure:
 
 
 def size(rig: Rig) -> Measure:
-    """Measure the size of the agent's files on a node: source, bytecode, entry points and units."""
+    """Measure the size of cloudvip's files on a node: source, bytecode, entry points and systemd units."""
     listed = rig.node.sh(f"find {' '.join(_INSTALLED)} -type f -printf '%s\\n'")
     return Measure("installed size", "", Series((sum(map(int, listed.split())) / 1000,), "kB"), None, 1120)
 
 
 def packages(rig: Rig) -> tuple[Measure, list[str]]:
-    """Count and list the packages whose files the agent uses, apart from _PACKAGES, essential ones and dependencies."""
+    """Count and list the unexpected Debian packages whose files cloudvip's node agent uses.
+
+    Expected are those in _PACKAGES, Debian's essential packages, and the dependencies of both.
+    """
     ocf = {**OCF_ENVIRONMENT, "OCF_RESKEY_group": "one", "OCF_RESKEY_CRM_meta_timeout": "60000"}
     files: set[str] = set()
     for argv, environment in (

@@ -1,5 +1,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Measure planned moves of one VIP in a slow cloud: cloudvip with each engine, ocivip, and the tutorials' script."""
+"""Measure the outage of a planned move of one VIP while the cloud's API is slow.
+
+It compares cloudvip (with Pacemaker and with keepalived), the resource agent ocivip, and a tutorial's keepalived
+script.
+"""
 
 from __future__ import annotations
 
@@ -64,7 +68,10 @@ def _there_and_back(pair: Pair, address: str, count: int, command: str) -> Serie
 
 
 def _tutorial(pair: Pair, count: int) -> Series:
-    """Measure moves as in the tutorials: the holder stops keepalived, and the new master's script calls the CLI."""
+    """Measure VIP moves as public tutorials do them, without cloudvip.
+
+    The master stops keepalived, and the new master's notify script moves the VIP with Oracle's CLI.
+    """
     for node in pair.nodes.values():
         node.sh("cp /etc/keepalived/keepalived.conf /root")
         node.sh(f"systemctl stop keepalived cloudvip-vrrp && {COMMAND} release main")
@@ -80,7 +87,7 @@ def _tutorial(pair: Pair, count: int) -> Series:
 
 
 def _ocivip(pair: Pair, count: int) -> Series:
-    """Measure moves with ocivip, which deletes the private IP on stop and creates a new one on start."""
+    """Measure VIP moves with the resource agent ocivip, which deletes and recreates the private IP each time."""
     identity = admin.client(oci.identity.IdentityClient)
     statement = "allow dynamic-group cloudvip-failover to manage virtual-network-family"
     statement += f" in compartment id {COMPARTMENT_ID}"
@@ -98,7 +105,7 @@ def _ocivip(pair: Pair, count: int) -> Series:
 
 
 def moves(count: int) -> list[Measure]:
-    """Build each set-up on the same two nodes, and move its VIP `count` times. Raises BenchError."""
+    """Install each of the compared tools on the same two nodes, and move its VIP `count` times. Raises BenchError."""
     pair, ours = Pair(), f"{COMMAND} move --to {{}}"
     pair.fresh()
     pair.play("inventory_failover", "--extra-vars", json.dumps(_VIPS))

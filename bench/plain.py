@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Compare failovers with Pacemaker in a plain network: cloudvip and the resource agent IPaddr2.
+"""Compare the Pacemaker failovers of cloudvip's resource agent and of IPaddr2, in a network without a cloud API.
 
-Both have an address on the same node of one cluster, so each power cut measures both.
+Each agent has a VIP on the same node of one cluster, so each power cut measures both.
 """
 
 from __future__ import annotations
@@ -17,12 +17,13 @@ from bench.stats import Measure, Series
 
 OURS, THEIRS = "10.20.1.50", "10.20.1.60"
 DEFAULTS, BALANCED = "corosync's defaults", "balanced"
-# Token and consensus in ms. People who follow a tutorial leave corosync's defaults.
+# corosync's token and consensus timeouts in ms. DEFAULTS is the baseline, because tutorials do not change them.
 TIMERS: Mapping[str, tuple[int, int]] = {DEFAULTS: (3000, 3600), BALANCED: (2000, 600)}
 _IPADDR2 = "/usr/lib/ocf/resource.d/heartbeat/IPaddr2"
 _NODES = ("n1", "n2")
 _BASELINE = "IPaddr2 as in the tutorial"
-# All resources start on one node, and stickiness keeps them together. A colocation would make one wait for another.
+# Start all resources on one node, where stickiness keeps them. A colocation constraint would make one resource wait for
+# another, and distort the timing.
 _RESOURCES = f"""
 pcs node standby {_NODES[1]} --wait
 pcs resource create bench ocf:heartbeat:IPaddr2 ip={THEIRS} cidr_netmask=24 op monitor interval=10s \\
@@ -32,7 +33,7 @@ pcs node unstandby {_NODES[1]} --wait
 
 
 class Plain(Bed):
-    """Two nodes in a plain network, with one and with ten VIPs of this project, and one of IPaddr2."""
+    """A two-node cluster without a cloud API. cloudvip manages groups of 1 and 10 VIPs, and IPaddr2 one more VIP."""
 
     def build(self) -> None:
         """Reset the lab and build the cluster. Raises BenchError."""
@@ -43,7 +44,7 @@ class Plain(Bed):
         self._settled()
 
     def _settled(self) -> None:
-        """Wait until one node has all addresses."""
+        """Wait until all VIPs are on the same node."""
 
         def together() -> bool:
             status = self.control.status()
@@ -53,7 +54,7 @@ class Plain(Bed):
         until(together, "all addresses on one node")
 
     def set_timers(self, name: str) -> None:
-        """Write a set of TIMERS to corosync.conf on both nodes, and reload corosync."""
+        """Write the token and consensus timeouts TIMERS[name] to corosync.conf on both nodes, and reload corosync."""
         token, consensus = TIMERS[name]
         words = f"s/^( *token:).*/\\1 {token}/; s/^( *consensus:).*/\\1 {consensus}/"
         for node in _NODES:
@@ -61,9 +62,9 @@ class Plain(Bed):
         Node(_NODES[0]).sh("corosync-cfgtool -R")
 
     def cut_power(self) -> tuple[float, float]:
-        """Cut the holder's power, and start it again. Return the outages of cloudvip and of IPaddr2 in ms.
+        """Cut the power of the node with the VIPs, and boot it again.
 
-        Raises BenchError.
+        Return the outages in ms of cloudvip's VIP and of IPaddr2's VIP. Raises BenchError.
         """
         report = json.loads(host("lab", "drill", "kill", "--json"))
         self._settled()
@@ -71,7 +72,7 @@ class Plain(Bed):
         return found[OURS], found[THEIRS]
 
     def monitor(self, group: str) -> Run:
-        """Time the recurring monitor of a VIP group. Raises BenchError."""
+        """Time the monitor action of cloudvip's resource agent for a VIP group. Raises BenchError."""
         recurring = {"OCF_CHECK_LEVEL": "0", "OCF_RESKEY_CRM_meta_interval": "5000"}
         environment = {"OCF_RESKEY_group": group, "OCF_RESKEY_CRM_meta_timeout": "20000", **recurring}
         return self._holder().time([AGENT, "monitor"], {**OCF_ENVIRONMENT, **environment})
@@ -96,7 +97,7 @@ class Plain(Bed):
 
 
 def failovers(plain: Plain, repetitions: int) -> list[Measure]:
-    """Measure the outage of a power cut, alternating between the sets of timers."""
+    """Measure the VIPs' outage after a power cut, alternating between corosync's default timeouts and cloudvip's."""
     found: dict[str, list[tuple[float, float]]] = {name: [] for name in TIMERS}
 
     def cut(name: str) -> None:
@@ -113,7 +114,7 @@ def failovers(plain: Plain, repetitions: int) -> list[Measure]:
 
 
 def monitors(plain: Plain, repetitions: int) -> list[Measure]:
-    """The processor time of the monitors of one and of ten VIPs."""
+    """Compare the monitor action's CPU time between cloudvip's resource agent and IPaddr2, for 1 and 10 VIPs."""
     found: dict[str, list[float]] = {"main": [], "ten": [], "IPaddr2": []}
     turns(
         repetitions,

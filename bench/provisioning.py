@@ -26,7 +26,9 @@ _VIPS = [
 ]
 _BY_SITE = {"name": "second", "address": "10.0.0.12", "prefix": 28}
 _BY_VIPS = {"name": "third", "address": "10.0.0.44", "prefix": 28}
-# The runs of one round: title, playbook, additional VIPs and budget. A complete round leaves the cluster unchanged.
+# The playbook runs to time, in order. Each has a title, a playbook, the VIPs to pass besides the usual ones, and the
+# highest acceptable ratio of its duration to the released version's. The last run removes the VIPs that the others add,
+# so the sequence can be repeated.
 _CHANGES = (
     ("a VIP added by site.yml", "site.yml", [_BY_SITE], 0.8),
     ("a VIP added by vips.yml", "playbooks/vips.yml", [_BY_SITE, _BY_VIPS], 1.4),
@@ -50,26 +52,30 @@ class Took(NamedTuple):
 
 
 class Site:
-    """A lab and the checkout whose playbooks build the cluster in it."""
+    """One cloudvip version under test: its source checkout, and the lab in which its playbooks build a cluster."""
 
     def __init__(self, lab: Sequence[str], checkout: Path) -> None:
         self._lab = ["lab", *lab]
         self._checkout = checkout
 
     def build(self) -> Took:
-        """Build the cluster in a fresh lab, and return what the first run took. Raises BenchError."""
+        """Build the cluster in a fresh lab, and return the wall-clock and CPU time of that playbook run.
+
+        Raises BenchError.
+        """
         host(*self._lab, "up")
         host(*self._lab, "reset", "--fresh-cloud")
-        # The released version works only in a tenancy that lists the rules of dynamic groups.
+        # The released version needs OCI's ListDynamicGroups to include each group's matching rule, so make the emulated
+        # API do that.
         host(*self._lab, "api", "add", "--effect", "listed_rules")
         first = self.play()
-        # Run again without timing it, so that one-time work of a second run, such as caching facts, is not measured
-        # later.
+        # Run the playbook a second time, untimed, so that one-time work such as caching facts does not distort the
+        # later measurements.
         self.play()
         return first
 
     def play(self, playbook: str = "site.yml", more_vips: Sequence[Mapping[str, object]] = ()) -> Took:
-        """Run a playbook with the usual VIPs and `more_vips`. Raises BenchError."""
+        """Run and time a playbook, with the benchmark's three standard VIPs and `more_vips`. Raises BenchError."""
         # Pass the VIPs explicitly, because the inventories of the two versions differ.
         options = ("--extra-vars", json.dumps({"cloudvip_vips": [*_VIPS, *more_vips]}))
         argv = [*self._lab, "run", "--", "ansible-playbook", playbook, "-i", _INVENTORY, *options]
@@ -80,14 +86,14 @@ class Site:
         return Took(time.monotonic() - began, cpu)
 
     def idle(self) -> Took:
-        """Run the site playbook with nothing to do. Raises BenchError."""
+        """Time a run of site.yml that should change nothing. Raises BenchError if it does change something."""
         took = self.play()
         if re.search(r" changed=[1-9]", _LOG.read_text(encoding="utf-8")):
             raise BenchError(f"A run with nothing to do has changed something; see {_LOG}")
         return took
 
     def lab(self, *arguments: str) -> str:
-        """Return the output of a command of the lab. Raises BenchError."""
+        """Run the `lab` command with these arguments, and return its output. Raises BenchError."""
         return host(*self._lab, *arguments)
 
     def run(self, command: str) -> str:
@@ -113,13 +119,13 @@ def released() -> Path:
 
 
 def first_runs(before: Site, now: Site) -> list[Measure]:
-    """Build both clusters, one after the other."""
+    """Time the playbook run that builds a cluster, first with the released version and then with the current one."""
     theirs, ours = (Series((site.build().wall,), "s") for site in (before, now))
     return [Measure("first run, once", "the released version", ours, theirs, None)]
 
 
 def provisioning(before: Site, now: Site, repetitions: int) -> list[Measure]:
-    """Time idle runs, and runs that add or remove VIPs. The two versions take turns at each run."""
+    """Time playbook runs that change nothing, add VIPs or remove VIPs, alternating between the two versions."""
     took: dict[tuple[str, Site], list[Took]] = defaultdict(list)
     by_hand: list[float] = []
 

@@ -31,7 +31,7 @@ def _budget(measure: Measure) -> tuple[str, str]:
 
 
 def measures_table(measures: Sequence[Measure]) -> Table:
-    """Every measure with its baseline and its budget."""
+    """Return a table of all measurements: cloudvip's value, the compared tool's, their ratio, and its limit."""
     runs = " or ".join(map(str, sorted({len(each.ours.values) for each in measures} - {1})))
     title = f"median / p95 of {runs} runs each, taken in turns" if runs else None
     table = Table(title=title, title_justify="left", box=box.SIMPLE_HEAD, pad_edge=False, padding=(0, 1, 0, 0))
@@ -49,7 +49,7 @@ def measures_table(measures: Sequence[Measure]) -> Table:
 
 
 def curve_table(curve: Sequence[Claims]) -> Table:
-    """Return the table of a claim's duration for each latency of the API."""
+    """Return a table of the time to move one VIP to a node, for each simulated latency of the cloud's API."""
     title = "claim of 1 VIP, start to done, by the time an API call takes"
     table = Table(title=title, title_justify="left", box=box.SIMPLE_HEAD, pad_edge=False, padding=(0, 1, 0, 0))
     for heading in ("API latency", "cloudvip", "oci CLI", "ratio"):
@@ -61,7 +61,7 @@ def curve_table(curve: Sequence[Claims]) -> Table:
 
 
 def failovers_table(found: Sequence[Failovers]) -> Table:
-    """The outages of the VIP that was back first and of the one that was back last, by contender and number of VIPs."""
+    """Return a table of the shortest and longest VIP outage per failover, by keepalived set-up and VIP count."""
     title = f"outages: median / largest of {len(found[0].outages)} failovers each, in turns"
     table = Table(title=title, title_justify="left", box=box.SIMPLE_HEAD, pad_edge=False, padding=(0, 1, 0, 0))
     table.add_column("VIPs", justify="right")
@@ -91,7 +91,7 @@ def to_json(
     repetitions: int,
     versions: Mapping[str, str],
 ) -> dict[str, Any]:
-    """All results as plain data."""
+    """Return all benchmark results as JSON-serializable data."""
     return {
         "ok": all(m.ok for m in measures),
         "repetitions": repetitions,

@@ -25,9 +25,9 @@ from lab.nodes import inside
 ROOT = Path(__file__).resolve().parent.parent
 CACHE = ROOT / ".cache" / "bench"
 NODE = "n3"
-"""The node on which the mover is timed, after it has left the cluster."""
+"""The node on which VIP moves are timed. It leaves the cluster first, so that Pacemaker does not interfere."""
 AWAY = "n1"
-"""The node to which the cloud assigns the addresses before each timed claim."""
+"""The node to which the VIPs are assigned in the cloud before each timed move to NODE."""
 AGENT = "/usr/lib/ocf/resource.d/cloudvip/vips"
 COMMAND = "/usr/sbin/cloudvip"
 CLI = "/usr/local/bin/oci"
@@ -49,7 +49,8 @@ ENVIRONMENT = {
 CLI_ENVIRONMENT = {
     **ENVIRONMENT,
     "OCI_CLI_AUTH": "instance_principal",
-    # The setting for a private realm. The region itself comes from the metadata service.
+    # Oracle's CLI needs this setting in a private OCI realm, such as the lab's. It then reads the region from the
+    # metadata service.
     "OCI_CLI_USE_INSTANCE_METADATA_SERVICE": "1",
     "REQUESTS_CA_BUNDLE": "/etc/ssl/certs/ca-certificates.crt",
 }
@@ -63,7 +64,7 @@ class BenchError(RuntimeError):
 
 @dataclass(frozen=True)
 class Run:
-    """One run of a program on the node. Times are monotonic ns, `cpu` is in seconds, `peak` in bytes."""
+    """One timed run of a program on a node. Times are monotonic ns, `cpu` is in seconds, `peak` is memory in bytes."""
 
     began: int
     ended: int
@@ -79,7 +80,7 @@ class Run:
 
 @dataclass(frozen=True)
 class Address:
-    """A VIP of the benchmark. `vnic_id` is the claiming node's VNIC, and `away` the VNIC that has it before a claim."""
+    """A VIP whose move is timed. It moves from the VNIC `away` to the VNIC `vnic_id`."""
 
     id: str
     address: str
@@ -175,7 +176,7 @@ def eighth_of_a_core() -> Iterator[int]:
 
 
 def assign_argv(vnic_id: str, address: str) -> list[str]:
-    """Return the command that moves a VIP with Oracle's CLI, as the tutorials' scripts do."""
+    """Return the command that moves a VIP to a VNIC with Oracle's CLI, as public tutorials' scripts do."""
     return [
         CLI, "network", "vnic", "assign-private-ip", "--vnic-id", vnic_id,
         "--ip-address", address, "--unassign-if-already-assigned",
@@ -183,15 +184,16 @@ def assign_argv(vnic_id: str, address: str) -> list[str]:
 
 
 class Bed:
-    """The test bed: the operations on the lab that all parts of the benchmark share."""
+    """The operations on the lab that all parts of the benchmark share, such as resetting it and running playbooks."""
 
     def __init__(self) -> None:
         CACHE.mkdir(parents=True, exist_ok=True)
         self.control = Control()
 
     def fresh(self) -> None:
-        """Start or reset the benchmark's lab, so that its nodes are bare. Raises BenchError."""
-        # `lab up` replaces a lab with another topology, so only a reused lab needs a reset.
+        """Start or reset the benchmark's lab, so that its nodes are freshly installed machines. Raises BenchError."""
+        # `lab up` recreates a running lab whose topology differs. So a reset is only needed if the benchmark's topology
+        # was already running.
         used = self._topology() == "bench"
         host("lab", "up", "--topology", str(ROOT / "bench" / "topology.yml"))
         if used:
@@ -230,7 +232,7 @@ class Bed:
         return release
 
     def put_away(self, addresses: Sequence[Address]) -> None:
-        """Move the addresses back to their `away` VNICs through the API. Raises oci.exceptions.ServiceError."""
+        """Assign each VIP back to the VNIC that had it before the timed move. Raises oci.exceptions.ServiceError."""
         for each in addresses:
             self._network.update_private_ip(each.id, oci.core.models.UpdatePrivateIpDetails(vnic_id=each.away))
 
@@ -250,7 +252,7 @@ class Bed:
 
 
 class Rig(Bed):
-    """The lab with a cluster that holds a group of 32 VIPs, and beside it the node that is timed."""
+    """A lab with a cluster that holds 32 VIPs, and one more node outside the cluster, on which VIP moves are timed."""
 
     def __init__(self) -> None:
         super().__init__()
@@ -258,24 +260,27 @@ class Rig(Bed):
         self.many: list[Address] = []
 
     def build(self) -> tuple[float, float]:
-        """Reset the lab and build the cluster. Return the seconds of that run and of an idle one. Raises BenchError."""
+        """Reset the lab, and run the playbook twice: to build the cluster, and with nothing to change.
+
+        Return the duration of both runs in seconds. Raises BenchError.
+        """
         self.fresh()
         took = self.play("inventory"), self.play("inventory")
         self.node = Node(NODE)
         self.cluster = Node(AWAY)
-        # Take the timed node out of the cluster, so that only the benchmark claims VIPs there. The other two nodes
-        # carry on.
+        # Take the node on which moves are timed out of the cluster, so that Pacemaker does not move VIPs to it. The
+        # other two nodes keep running.
         self.node.sh("pcs cluster stop")
         return took
 
     def prepare(self) -> None:
-        """Create the benchmark's groups in the cloud and in the node's configuration: 1 VIP, and 32 on three VNICs."""
+        """Create two VIP groups in the cloud and in the node's configuration: `one` with 1 VIP, and `many` with 32."""
         config = json.loads(self.node.sh(f"cat {CONFIG}"))
         (group,) = config["groups"].values()
         status = self.control.raw_status()
         vnics = {n["name"]: {v["interface"]: v for v in n["vnics"]} for n in status["nodes"]}
         vips = []
-        # Mirror the cluster's VIPs on the same interfaces. The first is duplicated, to form the group `one`.
+        # Create a new VIP for each VIP of the cluster, on the same interface. One additional VIP forms the group `one`.
         for number, vip in enumerate([group["vips"][0], *group["vips"]]):
             home, away = (vnics[name][vip["interface"]] for name in (NODE, AWAY))
             address = "{}.{}".format(vip["address"].rsplit(".", 1)[0], 150 + number)
@@ -305,18 +310,24 @@ class Rig(Bed):
     # -- timed operations ----------------------------------------------------------------------------------------------
 
     def claim(self, group: str, cgroup: int = -1) -> Run:
-        """Time a group's claim, which is the start action of cloudvip's resource agent. Raises BenchError."""
+        """Time the start action of cloudvip's resource agent, which moves a VIP group to the node.
+
+        Raises BenchError.
+        """
         environment = {**OCF_ENVIRONMENT, "OCF_RESKEY_group": group, "OCF_RESKEY_CRM_meta_timeout": "60000"}
         return self.node.time([AGENT, "start"], environment, cgroup)
 
     def monitor(self, group: str) -> Run:
-        """Time the recurring monitor of cloudvip's resource agent, without the audit. Raises BenchError."""
+        """Time the monitor action of cloudvip's resource agent at check level 0, without cloud calls.
+
+        Raises BenchError.
+        """
         interval = {"OCF_CHECK_LEVEL": "0", "OCF_RESKEY_CRM_meta_interval": "5000"}
         environment = {**OCF_ENVIRONMENT, "OCF_RESKEY_group": group, "OCF_RESKEY_CRM_meta_timeout": "20000", **interval}
         return self.node.time([AGENT, "monitor"], environment)
 
     def assign(self, cgroup: int = -1) -> Run:
-        """Time the claim of one VIP with Oracle's CLI, the call that script-based agents make."""
+        """Time moving one VIP to the node with Oracle's CLI, as shell-script resource agents do."""
         return self.node.time(assign_argv(self.one.vnic_id, self.one.address), CLI_ENVIRONMENT, cgroup)
 
     def ocivip_monitor(self) -> Run:
@@ -330,19 +341,19 @@ class Rig(Bed):
     # -- untimed operations --------------------------------------------------------------------------------------------
 
     def release(self, group: str) -> None:
-        """Remove a group's VIPs from the node's interfaces, and move them back to the node AWAY in the cloud."""
+        """Remove a group's VIPs from the timed node, and assign them back to the other node (AWAY) in the cloud."""
         self.node.sh(f"OCF_ROOT=/usr/lib/ocf OCF_RESKEY_group={group} {AGENT} stop")
         self.put_away([self.one] if group == "one" else self.many)
 
     def check_claimed(self, addresses: Sequence[Address]) -> None:
-        """Raise BenchError unless the cloud delivers all addresses to the node, so that a no-op claim cannot score."""
+        """Raise BenchError unless the VIPs have really moved to the node: a timing without a move is worthless."""
         here = self.delivered()
         wrong = [a.address for a in addresses if here[a.id] != a.vnic_id]
         if wrong:
             raise BenchError(f"claimed without an error, but not delivered to {NODE}: {', '.join(wrong)}")
 
     def audit_off(self) -> None:
-        """Delete the audit monitor from the CIB, and wait until the cluster has settled."""
+        """Delete the monitor operation that checks the VIPs in the cloud, and wait until Pacemaker is idle."""
         level = "instance_attributes/nvpair[@name='OCF_CHECK_LEVEL' and @value='10']"
         self.cluster.sh(f'cibadmin --delete-all --force --xpath "//primitive//op[{level}]"')
         self.cluster.sh("crm_resource --wait --timeout 60")

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Measure how tracked connections affect a router failover, and how the number of customers affects a playbook run."""
+"""Measure how conntrack entries slow a router's failover, and how routed networks slow a playbook run."""
 
 from __future__ import annotations
 
@@ -23,13 +23,13 @@ from lab.probe import client_socket
 NODES = ("vr1", "vr2")
 _INVENTORY = CACHE / "routers"
 _CONNECTIONS, _MANY, _CUSTOMERS = 10_000, 100_000, 500
-# The destination ports of each socket. They are few, because the kernel compares a committed connection with all others
-# that have the same source port.
+# The destination ports to which each UDP socket sends. Keep them few: when conntrackd inserts an entry, the kernel
+# compares it with all entries that have the same source port.
 _PORTS = range(10_000, 10_100)
 
 
 class Routers:
-    """Two nodes, built from the lab's inventory for customers. Its methods raise BenchError."""
+    """A cluster of two routers, built from the inventory `lab-customers`. The methods raise BenchError."""
 
     def __init__(self, engine: str = "keepalived") -> None:
         shutil.rmtree(_INVENTORY, ignore_errors=True)
@@ -45,7 +45,7 @@ class Routers:
         self.play("site.yml", 1)
 
     def play(self, playbook: str, customers: int) -> float:
-        """Run a playbook with this number of customers behind the first POD, and return its duration in seconds."""
+        """Run a playbook with this many customer networks routed via one VIP, and return its duration in seconds."""
         more = [{"name": f"c{n}", "destination": f"10.{100 + n // 256}.{n % 256}.0/24"} for n in range(1, customers)]
         self._settings["cloudvip_vips"][1]["networks"][1:] = more
         self._file.write_text(yaml.safe_dump(self._settings), encoding="utf-8")
@@ -58,16 +58,16 @@ class Routers:
         return shared
 
     def standby(self, connections: int) -> str:
-        """Wait until the standby has received at least this many connections, and return its name."""
+        """Wait until conntrackd has replicated this many connections to the standby node, and return its name."""
         status = self.control.status()
         (node,) = set(NODES) - {status.holder(ip) for ip in status.floating}
         until(lambda: (self._shared(node)["known"] or 0) >= connections, f"{connections} connections on {node}", 120)
         return node
 
     def cut_power(self, connections: int) -> tuple[float, float, float]:
-        """Cut the holder's power.
+        """Cut the power of the active router, and measure the failover.
 
-        Return the outage and the first conntrack commit in ms, and conntrackd's size in MB.
+        Return the outage in ms, the ms that conntrackd took to commit its entries to the kernel, and its memory in MB.
         """
         standby = self.standby(connections)
         memory = int(Node(standby).sh("ps -o rss= -C conntrackd")) / 1000
@@ -87,7 +87,7 @@ class Routers:
             measured = self.cut_power(_CONNECTIONS)
             if (survival := connections.survival()).survived < _CONNECTIONS:
                 raise BenchError(f"only {survival}")
-        # The kernel keeps a connection for ten seconds after its reset.
+        # Wait for the conntrack entries to expire: the kernel keeps one for ten seconds after a TCP reset.
         until(lambda: all((self._shared(node)["known"] or 0) < 1000 for node in NODES), "an end of the connections")
         return measured
 
@@ -107,7 +107,10 @@ class Routers:
 
 
 def routers(count: int) -> list[Measure]:
-    """Run each router measurement `count` times, but the one with the most connections once. Raises BenchError."""
+    """Run each router measurement `count` times, except the one with 100,000 flows, which runs once.
+
+    Raises BenchError.
+    """
     pair = Routers()
     runs: dict[int, list[float]] = {1: [], _CUSTOMERS: []}
     cuts: dict[int, list[tuple[float, float, float]]] = {0: [], _CONNECTIONS: []}

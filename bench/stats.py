@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Statistics and budgets for the benchmark's measurements. No I/O."""
+"""Statistics of the benchmark's measurements, and the limits that they must not exceed. No I/O."""
 
 from __future__ import annotations
 
@@ -35,9 +35,9 @@ class Series:
 
 @dataclass(frozen=True)
 class Measure:
-    """A measurement and its budget. `ours` is compared with `theirs` if there is a baseline.
+    """A measurement of cloudvip (`ours`), optionally with that of a compared tool (`theirs`), and a pass/fail limit.
 
-    `limit` is the maximum ratio of the medians, or without a baseline the maximum median. None means no budget.
+    `limit` is the maximum ratio of the two medians, or without `theirs` the maximum median. None means no limit.
     """
 
     name: str
@@ -67,12 +67,12 @@ class Measure:
 
 
 def fraction(value: float) -> str:
-    """Format a ratio: as a fraction such as 1/8 up to one half, and otherwise as a factor such as 0.75 x."""
+    """Format a ratio for display: up to 0.5 as a fraction such as 1/8, and above that as a factor such as 0.75 x."""
     return f"1/{1 / value:.3g}" if 0 < value <= 0.5 else f"{value:.3g} x"
 
 
 def calls(events: Iterable[Mapping[str, Any]], nodes: Iterable[str], since: int, until: int) -> list[Mapping[str, Any]]:
-    """The requests that the nodes began between two moments (monotonic ns), whichever service they went to."""
+    """Return the requests to any cloud service that these nodes began between `since` and `until` (monotonic ns)."""
     known = set(nodes)
     return [e for e in events if e["kind"] == "api" and e["instance"] in known and since <= int(e["started"]) < until]
 
@@ -85,7 +85,10 @@ def first_put(events: Iterable[Mapping[str, Any]], node: str, since: int) -> flo
 
 
 def per_minute(window: Sequence[Mapping[str, Any]], seconds: float, renewal: int, renewal_every: float) -> float:
-    """Return the long-run calls per minute. If the window has no token renewal, add the renewals' average rate."""
+    """Return the average API calls per minute, from the requests in a measured period of `seconds`.
+
+    If no authentication token was renewed in that period, add the average rate of the calls that renewals make.
+    """
     rate = len(window) * 60 / seconds
     return rate if any(e["service"] == "federation" for e in window) else rate + renewal * 60 / renewal_every
 

@@ -1,9 +1,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Runs one program on a node, and prints its time, CPU time and peak memory as JSON.
 
-The source is passed to `python3 -c`, so it may only import the standard library. The program gets this small parent
-because the kernel counts the forking process's memory toward the child's peak. The figures thus include neither the
-benchmark's own size nor the start of a container engine.
+This file is passed to `python3 -c`, so it may only import the standard library. The measured program is forked from
+this small process because the kernel counts the parent's memory toward the child's peak. The figures thus include
+neither the benchmark's own memory nor the start of a container engine.
 """
 
 import json

@@ -20,7 +20,8 @@ def main(entry: str, output: str) -> int:
             programs.add(os.fsdecode(arguments[0]))
 
     sys.addaudithook(hook)
-    # If the program called the real os._exit, the listing would never be written.
+    # Replace os._exit with sys.exit. Otherwise the traced program could end the process before the list of its files is
+    # written.
     vars(os)["_exit"] = sys.exit
     status = 0
     try:
@@ -31,7 +32,8 @@ def main(entry: str, output: str) -> int:
     with open("/proc/self/maps", encoding="ascii", errors="replace") as maps:
         libraries = {line.split()[-1] for line in maps if line.split()[-1].startswith("/")}
     path = "/usr/sbin:/usr/bin:/sbin:/bin"
-    # A program is tried in each directory of the path until it starts, and the hook sees every attempt.
+    # Keep only the programs that exist: subprocess tries each directory of PATH, and the audit hook records the failed
+    # attempts too.
     found = set(filter(None, (shutil.which(p, path=path) for p in programs)))
     with open(output, "w", encoding="utf-8") as stream:
         json.dump(sorted({os.path.realpath(f) for f in modules | libraries | found}), stream)
@@ -39,7 +41,8 @@ def main(entry: str, output: str) -> int:
 
 
 if __name__ == "__main__":
-    # Exit with os._exit, as the program does: one of its threads may still run, which sometimes aborts a normal exit.
+    # Exit with os._exit, as the traced program would: one of its threads may still run, which sometimes aborts a normal
+    # exit.
     leave = os._exit
     target, sys.argv = sys.argv[1], sys.argv[2:]
     leave(main(sys.argv[0], target))
