@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Discover the addresses of a plain network, and the hosts that hold them, by probing the echo service."""
+"""Find out which host holds each IP address in a network without a cloud API, by sending UDP echo probes."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ _MAX_ANSWER = 512
 def hosts(
     questions: Sequence[tuple[str, str]], socket_for: Callable[[str], socket.socket], seconds: float, port: int = PORT
 ) -> dict[tuple[str, str], str]:
-    """Probe addresses from the clients repeatedly, until each probe has a reply or `seconds` have passed.
+    """Send UDP echo probes from the clients repeatedly, until each has a reply or `seconds` have passed.
 
     :param questions: pairs of a client's name and an address to probe
     :return: the host that replied first, for each pair that got a reply

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A baseboard management controller (BMC) for each node of a plain network: IPMI 2.0, emulated by pyghmi.
+"""A baseboard management controller (BMC) for each node of a lab without a cloud: IPMI 2.0, emulated by pyghmi.
 
 One process in the router's namespace serves all BMCs, so they respond while their nodes are off.
 """
@@ -41,7 +41,8 @@ class Controller(Bmc):
         self._begin("start")
 
     def _begin(self, act: Act) -> None:
-        # A real BMC responds before the power has switched. The thread also keeps the other BMCs responsive.
+        # Switch the power in a thread: a real BMC also responds before the power has switched, and the other nodes'
+        # BMCs in this process must not be blocked.
         threading.Thread(target=self._control.nemesis, args=(act, self._node), daemon=True).start()
 
 

@@ -17,11 +17,12 @@ from lab.nodes import disk, inside, podman
 from lab.nodes.machine import Machine
 from lab.site import Site
 
-# A failover or a fencing takes several steps. It counts as finished after this many seconds without a further step.
+# A snapshot should not catch a failover or a fencing halfway. Either counts as finished when no address has moved and
+# no node's power has changed for this many seconds.
 QUIET_SECONDS = 2.0
 _PATIENCE_SECONDS = 40.0
-# If this many passes in a row find changes, some program never stops writing. The nodes are then paused for a last
-# pass.
+# If this many copies of the disks in a row find changed files, some program never stops writing. The nodes are then
+# paused for a last copy.
 _PASSES = 30
 
 
@@ -44,7 +45,7 @@ async def capture(
     async def snapshot() -> Snapshot:
         return Snapshot(await site.export(), {name: machine.state for name, machine in machines.items()})
 
-    # The duration of the first copy depends on the size of the disks, so it does not count against the deadline.
+    # Start the timeout only after the first copy of the disks, because that copy's duration depends on their size.
     await _update(mirrors)
     deadline = time.monotonic() + _PATIENCE_SECONDS
     while time.monotonic() < deadline:
@@ -73,7 +74,7 @@ def _running(machines: Mapping[str, Machine]) -> list[Machine]:
 
 
 async def _update(mirrors: Sequence[disk.Mirror]) -> bool:
-    # Update the mirrors sequentially, so that no thread keeps writing after another one has failed.
+    # Update the copies of the nodes' disks one after another, so that no thread keeps writing after one has failed.
     return any([await asyncio.to_thread(mirror.update) for mirror in mirrors])
 
 

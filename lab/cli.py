@@ -77,7 +77,7 @@ def choose(
     if not name or "--help" in itertools.takewhile(lambda word: word != "--", sys.argv):
         return
     network.check_name(name)
-    # Saved labs belong to the machine, so these commands need no lab's network.
+    # Saved labs are shared by all labs on this machine, so these commands need not enter a lab's network namespace.
     if context.invoked_subcommand in ("saved", "forget"):
         return
     # The process already runs in this lab's network namespace.
@@ -151,7 +151,8 @@ def _install_openstack() -> None:
 
 
 def _ensure_image(name: str, title: str, build: Callable[[], None]) -> None:
-    # Lock the build: a concurrent one would move the tag to another image, which breaks labs saved from the first.
+    # Lock the image build. A concurrent build would move the tag to a second image, and snapshots of labs that use the
+    # first image could no longer be restored.
     with host.locked(f"image-{name.partition(':')[2].rpartition('-')[0]}"):
         if not image.exists(name):
             if reason := podman.obstacle():
@@ -210,9 +211,10 @@ def up(
         bool, typer.Option("--preinstalled", help="Debian nodes that have the cluster's packages already.")
     ] = False,
 ) -> None:
-    """Build what is missing and start the lab.
+    """Build any missing images, and start the lab.
 
-    A lab of the same cloud, topology and nodes that is up stays as it is. Its nodes that are off are powered on.
+    If a lab with the same cloud, topology and nodes is already up, it is kept, and its nodes that are off are powered
+    on.
     """
     if reason := host.missing():
         raise LabError(reason)
@@ -290,7 +292,7 @@ def status(as_json: Annotated[bool, typer.Option("--json")] = False) -> None:
 
 
 def _answers(address: FloatingIp) -> str:
-    """Describe which host answers each client, for an address that has no single holder."""
+    """Describe which host answers each client's probes, for a VIP that is not served by exactly one node."""
     found = {client: host for client, host in address.answers.items() if host}
     return ", ".join(f"{host} for {client}" for client, host in found.items()) or "nobody"
 

@@ -57,9 +57,9 @@ def campaign(
     Recovered means: every VIP keeps its OCID, is delivered to one node, is configured only there, and answers; all
     nodes are online; and no failed action needs a manual cleanup.
 
-    With --engine, faults overlap with each other and with operators' actions. After each step of such a history,
-    clients must be served within the timers plus 60 s if any node could serve them, and also after the power cut
-    that follows each verdict "All is well".
+    With --engine, faults overlap with each other and with operators' actions. After each fault or action, clients must
+    be served within the failover timers plus 60 s if any node could serve them. Whenever the cluster reports "All is
+    well", the active node's power is cut, and clients must be served then too.
     """
     if engine and (play or report_file):
         raise typer.BadParameter("--play and --report do not go with --engine")
@@ -82,7 +82,7 @@ def campaign(
             playbooks=Playbooks(shlex.split(play)) if play else None,
         ):  # fmt: skip
             outcomes.append(outcome)
-            # Write the report after each fault, because a campaign takes hours and may be interrupted.
+            # Rewrite the HTML report after each fault, because the command runs for hours and may be interrupted.
             if report_file and drawn:
                 report_file.write_text(page.page(f"Campaign with seed {seed}", drawn), encoding="utf-8")
             _print(outcome, numbers[-1], as_json)

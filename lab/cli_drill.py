@@ -75,7 +75,7 @@ def drill(
     as_json: Annotated[bool, typer.Option("--json")] = False,
     report_file: ReportFile = None,
 ) -> None:
-    """Break the holder, measure what clients see until everything answers again, and heal.
+    """Inject a fault into the node with the VIPs, measure clients' outage until all VIPs answer, and end the fault.
 
     kill: power cut. stop: orderly shutdown. freeze: the VM stalls. hang: userspace stops, the kernel still answers.
     partition: cut off from the other nodes. linkdown: a VNIC is unplugged. move: a clean move by the cluster engine.
@@ -164,7 +164,7 @@ def print_report(report: DrillReport, out: Console) -> None:
 
 
 def _fencing(report: DrillReport) -> str:
-    """Return a sentence that names the fenced nodes, and the holder if no VIP has moved."""
+    """Return a sentence that names the fenced nodes and, if no VIP has moved, the node that kept the VIPs."""
     text = f"{' and '.join(report.fenced)} {'was' if len(report.fenced) == 1 else 'were'} fenced"
     kept = {v.holder_before if v.holder_before == v.holder_moved == v.holder_after else None for v in report.vips}
     if kept and None not in kept:
@@ -213,7 +213,7 @@ def probe(
 
 
 def measurement_to_json(target: Target, measured: Measurement) -> dict[str, Any]:
-    """Return a target's measurement as JSON data, with the duration of each outage and of the longest one."""
+    """Return the probe results of one VIP or flow as JSON data, with the duration of each outage and of the longest."""
     longest = measured.longest
     return {
         **asdict(target),

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The command `lab sweep`, which undoes each part of a cluster's configuration and checks the verdict."""
+"""The command `lab sweep`: break a cluster's configuration piece by piece, and check that its status stays truthful."""
 
 from __future__ import annotations
 
@@ -26,9 +26,10 @@ def sweep(
     count: Annotated[int, typer.Option(min=0, help="Only so many, picked at random (default: all).")] = 0,
     seed: Annotated[int, typer.Option(help="What --count picks by.")] = 0,
 ) -> None:
-    """Undo each item of the cluster's configuration, one at a time, on the holder and on a standby.
+    """Remove each file, unit or other piece of the cluster's configuration in turn, on the active node and a standby.
 
-    The cluster has to repair the item, report it with a remedy that works, or survive a power cut without it.
+    The cluster has to restore the piece by itself, report it with a suggested fix that works, or fail over after a
+    power cut without it.
     """
     # Imported late: the OCI SDK loads slowly, and no other command needs it.
     from lab.sweep.cloud import Tenancy

@@ -24,7 +24,10 @@ _RESET = struct.pack("ii", 1, 0)
 
 @dataclass(frozen=True)
 class Survival:
-    """How many of a flow's connections have survived or were reset. The remaining ones hang."""
+    """How many of the held TCP connections have survived a failover, and how many were reset.
+
+    The remaining ones hang.
+    """
 
     flow: str
     opened: int
@@ -43,7 +46,7 @@ class Connections:
         self._sockets = sockets
 
     def survival(self, within: float = 60.0) -> Survival:
-        """Count the surviving connections. One survives if it receives data twice more after its buffered data."""
+        """Count the TCP connections that still work: those that receive data twice after their buffer is drained."""
         needed, reset = dict.fromkeys(self._sockets, 3), 0
         deadline = time.monotonic() + within
         with selectors.EpollSelector() as selector:
@@ -70,7 +73,10 @@ def _read(connection: socket.socket) -> bool:
 
 @contextlib.contextmanager
 def held(flow: Flow, count: int) -> Iterator[Connections]:
-    """Hold `count` TCP connections open along a flow. Raises LabError if one cannot be opened."""
+    """Hold `count` TCP connections open between two clients, through the routers.
+
+    Raises LabError if one fails to open.
+    """
     tcp_sender.raise_file_limit()
     command = ["ip", "netns", "exec", paths.client_netns(flow.target), sys.executable, "-IS", tcp_sender.__file__]
     sockets: list[socket.socket] = []

@@ -53,12 +53,12 @@ class FloatingIp:
     subnet: str
     display_name: str
     answers: Mapping[str, str | None] = field(default_factory=dict)
-    """In a plain network: maps each client to the host that answers its probes of this address."""
+    """In a lab without a cloud: maps each client to the host that answers its probes of this address."""
 
 
 @dataclass(frozen=True)
 class Flow:
-    """A client-to-client flow through the routers."""
+    """A routed flow: traffic from one test client to another that passes through the cluster's routers."""
 
     source: str
     target: str
@@ -74,7 +74,7 @@ class Status:
     flows: tuple[Flow, ...]
     cloud: str = "oci"
     public: Mapping[str, str] = field(default_factory=dict)
-    """Maps private addresses to the public addresses at which this machine reaches them."""
+    """Maps private addresses to the public addresses at which the lab's host reaches them."""
 
     def node(self, name: str) -> Machine:
         """Return the node with this name. Raises LabError, which lists the valid names."""
@@ -175,14 +175,17 @@ class Control:
         self._call("POST", "/save", json={"name": name})
 
     def restore(self, name: str) -> None:
-        """Boot a saved lab with the same cloud, topology and image. The caller must lock it against deletion."""
+        """Boot a saved lab, which must have this lab's cloud, topology and image.
+
+        The caller locks it against deletion.
+        """
         self._call("POST", "/restore", json={"name": name})
 
     def _call(self, method: str, path: str, **kwargs: Any) -> Any:
         try:
             response = self._client.request(method, path, **kwargs)
         except httpx.ConnectError as error:
-            # `lab down` removes the log, so a leftover log means that the daemon has died.
+            # `lab down` removes the daemon's log. So if the log exists but the daemon does not answer, it has crashed.
             why = f"its daemon has ended, see {self._log}; " if self._log.exists() else ""
             raise LabError(f"the lab is not up: {why}run `lab up`") from error
         except httpx.HTTPError as error:

@@ -42,9 +42,9 @@ HEAL: Mapping[Act, Act] = {
 """Maps each fault of a node to the action that ends it."""
 
 STEADY_NS = NS_PER_S
-"""How long all targets must answer without a loss to count as recovered."""
+"""How long all probed VIPs and flows must answer without a lost packet to count as recovered."""
 AFTERWARDS_NS = 5 * NS_PER_S
-"""How long all targets must keep answering after the node has rejoined, and after the last move."""
+"""How long all probed VIPs and flows must keep answering after the failed node has rejoined and VIPs stop moving."""
 _POLL_SECONDS = 0.2
 
 
@@ -72,7 +72,7 @@ class SystemClock:
 
 
 class Controller(Protocol):
-    """The methods of lab.control.Control that a drill uses."""
+    """The methods of the lab daemon's client (lab.control.Control) that a failover drill uses."""
 
     def status(self) -> Status: ...
 
@@ -82,7 +82,7 @@ class Controller(Protocol):
 
 
 class Prober(Protocol):
-    """The methods of lab.probe.Probe that a drill uses."""
+    """The methods of the packet prober (lab.probe.Probe) that a failover drill uses."""
 
     def start(self) -> None: ...
 
@@ -198,10 +198,10 @@ class _Drill:
     def _recovered(
         self, probe: Prober, targets: Sequence[Target], before: Status, kind: Kind, node: str, fault_at: int
     ) -> bool:
-        """Wait until all targets answer again, and return whether they did in time.
+        """Wait until all probed VIPs and flows answer again after the fault, and return whether they did in time.
 
-        A holder that is being shut down or cut off keeps serving for a while. So answers only count after its addresses
-        have moved or it has fenced another node. If the node held no address, they must last several seconds.
+        A node that is being shut down or cut off keeps serving for a while. So answers only count after its VIPs have
+        moved or it has fenced another node. If the node held no VIP, the answers must last several seconds.
         """
         held = {ip.address for ip in before.floating if before.holder(ip) == node}
 
@@ -232,8 +232,8 @@ class _Drill:
         self._progress(f"{node} is back; watching a little longer")
 
         def at_rest() -> bool:
-            # Wait for the last move too: a cloud that moves addresses one by one may still be busy while the old holder
-            # answers.
+            # Only count answers since the last VIP move: a cloud that moves VIPs one by one may still be busy while the
+            # old node answers for the rest.
             moves = [int(event["t"]) for event in self._control.events(back) if event["kind"] == "moved"]
             return self._steady(probe, targets, max([back, *moves]) - IN_FLIGHT_NS, AFTERWARDS_NS)
 
@@ -251,7 +251,7 @@ class _Drill:
         if kind == "move":
             self._engine.settle(node)
         else:
-            # A partition is healed in both directions, whichever was cut.
+            # Pass no direction: ending a partition restores both directions, even if only one was blocked.
             self._control.nemesis(HEAL[kind], node, interface=interface)
 
     # -- querying the nodes --------------------------------------------------------------------------------------------
@@ -265,7 +265,7 @@ class _Drill:
         for node in status.nodes:
             text = attempt(self._exec, node.name, ["ip", "-json", "address"])
             if text is not None:
-                # A former holder may keep an address on lo for a while, where it attracts no traffic.
+                # Ignore lo: a node that has given up a VIP may keep it there for a while, where it attracts no traffic.
                 links = (link for link in json.loads(text) if link.get("ifname") != "lo")
                 configured[node.name] = frozenset(a["local"] for link in links for a in link["addr_info"])
         return configured

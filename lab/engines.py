@@ -15,7 +15,7 @@ from lab.shell import Exec, attempt
 
 @dataclass(frozen=True)
 class View:
-    """The state that an engine reports. `serving` are the nodes that hold addresses according to it."""
+    """The cluster state that Pacemaker or keepalived reports. `serving` lists the nodes that it says hold VIPs."""
 
     problems: tuple[str, ...]
     serving: frozenset[str]
@@ -28,7 +28,10 @@ class Engine(Protocol):
     evidence: ClassVar[Mapping[str, Sequence[str]]]
 
     def whole(self, nodes: Sequence[str], /) -> bool:
-        """Return whether all nodes are members. Every node is asked, because a thawed node has a stale view."""
+        """Return whether all nodes are cluster members.
+
+        Asks every node, because one that was frozen has a stale view.
+        """
         ...
 
     def view(self, nodes: Sequence[str]) -> View:
@@ -61,7 +64,8 @@ class Pacemaker:
 
     def view(self, nodes: Sequence[str]) -> View:
         views = {n: attempt(self._exec, n, _CRM_MON) for n in nodes}
-        # A manual move leaves a constraint, which counts as a problem until it is removed.
+        # A manual move leaves a Pacemaker location constraint. The health check reports it as a problem until it is
+        # removed.
         query = ("cibadmin", "--query", "--scope", "constraints")
         constraints = next((c for n in nodes if (c := attempt(self._exec, n, query)) is not None), None)
         serving = {
@@ -156,17 +160,19 @@ class Keepalived:
 
     def states(self, node: str) -> dict[str, str] | None:
         """Return each VRRP instance's state, or None if keepalived does not run or the node is unreachable."""
-        # Check last that keepalived runs: the journal keeps the final state of a keepalived that has stopped.
+        # Check that keepalived still runs after reading the journal, because the journal also has the last VRRP state
+        # of a keepalived that has stopped.
         journal = attempt(self._exec, node, _VRRP_JOURNAL)
         conf = attempt(self._exec, node, self.evidence["keepalived.conf"])
         if journal is None or conf is None or running(node, self._exec) != self.name:
             return None
-        # The journal also keeps the final state of an instance that was removed from the configuration.
+        # Only consider the configured VRRP instances: the journal also has the last state of an instance that was
+        # removed from the configuration.
         return {name: state for name, state in vrrp_states(journal).items() if f"vrrp_instance {name} " in conf}
 
     def move(self, node: str) -> None:
-        # A stopping master notifies its peers at once. With nopreempt, it does not take the VIPs back after the
-        # restart.
+        # Move the VIPs by restarting keepalived. A stopping master notifies its peers at once, and with nopreempt it
+        # does not take the VIPs back after the restart.
         self._exec(node, ["systemctl", "restart", "keepalived"])
 
     def settle(self, node: str) -> None:
@@ -219,12 +225,12 @@ ENGINES: Mapping[str, Callable[[Exec], Engine]] = {"pacemaker": Pacemaker, "keep
 
 
 def running(node: str, exec_on: Exec) -> str | None:
-    """The name of the cluster engine that runs on a node; None also if the node cannot be asked."""
+    """Return the name of the cluster engine that runs on a node, or None if none does or the node is unreachable."""
     # systemctl fails if none of the units is active.
     states = attempt(exec_on, node, ["systemctl", "is-active", *ENGINES]) or ""
     return next((name for name, state in zip(ENGINES, states.split(), strict=False) if state == "active"), None)
 
 
 def find(nodes: Sequence[str], exec_on: Exec) -> Engine:
-    """The engine of the first of these nodes that runs one."""
+    """Return the cluster engine (Pacemaker or keepalived) of the first of these nodes that runs one."""
     return next((ENGINES[name](exec_on) for n in nodes if (name := running(n, exec_on))), NoEngine())

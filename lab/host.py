@@ -34,12 +34,15 @@ PROGRAMS = {
 }
 _FORWARD = Path("/proc/sys/net/ipv4/ip_forward")
 _RT_CGROUP = Path("/sys/fs/cgroup/cpu") / paths.PREFIX
-# How long processes of the nodes may take to end after they were killed.
+# Seconds to wait for the nodes' processes to exit after they were killed.
 _DYING_SECONDS = 60
 LAYER = "{{.GraphDriver.Data.UpperDir}}"
 """The format with which `podman inspect` prints the directory of a container's writable layer."""
 NODE_RT_RUNTIME_US = 80000
-"""A node's real-time budget, in µs per second. All labs of a machine may not exceed 950000 in sum."""
+"""The CPU time for real-time processes that a node gets, in µs per second.
+
+The sum over all labs must not exceed 950000.
+"""
 
 
 # The start of a record in the daemon's log. A record may span several lines.
@@ -70,7 +73,7 @@ def run(*argv: str, stdin: str = "") -> subprocess.CompletedProcess[str]:
 
 @contextlib.contextmanager
 def locked(work: str) -> Iterator[None]:
-    """Hold the machine-wide lock named `work`, which protects files or images that all labs share."""
+    """Hold the machine-wide lock whose name is the argument `work`. It protects files or images shared by all labs."""
     with (paths.STATE / f"{work}.lock").open("w") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
         yield
@@ -86,7 +89,8 @@ def set_up(topology: Topology, cloud: str) -> None:
         "peer", "name", UPLINK, "mtu", str(MTU), "netns", paths.VCN_NETNS)  # fmt: skip
     run("ip", "address", "add", f"{UPLINK_HOST_ADDRESS}/{UPLINK_PREFIX}", "dev", UPLINK_HOST)
     run("ip", "link", "set", UPLINK_HOST, "up")
-    # Route all of the lab's subnets, not only those for SSH, so that no packet for a lab address leaves this machine.
+    # Route all of the lab's subnets to the lab, not only those needed for SSH, so that no packet for a lab address
+    # leaves this machine.
     public = [PUBLIC_ADDRESSES] if cloud == "oci" else []
     for cidr in {*([subnet.cidr for subnet in topology.subnets] or topology.cidrs), *public}:
         run("ip", "route", "add", str(cidr), "via", UPLINK_ADDRESS)
@@ -95,14 +99,16 @@ def set_up(topology: Topology, cloud: str) -> None:
     forward(paths.PREFIX, UPLINK_HOST, [*map(str, {*topology.cidrs, *public}), UPLINK_ADDRESS])
     if (_RT_CGROUP.parent / "cpu.rt_runtime_us").exists():
         _RT_CGROUP.mkdir(exist_ok=True)
-        # Another lab may have used up the real-time budget. Corosync then falls back to a raised nice priority.
+        # Ignore a failure: another lab may have reserved all of the kernel's real-time CPU time. Corosync then uses a
+        # raised nice priority instead.
         with contextlib.suppress(OSError):
             (_RT_CGROUP / "cpu.rt_runtime_us").write_text(str(len(topology.nodes) * NODE_RT_RUNTIME_US))
 
 
 def forward(table: str, link: str, sources: Sequence[str]) -> None:
     """Forward and masquerade the packets that arrive from `sources` on a lab's link."""
-    # Store the original value of ip_forward in the link's alias, so that the last lab to be removed can restore it.
+    # Store the original value of the sysctl ip_forward in the network link's alias, so that it can be restored when the
+    # last lab is removed.
     before = next(iter(_forwarded_before().values()), _FORWARD.read_text().strip())
     run("ip", "link", "set", link, "alias", before)
     _FORWARD.write_text("1\n")
@@ -123,7 +129,7 @@ def forward(table: str, link: str, sources: Sequence[str]) -> None:
 
 
 def undo_forward(table: str, link: str) -> None:
-    """Undo `forward` and delete the link. Safe to call if `forward` has not run."""
+    """Remove the NAT and forwarding rules of a lab's link, and delete the link. Safe to call if they do not exist."""
     before = _forwarded_before()
     if [*before] == [link]:
         _FORWARD.write_text(before[link])
@@ -133,7 +139,7 @@ def undo_forward(table: str, link: str) -> None:
 
 
 def _forwarded_before() -> dict[str, str]:
-    """Map the link of each lab in this namespace to the value that ip_forward had before the first lab."""
+    """Map each lab's host-side link to the value that the sysctl ip_forward had before the first lab was started."""
     links = json.loads(run("ip", "-json", "link").stdout)
     return {e["ifname"]: e["ifalias"] for e in links if e["ifname"].startswith(paths.prefix("")) and "ifalias" in e}
 
@@ -144,8 +150,9 @@ def _accept_rules(link: str) -> list[tuple[str, ...]]:
 
 def allow_forwarding(link: str = UPLINK_HOST) -> None:
     """Accept a link's traffic in iptables' FORWARD chain, which Docker, ufw and cloud images often restrict."""
-    # Skip an unrestricted chain, where a rule would only leave a table behind. iptables cannot list some rules that nft
-    # has added, but it can still insert into such a chain.
+    # Add no rule if the FORWARD chain is empty and its policy is ACCEPT: the rule is not needed, and would leave an
+    # empty table behind. Add it in every other case, also if listing fails: iptables cannot list some rules that nft
+    # has added, but can still insert its own.
     listing = ["iptables", "--wait", "-S", "FORWARD"]
     if subprocess.run(listing, capture_output=True, text=True, check=False).stdout != "-P FORWARD ACCEPT\n":
         for rule in _accept_rules(link):
@@ -159,7 +166,7 @@ def undo_allow_forwarding(link: str = UPLINK_HOST) -> None:
 
 
 def realtime_budget() -> bool:
-    """Return whether the nodes' cgroup has a budget of real-time CPU time."""
+    """Return whether the nodes' cgroup has been granted CPU time for real-time processes (cpu.rt_runtime_us)."""
     budget = _RT_CGROUP / "cpu.rt_runtime_us"
     return budget.exists() and int(budget.read_text()) > 0
 
@@ -204,13 +211,13 @@ def remove_containers() -> None:
 
 
 def _return_realtime_budget() -> None:
-    """Set the real-time budget of the nodes' cgroup to zero before the cgroup is removed.
+    """Set cpu.rt_runtime_us of the nodes' cgroup to zero before the cgroup is removed.
 
-    The kernel keeps counting a removed cgroup's budget for a while, and would deny it to the next lab.
+    The kernel keeps a removed cgroup's real-time CPU share reserved for a while, and would deny it to the next lab.
     """
     if realtime_budget():
-        # Zero the children first: a container that was killed together with its conmon leaves its cgroup behind, and
-        # the kernel rejects a parent's budget below the sum of its children's.
+        # Zero the child cgroups first, because the kernel rejects a parent's cpu.rt_runtime_us below the sum of its
+        # children's. A container that was killed together with its conmon leaves such a child behind.
         for child in _RT_CGROUP.glob("**/cpu.rt_runtime_us"):
             if child.parent != _RT_CGROUP:
                 child.write_text("0")

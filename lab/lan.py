@@ -37,7 +37,7 @@ class Lan:
         self._known: set[IPv4Address] = set()
 
     def _on_arp(self, address: IPv4Address, mac: str, at: int) -> None:
-        """Handle an ARP packet: report a move if a different interface than before announces a floating address."""
+        """Handle an ARP packet: log a VIP's move if it is announced from another MAC address than before."""
         if address in self._own or mac not in self._vnics or self._said.get(address) == mac:
             return
         self._said[address] = mac
@@ -96,8 +96,8 @@ class Lan:
 
     async def floating(self) -> list[dict[str, Any]]:
         found = await asyncio.to_thread(self._find)
-        # VIPs are discovered on the interfaces of running nodes. While a node is powered off, also keep listing the
-        # VIPs that were found earlier: that node may have held them.
+        # VIPs are discovered on the interfaces of running nodes. While any node is powered off, also keep listing the
+        # VIPs that were found earlier, because that node may have held them.
         self._known = found if len(self._running) == len(self._shape.nodes) else self._known | found
         places = {a: s for a in sorted(self._known) for s in self._shape.subnets if a in s.cidr}
         questions = [(client, str(a)) for a, subnet in places.items() for client in self._probing_clients(subnet.name)]
@@ -151,7 +151,10 @@ def _port(vnic: VnicSpec) -> Port:
 
 
 def _floating(address: IPv4Address, subnet: Subnet, found: Mapping[str, str | None], shape: Topology) -> dict[str, Any]:
-    """Describe a floating address for `lab status`. It has a holder only if the same node answers all clients."""
+    """Describe a VIP for `lab status`.
+
+    A node is only listed as its holder if that node answers the probes of all clients.
+    """
     vnics = (v for n in shape.nodes for v in n.vnics if v.subnet == subnet.name and {n.name} == {*found.values()})
     vnic = next(vnics, None)
     return {

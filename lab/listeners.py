@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Run the lab's HTTP servers on addresses inside the fabric's namespace."""
+"""Run the lab's HTTP servers, such as the cloud's API, inside the network namespace of the emulated network."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from lab.site import Service
 
 
 def listen(address: str, port: int) -> socket.socket:
-    """Return a TCP socket that listens on one of the fabric's own addresses."""
+    """Return a TCP socket that listens on an address in the emulated network's namespace."""
     listener = ns.socket_in(paths.VCN_NETNS, socket.AF_INET, socket.SOCK_STREAM)
     listener.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
     listener.bind((address, port))
@@ -27,5 +27,5 @@ def served(name: str, server: Server, listener: socket.socket) -> Service:
 
 
 def web(name: str, server: Server, address: str, port: int) -> Service:
-    """Return a Service that runs a server on one of the fabric's own addresses."""
+    """Return a Service of the lab's daemon that runs an HTTP server in the emulated network's namespace."""
     return served(name, server, listen(address, port))

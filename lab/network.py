@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The network namespace of a named lab. It takes the host's place, so that several labs can use the same addresses."""
+"""Give each named lab an outer network namespace that acts as its host, so that labs can share IP addresses."""
 
 from __future__ import annotations
 
@@ -17,7 +17,8 @@ from lab import host, paths
 from lab.control import LabError
 from lab.fabric import ns
 
-# A part of the unrouted benchmarking range 198.18.0.0/15. The uplinks inside a lab use another part.
+# The addresses of the links between the host and each lab's namespace: a part of the unrouted benchmarking range
+# 198.18.0.0/15. Links inside a lab use another part.
 _UPLINKS = IPv4Network("198.19.128.0/17")
 _INSIDE = "uplink"
 # A lab's name becomes part of a link's name, which Linux limits to 15 characters.
@@ -42,7 +43,10 @@ def is_in_named_namespace() -> bool:
 
 
 def go(name: str, *, make: bool) -> None:
-    """Re-execute this command in a lab's namespace. Creates a missing one if `make`, or else raises LabError."""
+    """Re-execute this command in a lab's network namespace.
+
+    If that is missing, create it with `make`, or raise LabError.
+    """
     environment = _prepare(name, make=make)
     ns.move(paths.prefix(name))
     os.execve(sys.executable, _command(), environment)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The permissions of the controller in each cloud.
+"""The cloud permissions that the Ansible controller needs, for each cloud.
 
 The lab's controller has all of these and no others, and `make reference` writes them into the manual.
 """
@@ -11,7 +11,12 @@ from typing import NamedTuple
 
 
 class Case(NamedTuple):
-    """Permissions that the controller needs in addition to the case `always`. `when` explains this in the manual."""
+    """The cloud permissions that the Ansible controller needs for one use case.
+
+    `when` describes that case in the manual.
+
+    Every use case also needs the permissions of the case `always`.
+    """
 
     when: str
     permissions: tuple[str, ...]
@@ -21,8 +26,8 @@ def _actions(service: str, names: str) -> tuple[str, ...]:
     return tuple(f"{service}:{name}" for name in names.split())
 
 
-# Policy statements, without "allow group OPERATORS to". COMPARTMENT stands for the nodes' compartment, and NETWORK for
-# another one that has a subnet.
+# OCI policy statements, without their beginning "allow group OPERATORS to". COMPARTMENT stands for the nodes'
+# compartment, and NETWORK for another compartment that has one of their subnets.
 OCI = {
     "always": Case("always", ("manage virtual-network-family in compartment id COMPARTMENT",)),
     "iam": Case(
@@ -45,7 +50,7 @@ OCI = {
         "the policy is somebody else's, or `doctor.yml` is to name what the nodes lack",
         ("inspect compartments in tenancy", "read policies in tenancy"),
     ),
-    # The first three are Oracle's common policy "Let users launch compute instances". The last one permits
+    # The first three statements are Oracle's common policy "Let users launch compute instances". The last one permits
     # ListAvailabilityDomains.
     "terraform": Case(
         "Terraform",
@@ -58,7 +63,7 @@ OCI = {
     ),
 }
 
-# Actions of an IAM policy.
+# The actions that the controller's AWS IAM policy must allow.
 AWS = {
     "always": Case(
         "always",
@@ -105,8 +110,9 @@ AWS = {
     ),
 }
 
-# Access rules for the service `network`, as method and path. A rule has to match the whole path of the URL, and some
-# clouds serve Neutron below a prefix such as /networking. A creation is posted to a path without a final slash.
+# Access rules of an OpenStack application credential for Neutron, as method and path. A rule has to match the URL's
+# whole path, and some clouds serve Neutron below a prefix such as /networking. A POST that creates an object uses a
+# path without a final slash.
 OPENSTACK = {
     "always": Case("always", ("GET /**", "POST /**/ports", "PUT /**/ports/**", "DELETE /**/ports/*")),
     "security group": Case(
@@ -127,7 +133,7 @@ OPENSTACK = {
 
 
 def everything(cases: Mapping[str, Case]) -> tuple[str, ...]:
-    """Return the permissions of all cases, each once."""
+    """Return the permissions of all use cases, without duplicates."""
     return tuple(dict.fromkeys(permission for case in cases.values() for permission in case.permissions))
 
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Operators' work during a campaign: run the playbook again, or remove a node and add it back."""
+"""Run cloudvip's playbooks during a fault-injection test: rerun site.yml, or remove a node and add it back."""
 
 from __future__ import annotations
 
@@ -32,7 +32,10 @@ class Playbooks:
         self._play("site.yml")
 
     def verdict(self) -> str:
-        """Return the last line of status.yml if that passes, and otherwise its whole report."""
+        """Run the playbook status.yml.
+
+        Return its last line of output if it succeeds, and otherwise its whole report.
+        """
         try:
             return self._play("playbooks/status.yml").strip().splitlines()[-1]
         except LabError as error:

@@ -26,9 +26,10 @@ from lab.paths import client_netns
 
 NS_PER_MS = 1_000_000
 NS_PER_S = 1_000_000_000
-# A later reply counts as lost. A hung node answers all queued packets when it resumes, which must not hide the outage.
+# A reply that takes longer than this counts as lost. A hung node answers all queued packets when it resumes, which must
+# not hide the outage.
 LATE_AFTER_NS = NS_PER_S
-# A packet sent less than this long ago is not judged yet, because its reply may still be in flight.
+# A packet sent less than this long ago counts as neither answered nor lost, because its reply may still arrive.
 IN_FLIGHT_NS = 200 * NS_PER_MS
 _MAX_ANSWER = 512
 # The probe thread's nice value, if permitted. On a busy machine, a delayed probe would miss short outages.
@@ -140,9 +141,10 @@ def analyse(samples: Sequence[Sample]) -> Measurement:
 
 
 def steady(samples: Sequence[Sample], now: int, window: int, since: int = 0) -> bool:
-    """Return whether every packet of the last `window` ns was answered. The window must not begin before `since`.
+    """Return whether every probe packet of the last `window` ns was answered. The window must not begin before `since`.
 
-    The window ends IN_FLIGHT_NS before `now`. Its first packet must have been sent in its first tenth.
+    The window ends IN_FLIGHT_NS before `now`, so that replies can arrive. To rule out a gap in the probing, a packet
+    must have been sent in the first tenth of the window.
     """
     begin, end = now - window - IN_FLIGHT_NS, now - IN_FLIGHT_NS
     settled = [s for s in samples if begin <= s.sent <= end]
@@ -150,9 +152,10 @@ def steady(samples: Sequence[Sample], now: int, window: int, since: int = 0) -> 
 
 
 def plan_targets(status: Status) -> list[Target]:
-    """Return a target for every VIP and every flow. Raises LabError if there is a VIP but no client to probe it.
+    """Return what to probe: every VIP and every routed flow. Raises LabError if a VIP has no client to probe it.
 
-    In a plain network, each client has its own ARP cache, so the other clients probe the VIP too, as flows.
+    Without a cloud, each client has its own ARP cache, so the other clients probe the VIP too. Those probes count as
+    flows.
     """
     vips = [
         Target("vip", ip.display_name or ip.address, _client_for(ip, status).name, ip.address)
@@ -281,7 +284,8 @@ class Probe:
                 self._receive((due - now) / NS_PER_S)
                 continue
             self._send()
-            # Skip missed time slots: a burst of late packets would not measure what happened during them.
+            # If the probe has fallen behind its schedule, skip the missed packets. Sending them late in a burst would
+            # say nothing about the time that was missed.
             slot = (time.monotonic_ns() - start) // self._interval + 1
         deadline = time.monotonic_ns() + IN_FLIGHT_NS
         while self._awaited() and (left := deadline - time.monotonic_ns()) > 0:

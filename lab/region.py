@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The lab's site for Oracle Cloud: connects the emulated control plane with the fabric that carries the packets."""
+"""A lab in the emulated Oracle Cloud: connects the emulated API with the network that carries the packets."""
 
 from __future__ import annotations
 
@@ -106,7 +106,10 @@ class Region:
         podman.set_name_server(root, topology.METADATA_ADDRESS)
 
     async def plug(self, port: Port, pid: int) -> None:
-        """Plug a VNIC. A secondary one is only configured if the topology defines it and does not set `bare_vnics`."""
+        """Plug a VNIC into a node.
+
+        A secondary VNIC only gets its address if it is in the topology file and `bare_vnics` is off.
+        """
         netns, vnics = podman.netns(pid), self._shape.instance(port.instance).vnics
         if port.vnic_id in (v.id for v in (vnics[:1] if self._shape.bare_vnics else vnics)):
             await self._plug_configured(port, netns)

@@ -24,12 +24,11 @@ Kind = Literal["kill", "stop", "freeze", "hang", "partition", "linkdown", "move"
 
 @dataclass(frozen=True)
 class VipOutcome:
-    """A drill's result for one VIP.
+    """A failover drill's result for one VIP.
 
-    Holders are node names, `id_*` are OCIDs, `configured_on` has the nodes with the VIP.
-
-    `outage_ms` is the longest outage that began while the fault lasted, or None if it did not end. `healing_ms` is the
-    longest outage after the fault was ended.
+    `holder_*` are node names, `id_*` are the VIP's OCIDs, and `configured_on` lists the nodes that have it on an
+    interface. `outage_ms` is the longest outage that began while the fault lasted, or None if it did not end.
+    `healing_ms` is the longest outage after the fault was ended.
     """
 
     name: str

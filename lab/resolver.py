@@ -15,8 +15,8 @@ from lab.fabric import ns
 from lab.site import Service
 
 _PORT = 53
-# dnsmasq listens on loopback in the fabric's namespace. Nodes only reach it through lab.cloud.dns, which injects
-# faults.
+# dnsmasq listens on loopback in the emulated network's namespace. Nodes only reach it through the DNS proxy
+# lab.cloud.dns, which injects faults.
 _DNSMASQ_ADDRESS = "127.0.0.1"
 
 
@@ -27,7 +27,7 @@ async def serve(
     at: Sequence[str],
     domains: Mapping[str, str],
 ) -> list[Service]:
-    """Serve DNS on the fabric's addresses `at`. `domains` maps a domain to the address of all names in it."""
+    """Serve DNS on the emulated network's addresses `at`. `domains` maps a domain to the address of all names in it."""
     dnsmasq = await asyncio.create_subprocess_exec(
         "ip", "netns", "exec", paths.VCN_NETNS, "dnsmasq", "--keep-in-foreground", "--conf-file=/dev/null",
         "--no-resolv", "--no-hosts", "--bind-interfaces", "--user=root", "--pid-file=", "--log-facility=-",

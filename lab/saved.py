@@ -26,7 +26,8 @@ from lab.topology import Topology
 _NAME = re.compile(r"[A-Za-z0-9][A-Za-z0-9._-]{0,99}")
 _MANIFEST, _CONTENT = "manifest.json", "content.pickle"
 _LAYOUT = b"1"
-# These files define the pickled classes, and the identities to which Neutron's database refers.
+# A change to any of these files makes saved labs unusable: they define the pickled classes, and the users and projects
+# to which Neutron's database refers.
 _DEFINITIONS = (
     "aws/account.py", "cloud/iam.py", "cloud/security.py", "cloud/state/network.py", "cloud/state/objects.py",
     "openstack/clouds.py", "openstack/metadata.py", "openstack/requirements.txt", "topology.py",
@@ -106,7 +107,7 @@ def manifest(name: str) -> Manifest:
 
 
 def content(name: str) -> tuple[Topology, Any]:
-    """The topology, and the result of `Site.export`. Call `manifest` first. Raises LabError."""
+    """Return a saved lab's topology and cloud state. Call `manifest` first to validate it. Raises LabError."""
     try:
         shape, cloud = pickle.loads((_directory(name) / _CONTENT).read_bytes())
     except (OSError, EOFError, pickle.UnpicklingError) as error:
@@ -123,7 +124,7 @@ def _taken(name: str) -> LabError:
 
 
 def check_free(name: str) -> None:
-    """Raises LabError for a name that is invalid or taken."""
+    """Raise LabError if the name is not valid for a saved lab, or if a saved lab already has it."""
     if _directory(name).exists():
         raise _taken(name)
 
@@ -137,9 +138,9 @@ class Draft:
         self._directory = _home() / f".draft-{paths.PREFIX}"
 
     def __enter__(self) -> Draft:
-        # The disks contain the nodes' secrets, and a pickle must come from root only.
+        # Restrict access to root: saved disks contain the nodes' secrets, and loading a pickle can run arbitrary code.
         _home().mkdir(mode=0o700, exist_ok=True)
-        # A daemon that was killed may have left a draft.
+        # Remove any half-written saved lab that a killed daemon has left behind.
         self.__exit__()
         self._directory.mkdir()
         return self
@@ -173,7 +174,7 @@ def _locked(name: str, mode: int) -> Iterator[None]:
         raise _unknown(name) from error
     try:
         fcntl.flock(descriptor, mode)
-        # The previous holder of the lock may have deleted the directory.
+        # The process that held the lock before may have deleted this saved lab's directory.
         if os.fstat(descriptor).st_nlink == 0:
             raise _unknown(name)
         yield
@@ -183,7 +184,10 @@ def _locked(name: str, mode: int) -> Iterator[None]:
 
 @contextlib.contextmanager
 def in_use(name: str) -> Iterator[Manifest]:
-    """Keep a saved lab from being deleted. Any number of labs may use it at once. Raises as `manifest` does."""
+    """Lock a saved lab against deletion while it is used. Several labs may hold the lock at once.
+
+    Raises LabError if the saved lab cannot be restored.
+    """
     with _locked(name, fcntl.LOCK_SH):
         found = manifest(name)
         os.utime(_directory(name))

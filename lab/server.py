@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The lab's daemon: one process that runs the site (a cloud or a plain network) and its nodes."""
+"""The lab's daemon: one process that runs the nodes and their environment, an emulated cloud or a plain network."""
 
 from __future__ import annotations
 
@@ -62,11 +62,11 @@ SITES: Mapping[str, Callable[[topology.Topology, Faults, Host], Site]] = {
     "hetzner": Hetzner,
     "none": Lan,
 }
-"""The factory of each cloud's site, by the cloud's name."""
+"""Maps each cloud's name to the function that creates its emulation."""
 
 
 class Lab:
-    """A running lab: its site, nodes, faults and events, from `lab up` to `lab down`."""
+    """A running lab, from `lab up` to `lab down`: its emulated cloud, nodes, injected faults and event log."""
 
     def __init__(self, shape: topology.Topology, image: str, cloud: str) -> None:
         self.topology = shape
@@ -79,7 +79,7 @@ class Lab:
         self.machines = {n.name: Machine(n, self.site, self._node_state) for n in shape.nodes}
         self.ready = False
         self._tasks: set[asyncio.Task[None]] = set()
-        # Held during a reset, a save or a restore.
+        # A lock that is held while the lab is being reset, saved or restored.
         self.exclusive = asyncio.Lock()
 
     # -- events ------------------------------------------------------------------------------------------------------
@@ -110,7 +110,8 @@ class Lab:
                 if action in ("START", "RESET", "SOFTRESET"):
                     await machine.power_on()
             except podman.NodeError as error:
-                # The API has already responded, so the client can only see the failure in the instance's state.
+                # The cloud API has already accepted the power action, so its caller can only see the failure in the
+                # instance's state.
                 log.error("%s of %s: %s", action, instance, error)
                 self.site.set_state(instance, machine.state)
 
@@ -119,8 +120,8 @@ class Lab:
     async def reshape(self, shape: topology.Topology) -> None:
         self.topology = shape
         for node in (node for node in shape.nodes if node.name not in self.machines):
-            # A node that is added later gets no real-time share: the budget only covers the topology's nodes, and the
-            # kernel rejects more.
+            # A node that is added later gets no CPU time for real-time processes. The lab's cgroup only has enough for
+            # the topology file's nodes, and the kernel rejects more.
             self.machines[node.name] = Machine(node, self.site, self._node_state, has_realtime_share=False)
             self._background(self._first_boot(self.machines[node.name]))
         for machine in [self.machines.pop(name) for name in self.machines.keys() - {n.name for n in shape.nodes}]:
@@ -174,7 +175,10 @@ class Lab:
         return math.inf if last is None else (time.monotonic_ns() - int(last["t"])) / 1e9
 
     async def restore(self, name: str) -> None:
-        """Replace the disks and the cloud, end all faults, and boot the nodes that were running. Raises as `save`."""
+        """Restore a saved lab's disks and cloud objects, end all faults, and boot the nodes that were running.
+
+        Raises LabError, HostError, NodeError or OSError.
+        """
         power = (await asyncio.to_thread(saved.manifest, name)).nodes
         _, exported = saved.content(name)
         self.ready = False
@@ -329,7 +333,7 @@ def control_app(lab: Lab) -> Starlette:
 def _start_echo(client: str) -> None:
     """Start a client's echo server, with a high priority because a late reply counts as lost."""
     command = ["nice", "-n", "-15", sys.executable, "-IS", echo.__file__, "--name", client]
-    # No handle is kept: `lab down` kills all processes in the client's namespace.
+    # The process handle is not needed: `lab down` kills all processes in the client's network namespace.
     subprocess.Popen(["ip", "netns", "exec", paths.client_netns(client), *command], stdin=subprocess.DEVNULL)
 
 
@@ -357,7 +361,7 @@ def stop_on_failure(stop: asyncio.Event) -> None:
 
 
 async def supervise(name: str, part: Awaitable[object], stop: asyncio.Event) -> None:
-    """Await an essential part of the lab. If that part ends or fails, log it and stop the whole lab."""
+    """Await an essential server of the lab, such as its cloud API. If it ends or fails, log that and stop the lab."""
     try:
         await part
     except Exception:
@@ -368,7 +372,10 @@ async def supervise(name: str, part: Awaitable[object], stop: asyncio.Event) -> 
 
 
 async def serve(shape: topology.Topology, image: str, cloud: str, restored: str | None = None) -> None:
-    """Run the lab until SIGTERM, or until a part of it fails. It begins bare, or as the saved lab `restored`."""
+    """Run the lab until SIGTERM, or until a part of it fails.
+
+    It starts with fresh nodes, or from the saved lab `restored`.
+    """
     stop = asyncio.Event()
     stop_on_failure(stop)
     lab = Lab(shape, image, cloud)

@@ -17,13 +17,13 @@ State = Literal["STOPPED", "STARTING", "RUNNING", "STOPPING"]
 
 
 class Host(Protocol):
-    """The methods of the lab's daemon that a site calls."""
+    """The methods of the lab's daemon that an emulated cloud or network calls."""
 
     def event(self, event: dict[str, Any]) -> None:
         """Add an event to the lab's event log."""
 
     async def follow(self) -> None:
-        """Plug and unplug the interfaces of every running node to match `Site.ports`."""
+        """Plug and unplug each running node's interfaces to match the list that `Site.ports` returns."""
 
     async def power(self, instance: str, action: PowerAction) -> None:
         """Begin a power action. The daemon reports the outcome through `Site.set_state`."""
@@ -73,7 +73,7 @@ class Site(Protocol):
         """Return the interfaces that a node or a client should currently have."""
 
     def prepare(self, node: str, root: Path) -> None:
-        """Write the site's files, such as resolv.conf, to a node's disk before it boots."""
+        """Write the files that this cloud would provide, such as resolv.conf, to a node's disk before it boots."""
 
     async def plug(self, port: Port, pid: int) -> None:
         """Give a node, whose init has this pid, one of its interfaces."""
@@ -85,7 +85,7 @@ class Site(Protocol):
         """The ID and the name of each object in the cloud."""
 
     def check(self, fault: Fault) -> None:
-        """Raise ValueError, with the reason, if this site does not support the fault."""
+        """Raise ValueError, with the reason, if this emulated cloud or network does not support the injected fault."""
 
     def set_state(self, node: str, state: State) -> None:
         """Record a node's new power state."""
@@ -94,7 +94,10 @@ class Site(Protocol):
         """Reset the cloud's objects to the topology's initial state."""
 
     async def export(self) -> Any:
-        """A comparable, picklable copy of the cloud's objects. Raises LabError while a power action is delayed."""
+        """Return a comparable, picklable copy of the cloud's objects.
+
+        Raises LabError while a power action is pending.
+        """
 
     async def load(self, exported: Any) -> None:
         """Replace the cloud's objects with an export of the same topology. All nodes are off. Raises LabError."""

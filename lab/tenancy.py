@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The lab's site for OpenStack: a plain network that enforces the port security in Neutron's database."""
+"""A lab in OpenStack: an emulated layer-2 network that enforces the port security stored in a real Neutron."""
 
 from __future__ import annotations
 
@@ -25,7 +25,8 @@ from lab.openstack.provision import provision
 from lab.site import Host, Service, State
 
 IDENTITY_PORT, NETWORK_PORT, COMPUTE_PORT = 5000, 9696, 8774
-# The databases, the servers by address, and Neutron's last report to the fabric.
+# A snapshot of the lab's OpenStack: Keystone's and Neutron's databases, the servers by IP address, and the ports and
+# security rules that Neutron last reported.
 Exported = tuple[dict[str, bytes], dict[str, Server], Mapping[str, Any]]
 
 
@@ -90,7 +91,8 @@ class Tenancy(Lan):
         await super().load(None)
         self._compute.slow.forget()
         await asyncio.to_thread(self._plane.load, databases)
-        # Port IDs differ between labs. Update the dictionary in place, because the metadata service shares it.
+        # Load the saved servers, because their port IDs differ from this lab's. Update the dictionary in place, because
+        # the metadata service shares it.
         self._servers.update(servers)
         self._compute.know(server for server in servers.values() if self._shape.instance(server.name).is_node)
         await self._enforce(told)
@@ -98,7 +100,7 @@ class Tenancy(Lan):
     # -- reports from Neutron ------------------------------------------------------------------------------------------
 
     async def _on_neutron_report(self, reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
-        """Apply a report from Neutron's driver.
+        """Enforce the ports and security rules that Neutron's driver has sent.
 
         Neutron waits for this, so a change is in force when its API responds.
         """
@@ -118,7 +120,7 @@ class Tenancy(Lan):
         identity, network, compute = (
             listen(topology.API_ADDRESS, port) for port in (IDENTITY_PORT, NETWORK_PORT, COMPUTE_PORT)
         )
-        # This file's path and content are the same for every lab, so that an inventory can refer to it.
+        # The clouds.yaml has the same path and content in every lab, so that an inventory can refer to it.
         clouds.write(installation.home() / "clouds.yaml", url(identity))
         plane = Plane(directory, identity, network, compute, CLOUDVIP_LAB_LISTENER=listener)
         plane.wait()

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Convert the observations of a drill or a campaign into the timeline that `lab.page` renders."""
+"""Convert the probe samples and journals of a failover test into the timeline that `lab.page` renders as HTML."""
 
 from __future__ import annotations
 
@@ -48,7 +48,7 @@ def failover(
     facts: tuple[str, ...] = (),
     problems: tuple[str, ...] = (),
 ) -> page.Failover:
-    """Return the timeline of one fault. `wall` is its Unix time; `began` and `healed` are monotonic ns."""
+    """Return the timeline of one injected fault. `wall` is its Unix time; `began` and `healed` are monotonic ns."""
 
     def ms(at: int) -> float:
         return (at - began) / NS_PER_MS
@@ -59,7 +59,7 @@ def failover(
             target.name,
             target.address,
             tuple(page.Outage(ms(o.start), None if o.end is None else ms(o.end)) for o in measured[target].outages),
-            # Only VIPs have holders: a flow is answered by a client.
+            # Only show which node answered for VIPs. A routed flow is answered by another client, not by a node.
             tuple(page.HolderPeriod(node, ms(start), ms(end)) for node, start, end in _holders(found, began))
             if target.kind == "vip"
             else (),

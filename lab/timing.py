@@ -38,7 +38,10 @@ def parse_journal(node: str, text: str) -> list[Line]:
 
 @dataclass(frozen=True)
 class _Sign:
-    """A journal message with which an engine detects a failure. With `at_holder`, only the new holder's counts."""
+    """A journal message that shows that Pacemaker or keepalived has detected a failure.
+
+    With `at_holder`, the message only counts in the journal of the node that takes over the VIP.
+    """
 
     pattern: re.Pattern[str]
     at_holder: bool

@@ -18,8 +18,8 @@ REGION_KEY = "LAB"
 REALM_KEY = "oc99"
 REALM_DOMAIN = "ocilab.internal"
 API_ADDRESS = "198.18.0.1"
-# The pool of public IPs. The host routes it to the lab, so it is in the unrouted range that also has the API and the
-# uplinks.
+# The pool of public IPs. The host routes it to the lab, so it lies in the benchmarking range 198.18.0.0/15, which the
+# internet does not use.
 PUBLIC_ADDRESSES = IPv4Network("198.18.113.0/24")
 METADATA_ADDRESS = "169.254.169.254"
 _PROTOCOLS = {"all": "all", "icmp": "1", "tcp": "6", "udp": "17", "icmpv6": "58", "vrrp": "112"}

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The lab's site for AWS: connects the emulated EC2 with the fabric, which applies each change after a delay."""
+"""A lab in the emulated AWS: connects the EC2 API with the network, which applies each change after a delay."""
 
 from __future__ import annotations
 
@@ -26,7 +26,8 @@ from lab.listeners import web
 from lab.nodes import podman
 from lab.site import Host, PowerAction, Service, State
 
-# Seconds from an API response until the data plane follows, as AWS's users report. The fault `slow_turn` overrides it.
+# Seconds from an EC2 API response until packets follow the change, as AWS's users report it. The injected fault
+# `slow_turn` overrides this delay.
 TURN = 1.2
 _STATES = {"STOPPED": "stopped", "STARTING": "pending", "RUNNING": "running", "STOPPING": "stopping"}
 
@@ -59,7 +60,8 @@ class Vpc:
     async def _turn(self) -> None:
         while True:
             at, account, history = await self._turns.get()
-            # `load` replaces the history, and so cancels the changes that still wait.
+            # Drop this pending network change if the account has been reset or restored meanwhile, which replaces the
+            # `history` object.
             while history is self._ec2.history and (left := at - time.monotonic()) > 0:
                 await asyncio.sleep(min(left, 0.1))
             if history is self._ec2.history:

@@ -1,4 +1,4 @@
-"""The service `app` of the tests, the campaign and the benchmark: shell scripts that install, break and query it."""
+"""Shell scripts that install, break and query `app`, a small web server that tests use as a clustered service."""
 
 from __future__ import annotations
 
@@ -12,7 +12,8 @@ Behaviour = Literal["slow-start", "slow-stop", "hang", "crash-once", "crash-loop
 
 FAULTS, PORT = program.FAULTS, program.PORT
 CHECK = {"type": "http", "url": f"http://127.0.0.1:{PORT}/"}
-# The same program as the unit `shop`, which exits until `db` is ready. Neither tells systemd when it is ready.
+# Two dependent services: the unit `shop` runs the test web server, which exits unless the unit `db` is ready. Neither
+# unit notifies systemd when it is ready.
 WITH_DATABASE = [{"name": name, "unit": name} for name in ("db", "shop")]
 INSTALL = f"""
 cat >/usr/local/lib/app.py <<'END'
@@ -45,12 +46,13 @@ systemctl daemon-reload
 MEND = f"rm -rf {FAULTS}"
 CRASH = "{ pkill -KILL -f '^/usr/bin/python3 -IS /usr/local/lib/app.py' || test $? = 1; }"
 ASK = f"timeout 1 bash -c 'exec 3<>/dev/tcp/127.0.0.1/{PORT} && echo >&3 && tail -n 1 <&3'"
-# How long a slow start or stop takes, and how long the program works after each start before it hangs or crashes.
+# Default seconds for each simulated misbehaviour: the duration of a slow start or stop, or the time from a start until
+# the server hangs or crashes.
 _SECONDS: Mapping[Behaviour, int] = {"slow-start": 15, "slow-stop": 15, "hang": 5, "crash-loop": 1}
 
 
 def behave(behaviour: Behaviour, seconds: int = 0) -> str:
-    """Return the script that switches a behaviour on, until MEND or a reboot."""
+    """Return a shell script that makes the test server misbehave in this way, until a reboot or the script MEND."""
     if behaviour == "crash-once":
         return CRASH
     script = f"mkdir -p {FAULTS} && echo {seconds or _SECONDS.get(behaviour, 0)} >{FAULTS}/{behaviour}"

@@ -1,6 +1,6 @@
-"""A web server that misbehaves on request. It runs on the nodes, and answers with their name.
+"""A test web server that can be made to hang, crash or be slow. It runs on the nodes, and answers with their name.
 
-Each file in FAULTS switches one behaviour on. Its content is a number of seconds.
+Each file in the directory FAULTS switches one misbehaviour on, and contains a number of seconds.
 """
 
 import os
@@ -24,7 +24,10 @@ def _seconds(behaviour: str, default: float) -> float:
 
 
 def _delay(behaviour: str) -> None:
-    """Sleep if a slow behaviour is switched on. The file `delaying` tells a test that this has begun."""
+    """Sleep if the fault `behaviour` (a slow start or stop) is on.
+
+    Creates the file `delaying`, for which tests wait.
+    """
     if seconds := _seconds(behaviour, 0):
         (FAULTS / "delaying").touch()
         time.sleep(seconds)

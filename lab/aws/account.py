@@ -18,7 +18,7 @@ OWNER = "123456789012"
 INSTANCE_TYPE, ADDRESSES = "m6i.4xlarge", 30
 # The same instance type with an instance store (local disks).
 TYPE_WITH_STORE = "m6id.4xlarge"
-# A Local Zone, which is a network border group of its own.
+# The name of an AWS Local Zone. It has its own network border group, so the region's Elastic IPs do not work in it.
 LOCAL_ZONE = f"{REGION}-far-1a"
 # Maps the prefix of an ID to the resource type in its ARN and to the error code for an unknown ID.
 KINDS = {
@@ -170,19 +170,19 @@ def new_group(key: str, name: str) -> Object:
 
 
 class History:
-    """The current account, and a copy of it after each change, from which stale reads are served."""
+    """The emulated account's current state, and a copy from after each change, which is used to serve stale reads."""
 
     def __init__(self, account: Account) -> None:
         self.now = account
         self._copies = deque([(0.0, copy.deepcopy(account))], maxlen=2000)
 
     def keep(self) -> Account:
-        """Store and return a copy of the current account. Call this after each change."""
+        """Store and return a copy of the account, for stale reads and rollbacks. Call this after each change."""
         self._copies.append((time.monotonic(), copy.deepcopy(self.now)))
         return self._copies[-1][1]
 
     def undo(self) -> None:
-        """Roll back the changes made since the last call of `keep`."""
+        """Roll the account back to the copy that was stored after the last successful change."""
         self.now = copy.deepcopy(self._copies[-1][1])
 
     def ago(self, seconds: float) -> Account:

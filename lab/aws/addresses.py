@@ -11,13 +11,13 @@ from lab.aws.account import ADDRESSES, Account, border_group, stable_id
 from lab.aws.wire import AwsError, Object
 from lab.topology import REGION
 
-# The pool of Elastic IPs: the upper half of the subnet that represents the internet in the topologies.
+# The pool of Elastic IPs: the upper half of the subnet that stands in for the internet in the lab's topology files.
 _PUBLIC = IPv4Network("198.51.100.128/25")
 _MOST_ELASTIC_IPS = 5
 
 
 def create(account: Account, kind: str, key: str, asked: Object, found: Object) -> Object:
-    """Add an object with a new ID, and with the tags that the request has."""
+    """Add an EC2 object to the account, with a new ID and the tags from the request."""
     identifier = stable_id(kind, secrets.token_hex())
     tags = [tag for each in asked.get("TagSpecifications", ()) for tag in each["Tags"]]
     account.objects[identifier] = {**found, key: identifier, "Tags": tags}

@@ -55,7 +55,7 @@ class Ec2:
         wire.model("ec2"), wire.model("iam")
 
     def reset(self, history: History) -> None:
-        """Replace the account, and refill the rate limits."""
+        """Replace the emulated account's state, and refill the token buckets of the API's rate limits."""
         self.history = history
         self._buckets.clear()
 

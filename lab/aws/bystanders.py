@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Unrelated EC2 objects that lack the usual fields, to test parsers.
+"""EC2 objects that are unrelated to any cluster and lack commonly present fields, to test cloudvip's response parsing.
 
-Every account lists them, and they never change.
+Every emulated account lists them, and they never change.
 """
 
 from __future__ import annotations
@@ -39,7 +39,7 @@ INTERFACES = [
         Attachment={"InstanceOwnerId": "amazon-aws"},
     ),
 ]
-# Every route table lists these routes.
+# Routes without an IPv4 destination, which are added to every route table to test cloudvip's response parsing.
 ROUTES = [
     {"DestinationPrefixListId": _PREFIXES, "GatewayId": stable_id("vpce", "bystander")},
     {"DestinationIpv6CidrBlock": "::/0", "EgressOnlyInternetGatewayId": stable_id("eigw", "bystander")},
@@ -61,7 +61,7 @@ _ALL = (*SUBNETS, *INTERFACES, *ROUTES, *GROUPS, *ELASTIC_IPS, *ENDPOINTS)
 
 
 def omitted_from(answer: Object) -> Object:
-    """Return an EC2 response without the unrelated objects of this module."""
+    """Return an EC2 response without the unrelated test objects that this module adds to every account."""
 
     def kept(listed: list[object]) -> list[object]:
         own = (e for e in listed if not (isinstance(e, dict) and any(other.items() <= e.items() for other in _ALL)))

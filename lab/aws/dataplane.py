@@ -27,9 +27,9 @@ def _admissions(account: Account, interface: str) -> Iterator[Admission]:
 
 
 def view(shape: Topology, account: Account) -> View:
-    """Return the fabric's view of an account.
+    """Translate an AWS account into the ports, floating addresses and routes of the lab's emulated network.
 
-    The ID of a floating address is the address itself for a secondary IP, and `subnet:destination` for a route.
+    A floating address's ID is the address itself for a secondary IP, and `subnet:destination` for a route.
     """
     ports = []
     for vnic in (vnic for instance in shape.instances for vnic in instance.vnics):
@@ -71,7 +71,7 @@ def internet_gateway(shape: Topology, account: Account) -> str:
 
 
 def floating(shape: Topology, account: Account) -> list[dict[str, Any]]:
-    """List the VIPs for `lab status`: reserved /32 addresses, and /32 routes in the first client's route table."""
+    """List the VIPs for `lab status`: /32 subnet CIDR reservations, and /32 routes of the first client's subnet."""
     places = [
         (address, address, account.owner(address), str(account.subnet(each["SubnetId"])))
         for each in account.all("scr")

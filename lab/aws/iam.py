@@ -16,7 +16,7 @@ T = TypeVar("T")
 _LONGEST_POLICIES = 10240
 # The request parameters that name an action's resources. An action without any of them needs the resource "*".
 _RESOURCES = ("AllocationId", "InstanceIds", "NetworkInterfaceId")
-# These actions hand a role to a service, which IAM grants as iam:PassRole.
+# These actions pass an IAM role to a service, so the caller also needs the permission iam:PassRole.
 _PASSING = ("iam:AddRoleToInstanceProfile", "ec2:AssociateIamInstanceProfile")
 # Tagging a new object needs a permission of its own, besides the one to create the object.
 _TAGGING = {"iam:CreateRole": "iam:TagRole", "iam:CreateInstanceProfile": "iam:TagInstanceProfile"}
@@ -124,7 +124,7 @@ def may_controller(account: Account, action: str) -> bool:
 
 
 def authorize_controller(account: Account, action: str, asked: Object) -> None:
-    """Raise AwsError unless the controller may call the action and the actions that it depends on."""
+    """Raise AwsError unless the Ansible controller has the action's permission and related ones like iam:PassRole."""
     needed = [action]
     if action in _PASSING:
         needed.append("iam:PassRole")

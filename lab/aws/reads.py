@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The EC2 actions that only read. Each gets a slightly stale copy of the account."""
+"""The read-only EC2 actions. Each reads a slightly outdated copy of the account, to emulate eventual consistency."""
 
 from __future__ import annotations
 

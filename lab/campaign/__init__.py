@@ -1,2 +1,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""`lab campaign`: single faults on any cluster (`rounds`), or overlapping ones on a pair of its own (`history`)."""
+"""`lab campaign`: inject random faults into a cluster, and check that it recovers.
+
+The module `rounds` injects one fault at a time into any cluster. `history` generates overlapping faults for a two-node
+cluster that the campaign builds itself.
+"""

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Save the journals and the cluster's state after a campaign has failed."""
+"""Save the nodes' journals and the cluster's state for debugging, after a fault-injection run has failed."""
 
 from __future__ import annotations
 

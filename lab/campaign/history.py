@@ -1,9 +1,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Generate a history from a seed: a random sequence of faults and admin actions to run on a two-node cluster.
 
-A history consists of episodes, each of which ends by repairing all faults. An episode favours a few related actions
-(its theme). Uniform draws would hardly ever repeat an action often enough to reach a retry limit, or produce a sequence
-such as: power off a node, add a VIP, boot that node with its old configuration, make its peer fail.
+A history consists of episodes, each of which ends by repairing all faults. Each episode picks a few related actions
+(its theme) more often than the others. With equal probabilities, an action would hardly ever repeat often enough to
+reach a retry limit, and a sequence such as this would hardly ever occur: power off a node, add a VIP, boot that node
+with its old configuration, make its peer fail.
 """
 
 from __future__ import annotations
@@ -19,7 +20,7 @@ from lab.campaign.rounds import cloud_fault
 from lab.control import Direction
 
 Episode = dict[int, Step]
-"""The steps of one episode, by their numbers in the history."""
+"""A series of faults and admin actions that ends by repairing all faults. The keys are the steps' sequence numbers."""
 
 
 class _Theme(NamedTuple):
@@ -36,8 +37,8 @@ _THEMES = (
     _Theme(18, {"kill": 1, "stop": 1, "freeze": 1, "hang": 1, "linkdown": 1, "partition": 4, "break cloud": 4}),
     _Theme(10, {**dict.fromkeys(MENDS, 8), "stop proxy": 5, "start proxy": 4, "verdict": 2, "reset damping": 1}),
 )
-# Weights of the actions that a theme does not list. Repairs are likely, so that some node can serve most of the time.
-# Playbook runs are rare, because they are slow.
+# Default weights for the random choice of the next action; each entry of _THEMES overrides some. Repairs are likely, so
+# that most of the time some node can serve the VIPs. Playbook runs are rare, because they are slow.
 _RARE = 0.1
 _USUAL: Mapping[Action, float] = {
     "revive": 12, "reconnect": 6, "mend cloud": 6, "start proxy": 12, "mend service": 12, "maintenance off": 4,
@@ -53,7 +54,11 @@ _DURING = 0.35
 
 
 def history(seed: int, numbers: range, engine: EngineName, *, cloud: bool) -> Iterator[Episode]:
-    """Yield the episodes that contain the steps `numbers`. The first episode is complete; the last step is a repair."""
+    """Generate the random test steps with these `numbers`, grouped into episodes: series of faults ending in a repair.
+
+    The first episode starts at its beginning, even if that precedes `numbers`. The last one may be shortened, but still
+    ends in a repair.
+    """
     chance, start = random.Random(seed), 1
     while True:
         for theme in chance.sample(_THEMES, len(_THEMES)):
@@ -71,8 +76,8 @@ def _walk(chance: random.Random, theme: _Theme, model: Model, cloud: bool) -> It
     holder = 0
     usual = {**_USUAL, **theme.weights}
     if "verdict" in theme.weights:
-        # Check the cluster's status without a fault, and then with each fault that clients do not notice on a standby.
-        # These steps are fixed, because random ones would often miss a case.
+        # Check the cluster's status report without a fault, and then with each standby fault that clients do not
+        # notice. These steps are fixed, because random ones would often miss a case.
         yield from (Step("reset damping"), Step("verdict"))
         for fault in (action for action in _possible(model, 1, cloud) if action in MENDS):
             yield from (Step(fault, 1), Step("verdict"), Step(MENDS[fault], 1), Step("verdict"))
@@ -98,14 +103,17 @@ def _walk(chance: random.Random, theme: _Theme, model: Model, cloud: bool) -> It
 
 
 def _aim(model: Model, action: Action, node: int, holder: int) -> float:
-    """Return the factor for an action's weight, so that most failures hit a holder whose peer seems to work."""
+    """Return a factor for an action's probability, so that most faults hit an active node with a healthy peer."""
     if action not in _FAILURES:
         return 0.2 if action in MENDS and node == holder else 1
     return 6 if node == holder and replace(model.nodes[1 - node], latent=set()).works else 0.7
 
 
 def _possible(model: Model, index: int, cloud: bool) -> list[Action]:
-    """Return the actions that make sense on a node. Maintenance and playbooks are only drawn when they must succeed."""
+    """Return the faults, repairs and admin actions that can be applied to a node in the cluster's current state.
+
+    Maintenance commands and playbook runs are only included if they are certain to succeed.
+    """
     node, peer = model.nodes[index], model.nodes[1 - index]
     if node.fault:
         return ["revive"]
@@ -127,8 +135,8 @@ def _possible(model: Model, index: int, cloud: bool) -> list[Action]:
         "reset damping": not peer.fault,
         "verdict": not peer.fault,
         "poll status": not node.polling,
-        # In a network split, a node with an old configuration or a broken service could win the VIPs. The healthy node
-        # would then not reclaim them until the split ends.
+        # Only partition a cluster whose nodes are both up to date and have a working service. Otherwise the bad node
+        # could win the VIPs, and the healthy one would not take them back until the partition ends.
         "partition": model.connected and not (model.has_stale_node or has_broken_service),
         "reconnect": model.partitioned,
         "break cloud": cloud and not model.cloud_fault,

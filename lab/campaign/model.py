@@ -1,5 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A model of the faults injected into a pair, and of which nodes could serve. It never queries the cluster."""
+"""Track the faults injected into a two-node cluster, and predict which nodes should be able to serve the VIPs.
+
+The prediction never queries the real cluster.
+"""
 
 from __future__ import annotations
 
@@ -22,15 +25,17 @@ Action = Literal[
 MENDS: Mapping[Action, Action] = {
     "break files": "mend files", "deny claims": "allow claims", "cut uplink": "mend uplink",
 }  # fmt: skip
-"""Maps each latent fault, which clients do not notice on a standby, to the action that repairs it."""
+"""Maps each fault that clients do not notice while it is on the standby node to the action that repairs it."""
 
 
 @dataclass(frozen=True)
 class Step:
-    """One action. `node` is 0 for the node that held the group when the episode began, and 1 for its peer.
+    """One fault, repair or admin action in a generated test sequence.
 
-    `seconds` is the pause after the action if no node could serve. `fault` belongs to `break cloud`, and `behaviour`
-    to `break service`. With `during`, the action happens while a planned move slowly starts or stops the service.
+    `node` is 0 for the node that held the VIPs when the current series of faults began, and 1 for its peer. `seconds`
+    is the pause after the action if no node can serve the VIPs. `fault` is the parameter of the action `break cloud`,
+    and `behaviour` that of `break service`. With `during`, the action happens while a planned move is slowly starting
+    or stopping the clustered service.
     """
 
     action: Action
@@ -50,7 +55,7 @@ class Step:
 
 @dataclass
 class Node:
-    """The injected state of one node. `missed` lists the changes of the cluster for which it was absent."""
+    """The faults currently injected into one node. `missed` lists the configuration changes made while it was off."""
 
     fault: Act | None = None
     proxy_stopped: bool = False
@@ -69,7 +74,7 @@ class Node:
 
     @property
     def works(self) -> bool:
-        """Whether the machine, its links, its permission and both programs are intact."""
+        """Whether the node's machine, links, cloud permission, proxy and service are all free of injected faults."""
         return not (self.fault or self.proxy_stopped or self.service_broken or self.latent)
 
     @property
@@ -79,7 +84,7 @@ class Node:
 
 @dataclass
 class Model:
-    """The injected state of a pair."""
+    """The faults currently injected into a two-node cluster, its network and its cloud."""
 
     engine: EngineName
     nodes: tuple[Node, Node] = field(default_factory=lambda: (Node(), Node()))
@@ -88,7 +93,7 @@ class Model:
 
     @property
     def connected(self) -> bool:
-        """Whether both engines run and can reach each other."""
+        """Whether Pacemaker or keepalived runs on both nodes, and the nodes can reach each other."""
         return not self.partitioned and not any(node.fault or node.engine_stopped for node in self.nodes)
 
     @property
@@ -96,10 +101,10 @@ class Model:
         return any(node.missed for node in self.nodes)
 
     def servers(self) -> list[int]:
-        """Return the nodes of which one has to serve, or an empty list if an outage is acceptable.
+        """Return the nodes that should be able to serve the VIPs. If the list is empty, an outage is acceptable.
 
-        A cloud fault makes an outage acceptable unless it ends after one or two requests. If an up-to-date node could
-        serve, nodes that have missed a change are left out.
+        A fault of the cloud's API makes an outage acceptable, unless it ends after one or two requests. Nodes with an
+        outdated configuration are left out if an up-to-date node can serve.
         """
         if self.cloud_fault and self.cloud_fault.get("count") not in (1, 2):
             return []
@@ -107,9 +112,13 @@ class Model:
         return [index for index in able if not self.nodes[index].missed] or able
 
     def apply(self, step: Step) -> None:
-        """Record a step. For `repair`, apply the steps of `repairs` first."""
+        """Update the tracked faults with a step's effect.
+
+        Before a `repair` step, apply the steps that `repairs` yields.
+        """
         if self.partitioned:
-            # Either node may have lost the VIPs to the other by now, and then refuses them until it sees its peer.
+            # During a partition, either node may lose the VIPs to the other. It then refuses to take them back until it
+            # sees its peer again.
             for node in self.nodes:
                 node.may_hold_down |= not node.is_off
         self._record(step, self.nodes[step.node], self.nodes[1 - step.node])
@@ -120,7 +129,7 @@ class Model:
     def _record(self, step: Step, node: Node, peer: Node) -> None:
         has_votes = self.engine == "pacemaker"
         if step.action in ("kill", "stop", "linkdown"):
-            # The node comes back with all of its links up, which ends a cut uplink.
+            # When the node is revived, all of its links come up, which also ends the fault `cut uplink`.
             node.latent.discard("cut uplink")
         elif step.action in MENDS:
             node.latent.add(step.action)
@@ -133,7 +142,8 @@ class Model:
                 node.lacks_quorum = has_votes
                 node.engine_stopped = node.maintenance and not has_votes
             case "freeze" | "hang":
-                # A holder that wakes up finds its VIPs taken, as after a split.
+                # A frozen node that resumes may find that its peer has taken the VIPs. As after a partition, it then
+                # refuses them until it sees the peer.
                 node.fault, node.may_hold_down = step.action, True
             case "linkdown":
                 node.fault = step.action
@@ -163,7 +173,10 @@ class Model:
                 node.missed = peer.missed = ()
 
     def repairs(self) -> Iterator[Step]:
-        """Yield the steps that undo everything except a missed change, in an order that works."""
+        """Yield the steps that end all injected faults, in a valid order.
+
+        An outdated node's configuration stays outdated.
+        """
         if self.cloud_fault:
             yield Step("mend cloud")
         if self.partitioned:

@@ -22,8 +22,8 @@ _STEADY_NS = NS_PER_S
 class Observation:
     """A snapshot of the cluster.
 
-    `addresses` has the configured addresses of each node, or None if the node could not be queried. `samples` are the
-    probe's latest samples.
+    `addresses` has the IP addresses on each node's interfaces, or None if the node could not be queried. `samples` are
+    the latest probe packets sent to each VIP and routed flow.
     """
 
     status: Status
@@ -94,7 +94,8 @@ def _reachability(observation: Observation) -> Iterator[str]:
 class Observer:
     """Polls the cluster until it is healthy.
 
-    ids: the OCID that each VIP must have. lingering: whether a former holder may still have the VIPs on `lo`.
+    `ids` has the OCID that each VIP must have. With `lingering`, a node that has given up a VIP may still have it on
+    `lo`.
     """
 
     def __init__(

@@ -1,5 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The rule after each step of a history: if a node could serve, clients are served within the timers plus 60 s."""
+"""The pass/fail rule after each injected fault: if any node is able to serve the VIPs, clients must get answers.
+
+The time limit is the cluster's failover timers plus 60 s.
+"""
 
 from __future__ import annotations
 
@@ -9,17 +12,23 @@ from lab.campaign.model import Model, Step
 from lab.drill import Clock
 from lab.probe import NS_PER_S, Sample, Target
 
-# In seconds: the longest delay by which cloudvip may pace a recovery, and the timers of the profile `fast`, rounded up.
+# In seconds: the longest back-off that cloudvip may wait before retrying a recovery, and the failure detection time
+# with `cloudvip_profile: fast`, rounded up.
 _PACING, _PROFILE = 60.0, 2.0
-# Seconds until a failed program or uplink is noticed: with Pacemaker, two runs of the check or one monitor.
+# Seconds until the cluster notices a failed service or uplink. With Pacemaker, that takes two runs of the health check
+# or one monitor interval.
 _DETECTION = 10.0
-# Seconds for which clients must be served without a gap. After a node returns or is cut off, an outage may begin late.
+# Seconds for which clients must get answers without a gap before a step passes. The longer value applies after a node
+# has returned, or a partition has begun or ended, because an outage may then start with a delay.
 _STEADY, _STEADY_AFTER_ELECTION = 2.0, 6.0
 _POLL_SECONDS = 0.5
 
 
 def owed_vips(model: Model, vips: Sequence[str]) -> Sequence[str]:
-    """Return the VIPs that have to be served: those that an able node knows. `vips` is in the order of addition."""
+    """Return the VIPs that must answer: those in the configuration of a node that is able to serve.
+
+    `vips` is in the order in which they were added. A node lacks the ones that were added while it was off.
+    """
     unknown = min((model.nodes[index].missed.count("add VIP") for index in model.servers()), default=len(vips))
     return vips[: len(vips) - unknown]
 
@@ -27,7 +36,10 @@ def owed_vips(model: Model, vips: Sequence[str]) -> Sequence[str]:
 def unserved(
     samples: Mapping[Target, Sequence[Sample]], runs_programs: Callable[[str], bool], barred: Collection[str]
 ) -> Iterator[str]:
-    """Yield the reasons why these packets were not served. `barred` lists outdated nodes that must not serve."""
+    """Yield a message for each VIP that did not answer the probes, and for each node that answered but should not have.
+
+    A node should not answer if its services are down, or if it is in `barred` because its configuration is outdated.
+    """
     for target, packets in samples.items():
         if not packets or not all(packet.ok for packet in packets):
             yield f"{target.address} does not answer {target.source}"
@@ -39,9 +51,9 @@ def unserved(
 
 
 def wait_for_service(step: Step, since: int, look: Callable[[], list[str]], clock: Clock) -> tuple[float, list[str]]:
-    """Wait until `look` has found no problem for a while, or finds one after the time limit.
+    """Poll `look`, which returns the current problems, until it has returned none for a few seconds or time runs out.
 
-    Return the seconds from `since` (monotonic ns) to the last problem, and the problems that outlasted the limit.
+    Return the seconds from `since` (monotonic ns) to the last problem, and the problems that outlasted the time limit.
     """
     limit = _PACING + _PROFILE + (_DETECTION if step.action in ("stop proxy", "break service", "cut uplink") else 0)
     steady = _STEADY_AFTER_ELECTION if step.action in ("revive", "partition", "reconnect") else _STEADY

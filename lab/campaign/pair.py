@@ -1,7 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The two-node cluster on which a history is played, and the commands that carry out its steps.
+"""Build the two-node cluster for the random fault tests, and carry out each fault or admin action on it.
 
-`proxy` runs on both nodes under a health check, `app` is an essential service, and the group fails back to n1.
+The dummy unit `proxy` runs on both nodes, and a health check watches it. The web server `app` runs on the node with the
+VIPs, which move if it fails. The VIPs fail back to n1.
 """
 
 from __future__ import annotations
@@ -34,7 +35,7 @@ class _Site(NamedTuple):
 _SITES = {"oci": _Site("pair", "inventory/lab-pair", "10.10.1"), "none": _Site("lan", "inventory/lab-l2", "10.20.1")}
 _BRIDGED, _UPLINK = _Site("uplinks", "inventory/lab-l2", "10.20.3"), "eth1"
 _LAB = str(Path(sys.executable).with_name("lab"))
-# The added VIPs follow the first one. The nodes and the clients have lower addresses.
+# The last octet of the first VIP. VIPs that are added later count up from it; nodes and clients have lower addresses.
 _FIRST_VIP = 101
 # Seconds: the timeout of a command, the wait for a boot or a join, and the polling interval.
 _COMMAND_SECONDS, _WAIT_SECONDS, _POLL_SECONDS = 150.0, 90.0, 0.5
@@ -49,8 +50,9 @@ END
 echo 'grep -qx valid /etc/app.conf && test ! -e /run/app-broken' >/etc/app-test
 systemctl enable --now proxy
 """
-# Moves the VIPs' interface into a bridge. A guest's veth port keeps the bridge's carrier up when the uplink fails. The
-# bridge is set up by hand, because systemd-networkd cannot manage one without udev.
+# A script that moves the VIPs' interface into a bridge, as on a hypervisor. A veth port, which imitates a virtual
+# machine, keeps the bridge's carrier up when the uplink fails. It uses `ip`, because systemd-networkd cannot manage a
+# bridge without udev.
 _BRIDGE = """
 systemctl mask --now systemd-networkd.socket systemd-networkd systemd-networkd-wait-online
 ip address flush dev {uplink}
@@ -71,7 +73,8 @@ END
 systemctl enable --now bridge
 """
 _DENIAL = {"effect": "status", "status": 404, "service": "api", "method": "PUT"}
-# `cloudvip move` forks into the background. It runs in a transient unit, whose stop sends SIGKILL to all its processes.
+# A prefix that runs a command in a transient systemd unit. `cloudvip move` forks into the background, and stopping the
+# unit kills all of its processes with SIGKILL.
 _MOVE = "systemd-run --unit=move --collect --property=KillSignal=SIGKILL"
 _SCRIPTS: Mapping[Action, str] = {
     "stop proxy": "systemctl stop proxy",
@@ -85,7 +88,8 @@ _SCRIPTS: Mapping[Action, str] = {
     "stop engine": "systemctl stop pacemaker corosync",
     "maintenance off --force": "cloudvip maintenance off --force",
     "move": "cloudvip move main",
-    # Once the service stops, the engine has received the request to move the group.
+    # Kill the move command once `app` has stopped, which shows that Pacemaker or keepalived has received the request to
+    # move the VIPs.
     "kill move": f"""
         {_MOVE} cloudvip move main
         while systemctl is-active move && systemctl is-active app; do sleep 0.02; done
@@ -103,10 +107,16 @@ def peer_of(node: str) -> str:
 
 
 class Pair:
-    """Builds and changes the pair with the playbooks of the working directory. The methods raise LabError."""
+    """Builds a two-node cluster with the working directory's playbooks, and injects faults.
+
+    The methods raise LabError.
+    """
 
     def __init__(self, control: Control, engine: EngineName, cloud: Cloud, *, bridged: bool = False) -> None:
-        """bridged: put the VIPs of a plain network on a bridge, apart from the heartbeat. `cut uplink` needs that."""
+        """With `bridged`, put the VIPs on a bridge, on another interface than the cluster's heartbeat.
+
+        The fault `cut uplink` needs that. It only works in a lab without a cloud.
+        """
         self.control, self.engine_name = control, engine
         self.engine = engines.ENGINES[engine](exec_in)
         self._cloud, self._site = cloud, _BRIDGED if bridged else _SITES[cloud]
@@ -116,7 +126,7 @@ class Pair:
         self._cloud_faults: dict[str, Mapping[str, object]] = {}
 
     def build(self) -> None:
-        """Replace the lab with bare nodes, and set the cluster up on them."""
+        """Recreate the lab with freshly installed nodes, and build the cluster on them."""
         if not Path(self._site.inventory).is_dir():
             raise LabError(f"there is no {self._site.inventory} here: run this at the top of a checkout")
         for arguments in (
@@ -134,7 +144,7 @@ class Pair:
         self.converge()
 
     def converge(self, absent: str = "") -> None:
-        """Run site.yml, without the node `absent`."""
+        """Run site.yml. If `absent` names a node, the playbook skips it."""
         self._playbooks(absent).build()
 
     def verdict(self) -> str:
@@ -163,17 +173,27 @@ class Pair:
         return next((status.holder(ip) for ip in status.floating if ip.address == self.vips[0]), None)
 
     def runs_programs(self, node: str) -> bool:
-        """Return whether the proxy runs and the service responds. A service marked as broken never counts."""
+        """Return whether the unit `proxy` is active on a node and the web server `app` responds there.
+
+        Always false while a fault is injected into `app` on that node, even if it still responds.
+        """
         script = f"systemctl is-active --quiet proxy && test ! -e /run/app-broken && {app.ASK}"
         return attempt(exec_in, node, ["sh", "-c", script]) == node
 
     def wait_for_members(self) -> None:
-        """Wait until Pacemaker has both nodes, and so each of them has quorum. keepalived has no membership."""
+        """Wait until both nodes have joined Pacemaker's cluster, so that it has quorum.
+
+        Does nothing with keepalived.
+        """
         if self.engine_name == "pacemaker":
             _wait("the nodes have not joined", lambda: self.engine.whole(NODES))
 
     def perform(self, step: Step, node: str) -> None:
-        """Carry out a step. `repair` and `verdict` are handled by the player instead."""
+        """Carry out one fault or admin action on a node.
+
+        lab.campaign.player handles the actions `repair` (end all faults) and `verdict` (verify the status report)
+        itself.
+        """
         if step.during:
             self._begin_slow_move(step.during)
         match step.action:
@@ -193,8 +213,8 @@ class Pair:
             case "break cloud" | "mend cloud":
                 self._set_cloud_fault("all", step.fault)
             case "deny claims":
-                # Fill the node's cache of API responses, as monitoring would. With an empty cache, the denial is too
-                # easy to detect.
+                # Run `cloudvip status` first, as monitoring would, so that the node caches successful API responses.
+                # The test is whether cloudvip notices the revoked cloud permission despite that cache.
                 attempt(exec_in, node, ["cloudvip", "status"])
                 self._set_cloud_fault(node, {**_DENIAL, "node": node})
             case "allow claims":
@@ -211,20 +231,26 @@ class Pair:
                 self._router_id += 1
                 self.converge(absent=peer_of(node))
             case "maintenance on" | "maintenance off":
-                # After a failed start, maintenance is refused until an operator has run `reset-damping`.
+                # If a service has failed to start on the peer, `cloudvip maintenance` is refused until `cloudvip
+                # reset-damping` clears that failure.
                 attempt(exec_in, peer_of(node), ["cloudvip", "reset-damping"])
-                # Retry: both commands are refused during a failback, and until a recent failure has expired.
+                # Retry, because `cloudvip maintenance on` and `off` are refused during a failback, and until a recent
+                # failure has expired.
                 _wait("still refused", lambda: _sh(node, f"cloudvip {step.action}"))
             case _:
                 _sh(node, _SCRIPTS[step.action])
 
     def _begin_slow_move(self, phase: Phase) -> None:
-        """Begin a move, and return while the service starts or stops. Only that one start or stop is slow."""
+        """Begin a planned move of the VIPs, and return while the clustered service is still starting or stopping.
+
+        That one start or stop is slowed down, so that a fault can be injected during it.
+        """
 
         def is_under_way() -> bool:
             if any(attempt(exec_in, node, ["test", "-e", f"{app.FAULTS}/delaying"]) is not None for node in NODES):
                 return True
-            # The move is refused during a failback, and until the engine has forgotten a recent failure.
+            # Ignore errors and retry: `cloudvip move` is refused during a failback, and until a recent failure has
+            # expired.
             attempt(exec_in, self.holder() or NODES[0], ["cloudvip", "move", "main", "--temporary", "--wait", "1"])
             return False
 
@@ -240,7 +266,10 @@ class Pair:
         self.control.nemesis(act, node)
 
     def _set_cloud_fault(self, scope: str, fault: Mapping[str, object]) -> None:
-        """Replace the cloud fault of one scope. The lab can only clear all faults, so the others are added again."""
+        """Replace the injected cloud API fault for `scope`, which is a node's name or "all".
+
+        The lab can only clear all faults at once, so those of the other scopes are added again.
+        """
         self._cloud_faults[scope] = fault
         self.control.clear_faults()
         for each in filter(None, self._cloud_faults.values()):

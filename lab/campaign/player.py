@@ -25,7 +25,10 @@ _MOVES = ("move", "kill move", "kill move --stand-aside")
 
 @dataclass
 class Result:
-    """The result of a step. `seconds` is the time until clients were served, `refusal` the error of a planned move."""
+    """The result of one injected fault or admin action.
+
+    `seconds` is the time until clients got answers again. `refusal` is the error message if a planned move was refused.
+    """
 
     number: int
     step: Step
@@ -56,9 +59,10 @@ class Result:
 
 
 class Player:
-    """Runs generated sequences of faults and admin actions (histories) on a two-node cluster.
+    """Runs generated sequences of faults and admin actions on a two-node cluster, and checks that the VIPs answer.
 
-    Each failed step gets a directory in `evidence`. After a repair, the cluster has `within` seconds to become healthy.
+    The logs of a failed step are saved below the directory `evidence`. After all faults are repaired, the cluster has
+    `within` seconds to become healthy.
     """
 
     def __init__(self, pair: Pair, evidence: Path, within: float = 120.0) -> None:
@@ -109,7 +113,8 @@ class Player:
             else:
                 began = self._clock.now()
                 self._perform(step)
-                # The duration of `maintenance off --force` counts as outage. That of a boot or a playbook run does not.
+                # For `maintenance off --force`, the command's own duration counts as outage. For other actions, such as
+                # a boot or a playbook run, the outage is timed from the end of the action.
                 self._judge(result, began if step.action == "maintenance off --force" else self._clock.now())
         except LabError as error:
             result.problems.append(str(error))
@@ -127,7 +132,10 @@ class Player:
             self._find_vips()
 
     def _move(self, result: Result) -> None:
-        """Run `cloudvip move` on the node with the VIPs, or with `--stand-aside` on its peer. It may be refused."""
+        """Request a planned move of the VIPs, and check that clients still get answers. A refused move is no failure.
+
+        `cloudvip move` runs on the node with the VIPs, or with `--stand-aside` on its peer.
+        """
         holder = self._pair.holder() or result.node
         result.node = peer_of(holder) if result.step.action == "kill move --stand-aside" else holder
         try:
@@ -137,7 +145,7 @@ class Player:
         self._judge(result, self._clock.now())
 
     def _test_verdict(self, result: Result) -> None:
-        """If the cluster reports "All is well", test that: power off the VIPs' holder and require a failover."""
+        """If status.yml reports "All is well", verify it: power off the node with the VIPs, and require a failover."""
         result.verdict = self._pair.verdict()
         if not result.verdict.startswith("All is well:"):
             self._judge(result, self._clock.now())
@@ -150,9 +158,9 @@ class Player:
             result.problems = self._play(result.number, Step("revive", holder)).problems
 
     def _judge(self, result: Result, since: int, promised: Sequence[int] = ()) -> None:
-        """Wait until clients are served.
+        """Wait until the VIPs answer clients, and record the time and any problems in `result`.
 
-        Nodes in `promised` must serve despite their injected faults, because the cluster has reported "All is well".
+        Nodes in `promised` must serve despite their injected faults, because status.yml has reported "All is well".
         """
         servers = promised or self._model.servers()
         if not servers:
@@ -185,7 +193,7 @@ class Player:
         self._wait_until_well()
 
     def _restart(self) -> None:
-        """Rebuild or reboot the pair after a failed step, so that the next episode does not fail for the same cause."""
+        """Rebuild or reboot the cluster after a failed step, so that later steps do not fail for the same cause."""
         if self._model.has_stale_node:
             # Rebuild the cluster: a node that was off during a playbook run keeps its old configuration after a reboot.
             self._pair.build()
@@ -202,13 +210,17 @@ class Player:
                 self._pair.perform(Step("revive"), self._names[index])
             self._perform(Step("kill", index))
         for node in self._model.nodes:
-            # A failed command may have left either node in maintenance, with its engine disabled.
+            # Assume that both nodes are in maintenance mode with Pacemaker or keepalived disabled, because a failed
+            # command may have left either one so. The repair steps then end that.
             node.maintenance = node.engine_stopped = True
         for step in list(self._model.repairs()):
             self._perform(step)
 
     def _find_vips(self) -> None:
-        """Choose the VIPs to probe. All must be up: without a cloud API, the lab finds only those that a node has."""
+        """Update the list of VIPs to probe. Raises LabError if a configured VIP is not found in the lab.
+
+        Without a cloud API, the lab only finds the VIPs that are currently on a node's interface.
+        """
         status = self._pair.control.status()
         if missing := set(self._pair.vips) - {ip.address for ip in status.floating}:
             raise LabError(f"after site.yml, nobody has {', '.join(sorted(missing))}")

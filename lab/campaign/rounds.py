@@ -1,10 +1,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A campaign of single random faults, generated from a seed. After each, the cluster must recover by itself.
+"""Inject random faults, generated from a seed, in separate rounds. After each, the cluster must recover by itself.
 
-Each round starts the probe, injects faults into the cloud or a node, waits, ends the faults, and waits until the
-cluster is healthy.
-
-`observer.problems` defines healthy. If the cluster does not recover, the campaign ends and saves the evidence.
+Each round starts probing the VIPs, injects faults into the cloud or a node, waits, ends the faults, and waits until the
+cluster is healthy, as `observer.problems` defines it. If the cluster does not recover, the run ends and saves the
+nodes' journals and state.
 """
 
 from __future__ import annotations
@@ -32,13 +31,14 @@ from lab.timeline import failover
 Victim = Literal["holder", "other"]
 
 _KINDS: tuple[Kind, ...] = ("kill", "freeze", "hang", "partition", "linkdown", "stop", "move")
-# If playbooks are enabled, every 50th round runs them instead of injecting a fault. They take minutes.
+# If playbook rounds are enabled, every 50th round runs playbooks instead of injecting a fault. They are rare because
+# they take minutes.
 _WORK_EVERY = 50
 _STATUSES = (400, 401, 404, 409, 412, 429, 429, 500, 503)
 
 
 class FaultInjector(Controller, Protocol):
-    """The methods of lab.control.Control that a campaign uses."""
+    """The methods of the lab daemon's client (lab.control.Control) that the fault-injection rounds use."""
 
     def add_fault(self, fault: Mapping[str, Any]) -> list[dict[str, Any]]: ...
 
@@ -47,9 +47,10 @@ class FaultInjector(Controller, Protocol):
 
 @dataclass(frozen=True)
 class Round:
-    """One round of a campaign: a fault of a node (`kind`), of the cloud (`faults`) or of both, for `seconds`.
+    """One round of fault injection: a fault of a node (`kind`), of the cloud (`faults`) or of both, for `seconds`.
 
-    A round with `work` runs playbooks instead. `which`, modulo their number, selects a standby and an interface.
+    If `work` is set, the round runs playbooks instead. `which` is a random number that picks the standby node or the
+    interface to break, where there are several.
     """
 
     number: int
@@ -80,7 +81,7 @@ class Round:
 
 
 def draw(seed: int, number: int, *, cloud: bool = True, work: bool = False) -> Round:
-    """Generate the round with this number. It depends only on the seed and the number, not on earlier rounds.
+    """Generate the random faults of one round. They depend only on the seed and `number`, not on earlier rounds.
 
     :param cloud: whether to inject faults into the cloud's API too
     :param work: whether some rounds run playbooks
@@ -130,10 +131,12 @@ def cloud_fault(chance: random.Random) -> dict[str, Any]:
 
 @dataclass(frozen=True)
 class Outcome:
-    """The result of one round. The field `strike` has the round, under its key in the JSON output.
+    """The result of one round of fault injection.
+
+    `strike` is the round itself; the JSON output uses that name as a key.
 
     `well_after` is the seconds from the end of the fault until the cluster was healthy, or None if it did not recover.
-    `outage_ms` is the longest outage of any VIP or flow, or None if an outage did not end.
+    `outage_ms` is the longest outage of any VIP or routed flow, or None if an outage did not end.
     """
 
     strike: Round
@@ -161,7 +164,7 @@ def run(
     draw_in: list[Failover] | None = None,
     playbooks: Playbooks | None = None,
 ) -> Iterator[Outcome]:
-    """Run the rounds with these numbers. Stop at the first failed one, and save its evidence in `evidence`.
+    """Run the fault-injection rounds with these numbers. Stop at the first failure, and save its logs in `evidence`.
 
     `within`: the seconds that the cluster has to recover. `draw_in`: a list that receives each round's timeline for the
     HTML report. `playbooks`: enables the rounds that run them. Raises LabError if the cluster is not healthy at the
@@ -278,7 +281,7 @@ class _Campaign:
             self._control.clear_faults()
         engine.settle(node)
         if round_.kind and round_.kind != "move":
-            # A partition is healed in both directions, whichever was cut.
+            # Pass no direction: ending a partition restores both directions, even if only one was blocked.
             self._control.nemesis(HEAL[round_.kind], node, interface=interface)
         if self._playbooks and round_.work:
             self._playbooks.build()

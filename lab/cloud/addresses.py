@@ -26,7 +26,7 @@ _PLACE: dict[str, tuple[str, type]] = {
 }
 _MOST_TAGS = 10
 _RESERVATION = ("subnetId", "lifetime")
-"""The attributes that are rejected in a region without reserved private IPs."""
+"""The request attributes that the API rejects if the emulated region does not support reserved private IPs."""
 
 
 @dataclass(frozen=True)
@@ -80,7 +80,8 @@ _PRIVATE_IP = _Kind(
         "create": ("PRIVATE_IP_CREATE", "PRIVATE_IP_ASSIGN", "VNIC_ASSIGN", "SUBNET_ATTACH"),
         "update": ("PRIVATE_IP_UPDATE", "VNIC_ASSIGN", "VNIC_UNASSIGN"),
         "delete": ("PRIVATE_IP_DELETE", "PRIVATE_IP_UNASSIGN", "VNIC_UNASSIGN", "SUBNET_DETACH"),
-        # Oracle's policy reference does not list a detach. Assume that it needs the unassign permissions of a deletion.
+        # Oracle's policy reference does not say which permissions detaching a private IP needs. Assume the same
+        # *_UNASSIGN permissions as for deleting it.
         "detach": ("PRIVATE_IP_UNASSIGN", "VNIC_UNASSIGN"),
     },
 )
@@ -99,14 +100,18 @@ _IPV6 = _Kind(
         "update": ("IPV6_UPDATE",),
         "move": ("VNIC_ASSIGN", "VNIC_UNASSIGN"),
         "delete": ("IPV6_DELETE", "SUBNET_DETACH", "VNIC_UNASSIGN"),
-        # Oracle's policy reference does not list a detach. Assume that it needs what a move off the VNIC needs.
+        # Oracle's policy reference does not say which permissions detaching an IPv6 address needs. Assume those for
+        # moving it off its VNIC.
         "detach": ("IPV6_UPDATE", "VNIC_UNASSIGN"),
     },
 )
 
 
 def _require(kind: _Kind[Any], call: Call, subnet_id: str | None, *what: str) -> None:
-    """Check the caller's permissions for the operations in `what`. One that the kind does not list needs none."""
+    """Check the caller's permissions for the operations in `what`.
+
+    An operation absent from `kind.permissions` needs none.
+    """
     permissions = (p for each in what for p in kind.permissions.get(each, ()))
     call.require(call.cloud.compartment_of(subnet_id), *permissions)
 
@@ -149,8 +154,8 @@ def _state(record: PrivateIp | Ipv6) -> str:
 
 def _given(call: Call, *names: str) -> dict[str, Any]:
     """Return the validated request body, which may only have the attributes `names`. Raises ApiError 400."""
-    # Oracle does not document how a region without reserved private IPs responds to their attributes. The lab rejects
-    # them.
+    # Reject the attributes of reserved private IPs if the region lacks that feature. Oracle does not document how such
+    # a region really responds.
     known = [n for n in names if call.cloud.reserved_private_ips or n not in _RESERVATION]
     body = call.body(*known)
     lifetime = typed(body, "lifetime", str)
@@ -218,7 +223,8 @@ async def _update(kind: _Kind[_A], call: Call) -> Reply:
     current = _found(kind, call, "update", *(["move"] if "vnicId" in body else []))
     record = await call.cloud.update_address(kind.kind, current.id, fields(body, names), call.if_match)
     if "vnicId" in body:
-        # As in OCI, the response to a move has no vnicId, and its ETag differs from that of the next read.
+        # As in real OCI, the response to moving an address to another VNIC has no vnicId, and its ETag differs from
+        # that of the next GET.
         return Reply({**_shown(kind, call, record), "vnicId": None}, headers={"etag": new_etag()})
     return single(record, _shown(kind, call, record))
 

@@ -80,7 +80,8 @@ async def attach_vnic(call: Call) -> Reply:
     if not instance_id or not subnet_id:
         raise missing("The attributes instanceId and createVnicDetails.subnetId are needed.")
     if typed(details, "assignPublicIp", bool) is not False:
-        # All of the lab's subnets are public, and there OCI assigns a public IP unless the request disables that.
+        # All of the lab's subnets are public. In a public subnet, OCI gives a new VNIC a public IP unless the request
+        # disables that.
         raise invalid("The attribute assignPublicIp must be false: the lab has no ephemeral public IPs.")
     attachment = await call.cloud.attach_vnic(
         instance_id,

@@ -57,7 +57,7 @@ class Request:
 
 @dataclass(frozen=True)
 class Principal:
-    """The authenticated signer of a request. `name` is the instance's name or USER."""
+    """The authenticated signer of a request. `name` is the instance's name, or "user" for a caller with an API key."""
 
     id: str
     name: str
@@ -120,8 +120,8 @@ class Authenticator:
         self.clock = clock
         self.token_ttl = token_ttl
         self._users = {f"{TENANCY_ID}/{user}/{pki.user_fingerprint}": user for user in (USER_ID, ADMINISTRATOR_ID)}
-        # A claim sends the same token with dozens of concurrent requests, and decoding it is the costliest part of the
-        # check.
+        # Cache decoded tokens. A node that takes over many VIPs sends the same token with dozens of concurrent
+        # requests, and decoding is the slowest part of authentication.
         self._decoded = lru_cache(maxsize=256)(self._decode)
         key_der = pki.token_key.public_key().public_bytes(
             serialization.Encoding.DER, serialization.PublicFormat.SubjectPublicKeyInfo
@@ -199,7 +199,8 @@ class Authenticator:
                 self._pki.token_key.public_key(),
                 algorithms=["RS256"],
                 audience="oci",
-                # The caller checks the expiry against the API's clock, which a fault may have skewed.
+                # Do not check the token's expiry here. The calling function compares it with the API's clock, which an
+                # injected fault may have skewed.
                 options={"verify_exp": False, "verify_iat": False, "require": ["exp", "sub", "jwk"]},
             )
             key = RSAAlgorithm.from_jwk(claims["jwk"])

@@ -23,7 +23,8 @@ from lab.cloud.state.building import refuse_in_use
 from lab.topology import ocid
 
 _BASE = "/20160918"
-# OCI may put all instances that name no fault domain into the same one, so the lab always does.
+# The fault domain of every instance that is launched without one. Real OCI may put all such instances into the same
+# fault domain, so the lab emulates that worst case.
 _CHOSEN_FAULT_DOMAIN = "FAULT-DOMAIN-2"
 # A change of these attributes restarts a running instance.
 _HARDWARE = ("shape", "shapeConfig", "faultDomain")
@@ -80,7 +81,10 @@ async def _add_route_table(call: Call, key: str, body: Body) -> None:
 
 
 def _list_rules(call: Call, body: Body, old: tuple[SecurityRule, ...] = ()) -> tuple[SecurityRule, ...]:
-    """Return the rules in the body, and the old ones of a direction that the body leaves out."""
+    """Return a security list's rules after an update.
+
+    If the body omits ingress or egress, those `old` rules are kept.
+    """
     rules = [rule for rule in old if rule.direction not in {_RULES.get(key) for key in body}]
     for key, direction in _RULES.items():
         rules += [nsg.parse_list_rule(call, rule, direction) for rule in typed(body, key, list) or ()]
@@ -129,7 +133,7 @@ async def _launch(call: Call, key: str, body: Body) -> None:
     call.require(COMPARTMENT_ID, "INSTANCE_IMAGE_READ", "VNIC_CREATE", "VNIC_ATTACH", "SUBNET_ATTACH")
     call.require(TENANCY_ID, "APP_CATALOG_LISTING_READ")
     known = ("subnetId", "privateIp", "assignPublicIp", "assignPrivateDnsRecord", "assignIpv6Ip", "skipSourceDestCheck")
-    # The provider sends empty lists and maps for what a configuration does not mention.
+    # Terraform's OCI provider sends empty lists and maps for attributes that the configuration does not set.
     vnic = call.known({k: v for k, v in body.pop("createVnicDetails").items() if v not in ([], {}, "")}, *known)
     if body["availabilityDomain"] not in map(availability_domain, AVAILABILITY_DOMAINS):
         raise not_found()
@@ -156,13 +160,17 @@ async def _update_instance(call: Call) -> Reply:
     if old.lifecycle_state == "RUNNING" and any(before.get(key) != after.get(key) for key in _HARDWARE):
         await cloud.instance_action(old.id, "SOFTRESET")
     reply = await iaas.get_instance(call)
-    # Terraform's provider crashes without this header, and would ask Oracle's own host for a work request in spite of
-    # CLIENT_HOST_OVERRIDES. With an empty list, it polls the instance instead.
+    # Terraform's OCI provider crashes without the header opc-work-request-id. Given a real ID, it would query Oracle's
+    # real endpoint, ignoring CLIENT_HOST_OVERRIDES. The value "," is an empty list of IDs, with which it polls the
+    # instance instead.
     return replace(reply, headers={**reply.headers, "opc-work-request-id": ","})
 
 
 async def _list_images(call: Call) -> Reply:
-    """List the one image of the shape's architecture. Instances run the release given to `lab up` regardless."""
+    """List a single OS image, matching the shape's CPU architecture.
+
+    The image has no effect: instances always run the OS release given to `lab up`.
+    """
     call.require(COMPARTMENT_ID, "INSTANCE_IMAGE_INSPECT")
     image = _image_for(call.query.get("shape", ""))
     return page(call, [{"id": image, "displayName": "lab", "lifecycleState": "AVAILABLE"}])

@@ -119,7 +119,10 @@ def typed(data: Mapping[str, Any], key: str, kind: type) -> Any:
 
 
 def fields(data: Mapping[str, Any], names: Mapping[str, tuple[str, type]]) -> dict[str, Any]:
-    """Return the attributes of `data` that `names` lists, renamed to the record's fields. Raises ApiError 400."""
+    """Convert a request's JSON attributes to the fields of a stored object, as `names` maps them.
+
+    Raises ApiError 400.
+    """
     return {attribute: typed(data, key, kind) for key, (attribute, kind) in names.items() if key in data}
 
 
@@ -135,7 +138,7 @@ def filtered(call: Call, records: Iterable[Any], *filters: tuple[str, Callable[[
 
 
 def listed_compartment(call: Call, *permissions: str) -> str:
-    """Return the compartment of a listing. Raises ApiError 404 unless the caller has the permissions there."""
+    """Return a list request's compartmentId. Raises ApiError 404 unless the caller has the permissions in it."""
     compartment_id = call.needed("compartmentId")
     call.require(compartment_id, *permissions)
     return compartment_id

@@ -242,9 +242,12 @@ class Faults:
         return max((f.delay_s for f in self.items() if f.effect == "stale_reads"), default=0.0)
 
     def take(self, service: str, method: str, path: str, caller: str) -> tuple[float, Fault | None]:
-        """Match a request against the faults. Return its delay in seconds, and the fault that fails it, if any.
+        """Match a request against the injected faults.
 
-        Matching faults add their latencies, up to the first one with another effect than `latency`. Each counts a hit.
+        Return its delay in seconds, and the fault that fails it, if any.
+
+        The latencies of the matching faults add up, until one has an effect other than `latency`. The hit count of each
+        of these faults is incremented.
         """
         wait = 0.0
         for fault in self.items():

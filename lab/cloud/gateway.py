@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The VCN's internet gateway, which connects it with this machine, as nftables commands for the fabric."""
+"""Emulate the VCN's internet gateway, which connects the VCN with the lab's host, as nftables commands."""
 
 from __future__ import annotations
 
@@ -40,7 +40,7 @@ def commands(cloud: Cloud, *, is_internet: bool) -> str:
         rules += [f"leaving oifname {UPLINK} ip saddr {cidr} drop" for cidr in cloud.topology.cidrs]
         rules.append(f"passing iifname {UPLINK} oifname vmap @ingress_of")
     else:
-        # Traffic from this machine, and the replies to it, need no security rule.
+        # Traffic from the lab's host, and the replies to it, pass regardless of the security lists.
         rules.append(f"passing iifname {UPLINK} jump track_ingress")
     chains = [
         f"add chain inet cvl {chain} {{ type filter hook {hook}; }}; flush chain inet cvl {chain}"

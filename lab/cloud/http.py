@@ -117,7 +117,8 @@ class Events:
             if message["type"] == "http.response.start":
                 status = message["status"]
             elif not message.get("more_body", False):
-                # Report before sending the end of the body, so that a client with a response always finds its event.
+                # Log the request before sending the end of the response, so that a client that has its response always
+                # finds the request in the event log.
                 report()
             await send(message)
 

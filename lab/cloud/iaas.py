@@ -275,7 +275,8 @@ async def update_public_ip(call: Call) -> Reply:
     transition = None
     if "private_ip_id" in changes:
         changes["private_ip_id"] = changes["private_ip_id"] or None
-        # The work is done, but the response shows a transitional state, to expose clients that do not poll.
+        # The public IP is already in its final state, but the response shows a transitional one, to expose clients that
+        # do not poll.
         transition = "ASSIGNING" if changes["private_ip_id"] else "UNASSIGNING"
     record = await call.cloud.update_public_ip(call.path["id"], changes, call.if_match)
     return single(record, _public_ip(record, transition))

@@ -78,8 +78,8 @@ class Iam:
     """The tenancy's dynamic groups and policies.
 
     `lag` returns the seconds, measured by `clock`, until a change takes effect. `home_region` is the only region that
-    accepts changes. `granted` has the controller's statements in the format of lab.permissions; they do not appear in
-    any listing of policies. All four may be changed at run time.
+    accepts changes. `granted` has the Ansible controller's policy statements in the format of lab.permissions; they do
+    not appear in any listing of policies. These four attributes may be changed at run time.
     """
 
     def __init__(self) -> None:
@@ -113,21 +113,21 @@ class Iam:
         return next(state for since, state in reversed(self._history) if since <= known_at)
 
     def reset(self) -> None:
-        """Delete all groups and policies without a lag, and give the controller its documented permissions."""
+        """Delete all dynamic groups and policies at once, and give the Ansible controller its default permissions."""
         self.load((permissions.everything(permissions.OCI), _State()))
 
     def export(self) -> tuple[tuple[str, ...], _State]:
         return self.granted, self._state
 
     def load(self, exported: tuple[tuple[str, ...], _State]) -> None:
-        """Put the exported permissions, groups and policies into force without a lag."""
+        """Restore the permissions, dynamic groups and policies from a snapshot. They take effect at once."""
         self.granted, self._state = exported
         self._history = [(-math.inf, self._state)]
 
     # ---- permissions ----
 
     def groups_of(self, instance_id: str) -> frozenset[policy.Group]:
-        """Return the dynamic groups that match an instance, among those that have taken effect."""
+        """Return the dynamic groups that match an instance, ignoring changes that an injected IAM lag still delays."""
         variables = {
             "instance.id": instance_id,
             "instance.compartment.id": COMPARTMENT_ID,
@@ -248,8 +248,8 @@ class Iam:
                 statement = policy.parse_statement(text)
             except policy.PolicyError as error:
                 raise invalid(f"Invalid policy statement {text!r}: {error}.") from error
-            # Only groups that have taken effect count, so a policy cannot name a group during the lag after its
-            # creation.
+            # With an injected IAM lag, a new dynamic group is unknown at first, so a policy that names it is rejected
+            # until the lag has passed.
             if not any(policy.concerns(statement, g.subject) for g in self._in_force.dynamic_groups.values()):
                 raise invalid(
                     f"The dynamic group {statement.subject} specified in the policy statement does not exist under "
@@ -268,7 +268,7 @@ class Iam:
 
 
 def operators_statement(text: str, compartment_id: str) -> policy.Statement:
-    """Parse a statement of lab.permissions, with the lab's compartments in place of the placeholders."""
+    """Parse a policy statement of lab.permissions, replacing COMPARTMENT and NETWORK with compartment OCIDs."""
     compartments = {"COMPARTMENT": compartment_id, "NETWORK": FURTHER_COMPARTMENT_ID}
     grant = " ".join(compartments.get(word, word) for word in text.split())
     return policy.parse_statement(f"allow group {_OPERATORS.name} to {grant}", "group")

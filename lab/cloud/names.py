@@ -12,7 +12,7 @@ COMPARTMENT_ID = ocid("compartment", COMPARTMENT_NAME)
 FURTHER_COMPARTMENT_NAME = "network"
 FURTHER_COMPARTMENT_ID = ocid("compartment", FURTHER_COMPARTMENT_NAME)
 SPARE_COMPARTMENT_ID = ocid("compartment", "spare")
-"""A compartment to which instances can be moved. The controller has the same permissions as in COMPARTMENT_ID."""
+"""A spare compartment to which tests can move instances. The Ansible controller has its usual permissions there."""
 COMPARTMENTS = {
     COMPARTMENT_ID: COMPARTMENT_NAME,
     FURTHER_COMPARTMENT_ID: FURTHER_COMPARTMENT_NAME,
@@ -23,13 +23,13 @@ USER_ID = ocid("user", "controller")
 """The user of the Ansible controller, who has the permissions in lab.permissions."""
 ADMINISTRATOR_ID = ocid("user", "administrator")
 USER = "user"
-"""The caller's name of both users in events and faults. Instances appear under their own names."""
+"""The caller name that the event log and injected faults use for any API-key user. Instances use their own names."""
 NAMESPACE = "labns"
 FURTHER_REGION = "lab-emu-2"
 REGIONS = {REGION: REGION_KEY, FURTHER_REGION: "LA2"}
 """The subscribed regions and their keys. FURTHER_REGION only has the identity service."""
 DEFAULT_DOMAIN = "Default"
-"""The identity domain of the classic identity API."""
+"""The default identity domain, the only one that OCI's classic (non-SCIM) identity API shows."""
 FURTHER_DOMAIN = "OracleIdentityCloudService"
 DOMAINS = (DEFAULT_DOMAIN, FURTHER_DOMAIN)
 AVAILABILITY_DOMAINS = ("AD-1", "AD-2", "AD-3")

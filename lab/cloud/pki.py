@@ -112,7 +112,8 @@ def _sdk_config(key_file: Path, key_print: str) -> bytes:
         "region": REGION,
         "key_file": str(key_file),
     }
-    # A profile inherits from DEFAULT, so both users have the same key.
+    # A profile in the OCI configuration file inherits from DEFAULT, so the administrator and the controller share one
+    # API key.
     parser["admin"] = {"user": ADMINISTRATOR_ID}
     text = io.StringIO()
     parser.write(text, space_around_delimiters=False)

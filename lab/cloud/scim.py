@@ -66,7 +66,7 @@ def _group(call: Call) -> DynamicGroup:
 
 
 def _resource(call: Call, group: DynamicGroup) -> dict[str, Any]:
-    """The group with the attributes that the request asks for."""
+    """Return a dynamic group as a SCIM resource, with only the attributes that the request asks for."""
     whole = {
         "id": group.scim_id,
         "ocid": group.id,

@@ -98,7 +98,10 @@ def with_rules(group: NetworkSecurityGroup, rules: Iterable[SecurityRule], group
 
 
 def joined(current: Memberships, group_ids: Iterable[str], groups: Groups) -> Memberships:
-    """Return a VNIC's memberships in exactly `group_ids`. Raises ApiError: 400 for too many, 404 for an unknown one."""
+    """Return a VNIC's security group memberships after setting them to `group_ids`. Existing ones keep their join time.
+
+    Raises ApiError: 400 for too many groups, 404 for an unknown group.
+    """
     wanted = {find(groups, group_id).id: now() for group_id in group_ids}
     if len(wanted) > GROUPS_PER_VNIC:
         # Oracle documents neither the code nor the message of this error.
@@ -109,7 +112,10 @@ def joined(current: Memberships, group_ids: Iterable[str], groups: Groups) -> Me
 def admissions(
     rules: Iterable[SecurityRule], direction: Direction, memberships: Mapping[str, Memberships]
 ) -> tuple[Admission, ...]:
-    """Convert the rules of one direction for the fabric. `memberships` resolves a peer group to its VNICs."""
+    """Convert the ingress or egress security rules to the format of the lab's emulated network.
+
+    `memberships` resolves a rule that names a security group to that group's VNICs.
+    """
     return tuple(
         Admission(
             ip_network(rule.peer)

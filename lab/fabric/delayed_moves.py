@@ -12,11 +12,15 @@ class DelayedMoves:
     """Tracks the pending moves of each address. Times are seconds on any one clock."""
 
     def __init__(self) -> None:
-        # For each private IP, pairs of a time and the VNIC that gets its packets from then on, oldest first.
+        # For each private IP, a schedule of (time, VNIC) pairs, oldest first: from that time on, that VNIC gets its
+        # packets.
         self._places: dict[str, list[tuple[float, str | None]]] = {}
 
     def note(self, view: View, at: float) -> None:
-        """Schedule the moves in `view` to take effect at the time `at`. A new address takes effect at once."""
+        """Record the private IPs that `view` puts on another VNIC, and schedule those moves for the time `at`.
+
+        A newly created private IP takes effect at once.
+        """
         places = {f.private_ip_id: self._places.get(f.private_ip_id, [(0.0, f.vnic_id)]) for f in view.floatings}
         for floating in view.floatings:
             if places[floating.private_ip_id][-1][1] != floating.vnic_id:
@@ -24,7 +28,10 @@ class DelayedMoves:
         self._places = places
 
     def in_effect(self, view: View, now: float) -> View:
-        """Return the most recently noted `view`, with each address on the VNIC that gets its packets at `now`."""
+        """Return `view` with each private IP on the VNIC that gets its packets at `now`.
+
+        Call `note` with this view first.
+        """
         vnics = {port.vnic_id for port in view.ports}
         floatings = []
         for floating in view.floatings:

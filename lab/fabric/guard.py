@@ -32,7 +32,10 @@ class Entry:
 
 @dataclass(frozen=True)
 class Guard:
-    """The port security of the port with this link. If `secure` is false, all traffic passes."""
+    """The port security settings of one Neutron port, identified by its link's name.
+
+    Without `secure`, all traffic passes.
+    """
 
     link: str
     secure: bool = True

@@ -1,5 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""IPv6 in the fabric: an address has a route and a neighbour entry at its own port, and NDP proxies at the others."""
+"""IPv6 forwarding in the emulated network.
+
+Each address gets a route and a neighbour entry on the link of its own VNIC, and an NDP proxy entry on the other links.
+"""
 
 from __future__ import annotations
 
@@ -15,10 +18,7 @@ GATEWAY = "fe80::1"
 
 
 class Entry(NamedTuple):
-    """An IPv6 address, route or neighbour on a link.
-
-    `moves` is the OCID of the floating address that a route serves.
-    """
+    """An IPv6 address, route or neighbour entry on a link. For a route to a VIP, `moves` is that VIP's OCID."""
 
     kind: str
     words: str
@@ -30,7 +30,7 @@ class Entry(NamedTuple):
 
 
 def entries(view: View, up: Collection[str]) -> set[Entry]:
-    """Return the IPv6 entries that the view needs on the links that are up."""
+    """Return the IPv6 addresses, routes and neighbour entries that the network needs on the links that are up."""
     prefixes = {subnet.name: subnet.ipv6 for subnet in view.subnets}
     ports = {port.vnic_id: port for port in view.ports if prefixes[port.subnet]}
     owners = [(port.ipv6, port, "") for port in ports.values() if port.ipv6]

@@ -34,7 +34,10 @@ _OWN_SUBNET_PREFERENCE, _ROUTE_TABLE_PREFERENCE = 50, 51
 _EMPTY_VIEW = View((), (), (), ())
 
 OnMoved = Callable[[str, str, int], None]
-"""Called with a private IP's OCID, the port that now gets its packets, and the monotonic time (ns) of the move."""
+"""A callback for when the network has moved a private IP.
+
+Its arguments are the OCID, the port that now gets the packets, and the time (monotonic ns).
+"""
 
 
 def _element(member: Member) -> str:
@@ -42,7 +45,10 @@ def _element(member: Member) -> str:
 
 
 class Fabric:
-    """The VCN's kernel side. Raises OSError and NftError where the kernel refuses something unexpected."""
+    """Emulates a VCN with the kernel's routing and nftables.
+
+    Raises OSError and NftError on unexpected kernel errors.
+    """
 
     def __init__(self, on_moved: OnMoved) -> None:
         self._on_moved = on_moved
@@ -70,7 +76,7 @@ class Fabric:
     # -- set-up ------------------------------------------------------------------------------------------------------
 
     async def build(self, view: View) -> None:
-        """Turn the empty namespace into a VCN: add the fabric's own addresses, the sink, the uplink and the rules."""
+        """Turn the empty namespace into a VCN: add its addresses, a packet-dropping device, the uplink and rules."""
         await self._run(self._build, view)
         asyncio.get_running_loop().add_reader(self._watch.fileno(), self._on_link_event)
 
@@ -96,8 +102,8 @@ class Fabric:
         # Subnets are routed to this sink device, so that proxy ARP answers for unused addresses too. Its packets are
         # dropped.
         subprocess.run(["ip", "tuntap", "add", SINK, "mode", "tun"], check=True)
-        # Give the sink the full MTU. Otherwise a sender would learn a smaller path MTU while a node is down, and keep
-        # fragmenting.
+        # Give the packet-dropping sink device the full MTU. Otherwise a sender would learn a smaller path MTU while a
+        # node is down, and keep fragmenting.
         self._ip.link("set", ifname=SINK, mtu=MTU, state="up")
         for subnet in view.subnets:
             self._add_subnet(subnet)
@@ -126,7 +132,10 @@ class Fabric:
         )
 
     async def add_subnet(self, subnet: SubnetView) -> None:
-        """Add a subnet's gateway address, and route its unused addresses to the sink. Idempotent."""
+        """Add a subnet's gateway address, and route its unused addresses to a device that drops the packets.
+
+        Idempotent.
+        """
         await self._run(self._add_subnet, subnet)
 
     def _add_subnet(self, subnet: SubnetView) -> None:
@@ -159,7 +168,7 @@ class Fabric:
         name = port_name(port.instance, port.interface)
         self._unplug(name)
         links.add(self._ip, port, netns, MTU)
-        # The default is a random delay of up to 0.8 s before a proxied ARP answer.
+        # Answer proxy ARP at once. The kernel's default is a random delay of up to 0.8 s.
         links.sysctl(f"ipv4/neigh/{name}/proxy_delay", 0)
         if self._has_ipv6(port):
             links.sysctl(f"ipv6/conf/{name}/disable_ipv6", 0)
@@ -234,9 +243,9 @@ class Fabric:
     # -- placement ---------------------------------------------------------------------------------------------------
 
     async def apply(self, view: View, commands: str = "") -> None:
-        """Configure the kernel according to `view`.
+        """Configure the kernel's routes and rules to implement the network description `view`.
 
-        `commands` are further nftables commands, run if they have changed.
+        `commands` are additional nftables commands, which only run if they differ from those of the previous call.
         """
 
         def work() -> None:
@@ -257,7 +266,8 @@ class Fabric:
             try:
                 self._apply(steps(self._current, desired))
             except OSError as error:
-                # A crashed node's links can vanish before the fabric is notified. Plan again without them.
+                # A crashed node's links can vanish before their netlink event arrives. Recompute the routes without
+                # those links.
                 lost = [name for name in self._up if not self._is_up(name)]
                 if error.errno not in (errno.ENODEV, errno.ENETDOWN) or not lost:
                     raise
@@ -280,9 +290,10 @@ class Fabric:
         return False
 
     def _apply(self, todo: Steps) -> None:
-        """Apply the steps, and record each in the current state, so that planning can resume after a failed one."""
+        """Apply the planned kernel changes, and record each as it succeeds, so that a retry can skip it."""
         now = self._current
-        # Allow a new destination before rerouting, and disallow the old one afterwards, so that no packet is lost.
+        # Add the new nftables set members before changing the routes, and delete the old members afterwards, so that
+        # the filter drops no packet during a move.
         self._change("add", todo.add_members)
         for name, members in todo.add_members.items():
             now.members[name].update(members)
@@ -305,8 +316,8 @@ class Fabric:
         for number in todo.del_nexthops:
             self._routes.del_nexthop(number)
             del now.nexthops[number]
-        # Delete before adding: a port's table is renumbered when a subnet is removed, and the kernel rejects duplicate
-        # rules.
+        # Delete the old ip rules before adding new ones: a port's routing table is renumbered when a subnet is removed,
+        # and the kernel rejects duplicate rules.
         for rule in todo.del_rules:
             self._rule("del", rule)
             now.rules.remove(rule)

@@ -66,7 +66,7 @@ class Lan:
         return await asyncio.get_running_loop().run_in_executor(self._executor, function, *args)
 
     async def build(self) -> None:
-        """Turn the empty namespace into the router, with a switch at each of its interfaces."""
+        """Turn the empty network namespace into the router, and create a Linux bridge as the switch of each subnet."""
         await self._run(self._build)
         for arp_socket in self._arp_sockets:
             asyncio.get_running_loop().add_reader(arp_socket, partial(self._read_arp, arp_socket))
@@ -157,7 +157,7 @@ class Lan:
         await self._run(self._nft.run, "\n".join(self._faults()))
 
     def _faults(self) -> Iterator[str]:
-        """Yield the nftables commands that refill the sets `silent` and `cut` with the current faults."""
+        """Yield the commands that refill the nftables sets of isolated ports and of partitioned pairs of ports."""
         yield from _fill("silent", ((port,) for i in self._silent for port in self._ports[i].values()))
         pairs = (itertools.product(self._ports[a].values(), self._ports[b].values()) for a, b in self._cut)
         yield from _fill("cut", itertools.chain.from_iterable(pairs))

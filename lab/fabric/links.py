@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The veth links between a fabric and its instances. `ip` is an IPRoute in the fabric's namespace."""
+"""The veth links between the emulated network and its instances. `ip` is an IPRoute in the network's namespace."""
 
 from __future__ import annotations
 
@@ -43,7 +43,7 @@ def index_of(ip: IPRoute, name: str) -> int:
 
 
 def connect_uplink(ip: IPRoute) -> None:
-    """Bring up the fabric's uplink, and route all traffic that leaves the lab to this machine."""
+    """Bring up the link from the emulated network to the host, and route all traffic that leaves the lab through it."""
     uplink = index_of(ip, UPLINK)
     ip.addr("add", index=uplink, address=UPLINK_ADDRESS, prefixlen=UPLINK_PREFIX)
     ip.link("set", index=uplink, state="up")
@@ -51,7 +51,7 @@ def connect_uplink(ip: IPRoute) -> None:
 
 
 def add(ip: IPRoute, port: Port, netns: Path, mtu: int) -> None:
-    """Create a port's veth pair, with one end in `netns`. Both ends are down."""
+    """Create a VNIC's veth pair, with one end in the instance's namespace `netns`. Both ends are down."""
     name = port_name(port.instance, port.interface)
     with open(netns, "rb") as target:
         peer = {"ifname": port.interface, "mtu": mtu, "address": port.mac, "net_ns_fd": target.fileno()}
@@ -59,7 +59,7 @@ def add(ip: IPRoute, port: Port, netns: Path, mtu: int) -> None:
 
 
 def remove(ip: IPRoute, name: str) -> None:
-    """Remove the link whose end in the fabric has this name. Does nothing if it is already gone."""
+    """Delete a veth pair by the name of its end in the emulated network. Does nothing if it is already gone."""
     with ignore_missing_link():
         for index in ip.link_lookup(ifname=name):
             ip.link("set", index=index, state="down")

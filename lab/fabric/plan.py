@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Plan the kernel objects for a view of the network, and the steps from the current objects to the planned ones.
+"""Compute the routes, nexthops, ip rules and nftables sets for the emulated network, and the changes to get there.
 
-A secondary private IP is one nexthop object. Its /32, every route rule that points at it and the anti-spoofing check
-(a reverse lookup of the /32) refer to that object, so replacing it moves all of them in one atomic instant.
+A secondary private IP is one kernel nexthop object. Its /32 route, every VCN route rule that points at it and the
+anti-spoofing check (a reverse lookup of the /32) refer to that object, so replacing it moves all of them atomically.
 """
 
 from __future__ import annotations
@@ -28,7 +28,7 @@ Members: TypeAlias = dict[SetName, set[Member]]
 
 
 def port_name(instance: str, interface: str) -> str:
-    """Return the name of the fabric's end of an instance's interface, shortened to Linux's 15 characters."""
+    """Return the name of the network-side end of an instance's veth pair, shortened to Linux's 15 characters."""
     name = f"cv-{instance}-{interface}"
     return name if len(name) <= 15 else f"{name[:7]}-{hashlib.sha256(name.encode()).hexdigest()[:7]}"
 
@@ -41,7 +41,7 @@ class Nexthop:
 
 @dataclass(frozen=True)
 class Target:
-    """Where a route leads: to a device, to a nexthop object, on to the main table, or else into a black hole."""
+    """A route's target: a device, a nexthop object, a throw to the main routing table, or otherwise a blackhole."""
 
     device: str | None = None
     nexthop: int | None = None
@@ -50,7 +50,7 @@ class Target:
 
 @dataclass(frozen=True)
 class RuleSpec:
-    """Packets that enter by `port` use `table`, except those for the port's own subnet."""
+    """An ip rule: packets that enter by `port` use the routing table `table`, unless they stay in its subnet."""
 
     port: str
     subnet: IPv4Network
@@ -63,7 +63,7 @@ def _no_members() -> Members:
 
 @dataclass(frozen=True)
 class Desired:
-    """A set of kernel objects: either the planned ones, or the fabric's record of those that the kernel has."""
+    """The routes, nexthops, ip rules and nftables entries of the emulated network, as planned or as installed."""
 
     nexthops: dict[int, Nexthop] = field(default_factory=dict)
     routes: dict[tuple[int, IPv4Network], Target] = field(default_factory=dict)
@@ -84,7 +84,7 @@ class Desired:
 
 @dataclass(frozen=True)
 class Steps:
-    """The change from one Desired to another, in the order in which it must be applied."""
+    """The changes from the kernel's installed routes and rules to the planned ones, in the order of application."""
 
     add_members: Members
     set_chains: Mapping[str, Chains]
@@ -165,10 +165,10 @@ def plan(
 
 
 def steps(current: Desired, desired: Desired) -> Steps:
-    """Return the steps that turn `current` into `desired`."""
+    """Return the additions and deletions of kernel routes and rules that turn `current` into `desired`."""
     return Steps(
         add_members={name: members - current.members[name] for name, members in desired.members.items()},
-        # Clear the rules of a removed port, because its name may be reused in another subnet.
+        # Also clear the security rules of removed ports, because a port's name may be reused in another subnet.
         set_chains={
             port: desired.chains.get(port, OPEN)
             for port in sorted(current.chains.keys() | desired.chains.keys())

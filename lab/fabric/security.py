@@ -1,8 +1,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The security rules of a port, as chains for security.nft.
+"""Translate a port's cloud security rules into nftables chains for security.nft.
 
-A packet passes if a stateless rule matches, if it answers a packet that this port has tracked, or if a stateful rule
-matches. Only the last is tracked, so a stateless rule wins over a stateful one.
+A packet passes if a stateless rule matches, if it is a reply in a connection that this port has tracked, or if a
+stateful rule matches. Only a stateful match starts tracking, and stateless rules are checked first, so they take
+precedence.
 """
 
 from __future__ import annotations
@@ -17,7 +18,7 @@ _FAMILIES = {4: "ip", 6: "ip6"}
 
 
 class Chains(NamedTuple):
-    """The rules of nftables for a port's two directions. An empty chain lets everything pass."""
+    """The nftables rules for a port's ingress and egress. An empty chain lets everything pass."""
 
     ingress: tuple[str, ...] = ()
     egress: tuple[str, ...] = ()
@@ -27,7 +28,10 @@ OPEN = Chains()
 
 
 class _Direction(NamedTuple):
-    """The nftables terms for one direction: this port, the peer's port and address, and the statement that tracks."""
+    """The nftables expressions that differ between ingress and egress rules.
+
+    They match the local port, the remote port and the remote address; `track` is the statement for connection tracking.
+    """
 
     port: str
     far_port: str
@@ -40,7 +44,10 @@ _EGRESS = _Direction("iifname", "oifname", "daddr", "meta mark set 1 return")
 
 
 def chains(port: Port, names: Mapping[str, str], *, has_ipv6: bool) -> Chains:
-    """Return a port's chains. `names` maps each VNIC's ID to the name of its link."""
+    """Return the nftables ingress and egress chains for a port's security rules.
+
+    `names` maps VNIC IDs to link names.
+    """
     versions = {4, 6} if has_ipv6 else {4}
     if all(versions <= {rule.covers for rule in rules} for rules in (port.admits, port.sends)):
         return OPEN
@@ -59,7 +66,7 @@ def commands(link: str, wanted: Chains) -> Iterator[str]:
 
 
 def _rules(admissions: tuple[Admission, ...], direction: _Direction, names: Mapping[str, str]) -> Iterator[str]:
-    # A group without members matches nothing.
+    # A rule that refers to a security group without members matches nothing.
     matches = [(" ".join(_match(each, direction, names)), each.stateless) for each in admissions if each.peer]
     yield from (f"{match} return" for match, stateless in matches if stateless)
     yield from (f"{match} return" for match in _answers(direction.port))

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The fabric's input: a cloud-neutral description of the subnets, ports, floating addresses and routes."""
+"""A cloud-neutral description of subnets, ports, floating addresses and routes, which the emulated network applies."""
 
 from __future__ import annotations
 
@@ -34,9 +34,10 @@ ANYTHING = (Admission(IPv4Network("0.0.0.0/0")), Admission(IPv6Network("::/0")))
 
 @dataclass(frozen=True)
 class Port:
-    """A VNIC: the fabric's end of an instance's interface.
+    """A VNIC, as a port of the emulated network.
 
-    `admits` has the ingress rules, and `sends` the egress rules. Other packets only pass as replies of a tracked flow.
+    `admits` has the ingress security rules, and `sends` the egress rules. Other packets only pass as replies in a
+    tracked connection.
     """
 
     vnic_id: str
@@ -51,7 +52,7 @@ class Port:
     sends: tuple[Admission, ...] = ANYTHING
     ipv6: IPv6Address | None = None
     admits_errors: bool = False
-    """Whether ICMP errors about a connection get in without a rule."""
+    """Whether ICMP errors about an existing connection are let in even if no security rule allows them."""
 
 
 @dataclass(frozen=True)
@@ -86,7 +87,7 @@ class SubnetView:
     gateway: IPv4Address
     ipv6: IPv6Network | None = None
     behind: str | None = None
-    """The only other subnet that can reach this one, as with a peering, which is not transitive."""
+    """If set, only this other subnet can reach this one. That emulates a VCN peering, which is not transitive."""
 
 
 @dataclass(frozen=True)

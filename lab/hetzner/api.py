@@ -19,7 +19,7 @@ from lab.cloud.http import Events, caller_by_address
 from lab.cloud.names import USER
 from lab.hetzner.project import HetznerError, Project, Resource
 
-# A real token has 64 characters too.
+# The emulated API's token. It has 64 characters, like a real Hetzner token.
 TOKEN = "LabTokenOfTheEmulatedHetznerCloudThatIsNoSecretAndOpensNoProject"
 HOURLY_LIMIT = 3600
 _READ = re.compile(r"/v1/(?P<kind>action|floating_ip|server)s(?:/(?P<id>\d+))?")

@@ -13,10 +13,11 @@ from lab.topology import Topology
 
 Resource = dict[str, Any]
 
-# The duration of an action. Hetzner publishes none; with this value, `hcloud` has to poll more than once.
+# The seconds that assigning or unassigning a floating IP takes. Hetzner publishes no figure; with this one, `hcloud`
+# has to poll more than once.
 ACTION_SECONDS = 0.8
 _FIRST_SERVER, _FIRST_FLOATING_IP, _FIRST_ACTION = 51000001, 72000001, 9000000001
-# The host numbers of the floating IPs in each subnet with `outside`.
+# The host parts of the floating IPs' addresses, in each subnet that the topology file marks as `outside`.
 _FLOATING_HOSTS = range(11, 19)
 
 
@@ -51,7 +52,7 @@ class Project:
         self._running: set[asyncio.Task[None]] = set()
 
     def load(self, assigned: Mapping[int, int]) -> None:
-        """Replace the assignments, restore the deleted floating IPs, and cancel the running actions."""
+        """Reset the floating IPs to the servers in `assigned`, restore deleted ones, and cancel running API actions."""
         for task in self._running:
             task.cancel()
         self.actions.clear()

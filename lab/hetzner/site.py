@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Servers in the emulated Hetzner Cloud, and the fabric that delivers each floating IP to its server only."""
+"""Servers in the emulated Hetzner Cloud, and a network that delivers each floating IP only to its assigned server."""
 
 from __future__ import annotations
 
@@ -54,7 +54,10 @@ class Hetzner:
         )
 
     def _view(self) -> View:
-        """Return the fabric's view. A floating IP is delivered to its server's first interface, the public one."""
+        """Describe the servers and floating IPs for the emulated network.
+
+        A floating IP goes to its server's first interface.
+        """
         project = self._project
         floatings = tuple(
             Floating(str(key), project.addresses[key], project.servers[owner].vnics[0].mac)
@@ -103,7 +106,10 @@ class Hetzner:
         await self._plug(port, podman.netns(pid))
 
     async def floating(self) -> list[dict[str, Any]]:
-        """Return the assigned floating IPs. The others are spare, and a probe must not expect an answer from them."""
+        """Return the floating IPs that are assigned to a server.
+
+        Unassigned ones do not answer, so must not be probed.
+        """
         servers = self._project.servers
         return [
             {

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Build the node image, a minimal system like a cloud's image. It is cached under a hash of its inputs.
+"""Build the nodes' container image, a minimal system like a cloud's image. It is cached under a hash of its inputs.
 
-The base is a Debian release or a container image from a registry. The "shaped" releases imitate Oracle Linux: they have
+The base is a Debian release or a container image from a registry. The "shaped" images imitate Oracle Linux: they have
 its Ansible facts, dnf with its repositories, and its names for packages, services and files. Their software is still
 Debian's.
 """
@@ -27,7 +27,7 @@ DEBIAN = ("bookworm", "bullseye", "trixie")
 
 
 class Base(NamedTuple):
-    """A container image that serves as the base of nodes: its reference, and the ID that this resolves to."""
+    """A registry's container image on which nodes are based: its name as the user gave it, and its image ID."""
 
     reference: str
     id: str
@@ -47,7 +47,7 @@ SHAPES = {"el8-shaped": Shape(8, "bookworm"), "el9-shaped": Shape(9, "bookworm")
 RELEASES = (*DEBIAN, *SHAPES)
 _HOOKS = {
     "bullseye": [
-        # The security archive of an end-of-life release lists packages that it no longer serves.
+        # Remove Debian's security repository: for an end-of-life release, it lists packages that it no longer serves.
         '--setup-hook=sed -i /-security/d "$1/etc/apt/sources.list"',
         # Merge /usr, as the installer and cloud images do. The upgrade to the next release requires it.
         '--setup-hook=for d in bin sbin lib lib64; do mkdir -p "$1/usr/$d" && ln -s "usr/$d" "$1/$d"; done',
@@ -62,15 +62,16 @@ _CACHED_PACKAGES = (
     "chrony", "conntrackd", "corosync", "firewalld", "keepalived", "nftables", "pacemaker", "pacemaker-cli-utils",
     "pcs", "resource-agents",
 )  # fmt: skip
-# What the roles install on Debian for the lab's inventories.
+# The Debian packages that cloudvip's roles install with the lab's inventories.
 _PREINSTALLED = tuple(name for name in _CACHED_PACKAGES if name != "chrony")
-# The extra Debian packages of a shaped image: dnf and its tools, programs that Enterprise Linux ships inside other
-# packages, and the sources of the files in the stand-in RPMs.
+# The extra Debian packages of an image that imitates Oracle Linux: dnf and its tools, programs that Enterprise Linux
+# ships inside other packages, and the packages whose files are repackaged as imitation RPMs.
 _SHAPED_PACKAGES = (
     "createrepo-c", "dnf", "dnf-plugins-core", "iptables", "libxml2-utils", "network-manager", "python3-systemd",
     "python3-venv", "rpm", *_CACHED_PACKAGES,
 )  # fmt: skip
-# The build context has the directory `lab/`. USER and ENTRYPOINT undo an application image's own user and command.
+# The Containerfile for a node image that is based on a registry's image. USER and ENTRYPOINT override the base image's
+# own user and command. The build context has the directory `lab/`.
 _CONTAINERFILE = """\
 FROM {id}
 USER root
@@ -114,8 +115,8 @@ def _ingredients(source: str | Base, ca: Path) -> dict[str, bytes]:
 
 
 def _packages(release: str) -> str:
-    # Only bookworm gets cloud-init, which suffices for tests. In trixie, it conflicts with firewalld, which the lab's
-    # inventories install.
+    # Only Debian bookworm images get cloud-init, which is enough for the tests. In trixie, cloud-init conflicts with
+    # firewalld, which the lab's inventories install.
     debian = SHAPES[release].debian if release in SHAPES else release
     return f"{_PACKAGES},cloud-init" if debian == "bookworm" else _PACKAGES
 
@@ -139,7 +140,7 @@ def _machine_files() -> dict[str, bytes]:
 
 
 def _shape_files(source: str | Base) -> dict[str, bytes]:
-    """Return the files that make a shaped release imitate Oracle Linux; none for other sources."""
+    """Return the files that make a Debian image imitate Oracle Linux, or none if `source` is another kind of image."""
     if source not in SHAPES:
         return {}
     files = resources.files("lab.nodes.enterprise")
@@ -163,14 +164,20 @@ def pull(reference: str) -> Base:
 
 
 def _label(source: str | Base) -> str:
-    """Return the readable prefix of an image's tag. `from-` keeps references apart from the names of releases."""
+    """Return the readable first part of a node image's tag: an OS release's name, or `from-` and a base image's name.
+
+    The prefix `from-` prevents a clash between a base image and a Debian release with the same name.
+    """
     if isinstance(source, str):
         return source
     return "from-" + re.sub(r"[^A-Za-z0-9_.-]", "-", source.reference)[-80:]
 
 
 def tag(source: str | Base, ca: Path) -> str:
-    """Return the node image's name for a release or a container image. It contains a hash of all build inputs."""
+    """Return the name of the node image built from an OS release or a base image.
+
+    It contains a hash of all build inputs.
+    """
     if isinstance(source, Base):
         recipe = _CONTAINERFILE.format(id=source.id)
     else:
@@ -199,7 +206,10 @@ def _write(directory: Path, files: dict[str, bytes]) -> None:
 
 
 def build(source: str | Base, name: str, ca: Path) -> None:
-    """Build the image, and remove older images of the same source. Raises HostError with the builder's output."""
+    """Build the node image, and remove older builds from the same OS release or base image.
+
+    Raises HostError with the builder's output.
+    """
     with tempfile.TemporaryDirectory(prefix="cloudvip-lab-image-") as scratch:
         _write(Path(scratch, "lab"), _ingredients(source, ca))
         if isinstance(source, Base):
@@ -222,7 +232,7 @@ def preinstalled_tag(parent: str) -> str:
 
 
 def build_preinstalled(parent: str) -> None:
-    """Build the image of `preinstalled_tag`, and drop its predecessors. Raises HostError."""
+    """Build a node image with the cluster's packages preinstalled, and remove its older builds. Raises HostError."""
     name = preinstalled_tag(parent)
     with tempfile.TemporaryDirectory(prefix="cloudvip-lab-image-") as scratch:
         _write(Path(scratch, "lab"), _preinstall_files(parent))
@@ -255,8 +265,8 @@ def _build_from_debian(release: str, name: str, scratch: Path) -> None:
     tar = scratch / "rootfs.tar"
     command = [
         "mmdebstrap", "--mode=root", "--variant=minbase", f"--include={_packages(release)}",
-        # Exclude these paths in a hook: with --dpkgopt, mmdebstrap would start a Python filter for each essential
-        # package.
+        # Exclude these paths from the image with a hook. With the option --dpkgopt, mmdebstrap would start a slow
+        # Python filter for each essential package.
         *(f'--extract-hook=rm -rf "$1"{pattern}; echo "path-exclude={pattern}" >>"$1"{_DPKG}' for pattern in _EXCLUDED),
         "--dpkgopt=force-unsafe-io", "--skip=cleanup/apt",
         *_HOOKS.get(debian, []),

@@ -22,7 +22,8 @@ def install(root: Path, interfaces: Sequence[Interface]) -> None:
     # systemd writes the machine ID at the first boot.
     if (root / "etc/machine-id").read_text(encoding="ascii").strip():
         return
-    # An installed machine has no cloud-init. Debian's would form an ordering cycle with firewalld and systemd-networkd.
+    # A machine set up by an OS installer has no cloud-init. Debian's cloud-init would also form a systemd ordering
+    # cycle with firewalld and systemd-networkd.
     if (root / "etc/cloud").exists():
         (root / "etc/cloud/cloud-init.disabled").touch()
     if (root / "usr/sbin/NetworkManager").exists():
@@ -35,7 +36,7 @@ def install(root: Path, interfaces: Sequence[Interface]) -> None:
             file = root / f"etc/systemd/network/{interface.name}.network"
             file.write_text(_network(interface), encoding="ascii")
         _enable(root, "systemd-networkd.service", "multi-user.target")
-        # The image masks this unit, because most nodes have no network manager that it could wait for.
+        # Unmask systemd-networkd-wait-online. The node image masks it, because most nodes run no network manager.
         (root / _UNITS / "systemd-networkd-wait-online.service").unlink(missing_ok=True)
         _enable(root, "systemd-networkd-wait-online.service", "network-online.target")
 

@@ -19,7 +19,7 @@ log = logging.getLogger("lab")
 class Machine:
     """One node. `on_state` is called at every change of state, also if the node powers off or crashes by itself.
 
-    :param has_realtime_share: whether the lab's real-time budget, if there is one, includes this node
+    :param has_realtime_share: whether the node gets CPU time for real-time processes, if the lab's cgroup has any
     """
 
     def __init__(
@@ -72,7 +72,8 @@ class Machine:
     async def follow(self) -> None:
         """Plug the node's new VNICs, and unplug its removed ones. For a node that is off, its next boot does this.
 
-        This uses a separate lock: a shutdown holds the power lock while the node's services still request moves.
+        This does not take the power lock: a shutdown holds that lock while the node's services still call the cloud's
+        API.
         """
         async with self._plugging:
             if self._pid is None:
@@ -92,12 +93,13 @@ class Machine:
 
     async def _watch(self, pid: int, conmon: int) -> None:
         code = await self._end(pid, conmon)
-        # If the lock is held, a power-off is waiting for this exit, and it takes precedence over the reboot.
+        # Boot the node again if it exited for a reboot, unless the power lock is held: then a power-off is in progress,
+        # which takes precedence.
         if code == podman.EXIT_REBOOT and not self._lock.locked():
             await self.power_on()
 
     def _watched(self, watcher: asyncio.Task[None]) -> None:
-        """Log the watcher's exception, because nothing awaits it when a node exits or reboots by itself."""
+        """Log an exception of the task that waits for the node's exit, because nothing else awaits that task."""
         if not watcher.cancelled() and (error := watcher.exception()):
             log.error("%s did not end or reboot as it should: %s", self.node.name, error)
 

@@ -53,7 +53,7 @@ def obstacle() -> str | None:
 
 
 async def create(node: str, image: str, cpus: float, *, has_realtime_share: bool) -> None:
-    """Make a node's container; it has no process yet. `cpus` does not limit real-time processes."""
+    """Create a node's container without starting it. The CPU limit `cpus` does not apply to real-time processes."""
     realtime = [f"--cpu-rt-runtime={host.NODE_RT_RUNTIME_US}"] if has_realtime_share and host.realtime_budget() else []
     limit = [f"--cpus={cpus}"] if cpus else []
     await _podman(
@@ -67,7 +67,7 @@ async def create(node: str, image: str, cpus: float, *, has_realtime_share: bool
 
 
 async def init(node: str, prepare: Callable[[Path], None]) -> tuple[int, int]:
-    """Make the node's namespaces. Returns the pids of its future init and of the conmon that outlives it.
+    """Create the node's namespaces without booting it. Return the PIDs of its init and of podman's monitor, conmon.
 
     `prepare` is called with the node's root directory, to write files before the boot.
     """
@@ -180,5 +180,5 @@ def has_ended(pid: int) -> bool:
 
 
 def exec_argv(node: str, argv: list[str], *, options: Sequence[str] = ()) -> list[str]:
-    """Return the command line that runs `argv` as root in a node. It has no stdin unless `options` has -i."""
+    """Return the `podman exec` command line that runs `argv` as root in a node. Stdin needs -i in `options`."""
     return ["podman", "--runtime", "runc", "exec", *options, paths.container(node), *argv]

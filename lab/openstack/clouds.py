@@ -59,7 +59,7 @@ def password(identity: str, user: str, secret: str, project: str) -> dict[str, A
 
 
 def _credential(identity: str, user: User) -> dict[str, Any]:
-    # Identify the credential by name, not by ID, so that the same file works in every lab.
+    # Identify the application credential by name, not by ID, so that the same clouds.yaml works in every lab.
     auth = {
         "auth_url": f"{identity}/v3",
         "username": user.name,

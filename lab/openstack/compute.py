@@ -58,7 +58,7 @@ class RefusedError(Exception):
 
 
 class Gate:
-    """A client of the program `cloudvip_gate`, which authenticates requests with Keystone's middleware."""
+    """A client of the helper process `cloudvip_gate`, which validates a request's token with Keystone's middleware."""
 
     def __init__(self, address: tuple[str, int]) -> None:
         self._address = address
@@ -85,7 +85,7 @@ class Compute:
         self.slow = SlowPower()
 
     def know(self, servers: Iterable[Server]) -> None:
-        """Replace the records of these servers. Their power stays as it is."""
+        """Add or replace the descriptions of these servers, without changing their power states."""
         self._servers.update({server.id: server for server in servers})
 
     def set_state(self, name: str, state: State) -> None:

@@ -58,7 +58,7 @@ def digest(*parts: bytes) -> str:
 
 
 def once(name: str, make: Callable[[Path], None]) -> Path:
-    """Return the directory `name` below `home`. `make` fills it exactly once, even with concurrent callers."""
+    """Return the cache directory `name`. The function `make` fills it exactly once, even with concurrent callers."""
     directory = home() / name
     finished = directory / "finished"
     with _locked(directory.with_suffix(".lock")):

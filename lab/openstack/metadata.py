@@ -27,7 +27,7 @@ class Nic:
     mac: str
     address: IPv4Interface
     gateway: str
-    """The router, which is the name server too."""
+    """The address of the subnet's router, which is also its DNS server."""
 
 
 @dataclass(frozen=True)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Translate Neutron's ports and security group rules into the port security that the fabric enforces."""
+"""Translate Neutron's ports and security group rules into the port security that the emulated network enforces."""
 
 from __future__ import annotations
 
@@ -68,6 +68,6 @@ def _entry(rule: Mapping[str, Any], members: Mapping[str, Iterable[Network]]) ->
     else:
         prefix = rule["remote_ip_prefix"]
         sources = (ip_network(prefix, strict=False) if prefix else _ANYWHERE[rule["ethertype"]],)
-    # For ICMP, these fields hold the type and the code, so only use them for TCP and UDP.
+    # Only use a rule's port range for TCP and UDP. For ICMP, Neutron stores the type and the code in those fields.
     low, high = rule["port_range_min"], rule["port_range_max"]
     return Entry(sources, number, (low, high) if low is not None and number in (6, 17) else None)

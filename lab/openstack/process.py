@@ -53,7 +53,7 @@ class Process:
     ) -> None:
         self._log = directory / f"{name}.out"
         self._address = listener.getsockname()
-        # Neutron writes marker files for the current start to TMPDIR, so each control plane needs its own.
+        # Neutron writes files to TMPDIR that mark its current start-up, so each Neutron instance needs its own TMPDIR.
         settings = {
             f"OS_{name.upper()}_CONFIG_DIR": str(directory),
             f"OS_{name.upper()}_CONFIG_FILES": f"{name}.conf",

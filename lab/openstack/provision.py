@@ -68,7 +68,7 @@ def _group(plane: Plane, subnet: Subnet) -> str:
 def _server(
     plane: Plane, shape: Topology, instance: Instance, networks: dict[str, Network], groups: dict[str, str]
 ) -> Server:
-    # Derive the ID from the names, so that it stays the same when the lab is rebuilt.
+    # Derive the server's ID from names rather than at random, so that it stays the same when the lab is rebuilt.
     device_id = str(uuid.uuid5(uuid.NAMESPACE_DNS, f"{instance.name}.{shape.name}"))
     nics = []
     for vnic in instance.vnics:

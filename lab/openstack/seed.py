@@ -27,7 +27,8 @@ def seed() -> Path:
     parts = [_FILES.joinpath("programs", name).read_bytes() for name in programs]
     sources = [_FILES.joinpath(name).read_bytes() for name in _SOURCES]
     users = repr(clouds.USERS).encode()
-    # Install the programs first, so that the seed's lock is not held during the installation.
+    # Install Keystone and Neutron first, so that the lock for building the initial databases is not held during the
+    # slow installation.
     installation.programs()
     return installation.once(f"seed-{installation.digest(*parts, *sources, users)}", _build)
 

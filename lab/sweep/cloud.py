@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""List the objects that a cluster has created or changed in Oracle Cloud, so that the sweep can undo each."""
+"""List the Oracle Cloud objects that cloudvip has created or changed, so that a test can delete or revert each."""
 
 from __future__ import annotations
 
@@ -14,12 +14,16 @@ from lab.control import Status
 from lab.sweep.items import Item
 from lab.topology import ocid
 
-# Lists the objects of one kind. It maps a name, which survives the object's re-creation, to a function that undoes it.
+# A function that lists the cloud objects of one type. It maps each object's name to a function that deletes or reverts
+# the object. Names are used because an OCID changes when the object is recreated.
 _Listing = Callable[[], dict[str, Callable[[], object]]]
 
 
 class Tenancy:
-    """The lab's tenancy, accessed as its administrator. All objects beyond the topology must be the cluster's."""
+    """The emulated OCI tenancy, accessed as its administrator.
+
+    Any object that the lab's topology file does not define is assumed to have been created by cloudvip.
+    """
 
     def __init__(self, status: Status) -> None:
         self._network, self._identity = client(oci.core.VirtualNetworkClient), client(oci.identity.IdentityClient)
@@ -27,7 +31,7 @@ class Tenancy:
         self._vnics = {f"{node.name} {vnic.interface}": vnic.vnic_id for node in status.nodes for vnic in node.vnics}
 
     def items(self) -> Iterator[Item]:
-        """Yield an item for each object that the cluster has created, and for each attribute that it has changed."""
+        """Yield each cloud object or attribute that cloudvip has created or changed, with a function to revert it."""
         for listing in (self._addresses, self._routes, self._interfaces, self._security_rules, self._permissions):
             yield from (_item(listing, name) for name in listing())
 

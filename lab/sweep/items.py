@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""List the configuration items on the nodes and in the CIB, from the nodes' records, the kernel and Pacemaker."""
+"""List the files, units, routes, firewall rules and CIB objects that cloudvip has set up, for a test to remove."""
 
 from __future__ import annotations
 
@@ -21,10 +21,10 @@ _OWN_PROPERTIES = ("have-watchdog", "dc-version", "cluster-infrastructure", "las
 
 @dataclass(frozen=True)
 class Item:
-    """One item of a cluster's configuration that the sweep can undo, such as a file, a unit or a route.
+    """One piece of a cluster's configuration, such as a file, a unit or a route, that a test removes and restores.
 
-    :param node: the node that has the item; empty for an item in the CIB or in the cloud
-    :param put_back: restores the item; None if only the playbook can do that
+    :param node: the node that has the piece; empty if it is in Pacemaker's CIB or in the cloud
+    :param put_back: restores the piece; None if only the playbook can do that
     """
 
     kind: str
@@ -52,7 +52,7 @@ def _by_commands(kind: str, name: str, node: str, undo: str, test: str, put_back
 
 
 def of_node(node: str) -> Iterator[Item]:
-    """Yield a node's items: files, units, sysctls, routes and firewall rules."""
+    """Yield the files, systemd units, sysctls, routes and firewall rules that cloudvip has set up on a node."""
     record = json.loads(sh(node, f"cat {_RECORD}"))
     for declared in (role["declared"] for role in record["converged"].values()):
         for path in map(quote, declared["files"]):
@@ -98,7 +98,8 @@ def _nftables(node: str) -> Iterator[Item]:
 
 def _firewalld(node: str) -> Iterator[Item]:
     policies = (attempt(exec_in, node, ["firewall-cmd", "--get-policies"]) or "").split()
-    # Until its first reload, firewalld has the rules for the other nodes in a policy of its own.
+    # cloudvip's rules for traffic from the other nodes are in one of firewalld's built-in policies until firewalld is
+    # first reloaded. So search all policies if there is no cloudvip policy yet.
     for policy in [name for name in policies if name.startswith("cloudvip")] or policies:
         for rule in sh(node, f"firewall-cmd --policy={policy} --list-rich-rules").strip().splitlines():
             if "icmp-type" not in rule:
@@ -126,7 +127,8 @@ def of_cib(node: str) -> Iterator[Item]:
     for pair in root.iterfind("crm_config//nvpair"):
         name, value = pair.attrib["name"], quote(pair.attrib["value"])
         change = f"crm_attribute --name {name}"
-        # Invert a boolean instead of deleting it, because its default may be the same value.
+        # To break a boolean cluster property, invert it. Deleting it would have no effect if its value equals the
+        # default.
         undo = {"true": "--update false", "false": "--update true"}.get(value, "--delete")
         commands = f"{change} {undo}", f'test "$({change} --query --quiet)" = {value}', f"{change} --update {value}"
         if name not in _OWN_PROPERTIES:

@@ -1,5 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Undo one item. The cluster has to repair it, report it with a remedy that works, or survive a power cut."""
+"""Remove one piece of a cluster's configuration, such as a file or a route, and check how the cluster reacts.
+
+It has to restore the piece by itself, report it with a suggested fix that works, or still fail over after a power cut.
+"""
 
 from __future__ import annotations
 
@@ -21,12 +24,15 @@ from lab.sweep.items import Item
 
 REPAIRED, REPORTED, HARMLESS, FAILED = "repaired", "reported", "harmless", "FAILED"
 _CONNECTIONS = 50
-# Timeouts in seconds: for the cluster to become healthy, and for a node's services to notice a change.
+# Timeouts in seconds: for the cluster to become healthy, and for cloudvip's daemons to restore a removed setting.
 _WITHIN, _NOTICED = 120.0, 1.0
 
 
 class Remedy(NamedTuple):
-    """The remedy in a verdict. `node` is where to run the command `text`; it is empty if the remedy is the playbook."""
+    """The fix that the cluster's status report suggests for a problem.
+
+    `text` is a command to run on `node`. If `node` is empty, the fix is to run the playbook.
+    """
 
     text: str
     node: str = ""
@@ -55,7 +61,7 @@ def _findings(status: dict[str, Any]) -> list[dict[str, Any]]:
 
 
 class Sweep:
-    """Runs the sweep's trials on a cluster in the lab. Every method may raise LabError.
+    """Removes pieces of a lab cluster's configuration, and checks its reaction. Every method may raise LabError.
 
     :param play: the ansible-playbook arguments with which the cluster was built
     """
@@ -65,17 +71,23 @@ class Sweep:
         self.nodes = [node.name for node in control.status().nodes]
         self._await_well()
         self.holder = min(self._holders())
-        # Files whose remedy is the playbook. `prove_postponed` checks them all with a single run at the end.
+        # Files for which the status report has suggested running the playbook. To save time, `prove_postponed` checks
+        # at the end that one playbook run restores them all.
         self.postponed: list[Item] = []
 
     def gather(self) -> None:
-        """Wait until the cluster is healthy, and move all groups back to the original holder."""
+        """Wait until the cluster is healthy, and move all VIPs back to the node that held them at the start."""
         self._await_well()
         if self._holders() != {self.holder}:
             self._run("playbooks/move.yml", "-e", f"move_to={self.holder}")
 
     def attempt(self, item: Item) -> tuple[str, str]:
-        """Undo an item, and return the outcome (REPAIRED, REPORTED or HARMLESS) and the remedy's text."""
+        """Remove a piece of configuration, such as a file, and return the cluster's reaction and its suggested fix.
+
+        The reaction is REPAIRED if the cluster restored the piece by itself, REPORTED if its status report suggested a
+        fix that worked, and HARMLESS if it reported nothing and a failover still worked. Only REPORTED comes with a
+        fix.
+        """
         boots = self._boots()
         item.undo()
         if item.kind != "file" and _soon(item.is_there, _NOTICED):
@@ -99,9 +111,9 @@ class Sweep:
         return REPORTED, remedy.text
 
     def prove_postponed(self) -> None:
-        """Delete all postponed files, and check that one playbook run restores them.
+        """Delete all files for which the suggested fix was the playbook, and check that one playbook run restores them.
 
-        A run for each would take an hour.
+        A separate run for each file would take an hour.
         """
         for item in self.postponed:
             item.undo()
@@ -110,7 +122,7 @@ class Sweep:
             raise LabError(f"the playbook has not brought back {', '.join(lost)}")
 
     def restore(self, item: Item) -> None:
-        """Restore an item directly or with the playbook, regardless of the verdict's remedy."""
+        """Restore a removed piece of configuration, directly if possible and otherwise by running the playbook."""
         if item.is_there():
             return
         if item.put_back:
@@ -124,7 +136,10 @@ class Sweep:
         return [attempt(exec_in, node, command) for node in self.nodes]
 
     def _repair(self, boots: list[str | None]) -> None:
-        """Run the playbook, and once more if the cluster has fenced a node meanwhile."""
+        """Run the playbook.
+
+        If it fails because a node was fenced meanwhile, wait for that node to boot and run it again.
+        """
         try:
             self._run("site.yml")
         except LabError:
@@ -144,8 +159,8 @@ class Sweep:
     def _await_well(self) -> None:
         def problems() -> list[str]:
             statuses = self._statuses()
-            # A claim or a start may have failed while the item was undone, and restoring it does not clear that
-            # failure.
+            # A VIP takeover or a service start may have failed while the test had removed a piece of configuration. The
+            # node remembers that failure even after the piece is restored, so clear it.
             for node in (node for node, status in statuses.items() if status.get("has_failed_before")):
                 attempt(exec_in, node, ["cloudvip", "reset-damping"])
             found = [f"{node}: {each['text']}" for node, status in statuses.items() for each in _findings(status)]
@@ -155,7 +170,10 @@ class Sweep:
             raise LabError(f"the cluster is not well: {'; '.join(problems())}")
 
     def _verdict(self) -> Remedy | None:
-        """Return the first remedy, or None if all is well. Asks the nodes first, because status.yml is slower."""
+        """Return the first fix that the cluster's status suggests, or None if it reports no problem.
+
+        Runs `cloudvip status` on the nodes first, because the playbook status.yml is slower.
+        """
         found = [(node, each) for node, status in self._statuses().items() for each in _findings(status)]
         if found:
             node, finding = min(found, key=lambda each: "reset-damping" in each[1]["remedy"])
@@ -168,7 +186,7 @@ class Sweep:
         return Remedy("run site.yml")
 
     def _cut_the_power(self) -> None:
-        """Cut the holder's power, check that all VIPs, flows, services and connections survive, and start it again."""
+        """Cut the active node's power, check that VIPs, routing, services and connections fail over, and boot it."""
         status, before = self._control.status(), _status(self.holder)
         standbys = [node for node in self.nodes if node != self.holder]
         with contextlib.ExitStack() as stack:

@@ -66,7 +66,7 @@ _FROM_STATE: dict[Action, tuple[str, str]] = {
     "RESET": ("RUNNING", "STOPPING"),
     "SOFTRESET": ("RUNNING", "STOPPING"),
 }
-# The attributes of Cloud that an export copies, in addition to its State and its Iam.
+# The attributes of Cloud that a snapshot copies, in addition to its State and Iam objects.
 _EXPORTED = ("gateway_id", "given", "instances", "security_lists", "subnets", "vcn_etag", "vcn_id")
 
 
@@ -86,10 +86,13 @@ class Cloud(Building):
     async def update_route_table(
         self, table_id: str, rules: Iterable[RouteRule], if_match: str | None = None
     ) -> RouteTable:
-        """Replace a route table's rules, including those from the topology, even if their target does not exist yet."""
+        """Replace all of a route table's rules.
+
+        This also drops the topology file's routes that still wait for their target.
+        """
         table = find(self._state.route_tables, table_id, if_match)
         rules = tuple(rules)
-        # An existing rule may point at a deleted private IP.
+        # Only validate new targets: an existing route rule may point at a private IP that has since been deleted.
         for target in {r.network_entity_id for r in rules} - {
             self.gateway_id,
             *(r.network_entity_id for r in table.rules),
@@ -148,12 +151,12 @@ class Cloud(Building):
         await self._commit(self._fresh())
 
     def export(self) -> dict[str, Any]:
-        """A copy of all records."""
+        """Return a deep copy of all of the emulated cloud's objects, from which `load` can restore them."""
         kept = {name: getattr(self, name) for name in _EXPORTED}
         return copy.deepcopy({**kept, "state": self._state, "iam": self.iam.export()})
 
     async def load(self, exported: Mapping[str, Any]) -> None:
-        """Replace all records with an export of the same topology."""
+        """Replace all of the cloud's objects with a snapshot that `export` has taken of the same topology."""
         self.power.forget()
         self.iam.load(exported["iam"])
         for name in _EXPORTED:

@@ -223,7 +223,10 @@ class Addresses(Network):
         lifetime: Lifetime = "RESERVED",
         compartment_id: str = COMPARTMENT_ID,
     ) -> PublicIp:
-        """Create a public IP with the next free address. Only a launch creates ephemeral ones."""
+        """Create a public IP with the next free address.
+
+        It is only ephemeral if it is created by an instance's launch.
+        """
         self._check_assignment(private_ip_id)
         used = {p.address for p in self.public_ips.values()}
         if len(used) >= PUBLIC_IPS:

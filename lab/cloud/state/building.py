@@ -17,7 +17,7 @@ from lab.cloud.state.vnics import Vnics
 
 
 def refuse_in_use(key: str, users: list[str]) -> None:
-    """Raise ApiError 409 if any object in `users` still refers to the object `key`, which is to be deleted."""
+    """Raise ApiError 409 if the resource `key`, which is to be deleted, is still in use by any resource in `users`."""
     if users:
         raise ApiError(409, "Conflict", f"{key} cannot be deleted while {users[0]} refers to it.")
 

@@ -34,7 +34,7 @@ from lab.topology import Topology, ocid
 
 
 class Effects(Protocol):
-    """The interface through which the control plane changes the data plane and the machines."""
+    """The interface through which the emulated cloud API reconfigures the network and powers the nodes."""
 
     async def apply(self, view: View) -> None:
         """Configure the data plane according to `view`, and return when that has taken effect.
@@ -255,7 +255,10 @@ class Network:
         )
 
     def _client_ipv6(self, vnic: Vnic) -> IPv6Address | None:
-        """Return a source address for a client in an IPv6 subnet, otherwise None. The API does not list it."""
+        """Return the IPv6 address of a test client's VNIC, or None for a node or an IPv4-only subnet.
+
+        The API hides it.
+        """
         prefixes = self.subnets[vnic.subnet_id].ipv6
         is_client = not self.topology.instance(vnic.instance).is_node
         return prefixes[0][int(vnic.address)] if prefixes and is_client else None

@@ -148,7 +148,7 @@ class RouteRule:
 
 @dataclass(frozen=True)
 class Unbound:
-    """A route from the topology whose target does not exist yet: the first private IP with the address `via`."""
+    """A route from the topology file that is not active yet, because no private IP with the address `via` exists."""
 
     destination: IPv4Network
     via: IPv4Address
@@ -200,7 +200,7 @@ def primary_of(vnic: Vnic) -> PrivateIp:
 
 
 def bound(table: RouteTable, record: PrivateIp) -> RouteTable:
-    """Return the table with its pending routes via this private IP's address bound to the private IP's OCID."""
+    """Return the route table with a real rule for each route that was waiting for this private IP to be created."""
     now = [u for u in table.unbound if u.via == record.address]
     if not now:
         return table

@@ -43,7 +43,10 @@ class Vnics(Addresses):
         attachment_name: str | None = None,
         **fields: Any,
     ) -> VnicAttachment:
-        """Attach a new secondary VNIC with the further Vnic `fields`. The attachment is ATTACHING until `settle`."""
+        """Attach a new secondary VNIC; `fields` sets further attributes.
+
+        Its state is ATTACHING until `settle` is called.
+        """
         instance, subnet = find(self.instances, instance_id), find(self.subnets, subnet_id)
         if instance.lifecycle_state not in ("RUNNING", "STOPPED"):
             raise incorrect_state(f"The instance {instance.id} is {instance.lifecycle_state}.")
@@ -123,7 +126,10 @@ class Vnics(Addresses):
         self.instances[instance.id] = changed(instance, lifecycle_state="TERMINATED")
 
     def settle(self, attachments: Iterable[VnicAttachment]) -> None:
-        """Complete the transitions that a client has seen: ATTACHING becomes ATTACHED, DETACHING becomes DETACHED."""
+        """Advance these VNIC attachments from ATTACHING to ATTACHED, or from DETACHING to DETACHED.
+
+        The API calls this when a client reads an attachment, so the client sees the transitional state once.
+        """
         outcome = {"ATTACHING": "ATTACHED", "DETACHING": "DETACHED"}
         under_way = (a for a in attachments if a.lifecycle_state in outcome)
         over = (changed(a, lifecycle_state=outcome[a.lifecycle_state]) for a in under_way)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Neutron's ML2 driver for the lab: binds every port that has a host, and sends changes to the lab's fabric."""
+"""Neutron's ML2 driver for the lab: binds every port that has a host, and reports changes to the emulated network."""
 
 from __future__ import annotations
 
@@ -15,7 +15,10 @@ from neutron_lib.plugins import directory
 from neutron_lib.plugins.ml2 import api
 
 LISTENER = "CLOUDVIP_LAB_LISTENER"
-"""The environment variable with the path of the lab's Unix socket. If it is unset, no changes are sent."""
+"""The environment variable with the path of the lab's Unix socket.
+
+If it is unset, the driver reports no port changes.
+"""
 
 
 class Driver(api.MechanismDriver):  # type: ignore[misc]
@@ -35,7 +38,7 @@ class Driver(api.MechanismDriver):  # type: ignore[misc]
 
 
 def _notify_lab(*_: object, **__: object) -> None:
-    """Send all ports and security group rules to the lab, and wait until its fabric has applied them."""
+    """Send all ports and security group rules to the lab's daemon, and wait until its network enforces them."""
     plugin, admin = directory.get_plugin(), context.get_admin_context()
     known = {"ports": plugin.get_ports(admin), "rules": plugin.get_security_group_rules(admin)}
     with socket.socket(socket.AF_UNIX, socket.SOCK_STREAM) as lab:

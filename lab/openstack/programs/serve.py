@@ -19,7 +19,7 @@ def _end_with_parent() -> None:
 
 def main() -> None:
     module, descriptor = sys.argv[1:]
-    # oslo.config would try to parse these arguments.
+    # Remove this script's command-line arguments, because oslo.config would try to parse them.
     del sys.argv[1:]
     threading.Thread(target=_end_with_parent, daemon=True).start()
     application = importlib.import_module(module).application
@@ -29,8 +29,8 @@ def main() -> None:
         ident=None,
         # Use one thread: SQLite rejects a second writer, which Neutron reports as HTTP 500.
         threads=1,
-        # Clients keep their connections open, and beyond the limit a new one waits for minutes. So many connections
-        # need poll() instead of select().
+        # Raise the connection limit: clients keep their connections open, and one beyond the limit would wait for
+        # minutes. select() cannot handle that many, so use poll().
         connection_limit=10_000,
         asyncore_use_poll=True,
     )
