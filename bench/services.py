@@ -1,6 +1,7 @@
-"""How long clients wait when a service misbehaves: with each engine, and as a plain `systemd:` resource of Pacemaker.
+"""Measure clients' outage when a clustered service crashes, hangs or is slow.
 
-Each contender has a pair of its own, and all three run at the same time.
+Three set-ups run at the same time, each on its own two nodes: cloudvip with Pacemaker, cloudvip with keepalived, and a
+plain `systemd:` resource of Pacemaker.
 """
 
 from __future__ import annotations
@@ -19,7 +20,8 @@ from bench.stats import Measure, Series
 from lab import app, paths
 from lab.fabric import ns
 
-# Seconds: Pacemaker's monitor interval, how long a recovery has to last, and the outage that counts as no recovery.
+# In seconds: Pacemaker's monitor interval, how long a service must answer to count as recovered, and the outage after
+# which the benchmark gives up.
 INTERVAL, _STEADY, NEVER = 10, 12, 90
 _SCRIPTS: Mapping[str, str] = {
     "crashes once": app.CRASH,
@@ -46,7 +48,8 @@ _OURS = (
     _Contender("keepalived", ("n3", "n4"), "10.20.1.52", f"{COMMAND} reset-damping", f"{COMMAND} move"),
 )
 _CONTROL = _Contender("plain Pacemaker", ("n5", "n6"), "10.20.1.53", "crm_resource -C", "pcs resource move plain")
-# The timeouts are those that cloudvip derives from the unit.
+# The baseline's Pacemaker resources. Their start and stop timeouts equal those that cloudvip derives from the service's
+# systemd unit.
 _RESOURCES = f"""
 pcs resource create address ocf:heartbeat:IPaddr2 ip={_CONTROL.vip} cidr_netmask=24 --group plain &&
 pcs resource create app systemd:app op monitor interval={INTERVAL}s start timeout=35s stop timeout=100s \\
@@ -61,7 +64,7 @@ done
 
 
 def _server(vip: str) -> str:
-    """Return the node that answers the client at a VIP, or an empty string."""
+    """Send an HTTP request to a VIP, and return the name of the node that answers, or an empty string if none does."""
     client = ns.socket_in(paths.client_netns("client"), socket.AF_INET, socket.SOCK_STREAM)
     with client, contextlib.suppress(OSError):
         client.settimeout(0.5)
@@ -72,7 +75,7 @@ def _server(vip: str) -> str:
 
 
 def _outage(vip: str, holder: str) -> float:
-    """Return the seconds from the first failed request until the answers are steady again, or NEVER."""
+    """Return the seconds from the first failed HTTP request until requests succeed steadily again, at most NEVER."""
     until(lambda: _server(vip) != holder, f"the end of {holder}'s answers")
     began = failed = time.monotonic()
     while time.monotonic() < failed + _STEADY and failed < began + NEVER:
@@ -86,7 +89,8 @@ def _trial(contender: _Contender, script: str, delay: float) -> float:
     for node in contender.nodes:
         Node(node).sh(f"{app.MEND}; {contender.reset}")
     until(lambda: bool(_server(contender.vip)), f"answers of {contender.name}")
-    # A move gives each trial a new process, and a known time until the next monitor.
+    # Move the service to the other node first. Each trial then begins with a new process, and at a known point of the
+    # monitor interval.
     old = _server(contender.vip)
     (new,) = set(contender.nodes) - {old}
     with ThreadPoolExecutor() as pool:
@@ -99,7 +103,8 @@ def _trial(contender: _Contender, script: str, delay: float) -> float:
 
 
 def _outages(contender: _Contender, scripts: Mapping[str, str], count: int) -> list[Series]:
-    # In the first interval, a move of ours still waits for the proof of the start.
+    # Inject no fault in the first monitor intervals: cloudvip's move command is then still waiting to see that the
+    # started service stays up.
     delays = [INTERVAL * (2 + index / count) for index in range(count)]
     return [Series(tuple(_trial(contender, script, delay) for delay in delays), "s") for script in scripts.values()]
 
@@ -117,7 +122,10 @@ def _compare(scripts: Mapping[str, str], count: int) -> Iterator[Measure]:
 
 
 def services(count: int) -> Iterator[Measure]:
-    """Break each contender in each way, at `count` evenly spaced points of the monitor interval. Raises BenchError."""
+    """Inject each service fault into each compared set-up, and measure the outages. Raises BenchError.
+
+    Each fault is injected `count` times, at evenly spaced points of Pacemaker's monitor interval.
+    """
     contenders = (_CONTROL, *_OURS)
     host("lab", "down")
     host("lab", "up", "--cloud", "none", "--preinstalled", "--topology", str(ROOT / "bench/topology_services.yml"))

@@ -14,7 +14,8 @@ from pathlib import Path
 
 from lab import host
 
-# Keep extended attributes: they hold overlayfs' mark of a replaced directory, and the capabilities of programs.
+# Make tar keep extended attributes: they hold overlayfs' marker for opaque directories, and programs' file
+# capabilities.
 _TAR = ("tar", "--numeric-owner", "--xattrs", "--xattrs-include=*", "--blocking-factor=512")
 
 
@@ -34,7 +35,7 @@ class Mirror:
         changed = sorted(name for name, stamp in found.items() if stamp != self._copied.get(name))
         # Delete in reverse order, so that a directory is empty when it is deleted.
         for path in (self._target / name for name in sorted(removed, reverse=True)):
-            # A file that vanished before tar read it was never copied.
+            # Ignore a missing file: if it vanished from the node before tar read it, the copy never had it.
             with contextlib.suppress(FileNotFoundError, NotADirectoryError):
                 path.rmdir() if path.is_dir() and not path.is_symlink() else path.unlink()
         if changed:
