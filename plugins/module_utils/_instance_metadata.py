@@ -120,7 +120,7 @@ def facts(
     :param instance: body of ``instance/``
     :param interfaces: body of ``vnics/``; the first one is the primary
     """
-    region = _needed(instance, "regionInfo", "instance/")
+    region = _needed(instance, "regionInfo", "instance/", dict)
     return {
         "instance_id": _needed(instance, "id", "instance/"),
         "tenancy_id": tenancy_id,
@@ -137,9 +137,9 @@ def facts(
     }
 
 
-def _needed(body: Mapping[str, Any], key: str, path: str) -> Any:
-    """Return a required field of the metadata response for `path`. Raises MetadataError if it is null or absent."""
-    if body.get(key) is None:
+def _needed(body: Mapping[str, Any], key: str, path: str, kind: type = str) -> Any:
+    """Return a required field of the metadata response for `path`. Raises MetadataError if it is not a `kind`."""
+    if not isinstance(body.get(key), kind):
         raise MetadataError(f"metadata service: the answer for {path} lacks {key!r}")
     return body[key]
 

@@ -172,6 +172,12 @@ def test_a_vnic_without_ipv4_is_left_out(shape: dict[str, Any]) -> None:
     assert [vnic["vnic_id"] for vnic in found] == ["ocid1.vnic.a"]
 
 
+@pytest.mark.parametrize("value", [[], {"id": 1}, 7])
+def test_a_vnic_id_that_is_not_text_is_reported(value) -> None:
+    with pytest.raises(_instance_metadata.MetadataError, match="lacks 'vnicId'"):
+        _instance_metadata.facts(INSTANCE, [{**VNIC, "vnicId": value}], "t", HOST)
+
+
 @pytest.mark.parametrize("form", ["absent", "null"])
 def test_each_missing_metadata_field_is_either_reported_or_irrelevant_to_a_failover(form: str) -> None:
     def read(tap: Tap) -> dict[str, Any]:
