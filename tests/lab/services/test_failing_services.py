@@ -105,6 +105,8 @@ def test_the_group_returns_from_a_node_on_which_a_required_unit_hangs(cluster):
     cluster.sh(standby, "systemctl stop hangs")
     assert (status, f"has failed, and {holder} serves it" in output) == (1, True), output
     wait_for_service(cluster, holder)
+    # In a cloud, a master that steps down keeps its claim until it is sure of a successor.
+    wait_until("the standby's release", lambda: not cluster.status(standby)["groups"]["main"]["claimed"])
     assert "waits too long for another unit" in cluster.command(standby, "cloudvip doctor")[1]
 
 
