@@ -139,8 +139,10 @@ def facts(
 
 def _needed(body: Mapping[str, Any], key: str, path: str, kind: type = str) -> Any:
     """Return a required field of the metadata response for `path`. Raises MetadataError if it is not a `kind`."""
-    if not isinstance(body.get(key), kind):
+    if body.get(key) is None:
         raise MetadataError(f"metadata service: the answer for {path} lacks {key!r}")
+    if not isinstance(body[key], kind):
+        raise MetadataError(f"metadata service: the answer is not understood: {key!r} of {path} has the wrong type")
     return body[key]
 
 

@@ -174,7 +174,7 @@ def test_a_vnic_without_ipv4_is_left_out(shape: dict[str, Any]) -> None:
 
 @pytest.mark.parametrize("value", [[], {"id": 1}, 7])
 def test_a_vnic_id_that_is_not_text_is_reported(value) -> None:
-    with pytest.raises(_instance_metadata.MetadataError, match="lacks 'vnicId'"):
+    with pytest.raises(_instance_metadata.MetadataError, match="'vnicId' of vnics/ has the wrong type"):
         _instance_metadata.facts(INSTANCE, [{**VNIC, "vnicId": value}], "t", HOST)
 
 
