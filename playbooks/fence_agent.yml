@@ -1,5 +1,5 @@
 ---
-# Install the fence agent for Oracle Cloud in a Pacemaker cluster that cloudvip has not built. docs/fencing.md describes its use there.
+# Install the fence agent for Oracle Cloud in a Pacemaker cluster that cloudvip has not built. docs/existing-pacemaker.md describes its use.
 
 - name: Install the fence agent
   hosts: all

@@ -107,7 +107,7 @@
         name: cloudvip.ha.{{ __cloudvip_cloud.role }}
         tasks_from: references
         rolespec_validate: false
-      when: __cloudvip_cloud.role is truthy
+      when: __cloudvip_cloud.role is truthy and not existing_pacemaker_lacking.awaits_holder | default(false)
 
     # The previous play has released the absent VIPs on the nodes, so deleting them is safe.
     - name: Delete absent VIPs from the cloud

@@ -73,17 +73,21 @@
     - name: Store the model without VIPs as a fact of each node
       ansible.builtin.import_tasks: tasks/store_model.yml
 
+    - name: Refuse to stop the user's own keepalived instances, or to remove agents that the user's Pacemaker needs
+      cloudvip.ha.call:
+        function: check_teardown_on_node
+        model: "{{ cloudvip_model }}"
+      become: true
+
+    - name: Stop if a node of the cluster has failed
+      ansible.builtin.import_tasks: tasks/skip_failed_clusters.yml
+
     - name: Refuse to stop a Pacemaker that runs foreign resources
       ansible.builtin.import_role:
         name: cloudvip.ha.pacemaker
         tasks_from: preflight
       vars:
         pacemaker_model: "{{ cloudvip_model | combine({'engine': 'none'}) }}"
-
-    - name: Refuse to stop a keepalived that runs the user's own instances
-      cloudvip.ha.call:
-        function: check_teardown_on_node
-      become: true
 
     - name: Refuse to delete cloud resources that other resources depend on
       ansible.builtin.include_role:

@@ -32,11 +32,22 @@ from ..plugin_utils._bug_report import steps as bug_report
 from ..plugin_utils._provisioning import tasks as clouds
 from ..plugin_utils._provisioning.oci import tasks as oci
 from ..plugin_utils._provisioning.openstack import tasks as openstack
-from ..plugin_utils._roles import agent, agent_proofs, external, firewall, keepalived, node, oci_cli, pacemaker, router
+from ..plugin_utils._roles import (
+    agent,
+    agent_proofs,
+    existing_pacemaker,
+    external,
+    firewall,
+    keepalived,
+    node,
+    oci_cli,
+    pacemaker,
+    router,
+)
 from ..plugin_utils._run import cluster, drill_nodes, operations, plan, refusals, survey, verdict
 
 FILES = (
-    *(agent, agent_proofs, external, firewall, keepalived, node, oci_cli, pacemaker, router),
+    *(agent, agent_proofs, existing_pacemaker, external, firewall, keepalived, node, oci_cli, pacemaker, router),
     *(bug_report, clouds, cluster, drill_nodes, oci, openstack, operations, plan, refusals, survey, verdict),
 )
 FUNCTIONS: dict[str, Callable[..., dict[str, Any]]] = {

@@ -359,11 +359,15 @@ def _pairs(parent: Optional[ET.Element]) -> Dict[str, str]:
 
 
 def contents(root: ET.Element) -> Dict[str, List[Dict[str, Any]]]:
-    """Return the CIB's resources, and the groups, constraints and tags that refer to them, without parameters."""
+    """Return the CIB's resources, and the groups, constraints and tags that refer to them.
+
+    Only the parameters of VIP groups are included, because those of other resources may be secret.
+    """
     resources = [
         {
             "id": str(found.get("id")),
             "agent": ":".join(value for value in map(found.get, ("class", "provider", "type")) if value),
+            **_vip_parameters(found),
         }
         for found in root.iterfind("configuration/resources//primitive")
     ]
@@ -373,6 +377,13 @@ def contents(root: ET.Element) -> Dict[str, List[Dict[str, Any]]]:
         for found in root.iterfind(f"configuration/{section}")
     ]
     return {"resources": resources, "references": references}
+
+
+def _vip_parameters(resource: ET.Element) -> Dict[str, str]:
+    given = {pair.get("name"): pair.get("value", "") for pair in resource.iterfind("instance_attributes/nvpair")}
+    if resource.get("provider") != "cloudvip" or "group" not in given:
+        return {}
+    return {"group": given["group"], "revision": given.get("revision", "")}
 
 
 def _referenced_ids(element: ET.Element) -> List[str]:

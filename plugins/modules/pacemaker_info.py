@@ -88,6 +88,16 @@ resources:
       description: Its agent.
       type: str
       sample: ocf:cloudvip:vips
+    group:
+      version_added: 0.7.0
+      description: The VIP group that it serves.
+      returned: for the agent C(ocf:cloudvip:vips)
+      type: str
+    revision:
+      version_added: 0.7.0
+      description: The group's revision. Empty unless the role P(cloudvip.ha.pacemaker#role) has created the resource.
+      returned: for the agent C(ocf:cloudvip:vips)
+      type: str
 references:
   description: The constraints, groups and other elements of the configuration that name resources.
   returned: success

@@ -106,11 +106,14 @@ def _text(path: Path) -> str:
 def _is_our_cluster(configuration: str) -> bool:
     if "managed-by: cloudvip.ha.pacemaker" in configuration:
         return True
+    if '"foreign_engine": true' in _text(local("/etc/cloudvip/config.json")):
+        return False
     # pcs strips the comments, and so the mark, when it edits corosync.conf. Look for cloudvip's resources in the CIB of
-    # the cluster with that name instead.
+    # the cluster with that name instead. Only those that the role has created have a revision.
     cib = _text(local("/var/lib/pacemaker/cib/cib.xml"))
     names = re.findall(r"(?m)^\s*cluster_name: *(\S+)", configuration)
-    return 'provider="cloudvip"' in cib and any(f'name="cluster-name" value="{name}"' in cib for name in names)
+    has_vips = re.search(r'provider="cloudvip"(?:(?!<primitive|</primitive).)*name="revision"', cib, re.DOTALL)
+    return bool(has_vips) and any(f'name="cluster-name" value="{name}"' in cib for name in names)
 
 
 def has_mark(path: Path) -> Optional[bool]:

@@ -74,6 +74,7 @@ def agent_config(
         **({"routed_groups": model["routed_groups"]} if "routed_groups" in model else {}),
         # With an external elector, the nodes cannot exchange their health or move a group because of it.
         **({"watches_health": True} if engine_of(model).control is not None else {}),
+        **({"foreign_engine": True} if engine_of(model).is_foreign else {}),
         **({"peer_traffic": traffic} if (traffic := _peer_traffic(model)) else {}),
         **({"engine_objects": objects} if (objects := engine_of(model).objects(model)) else {}),
         **({"services": services} if (services := _units(model)) else {}),

@@ -32,7 +32,7 @@ def features(model: Model, fact: Mapping[str, Any], inputs: VariableLookup) -> d
     :param fact: the node's ``cloudvip_vnic`` fact
     """
     cloud, kinds, site = cloud_of(model), model.get("notify", []), fact.get("site", {})
-    topic = {}
+    is_own, topic = not engine_of(model).is_foreign, {}
     if "topic" in kinds and cloud.topic_settings:
         topic = {cloud_name(model.get("cloud")): {**cloud.node_settings(inputs, fact), **cloud.topic_settings(inputs)}}
     return {
@@ -41,7 +41,9 @@ def features(model: Model, fact: Mapping[str, Any], inputs: VariableLookup) -> d
         "has_script": cloud.runs_script,
         "can_fence": cloud.fences or "fence_agents" in model,
         "has_credential": cloud.fencing_credential and model.get("fencing", "none") not in ("none", DEVICES),
-        "ends_fencing": model.get("fencing", "none") == "none" and site.get("fencing", "none") != "none",
+        "ends_fencing": is_own and model.get("fencing", "none") == "none" and site.get("fencing", "none") != "none",
+        "has_own_engine": is_own,
+        "shutdown_units": ["cloudvip-shutdown.service"] if is_own else [],
         "has_devices": "fence_agents" in model,
         "has_elector": bool(model.get("elector")),
         "checks": {"user": engine_of(model).check_user, "checks": list(model.get("checks", []))},

@@ -11,13 +11,14 @@ from typing import Any
 from ...module_utils._peers import CONNTRACKD, Traffic
 from .._base.settings import TABLE
 from .._base.types import Model
-from . import external, keepalived, pacemaker
+from . import existing_pacemaker, external, keepalived, pacemaker
 from .record import EngineRecord
 
 ENGINES: Mapping[str, EngineRecord] = {
     "pacemaker": pacemaker.ENGINE,
     "keepalived": keepalived.ENGINE,
     "external": external.ENGINE,
+    "existing_pacemaker": existing_pacemaker.ENGINE,
 }
 
 
@@ -34,6 +35,14 @@ def engine_named(name: object) -> EngineRecord:
 def engine_of(values: Mapping[str, Any]) -> EngineRecord:
     """Return the record of the engine that a model or a node's status names."""
     return engine_named(values.get("engine"))
+
+
+def playbook_refusal(playbook: str, statuses: Mapping[str, Mapping[str, Any]]) -> str:
+    """Return why the engine in the nodes' statuses refuses a playbook, and what to do instead; or an empty string."""
+    for status in statuses.values():
+        if instead := engine_of(status).alternatives.get(playbook):
+            return f"{playbook}.yml does not control a cluster with the engine '{status['engine']}'. {instead}"
+    return ""
 
 
 def traffic_of(model: Model, engine: object = None) -> tuple[Traffic, ...]:

@@ -72,6 +72,8 @@ class EngineRecord:
     :param has_pcs: whether pcs can administer it from another node
     :param has_virtual_routers: whether each VIP group is a VRRP instance
     :param has_elector: whether another program elects the holder, and may have elected nobody yet
+    :param is_foreign: whether the user has built and runs it, so that no run may configure, start or stop it
+    :param alternatives: for each playbook that a foreign engine refuses, what its owner does instead
     :param packages: the packages whose versions a bug report names
     :param config_files: the files that a bug report shows. They must not contain secrets
     :param state_commands: the commands whose output a bug report shows
@@ -91,6 +93,8 @@ class EngineRecord:
     has_pcs: bool = False
     has_virtual_routers: bool = False
     has_elector: bool = False
+    is_foreign: bool = False
+    alternatives: Mapping[str, str] = field(default_factory=dict)
     packages: tuple[str, ...] = ()
     config_files: tuple[str, ...] = ()
     state_commands: tuple[tuple[str, ...], ...] = ()

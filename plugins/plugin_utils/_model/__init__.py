@@ -19,6 +19,7 @@ from .checks import parse_checks
 from .elector import parse_elector
 from .failback import parse_failback
 from .fencing import parse_fencing
+from .foreign_engine import without_own_features
 from .linger import linger_of
 from .mtu import check_mtus
 from .notify import parse_hooks
@@ -50,10 +51,10 @@ def build(raw: object, settings: Settings) -> Model:
     check_names(raw, settings, problems)
     check_switches(settings, problems)
     settings = read_settings(settings, problems)
-    check_quorum_device(settings, problems)
     before = len(problems.messages)
-    vips = parse_vips(raw, settings, problems)
+    settings, vips = without_own_features(settings, parse_vips(raw, settings, problems), problems)
     all_valid = len(problems.messages) == before
+    check_quorum_device(settings, problems)
     check_duplicates(vips, problems)
     fencing = parse_fencing(settings, vips, problems)
     preferred = preferred_nodes(vips, settings.nodes, problems)

@@ -13,7 +13,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
 from .._clouds import CLOUDS, cloud_named
-from .._engines import engine_of
+from .._engines import engine_of, playbook_refusal
 from .._engines.record import Control, filled
 from .._reports import page as pages
 from .._reports.statuses import ClusterStatuses, examined_of
@@ -70,6 +70,8 @@ def drill_plan(
     cluster = _cluster(hosts, hostvars, answers)
     cluster.add_examined(examined_of(hosts, hostvars))
     statuses = cluster.statuses
+    if refusal := playbook_refusal("drill", statuses):
+        return {"problems": [refusal]}
     problems += refusals(cluster, cluster.errors)
     held = {name: node for node in statuses for name in cluster.held_by(node)}
     if group and group not in held:

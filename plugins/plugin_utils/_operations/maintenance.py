@@ -10,6 +10,7 @@ from typing import Any
 
 from .._base.problems import RefusalError
 from .._base.values import switch
+from .._engines import playbook_refusal
 from .._reports.statuses import ClusterStatuses, Status
 from .._reports.takeover import Occasion, is_withdrawn, ready_nodes, refusals, unseen_refusals
 from .move import PROGRAM
@@ -56,6 +57,8 @@ def request(variables: Mapping[str, Any], nodes: Sequence[str], check_mode: bool
 
 def check(cluster: ClusterStatuses, node: str, is_on: bool) -> None:
     """Raise RefusalError if the node is unreachable or too old, or is the last one that could serve a VIP group."""
+    if refusal := playbook_refusal("maintenance", cluster.statuses):
+        raise RefusalError(f"{refusal}. Nothing was touched.")
     if node not in cluster.statuses:
         raise RefusalError(
             f"{node} does not answer: {cluster.errors[node]}. A node stores its maintenance state itself; to work "

@@ -9,7 +9,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from .._base.problems import RefusalError
-from .._engines import engine_of
+from .._engines import engine_of, playbook_refusal
 from .._reports.statuses import ClusterStatuses
 from .._reports.takeover import Occasion, failed_starts, is_electable, ready_nodes, refusals
 
@@ -44,6 +44,8 @@ def plan(
     if target and target not in answers:
         raise RefusalError(f"move_to = {target!r}: expected a node of the cluster: {', '.join(answers)}")
     cluster = ClusterStatuses.of(answers, examined=examined)
+    if refusal := playbook_refusal("move", cluster.statuses):
+        raise RefusalError(refusal)
     names = sorted({name for status in cluster.statuses.values() for name in status["groups"]})
     if not names:
         raise RefusalError("No node reports any VIP group; see playbooks/status.yml")

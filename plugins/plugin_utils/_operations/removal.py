@@ -11,7 +11,7 @@ from typing import Any
 from .._base.problems import Problems
 from .._base.types import Model, ModelVip
 from .._clouds import cloud_named
-from .._engines import engine_of
+from .._engines import engine_name, engine_named, engine_of, playbook_refusal
 from .._model import complete, present_vips
 from .._model.settings import MIN_NODES
 from .._reports import takeover
@@ -49,10 +49,12 @@ def belongings(hosts: Iterable[str], hostvars: Mapping[str, Mapping[str, Any]]) 
             continue
         vips = present_vips(own, name, nodes)
         cloud = cloud_named(own.get("cloudvip_cloud")).objects
+        is_foreign = engine_named(engine_name(own.get("cloudvip_engine"))).is_foreign
+        engine = "cloudvip's" if is_foreign else "the cluster, its configuration and"
         lines[name] = [
             f"Cluster {name}:",
             f"  VIPs: {', '.join(f'{vip.name} {vip.address}' for vip in vips) or 'none'}",
-            f"  on {', '.join(nodes)}: the cluster, its configuration and firewall rules, cloudvip and its history",
+            f"  on {', '.join(nodes)}: {engine} firewall rules, cloudvip and its history",
             *([f"  in the cloud: {cloud.format(cluster=name)}"] if cloud else []),
         ]
     return "\n".join(line for found in lines.values() for line in found)
@@ -69,6 +71,8 @@ def teardown_summary(
         f"Cluster '{cluster}' {'would be' if check_mode else 'is'} removed. These stay:",
         "- the packages",
     ]
+    if engine_of(model).is_foreign:
+        lines.append("- your Pacemaker cluster, as it was")
     if model.get("quorum_device"):
         lines.append(f"- the quorum device on {model['quorum_device']}, which other clusters may use")
     everything = ["everything, because the node was absent. It must not start again as it is"]
@@ -129,6 +133,9 @@ def removal_plan(
     serves = bool(cluster.held_by(node))
     if serves and engine_of(cluster.statuses[node]).has_elector:
         problems.add_message(f"{node} serves VIPs: have whoever elects the leader choose another node first")
+    is_member = node in cluster.statuses and takeover.NO_MEMBER not in takeover.objection_kinds(cluster, node)
+    if (serves or is_member) and (refusal := playbook_refusal("remove_node", cluster.statuses)):
+        problems.add_message(refusal)
     return {"problems": problems.messages, "answers": node not in unreachable, "serves": serves, "others": others}
 
 

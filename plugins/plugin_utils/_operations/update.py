@@ -9,7 +9,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from .._base.problems import RefusalError
-from .._engines import engine_of
+from .._engines import engine_of, playbook_refusal
 from .._reports.nodes import least_serving_first
 from .._reports.statuses import ClusterStatuses
 from .._reports.takeover import NO_MEMBER, Occasion, failed_starts, objection_kinds, refusals
@@ -27,6 +27,8 @@ def plan(
     """
     cluster_statuses = ClusterStatuses.of(answers, examined=examined)
     statuses = cluster_statuses.statuses
+    if refusal := playbook_refusal("update", statuses):
+        raise RefusalError(f"{refusal}. Nothing was touched.")
     for status in statuses.values():
         if engine_of(status).has_elector:
             raise RefusalError(

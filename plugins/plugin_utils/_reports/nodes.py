@@ -24,8 +24,9 @@ def _vip_problems(
         return [f"{node}: where the cloud delivers {address} is unknown: {reported['detail']}"]
     if reported["pending"]:
         return [f"{node}: {address} is not claimed yet: {reported['pending']}"]
-    if engine_named(model.get("engine", "")).has_elector and not reported["claimed"] and reported["local"] != "here":
-        # The external elector may not have chosen a leader yet.
+    engine = engine_named(model.get("engine", ""))
+    if (engine.has_elector or engine.is_foreign) and not reported["claimed"] and reported["local"] != "here":
+        # The external elector may not have chosen a leader yet, and a foreign cluster may lack the resource.
         return []
     owner = owner_names(model, [vip]).get(reported["cloud_vnic_id"])
     if owner is None:

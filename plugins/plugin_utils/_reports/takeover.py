@@ -10,7 +10,7 @@ other file of the controller may read a node's verdict, which tests/unit/test_bo
 from __future__ import annotations
 
 import enum
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Collection, Iterable, Iterator, Mapping
 from typing import Any, NamedTuple
 
 from .._engines import engine_of
@@ -22,7 +22,7 @@ from .statuses import ClusterStatuses, Status
 # Kinds of objections that the nodes report. OUT_OF_SERVICE has the kinds that an operator causes on purpose.
 OUT_OF_SERVICE = ("standby", "maintenance")
 OUT_OF_DATE, NO_MEMBER, NO_ENGINE = "out of date", "no member", "no engine"
-NO_ELECTOR, NOT_FORWARDING = "silent", "not forwarding"
+NO_ELECTOR, NOT_FORWARDING, NO_RESOURCE = "silent", "not forwarding", "no resource"
 # Kinds of objections that the controller adds.
 ABSENT, NOT_ASKED, NO_ANSWER = "absent", "not asked", "no answer"
 NO_HEARTBEAT, CONNECTIONS, QUORUM, PORT = "unheard", "connections", "quorum", "port"
@@ -171,6 +171,27 @@ def peers_without_heartbeat(cluster: ClusterStatuses, node: str) -> list[str]:
         and (other in own.get("unheard", ()) or mastered & set(status.get("master_of", ())))
         and not _reports(status, NO_MEMBER)
     ]
+
+
+def groups_without_resource(cluster: ClusterStatuses) -> dict[str, Objection]:
+    """Return the groups for which every node reports that the cluster's owner has not created a resource yet."""
+    reports = [
+        {
+            group: each
+            for group in status["groups"]
+            for each in _reported_objections(status, group)
+            if each.kind == NO_RESOURCE
+        }
+        for status in cluster.statuses.values()
+    ]
+    return {group: each for group, each in reports[0].items() if all(group in report for report in reports)}
+
+
+def without_groups(status: Status, groups: Collection[str]) -> Status:
+    """Return a node's status as if it did not have these groups."""
+    reasons = [each for each in status["reasons"] if not set(each.get("groups") or [""]) <= set(groups)]
+    rest = {name: group for name, group in status["groups"].items() if name not in groups}
+    return {**status, "groups": rest, "reasons": reasons, "would_take_over": not reasons}
 
 
 def failures(findings: Iterable[Mapping[str, Any]], with_engine: bool) -> list[dict[str, Any]]:

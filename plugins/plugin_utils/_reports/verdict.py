@@ -9,6 +9,7 @@ A cluster is well if every VIP has exactly one holder, and `takeover.objections`
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import replace
 from typing import Any, NamedTuple
 
 from .._engines import engine_of
@@ -19,6 +20,7 @@ from .takeover import Occasion, is_withdrawn, objection_kinds
 ALL_IS_WELL = "All is well: each node would take over."
 _NOBODY = "nobody"
 _RESET = "if it lasts, run site.yml, which puts back the settings of the engine"
+_ASK_OWNER = "if it lasts, look for a constraint, a pending fencing or a stopped resource before it: pcs status --full"
 # Kinds of objections that are printed without the prefix "would not take over:".
 _PRESENCE_KINDS = (takeover.ABSENT, takeover.NOT_ASKED, takeover.NO_ANSWER, takeover.NO_ENGINE)
 _RUNNING = ("active", "reloading", "Started")
@@ -87,6 +89,8 @@ def judge(cluster: ClusterStatuses, with_clients: bool = True) -> ClusterVerdict
             p._replace(is_temporary=False) for p in (*_cloud_problems(cluster), *_all_node_problems(cluster))
         )
         return ClusterVerdict(cluster, [problem, *others], False, result)
+    if lacking_resources := takeover.groups_without_resource(cluster):
+        return _judge_without(cluster, lacking_resources, with_clients)
     serving = [*_serving_problems(cluster), *map(Problem, split_groups(cluster.statuses))]
     problems = [*serving, *_stale_holder_problems(cluster), *_cloud_problems(cluster), *_heartbeat_problems(cluster)]
     problems += [*_all_node_problems(cluster), *_service_problems(cluster), *_defect_problems(cluster)]
@@ -136,6 +140,20 @@ def judge(cluster: ClusterStatuses, with_clients: bool = True) -> ClusterVerdict
     else:
         result = "is well"
     return ClusterVerdict(cluster, list(dict.fromkeys(problems)), bool(critical), f"Cluster '{cluster.name}' {result}.")
+
+
+def _judge_without(
+    cluster: ClusterStatuses, groups: Mapping[str, takeover.Objection], with_clients: bool
+) -> ClusterVerdict:
+    """Judge a cluster that lacks the resources of some groups. A run precedes them, so only other groups fail it."""
+    statuses = {node: takeover.without_groups(status, groups) for node, status in cluster.statuses.items()}
+    # The cloud's objects that point at a VIP, such as its public IP, have to wait for the resource too.
+    rest = judge(replace(cluster, statuses=statuses, cloud_problems=()), with_clients)
+    problems = [Problem(each.text, False, each.remedy) for each in groups.values()]
+    problems += [*_cloud_problems(cluster), *rest.problems]
+    result = f"Cluster '{cluster.name}' needs a resource to start or move each of these groups: {', '.join(groups)}."
+    problems = list(dict.fromkeys(problems))
+    return ClusterVerdict(cluster, problems, rest.is_critical, rest.result if rest.is_critical else result)
 
 
 def _vips(status: Status) -> Iterator[Mapping[str, Any]]:
@@ -229,7 +247,9 @@ def _outdated_holder(cluster: ClusterStatuses, address: str) -> str:
 
 def _remedy_for_nobody(cluster: ClusterStatuses) -> str:
     """Return the remedy for a VIP or service that runs nowhere; "" if a node's own problem explains it."""
-    return "" if cluster.errors or any(objection_kinds(cluster, node) for node in cluster.statuses) else _RESET
+    if cluster.errors or any(objection_kinds(cluster, node) for node in cluster.statuses):
+        return ""
+    return _ASK_OWNER if any(engine_of(status).is_foreign for status in cluster.statuses.values()) else _RESET
 
 
 def _cloud_problems(cluster: ClusterStatuses) -> Iterator[Problem]:

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 from .agent import AgentPlanner
+from .existing_pacemaker import ExistingPacemakerPlanner
 from .external import ExternalPlanner
 from .firewall import FirewallPlanner
 from .keepalived import KeepalivedPlanner
@@ -24,5 +25,6 @@ PLANNERS: dict[str, type[RolePlanner]] = {
         PacemakerPlanner,
         KeepalivedPlanner,
         ExternalPlanner,
+        ExistingPacemakerPlanner,
     )
 }

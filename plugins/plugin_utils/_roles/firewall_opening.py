@@ -15,7 +15,7 @@ from ...module_utils._peers import PCS, Traffic
 from .._agent.bindings import vip_interfaces
 from .._agent.site import vip_ports
 from .._base.types import Model, PortAtVip
-from .._engines import ENGINES, traffic_of
+from .._engines import ENGINES, engine_of, traffic_of
 
 
 class Opening(NamedTuple):
@@ -56,10 +56,12 @@ def plan(model: Model, node: str, states: Mapping[str, str], pcs: bool, kept: Op
     :param kept: previously allowed traffic that stays allowed for now, even if the model no longer needs it
     """
     # Keep the ports of a previous engine open while it still runs, because its nodes need their heartbeats.
+    # A foreign engine never replaces another, so the units that run beside it are the user's.
+    may_replace = not engine_of(model).is_foreign
     engines = [
         engine
         for name, engine in ENGINES.items()
-        if name == model["engine"] or (engine.traffic and states.get(engine.units[0]) == "active")
+        if name == model["engine"] or (may_replace and engine.traffic and states.get(engine.units[0]) == "active")
     ]
     commands = [PCS] if pcs and any(engine.has_pcs for engine in engines) else []
     wanted = Opening(

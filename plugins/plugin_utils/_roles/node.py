@@ -11,6 +11,7 @@ from typing import Any
 from .._agent import network
 from .._base.action import Action
 from .._clouds import cloud_of
+from .._engines import engine_of
 from .role import Result, RolePlanner
 
 _CHRONY, _SOURCES, _OCID = "/usr/sbin/chronyd", "/etc/chrony/sources.d/cloudvip.sources", "/etc/oci-utils.conf.d"
@@ -37,7 +38,9 @@ class NodePlanner(RolePlanner):
         cloud = cloud_of(self.model)
         # On the interfaces that it configures for a router, the agent marks connections with nftables.
         needs_nftables = self.model.get("router", False) and cloud.has_ports
-        return {**plan_for(found, needs_ocid, cloud.time_server), "needs_nftables": needs_nftables}
+        holds_packages = not engine_of(self.model).is_foreign
+        plan = plan_for(found, needs_ocid, cloud.time_server)
+        return {**plan, "needs_nftables": needs_nftables, "holds_packages": holds_packages}
 
 
 def plan_for(found: Collection[str], needs_ocid: bool, time_server: str) -> dict[str, Any]:

@@ -17,7 +17,7 @@ from .._base.action import Action
 from .._base.problems import RefusalError
 from .._base.types import Model
 from .._clouds import cloud_of
-from .._engines import engine_of
+from .._engines import engine_named, engine_of
 from .._engines.record import EngineRecord
 from .._inventory.inputs import facts_of, refuse
 from .new_address import units_to_stop
@@ -88,6 +88,17 @@ def _maintenance(task: Action, model: Model) -> None:
         )
 
 
+def _foreign_engine(task: Action, model: Model) -> None:
+    """Refuse a change from or to a foreign engine, whose cluster no run may start, stop or take over."""
+    installed = (facts_of([task.node], task.hostvars, {})[task.node].get("site") or {}).get("engine", model["engine"])
+    if installed != model["engine"] and (engine_named(installed).is_foreign or engine_of(model).is_foreign):
+        raise RefusalError(
+            f"cloudvip_engine = '{model['engine']}': expected '{installed}', which {task.node} has. To change it, "
+            f"first run playbooks/teardown.yml with '{installed}', which deletes the VIPs that cloudvip has created. "
+            "Nothing was touched."
+        )
+
+
 def refuse_used_addresses(task: Action, *, model: Model) -> dict[str, Any]:
     """Refuse VIPs that a device outside the cluster already uses. Only the cluster's first node probes for them."""
     if model["exclusive"] or task.in_play(model["nodes"])[:1] != [task.node]:
@@ -119,6 +130,7 @@ def check_model_on_node(task: Action, *, model: Model, probes_neighbours: bool) 
     :param probes_neighbours: whether to probe the network, and refuse VIPs that a device outside the model already uses
     """
     task.load_role("vip_agent")
+    _foreign_engine(task, model)
     _hooks(task, model)
     _fapolicyd(task, model)
     _elector(task, model)
@@ -136,9 +148,12 @@ def check_model_on_node(task: Action, *, model: Model, probes_neighbours: bool) 
     return {"entry_points": entry_points(model, site.get("addresses", {})), "stopping": units_to_stop(task, model)}
 
 
-def check_teardown_on_node(task: Action) -> dict[str, Any]:
-    """Refuse a teardown that would stop something of the user's together with the engine. Call it as root."""
-    _installed_engine(task).check_stoppable(task, "The teardown")
+def check_teardown_on_node(task: Action, *, model: Model) -> dict[str, Any]:
+    """Refuse a teardown that would stop or break something of the user's. Call it as root."""
+    _foreign_engine(task, model)
+    # A node without the agent may be in a foreign cluster whose resources need the cloud's objects.
+    engine = engine_of(model) if engine_of(model).is_foreign else _installed_engine(task)
+    engine.check_stoppable(task, "The teardown")
     return {}
 
 

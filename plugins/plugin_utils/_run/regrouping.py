@@ -59,6 +59,8 @@ def _mistake(model: Model, group: ModelGroup, claim: _Claim, vips: list[str]) ->
 
 
 def _remedy(fact: Mapping[str, Any], claim: _Claim, target: str) -> str:
+    if engine_of(fact.get("site", {})).is_foreign:
+        return f"first move the resource of group '{claim.group}' to {target}, with pcs resource move"
     if engine_of(fact.get("site", {})).control is None:
         return f"first have your elector give group '{claim.group}' to {target}"
     return f"first run: ansible-playbook playbooks/move.yml -e move_group={claim.group} -e move_to={target}"

@@ -22,9 +22,9 @@ __node_files:
     dest: /etc/chrony/sources.d/cloudvip.sources
     when: "{{ __node_uses_chrony and __node_plan.time_server is truthy and ansible_facts['pkg_mgr'] == 'apt' }}"
   # These files keep needrestart and automatic updates away from the engines, which they would restart on all nodes at once.
-  - {src: dnf-plugin.py.j2, dest: "{{ __node_plan.dnf_plugins }}"}
+  - {src: dnf-plugin.py.j2, dest: "{{ __node_plan.dnf_plugins }}", when: "{{ __node_plan.holds_packages }}"}
   - {src: needrestart.conf.j2, dest: /etc/needrestart/conf.d/cloudvip.conf, when: "{{ ansible_facts['pkg_mgr'] == 'apt' }}"}
-  - {src: apt.conf.j2, dest: /etc/apt/apt.conf.d/52cloudvip-updates, when: "{{ ansible_facts['pkg_mgr'] == 'apt' }}"}
+  - {src: apt.conf.j2, dest: /etc/apt/apt.conf.d/52cloudvip-updates, when: "{{ ansible_facts['pkg_mgr'] == 'apt' and __node_plan.holds_packages }}"}
 
 # The last file in sysctl.d wins. Hardened nodes often have a file that disables forwarding, so this name sorts after it.
 __node_kernel_file: {src: zz-cloudvip.conf.j2, dest: /etc/sysctl.d/zz-cloudvip.conf}

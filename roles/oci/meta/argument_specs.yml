@@ -88,7 +88,7 @@ argument_specs:
       oci_engine:
         description: The cluster's engine, which determines the ports to open between the nodes. By default from the model.
         type: str
-        choices: [pacemaker, keepalived, external]
+        choices: [pacemaker, keepalived, external, existing_pacemaker]
       oci_policy:
         description:
           - The name of the policy. By default C(cloudvip-CLUSTER).

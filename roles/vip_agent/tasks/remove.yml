@@ -10,6 +10,11 @@
     state: absent
   register: vip_agent_guard_removed
 
+- name: Remove | Forget that the role existing_pacemaker has run
+  cloudvip.ha.record:
+    role: existing_pacemaker
+    state: absent
+
 # Stop the units first, or one of them would claim the VIPs again.
 - name: Remove | Stop the units of cloudvip
   cloudvip.ha.record:
@@ -21,7 +26,13 @@
     - __vip_agent_command.stat.exists
     - not ansible_check_mode
   block:
-    # `cloudvip release` makes no API call, so this works even if the cloud is unreachable.
+    - name: Remove | Plan a configuration without VIPs
+      cloudvip.ha.call:
+        function: plan_agent_removal
+      register: __vip_agent_plan
+
+    # `cloudvip release` makes no API call, so this works even if the cloud is unreachable. A foreign cluster has no resource of ours any more, so a
+    # VIP that is still here was only adopted, and the user's old resource serves it.
     - name: Remove | Take the VIPs off the interfaces
       ansible.builtin.shell:
         cmd: |
@@ -33,11 +44,7 @@
           done
       register: __vip_agent_released
       changed_when: __vip_agent_released.stdout | length > 0
-
-    - name: Remove | Plan a configuration without VIPs
-      cloudvip.ha.call:
-        function: plan_agent_removal
-      register: __vip_agent_plan
+      when: __vip_agent_plan.has_own_engine
 
     - name: Remove | Write the configuration without VIPs
       cloudvip.ha.templates:

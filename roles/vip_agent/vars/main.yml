@@ -87,7 +87,8 @@ __vip_agent_users: "{{ ['cloudvip-notify'] if __vip_agent_plan.has_hooks else []
 
 # The units to enable and start. `cloud_units` are the cloud's own, such as the timer that renews the OCI token.
 __vip_agent_units: >-
-  {{ ['cloudvip-history.path', 'cloudvip-shutdown.service'] + __vip_agent_plan.cloud_units + (['cloudvip-metrics.timer'] if vip_agent_metrics | bool else []) }}
+  {{ ['cloudvip-history.path'] + __vip_agent_plan.shutdown_units + __vip_agent_plan.cloud_units
+     + (['cloudvip-metrics.timer'] if vip_agent_metrics | bool else []) }}
 # Units that only some configurations need. Each is started if `runs` is true, and stopped otherwise.
 __vip_agent_optional_units:
   - {name: cloudvip-interfaces.timer, runs: "{{ __vip_agent_plan.needs_timer }}"}

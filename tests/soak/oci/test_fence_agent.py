@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The fence agent in a cluster that pcs has built, set up by the commands of docs/fencing.md."""
+"""The fence agent in a cluster that pcs has built, set up by the commands of the manual."""
 
 import re
 import subprocess
@@ -16,8 +16,8 @@ PACKAGES = "corosync pacemaker pacemaker-cli-utils pcs resource-agents"
 
 
 def documented():
-    """Return the commands of the section "In another cluster" in docs/fencing.md, with continuation lines joined."""
-    section = (ROOT / "docs/fencing.md").read_text().partition("\n## In another cluster\n")[2].partition("\n## ")[0]
+    """Return the commands of the section "Only the fence agent", with continuation lines joined."""
+    section = (ROOT / "docs/existing-pacemaker.md").read_text().partition("\n### Only the fence agent\n")[2]
     found = re.findall(r"^    (\S.*(?:(?<=\\)\n.*)*)", section, re.MULTILINE)
     return [re.sub(r"\\\n\s+", "", command) for command in found]
 

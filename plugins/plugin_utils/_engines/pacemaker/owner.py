@@ -30,11 +30,14 @@ def is_own(state: NodeState, mark: str, cluster: str) -> bool:
 
     pcs drops all comments, including the marker, from a file that it edits, so VIP groups in the CIB count as proof
     too. But a stale CIB stays on disk after an engine change, so Pacemaker must also be in use, or the cluster's name
-    must match.
+    must match. A resource without a revision is one that the owner of an existing cluster has created.
     """
     if is_marked(state, mark):
         return True
-    has_vips = any(r["id"].startswith("cloudvip-") and r["agent"] == "ocf:cloudvip:vips" for r in state["resources"])
+    has_vips = any(
+        each["id"].startswith("cloudvip-") and each["agent"] == "ocf:cloudvip:vips" and each.get("revision") != ""
+        for each in state["resources"]
+    )
     return has_vips and (_is_active(state, "pacemaker") or corosync.cluster_name(state["conf"]) == cluster)
 
 
@@ -48,6 +51,8 @@ def refusals(states: Mapping[str, NodeState], mark: str, cluster: str) -> Iterat
         yield (
             f"cloudvip_engine = 'pacemaker': expected nodes without a cluster of somebody else, but {', '.join(nodes)} "
             f"{'is' if len(nodes) == 1 else 'are'} in {described}. The run would replace it. Nothing was touched.\n"
+            "- To serve the VIPs in that cluster, set cloudvip_engine: existing_pacemaker, and see "
+            "docs/existing-pacemaker.md.\n"
             "- To keep that cluster, as a Proxmox host must, set cloudvip_engine: keepalived, which leaves corosync "
             "and Pacemaker alone.\n"
             "- To replace it, see docs/operations.md, 'Take over VIPs that are served already'."

@@ -33,7 +33,7 @@ _UNTHROTTLED = {"load-threshold": "10000%"}
 # The Pacemaker alert that triggers notifications when a node is lost, is fenced, or returns.
 ALERT = {"id": "cloudvip.lost", "path": "/usr/lib/cloudvip/alert", "events": ["nodes", "fencing"]}
 # The timeout of the operations that claim VIPs, unless the cloud needs a longer one.
-_CLAIM_SECONDS = 60
+CLAIM_SECONDS = 60
 # The least timeout of a stop or a monitor, and the number of pauses of one token timeout that every operation outlasts.
 # A node that corosync tolerates must not fail an operation.
 _LOCAL_SECONDS, _PAUSES = 20, 4
@@ -59,7 +59,7 @@ def pacemaker_resources(
     expiry = {"failure-timeout": services.failure_timeout(wanted, timeouts) if wanted else FAILURE_TIMEOUT}
     fences = [{"id": FENCE, **fencing.device(model)}] if "fencing" in model else []
     local = max(_LOCAL_SECONDS, _PAUSES * token // 1000)
-    claim = max(_CLAIM_SECONDS, local, model.get("pace", {}).get("claim_timeout", 0))
+    claim = max(CLAIM_SECONDS, local, model.get("pace", {}).get("claim_timeout", 0))
     vips = [
         {"id": _resource_id(name), **_present(name, revisions[name], expiry | fencing.meta(model, index), claim, local)}
         for index, name in enumerate(groups)

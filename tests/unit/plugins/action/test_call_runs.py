@@ -31,7 +31,15 @@ READ_ONLY_MODULES = re.compile(
 )
 # The labels, as `command_label` returns them, of the commands that leave the node as it is.
 READ_ONLY_COMMANDS = {
-    *("cat", "crm_node --list", "ls /etc/cloudvip/conntrackd", "systemctl is-active", "test -e", "true"),
+    *(
+        "cat",
+        "crm_node --list",
+        "crm_node --name",
+        "ls /etc/cloudvip/conntrackd",
+        "systemctl is-active",
+        "test -e",
+        "true",
+    ),
     *("DOCTOR", "STATUS", "_FRESH_STATUS", "_STATES", "link_limits.COMMAND"),
     *("fapolicyd.command", "hooks.command", "kernel_modules.command", "systemd.command"),
     *(f"a script in {name}" for name in ("conf", "other_work", "plan", "transition")),

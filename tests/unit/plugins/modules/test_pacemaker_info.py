@@ -16,7 +16,9 @@ pytestmark = pytest.mark.ansible
 
 CONF = "totem {\n  cluster_name: web\n  key: c2VjcmV0\n}\nnodelist {\n}\n"
 CIB = """<cib><configuration><resources>
-  <primitive id="cloudvip-main" class="ocf" provider="cloudvip" type="vips"/>
+  <primitive id="cloudvip-main" class="ocf" provider="cloudvip" type="vips">
+    <instance_attributes id="c"><nvpair id="d" name="group" value="main"/></instance_attributes>
+  </primitive>
   <group id="site"><primitive id="database" class="systemd" type="postgresql">
     <instance_attributes id="a"><nvpair id="b" name="password" value="secret"/></instance_attributes>
   </primitive></group>
@@ -62,7 +64,7 @@ def test_a_cluster_member_reports_its_configuration_and_resources_without_secret
     assert result["running"] == "nodelist.node.0.name (str) = n1\n"
     assert result["quorum"] == "No\n"
     assert result["resources"] == [
-        {"id": "cloudvip-main", "agent": "ocf:cloudvip:vips"},
+        {"id": "cloudvip-main", "agent": "ocf:cloudvip:vips", "group": "main", "revision": ""},
         {"id": "database", "agent": "systemd:postgresql"},
     ]
     assert result["references"] == [

@@ -101,7 +101,9 @@ class Node:
             self.put(KEY, "our key")
             self.note("pacemaker", written=[KEY])
         self.put(CONF, OURS)
-        self.put(CIB, '<nvpair name="cluster-name" value="web"/><primitive provider="cloudvip"/>')
+        self.put(
+            CIB, '<nvpair name="cluster-name" value="web"/><primitive provider="cloudvip"><nvpair name="revision"/>'
+        )
         self.unit("pacemaker.service", "active", "enabled")
 
 
@@ -236,6 +238,23 @@ def test_a_foreign_cluster_that_has_replaced_ours_is_left_running(node: Node) ->
     before = {path: state for path, state in node.state().items() if "cloudvip-record" not in path}
 
     node.remove()
+
+    assert node.state() == before
+
+
+@pytest.mark.parametrize(
+    ("parameter", "config"),
+    [("group", ""), ("revision", json.dumps({"foreign_engine": True}, indent=4))],
+)
+def test_a_foreign_cluster_that_uses_our_agent_is_left_running(node: Node, parameter: str, config: str) -> None:
+    resources = f'<primitive provider="cloudvip"><nvpair name="{parameter}"/></primitive><nvpair name="revision"/>'
+    node.put(CIB, f'<nvpair name="cluster-name" value="web"/>{resources}')
+    node.put(CONF, "cluster_name: web\n")
+    node.put("/etc/cloudvip/config.json", config)
+    node.unit("pacemaker.service", "active", "enabled")
+    before = node.state()
+
+    node.remove("pacemaker")
 
     assert node.state() == before
 

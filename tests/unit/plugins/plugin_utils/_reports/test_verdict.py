@@ -38,6 +38,14 @@ def cluster(*statuses: dict[str, Any] | None, absent: tuple[str, ...] = (), name
     )
 
 
+def without_resource(status: dict[str, Any], group: str = "new") -> dict[str, Any]:
+    """Return the status of a node in an existing cluster that has no resource for this group."""
+    reason = {"text": "why", "remedy": "how", "temporary": False, "kind": "no resource", "groups": [group]}
+    unserved = {"claimed": False, "vips": [{**node()["groups"]["a"]["vips"][0], "address": "192.0.2.51"}]}
+    more = {"groups": {**status["groups"], group: unserved}, "reasons": [*status["reasons"], reason]}
+    return {**status, **more, "engine": "existing_pacemaker", "would_take_over": False}
+
+
 HOLDER = node(holds=True)
 NO_SPARE = {"quorum_problem": "if one more node is lost, all VIPs stop", "quorum_survives_loss": False}
 WELL = {"a pair": cluster(HOLDER, node()), "one node": cluster(node(holds=True, **NO_SPARE))}
@@ -48,6 +56,8 @@ TOLERATED = {
     "one of two others is broken": cluster(HOLDER, node(kind=""), node()),
     "a service is down": cluster(node(holds=True, services={"nginx": "failed"}), node()),
     "a unit is disabled": cluster(HOLDER, node(defects=[{"text": "why", "remedy": "how"}])),
+    "no resource yet": cluster(without_resource(node(), "a"), without_resource(node(), "a")),
+    "no resource for a new group": cluster(without_resource(HOLDER), without_resource(node())),
     "no leader": cluster(node(engine="external"), node(engine="external")),
     "no elector": cluster(node(engine="external", kind="silent"), node(engine="external", kind="silent")),
 }
@@ -57,6 +67,11 @@ HARMED = {
         HOLDER, node(connections={"running": False}, defects=[{"text": "why", "remedy": "how"}])
     ),
     "the cloud lacks a route": replace(cluster(HOLDER, node()), cloud_problems=["a run would add the route"]),
+    "one group has no resource, and the other no holder": cluster(without_resource(node()), without_resource(node())),
+    "one group has no resource, and the other no standby": cluster(
+        without_resource(HOLDER), without_resource(node(kind=""))
+    ),
+    "only one node's CIB has the resource": cluster(node(), without_resource(node(), "a")),
     "two serve": cluster(HOLDER, HOLDER),
     "the other one is broken": cluster(HOLDER, node(kind="")),
     "the other one is dead": cluster(HOLDER, None),

@@ -190,6 +190,16 @@ def test_a_node_in_maintenance_fences_only_on_a_manual_command(agent: Agent) -> 
     assert (agent.run("", "-o", "off", "-n", VICTIM)[0], agent.victim) == (0, "STOPPED")
 
 
+def test_in_an_existing_cluster_a_reboot_always_restarts_the_node(agent: Agent) -> None:
+    agent.file.write_text(json.dumps({**json.loads(agent.file.read_text()), "foreign_engine": True}))
+
+    for _ in range(4):
+        assert agent.run("reboot")[0] == 0
+        agent.clock.sleep(120)
+
+    assert agent.clock.actions.count(("vr2", "START")) == 4
+
+
 def test_a_node_that_is_fenced_repeatedly_is_restarted_only_three_times(agent: Agent) -> None:
     for _ in range(4):
         assert agent.run("reboot")[0] == 0

@@ -181,6 +181,20 @@ def test_stop_without_parameters_takes_the_vip_group_from_the_name_of_the_delete
     assert run("start", mover, OCF_RESKEY_group="", OCF_RESOURCE_INSTANCE="cloudvip-pod-1")[0] == 2
 
 
+def test_a_deleted_resource_with_an_id_of_the_owner_stops_only_the_group_that_its_probe_has_found() -> None:
+    mover = FakeMover(Result(Outcome.SUCCESS))
+
+    assert run("stop", mover, OCF_RESKEY_group="", OCF_RESOURCE_INSTANCE="db-main")[0] == 0
+    assert mover.asked == []
+    run("monitor", mover, OCF_RESKEY_group="shop", OCF_RESOURCE_INSTANCE="db-main")
+    assert run("stop", mover, OCF_RESKEY_group="", OCF_RESOURCE_INSTANCE="db-main") == (0, "")
+    assert mover.asked[1:] == [("release", "shop", True)]
+
+
+def test_a_mistyped_group_fails_no_stop_because_the_node_would_be_fenced() -> None:
+    assert run("stop", FakeMover(Result(Outcome.FAILED)), OCF_RESKEY_group="10.0.0.4/24")[0] == 0
+
+
 @pytest.mark.parametrize("group", ["", "../../etc/passwd"])
 def test_an_invalid_vip_group_name_is_an_argument_error(group: str) -> None:
     code, errors = run("start", FakeMover(Result(Outcome.SUCCESS)), OCF_RESKEY_group=group)

@@ -128,6 +128,11 @@ class Config(NamedTuple):
         return url if isinstance(url, str) else None
 
     @property
+    def has_foreign_engine(self) -> bool:
+        """Whether the user has built the cluster, so that cloudvip is only one of its resource agents."""
+        return bool(self.file.values().get("foreign_engine"))
+
+    @property
     def fence_agents(self) -> Dict[str, str]:
         """The fence agent of each node's fence device, by node; empty unless the cluster uses fence devices."""
         return dict(self.file.values().get("fence_agents") or {})

@@ -69,15 +69,21 @@ def adopt(mover: Mover, name: str, seconds: float) -> bool:
 def drop_outdated_adoption(mover: Mover, name: str, seconds: float) -> bool:
     """Release a group that an interrupted run has adopted here, if its VIPs have failed over since. Return if it did.
 
-    The engine has released only their former group, and would find the new one on two nodes. Raises ConfigError.
+    The engine has released only their former group, and would find the new one on two nodes. Likewise, a
+    foreign engine releases no group for which it has no resource yet. Raises ConfigError and NetdevError.
     """
     config, claim = mover.config(), mover.state.claim(name)
     regrouped = {address for old, left in config.former_groups.items() if old != name for address in left}
-    if claim is None or regrouped.isdisjoint(vip.address for vip in claim.vips):
+    if claim is None or predecessors(config, mover.state, name):
         return False
-    if predecessors(config, mover.state, name):
+    if config.has_foreign_engine and claim.complete and not _on_interfaces(mover, config.group(name)):
+        # The claim's IDs may be obsolete: ocivip deletes the private IP and creates another.
+        vips = config.group(name).vips
+    elif not regrouped.isdisjoint(vip.address for vip in claim.vips):
+        vips = claim.vips
+    else:
         return False
-    places = mover.cloud(config).locate(claim.vips, Deadline(mover.clock, seconds)).values()
+    places = mover.cloud(config).locate(vips, Deadline(mover.clock, seconds)).values()
     have_left = all(place.presence is Presence.ELSEWHERE and place.owner and not place.maybe_stale for place in places)
     return have_left and mover.release(name).outcome is Outcome.SUCCESS
 

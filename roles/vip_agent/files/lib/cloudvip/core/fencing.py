@@ -107,7 +107,7 @@ class Fencing:
 
         veto: the caller's reason to leave the node off, which may be empty.
         """
-        if self._config is None:
+        if self._config is None or self._config.has_foreign_engine:
             # A cluster that cloudvip does not manage expects `reboot` to restart the node, as other fence agents do.
             return True
         limit = RestartLimit(self.mover, name)

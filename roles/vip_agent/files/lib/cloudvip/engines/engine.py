@@ -20,8 +20,10 @@ from cloudvip.engines.withdrawal import Withdrawal
 STANDBY, MAINTENANCE, NO_QUORUM, NO_MEMBER, SETUP = "standby", "maintenance", "no quorum", "no member", "setup"
 # The engine's own tracking of the health checks and interfaces bars this node.
 TRACKED = "tracked"
+# The owner of an existing Pacemaker cluster has not created the group's resource yet.
+NO_RESOURCE = "no resource"
 # The kinds of obstacles that do not go away by themselves, so waiting does not help.
-PERMANENT_KINDS = (STANDBY, MAINTENANCE, SETUP)
+PERMANENT_KINDS = (STANDBY, MAINTENANCE, SETUP, NO_RESOURCE)
 # The answers of an external elector. SILENT (no response) is also a value of Obstacle.kind.
 CHOSEN, NOT_CHOSEN, SILENT = "this node", "not this node", "silent"
 _SECONDS = 5.0

@@ -7,6 +7,7 @@ from cloudvip.base.config import Config
 from cloudvip.base.process import ProcessError
 from cloudvip.core.mover import Mover
 from cloudvip.engines.engine import Engine, EngineStatus, QuorumStatus
+from cloudvip.engines.existing_pacemaker.engine import ExistingPacemakerEngine
 from cloudvip.engines.external.engine import ExternalEngine
 from cloudvip.engines.keepalived.engine import KeepalivedEngine
 from cloudvip.engines.pacemaker.engine import PacemakerEngine
@@ -14,7 +15,8 @@ from cloudvip.engines.steering import MoveError
 
 # While a node changes its engine, two engines are set up. The later one in this list is then the active one.
 ENGINES: Dict[str, Engine] = {
-    engine.name: engine for engine in (PacemakerEngine(), KeepalivedEngine(), ExternalEngine())
+    engine.name: engine
+    for engine in (PacemakerEngine(), KeepalivedEngine(), ExternalEngine(), ExistingPacemakerEngine())
 }
 
 

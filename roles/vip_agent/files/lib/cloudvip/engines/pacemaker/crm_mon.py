@@ -55,8 +55,11 @@ def parse(shown: bytes) -> ElementTree.Element:
         raise ProcessError(str(error)) from error
 
 
-def find_obstacles(status: ElementTree.Element, me: str) -> Iterator[Obstacle]:
-    """Yield the obstacles to a takeover by the node `me` that crm_mon's output `status` shows."""
+def find_obstacles(status: ElementTree.Element, me: str, vital: Optional[Dict[str, str]] = None) -> Iterator[Obstacle]:
+    """Yield the obstacles to a takeover by the node `me` that crm_mon's output `status` shows.
+
+    vital: replaces vital_resources(), in a cluster whose owner has chosen the IDs.
+    """
     options = _attributes(status, "summary/cluster_options")
     maintenance = options.get("maintenance-mode") == "true"
     if maintenance:
@@ -87,7 +90,7 @@ def find_obstacles(status: ElementTree.Element, me: str) -> Iterator[Obstacle]:
     idle = maintenance or node.get("maintenance") == "true"
     unmanaged = {each.get("id") for each in vip_resources(status) if each.get("managed") == "false" and not idle}
     stopped = {each.get("id") for each in vip_resources(status) if each.get("target_role", "").lower() == "stopped"}
-    for name, group in vital_resources(status).items():
+    for name, group in (vital_resources(status) if vital is None else vital).items():
         change, groups = f"crm_resource --resource {name}", (group,)
         if name in unmanaged:
             remedy = f"{change} --meta --delete-parameter is-managed"

@@ -24,6 +24,7 @@ The addresses are listed in /etc/cloudvip/config.json.
     <parameter name="revision" unique="0" required="0" reloadable="1">
       <longdesc lang="en">
 A fingerprint of the group's addresses. Changing it triggers a reload, which applies added and removed addresses.
+Leave it unset in a cluster that you have built yourself.
       </longdesc>
       <shortdesc lang="en">Fingerprint of the group's addresses</shortdesc>
       <content type="string" default=""/>

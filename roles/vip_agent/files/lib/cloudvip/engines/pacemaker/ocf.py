@@ -33,6 +33,8 @@ _CODES = {
 # Seconds of Pacemaker's operation timeout that are reserved for cleaning up and reporting the result.
 _MARGIN = 4.0
 _COROSYNC = "/etc/corosync/corosync.conf"
+# The prefixes of the state files with the group of each probed resource, and of the IDs that the playbook gives.
+_PROBED, _OWN_PREFIX = "resource-", "cloudvip-"
 
 
 def main(
@@ -74,14 +76,15 @@ def _run(
     if action not in handlers:
         _explain(errors, "unknown action {!r}; expected one of: {}, meta-data".format(action, ", ".join(handlers)))
         return OCF_ERR_UNIMPLEMENTED
+    mover, resource = make_mover(), environment.get("OCF_RESOURCE_INSTANCE", "")
     group = environment.get("OCF_RESKEY_group", "")
     if action == "stop" and not group:
         # Pacemaker passes no parameters when it stops a deleted resource that it found running but never started.
-        group = environment.get("OCF_RESOURCE_INSTANCE", "").partition("-")[2]
+        group = _probed_group(mover.state, resource)
     if not is_group_name(group):
         _explain(errors, f"parameter group: {group!r}: expected the name of a VIP group")
-        return OCF_ERR_ARGS
-    mover = make_mover()
+        # Such a resource has never started, and a failed stop would have the node fenced.
+        return OCF_SUCCESS if action == "stop" else OCF_ERR_ARGS
     if action in ("start", "stop"):
         # A slow `ip` would fail these actions, so it gets all of their time. For a monitor, it only means unknown.
         mover.netdev.timeout = _seconds(environment, 20)
@@ -89,7 +92,16 @@ def _run(
     if result.outcome is not Outcome.SUCCESS and result.reason:
         _explain(errors, result.reason)
     interval = environment.get("OCF_RESKEY_CRM_meta_interval") or "0"
+    if action == "monitor" and interval == "0" and resource and result.outcome is not Outcome.NOT_RUNNING:
+        with contextlib.suppress(OSError):
+            mover.state.update(_PROBED + resource, {"group": group})
     return _alternated(mover.state, f"monitor-{group}", action, interval, _CODES[result.outcome])
+
+
+def _probed_group(state: State, resource: str) -> str:
+    """Return the group that a probe of the resource has found. An older agent stored none, but knew only our IDs."""
+    own = resource[len(_OWN_PREFIX) :] if resource.startswith(_OWN_PREFIX) else ""
+    return str((state.read(_PROBED + resource) or {}).get("group", own))
 
 
 def _alternated(state: State, name: str, action: str, interval: str, code: int) -> int:

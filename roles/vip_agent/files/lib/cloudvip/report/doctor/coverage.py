@@ -10,7 +10,7 @@ from cloudvip.report.doctor.node import ExaminedNode
 _EXAMINED = (
     *("cloud", "groups", "former_groups", "generation", "interfaces", "shared_interfaces", "lingering"),
     *("router", "routing", "routed_groups", "services", "ocf_services", "fence_agents", "elector", "elector_tls"),
-    *("vrrp", "engine_objects", "peer_traffic", "watches_health", "mtus"),
+    *("vrrp", "engine_objects", "peer_traffic", "watches_health", "mtus", "foreign_engine"),
 )
 # The sections that only name or tune something.
 _DESCRIPTIVE = ("version", "cluster", "node", "nodes", "neighbours", "pace", "preferred_nodes", "site")

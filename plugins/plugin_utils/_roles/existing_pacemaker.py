@@ -1,0 +1,69 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This plugin util is PRIVATE to the collection.
+"""Plan the role `existing_pacemaker`, which only reads the cluster that its owner has built."""
+
+from __future__ import annotations
+
+from .._base.action import Action
+from .._base.problems import RefusalError
+from .._engines.existing_pacemaker import commands, resources
+from .._inventory.inputs import facts_of
+from .role import Result, RolePlanner
+
+
+class ExistingPacemakerPlanner(RolePlanner):
+    """Detects the drift of the role `existing_pacemaker`, which has no files, packages or units."""
+
+    name = "existing_pacemaker"
+
+
+def preflight_existing_pacemaker(task: Action) -> Result:
+    """Refuse a change that would break a resource of the cluster, or close its ports. Call it as root."""
+    site = facts_of([task.node], task.hostvars, {})[task.node].get("site") or {}
+    resources.check_change(ExistingPacemakerPlanner(task).model, site, resources.read_state(task))
+    if (
+        task.variable("firewall_provider") == "firewalld"
+        and task.command(["systemctl", "is-active", "firewalld"])["rc"]
+    ):
+        raise RefusalError(
+            "firewall_provider = firewalld: expected auto, as starting firewalld would close the ports of your "
+            "cluster. Or start it yourself, with the service high-availability. Nothing was touched."
+        )
+    return {}
+
+
+def plan_existing_pacemaker(task: Action) -> Result:
+    """Return the node's drift, its name in Pacemaker, and the `groups` and the fence device that its CIB lacks."""
+    role, state = ExistingPacemakerPlanner(task), resources.read_state(task)
+    runs = state["services"]["pacemaker"]["state"] == "active"
+    plan = {
+        "runs": runs,
+        "node_name": task.command(["crm_node", "--name"])["stdout"].strip() if runs else "",
+        "groups": resources.lacking_groups(role.model, state),
+        "lacks_device": resources.lacks_fence_device(role.model, state),
+    }
+    return {**task.gather_platform_facts(), **role.with_drift(plan)}
+
+
+def describe_lacking_resources(task: Action) -> Result:
+    """Return the `lines` that tell how to create the lacking resources, for the cluster's first node only.
+
+    `awaits_holder` is true if a VIP cannot get its public IP yet, because no resource assigns it to an interface.
+    """
+    model = ExistingPacemakerPlanner(task).model
+    plans = {node: task.variable_of(node, "__existing_pacemaker_plan") for node in task.in_play(model["nodes"])}
+    # The CIB of a stopped node may be out of date.
+    plan = max(plans.values(), key=lambda each: bool(each["runs"]))
+    lacking = [commands.vip_resource(model, group) for group in plan["groups"]]
+    if plan["lacks_device"]:
+        lacking.append(commands.fence_device(model, {node: each["node_name"] for node, each in plans.items()}))
+    lines = commands.instructions(model["cluster"], lacking) if lacking and task.node == next(iter(plans)) else []
+    vips = (vip for group in model["groups"] if group["name"] in plan["groups"] for vip in group["vips"])
+    awaits_holder = any(vip["public_ip"] for vip in vips)
+    if lines and awaits_holder:
+        lines.append("Then run site.yml again, which gives the VIPs their public IPs.")
+    return {"lines": lines, "awaits_holder": awaits_holder}
+
+
+FUNCTIONS = (preflight_existing_pacemaker, plan_existing_pacemaker, describe_lacking_resources)

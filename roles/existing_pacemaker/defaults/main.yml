@@ -1,0 +1,2 @@
+---
+existing_pacemaker_model: "{{ cloudvip_model }}"

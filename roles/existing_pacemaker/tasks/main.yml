@@ -1,0 +1,28 @@
+---
+- name: Read the cluster's resources, and check the node for drift
+  cloudvip.ha.call:
+    function: plan_existing_pacemaker
+  register: __existing_pacemaker_plan
+
+# The resource names only the group, so Pacemaker sees no change that it could reload.
+- name: Apply VIP changes to the groups that this node holds
+  cloudvip.ha.call:
+    function: run_agent_command
+    argv: [/usr/sbin/cloudvip, apply]
+
+- name: Describe the resources that the cluster lacks
+  cloudvip.ha.call:
+    function: describe_lacking_resources
+  register: existing_pacemaker_lacking
+
+- name: Show how to create the resources that the cluster lacks
+  ansible.builtin.debug:
+    msg: "{{ existing_pacemaker_lacking.lines }}"
+  when: existing_pacemaker_lacking.lines | length > 0
+
+- name: Record that this version of the role has run
+  cloudvip.ha.record:
+    role: existing_pacemaker
+    converged: "{{ __existing_pacemaker_plan.drift.version }}"
+    declared: "{{ __existing_pacemaker_plan.drift.declared }}"
+  when: __existing_pacemaker_plan.drift.found

@@ -1,0 +1,142 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The Engine for a Pacemaker cluster that its owner has built. It only reads the cluster, and simulates nothing."""
+
+import os
+from typing import TYPE_CHECKING, Dict, Iterator, List
+
+from cloudvip.base import process
+from cloudvip.base.config import Config
+from cloudvip.base.findings import Finding, defect, untested, warning
+from cloudvip.core.mover import Mover
+from cloudvip.engines.engine import (
+    NO_MEMBER,
+    NO_QUORUM,
+    NO_RESOURCE,
+    STANDBY,
+    Engine,
+    EngineStatus,
+    Obstacle,
+    unit_property,
+)
+from cloudvip.engines.pacemaker.engine import PacemakerEngine
+from cloudvip.engines.steering import MoveError, Steering
+from cloudvip.engines.withdrawal import Withdrawal
+
+if TYPE_CHECKING:
+    from xml.etree.ElementTree import Element
+
+CIB_FILE = "/var/lib/pacemaker/cib/cib.xml"
+_SECONDS = 5.0
+_PRINTED = "create it with the command that site.yml prints"
+_REPLACE = "see docs/existing-pacemaker.md, 'Replace ocivip or IPaddr2'"
+# The agents whose stop takes an address off its interface, or deletes it in the cloud.
+_RIVALS = ("ocivip", "awsvip", "IPaddr", "IPaddr2", "IPv6addr")
+_REMEDIES = {STANDBY: "pcs node unstandby {}", NO_QUORUM: "bring the other nodes back: see pcs quorum status"}
+_YOURS = untested("cluster", "quorum, fencing and constraints", "they are yours; test a failover with pcs node standby")
+
+
+class ExistingPacemakerEngine(Engine):
+    """The engine `existing_pacemaker`. Resources may have any ID, and nodes other names than in the inventory."""
+
+    name = "existing_pacemaker"
+    has_membership = True
+    unprivileged_commands = PacemakerEngine.unprivileged_commands
+
+    def is_set_up(self, config: Config) -> bool:
+        return config.has_foreign_engine
+
+    def engine_status(self, mover: Mover, config: Config) -> EngineStatus:
+        """Return this node's status. Without a running Pacemaker, the CIB on the disk shows the resources."""
+        from cloudvip.engines.pacemaker import crm_mon
+
+        del mover
+        (state,) = unit_property("ActiveState", "pacemaker.service")
+        cib = crm_mon.parse(process.run(["cibadmin", "--query"], timeout=_SECONDS)) if state == "active" else _saved()
+        vital = _vital_resources(cib, config)
+        found = [
+            Obstacle(f"Pacemaker has no resource for group {group}", _PRINTED, NO_RESOURCE, (group,))
+            for group in config.groups
+            if group not in vital.values()
+        ]
+        findings = [_YOURS, *_rivals(cib, config, vital), *_fencing(cib, config)]
+        if state == "active":
+            me = process.run(["crm_node", "--name"], timeout=_SECONDS).decode("utf-8", "replace").strip()
+            status = crm_mon.query()
+            for each in crm_mon.find_obstacles(status, me, vital):
+                found.append(each._replace(remedy=_REMEDIES[each.kind].format(me)) if each.kind in _REMEDIES else each)
+            findings += _orphans(status)
+        elif vital:
+            found += _stopped(state)
+        else:
+            # The cluster may not be built yet, so this goes with the lacking resources.
+            found.append(_stopped(state)[-1]._replace(groups=tuple(config.groups)))
+        return EngineStatus(self.name, tuple(found), findings=tuple(findings))
+
+    def manual_move_warning(self, group: str, consequence: str) -> str:
+        """Return nothing, because PacemakerEngine finds the resource under any ID."""
+        del group, consequence
+        return ""
+
+    def steering(self, mover: Mover, config: Config, group: str, target: str) -> Steering:
+        del mover, config, target
+        raise MoveError(f"your Pacemaker cluster decides where group {group} is: use pcs resource move RESOURCE NODE")
+
+    def withdrawal(self, mover: Mover, config: Config) -> Withdrawal:
+        del mover, config
+        raise MoveError("your Pacemaker cluster decides which nodes serve: use pcs node standby and unstandby")
+
+
+def _saved() -> "Element":
+    from cloudvip.engines.pacemaker.crm_mon import parse
+
+    if not os.path.exists(CIB_FILE):
+        return parse(b"<cib/>")
+    with open(CIB_FILE, "rb") as stream:
+        return parse(stream.read())
+
+
+def _stopped(state: str) -> List[Obstacle]:
+    """Return the obstacles of a Pacemaker that does not run. Unless it has failed, its owner has stopped it."""
+    obstacle = Obstacle(f"pacemaker.service does not run ({state})", "pcs cluster start", NO_MEMBER)
+    standby = Obstacle("this node is out of service", obstacle.remedy, STANDBY)
+    return [standby, obstacle] if state == "inactive" else [obstacle]
+
+
+def _parameters(resource: "Element") -> Dict[str, str]:
+    return {pair.get("name", ""): pair.get("value", "") for pair in resource.iterfind("instance_attributes/nvpair")}
+
+
+def _vital_resources(cib: "Element", config: Config) -> Dict[str, str]:
+    """Return the VIP group of each of our resources, of its resource group, and of the members that start before it."""
+    found: Dict[str, str] = {}
+    for parent in cib.iterfind("configuration//*[primitive]"):
+        members = parent.findall("primitive")
+        for index, resource in enumerate(members):
+            group = _parameters(resource).get("group", "")
+            if resource.get("provider") == "cloudvip" and group in config.groups:
+                needed = [parent, *members[:index]] if parent.tag == "group" else []
+                for each in (*needed, resource):
+                    found.setdefault(each.get("id", ""), group)
+    return found
+
+
+def _rivals(cib: "Element", config: Config, vital: Dict[str, str]) -> Iterator[Finding]:
+    """Yield a defect for each other resource that has a VIP of a group which has its own resource."""
+    addresses = {vip.address for name in vital.values() for vip in config.groups[name].vips}
+    for resource in cib.iterfind("configuration//primitive"):
+        for address in addresses.intersection(_parameters(resource).values()):
+            if resource.get("type") in _RIVALS:
+                yield defect(resource.get("id", ""), f"has {address} too, and its stop would take it away", _REPLACE)
+
+
+def _orphans(status: "Element") -> Iterator[Finding]:
+    for resource in status.iterfind("resources//resource[@orphaned='true'][@active='true']"):
+        name = resource.get("id", "")
+        if resource.get("resource_agent", "").rpartition(":")[2] in _RIVALS:
+            yield defect(name, "is deleted, but Pacemaker would still stop it", f"crm_resource --refresh -r {name}")
+
+
+def _fencing(cib: "Element", config: Config) -> Iterator[Finding]:
+    has_device = cib.find("configuration//primitive[@type='fence_cloudvip']") is not None
+    if config.site.get("instances") and not has_device:
+        yield warning("fencing", "Pacemaker has no device with the agent fence_cloudvip", _PRINTED)
