@@ -12,7 +12,7 @@ SHELL := /bin/sh
 .PHONY: reference format ee matrix sanity quick-tests first-run oracle-linux previous-release integration-tests
 
 # Two run at a time, in this order. `services` builds on the clusters of `pair`, and `manual` on one of `lan`.
-STORIES = pair lan routers oci lifecycle upgrades services clouds manual emulation
+STORIES = pair lan routers oci lifecycle upgrades services clouds existing manual emulation
 # The tests that `make unit`, `make lab-test` and `make story-NAME` run, by the markers of pyproject.toml.
 SELECT ?= not soak
 # Further arguments of pytest in the lab, such as -k power_cut.

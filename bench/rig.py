@@ -213,7 +213,8 @@ class Bed:
         host("ansible-playbook", "site.yml", "-i", f"bench/{inventory}", *options, log=CACHE / "playbook.log")
         return time.monotonic() - began
 
-    def install_cli(self, node: Node) -> str:
+    @staticmethod
+    def install_cli(node: Node) -> str:
         """Install Oracle's CLI from PyPI on a node, and return its version."""
         release = version("oci-cli")
         python = node.sh("python3 -c 'import sys; print(\"%d.%d\" % sys.version_info[:2])'").strip()
