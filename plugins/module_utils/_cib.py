@@ -363,12 +363,9 @@ def contents(root: ET.Element) -> Dict[str, List[Dict[str, Any]]]:
 
     Only the parameters of VIP groups are included, because those of other resources may be secret.
     """
+    templates = {each.get("id", ""): each for each in root.iterfind("configuration/resources/template")}
     resources = [
-        {
-            "id": str(found.get("id")),
-            "agent": ":".join(value for value in map(found.get, ("class", "provider", "type")) if value),
-            **_vip_parameters(found),
-        }
+        _listed_resource(found, templates.get(found.get("template", ""), found))
         for found in root.iterfind("configuration/resources//primitive")
     ]
     references = [
@@ -379,11 +376,15 @@ def contents(root: ET.Element) -> Dict[str, List[Dict[str, Any]]]:
     return {"resources": resources, "references": references}
 
 
-def _vip_parameters(resource: ET.Element) -> Dict[str, str]:
-    given = {pair.get("name"): pair.get("value", "") for pair in resource.iterfind("instance_attributes/nvpair")}
-    if resource.get("provider") != "cloudvip" or "group" not in given:
-        return {}
-    return {"group": given["group"], "revision": given.get("revision", "")}
+def _listed_resource(resource: ET.Element, definition: ET.Element) -> Dict[str, str]:
+    """Describe a primitive. `definition` is its template, or else the primitive itself."""
+    agent = ":".join(value for value in map(definition.get, ("class", "provider", "type")) if value)
+    listed = {"id": str(resource.get("id")), "agent": agent}
+    pairs = (pair for each in (definition, resource) for pair in each.iterfind("instance_attributes/nvpair"))
+    given = {pair.get("name"): pair.get("value", "") for pair in pairs}
+    if definition.get("provider") == "cloudvip" and "group" in given:
+        listed.update(group=given["group"], revision=given.get("revision", ""))
+    return listed
 
 
 def _referenced_ids(element: ET.Element) -> List[str]:

@@ -98,6 +98,19 @@ def test_a_new_corosync_key_is_reported_by_size_and_hash_without_its_content(
     assert (result["new_key"]["size"], result["new_key"]["hash"] == result["key"]) == (len(content), bool(content))
 
 
+def test_a_resource_gets_its_agent_and_its_vip_group_from_its_template(node: Path, run: Run) -> None:
+    (node / "cib.xml").write_text(
+        """<cib><configuration><crm_config/><nodes/><resources>
+          <template id="t" class="ocf" provider="cloudvip" type="vips">
+            <instance_attributes id="a"><nvpair id="g" name="group" value="main"/></instance_attributes></template>
+          <primitive id="vips" template="t"/></resources><constraints/></configuration><status/></cib>"""
+    )
+
+    result = run(pacemaker_info.main, corosync=str(node), cib=str(node / "cib.xml"))
+
+    assert result["resources"] == [{"id": "vips", "agent": "ocf:cloudvip:vips", "group": "main", "revision": ""}]
+
+
 def test_a_truncated_cib_file_is_treated_as_having_no_resources(node: Path, run: Run) -> None:
     (node / "cib.xml").write_text("<cib><confi")
 
