@@ -162,7 +162,7 @@ test-tools: .cache/pacemaker $(if $(shell command -v promtool),,.cache/prometheu
 .cache/pacemaker: PACKAGES = $$(apt-get install --simulate --no-install-recommends pacemaker-cli-utils | awk '/^Inst/ {print $$2}')
 .cache/prometheus .cache/pacemaker:
 	mkdir -p $@.partial
-	[ "$$(id -u)" -ne 0 ] || apt-get update --quiet || true
+	-[ "$$(id -u)" -ne 0 ] || apt-get update --quiet
 	cd $@.partial && apt-get download --quiet $(PACKAGES) && for each in *.deb; do dpkg-deb --extract "$$each" . || exit; done \
 	  && rm ./*.deb && mv $(CURDIR)/$@.partial $(CURDIR)/$@ \
 	  || { rm -rf $(CURDIR)/$@.partial; echo 'no $(@F): the tests that need it are skipped'; }
