@@ -59,7 +59,7 @@ def instructions(cluster: str, resources: Sequence[Resource]) -> list[str]:
     """Return the lines that tell the cluster's owner how to create the resources."""
     return [
         f"Pacemaker of cluster '{cluster}' lacks {', '.join(each.id for each in resources)}. If a resource such as "
-        "ocivip has a VIP now, follow docs/existing-pacemaker.md: its stop would take the VIP away.",
+        "ocivip or IPaddr2 has a VIP now, follow docs/existing-pacemaker.md: its stop would take the VIP away.",
         "With pcs:",
         *(f"  {_pcs(each)}" for each in resources),
         "With crmsh:",

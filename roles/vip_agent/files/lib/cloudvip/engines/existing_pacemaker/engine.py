@@ -29,6 +29,7 @@ CIB_FILE = "/var/lib/pacemaker/cib/cib.xml"
 _SECONDS = 5.0
 _PRINTED = "create it with the command that site.yml prints"
 _REPLACE = "see docs/existing-pacemaker.md, 'Replace ocivip or IPaddr2'"
+_CREATE = f"{_PRINTED}; if another resource has the address, {_REPLACE}"
 # The agents whose stop takes an address off its interface, or deletes it in the cloud.
 _RIVALS = ("ocivip", "awsvip", "IPaddr", "IPaddr2", "IPv6addr")
 _REMEDIES = {STANDBY: "pcs node unstandby {}", NO_QUORUM: "bring the other nodes back: see pcs quorum status"}
@@ -54,7 +55,7 @@ class ExistingPacemakerEngine(Engine):
         cib = crm_mon.parse(process.run(["cibadmin", "--query"], timeout=_SECONDS)) if state == "active" else _saved()
         vital = _vital_resources(cib, config)
         found = [
-            Obstacle(f"Pacemaker has no resource for group {group}", _PRINTED, NO_RESOURCE, (group,))
+            Obstacle(f"Pacemaker has no resource for group {group}", _CREATE, NO_RESOURCE, (group,))
             for group in config.groups
             if group not in vital.values()
         ]
