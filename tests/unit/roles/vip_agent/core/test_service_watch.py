@@ -110,6 +110,16 @@ def test_a_systemd_unit_that_exits_soon_after_each_start_causes_a_failover(
     assert "does not stay up" in bench.mover.evidence(OF_SERVICE + "web").problem
 
 
+@pytest.mark.parametrize("moves_within", [with_keepalived], indirect=True)
+def test_keepalived_notices_a_second_exit_soon_after_a_restart_at_once(bench, systemd, moves_within):
+    systemd.lives = 1
+    systemd.exit()
+    second_exit = bench.clock.monotonic() + systemd.restart_delay + systemd.lives
+
+    assert moves_within(20)
+    assert bench.clock.monotonic() <= second_exit + 1
+
+
 def test_a_unit_that_keeps_exiting_with_status_0_fails(systemd, moves_within):
     systemd.restart_delay, systemd.end_state, systemd.lives = None, "inactive", 1
 
@@ -161,7 +171,8 @@ def test_a_start_counts_as_successful_only_after_ten_seconds_of_uptime(
         pass
 
     assert starting_groups(bench.mover.config().file, bench.state, ["main"]) == ([] if is_proved else ["main"])
-    assert bool(bench.mover.evidence(OF_SERVICE + "web")) == is_proved
+    evidence = bench.mover.evidence(OF_SERVICE + "web")
+    assert bool(evidence and not evidence.problem) == is_proved
 
 
 def test_a_service_with_a_state_file_from_an_earlier_version_counts_as_successfully_started(

@@ -106,9 +106,8 @@ class ServiceWatch:
         """Poll for up to `seconds` while the unit changes, or has just been restarted after an exit."""
         deadline = Deadline(self._clock, seconds)
         while True:
-            condition, record = self.poll(), self._record()
-            may_exit_again = record.needs and self._uptime < PROVEN_UPTIME
-            is_open = condition is UnitCondition.CHANGING or (condition is UnitCondition.UP and may_exit_again)
+            condition = self.poll()
+            is_open = condition is UnitCondition.CHANGING or (condition is UnitCondition.UP and self.may_exit_again())
             if not is_open or deadline.remaining() <= 0:
                 return condition
             self._clock.sleep(_PAUSE)
@@ -125,6 +124,10 @@ class ServiceWatch:
         if condition is UnitCondition.CHANGING and status.awaits_restart and now >= status.changed_at + _RESTART_DELAY:
             self.restart()
         return condition
+
+    def may_exit_again(self) -> bool:
+        """Return whether the unit has just been restarted after an exit, so that it has to be polled quickly."""
+        return bool(self._record().needs) and self._uptime < PROVEN_UPTIME
 
     def record_success(self) -> None:
         """Record that the unit works: the last poll found it UP, and its check has passed."""

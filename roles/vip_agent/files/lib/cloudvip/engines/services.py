@@ -130,14 +130,16 @@ class ServiceRunner:
     def _run_all(self, services: List[Service]) -> bool:
         """Poll the services until the essential ones are up or one has failed. Return False if the group has left."""
         while not self._has_left():
-            last = UnitCondition.UP
+            last, is_open = UnitCondition.UP, False
             for service in services:
-                condition = self._keep_running(service)
-                last = condition if service.essential else last
+                watch = self._watch(service.unit)
+                condition = self._keep_running(service, watch)
+                if service.essential:
+                    last, is_open = condition, is_open or condition is UnitCondition.CHANGING or watch.may_exit_again()
                 # Do not start the later services, which may depend on this one.
                 if last is not UnitCondition.UP or self._has_left():
                     break
-            if last is not UnitCondition.CHANGING and not self._has_left():
+            if (last is UnitCondition.FAILED or not is_open) and not self._has_left():
                 return True
             self._mover.clock.sleep(CHECK_PAUSE)
         return False
@@ -145,10 +147,9 @@ class ServiceRunner:
     def _has_left(self) -> bool:
         return self._wanted is False
 
-    def _keep_running(self, service: Service) -> UnitCondition:
+    def _keep_running(self, service: Service, watch: ServiceWatch) -> UnitCondition:
         """Start or check a service. Return UP, CHANGING or FAILED."""
         name, now = service.unit, self._mover.clock.monotonic()
-        watch = self._watch(name)
         if name in self._restart_at:
             if now < self._restart_at[name] or not self._stop(name, True):
                 return UnitCondition.FAILED
