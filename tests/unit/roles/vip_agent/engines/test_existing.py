@@ -112,6 +112,7 @@ def test_fencing_without_a_device_is_a_warning(pacemaker, bench):
     assert [each.subject for each in pacemaker.status().findings] == ["cluster"]
 
 
+@pytest.mark.usefixtures("root")
 def test_a_move_names_the_command_of_pcs(bench):
     bench.amend(foreign_engine=True)
 
@@ -120,6 +121,7 @@ def test_a_move_names_the_command_of_pcs(bench):
     assert (code, "use pcs resource move" in errors) == (4, True)
 
 
+@pytest.mark.usefixtures("root")
 def test_an_adoption_ends_when_the_old_agent_has_taken_the_vips_to_another_node(bench):
     bench.amend(foreign_engine=True)
     bench.mover.claim("main", 50)
