@@ -93,7 +93,8 @@ def is_answered(source, name):
         try:
             probe.connect(({VIP!r}, port))
             probe.send(data)
-            while name == "ping" and probe.recv(99)[20] != 0:
+            # Until it is bound, a raw socket also queues the echo replies to the other source addresses.
+            while name == "ping" and probe.recv(99)[16:21] != socket.inet_aton(source) + bytes(1):
                 pass
             return name == "ping" or probe.recv(9) == data
         except OSError as error:
