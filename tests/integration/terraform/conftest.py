@@ -7,6 +7,7 @@ import os
 import shutil
 import subprocess
 from pathlib import Path
+from urllib.parse import urlsplit
 
 import pytest
 import yaml
@@ -16,6 +17,7 @@ from lab.cli_cloud import CLIENTS
 from lab.cloud.names import COMPARTMENT_ID
 from lab.cloud.state import NullEffects
 from lab.cloud.testing import running
+from tests.integration.collection.package import BIN
 
 ROOT = Path(__file__).resolve().parents[3]
 
@@ -60,6 +62,19 @@ class Clone:
         }
         self.check_out()
 
+    def use_ansible(self):
+        """Leave the trace of a playbook's first login, and give Terraform's provisioners Ansible and its account."""
+        (self.hosts.parent / ".known_hosts").touch()
+        self.environment |= {
+            "PATH": f"{BIN}:{os.environ['PATH']}",
+            "LC_ALL": "C.UTF-8",
+            "ANSIBLE_CONFIG": str(ROOT / "ansible.cfg"),
+            "OCI_CLI_CONFIG_FILE": str(self.lab.sdk_config_file),
+            "OCI_CLI_ENDPOINT": self.lab.url,
+            "OCI_CLI_CERT_BUNDLE": str(self.lab.pki.ca_file),
+            "NO_PROXY": urlsplit(self.lab.url).hostname,
+        }
+
     def check_out(self, commit=None):
         """Check out the configuration of a commit, or of the working tree, and keep Terraform's state."""
         for file in self.directory.glob("*.tf"):
@@ -84,10 +99,10 @@ class Clone:
         assert done.returncode == status, done.stdout[-3000:] + done.stderr
         return " ".join((done.stdout + done.stderr).split())
 
-    def refused(self, *arguments, **variables):
-        """Return the output of an apply that has to fail before it changes anything."""
+    def refused(self, *arguments, command="apply", **variables):
+        """Return the output of a command that has to fail before it changes anything."""
         asked = len(self.lab.events)
-        said = self.tofu("apply", *arguments, status=1, **variables)
+        said = self.tofu(command, *arguments, status=1, **variables)
         assert {event.get("method", "GET") for event in self.lab.events[asked:]} <= {"GET"}
         return said
 

@@ -4,9 +4,11 @@
 import json
 from ipaddress import IPv4Network
 
+import oci
 import pytest
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._model import present_vips
 
+from lab.cloud.names import COMPARTMENT_ID
 from lab.cloud.state import RouteRule
 from lab.topology import ocid
 from tests.integration.collection import package
@@ -133,6 +135,38 @@ def test_another_architecture_needs_a_destroy_also_after_a_shortage_of_capacity(
     clone.tofu("destroy", shape=X86)
     clone.tofu("apply", shape=X86)
     assert of_nodes(clone, "lifecycle_state") == ["RUNNING", "RUNNING"]
+
+
+def test_a_destroy_is_refused_until_the_teardown_has_deleted_the_clusters_objects(clone):
+    teardown = "ansible-playbook playbooks/teardown.yml -i inventory/first -e cloudvip_teardown=first"
+    clone.tofu("apply", pods=1)
+    clone.use_ansible()
+    network = oci.core.VirtualNetworkClient(clone.lab.sdk_config, service_endpoint=clone.lab.url)
+    network.base_client.session.trust_env, network.base_client.session.verify = False, str(clone.lab.pki.ca_file)
+    inventory = clone.hosts.read_text()
+
+    details = {"compartmentId": COMPARTMENT_ID, "vcnId": clone.cloud.vcn_id, "displayName": "cloudvip-first"}
+    group = network.create_network_security_group(details).data
+    assert teardown in clone.refused(command="destroy", pods=1)
+    network.delete_network_security_group(group.id)
+
+    details = {"subnetId": ocid("subnet", "first-pod1"), "freeformTags": {"cloudvip-cluster": "first"}}
+    vip = network.create_private_ip({**details, "ipAddress": "10.20.1.50", "lifetime": "RESERVED"}).data
+    assert teardown in clone.refused(command="destroy", pods=1)
+    assert "0 added, 0 changed, 0 destroyed" in clone.tofu("apply", pods=1)
+    assert clone.hosts.read_text() == inventory
+    network.delete_private_ip(vip.id)
+
+    clone.tofu("destroy", pods=1)
+    assert subnets(clone) == []
+
+
+def test_a_destroy_needs_no_ansible_if_no_playbook_has_reached_a_node(clone):
+    clone.tofu("apply")
+
+    clone.tofu("destroy")
+
+    assert subnets(clone) == []
 
 
 def test_one_variable_puts_the_nodes_into_two_availability_domains(clone):

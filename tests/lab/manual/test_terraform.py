@@ -177,6 +177,15 @@ def test_terraform_plans_no_change_after_a_new_pod_and_a_power_cut(reader, lab):
 
 
 @pytest.mark.usefixtures("_pod")
+def test_a_destroy_before_the_teardown_is_refused_and_deletes_nothing(reader, lab):
+    before = lab.run("ids").stdout, lab.holders()
+
+    assert "The cluster first still has objects in the cloud" in reader(f"{TOFU} destroy", status=1)
+
+    assert (lab.run("ids").stdout, lab.holders()) == before
+
+
+@pytest.mark.usefixtures("_pod")
 def test_a_pod_is_removed_with_its_subnet(reader, lab, clone):
     rest = {address: holder for address, holder in lab.holders().items() if address != POD}
     set_variable(clone, "pods", 0)
@@ -189,11 +198,11 @@ def test_a_pod_is_removed_with_its_subnet(reader, lab, clone):
 
 @pytest.mark.usefixtures("_pod")
 @pytest.mark.soak
-def test_after_a_premature_destroy_the_manuals_commands_recreate_the_nodes_for_the_teardown(reader, lab):
-    assert "409-Conflict" in reader(f"TF_VAR_disable_auto_retries=true {TOFU} destroy", status=1)
+def test_the_manuals_commands_recreate_terminated_nodes_for_the_teardown(reader, lab):
+    reader(f"rm inventory/first/.known_hosts; {TOFU} destroy -target oci_core_instance.node")
     assert lab.control.status().nodes == ()
 
-    reader(section("If `destroy` came first"))
+    reader(section("If the instances are gone"))
 
     assert len(lab.control.status().nodes) == 2
 

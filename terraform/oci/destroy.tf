@@ -1,0 +1,21 @@
+# The teardown needs the nodes, and Oracle does not delete the network before it has run. This resource depends on all others,
+# so `destroy` deletes it first, and deletes nothing if its provisioner fails.
+resource "terraform_data" "teardown_first" {
+  input = {
+    cluster        = var.name
+    region         = var.region
+    compartment_id = var.compartment_id
+    vcn_id         = oci_core_vcn.this.id
+    subnet_ids     = concat([oci_core_subnet.nodes.id], values(oci_core_subnet.pod)[*].id)
+  }
+
+  depends_on = [local_file.inventory]
+
+  # SSH writes .known_hosts. Without that file, no playbook has reached a node, and Ansible may not even be installed.
+  provisioner "local-exec" {
+    when        = destroy
+    working_dir = "${path.module}/../.."
+    environment = { NETWORK = jsonencode(self.input) }
+    command     = "test ! -e inventory/${self.input.cluster}/.known_hosts || ansible-playbook terraform/oci/destroy.yml -i localhost, -e \"$NETWORK\""
+  }
+}
