@@ -37,11 +37,11 @@ def campaign(
     seed: Annotated[int | None, typer.Option(help="Replay the campaign of this seed (default: a new one).")] = None,
     first: Annotated[int, typer.Option(min=1, help="Begin with the fault of this number.")] = 1,
     within: Annotated[str, typer.Option(help="How long it may take until all is well again after a fault.")] = "120s",
-    save: Annotated[Path | None, typer.Option(help="Where to write what is known of a failure.")] = None,
+    save: Annotated[Path | None, typer.Option(help="Where to save the details of a failure.")] = None,
     as_json: Annotated[bool, typer.Option("--json", help="One JSON object for each fault.")] = False,
     report_file: ReportFile = None,
     play: Annotated[
-        str, typer.Option(help="What ansible-playbook was told to build the cluster: it runs now and then, too.")
+        str, typer.Option(help="The arguments of ansible-playbook that built the cluster, for runs between faults.")
     ] = "",
     engine: Annotated[
         EngineName | None,

@@ -48,7 +48,7 @@ def new_file(path: Path | None) -> Path | None:
 
 
 ReportFile = Annotated[
-    Path | None, typer.Option("--report", metavar="FILE", callback=new_file, help="Draw it as a page for a browser.")
+    Path | None, typer.Option("--report", metavar="FILE", callback=new_file, help="Write the result as an HTML page.")
 ]
 
 
@@ -66,10 +66,10 @@ def _print_json(data: Any) -> None:
 
 
 def drill(
-    kind: Annotated[Kind, typer.Argument(help="What happens to the holder of the addresses.")],
+    kind: Annotated[Kind, typer.Argument(help="The fault to inject into the holder of the VIPs.")],
     node: Annotated[str | None, typer.Option(help="Break this node instead of the holder.")] = None,
     interface: Annotated[str | None, typer.Option(help="linkdown: unplug this one (default: one with a VIP).")] = None,
-    direction: Annotated[Direction, typer.Option(help="partition: what is cut.")] = "both",
+    direction: Annotated[Direction, typer.Option(help="partition: which direction to cut.")] = "both",
     within: Annotated[str, typer.Option(help="How long recovery, and the return of the node, may take.")] = "60s",
     connections: Annotated[int, typer.Option(min=0, help="Hold this many TCP connections through the routers.")] = 0,
     as_json: Annotated[bool, typer.Option("--json")] = False,
@@ -244,7 +244,7 @@ def _print_measurements(measured: dict[Target, Measurement]) -> None:
 
 # -- api ---------------------------------------------------------------------------------------------------------------
 
-_api = typer.Typer(help="Faults of the cloud's API, on purpose.", no_args_is_help=True)
+_api = typer.Typer(help="Inject faults into the cloud's API.", no_args_is_help=True)
 
 
 @_api.command()
@@ -252,17 +252,17 @@ def add(
     effect: Annotated[Effect | None, typer.Option(help="Default: status with --status, otherwise latency.")] = None,
     service: Annotated[Service | None, typer.Option(help="Only this service (default: all but the DNS).")] = None,
     method: Annotated[str | None, typer.Option(help="Only this HTTP method.")] = None,
-    path: Annotated[str | None, typer.Option(help="Only paths in which this regular expression is found.")] = None,
+    path: Annotated[str | None, typer.Option(help="Only paths that match this regular expression.")] = None,
     node: Annotated[str | None, typer.Option(help="Only requests of this node ('user': of everyone else).")] = None,
     status: Annotated[int | None, typer.Option(help="Answer with this HTTP status.")] = None,
     code: Annotated[str | None, typer.Option(help="The error code in the answer.")] = None,
-    latency: Annotated[str, typer.Option(help="Wait this long first.")] = "0s",
-    jitter: Annotated[str, typer.Option(help="Up to this much longer.")] = "0s",
-    shift: Annotated[int | None, typer.Option(help="clock: the services are ahead by so many seconds.")] = None,
-    lag: Annotated[int | None, typer.Option(help="iam_lag: changes of IAM are in force after so many seconds.")] = None,
-    delay: Annotated[float | None, typer.Option(help="slow_power, slow_turn: for so many seconds.")] = None,
-    count: Annotated[int | None, typer.Option(help="Only so many times (default: until cleared).")] = None,
-    probability: Annotated[float, typer.Option(help="From 0 to 1.")] = 1.0,
+    latency: Annotated[str, typer.Option(help="Delay each response by this long.")] = "0s",
+    jitter: Annotated[str, typer.Option(help="Add a random delay of up to this long.")] = "0s",
+    shift: Annotated[int | None, typer.Option(help="clock: set the API's clock this many seconds ahead.")] = None,
+    lag: Annotated[int | None, typer.Option(help="iam_lag: seconds until a change of IAM takes effect.")] = None,
+    delay: Annotated[float | None, typer.Option(help="slow_power, slow_turn: the delay in seconds.")] = None,
+    count: Annotated[int | None, typer.Option(help="Affect this many requests (default: until cleared).")] = None,
+    probability: Annotated[float, typer.Option(help="The share of requests to affect, from 0 to 1.")] = 1.0,
 ) -> None:
     """Make requests to the cloud fail: `lab api add --method PUT --path /privateIps --status 429 --count 3`."""
     fault = {

@@ -21,10 +21,10 @@ def register(app: typer.Typer) -> None:
 
 
 def sweep(
-    play: Annotated[str, typer.Option(help="What ansible-playbook was told to build the cluster.")],
-    only: Annotated[str, typer.Option(help="Only the things whose line matches this regular expression.")] = "",
-    count: Annotated[int, typer.Option(min=0, help="Only so many, picked at random (default: all).")] = 0,
-    seed: Annotated[int, typer.Option(help="What --count picks by.")] = 0,
+    play: Annotated[str, typer.Option(help="The arguments of ansible-playbook that built the cluster.")],
+    only: Annotated[str, typer.Option(help="Sweep only the items that match this regular expression.")] = "",
+    count: Annotated[int, typer.Option(min=0, help="Sweep this many items, picked at random (default: all).")] = 0,
+    seed: Annotated[int, typer.Option(help="The seed for the random choice of --count.")] = 0,
 ) -> None:
     """Remove each file, unit or other piece of the cluster's configuration in turn, on the active node and a standby.
 
