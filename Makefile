@@ -124,7 +124,7 @@ soak: setup test-tools
 	$(IN_LAB) -m 'soak and not long and timed' tests/lab tests/soak || status=1; exit $$status
 
 soak-integration:
-	$(PYTEST) --quiet -m 'soak and not long' tests/integration
+	$(PYTEST) --quiet -m 'soak and not long' tests/unit tests/integration
 
 soak-%:
 	@tools/bootstrap

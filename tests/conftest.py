@@ -24,7 +24,7 @@ TIMEOUT_SECONDS = {"unit": 300, "integration": 1800, "lab": 1800, "soak": 1800}
 
 def pytest_configure(config):
     if not config.option.markexpr and config.args_source is pytest.Config.ArgsSource.TESTPATHS:
-        config.option.markexpr = "not slow"
+        config.option.markexpr = "not slow and not soak"
 
 
 def pytest_itemcollected(item):
