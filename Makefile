@@ -9,7 +9,7 @@ SHELL := /bin/sh
 
 .DEFAULT_GOAL := help
 .PHONY: help setup demo down test test-more test-all soak ruff lint unit test-tools lab-test molecule bench campaign
-.PHONY: reference format ee matrix sanity quick-tests first-run oracle-linux previous-release integration-tests
+.PHONY: reference format ee matrix sanity quick-tests first-run oracle-linux previous-release integration-tests integration-tests-as-root
 
 # Two run at a time, in this order. `services` builds on the clusters of `pair`, and `manual` on one of `lan`.
 STORIES = pair lan routers oci lifecycle upgrades services clouds existing manual emulation
@@ -88,9 +88,10 @@ first-run:
 	then $(IN_LAB) tests/lab/pair/test_first_run.py; \
 	else echo 'Left out: the cluster and its power cut.'; [ -z "$(CI)" ]; fi
 
+# The longest parts start first, so that no core is idle for long at the end.
 test-more:
 	@tools/bootstrap lab test
-	@$(MAKE) $(TWO_AT_A_TIME) oracle-linux integration-tests previous-release
+	@$(MAKE) $(TWO_AT_A_TIME) oracle-linux previous-release integration-tests integration-tests-as-root
 
 oracle-linux:
 	CLOUDVIP_TEST_OCI_CLI=no $(IN_LAB) tests/lab/oci/test_oracle_linux.py
@@ -100,6 +101,8 @@ previous-release:
 
 integration-tests: .cache/pacemaker
 	$(AS_USER) $(PYTEST) --quiet -m 'not slow and not soak and not root' tests/integration
+
+integration-tests-as-root: .cache/pacemaker
 	$(PYTEST) --quiet -m 'not slow and not soak and root' tests/integration
 
 test-all: setup
