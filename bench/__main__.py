@@ -135,7 +135,7 @@ def _measure_certainty(results: Results, cuts: int) -> None:
 
 def _measure_against_release(results: Results, only: Part | None, runs: int, cuts: int) -> None:
     host("lab", "down")
-    before = provisioning.Site([], _step("released version", provisioning.released))
+    before = provisioning.Site([], _step(provisioning.BASELINE, provisioning.previous_release))
     now = provisioning.Site(["--name", "now"], ROOT)
     try:
         first_runs = _step("first runs", lambda: provisioning.first_runs(before, now))
@@ -165,7 +165,7 @@ def main(
     ] = None,
     output: Annotated[Path, typer.Option("--json", help="Where the results go as JSON.")] = CACHE / "results.json",
 ) -> None:
-    """Measure cloudvip's node agent, failovers and playbooks in the lab, against other tools and the released version.
+    """Measure cloudvip's node agent, failovers and playbooks in the lab, against other tools and the previous release.
 
     Fails if a measurement exceeds its budget (the highest acceptable value).
     """

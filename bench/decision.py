@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Compare this version of cloudvip with the released one: a VIP takeover's duration, and the outage of a power cut."""
+"""Compare this version with the previous release: a VIP takeover's duration, and the outage of a power cut."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ import shlex
 from pathlib import Path
 
 from bench.measures import turns
-from bench.provisioning import Site
+from bench.provisioning import BASELINE, Site
 from bench.rig import BenchError
 from bench.stats import Measure, Series
 
@@ -36,7 +36,7 @@ def monitor(site: Site) -> float:
 
 
 def takeovers(before: Site, now: Site, repetitions: int) -> list[Measure]:
-    """Time the resource agent's start and monitor actions, alternating between the released and the current version.
+    """Time the resource agent's start and monitor actions, alternating between the previous release and this version.
 
     Pacemaker is in maintenance mode meanwhile.
     """
@@ -54,8 +54,8 @@ def takeovers(before: Site, now: Site, repetitions: int) -> list[Measure]:
     claims = Series(tuple(ours), "ms"), Series(tuple(theirs), "ms")
     monitors = Series(tuple(our_cpu), "ms"), Series(tuple(their_cpu), "ms")
     return [
-        Measure("takeover of three VIPs", "the released version", *claims, 1.1),
-        Measure("CPU of a monitor", "the released version", *monitors, 1.2),
+        Measure("takeover of three VIPs", BASELINE, *claims, 1.1),
+        Measure("CPU of a monitor", BASELINE, *monitors, 1.2),
     ]
 
 
@@ -74,9 +74,9 @@ def cut_power(site: Site) -> float:
 
 
 def failovers(before: Site, now: Site, repetitions: int) -> list[Measure]:
-    """Measure the VIPs' outage after a power cut, alternating between the released and the current version."""
+    """Measure the VIPs' outage after a power cut, alternating between the previous release and this version."""
     theirs: list[float] = []
     ours: list[float] = []
     turns(repetitions, lambda: theirs.append(cut_power(before)), lambda: ours.append(cut_power(now)))
     outages = Series(tuple(ours), "ms"), Series(tuple(theirs), "ms")
-    return [Measure("outage when the holder was the coordinator", "the released version", *outages, 1.15)]
+    return [Measure("outage when the holder was the coordinator", BASELINE, *outages, 1.15)]

@@ -16,6 +16,9 @@ from bench.stats import Measure, Series, calls, first_put, parse_depends, per_mi
 from lab.cloud.auth import TOKEN_TTL
 
 LATENCIES_MS = (0, 150, 1000)
+# The agent grows with its features, and a command imports only what it needs. The limit is there to expose files that
+# are installed by mistake.
+INSTALLED_KB = 1250
 _ASSIGN = "oci network vnic assign-private-ip"
 _STEADY_NODES = ("n1", "n2")
 # For how many seconds API calls are counted, with and without the periodic check of the VIPs against the cloud (the
@@ -214,7 +217,7 @@ def silence(unaudited: Window) -> Measure:
 def size(rig: Rig) -> Measure:
     """Measure the size of cloudvip's files on a node: source, bytecode, entry points and systemd units."""
     listed = rig.node.sh(f"find {' '.join(_INSTALLED)} -type f -printf '%s\\n'")
-    return Measure("installed size", "", Series((sum(map(int, listed.split())) / 1000,), "kB"), None, 1120)
+    return Measure("installed size", "", Series((sum(map(int, listed.split())) / 1000,), "kB"), None, INSTALLED_KB)
 
 
 def packages(rig: Rig) -> tuple[Measure, list[str]]:

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Compare the duration of playbook runs between this version and the released one, each on its own three nodes."""
+"""Compare the duration of playbook runs between this version and the previous release, on three nodes each."""
 
 from __future__ import annotations
 
@@ -17,7 +17,10 @@ from typing import NamedTuple
 from bench.rig import CACHE, ROOT, BenchError, host
 from bench.stats import Measure, Series
 
-RELEASED = "41aa3d85"
+PREVIOUS_RELEASE = "3752d82d"
+BASELINE = "the previous release"
+# Two runs of the same playbook differ by up to a fifth.
+_BUDGET = 1.2
 _INVENTORY = "inventory/lab"
 _VIPS = [
     {"name": "transit", "address": "172.20.136.140", "prefix": 28},
@@ -26,13 +29,12 @@ _VIPS = [
 ]
 _BY_SITE = {"name": "second", "address": "10.0.0.12", "prefix": 28}
 _BY_VIPS = {"name": "third", "address": "10.0.0.44", "prefix": 28}
-# The playbook runs to time, in order. Each has a title, a playbook, the VIPs to pass besides the usual ones, and the
-# highest acceptable ratio of its duration to the released version's. The last run removes the VIPs that the others add,
-# so the sequence can be repeated.
+# The playbook runs to time, in order. Each has a title, a playbook, and the VIPs to pass besides the usual ones. The
+# last run removes the VIPs that the others add, so the sequence can be repeated.
 _CHANGES = (
-    ("a VIP added by site.yml", "site.yml", [_BY_SITE], 0.8),
-    ("a VIP added by vips.yml", "playbooks/vips.yml", [_BY_SITE, _BY_VIPS], 1.4),
-    ("both removed by vips.yml", "playbooks/vips.yml", [{**v, "state": "absent"} for v in (_BY_SITE, _BY_VIPS)], None),
+    ("a VIP added by site.yml", "site.yml", [_BY_SITE]),
+    ("a VIP added by vips.yml", "playbooks/vips.yml", [_BY_SITE, _BY_VIPS]),
+    ("both removed by vips.yml", "playbooks/vips.yml", [{**v, "state": "absent"} for v in (_BY_SITE, _BY_VIPS)]),
 )
 _LOG = CACHE / "playbook.log"
 # The pcs commands with which an operator adds and removes an address by hand. They do not involve the cloud.
@@ -65,9 +67,6 @@ class Site:
         """
         host(*self._lab, "up")
         host(*self._lab, "reset", "--fresh-cloud")
-        # The released version needs OCI's ListDynamicGroups to include each group's matching rule, so make the emulated
-        # API do that.
-        host(*self._lab, "api", "add", "--effect", "listed_rules")
         first = self.play()
         # Run the playbook a second time, untimed, so that one-time work such as caching facts does not distort the
         # later measurements.
@@ -101,14 +100,14 @@ class Site:
         return self.lab("exec", "vr1", "--", "sh", "-c", command).strip()
 
 
-def released() -> Path:
-    """Return a checkout of the released version. Raises BenchError."""
-    checkout = CACHE / f"released-{RELEASED}"
+def previous_release() -> Path:
+    """Return a checkout of the previous release. Raises BenchError."""
+    checkout = CACHE / f"release-{PREVIOUS_RELEASE}"
     if not checkout.exists():
-        archive = subprocess.run(["git", "archive", RELEASED], cwd=ROOT, capture_output=True, check=False)
+        archive = subprocess.run(["git", "archive", PREVIOUS_RELEASE], cwd=ROOT, capture_output=True, check=False)
         if archive.returncode != 0:
             raise BenchError(
-                f"The released version, commit {RELEASED}, is not in this clone: {archive.stderr.decode()}"
+                f"The previous release, commit {PREVIOUS_RELEASE}, is not in this clone: {archive.stderr.decode()}"
             )
         partial = checkout.with_suffix(".partial")
         shutil.rmtree(partial, ignore_errors=True)
@@ -119,9 +118,9 @@ def released() -> Path:
 
 
 def first_runs(before: Site, now: Site) -> list[Measure]:
-    """Time the playbook run that builds a cluster, first with the released version and then with the current one."""
+    """Time the playbook run that builds a cluster, first with the previous release and then with this version."""
     theirs, ours = (Series((site.build().wall,), "s") for site in (before, now))
-    return [Measure("first run, once", "the released version", ours, theirs, None)]
+    return [Measure("first run, once", BASELINE, ours, theirs, None)]
 
 
 def provisioning(before: Site, now: Site, repetitions: int) -> list[Measure]:
@@ -133,7 +132,7 @@ def provisioning(before: Site, now: Site, repetitions: int) -> list[Measure]:
         sites = (now, before) if number % 2 else (before, now)
         for site in sites:
             took["idle", site].append(site.idle())
-        for name, playbook, more_vips, _budget in _CHANGES:
+        for name, playbook, more_vips in _CHANGES:
             for site in sites:
                 took[name, site].append(site.play(playbook, more_vips))
         began = time.monotonic()
@@ -145,14 +144,14 @@ def provisioning(before: Site, now: Site, repetitions: int) -> list[Measure]:
         return [Series(tuple(run.wall for run in took[name, site]), "s") for site in (now, before)]
 
     def against_release(title: str, series: Sequence[Series], budget: float | None) -> Measure:
-        return Measure(title, "the released version", series[0], series[1], budget)
+        return Measure(title, BASELINE, series[0], series[1], budget)
 
     cpu = [Series(tuple(run.cpu for run in took["idle", site]), "s") for site in (now, before)]
     added = wall("a VIP added by vips.yml")[0]
     return [
-        against_release("run with nothing to do", wall("idle"), 1.2),
+        against_release("run with nothing to do", wall("idle"), _BUDGET),
         against_release("the same, controller's CPU", cpu, None),
-        *(against_release(name, wall(name), budget) for name, _playbook, _vips, budget in _CHANGES),
+        *(against_release(name, wall(name), _BUDGET) for name, _playbook, _vips in _CHANGES),
         Measure(
             "a VIP added by vips.yml", "pcs on a node, without the cloud", added, Series(tuple(by_hand), "s"), None
         ),

@@ -15,11 +15,12 @@ from ansible_collections.cloudvip.ha.plugins.plugin_utils._roles.files import fi
 from cloudvip import VERSION
 from jinja2 import Environment, FileSystemLoader, StrictUndefined
 
+from bench.measures import INSTALLED_KB
+
 ROOT = Path(__file__).parents[4]
 LIBRARY = ROOT / "roles/vip_agent/files/lib/cloudvip"
 TEMPLATES = ROOT / "templates" / "vip_agent"
 NETWORK = {"unmanaged": ["02:00:17:00:00:07", "02:00:17:00:00:08"], "unmanaged_names": ["ens8"]}
-BUDGET = 1_250_000
 ARCHIVE = "/usr/lib/cloudvip/cloudvip.zip"
 
 
@@ -57,7 +58,7 @@ def test_the_installed_files_fit_into_the_size_budget(node: Path) -> None:
     files = [p for p in node.iterdir() if p.is_file()]
 
     assert {"cloudvip.zip", "cloudvip", "vips", "cloudvip-token.service"} <= {p.name for p in files}
-    assert sum(p.stat().st_size for p in files) <= BUDGET
+    assert sum(p.stat().st_size for p in files) <= INSTALLED_KB * 1000
 
 
 def test_the_installed_cli_resource_agents_and_fence_agent_all_run(node: Path) -> None:
