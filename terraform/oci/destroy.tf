@@ -1,5 +1,5 @@
-# The teardown needs the nodes, and Oracle does not delete the network before it has run. This resource depends on all others,
-# so `destroy` deletes it first, and deletes nothing if its provisioner fails.
+# The teardown needs the nodes, and the cluster's objects keep Oracle from deleting the network. This resource depends on all
+# others, so `destroy` starts with it, and deletes nothing if its provisioner fails.
 resource "terraform_data" "teardown_first" {
   input = {
     cluster        = var.name

@@ -63,7 +63,7 @@ class Clone:
         self.check_out()
 
     def use_ansible(self):
-        """Leave the trace of a playbook's first login, and give Terraform's provisioners Ansible and its account."""
+        """Create .known_hosts, as a playbook's first login does, and let provisioners run Ansible against the lab."""
         (self.hosts.parent / ".known_hosts").touch()
         self.environment |= {
             "PATH": f"{BIN}:{os.environ['PATH']}",
