@@ -28,7 +28,7 @@ class Pairs(Bed):
 
     def build(self) -> None:
         """Reset the lab and build both clusters. Raises BenchError."""
-        host("lab", "up", "--topology", str(ROOT / "tests" / "lab" / "pairs.yml"))
+        host("lab", "up", "--topology", str(ROOT / "tests/lab/support/topologies/pairs.yml"))
         host("lab", "reset", "--fresh-cloud")
         self.play("inventory_certainty")
 

@@ -23,6 +23,14 @@ MACHINES = {name: SHAPE.instance(name) for name in (HOLDER, SUCCESSOR)}
 CONFIG = {"vrrp": {"main": 77}, "groups": {"main": {"revision": "a", "vips": [{"address": vip} for vip in VIPS]}}}
 
 
+def test_the_repository_has_every_file_that_the_benchmark_names():
+    source = "".join(file.read_text() for file in (rig.ROOT / "bench").glob("*.py")).replace('" / "', "/")
+    named = re.findall(r'ROOT / "(?!\.cache)([^"]+)"', source)
+
+    assert "bench/topology.yml" in named
+    assert [path for path in named if not (rig.ROOT / path).exists()] == []
+
+
 @pytest.mark.parametrize(
     ("inventory", "group", "by_subnet"),
     [("inventory", "steady", [11, 11, 10]), ("inventory_failover", "failover", [max(COUNTS)])],
