@@ -16,6 +16,12 @@ resource "terraform_data" "teardown_first" {
     when        = destroy
     working_dir = "${path.module}/../.."
     environment = { NETWORK = jsonencode(self.input) }
-    command     = "test ! -e inventory/${self.input.cluster}/.known_hosts || ansible-playbook terraform/oci/destroy.yml -i localhost, -e \"$NETWORK\""
+    command     = <<-END
+      hosts=inventory/${self.input.cluster}/.known_hosts
+      if [ -e "$hosts" ] && ! ansible-playbook terraform/oci/destroy.yml -i localhost, -e "$NETWORK"; then
+        echo "If the teardown is done, and Ansible or its cloud login is missing here, delete $hosts to skip this check."
+        exit 1
+      fi
+    END
   }
 }

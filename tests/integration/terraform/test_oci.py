@@ -161,9 +161,14 @@ def test_a_destroy_is_refused_until_the_teardown_has_deleted_the_clusters_object
     assert subnets(clone) == []
 
 
-def test_a_destroy_needs_no_ansible_if_no_playbook_has_reached_a_node(clone):
+def test_a_destroy_whose_check_cannot_run_prints_how_to_skip_the_check(clone):
     clone.tofu("apply")
+    known_hosts = clone.hosts.parent / ".known_hosts"
+    known_hosts.touch()
 
+    assert "delete inventory/first/.known_hosts to skip this check" in clone.refused(command="destroy")
+
+    known_hosts.unlink()
     clone.tofu("destroy")
 
     assert subnets(clone) == []
