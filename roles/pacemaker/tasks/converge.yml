@@ -49,6 +49,9 @@
 - name: Converge | Install the packages
   ansible.builtin.import_tasks: install.yml
 
+- name: Converge | Give the new nodes an initial CIB
+  ansible.builtin.import_tasks: first_cib.yml
+
 - name: Converge | Skip clusters with a failed node
   ansible.builtin.meta: end_host
   when: __pacemaker_present_nodes is not subset(ansible_play_hosts)

@@ -1,6 +1,6 @@
 ---
 # The packages, files and units that the role installs. Both drift detection and the tasks read these lists.
-# Besides these, a node gets /etc/corosync/authkey (key.yml, new_key.yml), a first CIB (start.yml), and for a quorum device the package
+# Besides these, a node gets /etc/corosync/authkey (key.yml, new_key.yml), a first CIB (first_cib.yml), and for a quorum device the package
 # corosync-qdevice and a certificate (quorum_server.yml).
 
 # resource-agents and the cluster shell are for operators; the VIPs need neither. Both shells need pacemaker-cli-utils.

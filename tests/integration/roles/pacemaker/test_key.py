@@ -139,21 +139,40 @@ def test_a_node_that_was_removed_from_the_cluster_is_stopped_when_it_rejoins_and
     assert (nodes.root / "vr2/var/lib/pacemaker/outdated/authkey").exists()
 
 
-@pytest.mark.parametrize("expected", [{"vr1": "1s", "vr2": "1s"}, {"vr2": "20s"}], ids=["new cluster", "new node"])
-def test_each_node_without_a_cib_gets_dc_deadtime_before_it_starts(nodes: Nodes, expected: dict[str, str]) -> None:
-    build(nodes, OURS, conf=look("vr1@192.0.2.11", "vr2@192.0.2.12")["conf"], key=b"of the cluster")
-    for name in expected:
+def make_new(nodes: Nodes, *names: str) -> None:
+    """Reset these nodes to the state in which the packages leave them."""
+    for name in names:
         (nodes.root / name / "etc/corosync/authkey").unlink()
         (nodes.root / name / "var/lib/pacemaker/cib/cib.xml").unlink()
         (nodes.root / name / "etc/corosync/corosync.conf").write_text(SHIPPED)
     for program in ("cibadmin", "install"):
         nodes.program(program, "#!/bin/sh\n")
-    inputs = {"cloudvip_nodes": NAMES, "cloudvip_model": MODEL, "__pacemaker_installed": {"changed": False}}
 
-    good, _, output = nodes.play("pacemaker", "plan", "start", **inputs)
+
+def test_the_nodes_of_a_new_cluster_get_a_short_dc_deadtime(nodes: Nodes) -> None:
+    build(nodes, key=b"of the cluster")
+    make_new(nodes, *NAMES)
+
+    good, _, output = nodes.play("pacemaker", "plan", "first_cib", cloudvip_nodes=NAMES, cloudvip_model=MODEL)
 
     assert good, output
-    assert {call.split()[0]: call.split()[-1] for call in nodes.calls() if "dc-deadtime" in call} == expected
+    assert sorted(nodes.calls()) == [f"{name} crm_attribute --name dc-deadtime --update 1s" for name in NAMES]
+
+
+def test_a_joining_node_gets_its_cib_before_the_members_expect_its_vote(tmp_path: Path) -> None:
+    nodes = Nodes(tmp_path, NAMES, skipped=("install",))
+    nodes.run("pacemaker.service", "corosync.service")
+    build(nodes, OURS, conf=look("vr1@192.0.2.11")["conf"], key=b"of the cluster")
+    make_new(nodes, "vr2")
+    inputs = {"cloudvip_nodes": NAMES, "cloudvip_model": MODEL, "__pacemaker_installed": {"changed": False}}
+
+    good, _, output = nodes.play("pacemaker", "plan", "converge", **inputs)
+
+    assert good, output
+    assert [call for call in nodes.calls() if "dc-deadtime" in call or call.endswith(" -R")] == [
+        "vr2 crm_attribute --name dc-deadtime --update 20s",
+        "vr1 corosync-cfgtool -R",
+    ]
 
 
 def test_a_leaving_node_stops_corosync_only_if_cloudvip_manages_it(nodes: Nodes) -> None:
@@ -187,7 +206,7 @@ def test_removing_a_member_whose_corosync_still_runs_is_refused(
 
 
 def test_units_that_a_failed_run_has_written_are_loaded_by_the_next_run(tmp_path: Path) -> None:
-    nodes = Nodes(tmp_path, NAMES, skipped=("install", "start"))
+    nodes = Nodes(tmp_path, NAMES, skipped=("install", "first_cib", "start"))
     systemctl = (tmp_path / "bin/systemctl").rename(tmp_path / "systemctl")
 
     def run(reload: str) -> tuple[bool, int, str]:
