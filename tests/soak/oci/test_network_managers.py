@@ -47,9 +47,9 @@ def is_attached(compute, attachment_id):
 
 def configured(cluster, node):
     """Return whether both cloudvip and the kernel report the POD's interface as configured."""
-    table = f"$(ip rule show from {POD3} | cut -d ' ' -f 4)"
-    words = cluster.sh(node, f"cloudvip interfaces >/dev/null && ip route show table {table}", check=False)
-    return "default via 10.0.0.65" in words
+    rules = cluster.sh(node, f"cloudvip interfaces >/dev/null && ip -json rule show from {POD3}", check=False)
+    tables = [cluster.sh(node, f"ip route show table {rule['table']}") for rule in json.loads(rules or "[]")]
+    return bool(tables) and all("default via 10.0.0.65" in routes for routes in tables)
 
 
 def install_managers(cluster):
