@@ -222,7 +222,7 @@ async def _update(kind: _Kind[_A], call: Call) -> Reply:
     body = _given(call, *names)
     current = _found(kind, call, "update", *(["move"] if "vnicId" in body else []))
     record = await call.cloud.update_address(kind.kind, current.id, fields(body, names), call.if_match)
-    if "vnicId" in body:
+    if "vnicId" in body and not call.all_fields:
         # As in real OCI, the response to moving an address to another VNIC has no vnicId, and its ETag differs from
         # that of the next GET.
         return Reply({**_shown(kind, call, record), "vnicId": None}, headers={"etag": new_etag()})

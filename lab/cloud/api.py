@@ -107,7 +107,7 @@ async def _received(http: HttpRequest) -> Request:
 
 
 def _endpoint(
-    operation: Operation, cloud: Cloud, authenticator: Authenticator, tokens: _RetryTokens
+    operation: Operation, cloud: Cloud, authenticator: Authenticator, tokens: _RetryTokens, faults: Faults
 ) -> Callable[[HttpRequest], Awaitable[Response]]:
     async def endpoint(http: HttpRequest) -> Response:
         request = await _received(http)
@@ -124,12 +124,13 @@ def _endpoint(
                 request.headers,
                 request.body,
                 f"{http.url.scheme}://{request.headers['host']}",
+                faults.sends_all_fields(),
             )
             once = operation.method == "POST" and "opc-retry-token" in request.headers
             reply = await (tokens.once(call, operation.handler) if once else operation.handler(call))
         except ApiError as error:
             return _response(request.headers, error.status, operation.error_body(error), {})
-        content = _without_nulls(reply.body) if _NETWORK.match(operation.path) else reply.body
+        content = _without_nulls(reply.body) if _NETWORK.match(operation.path) and not call.all_fields else reply.body
         return _response(request.headers, reply.status, content, reply.headers)
 
     return endpoint
@@ -177,7 +178,9 @@ def create_api(
     cloud.iam.lists_rules = faults.lists_rules
     cloud.power.delay = faults.power_delay
     routes = [Route(FEDERATION_PATH, _federation(authenticator), methods=["POST"])]
-    routes += [Route(o.path, _endpoint(o, cloud, authenticator, tokens), methods=[o.method]) for o in OPERATIONS]
+    routes += [
+        Route(o.path, _endpoint(o, cloud, authenticator, tokens, faults), methods=[o.method]) for o in OPERATIONS
+    ]
     app = Starlette(routes=routes, exception_handlers={404: _refused, 405: _refused, 500: _refused})
     # A trailing slash changes the signed path. A redirect would hide that mistake of a client.
     app.router.redirect_slashes = False

@@ -34,6 +34,7 @@ class Call:
     """An API request whose signature has been verified.
 
     `endpoint` is the request's base URL. The values of a repeated query parameter are joined by commas.
+    `all_fields` is true while that effect of lab.cloud.faults is on.
     """
 
     cloud: Cloud
@@ -44,6 +45,7 @@ class Call:
     headers: Mapping[str, str]
     raw_body: bytes
     endpoint: str
+    all_fields: bool
 
     def require(self, compartment_id: str, *permissions: str, tags: Tags | None = None) -> None:
         """Raise ApiError 404 unless the caller has all of the permissions in the compartment.

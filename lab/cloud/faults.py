@@ -48,6 +48,10 @@ makes every EC2 read return the account as it was that many seconds ago. It only
 
 makes ListDynamicGroups return each group's rule, as some tenancies do. cloudvip 0.3.0 and older need that.
 
+    {"effect": "all_fields"}
+
+makes OCI's network API send null fields, and the VNIC in its response to a move. cloudvip 0.3.0 and older need both.
+
     {"effect": "no_bystanders"}
 
 hides the unrelated objects of lab.aws.bystanders, whose missing fields make older cloudvip releases fail.
@@ -73,7 +77,7 @@ from lab.cloud.iam import MAX_LAG
 
 Effect = Literal[
     "latency", "status", "drop", "hang", "apply_then_fail", "clock", "iam_lag", "slow_power", "slow_turn",
-    "stale_reads", "listed_rules", "no_bystanders",
+    "stale_reads", "listed_rules", "all_fields", "no_bystanders",
 ]  # fmt: skip
 Service = Literal["api", "imds", "federation", "dns"]
 
@@ -88,6 +92,7 @@ _LASTING = {
     "slow_turn": ("delay_s",),
     "stale_reads": ("delay_s",),
     "listed_rules": (),
+    "all_fields": (),
     "no_bystanders": (),
 }
 _CODES = {
@@ -222,6 +227,10 @@ class Faults:
     def lists_rules(self) -> bool:
         """Return whether ListDynamicGroups includes the groups' matching rules."""
         return any(f.effect == "listed_rules" for f in self.items())
+
+    def sends_all_fields(self) -> bool:
+        """Return whether the network API's responses have the fields that Oracle omits."""
+        return any(f.effect == "all_fields" for f in self.items())
 
     def hides_bystanders(self) -> bool:
         """Return whether EC2 omits the unrelated objects of lab.aws.bystanders."""

@@ -22,6 +22,7 @@ def build_with_the_release(cluster):
     """Build the cluster with the old release, in a cloud simplified so that it works. Later runs use this checkout."""
     if cluster.settings.get("cloudvip_cloud") != "none":
         cluster.fault("listed_rules")
+        cluster.fault("all_fields")
         cluster.fault("no_bystanders")
     cluster.converge()
     cluster.heal()

@@ -93,7 +93,7 @@ def test_two_hundred_rounds_cover_every_kind_of_fault():
     assert {s.victim for s in strikes if s.kind} == {"holder", "other"}
     faults = [Fault.from_json(fault) for s in strikes for fault in s.faults]
     # These effects only concern policies, power actions, AWS or older releases.
-    unused = {"iam_lag", "slow_power", "slow_turn", "stale_reads", "listed_rules", "no_bystanders"}
+    unused = {"iam_lag", "slow_power", "slow_turn", "stale_reads", "listed_rules", "all_fields", "no_bystanders"}
     assert {f.effect for f in faults} == {*get_args(Effect)} - unused
     assert {f.service for f in faults} == {None, *get_args(Service)}
     assert {f.status for f in faults} >= {400, 401, 404, 429, 500, 503}

@@ -127,6 +127,16 @@ def test_only_the_network_api_omits_null_fields(lab, network):
     assert read(f"vnicAttachments?compartmentId={COMPARTMENT_ID}")[0]["vlanId"] is None
 
 
+def test_the_effect_all_fields_adds_the_vnic_id_that_old_releases_expect(lab, network):
+    lab.fault(effect="all_fields")
+    url, signer = f"{lab.url}/20160918/privateIps/{reserve(lab, network).data.id}", network.base_client.signer
+
+    unassigned = requests.get(url, auth=signer, timeout=10).json()
+    moved = requests.put(url, json={"vnicId": vnic(lab, "vr1")}, auth=signer, timeout=10).json()
+
+    assert (unassigned["vnicId"], moved["vnicId"]) == (None, vnic(lab, "vr1"))
+
+
 def test_an_update_that_changes_nothing_keeps_the_etag_of_a_vnic(lab, network):
     def update(skips):
         return network.update_vnic(vnic(lab, "vr1"), UpdateVnicDetails(skip_source_dest_check=skips)).headers["etag"]
