@@ -82,10 +82,13 @@ def _matched(cluster: ClusterSpec, cloud: PortGroups) -> Iterator[tuple[str, lis
         if members in matches:
             yield matches[members].name, vips, matches[members]
         elif not members.isdisjoint(cloud.interfaces):
-            first = f"cloudvip-{cluster.name}-ports-{vips[0].name}"
-            name = next(each for n in count(1) if (each := first if n == 1 else f"{first}-{n}") not in taken)
+            name = _unused_name(f"cloudvip-{cluster.name}-ports-{vips[0].name}", taken)
             taken.add(name)
             yield name, vips, next((each for each in free if each.name == name), None)
+
+
+def _unused_name(first: str, taken: Collection[str]) -> str:
+    return next(each for n in count(1) if (each := first if n == 1 else f"{first}-{n}") not in taken)
 
 
 def _rule(port: Mapping[str, str]) -> SecurityRule:
