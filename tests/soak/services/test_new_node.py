@@ -13,15 +13,13 @@ BUSY = "echo '20.00 20.00 20.00 1/100 1' >/run/loadavg && mount --bind /run/load
 HAS_READ_LOAD = "grep 'New throttle mode' /var/log/pacemaker/pacemaker.log"
 
 
-def cut_the_power_for_good(cluster):
-    """Kill the holder, and again after the fencing has restarted it. Return that node and the longest outage in ms."""
-    with Traffic(cluster) as traffic:
-        dead = cluster.cut_the_power()
-        wait_until("answers", traffic.answers)
-        outage = max(traffic.outages().values())
-    wait_until("the restart by the fencing", lambda: cluster.control.power(dead) == "RUNNING", 60)
-    cluster.control.nemesis("kill", dead)
-    return dead, outage
+def lose_the_holder(cluster):
+    """Kill the holder, shut it down once the fencing has restarted it, and return it."""
+    dead = cluster.cut_the_power()
+    wait_until("the fenced node to rejoin", lambda: cluster.status(dead).get("would_take_over"), 120)
+    # After another power cut, the fencing would start the node again.
+    cluster.control.nemesis("stop", dead)
+    return dead
 
 
 def replace_by_a_busy_machine(cluster, dead, machine):
@@ -37,10 +35,13 @@ def replace_by_a_busy_machine(cluster, dead, machine):
 @on_bare(WITH_SPARE)
 def test_a_replacement_node_under_load_takes_over_without_waiting_for_the_dead_node_to_be_fenced(cluster, show):
     cluster.converge()
-    dead, _ = cut_the_power_for_good(cluster)
-    replace_by_a_busy_machine(cluster, dead, "n3")
+    replace_by_a_busy_machine(cluster, lose_the_holder(cluster), "n3")
 
-    _, outage = cut_the_power_for_good(cluster)
+    with Traffic(cluster) as traffic:
+        dead = cluster.cut_the_power()
+        wait_until("answers", traffic.answers)
+        outage = max(traffic.outages().values())
 
     show(f"outage after a replacement: {outage:.0f} ms")
     assert outage < FENCING_DELAY_MS
+    wait_until("the restart by the fencing", lambda: cluster.control.power(dead) == "RUNNING", 60)
