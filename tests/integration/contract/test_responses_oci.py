@@ -61,7 +61,8 @@ def answer(lab, operation, sent):
     path = compile_path(operation.path)[0].match(url.path).groupdict()
     query = {key: str(value) for key, value in (sent.query_params or {}).items()}
     headers, body = {"host": url.netloc, **sent.header_params}, (sent.body or "").encode()
-    call = Call(lab.cloud, Principal(ADMINISTRATOR_ID, "admin"), operation.name, path, query, headers, body, lab.url)
+    principal = Principal(ADMINISTRATOR_ID, "admin")
+    call = Call(lab.cloud, principal, operation.name, path, query, headers, body, lab.url, all_fields=False)
     try:
         return lab.do(operation.handler(call))
     except ApiError as error:
