@@ -145,8 +145,9 @@ def make_new(nodes: Nodes, *names: str) -> None:
         (nodes.root / name / "etc/corosync/authkey").unlink()
         (nodes.root / name / "var/lib/pacemaker/cib/cib.xml").unlink()
         (nodes.root / name / "etc/corosync/corosync.conf").write_text(SHIPPED)
-    for program in ("cibadmin", "install"):
-        nodes.program(program, "#!/bin/sh\n")
+    nodes.program("cibadmin", "#!/bin/sh\n")
+    # This machine has no user hacluster. The key, which has no such option, arrives through a pipe and must be read.
+    nodes.program("install", '#!/bin/sh\n[ "$1" = --owner=hacluster ] && shift 2\nexec /usr/bin/install "$@"\n')
 
 
 def test_the_nodes_of_a_new_cluster_get_a_short_dc_deadtime(nodes: Nodes) -> None:
@@ -173,6 +174,7 @@ def test_a_joining_node_gets_its_cib_before_the_members_expect_its_vote(tmp_path
         "vr2 crm_attribute --name dc-deadtime --update 20s",
         "vr1 corosync-cfgtool -R",
     ]
+    assert keys(nodes) == [b"of the cluster"] * 2
 
 
 def test_a_leaving_node_stops_corosync_only_if_cloudvip_manages_it(nodes: Nodes) -> None:
