@@ -108,7 +108,7 @@ def _measure_mover(results: Results, repetitions: int) -> None:
     results.mover = [
         measures.first_put_measure("start to the first PUT, cached token", curve[0], 1 / 8),
         measures.first_put_measure("the same with 1/8 of a core", limited, 1 / 10),
-        many, monitor, traffic, silence, measures.memory(curve[0]), measures.size(rig), packages,
+        many, monitor, *traffic, silence, measures.memory(curve[0]), measures.size(rig), packages,
         measures.another_run(first, again),
     ]  # fmt: skip
 

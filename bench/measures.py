@@ -12,7 +12,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from bench.rig import AGENT, COMMAND, NODE, OCF_ENVIRONMENT, BenchError, Rig, Run, eighth_of_a_core
-from bench.stats import Measure, Series, calls, first_put, parse_depends, per_minute, required
+from bench.stats import Measure, Series, calls, first_put, is_source_check, parse_depends, per_minute, required
 from lab.cloud.auth import TOKEN_TTL
 
 LATENCIES_MS = (0, 150, 1000)
@@ -25,6 +25,9 @@ _STEADY_NODES = ("n1", "n2")
 # audit). The first period spans several audits, and the second would span at least one.
 _STEADY_SECONDS = 180.0
 _QUIET_SECONDS = 100.0
+# The holder reads each of its three VNICs twice a minute, and the standby once. That makes 9 calls, and up to 11 in a
+# period that begins and ends with a reading of each node.
+_SOURCE_CHECKS_PER_MINUTE = 11
 _INSTALLED = (
     "/usr/lib/cloudvip", "/usr/lib/ocf/resource.d/cloudvip", "/usr/sbin/cloudvip", "/usr/lib/tmpfiles.d/cloudvip.conf",
     "/etc/systemd/system/cloudvip-token.*",
@@ -193,25 +196,33 @@ def another_run(first: float, again: float) -> Measure:
     )
 
 
-def traffic(rig: Rig, audited: Window) -> Measure:
-    """Measure the idle cluster's calls per minute to the cloud's API and metadata service, including token renewals."""
+def traffic(rig: Rig, audited: Window) -> list[Measure]:
+    """Measure the idle cluster's calls per minute to the cloud's API and metadata service, including token renewals.
+
+    The readings of the source/destination check count separately, because only routers make them.
+    """
     window, seconds = audited.close()
     began = time.monotonic_ns()
     rig.node.sh(f"{COMMAND} token refresh")
     renewal = len(calls(rig.control.events(began), [NODE], began, time.monotonic_ns()))
-    value = per_minute(window, seconds, renewal, TOKEN_TTL / 2)
-    return Measure("cloud and metadata calls, 32 VIPs", "", Series((value,), "calls/min"), None, 6)
+    others = per_minute([e for e in window if not is_source_check(e)], seconds, renewal, TOKEN_TTL / 2)
+    checks = Series((sum(map(is_source_check, window)) * 60 / seconds,), "calls/min")
+    return [
+        Measure("source/destination checks of 3 VNICs", "", checks, None, _SOURCE_CHECKS_PER_MINUTE),
+        Measure("other cloud and metadata calls, 32 VIPs", "", Series((others,), "calls/min"), None, 6),
+    ]
 
 
 def silence(unaudited: Window) -> Measure:
     """Measure the idle cluster's API calls per minute while the periodic check of the VIPs against the cloud is off.
 
-    Token renewals do not count: a node without VIPs makes them too.
+    Token renewals do not count: a node without VIPs makes them too. Nor do the source/destination checks.
     """
     window, seconds = unaudited.close()
     if any(e["service"] == "federation" for e in window):
         raise BenchError("a token was renewed while the calls of a group without an audit were counted: try again")
-    return Measure("the same, audit off", "", Series((len(window) * 60 / seconds,), "calls/min"), None, 0)
+    others = sum(not is_source_check(e) for e in window)
+    return Measure("the same, audit off", "", Series((others * 60 / seconds,), "calls/min"), None, 0)
 
 
 def size(rig: Rig) -> Measure:

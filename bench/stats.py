@@ -77,6 +77,11 @@ def calls(events: Iterable[Mapping[str, Any]], nodes: Iterable[str], since: int,
     return [e for e in events if e["kind"] == "api" and e["instance"] in known and since <= int(e["started"]) < until]
 
 
+def is_source_check(event: Mapping[str, Any]) -> bool:
+    """Return whether the request is a GetVnic, by which a router reads a VNIC's source/destination check."""
+    return event["service"] == "api" and event["method"] == "GET" and "/vnics/" in event["path"]
+
+
 def first_put(events: Iterable[Mapping[str, Any]], node: str, since: int) -> float | None:
     """Milliseconds from `since` to the node's first UpdatePrivateIp."""
     moves = [e for e in events if e["kind"] == "api" and e["instance"] == node and e["method"] == "PUT"]

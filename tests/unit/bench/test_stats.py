@@ -8,7 +8,7 @@ from typing import Any
 import pytest
 
 from bench import report
-from bench.stats import Measure, Series, calls, first_put, parse_depends, per_minute, required
+from bench.stats import Measure, Series, calls, first_put, is_source_check, parse_depends, per_minute, required
 
 MS = 1_000_000
 VIP = "/20160918/privateIps/ocid1.privateip.x"
@@ -67,6 +67,16 @@ def test_calls_to_all_cloud_services_are_counted_only_inside_the_time_window() -
     inside = [request(10), request(15, service="imds"), request(19, service="federation")]
     outside = [request(9), request(20), request(15, instance="n9"), {"kind": "power", "t": 15 * MS}]
     assert calls([*outside, *inside], ["n3"], 10 * MS, 20 * MS) == inside
+
+
+def test_only_reading_a_vnic_from_the_api_counts_as_a_source_destination_check() -> None:
+    check = request(1, method="GET", path="/20160918/vnics/ocid1.vnic.x")
+    others = [
+        request(2, method="GET"),
+        {**check, "method": "PUT"},
+        {**check, "service": "imds", "path": "/opc/v2/vnics/"},
+    ]
+    assert list(filter(is_source_check, [check, *others])) == [check]
 
 
 def test_the_api_call_rate_includes_a_prorated_token_renewal_if_none_fell_into_the_measured_period() -> None:
