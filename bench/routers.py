@@ -114,11 +114,9 @@ def routers(count: int) -> list[Measure]:
     pair = Routers()
     runs: dict[int, list[float]] = {1: [], _CUSTOMERS: []}
     cuts: dict[int, list[tuple[float, float, float]]] = {0: [], _CONNECTIONS: []}
-    turns(
-        count,
-        lambda: runs[_CUSTOMERS].append(pair.play("playbooks/vips.yml", _CUSTOMERS)),
-        lambda: runs[1].append(pair.play("playbooks/vips.yml", 1)),
-    )
+    # Keep this order in every round. A second run with the same customers would have nothing to do.
+    for customers in (_CUSTOMERS, 1) * count:
+        runs[customers].append(pair.play("playbooks/vips.yml", customers))
     turns(count, lambda: cuts[0].append(pair.cut_power(0)), lambda: cuts[_CONNECTIONS].append(pair.with_connections()))
     cuts[_MANY] = [pair.with_many()]
 
