@@ -146,7 +146,7 @@ def make_new(nodes: Nodes, *names: str) -> None:
         (nodes.root / name / "var/lib/pacemaker/cib/cib.xml").unlink()
         (nodes.root / name / "etc/corosync/corosync.conf").write_text(SHIPPED)
     nodes.program("cibadmin", "#!/bin/sh\n")
-    # This machine has no user hacluster. The key, which has no such option, arrives through a pipe and must be read.
+    # Drop the CIB's owner and group, which only real nodes have. Run the real install, which also reads the piped key.
     nodes.program("install", '#!/bin/sh\n[ "$1" = --owner=hacluster ] && shift 2\nexec /usr/bin/install "$@"\n')
 
 
