@@ -1258,3 +1258,250 @@ releases:
     - release.yml
     - services.yml
     release_date: '2027-01-02'
+  0.7.0:
+    changes:
+      breaking_changes:
+      - A run refuses a disk with ``essential`` set to false before an essential service,
+        which could start without the disk.
+      - Beside a disk, a run refuses ``pacemaker_properties`` that ignore the quorum,
+        or disable fencing or the startup probes.
+      bugfixes:
+      - A failback waits while a terminal session uses the group's disk.
+      - A failed claim is no longer forgotten because the cloud has also denied reading
+        the VIP.
+      - A group that you have moved by hand does not fail back because a run has renamed
+        or split it.
+      - A node on which a service dies within 50 s of its start no longer counts as
+        tested.
+      - A router whose kernel does not route one of the ``networks`` would not take
+        over, unless a route or rule of yours names that network. Neither would a
+        standby router whose connection table is full.
+      - A router whose source/destination check is on again, as after an ``apply``
+        of Terraform, would not take over. ``cloudvip move`` and the playbooks refuse
+        it, ``cloudvip doctor`` fails, and a holder gives way within about a minute.
+        In Oracle Cloud, a move to such a node stopped all routed traffic; in AWS,
+        the holder kept the group. The check of an interface that routes nothing is
+        no longer reported.
+      - A run deletes ``cloudvip.prom`` from the former directory when ``cloudvip_metrics_directory``
+        is changed or removed, also if an earlier release has left it there. node_exporter
+        exported its stale values for ever.
+      - A run refuses a node on which fapolicyd denies cloudvip to Pacemaker's user,
+        to keepalived's checks or to the notifier, and prints rules for all of them.
+        The earlier rule left the resource agents denied, so that a new VIP could
+        restart its group.
+      - A run refuses, and the verdict reports, any unit that would mount a service's
+        disk on a standby. ``RequiresMountsFor=``, as in Debian's ``postgresql@.service``,
+        did that despite ``noauto``. Remove the disk from ``/etc/fstab``.
+      - A run reloads keepalived after it has installed the SELinux module again.
+      - A run that renames, splits or merges VIP groups keeps each VIP and its services
+        on their holder, with every engine. keepalived elected a holder for each new
+        group, and for a group with another virtual router id.
+      - A service that has failed on a node, or is banned from it, no longer prevents
+        the move of another VIP group to that node.
+      - A socket that systemd holds for a service counts as that service's when a
+        standby is compared with the holder.
+      - After a relabel of the file system, a teardown restored the user's files with
+        the SELinux type ``var_lib_t``.
+      - An application with ``Restart=`` that needs a few retries while its database
+        warms up is served again. With 0.6.0, the group moved between healthy nodes
+        for ever, beginning at the first move after an upgrade. systemd may now retry
+        for a start period of 60 s, so a unit with ``Restart=`` that can never start
+        on a node loses the group only after that time.
+      - If ``pacemaker_token`` and ``pacemaker_consensus`` add up to 1 s or less,
+        a run raises the consensus timeout until they exceed it. A node that froze
+        during a claim could take the VIPs back from its successor. The profiles'
+        timers do not change.
+      - In a bug report, an AWS ID at the start of a line of a JSON string gets the
+        same pseudonym as elsewhere.
+      - In the lab, launching an instance beside the nodes of a topology no longer
+        ends the lab on a host with real-time cgroups.
+      - Pacemaker restarted an adopted VIP group at the next change of its VIPs, and
+        could start it on another node.
+      - Since 0.6.0, a router's VIP did not answer a private network behind its own
+        interface unless ``networks`` listed it. The VIP now replies by the interface
+        on which the request arrived. For that, routers in Oracle Cloud, AWS and OpenStack
+        get the nftables library, the table ``ip cloudvip_replies``, and routing rules
+        with the priority 6998.
+      - The drill ``assumptions`` expected a ``vnicId`` in the response to a move,
+        which Oracle Cloud does not send. It now reads the address again.
+      - The group moves if a service's start waits for a unit that hangs. If a required
+        unit needs longer than 90 s, raise the service's ``TimeoutStartSec``.
+      - The health service logs it if it cannot clear a failure in Pacemaker.
+      - The stop of ``ocf:cloudvip:vips`` no longer fails for a resource with an invalid
+        ``group``, or for a deleted one with an ID of your own.
+      - The verdict notices a service's port that a standby's firewall opens for other
+        addresses than the VIP, or only for the other IP version.
+      - The verdict reads the security lists and groups of the nodes' interfaces.
+        It no longer says "All is well" of routers that could forward only SSH and
+        ICMP, of services whose ports are all closed, of a standby that would refuse
+        the holder's clients, or of connection sync behind stateful rules. Such clusters
+        now fail ``status.yml``, and the first and the third can fail ``site.yml``;
+        each message has the missing rule.
+      - The verdict tries a write on the holder's disk, and so notices a file system
+        that has shut down, is full or hangs.
+      - With Pacemaker, ``cloudvip move`` ends if the service fails on both nodes.
+      - With ``terraform/oci``, a ``destroy`` before the teardown is refused. It deleted
+        the instances, which the teardown needs, and then hung on the subnets. An
+        existing state gains this check with the next ``apply``, which changes nothing
+        in the cloud.
+      - With fencing, a busy node that had been added or replaced started the VIPs
+        only after the dead holder was fenced, at least ten seconds late in a pair.
+        Pacemaker had not read the cluster's properties there. On nodes that an older
+        version has added, restart Pacemaker once.
+      - With fencing, a teardown or a change of the engine could hang for half an
+        hour, because Pacemaker's coordinator tried to fence a holder that had stopped
+        first. Pacemaker now stops in the cluster's maintenance mode, and the run
+        that starts it again ends that mode.
+      - With keepalived, ``cloudvip move`` no longer reports a success at the moment
+        at which the new master gives the group up.
+      - '``cloudvip doctor`` names the unit that an engine waits for during a boot,
+        and no longer advises to start that engine by hand.'
+      - '``cloudvip doctor`` no longer ends with ``Unable to initialize Netlink socket``
+        for an administrator whom SELinux confines to ``sysadm_t``.'
+      - '``cloudvip doctor`` reports a detached interface as one failure, and no longer
+        blames the policy for it.'
+      - '``cloudvip_forwarding: none`` switched forwarding off on a former router
+        that had forwarded before cloudvip. It now stays on.'
+      - '``rp_filter = 1`` in ``/etc/sysctl.conf`` could drop a VIP''s packets after
+        ``sysctl -p`` or a start of tuned. Each VIP''s interface now has its own loose
+        filter, and ``cloudvip doctor`` names the line that overrides one of cloudvip''s
+        kernel settings, also before it takes effect.'
+      - firewall - the interface of a removed POD stayed in firewalld's default zone.
+      - firewalld_policies - rules that ``firewall-cmd --runtime-to-permanent`` had
+        saved in the policy ``allow-host-ipv6`` came back at each reload, also after
+        a teardown.
+      - oci - after the instances have moved to another compartment, a run keeps using
+        the cluster's security groups, and moves the nodes' permissions. It used to
+        fail on the name of the old policy. Nodes in different compartments can fence
+        each other.
+      - vip_agent - on a clone of a node, ``cloudvip doctor`` no longer advises taking
+        the original's address.
+      - 'vips.yml - refused every new POD with "Not only VIPs have changed", and with
+        ``cloudvip_cloud: command`` a new VIP near the provider''s rate limit. It
+        now refuses only the settings that need ``site.yml``, and names each by its
+        variable.'
+      major_changes:
+      - The engine ``existing_pacemaker`` serves VIPs in a Pacemaker cluster that
+        you have built. ``site.yml`` installs the agent and prints the resource, and
+        never changes the cluster. See ``docs/existing-pacemaker.md``, also for the
+        way from ``ocivip``.
+      minor_changes:
+      - A POD's ``nsg_ids`` puts the VNICs that the run attaches into network security
+        groups of yours.
+      - A VIP or a POD takes ``mtu``, the MTU of its interface on every node. Deleting
+        the key and a teardown restore the former value.
+      - A VIP's ``ports`` opens ports for its clients, in the nodes' firewall and
+        in a security group of the cluster.
+      - A bug report has each node's SELinux and FIPS mode, and its recent denials
+        by SELinux and fapolicyd.
+      - A node whose firewall closes one of a VIP's ``ports`` would not take over
+        the VIP's group, and a holder gives way to a node where it is open.
+      - A run and ``status.yml`` warn of a service's socket unit that listens on a
+        standby, where nothing answers its connections.
+      - A run refuses to put VIPs into one group while different nodes serve them,
+        and prints the move to make first. It used to move and interrupt them.
+      - A run replaces corosync's key without a restart if a node has ``/etc/corosync/authkey.new``.
+        See "A new corosync key" in ``docs/operations.md``.
+      - A run's summary names route tables, subnets and the interfaces of former nodes
+        beside their IDs, and says ``replaced`` for a replaced node. Every change
+        in a cloud is also printed after its task, so a shortened list can be read
+        in full.
+      - A start of a service is proved after 10 s of uptime. A planned move waits
+        for that, and the verdict names a service that has yet to reach it.
+      - Each group in ``cloudvip status --json`` has the new key ``failed_services``.
+      - Tasks that change a node or a cloud through ``cloudvip.ha.call`` list their
+        modules and commands in ``runs``, and ``plugins/functions.md`` is an index
+        of the called functions.
+      - The README of a role shows only the entry points and inputs that are meant
+        for users, with their defaults in plain words. The others keep working, and
+        ``ansible-doc -t role`` lists them.
+      - The fact ``cloudvip_vnic`` has the node's ``claims``, and the module ``pacemaker_cib``
+        has the option ``running``.
+      - The manual has fewer pages. ``automatic-actions.md`` is now part of ``moves.md``,
+        ``checks.md`` of ``services.md``, ``monitoring.md`` of ``notifications.md``,
+        ``ownership.md`` of ``permissions.md``, and ``retry-policy.md`` of ``agent.md``.
+        ``architecture.md`` has a glossary, and ``support.md`` has all steps for old
+        releases.
+      - The manual has procedures for a node that is cloned from its peer, a new shape,
+        and another compartment.
+      - The metric ``cloudvip_defects`` also counts the defects for which a node gives
+        way, so ``CloudvipNotAllIsWell`` reports one such node of three.
+      - The module ``pacemaker_info`` returns the ``group`` and the ``revision`` of
+        cloudvip's resources.
+      - The output of ``cloudvip status --json`` has ``udp_listeners``, ``closed_at_vips``
+        and ``vip_ports`` on nodes with services.
+      - The refusal of an inventory file names a no-break space after a key's colon
+        or in the indentation, with its line.
+      - With SELinux, ``cloudvip doctor`` names a wrong label that would keep a service
+        from starting, and a missing module ``cloudvip_keepalived``.
+      - '``cloudvip doctor`` tries the resource agents, the fence agent, the alert,
+        the notifier and the hooks'' programs as the users that run them. It names
+        fapolicyd if that denies one, with the command that allows it.'
+      - '``cloudvip doctor`` warns of a broken resolver. The cached addresses of the
+        cloud''s API used to hide it until the next boot.'
+      - '``move.yml``, ``maintenance.yml``, ``update.yml``, ``remove_node.yml`` and
+        ``drill.yml`` examine the cloud first, as ``status.yml`` does, and move no
+        group to a node whose security rules would refuse its clients. Without a cloud
+        login they go on, and say "Not examined".'
+      - '``update.yml`` says that a cluster is up to date if no node needs new packages
+        or a reboot.'
+      - firewall - the role opens the ``ports`` of a VIP with firewalld, iptables,
+        nftables and ufw, only at the VIP's address. With firewalld, it writes a third
+        policy, ``cloudvip-ports``.
+      - lab - Oracle Cloud enforces egress rules, stateless rules, source ports, types
+        of ICMP and rules for IPv6. A subnet of a topology takes ``egress`` and ``default_rules``,
+        and a rule takes ``stateless`` and ``source_ports``. A rule for ``0.0.0.0/0``
+        no longer admits IPv6. Labs that an earlier version has saved cannot be restored.
+      - lab - Oracle Cloud has the compartment ``spare``, and ``ChangeInstanceCompartment``.
+      - lab - Oracle Cloud omits fields as the real API does. Releases up to 0.3.0
+        need ``lab api add --effect all_fields``.
+      - lab - the routers of the topologies ``vrouters``, ``customers`` and ``nat``
+        are behind security rules that admit only their traffic.
+      - packet_filter - the new option ``ports`` opens ports at single addresses.
+      release_summary: 'Run ``site.yml`` to upgrade. **With services**, upgrade before
+        their next start: 0.6.0 moves a group between healthy nodes for ever if an
+        application needs a few retries while its database warms up. **With a shared
+        disk**, upgrade because 0.6.0 does not notice a unit that mounts the disk
+        on a standby, as Debian''s PostgreSQL does, which can corrupt it. The verdict
+        now reads the cloud''s security rules, so it can report a missing rule in
+        a cluster that was well before. New are a VIP''s ``ports`` and ``mtu``, and
+        the engine ``existing_pacemaker``.'
+    fragments:
+    - corosync-key.yml
+    - destroy.yml
+    - disks.yml
+    - doctor-causes.yml
+    - dropping-routers.yml
+    - existing-pacemaker.yml
+    - firewall-ports.yml
+    - former-routers.yml
+    - hardened-hosts.yml
+    - kernel-settings.yml
+    - lab-security-rules.yml
+    - manual-pages.yml
+    - mtu.yml
+    - new-node-fencing.yml
+    - no-break-space.yml
+    - oci-recorded-api.yml
+    - pod-zone.yml
+    - procedures.yml
+    - regrouping.yml
+    - replies.yml
+    - report-pseudonyms.yml
+    - reviewable-roles.yml
+    - security-rules.yml
+    - short-timers.yml
+    - socket-units.yml
+    - stale-metrics.yml
+    - start-period.yml
+    - stopping-pacemaker.yml
+    - summary-names.yml
+    - summary.yml
+    - vips-guard.yml
+    objects:
+      role:
+      - description: Apply changes of the VIP groups on their holder, and print the
+          resources that the cluster lacks
+        name: existing_pacemaker
+        namespace: null
+    release_date: '2027-01-04'
