@@ -113,17 +113,18 @@ def test_the_group_returns_from_a_node_on_which_a_required_unit_hangs(cluster):
 @pytest.mark.causes_failures
 @pytest.mark.parametrize(("restart", "seconds"), [("no", 60), ("always", 90)])
 def test_a_service_that_has_failed_on_both_nodes_returns_when_one_is_repaired(cluster, restart, seconds):
-    first, last = cluster.holder, cluster.standby
-    for node in (last, first):
+    holder, standby = cluster.holder, cluster.standby
+    for node in (standby, holder):
         amend_unit(cluster, node, f"[Service]\\nRestart={restart}")
         cluster.sh(node, app.behave("failing-start"))
-    for node in (first, last):
+    for node in (holder, standby):
         wait_until(f"a failure on {node}", lambda n=node: cluster.status(n).get("failed_services"), 90)
 
-    # The worst case: the other node has just begun its turn, which lasts the whole start period with `Restart=`.
-    cluster.sh(last, app.MEND)
+    # The worst case: the group has just returned to the broken holder, where systemd retries a unit with `Restart=`
+    # for the whole start period.
+    cluster.sh(standby, app.MEND)
 
-    wait_for_service(cluster, last, seconds)
+    wait_for_service(cluster, standby, seconds)
 
 
 def test_restarts_by_a_person_and_a_single_crash_move_nothing(cluster):
