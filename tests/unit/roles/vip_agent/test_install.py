@@ -16,6 +16,7 @@ from cloudvip import VERSION
 from jinja2 import Environment, FileSystemLoader, StrictUndefined
 
 from bench.measures import INSTALLED_KB
+from tests.unit.roles.vip_agent.fakes import until
 
 ROOT = Path(__file__).parents[4]
 LIBRARY = ROOT / "roles/vip_agent/files/lib/cloudvip"
@@ -101,6 +102,15 @@ def test_a_running_process_keeps_its_own_version_when_the_archive_is_replaced(no
     replace = f"open('{archive}.new', 'wb').write(bytes(100_000))\nos.replace('{archive}.new', '{archive}')"
 
     run(sys.executable, "-IS", "-c", f"{imports}\n{replace}\nimport cloudvip.clouds.oci")
+
+
+def test_a_detached_process_can_import_more_modules_from_the_archive(node: Path, tmp_path: Path) -> None:
+    imports = (node / "vips").read_text().rpartition("leave(")[0]
+    work = f"lambda: (__import__('cloudvip.clouds.oci.driver'), open('{tmp_path}/imported', 'w'))"
+
+    run(sys.executable, "-IS", "-c", f"{imports}\nfrom cloudvip.base.process import detach\ndetach({work})")
+
+    until((tmp_path / "imported").exists)
 
 
 def test_network_managers_are_kept_off_every_interface_that_the_node_configures(node: Path) -> None:

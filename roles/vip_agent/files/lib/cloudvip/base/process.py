@@ -183,7 +183,7 @@ def _spawn(argv: Sequence[str], output: int, errors: int) -> int:
 
 
 def detach(work: Callable[[], object]) -> None:
-    """Run `work` in a detached background process (double fork) that inherits no open files."""
+    """Run `work` in a detached background process (double fork) that inherits no open file but the program."""
     child = os.fork()
     if child:
         os.waitpid(child, 0)
@@ -197,7 +197,8 @@ def detach(work: Callable[[], object]) -> None:
             os.dup2(null, stream)
         # Close inherited files before the parent continues, because one of them is the group's lock.
         for descriptor in os.listdir("/proc/self/fd"):
-            if int(descriptor) > 2:
+            is_archive = any(entry.startswith(f"/proc/self/fd/{descriptor}/") for entry in sys.path)
+            if int(descriptor) > 2 and not is_archive:
                 with contextlib.suppress(OSError):
                     os.close(int(descriptor))
         if not os.fork():
