@@ -9,7 +9,7 @@ import pytest
 from tests.integration.roles.vip_agent.network import PROGRAM, mac, network
 from tests.unit.roles.vip_agent.fresh_process import PACKAGE
 
-POD_VIP = "10.1.0.4"
+POD_VIP, VIA = "10.1.0.4", " via 10.1.0.9 dev pod"
 CUSTOMERS = [{"name": f"c{n}", "destination": f"172.16.{n}.0/24", "via": "10.1.0.9"} for n in (1, 2)]
 SETUP = {
     "n1": """
@@ -85,11 +85,12 @@ def test_the_route_of_a_routed_network_is_added_and_removed_without_touching_for
     before = router.sh("ip route; nft list ruleset")
     router.configure()
 
-    assert router.run() == [f"ip route add 172.16.{n}.0/24 via 10.1.0.9 dev pod" for n in (1, 2)]
+    routes = [f"{kind}172.16.{n}.0/24{way}" for n in (1, 2) for kind, way in (("unreachable ", ""), ("", VIA))]
+    assert router.run() == [f"ip route add {route}" for route in routes]
     assert router.source_seen("n3", "172.16.1.1") == "10.0.0.3"
     assert router.run() == []
     router.configure(networks=CUSTOMERS[1:])
-    assert router.run() == ["ip route delete 172.16.1.0/24 via 10.1.0.9 dev pod"]
+    assert router.run() == [f"ip route delete {route}" for route in routes[:2]]
     assert router.source_seen("n3", "172.16.1.1") == ""
     router.run("remove")
     assert router.sh("ip route; nft list ruleset") == before

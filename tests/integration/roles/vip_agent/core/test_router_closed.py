@@ -58,6 +58,32 @@ def test_after_nft_flush_ruleset_a_router_forwards_nothing_until_its_rules_are_a
     assert router.sh("ip xfrm policy; ip rule; ip -4 route show table all") == before
 
 
+@pytest.mark.parametrize("loss", ["ip link delete pod", "ip link set pod down"])
+def test_the_networks_behind_a_lost_interface_do_not_follow_the_default_route(router, loss):
+    pod = {
+        "mac": "02:00:17:00:00:09",
+        "address": "10.1.0.5",
+        "prefix": 28,
+        "mtu": 1500,
+        "table": 7000,
+        "vips": [POD_VIP],
+    }
+    router.sh("ip route add default via 10.0.0.2")
+    router.configure(snat=True, isolated=True)
+    file = router.machines.directory / "n1/config.json"
+    file.write_text(json.dumps({**json.loads(file.read_text()), "interfaces": [{**pod, "gateway": "10.1.0.1"}]}))
+    router.run()
+
+    def way_to(address):
+        found = router.machines.run("n1", "ip", "route", "get", address, "from", "10.0.0.3", "iif", "eth0")
+        return found.stdout or found.stderr
+
+    assert all("dev pod" in way_to(address) for address in ("172.16.1.1", "10.1.0.9"))
+    router.sh(loss)
+    assert all("No route to host" in way_to(address) for address in ("172.16.1.1", "10.1.0.9"))
+    assert "via 10.0.0.2" in way_to("172.16.9.1")
+
+
 def test_a_router_forwards_nothing_if_nft_fails(router):
     router.configure(snat=True)
     broken = 'mount --bind /bin/false /usr/sbin/nft; exec "$@"'

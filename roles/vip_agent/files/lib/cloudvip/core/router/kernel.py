@@ -181,10 +181,11 @@ def _load(table: str) -> None:
 
 
 def _put_routes(mover: Mover, routing: Routing, interfaces: Sequence[Interface]) -> List[str]:
-    wanted, lines = routes.wanted(routing, interfaces), []
+    forwarded, lines = routes.wanted(routing, interfaces), []
     missing: Set[routes.StaticRoute] = set()
     stale: Set[routes.StaticRoute] = set()
-    for kind in (routes.FORWARDING, routes.ANNOUNCED):
+    kinds = {routes.FORWARDING: forwarded, routes.ANNOUNCED: forwarded, routes.LAST_RESORT: routes.unreachable(routing)}
+    for kind, wanted in kinds.items():
         present = routes.read(mover.netdev, kind)
         missing, stale = missing | (wanted - present), stale | (present - wanted)
         # `replace` would overwrite a foreign route with our metric. With `append`, the foreign route keeps precedence.

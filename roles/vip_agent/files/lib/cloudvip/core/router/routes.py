@@ -14,16 +14,21 @@ METRIC = 7000
 # the traffic: systemd-networkd never deletes `proto kernel` routes. FRR ignores those, so the second one is there to be
 # announced. FRR takes a metric's top byte as the distance; with 254, the route displaces none of FRR's own.
 FORWARDING, ANNOUNCED = ("kernel", METRIC), ("static", (254 << 24) + METRIC)
+# The routes through an interface vanish with it, and their packets would follow the default route, past isolation and
+# SNAT. So each network and subnet always has an `unreachable` route too, which loses to every other.
+LAST_RESORT = ("kernel", (255 << 24) + METRIC)
 
 
 class StaticRoute(NamedTuple):
-    """A route of the main table. via: empty if the destination is on the link."""
+    """A route of the main table. via: empty if the destination is on the link, or without `interface` unreachable."""
 
     destination: str
     via: str
     interface: str
 
     def __str__(self) -> str:
+        if not self.interface:
+            return "unreachable " + self.destination
         return f"{self.destination}{self.via and ' via ' + self.via} dev {self.interface}"
 
 
@@ -37,6 +42,12 @@ def wanted(routing: Routing, interfaces: Sequence[Interface]) -> Set[StaticRoute
     }
 
 
+def unreachable(routing: Routing) -> Set[StaticRoute]:
+    """Return the routes of the kind LAST_RESORT."""
+    networks = (network.destination for subnet in routing.subnets for network in subnet.networks)
+    return {StaticRoute(destination, "", "") for destination in (*routing.attached, *networks)}
+
+
 def list_json(ip: Ip, *arguments: str) -> List[Dict[str, Any]]:
     """Run `ip -json -4` with the arguments, and return the listed routes or rules. Raises NetdevError."""
     try:
@@ -47,17 +58,19 @@ def list_json(ip: Ip, *arguments: str) -> List[Dict[str, Any]]:
 
 def is_ours(route: Dict[str, Any]) -> bool:
     """Return whether cloudvip has created this route from `ip -json route`, judging by its protocol and metric."""
-    is_marked = (route.get("protocol"), route.get("metric")) in (FORWARDING, ANNOUNCED) and "table" not in route
-    return is_marked and {"dst", "gateway", "dev"} <= set(route) and route["dst"] != "default"
+    kinds = (LAST_RESORT,) if route.get("type") == "unreachable" else (FORWARDING, ANNOUNCED) * ("gateway" in route)
+    return (route.get("protocol"), route.get("metric")) in kinds and "table" not in route and route["dst"] != "default"
 
 
 def read(ip: Ip, kind: Tuple[str, int] = FORWARDING) -> Set[StaticRoute]:
     """Return cloudvip's routes of one kind that are in the kernel. Raises NetdevError."""
     # Let ip filter by protocol, because a BGP router may have a million routes. ip then omits that field.
     return {
-        StaticRoute(route["dst"] + ("/32" if "/" not in route["dst"] else ""), route["gateway"], route["dev"])
+        StaticRoute(
+            route["dst"] + ("/32" if "/" not in route["dst"] else ""), route.get("gateway", ""), route.get("dev", "")
+        )
         for route in list_json(ip, "route", "show", "protocol", kind[0])
-        if is_ours(dict(route, protocol=kind[0]))
+        if route.get("metric") == kind[1] and is_ours(dict(route, protocol=kind[0]))
     }
 
 

@@ -5,6 +5,7 @@ import ipaddress
 from typing import Callable, List, NamedTuple, Optional, Sequence, Tuple
 
 from cloudvip.base.config import Config, Reader, is_group_name
+from cloudvip.base.interfaces import vip_interfaces
 from cloudvip.base.model import Vip
 from cloudvip.base.netdev import LOOPBACK, Interface, find, name_of
 
@@ -57,7 +58,11 @@ class ClusterTraffic(NamedTuple):
 
 
 class Routing(NamedTuple):
-    """The router's configuration. vips: the VIPs of all groups. own_address: this node's address in the cluster."""
+    """The router's configuration.
+
+    vips: the VIPs of all groups. own_address: this node's address in the cluster. attached: the subnets between which
+    it routes, except the one with that address.
+    """
 
     subnets: Tuple[RoutedSubnet, ...] = ()
     sync: Optional[SyncSettings] = None
@@ -65,6 +70,7 @@ class Routing(NamedTuple):
     aliases: Tuple[Alias, ...] = ()
     own_address: Optional[str] = None
     cluster: Optional[ClusterTraffic] = None
+    attached: Tuple[str, ...] = ()
 
     @property
     def translated(self) -> List[Vip]:
@@ -177,4 +183,10 @@ def routing_of(config: Config) -> Routing:
         _address(config.file.object("site").object("addresses"), config.node) if "site" in config.file.names() else None
     )
     cluster = _cluster(top.object("cluster")) if "cluster" in top.names() else None
-    return Routing(subnets, sync, tuple(vips.values()), aliases, own, cluster)
+    routed = {vip.address for name in config.routed for vip in config.groups[name].vips}
+    attached = tuple(
+        str(ipaddress.IPv4Network((each.address, each.prefix), strict=False))
+        for each in vip_interfaces(config.file)
+        if each.address != own and routed.intersection(each.vips)
+    )
+    return Routing(subnets, sync, tuple(vips.values()), aliases, own, cluster, attached)
