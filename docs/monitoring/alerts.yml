@@ -53,14 +53,14 @@ groups:
             If a node is lost meanwhile, all VIPs of cluster {{ $labels.vip_cluster }} stop. `cloudvip doctor` on the node says where to look.
 
       - alert: CloudvipVipPending
-        expr: cloudvip_group_pending_vips > 0
+        expr: cloudvip_vip_pending == 1
         for: 2m
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.instance }} cannot serve all VIPs of group {{ $labels.group }}"
+          summary: "{{ $labels.instance }} holds {{ $labels.vip }} ({{ $labels.address }}), which is pending: {{ $labels.cause }}"
           description: >-
-            Usually somebody has deleted an address or a route. `cloudvip status` on the node says which, and the playbook creates it again.
+            The other VIPs of group {{ $labels.group }} are not affected. `cloudvip doctor` on the node has the reason and the remedy.
 
       - alert: CloudvipGroupStuck
         expr: cloudvip_group_stuck == 1

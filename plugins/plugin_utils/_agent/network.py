@@ -99,8 +99,7 @@ def former_groups(model: Model, fact: Mapping[str, Any]) -> dict[str, list[str]]
 def until_released(config: Mapping[str, Any], model: Model, node: str, fact: Mapping[str, Any]) -> dict[str, Any]:
     """Return a transitional config.json that keeps the removed groups and interfaces until the engine is updated.
 
-    Until then, keepalived tracks the interface of a removed VIP. If a reboot left that interface down, keepalived would
-    stay in the state FAULT.
+    Until then, the holder's claim has the removed VIPs. If one lost its interface, the group would go to another node.
     """
     interfaces = configured_interfaces(model, node, fact["vnics"], retired(model, node, fact))
     return with_former_groups({**config, **interfaces}, former_groups(model, fact))

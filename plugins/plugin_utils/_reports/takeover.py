@@ -69,7 +69,7 @@ def objections(
     if node not in cluster.statuses:
         return [Objection(NOT_ASKED, "is not part of this run")]
     status = cluster.statuses[node]
-    found = list(_reported_objections(status, group))
+    found = list(_reported_objections(status, group, _lacked_like_the_holder(cluster, node)))
     holders = [holder for holder in cluster.holders(group) if holder != node]
     if holders_without_heartbeat := [holder for holder in holders if holder in peers_without_heartbeat(cluster, node)]:
         text = f"it does not hear {' and '.join(holders_without_heartbeat)}"
@@ -225,11 +225,23 @@ def _reports(status: Status, kind: str) -> bool:
     return any(objection.kind == kind for objection in _reported_objections(status, ""))
 
 
-def _reported_objections(status: Status, group: str) -> Iterator[Objection]:
-    """Yield the objections that a node reports in its own status, as far as they concern the group."""
+def _lacked_like_the_holder(cluster: ClusterStatuses, node: str) -> set[str]:
+    """Return the addresses whose links a node lacks, and which no other would lose by handing its groups to it."""
+    vips = {
+        name: [vip for group in status["groups"].values() for vip in group.get("vips", ())]
+        for name, status in cluster.statuses.items()
+    }
+    lacked = {vip["address"] for vip in vips[node] if vip.get("link") in ("missing", "no carrier")}
+    pending = {vip["address"] for each in vips.values() for vip in each if vip.get("pending") and not vip["claimed"]}
+    return lacked if cluster.nodes == [node] else lacked & pending
+
+
+def _reported_objections(status: Status, group: str, excused: Collection[str] = ()) -> Iterator[Objection]:
+    """Yield the objections that a node reports about the group, except those that concern only `excused` addresses."""
     reported = status["reasons"] if "reasons" in status else list(_older_reasons(status))
     for reason in reported:
-        if not group or group in (reason.get("groups") or [group]):
+        is_excused = set(reason.get("vips") or [""]) <= set(excused)
+        if not is_excused and (not group or group in (reason.get("groups") or [group])):
             yield Objection(reason["kind"], reason["text"], reason["remedy"], reason["temporary"])
     if status.get("engine") == "":
         yield Objection(NO_ENGINE, "has no engine set up to start a takeover", _SITE)

@@ -217,6 +217,8 @@ def _serving_problems(cluster: ClusterStatuses) -> Iterator[Problem]:
         without_status = [node for node in cluster.nodes if node in cloud_holders and node not in cluster.statuses]
         if len(holders) > 1:
             yield Problem(f"split brain: {' and '.join(holders)} serve {address}")
+        elif any(vip.get("pending_cause") for vip in vips if vip["address"] == address):
+            continue
         elif not holders and without_status:
             text = f"the cloud delivers {address} to {without_status[0]}, which has not reported its status"
             yield Problem(text, True, "if no other node takes over, see 'Nobody serves a VIP' in docs/diagnosis.md")
@@ -264,7 +266,8 @@ def _cloud_problems(cluster: ClusterStatuses) -> Iterator[Problem]:
 
 def _defect_problems(cluster: ClusterStatuses) -> Iterator[Problem]:
     for node, status in cluster.statuses.items():
-        may_heal = not (is_withdrawn(cluster, node) or status.get("has_failed_before"))
+        is_detached = any(vip.get("link") == "missing" for vip in _vips(status))
+        may_heal = not (is_withdrawn(cluster, node) or status.get("has_failed_before") or is_detached)
         yield from (Problem(f"{node}: {each['text']}", may_heal, each["remedy"]) for each in status.get("defects", ()))
         ports = (each for each in standbys.port_problems(cluster, status) if each.unit and not each.is_essential)
         yield from (Problem(f"{node}: {each.text}", False, each.remedy) for each in ports)
@@ -299,6 +302,9 @@ def node_problems(cluster: ClusterStatuses, node: str) -> Iterator[Problem]:
     for kind, text, remedy, is_temporary in found:
         yield Problem(text if kind in _PRESENCE_KINDS else f"would not take over: {text}", is_temporary, remedy)
     for vip in _vips(cluster.statuses[node]) if node in cluster.statuses else ():
+        if vip.get("pending_cause"):
+            # The node reports it as a defect or as missing, with a remedy.
+            continue
         if vip["cloud"] == "unknown":
             if not found:
                 yield Problem(f"who has {vip['address']} is unknown: {vip['detail']}")

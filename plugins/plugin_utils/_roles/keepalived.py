@@ -18,7 +18,6 @@ from .._base.types import Model
 from .._engines.keepalived import owner
 from .._engines.keepalived.instances import keepalived_first_groups, keepalived_instances
 from .._engines.keepalived.transition import RunningKeepalived, plan_transition
-from .._inventory.inputs import facts_of
 from .role import Result, RolePlanner
 
 # Seconds between keepalived's checks of the consumer.
@@ -55,9 +54,8 @@ class KeepalivedPlanner(RolePlanner):
             return {"needs_steps": False, "held": [], "first": [], "second": []}
         words = answer["stdout"].split()
         claimed = [group["name"] for group in self.model["groups"] if f"claimed-{group['name']}.json" in words]
-        site = facts_of([self.task.node], self.task.hostvars, {})[self.task.node].get("site", {})
         features = [self.task.variable_of(node, "__keepalived_features") for node in self.internal("present_nodes")]
-        running = RunningKeepalived(self.conf, words, claimed, site.get("groups", {}))
+        running = RunningKeepalived(self.conf, words, claimed)
         return plan_transition(self.model, running, partial(self._instances, features))
 
     def _instances(self, features: list[dict[str, Any]], model: Model) -> list[dict[str, Any]]:

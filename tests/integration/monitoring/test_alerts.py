@@ -156,7 +156,7 @@ CAUSES: dict[str, tuple[dict[str, str | None], set[tuple[str, str]]]] = {
         {("CloudvipConnectionTableFull", "n1")},
     ),
     "a pending VIP": (
-        {series("cloudvip_group_pending_vips", "n1", group="main"): always(1)},
+        {series("cloudvip_vip_pending", "n1", group="main", vip="pod2", cause="link"): always(1)},
         {("CloudvipVipPending", "n1")},
     ),
     "an audit that is too old": ({AUDIT: recent(700)}, {("CloudvipAuditTooOld", "n1")}),

@@ -57,37 +57,15 @@ def keepalived_instances(
 
 
 def _instance(model: Model, group: Mapping[str, Any], node: str, shared: Mapping[str, Any]) -> dict[str, Any]:
-    # In check mode, the interfaces of new PODs are missing.
-    bound = [vip["bindings"][node] for vip in group["vips"] if node in vip["bindings"]]
-    interfaces = dict.fromkeys(binding["interface"] for binding in bound)
-    # Track the VIPs' interfaces, except the interface that sends the adverts, which keepalived always tracks.
-    tracked = [interface for interface in interfaces if interface != shared["interface"]]
-    definitions = _definitions(model, node)
     return {
         **shared,
         "name": group["name"],
         "virtual_router_id": group["virtual_router_id"],
         "priority": _priorities(model["nodes"], group["preferred_node"])[node],
-        "tracked": tracked,
-        "definitions": {
-            shared["interface"]: f"$address_{shared['source'].replace('.', '_')}",
-            **{interface: definitions[interface] for interface in tracked},
-        },
+        # The agent watches the VIPs' links, and steps down only for a better peer. Users' templates read this key.
+        "tracked": [],
+        "definitions": {shared["interface"]: f"$address_{shared['source'].replace('.', '_')}"},
         "marker": f"192.0.2.{group['virtual_router_id']}/32",
-    }
-
-
-def _definitions(model: Model, node: str) -> dict[str, str]:
-    """Return a keepalived variable for each VIP interface, named by MAC or IP address so that it survives a rename."""
-    vips = (vip for group in model["groups"] for vip in group["vips"] if node in vip["bindings"])
-    bound = {vip["bindings"][node]["interface"]: vip["bindings"][node] for vip in vips}
-    macs = [binding["mac"] for binding in bound.values()]
-    # The VLANs of an interface share its MAC address, and only their own addresses tell them apart.
-    return {
-        interface: f"$mac_{binding['mac'].lower().replace(':', '')}"
-        if macs.count(binding["mac"]) == 1
-        else f"$address_{binding['primary'].replace('.', '_').replace(':', 'x')}"
-        for interface, binding in bound.items()
     }
 
 
@@ -122,5 +100,8 @@ def _held(status: Mapping[str, Any]) -> list[str]:
     return [
         name
         for name, group in status["groups"].items()
-        if group["claimed"] and not any(vip["cloud"] == "elsewhere" and not vip.get("gone") for vip in group["vips"])
+        if group["claimed"]
+        and not any(
+            vip["cloud"] == "elsewhere" and not (vip.get("gone") or vip.get("pending")) for vip in group["vips"]
+        )
     ]

@@ -16,7 +16,7 @@ After each step, the backups have an instance for every VIP, so a run may end th
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Collection, Mapping, Sequence
+from collections.abc import Callable, Collection
 from dataclasses import dataclass
 from typing import Any
 
@@ -36,13 +36,11 @@ class RunningKeepalived:
     :param conf: the text of its keepalived.conf
     :param markers: the addresses on its loopback interface, with their prefix lengths
     :param claimed: the groups that it has claimed, including the new ones that the run has adopted
-    :param groups: the addresses of each group before the run
     """
 
     conf: str
     markers: Collection[str]
     claimed: Collection[str]
-    groups: Mapping[str, Sequence[str]]
 
 
 def plan_transition(
@@ -57,9 +55,7 @@ def plan_transition(
     present = {int(number): name for name, number in _INSTANCE.findall(running.conf)}
     # keepalived identifies an instance by its ID, and keeps the state of one that only gets another name.
     wanted_ids = {group["virtual_router_id"] for group in model["groups"]}
-    old_groups = [
-        _old_group(model, running, name, number) for number, name in present.items() if number not in wanted_ids
-    ]
+    old_groups = [_old_group(name, number) for number, name in present.items() if number not in wanted_ids]
     planned = instances_of({**model, "groups": [*model["groups"], *old_groups]})
     wanted = planned[: len(model["groups"])]
     # An old instance has new priorities, with which it must not preempt its master.
@@ -74,11 +70,8 @@ def plan_transition(
     }
 
 
-def _old_group(model: Model, running: RunningKeepalived, instance: str, number: int) -> ModelGroup:
-    """Return the group of an old instance, with its remaining VIPs, whose interfaces the instance tracks."""
-    name = instance.removesuffix(_FORMER)
-    vips = [vip for group in model["groups"] for vip in group["vips"] if vip["address"] in running.groups.get(name, ())]
-    return {"name": name, "virtual_router_id": number, "preferred_node": None, "vips": vips}
+def _old_group(instance: str, number: int) -> ModelGroup:
+    return {"name": instance.removesuffix(_FORMER), "virtual_router_id": number, "preferred_node": None, "vips": []}
 
 
 def _joined(new: list[Instance], old: list[Instance]) -> list[Instance]:

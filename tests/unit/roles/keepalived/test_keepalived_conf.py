@@ -149,9 +149,8 @@ def test_keepalived_writes_vrrp_state_changes_to_cloudvip_s_notify_fifo() -> Non
     assert conf(model())["global_defs"]["vrrp_notify_fifo"] == "/run/cloudvip/vrrp.fifo"
 
 
-def test_an_instance_tracks_the_vip_interfaces_other_than_its_own() -> None:
-    assert list(main()["track_interface"]) == ["$mac_020017000005"]
-    assert "track_interface" not in main(model(interfaces=("ens3",)))
+def test_an_instance_does_not_go_into_fault_for_the_link_of_one_vip() -> None:
+    assert "track_interface" not in main()
 
 
 def test_interfaces_are_identified_by_ip_or_mac_address_to_survive_a_rename() -> None:

@@ -65,7 +65,6 @@ class Vrrp:
             template("keepalived.conf.j2", __keepalived_instances=self.loaded[node], **variables),
             [f"192.0.2.{number}/32" for number, master in self.masters.items() if master == node],
             [name for name, (_, addresses) in self.after.items() if self.holders.get(addresses[0]) == node],
-            {name: list(addresses) for name, (_, addresses) in BEFORE.items()},
         )
         return plan_transition(cluster_model(self.after), running, partial(instances, node))
 
@@ -106,9 +105,3 @@ def test_one_keepalived_reload_is_enough_if_no_served_vip_moves_to_another_vrrp_
     vrrp = Vrrp(dict.fromkeys("abcd", "vr2"), after)
 
     assert not any(vrrp.plan(node)["needs_steps"] for node in NODES)
-
-
-def test_a_vrrp_instance_that_is_being_replaced_still_tracks_the_interfaces_of_its_vips() -> None:
-    vrrp = Vrrp(dict.fromkeys("abcd", "vr2"), CHANGES["renamed on two nodes"])
-
-    assert {each["name"]: each["tracked"] for each in vrrp.plan("vr1")["first"]} == {name: ["ens5"] for name in BEFORE}

@@ -59,7 +59,7 @@ def no_selinux(monkeypatch: pytest.MonkeyPatch) -> None:
 @pytest.fixture(autouse=True)
 def durable_directory(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
     """Keep the movers out of this machine's /var/lib and /run."""
-    monkeypatch.setattr("cloudvip.core.mover.DURABLE_DIRECTORY", str(tmp_path / "durable"))
+    monkeypatch.setattr("cloudvip.core.node.DURABLE_DIRECTORY", str(tmp_path / "durable"))
     monkeypatch.setattr("cloudvip.engines.pacemaker.unit.State", lambda: State(str(tmp_path / "run")))
 
 
@@ -146,6 +146,14 @@ class Bench:
         output, errors = io.StringIO(), io.StringIO()
         code = main(["cloudvip", *arguments], output, errors, lambda: self.mover)
         return code, output.getvalue(), errors.getvalue()
+
+    def meet_a_better_peer(self):
+        """Let vr2 seem able to serve whatever this node cannot."""
+        self.mover.better_peers = lambda *_: "vr2"
+
+    def pending(self):
+        """Return the cause of each pending VIP of the group `main`, by address."""
+        return {address: each.cause for address, each in self.state.claim("main").pending.items()}
 
     def has(self, address: str) -> bool:
         """Whether an interface of the node has that address."""

@@ -156,7 +156,7 @@ class FakeDriver(Driver):
 class FakeIp:
     """A fake `ip` command that works on interfaces in memory.
 
-    broken: every call fails with this text. stuck: addresses that cannot be added or removed.
+    broken: every call fails with this text. stuck: addresses that only `lo` can add or remove.
     meanwhile: called once, right before the next change. batches: the batches of commands received.
     """
 
@@ -211,14 +211,15 @@ class FakeIp:
         verb, address, prefix, interface = match[1], match[2], int(match[3]), match[4]
         v6, v4 = (128, " nodad preferred_lft 0 noprefixroute"), (32, " noprefixroute")
         lingers = interface == "lo" and re.match(r" valid_lft \d+ preferred_lft 0 ", match[5] or "")
+        v4 = (32, " scope host noprefixroute") if interface == "lo" else v4
         assert verb == "delete" or lingers or (prefix, match[5]) == (v6 if ":" in address else v4), line
-        here = self.addresses[interface]
+        here = self.addresses.setdefault(interface, {}) if interface == "lo" else self.addresses[interface]
         if verb == "replace":
-            if address in self.stuck:
+            if address in self.stuck and interface != "lo":
                 return False
             here[address] = prefix
             return True
-        if here.get(address) != prefix or address in self.stuck:
+        if here.get(address) != prefix or (address in self.stuck and interface != "lo"):
             return False
         del here[address]
         return True

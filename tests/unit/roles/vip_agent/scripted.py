@@ -74,6 +74,9 @@ class ScriptedNode:
         for file in (self.script, self.secrets, self.script.parent):
             file.chmod(0o700)
 
+    def meet_a_better_peer(self):
+        self.mover.better_peers = lambda *_: "n2"
+
     def assign(self, vip, owner):
         (self.provider / vip).write_text(f"{owner}\n")
 

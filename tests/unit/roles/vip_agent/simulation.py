@@ -13,10 +13,10 @@ from unittest.mock import Mock
 
 from cloudvip.base.clock import Clock
 from cloudvip.base.model import Claim
-from cloudvip.base.state import State
+from cloudvip.base.state import FAILING_BACK, HANDING_OVER, State
 from cloudvip.cli import targets
 from cloudvip.core.maintenance import Maintenance
-from cloudvip.core.mover import FAILING_BACK, HANDING_OVER, Mover
+from cloudvip.core.mover import Mover
 from cloudvip.engines.exchange import HealthExchange, decode
 from cloudvip.policy import attempt, examiner, fitness, health
 from cloudvip.report.doctor import staying

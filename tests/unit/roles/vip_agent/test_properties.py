@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Property tests: invariants of `decide`, and that each parser returns a result or raises its own error."""
+"""Property tests: invariants of the decisions, and that each parser returns a result or raises its own error."""
 
 from __future__ import annotations
 
@@ -14,15 +14,15 @@ import pytest
 from cloudvip.base import interfaces, netdev, packet_filter, transport
 from cloudvip.base.config import ConfigError, Reader, read
 from cloudvip.base.errors import CloudError
-from cloudvip.base.model import LinkState, Observation, Operation, Outcome, Presence, Vip, decide
+from cloudvip.base.model import LinkState, Observation, Outcome, Presence, Vip, decide_audit, decide_monitor
 from cloudvip.base.mtu import Mtus
+from cloudvip.base.netdev import observations
 from cloudvip.base.process import ProcessError
 from cloudvip.base.state import State
 from cloudvip.base.systemd import Unit
 from cloudvip.clouds.l2 import neighbours
 from cloudvip.clouds.oci.token import lifetime
 from cloudvip.core import checks, config_file, services
-from cloudvip.core.mover import observations
 from cloudvip.engines.keepalived import adverts
 from cloudvip.engines.keepalived.config import election_seconds
 from cloudvip.engines.keepalived.consumer import latest_events
@@ -60,7 +60,7 @@ def directory():
         yield Path(name)
 
 
-# decide
+# Decisions
 
 VIPS = [Vip.from_json({**POD1, "address": f"10.0.0.{number}"}) for number in range(4)]
 STATES = st.tuples(st.booleans(), st.booleans(), *map(st.sampled_from, (Presence, Presence, LinkState)))
@@ -68,57 +68,23 @@ GROUPS = st.lists(STATES, max_size=len(VIPS)).map(
     lambda states: [Observation(VIPS[i], *s) for i, s in enumerate(states)]
 )
 OPTIONS = st.fixed_dictionaries({name: st.booleans() for name in ("interrupted", "repair", "exclusive")})
-WATCHING = st.sampled_from([Operation.MONITOR, Operation.AUDIT])
 
 
-@given(st.sampled_from(Operation), GROUPS, OPTIONS)
-def test_no_vip_is_both_added_and_removed_and_a_failure_has_a_reason(operation, group, options):
-    decision = decide(operation, group, **options)
-
-    assert not {vip.address for vip in decision.assign + decision.add} & {vip.address for vip in decision.remove}
-    if decision.outcome is Outcome.FAILED:
-        assert decision.reason
-        assert not decision.assign + decision.add + decision.remove
-
-
-@given(GROUPS, OPTIONS)
-def test_a_release_always_succeeds_and_removes_every_vip(group, options):
-    decision = decide(Operation.RELEASE, group, **options)
-
-    assert (decision.outcome, decision.assign, decision.add) == (Outcome.SUCCESS, (), ())
-    assert decision.remove == tuple(seen.vip for seen in group)
-
-
-@given(GROUPS, OPTIONS)
-def test_a_claim_assigns_all_vips_or_none(group, options):
-    decision = decide(Operation.CLAIM, group, **options)
-
-    wanted = tuple(seen.vip for seen in group if seen.wanted)
-    assert decision.assign == (wanted if decision.outcome is Outcome.SUCCESS else ())
-
-
-@given(GROUPS, OPTIONS)
-def test_an_apply_never_fails_and_does_not_touch_served_vips(group, options):
-    decision = decide(Operation.APPLY, group, **options)
-
-    assert decision.outcome is Outcome.SUCCESS
-    assert not [s for s in group if s.wanted and s.claimed and s.vip in decision.assign + decision.remove]
-
-
-@given(GROUPS, OPTIONS)
-def test_an_audit_treats_a_vip_whose_cloud_location_is_unknown_as_assigned_to_this_node(group, options):
+@given(GROUPS, st.booleans())
+def test_an_audit_treats_a_vip_whose_cloud_location_is_unknown_as_assigned_to_this_node(group, exclusive):
     unknown = [seen._replace(cloud=Presence.UNKNOWN) for seen in group]
     here = [seen._replace(cloud=Presence.HERE) for seen in group]
 
-    assert decide(Operation.AUDIT, unknown, **options) == decide(Operation.AUDIT, here, **options)
+    assert decide_audit(unknown, (), exclusive) == decide_audit(here, (), exclusive)
 
 
-@given(WATCHING, GROUPS, OPTIONS)
-def test_a_monitor_or_an_audit_touches_only_claimed_vips_and_only_to_repair(operation, group, options):
-    decision = decide(operation, group, **options)
+@given(GROUPS, OPTIONS)
+def test_a_monitor_adds_only_claimed_vips_and_only_to_repair_and_a_failure_has_a_reason(group, options):
+    decision = decide_monitor(group, **options)
 
     allowed = [seen.vip for seen in group if seen.claimed and options["repair"]]
-    assert [vip for vip in decision.assign + decision.add + decision.remove if vip not in allowed] == []
+    assert [vip for vip in decision.add if vip not in allowed] == []
+    assert decision.outcome is not Outcome.FAILED or (decision.reason and not decision.add)
 
 
 # HTTP
@@ -355,4 +321,4 @@ def test_any_damaged_claim_file_is_ignored_or_can_be_released(directory):
 
         seen = observations(None, state.claim("main"), found)
 
-        ip.change(found, remove=decide(Operation.RELEASE, seen).remove)
+        ip.remove(found, [each.vip for each in seen])

@@ -44,7 +44,7 @@ def test_a_physical_bridge_port_with_any_name_counts_as_an_uplink_and_open_vswit
         ("no uplink", "veth0 nomaster", False),
     ],
 )
-def test_the_monitor_and_doctor_fail_only_when_the_last_uplink_is_lost(tmp_path, stack, fault, fails):
+def test_a_vip_is_pending_and_doctor_fails_only_when_the_last_uplink_is_lost(tmp_path, stack, fault, fails):
     commands, top = STACKS[stack]
     script = f"{BRIDGE}ip link add eth1 type veth peer name switch; {commands}; ip address add 10.0.0.1/24 dev {top}"
     with network(tmp_path) as net:
@@ -55,5 +55,6 @@ def test_the_monitor_and_doctor_fail_only_when_the_last_uplink_is_lost(tmp_path,
 
         net.run("n1", "ip", "link", "set", *fault.split()).check_returncode()
 
-        assert (net.agent("n1", "monitor") != RUNNING) == fails
+        net.agent("n1", "monitor")
+        assert ("is pending" in net.log("n1")) == fails
         assert (f"failure {top}: no uplink" in net.cloudvip("n1", "doctor").stdout) == fails

@@ -138,6 +138,19 @@ def test_the_journal_has_the_request_id_of_a_failed_call(node, account, count, f
     assert re.search(f'{field}="[^"]*{call}', node.mover.log.lines[-1])
 
 
+@pytest.mark.parametrize("action", ["ReplaceRoute", "AssociateAddress"])
+def test_a_denied_route_or_elastic_ip_costs_only_its_own_vip_until_it_is_permitted(node, account, action):
+    account.fault(effect="status", status=403, code="UnauthorizedOperation", path=action)
+
+    node.mover.claim("main", 30)
+
+    assert list(node.mover.state.claim("main").pending) == ADDRESSES[2:]
+    assert ({*map(account.now.owner, ADDRESSES[:2])}, node.has_all()) == ({N2}, True)
+    account.faults.clear()
+    node.audits(1)
+    assert (node.places(), node.mover.state.claim("main").pending) == ({N2}, {})
+
+
 def test_a_claim_works_with_a_wrong_clock_and_without_the_metadata_service(node, account):
     AwsDriver(node.mover.config(), node.mover.state, node.clock).renew([], 5)
     account.fault(effect="clock", shift_s=3600)

@@ -107,6 +107,7 @@ def test_a_deleted_route_or_elastic_ip_does_not_fail_a_claim_and_is_not_retried_
 
 
 def test_a_403_from_ec2_fails_a_claim_unless_a_read_confirms_that_the_elastic_ip_is_deleted(pair, account):
+    pair.n2.better_peers = lambda *_: "n1"
     account.fault(effect="status", status=403, path="AssociateAddress")
     assert pair.n2.claim("main", 30).outcome is Outcome.FAILED
 
@@ -115,6 +116,7 @@ def test_a_403_from_ec2_fails_a_claim_unless_a_read_confirms_that_the_elastic_ip
 
 
 def test_a_claim_fails_on_a_full_interface_so_that_another_node_can_try(pair, account):
+    pair.n2.better_peers = lambda *_: "n1"
     account.fault(effect="status", status=400, code="PrivateIpAddressLimitExceeded", path="Assign")
 
     assert pair.n2.claim("main", 30).outcome is Outcome.FAILED

@@ -8,7 +8,7 @@ import pytest
 from cloudvip.base.clock import Deadline
 from cloudvip.base.errors import CloudError, ErrorKind
 from cloudvip.base.model import Outcome, Presence
-from cloudvip.core.audit import audit
+from cloudvip.core.audit import audit, retry
 
 from tests.unit.roles.vip_agent.scripted import ScriptedNode
 
@@ -70,6 +70,11 @@ def decide(node):
 
 def claim(node):
     return node.mover.claim("main", 120).outcome
+
+
+def hold(node):
+    """Audit the group as the engines do."""
+    return retry(node.mover, "main") if node.state.needs_retry("main") else audit(node.mover, "main", 20, repair=True)
 
 
 def test_audits_use_at_most_a_third_of_the_nodes_share_of_the_rate_limit(node, provider):
@@ -135,12 +140,12 @@ def test_frequent_status_calls_do_not_keep_the_audit_from_getting_a_fresh_answer
 @pytest.mark.parametrize("failing", [("claim", "locate"), ("claim",)])
 def test_an_engine_that_retries_through_an_outage_stays_within_the_rate_limit(node, provider, failing):
     provider.failing = failing
+    claim(node)
 
-    for _ in ticks(node, 3600, 0):
-        assert claim(node) is Outcome.FAILED
-        for _ in ticks(node, 6, 2):
-            decide(node)
+    for _ in ticks(node, 3600, 2):
+        hold(node)
 
+    assert len(node.state.claim("main").pending) == 5
     assert provider.requests < SHARE
 
 
@@ -150,8 +155,9 @@ def test_retries_are_at_most_a_minute_apart_also_with_a_low_rate_limit(tmp_path,
     provider.failing, times = ("claim",), []
     provider.on_claim = lambda: times.append(node.clock.monotonic())
 
+    claim(node)
     for _ in ticks(node, 3600, 5):
-        assert claim(node) is Outcome.FAILED
+        hold(node)
 
     assert max(later - earlier for earlier, later in pairwise(times)) <= 60
     assert len(times) < 110
@@ -181,7 +187,7 @@ def test_despite_status_polling_a_holder_reclaims_its_vips_within_a_minute_after
         provider.failing = failing
         for _ in ticks(node, seconds, 3):
             report(node)
-            audit(node.mover, "main", 20, repair=True)
+            hold(node)
 
     assert set(provider.owners.values()) == {"n1"}
 

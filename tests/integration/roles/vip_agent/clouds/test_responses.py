@@ -57,6 +57,7 @@ def claim(mover, placement):
     A claim may fail only for lack of credentials, and must then change nothing.
     """
     before = {"outcome": Outcome.FAILED, "local": local(mover), "cloud": placement()}
+    mover.better_peers = lambda *_: "a peer"
     result = mover.claim("main", 20)
     assert result.outcome is Outcome.SUCCESS or "metadata" in result.reason or "federation" in result.reason, result
     return Observation({"outcome": result.outcome, "local": local(mover), "cloud": placement()}, before, result.reason)

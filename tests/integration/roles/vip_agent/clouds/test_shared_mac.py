@@ -53,9 +53,7 @@ def test_clients_in_each_network_learn_of_a_takeover_after_a_power_cut(net: Netw
 
 
 @pytest.mark.parametrize("claim", ["of this version", "of an earlier one"])
-def test_the_monitor_fails_when_the_vlan_is_deleted_and_its_vip_goes_on_no_other_interface(
-    net: Network, claim: str
-) -> None:
+def test_the_vip_of_a_deleted_vlan_is_pending_and_goes_on_no_other_link(net: Network, claim: str) -> None:
     assert net.agent("n1", "start") == RUNNING
     if claim == "of an earlier one":
         file = net.directory / "n1/run/claimed-main.json"
@@ -65,11 +63,11 @@ def test_the_monitor_fails_when_the_vlan_is_deleted_and_its_vip_goes_on_no_other
 
     net.run("n1", "ip", "link", "delete", "vlan3")
 
-    assert net.agent("n1", "monitor") != RUNNING
-    assert not net.has("n1", IN_VLAN)
-    assert f"{IN_VLAN}: the interface vlan3 has gone" in net.log("n1")
+    assert net.agent("n1", "monitor") == RUNNING
+    assert net.run("n1", "ip", "-brief", "address", "show", "to", IN_VLAN).stdout.split()[::3] == ["lo"]
+    assert f"{IN_VLAN} is pending: the interface vlan3 has gone" in net.log("n1")
     assert net.agent("n1", "stop") == RUNNING
-    assert net.agent("n1", "start") != RUNNING
+    assert not net.has("n1", IN_VLAN)
 
 
 def test_a_holder_whose_mac_address_changes_keeps_its_vips_and_is_still_known_to_the_others(net: Network) -> None:

@@ -105,6 +105,7 @@ def test_a_new_claim_moves_lingering_vips_from_loopback_back_to_their_interface_
 
 
 def test_a_node_whose_monitor_has_failed_does_not_linger(net):
+    configure(net, "n1", methodcaller("update", site={"addresses": {"n1": "10.0.0.1", "n2": "10.0.0.2"}}))
     net.run("n1", "ip", "link", "set", "eth0", "down")
     assert net.agent("n1", "monitor") == FAILED
     net.run("n1", "ip", "link", "set", "eth0", "up")

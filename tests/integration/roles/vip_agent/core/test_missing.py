@@ -67,6 +67,7 @@ def test_a_vip_that_has_become_a_vnics_primary_address_counts_as_missing(bench):
 def test_a_claim_fails_on_a_404_that_may_be_a_missing_permission(bench, refused):
     bench.cloud.delete(TRANSIT)
     bench.cloud.faults += [Fault(method, "/privateIps", 404, NOT_FOUND, count=1000) for method in refused]
+    bench.meet_a_better_peer()
 
     assert bench.mover.claim("main", 50).outcome is Outcome.FAILED
     assert not bench.has(POD1["address"])
@@ -185,13 +186,13 @@ def test_a_detached_vip_is_reclaimed_at_every_audit_without_a_back_off(bench):
         assert bench.cloud.vnic_of(POD1) == VNICS["ens5"]
 
 
-def test_a_vip_that_audits_fail_to_reclaim_is_logged_once_as_taken_and_after_a_claim_as_restored(bench, history):
+def test_a_vip_that_audits_fail_to_reclaim_is_logged_once_as_taken_and_pending_and_then_as_restored(bench, history):
     bench.mover.claim("main", 50)
     bench.lose(POD1)
     bench.cloud.faults.append(Fault("PUT", "", 400, {"code": "X", "message": "y"}, count=3))
     bench.audits(3)
-    assert kinds(history) == ["taken"]
+    assert kinds(history) == ["missing", "taken"]
 
     bench.mover.claim("main", 50)
 
-    assert kinds(history) == ["restored", "taken"]
+    assert kinds(history) == ["missing", "restored", "taken"]

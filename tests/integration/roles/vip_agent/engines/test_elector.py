@@ -141,6 +141,19 @@ def scene(bench: Bench, monkeypatch: pytest.MonkeyPatch) -> Iterator[ElectorNode
         elector.shutdown()
 
 
+def test_a_new_leader_with_one_link_down_serves_the_other_vips_and_then_that_one(scene):
+    bench = scene.bench
+    bench.ip.no_carrier.add("ens5")
+
+    scene.hear(True)
+    assert (bench.cloud.vnic_of(TRANSIT), list(bench.pending())) == (TRANSIT["vnic_id"], [POD1["address"]])
+
+    bench.ip.no_carrier.clear()
+    bench.clock.sleep(5)
+    scene.hear(True)
+    assert (bench.cloud.vnic_of(POD1), bench.pending()) == (POD1["vnic_id"], {})
+
+
 def test_a_leader_keeps_the_vip_group_for_30_seconds_after_its_elector_falls_silent(scene: ElectorNode) -> None:
     scene.hear(True)
     assert scene.hear(None)
@@ -202,9 +215,11 @@ def test_a_manual_claim_on_a_node_that_is_not_the_leader_is_released(scene: Elec
 def test_a_node_promoted_during_a_cloud_api_outage_gets_the_vips_when_the_api_is_back(scene: ElectorNode) -> None:
     scene.bench.cloud.faults.append(Fault("PUT", "", 400, None, count=2))
 
-    assert not scene.hear(True)
+    scene.hear(True)
+    assert scene.bench.cloud.vnic_of(POD1) == OTHER_VNIC
     scene.bench.clock.sleep(5)
-    assert scene.hear(True)
+    scene.hear(True)
+    assert scene.bench.cloud.vnic_of(POD1) == POD1["vnic_id"]
 
 
 def test_the_elector_service_exits_and_keeps_the_vip_group_when_the_engine_is_switched(scene: ElectorNode) -> None:

@@ -18,7 +18,7 @@ from cloudvip.engines.keepalived import exchange
 exchange._REPLY_TIMEOUT = 3600
 site = {"addresses": {"n1": "127.0.0.11", "n2": "127.0.0.12"}}
 mover = SimpleNamespace(clock=Clock(), state=None)
-configs = [SimpleNamespace(node=node, site=site, vrrp={}) for node in site["addresses"]]
+configs = [SimpleNamespace(node=node, site=site, vrrp={}, groups={}) for node in site["addresses"]]
 stale, current = (exchange.VrrpHealthExchange(mover, config) for config in configs)
 old = HealthMessage("", {}, generation=Generation(1, "old"))
 many = {"main": [f"10.0.0.{n}" for n in range(200)]}

@@ -125,27 +125,6 @@ def status(*held: str, cloud: str = "here") -> dict[str, Any]:
     }
 
 
-def test_vlans_that_share_a_mac_address_are_tracked_separately() -> None:
-    wanted = model()
-    wanted["groups"][0]["vips"] = [
-        {"bindings": {"vr1": {"interface": f"ens3.{tag}", "mac": "02:00:17:00:00:03", "primary": f"10.0.{tag}.11"}}}
-        for tag in (5, 6)
-    ]
-
-    found = instance(wanted)
-
-    assert [found["definitions"][name] for name in found["tracked"]] == ["$address_10_0_5_11", "$address_10_0_6_11"]
-
-
-def test_a_vnic_that_is_yet_to_be_attached_is_not_tracked() -> None:
-    wanted = model()
-    for vip in wanted["groups"][0]["vips"]:
-        if vip["bindings"]["vr1"]["interface"] == "ens6":
-            del vip["bindings"]["vr1"]
-
-    assert instance(wanted)["tracked"] == ["ens5"]
-
-
 def test_the_preferred_node_has_the_highest_priority_and_the_others_follow_in_inventory_order() -> None:
     assert priorities(model()) == {"vr1": 240, "vr2": 160, "vr3": 80}
     assert priorities(model(main="vr3")) == {"vr3": 240, "vr1": 160, "vr2": 80}

@@ -121,6 +121,7 @@ def test_a_crash_in_a_detached_process_is_logged_to_the_journal(journal):
 @pytest.mark.parametrize("place", ["assign", "_update"])
 def test_a_crash_fails_the_claim_with_a_report_and_leaves_no_address(bench, monkeypatch, place):
     monkeypatch.setattr("cloudvip.clouds.oci.driver.OciDriver." + place, bug)
+    bench.meet_a_better_peer()
 
     result = bench.mover.claim("main", 50)
 

@@ -3,6 +3,7 @@
 
 import pytest
 from cloudvip.base.interfaces import KernelLink
+from cloudvip.base.state import MTU_SET
 from cloudvip.report.doctor import doctor
 from cloudvip.report.verdict import NodeVerdict
 
@@ -33,6 +34,17 @@ def test_an_interface_gets_its_original_mtu_back_after_several_changes(apply, ke
     kernel.links["ens8"] = MANAGED._replace(mtu=1300)
 
     assert [apply({OWN: 1400}), apply({}), apply({})] == [["ens8 mtu 1400"], ["ens8 mtu 9000"], []]
+
+
+def test_the_monitor_learns_of_a_changed_mtu_because_a_driver_may_reset_the_link(apply, bench):
+    apply({})
+    bench.state.remove(MTU_SET)
+    apply({OWN: 9000})
+    assert not bench.state.read(MTU_SET)
+
+    apply({OWN: 1500})
+
+    assert bench.state.read(MTU_SET)
 
 
 def test_an_externally_changed_mtu_is_kept_when_the_setting_is_deleted(apply, kernel):

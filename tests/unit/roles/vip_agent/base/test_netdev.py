@@ -7,7 +7,7 @@ import json
 from collections.abc import Sequence
 
 import pytest
-from cloudvip.base.model import LinkState, Presence, Vip
+from cloudvip.base.model import Cause, LinkState, Pending, Presence, Vip
 from cloudvip.base.netdev import Interface, Netdev, NetdevError, find, observe, parse
 
 from tests.unit.roles.vip_agent.fakes import POD1, POD1_V6, TRANSIT, FakeIp
@@ -99,54 +99,52 @@ def test_observe_compares_whole_addresses_and_not_substrings() -> None:
     assert observe([near], VIP6) == (Presence.ELSEWHERE, LinkState.UP)
 
 
-def test_change_adds_and_removes_ipv4_and_ipv6_addresses_in_one_batch() -> None:
+def test_ipv4_and_ipv6_addresses_are_added_in_one_batch_and_removed_in_one() -> None:
     ip = FakeIp()
     ip.addresses["ens3"][OTHER.address] = 28
     netdev = Netdev(ip)
 
-    netdev.change(netdev.read(), add=[VIP, VIP6], remove=[OTHER])
-    netdev.change(netdev.read(), remove=[VIP6])
+    netdev.add(netdev.read(), [VIP, VIP6])
+    netdev.remove(netdev.read(), [OTHER, VIP6])
 
     assert ip.batches == [
         [
-            "address delete 172.20.136.140/28 dev ens3",
             "address replace 10.0.0.4/32 dev ens5 noprefixroute",
             "address replace 2001:db8::4/128 dev ens5 nodad preferred_lft 0 noprefixroute",
         ],
-        ["address delete 2001:db8::4/128 dev ens5"],
+        ["address delete 172.20.136.140/28 dev ens3", "address delete 2001:db8::4/128 dev ens5"],
     ]
 
 
-def test_change_verifies_that_an_added_address_is_present() -> None:
+def test_add_verifies_that_an_added_address_is_present() -> None:
     class IneffectiveIp(FakeIp):
         def _apply(self, line: str) -> bool:
             return bool(line)
 
     netdev = Netdev(IneffectiveIp())
 
-    with pytest.raises(NetdevError, match=r"10\.0\.0\.4 is not on ens5"):
-        netdev.change(netdev.read(), add=[VIP])
+    assert netdev.add(netdev.read(), [VIP]) == {"10.0.0.4": Pending(Cause.ADDRESS, "it cannot be added to ens5")}
 
 
-def test_change_moves_an_address_from_the_wrong_interface_to_its_own() -> None:
+def test_add_moves_an_address_from_the_wrong_interface_to_its_own() -> None:
     ip = FakeIp()
     ip.addresses["ens3"][VIP.address] = 32
     netdev = Netdev(ip)
 
-    netdev.change(netdev.read(), add=[VIP])
+    netdev.add(netdev.read(), [VIP])
 
     assert VIP.address not in ip.addresses["ens3"]
     assert ip.addresses["ens5"][VIP.address] == 32
 
 
-def test_change_tolerates_an_address_that_has_already_disappeared() -> None:
+def test_remove_tolerates_an_address_that_has_already_disappeared() -> None:
     ip = FakeIp()
     ip.addresses["ens5"][VIP.address] = 32
     netdev = Netdev(ip)
     before = netdev.read()
     del ip.addresses["ens5"][VIP.address]
 
-    netdev.change(before, remove=[VIP])
+    netdev.remove(before, [VIP])
 
     assert len(ip.batches) == 1
 
@@ -162,7 +160,7 @@ def test_an_address_present_with_two_prefix_lengths_is_removed_for_both() -> Non
     gone: list[str] = []
     netdev = Netdev(twice)
 
-    netdev.change(netdev.read(), remove=[VIP])
+    netdev.remove(netdev.read(), [VIP])
 
     assert gone == ["address delete 10.0.0.4/32 dev ens5", "address delete 10.0.0.4/28 dev ens5"]
     assert VIP.address not in netdev.read()[0].addresses
@@ -173,4 +171,4 @@ def test_a_removal_fails_if_the_address_is_still_present_afterwards() -> None:
     netdev = Netdev(lambda argv, _: json.dumps([link]).encode() if "-json" in argv else b"")
 
     with pytest.raises(NetdevError, match=r"still there: 10\.0\.0\.4/32 dev ens5"):
-        netdev.change(netdev.read(), remove=[VIP])
+        netdev.remove(netdev.read(), [VIP])

@@ -12,10 +12,9 @@ from ansible_collections.cloudvip.ha.plugins.module_utils._maintenance import MA
 from cloudvip import cli
 from cloudvip.base.findings import failure
 from cloudvip.base.model import Outcome
-from cloudvip.base.state import DURABLE_DIRECTORY, State
+from cloudvip.base.state import DURABLE_DIRECTORY, MOVING, State
 from cloudvip.cli.maintenance import enter, leave, transition
 from cloudvip.core.maintenance import LEAVE_COMMAND, Maintenance, MaintenancePeriod
-from cloudvip.core.mover import MOVING
 from cloudvip.engines.engine import NO_SPARE, QuorumStatus
 from cloudvip.engines.external.engine import ExternalEngine
 from cloudvip.engines.pacemaker import withdrawal as pacemaker

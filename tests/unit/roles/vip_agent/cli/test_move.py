@@ -89,12 +89,11 @@ def test_a_move_is_refused_if_the_cloud_does_not_answer(holder):
         delivered_to(holder.mover, holder.mover.config(), "main")
 
 
-def test_after_a_failed_claim_released_vips_go_back_on_loopback_for_the_rest_of_their_grace_period(holder):
+def test_after_a_cancelled_claim_released_vips_go_back_on_loopback_for_the_rest_of_their_grace_period(holder):
     holder.mover.release("main", planned=True)
     holder.clock.sleep(10)
-    holder.cloud.faults.append(Fault("PUT", "privateIps", 503, count=1000))
 
-    assert holder.mover.claim("main", 50).outcome is Outcome.FAILED
+    assert holder.mover.claim("main", 50, superseded=lambda: "a peer is elected").outcome is Outcome.FAILED
     holder.mover.release("main", planned=True)
 
     assert set(holder.ip.addresses["lo"]) == {TRANSIT["address"], POD1["address"]}

@@ -135,3 +135,21 @@ def test_a_failover_drill_without_a_fixed_target_is_refused_if_any_electable_nod
 
     with pytest.raises(RefusalError, match="n2 would not take over"):
         having(n2="fencing broken", n3="well").drill("stop")
+
+
+def without_the_link(operations, *names):
+    """Let these nodes lack the interface of the group's VIP, as their statuses show it."""
+    for name in names:
+        status = json.loads(operations.answers[name]["stdout"])
+        (vip,) = status["groups"]["main"]["vips"]
+        vip.update(link="missing", claimed=False, pending="no interface" if name == "n1" else None)
+        lack = failure("ens5", "no interface", "attach it")._replace(kind="unserved", vips=(vip["address"],))
+        status.update(would_take_over=False, reasons=NodeVerdict([lack]).reasons())
+        operations.answers[name]["stdout"] = json.dumps(status)
+    return operations
+
+
+@pytest.mark.parametrize("operation", ["move", "update", "maintenance", "remove_node"])
+def test_a_missing_interface_stands_in_the_way_only_if_the_holder_has_it(having, operation):
+    assert without_the_link(having(n2="well", n3="well"), "n1", "n2", "n3").refusal(operation) == ""
+    assert "no interface" in without_the_link(having(n2="well", n3="well"), "n2", "n3").refusal(operation)

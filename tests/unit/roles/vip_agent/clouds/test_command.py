@@ -151,6 +151,7 @@ def test_an_audit_locates_a_renamed_vip_by_its_new_name(holder):
 def test_a_claim_that_exits_0_without_moving_anything_fails(make):
     node = make()
     node.assign("vip1", "n2")
+    node.meet_a_better_peer()
     node.install(claim="true")
 
     result = node.mover.claim("main", 60)
@@ -189,11 +190,12 @@ def test_a_node_serves_its_addresses_although_the_provider_refuses_a_repeated_cl
 @pytest.mark.parametrize(("status", "attempts"), [(1, range(5, 9)), (78, [1])])
 def test_a_failed_claim_is_retried_unless_it_is_final_and_shows_no_secret(make, status, attempts):
     node = make()
+    node.meet_a_better_peer()
     node.install(claim=f'echo "refused $KEY, s3cr3t%2Fof%20the%2Bprovider" >&2; exit {status}')
 
     result = node.mover.claim("main", 60)
 
-    assert result.reason.endswith(f"ended with status {status}: refused ..., ...")
+    assert result.reason.endswith(f"ended with status {status}: refused ..., ...; n2 may do better")
     assert node.calls().count("claim vip1") in attempts
     assert "s3cr3t" not in node.everything_written()
 
@@ -254,16 +256,18 @@ def test_a_permanently_refused_vip_stays_pending_while_the_others_are_served(mak
         assert list(node.state.claim("main").pending) == [f"203.0.113.{number}"]
 
 
-def test_the_claim_of_a_group_fails_if_an_existing_vip_cannot_be_claimed(make):
+def test_a_vip_that_the_script_cannot_claim_does_not_cost_the_others(make):
     node = make(count=2)
     node.install(claim=f'test "$CLOUDVIP_VIP" = vip2; {CLAIM}')
 
-    assert node.mover.claim("main", 60).outcome is Outcome.FAILED
+    assert node.mover.claim("main", 60).outcome is Outcome.SUCCESS
+    assert (list(node.state.claim("main").pending), node.owner("vip2")) == (["203.0.113.1"], "n1")
 
 
 @pytest.mark.parametrize("cause", ["time limit", "release", "stall"])
 def test_a_hanging_claim_is_killed_with_its_children(make, cause):
     node = make()
+    node.meet_a_better_peer()
     node.install(claim=HANG)
     node.mover.stall_limit = 10.0 if cause == "stall" else 1000.0
     results = []
@@ -288,7 +292,7 @@ def test_a_claim_does_not_outlive_an_agent_that_is_killed(make):
     node = make()
     node.install(claim=HANG)
     code = (
-        "import sys; from cloudvip.core.mover import *; mover = Mover(sys.argv[1], State(sys.argv[2]));"
+        "import sys; from cloudvip.core.node import *; mover = LocalNode(sys.argv[1], State(sys.argv[2]));"
         "config = mover.config();"
         "mover.cloud(config).assign(config.groups['main'].vips, Deadline(mover.clock, 60), print, str)"
     )
@@ -331,7 +335,9 @@ def test_claims_of_several_vip_groups_never_overlap(make):
 def test_a_script_that_others_may_change_is_not_run(holder, file):
     (holder.script.parent / file).chmod(0o720)
 
-    assert "others than root may change" in holder.mover.claim("main", 60).reason
+    holder.mover.claim("main", 60)
+
+    assert "others than root may change" in holder.state.claim("main").pending["203.0.113.1"].reason
     assert (holder.calls(), holder.addresses()) == ([], ["203.0.113.1"])
 
 

@@ -221,7 +221,7 @@ def test_apply_releases_a_renamed_vip_group_s_old_name_without_an_event_once_the
     holder: Bench, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     events = []
-    monkeypatch.setattr("cloudvip.core.mover.record_event", lambda *event, **_: events.append(event))
+    monkeypatch.setattr("cloudvip.core.release.record_event", lambda *event, **_: events.append(event))
     holder.regroup(REGROUPED["renamed"])
     assert holder.cloudvip("apply") == (0, "", "")
 

@@ -4,7 +4,7 @@
 from __future__ import annotations
 
 import pytest
-from cloudvip.base.model import Outcome
+from cloudvip.base.model import Cause, Outcome
 from cloudvip.core.audit import audit
 
 from tests.unit.roles.vip_agent.conftest import Bench
@@ -36,14 +36,15 @@ def test_apply_releases_removed_vips_without_calling_the_cloud(holder: Bench) ->
 
 
 def test_apply_leaves_an_address_pending_that_cannot_be_claimed(holder: Bench) -> None:
+    holder.meet_a_better_peer()
     holder.configure(TRANSIT, POD1, ADDED)
     holder.cloud.faults.append(Fault("PUT", ADDED["private_ip_id"], 400, {"code": "LimitExceeded", "message": "x"}))
 
     result = holder.mover.apply("main", 20)
 
     assert result.outcome is Outcome.SUCCESS
-    assert not holder.has(ADDED["address"])
-    assert list(holder.state.claim("main").pending) == [ADDED["address"]]
+    assert holder.pending() == {ADDED["address"]: Cause.NEW}
+    assert holder.mover.monitor("main", True).outcome is Outcome.SUCCESS
     assert holder.mover.monitor("main", False).outcome is Outcome.SUCCESS
 
 

@@ -116,7 +116,7 @@ def test_a_failed_reclaim_does_not_fail_the_audit_and_is_retried_by_the_next_one
 
     assert holder.audits(2) == [Outcome.SUCCESS] * 2
     assert holder.state.read("audit-main")["cloud"][POD1["address"]] == "elsewhere"
-    assert "10.0.0.4 not claimed after" in holder.log.lines[-1]
+    assert "10.0.0.4 is pending: not claimed: UpdatePrivateIp: 503" in holder.log.lines[-1]
 
     holder.cloud.faults.clear()
     holder.audits(1)

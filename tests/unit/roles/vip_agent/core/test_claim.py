@@ -8,11 +8,11 @@ import re
 import stat
 
 import pytest
-from cloudvip.base.model import Outcome
+from cloudvip.base.model import Cause, Outcome
 
 from tests.unit.roles.vip_agent.conftest import Bench
 from tests.unit.roles.vip_agent.emulated import Node, holders
-from tests.unit.roles.vip_agent.fakes import ADDED, OTHER_VNIC, POD1, POD1_V6, TRANSIT, VNICS, FakeDriver, until
+from tests.unit.roles.vip_agent.fakes import ADDED, OTHER_VNIC, POD1, POD1_V6, TRANSIT, VNICS, FakeDriver
 from tests.unit.roles.vip_agent.tapped import Fault
 
 POD1_ID = POD1["private_ip_id"]
@@ -57,13 +57,14 @@ def test_a_claim_logs_its_start_its_first_error_and_its_end(bench: Bench) -> Non
 
 def test_a_failed_claim_says_which_address_and_what_to_do(bench: Bench) -> None:
     bench.cloud.faults.append(Fault("PUT", POD1_ID, 400, {"code": "InvalidParameter", "message": "no"}))
+    bench.meet_a_better_peer()
 
     result = bench.mover.claim("main", 50)
 
-    assert result.reason.startswith("10.0.0.4 not claimed after 1 attempts in 0.0 s: UpdatePrivateIp: ")
+    assert result.reason.startswith("10.0.0.4 is pending: not claimed: UpdatePrivateIp: ")
     assert TRANSIT["address"] not in result.reason
-    assert bench.log.lines[-1].startswith("warning: operation=claim group=main outcome=failed vips=2 total_ms=")
-    assert f"problem={json.dumps(result.reason)}" in bench.log.lines[-1]
+    assert bench.log.lines[-2].startswith("warning: operation=claim group=main outcome=failed vips=2 total_ms=")
+    assert f"problem={json.dumps(result.reason)}" in bench.log.lines[-2]
 
 
 @pytest.mark.parametrize("status", [429, 500, 502, 503])
@@ -85,6 +86,7 @@ def test_claim_honours_retry_after(bench: Bench) -> None:
 
 def test_a_claim_that_cannot_succeed_before_its_deadline_fails_and_removes_the_addresses(bench: Bench) -> None:
     bench.cloud.faults.append(Fault("PUT", POD1_ID, 503, {"code": "ServiceUnavailable", "message": "x"}, count=1000))
+    bench.meet_a_better_peer()
 
     result = bench.mover.claim("main", 10)
 
@@ -100,7 +102,9 @@ def test_a_claim_that_cannot_succeed_before_its_deadline_fails_and_removes_the_a
 def test_claim_gives_up_on_a_second_401(bench: Bench) -> None:
     bench.cloud.faults.append(Fault("PUT", POD1_ID, 401, {"code": "NotAuthenticated", "message": "x"}, count=1000))
 
-    assert bench.mover.claim("main", 50).outcome is Outcome.FAILED
+    bench.mover.claim("main", 50)
+
+    assert bench.pending() == {POD1["address"]: Cause.REFUSED}
     assert len(bench.cloud.of("PUT", POD1_ID)) == 2
 
 
@@ -110,17 +114,6 @@ def test_a_claim_is_retried_if_the_api_response_shows_the_vip_on_another_vnic(be
 
     assert bench.mover.claim("main", 50).outcome is Outcome.SUCCESS
     assert len(bench.cloud.of("PUT", POD1_ID)) == 2
-
-
-def test_claim_refuses_before_it_moves_anything_when_an_interface_has_no_carrier(bench: Bench) -> None:
-    bench.ip.no_carrier.add("ens5")
-
-    result = bench.mover.claim("main", 50)
-
-    assert result.outcome is Outcome.FAILED
-    assert "ens5 has no carrier" in result.reason
-    assert bench.cloud.calls == []
-    assert bench.ip.batches == []
 
 
 @pytest.mark.parametrize(("operation", "outcome"), [("claim", Outcome.FAILED), ("apply", Outcome.SUCCESS)])
@@ -156,16 +149,6 @@ def test_claiming_a_held_vip_group_again_does_not_disturb_a_monitor(bench: Bench
     assert seen == [Outcome.SUCCESS]
 
 
-def test_a_failed_second_claim_removes_only_the_new_addresses(holder: Bench) -> None:
-    holder.configure(TRANSIT, POD1, ADDED)
-    holder.cloud.faults.append(Fault("PUT", ADDED["private_ip_id"], 400, {"code": "LimitExceeded", "message": "x"}))
-
-    assert holder.mover.claim("main", 20).outcome is Outcome.FAILED
-    assert holder.has(POD1["address"])
-    assert not holder.has(ADDED["address"])
-    assert holder.mover.monitor("main", False).outcome is Outcome.SUCCESS
-
-
 def test_a_node_that_stalled_during_a_claim_sends_no_request_afterwards(bench: Bench) -> None:
     client = bench.use(FakeDriver())
     client.meanwhile = lambda: setattr(bench.clock, "frozen", 31.0)
@@ -196,19 +179,6 @@ def test_a_node_that_stalled_while_waiting_for_the_lock_claims_nothing(
     assert bench.cloud.of("PUT", "") == []
 
 
-def test_a_vip_that_cannot_be_added_to_the_interface_is_not_moved_in_the_cloud(bench: Bench) -> None:
-    bench.ip.stuck.add(POD1["address"])
-    client = bench.use(FakeDriver())
-    client.meanwhile = lambda: until(client.abort_reason)
-
-    result = bench.mover.claim("main", 50)
-
-    assert result.outcome is Outcome.FAILED
-    assert "10.0.0.4 is not on ens5" in result.reason
-    assert client.sent == []
-    assert not bench.has(TRANSIT["address"])
-
-
 def test_a_remark_that_the_cloud_driver_returns_with_a_claim_is_logged(bench: Bench) -> None:
     bench.use(FakeDriver(note="found again under another OCID"))
 
@@ -233,6 +203,7 @@ def test_runtime_state_is_for_root_only_and_holds_no_half_written_file(holder: B
     assert {p.name for p in holder.run.iterdir()} == {
         "claimed-main.json",
         "claims-main.json",
+        "delivered-main.json",
         "endpoint-127.0.0.1.json",
         "events",
         "lock-main",

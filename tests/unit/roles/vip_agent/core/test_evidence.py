@@ -114,6 +114,7 @@ def test_a_recorded_claim_failure_is_cleared_when_the_api_returns_only_if_an_api
 ):
     mover, review = scripted.mover, ClaimReview(scripted.mover, scripted.config)
     scripted.install(claim=READ_ONLY, **({"locate": "exit 1"} if was_unreachable else {}))
+    scripted.meet_a_better_peer()
     mover.claim("main", 5)
     review.review()
 
@@ -135,13 +136,13 @@ def test_a_claim_cancelled_because_the_vrrp_master_came_back_is_not_reported_as_
     assert verdict(scripted.mover).exit_status == 0
 
 
-def test_a_vip_lost_to_another_machine_is_reported_as_a_failure_until_it_is_reclaimed(scripted):
+def test_a_vip_lost_to_another_machine_is_reported_until_it_is_reclaimed(scripted):
     mover = scripted.mover
     mover.claim("main", 60)
     (scripted.provider / "vip2").write_text("other\n")
     scripted.install(claim=READ_ONLY)
     audit(mover, "main", 3, repair=True)
-    assert ["has lost 203.0.113.2" in each.text for each in verdict(mover).failures] == [True]
+    assert ["203.0.113.2 is pending" in each.text for each in verdict(mover).defects] == [True]
 
     scripted.install()
     scripted.clock.sleep(60)

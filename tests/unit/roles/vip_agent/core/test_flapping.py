@@ -160,6 +160,7 @@ def test_a_node_whose_claims_failed_gets_the_lowest_election_priority_for_a_limi
 
 def test_a_failed_claim_counts_towards_flap_detection(bench):
     bench.cloud.faults.append(Fault("PUT", "", 400, None, count=100))
+    bench.meet_a_better_peer()
 
     bench.mover.claim("main", 30)
 

@@ -46,16 +46,15 @@ def test_recurring_monitor_puts_a_missing_address_back(holder: Bench) -> None:
     )
 
 
-def test_recurring_monitor_that_cannot_put_an_address_back_fails(holder: Bench) -> None:
+def test_recurring_monitor_that_cannot_put_an_address_back_fails_if_a_peer_may_do_better(holder: Bench) -> None:
     del holder.ip.addresses["ens5"][POD1["address"]]
     holder.ip.stuck.add(POD1["address"])
+    holder.meet_a_better_peer()
 
     result = holder.mover.monitor("main", True)
 
     assert result.outcome is Outcome.FAILED
-    assert result.reason.startswith(
-        "address missing: 10.0.0.4 on ens5; put back, which failed: 10.0.0.4 is not on ens5"
-    )
+    assert result.reason.startswith("10.0.0.4 is pending: it cannot be added to ens5")
 
 
 def test_after_a_reboot_the_holder_reports_not_running_although_the_cloud_still_delivers_to_it(holder: Bench) -> None:

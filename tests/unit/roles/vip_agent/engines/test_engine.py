@@ -18,7 +18,6 @@ from cloudvip.engines.pacemaker import engine as pacemaker
 from cloudvip.engines.pacemaker.crm_mon import find_obstacles
 from cloudvip.engines.pacemaker.scheduler import Scheduler
 from cloudvip.engines.registry import engine_status
-from cloudvip.report.doctor import local_verdict
 
 from tests.unit.roles.vip_agent.conftest import Bench
 from tests.unit.roles.vip_agent.fake_selinux import SELinux
@@ -235,25 +234,15 @@ def test_keepalived_in_fault_state_or_a_stopped_fifo_consumer_is_reported_as_pre
     assert look(bench)[:3] == ("keepalived", (), "")
 
     bench.state.write("vrrp-main", {"word": "FAULT"})
-    assert texts(bench) == ["keepalived is in FAULT for group main: a health check fails, or an interface is down"]
+    assert texts(bench) == [
+        "keepalived is in FAULT for group main: a health check fails, or the heartbeat's link is down"
+    ]
 
     bench.state.write("weight-main", -254)
     assert "its claim or a service has failed" in texts(bench)[0]
 
     systemd["cloudvip-vrrp.service"] = "inactive"
     assert texts(bench) == ["cloudvip-vrrp.service does not run (inactive)"]
-
-
-@pytest.mark.usefixtures("adverts")
-@pytest.mark.parametrize(("missing", "subject"), [(["ens5"], "ens5"), ([], "cluster")])
-def test_doctor_reports_a_missing_interface_but_not_the_resulting_vrrp_fault(bench, monkeypatch, missing, subject):
-    monkeypatch.setattr("cloudvip.report.doctor.engine_status", engine_status)
-    bench.state.write("vrrp-main", {"word": "FAULT"})
-    bench.ip.missing.update(missing)
-
-    failures = local_verdict(bench.mover, bench.mover.config()).failures
-
-    assert [each.subject for each in failures if each.subject in ("ens5", "cluster")] == [subject]
 
 
 @pytest.mark.usefixtures("adverts")

@@ -11,11 +11,11 @@ from xml.parsers import expat
 
 import pytest
 from cloudvip.base import process
-from cloudvip.base.model import Outcome
+from cloudvip.base.model import Outcome, Result
 from cloudvip.base.netdev import Netdev
 from cloudvip.base.state import State
 from cloudvip.core.audit import audit
-from cloudvip.core.mover import Mover, Result
+from cloudvip.core.mover import Mover
 from cloudvip.engines.pacemaker.ocf import main
 
 from tests.unit.roles.vip_agent.conftest import Bench
@@ -31,7 +31,7 @@ class FakeMover(Mover):
 
     def __init__(self, result: Result) -> None:
         self.result, self.netdev = result, Netdev()
-        self.checks_file = "/nonexistent"
+        self.config_file = self.checks_file = "/nonexistent"
         self.asked: list[tuple[object, ...]] = []
 
     def _answer(self, *asked: object) -> Result:
@@ -253,7 +253,6 @@ def test_a_probe_before_the_network_is_up_reports_not_running_and_stop_still_suc
     bench.ip.addresses.clear()
 
     assert run("monitor", bench.mover) == (7, "")
-    assert run("start", bench.mover)[0] == 1
     assert run("stop", bench.mover) == (0, "")
 
 

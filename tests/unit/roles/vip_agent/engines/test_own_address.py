@@ -179,8 +179,8 @@ def test_a_node_that_lost_its_own_ip_address_fences_only_if_it_holds_the_vips_an
     assert (code == 0, "off n2" in rack.calls(), OLD not in said) == (fences,) * 3
 
 
-@pytest.mark.parametrize(("name", "weight"), [("ens5", FAULT), ("docker0", NEUTRAL)])
-def test_even_a_master_is_in_fault_while_a_vip_has_no_uplink(bench, monkeypatch, name, weight):
+@pytest.mark.parametrize(("name", "weight"), [("ens3", FAULT), ("ens5", NEUTRAL), ("docker0", NEUTRAL)])
+def test_even_a_master_is_in_fault_while_its_own_address_has_no_uplink(bench, monkeypatch, name, weight):
     assert bench.mover.claim("main", 10).outcome is Outcome.SUCCESS
     monkeypatch.setitem(MACS, "docker0", "")
     bench.ip.addresses["docker0"] = {}

@@ -9,16 +9,16 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from cloudvip.base.model import Outcome, Presence
+from cloudvip.base.model import Outcome, Presence, Result
 from cloudvip.clouds.driver import Location
 from cloudvip.core.adopt import adopt
 from cloudvip.core.locations import ClaimLocations
-from cloudvip.core.mover import Result
 from cloudvip.engines.keepalived import fault, ping
 from cloudvip.engines.keepalived.adverts import Adverts
 from cloudvip.engines.keepalived.config import name_interfaces
 from cloudvip.engines.keepalived.consumer import Consumer, VrrpEvent, latest_events
-from cloudvip.engines.keepalived.worker import VrrpWorker, handover, last_state
+from cloudvip.engines.keepalived.states import last_state
+from cloudvip.engines.keepalived.worker import VrrpWorker, handover
 from cloudvip.engines.schedule import GroupTask
 
 from tests.unit.roles.vip_agent.conftest import Bench
@@ -239,29 +239,12 @@ def test_a_master_whose_claim_is_refused_lowers_its_weight_so_that_another_node_
     monkeypatch.setattr(rig.bench.clock, "sleep", watched)
     rig.open()
     assert weight.read_text() == "0"
+    rig.bench.meet_a_better_peer()
     rig.bench.cloud.faults.append(Fault("PUT", "", 400, None, count=2))
 
     rig.hear(MASTER)
 
     until(lambda: (2.0, "-254") in weights and weight.read_text() == "0")
-
-
-def test_a_node_that_stepped_down_stays_in_fault_until_the_cloud_answers_again(rig: Rig) -> None:
-    weight = rig.bench.run / "weight-main.json"
-    rig.open()
-    rig.bench.cloud.faults += [Fault(method, "", 500, None, count=10_000) for method in ("GET", "PUT")]
-    rig.hear(MASTER)
-    until(lambda: weight.read_text() == "-254")
-    asked = len(rig.bench.cloud.calls)
-
-    rig.hear(BACKUP)
-
-    until(lambda: len(rig.bench.cloud.calls) > asked + 20)
-    assert weight.read_text() == "-254"
-    rig.reload()
-    assert weight.read_text() == "-254"
-    rig.bench.cloud.faults.clear()
-    until(lambda: weight.read_text() == "0")
 
 
 def test_a_holder_keeps_its_vip_group_if_a_repeated_claim_fails(rig: Rig) -> None:

@@ -3,7 +3,7 @@
 
 import pytest
 from cloudvip.engines.keepalived import steering
-from cloudvip.engines.keepalived.worker import record_state
+from cloudvip.engines.keepalived.states import record_state
 from cloudvip.engines.steering import MoveProgress
 
 

@@ -7,11 +7,11 @@ from unittest.mock import Mock
 import pytest
 from cloudvip import cli
 from cloudvip.base.findings import failure
+from cloudvip.base.state import FAILING_BACK, MOVING
 from cloudvip.cli import move as move_command
 from cloudvip.core.budget import MoveBudget
 from cloudvip.core.events import QUEUE
 from cloudvip.core.maintenance import MaintenancePeriod
-from cloudvip.core.mover import FAILING_BACK, MOVING
 from cloudvip.core.pins import load_pins, pin_group
 from cloudvip.engines.steering import MoveError
 from cloudvip.policy.examiner import write_verdict

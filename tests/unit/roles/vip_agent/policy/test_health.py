@@ -9,6 +9,7 @@ import pytest
 from cloudvip.base.config import ConfigError
 from cloudvip.base.findings import failure
 from cloudvip.base.fitness import UNCERTAIN, Fitness
+from cloudvip.base.model import Group, Vip
 from cloudvip.base.move_kinds import GIVING_WAY
 from cloudvip.base.netdev import Netdev
 from cloudvip.base.process import TimedOutError
@@ -310,3 +311,15 @@ def test_the_health_service_waits_for_a_missing_configuration_to_return_before_i
         health.watch(bench.mover)
 
     assert os.path.exists(file)
+
+
+def test_the_unserved_vips_of_a_large_pod_take_little_room_in_a_health_message():
+    vips = tuple(Vip("v", f"10.0.{pod}.{host}", 24, "eth", "") for pod in (1, 2, 10) for host in range(4, 64))
+    groups, unserved = (
+        {"main": Group("main", "r", vips)},
+        sorted([*(v.address for v in vips[:60]), "10.0.2.9", "tcp/80"]),
+    )
+    sent = HealthMessage("r", {"main": Fitness(unserved=tuple(unserved))})
+
+    assert decode(sent.encode(groups), groups).fitness == sent.fitness
+    assert len(sent.encode(groups)) < 500

@@ -531,7 +531,7 @@ def test_unclaimed_vips_that_the_cloud_delivers_to_this_node_are_warnings(node: 
     findings = trouble(node)
 
     assert [f.level for f in findings] == [Level.WARNING] * 2
-    assert all("cloudvip claim main" in f.remedy for f in findings)
+    assert all("playbooks/status.yml" in f.remedy for f in findings)
 
 
 def test_a_recreated_private_ip_is_reported_with_its_new_ocid(node: Node) -> None:
@@ -626,6 +626,7 @@ def test_doctor_predicts_whether_the_first_claim_has_the_permissions_it_needs(
         return record
 
     monkeypatch.setattr(addresses, "_found", stricter)
+    node.mover.better_peers = lambda *_: "vr2"
 
     failures = trouble(node)
 

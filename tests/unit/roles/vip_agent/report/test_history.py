@@ -113,6 +113,7 @@ def test_claiming_a_held_vip_group_or_releasing_an_unheld_one_records_no_event(
 
 
 def test_a_failed_claim_is_no_event(bench: Bench, history: NodeHistory) -> None:
+    bench.meet_a_better_peer()
     bench.ip.missing.add("ens5")
 
     assert bench.mover.claim("main", 50).outcome is Outcome.FAILED
@@ -122,6 +123,7 @@ def test_a_failed_claim_is_no_event(bench: Bench, history: NodeHistory) -> None:
 def test_a_release_records_the_monitor_failure_that_caused_it(bench: Bench, history: NodeHistory) -> None:
     history.members = "1 vr1 member\n2 vr2 member\n"
     bench.mover.claim("main", 50)
+    bench.meet_a_better_peer()
     bench.ip.no_carrier.add("ens5")
     assert bench.mover.monitor("main", True).outcome is Outcome.FAILED
     bench.mover.release("main")

@@ -10,6 +10,7 @@ from typing import Any
 
 import pytest
 from cloudvip.base.clock import duration
+from cloudvip.base.model import Cause, Pending
 from cloudvip.report.status import status
 
 from tests.unit.roles.vip_agent.conftest import Bench
@@ -218,7 +219,9 @@ def test_removed_and_pending_vips_have_a_note(node: Node) -> None:
     node.configure()
     claim = node.state.claim("main")
     assert claim
-    node.state.write_claim(claim._replace(vips=claim.vips[1:], pending={TRANSIT["address"]: "404 no such object"}))
+    node.state.write_claim(
+        claim._replace(vips=claim.vips[1:], pending={TRANSIT["address"]: Pending(Cause.NEW, "404 no such object")})
+    )
 
     pending, old = columns(node)
 

@@ -32,7 +32,7 @@ class Finding(NamedTuple):
     operation: the API call that was denied.
     permissions: the node lacks at least one of these.
     kind: a category, such as MISSING or DEFECT, for code that treats some findings specially.
-    groups: the VIP groups that a failure affects; empty means all.
+    groups: the VIP groups that a failure affects; empty means all. vips: the addresses, if it affects only some VIPs.
     """
 
     level: Level
@@ -44,6 +44,7 @@ class Finding(NamedTuple):
     permissions: Tuple[str, ...] = ()
     kind: str = ""
     groups: Tuple[str, ...] = ()
+    vips: Tuple[str, ...] = ()
 
 
 def without_subject(subject: str, error: Exception) -> str:

@@ -7,6 +7,8 @@ from typing import NamedTuple, Tuple
 UNFIT, UNCERTAIN, DEGRADED = "unfit", "uncertain", "degraded"
 # The node has missed a change; it holds the group without one of its VIPs for that reason.
 STALE, INCOMPLETE = "stale", "incomplete"
+# The node holds the group with a pending VIP that another node may be able to serve.
+PENDING = "pending"
 # The node lacks the holder's connections: it is catching up, or its connection sync does not run.
 BEHIND, UNSYNCED = "behind", "unsynced"
 # The group has just failed on the node; it would probably fail there again; it keeps failing right after its claim.
@@ -37,7 +39,7 @@ class Fitness(NamedTuple):
     """How well one node could serve one group. The default is a fit node.
 
     flaws: some of the constants above. reason: their causes and remedies, for people.
-    unserved: one VIP of each interface that the node cannot serve, and a label for each port that its firewall closes.
+    unserved: the addresses of the VIPs that the node cannot serve, and a label for each port that its firewall closes.
     temporary: all flaws may go away by themselves.
     """
 
@@ -49,6 +51,18 @@ class Fitness(NamedTuple):
     def has(self, *flaws: str) -> bool:
         """Return whether the node has any of these flaws."""
         return any(flaw in self.flaws for flaw in flaws)
+
+    def serves_more_than(self, other: "Fitness") -> bool:
+        """Return whether the node could serve all VIPs that the other can, and more."""
+        return set(self.unserved) < set(other.unserved)
+
+    def may_do_better(self, holder: "Fitness") -> bool:
+        """Return whether a holder with a pending VIP should give its group up to this node."""
+        return self.serves_more_than(holder) and not self.has(*UNABLE) and not self.loses_service(holder)
+
+    def loses_service(self, holder: "Fitness") -> bool:
+        """Return whether an essential service is known to fail on this node, but not on the holder."""
+        return self.has(SERVICE_FAILS) and not holder.has(SERVICE_FAILS)
 
     def with_flaw(self, flaw: str, reason: str = "", temporary: bool = True) -> "Fitness":
         """Return this fitness with a further flaw."""

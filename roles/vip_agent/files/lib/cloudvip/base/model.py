@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The data model of VIP groups, and decide(), the pure function that chooses each operation's actions."""
+"""The data model of VIP groups, and the pure functions that decide what a monitor and an audit do."""
 
 import enum
 from types import MappingProxyType
@@ -125,12 +125,36 @@ class Group(NamedTuple):
     vips: Tuple[Vip, ...]
 
 
-class Claim(NamedTuple):
-    """The stored record of the VIPs that this node has claimed and not released. A reboot clears it.
+class Cause(enum.Enum):
+    """Why a VIP is pending. Claim files, the status and the metrics have these values."""
 
-    complete: False until the claim has succeeded, so that an interrupted claim is not mistaken for a valid one.
-    pending: by address, why a VIP is not fully claimed yet. If its cloud object is missing, the VIP is still in `vips`
-        and on its interface, so that services can bind to it. Other pending VIPs are in neither.
+    # Its interface is missing, or has no carrier.
+    LINK = "link"
+    # The kernel does not accept the address.
+    ADDRESS = "address"
+    # The cloud has refused to deliver it to this node.
+    REFUSED = "refused"
+    # The cloud has not answered, so it may or may not deliver the VIP here.
+    NO_ANSWER = "no answer"
+    # One of its cloud objects does not exist, so no node could do better.
+    MISSING = "missing"
+    # It was added to the held group, and has never been served. A run must not move the other VIPs for that.
+    NEW = "new"
+
+
+class Pending(NamedTuple):
+    """Why a holder does not serve a VIP, or does not know that it does."""
+
+    cause: Cause
+    reason: str
+
+
+class Claim(NamedTuple):
+    """The stored record of a group that this node holds. A reboot clears it.
+
+    complete: False until each VIP has been tried, so that an interrupted claim is not mistaken for a valid one.
+    pending: by address, those of `vips` that are not served. Their addresses are on this node all the same, so that
+        services can bind to them.
     since: by address, the wall-clock time of the VIP's latest claim.
     first_claimed: by address, the time of the first claim, for a VIP that was claimed again while this node held it.
     """
@@ -139,7 +163,7 @@ class Claim(NamedTuple):
     revision: str
     complete: bool
     vips: Tuple[Vip, ...]
-    pending: Dict[str, str]
+    pending: Dict[str, Pending]
     since: Dict[str, float]
     first_claimed: Mapping[str, float] = MappingProxyType({})
 
@@ -147,9 +171,18 @@ class Claim(NamedTuple):
         """Return, by address, the time since which this node has held each VIP without interruption."""
         return {address: self.first_claimed.get(address, at) for address, at in self.since.items()}
 
+    def failed(self) -> Dict[str, Cause]:
+        """Return, by address, the causes of the pending VIPs that another node may be able to serve."""
+        return {a: each.cause for a, each in self.pending.items() if each.cause not in (Cause.MISSING, Cause.NEW)}
+
+    def assigned(self) -> Tuple[Vip, ...]:
+        """Return the VIPs that the cloud has given to this node, as far as they exist. Only they show a takeover."""
+        lacking = {address for address, each in self.pending.items() if each.cause is not Cause.MISSING}
+        return tuple(vip for vip in self.vips if vip.address not in lacking)
+
 
 class Observation(NamedTuple):
-    """The desired and the observed state of one VIP, as input for decide().
+    """The desired and the observed state of one VIP.
 
     wanted, claimed: the VIP is in the configuration; it is in this node's complete claim.
     cloud, local: where the cloud delivers it; whether its interface has it.
@@ -171,100 +204,78 @@ class Observation(NamedTuple):
     foreign: bool = False
 
 
-class Decision(NamedTuple):
-    """The actions that an operation must take, and its outcome if they all succeed.
+class Result(NamedTuple):
+    """The outcome of an operation. reason: a human-readable explanation, which may be empty."""
 
-    assign: VIPs that the cloud must deliver to this node.
-    add, remove: VIPs to add to the interfaces, and to remove from them.
-    refused: VIPs that cannot be served here now, each with the reason.
+    outcome: Outcome
+    reason: str = ""
+
+
+class Decision(NamedTuple):
+    """The actions that a monitor or an audit must take, and its outcome if they all succeed.
+
+    assign: VIPs that the cloud must deliver to this node. add: VIPs to put back on their interfaces.
     """
 
     outcome: Outcome
     reason: str = ""
     assign: Tuple[Vip, ...] = ()
     add: Tuple[Vip, ...] = ()
-    remove: Tuple[Vip, ...] = ()
-    refused: Tuple[Tuple[Vip, str], ...] = ()
 
 
 def _names(observations: Iterable[Observation]) -> str:
     return ", ".join(f"{s.vip.address} on {s.vip.interface}" for s in observations)
 
 
-def _link_fault(observation: Observation) -> str:
+def link_fault(vip: Vip, link: LinkState) -> str:
     """Return why the VIP's interface cannot carry it, or an empty string. An unknown link state is not a fault."""
-    vip = observation.vip
-    if observation.link is LinkState.MISSING:
-        return f"{vip.address}: {vip.missing_interface}; is it attached?"
-    if observation.link is LinkState.NO_CARRIER:
-        return f"{vip.address}: interface {vip.interface} has no carrier; is it up?"
-    return ""
+    if link is LinkState.MISSING:
+        return f"{vip.missing_interface}; is it attached?"
+    return f"interface {vip.interface} has no carrier; is it up?" if link is LinkState.NO_CARRIER else ""
 
 
-def _claim(observations: Sequence[Observation]) -> Decision:
-    wanted = [s for s in observations if s.wanted]
-    refused = tuple((s.vip, _link_fault(s)) for s in wanted if _link_fault(s))
-    if refused:
-        return Decision(Outcome.FAILED, "; ".join(reason for _vip, reason in refused), refused=refused)
-    return Decision(
-        Outcome.SUCCESS,
-        # Assign every address, wherever the cloud has it now: the call is idempotent, and cheaper than a lookup first.
-        assign=tuple(s.vip for s in wanted),
-        add=tuple(s.vip for s in wanted if s.local is not Presence.HERE),
-        remove=tuple(s.vip for s in observations if not s.wanted),
-    )
+def decide_monitor(
+    observations: Sequence[Observation], interrupted: bool = False, repair: bool = False, exclusive: bool = True
+) -> Decision:
+    """Compare the VIPs of one group with the interfaces. A claimed VIP without a link is pending, and no failure.
 
-
-def _apply(observations: Sequence[Observation]) -> Decision:
-    new = [s for s in observations if s.wanted and not s.claimed]
-    servable = [s for s in new if not _link_fault(s)]
-    return Decision(
-        Outcome.SUCCESS,
-        assign=tuple(s.vip for s in servable),
-        add=tuple(s.vip for s in servable if s.local is not Presence.HERE),
-        remove=tuple(s.vip for s in observations if not s.wanted),
-        refused=tuple((s.vip, _link_fault(s)) for s in new if _link_fault(s)),
-    )
-
-
-def _monitor(observations: Sequence[Observation], interrupted: bool, repair: bool, exclusive: bool) -> Decision:
+    interrupted: the group's last claim began but never finished. repair: the monitor may make changes.
+    exclusive: whether the cloud delivers an address to one node only.
+    """
     # Check the claimed VIPs rather than the configured ones: the configuration changes before the engine reloads.
     claimed = [s for s in observations if s.claimed]
-    counted = claimed or list(observations)
-    present = [s for s in counted if s.local is Presence.HERE]
-    missing = [s for s in counted if s.local is Presence.ELSEWHERE]
-    if claimed and len(present) + len(missing) < len(counted):
-        return Decision(Outcome.SUCCESS, "the interfaces cannot be read; the claim stands until they can")
-    problems = [_link_fault(s) for s in counted if _link_fault(s)]
-    if missing and not problems:
-        problems = [f"address missing: {_names(missing)}"]
-        taken = [s for s in missing if s.cloud is Presence.ELSEWHERE and not exclusive]
-        if taken:
-            problems += [f"another node has {_names(taken)}"]
-        elif claimed and repair:
-            # Restoring the address is harmless in an exclusive cloud even after a takeover, which the audit detects.
-            return Decision(Outcome.SUCCESS, problems[0] + "; put back", add=tuple(s.vip for s in missing))
-    if not present:
-        return Decision(Outcome.NOT_RUNNING, "; ".join(problems) if claimed else "")
+    present = [s for s in claimed or observations if s.local is Presence.HERE]
     if not claimed:
         # Without a claim, the cloud may not deliver these addresses here. Failing makes the engine stop the group,
         # which removes them.
         cause = "an earlier claim did not finish" if interrupted else "this node has not claimed the group"
-        return Decision(Outcome.FAILED, f"{cause}; present all the same: {_names(present)}")
-    return Decision(Outcome.FAILED if problems else Outcome.SUCCESS, "; ".join(problems))
+        reason = f"{cause}; present all the same: {_names(present)}"
+        return Decision(Outcome.FAILED, reason) if present else Decision(Outcome.NOT_RUNNING)
+    if any(s.local is Presence.UNKNOWN for s in claimed):
+        return Decision(Outcome.SUCCESS, "the interfaces cannot be read; the claim stands until they can")
+    missing = [s for s in claimed if s.local is Presence.ELSEWHERE and s.link is LinkState.UP]
+    if not missing:
+        return Decision(Outcome.SUCCESS)
+    reason = f"address missing: {_names(missing)}"
+    taken = [s for s in missing if s.cloud is Presence.ELSEWHERE and not exclusive]
+    if repair and not taken:
+        # Restoring the address is harmless in an exclusive cloud even after a takeover, which the audit detects.
+        return Decision(Outcome.SUCCESS, reason + "; put back", add=tuple(s.vip for s in missing))
+    reason += f"; another node has {_names(taken)}" if taken else ""
+    return Decision(Outcome.FAILED if present else Outcome.NOT_RUNNING, reason)
 
 
-def _audit(
-    observations: Sequence[Observation], interrupted: bool, repair: bool, no_reclaim: Container[str], exclusive: bool
+def decide_audit(
+    observations: Sequence[Observation], no_reclaim: Container[str] = (), exclusive: bool = True
 ) -> Decision:
-    local = _monitor(observations, interrupted, repair, exclusive)
-    if local.outcome is not Outcome.SUCCESS:
-        return local
-    claimed = [s for s in observations if s.claimed]
-    existing = [s for s in claimed if not s.gone]
+    """Compare the VIPs that were assigned to this node with the cloud. NOT_RUNNING means that they must be released.
+
+    no_reclaim: addresses that must not be taken back now. exclusive: see decide_monitor().
+    """
+    existing = [s for s in observations if not s.gone]
     lost = [s for s in existing if s.cloud is Presence.ELSEWHERE]
     if not lost:
-        return local
+        return Decision(Outcome.SUCCESS)
     doubt = ", or its answer is out of date" if any(s.maybe_stale for s in lost) else ""
     reason = f"{'the cloud delivers elsewhere' + doubt if exclusive else 'another node has'}: {_names(lost)}"
     has_no_peer = all(s.unclaimed or s.foreign for s in existing)
@@ -275,38 +286,9 @@ def _audit(
         # running" and "failed" alike here: with migration-threshold=1, it stops the group on this node, which is now a
         # no-op, and starts it elsewhere or leaves it where it runs. NOT_RUNNING is accurate, agrees with every later
         # monitor and probe, and does not depend on a stop.
-        reason = f"the whole group was moved away; {reason} (cloudvip status shows where)"
-        return Decision(Outcome.NOT_RUNNING, reason, remove=tuple(s.vip for s in claimed) if repair else ())
+        return Decision(Outcome.NOT_RUNNING, f"the whole group was moved away; {reason} (cloudvip status shows where)")
     # These VIPs were moved by mistake or by a lost update, and restarting the group would interrupt the others. Take
     # them back only if it is no takeover: the cloud still delivers a VIP here, or none to another node. In a
     # non-exclusive network, an address cannot be taken away from another node.
-    held = repair and exclusive and is_unrivalled
-    assign = tuple(s.vip for s in lost if held and s.vip.address not in no_reclaim)
+    assign = tuple(s.vip for s in lost if exclusive and is_unrivalled and s.vip.address not in no_reclaim)
     return Decision(Outcome.SUCCESS, reason, assign=assign)
-
-
-def decide(
-    operation: Operation,
-    observations: Sequence[Observation],
-    interrupted: bool = False,
-    repair: bool = False,
-    no_reclaim: Container[str] = (),
-    exclusive: bool = True,
-) -> Decision:
-    """Return the actions and the outcome of `operation` for the VIPs of one group.
-
-    interrupted: the group's last claim began but never finished.
-    repair: a monitor or an audit may make changes, instead of only reporting.
-    no_reclaim: addresses that an audit must not take back now.
-    exclusive: whether the cloud delivers an address to one node only.
-    """
-    if operation is Operation.CLAIM:
-        return _claim(observations)
-    if operation is Operation.RELEASE:
-        # Remove every VIP, even if it was not seen on its own interface: it may be on another one.
-        return Decision(Outcome.SUCCESS, remove=tuple(s.vip for s in observations))
-    if operation is Operation.APPLY:
-        return _apply(observations)
-    if operation is Operation.AUDIT:
-        return _audit(observations, interrupted, repair, no_reclaim, exclusive)
-    return _monitor(observations, interrupted, repair, exclusive)

@@ -3,9 +3,10 @@
 
 from typing import Dict, List, Sequence
 
+from cloudvip.base.clock import Clock
 from cloudvip.base.config import Reader
 from cloudvip.base.interfaces import KernelLink, KernelState, VipInterface, vip_interfaces
-from cloudvip.base.state import State
+from cloudvip.base.state import MTU_SET, State
 
 # The state file with each changed interface's `former` MTU, and the one that cloudvip has `set`. A reboot deletes it,
 # and resets the interfaces too.
@@ -50,4 +51,6 @@ class Mtus:
                 changed[link.name] = entry
                 lines.append(f"link set dev {link.name} mtu {former}")
         self._state.update(_CHANGED, changed)
+        if lines or any(link and link.mtu != each.mtu for link, each in zip(own, self._own)):
+            self._state.write(MTU_SET, {"at": Clock().monotonic()})
         return lines

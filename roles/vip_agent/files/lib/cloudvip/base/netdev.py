@@ -6,7 +6,7 @@ import math
 from typing import Any, Callable, Dict, Iterable, List, NamedTuple, Optional, Sequence, Tuple
 
 from cloudvip.base import process
-from cloudvip.base.model import LinkState, Presence, Vip
+from cloudvip.base.model import Cause, Claim, Group, LinkState, Observation, Pending, Presence, Vip, link_fault
 from cloudvip.base.state import State
 from cloudvip.base.uplinks import without_uplink
 
@@ -137,6 +137,27 @@ def observe(interfaces: Optional[Sequence[Interface]], vip: Vip) -> Tuple[Presen
     return local, LinkState.UP if interface.carrier else LinkState.NO_CARRIER
 
 
+def observations(
+    group: Optional[Group], claim: Optional[Claim], interfaces: Optional[Sequence[Interface]]
+) -> Tuple[Observation, ...]:
+    """Return the interface state of every configured or claimed VIP. The cloud location is left UNKNOWN."""
+    wanted = {vip.address: vip for vip in group.vips} if group else {}
+    stored = {vip.address: vip for vip in claim.vips} if claim else {}
+    claimed = stored if claim and claim.complete else {}
+    return tuple(
+        Observation(
+            vip, address in wanted, vip.is_same(claimed.get(address)), Presence.UNKNOWN, *observe(interfaces, vip)
+        )
+        for address, vip in {**wanted, **stored, **wanted}.items()
+    )
+
+
+def link_faults(interfaces: Optional[Sequence[Interface]], vips: Iterable[Vip]) -> Dict[str, Pending]:
+    """Return, by address, the VIPs whose interface is missing or has no carrier."""
+    faults = ((vip.address, link_fault(vip, observe(interfaces, vip)[1])) for vip in vips)
+    return {address: Pending(Cause.LINK, fault) for address, fault in faults if fault}
+
+
 class Ip:
     """A wrapper around the `ip` command of iproute2. timeout: the seconds that each call may take."""
 
@@ -171,30 +192,35 @@ class Netdev(Ip):
         """Return all interfaces with their addresses. Raises NetdevError."""
         return parse(self.query("-json", "address", "show"), self._state)
 
-    def change(self, interfaces: Sequence[Interface], add: Sequence[Vip] = (), remove: Sequence[Vip] = ()) -> None:
-        """Add VIPs to their interfaces, and remove others from any interface, in a single `ip` process.
+    def add(self, interfaces: Sequence[Interface], vips: Sequence[Vip]) -> Dict[str, Pending]:
+        """Add the VIPs that their interfaces lack, and return those that the kernel has refused, by address.
 
-        interfaces: the result of read().
-        Raises NetdevError if a change did not take effect, after applying all that it can.
+        A VIP that cannot be on its interface goes to the loopback interface, so that services can bind to it.
+        interfaces: the result of read(). Raises NetdevError if they cannot be read again.
         """
-        lines = self._removals(interfaces, remove)
-        for vip in add:
-            interface = find(interfaces, vip)
-            if interface is None:
-                raise NetdevError(vip.missing_interface)
-            # With a host prefix, the VIP adds no subnet route, is never chosen as a source address, and is never a
-            # primary address whose removal also deletes the secondary ones. An IPv6 address must also be deprecated
-            # (preferred_lft 0) not to be a source. nodad skips duplicate address detection, which would disable the
-            # address while the previous holder still answers.
-            options = "/128 dev {} nodad preferred_lft 0" if vip.ipv6 else "/32 dev {}"
-            lines.append(f"address replace {vip.address}{options.format(interface.name)} noprefixroute")
-            # Remove the VIP from other interfaces only after adding it, so that the node never lacks it.
-            lines += self._removals([i for i in interfaces if i is not interface], [vip])
+        places = [(vip, find(interfaces, vip)) for vip in vips if observe(interfaces, vip)[0] is not Presence.HERE]
+        lines = [_addition(vip, interface.name if interface else LOOPBACK) for vip, interface in places]
         if not lines:
-            return
-        # An error of `ip`, such as for an address that was already gone, matters only if the end state is wrong.
-        problem = self.batch(lines)
-        self._verify(self.read(), add, remove, problem)
+            return {}
+        # An error of `ip` matters only if the end state is wrong.
+        problem, now = self.batch(lines), self.read()
+        refused = [vip for vip, _interface in places if observe(now, vip) == (Presence.ELSEWHERE, LinkState.UP)]
+        lines = [_addition(vip, LOOPBACK) for vip in refused]
+        # Remove a VIP from other interfaces only after adding it, so that the node never lacks it.
+        for vip in (vip for vip, _interface in places if observe(now, vip)[0] is Presence.HERE):
+            lines += self._removals([each for each in now if each is not find(now, vip)], [vip])
+        if lines:
+            self.batch(lines)
+        return {
+            vip.address: Pending(Cause.ADDRESS, f"it cannot be added to {vip.interface}{problem}") for vip in refused
+        }
+
+    def remove(self, interfaces: Sequence[Interface], vips: Sequence[Vip]) -> None:
+        """Remove VIPs from any interface. Raises NetdevError if one remains, after removing all that it can."""
+        lines = self._removals(interfaces, vips)
+        if lines:
+            problem = self.batch(lines)
+            self._verify(self.read(), vips, problem)
 
     def linger(self, interfaces: Sequence[Interface], vips: Sequence[Vip], seconds: float) -> None:
         """Move VIPs to the loopback interface, where they expire after `seconds`.
@@ -207,7 +233,7 @@ class Netdev(Ip):
         ipv4, ipv6 = f"/32 {lifetime} scope host", f"/128 {lifetime} nodad"
         lines = [f"address replace {vip.address}{ipv6 if vip.ipv6 else ipv4}" for vip in vips]
         problem = self.batch(lines + self._removals(_besides_loopback(interfaces), vips))
-        self._verify(_besides_loopback(self.read()), (), vips, problem)
+        self._verify(_besides_loopback(self.read()), vips, problem)
 
     def end_linger(self, vips: Sequence[Vip]) -> None:
         """Remove VIPs from the loopback interface. Errors are ignored, because the addresses expire soon anyway."""
@@ -222,11 +248,20 @@ class Netdev(Ip):
             for prefix in interface.addresses.get(vip.address, ())
         ]
 
-    def _verify(self, now: Sequence[Interface], add: Sequence[Vip], remove: Sequence[Vip], problem: str) -> None:
-        wrong = [f"{v.address} is not on {v.interface}" for v in add if observe(now, v)[0] is not Presence.HERE]
-        wrong += [line.replace("address delete", "still there:") for line in self._removals(now, remove)]
+    def _verify(self, now: Sequence[Interface], removed: Sequence[Vip], problem: str) -> None:
+        wrong = [line.replace("address delete", "still there:") for line in self._removals(now, removed)]
         if wrong:
             raise NetdevError("; ".join(wrong) + problem)
+
+
+def _addition(vip: Vip, interface: str) -> str:
+    # With a host prefix, the VIP adds no subnet route, is never chosen as a source address, and is never a primary
+    # address whose removal also deletes the secondary ones. An IPv6 address must also be deprecated (preferred_lft 0)
+    # not to be a source, and an IPv4 address on the loopback interface needs the scope host. nodad skips duplicate
+    # address detection, which would disable the address while the previous holder still answers.
+    if vip.ipv6:
+        return f"address replace {vip.address}/128 dev {interface} nodad preferred_lft 0 noprefixroute"
+    return f"address replace {vip.address}/32 dev {interface}{' scope host' * (interface == LOOPBACK)} noprefixroute"
 
 
 def _besides_loopback(interfaces: Sequence[Interface]) -> List[Interface]:

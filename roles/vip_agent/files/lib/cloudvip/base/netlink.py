@@ -20,18 +20,18 @@ class NetlinkWatcher:
     """A netlink subscription that collects events from its creation, or from the last wait()."""
 
     def __init__(self, subscribed: Mapping[int, int] = _GROUPS) -> None:
-        self._channels: List[socket.socket] = []
+        self.channels: List[socket.socket] = []
         for protocol, groups in subscribed.items():
             # Skip a protocol that the kernel lacks: without nftables, there is no table to watch.
             with contextlib.suppress(OSError):
                 channel = socket.socket(socket.AF_NETLINK, socket.SOCK_RAW, protocol)
                 channel.bind((0, groups))
                 channel.setblocking(False)
-                self._channels.append(channel)
+                self.channels.append(channel)
 
     def wait(self, seconds: float) -> bool:
         """Wait up to `seconds` for a netlink event, and return whether one arrived."""
-        ready = select.select(self._channels, [], [], seconds)[0]
+        ready = select.select(self.channels, [], [], seconds)[0]
         for channel in ready:
             # Drain the socket. recv() raises when it is empty, or when its buffer has overflowed.
             with contextlib.suppress(OSError):

@@ -7,7 +7,7 @@ import os
 from _thread import get_ident
 from typing import Any, Dict, List, Optional
 
-from cloudvip.base.model import Claim, Vip
+from cloudvip.base.model import Cause, Claim, Pending, Vip
 
 RUN_DIRECTORY = "/run/cloudvip"
 DURABLE_DIRECTORY = "/var/lib/cloudvip"
@@ -15,8 +15,19 @@ DURABLE_DIRECTORY = "/var/lib/cloudvip"
 FAILURES = "checks-"
 # Prefix of a group's state file that stores why the group failed, until it is released.
 FAILURE_REASON = "trouble-"
-# Prefix of a group's state file that lists the VIPs that the history has recorded as taken or missing.
+# Prefix of a group's state file that lists the VIPs that the history has recorded as taken or pending.
 LOSSES = "losses-"
+# State file with the time at which this node last fenced another node.
+HAS_FENCED = "has-fenced"
+# Prefixes of a group's state files: the last audit's findings, the claim statistics, the record that an audit has given
+# the group up, and the marker of an unfinished apply().
+AUDITED, CLAIMS, YIELDED, APPLY_LATER = "audit-", "claims-", "yielded-", "due-"
+# State file with the monotonic time at which this node last changed an MTU.
+MTU_SET = "mtu-set"
+# Prefix of the lock that is held during a planned move of a group.
+MOVING = "move."
+# Prefixes of the state files with the reason why this node hands a group over of its own accord, and gets one back.
+HANDING_OVER, FAILING_BACK = "giving-way-", "failing-back-"
 
 
 class BusyError(Exception):
@@ -172,17 +183,31 @@ class State:
         if data is None:
             return None
         try:
+            vips = tuple(Vip.from_json(vip) for vip in data["vips"])
+            # Up to version 0.7.0, a claim has no causes, and its `vips` lack a pending VIP that is new.
+            causes = {**{vip.address: Cause.MISSING.value for vip in vips}, **data.get("causes", {})}
             return Claim(
                 group,
                 str(data["revision"]),
                 bool(data["complete"]),
-                tuple(Vip.from_json(vip) for vip in data["vips"]),
-                {str(address): str(reason) for address, reason in data["pending"].items()},
+                vips,
+                {a: Pending(Cause(causes.get(a, Cause.NEW)), str(reason)) for a, reason in data["pending"].items()},
                 {str(address): float(at) for address, at in data["since"].items()},
                 {str(address): float(at) for address, at in data.get("arrived", {}).items()},
             )
         except (KeyError, TypeError, ValueError, AttributeError, OverflowError):
             return None
+
+    def held(self, group: str) -> Optional[Claim]:
+        """Return this node's claim of a group if it is complete, or else None."""
+        claim = self.claim(group)
+        return claim if claim and claim.complete else None
+
+    def needs_retry(self, group: str) -> bool:
+        """Return whether a held group must not wait for its audit: the cloud is silent, or has refused all VIPs."""
+        claim = self.held(group)
+        causes = claim.failed().values() if claim else ()
+        return Cause.NO_ANSWER in causes or bool(claim and Cause.REFUSED in causes and not claim.assigned())
 
     def write_claim(self, claim: Claim) -> None:
         """Store a claim in its group's claim file. Raises OSError."""
@@ -192,7 +217,8 @@ class State:
                 "revision": claim.revision,
                 "complete": claim.complete,
                 "vips": [vip.to_json() for vip in claim.vips],
-                "pending": claim.pending,
+                "pending": {address: each.reason for address, each in claim.pending.items()},
+                "causes": {address: each.cause.value for address, each in claim.pending.items()},
                 "since": claim.since,
                 "arrived": dict(claim.first_claimed),
             },
@@ -201,7 +227,7 @@ class State:
     def remove_claim(self, group: str) -> None:
         """Delete a group's claim, and the state that its audits, health checks and monitors stored. Raises OSError."""
         self.remove("claimed-" + group)
-        self.remove("audit-" + group)
+        self.remove(AUDITED + group)
         self.remove(FAILURES + group)
         self.remove(FAILURE_REASON + group)
         self.remove(LOSSES + group)

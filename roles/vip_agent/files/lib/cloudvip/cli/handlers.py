@@ -8,10 +8,11 @@ from typing import NamedTuple, TextIO
 
 from cloudvip.base.clock import duration
 from cloudvip.base.config import is_group_name
-from cloudvip.base.model import Outcome
+from cloudvip.base.model import Outcome, Result
 from cloudvip.core.evidence import forget_failures
 from cloudvip.core.linger import permitted
-from cloudvip.core.mover import Mover, Result
+from cloudvip.core.mover import Mover
+from cloudvip.core.reconcile import describe
 from cloudvip.core.succession import awaits_successor
 
 _CLAIM_SECONDS = 60.0
@@ -54,7 +55,11 @@ def run_claim(call: Invocation) -> int:
         _warn(call, _TAKEN_BACK)
         return 1
     _warn(call, _AFTER_CLAIM)
-    return _finish(call.mover.claim(group, call.mover.pace("claim_timeout", _CLAIM_SECONDS)), call.errors)
+    result = call.mover.claim(group, call.mover.pace("claim_timeout", _CLAIM_SECONDS))
+    claim = call.mover.state.held(group)
+    if result.outcome is Outcome.SUCCESS and claim and claim.failed():
+        result = Result(Outcome.FAILED, f"{describe(claim.pending)}. This node holds the group, and serves the rest.")
+    return _finish(result, call.errors)
 
 
 def run_release(call: Invocation) -> int:
@@ -102,8 +107,8 @@ def run_apply(call: Invocation) -> int:
         if found and mover.lingering.end(name, permitted(config, name, found.vips)):
             output.write(f"{name}: lingers no more\n")
     for name in [options.group] if options.group else sorted(config.groups):
-        claim = mover.state.claim(name)
-        if claim and claim.complete and (claim.pending or claim.revision != config.groups[name].revision):
+        claim = mover.state.held(name)
+        if claim and (claim.pending or claim.revision != config.groups[name].revision):
             codes.append(_finish(mover.apply(name, config.pace("claim_timeout", _CLAIM_SECONDS)), call.errors))
             output.write(f"{name}: taken up\n")
     # No engine releases a former group that it has never known, as after a change of the engine.
@@ -219,10 +224,11 @@ def run_interfaces(call: Invocation) -> int:
     desired, mtus = vip_interfaces(config.file), Mtus(config.file, mover.state)
     interfaces = InterfaceConfigurator(mover.clock)
     if options.action == "apply":
-        if options.periodic and mover.maintenance.in_force() and mover.state.read(_APPLIED) is not None:
+        is_repeat = options.periodic and mover.state.read(_APPLIED) is not None
+        if is_repeat and mover.maintenance.in_force():
             return 0
         mover.state.write(_APPLIED, {})
-        lines = interfaces.apply(desired, _INTERFACES_SECONDS, mtus.prepare)
+        lines = interfaces.apply(desired, 0.0 if is_repeat else _INTERFACES_SECONDS, mtus.prepare)
         if config.router:
             lines += interfaces.delete_oci_utils_rules({v.address for g in config.groups.values() for v in g.vips})
         if interfaces.reply_table_error:

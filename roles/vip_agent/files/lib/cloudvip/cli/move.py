@@ -6,12 +6,12 @@ from typing import Dict, List, Sequence
 
 from cloudvip.base.config import Config
 from cloudvip.base.process import ProcessError
-from cloudvip.base.state import BusyError
+from cloudvip.base.state import MOVING, BusyError
 from cloudvip.base.systemd import is_shutting_down
 from cloudvip.cli import background
 from cloudvip.cli.handlers import Invocation
 from cloudvip.cli.targets import MoveTargets
-from cloudvip.core.mover import MOVING, Mover
+from cloudvip.core.mover import Mover
 from cloudvip.core.pins import pin_group
 from cloudvip.engines.move import PlannedMove, delivered_to, move, wait_for_packets
 from cloudvip.engines.peers import peers
@@ -19,7 +19,7 @@ from cloudvip.engines.registry import active_engine
 from cloudvip.engines.steering import MoveError, Steering
 from cloudvip.policy.disk_users import disk_warnings
 from cloudvip.report.doctor import doctor
-from cloudvip.report.verdict import NodeVerdict
+from cloudvip.report.verdict import UNSERVED, NodeVerdict
 
 _REFUSED = 4
 
@@ -99,7 +99,9 @@ def _examine(mover: Mover, config: Config, steerings: Dict[str, Steering]) -> No
     # MoveTargets has checked only the other nodes, so check this node if it is a target.
     arriving = [group for group, steering in steerings.items() if steering.target == config.node]
     if arriving:
-        reasons = [reason for reason in NodeVerdict(doctor(mover)).objections() if any(map(reason.concerns, arriving))]
+        # MoveTargets has compared the VIPs that this node cannot serve with the holder's.
+        found = (reason for reason in NodeVerdict(doctor(mover)).objections() if reason.kind != UNSERVED)
+        reasons = [reason for reason in found if any(map(reason.concerns, arriving))]
         if reasons:
             raise MoveError("this node would not take over: " + "; ".join(map(str, reasons)))
 

@@ -14,7 +14,7 @@ from cloudvip.engines.exchange import HealthMessage
 from cloudvip.engines.move import steering_to
 from cloudvip.engines.peers import peers
 from cloudvip.engines.steering import MoveError, Steering
-from cloudvip.policy.decision import accepts, loses_service
+from cloudvip.policy.decision import accepts
 from cloudvip.policy.examiner import ANSWER_TIMEOUT, new_token
 from cloudvip.policy.fitness import fitness_of, probe
 
@@ -78,7 +78,7 @@ class MoveTargets:
         while True:
             found = self._rejected(group, source, nodes)
             fitness, able = self._fitness(group), [node for node in nodes if node not in found]
-            failing = [node for node in able if loses_service(fitness[node], fitness.get(source, Fitness()))]
+            failing = [node for node in able if fitness[node].loses_service(fitness.get(source, Fitness()))]
             if len(failing) < len(able) or (able and may_retry):
                 return [node for node in able if node not in failing] or able
             found.update((node, fitness[node]._replace(temporary=False)) for node in failing)

@@ -93,6 +93,13 @@ def isolation_reason(config: Config, interfaces: Sequence[Interface], state: Sta
     )
 
 
+def lost_heartbeat(config: Config, interfaces: Sequence[Interface]) -> str:
+    """Return a reason if no link has both a carrier and the address at which the peers reach this node; else ""."""
+    own = (config.site.get("addresses") or {}).get(config.node)
+    has_link = not own or config.elector is not None or any(i.carrier and own in i.addresses for i in interfaces)
+    return "" if has_link else f"the link with this node's address {own} is down"
+
+
 def is_abandoned(driver: Driver, vips: Sequence[Vip], clock: Clock) -> bool:
     """Return whether no other machine answers for the VIPs, so that a node without its own address may serve them.
 

@@ -1,15 +1,17 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Adopt the VIPs that a node already serves before its cluster exists: record a claim, and move none."""
 
-from typing import Iterator, Tuple
+from typing import Iterator, Optional, Sequence, Tuple
 
 from cloudvip.base.clock import Deadline
+from cloudvip.base.config import Config
 from cloudvip.base.errors import CloudError, ErrorKind
-from cloudvip.base.model import Claim, Group, Operation, Outcome, Presence, Vip
+from cloudvip.base.model import Cause, Claim, Group, Operation, Outcome, Pending, Presence, Vip
+from cloudvip.base.netdev import observations
 from cloudvip.base.process import ProcessError
 from cloudvip.base.state import BusyError
 from cloudvip.base.systemd import Unit, systemctl
-from cloudvip.core.mover import Mover, observations
+from cloudvip.core.mover import Mover
 from cloudvip.core.pins import Pin, load_pins, pin_group
 from cloudvip.core.services import configured_services
 from cloudvip.core.succession import predecessors
@@ -21,9 +23,9 @@ _STOP = 3600.0
 def adopt(mover: Mover, name: str, seconds: float) -> bool:
     """Record a claim for a group that this node already serves, and return whether a new claim was written.
 
-    The cluster then finds the group running and leaves it here. The cloud must deliver the VIPs that are on the
-    interfaces to this node, and the group's other VIPs to no other machine. Those are claimed as new VIPs. The cloud is
-    queried, for up to `seconds`, only if a VIP is on its interface.
+    The cluster then finds the group running and leaves it here. VIPs that this node holds in a former group are taken
+    over as they are. Otherwise, the cloud must deliver the VIPs that are on the interfaces to this node, and the
+    group's other VIPs to no other machine, which takes up to `seconds` to find out. The other VIPs are claimed as new.
     Raises ConfigError, OSError and NetdevError. Raises CloudError if a VIP's location is unknown; the cluster must then
     not be started for the group.
     """
@@ -35,24 +37,15 @@ def adopt(mover: Mover, name: str, seconds: float) -> bool:
     except BusyError:
         return False
     with lock:
-        served = () if mover.state.has_claim(name) else _on_interfaces(mover, group)
-        if not served:
+        if mover.state.has_claim(name):
             return False
-        located = mover.cloud(config).locate(group.vips, Deadline(mover.clock, seconds))
-        unknown = sorted({place.detail for place in located.values() if place.presence is Presence.UNKNOWN})
-        if unknown:
-            raise CloudError(ErrorKind.RETRYABLE, f"group {name} is served here, but {'; '.join(unknown)}")
-        new = [vip.address for vip in group.vips if vip not in served]
-        presences = {place.presence for address, place in located.items() if not place.gone and address not in new}
-        are_free = all(located[a].free or located[a].gone or located[a].presence is Presence.HERE for a in new)
-        # The program that served the group until now may have removed the addresses during the cloud query.
-        if presences != {Presence.HERE} or not are_free or _on_interfaces(mover, group) != served:
+        former = list(filter(None, map(mover.state.held, predecessors(config, mover.state, name))))
+        claim = _inherited(mover, group, former) if former else _found(mover, config, group, seconds)
+        if claim is None:
             return False
-        since = dict.fromkeys([vip.address for vip in served], mover.clock.now())
-        pending = {address: place.missing for address, place in located.items() if place.missing}
-        pending.update(dict.fromkeys(new, "it is new, and not claimed yet"))
-        mover.state.write_claim(Claim(name, group.revision, True, served, pending, since))
-        if lock.released():
+        mover.state.write_claim(claim)
+        # The engine may have released a former group meanwhile, and so removed the addresses.
+        if lock.released() or not all(mover.state.held(each.group) for each in former):
             mover.state.remove_claim(name)
             return False
     # Without the pin of its former group, a failback would undo the administrator's move.
@@ -60,10 +53,42 @@ def adopt(mover: Mover, name: str, seconds: float) -> bool:
     if config.node and any(pins.get(old, Pin()).node == config.node for old in predecessors(config, mover.state, name)):
         pin_group(mover, name, config.node)
     took = round((mover.clock.monotonic() - began) * 1000)
-    mover.log.decision(Operation.ADOPT.value, name, Outcome.SUCCESS.name.lower(), vips=len(served), total_ms=took)
-    if new:
+    mover.log.decision(Operation.ADOPT.value, name, Outcome.SUCCESS.name.lower(), vips=len(claim.vips), total_ms=took)
+    if len(claim.vips) < len(group.vips):
         mover.apply(name, mover.pace("claim_timeout", seconds))
     return True
+
+
+def _inherited(mover: Mover, group: Group, former: Sequence[Claim]) -> Claim:
+    """Return a claim of the VIPs that this node holds in former groups, whatever the cloud says of them."""
+    since = {address: at for each in former for address, at in each.since.items()}
+    vips = tuple(vip for vip in group.vips if vip.address in since)
+    addresses = {vip.address for vip in vips}
+    pending = {address: why for each in former for address, why in each.pending.items() if address in addresses}
+    mover.turn(group.name).confirm({a for each in former for a in mover.turn(each.group).delivered()} & addresses)
+    return Claim(group.name, group.revision, True, vips, pending, {address: since[address] for address in addresses})
+
+
+def _found(mover: Mover, config: Config, group: Group, seconds: float) -> Optional[Claim]:
+    """Return a claim of the VIPs that another program has put on the interfaces, if the cloud agrees."""
+    served = _on_interfaces(mover, group)
+    if not served:
+        return None
+    located = mover.cloud(config).locate(group.vips, Deadline(mover.clock, seconds))
+    unknown = sorted({place.detail for place in located.values() if place.presence is Presence.UNKNOWN})
+    if unknown:
+        raise CloudError(ErrorKind.RETRYABLE, f"group {group.name} is served here, but {'; '.join(unknown)}")
+    new = [vip.address for vip in group.vips if vip not in served]
+    presences = {place.presence for address, place in located.items() if not place.gone and address not in new}
+    are_free = all(located[a].free or located[a].gone or located[a].presence is Presence.HERE for a in new)
+    # The program that served the group until now may have removed the addresses during the cloud query.
+    if presences != {Presence.HERE} or not are_free or _on_interfaces(mover, group) != served:
+        return None
+    pending = {
+        v.address: Pending(Cause.MISSING, located[v.address].missing) for v in served if located[v.address].missing
+    }
+    since = dict.fromkeys([vip.address for vip in served], mover.clock.now())
+    return Claim(group.name, group.revision, True, served, pending, since)
 
 
 def drop_outdated_adoption(mover: Mover, name: str, seconds: float) -> bool:
@@ -80,11 +105,13 @@ def drop_outdated_adoption(mover: Mover, name: str, seconds: float) -> bool:
         # The claim's IDs may be obsolete: ocivip deletes the private IP and creates another.
         vips = config.group(name).vips
     elif not regrouped.isdisjoint(vip.address for vip in claim.vips):
-        vips = claim.vips
+        vips = claim.assigned()
     else:
         return False
     places = mover.cloud(config).locate(vips, Deadline(mover.clock, seconds)).values()
-    have_left = all(place.presence is Presence.ELSEWHERE and place.owner and not place.maybe_stale for place in places)
+    have_left = bool(places) and all(
+        place.presence is Presence.ELSEWHERE and place.owner and not place.maybe_stale for place in places
+    )
     return have_left and mover.release(name).outcome is Outcome.SUCCESS
 
 

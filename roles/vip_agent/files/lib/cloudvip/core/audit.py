@@ -1,29 +1,34 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The audit: compare this node's claim with the cloud, and then take VIPs back or give the group up."""
 
-import contextlib
-from typing import Any, Callable, Dict, List, Optional, Sequence, Set, Tuple
+from typing import Any, Callable, Container, Dict, List, Sequence, Set, Tuple
 
 from cloudvip.base import crash
 from cloudvip.base.clock import Deadline, StallGuard
-from cloudvip.base.config import Config
+from cloudvip.base.config import Config, ConfigError
 from cloudvip.base.model import (
     SPLIT_HOLD_DOWN,
     TAKE_BACK_HOLD_DOWN,
+    Cause,
     Claim,
     Decision,
+    Group,
     Operation,
     Outcome,
+    Pending,
     Presence,
+    Result,
     Vip,
-    decide,
+    decide_audit,
 )
-from cloudvip.base.netdev import NetdevError
-from cloudvip.base.state import BusyError
-from cloudvip.clouds.driver import Location
+from cloudvip.base.netdev import NetdevError, observations
+from cloudvip.base.state import APPLY_LATER, AUDITED, HAS_FENCED, YIELDED, BusyError
 from cloudvip.core import events
 from cloudvip.core.locations import ClaimLocations, locate_claimed
-from cloudvip.core.mover import APPLY_LATER, AUDITED, HAS_FENCED, YIELDED, ClaimFailures, Mover, Result, observations
+from cloudvip.core.mover import Mover
+from cloudvip.core.node import ANNOUNCE_SECONDS
+from cloudvip.core.reconcile import Results, Work, commit, describe, reconcile, record_pending, updated
+from cloudvip.core.release import remove_addresses, unless_released
 
 # Seconds: the minimum interval between audits, the maximum random delay before an audit, and an audit's timeout.
 _MIN_INTERVAL = 30.0
@@ -36,8 +41,8 @@ _CONTEST = 75.0
 _DOUBTED = "doubted"
 # Key in the audit's state file: a message that names the VIPs which are left to another machine for a while.
 _GIVEN_UP = "given_up"
-# Key in the audit's state file: a take-back has failed, so the next audit does not wait for a slow cloud's interval.
-_RETRY = "retry"
+# The causes of the pending VIPs that an audit claims again. A missing object waits until a read shows it.
+_RETRIED = (Cause.REFUSED, Cause.NO_ANSWER, Cause.NEW)
 
 _Split = Callable[[], Dict[str, int]]
 
@@ -49,49 +54,58 @@ def audit(
 
     seconds: the timeout. split: see Mover.claim().
     repair: this is the engine's recurring audit, which is rate-limited. It takes back single VIPs that were moved away,
-    gives the group up if all were, and finishes an incomplete Mover.apply().
+    gives the group up if all were, retries the pending ones, and finishes an incomplete Mover.apply().
     may_be_split: the engine cannot detect a split brain, so the caller has to check is_in_doubt() afterwards.
     """
     local = mover.monitor(name, repair)
     if local.outcome is not Outcome.SUCCESS:
         return local
     if not repair:
-        claim = mover.state.claim(name)
-        if claim is None or not claim.complete:
+        claim = mover.state.held(name)
+        if claim is None:
             return local
         locations = locate_claimed(mover, claim, Deadline(mover.clock, min(seconds, _TIMEOUT)))
-        decision = _decide(mover, claim, locations, None)
+        decision = _decide(claim, locations.of(claim.assigned()), ())
         return Result(decision.outcome, decision.reason)
     last = mover.state.read(AUDITED + name)
     if last:
-        interval = _MIN_INTERVAL if last.get(_RETRY) else mover.pace("audit_interval", _MIN_INTERVAL)
-        if 0 <= mover.clock.now() - last.get("at", 0.0) < interval:
+        if 0 <= mover.clock.now() - last.get("at", 0.0) < mover.pace("audit_interval", _MIN_INTERVAL):
             return local
         # The jitter keeps clusters that were started together from calling the API at once. The first audit after a
         # claim is not delayed, because the cluster starts nothing else until that audit has ended.
         mover.clock.sleep(mover.clock.uniform(0.0, min(_JITTER, seconds / 4)))
+    # Keep the audit short: the cluster runs one operation of a group at a time, so a stop has to wait for it.
+    return _repair(mover, name, min(seconds, _TIMEOUT), split, may_be_split)
+
+
+def retry(mover: Mover, name: str, split: _Split = dict, may_be_split: bool = False) -> Result:
+    """Audit a group at once, with the time for a claim. Engines do so while State.needs_retry()."""
+    return _repair(mover, name, _TIMEOUT + mover.pace("claim_timeout", _TIMEOUT), split, may_be_split)
+
+
+def _repair(mover: Mover, name: str, seconds: float, split: _Split, may_be_split: bool) -> Result:
+    result = Result(Outcome.SUCCESS)
     try:
         lock = mover.state.lock(name)
     except (BusyError, OSError):
-        return local
+        return result
     with lock, StallGuard(mover.clock, mover.stall_limit) as guard:
-        result, claim = Result(Outcome.SUCCESS), mover.state.claim(name)
+        claim, work = mover.state.held(name), Work(Deadline(mover.clock, seconds), str, {})
         try:
-            if claim and claim.complete:
-                result = _RepairingAudit(mover, claim, seconds, split, may_be_split).run(
-                    lambda: guard.stalled() or lock.released()
-                )
-            return mover.unless_released(name, lock, result)
+            if claim:
+                work = work._replace(abort_reason=lambda: guard.stalled() or lock.released())
+                result = _RepairingAudit(mover, claim, work, split, may_be_split).run()
+            return unless_released(mover, name, lock, result)
         except (NetdevError, OSError) as error:
             return Result(Outcome.FAILED, str(error))
         except Exception as error:
             # Do not fail over for an internal error: the addresses are in place, and the next node has the same bug.
-            return mover.unless_released(name, lock, Result(Outcome.SUCCESS, crash.report(error)))
+            return unless_released(mover, name, lock, Result(Outcome.SUCCESS, crash.report(error)))
 
 
-def _decide(mover: Mover, claim: Claim, locations: ClaimLocations, no_reclaim: Optional[Set[str]]) -> Decision:
-    """Decide what the audit does. no_reclaim: the addresses not to take back now; None for a read-only audit."""
-    free, foreign = locations.unclaimed(claim), locations.foreign()
+def _decide(claim: Claim, assigned: ClaimLocations, no_reclaim: Container[str]) -> Decision:
+    """Decide what the audit does, given the locations of Claim.assigned(). no_reclaim: see decide_audit()."""
+    free, foreign = assigned.unclaimed(claim), assigned.foreign()
     seen = [
         s._replace(
             cloud=place.presence,
@@ -100,72 +114,126 @@ def _decide(mover: Mover, claim: Claim, locations: ClaimLocations, no_reclaim: O
             unclaimed=s.vip.address in free,
             foreign=s.vip.address in foreign,
         )
-        for s in observations(None, claim, mover.interfaces())
-        for place in [locations.places[s.vip.address]]
+        for s in observations(None, claim, None)
+        for place in filter(None, [assigned.places.get(s.vip.address)])
     ]
-    repair, leave = no_reclaim is not None, no_reclaim or ()
-    return decide(Operation.AUDIT, seen, repair=repair, no_reclaim=leave, exclusive=locations.exclusive)
+    return decide_audit(seen, no_reclaim, assigned.exclusive)
 
 
 class _RepairingAudit:
     """One audit that may repair: query the cloud, and act on the response. The caller holds the group's lock."""
 
-    def __init__(self, mover: Mover, claim: Claim, seconds: float, split: _Split, may_be_split: bool) -> None:
-        self._mover, self._claim, self._name = mover, claim, claim.group
+    def __init__(self, mover: Mover, claim: Claim, work: Work, split: _Split, may_be_split: bool) -> None:
+        self._mover, self._claim, self._name, self._work = mover, claim, claim.group, work
         self._split, self._may_be_split = split, may_be_split
         self._began, self._now = mover.clock.monotonic(), mover.clock.now()
-        # Keep the audit short: the cluster runs one operation of a group at a time, so a stop has to wait for it.
-        self._deadline = Deadline(mover.clock, min(seconds, _TIMEOUT))
         self._before = mover.state.read(AUDITED + claim.group) or {}
         # By address: how often the VIP was taken back, and when most recently.
         self._counts: Dict[str, Any] = self._before.get("reclaims", {})
-        self._fields: Dict[str, Any] = {}
-        self._is_new = False
         self._given_up = ""
 
-    def run(self, abort_reason: Callable[[], str]) -> Result:
+    def run(self) -> Result:
         """Audit the group, repair what can be repaired, and store the findings. Raises NetdevError and OSError."""
-        mover, claim, name = self._mover, self._claim, self._name
-        locations = locate_claimed(mover, claim, self._deadline)
-        config = locations.config
+        mover, claim, name, work = self._mover, self._claim, self._name, self._work
+        locations = locate_claimed(mover, claim, Deadline(mover.clock, min(work.deadline.remaining(), _TIMEOUT)))
+        assigned = locations.of(claim.assigned())
         # A stale read looks the same as a takeover by another node. Claiming again is harmless after a stale read, but
         # in a split brain the two halves would take the group in turns. Waiting is safe in both cases.
-        is_waiting = locations.is_unconfirmed_takeover(claim) and (self._may_be_split or bool(self._unreachable()))
-        no_reclaim = self._not_to_reclaim(locations)
-        decision = _decide(mover, claim, locations, set(locations.places) if is_waiting else no_reclaim)
-        taken = self._taken(locations)
+        is_waiting = assigned.is_unconfirmed_takeover(claim) and (self._may_be_split or bool(self._unreachable()))
+        no_reclaim = self._not_to_reclaim(assigned)
+        decision = _decide(claim, assigned, assigned.places if is_waiting else no_reclaim)
+        taken = self._taken(assigned)
         contested = ", ".join(sorted(no_reclaim & taken.keys()))
         if contested:
             minutes = TAKE_BACK_HOLD_DOWN / 60
             self._given_up = f"another machine keeps taking {contested}; taken back once in {minutes:.0f} min"
         events.record_loss(mover.state, mover.clock, events.TAKEN, name, taken)
-        if decision.remove:
-            return self._give_up_group(locations, decision.reason)
-        unmoved = ClaimFailures({}, {})
-        if config and decision.assign:
-            unmoved = mover.assign_and_add(
-                decision._replace(add=()), [], config, self._deadline, abort_reason, self._fields
-            )
-            if (
-                locations.existing().keys()
-                <= (locations.unclaimed(claim) | locations.foreign()) & unmoved.failed.keys()
-            ):
-                # No node serves any VIP of the group and this node cannot claim one, so let another node try.
-                return self._give_up_group(locations, "; ".join(unmoved.failed.values()))
-        places = self._count_reclaims(locations, decision.assign, unmoved)
-        self._is_new = self._record_pending(places)
-        problems = [*locations.unknown(), *unmoved.failed.values(), *(place.missing for place in places.values())]
-        # Retry pending changes only while the cloud delivers a VIP here, or two holders would take the group in turns.
-        presences = {place.presence for place in places.values() if not place.gone}
-        if config and (Presence.HERE in presences or not presences) and _has_pending_work(mover, claim, config):
-            try:
-                mover.apply_changes(name, self._deadline, abort_reason, self._fields)
-            except NetdevError as error:
-                problems.append(str(error))
-        if not locations.exclusive and not abort_reason():
+        self._remember(locations)
+        if decision.outcome is Outcome.NOT_RUNNING:
+            return self._give_up_group(assigned, decision.reason)
+        group, results = self._reconcile(locations, decision.assign)
+        new = updated(claim, group, results, mover.clock.now())
+        failed = new.failed().keys() & {vip.address for vip in decision.assign}
+        if failed and assigned.existing().keys() <= (assigned.unclaimed(claim) | assigned.foreign()) & failed:
+            # No node serves any VIP of the group and this node cannot claim one, so let another node try.
+            return self._give_up_group(assigned, describe(new.pending))
+        if (new.revision, new.vips, new.pending) != (claim.revision, claim.vips, claim.pending):
+            work.fields["removed"] = commit(mover, new) or ""
+        if locations.config and new.revision == locations.config.groups.get(name, group).revision:
+            mover.state.remove(APPLY_LATER + name)
+        record_pending(mover, new, results)
+        # The hold-down slows a fight with another owner, so it does not apply to unassigned addresses.
+        for address in {vip.address for vip in decision.assign} - failed - assigned.unclaimed(claim):
+            self._counts[address] = [self._counts.get(address, [0])[0] + 1, self._now]
+        if not locations.exclusive and not work.abort_reason():
             # Announce the VIPs again, for the neighbours' caches and so that a second holder's audit detects this node.
-            mover.announce(name, _CONTEST if any(place.contested for place in places.values()) else 0.0)
-        return self._finish(decision, places, problems, locations.rivals(), is_waiting)
+            seconds = ANNOUNCE_SECONDS if new.since != claim.since else 0.0
+            mover.announce(name, _CONTEST if any(place.contested for place in assigned.places.values()) else seconds)
+        self._finish(decision, locations, new, results, is_waiting)
+        return Result(decision.outcome, decision.reason)
+
+    def _remember(self, locations: ClaimLocations) -> None:
+        """Store which VIPs the cloud delivers here, for a claim during a later outage of its API."""
+        turn, places = self._mover.turn(self._name), locations.places.items()
+        turn.forget_delivery({a for a, p in places if p.presence is Presence.ELSEWHERE and not p.maybe_stale})
+        turn.confirm({a for a, p in places if p.presence is Presence.HERE} - turn.delivered())
+
+    def _reconcile(self, locations: ClaimLocations, lost: Sequence[Vip]) -> Tuple[Group, Results]:
+        """Take the `lost` VIPs back, and try the pending and new ones. Return the group, and all results."""
+        mover, claim, config, work = self._mover, self._claim, locations.config, self._work
+        group, results, vips = Group(claim.group, claim.revision, claim.vips), self._read_results(locations), [*lost]
+        if config is None:
+            return group, results
+        # Claim more only if no peer has the served VIPs, or two holders would take the group in turns.
+        presences = {place.presence for place in locations.of(claim.assigned()).existing().values()}
+        is_answered = any(place.presence is not Presence.UNKNOWN for place in locations.places.values())
+        if lost or Presence.HERE in presences or not presences or (is_answered and Presence.ELSEWHERE not in presences):
+            group = self._known_group(config, group)
+            retried = {address for address, each in claim.pending.items() if each.cause in _RETRIED} - results.keys()
+            retried -= locations.of_other_groups(self._name) | locations.answered_by_peers()
+            again = retried.union(vip.address for vip in lost)
+            vips = [
+                s.vip
+                for s in observations(group, claim, None)
+                if s.wanted and (not s.claimed or s.vip.address in again)
+            ]
+        if vips:
+            # A pending VIP's error has been logged before.
+            work.fields.update({} if lost else {"first_error": ""})
+            tried = reconcile(mover, config, self._name, vips, mover.netdev.read(), work)
+            # A cancelled call says nothing about its VIP.
+            if any(tried.values()) and work.abort_reason():
+                return Group(claim.group, claim.revision, claim.vips), results
+            results.update(tried)
+        return group, results
+
+    def _read_results(self, locations: ClaimLocations) -> Results:
+        """Return the results that the locations show by themselves: a VIP is here, unconfirmed, or lacks an object."""
+        results: Results = {}
+        taken = self._mover.turn(self._name).taken_by_peers() - self._claim.pending.keys()
+        for address, place in locations.places.items():
+            if place.presence is Presence.UNKNOWN and address in taken:
+                results[address] = Pending(Cause.NO_ANSWER, f"a peer has claimed it since, and {place.detail}")
+            cause = self._claim.pending[address].cause if address in self._claim.pending else Cause.MISSING
+            is_settled = cause is Cause.MISSING or place.gone or place.presence is Presence.HERE
+            # The monitor follows the interfaces, and a new VIP may lack its own.
+            if not is_settled or cause in (Cause.LINK, Cause.ADDRESS, Cause.NEW):
+                continue
+            # Right after a claim, a stale read may report an object as missing although the claim has found it.
+            if place.missing and (self._before or not place.unconfirmed):
+                results[address] = Pending(Cause.MISSING, place.missing)
+            elif place.presence is Presence.HERE and not place.missing:
+                results[address] = None
+        return results
+
+    def _known_group(self, config: Config, claimed: Group) -> Group:
+        """Return the configured group if the engine has applied its revision, or has tried to; else `claimed`."""
+        try:
+            group = self._mover.withheld.exclude_from(config.group(self._name))
+        except ConfigError:
+            return claimed
+        due = self._mover.state.read(APPLY_LATER + self._name)
+        return group if due is not None or group.revision == claimed.revision else claimed
 
     def _unreachable(self) -> Dict[str, int]:
         """Return the unreachable nodes, which may hold the group too. Empty if this node has recently fenced a node."""
@@ -204,67 +272,42 @@ class _RepairingAudit:
 
     def _give_up_group(self, locations: ClaimLocations, reason: str) -> Result:
         mover, name = self._mover, self._name
-        self._fields["vips"] = mover.remove_addresses(name)
+        self._work.fields["vips"] = remove_addresses(mover, name)
         split = self._unreachable() if any(map(locations.is_with_peer, locations.existing().values())) else {}
         mover.state.write(YIELDED + name, {"at": self._before.get(_DOUBTED, self._now), "split": split})
         events.record_event(mover.state, mover.clock, events.GAVE_UP, name, len(self._claim.vips), reason)
-        return mover.log_result(Operation.AUDIT, name, Result(Outcome.NOT_RUNNING, reason), self._began, self._fields)
-
-    def _count_reclaims(
-        self, locations: ClaimLocations, reclaimed: Sequence[Vip], unmoved: ClaimFailures
-    ) -> Dict[str, Location]:
-        """Count the successful take-backs, and return the location of every VIP after them."""
-        places, free = dict(locations.places), locations.unclaimed(self._claim)
-        for address in (vip.address for vip in reclaimed if vip.address not in unmoved.failed):
-            # The hold-down slows a fight with another owner, so it does not apply to unassigned addresses.
-            if address not in free:
-                self._counts[address] = [self._counts.get(address, [0])[0] + 1, self._now]
-            places[address] = Location(Presence.HERE, missing=unmoved.missing.get(address, ""))
-        return places
-
-    def _record_pending(self, places: Dict[str, Location]) -> bool:
-        """Record the missing cloud objects in the claim and the history. Return whether the pending VIPs changed."""
-        mover, claim = self._mover, self._claim
-        # Right after a claim, a stale read may report an object as missing although the claim has found it.
-        missing = {
-            a: place.missing for a, place in places.items() if place.missing and (self._before or not place.unconfirmed)
-        }
-        served = [a for a, place in places.items() if place.presence is Presence.HERE and not place.missing]
-        pending = {a: reason for a, reason in {**claim.pending, **missing}.items() if a not in served}
-        if pending != claim.pending:
-            with contextlib.suppress(OSError):
-                mover.state.write_claim(claim._replace(pending=pending))
-        events.record_loss(mover.state, mover.clock, events.MISSING, self._name, missing)
-        events.record_restored(mover.state, mover.clock, self._name, served)
-        return pending != claim.pending
+        result = Result(Outcome.NOT_RUNNING, reason)
+        return mover.log_result(Operation.AUDIT, name, result, self._began, self._work.fields)
 
     def _finish(
-        self, decision: Decision, places: Dict[str, Location], problems: List[str], rivals: List[str], is_waiting: bool
-    ) -> Result:
+        self, decision: Decision, locations: ClaimLocations, claim: Claim, results: Results, is_waiting: bool
+    ) -> None:
         """Log the audit if it has acted or its findings have changed, and write the findings to the state file."""
-        mover, name, before = self._mover, self._name, self._before
-        result = Result(decision.outcome, decision.reason)
-        cloud = {address: place.presence.value for address, place in places.items()}
-        problem = "; ".join(filter(None, [decision.reason, self._given_up, *problems, *rivals]))
+        mover, name, before, rivals = self._mover, self._name, self._before, locations.rivals()
+        cloud = {
+            a: (Presence.HERE if results.get(a, True) is None else p.presence).value
+            for a, p in locations.places.items()
+        }
+        problems = [decision.reason, self._given_up, *locations.unknown(), describe(claim.pending), *rivals]
+        problem = "; ".join(filter(None, problems))
         is_new = _log_key(cloud, rivals) != _log_key(before.get("cloud", {}), before.get("rivals", []))
-        is_new = is_new or self._given_up != before.get(_GIVEN_UP, "")
-        if decision.assign or "problem" in self._fields or is_new or self._is_new:
-            fields = dict(self._fields, vips=len(self._claim.vips), problem=problem)
-            mover.log_result(Operation.AUDIT, name, result, self._began, fields)
+        is_new = (
+            is_new or self._given_up != before.get(_GIVEN_UP, "") or claim.pending.keys() != self._claim.pending.keys()
+        )
+        if decision.assign or is_new or claim.vips != self._claim.vips:
+            fields = dict(self._work.fields, vips=len(claim.vips), problem=problem)
+            mover.log_result(Operation.AUDIT, name, Result(decision.outcome, decision.reason), self._began, fields)
         seen = {"at": self._now, "cloud": cloud, "problem": problem, "reclaims": self._counts}
         if rivals:
             seen["rivals"] = rivals
         if self._given_up:
             seen[_GIVEN_UP] = self._given_up
-        if any(places[vip.address].presence is not Presence.HERE for vip in decision.assign):
-            seen[_RETRY] = True
         if is_waiting:
             seen[_DOUBTED] = before.get(_DOUBTED, self._now)
         try:
             mover.state.write(AUDITED + name, seen)
         except OSError as error:
             mover.log.warning(f"audit {name}: the result cannot be stored: {error}")
-        return result
 
 
 def is_in_doubt(mover: Mover, name: str) -> bool:
@@ -275,16 +318,6 @@ def is_in_doubt(mover: Mover, name: str) -> bool:
 def given_up(mover: Mover, name: str) -> str:
     """Return a message that names the VIPs which the audit leaves to another machine for now; empty if none."""
     return str((mover.state.read(AUDITED + name) or {}).get(_GIVEN_UP, ""))
-
-
-def _has_pending_work(mover: Mover, claim: Claim, config: Config) -> bool:
-    """Return whether Mover.apply() has work left: it did not finish, or it could not claim a new VIP."""
-    if mover.state.read(APPLY_LATER + claim.group) is not None:
-        return True
-    group = config.groups.get(claim.group)
-    # A claimed VIP whose cloud object is missing is not retried until a read shows the object again.
-    is_left_out = bool(claim.pending.keys() - {vip.address for vip in claim.vips})
-    return is_left_out and group is not None and group.revision == claim.revision
 
 
 def _log_key(cloud: Dict[str, str], rivals: Sequence[str]) -> Tuple[bool, List[str], Sequence[str]]:

@@ -19,7 +19,7 @@ MOVED, RELEASED, GAVE_UP = "moved", "released", "let_go"
 STAYED = "stayed"
 # Event: the group keeps failing on this node right after its claim.
 FLAPPING = "flapping"
-# Events of single VIPs in a held group: moved to another machine, missing in the cloud, and served again.
+# Events of single VIPs in a held group: moved to another machine, pending, and served again.
 TAKEN, MISSING, RESTORED = "taken", "missing", "restored"
 # Events that Pacemaker reports about other nodes, and the event of `cloudvip notify --test`.
 LOST, LEFT, FENCED, RETURNED = "lost", "left", "fenced", "returned"
@@ -69,23 +69,23 @@ def record_loss(state: State, clock: Clock, kind: str, group: str, reasons: Mapp
     known = state.read(LOSSES + group) or {}
     new = {address: reason for address, reason in reasons.items() if known.get(address) != kind}
     if new:
-        record_event(state, clock, kind, group, len(new), "; ".join(new.values()), addresses=list(new))
+        record_event(state, clock, kind, group, len(new), "; ".join(sorted(set(new.values()))), addresses=list(new))
         with contextlib.suppress(OSError):
             state.write(LOSSES + group, {**known, **dict.fromkeys(new, kind)})
 
 
 def record_restored(state: State, clock: Clock, group: str, addresses: Iterable[str]) -> None:
-    """Queue a RESTORED event for the given VIPs that were reported as taken or missing before."""
+    """Queue a RESTORED event for the given VIPs that were reported as taken or pending before."""
     known = state.read(LOSSES + group) or {}
     back = [address for address in addresses if address in known]
     if back:
-        reason = "somebody had taken it" if all(known[address] == TAKEN for address in back) else "it exists again"
+        reason = "somebody had taken it" if all(known[address] == TAKEN for address in back) else "it is served again"
         record_event(state, clock, RESTORED, group, len(back), reason, addresses=back)
         with contextlib.suppress(OSError):
             state.write(LOSSES + group, {address: kind for address, kind in known.items() if address not in back})
 
 
-def record_failure(state: State, group: str, reason: str) -> None:
-    """Store why a held group has failed, for the release event: the engine's stop request carries no reason."""
+def record_failure(state: State, group: str, reason: str, lingers: bool = False) -> None:
+    """Store why a held group has failed, because the engine's stop carries no reason. lingers: it may all the same."""
     with contextlib.suppress(OSError):
-        state.write(FAILURE_REASON + group, {"reason": reason})
+        state.write(FAILURE_REASON + group, {"reason": reason, "lingers": lingers})

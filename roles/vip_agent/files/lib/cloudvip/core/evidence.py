@@ -13,6 +13,8 @@ from cloudvip.core.events import QUEUE
 
 # Prefixes of the state files, before the name of a group and of a service.
 OF_CLAIM, OF_SERVICE = "tried-claim-", "tried-service-"
+# Prefix of the state files with the VIPs that the cloud has last delivered here: see turns.py.
+OF_DELIVERY = "delivered-"
 TO_CLEAR = "move the group to this node with playbooks/move.yml, or forget the failure with: cloudvip reset-damping"
 _MAX_TEXT = 600
 
@@ -54,7 +56,7 @@ def latest_evidence(name: str, *states: State) -> Optional[Evidence]:
 
 def persist_evidence(state: State, durable: State) -> None:
     """Copy the results to the disk. Raises OSError."""
-    for name in (name for name in state.names() if name.startswith((OF_CLAIM, OF_SERVICE))):
+    for name in (name for name in state.names() if name.startswith((OF_CLAIM, OF_SERVICE, OF_DELIVERY))):
         durable.update(name, state.read(name) or {})
 
 

@@ -9,11 +9,12 @@ from cloudvip.base.config import Config, ConfigError
 from cloudvip.base.errors import CloudError, ErrorKind
 from cloudvip.base.netdev import NetdevError
 from cloudvip.base.process import detach
+from cloudvip.base.state import HAS_FENCED, YIELDED
 from cloudvip.clouds import CLOUDS
 from cloudvip.clouds.devices import DeviceFenceDriver
 from cloudvip.clouds.fencing import ANSWER_SECONDS, FenceDriver, TieBreaker
 from cloudvip.core.address import lost_address
-from cloudvip.core.mover import HAS_FENCED, YIELDED, Mover
+from cloudvip.core.mover import Mover
 from cloudvip.core.restart_limit import RestartLimit
 
 # Timeout of one power action, in seconds. It is below Pacemaker's timeout, so that the agent can report the cause.
@@ -157,11 +158,11 @@ class Fencing:
 
     def _has_taken(self, config: Config, instance_id: str, group: str) -> bool:
         """Return whether the cloud delivers any VIP of this node's claim on `group` to the given instance."""
-        claim = self.mover.state.claim(group)
-        if claim is None or not claim.complete:
+        claim = self.mover.state.held(group)
+        if claim is None:
             return False
         its_interfaces = {owner for owner, node in config.nodes.items() if self._driver.nodes.get(node) == instance_id}
-        places = self.mover.cloud(config).locate(claim.vips, self._deadline(_CLAIM_SECONDS))
+        places = self.mover.cloud(config).locate(claim.assigned(), self._deadline(_CLAIM_SECONDS))
         return any(place.owner in its_interfaces for place in places.values())
 
     def _refusal(self, tie_breaker: Optional[TieBreaker], deadline: Deadline) -> str:

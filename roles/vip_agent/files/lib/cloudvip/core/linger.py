@@ -84,11 +84,12 @@ def permitted(config: Config, group: str, vips: Sequence[Vip]) -> Tuple[Vip, ...
 
 
 def lingering_vips(config: Config, claim: Claim, interfaces: Sequence[Interface]) -> Optional[LingeringVips]:
-    """Return the VIPs that may linger when this node releases a claim; None if any of them is not being served."""
-    vips = permitted(config, claim.group, claim.vips)
-    if any(observe(interfaces, vip) != (Presence.HERE, LinkState.UP) for vip in vips):
-        return None
-    vips = tuple(vip for vip in vips if not would_answer_arp(config, vip, interfaces))
+    """Return the VIPs that may linger when this node releases a claim, of those on a working link; None if none."""
+    vips = tuple(
+        vip
+        for vip in permitted(config, claim.group, claim.vips)
+        if observe(interfaces, vip) == (Presence.HERE, LinkState.UP) and not would_answer_arp(config, vip, interfaces)
+    )
     return LingeringVips(vips, LINGER) if vips else None
 
 

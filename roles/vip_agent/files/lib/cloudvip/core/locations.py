@@ -1,12 +1,12 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Query the cloud for the location of each claimed VIP, and classify the response for the audit."""
 
-from typing import Dict, List, NamedTuple, Optional, Set
+from typing import Dict, Iterable, List, NamedTuple, Optional, Set
 
 from cloudvip.base import crash
 from cloudvip.base.clock import Deadline
 from cloudvip.base.config import Config, ConfigError
-from cloudvip.base.model import Claim, Presence
+from cloudvip.base.model import Claim, Presence, Vip
 from cloudvip.clouds.driver import Location
 from cloudvip.core.mover import Mover
 
@@ -21,6 +21,10 @@ class ClaimLocations(NamedTuple):
     def exclusive(self) -> bool:
         """True if the cloud delivers an address to one node only."""
         return self.config is None or self.config.exclusive
+
+    def of(self, vips: Iterable[Vip]) -> "ClaimLocations":
+        """Return the locations of only these VIPs."""
+        return self._replace(places={vip.address: self.places[vip.address] for vip in vips})
 
     def unknown(self) -> List[str]:
         """Return the distinct reasons why the locations of VIPs are unknown."""
@@ -39,7 +43,7 @@ class ClaimLocations(NamedTuple):
         return {
             address
             for address, place in self.existing().items()
-            if address in claim.pending and not _parts(claim.pending[address]) <= _parts(place.missing)
+            if address in claim.pending and not _parts(claim.pending[address].reason) <= _parts(place.missing)
         }
 
     def unclaimed(self, claim: Claim) -> Set[str]:
@@ -65,6 +69,10 @@ class ClaimLocations(NamedTuple):
             for address, place in self.existing().items()
             if place.presence is Presence.ELSEWHERE and not place.free and not self.is_with_peer(place)
         }
+
+    def answered_by_peers(self) -> Set[str]:
+        """Return the addresses that another node has in a plain network, where they cannot be taken away from it."""
+        return {address for address, place in self.places.items() if not self.exclusive and self.is_with_peer(place)}
 
     def has_no_holder(self) -> bool:
         """Return whether the cloud is known to deliver none of the VIPs to a node of the cluster."""

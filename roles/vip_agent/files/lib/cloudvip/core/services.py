@@ -50,9 +50,10 @@ def all_services(file: Reader, group: str) -> List[Service]:
 
 
 def starting_groups(file: Reader, state: State, held: Sequence[str]) -> List[str]:
-    """Return those of the `held` groups with an essential unit whose start is not yet proved. Raises ConfigError."""
+    """Return those of the `held` groups with an incomplete claim or an unproved essential unit. Raises ConfigError."""
     units = ((group, each.unit) for group in held for each in configured_services(file, group) if each.essential)
-    return sorted({group for group, unit in units if is_unproved(state, unit) or not is_watched(state, unit)})
+    unproved = {group for group, unit in units if is_unproved(state, unit) or not is_watched(state, unit)}
+    return sorted(unproved.union(group for group in held if state.has_claim(group) and not state.held(group)))
 
 
 def service_states(file: Reader, group: str, run: Systemctl = systemctl) -> Dict[str, str]:

@@ -18,7 +18,7 @@ from cloudvip.engines.withdrawal import Withdrawal
 
 # Values of Obstacle.kind. STANDBY and MAINTENANCE are states that an administrator has requested.
 STANDBY, MAINTENANCE, NO_QUORUM, NO_MEMBER, SETUP = "standby", "maintenance", "no quorum", "no member", "setup"
-# The engine's own tracking of the health checks and interfaces bars this node.
+# The engine's own tracking of the health checks and of the heartbeat's interface bars this node.
 TRACKED = "tracked"
 # The owner of an existing Pacemaker cluster has not created the group's resource yet.
 NO_RESOURCE = "no resource"

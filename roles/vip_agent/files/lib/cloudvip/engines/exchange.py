@@ -1,19 +1,28 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The health messages that the nodes exchange. Each engine sends them over its own channel, so no extra port opens."""
 
+import contextlib
+import itertools
 import json
-from typing import Any, Collection, Dict, List, Mapping, NamedTuple, Optional, Sequence, Set, Tuple
+from typing import Any, Callable, Collection, Dict, List, Mapping, NamedTuple, Optional, Sequence, Set, Tuple
 
-from cloudvip.base.config import Config
+from cloudvip.base.config import Config, ConfigError
 from cloudvip.base.fitness import STALE, UNCERTAIN, Fitness
 from cloudvip.base.generation import Generation, decode_generation
+from cloudvip.base.model import Group
+from cloudvip.base.netlink import NetlinkWatcher
+from cloudvip.base.process import ProcessError
 from cloudvip.core.budget import VoluntaryMove, parse_moves
 from cloudvip.core.mover import Mover
 from cloudvip.core.pins import Pin, parse_pins
+from cloudvip.engines.peers import peers
 
 # Earlier versions reject a message without these fields, and could then not detect that they are out of date.
 _REQUIRED_BY_OLDER = {"unserved": {}, "why": "", "connections": "", "ineligible": ()}
 _NOT_REPORTED = Fitness((UNCERTAIN,), "it runs another version, or lacks the group (run site.yml)", temporary=False)
+_TO = ".."
+# The state file with this node's latest `flaws` and `unserved` for each group that has a flaw.
+OWN_FITNESS = "fitness"
 
 
 class HealthMessage(NamedTuple):
@@ -25,7 +34,8 @@ class HealthMessage(NamedTuple):
     routers: see HealthExchange.routers(). held: the groups that it has claimed. in_run: a playbook is running there.
     holders: by group, the address of the other node that holds it, which an out-of-date peer may not know.
     moves, pins: the recent voluntary moves and the pins that it knows. failing_back: the groups that it hands back.
-    starting: the held groups with an essential unit whose start is not yet proved.
+    starting: the held groups with an incomplete claim, or an essential unit whose start is not yet proved.
+    delivered_at: by group, when the cloud has last given it one of the VIPs.
     """
 
     revision: str
@@ -41,6 +51,7 @@ class HealthMessage(NamedTuple):
     pins: Mapping[str, Pin] = {}
     failing_back: Sequence[str] = ()
     starting: Sequence[str] = ()
+    delivered_at: Mapping[str, float] = {}
 
     def fitness_for(self, group: str, known: Generation) -> Fitness:
         """Return the node's fitness for a group. known: the caller's generation, which the node may not have seen."""
@@ -49,16 +60,16 @@ class HealthMessage(NamedTuple):
             return fitness.with_flaw(STALE, "out of date: it has missed a change (run site.yml)", temporary=False)
         return fitness
 
-    def encode(self) -> bytes:
-        """Serialize the message as JSON. Groups with the same fitness share it, so that the message fits a packet."""
+    def encode(self, groups: Mapping[str, Group] = {}) -> bytes:
+        """Serialize the message as JSON. It has to fit a packet, so equal fitness stands once, with ranges of VIPs."""
         shared: Dict[Fitness, List[str]] = {}
-        for group, fitness in self.fitness.items():
-            shared.setdefault(fitness, []).append(group)
+        for name, fitness in self.fitness.items():
+            shared.setdefault(fitness._replace(unserved=_ranges(fitness.unserved, groups.get(name))), []).append(name)
         fields = dict(self._asdict(), generation=self.generation._asdict(), fitness=list(shared.items()))
         return json.dumps({**fields, **_REQUIRED_BY_OLDER}, sort_keys=True, separators=(",", ":")).encode("ascii")
 
 
-def decode(message: bytes) -> Optional[HealthMessage]:
+def decode(message: bytes, groups: Mapping[str, Group] = {}) -> Optional[HealthMessage]:
     """Parse a peer's health message, as written by HealthMessage.encode(); None if it is malformed."""
     try:
         fields = json.loads(message.decode("ascii"))
@@ -67,9 +78,9 @@ def decode(message: bytes) -> Optional[HealthMessage]:
         return HealthMessage(
             str(fields["revision"]),
             {
-                str(group): Fitness(_texts(flaws), str(reason), _texts(unserved), bool(temporary))
-                for (flaws, reason, unserved, temporary), groups in fields.get("fitness", ())
-                for group in groups
+                str(group): Fitness(_texts(flaws), str(reason), _expanded(unserved, groups.get(group)), bool(temporary))
+                for (flaws, reason, unserved, temporary), names in fields.get("fitness", ())
+                for group in names
             },
             answered=None if fields.get("answered") is None else _texts(fields["answered"]),
             generation=decode_generation(generation),
@@ -82,9 +93,30 @@ def decode(message: bytes) -> Optional[HealthMessage]:
             pins=parse_pins(fields.get("pins", {})),
             failing_back=_texts(fields.get("failing_back", ())),
             starting=_texts(fields.get("starting", ())),
+            delivered_at={group: float(at) for group, at in fields.get("delivered_at", {}).items()},
         )
     except (ValueError, KeyError, TypeError, AttributeError, OverflowError, RecursionError):
         return None
+
+
+def _ranges(unserved: Sequence[str], group: Optional[Group]) -> Tuple[str, ...]:
+    """Replace three or more of a group's addresses that follow each other as text by the first and the last."""
+    left, ranges = set(unserved), []
+    addresses = sorted(vip.address for vip in group.vips) if group and unserved else []
+    for run in [list(run) for is_unserved, run in itertools.groupby(addresses, left.__contains__) if is_unserved]:
+        if len(run) > 2:
+            left.difference_update(run)
+            ranges.append(run[0] + _TO + run[-1])
+    return tuple(sorted(left.union(ranges)))
+
+
+def _expanded(labels: Any, group: Optional[Group]) -> Tuple[str, ...]:
+    found = set()
+    for first, is_range, last in (label.partition(_TO) for label in _texts(labels)):
+        found.update(
+            [vip.address for vip in group.vips if first <= vip.address <= last] if is_range and group else [first]
+        )
+    return tuple(sorted(found))
 
 
 def _texts(values: Any) -> Tuple[str, ...]:
@@ -96,7 +128,12 @@ def _by_group(addresses: Any) -> Dict[str, List[str]]:
 
 
 class HealthExchange:
-    """Transport for the nodes' health messages. This base class is a no-op. Methods raise ProcessError and OSError."""
+    """Transport for the nodes' health messages. This base class is a no-op. Methods raise ProcessError and OSError.
+
+    interrupt: an event of this watcher makes publish() return early.
+    """
+
+    interrupt: Optional[NetlinkWatcher] = None
 
     def __init__(self, mover: Mover, config: Config) -> None:
         self._mover, self._config = mover, config
@@ -107,10 +144,15 @@ class HealthExchange:
         last_choice: the groups that the engine should give to this node only if no other node is available.
         """
         del health, last_choice
-        self._mover.clock.sleep(seconds)
+        (self.interrupt.wait if self.interrupt else self._mover.clock.sleep)(seconds)
 
     def query(self) -> Dict[str, HealthMessage]:
         """Query the peers, and return the health of each one that reports it, by node name."""
+        return {}
+
+    def candidates(self, group: str, is_enough: Callable[[Fitness], bool]) -> Dict[str, Fitness]:
+        """Return the present fitness of the living peers for a group, quickly. It may stop at one that `is_enough`."""
+        del group, is_enough
         return {}
 
     def cached(self) -> Dict[str, HealthMessage]:
@@ -135,3 +177,21 @@ class HealthExchange:
 
     def close(self) -> None:
         """Stop publishing this node's health."""
+
+
+def better_peers(
+    mover: Mover, exchange_of: Callable[[Mover, Config], HealthExchange], group: str, unserved: Set[str]
+) -> str:
+    """Ask the peers, and return those that may do better than this holder, which cannot serve `unserved`."""
+    flaws, defects = (mover.state.read(OWN_FITNESS) or {}).get(group, ((), ()))
+    own = Fitness(flaws, unserved=(*unserved, *defects))
+    try:
+        config = mover.config()
+        with contextlib.closing(exchange_of(mover, config)) as exchange:
+            found = exchange.candidates(group, lambda peer: peer.may_do_better(own))
+        has_nothing_to_lose = unserved.issuperset(vip.address for vip in config.group(group).vips)
+    except (ConfigError, ProcessError, OSError) as error:
+        return f"a peer that cannot be asked ({error})"
+    # A silent peer is usually dead, but it may only lack its health service.
+    silent = [name for name in peers(config).values() if not found and has_nothing_to_lose]
+    return " or ".join(sorted(silent or (name for name, peer in found.items() if peer.may_do_better(own))))

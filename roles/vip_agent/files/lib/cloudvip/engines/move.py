@@ -2,7 +2,7 @@
 """Planned moves with any engine: start the move, wait until traffic reaches the new holder, and clean up."""
 
 import contextlib
-from typing import Callable, Dict, List, Sequence, Set
+from typing import Callable, Dict, List, Optional, Sequence, Set
 
 from cloudvip.base.clock import Deadline
 from cloudvip.base.config import Config
@@ -10,6 +10,7 @@ from cloudvip.base.model import LINGER, Presence
 from cloudvip.base.netdev import NetdevError
 from cloudvip.base.state import BusyError
 from cloudvip.core.mover import Mover
+from cloudvip.core.release import remove_addresses
 from cloudvip.engines.engine import Engine
 from cloudvip.engines.steering import MoveError, Steering
 
@@ -19,9 +20,14 @@ _PAUSE, _CLOUD_TIMEOUT, _IDLE_TIMEOUT = 0.2, 10.0, 60.0
 _SETTLE = 3.0
 
 
-def delivered_to(mover: Mover, config: Config, group: str) -> Set[str]:
-    """Return the nodes to which the cloud delivers a group's VIPs. Raises MoveError if a location is unknown."""
-    places = mover.cloud(config).holders(config.groups[group].vips, _CLOUD_TIMEOUT).values()
+def delivered_to(mover: Mover, config: Config, group: str, left_out: Optional[Set[str]] = None) -> Set[str]:
+    """Return the nodes to which the cloud delivers a group's VIPs. Raises MoveError if a location is unknown.
+
+    left_out: the addresses that a move may leave behind. The default is LocalNode.left_out().
+    """
+    left_out = mover.left_out(config.groups[group], mover.interfaces()) if left_out is None else left_out
+    vips = [vip for vip in config.groups[group].vips if vip.address not in left_out]
+    places = mover.cloud(config).holders(vips, _CLOUD_TIMEOUT).values() if vips else ()
     unknown = [place.detail for place in places if place.presence is Presence.UNKNOWN]
     if unknown:
         raise MoveError(
@@ -41,13 +47,6 @@ def steering_to(engine: Engine, mover: Mover, config: Config, group: str, nodes:
     return engine.steering(mover, config, group, last)
 
 
-def _is_served_by(mover: Mover, config: Config, group: str, node: str) -> bool:
-    try:
-        return delivered_to(mover, config, group) <= {node}
-    except MoveError:
-        return False
-
-
 class PlannedMove:
     """Tracks the planned move of one group.
 
@@ -60,6 +59,7 @@ class PlannedMove:
         self._timeout = config.pace("claim_timeout", _IDLE_TIMEOUT)
         self._deadline = Deadline(mover.clock, self._timeout)
         self.result = self.failure = self.new_holder = ""
+        self._left_out = mover.left_out(config.groups[group], mover.interfaces())
 
     def step(self) -> None:
         """Poll the move's progress once. A failed move ends only when a node serves the group again, or on timeout."""
@@ -74,7 +74,7 @@ class PlannedMove:
             self._deadline, overdue = Deadline(clock, self._timeout), False
         holder = progress.holder
         is_wanted = holder != steering.source and steering.target in ("", holder)
-        if holder and (is_wanted or self.failure) and _is_served_by(self._mover, self._config, group, holder):
+        if holder and (is_wanted or self.failure) and self._is_served_by(holder):
             took = clock.monotonic() - self._began
             if is_wanted:
                 self.failure, self.result = "", f"{group} has moved from {steering.source} to {holder} in {took:.1f} s"
@@ -86,6 +86,12 @@ class PlannedMove:
         else:
             self._extend_lingering()
 
+    def _is_served_by(self, node: str) -> bool:
+        try:
+            return delivered_to(self._mover, self._config, self.group, self._left_out) <= {node}
+        except MoveError:
+            return False
+
     def _extend_lingering(self) -> None:
         """Extend the lingering of the VIPs during a slow move, because packets may still arrive at this node."""
         mover, group = self._mover, self.group
@@ -95,7 +101,7 @@ class PlannedMove:
                 if not mover.state.has_claim(group):
                     mover.lingering.prolong(group)
                 if lock.released():
-                    mover.remove_addresses(group)
+                    remove_addresses(mover, group)
 
 
 def move(
@@ -114,8 +120,8 @@ def move(
     with contextlib.ExitStack() as stack:
         for group, steering in steerings.items():
             stack.callback(steering.end)
-            steering.begin()
             moves.append(PlannedMove(mover, config, group, steering))
+            steering.begin()
         while moves:
             mover.clock.sleep(_PAUSE)
             for each in list(moves):

@@ -122,6 +122,10 @@ class Schedule:
         if not held:
             self._planned.setdefault(GroupTask.CLAIM, now)
 
+    def audit_now(self, now: float) -> None:
+        """Bring the next audit forward, to claim a pending VIP again."""
+        self._planned[GroupTask.AUDIT] = now
+
     def audited(self, now: float, held: bool) -> None:
         """Schedule the next audit, and a claim unless `held`: the claim exists, and no peer seems to have the group."""
         self._planned[GroupTask.AUDIT] = now + AUDIT_EVERY

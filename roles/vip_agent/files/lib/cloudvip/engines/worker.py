@@ -3,14 +3,13 @@
 
 import contextlib
 import threading
-from typing import Set
 
 from cloudvip.base import crash
 from cloudvip.base.clock import Deadline
 from cloudvip.base.config import ConfigError
 from cloudvip.base.model import SPLIT_HOLD_DOWN, Group, Outcome, Presence
 from cloudvip.base.process import leave
-from cloudvip.core.audit import audit, is_in_doubt
+from cloudvip.core.audit import audit, is_in_doubt, retry
 from cloudvip.core.events import record_failure
 from cloudvip.core.locations import ClaimLocations
 from cloudvip.core.mover import Mover
@@ -100,8 +99,7 @@ class GroupWorker:
         return self._mover.clock.monotonic()
 
     def _held(self) -> bool:
-        claim = self._mover.state.claim(self._name)
-        return claim is not None and claim.complete
+        return self._mover.state.held(self._name) is not None
 
     def _run(self) -> None:
         while True:
@@ -125,6 +123,8 @@ class GroupWorker:
                 self.services.want(self.schedule.master and held)
             if self.schedule.generation == generation:
                 _RESULT_HANDLERS[task](self.schedule, self._now(), answer)
+                if task is GroupTask.MONITOR and self._mover.state.needs_retry(self._name):
+                    self.schedule.audit_now(self._now())
 
     def _do(self, task: GroupTask, generation: int) -> bool:
         mover, name = self._mover, self._name
@@ -146,11 +146,8 @@ class GroupWorker:
             success = result.outcome is Outcome.SUCCESS
             if success or superseded():
                 return success
-            if self._held():
-                # Leave pending VIPs to the audits. Claiming all VIPs again and again would exhaust the API's rate
-                # limit.
-                return self._presences() == {Presence.HERE}
-            self._step_down()
+            if not self._held():
+                self._step_down()
             return False
         if task is GroupTask.CHECK:
             if not mover.exclusive():
@@ -158,18 +155,22 @@ class GroupWorker:
                 # down.
                 mover.announce(name)
                 return not self._held()
-            return not self._held() or Presence.ELSEWHERE in self._presences()
+            places = self._locate().existing().values() if self._held() else ()
+            return not self._held() or any(place.presence is Presence.ELSEWHERE for place in places)
         if task is GroupTask.MONITOR:
-            if mover.monitor(name, repair=True).outcome is not Outcome.SUCCESS and self._held():
-                self._step_down()
-            elif self.services.failed():
+            if not self._monitor():
+                return self._held()
+            if self.services.failed():
                 record_failure(mover.state, name, "one of its services has failed")
                 self._step_down_for_service()
             elif not self._held() and mover.withheld.read().get(name):
                 # This node has left the group to a newer peer. A hold-down would outlast the failure of that peer.
                 self.contest()
         else:
-            audit(mover, name, _AUDIT_SECONDS, repair=True, may_be_split=True)
+            if mover.state.needs_retry(name):
+                retry(mover, name, may_be_split=True)
+            else:
+                audit(mover, name, _AUDIT_SECONDS, repair=True, may_be_split=True)
             if not self._held() and not mover.exclusive() and self.schedule.generation == generation:
                 self._yielded_at = self._now()
                 # Schedule no claim here. The next monitor does, and the claim then waits until no other node answers.
@@ -177,30 +178,37 @@ class GroupWorker:
             if is_in_doubt(mover, name):
                 # False schedules a new claim, with a hold-down that keeps two masters from taking the group in turns.
                 return False
-            if not self._held() and self._locate().has_no_holder():
+            if not self._held() and (self._locate().has_no_holder() or self._has_no_rival()):
                 # The hold-down only slows a fight with another master.
                 self.contest()
         return self._held()
 
+    def _monitor(self) -> bool:
+        """Run the monitor, and return False after stepping down for its failure."""
+        has_failed = self._mover.monitor(self._name, repair=True).outcome is not Outcome.SUCCESS and self._held()
+        if has_failed:
+            self._step_down()
+        return not has_failed
+
     def _locate(self) -> ClaimLocations:
         """Query the cloud for the locations of the group's VIPs. After a local error, there are none."""
-        claim = self._mover.state.claim(self._name)
+        claim = self._mover.state.held(self._name)
         try:
             config = self._mover.config()
             exclude_from = self._mover.withheld.exclude_from
-            vips = claim.vips if claim and claim.complete else exclude_from(config.group_to_start(self._name)).vips
+            vips = claim.assigned() if claim else exclude_from(config.group_to_start(self._name)).vips
             located = self._mover.cloud(config).locate(vips, Deadline(self._mover.clock, _CHECK_SECONDS))
         except (ConfigError, OSError):
             return ClaimLocations(None, {})
         return ClaimLocations(config, located)
 
-    def _presences(self) -> Set[Presence]:
-        # Count a VIP that is deleted in the cloud as HERE, because no other node could serve it either.
-        return {Presence.HERE if place.gone else place.presence for place in self._locate().places.values()}
-
     def _engine_knows(self, _old: Group, _new: Group) -> bool:
         """Return whether the engine already elects a holder for `_new`, to which VIPs of `_old` have moved."""
         return True
+
+    def _has_no_rival(self) -> bool:
+        """Return whether all peers say that they do not hold the group."""
+        return False
 
     def _defer_to_holder(self) -> bool:
         """Return whether this node, although elected, must leave the group to another node that still serves it."""

@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """One attempt of the health service to move groups. The service keeps running meanwhile, and keeps deciding.
 
-The targets first run doctor, which may change the decision. A voluntary move is then recorded in the budget, and
-begins only when a target has stored that record too, so that it counts even if the holder dies.
+The targets of a voluntary move first run doctor, which may change the decision. The move is then recorded in the
+budget, and begins only when a target has stored that record too, so that it counts even if the holder dies.
 """
 
 import contextlib
@@ -14,9 +14,9 @@ from cloudvip.base.config import Config
 from cloudvip.base.fitness import BEHIND
 from cloudvip.base.move_kinds import FAILBACK, RECOVERY
 from cloudvip.base.process import ProcessError
-from cloudvip.base.state import BusyError
+from cloudvip.base.state import HANDING_OVER, MOVING, BusyError
 from cloudvip.core.budget import MoveBudget
-from cloudvip.core.mover import HANDING_OVER, MOVING, Mover
+from cloudvip.core.mover import Mover
 from cloudvip.engines.engine import Engine
 from cloudvip.engines.exchange import HealthExchange, HealthMessage
 from cloudvip.engines.move import PlannedMove, delivered_to, move, steering_to
@@ -68,7 +68,8 @@ class Attempt:
 
     def _is_ready(self, group: str, peer: HealthMessage) -> bool:
         is_behind = self.due[group].kind == FAILBACK and peer.fitness[group].has(BEHIND)
-        return self._token in (peer.answered or ()) and not is_behind
+        # A recovery must not wait for an API that may be down. Its targets run doctor's local checks by themselves.
+        return self.due[group].kind == RECOVERY or (self._token in (peer.answered or ()) and not is_behind)
 
     def _has_confirmed(self, group: str, peer: HealthMessage) -> bool:
         return group not in self.spent or self.spent[group] in (each.key for each in peer.moves)

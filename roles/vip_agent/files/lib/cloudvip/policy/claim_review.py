@@ -1,17 +1,18 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Clear the failure of a claim that could not reach the cloud's API, once the API answers again."""
+"""Forget the results of this node's last claim when they are outdated: by a peer's claim, or by the API's return."""
 
 import contextlib
 import threading
-from typing import List, Optional
+from typing import List, Mapping, Optional, Set
 
 from cloudvip.base import crash
 from cloudvip.base.clock import Deadline
 from cloudvip.base.config import Config
-from cloudvip.base.model import Presence
+from cloudvip.base.model import Cause, Presence
 from cloudvip.clouds.driver import Location
 from cloudvip.core.evidence import OF_CLAIM, Evidence
 from cloudvip.core.mover import Mover
+from cloudvip.engines.exchange import HealthMessage
 
 # Seconds between two queries of the API. Only a query this soon after a claim tells why the claim has failed.
 _INTERVAL = 20.0
@@ -26,8 +27,18 @@ class ClaimReview:
         self._thread: Optional[threading.Thread] = None
         self._pause = Deadline(mover.clock, 0.0)
 
-    def step(self) -> None:
-        """Start a review if one is due."""
+    def step(self, others: Mapping[str, HealthMessage], defects: Set[str]) -> None:
+        """Compare this node's last turns with the peers', and start a review if one is due. defects: Probe.unserved."""
+        for name, group in self._config.groups.items():
+            turn, own = self._mover.turn(name), defects.intersection(vip.address for vip in group.vips)
+            for peer in (each for each in others.values() if name in each.fitness):
+                unserved = set(peer.fitness[name].unserved).intersection(vip.address for vip in group.vips)
+                if peer.delivered_at.get(name, 0.0) > turn.delivered_at():
+                    turn.forget_delivery(turn.delivered() - unserved, by_peer=True)
+                # Failed VIPs are remembered only to keep this node from a second turn for the same defect.
+                has_tried = name in peer.held and name not in peer.starting
+                if has_tried and not own < unserved and not self._mover.state.has_claim(name):
+                    turn.store_failed({})
         is_waiting = self._pause.remaining() > 0 or (self._thread and self._thread.is_alive())
         if not is_waiting and any(map(self._doubtful, self._config.groups)):
             self._pause, self._thread = Deadline(self._mover.clock, _INTERVAL), crash.start_thread(self.review)
@@ -42,9 +53,14 @@ class ClaimReview:
             # Another claim may have ended during the query.
             if failure and failure == mover.evidence(name):
                 with contextlib.suppress(OSError):
+                    # A denial is an answer, and no outage. Long after the claim, it says nothing about the cause.
+                    is_outage = bool(unknown) and not any(place.refused or place.permanent for place in unknown)
+                    if failure.is_transient and not is_outage:
+                        turn = mover.turn(group)
+                        turn.store_failed(
+                            {a: cause for a, cause in turn.failed().items() if cause is not Cause.NO_ANSWER}
+                        )
                     if unknown:
-                        # A denial is an answer, and no outage. Long after the claim, it says nothing about the cause.
-                        is_outage = not any(place.refused or place.permanent for place in unknown)
                         for state in (mover.state, mover.durable):
                             state.update(name, failure._replace(is_transient=is_outage or is_late)._asdict())
                     elif failure.is_transient:

@@ -1,7 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Decide from the nodes' fitness whether a group leaves its live holder. No input or output.
 
-The engine recovers from a dead holder or link, and from a failed check, service or claim, without this module.
+The engine recovers from a dead holder, from a failed check or service, and from a VIP that has just failed, without
+this module.
 """
 
 from typing import List, Mapping, NamedTuple, Optional, Sequence
@@ -14,7 +15,7 @@ from cloudvip.base.fitness import (
     LAST_CHOICE,
     NO_TARGET,
     NOT_READY,
-    SERVICE_FAILS,
+    PENDING,
     UNABLE,
     UNCERTAIN,
     UNPROVEN,
@@ -80,16 +81,14 @@ def accepts(target: Fitness, holder: Fitness) -> bool:
     return not target.has(*NOT_READY) and set(target.unserved) <= set(holder.unserved)
 
 
-def loses_service(target: Fitness, holder: Fitness) -> bool:
-    """Return whether an essential service is known to fail on the target, but not on the holder."""
-    return target.has(SERVICE_FAILS) and not holder.has(SERVICE_FAILS)
-
-
 def is_last_choice(standby: Fitness, holder: Fitness, was_last_choice: bool, peers: Sequence[Fitness] = ()) -> bool:
     """Return whether the engine should elect a standby only if no other is left. A timed-out probe changes nothing."""
     if holder.has(INCOMPLETE):
         # Any node that knows all VIPs comes first, or two stale nodes would hand the group to each other.
         return standby.has(*UNABLE)
+    if standby.may_do_better(holder) and not any(peer.may_do_better(standby) for peer in peers):
+        # The holder wants to give the group to such a node, whatever its flaws, and keepalived takes no target.
+        return False
     # If all of several peers are flawed too, an old failure must not keep this node from getting its turn.
     if standby.has(UNPROVEN) and (len(peers) <= 1 or not all(peer.has(UNPROVEN, *LAST_CHOICE) for peer in peers)):
         return True
@@ -104,18 +103,20 @@ def failback_reason(node: str, delay: int) -> str:
 def _recover(situation: Situation) -> MoveDecision:
     """Hand over a group with a VIP that nobody serves. A recovery has neither a budget nor an off switch."""
     own, peers = situation.own, situation.peers
+    if own.has(PENDING) and not own.has(INCOMPLETE):
+        return _to_fittest(situation, RECOVERY, [node for node in peers if peers[node].serves_more_than(own)], ())
     able = [node for node, peer in peers.items() if set(peer.unserved) <= set(own.unserved) and not peer.has(FAILED)]
     return _to_fittest(situation, RECOVERY, able, ()) if own.has(INCOMPLETE) else MoveDecision()
 
 
 def _give_way(situation: Situation) -> MoveDecision:
-    healthier = [node for node, peer in situation.peers.items() if set(peer.unserved) < set(situation.own.unserved)]
+    healthier = [node for node, peer in situation.peers.items() if peer.serves_more_than(situation.own)]
     decision = _to_fittest(situation, GIVING_WAY, healthier, situation.moves)
     if decision.targets and not situation.gives_way:
         return MoveDecision(GIVING_WAY, "cloudvip_give_way is false", is_stuck=True)
     if decision.targets and len(situation.moves) >= MAX_MOVES:
         return MoveDecision(GIVING_WAY, _TOO_OFTEN, is_stuck=True)
-    return decision if situation.own.unserved else MoveDecision()
+    return decision if situation.own.unserved and not situation.own.has(PENDING) else MoveDecision()
 
 
 def _to_fittest(situation: Situation, kind: str, nodes: List[str], moves: Sequence[float]) -> MoveDecision:
@@ -123,7 +124,7 @@ def _to_fittest(situation: Situation, kind: str, nodes: List[str], moves: Sequen
     if not nodes or situation.steady[situation.holder] < grace:
         return MoveDecision(kind, f"no other node has been fitter for {grace} s")
     unfit = [node for node in nodes if peers[node].has(*UNABLE)]
-    unfit += [node for node in nodes if kind == GIVING_WAY and loses_service(peers[node], situation.own)]
+    unfit += [node for node in nodes if not situation.own.has(INCOMPLETE) and peers[node].loses_service(situation.own)]
     fit = [node for node in nodes if node not in unfit and not peers[node].has(*NO_TARGET)]
     if not fit:
         reasons = (f"{node} would not take over: {peers[node].reason}" for node in nodes)

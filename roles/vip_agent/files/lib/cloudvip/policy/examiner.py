@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Run doctor for this node's fitness: in full before a planned move, and without the cloud while a failback waits.
+"""Run doctor for this node's fitness: in full before a planned move, and without the cloud while a group is due here.
 
 Doctor runs in a transient systemd unit, because the health service must stay responsive, and because its sandbox would
 hide files from health checks and fence agents.
@@ -60,8 +60,11 @@ class Examiner:
         """True while the planned move for which a peer has asked may still be under way."""
         return self._validity.remaining() > 0
 
-    def step(self, tokens: Collection[str], awaits_failback: bool) -> None:
-        """Collect a finished verdict, and start the next run if one is due. tokens: the peers' requests."""
+    def step(self, tokens: Collection[str], awaits_group: bool) -> None:
+        """Collect a finished verdict, and start the next run if one is due.
+
+        tokens: the peers' requests. awaits_group: a failback or a recovery may bring a group to this node.
+        """
         self._waiting |= {token[:_TOKEN] for token in tokens}.difference(self._answering, self.answered)
         if self._run:
             self._collect()
@@ -69,7 +72,7 @@ class Examiner:
             self._answering, self._waiting = self._waiting, set()
             self._validity = Deadline(self._mover.clock, _VALID)
             self._start()
-        elif not (self.is_asked or awaits_failback):
+        elif not (self.is_asked or awaits_group):
             self.verdict = []
         elif self._pause.remaining() > 0:
             return
@@ -77,7 +80,7 @@ class Examiner:
             # The failure may be the cloud's, so only a full run can show that it has ended.
             if all(reason.temporary for reason in self.verdict):
                 self._start()
-        elif awaits_failback:
+        elif awaits_group:
             self._start("--readiness")
 
     def _start(self, *options: str) -> None:

@@ -2,7 +2,7 @@
 """Derive this node's fitness for each group from doctor's findings, maintenance, staleness and recent failures."""
 
 import math
-from typing import Dict, Mapping, NamedTuple, Sequence, Set
+from typing import Dict, FrozenSet, Mapping, NamedTuple, Optional, Sequence, Set
 
 from cloudvip.base.clock import Deadline
 from cloudvip.base.config import Config
@@ -11,6 +11,7 @@ from cloudvip.base.fitness import (
     DEGRADED,
     FAILED,
     FLAPPING,
+    PENDING,
     SERVICE_FAILS,
     STALE,
     SUSPECT,
@@ -20,6 +21,7 @@ from cloudvip.base.fitness import (
     UNSYNCED,
     Fitness,
 )
+from cloudvip.base.netdev import Interface, link_faults
 from cloudvip.core.budget import HOUR
 from cloudvip.core.evidence import OF_CLAIM
 from cloudvip.core.failures import CLAIM, PACE, SERVICE
@@ -47,12 +49,13 @@ _FAILURES_UNTIL_NO_PREEMPTION = 3
 class Probe(NamedTuple):
     """The failures of doctor's quick steps, and the addresses of the VIPs that they keep this node from serving.
 
-    closed_ports: see ExaminedNode.
+    closed_ports: see ExaminedNode. without_link: those addresses whose links are down, which is quick to renew.
     """
 
     reasons: Sequence[VerdictReason]
     unserved: Set[str]
     closed_ports: Mapping[str, Set[str]] = {}
+    without_link: FrozenSet[str] = frozenset()
 
 
 def probe(mover: Mover, config: Config) -> Probe:
@@ -61,7 +64,14 @@ def probe(mover: Mover, config: Config) -> Probe:
     node.only_failures = True
     reasons = NodeVerdict([finding for step in SERVING for finding in step(node)]).objections()
     # If the interfaces could not be read, the later findings wrongly report them as missing.
-    return Probe(reasons, node.unserved, node.closed_ports) if node.interfaces else Probe(reasons[:1], set())
+    if not node.interfaces:
+        return Probe(reasons[:1], set())
+    return Probe(reasons, node.unserved, node.closed_ports, without_link(config, node.interfaces))
+
+
+def without_link(config: Config, interfaces: Optional[Sequence[Interface]]) -> FrozenSet[str]:
+    """Return the addresses of the VIPs whose interface is missing or has no carrier."""
+    return frozenset(link_faults(interfaces, (vip for group in config.groups.values() for vip in group.vips)))
 
 
 def fitness_of(
@@ -96,8 +106,14 @@ def fitness_of(
             fitness = fitness.with_flaw(SUSPECT, "the group has recently failed there (cloudvip reset-damping)")
         if failures.flapping():
             fitness = fitness.with_flaw(FLAPPING, "the group is flapping there")
-        unserved = {vip.interface: vip.address for vip in group.vips if vip.address in probed.unserved}
-        found[name] = fitness._replace(unserved=tuple(sorted({*unserved.values(), *probed.closed_ports.get(name, ())})))
+        held, addresses = mover.state.held(name), {vip.address for vip in group.vips}
+        unserved = mover.turn(name).unserved(probed.without_link) & addresses
+        if unserved and not fitness.has(DEGRADED):
+            fitness = fitness.with_flaw(DEGRADED, f"it cannot serve {min(unserved)} (see cloudvip doctor there)")
+        if held and unserved.intersection(held.failed()):
+            fitness = fitness.with_flaw(PENDING)
+        unserved.update(probed.closed_ports.get(name, ()), probed.unserved & addresses)
+        found[name] = fitness._replace(unserved=tuple(sorted(unserved)))
     return found
 
 

@@ -6,12 +6,14 @@ import hashlib
 import os
 from typing import Dict, Mapping, NoReturn, Optional, Set
 
+from cloudvip.base.clock import Deadline
 from cloudvip.base.config import Config, ConfigError
 from cloudvip.base.fitness import (
     FLAPPING,
     INCOMPLETE,
     LAST_CHOICE_IN_MOVE,
     NO_RELIEF,
+    PENDING,
     UNCERTAIN,
     Fitness,
 )
@@ -19,23 +21,24 @@ from cloudvip.base.generation import generation_of
 from cloudvip.base.interfaces import InterfaceConfigurator, as_command, vip_interfaces
 from cloudvip.base.mtu import Mtus
 from cloudvip.base.netdev import NetdevError
-from cloudvip.base.netlink import NetlinkWatcher
+from cloudvip.base.netlink import INTERFACES, NetlinkWatcher
+from cloudvip.base.state import FAILING_BACK, HANDING_OVER, MOVING
 from cloudvip.core.budget import MoveBudget
 from cloudvip.core.failures import NO_STABLE_PEER
-from cloudvip.core.mover import FAILING_BACK, HANDING_OVER, MOVING, Mover
+from cloudvip.core.mover import Mover
 from cloudvip.core.pins import Pin, merge_pins
 from cloudvip.core.router.settings import routing_of
 from cloudvip.core.run_lease import is_playbook_running
 from cloudvip.core.services import starting_groups
 from cloudvip.engines.engine import Engine
-from cloudvip.engines.exchange import HealthExchange, HealthMessage
+from cloudvip.engines.exchange import OWN_FITNESS, HealthExchange, HealthMessage
 from cloudvip.engines.peers import peers
 from cloudvip.engines.registry import active_engine
 from cloudvip.engines.steering import MoveError
 from cloudvip.policy.claim_review import ClaimReview
 from cloudvip.policy.decision import failback_reason, is_last_choice
 from cloudvip.policy.examiner import Examiner
-from cloudvip.policy.fitness import Probe, fitness_of, probe
+from cloudvip.policy.fitness import Probe, fitness_of, probe, without_link
 from cloudvip.policy.outdated import GenerationCheck, addresses_of
 from cloudvip.policy.placement import Placement
 from cloudvip.policy.source_check_watch import SourceCheckWatch
@@ -86,38 +89,68 @@ class HealthLoop:
         others = self._exchange.cached()
         self._generation_check.step(others)
         self._store_hints(others)
-        self._claim_review.step()
+        self._claim_review.step(others, self._probed.unserved)
         has_changed |= self._source_check_watch.step(others)
         budget.merge(move for health in others.values() for move in health.moves)
         pins = merge_pins(mover, self._config.node, (health.pins for health in others.values()))
         away = {group for health in others.values() for group in health.held if not pins.get(group, Pin()).node}
         holders = {g: h.fitness.get(g, Fitness()) for h in (self._message, *others.values()) for g in h.held}
         was_busy = examiner.is_busy
-        examiner.step(self._exchange.requests(), awaits_failback=not away.isdisjoint(self._preferring))
+        is_wanted = any(self._is_wanted(group, holder) for group, holder in holders.items())
+        examiner.step(self._exchange.requests(), awaits_group=is_wanted or not away.isdisjoint(self._preferring))
         # Not every change causes a netlink event, so probe more often while a move may depend on the result.
         interval = 2 * _ROUND if any(holder.unserved for holder in holders.values()) else _PROBE_EVERY
         if has_changed or (was_busy and not examiner.is_busy) or mover.clock.monotonic() >= self._probed_at + interval:
             self._probe()
-        held = mover.state.claimed_groups()
-        own = self._message._replace(
-            fitness=self._fitness(others),
+        own = self._refreshed(others)._replace(
             answered=examiner.answered,
             routers=self._exchange.routers(),
-            held=held,
-            starting=starting_groups(self._config.file, mover.state, held),
             holders={g: at for at, node in peers(self._config).items() if node in others for g in others[node].held},
             in_run=is_playbook_running(mover.clock),
             pins=pins,
         )
         self._message = own._replace(failing_back=self._placement.step(own, others), moves=budget.moves())
-        # A holder is never the last choice: the engine might move its group to a node of unknown health.
-        self._last_choice = {g for g in own.fitness if g not in own.held and self._is_last(g, holders, others)}
-        self._exchange.publish(self._message, self._last_choice, _SHORT_ROUND if examiner.is_busy else _ROUND)
+        self._publish(holders, others, _SHORT_ROUND if examiner.is_busy else _ROUND)
+
+    def _publish(self, holders: Mapping[str, Fitness], others: Mapping[str, HealthMessage], seconds: float) -> None:
+        """Publish this node's health for `seconds`, and again as soon as a link or an address changes.
+
+        A holder that has lost a link asks the peers at once, and must learn whether they have lost it too.
+        """
+        pause = Deadline(self._mover.clock, seconds)
+        while True:
+            own = self._message
+            flawed = {g: [list(f.flaws), list(f.unserved)] for g, f in own.fitness.items() if f.flaws}
+            self._mover.state.update(OWN_FITNESS, flawed)
+            # A holder is never the last choice: the engine might move its group to a node of unknown health.
+            self._last_choice = {g for g in own.fitness if g not in own.held and self._is_last(g, holders, others)}
+            self._exchange.publish(own, self._last_choice, max(0.0, pause.remaining()))
+            if self._exchange.interrupt is None or pause.remaining() <= 0:
+                return
+            self._probed = self._probed._replace(without_link=without_link(self._config, self._mover.interfaces()))
+            self._message = self._refreshed(others)
+
+    def _refreshed(self, others: Mapping[str, HealthMessage]) -> HealthMessage:
+        """Return the latest message with what this node holds and can serve now."""
+        mover, held = self._mover, self._mover.state.claimed_groups()
+        return self._message._replace(
+            held=held,
+            starting=starting_groups(self._config.file, mover.state, held),
+            fitness=self._fitness(others),
+            delivered_at={group: mover.turn(group).delivered_at() for group in self._config.groups},
+        )
+
+    def _is_wanted(self, group: str, holder: Fitness) -> bool:
+        """Return whether a holder would hand its group to this node in a recovery, unless doctor objects."""
+        own = self._message.fitness.get(group, holder)
+        return group not in self._message.held and (
+            holder.has(INCOMPLETE) or (holder.has(PENDING) and own.serves_more_than(holder))
+        )
 
     def _probe(self) -> None:
         before, self._probed = self._probed, probe(self._mover, self._config)
         self._probed_at = self._mover.clock.monotonic()
-        if (self._probed.unserved or self._probed.closed_ports) and self._probed != before:
+        if (self._probed.unserved or self._probed.closed_ports) and self._probed.reasons != before.reasons:
             self._mover.log.warning(f"health: cannot serve all VIPs: {self._probed.reasons[0].text}")
         elif (before.unserved or before.closed_ports) and not self._probed.reasons:
             self._mover.log.info("health: can serve all groups again")
@@ -181,7 +214,7 @@ def watch(mover: Mover) -> NoReturn:
 def _watch(mover: Mover) -> NoReturn:
     for group in mover.config().groups:
         mover.state.remove(HANDING_OVER + group)
-    changes = NetlinkWatcher()
+    changes, interrupt = NetlinkWatcher(), NetlinkWatcher(INTERFACES)
     while True:
         written, config = os.stat(mover.config_file).st_mtime_ns, mover.config()
         engine = _engine(config)
@@ -189,6 +222,7 @@ def _watch(mover: Mover) -> NoReturn:
             mover.clock.sleep(_ROUND)
             continue
         with contextlib.closing(engine.exchange(mover, config)) as exchange:
+            exchange.interrupt = interrupt
             loop = HealthLoop(mover, config, engine, exchange)
             while os.stat(mover.config_file).st_mtime_ns == written and _engine(config) is engine:
                 loop.step(changes.wait(0))

@@ -5,7 +5,7 @@ import math
 from typing import Dict, List, Mapping, Optional, Tuple
 
 from cloudvip.base.config import Config
-from cloudvip.base.fitness import DEGRADED, INCOMPLETE, NO_TARGET, UNCERTAIN, UNHEALTHY, Fitness
+from cloudvip.base.fitness import DEGRADED, INCOMPLETE, NO_TARGET, PENDING, UNCERTAIN, UNHEALTHY, Fitness
 from cloudvip.base.move_kinds import FAILBACK
 from cloudvip.core.budget import MoveBudget
 from cloudvip.core.events import STAYED, record_event
@@ -17,6 +17,9 @@ from cloudvip.policy.attempt import Attempt
 from cloudvip.policy.decision import MoveDecision, Situation, decide
 from cloudvip.policy.disk_users import terminal_sessions
 from cloudvip.report.doctor.staying import BY_HAND, DECISION
+
+# The flaws of a holder that restart its grace period when they begin or end.
+_HOLDER_FLAWS = (DEGRADED, INCOMPLETE, PENDING)
 
 
 class Placement:
@@ -35,9 +38,11 @@ class Placement:
         now, failures = self._mover.clock.monotonic(), {}
         if any(health.in_run for health in (own, *others.values())):
             self._run_seen_at = now
-        self._since = {group: self._since.get(group, {}) for group in own.held}
+        # A claim that is still running decides by itself whether to give the group up.
+        held = [group for group in own.held if self._mover.state.held(group)]
+        self._since = {group: self._since.get(group, {}) for group in held}
         decisions = {
-            group: self._decide(group, own, others, now) if group in own.held else MoveDecision()
+            group: self._decide(group, own, others, now) if group in held else MoveDecision()
             for group in self._config.groups
         }
         due = {group: decision for group, decision in decisions.items() if decision.targets}
@@ -62,7 +67,7 @@ class Placement:
         config, fitness = self._config, own.fitness[group]
         peers = {node: self._fitness(group, own, health) for node, health in others.items()}
         # Only a change that matters restarts a node's timer.
-        conditions: List[Tuple[str, object]] = [(config.node, (fitness.has(DEGRADED), fitness.has(INCOMPLETE)))]
+        conditions: List[Tuple[str, object]] = [(config.node, tuple(map(fitness.has, _HOLDER_FLAWS)))]
         conditions += [(node, (f.unserved, f.has(*UNHEALTHY))) for node, f in peers.items()]
         self._since[group] = {each: self._since[group].get(each, now) for each in conditions}
         spent = self._attempt.spent.get(group) if self._attempt else None

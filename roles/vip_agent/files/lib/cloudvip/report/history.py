@@ -31,7 +31,7 @@ from cloudvip.core.events import (
 from cloudvip.core.evidence import OF_SERVICE, persist_evidence, record_evidence
 from cloudvip.core.mover import Mover
 from cloudvip.core.services import service_states
-from cloudvip.engines.keepalived.worker import last_state
+from cloudvip.engines.keepalived.states import last_state
 from cloudvip.engines.pacemaker import alerts
 from cloudvip.engines.pacemaker.alerts import PacemakerMembers
 

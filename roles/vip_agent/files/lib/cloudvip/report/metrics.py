@@ -11,8 +11,10 @@ from typing import Any, Dict, Iterator, List, Mapping, NamedTuple, Optional
 from cloudvip import VERSION
 from cloudvip.base.config import Config
 from cloudvip.base.model import Claim, Presence
+from cloudvip.base.netdev import observations
+from cloudvip.base.state import AUDITED, CLAIMS
 from cloudvip.core import checks
-from cloudvip.core.mover import AUDITED, CLAIMS, Mover, observations
+from cloudvip.core.mover import Mover
 from cloudvip.engines.engine import NO_MEMBER, NO_QUORUM, STANDBY, EngineStatus
 from cloudvip.engines.peers import peers
 from cloudvip.engines.registry import ENGINES, quorum
@@ -142,13 +144,14 @@ def _groups(mover: Mover, config: Config) -> Iterator[Family]:
     text = "When this node claimed the newest VIP of a group that it holds."
     since = [Sample(max(c.held_since().values()), {"group": n}) for n, c in held.items() if c.since]
     yield Family("cloudvip_group_claimed_timestamp_seconds", "gauge", text, since)
+    left_out = {address for group in config.groups.values() for address in mover.left_out(group, interfaces)}
     yield Family(
         "cloudvip_vip_held",
         "gauge",
         "Whether this node has claimed the VIP and has it on its interface.",
         [
             Sample(
-                int(seen.claimed and seen.local is Presence.HERE),
+                int(seen.claimed and seen.local is Presence.HERE and seen.vip.address not in left_out),
                 {"group": name, "vip": seen.vip.name, "address": seen.vip.address},
             )
             for name in names
@@ -160,6 +163,16 @@ def _groups(mover: Mover, config: Config) -> Iterator[Family]:
     text = "How many VIPs of a group that this node holds are pending: it cannot serve them, or not in full."
     pending = [Sample(len(claim.pending), {"group": n}) for n, claim in held.items()]
     yield Family("cloudvip_group_pending_vips", "gauge", text, pending)
+    text = "A VIP that is pending on this node, with the cause: link, address, refused, no answer, missing or new."
+    causes = [
+        Sample(
+            1, {"group": n, "vip": vip.name, "address": vip.address, "cause": claim.pending[vip.address].cause.value}
+        )
+        for n, claim in held.items()
+        for vip in claim.vips
+        if vip.address in claim.pending
+    ]
+    yield Family("cloudvip_vip_pending", "gauge", text, causes)
     yield from _audits(mover, held)
     text = "How long the claims of a group took on this node since it booted, by their outcome."
     durations = [sample for name in names for sample in _durations(mover, name)]

@@ -1,16 +1,16 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Collect the data of `cloudvip status`: where every VIP is, and whether this node would take over."""
 
-from typing import Any, Dict, Optional, Tuple
+from typing import Any, Dict, Optional, Set, Tuple
 
 from cloudvip import VERSION
 from cloudvip.base.config import Config
 from cloudvip.base.findings import Level
 from cloudvip.base.generation import generation_of
-from cloudvip.base.model import Claim, Group, Observation, Presence
-from cloudvip.base.netdev import NetdevError
+from cloudvip.base.model import Cause, Claim, Group, Observation, Pending, Presence
+from cloudvip.base.netdev import NetdevError, observations
 from cloudvip.clouds.driver import Location
-from cloudvip.core.mover import Mover, observations
+from cloudvip.core.mover import Mover
 from cloudvip.core.services import service_states
 from cloudvip.engines.registry import quorum
 from cloudvip.report.connections import connections, describe_counts
@@ -89,6 +89,7 @@ def vip_locations(mover: Mover, config: Config) -> Tuple[Dict[str, Any], Dict[st
     seen = {name: observations(config.groups.get(name), claims[name], interfaces) for name in names}
     locations = mover.cloud(config).holders([s.vip for group in seen.values() for s in group], _SECONDS)
     now = mover.clock.now()
+    left_out = {address for group in config.groups.values() for address in mover.left_out(group, interfaces)}
     groups = {
         name: {
             **_group(config.groups.get(name), claims[name]),
@@ -97,7 +98,7 @@ def vip_locations(mover: Mover, config: Config) -> Tuple[Dict[str, Any], Dict[st
             "audit": _audit(mover, name, now),
             "services": service_states(config.file, name),
             "failed_services": failed_services(mover, config, name),
-            "vips": [_vip(s, claims[name], locations[s.vip.address], now, config) for s in group],
+            "vips": [_vip(s, claims[name], locations[s.vip.address], now, config, left_out) for s in group],
         }
         for name, group in seen.items()
     }
@@ -126,25 +127,34 @@ def _audit(mover: Mover, name: str, now: float) -> Optional[Dict[str, Any]]:
     return {"age_seconds": round(now - found["at"]), "problem": str(found.get("problem", ""))}
 
 
-def _pending(seen: Observation, claim: Optional[Claim], holder: Location) -> Optional[str]:
-    """Return why this node does not fully serve a VIP, or None. The cloud's fresh answer overrides the last audit."""
-    if seen.claimed and (holder.missing or holder.presence is Presence.HERE):
-        return holder.missing or None
-    return claim.pending.get(seen.vip.address) if claim else None
+def _pending(seen: Observation, claim: Optional[Claim], holder: Location) -> Optional[Pending]:
+    """Return why this node does not fully serve a VIP, or None. The cloud's fresh answer says which objects exist."""
+    stored = claim.pending.get(seen.vip.address) if claim else None
+    if (
+        seen.claimed
+        and (holder.missing or holder.presence is Presence.HERE)
+        and (not stored or stored.cause is Cause.MISSING)
+    ):
+        return Pending(Cause.MISSING, holder.missing) if holder.missing else None
+    return stored
 
 
-def _vip(seen: Observation, claim: Optional[Claim], holder: Location, now: float, config: Config) -> Dict[str, Any]:
-    vip = seen.vip
-    since = claim.held_since().get(vip.address) if claim else None
+def _vip(
+    seen: Observation, claim: Optional[Claim], holder: Location, now: float, config: Config, left_out: Set[str]
+) -> Dict[str, Any]:
+    vip, pending = seen.vip, _pending(seen, claim, holder)
+    is_claimed = seen.claimed and not (pending and vip.address in left_out)
+    since = claim.held_since().get(vip.address) if claim and is_claimed else None
     return {
         "name": vip.name,
         "address": vip.address,
         "interface": vip.interface,
         "wanted": seen.wanted,
-        "claimed": seen.claimed,
+        "claimed": is_claimed,
         "claimed_at": since,
         "claimed_seconds_ago": None if since is None else round(now - since),
-        "pending": _pending(seen, claim, holder),
+        "pending": pending and pending.reason,
+        "pending_cause": pending and pending.cause.value,
         "missing": holder.missing or None,
         "gone": holder.gone,
         "local": seen.local.value,

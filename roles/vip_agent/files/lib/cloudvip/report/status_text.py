@@ -14,6 +14,9 @@ def disagreements(group: Dict[str, Any]) -> Tuple[List[str], List[str]]:
     wrong, unknown = [], []
     for vip in group["vips"]:
         address, interface = vip["address"], vip["interface"]
+        if vip["pending"]:
+            wrong.append(f"{address} is pending: {vip['pending']}")
+            continue
         if vip["local"] == Presence.UNKNOWN.value:
             unknown.append(f"{address}: the interfaces cannot be read")
         elif vip["claimed"] and vip["local"] == Presence.ELSEWHERE.value:
@@ -24,14 +27,12 @@ def disagreements(group: Dict[str, Any]) -> Tuple[List[str], List[str]]:
             wrong.append(f"{address} is claimed, but {interface} has no carrier")
         if vip["cloud"] == Presence.UNKNOWN.value:
             unknown.append(f"{address}: {vip['detail']}")
-        elif vip["claimed"] and vip["cloud"] == Presence.ELSEWHERE.value and not vip["pending"]:
+        elif vip["claimed"] and vip["cloud"] == Presence.ELSEWHERE.value:
             wrong.append(f"{address} is claimed, but {_note(vip)}")
         elif vip["claimed"] and vip["rival"]:
             wrong.append(f"{address}: {vip['rival']}")
         elif vip["cloud"] == Presence.HERE.value and not vip["claimed"] and vip["local"] != Presence.HERE.value:
             wrong.append(f"{address} is delivered here by the cloud, but not claimed")
-        if vip["pending"]:
-            wrong.append(f"{address} is pending: {vip['pending']}")
     return wrong, unknown
 
 

@@ -17,13 +17,14 @@ BROKEN = "broken"
 
 
 class VerdictReason(NamedTuple):
-    """A reason why a node would not take over. groups: the affected VIP groups; empty for all."""
+    """A reason why a node would not take over. groups, vips: see Finding."""
 
     text: str
     remedy: str = ""
     temporary: bool = False
     kind: str = ""
     groups: Tuple[str, ...] = ()
+    vips: Tuple[str, ...] = ()
 
     def concerns(self, group: str) -> bool:
         """Return whether the reason applies to a group."""
@@ -93,11 +94,11 @@ class NodeVerdict(NamedTuple):
 
     def objections(self) -> List[VerdictReason]:
         """Return the failures as VerdictReasons, whose texts need no separate subject."""
-        return [VerdictReason(_text(f), f.remedy, f.temporary, f.kind, f.groups) for f in self.failures]
+        return [VerdictReason(_text(f), f.remedy, f.temporary, f.kind, f.groups, f.vips) for f in self.failures]
 
     def reasons(self) -> List[Dict[str, Any]]:
         """Return objections() as JSON-ready data."""
-        return [dict(reason._asdict(), groups=list(reason.groups)) for reason in self.objections()]
+        return [dict(each._asdict(), groups=list(each.groups), vips=list(each.vips)) for each in self.objections()]
 
 
 def _text(finding: Finding) -> str:

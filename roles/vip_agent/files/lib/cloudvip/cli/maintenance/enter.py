@@ -6,12 +6,11 @@ from typing import Dict, List
 
 from cloudvip.base.clock import Deadline
 from cloudvip.base.process import ProcessError
-from cloudvip.base.state import BusyError
+from cloudvip.base.state import MOVING, BusyError
 from cloudvip.cli.maintenance.transition import UNCHANGED, MaintenanceTransition
 from cloudvip.cli.targets import MoveTargets
 from cloudvip.core.events import MAINTENANCE_ON
 from cloudvip.core.maintenance import LEAVE_COMMAND, MaintenancePeriod
-from cloudvip.core.mover import MOVING
 from cloudvip.engines.move import PlannedMove, delivered_to, move, steering_to, wait_for_packets
 from cloudvip.engines.peers import peers
 from cloudvip.engines.steering import MoveError, Steering

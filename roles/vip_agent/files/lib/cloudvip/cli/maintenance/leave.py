@@ -2,7 +2,7 @@
 """`cloudvip maintenance off`: verify that a takeover would work, before and again after starting the engine."""
 
 import contextlib
-from typing import List
+from typing import List, Set
 
 from cloudvip.base.clock import Deadline
 from cloudvip.base.findings import Finding
@@ -15,6 +15,7 @@ from cloudvip.core.events import MAINTENANCE_OFF
 from cloudvip.core.maintenance import LEAVE_COMMAND, MaintenancePeriod
 from cloudvip.core.router.watch import repair
 from cloudvip.engines.steering import MoveError
+from cloudvip.policy.fitness import without_link
 from cloudvip.report.doctor import doctor
 from cloudvip.report.verdict import ENGINE, NodeVerdict
 
@@ -79,12 +80,25 @@ class LeaveMaintenance(MaintenanceTransition):
         deadline = Deadline(self._mover.clock, _WAIT_SECONDS)
         while True:
             verdict = NodeVerdict(doctor(self._mover))
-            failures = [finding for finding in verdict.failures if with_engine or finding.subject != ENGINE]
+            excused = self._lacked_by_holders(with_engine) if verdict.failures else set()
+            found = (each for each in verdict.failures if not (each.vips and excused.issuperset(each.vips)))
+            failures = [finding for finding in found if with_engine or finding.subject != ENGINE]
             if not failures:
                 return verdict
             if deadline.remaining() < 0 or not all(finding.temporary for finding in failures):
                 raise MoveError("\n".join(["a takeover would not work:", *_lines(failures)]))
             self._mover.clock.sleep(_PAUSE)
+
+    def _lacked_by_holders(self, with_engine: bool) -> Set[str]:
+        """Return the addresses whose links this node lacks, unless a holder serves them. Only the engine can tell."""
+        mover, config = self._mover, self._config
+        lacked = set(without_link(config, mover.interfaces()))
+        if lacked and with_engine:
+            with contextlib.closing(self._engine.exchange(mover, config)) as exchange:
+                for peer in exchange.query().values():
+                    for name in config.groups.keys() & peer.fitness.keys() & set(peer.held):
+                        lacked -= {vip.address for vip in config.groups[name].vips} - set(peer.fitness[name].unserved)
+        return lacked
 
     def _stay_in_maintenance(self, cause: str, period: MaintenancePeriod) -> int:
         held = self._mover.state.claimed_groups()

@@ -45,7 +45,6 @@ class CommandDriver(Driver):
         began, wasted = self._clock.monotonic(), 0.0
         waiting = {vip.address: vip for vip in vips}
         attempts: Dict[str, int] = collections.Counter()
-        refused: Dict[str, CloudError] = {}
         has_claimed = False
 
         def finish(vip: Vip, error: Optional[CloudError], note: str = "", missing: str = "") -> None:
@@ -79,14 +78,11 @@ class CommandDriver(Driver):
                 self.attempt_failed(str(error))
                 self._ledger.record_failure(CLAIM, vip.address, str(error))
                 if error.kind is ErrorKind.FATAL:
-                    refused[waiting.pop(vip.address).address] = error
+                    finish(vip, error)
                 # Some providers refuse a repeated claim. Wait out the timeout, in which a peer's claim may still end.
                 elif wasted >= self._script.timeout:
                     for own in self._still_here(list(waiting.values()), deadline, abort_reason):
                         finish(own, None, f"{own.address} is here although {error}")
-        for vip in (vip for vip in vips if vip.address in refused):
-            # A refused VIP stays pending beside claimed ones. If all are refused, the fault is probably this node's.
-            finish(vip, None if has_claimed else refused[vip.address], missing=str(refused[vip.address]))
         for vip in list(waiting.values()):
             reason = abort_reason() or self._ledger.last_error(CLAIM, vip.address) or "other claims took all the time"
             finish(vip, CloudError(ErrorKind.RETRYABLE, reason))
@@ -218,4 +214,4 @@ class CommandDriver(Driver):
 def claimed_addresses(state: State) -> Set[str]:
     """Return the addresses of the VIPs in this node's complete claims."""
     claims = filter(None, map(state.claim, state.claimed_groups()))
-    return {vip.address for claim in claims if claim.complete for vip in claim.vips}
+    return {vip.address for claim in claims if claim.complete for vip in claim.assigned()}

@@ -73,7 +73,7 @@ def examine(client: OciClient, node: NodeView) -> Iterator[Finding]:
     node.locations = holders(client, node.vips, node.at_most(_SECONDS))
     places: Dict[Tuple[IpKind, str], Vip] = {}
     # Try the calls on one VIP of each subnet, preferably one whose object matches the configuration.
-    for vip in sorted(node.vips, key=lambda vip: bool(node.locations[vip.address].detail)):
+    for vip in sorted(node.attached_vips, key=lambda vip: bool(node.locations[vip.address].detail)):
         places.setdefault((kind_of(vip), ids(vip).subnet_id), vip)
     tried = [found for vip in places.values() for found in _allowed(client, vip, node.locations[vip.address], deadline)]
     if all(finding.level is Level.OK for finding in tried):

@@ -138,12 +138,12 @@ class ElectorService:
     def _release_taken_groups(self, config: Config) -> None:
         """Release the held groups that another node has taken over while the elector does not respond."""
         mover = self._mover
-        claims = [claim for claim in map(mover.state.claim, mover.state.claimed_groups()) if claim and claim.vips]
+        claims = [claim for claim in map(mover.state.claim, mover.state.claimed_groups()) if claim and claim.assigned()]
         if not claims or mover.clock.monotonic() < self._next_probe:
             return
         if config.exclusive:
             self._next_probe = mover.clock.monotonic() + _CLOUD_EVERY
-        vips = [vip for claim in claims for vip in claim.vips]
+        vips = [vip for claim in claims for vip in claim.assigned()]
         try:
             owners = mover.cloud(config).held_by_others(vips, Deadline(mover.clock, _CLOUD_TIMEOUT))
         except (ConfigError, OSError):
@@ -152,8 +152,8 @@ class ElectorService:
         # In an exclusive cloud, release only if all VIPs are elsewhere. If only some are, this node serves the rest.
         enough = all if config.exclusive else any
         for claim in claims:
-            names = {config.node_name(owners[vip.address]) for vip in claim.vips if owners.get(vip.address)}
-            if names and enough(vip.address in owners for vip in claim.vips):
+            names = {config.node_name(owners[vip.address]) for vip in claim.assigned() if owners.get(vip.address)}
+            if names and enough(vip.address in owners for vip in claim.assigned()):
                 mover.reason = f"the elector is silent, and {', '.join(sorted(names))} has the VIPs"
                 mover.log.warning(f"elector {claim.group}: {mover.reason}")
                 self._worker(claim.group).demote()

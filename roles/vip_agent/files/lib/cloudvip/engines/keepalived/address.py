@@ -1,15 +1,15 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Keep a VRRP backup in FAULT while the node lacks its own IP address, and any instance while it lacks an uplink.
+"""Keep a VRRP backup in FAULT while the node lacks its own IP address, and any instance while that lacks an uplink.
 
 Without the address, keepalived would receive no adverts, become master and advertise from the old address, and a
 healthy master with a lower priority would yield. keepalived's own `track_src_ip` would also stop a master at every
-renewal of a DHCP lease. Its `track_interface` sees only the carrier of a bridge, and not the links below.
+renewal of a DHCP lease. And it sees only the carrier of a bridge, not the links below.
 """
 
-from typing import Dict, NoReturn
+from typing import Callable, Dict, List, NoReturn
 
 from cloudvip.base.config import ConfigError
-from cloudvip.base.netdev import NetdevError, name_of
+from cloudvip.base.netdev import Interface, NetdevError
 from cloudvip.base.netlink import INTERFACES, NetlinkWatcher
 from cloudvip.core.address import is_abandoned, lost_address
 from cloudvip.core.mover import Mover
@@ -25,10 +25,13 @@ _SILENT_ROUNDS = 3
 
 
 class AddressGuard:
-    """Puts VRRP instances into FAULT, through their track files, while the node lacks its own address or an uplink."""
+    """Puts VRRP instances into FAULT, through their track files, while the node lacks its own address or an uplink.
 
-    def __init__(self, mover: Mover) -> None:
-        self._mover = mover
+    on_change: gets the interfaces in each round.
+    """
+
+    def __init__(self, mover: Mover, on_change: Callable[[List[Interface]], object] = len) -> None:
+        self._mover, self._on_change = mover, on_change
         self._weights: Dict[str, int] = {}
         self._silent: Dict[str, int] = {}
         self._problem = ""
@@ -53,21 +56,18 @@ class AddressGuard:
         mover, config = self._mover, self._mover.config()
         interfaces, own = mover.netdev.read(), (config.site.get("addresses") or {}).get(config.node)
         lost = lost_address(config, interfaces)
-        cut_off = {
-            name: f"{link.name} has no uplink"
-            for link in interfaces
-            if link.uplink_lost
-            for name, group in config.groups.items()
-            if own in link.addresses or any(name_of(interfaces, vip) == link.name for vip in group.vips)
-        }
+        cut_off = "".join(
+            f"{each.name} has no uplink" for each in interfaces if each.uplink_lost and own in each.addresses
+        )
         standby = [name for name in config.vrrp if lost and not mover.state.has_claim(name)]
         for name in config.vrrp:
             waits = name in standby and self._silent.get(name, 0) < _SILENT_ROUNDS
-            weight = FAULT if waits or name in cut_off else NEUTRAL
+            weight = FAULT if waits or cut_off else NEUTRAL
             if self._weights.get(name) != weight:
                 mover.state.write(_TRACKED + name, weight)
                 self._weights[name] = weight
-        self._report(str(lost) if lost else min(cut_off.values(), default=""))
+        self._on_change(interfaces)
+        self._report(str(lost or cut_off))
         # Probe for other holders after writing the track files, because the probes are slow.
         self._silent = {
             name: self._silent.get(name, 0) + 1

@@ -14,19 +14,23 @@ import re
 import select
 import signal
 import stat
+from functools import partial
 from typing import Callable, Dict, List, NamedTuple, NoReturn, Optional, Tuple
 
 from cloudvip.base import crash, systemd
 from cloudvip.base.config import ConfigError
-from cloudvip.base.netdev import LOOPBACK
+from cloudvip.base.netdev import LOOPBACK, Interface
 from cloudvip.base.process import leave
 from cloudvip.core.mover import Mover
 from cloudvip.core.succession import predecessors
+from cloudvip.engines.exchange import better_peers
 from cloudvip.engines.keepalived.address import AddressGuard
 from cloudvip.engines.keepalived.config import FIFO, KEEPALIVED, election_seconds, router_ids, tolerated_silence
+from cloudvip.engines.keepalived.exchange import VrrpHealthExchange
 from cloudvip.engines.keepalived.fault import WORKER, has_stepped_down, set_fault
 from cloudvip.engines.keepalived.repair import repair
-from cloudvip.engines.keepalived.worker import VrrpWorker, has_instance, held_until, instances, record_state
+from cloudvip.engines.keepalived.states import has_instance, instances, record_state
+from cloudvip.engines.keepalived.worker import VrrpWorker, held_until
 
 PROGRAM = "/usr/sbin/cloudvip"
 _MARKER = "192.0.2.{}"
@@ -86,6 +90,7 @@ class Consumer:
         self._mover = mover
         self._keepalived = keepalived
         mover.stall_limit = _STALL_LIMIT
+        mover.better_peers = partial(better_peers, mover, VrrpHealthExchange)
         self._fifo = fifo
         self._make_worker = make_worker
         self._workers: Dict[str, VrrpWorker] = {}
@@ -103,7 +108,7 @@ class Consumer:
     def run(self) -> NoReturn:
         """Run the consumer's main loop until the process ends. Raises OSError, NetdevError and ConfigError."""
         self.open()
-        crash.start_thread(AddressGuard(self._mover).run, lambda _: leave(1))
+        crash.start_thread(AddressGuard(self._mover, self._check_links).run, lambda _: leave(1))
         # On SIGHUP, execute the newly installed version of the program, which redoes any interrupted work.
         signal.signal(signal.SIGHUP, lambda *_: os.execv(PROGRAM, [PROGRAM, "vrrp"]))
         systemd.notify("READY=1")
@@ -118,6 +123,10 @@ class Consumer:
             self.step()
             self._repair_if_due()
             systemd.notify("WATCHDOG=1")
+
+    def _check_links(self, interfaces: List[Interface]) -> None:
+        for worker in list(self._workers.values()):
+            worker.check_links(interfaces)
 
     def _repair_if_due(self) -> None:
         now = self._mover.clock.monotonic()
@@ -201,7 +210,7 @@ class Consumer:
                 alone=self._mover.clock.monotonic() < self._began + self._election_seconds()
             )
         elif event.vrrp_state:
-            # A FAULT that cloudvip did not cause means a failed health check or interface, so the release is unplanned.
+            # A FAULT that cloudvip did not cause means a failed health check or heartbeat, so the release is unplanned.
             self._demote(event.instance, event.vrrp_state != _FAULT or has_stepped_down(self._mover, event.instance))
         if event.vrrp_state:
             record_state(self._mover.state, event.instance, event.vrrp_state)

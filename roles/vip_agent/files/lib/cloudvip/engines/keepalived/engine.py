@@ -24,9 +24,9 @@ from cloudvip.engines.keepalived.config import FIFO, KEEPALIVED
 from cloudvip.engines.keepalived.confinement import confinement
 from cloudvip.engines.keepalived.exchange import VrrpHealthExchange
 from cloudvip.engines.keepalived.fault import has_stepped_down
+from cloudvip.engines.keepalived.states import has_instance, last_state
 from cloudvip.engines.keepalived.steering import VrrpSteering, stand_aside
 from cloudvip.engines.keepalived.withdrawal import VrrpWithdrawal
-from cloudvip.engines.keepalived.worker import has_instance, last_state
 from cloudvip.engines.peers import firewall_remedy, peers
 from cloudvip.engines.regrouping import former_groups_of, regrouping_defects
 from cloudvip.engines.steering import Steering
@@ -134,7 +134,7 @@ def _instance(mover: Mover, config: Config, group: str, router: int, adverts: Ad
         return [Obstacle(text, remedy, SETUP)]
     fault, journal = f"keepalived is in FAULT for group {group}: ", "journalctl -u keepalived -u cloudvip-vrrp"
     if vrrp_state == "FAULT" and not has_stepped_down(mover, group):
-        return [Obstacle(fault + "a health check fails, or an interface is down", journal, TRACKED, (group,))]
+        return [Obstacle(fault + "a health check fails, or the heartbeat's link is down", journal, TRACKED, (group,))]
     if vrrp_state != "MASTER" and others and not accepted:
         text = f"it does not hear {' or '.join(others.values())}: no VRRP advert of group {group} arrives at this node"
         return [Obstacle(text, f"unless the other nodes are down, {remedy}")]

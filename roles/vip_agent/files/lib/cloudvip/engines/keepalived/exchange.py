@@ -9,17 +9,18 @@ import contextlib
 import errno
 import select
 import socket
-from typing import Collection, Dict, Iterable, Iterator, Optional, Set, Tuple
+from typing import Callable, Collection, Dict, Iterable, Iterator, Optional, Set, Tuple
 
 from cloudvip.base.clock import Deadline
 from cloudvip.base.config import Config
-from cloudvip.base.fitness import UNFIT
+from cloudvip.base.fitness import UNFIT, Fitness
+from cloudvip.base.generation import generation_of
 from cloudvip.core.mover import Mover
 from cloudvip.engines.exchange import HealthExchange, HealthMessage, decode
 from cloudvip.engines.keepalived.adverts import connect, has_socket
 from cloudvip.engines.keepalived.config import router_ids
 from cloudvip.engines.keepalived.fault import NEUTRAL
-from cloudvip.engines.keepalived.worker import last_state
+from cloudvip.engines.keepalived.states import last_state
 from cloudvip.engines.peers import peers
 
 # A request that ends with a token asks for a run of doctor.
@@ -29,6 +30,8 @@ _REQUEST, _REPLY = b"\x30\x00cloudvip?", b"\x30\x00cloudvip!"
 _WEIGHT, _LAST_CHOICE = "unhealthy-", -201
 # Seconds to wait for the peers' replies. A peer may be busy with its own health probes.
 _REPLY_TIMEOUT = 2.0
+# The same while a VIP waits for the result. If a peer is later, the health service hands the group over to it.
+_QUICK_TIMEOUT = 1.0
 # Seconds after which a peer's last health message expires.
 _SILENCE = 7.0
 # Size limit of a periodic message, in bytes. A longer one may be fragmented, and overflow keepalived's receive buffer.
@@ -66,11 +69,12 @@ class VrrpHealthExchange(HealthExchange):
                 fitness[group] = each.with_flaw(UNFIT, "keepalived is stopped or in FAULT (see cloudvip doctor there)")
         health = health._replace(fitness=fitness, answered=health.answered if is_running else None)
         self._open()
-        reply = _REPLY + health.encode()
+        reply = _REPLY + health.encode(self._config.groups)
         # A long message may omit the groups' addresses, unless a peer has missed a configuration change and needs them.
         is_needed = any(peer.generation.has_missed(health.generation) for peer in self.cached().values())
         includes_groups = is_needed or len(reply) <= _ONE_PACKET
-        _send(self._channels, reply if includes_groups else _REPLY + health._replace(groups=None).encode())
+        periodic = reply if includes_groups else _REPLY + health._replace(groups=None).encode(self._config.groups)
+        _send(self._channels, periodic)
         if not is_running:
             self.close()
         for channel, message in self._receive(seconds):
@@ -86,7 +90,7 @@ class VrrpHealthExchange(HealthExchange):
         self._received.clear()
         _send(self._channels, _REQUEST)
         awaited = set(self._channels)
-        for channel, message in self._receive(_REPLY_TIMEOUT):
+        for channel, message in self._receive(_REPLY_TIMEOUT if awaited else 0.0):
             health = self._store(channel, message) if channel in awaited else None
             # Keep waiting if this is a periodic message without the groups, unless the peer's version never sends them.
             if not message or (health and (health.groups is not None or not health.generation.number)):
@@ -94,6 +98,20 @@ class VrrpHealthExchange(HealthExchange):
             if not awaited:
                 break
         return self.cached()
+
+    def candidates(self, group: str, is_enough: Callable[[Fitness], bool]) -> Dict[str, Fitness]:
+        self._open()
+        _send(self._channels, _REQUEST)
+        found, awaited = {}, set(self._channels)
+        for channel, message in self._receive(_QUICK_TIMEOUT if awaited else 0.0):
+            health = self._store(channel, message)
+            if health:
+                found[self._channels[channel]] = health.fitness_for(group, generation_of(self._config))
+            if health or not message:
+                awaited.discard(channel)
+            if not awaited or any(map(is_enough, found.values())):
+                break
+        return found
 
     def cached(self) -> Dict[str, HealthMessage]:
         """Return the latest health message of each peer, except for messages older than _SILENCE seconds."""
@@ -121,7 +139,7 @@ class VrrpHealthExchange(HealthExchange):
 
         Like adverts, the messages are not authenticated, and a single stray or forged one must have no lasting effect.
         """
-        health = decode(message[len(_REPLY) :]) if message.startswith(_REPLY) else None
+        health = decode(message[len(_REPLY) :], self._config.groups) if message.startswith(_REPLY) else None
         if health:
             name, lasting = self._channels[channel], (health.generation, health.pins, [m.key for m in health.moves])
             if not needs_repeat or self._lasting.get(name) == lasting:
@@ -143,8 +161,13 @@ class VrrpHealthExchange(HealthExchange):
 
     def _receive(self, seconds: float) -> Iterator[Tuple[socket.socket, bytes]]:
         deadline = Deadline(self._mover.clock, seconds)
+        events = self.interrupt.channels if self.interrupt else []
         while deadline.remaining() > 0:
-            for channel in select.select(list(self._channels), [], [], max(0.0, deadline.remaining()))[0]:
+            ready = select.select([*self._channels, *events], [], [], max(0.0, deadline.remaining()))[0]
+            # Requests stay queued after an event, so that the reply has the new state of the links.
+            if self.interrupt and set(ready).intersection(events) and self.interrupt.wait(0):
+                return
+            for channel in ready:
                 try:
                     packet = channel.recv(65535, socket.MSG_DONTWAIT)
                 except OSError as error:

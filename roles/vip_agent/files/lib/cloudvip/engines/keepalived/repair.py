@@ -12,7 +12,7 @@ from cloudvip.base.systemd import Systemctl, systemctl
 from cloudvip.core.mover import Mover
 from cloudvip.engines.keepalived.adverts import has_socket
 from cloudvip.engines.keepalived.config import name_interfaces
-from cloudvip.engines.keepalived.worker import last_state
+from cloudvip.engines.keepalived.states import last_state
 
 # Timeout of the systemctl call, in seconds. It must stay below the consumer's watchdog timeout, 10 s or more.
 _TIMEOUT = 3.0

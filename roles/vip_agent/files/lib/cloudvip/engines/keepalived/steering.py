@@ -13,7 +13,7 @@ from cloudvip.engines.keepalived.adverts import listen
 from cloudvip.engines.keepalived.config import advert_seconds
 from cloudvip.engines.keepalived.exchange import VrrpHealthExchange
 from cloudvip.engines.keepalived.fault import MOVE, set_fault
-from cloudvip.engines.keepalived.worker import last_state
+from cloudvip.engines.keepalived.states import last_state
 from cloudvip.engines.peers import peers
 from cloudvip.engines.steering import MoveError, MoveProgress, Steering
 

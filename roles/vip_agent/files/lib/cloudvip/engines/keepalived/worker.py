@@ -4,16 +4,20 @@
 import contextlib
 import math
 import os
-from typing import Dict, List
+import threading
+from typing import Dict, Optional, Sequence
 
+from cloudvip.base import crash
 from cloudvip.base.config import ConfigError
-from cloudvip.base.model import Group, Presence
-from cloudvip.base.state import State
+from cloudvip.base.model import Group
+from cloudvip.base.netdev import Interface, link_faults
 from cloudvip.core.failures import CHECK
 from cloudvip.core.mover import Mover
 from cloudvip.core.withheld import HEARD_PEER, OUTDATED_PEERS
 from cloudvip.engines.keepalived import adverts, ping
+from cloudvip.engines.keepalived.exchange import VrrpHealthExchange
 from cloudvip.engines.keepalived.fault import WORKER, set_fault
+from cloudvip.engines.keepalived.states import has_instance
 from cloudvip.engines.peers import peers
 from cloudvip.engines.worker import GroupWorker
 
@@ -31,8 +35,6 @@ _FAULT_SECONDS = 2.0
 _ALONE_SECONDS = 5.0
 # State file with the uptime until which the consumer defers releases.
 _HANDOVER = "handover"
-# Prefix of the state files with each group's last VRRP state.
-_VRRP_STATE = "vrrp-"
 _DEFERS = (
     "vrrp {}: {} has the group and sends no adverts to this node, which stays in FAULT: "
     "has it been removed from the cluster?"
@@ -42,6 +44,15 @@ _DEFERS = (
 class VrrpWorker(GroupWorker):
     """A group worker that steps down by putting the group's VRRP instance into FAULT."""
 
+    _link_check: Optional[threading.Thread] = None
+
+    def check_links(self, interfaces: Sequence[Interface]) -> None:
+        """Run the monitor at once if a VIP has lost its link. It gets a thread, because an audit may be under way."""
+        claim = self._mover.state.held(self._name) if self.schedule.master else None
+        is_lost = claim and link_faults(interfaces, claim.vips).items() - claim.pending.items()
+        if is_lost and not (self._link_check and self._link_check.is_alive()):
+            self._link_check = crash.start_thread(self._monitor)
+
     def demote(self, delay: float = 0.0, planned: bool = False) -> None:
         """Count an unplanned FAULT of a master as a failed health check: keepalived does not report the cause."""
         if self.schedule.master and not planned and os.path.exists(self._mover.checks_file):
@@ -50,6 +61,14 @@ class VrrpWorker(GroupWorker):
 
     def _engine_knows(self, _old: Group, new: Group) -> bool:
         return has_instance(self._mover.state, new.name)
+
+    def _has_no_rival(self) -> bool:
+        with contextlib.suppress(ConfigError, OSError):
+            config = self._mover.config()
+            with contextlib.closing(VrrpHealthExchange(self._mover, config)) as exchange:
+                idle = {name for name, health in exchange.query().items() if self._name not in health.held}
+            return bool(idle) and idle.issuperset(peers(config).values())
+        return False
 
     def _defer_to_holder(self) -> bool:
         """Stay in FAULT while another node serves the group but sends this node no adverts. Return whether it deferred.
@@ -112,16 +131,9 @@ class VrrpWorker(GroupWorker):
             return False
 
     def _step_down(self) -> None:
-        """Put the instance into FAULT to fail over: the problem may be local to this node, and VRRP cannot see it.
-
-        Stay in FAULT while the cloud is unreachable, or a preferred node would take the group back again and again,
-        only to fail. Do not wait for the cloud while the claim still has to be released.
-        """
-        state, clock = self._mover.state, self._mover.clock
+        """Put the instance into FAULT to fail over: the problem may be local to this node, and VRRP cannot see it."""
         set_fault(self._mover, self._name, WORKER, math.inf)
-        clock.sleep(_FAULT_SECONDS)
-        while not state.has_claim(self._name) and self._presences() <= {Presence.UNKNOWN}:
-            clock.sleep(_FAULT_SECONDS)
+        self._mover.clock.sleep(_FAULT_SECONDS)
         set_fault(self._mover, self._name, WORKER)
 
     def _step_down_for_service(self) -> None:
@@ -129,28 +141,6 @@ class VrrpWorker(GroupWorker):
             # The VIPs themselves work, so keep them until another node has taken them over.
             handover(self._mover, _ALONE_SECONDS)
         self._step_down()
-
-
-def last_state(state: State, group: str) -> str:
-    """Return the VRRP state, such as MASTER, that the consumer last recorded for a group; empty if there is none."""
-    return str((state.read(_VRRP_STATE + group) or {}).get("word", ""))
-
-
-def record_state(state: State, group: str, vrrp_state: str) -> None:
-    """Store a group's VRRP state, from which `cloudvip status` derives whether this node would take over."""
-    with contextlib.suppress(OSError):
-        state.write(_VRRP_STATE + group, {"word": vrrp_state})
-
-
-def instances(state: State) -> List[str]:
-    """Return the groups for which has_instance() is true."""
-    groups = (name[len(_VRRP_STATE) :] for name in state.names() if name.startswith(_VRRP_STATE))
-    return [group for group in groups if has_instance(state, group)]
-
-
-def has_instance(state: State, group: str) -> bool:
-    """Return whether the running keepalived has reported an instance for a group. keepalived.conf may be newer."""
-    return last_state(state, group) not in ("", "DELETED")
 
 
 def handover(mover: Mover, seconds: float) -> None:

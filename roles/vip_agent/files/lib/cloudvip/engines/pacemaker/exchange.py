@@ -8,6 +8,8 @@ from typing import Callable, Collection, Dict, Optional, Set, Tuple
 
 from cloudvip.base import process
 from cloudvip.base.config import Config
+from cloudvip.base.fitness import Fitness
+from cloudvip.base.generation import generation_of
 from cloudvip.core.mover import Mover
 from cloudvip.core.services import starting_groups
 from cloudvip.engines.exchange import HealthExchange, HealthMessage, decode
@@ -27,6 +29,8 @@ _RENEW_INTERVAL, _MAX_AGE = 20.0, 60.0
 _INTERVAL, _CALM_INTERVAL = 4.0, 10.0
 # Seconds after a request, or a change of this node's health, until the cluster counts as calm again.
 _SETTLING = 30.0
+# Seconds that a peer needs to publish the loss of a link, which it may have had at the same moment as this node.
+_PUBLISHING = 0.1
 # Seconds between two warnings of a cleanup that keeps failing.
 _WARNING_INTERVAL = 60.0
 _HEALTH_VALUE = re.compile(r'host="([^"]+)" value="(\d+)-((?:[0-9a-f]{2})+)"')
@@ -68,9 +72,11 @@ class AttributeHealthExchange(HealthExchange):
             with contextlib.suppress(process.ProcessError):
                 for group in {*last_choice, *(self._published[1] if self._published else self._config.groups)}:
                     _attribute(_UNHEALTHY + group, "--update=1" if group in last_choice else "--delete")
-                _attribute(_HEALTH, "--private", f"--update={clock.now():.0f}-{health.encode().hex()}")
+                _attribute(
+                    _HEALTH, "--private", f"--update={clock.now():.0f}-{health.encode(self._config.groups).hex()}"
+                )
                 self._published, self._due = (health, set(last_choice)), clock.monotonic() + _RENEW_INTERVAL
-        clock.sleep(seconds)
+        super().publish(health, last_choice, seconds)
 
     def _clear_failures(self) -> None:
         site = self._config.site
@@ -92,9 +98,21 @@ class AttributeHealthExchange(HealthExchange):
         """Return the peers' health from their node attributes, without stale entries."""
         found = {}
         for node, at, message in _HEALTH_VALUE.findall(_values(_HEALTH)):
-            health = decode(bytes.fromhex(message))
+            health = decode(bytes.fromhex(message), self._config.groups)
             if health and node != self._config.node and self._is_fresh(node, int(at)):
                 found[node] = health
+        return found
+
+    def candidates(self, group: str, is_enough: Callable[[Fitness], bool]) -> Dict[str, Fitness]:
+        """Return the fitness of the other members. One without a health service is taken to be fit."""
+        del is_enough
+        self._mover.clock.sleep(_PUBLISHING)
+        received, known = self.query(), generation_of(self._config)
+        found = {node: health.fitness_for(group, known) for node, health in received.items()}
+        if len(found) < len(peers(self._config)):
+            listed = process.run(["crm_node", "--list"], timeout=5.0).decode("utf-8", "replace")
+            members = set(re.findall(r"(?m)(\S+) member$", listed)) - {self._config.node}
+            found = {node: found.get(node, Fitness()) for node in members}
         return found
 
     def starts(self, node: str, group: str) -> bool:

@@ -4,17 +4,19 @@
 import contextlib
 import os
 import re
-from typing import Callable, Dict, Iterable, Mapping, Optional, Sequence, TextIO
+from functools import partial
+from typing import Callable, Dict, Iterable, Mapping, Optional, Sequence, Set, TextIO
 
 from cloudvip import VERSION
 from cloudvip.base import crash, process
 from cloudvip.base.clock import StallGuard
 from cloudvip.base.config import ConfigError, EngineKnows, is_group_name
-from cloudvip.base.model import Operation, Outcome
+from cloudvip.base.model import Operation, Outcome, Result
 from cloudvip.base.state import FAILURES, State
 from cloudvip.core.events import record_failure
 from cloudvip.core.failures import CHECK
-from cloudvip.core.mover import Mover, Result
+from cloudvip.core.mover import Mover
+from cloudvip.core.reconcile import PATIENCE
 
 OCF_SUCCESS = 0
 OCF_ERR_GENERIC = 1
@@ -88,6 +90,7 @@ def _run(
     if action in ("start", "stop"):
         # A slow `ip` would fail these actions, so it gets all of their time. For a monitor, it only means unknown.
         mover.netdev.timeout = _seconds(environment, 20)
+    mover.better_peers = partial(_better_peers, mover)
     result = handlers[action](mover, group, environment)
     if result.outcome is not Outcome.SUCCESS and result.reason:
         _explain(errors, result.reason)
@@ -143,9 +146,29 @@ def _start(mover: Mover, group: str, environment: Mapping[str, str]) -> Result:
                 mover.release(group)
             return Result(Outcome.FAILED, problem)
         seconds -= mover.clock.monotonic() - began
-    return mover.claim(
-        group, seconds, _unreachable_nodes, engine_knows=knows_by_revision(environment.get("OCF_RESKEY_revision"))
-    )
+    patience, engine_knows = PATIENCE, knows_by_revision(environment.get("OCF_RESKEY_revision"))
+    if _is_guest(mover):
+        from cloudvip.engines.pacemaker.restart import prepare_start
+
+        prepare_start(mover, group, environment.get("OCF_RESOURCE_INSTANCE", ""))
+        patience = seconds
+    return mover.claim(group, seconds, _unreachable_nodes, engine_knows=engine_knows, patience=patience)
+
+
+def _is_guest(mover: Mover) -> bool:
+    with contextlib.suppress(ConfigError):
+        return mover.config().has_foreign_engine
+    return False
+
+
+def _better_peers(mover: Mover, group: str, unserved: Set[str]) -> str:
+    # The constraints of a cluster's owner expect that a started resource serves all of its VIPs.
+    if _is_guest(mover):
+        return "another node"
+    from cloudvip.engines.exchange import better_peers
+    from cloudvip.engines.pacemaker.exchange import AttributeHealthExchange
+
+    return better_peers(mover, AttributeHealthExchange, group, unserved)
 
 
 def knows_by_revision(revision: Optional[str]) -> EngineKnows:
@@ -164,6 +187,12 @@ def _monitor(mover: Mover, group: str, environment: Mapping[str, str]) -> Result
 
         return audit(mover, group, _seconds(environment, 30), recurring, _unreachable_nodes)
     result = mover.monitor(group, recurring)
+    if recurring and result.outcome is Outcome.SUCCESS and mover.state.needs_retry(group):
+        from cloudvip.core.audit import retry
+
+        # In the background, because a stop and the health checks must not wait for an API that is down.
+        with contextlib.suppress(OSError):
+            process.detach(lambda: retry(mover, group, _unreachable_nodes))
     if recurring and result.outcome is Outcome.SUCCESS and os.path.exists(mover.checks_file):
         return _run_health_checks(mover, group, _seconds(environment, 20))
     return result

@@ -16,7 +16,7 @@ from cloudvip.clouds.driver import Location
 from cloudvip.core import checks
 from cloudvip.core.linger import permitted, would_answer_arp
 from cloudvip.core.mover import Mover
-from cloudvip.engines.engine import PERMANENT_KINDS, TRACKED
+from cloudvip.engines.engine import PERMANENT_KINDS
 from cloudvip.engines.registry import ENGINES, engine_status, quorum
 from cloudvip.report.doctor import (
     boot,
@@ -149,9 +149,6 @@ def _engine(node: ExaminedNode) -> Iterator[Finding]:
         remedy = f"the disk is full{' at ' + ', '.join(full) if full else ''}: free some space; see df -h and df -i"
         yield Finding(Level.FAILURE, ENGINE, text, remedy if is_full else _STARTING, not is_full, kind=UNKNOWN)
     for text, remedy, kind, groups in found.obstacles:
-        # links.py has reported the cause.
-        if kind == TRACKED and any(map(node.lacks_interface, groups)):
-            continue
         yield Finding(
             Level.FAILURE, ENGINE, WOULD_NOT + text, remedy, kind not in PERMANENT_KINDS, kind=kind, groups=groups
         )
@@ -229,7 +226,9 @@ def _check_cloud(node: ExaminedNode) -> List[Finding]:
 
 def _with_unknown_holders(node: ExaminedNode, findings: List[Finding]) -> List[Finding]:
     """Return the findings, plus a failure if they contain none although the location of a VIP is unknown."""
-    unknown = [place for place in node.locations.values() if place.presence is Presence.UNKNOWN]
+    # The subnet of a detached interface may have been deleted too.
+    places = filter(None, (node.locations.get(vip.address) for vip in node.attached_vips))
+    unknown = [place for place in places if place.presence is Presence.UNKNOWN]
     if not unknown or NodeVerdict(findings).failures:
         return findings
     subject = "cloud" if node.config.exclusive else "network"
@@ -240,8 +239,8 @@ def _with_unknown_holders(node: ExaminedNode, findings: List[Finding]) -> List[F
 def _holders(node: ExaminedNode) -> Iterator[Finding]:
     locations = node.locations = node.locations or node.driver.holders(node.vips, node.at_most(_SECONDS))
     for name, group in node.config.groups.items():
-        claim = node.mover.state.claim(name)
-        claimed = {vip.address for vip in claim.vips} if claim and claim.complete else set()
+        claim = node.mover.state.held(name)
+        claimed = {vip.address for vip in claim.assigned()} if claim else set()
         for vip in group.vips:
             holder, subject = locations[vip.address], _HOLDER + vip.address
             mine = vip.address in claimed
@@ -256,6 +255,9 @@ def _holders(node: ExaminedNode) -> Iterator[Finding]:
                 finding = warning if mine or holder.owner in node.config.nodes else failure
                 text = f"give that device another address; on a node: cloudvip release {name}"
                 yield finding(subject, holder.rival, text)
+            elif claim and not mine and vip.address in claim.pending:
+                # claims.py reports it.
+                continue
             elif mine is (holder.presence is Presence.HERE):
                 here = "this node" if mine else node.config.node_name(holder.owner)
                 yield ok(subject, here)
@@ -268,7 +270,7 @@ def _holders(node: ExaminedNode) -> Iterator[Finding]:
                 yield ok(subject, "this node, where it lingers until another one has claimed it")
             else:
                 text = "this node, which has not claimed it and does not serve it"
-                yield warning(subject, text, f"remove any cause above; as a last resort: cloudvip claim {name}")
+                yield warning(subject, text, "playbooks/status.yml says whether it is pending on the holder, and why")
 
 
 def _lingering(node: ExaminedNode) -> Iterator[Finding]:

@@ -1,17 +1,28 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Report the results of this node's real claims, and the VIPs that it has lost since."""
+"""Report the results of this node's real claims, and the VIPs that are pending or that it has lost since."""
 
 import time
 from typing import Iterator
 
-from cloudvip.base.findings import FAILED_BEFORE, Finding, Level, ok, untested
-from cloudvip.base.model import Presence
+from cloudvip.base.findings import FAILED_BEFORE, Finding, Level, defect, ok, untested
+from cloudvip.base.model import Cause, Presence
 from cloudvip.base.state import LOSSES
 from cloudvip.clouds import CLOUDS
 from cloudvip.core.events import TAKEN
 from cloudvip.core.evidence import OF_CLAIM, TO_CLEAR, Evidence
+from cloudvip.core.reconcile import describe
 from cloudvip.report.doctor.node import ExaminedNode
 from cloudvip.report.verdict import BROKEN, ENGINE
+
+_REMOVE = "remove the cause (docs/diagnosis.md#a-pending-vip); the holder tries again every minute"
+# The step that locates the VIPs reports a missing object, on every node.
+_REMEDIES = {
+    Cause.LINK: "bring the interface up, or attach one and run site.yml; or set its VIPs absent, and run site.yml",
+    Cause.ADDRESS: _REMOVE,
+    Cause.REFUSED: _REMOVE,
+    Cause.NEW: _REMOVE,
+    Cause.NO_ANSWER: "wait, and move nothing: the holder tries again until the cloud's API answers",
+}
 
 
 def date_of(evidence: Evidence) -> str:
@@ -26,8 +37,12 @@ def _is_answered(node: ExaminedNode) -> bool:
 def examine(node: ExaminedNode) -> Iterator[Finding]:
     """Report each group's claim as passed, failed or untested. Must run after the cloud step."""
     for name, group in node.config.groups.items():
-        subject, claim, evidence = "claim of " + name, node.state.claim(name), node.mover.evidence(OF_CLAIM + name)
-        if claim and claim.complete:
+        subject, claim, evidence = "claim of " + name, node.state.held(name), node.mover.evidence(OF_CLAIM + name)
+        if claim:
+            for cause, remedy in _REMEDIES.items():
+                pending = {address: each for address, each in claim.pending.items() if each.cause is cause}
+                if pending:
+                    yield defect(subject, describe(pending), remedy)
             losses = node.state.read(LOSSES + name) or {}
             back = {address for address, place in node.locations.items() if place.presence is Presence.HERE}
             lost = [vip.address for vip in group.vips if losses.get(vip.address) == TAKEN and vip.address not in back]

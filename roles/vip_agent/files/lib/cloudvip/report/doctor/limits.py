@@ -6,8 +6,8 @@ from typing import Iterator
 from cloudvip.base.clock import duration
 from cloudvip.base.findings import Finding, defect, warning
 from cloudvip.base.model import SPLIT_HOLD_DOWN, Presence
+from cloudvip.base.state import YIELDED
 from cloudvip.core.audit import given_up
-from cloudvip.core.mover import YIELDED
 from cloudvip.core.restart_limit import restarted_nodes
 from cloudvip.report.doctor.node import ExaminedNode
 

@@ -54,14 +54,9 @@ class ExaminedNode(NodeView):
         """Filter `vips` down to the ones that belong to an interface."""
         return [vip for vip in vips if name_of(self.interfaces, vip) == interface]
 
-    def lacks_interface(self, group: str) -> bool:
-        """Return whether a step has reported the interface of one of the group's VIPs as gone."""
-        vips = self.config.groups[group].vips if group in self.config.groups else ()
-        return any(vip.interface in self.detached for vip in vips)
-
     def cannot_serve(self, vips: Iterable[Vip], finding: Finding) -> Finding:
-        """Add `vips` to `unserved`, and return the finding restricted to the groups of these VIPs."""
+        """Add `vips` to `unserved`, and return the finding restricted to these VIPs and their groups."""
         addresses = {vip.address for vip in vips}
         self.unserved.update(addresses)
         groups = (name for name, group in self.config.groups.items() if any(v.address in addresses for v in group.vips))
-        return finding._replace(kind=finding.kind or UNSERVED, groups=tuple(groups))
+        return finding._replace(kind=finding.kind or UNSERVED, groups=tuple(groups), vips=tuple(sorted(addresses)))

@@ -14,7 +14,7 @@ from cloudvip.base.interfaces import (
     without_leftovers,
 )
 from cloudvip.base.mtu import Mtus
-from cloudvip.base.netdev import Ip, NetdevError, find
+from cloudvip.base.netdev import Ip, NetdevError, find, link_faults
 from cloudvip.report.doctor.node import ExaminedNode
 from cloudvip.report.doctor.router import probe_failure
 
@@ -26,8 +26,8 @@ _APPLY = "cloudvip interfaces apply"
 
 def examine(node: ExaminedNode) -> Iterator[Finding]:
     """Report drift in the addresses, rules and tables that the agent configures; without any, check the reply paths."""
-    # links.py reports a missing interface. The timer removes its rules and routes, which no reply uses meanwhile.
-    gone = {vip.address for vip in node.vips if vip.interface in node.detached}
+    # links.py reports an interface that is missing or down. No reply uses its rules and routes meanwhile.
+    gone = set(link_faults(node.interfaces or None, node.vips))
     desired = [interface for interface in vip_interfaces(node.config.file) if gone.isdisjoint(interface.vips)]
     configured = [interface for interface in desired if interface.mtu or interface.vips]
     mtus = Mtus(node.config.file, node.mover.state)
