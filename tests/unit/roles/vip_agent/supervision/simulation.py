@@ -16,9 +16,19 @@ class _Ended(BaseException):
 
 
 class _Process:
-    def __init__(self, node):
-        self.node = node
-        self.turn = threading.Semaphore(0)
+    """A simulated process or thread. It has the methods of threading.Thread that the agent uses."""
+
+    def __init__(self, simulation, node):
+        self._simulation, self.node, self.has_ended, self.joining = simulation, node, False, []
+        self.turn = threading.Lock()
+        self.turn.acquire()
+
+    def is_alive(self):
+        return not self.has_ended
+
+    def join(self, seconds=None):
+        if not self.has_ended:
+            self._simulation.wait(self.joining, seconds)
 
 
 class Simulation:
@@ -33,7 +43,7 @@ class Simulation:
     def __init__(self):
         self.now, self.history = 0.0, []
         self._events, self._order = [], itertools.count()
-        self._main = self._current = _Process("")
+        self._main = self._current = _Process(self, "")
         self._threads, self._error, self._has_ended = {}, None, False
 
     @property
@@ -54,6 +64,9 @@ class Simulation:
 
     time = monotonic
 
+    def clock_gettime(self, _clock):
+        return self.monotonic()
+
     def log(self, node, text):
         self.history.append((self.now, node, text))
 
@@ -65,30 +78,42 @@ class Simulation:
         return holder
 
     def spawn(self, node, function):
-        process = _Process(node)
+        process = _Process(self, node)
 
         def run():
             try:
                 self._await_turn(process)
                 function()
+                process.has_ended = True
+                self.wake(process.joining)
                 self._hand_over()
             except _Ended:
                 pass
             except BaseException as error:
-                self._error = error
-                self._main.turn.release()
+                if not self._has_ended:
+                    self._error = error
+                    self._main.turn.release()
 
         self._threads[process] = threading.Thread(target=run, daemon=True)
         self._threads[process].start()
         self.after(0, process)
+        return process
+
+    def kill(self, node):
+        """End the processes of a node, as a power cut does. They run no further line."""
+        for process in self._threads:
+            process.has_ended |= process.node == node
 
     def sleep(self, seconds):
         self.wait([], seconds)
 
-    def wait(self, waiters, seconds=math.inf):
+    def wait(self, waiters, seconds=None):
         """Block until `wake` is called with the same list, or for so many seconds."""
+        if self._has_ended:
+            raise _Ended
         process = self._current
-        waiters.append(self.after(seconds, process))
+        # Time has to pass, or a loop that waits for a rounding error would never end.
+        waiters.append(self.after(math.inf if seconds is None else max(seconds, 1e-6), process))
         if self._hand_over(process) is not process:
             self._await_turn(process)
 
@@ -103,7 +128,8 @@ class Simulation:
             self.sleep(seconds)
         finally:
             self._has_ended = True
-            for process, thread in self._threads.items():
+            for process, thread in list(self._threads.items()):
+                self._current = process
                 process.turn.release()
                 thread.join()
         if self._error:
@@ -119,13 +145,14 @@ class Simulation:
         while True:
             self.now, _order, holder = heapq.heappop(self._events)
             action = holder.pop() if holder else None
-            if isinstance(action, _Process):
+            if not isinstance(action, _Process):
+                if action:
+                    action()
+            elif not action.has_ended:
                 self._current = action
                 if action is not caller:
                     action.turn.release()
                 return action
-            if action:
-                action()
 
 
 class Condition:
@@ -140,7 +167,7 @@ class Condition:
     def __exit__(self, *_):
         pass
 
-    def wait(self, seconds=math.inf):
+    def wait(self, seconds=None):
         self._simulation.wait(self._waiters, seconds)
 
     def notify(self):

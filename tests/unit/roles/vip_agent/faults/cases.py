@@ -1,0 +1,105 @@
+"""Draw a cluster, and the faults of its nodes. All times are in seconds."""
+
+import random
+from typing import NamedTuple
+
+MISSING, NO_CARRIER, NO_ADDRESS = "lacks the interface", "has no carrier on", "cannot add"
+REFUSED, API_DOWN, API_HANGS, API_LOSES = "is refused", "gets 503", "gets no answer", "loses the answers of its moves"
+CHECK, DEAD, SPLIT = "fails its check", "is off", "is cut off from its peers"
+LINKS, OF_API = (MISSING, NO_CARRIER), (API_DOWN, API_HANGS, API_LOSES)
+# The interface that carries the heartbeat and the calls of the API.
+FIRST = "eth0"
+# When the first fault begins, and the length of a phase in which the cluster has to come to rest.
+START, LONG = 30, 170
+
+
+class Vip(NamedTuple):
+    address: str
+    interface: str
+    group: str
+
+
+class Fault(NamedTuple):
+    """subject: an interface or a VIP's address. status: the cloud's answer; with 404, it refuses reads too."""
+
+    kind: str
+    nodes: tuple
+    since: float
+    until: float
+    subject: str = ""
+    status: int = 0
+
+    def __str__(self):
+        detail = " ".join(str(each) for each in (self.kind, self.subject, self.status) if each)
+        return f"{self.since:.1f} to {self.until:.1f}: {'+'.join(self.nodes)} {detail}"
+
+
+class Case(NamedTuple):
+    """served: the groups that have a service. cloud: `oci`, or `none` for a plain network."""
+
+    nodes: tuple
+    vips: tuple
+    faults: tuple
+    served: tuple = ()
+    cloud: str = "oci"
+
+    @property
+    def groups(self):
+        return {name: [vip for vip in self.vips if vip.group == name] for name in sorted({v.group for v in self.vips})}
+
+    @property
+    def changes(self):
+        """The times at which a fault begins or ends."""
+        return sorted({at for fault in self.faults for at in (fault.since, fault.until)})
+
+    def __str__(self):
+        groups = (
+            f"{name}{' with a service' * (name in self.served)}: {', '.join(vip.address for vip in vips)}"
+            for name, vips in self.groups.items()
+        )
+        return "\n".join([f"{len(self.nodes)} nodes in {self.cloud}", *groups, *map(str, self.faults)])
+
+
+def vip(interface, host=4, group="main"):
+    return Vip(f"10.0.{interface}.{host}", f"eth{interface}", group)
+
+
+def draw(seed):
+    rng = random.Random(seed)
+    nodes, interfaces = ("n1", "n2", "n3")[: rng.randint(2, 3)], rng.randint(1, 4)
+    names = ("main", "other")[: rng.choice((1, 1, 2))]
+    # The first interface of some clusters has no VIP.
+    first = int(interfaces > 1 and rng.random() < 0.2)
+    vips = tuple(
+        vip(number, host, rng.choice(names))
+        for number in range(first, interfaces)
+        for host in (4, 5)[: rng.choice((1, 1, 2))]
+    )
+    cloud = rng.choice(("oci", "oci", "oci", "none"))
+    times = _times(rng, 2 * rng.choice((1, 2, 2, 3)))
+    # The first fault begins in a well cluster. The others may overlap it and each other in any way.
+    order = [times[0], *rng.sample(times[1:], len(times) - 1)]
+    spans = sorted(sorted(order[index : index + 2]) for index in range(0, len(order), 2))
+    faults = tuple(_fault(rng, nodes, vips, cloud, *span) for span in spans)
+    return Case(nodes, vips, faults, tuple(name for name in names if rng.random() < 0.4), cloud)
+
+
+def _times(rng, count):
+    times = [START + round(rng.uniform(0, 5), 1)]
+    while len(times) < count:
+        times.append(times[-1] + rng.choice((0.1, 3, 20, round(rng.uniform(1, 60), 1), LONG, LONG)))
+    return times
+
+
+def _fault(rng, nodes, vips, cloud, since, until):
+    kinds = [*LINKS, *LINKS, NO_ADDRESS, CHECK, CHECK, DEAD, DEAD, SPLIT]
+    kind = rng.choice(kinds + [REFUSED, REFUSED, REFUSED, API_DOWN, *OF_API] * (cloud == "oci"))
+    is_shared = kind not in (CHECK, DEAD, SPLIT) and rng.random() < 0.4
+    some = rng.choice((nodes[:1], nodes[:1], rng.sample(nodes, 1), rng.sample(nodes, rng.randint(1, len(nodes)))))
+    chosen, target = nodes if is_shared else tuple(sorted(some)), rng.choice(vips)
+    if kind in LINKS:
+        # Nobody can detach an instance's first interface.
+        interface = FIRST if rng.random() < 0.05 else target.interface
+        return Fault(NO_CARRIER if interface == FIRST else kind, chosen, since, until, interface)
+    subject = target.address if kind in (NO_ADDRESS, REFUSED) else ""
+    return Fault(kind, chosen, since, until, subject, rng.choice((400, 404, 409)) if kind == REFUSED else 0)

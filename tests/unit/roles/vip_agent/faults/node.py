@@ -1,0 +1,253 @@
+"""A simulated node: its interfaces, its state files and its sockets."""
+
+import json
+import os
+import re
+from types import SimpleNamespace
+
+from cloudvip.base.log import Log
+from cloudvip.base.process import ProcessError
+from cloudvip.base.state import BusyError, State
+from cloudvip.core.evidence import persist_evidence
+
+from tests.unit.roles.vip_agent.faults.cases import FIRST, LINKS, MISSING, NO_ADDRESS, NO_CARRIER
+from tests.unit.roles.vip_agent.supervision.cases import Unit
+from tests.unit.roles.vip_agent.supervision.systemd import Systemd
+
+LINK_EVENT, ADDRESS_EVENT = 0x1, 0x10
+# Seconds that a run of `ip` takes.
+_IP = 0.004
+
+
+class MemoryState(State):
+    """State files and locks in memory. on_write: gets the name of each written file."""
+
+    def __init__(self, simulation, on_write=str):
+        super().__init__(os.devnull)
+        self._simulation, self._on_write = simulation, on_write
+        self._files, self._locked, self._marks, self.events = {}, set(), {}, []
+
+    def read(self, name):
+        return json.loads(self._files[name]) if name in self._files else None
+
+    def write(self, name, data):
+        self._files[name] = json.dumps(data)
+        self._on_write(name)
+
+    def remove(self, name):
+        if self._files.pop(name, None):
+            self._on_write(name)
+
+    def names(self):
+        return sorted(self._files)
+
+    def spool(self, folder, _name, data):
+        self.events.append(data)
+        self._on_write(folder)
+
+    def lock(self, group, wait=False):
+        while group in self._locked:
+            if not wait:
+                raise BusyError(f"{group} is locked")
+            self._simulation.sleep(0.01)
+        return _Lock(self._locked, self._marks, group)
+
+    def is_locked(self, group):
+        return group in self._locked
+
+    def mark_released(self, group):
+        self._marks[group] = object()
+
+    def has_claim(self, group):
+        return "claimed-" + group in self._files
+
+    def claimed_groups(self):
+        return sorted(name.removeprefix("claimed-") for name in self._files if name.startswith("claimed-"))
+
+
+class _Lock:
+    def __init__(self, locked, marks, group):
+        self._locked, self._marks, self._group, self._mark = locked, marks, group, marks.get(group)
+        locked.add(group)
+
+    def __enter__(self):
+        return self
+
+    def __exit__(self, *_):
+        self._locked.remove(self._group)
+
+    def released(self):
+        return "the group was released meanwhile" if self._marks.get(self._group) is not self._mark else ""
+
+
+class Socket:
+    """A netlink socket, or a raw one that is connected to `peer`."""
+
+    def __init__(self, node, peer=None):
+        self._node, self.peer, self.groups, self.queue = node, peer, 0, []
+        node.sockets.append(self)
+
+    def bind(self, address):
+        self.groups = address[1]
+
+    def setblocking(self, _flag):
+        pass
+
+    def close(self):
+        self._node.sockets.remove(self)
+
+    def send(self, message, _flags):
+        if self._node.hears(self.peer):
+            # The reader skips an IP header.
+            self.peer.receive(lambda each: each.peer is self._node, b"\x45" + bytes(19) + message)
+
+    def recv(self, *_):
+        if not self.queue:
+            raise BlockingIOError
+        return self.queue.pop(0)
+
+
+class Node(Log):
+    """A node, which is also the log of its processes. addresses: the VIPs and marks on each interface."""
+
+    def __init__(self, cluster, name):
+        self.cluster, self.name, self._simulation = cluster, name, cluster.simulation
+        self.interfaces = sorted({FIRST, *(vip.interface for vip in cluster.case.vips)})
+        self.durable = MemoryState(self._simulation)
+        self.power_off()
+
+    def power_off(self):
+        self._simulation.kill(self.name)
+        self.is_on, self.sockets, self.selecting = False, [], []
+        self.addresses = {name: set() for name in ("lo", *self.interfaces)}
+        self._expiries = {}
+        self.state = MemoryState(self._simulation, self._written)
+        units = [Unit(name, ready_after=1) for name in self.cluster.case.served]
+        self.systemd = Systemd(self._simulation, self.name, units, None)
+        self.systemd.on_change = self.cluster.observe
+
+    def spawn(self, function):
+        return self._simulation.spawn(self.name, function)
+
+    def _written(self, name):
+        if name == "events":
+            self.spawn(lambda: (self._simulation.sleep(0.3), persist_evidence(self.state, self.durable)))
+        elif name.startswith("claimed-"):
+            self.cluster.observe()
+        else:
+            self.cluster.engine.file_written(name)
+
+    def info(self, text):
+        self._simulation.log(self.name, re.sub(r" \w+_ms=\d+|operation=|group=|outcome=", "", text)[:170])
+
+    warning = info
+
+    def own_address(self, interface):
+        return f"10.0.{interface[3]}.1{self.name[1]}"
+
+    def mac(self, interface):
+        return f"02:00:00:00:0{self.name[1]}:0{interface[3]}"
+
+    def has(self, *kinds, subject=""):
+        """Return the present fault of one of these kinds, or None."""
+        found = (each for each in self.cluster.faults if self.name in each.nodes and each.kind in kinds)
+        return next((each for each in found if each.subject == subject), None)
+
+    def has_link(self, interface):
+        return self.is_on and not self.has(*LINKS, subject=interface)
+
+    def has_address(self, address):
+        return any(address in each for each in self.addresses.values())
+
+    def hears(self, peer):
+        return self.has_link(FIRST) and peer.has_link(FIRST) and self.cluster.side(self) == self.cluster.side(peer)
+
+    def fault_changed(self, fault):
+        """Show the beginning or the end of a fault on the interfaces."""
+        if fault.kind == MISSING and not self.has_link(fault.subject):
+            self.addresses[fault.subject].clear()
+        if fault.kind in LINKS:
+            self._notify(LINK_EVENT)
+
+    def receive(self, is_for, packet):
+        for socket in filter(is_for, self.sockets):
+            socket.queue.append(packet)
+            self._simulation.wake(self.selecting)
+
+    def _notify(self, event):
+        self.receive(lambda each: each.groups & event, b"event")
+
+    def select(self, sockets, _writers, _errors, seconds):
+        end = self._simulation.now + seconds
+        while not (ready := [each for each in sockets if each.queue]) and self._simulation.now < end:
+            self._simulation.wait(self.selecting, end - self._simulation.now)
+        return ready, [], []
+
+    def ip(self, argv, data):
+        self._simulation.sleep(_IP)
+        if argv[1:] == ["-json", "address", "show"]:
+            present = ("lo", *(name for name in self.interfaces if not self.has(MISSING, subject=name)))
+            return json.dumps([self._link(name) for name in present]).encode()
+        done = [self._change(line) for line in data.decode().splitlines()]
+        self._notify(ADDRESS_EVENT)
+        self.cluster.observe()
+        if not all(done):
+            raise ProcessError("ip failed with status 1: RTNETLINK answers: Permission denied")
+        return b""
+
+    def _link(self, name):
+        addresses = [{"local": address, "prefixlen": 32} for address in sorted(self.addresses[name])]
+        if name == "lo":
+            return {"ifname": name, "flags": ["LOWER_UP"], "addr_info": addresses}
+        return {
+            "ifname": name,
+            "address": self.mac(name),
+            "flags": [] if self.has(NO_CARRIER, subject=name) else ["LOWER_UP"],
+            "addr_info": [{"local": self.own_address(name), "prefixlen": 24}, *addresses],
+        }
+
+    def _change(self, line):
+        found = re.match(r"address (\w+) (\S+)/32 dev (\w+)(?: valid_lft (\d+))?", line)
+        verb, address, interface, lifetime = found.groups()
+        if self.has(MISSING, subject=interface):
+            return False
+        self._expiries.pop((interface, address), []).clear()
+        if verb == "delete":
+            was_there = address in self.addresses[interface]
+            self.addresses[interface].discard(address)
+            return was_there
+        if interface != "lo" and self.has(NO_ADDRESS, subject=address):
+            return False
+        self.addresses[interface].add(address)
+        if lifetime:
+            loopback = self.addresses[interface]
+            expiry = self._simulation.after(int(lifetime), lambda: (loopback.discard(address), self.cluster.observe()))
+            self._expiries[interface, address] = expiry
+        return True
+
+    def config(self):
+        """Return the node's config.json."""
+        case, nodes = self.cluster.case, self.cluster.nodes
+        vips = {name: [self._vip(vip) for vip in vips] for name, vips in case.groups.items()}
+        return {
+            "version": 1,
+            "cloud": case.cloud,
+            "node": self.name,
+            "router": False,
+            "groups": {name: {"revision": "r1", "vips": each} for name, each in vips.items()},
+            "nodes": {node.mac(interface): node.name for node in nodes for interface in node.interfaces},
+            "vrrp": {name: number for number, name in enumerate(vips, 1)},
+            "services": {name: [{"unit": name}] for name in case.served},
+            "lingering": [name for name in vips if name not in case.served],
+            "site": {"addresses": {node.name: node.own_address(FIRST) for node in nodes}},
+        }
+
+    def _vip(self, vip):
+        own = {"primary": self.own_address(vip.interface)} if self.cluster.case.cloud == "none" else {"id": vip.address}
+        known = {"address": vip.address, "prefix": 24, "interface": vip.interface, "mac": self.mac(vip.interface)}
+        return {"name": vip.address, **known, **own}
+
+
+def netlink_module(current):
+    """Return a stand-in for the module `socket`. current: returns the calling process's node."""
+    return SimpleNamespace(socket=lambda *_: Socket(current()), AF_NETLINK=0, SOCK_RAW=0)
