@@ -6,7 +6,8 @@ from tests.lab.oci.story import CUSTOMER1, CUSTOMER3, HAS_CLI, ORACLE, POD1, POD
 from tests.lab.routers.story import leftovers
 from tests.lab.support.lab import wait_until
 from tests.lab.support.recipe import builds, on
-from tests.lab.support.traffic import ask, without_loss
+from tests.lab.support.traffic import Traffic, ask, held_connections, without_loss
+from tests.lab.support.vnics import detach_pod, pending
 
 
 def is_served_by(cluster, node):
@@ -75,15 +76,27 @@ def test_the_standby_reboots_without_loss_and_could_take_over(cluster):
 
 
 @on(WITH_POD)
-def test_the_rebooted_standby_serves_everything_after_a_power_cut_of_the_holder(cluster):
-    standby = cluster.standby
+def test_a_pod_that_is_detached_from_all_nodes_costs_no_other_customer_and_a_run_attaches_it_again(cluster):
+    old, standby = cluster.holder, cluster.standby
 
-    old = cluster.cut_the_power()
+    with Traffic(cluster, without=[POD3]) as traffic, held_connections(cluster, 20) as connections:
+        detach_pod(cluster, "pod3")
+        wait_until("the holder to notice", lambda: POD3 in pending(cluster, old))
+        assert f"{POD3} is pending: no interface has the MAC address" in cluster.verdict()
+        assert (traffic.lost(), connections.survival().survived) == ({}, 20)
 
-    wait_until(f"{standby} to serve everything", lambda: is_served_by(cluster, standby))
-    cluster.control.nemesis("start", old)
-    cluster.wait_until_well()
-    assert cluster.holder == standby
+        cluster.control.nemesis("kill", old)
+        wait_until("a takeover", lambda: ask("vendor", TRANSIT) == standby)
+        wait_until("the customer's packets", traffic.answers)
+
+    with without_loss(cluster, without=[POD3]):
+        cluster.control.nemesis("start", old)
+        wait_until(
+            f"{old} to join", lambda: cluster.status(old).get("engine") and not cluster.status(standby)["unheard"], 120
+        )
+        cluster.run("site.yml")
+
+    assert is_served_by(cluster, standby)
 
 
 @on(WITH_POD)

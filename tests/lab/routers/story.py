@@ -16,15 +16,18 @@ ADDRESSES = {
 DROP = "nft 'add table ip docker; add chain ip docker forward { type filter hook forward priority 0; policy drop; }'"
 UNDROP = "nft delete table ip docker"
 OURS = (
-    "nft list tables | grep cloudvip; ip route | grep -E 'metric (7000|4261419864)'; ip xfrm policy; "
+    "nft list tables | grep cloudvip; ip route | grep -E 'metric (7000|4261419864|4278197080)'; ip xfrm policy; "
     "pgrep -a conntrackd; pgrep -af 'cloudvi[p] router'"
 )
+# The routers' health check fails while this file exists.
+UNWELL = "/run/unwell"
+_CHECK = {"name": "well", "type": "script", "command": f"/usr/bin/test ! -e {UNWELL}"}
 # With the profile `fast`, a busy machine causes failovers.
 KEEPALIVED = Recipe(
     "routers-keepalived",
     "lab-customers",
     "--topology customers --preinstalled",
-    {"cloudvip_engine": "keepalived", "cloudvip_profile": "balanced"},
+    {"cloudvip_engine": "keepalived", "cloudvip_profile": "balanced", "cloudvip_checks": [_CHECK]},
 )
 UNFENCED = KEEPALIVED.then("routers-unfenced", cloudvip_engine="pacemaker")
 PACEMAKER = UNFENCED.then("routers-pacemaker", cloudvip_fencing="oci")

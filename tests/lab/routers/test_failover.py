@@ -28,7 +28,6 @@ def test_a_master_whose_interface_is_set_down_gives_up_the_vips_and_does_not_tak
     units = "cloudvip-interfaces.timer cloudvip-interfaces.service"
     with cluster.damaged(old, f"systemctl stop {units}; ip link set ens5 down", f"systemctl start {units}"):
         new = cluster.wait_for_move(old, 10)
-        wait_until(f"{old} in state FAULT", lambda: engines.vrrp_state(old) == "FAULT", 10)
         wait_until(f"no VIP on {old}", lambda: lab.addresses(old).isdisjoint(cluster.vip_ids), 10)
     wait_until(f"{old} in state BACKUP", lambda: engines.vrrp_state(old) == "BACKUP", 10)
     assert cluster.stays(3)

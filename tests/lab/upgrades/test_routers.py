@@ -1,11 +1,17 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Routers with customers, routes, a public IP and open connections."""
 
+import re
+
 from lab.cloud.names import COMPARTMENT_ID
 from tests.lab.routers.story import ALLOWED_PATHS, leftovers, reachable
+from tests.lab.support.lab import wait_until
 from tests.lab.support.recipe import on_bare, soak
-from tests.lab.support.traffic import held_connections
+from tests.lab.support.traffic import held_connections, without_loss
+from tests.lab.support.vnics import pending
 from tests.lab.upgrades.story import build_with_the_release, json_keeps_its_keys, oci_objects, release, upgrade
+
+NEW = "10.0.0.12"
 
 
 def routers(commit, engine):
@@ -58,3 +64,27 @@ def test_routers_are_upgraded_fail_over_and_are_removed(cluster, lab):
     # The compartment's OCID appears only in the listing of such a public IP.
     assert oci_objects(cluster) == at_first.union(*({each, COMPARTMENT_ID} for each, _, _ in left))
     assert (routes(), lab.holders(), leftovers(cluster)) == (set(), {}, "")
+
+
+@on_bare(routers("514825ec", "pacemaker"), routers("514825ec", "keepalived"))
+def test_routers_with_a_pending_vip_are_upgraded_and_serve_it_when_the_cloud_lets_them(cluster):
+    del cluster.hosts[cluster.nodes.pop()]
+    cluster.settings["vip_agent_verify_timeout"], released = 10, cluster.checkout
+    build_with_the_release(cluster)
+    cluster.begin()
+    holder, current, cluster.checkout = cluster.holder, cluster.checkout, released
+    cluster.vips.append({"name": "new", "address": f"{NEW}/28"})
+    known = "|".join(map(re.escape, cluster.vip_ids.values()))
+    cluster.fault("status", status=400, code="LimitExceeded", method="PUT", node=holder, path=f"privateIps/(?!{known})")
+    assert "LimitExceeded" in cluster.play("site.yml").output
+    assert list(pending(cluster, holder)) == [NEW]
+    cluster.checkout = current
+
+    with without_loss(cluster, without=[NEW]), held_connections(cluster, 100) as connections:
+        assert "LimitExceeded" in cluster.play("site.yml").failure
+        assert all("pending_cause" in each for each in cluster.everywhere("cloudvip status --json"))
+        assert list(pending(cluster, holder)) == [NEW]
+        cluster.control.clear_faults()
+        wait_until("the pending VIP", lambda: cluster.lab.holders()[NEW] == holder, 90)
+        assert "All is well" in cluster.run("site.yml").output
+        assert connections.survival().survived == 100
