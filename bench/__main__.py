@@ -144,6 +144,7 @@ def _measure_against_release(results: Results, only: Part | None, runs: int, cut
         if only is not Part.PROVISIONING:
             results.decision = _step("takeovers", lambda: decision.takeovers(before, now, 10 * cuts))
             results.decision += _step("power cuts", lambda: decision.failovers(before, now, cuts))
+            results.decision += _step("faults and moves with each engine", lambda: decision.engines(before, now, cuts))
     finally:
         host("lab", "--name", "now", "down")
 

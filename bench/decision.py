@@ -1,10 +1,12 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Compare this version with the previous release: a VIP takeover's duration, and the outage of a power cut."""
+"""Compare this version with the previous release: the duration of a takeover and a move, and failovers' outages."""
 
 from __future__ import annotations
 
 import json
 import shlex
+from collections.abc import Callable
+from functools import partial
 from pathlib import Path
 
 from bench.measures import turns
@@ -14,6 +16,7 @@ from bench.stats import Measure, Series
 
 _GROUP = "crm_resource --resource cloudvip-main"
 _SETTLE = "crm_resource --wait --timeout=60s"
+_MONITOR_SECONDS = 5
 _AGENT = "OCF_ROOT=/usr/lib/ocf OCF_RESKEY_group=main /usr/lib/ocf/resource.d/cloudvip/vips"
 
 
@@ -80,3 +83,49 @@ def failovers(before: Site, now: Site, repetitions: int) -> list[Measure]:
     turns(repetitions, lambda: theirs.append(cut_power(before)), lambda: ours.append(cut_power(now)))
     outages = Series(tuple(ours), "ms"), Series(tuple(theirs), "ms")
     return [Measure("outage when the holder was the coordinator", BASELINE, *outages, 1.15)]
+
+
+def _holder(site: Site) -> str:
+    """Wait until each node would take over, and return the holder. Raises BenchError."""
+    for node in ("vr1", "vr2", "vr3"):
+        site.run("for _ in $(seq 90); do cloudvip doctor >/dev/null && exit; sleep 1; done; cloudvip doctor", node)
+    return str(json.loads(site.run("cloudvip status --json"))["groups"]["main"]["vips"][0]["cloud_node"])
+
+
+def _drill(site: Site, phase: float, kind: str) -> float:
+    """Return the longest outage of any VIP in ms. phase: the part of Pacemaker's monitor interval to wait first."""
+    holder = _holder(site)
+    if site.engine == "pacemaker":
+        site.run(
+            f"until pgrep -f 'cloudvip/vip[s] monitor'; do sleep 0.01; done; sleep {phase * _MONITOR_SECONDS}", holder
+        )
+    report = json.loads(site.lab("drill", kind, "--json", *(["--interface", "ens5"] if kind == "linkdown" else [])))
+    return max(float(vip["outage_ms"]) for vip in report["vips"])
+
+
+def _move(site: Site, _phase: float) -> float:
+    """Return the duration of `cloudvip move` in ms."""
+    timed = "began=$(date +%s%N) && cloudvip move >&2 && echo $(($(date +%s%N) - began))"
+    return int(site.run(timed, _holder(site))) / 1e6
+
+
+def engines(before: Site, now: Site, repetitions: int) -> list[Measure]:
+    """Measure a power cut, a lost link and a planned move with each engine, alternating between the versions."""
+    trials: dict[str, Callable[[Site, float], float]] = {
+        "outage of a power cut": partial(_drill, kind="kill"),
+        "outage of a lost link": partial(_drill, kind="linkdown"),
+        "duration of a planned move": _move,
+    }
+    found = []
+    for engine in ("pacemaker", "keepalived"):
+        for site in (before, now):
+            site.engine = engine
+            site.play()
+        for name, trial in trials.items():
+            took: dict[Site, list[float]] = {now: [], before: []}
+            for number in range(repetitions):
+                for site in (now, before) if number % 2 else (before, now):
+                    took[site].append(trial(site, number / repetitions))
+            ours, theirs = (Series(tuple(each), "ms") for each in took.values())
+            found.append(Measure(f"{name}, {engine}", BASELINE, ours, theirs, 1.1))
+    return found

@@ -17,7 +17,7 @@ from typing import NamedTuple
 from bench.rig import CACHE, ROOT, BenchError, host
 from bench.stats import Measure, Series
 
-PREVIOUS_RELEASE = "3752d82d"
+PREVIOUS_RELEASE = "514825ec"
 BASELINE = "the previous release"
 # Two runs of the same playbook differ by up to a fifth.
 _BUDGET = 1.2
@@ -58,7 +58,7 @@ class Site:
 
     def __init__(self, lab: Sequence[str], checkout: Path) -> None:
         self._lab = ["lab", *lab]
-        self._checkout = checkout
+        self._checkout, self.engine = checkout, "pacemaker"
 
     def build(self) -> Took:
         """Build the cluster in a fresh lab, and return the wall-clock and CPU time of that playbook run.
@@ -76,7 +76,7 @@ class Site:
     def play(self, playbook: str = "site.yml", more_vips: Sequence[Mapping[str, object]] = ()) -> Took:
         """Run and time a playbook, with the benchmark's three standard VIPs and `more_vips`. Raises BenchError."""
         # Pass the VIPs explicitly, because the inventories of the two versions differ.
-        options = ("--extra-vars", json.dumps({"cloudvip_vips": [*_VIPS, *more_vips]}))
+        options = ("--extra-vars", json.dumps({"cloudvip_vips": [*_VIPS, *more_vips], "cloudvip_engine": self.engine}))
         argv = [*self._lab, "run", "--", "ansible-playbook", playbook, "-i", _INVENTORY, *options]
         began, before = time.monotonic(), resource.getrusage(resource.RUSAGE_CHILDREN)
         host(*argv, cwd=self._checkout, log=_LOG)
@@ -95,9 +95,9 @@ class Site:
         """Run the `lab` command with these arguments, and return its output. Raises BenchError."""
         return host(*self._lab, *arguments)
 
-    def run(self, command: str) -> str:
+    def run(self, command: str, node: str = "vr1") -> str:
         """Return the output of a command on a node. Raises BenchError."""
-        return self.lab("exec", "vr1", "--", "sh", "-c", command).strip()
+        return self.lab("exec", node, "--", "sh", "-c", command).strip()
 
 
 def previous_release() -> Path:
