@@ -188,7 +188,7 @@ class Lab:
         # Wait for pending power actions: a fence agent's reboot would otherwise start its node during the restore.
         await asyncio.gather(*self._tasks)
         await asyncio.gather(*(self._restore_disk(m, saved.disk(name, node)) for node, m in self.machines.items()))
-        await self.site.fabric.cut([*self.machines], [*self.machines], cut=False)
+        await self.site.fabric.cut({(a, b) for a in self.machines for b in self.machines}, cut=False)
         for node in self.machines:
             self.site.set_state(node, "STOPPED")
         await asyncio.gather(*(m.power_on() for node, m in self.machines.items() if power[node] == "RUNNING"))
@@ -219,10 +219,9 @@ class Lab:
             case "unhang":
                 await machine.unhang()
             case "partition" | "heal":
-                if direction in ("both", "out"):
-                    await self.site.fabric.cut([node], peers, cut=act == "partition")
-                if direction in ("both", "in"):
-                    await self.site.fabric.cut(peers, [node], cut=act == "partition")
+                pairs = {(node, peer) for peer in peers if direction in ("both", "out")}
+                pairs |= {(peer, node) for peer in peers if direction in ("both", "in")}
+                await self.site.fabric.cut(pairs, cut=act == "partition")
             case "linkdown" | "linkup":
                 await self.site.fabric.set_link(node, interface or machine.node.vnics[0].interface, up=act == "linkup")
             case _:

@@ -38,8 +38,8 @@ class Fabric(Protocol):
     async def silence(self, instance: str, *, silent: bool) -> None:
         """Drop, or stop dropping, all traffic of an instance, as if the machine had no power."""
 
-    async def cut(self, sources: list[str], targets: list[str], *, cut: bool) -> None:
-        """Cut (or heal) every path from the instances `sources` to the instances `targets`, in that direction."""
+    async def cut(self, pairs: set[tuple[str, str]], *, cut: bool) -> None:
+        """Cut (or heal) every path from the first instance of each pair to the second, all in one step."""
 
     async def set_link(self, instance: str, interface: str, *, up: bool) -> None:
         """Pull or plug an interface's cable: the instance sees its carrier go or come. Raises ValueError."""

@@ -350,11 +350,10 @@ class Fabric:
 
         await self._run(work)
 
-    async def cut(self, sources: list[str], targets: list[str], *, cut: bool) -> None:
-        """Cut (or heal) every path from the instances `sources` to the instances `targets`, in that direction."""
+    async def cut(self, pairs: set[tuple[str, str]], *, cut: bool) -> None:
+        """Cut (or heal) every path from the first instance of each pair to the second, all in one step."""
 
         def work() -> None:
-            pairs = set(itertools.product(sources, targets))
             self._cut = self._cut | pairs if cut else self._cut - pairs
             self._reconcile()
 

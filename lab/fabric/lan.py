@@ -151,8 +151,7 @@ class Lan:
         self._silent = self._silent | {instance} if silent else self._silent - {instance}
         await self._run(self._nft.run, "\n".join(self._faults()))
 
-    async def cut(self, sources: list[str], targets: list[str], *, cut: bool) -> None:
-        pairs = set(itertools.product(sources, targets))
+    async def cut(self, pairs: set[tuple[str, str]], *, cut: bool) -> None:
         self._cut = self._cut | pairs if cut else self._cut - pairs
         await self._run(self._nft.run, "\n".join(self._faults()))
 

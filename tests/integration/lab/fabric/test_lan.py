@@ -91,9 +91,9 @@ async def test_each_fault_of_the_fabric_drops_only_the_paths_that_it_affects(net
     fabric = network.fabric
     assert await network.reached(*everything) == set(everything)
 
-    await fabric.cut(["n1"], ["n2"], cut=True)
+    await fabric.cut({("n1", "n2")}, cut=True)
     assert await network.lost(*everything) == {between}
-    await fabric.cut(["n1"], ["n2"], cut=False)
+    await fabric.cut({("n1", "n2")}, cut=False)
 
     await fabric.silence("n1", silent=True)
     assert await network.lost(*everything, ("office", N2)) == set(everything)

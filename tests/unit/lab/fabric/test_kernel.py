@@ -223,13 +223,13 @@ async def test_packet_drop_and_partition_faults_extend_to_a_nodes_new_interfaces
 
     await fabric.apply(attached("vr1 ens3", "vr1 ens5", "vr2 ens3"))
     await fabric.silence("vr1", silent=True)
-    await fabric.cut(["vr1", "gone"], ["vr2"], cut=True)
+    await fabric.cut({("vr1", "vr2"), ("gone", "vr2")}, cut=True)
     assert fabric.nft.members("silent") == {'"cv-vr1-ens3"', '"cv-vr1-ens5"'}
     await fabric.apply(attached("vr1 ens3", "vr1 ens7", "vr2 ens3", "vr3 ens3"))
     assert fabric.nft.members("silent") == {'"cv-vr1-ens3"', '"cv-vr1-ens7"'}
     assert fabric.nft.members("cut") == {'"cv-vr1-ens3" . "cv-vr2-ens3"', '"cv-vr1-ens7" . "cv-vr2-ens3"'}
     await fabric.silence("vr1", silent=False)
-    await fabric.cut(["vr1"], ["vr2"], cut=False)
+    await fabric.cut({("vr1", "vr2")}, cut=False)
     await fabric.apply(attached("vr1 ens3", "vr1 ens5", "vr2 ens3"))
     assert fabric.nft.members("silent") == fabric.nft.members("cut") == set()
 
@@ -240,7 +240,7 @@ async def test_setting_or_clearing_a_silence_or_partition_twice_is_harmless() ->
     await fabric.apply(attached("vr1 ens3", "vr2 ens3"))
     for broken in (False, True, True, False, False):
         await fabric.silence("vr1", silent=broken)
-        await fabric.cut(["vr2"], ["vr1"], cut=broken)
+        await fabric.cut({("vr2", "vr1")}, cut=broken)
         assert bool(fabric.nft.members("silent")) is bool(fabric.nft.members("cut")) is broken
 
 
@@ -248,7 +248,7 @@ async def test_a_new_port_of_a_partitioned_node_is_blocked_before_its_routes_are
     fabric = Fabric(Steady(), "cv-vr1-ens3", "cv-vr2-ens3", "cv-vr1-ens7")
 
     await fabric.apply(attached("vr1 ens3", "vr2 ens3"))
-    await fabric.cut(["vr1"], ["vr2"], cut=True)
+    await fabric.cut({("vr1", "vr2")}, cut=True)
     fabric.routes.refused = {(254, IPv4Network("10.0.0.4/32"))}
     with pytest.raises(OSError, match="refused"):
         await fabric.apply(attached("vr1 ens3", "vr2 ens3", "vr1 ens7"))
