@@ -33,6 +33,7 @@ PERMISSIONS = {
     "Ipv6VnicDetach": "IPV6_UPDATE, VNIC_UNASSIGN",
     "DeleteIpv6": "IPV6_DELETE, SUBNET_DETACH, VNIC_UNASSIGN",
     "GetSubnet": "SUBNET_READ",
+    "GetSecurityList": "SECURITY_LIST_READ",
     "ListRouteTables": "ROUTE_TABLE_READ",
     "GetRouteTable": "ROUTE_TABLE_READ",
     "UpdateRouteTable": "ROUTE_TABLE_UPDATE, PRIVATE_IP_ROUTE_TABLE_ATTACH, PRIVATE_IP_ROUTE_TABLE_DETACH",
@@ -98,8 +99,7 @@ class OciError(ApiError):
     """A failed OCI API call."""
 
     def _hint(self) -> str:
-        if self.kind == "absent":
-            needed = PERMISSIONS[self.operation]
+        if self.kind == "absent" and (needed := PERMISSIONS.get(self.operation)):
             is_iam = needed.startswith(("DYNAMIC_GROUP_", "POLICY_", "DOMAIN_"))
             remedy = " If an administrator manages IAM, set cloudvip_oci_iam: false." if is_iam else ""
             return (

@@ -125,7 +125,9 @@ class SecurityApi(Caller):
 
     def group_rules(self, group_id: str, nodes: Collection[str]) -> tuple[str, list[Rule]]:
         """Return the name of a group, and its rules for others than the VNICs in `nodes`."""
-        rules = [_admitting(rule, rule.require("direction").lower()) for rule in self._listed_rules(group_id)]
+        # A rule that names a deleted group is not valid.
+        valid = (rule for rule in self._listed_rules(group_id) if rule.get("is_valid") is not False)
+        rules = [_admitting(rule, rule.require("direction").lower()) for rule in valid]
         members = self._vnic_ids(group_id) if any(rule.peer == group_id for rule in rules) else ()
         return self._get(group_id).get("display_name") or "", for_clients(rules, group_id, members, nodes)
 

@@ -57,6 +57,23 @@ def test_a_hundred_security_rules_can_be_added_read_back_and_removed(world: Worl
     assert rules_of(world, key) == {}
 
 
+def test_a_rule_that_names_a_deleted_group_admits_nobody(world: World, key: str) -> None:
+    clients = create(world, "clients")
+    models = oci.core.models
+    named = models.AddSecurityRuleDetails(
+        direction="INGRESS", protocol="6", source=clients, source_type="NETWORK_SECURITY_GROUP"
+    )
+    details = models.AddNetworkSecurityGroupSecurityRulesDetails(security_rules=[named])
+    config = oci.config.from_file(str(world.lab.sdk_config_file))
+    network = oci.core.VirtualNetworkClient(config, service_endpoint=world.lab.url)
+    network.add_network_security_group_security_rules(key, details)
+    assert [each.peer for each in world.cloud.security.group_rules(key, ())[1]] == [clients]
+
+    world.cloud.security.delete_group(clients)
+
+    assert world.cloud.security.group_rules(key, ()) == ("web", [])
+
+
 def test_a_vnic_that_someone_else_changed_meanwhile_is_left_alone(world: World) -> None:
     first, second, vnic_id = create(world), create(world, "other"), world.vnic("vr1", "ens3")
     read = world.cloud.network.vnic(vnic_id)
