@@ -127,6 +127,7 @@ class NeutronSecurityGroups:
     def _plan(self, request: SecurityGroupRequest, chosen: Sequence[SecurityGroupState]) -> Plan:
         """Return the plan of `plan_group`, plus the removal of Neutron's default rules and of stale membership tags."""
         plan = plan_group(self, request, chosen)
+        plan.problems += self._stateless_problems(request, chosen)
         for group in chosen if request.is_wanted else ():
             plan.steps[:0] = self._without_defaults(request, group)
         for group in () if request.is_wanted else chosen:
@@ -135,6 +136,24 @@ class NeutronSecurityGroups:
                     self.neutron, f"the port {port.id}", port, {*port.tags} - {MEMBER + group.id}
                 )
         return plan
+
+    def _stateless_problems(self, request: SecurityGroupRequest, chosen: Sequence[SecurityGroupState]) -> list[str]:
+        """Refuse to put a port into a stateful group if it is in a stateless one, which Neutron answers with 409."""
+        own = {each.id for each in chosen}
+        if not request.is_wanted or any(group.is_stateless for group in self.found if group.id in own):
+            return []
+        joining = (self._ports[key] for key in request.members or () if key in self._ports)
+        others = {key for port in joining if own.isdisjoint(port.security_group_ids) for key in port.security_group_ids}
+        stateless = []
+        # A group that the controller may not read is most probably stateful.
+        with contextlib.suppress(ApiError):
+            stateless = [g for key in sorted(others) for g in self.neutron.security_groups(id=key) if g.is_stateless]
+        return [
+            f"the nodes' security group {group.name!r} is stateless: expected stateful ones, because Neutron does not "
+            f"combine it with {request.name!r}. Set cloudvip_openstack_security: false, and admit the cluster's own "
+            "traffic and the VIPs' `ports` in your group"
+            for group in stateless
+        ]
 
     def _without_defaults(self, request: SecurityGroupRequest, group: SecurityGroupState) -> list[Step]:
         """Return the step that removes Neutron's default rules from a new group, as they allow all outbound traffic."""

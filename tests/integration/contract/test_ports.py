@@ -225,3 +225,20 @@ def test_a_nonexistent_security_group_in_a_pods_nsg_ids_is_refused_before_a_vnic
         site.run()
 
     assert len(cloud.vnics("m1")) == 1
+
+
+@pytest.mark.parametrize("cloud", ["openstack"], indirect=True)
+def test_nodes_in_a_stateless_group_of_neutron_are_refused_before_any_change_with_the_way_out(cloud):
+    site = shop(cloud, HTTPS)
+    group = cloud.call("POST", "security-groups", security_group={"name": "theirs", "stateful": False})
+    for port in cloud.call("GET", f"ports?network_id={cloud.lan.id}"):
+        if port["device_owner"].startswith("compute"):
+            cloud.change(port["id"], security_groups=[group["id"]])
+    before = cloud.snapshot()
+
+    with pytest.raises(RefusalError, match=r"'theirs' is stateless.*cloudvip_openstack_security: false"):
+        site.run()
+
+    assert cloud.snapshot() == before
+    site.settings["security"] = False
+    assert HTTPS_RULE in site.run().said
