@@ -132,6 +132,12 @@ def plan(
     return changes, unknown
 
 
+def adds_ports_to_fallback(commands: Iterable[Sequence[str]]) -> bool:
+    """Return whether these calls of firewall-cmd open a VIP's port in `FALLBACK_POLICY`."""
+    options = (option for each in commands if each[0] == f"--policy={FALLBACK_POLICY}" for option in each)
+    return any(option.startswith("--add-rich-rule") and "destination address" in option for option in options)
+
+
 def unsave(saved: FirewalldPolicy) -> List[List[str]]:
     """Return the calls that remove cloudvip's rules from the permanent settings of `FALLBACK_POLICY`.
 

@@ -70,6 +70,13 @@ closed_zones:
   type: list
   elements: str
   version_added: "0.3.0"
+ports_before_zones:
+  description:
+    - Whether the task has added rules for the VIPs' ports to a policy that comes before the zones' rich rules.
+    - They stay there until the next reload of firewalld.
+  returned: success
+  type: bool
+  version_added: "0.8.0"
 left:
   description: With O(unload), a line for the empty policies that firewalld keeps until its next reload.
   returned: success
@@ -294,7 +301,12 @@ def main() -> None:
     if module.params["former_interfaces"]:
         prepared += "".join(node.unbind(module.params["former_interfaces"]))
     module.exit_json(
-        changed=bool(prepared), commands=commands, closed_zones=closed, left=left, diff={"prepared": prepared}
+        changed=bool(prepared),
+        commands=commands,
+        closed_zones=closed,
+        ports_before_zones=firewalld.adds_ports_to_fallback(commands),
+        left=left,
+        diff={"prepared": prepared},
     )
 
 

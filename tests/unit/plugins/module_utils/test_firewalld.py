@@ -96,3 +96,13 @@ def test_runtime_only_settings_that_a_reload_would_lose_are_listed() -> None:
 def test_a_policy_that_is_not_xml_is_refused() -> None:
     with pytest.raises(ValueError, match="expected a policy of firewalld in XML: no element found"):
         firewalld.read("<policy>")
+
+
+@pytest.mark.parametrize(("is_loaded", "is_before_zones"), [(False, True), (True, False)])
+def test_a_run_learns_when_it_opens_a_port_before_the_bans_of_the_zones(is_loaded, is_before_zones):
+    rule = 'rule priority="25847" family="ipv4" source address="0.0.0.0/0" destination address="10.0.0.4" port x accept'
+    loaded = {"cloudvip-ports": [] if is_loaded else None, firewalld.FALLBACK_POLICY: []}
+
+    commands, _unknown = firewalld.plan({"cloudvip-ports": firewalld.FirewalldPolicy([rule], True)}, loaded)
+
+    assert firewalld.adds_ports_to_fallback(commands) is is_before_zones
