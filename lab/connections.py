@@ -72,15 +72,15 @@ def _read(connection: socket.socket) -> bool:
 
 
 @contextlib.contextmanager
-def held(flow: Flow, count: int) -> Iterator[Connections]:
+def held(flow: Flow, count: int, port: int = 0) -> Iterator[Connections]:
     """Hold `count` TCP connections open between two clients, through the routers.
 
-    Raises LabError if one fails to open.
+    port: the server's, or 0 for any. Raises LabError if one fails to open.
     """
     tcp_sender.raise_file_limit()
     command = ["ip", "netns", "exec", paths.client_netns(flow.target), sys.executable, "-IS", tcp_sender.__file__]
     sockets: list[socket.socket] = []
-    with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as server:
+    with subprocess.Popen([*command, str(port)], stdin=subprocess.PIPE, stdout=subprocess.PIPE) as server:
         try:
             assert server.stdout
             port = int(server.stdout.readline())

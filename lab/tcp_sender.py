@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A TCP server that sends one byte on each connection in turn. It prints its port, and exits when stdin closes.
 
+Its argument is the port, or 0 for any.
 TCP only sends the next byte after the previous one was acknowledged, so two separate bytes prove both directions.
 """
 
@@ -41,7 +42,7 @@ def serve(listener: socket.socket) -> None:
 
 def main() -> None:
     raise_file_limit()
-    with socket.create_server(("", 0), backlog=4096) as listener:
+    with socket.create_server(("", int(sys.argv[1])), backlog=4096) as listener:
         sys.stdout.write(f"{listener.getsockname()[1]}\n")
         sys.stdout.flush()
         serve(listener)

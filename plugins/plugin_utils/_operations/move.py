@@ -6,12 +6,14 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
+from dataclasses import replace
 from typing import Any
 
 from .._base.problems import RefusalError
 from .._engines import engine_of, playbook_refusal
 from .._reports.statuses import ClusterStatuses
 from .._reports.takeover import Occasion, failed_starts, is_electable, ready_nodes, refusals
+from .._security.links import SecurityView
 
 Answers = Mapping[str, Mapping[str, Any]]
 PROGRAM = "/usr/sbin/cloudvip"
@@ -38,7 +40,7 @@ def plan(
         only one group
     :param target: the node to move to; if empty, any node that is ready for a takeover
     :param force: whether to accept a target that is ready for a failover but has not synchronised the tracked
-        connections
+        connections, or whose security rules would refuse clients
     :param examined: what the controller has found in the cloud
     """
     if target and target not in answers:
@@ -74,10 +76,8 @@ def _holder(cluster: ClusterStatuses, group: str) -> str:
 
 def _target(cluster: ClusterStatuses, group: str, holder: str, wanted: str, force: bool) -> str:
     nodes = [wanted] if wanted else [node for node in cluster.nodes if node != holder]
-    ready, ready_for_failover = (
-        ready_nodes(cluster, nodes, group),
-        ready_nodes(cluster, nodes, group, Occasion.FAILOVER),
-    )
+    ready = ready_nodes(cluster, nodes, group)
+    ready_for_failover = ready_nodes(replace(cluster, security=SecurityView()), nodes, group, Occasion.FAILOVER)
     if ready or (force and ready_for_failover):
         return min(ready or ready_for_failover, key=lambda node: bool(failed_starts(cluster, [node], group)))
     reasons = ". ".join(refusals(cluster, nodes, group)) or f"The cluster has no other node than {holder}"

@@ -164,6 +164,7 @@ def _outcome(request: CloudRequest, result: Result, earlier: Data) -> Result:
     brought = list(dict.fromkeys([*earlier.get("brought", ()), *result["brought"]]))
     found = {key: value for key, value in result.items() if key not in (*_OF_MODULE, "security")}
     security = describe(request.model, request.facts, result["security"]) if "security" in result else {}
+    view = SecurityView.of(security)
     return {
         **{key: value for key, value in result.items() if key in _OF_MODULE},
         "vips": found["vips"],
@@ -179,7 +180,8 @@ def _outcome(request: CloudRequest, result: Result, earlier: Data) -> Result:
             *result["notes"],
             *_unlisted(request.model, found["unlisted"]),
             *(() if request.settings.get("security", True) else notices.rules_to_add(request.model)),
-            *notices.new_customers(request.model, request.facts, SecurityView.of(security)),
+            *notices.new_customers(request.model, request.facts, view),
+            *notices.ports_beyond_routers(request.facts, view),
         ],
     }
 

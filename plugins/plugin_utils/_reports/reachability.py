@@ -6,16 +6,19 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping
+from functools import partial
 from ipaddress import ip_address
 from typing import Any, NamedTuple
 
 from ...module_utils._cloud.rule_sets import Rule
 from .._security import servers
 from .._security.admission import INGRESS
-from .._security.links import NodeInterface, RuleFinding
+from .._security.links import NOT_FOR_CLIENTS, Link, RuleFinding, SecurityView, matched_by
 from .._security.routers import Router
-from .._security.traffic import EVERYONE, TCP, UDP, ConnectionSet
-from .._security.wording import advice, listed, with_sets
+from .._security.servers import LinkClients
+from .._security.tracking import needs_tracking
+from .._security.traffic import EVERYONE, TCP, UDP, WITH_PORTS, ConnectionSet, between
+from .._security.wording import PEERS, advice, listed, with_sets
 from .statuses import ClusterStatuses, Status
 
 # The key of a node's status that lists its listening sockets, and the name of their protocol.
@@ -44,6 +47,11 @@ class _Socket(NamedTuple):
         """The network of all possible clients."""
         return EVERYONE[ip_address(self.vip["address"]).version]
 
+    @property
+    def traffic(self) -> ConnectionSet:
+        """The connections of all possible clients."""
+        return ConnectionSet.of(self.protocol, self.everyone, (self.port, self.port))
+
 
 def refused_on_standby(cluster: ClusterStatuses, node: str, group: str = "") -> Iterator[RuleFinding]:
     """Yield the traffic of `group`, or of any group, that the holder's interfaces admit and the node's refuse."""
@@ -67,8 +75,14 @@ def unreachable_services(cluster: ClusterStatuses) -> Iterator[RuleFinding]:
         closers = [_closers(cluster, holder, each) for each in sockets]
         if any(not each.is_ephemeral for each in sockets) and all(closers):
             causes = listed((cause for each in closers for cause in each), " and by ")
-            text = f"no client can reach {listed(s.unit for s in sockets)}: {listed(sockets)} is closed by {causes}"
-            yield RuleFinding(text, _opening_advice(cluster, holder, sockets[0]))
+            units, closed = listed(s.unit for s in sockets), f"{listed(sockets)} is closed by {causes}"
+            if any(_may_be_redirected(cluster, holder, each) for each in sockets):
+                text = f"{closed}, so clients reach {units} only if {holder} redirects another port there"
+                yield RuleFinding(text, "try it as a client", is_certain=False)
+            else:
+                yield RuleFinding(
+                    f"no client can reach {units}: {closed}", _opening_advice(cluster, holder, sockets[0])
+                )
 
 
 def defects(cluster: ClusterStatuses) -> Iterator[RuleFinding]:
@@ -77,19 +91,24 @@ def defects(cluster: ClusterStatuses) -> Iterator[RuleFinding]:
     for holder, group in _held(cluster):
         # If a run would restore the cluster's own group, a rule of the user's is the wrong remedy.
         if not cluster.cloud_problems:
-            yield from (each for link in view.of_group(group) for each in servers.closed_ports(link, holder))
-        # After a failover to a node with narrower rules, the former holder is the only evidence of the lost clients.
+            yield from (each for link in view.of_group(group) for each in servers.closed_ports(view, link, holder))
         for node in (node for node in cluster.nodes if node != holder):
+            # A standby that refuses declared traffic would not take over, which is reported for that node.
+            refused = _compared(cluster, group, holder, (holder, node))
+            yield from (each for each in refused if not (each.is_certain and each.is_declared))
+            # After a failover to a node with narrower rules, the former holder is the only evidence of lost clients.
             yield from (each for each in _compared(cluster, group, holder, (node, holder)) if each.is_certain)
+        router = Router(view, holder)
+        yield from router.lacks_address_pairs(group)
         if group == view.synced_group:
-            local = _ports(each for each in _all_sockets(cluster.statuses[holder]) if not _is_loopback(each[1]))
-            yield from Router(view, holder).needs_tracking(local)
+            yield from needs_tracking(router, _local(cluster.statuses[holder]))
 
 
 def untested(cluster: ClusterStatuses) -> Iterator[RuleFinding]:
     """Yield the security rules that could not be read or judged."""
     yield from servers.unread(cluster.security)
-    yield from (each for node in cluster.nodes for each in refused_on_standby(cluster, node) if not each.is_certain)
+    for find in (not_forwarded, unreachable_services, defects):
+        yield from (each for each in find(cluster) if not each.is_certain)
 
 
 def _held(cluster: ClusterStatuses) -> Iterator[tuple[str, str]]:
@@ -99,14 +118,36 @@ def _held(cluster: ClusterStatuses) -> Iterator[tuple[str, str]]:
 
 def _compared(cluster: ClusterStatuses, group: str, holder: str, nodes: tuple[str, str]) -> Iterator[RuleFinding]:
     """Yield the traffic of a group that the first of `nodes` admits and the second refuses."""
-    status = cluster.statuses[holder]
     for link in cluster.security.of_group(group):
-        is_known = all(key in status for key, _name in _SOCKETS.values())
-        listening = ConnectionSet.union(
-            ConnectionSet.of(s.protocol, ports=(s.port, s.port)) for s in _sockets(status, link.vips)
-        )
-        ssh = _ports(each for each in _all_sockets(status) if each[1]["program"] == "sshd")
-        yield from servers.refused_by_other(cluster.security, link, nodes, listening if is_known else None, ssh)
+        clients = partial(_clients, cluster.security, cluster.statuses[holder], group, link, nodes[0])
+        yield from servers.refused_by_other(cluster.security, link, nodes, clients)
+
+
+def _clients(view: SecurityView, status: Status, group: str, link: Link, node: str, direction: str) -> LinkClients:
+    """Return the connections on a link that the inventory declares, or else those that the holder seems to serve."""
+    services, sockets = status["groups"][group].get("services", ()), list(_sockets(status, link.vips))
+    ssh = _ports(each for each in _all_sockets(status) if each[1]["program"] == "sshd")
+    possible = (link.everyone or ConnectionSet.of()) - NOT_FOR_CLIENTS - ssh - view.own
+    is_routing = view.declares_routing(group)
+    if not (is_routing or services or any(each.opened for each in view.of_group(group))):
+        # A port at which nothing listens may still have clients, such as those of a container.
+        is_known = not link.is_routed and all(key in status for key, _name in _SOCKETS.values())
+        unused = WITH_PORTS - ConnectionSet.union(each.traffic for each in sockets) if is_known else ConnectionSet()
+        return LinkClients(possible - unused, possible, None)
+    own = (each.traffic for each in sockets if each.unit in services and not each.is_ephemeral)
+    served = ConnectionSet.union([matched_by(link.opened), *own] if direction == INGRESS else [])
+    forwarded, possible = ConnectionSet(), possible - _local(status)
+    if is_routing and link.is_routed:
+        router = Router(view, node)
+        forwarded = between(router.known(link, direction) or [EVERYONE[4]]) & router.onwards(link, direction)
+        possible |= router.named(link, direction) - view.own
+    certain = (served - view.own) | (forwarded & possible)
+    return LinkClients(certain, certain | possible, served | forwarded)
+
+
+def _local(status: Status) -> ConnectionSet:
+    """Return the ports at which a node listens for other hosts."""
+    return _ports(each for each in _all_sockets(status) if not str(each[1]["address"]).startswith(("127.", "::1")))
 
 
 def _all_sockets(status: Status) -> Iterator[tuple[int, Mapping[str, Any]]]:
@@ -120,10 +161,6 @@ def _ports(sockets: Iterable[tuple[int, Mapping[str, Any]]]) -> ConnectionSet:
     )
 
 
-def _is_loopback(socket: Mapping[str, Any]) -> bool:
-    return str(socket["address"]).startswith(("127.", "::1"))
-
-
 def _sockets(status: Status, vips: Iterable[Mapping[str, Any]]) -> Iterator[_Socket]:
     for vip in vips:
         reaching = (vip["address"], *_ANY_ADDRESS[ip_address(vip["address"]).version])
@@ -132,9 +169,16 @@ def _sockets(status: Status, vips: Iterable[Mapping[str, Any]]) -> Iterator[_Soc
                 yield _Socket(vip, protocol, each["port"], each["unit"], each.get("ephemeral", False))
 
 
-def _interface(cluster: ClusterStatuses, node: str, socket: _Socket) -> NodeInterface | None:
+def _link(cluster: ClusterStatuses, node: str, socket: _Socket) -> Link | None:
     links = (link for link in cluster.security.links if socket.vip["address"] in (v["address"] for v in link.vips))
-    return next((link.interfaces.get(node) for link in links), None)
+    return next((link for link in links if node in link.interfaces), None)
+
+
+def _may_be_redirected(cluster: ClusterStatuses, holder: str, socket: _Socket) -> bool:
+    """Return whether the cloud admits another port, and the node has not ruled out destination NAT for the VIP."""
+    link, others = _link(cluster, holder, socket), ConnectionSet.of(socket.protocol, socket.everyone) - NOT_FOR_CLIENTS
+    is_ruled_out = socket.vip["address"] in cluster.statuses[holder].get("closed_at_vips", ())
+    return bool(link and not is_ruled_out and servers.admits_clients(cluster.security, link.interfaces[holder], others))
 
 
 def _is_closed_on_node(status: Status, socket: _Socket) -> bool:
@@ -145,19 +189,17 @@ def _is_closed_on_node(status: Status, socket: _Socket) -> bool:
 def _closers(cluster: ClusterStatuses, holder: str, socket: _Socket) -> list[str]:
     """Describe the firewall and the security rules that are certain to close a port to all clients."""
     found = [f"the firewall of {holder}"] if _is_closed_on_node(cluster.statuses[holder], socket) else []
-    traffic = ConnectionSet.of(socket.protocol, socket.everyone, (socket.port, socket.port))
-    if (interface := _interface(cluster, holder, socket)) and not servers.admits_clients(
-        cluster.security, interface, traffic
-    ):
-        found.append(f"the security rules of {with_sets(interface)}")
+    link = _link(cluster, holder, socket)
+    if link and not servers.admits_clients(cluster.security, link.interfaces[holder], socket.traffic):
+        found.append(f"the security rules of {with_sets(link.interfaces[holder])}")
     return found
 
 
 def _opening_advice(cluster: ClusterStatuses, holder: str, socket: _Socket) -> str:
     protocol = "" if socket.protocol == TCP else ", protocol: udp"
-    entry = f"ports: [{{port: {socket.port}{protocol}, from: '{socket.everyone}'}}]"
-    steps = [f"give VIP {socket.vip['name']} `{entry}`, with your clients' networks in `from`, and run site.yml"]
-    if not _is_closed_on_node(cluster.statuses[holder], socket) and (interface := _interface(cluster, holder, socket)):
-        rule = Rule(INGRESS, str(socket.protocol), socket.everyone, (socket.port, socket.port))
-        steps.append(f"or {advice(interface, [rule])}")
+    entry = f"ports: [{{port: {socket.port}{protocol}, from: {PEERS[INGRESS]}}}]"
+    steps = [f"give VIP {socket.vip['name']} `{entry}`, with the network of your clients, and run site.yml"]
+    if not _is_closed_on_node(cluster.statuses[holder], socket) and (link := _link(cluster, holder, socket)):
+        rule = Rule(INGRESS, str(socket.protocol), PEERS[INGRESS], (socket.port, socket.port))
+        steps.append(f"or {advice(cluster.security, link, holder, [rule])}")
     return "\n".join([*steps, "or, if only programs on the node use the service, have it listen on 127.0.0.1"])

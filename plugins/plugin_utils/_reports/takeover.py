@@ -78,8 +78,11 @@ def objections(
     if not _reports(status, OUT_OF_DATE) and (missed := _missed_change(cluster, node)):
         found.append(Objection(OUT_OF_DATE, missed, _SITE))
     found += [Objection(PORT, p.text, p.remedy) for p in port_problems(cluster, status, group) if p.is_essential]
-    refused = refused_on_standby(cluster, node, group)
-    found += [Objection(SECURITY_RULES, each.text, each.remedy) for each in refused if each.is_certain]
+    refused = (each for each in refused_on_standby(cluster, node, group) if each.is_certain)
+    # Traffic that the inventory does not name refuses a planned move, but fails no run.
+    found += [
+        Objection(SECURITY_RULES, r.text, r.remedy) for r in refused if r.is_declared or occasion >= Occasion.MOVE
+    ]
     shared = status.get("connections", {})
     # A node whose connection sync is still catching up is acceptable: `cloudvip move` waits for it.
     if occasion >= Occasion.MOVE and shared.get("problem") and shared.get("catching_up") is False:

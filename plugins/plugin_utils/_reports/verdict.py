@@ -95,7 +95,7 @@ def judge(cluster: ClusterStatuses, with_clients: bool = True) -> ClusterVerdict
     problems = [*serving, *_stale_holder_problems(cluster), *_cloud_problems(cluster), *_heartbeat_problems(cluster)]
     problems += [*_all_node_problems(cluster), *_service_problems(cluster), *_defect_problems(cluster)]
     not_forwarded, unreachable, defects = (
-        [Problem(each.text, False, each.remedy) for each in find(cluster)] if with_clients else []
+        [Problem(each.text, False, each.remedy) for each in find(cluster) if each.is_certain] if with_clients else []
         for find in (reachability.not_forwarded, reachability.unreachable_services, reachability.defects)
     )
     problems += [*not_forwarded, *unreachable, *defects]

@@ -10,7 +10,7 @@ answers need a rule of their own.
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 from functools import cache
 from typing import NamedTuple
 
@@ -19,8 +19,9 @@ from .traffic import ICMP, TCP, UDP, ConnectionSet
 
 INGRESS, EGRESS = "ingress", "egress"
 OPPOSITE = {INGRESS: EGRESS, EGRESS: INGRESS}
-# Linux, Windows and the BSDs all choose their clients' ports from a range that has this one.
-CLIENT_PORT = 50000
+# Linux, Windows and the BSDs all choose their clients' ports from a range that has the first. A stateless rule tells
+# answers from requests by the second.
+CLIENT_PORT, CLIENT_PORTS = 50000, (32768, 65535)
 # This number is reserved for experiments.
 _OTHER_PROTOCOL = 253
 # Stands in for the rules of a list or a group that could not be read.
@@ -56,6 +57,11 @@ def admitted(
         return requests - (untracked - answers)
 
     return Admitted(bound(is_upper=False), bound(is_upper=True))
+
+
+def only(sets: Iterable[RuleSet], counts: Callable[[Rule], bool]) -> tuple[RuleSet, ...]:
+    """Return the lists and groups with only some of their rules."""
+    return tuple(each._replace(rules=tuple(filter(counts, each.rules))) for each in sets)
 
 
 def requests_of(rule: Rule) -> ConnectionSet:

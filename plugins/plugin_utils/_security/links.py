@@ -15,16 +15,18 @@ from ...module_utils._peers import ALL_TRAFFIC, PCS
 from ...module_utils._security_rules import parse_ports, protocol_number
 from .._base.types import Model, ModelVip
 from .admission import OPPOSITE, requests_of
-from .traffic import EVERYONE, ICMP, TCP, ConnectionSet, between
+from .traffic import EVERYONE, ICMP, TCP, UDP, ConnectionSet, between
 
 Data = Mapping[str, Any]
 
-_ICMPV6, _SSH = 58, 22
-# Administrators and the nodes themselves use these, so a rule for them says nothing about clients.
+_ICMPV6 = 58
+# Administrators and the nodes themselves use these, so a rule for them says nothing about clients. The manuals of
+# Pacemaker clusters also open the ports of its remote nodes, quorum device, booth and lock manager.
 NOT_FOR_CLIENTS = ConnectionSet.union(
     [
         *map(ConnectionSet.of, (ICMP, _ICMPV6)),
-        ConnectionSet.of(TCP, ports=(_SSH, _SSH)),
+        *(ConnectionSet.of(TCP, ports=(port, port)) for port in (22, 3121, 5403, 9929, 21064)),
+        *(ConnectionSet.of(UDP, ports=(port, port)) for port in (5404, 9929)),
         *(
             ConnectionSet.of(int(protocol_number(t.protocol)), ports=parse_ports(t.ports or ""))
             for t in (*ALL_TRAFFIC, PCS)
@@ -39,11 +41,15 @@ _UNFILTERED = RuleSet(
 
 
 class RuleFinding(NamedTuple):
-    """Something that the security rules refuse, or that cannot be judged, and the way to mend or to test it."""
+    """Something that the security rules refuse, or that cannot be judged, and the way to mend or to test it.
+
+    :param is_declared: whether the inventory names the traffic. Nothing else may fail a run
+    """
 
     text: str
     remedy: str
     is_certain: bool = True
+    is_declared: bool = True
 
 
 class NodeInterface(NamedTuple):
@@ -136,6 +142,10 @@ class SecurityView:
         links = [Link(**{**link, "interfaces": {i.node: i for i in interfaces(link)}}) for link in data["links"]]
         own = between(each.address for link in links for each in link.interfaces.values())
         return cls(links, data["synced_group"], data["needs_stateless"], own)
+
+    def declares_routing(self, group: str) -> bool:
+        """Return whether the inventory says what a VIP group forwards. VIPs in several subnets only suggest that."""
+        return any(link.networks or link.routes or link.has_snat for link in self.of_group(group))
 
     def of_group(self, group: str) -> list[Link]:
         """Return the links that the clients of a VIP group use."""

@@ -10,7 +10,7 @@ from collections.abc import Iterator, Mapping
 from .._base.types import Model
 from .links import Data, SecurityView, rules_for_ports
 from .routers import Router
-from .wording import rule_text
+from .wording import listed, rule_text, traffic_text
 
 
 def new_customers(model: Model, facts: Mapping[str, Data], view: SecurityView) -> Iterator[str]:
@@ -26,6 +26,17 @@ def new_customers(model: Model, facts: Mapping[str, Data], view: SecurityView) -
     for finding in Router(view, model["nodes"][0]).unserved_customers(vips, networks):
         yield f"Notice: {finding.text}. If that is not intended:"
         yield from (f"  -> {step}" for step in finding.remedy.splitlines())
+
+
+def ports_beyond_routers(facts: Mapping[str, Data], view: SecurityView) -> Iterator[str]:
+    """Yield a notice for each router's VIP that gets a new entry in `ports`. facts: see `new_customers`."""
+    had = [port for fact in facts.values() for port in fact.get("site", {}).get("ports", ())]
+    for vip in (vip for link in view.links if link.is_routed for vip in link.vips):
+        if new := [port for port in vip["ports"] if {"address": vip["address"], **port} not in had]:
+            yield (
+                f"Notice: the cloud's rules name no destination, so the ports of VIP {vip['name']} also admit "
+                f"{listed(map(traffic_text, rules_for_ports({'ports': new})))} to the hosts beyond the routers."
+            )
 
 
 def rules_to_add(model: Model) -> Iterator[str]:

@@ -5,42 +5,50 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from ipaddress import ip_network
+from typing import NamedTuple
 
 from ...module_utils._cloud.rule_sets import GROUP, Rule, RuleSet
-from .admission import EGRESS, INGRESS, admitted, names_group, requests_of
-from .links import NOT_FOR_CLIENTS, Link, NodeInterface, RuleFinding, SecurityView, matched_by, rules_for_ports
-from .traffic import WITH_PORTS, ConnectionSet, between
+from .admission import EGRESS, INGRESS, admitted, names_group, only, requests_of
+from .links import Link, NodeInterface, RuleFinding, SecurityView, matched_by, rules_for_ports
+from .traffic import ALL_PORTS, ALL_PROTOCOLS, EVERYONE, TCP, UDP, ConnectionSet, between, network_of
 from .wording import advice, listed, traffic_text, with_sets
+
+_Sources = Sequence[tuple[RuleSet, Rule]]
+
+
+class LinkClients(NamedTuple):
+    """The connections that matter on a link, in one direction.
+
+    :param certain: a difference in these is a fault
+    :param possible: a difference in these is untested
+    :param declared: the connections that the inventory names; None if it names none for the group
+    """
+
+    certain: ConnectionSet
+    possible: ConnectionSet
+    declared: ConnectionSet | None
 
 
 def refused_by_other(
-    view: SecurityView, link: Link, nodes: tuple[str, str], listening: ConnectionSet | None, ssh: ConnectionSet
+    view: SecurityView, link: Link, nodes: tuple[str, str], clients: Callable[[str], LinkClients]
 ) -> Iterator[RuleFinding]:
-    """Yield the clients and the forwarded traffic that one node's interface admits, and another's refuses.
-
-    :param nodes: the node that admits, and the node that may refuse
-    :param listening: the ports at which the holder listens for the VIPs; None if that is not known
-    :param ssh: the ports of the holder's SSH server
-    """
+    """Yield the clients and the forwarded traffic that the first node's interface admits, and the second's refuses."""
     if not set(nodes) <= set(link.interfaces):
         return
     wide, narrow = (link.interfaces[node] for node in nodes)
     if link.is_routed:
-        yield from _missing_pairs(wide, narrow)
-    if set(wide.sets) == set(narrow.sets):
-        return
-    opened = matched_by(link.opened)
-    clients = ((link.everyone or ConnectionSet.of()) - NOT_FOR_CLIENTS - ssh - view.own) | opened
-    # A port at which nothing listens may still have clients, such as those of a container.
-    unused = ConnectionSet() if link.is_routed or listening is None else WITH_PORTS - listening - opened
-    for direction in (INGRESS, EGRESS) if link.is_routed else (INGRESS,):
-        lost, doubtful = _difference(wide, narrow, direction)
-        for traffic, is_certain in (((lost & clients) - unused, True), (doubtful & clients, False)):
-            if sources := _admitting(wide, narrow, direction, traffic):
-                yield _refusal(wide, narrow, sources, is_certain)
-                break
+        is_declared = not link.vips or view.declares_routing(link.group)
+        yield from (each._replace(is_declared=is_declared) for each in _missing_pairs(wide, narrow))
+    for direction in (INGRESS, EGRESS)[: 1 + link.is_routed] if set(wide.sets) != set(narrow.sets) else ():
+        (lost, doubtful), (certain, possible, declared) = _difference(wide, narrow, direction), clients(direction)
+        if sources := _admitting(wide, narrow, direction, lost & certain):
+            remedy = _remedy(view, link, narrow, sources, declared)
+            yield RuleFinding(_refusal(wide, narrow, "refuses", sources), remedy, is_declared=declared is not None)
+        elif sources := _admitting(wide, narrow, direction, doubtful & possible):
+            remedy = "if the VIPs' clients need that, give all nodes the same security groups"
+            yield RuleFinding(_refusal(wide, narrow, "may refuse", sources), remedy, is_certain=False)
 
 
 def _missing_pairs(wide: NodeInterface, narrow: NodeInterface) -> Iterator[RuleFinding]:
@@ -58,38 +66,57 @@ def _missing_pairs(wide: NodeInterface, narrow: NodeInterface) -> Iterator[RuleF
 def _difference(wide: NodeInterface, narrow: NodeInterface, direction: str) -> tuple[ConnectionSet, ConnectionSet]:
     """Return the connections that `wide` admits and `narrow` is certain to refuse, and those that it may refuse."""
     # A rule that names a group, and that both have, admits the same addresses on both.
-    shared = set.intersection(*({r for s in i.sets for r in s.rules if names_group(r)} for i in (wide, narrow)))
-    shared = {rule for rule in shared if rule.direction == direction}
+    both = [{r._replace(is_stateless=False) for s in each.sets for r in s.rules} for each in (wide, narrow)]
+    shared = {rule for rule in both[0] & both[1] if names_group(rule) and rule.direction == direction}
     had, has = (
-        admitted(
-            tuple(each._replace(rules=tuple(r for r in each.rules if r not in shared)) for each in sets), direction
-        )
+        admitted(only(sets, lambda rule: rule._replace(is_stateless=False) not in shared), direction)
         for sets in (wide.readable, narrow.sets)
     )
-    return (had.surely - has.possibly) | (had.possibly - has.possibly.for_any_address()), had.possibly - has.surely
+    own = {rule.peer for rule in both[0] - shared}
+    of_groups = had.possibly - has.possibly.for_any_address() - matched_by(r for r in shared if r.peer in own)
+    return (had.surely - has.possibly) | of_groups, had.possibly - has.surely
 
 
-def _admitting(
-    wide: NodeInterface, narrow: NodeInterface, direction: str, traffic: ConnectionSet
-) -> list[tuple[RuleSet, Rule]]:
+def _admitting(wide: NodeInterface, narrow: NodeInterface, direction: str, traffic: ConnectionSet) -> _Sources:
     """Return the rules by which `wide` admits some of the traffic. Prefer those that `narrow` lacks."""
     found = [(s, r) for s in wide.sets for r in s.rules if r.direction == direction and requests_of(r) & traffic]
     own = {rule for each in narrow.sets for rule in each.rules}
-    return [(each, rule) for each, rule in found if rule not in own] or found
+    # A stateless rule that both have admits nothing on `narrow` if that lacks the rule for its answers.
+    rest = traffic - ConnectionSet.union(requests_of(rule) for _each, rule in found if rule not in own)
+    return [(each, rule) for each, rule in found if rule not in own or requests_of(rule) & rest]
 
 
-def _refusal(
-    wide: NodeInterface, narrow: NodeInterface, sources: Sequence[tuple[RuleSet, Rule]], is_certain: bool
-) -> RuleFinding:
-    sets, rules = (list(dict.fromkeys(part)) for part in zip(*sources, strict=True))
-    verb = "refuses" if is_certain else "may refuse"
-    text = f"{narrow} {verb} {listed(map(traffic_text, rules))}, which {wide.node} admits by {listed(sets, ' and ')}"
-    if groups := [each for each in sets if each.kind == GROUP and each not in narrow.sets]:
-        return RuleFinding(text, f"add {narrow} to {listed(groups, ' and ')}", is_certain)
-    return RuleFinding(text, advice(narrow, rules), is_certain)
+def _refusal(wide: NodeInterface, narrow: NodeInterface, verb: str, sources: _Sources) -> str:
+    sets, rules = zip(*sources, strict=True)
+    return f"{narrow} {verb} {listed(map(traffic_text, rules))}, which {wide.node} admits by {listed(sets, ' and ')}"
 
 
-def closed_ports(link: Link, node: str) -> Iterator[RuleFinding]:
+def _remedy(
+    view: SecurityView, link: Link, narrow: NodeInterface, sources: _Sources, declared: ConnectionSet | None
+) -> str:
+    """Advise joining the other node's groups, unless they admit more than the inventory declares."""
+    groups, rules = [each for each, _rule in sources], [rule for _each, rule in sources]
+    if declared is not None:
+        rules = [each for rule in rules for each in _within(rule, declared)]
+    more = (r for each in groups for r in each.rules if r not in rules and not any(r in s.rules for s in narrow.sets))
+    if all(each.kind == GROUP and each not in narrow.sets for each in groups) and (declared is None or not any(more)):
+        return f"add {narrow} to {listed(groups, ' and ')}"
+    return advice(view, link, narrow.node, (rule._replace(is_stateless=False) for rule in rules))
+
+
+def _within(rule: Rule, declared: ConnectionSet) -> Iterator[Rule]:
+    """Yield rules for the part of a rule's traffic that is declared."""
+    if not requests_of(rule) - declared:
+        yield rule
+        return
+    for (first, last), peers, ports in (requests_of(rule) & declared).boxes:
+        peer = rule.peer if names_group(rule) and network_of(peers) in EVERYONE.values() else network_of(peers)
+        protocols = [str(each) for each in range(first, last + 1) if first == last or each in (TCP, UDP)]
+        for protocol in ["all"] if (first, last) == ALL_PROTOCOLS else protocols:
+            yield Rule(rule.direction, protocol, peer, None if ports == ALL_PORTS else ports)
+
+
+def closed_ports(view: SecurityView, link: Link, node: str) -> Iterator[RuleFinding]:
     """Yield each VIP with `ports` that a node's interface is certain to refuse to some of their clients."""
     for vip in link.vips if node in link.interfaces else ():
         interface = link.interfaces[node]
@@ -98,7 +125,7 @@ def closed_ports(link: Link, node: str) -> Iterator[RuleFinding]:
             text = (
                 f"VIP {vip['name']} has the port {listed(map(traffic_text, closed))}, refused by {with_sets(interface)}"
             )
-            yield RuleFinding(text, advice(interface, closed))
+            yield RuleFinding(text, advice(view, link, node, closed))
 
 
 def admits_clients(view: SecurityView, interface: NodeInterface, traffic: ConnectionSet) -> bool:

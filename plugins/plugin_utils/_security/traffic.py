@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from functools import cache
-from ipaddress import ip_network
+from ipaddress import IPv4Address, IPv6Address, ip_network, summarize_address_range
 
 # A range of numbers, with both ends.
 Span = tuple[int, int]
@@ -30,6 +30,12 @@ def addresses(network: str) -> Span:
     parsed = ip_network(network, strict=False)
     offset = _FIRST_IPV6 if parsed.version == 6 else 0
     return offset + int(parsed.network_address), offset + int(parsed.broadcast_address)
+
+
+def network_of(span: Span) -> str:
+    """Return the network with these first and last addresses: the reverse of `addresses`."""
+    kind, offset = (IPv6Address, _FIRST_IPV6) if span[0] >= _FIRST_IPV6 else (IPv4Address, 0)
+    return str(next(summarize_address_range(kind(span[0] - offset), kind(span[1] - offset))))
 
 
 @dataclass(frozen=True)
@@ -70,6 +76,16 @@ class ConnectionSet:
         return ConnectionSet(
             tuple(dict.fromkeys((protocols, _ALL_ADDRESSES, ports) for protocols, _peers, ports in self.boxes))
         )
+
+
+def port_ranges(traffic: ConnectionSet, protocol: int) -> list[Span]:
+    """Return the ports of one protocol that occur in the traffic, as few ranges as possible."""
+    merged: list[Span] = []
+    for low, high in sorted(box[2] for box in (traffic & ConnectionSet.of(protocol)).boxes):
+        if merged and low <= merged[-1][1] + 1:
+            low, high = merged[-1][0], max(high, merged.pop()[1])
+        merged.append((low, high))
+    return merged
 
 
 def between(networks: Iterable[str]) -> ConnectionSet:

@@ -12,6 +12,7 @@ import yaml
 
 from lab.cloud.names import COMPARTMENT_ID, COMPARTMENT_NAME, TENANCY_ID
 from lab.topology import ocid
+from tests.lab.support.advice import follow
 from tests.lab.support.inventories import extra
 from tests.lab.support.lab import ENVIRONMENT, ROOT
 from tests.lab.support.recipe import Recipe, topology
@@ -100,21 +101,11 @@ def follow_the_tutorials(cluster):
 
 
 def add_the_pod_and_its_rules(cluster):
-    """Run vips.yml, and add the rules that it prints for the new customer to the security list that it names."""
+    """Run vips.yml, and add the rules that it prints for the new customer, for the port of the echo servers."""
     output = cluster.run("playbooks/vips.yml").output
     assert "the customers in customer3 (172.16.3.0/24) can open no connection" in output
     assert ("All is well" in output, ask("customer3", VENDOR)) == (True, None)
-    ((list_id, printed),) = re.findall(r"-> add to the security list 'pod3' \((\S+)\): (.*)", output)
-    network, models = cluster.lab.network(), oci.core.models
-    found = network.get_security_list(list_id).data
-    ingress, egress = found.ingress_security_rules, found.egress_security_rules
-    for direction, peer in re.findall(r"stateless (\w+), all protocols \w+ ([\d./]+)", printed):
-        if direction == "ingress":
-            ingress.append(models.IngressSecurityRule(source=peer, protocol="all", is_stateless=True))
-        else:
-            egress.append(models.EgressSecurityRule(destination=peer, protocol="all", is_stateless=True))
-    rules = models.UpdateSecurityListDetails(ingress_security_rules=ingress, egress_security_rules=egress)
-    network.update_security_list(list_id, rules)
+    follow(cluster, output.replace("TCP PORT", "UDP 7").replace("SERVER_NETWORK", VENDOR_NETWORK))
 
 
 def remove_the_new_vip(cluster):

@@ -1,131 +1,46 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The verdict on whether clients can reach a cluster through its security rules, and the printed remedies."""
 
-import json
 import re
 
 import pytest
 from ansible_collections.cloudvip.ha.plugins.module_utils._cloud.rule_sets import (
     GROUP,
-    LIST,
     Rule,
     RuleSet,
-    security_view,
 )
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent.site import vip_ports
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.problems import RefusalError
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._inventory.review import vip_model
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._operations import maintenance, move, update
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._operations.drill import drill_plan
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._operations.removal import removal_plan
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._reports.statuses import ClusterStatuses
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._reports.verdict import ALL_IS_WELL, judge, report
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._reports.verdict import judge
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._security import notices
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._security.links import SecurityView, describe
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._security.admission import OPPOSITE
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._security.links import SecurityView
 
-from tests.unit.plugins.plugin_utils._reports.test_verdict import node
+from tests.unit.plugins.plugin_utils._security.cloud import (
+    ALL_OUT,
+    CUSTOMER,
+    DEFAULT,
+    HTTPS,
+    POD,
+    SECOND,
+    SHOP,
+    TABLE,
+    TRANSIT,
+    VENDOR,
+    WORLD,
+    Cloud,
+    listener,
+    parsed,
+    stateless,
+)
 
-WORLD, VENDOR, CUSTOMER, SECOND = "0.0.0.0/0", "172.20.0.0/24", "172.16.1.0/24", "172.16.2.0/24"
-ALL_OUT = Rule("egress", "all", WORLD)
-DEFAULT = (Rule("ingress", "6", WORLD, (22, 22)), Rule("ingress", "1", WORLD), ALL_OUT)
-HTTPS = Rule("ingress", "6", WORLD, (443, 443))
-SHOP = {"name": "shop", "address": "10.0.0.50/24"}
-TABLE = "ocid1.routetable.oc1..a"
-TRANSIT = {"name": "transit", "address": "10.0.0.50/24", "routes": [{"route_table_id": TABLE, "destination": CUSTOMER}]}
-POD = {
-    "name": "pod",
-    "address": "10.0.1.50/24",
-    "snat": True,
-    "isolated": True,
-    "networks": [{"name": "acme", "destination": CUSTOMER}],
-    "routes": [{"route_table_id": TABLE, "destination": VENDOR}],
-}
-
-
-def listener(port, unit="web", address="0.0.0.0", program="nginx"):
-    return {"address": address, "port": port, "program": program, "unit": unit}
-
-
-def stateless(network, protocol="all", port=None):
-    """Return stateless rules for connections from the network. Without a port, they also cover connections to it."""
-    ports = port and (port, port)
-    return Rule("ingress", protocol, network, ports, None, True), Rule("egress", protocol, network, None, ports, True)
-
-
-class Cloud:
-    """A fake cluster whose holder is n1. Each subnet has the default list, and `groups` has each node's groups."""
-
-    def __init__(self, *vips, nodes=2, needs_stateless=True, **settings):
-        self.facts = {
-            f"n{n}": {
-                "instance_id": f"ocid1.instance.{n}",
-                "vnics": [
-                    {
-                        "vnic_id": f"n{n}-{third}", "mac": f"02:00:00:00:0{third}:0{n}", "interface": f"eth{third}",
-                        "private_ip": f"10.0.{third}.1{n}", "subnet_cidr": f"10.0.{third}.0/24",
-                        "virtual_router_ip": f"10.0.{third}.1",
-                    }
-                    for third in range(3)
-                ],
-            }
-            for n in range(1, nodes + 1)
-        }  # fmt: skip
-        self.model = vip_model(list(vips), cluster="web", nodes=list(self.facts), vnics=self.facts, **settings)
-        self.lists, self.groups = [list(DEFAULT) for _ in range(3)], {name: [] for name in self.facts}
-        self.needs_stateless, self.services, self.pairs = needs_stateless, {}, {}
-        self.holder = {"listeners": [], "udp_listeners": []}
-
-    @property
-    def examined(self):
-        interfaces = {
-            f"{name}-{third}": [RuleSet(LIST, f"list{third}", f"subnet{third}", tuple(rules)), *groups]
-            for name, groups in self.groups.items()
-            for third, rules in enumerate(self.lists)
-        }
-        security = describe(self.model, self.facts, security_view(interfaces, self.needs_stateless, self.pairs))
-        return json.loads(json.dumps({"security": security}))
-
-    @property
-    def answers(self):
-        statuses = {name: node(holds=name == "n1", services=self.services, maintenance=None) for name in self.facts}
-        for status in statuses.values():
-            group = status["groups"]["a"]
-            vips = [
-                {**group["vips"][0], "name": v["name"], "address": v["address"]}
-                for v in self.model["groups"][0]["vips"]
-            ]
-            status["groups"] = {"main": {**group, "vips": vips, "lingering": None}}
-        statuses["n1"] |= self.holder
-        return {name: {"rc": 0, "stdout": json.dumps(status)} for name, status in statuses.items()}
-
-    @property
-    def statuses(self):
-        return ClusterStatuses.of(self.answers, "web", self.examined)
-
-    def verdict(self):
-        judged = judge(self.statuses)
-        return "\n".join([*judged.lines(), judged.result] if judged.problems else report([judged], False)[2:])
-
-    def is_well(self):
-        return self.verdict().endswith(ALL_IS_WELL)
-
-    def notices(self, had_vips=(), had_networks=()):
-        behind = {"networks": [f"{network} of somebody" for network in had_networks]}
-        facts = {name: {"vips": list(had_vips), "site": {"behind": behind}} for name in self.facts}
-        return "\n".join(notices.new_customers(self.model, facts, SecurityView.of(self.examined["security"])))
-
-    def follow(self, advice):
-        """Add the rules that a message prints to the lists that it names."""
-        steps = re.findall(r"add to the security list 'subnet(\d)' \(list\d\): (.*)", advice)
-        assert steps, advice
-        pattern = (
-            r"(stateless )?(\w+), (all protocols|TCP|UDP) ?([\d-]*)(?: ?with source port ([\d-]+))? (?:from|to) (\S+)"
-        )
-        for third, rules in steps:
-            for text in rules.split("; "):
-                flag, direction, protocol, *ports, peer = re.fullmatch(pattern, text).groups()
-                spans = [(int(p.split("-")[0]), int(p.split("-")[-1])) if p else None for p in ports]
-                number = {"TCP": "6", "UDP": "17"}.get(protocol, "all")
-                self.lists[int(third)].append(Rule(direction, number, peer, *spans, bool(flag)))
+PACEMAKER = [Rule("ingress", "6", WORLD, (port, port)) for port in (2224, 3121, 21064)]
+NAT = {**TRANSIT, "snat": True, "routes": [{"route_table_id": TABLE, "destination": WORLD}]}
+UNTESTED = "All is well, but not everything is tested."
 
 
 def routers(*more, transit=TRANSIT, **settings):
@@ -161,11 +76,11 @@ def test_routers_with_ocis_default_security_lists_are_unhealthy_until_the_sugges
     assert (
         "nothing but SSH and ICMP: n1's interface eth0 (10.0.0.11), with the security list 'subnet0' (list0)" in verdict
     )
-    assert (f"ingress, all protocols from {VENDOR}" in verdict, f"from {WORLD}" in verdict) == (True, False)
-    assert ("networks beyond eth0" in verdict, "networks beyond eth1" in verdict) == (True, False)
+    assert re.search(f"only n1 eth1, n2 eth1: (stateless )?ingress, TCP PORT .*from {CUSTOMER}", verdict)
+    assert ("CLIENT_NETWORK" in verdict, WORLD in verdict, "all protocols" in verdict) == (True, False, False)
     assert cloud.notices() == ""
     cloud.follow(verdict)
-    assert cloud.is_well(), cloud.verdict()
+    assert cloud.is_well() if needs_stateless else "forward nothing" not in cloud.verdict(), cloud.verdict()
 
 
 @pytest.mark.parametrize(
@@ -174,6 +89,8 @@ def test_routers_with_ocis_default_security_lists_are_unhealthy_until_the_sugges
         ([Rule("ingress", "6", "172.20.0.5/32", (8443, 8443))], []),
         ([], [Rule("ingress", "17", CUSTOMER, (514, 514))]),
         ([Rule("ingress", "esp", VENDOR)], []),
+        ([Rule("ingress", "6", VENDOR, (22, 22))], []),
+        ([], [Rule("egress", "6", CUSTOMER, (22, 22))]),
         ([Rule("ingress", "all", "ocid1.networksecuritygroup.vendor")], []),
     ],
 )
@@ -191,6 +108,7 @@ def test_one_narrow_security_rule_is_enough_for_routers_to_count_as_reachable(tr
         pytest.param([*DEFAULT, *stateless(CUSTOMER)], [*DEFAULT, *stateless(VENDOR)], id="swapped subnets"),
         pytest.param([*DEFAULT, Rule("ingress", "all", VENDOR)], DEFAULT[:2], id="no egress"),
         pytest.param([*DEFAULT[:2], stateless(VENDOR)[0]], DEFAULT, id="no rule for the answers"),
+        pytest.param([*DEFAULT, *PACEMAKER], [*DEFAULT, *PACEMAKER], id="Oracle's rules for Pacemaker"),
         pytest.param([*DEFAULT, Rule("ingress", "all", "10.0.0.12/32")], DEFAULT, id="only the other node"),
         pytest.param([*DEFAULT, Rule("ingress", "17", "10.0.0.0/24", (5405, 5412))], DEFAULT, id="only corosync"),
     ],
@@ -204,14 +122,15 @@ def test_routers_count_as_unreachable_unless_security_rules_let_some_client_thro
     assert cloud.is_well(), cloud.verdict()
 
 
-def test_nat_routers_need_security_rules_for_clients_and_with_conntrack_sync_also_for_replies():
-    nat = {**TRANSIT, "snat": True, "routes": [{"route_table_id": TABLE, "destination": WORLD}]}
-    cloud = Cloud(nat, sync_connections=True, needs_stateless=False)
+@pytest.mark.parametrize("clients", [VENDOR, "sg-clients"])
+def test_synced_nat_routers_need_a_rule_for_the_internets_answers_which_is_described_and_not_printed(clients):
+    cloud = Cloud(NAT, sync_connections=True, needs_stateless=False)
+    assert "ingress, TCP PORT from CLIENT_NETWORK" in cloud.verdict()
 
-    assert "ingress, all protocols from 10.0.0.0/8" in cloud.verdict()
-    cloud.follow(cloud.verdict())
-    assert f"ingress, TCP 5413-65535 from {WORLD}" in cloud.verdict()
-    cloud.follow(cloud.verdict())
+    cloud.lists[0] += [Rule("ingress", "all", clients)]
+    assert ("would not survive a failover" in cloud.verdict(), "add to" in cloud.verdict()) == (True, False)
+
+    cloud.lists[0] += [Rule("ingress", protocol, WORLD, (1024, 65535)) for protocol in ("6", "17")]
     assert cloud.is_well(), cloud.verdict()
 
 
@@ -236,7 +155,10 @@ def test_a_new_customer_subnet_with_no_networks_behind_it_gets_suggested_securit
     notice = cloud.notices(["10.0.0.50", "10.0.1.50"], [CUSTOMER])
 
     assert "the customers in pod2 (10.0.2.0/24) can open no connection" in notice
-    assert "'subnet2' (list2): stateless ingress, all protocols from 10.0.2.0/24; stateless egress" in notice
+    assert (
+        "n1 eth2, n2 eth2: stateless ingress, TCP PORT with source port 32768-65535 from 10.0.2.0/24; stateless"
+        in notice
+    )
 
 
 @pytest.mark.parametrize("isolated", [True, False])
@@ -262,9 +184,9 @@ def test_routers_with_conntrack_sync_are_healthy_with_stateless_rules_beside_the
 @pytest.mark.parametrize(
     ("transit", "pod", "named"),
     [
-        ([Rule("ingress", "6", VENDOR, (443, 443))], stateless(CUSTOMER), f"eth0 .* admits TCP 443 from {VENDOR}"),
-        (stateless(VENDOR), [], f"eth1 .* admits all protocols to {CUSTOMER}"),
-        ([], stateless(CUSTOMER), f"eth0 .* admits all protocols to {VENDOR}"),
+        ([Rule("ingress", "6", VENDOR, (443, 443))], [], f"eth1 .* admits TCP 443 to {CUSTOMER}"),
+        (stateless(VENDOR), [], f"eth1 .* admits TCP 1-32767 to {CUSTOMER}"),
+        ([], stateless(CUSTOMER), f"eth0 .* admits TCP 1-32767 to {VENDOR}"),
     ],
 )
 def test_stateful_security_rules_for_forwarded_traffic_are_a_problem_only_with_conntrack_sync(transit, pod, named):
@@ -306,6 +228,78 @@ def test_a_standby_whose_port_lacks_the_holders_address_pair_would_not_take_over
     assert cloud.is_well(), cloud.verdict()
 
 
+def test_the_advice_for_a_vendor_who_calls_its_tenants_at_one_port_is_for_that_port_and_its_answers():
+    cloud = Cloud({**TRANSIT, "routes": []}, {**POD, "routes": []}, sync_connections=True)
+    cloud.lists = [[*DEFAULT, Rule("ingress", "6", VENDOR, (5666, 5666))]] * 3
+
+    verdict = cloud.verdict()
+
+    rules = [parsed(text) for line in re.findall(r"add to .*?: (.*)", verdict) for text in line.split("; ")]
+    assert {frozenset((rule.ports, rule.source_ports)) for rule in rules} == {frozenset([(5666, 5666), (32768, 65535)])}
+    assert "the security list 'subnet0' (list0) (it applies to whole subnets), or better to a security group" in verdict
+    cloud.follow(verdict)
+    assert cloud.is_well(), cloud.verdict()
+
+
+def test_advice_for_stateless_rules_has_path_mtu_discovery_unless_icmp_is_admitted():
+    cloud = Cloud(TRANSIT, POD, sync_connections=True)
+    assert "ICMP type" not in cloud.verdict()
+
+    cloud.lists[1] = [ALL_OUT]
+
+    assert f"ingress, ICMP type 3 code 4 from {WORLD}" in cloud.verdict()
+
+
+def test_synced_routers_in_a_group_that_admits_everything_are_untested_and_get_no_rule():
+    cloud = Cloud(TRANSIT, POD, sync_connections=True)
+    cloud.groups = {
+        name: [RuleSet(GROUP, "open", rules=(Rule("ingress", "all", WORLD), ALL_OUT))] for name in cloud.facts
+    }
+
+    verdict = cloud.verdict()
+
+    assert ("may not survive a failover" in verdict, "add to" in verdict) == (True, False)
+    assert verdict.endswith(UNTESTED)
+
+
+def test_a_stateful_rule_for_the_routers_own_exporter_is_no_problem_beside_stateless_rules_for_one_port():
+    cloud = Cloud(TRANSIT, POD, sync_connections=True)
+    cloud.lists[0] += [*stateless(VENDOR, "6", 5666), Rule("ingress", "6", VENDOR, (9100, 9100))]
+    cloud.lists[1] += [rule._replace(direction=OPPOSITE[rule.direction]) for rule in stateless(CUSTOMER, "6", 5666)]
+    cloud.holder["listeners"] = [listener(9100, "exporter")]
+
+    assert cloud.is_well(), cloud.verdict()
+
+
+@pytest.mark.parametrize("ports", [[], [{"port": 443, "from": WORLD}]])
+def test_a_proxy_that_forwards_nothing_fails_no_run_and_learns_how_to_decline_forwarding(ports):
+    cloud = Cloud({**SHOP, "ports": ports}, {"name": "inner", "address": "10.0.1.50/24"})
+    cloud.lists[:2] = [[DEFAULT[0], HTTPS], [Rule("egress", "6", "10.0.1.0/24", (8080, 8080))]]
+
+    assert "set cloudvip_forwarding: none" in cloud.verdict()
+    assert (judge(cloud.statuses).fails(strict=True), "add to" in cloud.verdict()) == (False, False)
+
+
+@pytest.mark.parametrize(("pairs", "is_well"), [([], False), (["172.16.0.0/12"], True)])
+def test_routers_whose_ports_all_lack_an_address_pair_for_their_networks_are_not_well(pairs, is_well):
+    cloud = routers()
+    cloud.pairs = {f"{name}-{third}": pairs for name in cloud.facts for third in range(2)}
+
+    assert cloud.is_well() is is_well
+    assert (f"add {CUSTOMER} to the allowed address pairs" in cloud.verdict()) is not is_well
+
+
+def test_a_run_says_once_that_the_ports_of_a_routers_vip_also_open_to_the_hosts_beyond():
+    ports = [{"port": 443, "from": VENDOR}]
+
+    def said(cloud, is_new=True):
+        facts = {"n1": {"site": {"ports": [] if is_new else vip_ports(cloud.model)}}}
+        return "".join(notices.ports_beyond_routers(facts, SecurityView.of(cloud.examined["security"])))
+
+    assert f"admit TCP 443 from {VENDOR} to the hosts beyond" in said(routers(transit={**TRANSIT, "ports": ports}))
+    assert said(routers(transit={**TRANSIT, "ports": ports}), is_new=False) == said(web_server(ports=ports)) == ""
+
+
 # Services
 
 
@@ -315,7 +309,8 @@ def test_a_service_whose_ports_the_security_rules_all_block_is_reported_with_a_p
     verdict = cloud.verdict()
 
     assert "no client can reach web: TCP 80, TCP 443 is closed by the security rules of n1's interface eth0" in verdict
-    assert "give VIP shop `ports: [{port: 80, from: '0.0.0.0/0'}]`" in verdict
+    assert "give VIP shop `ports: [{port: 80, from: CLIENT_NETWORK}]`" in verdict
+    assert ("or add to a security group that has only n1 eth0, n2 eth0" in verdict, WORLD in verdict) == (True, False)
     assert judge(cloud.statuses).fails(strict=True)
     assert not judge(cloud.statuses, with_clients=False).problems
     cloud.follow(verdict)
@@ -338,6 +333,16 @@ def test_a_service_that_does_not_listen_for_the_vip_needs_no_port(sockets):
     cloud.holder |= {"listeners": sockets, "udp_listeners": [listener(41234) | {"ephemeral": True}]}
 
     assert cloud.is_well()
+
+
+@pytest.mark.parametrize("has_nat", [True, False])
+def test_a_closed_port_is_untested_if_the_node_may_redirect_an_open_one_to_it(has_nat):
+    cloud = web_server(8443)
+    cloud.lists[0] += [HTTPS]
+    # The status leaves out a VIP that is under destination NAT.
+    cloud.holder["closed_at_vips"] = {} if has_nat else {"10.0.0.50": {"tcp": [], "udp": []}}
+
+    assert (cloud.verdict().endswith(UNTESTED), "no client can reach" in cloud.verdict()) == (has_nat, not has_nat)
 
 
 def test_a_port_counts_as_open_only_if_both_the_cloud_and_the_firewall_admit_it():
@@ -375,16 +380,33 @@ def test_a_declared_vip_port_that_the_cloud_blocks_is_a_problem():
 
 
 @pytest.mark.parametrize("rule", [HTTPS, HTTPS._replace(peer="sg-load-balancer"), Rule("ingress", "50", WORLD)])
-def test_a_standby_outside_the_holders_security_group_would_not_take_over(rule):
+def test_a_standby_outside_the_holders_security_group_is_a_problem(rule):
     cloud = only_on_the_holder(rule)
 
     verdict = cloud.verdict()
 
-    assert re.search(
-        r"n2: would not take over: n2's interface eth0 .* refuses .* n1 admits by the security group 'clients'", verdict
-    )
+    assert re.search(r"n2's interface eth0 .* refuses .* n1 admits by the security group 'clients'", verdict)
     assert "-> add n2's interface eth0 (10.0.0.12) to the security group 'clients' (group1)" in verdict
-    assert "cannot fail over" in verdict
+    # The inventory does not name these clients, so status.yml fails and site.yml passes.
+    assert [judge(cloud.statuses).fails(strict) for strict in (True, False)] == [True, False]
+
+
+def test_a_standby_that_refuses_the_clients_of_a_declared_service_would_not_take_over():
+    cloud = only_on_the_holder(HTTPS)
+    cloud.services = {"web": "active"}
+
+    assert "n2: would not take over: n2's interface eth0 (10.0.0.12) refuses TCP 443" in cloud.verdict()
+    assert judge(cloud.statuses).is_critical
+
+
+def test_a_dashboard_that_only_the_holder_runs_and_admits_is_no_problem_beside_declared_traffic():
+    cloud = web_server(5432, ports=[{"port": 5432, "from": VENDOR}])
+    cloud.lists[0] += [Rule("ingress", "6", VENDOR, (5432, 5432))]
+    cloud.holder["listeners"] += [listener(3000, "dashboard")]
+    cloud.groups["n1"] = [RuleSet(GROUP, "group1", "dashboard", (Rule("ingress", "6", WORLD, (3000, 3000)),))]
+
+    assert cloud.is_well(), cloud.verdict()
+    assert move.plan(cloud.answers, "", "", examined=cloud.examined)["moves"]
 
 
 def test_a_holder_that_blocks_traffic_which_the_standby_admits_is_a_problem():
@@ -415,7 +437,7 @@ def test_a_rule_admitting_a_shared_security_group_does_not_hide_that_the_standby
     cloud = only_on_the_holder(HTTPS)
     cloud.lists[0] += [Rule("ingress", "all", "sg-default")]
 
-    assert "cannot fail over" in cloud.verdict()
+    assert "n2's interface eth0 (10.0.0.12) refuses TCP 443" in cloud.verdict()
 
 
 @pytest.mark.parametrize(
@@ -434,23 +456,27 @@ def test_security_rules_whose_effect_is_unknown_are_reported_as_untested(rule, s
     assert cloud.verdict().endswith("All is well, but not everything is tested.")
 
 
-def test_no_playbook_moves_vips_to_a_standby_whose_security_rules_would_block_their_clients():
+@pytest.mark.parametrize("services", [{}, {"web": "active"}])
+def test_only_a_forced_move_goes_to_a_standby_whose_security_rules_would_block_the_clients(services):
     cloud = only_on_the_holder(HTTPS, nodes=3)
+    cloud.services = services
     cloud.groups["n3"] = cloud.groups["n1"]
     answers, examined, nodes = cloud.answers, cloud.examined, list(cloud.facts)
     hostvars = {name: {"cloudvip_cluster": "web", "status": answers[name], "verdict_cloud": examined} for name in nodes}
     refusal = "n2 would not take over: n2's interface eth0"
 
     assert move.plan(answers, "", "", examined=examined)["moves"][0]["target"] == "n3"
+    assert move.plan(answers, "", "n2", force=True, examined=examined)["moves"][0]["target"] == "n2"
     for operation in (
-        lambda: move.plan(answers, "", "n2", force=True, examined=examined),
+        lambda: move.plan(answers, "", "n2", examined=examined),
         lambda: update.plan("web", "n1", answers, examined),
         lambda: maintenance.check(cloud.statuses, "n1", is_on=True),
     ):
         with pytest.raises(RefusalError, match=refusal):
             operation()
     assert refusal in drill_plan(nodes, hostvars, "status")["problems"][0]
-    assert refusal in removal_plan(nodes, "n1", nodes, hostvars, "status")["problems"][0]
+    # A removal moves the VIPs to n3.
+    assert (refusal in str(removal_plan(nodes, "n1", nodes, hostvars, "status")["problems"])) == bool(services)
     maintenance.check(cloud.statuses, "n2", is_on=True)
 
 
