@@ -185,8 +185,8 @@ def read(neutron: Neutron, cluster: str, requests: Sequence[VipPortRequest]) -> 
     for port in (reserved.found.get(request.address) for request in requests if request.state == "absent"):
         if port and reserved.plan_removal(plan, port):
             plan.notes += [
-                f"The floating IP {found.address} was on {', '.join(port.addresses)} and is now unassigned. If "
-                f"nobody needs it: openstack floating ip delete {found.id}"
+                f"The floating IP {found.address} was on {', '.join(port.addresses)} and is now unassigned. "
+                f"It stays in the project, as {found.id}"
                 for found in neutron.floating_ips(port_id=port.id)
             ]
     plan.diff = {

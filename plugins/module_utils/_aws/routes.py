@@ -117,8 +117,8 @@ def _not_free(request: AwsVipsRequest, vpc: Vpc, vip: AwsVip, key: RouteKey, mar
     is_led_away = request.is_foreign(target(route)) and _foreign_target(request, vpc, route)
     if is_led_away if mark else target(route) not in vip.interfaces:
         return (
-            f"one that is free: it leads to {target(route)}. To hand it over, delete it, or run `aws ec2 replace-route "
-            f"--route-table-id {key[0]} --destination-cidr-block {key[1]} --network-interface-id {vip.interfaces[0]}`"
+            f"one that is free: it leads to {target(route)}. Leave it out of `routes` until the cluster serves the "
+            f"VIP. To hand it over then, point it at the holder's interface, one of {', '.join(vip.interfaces)}"
         )
     return ""
 

@@ -94,7 +94,7 @@ def membership_problems(cluster: ClusterSpec, provider: Provider) -> list[str]:
         return [
             f"cloudvip_cluster = {cluster.name!r}: expected a name of its own; a cluster of the same name has other "
             f"machines, {', '.join(living)}. Give this one another name in the inventory. If it is to take their "
-            f"place, terminate them, or keep them off for good and add -e cloudvip_former_nodes={','.join(living)}"
+            f"place, keep them off for good, and add -e cloudvip_former_nodes={','.join(living)}"
         ]
     existing = provider.existing(cluster.omitted) if cluster.omitted else ()
     return [

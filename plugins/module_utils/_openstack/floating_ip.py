@@ -186,7 +186,7 @@ class FloatingIps:
         if existing and existing not in self.own and request.state == "absent":
             plan.problems.append(
                 f"{request}: expected no floating IP that somebody else has assigned to the VIP; it has "
-                f"{existing.address}. To unassign that: openstack floating ip unset --port {existing.id}"
+                f"{existing.address}. Keep the VIP until that floating IP ({existing.id}) is no longer on it"
             )
             return
         free = [ip for ip in self._marked_for(request) if ip.port_id is None and mark_of(ip)]

@@ -280,8 +280,8 @@ def _problem(port: NeutronPort, location: VipLocation, cluster: str) -> str | No
         return (
             f"expected an address of the cluster {cluster!r}; it belongs to the cluster {owner!r}, by the tags of "
             f"{port}. If you have only renamed the inventory's group, keep the cluster's name: write "
-            f"cloudvip_cluster: {owner} into the group_vars of the new group. If the other cluster has given the "
-            f"address up, delete the port: openstack port delete {port.id}"
+            f"cloudvip_cluster: {owner} into the group_vars of the new group. Otherwise choose another address, or "
+            "let the other cluster give it up with `state: absent`"
         )
     if port.project_id != location.project_id:
         return f"expected an address that nothing uses; the project {port.project_id} has reserved it with {port}"

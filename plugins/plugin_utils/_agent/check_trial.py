@@ -217,8 +217,8 @@ def _other_mounters(reports: Reports) -> Iterator[str]:
     for node, report in reports.items():
         yield from (
             f"cloudvip_services: on {node}, {', '.join(starters)} would mount the disk of {name}: expected that only "
-            "the cluster mounts it, because two mounts destroy a file system. Remove the disk's fstab entry (also one "
-            "with noauto), mount unit or autofs entry, and run systemctl daemon-reload."
+            "the cluster mounts it, because two mounts destroy a file system. Comment out the disk's fstab entry "
+            "(also one with noauto) or autofs entry, or move its mount unit away, and run systemctl daemon-reload."
             for name, starters in report.get("mounted_by", {}).items()
             if starters
         )

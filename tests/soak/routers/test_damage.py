@@ -85,5 +85,6 @@ def test_status_reports_a_standby_that_could_not_start_a_shared_disk_resource_an
             if "playbook" in remedy:
                 cluster.run("site.yml")
             else:
-                cluster.sh(node, remedy)
+                # The remedy only shows a constraint of the user's, who then deletes it.
+                cluster.sh(node, remedy.replace("cibadmin --query", "cibadmin --delete"))
             cluster.wait_until_well()

@@ -106,7 +106,8 @@ def _find_for_vip(snapshot: TenancySnapshot, vip: VipSpec, current: Sequence[Pub
         if vip.public_ip:
             raise ValueError(
                 f"expected its public IP to be free or assigned to the VIP; {own} is assigned to {own.private_ip_id}. "
-                "Unassign it. To leave it there, delete its tag that begins with cloudvip, and the VIP gets a new one"
+                "To leave it there, delete its tag that begins with cloudvip, and the VIP gets a new one. Unassign it "
+                "only if nothing uses it there"
             )
     if not vip.public_ip:
         return None

@@ -16,6 +16,11 @@ from .resources import AGENT, FENCE
 from .services import PREFIX
 
 NodeState = Mapping[str, Any]
+# Takes a node out of its cluster, and keeps the files with which the user can undo that.
+_SET_ASIDE = (
+    "systemctl disable --now pacemaker corosync; mv --target-directory $(mktemp -d /root/former-cluster.XXXX) "
+    "/etc/corosync/authkey /etc/corosync/corosync.conf /var/lib/pacemaker/cib/cib*"
+)
 
 
 def pacemaker_membership(
@@ -144,9 +149,8 @@ def _different_keys(members: Mapping[str, NodeState]) -> Iterator[str]:
         yield (
             "/etc/corosync/authkey: expected the same key on all nodes that have one; the keys of "
             f"{' and of '.join(', '.join(nodes) for nodes in by_key.values())} differ, because these nodes were in "
-            "different clusters, or a node is from before a new key. On each node with the wrong key, run: "
-            "systemctl disable --now pacemaker corosync; "
-            "rm -f /etc/corosync/authkey /etc/corosync/corosync.conf /var/lib/pacemaker/cib/cib*"
+            "different clusters, or a node is from before a new key. On each node with the wrong key, if it serves "
+            f"nothing, run: {_SET_ASIDE}"
         )
 
 
@@ -165,8 +169,8 @@ def _foreign_cluster_problems(states: Mapping[str, NodeState], mark: str) -> Ite
     if found:
         yield (
             f"/var/lib/pacemaker/cib/cib.xml has the resources {', '.join(found)}: expected none, as this node is in "
-            "a cluster that somebody else has built. If they are not needed any more, stop pacemaker and corosync and "
-            "remove /var/lib/pacemaker/cib/cib*, /etc/corosync/corosync.conf and /etc/corosync/authkey on every node."
+            "a cluster that somebody else has built. To keep it, see docs/existing-pacemaker.md. If they are not "
+            f"needed any more, run on every node: {_SET_ASIDE}"
         )
 
 

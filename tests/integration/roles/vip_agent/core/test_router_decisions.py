@@ -96,10 +96,7 @@ def test_an_administrators_route_or_ip_rule_that_blocks_some_networks_gets_a_war
     ((text, remedy),) = found["warnings"]
     assert "a failover ends it" in text
     assert before <= set(router.sh(everything).splitlines())
-    undo = remedy.rpartition(": ")[2]
-    if undo.startswith("ip ") and "others" not in text:
-        router.sh(undo)
-        assert examined(router)["warnings"] == []
+    assert "delete" not in remedy
 
 
 def test_a_blackhole_route_with_cloudvips_own_metric_is_not_replaced(router):

@@ -567,7 +567,7 @@ def test_a_held_vip_group_that_is_no_longer_configured_is_a_warning(node: Node) 
 
     assert finding.level is Level.WARNING
     assert "no longer configured" in finding.text
-    assert "cloudvip release main" in finding.remedy
+    assert finding.remedy == "run the playbook again"
     assert not [f for f in doctor(node.mover) if f.subject.startswith("stale")]
 
 

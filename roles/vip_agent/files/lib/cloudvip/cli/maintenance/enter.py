@@ -71,7 +71,7 @@ class EnterMaintenance(MaintenanceTransition):
         if self._held():
             raise MoveError(
                 f"this node holds {', '.join(self._held())}, and {self._engine.name} does not run, so nothing could "
-                "take that over: start it, or run cloudvip release"
+                "take that over: start it first"
             )
         return False
 

@@ -102,7 +102,7 @@ def _instances(mover: Mover, config: Config) -> EngineStatus:
     found = []
     if any(last_state(state, group) in ("BACKUP", "MASTER") for group in (*routers, *renamed)) and not has_socket():
         text = "keepalived has lost its socket, so it neither hears nor sends adverts"
-        found.append(Obstacle(text, "the consumer reloads it within seconds; if not: systemctl restart keepalived"))
+        found.append(Obstacle(text, "the consumer reloads it within seconds; if not: systemctl reload keepalived"))
     # A master normally receives no adverts, so it listens for only one interval, to detect a second master.
     backups = [*(router for group, router in routers.items() if last_state(state, group) != "MASTER"), *other_ids]
     adverts = listen(backups or list(routers.values()), 1 + 2 * interval if backups else 1.1 * interval)

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Parse crm_mon's XML for obstacles to a takeover, the state of services, and pending fencing."""
 
-from typing import Dict, Iterator, List, Optional, Set
+from typing import Dict, Iterable, Iterator, List, Optional, Set
 from xml.etree import ElementTree
 
 from cloudvip.base import process
@@ -98,7 +98,7 @@ def find_obstacles(status: ElementTree.Element, me: str, vital: Optional[Dict[st
         if name in stopped:
             yield Obstacle(f"{name} is to be stopped", f"{change} --meta --delete-parameter target-role", SETUP, groups)
         if name in bans:
-            yield _ban(name, bans[name])._replace(groups=groups)
+            yield _ban(name, bans[name], me)._replace(groups=groups)
         if name in failed and name.startswith(SERVICE):
             text = f"service {name[len(SERVICE) :]} has failed on this node"
             yield Obstacle(text, f"repair it, and then: {change} --cleanup", groups=groups)
@@ -124,16 +124,18 @@ def is_in_maintenance(status: ElementTree.Element, node: str) -> bool:
     return status.find(f"node_attributes/node[@name='{node}']/attribute[@name='{MAINTENANCE_ATTRIBUTE}']") is not None
 
 
-def _ban(resource: str, constraint: str) -> Obstacle:
+def _ban(resource: str, constraint: str, node: str) -> Obstacle:
     text = f"{resource} is banned from this node by the constraint {constraint}"
     if constraint.startswith("cli-"):
-        return Obstacle(text, f"crm_resource --resource {resource} --clear", SETUP)
-    return Obstacle(text, delete_command(constraint), SETUP)
+        # Without --node, this would also end the bans of other nodes.
+        return Obstacle(text, f"crm_resource --resource {resource} --clear --node {node}  # if it is over", SETUP)
+    return Obstacle(text, review_advice([constraint]), SETUP)
 
 
-def delete_command(constraint: str) -> str:
-    """Return the shell command that deletes a constraint by its ID, or by its rule's ID, which crm_mon reports."""
-    return f"cibadmin --delete --xpath \"//constraints/*[.//@id='{constraint}']\""
+def review_advice(constraints: Iterable[str]) -> str:
+    """Return the advice to change constraints of the user's, given their IDs or those of their rules."""
+    ids = " or ".join(f".//@id='{each}'" for each in constraints)
+    return f'cibadmin --query --xpath "//constraints/*[{ids}]"  # change what this shows, unless it is meant'
 
 
 def _agent_of(resource: ElementTree.Element) -> str:

@@ -82,16 +82,16 @@ class Scheduler:
             yield FailoverProblem(text, self._remedy(stranded, holder), bool(groups), tuple(sorted(groups)))
 
     def _remedy(self, stranded: Set[str], holder: str) -> str:
-        """Return commands that delete the users' constraints on the stranded resources, or a diagnostic command."""
+        """Return the command that shows the users' constraints on the stranded resources, or else the scores."""
         groups = (g for g in self._status.findall("resources/group") if any(r.get("id") in stranded for r in g))
         concerned = {*stranded, *(group.get("id") for group in groups)}
-        commands = [
-            crm_mon.delete_command(each.get("id", ""))
+        constraints = [
+            each.get("id", "")
             for each in self._cib.iterfind("configuration/constraints/*")
             if concerned.intersection(each.attrib.values()) and not each.get("id", "").startswith("cloudvip")
         ]
-        if commands:
-            return "; ".join(commands) + "  # unless it is meant"
+        if constraints:
+            return crm_mon.review_advice(constraints)
         return f"{PLAYBOOK}; if that does not help: crm_simulate --live-check --run --show-scores --node-fail {holder}"
 
     def _unfenced(self, simulation: str, holder: str, has_disk: bool) -> Iterator[FailoverProblem]:

@@ -55,6 +55,8 @@ _PAUSE = 3.0
 _STARTING = "is it starting? Look again"
 _HOLDER = "holder of "
 _RECREATE = "run the playbook, which creates what is missing; or set the VIP absent"
+_WHERE = "playbooks/status.yml shows which node should have it"
+_OTHER_ADDRESS = "give that device or the VIP another address"
 # Seconds for which an address on the loopback is not reported as stale after its linger has ended: the kernel removes
 # it up to 5 s late, and doctor's list of addresses may be old.
 _KERNEL_LATE = 5.0 + _CACHED_SECONDS
@@ -253,8 +255,8 @@ def _holders(node: ExaminedNode) -> Iterator[Finding]:
                 # A foreign device answers for the address. If no node has the VIP yet, a claim would create an address
                 # conflict, so that is a failure.
                 finding = warning if mine or holder.owner in node.config.nodes else failure
-                text = f"give that device another address; on a node: cloudvip release {name}"
-                yield finding(subject, holder.rival, text)
+                of_node = f"if it lasts, on that node and not here: cloudvip release {name}" if mine else _WHERE
+                yield finding(subject, holder.rival, of_node if holder.contested else _OTHER_ADDRESS)
             elif claim and not mine and vip.address in claim.pending:
                 # claims.py reports it.
                 continue
@@ -264,8 +266,7 @@ def _holders(node: ExaminedNode) -> Iterator[Finding]:
             elif mine:
                 text = f"{node.config.node_name(holder.owner)}, although this node has claimed it"
                 finding = warning if holder.maybe_stale else defect
-                remedy = f"wait a minute; if it lasts, keep others from taking the VIP, and run: cloudvip claim {name}"
-                yield finding(subject, text, remedy)
+                yield finding(subject, text, f"wait a minute; if it lasts, {_WHERE}")
             elif node.mover.lingering.get(name):
                 yield ok(subject, "this node, where it lingers until another one has claimed it")
             else:
@@ -287,6 +288,15 @@ def _lingering(node: ExaminedNode) -> Iterator[Finding]:
         yield warning(name, text, remedy)
 
 
+def _stale_remedy(node: ExaminedNode, group: str) -> str:
+    """Advise a release only if it takes no VIP from a node that serves it: a release concerns the whole group."""
+    places = (node.locations.get(vip.address) for vip in node.config.groups[group].vips)
+    is_idle = all(place and place.presence is Presence.ELSEWHERE and not place.maybe_stale for place in places)
+    if node.mover.state.has_claim(group):
+        return PLAYBOOK
+    return f"cloudvip release {group}" if is_idle else f"it may be in use here: {_WHERE}"
+
+
 def _stale(node: ExaminedNode) -> Iterator[Finding]:
     config, interfaces = node.config, node.interfaces
     names = sorted({*config.groups, *node.mover.state.claimed_groups()})
@@ -294,7 +304,7 @@ def _stale(node: ExaminedNode) -> Iterator[Finding]:
     for claim in held:
         if claim.group not in config.groups:
             text = "is claimed by this node, but no longer configured"
-            yield warning("group " + claim.group, text, f"{PLAYBOOK}; by hand: cloudvip release {claim.group}")
+            yield warning("group " + claim.group, text, PLAYBOOK)
     covered = {vip.address for claim in held for vip in claim.vips}
     lately = node.mover.clock.monotonic() - _KERNEL_LATE
     lingering = (node.mover.lingering.get(name, lately) for name in config.groups)
@@ -306,7 +316,7 @@ def _stale(node: ExaminedNode) -> Iterator[Finding]:
             lingers = interface.name == LOOPBACK and address in on_loopback
             if address in configured and address not in covered and not lingers:
                 text = f"is on {interface.name}, but no claim of this node covers it"
-                yield warning("stale " + address, text, f"cloudvip release {configured[address]}")
+                yield warning("stale " + address, text, _stale_remedy(node, configured[address]))
                 found = True
     if interfaces and not found:
         yield ok("addresses", "the interfaces have no unclaimed VIP")

@@ -48,7 +48,7 @@ def examine(node: ExaminedNode) -> Iterator[Finding]:
             lost = [vip.address for vip in group.vips if losses.get(vip.address) == TAKEN and vip.address not in back]
             if lost:
                 text = f"this node has lost {', '.join(lost)}, and has not got it back"
-                remedy = f"journalctl -t cloudvip says why; then wait for the next audit, or: cloudvip claim {name}"
+                remedy = "journalctl -t cloudvip says who has it; the audit takes it back unless a peer serves it"
                 yield Finding(Level.FAILURE, ENGINE, text, remedy, temporary=True, kind=BROKEN, groups=(name,))
         elif evidence and evidence.is_transient and _is_answered(node):
             yield ok(subject, f"could not reach the API on {date_of(evidence)}, which answers again")

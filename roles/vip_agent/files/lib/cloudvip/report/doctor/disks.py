@@ -54,7 +54,7 @@ def disk_problems(
     starters = mounted_by(disk, units)
     if starters:
         text = f"would be mounted by {', '.join(starters[:_SHOWN])} too, perhaps on two nodes"
-        yield text, "remove its fstab entry, mount unit or autofs entry; then systemctl daemon-reload"
+        yield text, "comment out its fstab or autofs entry, or move its mount unit away; then systemctl daemon-reload"
 
 
 def _access_problem(disk: Disk, lock: str) -> str:

@@ -126,7 +126,7 @@ def _quarantines(ruleset: Ruleset, places: Sequence[paths.ServedNetwork], partne
         tests += [(Packet(other, name), "destination") for other in others]
         here = {place.network: place for place in places if place.interface == name}
         for served, (network, chain) in ruleset.blocks(tests, list(here)).items():
-            yield paths.override_warning(here[served], f"a rule for {network} in {chain},", "delete that rule")
+            yield paths.override_warning(here[served], f"a rule for {network} in {chain},")
     for name in ruleset.unread_sets:
         text = f"the blocklist {name}, which nft did not list in time, was not searched for routed addresses"
         yield untested(_SUBJECT, text, f"nft list set {name}")

@@ -60,13 +60,15 @@ def _finding(own: _Line, value: str, last: _Line) -> Optional[Finding]:
             f"sysctl -w {own.key}={own.value}",
         )
         if is_overridden:
-            text, remedy = f"{text}; {last} overrides that", f"delete that line, then: {remedy}"
+            text, remedy = f"{text}; {last} overrides that", f"comment out that line, then: {remedy}"
         return (defect if is_needed else warning)(own.key, text, remedy)
     if not (is_overridden and is_needed):
         return None
     if last.path != _LAST or os.path.lexists(_TUNED):
-        return defect(own.key, f"has to be {own.value}, and {last} will override that at boot", "delete that line")
-    return warning(own.key, f"has to be {own.value}, and {last} would override that at sysctl -p", "delete that line")
+        return defect(own.key, f"has to be {own.value}, and {last} will override that at boot", "comment out that line")
+    return warning(
+        own.key, f"has to be {own.value}, and {last} would override that at sysctl -p", "comment out that line"
+    )
 
 
 def _files_after(name: str) -> List[str]:

@@ -50,10 +50,10 @@ class _Path(NamedTuple):
         return f"{self.host} from {self.peer} iif {self.other}", f"{self.peer} from {self.host} iif {self.interface}"
 
 
-def override_warning(place: ServedNetwork, cause: str, undo: str) -> Finding:
+def override_warning(place: ServedNetwork, cause: str) -> Finding:
     """Return the warning that a foreign route or rule blocks or diverts the traffic of a network."""
     text = f"{cause} blocks or diverts traffic of {place}; a failover ends it, unless all nodes have the same"
-    return warning(SUBJECT, text, f"set it on all nodes; or, if it is not meant: {undo}")
+    return warning(SUBJECT, text, "it may be a quarantine: have whoever added it set it on all nodes, or on none")
 
 
 def served_networks(node: ExaminedNode, routing: Routing) -> List[ServedNetwork]:
@@ -113,7 +113,7 @@ def examine(node: ExaminedNode, routing: Routing, partners: Dict[str, List[str]]
         unexplained = [path for path in cut_off if not any(_is_in(end, named) for end in (path.host, path.peer))]
         if causes:
             cause = f"the {causes[0].kind} `{causes[0].arguments}`" + (", among others," if causes[1:] else "")
-            yield place.interface, override_warning(place, cause, f"ip {causes[0].kind} delete {causes[0].arguments}")
+            yield place.interface, override_warning(place, cause)
         is_reported = any(vip.address in node.unserved for vip in node.vips_on(place.interface, node.routed_vips))
         if unexplained and (place is first[place.interface] or not is_reported):
             text = f"the kernel does not route between {unexplained[0].other} and {place.network} on {place.interface}"
