@@ -38,9 +38,8 @@ cloudvip_fencing: none
 # the playbook again: the others lose no packet.
 # Nodes with VIPs of one group in several subnets become routers: they forward packets. Give servers
 # a group for each subnet.
-# The routers' subnets need these rules beside the default ones. The run prints those that it misses.
-#   transit  stateless ingress from the vendor's network, and stateless egress to it
-#   a POD    stateless ingress from its customers' networks, and stateless egress to them
+# The routers' interfaces need security rules for each port that is to pass: for the vendor's network in the transit subnet,
+# and for the customers in each POD. The run prints those that it misses. See docs/security-rules.md.
 cloudvip_vips:
   - name: transit
     address: CHANGE_ME_TRANSIT_ADDRESS
