@@ -14,7 +14,7 @@ from ...module_utils._cloud.rule_sets import Rule, RuleSet
 from ...module_utils._peers import ALL_TRAFFIC, PCS
 from ...module_utils._security_rules import parse_ports, protocol_number
 from .._base.types import Model, ModelVip
-from .admission import OPPOSITE, requests_of
+from .admission import CLIENT_PORTS, EGRESS, OPPOSITE, requests_of
 from .traffic import EVERYONE, ICMP, TCP, UDP, ConnectionSet, between
 
 Data = Mapping[str, Any]
@@ -146,6 +146,11 @@ class SecurityView:
     def declares_routing(self, group: str) -> bool:
         """Return whether the inventory says what a VIP group forwards. VIPs in several subnets only suggest that."""
         return any(link.networks or link.routes or link.has_snat for link in self.of_group(group))
+
+    def client_ports(self, link: Link, direction: str) -> tuple[int, int]:
+        """Return the source ports of the requests on a link. With connection sync, SNAT chooses them at random."""
+        is_random = link.has_snat and direction == EGRESS and link.group == self.synced_group
+        return (1024, 65535) if is_random else CLIENT_PORTS
 
     def of_group(self, group: str) -> list[Link]:
         """Return the links that the clients of a VIP group use."""

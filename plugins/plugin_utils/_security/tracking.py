@@ -15,7 +15,7 @@ from operator import and_
 from typing import NamedTuple
 
 from ...module_utils._cloud.rule_sets import LIST, Rule, RuleSet
-from .admission import CLIENT_PORTS, EGRESS, OPPOSITE, admitted, names_group, only, requests_of
+from .admission import CLIENT_PORT, CLIENT_PORTS, EGRESS, OPPOSITE, admitted, names_group, only, requests_of
 from .links import NOT_FOR_CLIENTS, Link, RuleFinding, matched_by
 from .routers import Router
 from .traffic import EVERYONE, TCP, UDP, ConnectionSet, between, port_ranges
@@ -23,6 +23,8 @@ from .wording import PEERS, advice, listed, traffic_text
 
 # A stateless rule for the answers from a higher port would admit requests too.
 _SERVER_PORTS = ConnectionSet.of(ports=(1, CLIENT_PORTS[0] - 1))
+# A source port that SNAT may choose and no client does. Rules may leave out lower ones, where the cluster has its own.
+_LOW_PORT = 10000
 _DRILL = "run playbooks/drill.yml while such a connection is open"
 _NO_RULE = "no rule of this cloud admits only answers: see docs/security-rules.md#connection-sync"
 
@@ -71,7 +73,11 @@ def _tracked(router: Router, link: Link, way: str, ignored: ConnectionSet) -> It
     is_nat = link.is_nat_gateway and way == EGRESS
     answering = only(sets, lambda rule: not (is_nat and names_group(rule)) or rule.peer.startswith("pl-"))
     saving = only(sets, lambda rule: rule.is_stateless) if router.view.needs_stateless else answering
-    saved, answered = (admitted(each, way, tracks=False).possibly for each in (saving, answering))
+    samples = (CLIENT_PORT,) if router.view.client_ports(link, way) == CLIENT_PORTS else (CLIENT_PORT, _LOW_PORT)
+    saved, answered = (
+        reduce(and_, (admitted(each, way, port, tracks=False).possibly for port in samples))
+        for each in (saving, answering)
+    )
     every = dict.fromkeys(each.sets for each in link.interfaces.values())
     passing = reduce(and_, (admitted(each, way, port).surely for each in every for port in CLIENT_PORTS))
     for peer in _peers(router, link, way):

@@ -9,7 +9,7 @@ from collections.abc import Iterable
 
 from ...module_utils._cloud.rule_sets import LIST, Rule, RuleSet
 from ...module_utils._security_rules import Ports, port_range
-from .admission import CLIENT_PORTS, EGRESS, INGRESS, OPPOSITE, admitted, requests_of
+from .admission import EGRESS, INGRESS, OPPOSITE, admitted, requests_of
 from .links import Link, NodeInterface, SecurityView, matched_by
 from .traffic import EVERYONE, ICMP, ConnectionSet
 
@@ -61,7 +61,8 @@ def advice(view: SecurityView, link: Link, node: str, rules: Iterable[Rule], sou
         shadowed = matched_by(each for each in stateless if each.direction == rule.direction)
         requests = requests_of(rule._replace(ports=None) if rule.ports == ANY_PORT else rule)
         is_stateless = rule.is_stateless or (requests & shadowed) - admitted(sets, rule.direction).possibly
-        needed += _both_ways(rule, view.needs_stateless) if is_stateless else [rule]
+        clients = view.client_ports(link, rule.direction)
+        needed += _both_ways(rule, clients, view.needs_stateless) if is_stateless else [rule]
     texts = listed(map(rule_text, needed), "; ", _MOST_RULES)
     # Oracle asks for this beside stateless rules, because nothing relates the messages of path MTU discovery to them.
     lacks_icmp = ConnectionSet.of(ICMP, EVERYONE[4]) - matched_by(
@@ -76,10 +77,10 @@ def advice(view: SecurityView, link: Link, node: str, rules: Iterable[Rule], sou
     return f"add to {source}{wider}: {texts}"
 
 
-def _both_ways(rule: Rule, has_source_ports: bool) -> list[Rule]:
+def _both_ways(rule: Rule, clients: Ports, has_source_ports: bool) -> list[Rule]:
     """Return stateless rules for the connections that `rule` admits, and for nothing else that a client would send."""
     if rule.protocol not in ("6", "17"):
         return [rule._replace(is_stateless=True, direction=way) for way in (rule.direction, OPPOSITE[rule.direction])]
-    request = rule._replace(source_ports=CLIENT_PORTS if has_source_ports else None, is_stateless=True)
+    request = rule._replace(source_ports=clients if has_source_ports else None, is_stateless=True)
     server = rule.ports if has_source_ports else None
-    return [request, request._replace(direction=OPPOSITE[rule.direction], ports=CLIENT_PORTS, source_ports=server)]
+    return [request, request._replace(direction=OPPOSITE[rule.direction], ports=clients, source_ports=server)]

@@ -229,7 +229,7 @@ def test_a_standby_whose_port_lacks_the_holders_address_pair_would_not_take_over
 
 
 def test_the_advice_for_a_vendor_who_calls_its_tenants_at_one_port_is_for_that_port_and_its_answers():
-    cloud = Cloud({**TRANSIT, "routes": []}, {**POD, "routes": []}, sync_connections=True)
+    cloud = Cloud({**TRANSIT, "routes": []}, {**POD, "routes": [], "snat": False}, sync_connections=True)
     cloud.lists = [[*DEFAULT, Rule("ingress", "6", VENDOR, (5666, 5666))]] * 3
 
     verdict = cloud.verdict()
@@ -239,6 +239,19 @@ def test_the_advice_for_a_vendor_who_calls_its_tenants_at_one_port_is_for_that_p
     assert "the security list 'subnet0' (list0) (it applies to whole subnets), or better to a security group" in verdict
     cloud.follow(verdict)
     assert cloud.is_well(), cloud.verdict()
+
+
+def test_the_advice_for_a_pod_with_snat_covers_the_random_source_ports_of_its_connections():
+    cloud = Cloud(TRANSIT, POD, sync_connections=True)
+    cloud.lists[0] += stateless(VENDOR, "6", 5666)
+    request = Rule("egress", "6", CUSTOMER, (5666, 5666), (32768, 65535), True)
+    cloud.lists[1] += [request, Rule("ingress", "6", CUSTOMER, (32768, 65535), (5666, 5666), True)]
+
+    verdict = cloud.verdict()
+
+    assert f"stateless ingress, TCP 1024-65535 with source port 5666 from {CUSTOMER}" in verdict
+    cloud.follow(verdict)
+    assert "would not survive" not in cloud.verdict()
 
 
 def test_advice_for_stateless_rules_has_path_mtu_discovery_unless_icmp_is_admitted():
