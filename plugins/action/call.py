@@ -44,11 +44,12 @@ from ..plugin_utils._roles import (
     pacemaker,
     router,
 )
-from ..plugin_utils._run import cluster, drill_nodes, operations, plan, refusals, survey, verdict
+from ..plugin_utils._run import cluster, drill_nodes, operations, plan, refusals, survey, verdict, watchdog
 
 FILES = (
     *(agent, agent_proofs, existing_pacemaker, external, firewall, keepalived, node, oci_cli, pacemaker, router),
     *(bug_report, clouds, cluster, drill_nodes, oci, openstack, operations, plan, refusals, survey, verdict),
+    watchdog,
 )
 FUNCTIONS: dict[str, Callable[..., dict[str, Any]]] = {
     function.__name__: function for file in FILES for function in file.FUNCTIONS

@@ -19,8 +19,9 @@ EMPTY = "<cib><configuration><crm_config/><nodes/><resources/><constraints/></co
 
 PROPERTIES_ID = "cib-bootstrap-options"
 DEFAULTS_ID = "rsc_defaults-options"
-# The id of the property `maintenance-mode` if the role `pacemaker` has set it, in its stop.yml.
-STOPPED_ID = "cloudvip-stopped"
+# The id and the value of the property `maintenance-mode` as the role `pacemaker` sets it, and as 0.7.0 did. pcs and
+# crmsh keep the id when an operator sets the property, but not this spelling of true.
+_STOP_MODES = {("cloudvip-paused", "YES"), ("cloudvip-stopped", "true")}
 
 # Attributes by which a constraint refers to a resource.
 REFERENCES = ("rsc", "with-rsc", "first", "then")
@@ -411,14 +412,14 @@ def in_maintenance(root: ET.Element, nodes: List[str]) -> List[str]:
     return [node for node in nodes if node in found]
 
 
-def end_stop_mode(root: ET.Element) -> bool:
-    """Delete the maintenance mode in which the role has stopped the cluster, and return whether the CIB had it."""
+def end_stop_mode(root: ET.Element) -> str:
+    """Delete the maintenance mode in which the role has stopped the cluster. Return its id, or "" without one."""
     for pairs in root.iterfind("configuration/crm_config/cluster_property_set"):
-        pair = pairs.find(f"nvpair[@id='{STOPPED_ID}']")
-        if pair is not None:
-            pairs.remove(pair)
-            return True
-    return False
+        for pair in pairs:
+            if (pair.get("id"), pair.get("value")) in _STOP_MODES:
+                pairs.remove(pair)
+                return pair.attrib["id"]
+    return ""
 
 
 def membership_problems(status: str, nodes: List[str]) -> List[str]:

@@ -521,9 +521,9 @@ class PacemakerClient:
         """End a node's transient maintenance, so that Pacemaker monitors and manages its resources again."""
         self.run("crm_attribute", f"--node={node}", "--name=maintenance", "--lifetime=reboot", "--delete")
 
-    def end_stop_mode(self) -> None:
+    def end_stop_mode(self, pair_id: str) -> None:
         """End the maintenance mode in which the role has stopped the cluster."""
-        self.run("crm_attribute", "--name=maintenance-mode", f"--id={_cib.STOPPED_ID}", "--delete")
+        self.run("crm_attribute", "--name=maintenance-mode", f"--id={pair_id}", "--delete")
 
     def remove_node(self, node: str) -> None:
         """Delete a node that has left the cluster."""
@@ -603,13 +603,13 @@ def run(module: AnsibleModule, cluster: PacemakerClient) -> Dict[str, Any]:
     text = current_text(module, cluster)
     before = _cib.parse(text or _cib.EMPTY)
     has_adoption_entries = _cib.remove_adoption_entries(before)
-    was_stopped = params["end_maintenance"] and _cib.end_stop_mode(before)
+    stop_mode = _cib.end_stop_mode(before) if params["end_maintenance"] else ""
     after = _cib.apply(before, request)
     changed = _cib.serialise(before) != _cib.serialise(after)
     in_maintenance = _cib.in_maintenance(before, params["nodes"]) if params["end_maintenance"] else []
     former_nodes = _cib.former_nodes(before, params["nodes"]) if params["purge_nodes"] else []
     shown = [f"node {node}\n" for node in former_nodes] + [f"node {node} maintenance=true\n" for node in in_maintenance]
-    shown += ["property maintenance-mode=true\n"] if was_stopped else []
+    shown += ["property maintenance-mode=true\n"] if stop_mode else []
     unprobed = _cib.failed_probes(before)
     shown += [f"node {node} lacks the agent of {resource}\n" for node, resource in unprobed]
     result: Dict[str, Any] = {
@@ -624,8 +624,8 @@ def run(module: AnsibleModule, cluster: PacemakerClient) -> Dict[str, Any]:
             cluster.remove_node(node)
         for node in in_maintenance:
             cluster.end_maintenance(node)
-        if was_stopped:
-            cluster.end_stop_mode()
+        if stop_mode:
+            cluster.end_stop_mode(stop_mode)
         for node, resource in unprobed:
             cluster.run("crm_resource", "--refresh", f"--resource={resource}", f"--node={node}")
         wait_until_good(

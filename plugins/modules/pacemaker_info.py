@@ -209,7 +209,7 @@ def main() -> None:
     # A power cut may have damaged cib.xml. Treat it as empty, because Pacemaker would ignore it too.
     with contextlib.suppress(_cib.CibError):
         root = _cib.parse(cib)
-        result.update(_cib.contents(root), was_stopped=_cib.end_stop_mode(root))
+        result.update(_cib.contents(root), was_stopped=bool(_cib.end_stop_mode(root)))
     module.exit_json(changed=False, **result)
 
 

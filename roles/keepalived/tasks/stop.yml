@@ -1,4 +1,11 @@
 ---
+- name: Stop | Have the node start cloudvip-vrrp.service again if this run ends while keepalived runs
+  cloudvip.ha.call:
+    function: arm_watchdog
+    unit: keepalived.service
+    script: systemctl start cloudvip-vrrp.service
+    arguments: []
+
 # Stop cloudvip-vrrp.service on all nodes first. When the first keepalived stops, another node becomes master, but without that service no VIP moves.
 - name: Stop | Stop cloudvip-vrrp.service, which claims and releases the VIPs
   ansible.builtin.systemd_service:

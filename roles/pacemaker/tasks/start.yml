@@ -18,6 +18,10 @@
     - not __pacemaker_plan.is_out_of_service
     - not (ansible_check_mode and __pacemaker_installed is changed)
 
+- name: Start | Prepare for the loss of the controller, if the cluster starts in the mode in which a run has stopped it
+  ansible.builtin.include_tasks: watchdog.yml
+  when: __pacemaker_state.was_stopped
+
 - name: Start | Start or stop corosync-qdevice on the newly started nodes
   ansible.builtin.include_tasks: quorum_daemon.yml
   when:

@@ -1,12 +1,16 @@
 ---
+- name: Stop | Prepare for the loss of the controller
+  ansible.builtin.import_tasks: watchdog.yml
+
 # A node's own maintenance attribute would leave with the node, and the remaining nodes would fence it for the VIPs that it still has.
-# The mode outlasts the stop. By its id, the next run that starts Pacemaker ends it, and leaves an operator's mode on: see `end_maintenance` of pacemaker_cib.
+# The mode outlasts the stop. By its id and value, the next run that starts Pacemaker ends it, and leaves an operator's mode on:
+# see `end_maintenance` of pacemaker_cib.
 - name: Stop | Put the cluster into maintenance mode, so that the stop moves no VIP and fences no node
   ansible.builtin.shell:
     cmd: |
       status=$(crm_mon --one-shot --output-as=xml) || exit
       case $status in *'maintenance-mode="true"'*) exit ;; esac
-      crm_attribute --name maintenance-mode --delete && crm_attribute --name maintenance-mode --id cloudvip-stopped --update true
+      crm_attribute --name maintenance-mode --delete && crm_attribute --name maintenance-mode --id cloudvip-paused --update YES
   register: __pacemaker_paused
   changed_when: true
   # A Pacemaker that has just started does not answer yet.

@@ -17,7 +17,7 @@ from tests.unit.interpreter import ROOT
 
 PROGRAMS = (
     "systemctl", "cloudvip", "ip", "keepalived", "crm_attribute", "crm_mon", "corosync-cfgtool", "corosync-cmapctl",
-    "corosync-quorumtool", "semodule",
+    "corosync-quorumtool", "semodule", "systemd-run",
 )  # fmt: skip
 # Each stub logs its arguments, and keeps its state in files below the node's directory. keepalived becomes master of
 # all its instances, but only from the second `ip` call on. corosync uses the file that it found at the first query,
@@ -50,6 +50,8 @@ if me == "systemctl":
             say(args[0], unit, *(instances if "keepalived" in unit and args[0] in ("start", "reload") else ()))
             file = enabled if args[0] in ("enable", "disable") else running
             file.touch() if args[0] in ("enable", "start", "restart", "reload") else file.unlink(missing_ok=True)
+elif me == "systemd-run":
+    say(args[args.index("--unit") + 1])
 elif me == "ip":
     up = (home / "running/keepalived.service").exists()
     looked = home / "looked"

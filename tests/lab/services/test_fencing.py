@@ -37,7 +37,7 @@ def test_fencing_and_a_disk_are_added_without_a_lost_packet(cluster, traffic):
 @on(FENCED)
 @pytest.mark.parametrize("before", [":", "crm_attribute --name maintenance-mode --update false"])
 def test_the_roles_stop_tasks_keep_pacemaker_from_fencing_a_holder_that_leaves_with_active_resources(cluster, before):
-    pause = yaml.safe_load((ROOT / "roles/pacemaker/tasks/stop.yml").read_text())[0]["ansible.builtin.shell"]["cmd"]
+    pause = yaml.safe_load((ROOT / "roles/pacemaker/tasks/stop.yml").read_text())[1]["ansible.builtin.shell"]["cmd"]
     holder = cluster.holder
     # The state that support/stopping.py describes. `crm_simulate --node-down` would also delete the resources' history.
     cib = ET.fromstring(cluster.sh(holder, "cibadmin --query"))

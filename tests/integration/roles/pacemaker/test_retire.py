@@ -6,7 +6,6 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from ansible_collections.cloudvip.ha.plugins.module_utils._cib import STOPPED_ID
 
 from tests.integration.roles.fake_nodes import Nodes
 
@@ -41,10 +40,11 @@ def test_retire_sets_maintenance_mode_before_it_stops_pacemaker_and_then_corosyn
 
     assert good, output
     calls = nodes.calls()
-    told = calls.index(f"vr1 crm_attribute --name maintenance-mode --id {STOPPED_ID} --update true")
+    told = calls.index("vr1 crm_attribute --name maintenance-mode --id cloudvip-paused --update YES")
+    armed = [calls.index(f"{name} systemd-run cloudvip-resume-pacemaker.service") for name in NAMES]
     stopped = [calls.index(f"{name} systemctl stop pacemaker.service") for name in NAMES]
     left = [calls.index(f"{name} systemctl stop corosync.service") for name in NAMES]
-    assert told < min(stopped)
+    assert max(armed) < told < min(stopped)
     assert max(stopped) < min(left)
     assert not list(nodes.root.glob("vr?/enabled/*"))
     good, changed, output = retire(nodes)
@@ -58,7 +58,7 @@ def test_retire_does_not_touch_a_maintenance_mode_that_the_operator_has_set(node
     good, _, output = retire(nodes)
 
     assert good, output
-    assert {call.split()[1] for call in nodes.calls()} == {"systemctl"}
+    assert {call.split()[1] for call in nodes.calls()} == {"systemctl", "systemd-run"}
 
 
 def test_a_cluster_with_other_resources_is_refused(nodes: Nodes) -> None:

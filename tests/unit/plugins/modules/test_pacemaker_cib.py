@@ -393,14 +393,21 @@ def test_node_maintenance_is_changed_only_if_it_is_on_and_end_maintenance_is_set
 
 
 @pytest.mark.parametrize(
-    ("pair_id", "is_asked", "ends"),
-    [(_cib.STOPPED_ID, True, True), (_cib.STOPPED_ID, False, False), ("operator-maintenance-mode", True, False)],
+    ("pair_id", "value", "is_asked", "ends"),
+    [
+        ("cloudvip-paused", "YES", True, True),
+        ("cloudvip-paused", "YES", False, False),
+        ("cloudvip-paused", "true", True, False),
+        ("cloudvip-stopped", "true", True, True),
+        ("operator-maintenance-mode", "true", True, False),
+    ],
+    ids=["ours", "not asked", "set again with pcs", "of 0.7.0", "an operator's"],
 )
 def test_cluster_maintenance_mode_is_ended_only_if_cloudvip_itself_has_set_it(
-    run: Run, cluster: Cluster, pair_id: str, is_asked: bool, ends: bool
+    run: Run, cluster: Cluster, pair_id: str, value: str, is_asked: bool, ends: bool
 ) -> None:
     push(run)
-    end, pair = "</cluster_property_set>", f'<nvpair id="{pair_id}" name="maintenance-mode" value="true"/>'
+    end, pair = "</cluster_property_set>", f'<nvpair id="{pair_id}" name="maintenance-mode" value="{value}"/>'
     cluster.cib.write_text(cluster.cib.read_text().replace(end, pair + end))
 
     predicted = push(run, end_maintenance=is_asked, check=True)

@@ -1,0 +1,35 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This plugin util is PRIVATE to the collection.
+"""Have a node end a state that a run sets for a while, in case the run fails or its controller is lost."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from .._base.action import Action
+from .._base.problems import RefusalError
+from .lock import FILE, TERM
+
+# A role that is used alone takes no lock, so its tasks get the time of one lease.
+_AWAIT_END = f"""sleep {TERM}
+while test "$(sed -n 2p {FILE})" -gt "$(cut -d. -f1 /proc/uptime)"; do sleep 5; done 2>/dev/null
+"""
+_START = """systemctl is-active --quiet "$1" || exit 0
+systemctl stop "cloudvip-resume-$1" 2>/dev/null
+unit=$1 && shift && exec systemd-run --quiet --collect --unit "cloudvip-resume-$unit" --property "PartOf=$unit" "$@"
+"""
+
+
+def arm_watchdog(task: Action, *, unit: str, script: str, arguments: list[str]) -> dict[str, Any]:
+    """Run a shell script on the node once no playbook holds the lock, unless `unit` has stopped by then. Needs root."""
+    if not task.check_mode:
+        # systemd would expand the variables.
+        line = (_AWAIT_END + script).replace("$", "$$")
+        answer = task.command(["sh", "-c", _START, "sh", unit, "/bin/sh", "-c", line, "sh", *arguments])
+        if answer["rc"] != 0:
+            raise RefusalError(f"systemd-run: {answer['stderr'] or answer['stdout']}")
+    return {}
+
+
+FUNCTIONS = (arm_watchdog,)
