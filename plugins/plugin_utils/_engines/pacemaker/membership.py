@@ -19,7 +19,7 @@ NodeState = Mapping[str, Any]
 # Takes a node out of its cluster, and keeps the files with which the user can undo that.
 _SET_ASIDE = (
     "systemctl disable --now pacemaker corosync; mv --target-directory $(mktemp -d /root/former-cluster.XXXX) "
-    "/etc/corosync/authkey /etc/corosync/corosync.conf /var/lib/pacemaker/cib/cib*"
+    "/etc/corosync/authkey* /etc/corosync/corosync.conf /var/lib/pacemaker/cib/cib*"
 )
 
 

@@ -25,9 +25,12 @@ def _requests(members: Mapping[str, NodeState]) -> dict[str, Mapping[str, Any]]:
 
 
 def installed_on(members: Mapping[str, NodeState]) -> list[str]:
-    """Return the members whose `authkey` is the new key already."""
-    hashes = {request["hash"] for request in _requests(members).values()}
-    return [node for node, state in members.items() if state["key"] in hashes]
+    """Return the members whose `authkey` is the new key already, in a change that has begun."""
+    requests = _requests(members)
+    hashes = {request["hash"] for request in requests.values()}
+    installed = [node for node, state in members.items() if state["key"] in hashes]
+    # A change gives all members the file before it replaces any key. So this file is from a restored snapshot.
+    return installed if members.keys() <= {*installed, *requests} else []
 
 
 def problems(members: Mapping[str, NodeState], is_complete: bool) -> Iterator[str]:

@@ -66,7 +66,10 @@ def test_a_leaving_node_is_not_removed_by_a_corosync_reload_during_a_key_rotatio
         ([member(new_key=NEW), member()], "", "while a node is missing or leaves"),
         ([member(new_key=NEW), member()], "n3", "while a node is missing or leaves"),
         ([member(sees="1", new_key=NEW, quorum=FORCED), member(sees=""), member(sees="")], "", "a node is missing"),
-        ([member("new", new_key=NEW), member(), member("foreign")], "", "the keys of n2 and of n3 differ"),
+        ([member("new", new_key=NEW), member(), member("foreign")], "", "of n2 and of n3 differ"),
+        # n1 is from a snapshot of an earlier change.
+        ([member("new", new_key=NEW), member(), member()], "", "the keys of n1 and of n2, n3 differ"),
+        ([member("older", new_key=NEW), member(), member()], "", "/etc/corosync/authkey* "),
     ],
 )
 def test_a_key_rotation_is_refused_with_a_short_key_differing_keys_or_a_missing_node(members, leaving, refusal):
