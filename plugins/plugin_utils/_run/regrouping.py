@@ -29,9 +29,12 @@ def forced_moves(model: Model, facts: Facts) -> Iterator[str]:
     :param facts: the fact ``cloudvip_vnic`` of each node in the run
     """
     claims = [_Claim(node, **claim) for node, fact in facts.items() for claim in fact.get("claims", ())]
+    # A node that was absent still has the groups of an earlier run.
+    sites = [fact.get("site", {}) for fact in facts.values()]
+    newest = [site for site in sites if _generation(site) == max(map(_generation, sites))]
     for group in model["groups"]:
         # Skip the VIPs that an interrupted run has put into the group. Only a run can finish that, and no move.
-        placed = {a for fact in facts.values() for a in fact.get("site", {}).get("groups", {}).get(group["name"], ())}
+        placed = {address for site in newest for address in site.get("groups", {}).get(group["name"], ())}
         joining = {vip["address"]: vip["name"] for vip in group["vips"] if vip["address"] not in placed}
         sources = [claim for claim in claims if claim.group == group["name"] or joining.keys() & set(claim.addresses)]
         if not sources:
@@ -45,6 +48,11 @@ def forced_moves(model: Model, facts: Facts) -> Iterator[str]:
                     f"{mistake}, but group '{claim.group}' is on {claim.node} and group '{staying.group}' on "
                     f"{staying.node}. A run moves no VIP, so {_remedy(facts[claim.node], claim, staying.node)}"
                 )
+
+
+def _generation(site: Mapping[str, Any]) -> int:
+    """Return the generation of a node's own configuration, which is the first in its list."""
+    return int(next(iter(site.get("generations", ())), {"number": 0})["number"])
 
 
 def _mistake(model: Model, group: ModelGroup, claim: _Claim, vips: list[str]) -> str:

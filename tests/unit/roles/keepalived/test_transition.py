@@ -105,3 +105,12 @@ def test_one_keepalived_reload_is_enough_if_no_served_vip_moves_to_another_vrrp_
     vrrp = Vrrp(dict.fromkeys("abcd", "vr2"), after)
 
     assert not any(vrrp.plan(node)["needs_steps"] for node in NODES)
+
+
+@pytest.mark.parametrize(
+    ("change", "asking"), [("split", ["vr2"]), ("merged", list(NODES))], ids=["a new instance", "an old instance"]
+)
+def test_steps_are_asked_for_by_the_holder_of_a_new_instance_and_by_all_nodes_with_an_old_one(change, asking):
+    vrrp = Vrrp(dict.fromkeys("abcd", "vr2"), CHANGES[change])
+
+    assert [node for node in NODES if vrrp.plan(node)["needs_steps"]] == asking

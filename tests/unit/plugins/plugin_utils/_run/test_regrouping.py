@@ -108,3 +108,13 @@ def test_a_node_reports_holding_only_the_vip_groups_that_it_has_completely_taken
     found = _host.claims(str(tmp_path / "config.json"), str(tmp_path / "claimed-*.json"))
 
     assert found == [{"group": "main", "addresses": ["a"], "virtual_router_id": 1}]
+
+
+def test_a_node_that_was_absent_during_a_split_does_not_hide_that_a_merge_would_move_a_vip() -> None:
+    def with_generation(fact, number):
+        return {**fact, "site": {**fact["site"], "generations": [{"number": number}]}}
+
+    known = {node: with_generation(fact, 2) for node, fact in facts().items()}
+    known["n3"] = with_generation({"site": {"groups": {"main": list("abc")}}}, 1)
+
+    assert len(list(forced_moves(model({"main": "abc"}), known))) == 1
