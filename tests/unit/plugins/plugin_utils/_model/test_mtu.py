@@ -85,6 +85,18 @@ def test_an_mtu_for_the_primary_interface_is_refused_with_a_remedy():
     assert "Set its MTU in the nodes' network configuration" in problem
 
 
+BRIDGE = {"ifname": "ens5", "linkinfo": {"info_kind": "bridge"}}
+GUEST = {"ifname": "vnet0", "master": "ens5", "linkinfo": {"info_kind": "tun"}}
+
+
+@pytest.mark.parametrize("mtu", [1400, 9000])
+def test_a_parent_and_its_vlan_can_be_changed_in_one_run(mtu):
+    links = [{"ifname": "ens5", "mtu": 1500}, {"ifname": "ens5.9", "link": "ens5", "mtu": 1500}]
+    vips = [{"name": each["ifname"], "mtu": mtu, "bindings": {"n1": {"interface": each["ifname"]}}} for each in links]
+
+    assert mtu_problems({"groups": [{"vips": vips}]}, "n1", json.dumps(links)) == []
+
+
 @pytest.mark.parametrize(
     ("links", "expected"),
     [
@@ -99,6 +111,8 @@ def test_an_mtu_for_the_primary_interface_is_refused_with_a_remedy():
         ([{"ifname": "ens5", "link": "v", "linkinfo": {"info_kind": "veth"}}, {"ifname": "v", "mtu": 1500}], ""),
         ([{"ifname": "ens5"}, {"ifname": "ens5.9", "link": "ens5", "mtu": 2000}], ""),
         ([{"ifname": "ens5"}, {"ifname": "ens5.9", "link": "ens5", "mtu": 9000}], "at least 9000, the MTU of ens5.9"),
+        ([BRIDGE, {"ifname": "eth0", "master": "ens5", "mtu": 1500}, GUEST | {"mtu": 9000}], "at most 1500"),
+        ([BRIDGE, {"ifname": "eth0", "master": "ens5", "mtu": 9000}, GUEST | {"mtu": 1500}], ""),
     ],
 )
 def test_an_mtu_that_the_interface_cannot_take_is_refused(links, expected):

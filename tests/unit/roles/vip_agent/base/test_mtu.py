@@ -47,6 +47,13 @@ def test_the_monitor_learns_of_a_changed_mtu_because_a_driver_may_reset_the_link
     assert bench.state.read(MTU_SET)
 
 
+def test_an_mtu_stays_while_its_interface_lacks_its_address(apply, kernel):
+    apply({OWN: 1500})
+    kernel.links["ens8"] = MANAGED._replace(mtu=1500, addresses=frozenset())
+
+    assert [apply({OWN: 1500}), apply({})] == [[], ["ens8 mtu 9000"]]
+
+
 def test_an_externally_changed_mtu_is_kept_when_the_setting_is_deleted(apply, kernel):
     apply({OWN: 1500})
     kernel.links["ens8"] = MANAGED._replace(mtu=1400)

@@ -40,12 +40,18 @@ class Mtus:
         stored, wanted = self._state.read(_CHANGED) or {}, self._by_link(current)
         own = [current.link(each) for each in self._own]
         changed, lines = {}, []
+        present = {address for link in current.links for address, _prefix in link.addresses}
+        present.update(each.address for each in self._own)
+        unplaced = {mtu for address, mtu in self.wanted.items() if address not in present}
         for link in current.links:
             entry = stored.get(link.name, {})
             former = entry.get("former", link.mtu)
             if link in wanted:
                 changed[link.name] = {"former": former, "set": wanted[link]}
                 lines += [f"link set dev {link.name} mtu {wanted[link]}"] if link.mtu != wanted[link] else []
+            elif entry.get("set") in unplaced:
+                # A network manager may remove the interface's address for a while.
+                changed[link.name] = entry
             # Leave an MTU that somebody else has set since. An interface that cloudvip configures has a default.
             elif link.mtu == entry.get("set") and link.mtu != former and link not in own:
                 changed[link.name] = entry
