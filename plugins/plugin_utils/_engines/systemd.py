@@ -83,6 +83,17 @@ def unmonitored_warnings(services: Iterable[Mapping[str, object]], units: Units)
     ]
 
 
+def unlimited_warnings(services: Iterable[Mapping[str, object]], units: Units) -> list[str]:
+    """Return a warning for each service whose start may hang for MAX_TIMEOUT."""
+    return [
+        f"cloudvip_services: the unit {unit} has no start timeout below an hour. If its start hangs, its group waits "
+        "that long, and Pacemaker recovers no other group meanwhile. Set TimeoutStartSec in the unit on every node, "
+        "above its slowest honest start, and run the playbook"
+        for unit in service_units(services)
+        if unit in units and seconds(units[unit].get("TimeoutStartUSec", "")) >= MAX_TIMEOUT
+    ]
+
+
 def timeouts(nodes: Iterable[Units]) -> dict[str, dict[str, int]]:
     """Return each unit's start and stop timeouts for the cluster, in seconds: the longest on any node, plus MARGIN."""
     found: dict[str, dict[str, int]] = {}

@@ -194,8 +194,9 @@ def preflight_pacemaker(task: Action) -> Result:
     if role.uses_dnf and task.node not in result["members"]:
         repositories.check_offered(role.system, role.internal("packages"), result["repositories"], task.command)
     result |= role.services()
-    if unwatched := systemd.unmonitored_warnings(role.model.get("services", []), systemd.parse(result["units"])):
-        result["warnings"] = unwatched
+    services, units = role.model.get("services", []), systemd.parse(result["units"])
+    if warnings := [*systemd.unmonitored_warnings(services, units), *systemd.unlimited_warnings(services, units)]:
+        result["warnings"] = warnings
     return {**platform, **result}
 
 

@@ -26,6 +26,7 @@ _OFF = ("false", "no", "n", "off", "0")
 _UNSAFE_FOR_DISKS = {
     "no-quorum-policy": ("ignore",),
     "stonith-enabled": _OFF,
+    "fencing-enabled": _OFF,
     "startup-fencing": _OFF,
     "enable-startup-probes": _OFF,
 }

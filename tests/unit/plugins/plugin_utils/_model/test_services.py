@@ -133,6 +133,13 @@ def oneshot(*programs: str, remains: str = "yes") -> systemd.Units:
     return systemd.parse(f"Type=oneshot\nRemainAfterExit={remains}\n{starts}Id=vpn.service\nLoadState=loaded\n")
 
 
+@pytest.mark.parametrize(("timeout", "count"), [("infinity", 1), ("1h", 1), ("30min", 0)])
+def test_a_unit_without_a_start_timeout_is_named_with_the_setting(timeout: str, count: int) -> None:
+    warnings = systemd.unlimited_warnings([{"unit": "db"}], {"db": {"TimeoutStartUSec": timeout}})
+
+    assert ["the unit db" in each and "TimeoutStartSec" in each for each in warnings] == [True] * count
+
+
 @pytest.mark.parametrize("programs", [["/usr/bin/wg-quick"], ["/usr/sbin/rpc.nfsd", "/bin/true"]])
 def test_a_oneshot_systemd_unit_without_a_health_check_gets_a_warning_that_it_is_unmonitored(
     programs: list[str],
@@ -256,6 +263,7 @@ def preflight(entry: object, properties: dict[str, object]) -> None:
         {"no-quorum-policy": "ignore"},
         {"no-quorum-policy": "Ignore"},
         {"stonith-enabled": False},
+        {"fencing-enabled": False},
         {"startup-fencing": "off"},
         {"enable-startup-probes": 0},
     ],

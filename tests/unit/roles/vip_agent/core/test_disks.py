@@ -217,15 +217,17 @@ def test_a_writable_disk_passes_the_write_test_which_leaves_no_file(bench, disk)
         ("open", "ENOSPC", "", "No space left"),
         ("open", "EACCES", "", ""),
         ("open", "EROFS", "ro", ""),
+        ("statvfs", "", "", "except for root"),
+        ("statvfs", "", "ro", ""),
     ],
 )
 def test_an_io_error_on_the_shared_disk_is_reported_as_a_failure_whatever_the_mount_options(
     bench, disk, monkeypatch, call, error, options, failure
 ):
-    fault = (
-        f"import errno, os, tempfile\ndef fail(*_, **__): raise OSError(errno.{error}, os.strerror(errno.{error}))\n"
-    )
-    fault += f"os.{call} = fail\n"
+    fault = f"import errno, os\ndef fail(*_, **__): raise OSError(errno.{error}, os.strerror(errno.{error}))\n"
+    # Without an error, only the blocks that ext4 reserves are free.
+    only_reserved = "import os\ndef fail(_): return os.statvfs_result((9, 9, 9, 1, 0, 9, 9, 9, 0, 9))\n"
+    fault = f"import tempfile\n{fault if error else only_reserved}os.{call} = fail\n"
     run = process.run
 
     def with_fault(argv, *arguments, **options):

@@ -81,6 +81,16 @@ def test_doctor_fails_if_the_interface_of_an_ipv6_vip_has_ipv6_disabled(
     assert "failure ens5: IPv6 is disabled" in node.run("doctor")[1]
 
 
+def test_a_start_that_hangs_on_the_holder_is_not_well_and_names_its_timeout(node: Node, monkeypatch) -> None:
+    monkeypatch.setattr("cloudvip.report.doctor.services.all_services", lambda *_: [Service("db", True, "ocf:a:b")])
+    monkeypatch.setattr("cloudvip.report.doctor.services.service_states", lambda *_: {"db": "activating"})
+    node.mover.claim("main", 20)
+
+    defects = json.loads(node.run("status", "--json")[1])["defects"]
+
+    assert ["TimeoutStartSec" in each["text"] for each in defects] == [True]
+
+
 @pytest.mark.parametrize(("state", "temporary"), [("deactivating", True), ("not-found", False)])
 def test_status_reports_a_stopping_service_as_a_temporary_problem_and_a_missing_one_as_permanent(
     node: Node, monkeypatch: pytest.MonkeyPatch, state: str, temporary: bool

@@ -32,6 +32,7 @@ class UnitCondition(enum.Enum):
     EXITED = "has stopped"
     FAILED = "has failed"
     UNSTABLE = "does not stay up"
+    STUCK = "has not started within an hour, and has no shorter TimeoutStartSec"
     BLOCKED = "waits too long for another unit"
 
 
@@ -179,7 +180,7 @@ def _judge(status: UnitStatus, record: _Record, now: float) -> Tuple[UnitConditi
         return UnitCondition.UP, record._replace(needs=0) if now - status.active_since >= record.needs else record
     if status.is_changing:
         is_stuck = status.state == "activating" and 0 < status.changed_at < now - _LONGEST_START
-        return UnitCondition.UNSTABLE if is_stuck else UnitCondition.CHANGING, record
+        return UnitCondition.STUCK if is_stuck else UnitCondition.CHANGING, record
     if not tolerates_exit:
         return UnitCondition.UNSTABLE, record
     # A unit also stays inactive if one of its conditions or required units fails.

@@ -139,7 +139,7 @@ def _start(unit: Unit, watch: ServiceWatch, resource: str) -> str:
             if health is HealthState.FAILED or is_late:
                 return checker.reason
         elif is_late:
-            return watch.describe(condition)
+            return f"{unit.name} has not started within its timeout, TimeoutStartSec; see journalctl -u {unit.name}"
         time.sleep(CHECK_PAUSE)
 
 

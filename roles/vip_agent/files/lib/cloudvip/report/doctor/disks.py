@@ -24,8 +24,10 @@ try:
 except OSError:
     pass
 try:
-    os.stat(directory), os.statvfs(directory)
-    if action != "read":
+    _, space = os.stat(directory), os.statvfs(directory)
+    if action != "read" and space.f_bfree and not space.f_bavail:
+        print("No space left on device, except for root")
+    elif action != "read":
         with tempfile.TemporaryFile(buffering=0, prefix=".cloudvip-", dir=directory) as file:
             file.write(b"x")
             os.fsync(file.fileno())

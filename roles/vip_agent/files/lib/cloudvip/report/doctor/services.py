@@ -107,7 +107,8 @@ def _examine(node: ExaminedNode, placed: _Placed, failed_test: str) -> Iterator[
         if failed_test:
             yield warning("test of " + name, failed_test, "repair that before the service has to start here again")
     else:
-        yield defect(subject, f"{state}, although this node serves {placed.group}", f"journalctl -u {name}")
+        limit = "; the group waits for this start until its TimeoutStartSec" * (state == "activating")
+        yield defect(subject, f"{state}, although this node serves {placed.group}{limit}", f"journalctl -u {name}")
     if unit:
         yield from _labels(node, placed, unit)
 
