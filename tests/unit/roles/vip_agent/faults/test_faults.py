@@ -48,3 +48,7 @@ def test_three_routers_serve_what_they_can(faults, engine, monkeypatch, tmp_path
 def test_drawn_clusters_serve_what_they_can_through_drawn_faults(seeds, engine, monkeypatch, tmp_path):
     for seed in seeds:
         check(draw(seed), engine, monkeypatch, tmp_path)
+
+
+def test_a_node_that_has_just_failed_is_elected_before_one_that_the_cloud_has_refused(monkeypatch, tmp_path):
+    check(draw(3550), Keepalived, monkeypatch, tmp_path)

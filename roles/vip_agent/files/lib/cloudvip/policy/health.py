@@ -170,6 +170,10 @@ class HealthLoop:
         # An engine that cannot be given a target must not elect a node that a planned move has just rejected.
         is_rejected = self._examiner.is_asked and not self._engine.chooses_target and fitness.has(*LAST_CHOICE_IN_MOVE)
         rivals = [health.fitness.get(group, Fitness()) for health in others.values()]
+        # A peer's turn that has only begun may fail at any moment, and the engine then elects the next node at once.
+        settled = [health.fitness.get(group, Fitness()) for health in others.values() if group not in health.starting]
+        if settled and all(map(fitness.may_do_better, settled)):
+            return is_rejected
         return is_rejected or is_last_choice(fitness, holders.get(group, Fitness()), group in self._last_choice, rivals)
 
     def _store_hints(self, others: Mapping[str, HealthMessage]) -> None:
