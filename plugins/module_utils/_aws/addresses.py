@@ -138,7 +138,7 @@ def remove(plan: AwsPlan, request: AwsVipsRequest, vpc: Vpc) -> None:
         elif not request.may_remove(address):
             continue
         elif owner:
-            is_displaced = origin != owner and origin in vpc.interfaces and request.owns(origin)
+            is_displaced = origin != owner and origin in vpc.interfaces and request.owns(origin) and not request.stays
             plan_removal(
                 plan,
                 request.cluster,

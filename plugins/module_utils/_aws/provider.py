@@ -193,9 +193,8 @@ class AwsProvider:
         }
         # Include tagged interfaces, because an interface may outlive its instance.
         marked = members.marked(found, cluster.name, snapshot.groups.group if snapshot.groups else None)
-        return replace(
-            AwsVipsRequest.of(options), own={*marked, *(key for key in found.interfaces if found.instance(key) in own)}
-        )
+        interfaces = {*marked, *(key for key in found.interfaces if found.instance(key) in own)}
+        return replace(AwsVipsRequest.of(options), own=interfaces, stays=cluster.is_guest)
 
     def _groups(self, snapshot: AwsSnapshot) -> Plan:
         plan = self._cluster_group(snapshot)

@@ -33,6 +33,7 @@ class AwsVipsRequest:
     """The options of the module `aws_vip`.
 
     :param own: the interface IDs of all current and former nodes; None if the caller does not know the former nodes
+    :param stays: whether the user's addresses and routes are given back where they are instead of where they were
     """
 
     cluster: str
@@ -42,6 +43,7 @@ class AwsVipsRequest:
     forwarding: bool = False
     state: str = "present"
     own: Collection[str] | None = None
+    stays: bool = False
 
     @classmethod
     def of(cls, params: Mapping[str, Any]) -> AwsVipsRequest:

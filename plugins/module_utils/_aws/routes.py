@@ -143,6 +143,7 @@ def remove(plan: AwsPlan, request: AwsVipsRequest, vpc: Vpc, routes: Sequence[Ro
         if route := vpc.route(table, destination):
             subject, now = _name(table, destination), target(route)
             where: Object = {"RouteTableId": table, "DestinationCidrBlock": destination}
+            is_displaced = origin != now and origin in vpc.interfaces and not request.stays
             back = plan.create_step(subject, origin, "ec2:ReplaceRoute", **where, NetworkInterfaceId=origin)
             plan_removal(
                 plan,
@@ -150,7 +151,7 @@ def remove(plan: AwsPlan, request: AwsVipsRequest, vpc: Vpc, routes: Sequence[Ro
                 subject,
                 Mark(cluster, not origin),
                 delete=[plan.delete_step(subject, now, "ec2:DeleteRoute", **where)],
-                restore=[back._replace(before=now)] if origin != now and origin in vpc.interfaces else [],
+                restore=[back._replace(before=now)] if is_displaced else [],
                 used_by=_foreign_target(request, vpc, route),
             )
         plan.leftovers += plan.untag_steps(table, vpc.tags(table), [ROUTE_TAG + destination])

@@ -98,6 +98,7 @@ class ClusterSpec:
     :param settings: the input variables of the cloud's role, without the role's prefix
     :param compartments: the compartment of each current or former node, by instance ID; empty in a cloud without any
     :param stored_compartments: the compartments in which the nodes were at the previous run
+    :param is_guest: whether the user's own resources may serve the addresses and routes that the cluster gives back
     """
 
     name: str
@@ -111,6 +112,7 @@ class ClusterSpec:
     settings: Mapping[str, Any]
     compartments: Mapping[str, str]
     stored_compartments: Sequence[str]
+    is_guest: bool = False
 
     @property
     def wanted(self) -> list[VipSpec]:
@@ -151,4 +153,5 @@ class ClusterSpec:
             **{key: given[key] for key in ("is_removed", "rules", "omitted", "former", "model", "settings")},
             compartments=given.get("compartments", {}),
             stored_compartments=given.get("stored_compartments", ()),
+            is_guest=given.get("is_guest", False),
         )

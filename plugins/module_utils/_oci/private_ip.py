@@ -62,6 +62,7 @@ class PrivateIpRequest:
     :param subnet_id: the private IP's subnet; None means the subnet of the VNICs
     :param cluster: the owning cluster. With None, no ownership tag is set, and ownership is not checked on deletion
     :param renames: whether `display_name` also applies to a private IP that the user brought
+    :param stays: whether a private IP that the user brought is given back on its present VNIC instead of its first
     """
 
     address: str
@@ -77,6 +78,7 @@ class PrivateIpRequest:
     cluster: str | None = None
     renames: bool = True
     defined_tags: DefinedTags = field(default_factory=dict)
+    stays: bool = False
 
     @classmethod
     def from_param(cls, index: int, param: Mapping[str, Any], cluster: str | None = None) -> PrivateIpRequest:
@@ -238,7 +240,10 @@ def _plan_removal(
     """Plan to delete an unwanted private IP, or to restore it if the user brought it. Return whether it is deleted."""
     subject, mark = f"the private IP {found.address}", mark_of(found.tags)
     restore = []
-    if mark and mark.details and mark.details[0] in request.vnic_ids:
+    if mark and request.stays and found.vnic_id:
+        lifetime = mark.details[-1] if mark.details and found.lifetime else found.lifetime
+        restore = _update_steps(network, found, {"lifetime": lifetime})
+    elif mark and mark.details and mark.details[0] in request.vnic_ids:
         origin = {"vnic_id": mark.details[0], "lifetime": found.lifetime and mark.details[-1]}
         restore = _update_steps(network, found, origin)
     elif mark and found.vnic_id and found.lifetime == RESERVED:

@@ -10,6 +10,7 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from .._base.types import Model
+from .._engines import engine_of
 from .bindings import configured_interfaces, routed_networks, vip_interfaces
 from .config import with_former_groups
 
@@ -121,6 +122,8 @@ def plan(model: Model, node: str, fact: Mapping[str, Any], keep_retired: bool) -
     unmanaged = _configured(model, node, fact) | (unneeded if keep_retired else set())
     ours = [interface for interface in fact["vnics"] if interface["mac"] in unmanaged]
     foreign_files = [interface["network_file"] for interface in fact["vnics"] if interface["mac"] not in unmanaged]
+    # A drop-in needs a restart of systemd-networkd, which disturbs the routes of an owner's resources.
+    foreign_files = [] if engine_of(model).is_foreign else foreign_files
     return {
         "unmanaged": sorted(unmanaged),
         # NetworkManager matches only the permanent MAC address, so list interfaces with another MAC by name.

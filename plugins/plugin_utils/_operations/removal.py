@@ -67,11 +67,10 @@ def teardown_summary(
 
     :param left: node -> descriptions of the things that remain there; None if the node was absent
     """
-    lines = [
-        f"Cluster '{cluster}' {'would be' if check_mode else 'is'} removed. These stay:",
-        "- the packages",
-    ]
+    verb = "would be removed" if check_mode else "is removed"
+    lines = [f"Cluster '{cluster}' {verb}. These stay:", "- the packages"]
     if engine_of(model).is_foreign:
+        lines[0] = f"cloudvip {verb} from cluster '{cluster}'. These stay:"
         lines.append("- your Pacemaker cluster, as it was")
     if model.get("quorum_device"):
         lines.append(f"- the quorum device on {model['quorum_device']}, which other clusters may use")

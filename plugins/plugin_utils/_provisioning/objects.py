@@ -16,7 +16,7 @@ from ...module_utils._peers import peer_rules
 from .._base.types import Model
 from .._clouds import CLOUDS
 from .._clouds.record import Data
-from .._engines import traffic_of
+from .._engines import engine_of, traffic_of
 from .._model import complete
 from .._security import notices
 from .._security.links import SecurityView, describe
@@ -67,6 +67,7 @@ class CloudRequest:
                 [name, {key: fact[key] for key in ("instance_id", "vnics")}] for name, fact in self.facts.items()
             ],
             "is_removed": is_removed,
+            "is_guest": engine_of(self.model).is_foreign,
             "rules": peer_rules(traffic_of(self.model, self.settings.get("engine", ""))),
             "omitted": {key: name for key, name in gone.items() if is_same and key not in former},
             "former": sorted(former - set(gone.values())),

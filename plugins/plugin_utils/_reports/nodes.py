@@ -16,7 +16,7 @@ from .verdict import split_groups
 
 
 def _vip_problems(
-    vip: Mapping[str, Any], reported: Mapping[str, Any], group: Mapping[str, Any], node: str, model: Model
+    vip: Mapping[str, Any], reported: Mapping[str, Any], name: str, group: Mapping[str, Any], node: str, model: Model
 ) -> list[str]:
     """Return the problems of one configured VIP, according to one node's status."""
     address, interface = vip["address"], reported["interface"]
@@ -29,6 +29,11 @@ def _vip_problems(
         # The external elector may not have chosen a leader yet, and a foreign cluster may lack the resource.
         return []
     owner = owner_names(model, [vip]).get(reported["cloud_vnic_id"])
+    if engine.is_foreign and owner != node and not reported["claimed"]:
+        return [
+            f"{node}: {interface} has {address}, but the cloud does not deliver it there. If your cluster runs the "
+            f"address on {node}, run there: cloudvip claim {name}. Then run site.yml again"
+        ]
     if owner is None:
         found = f", but {reported['cloud_vnic_id']} has it" if reported["cloud_vnic_id"] else ""
         return [f"{node}: no node of the cluster has {address}{found}"]
@@ -79,7 +84,7 @@ def vip_unsettled(status: Mapping[str, Any], model: Model, node: str) -> list[st
         reported = {entry["address"]: entry for entry in reported_group["vips"] if entry["wanted"]}
         for address, vip in wanted.items():
             if address in reported:
-                problems += _vip_problems(vip, reported[address], reported_group, node, model)
+                problems += _vip_problems(vip, reported[address], group["name"], reported_group, node, model)
             else:
                 problems.append(f"{node}: {address} is not configured")
         problems += [

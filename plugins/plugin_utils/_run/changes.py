@@ -12,6 +12,7 @@ from typing import Any
 from .._agent.network import taken_over
 from .._agent.site import ocf_services, routing_summary, service_digests, vip_mtus, vip_ports
 from .._base.types import Model
+from .._engines import engine_of
 from .._model.absence import is_same_machine
 from .new_address import old_address
 
@@ -41,7 +42,9 @@ def changes(model: Model, nodes: Mapping[str, Data], program: str, drift: Collec
     renamed = {old: name for name, facts in nodes.items() if (old := _former_name(name, facts, model))}
     built = {name: facts for name, facts in nodes.items() if _is_built(name, facts) or name in renamed.values()}
     if not built:
-        lines = [f"new cluster of {', '.join(model['nodes'])} with the engine {model['engine']}", *_settings(model, {})]
+        names, is_guest = ", ".join(model["nodes"]), engine_of(model).is_foreign
+        new = f"agent installed on {names}" if is_guest else f"new cluster of {names} with the engine {model['engine']}"
+        lines = [new, *_settings(model, {})]
     else:
         sites = [facts.get("site") or {} for facts in built.values()]
         lines = [f"node {name} {_arrival(name, facts, sites)}" for name, facts in nodes.items() if name not in built]

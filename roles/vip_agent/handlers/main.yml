@@ -52,4 +52,6 @@
   ansible.builtin.systemd_service:
     name: systemd-networkd.service
     state: restarted
-  when: "'systemd-networkd' in vip_agent_vnic.network_managers"
+  when:
+    - "'systemd-networkd' in vip_agent_vnic.network_managers"
+    - __vip_agent_plan.has_own_engine

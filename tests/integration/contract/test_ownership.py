@@ -105,6 +105,21 @@ def test_cloud_objects_that_the_user_created_are_used_and_a_teardown_returns_the
     assert cloud.snapshot() == before
 
 
+@pytest.mark.parametrize("cloud", ["oci", "aws"], indirect=True)
+def test_a_guests_teardown_moves_nothing_that_the_owners_resources_have_taken_to_another_node(cloud):
+    site = Site.full(cloud)
+    cloud.bring(site)
+    site.run()
+    model = site.model() | {"engine": "existing_pacemaker"}
+    site.model = lambda: model
+    first, second = (cloud.fact(machine)["vnics"][0]["vnic_id"] for machine in site.nodes.values())
+
+    site.teardown()
+
+    left = " ".join(str(each) for each in cloud.snapshot().values() if each.kind in ("address", "route"))
+    assert (first in left, second in left) == (True, False)
+
+
 @each_cloud
 def test_a_run_warns_that_a_teardown_will_leave_cloud_objects_whose_ownership_tags_were_removed(cloud):
     site, before, _ = built(cloud)

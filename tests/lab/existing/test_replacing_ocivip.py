@@ -1,25 +1,18 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The way from ocivip to our agent, as in docs/existing-pacemaker.md, and the cluster's life until the teardown."""
 
-import contextlib
 import re
-import textwrap
 
 import pytest
 
-from tests.lab.existing.story import DISK, NAMES, OWNERS, SECOND_VIP, VIP
+from tests.lab.existing.story import ACTIONS, DISK, NAMES, OWNERS, SECOND_VIP, VIP, documented, untouched
 from tests.lab.support.engines import AGENT
 from tests.lab.support.inventories import extra
-from tests.lab.support.lab import ROOT, wait_until
+from tests.lab.support.lab import wait_until
 from tests.lab.support.recipe import on_bare
 from tests.lab.support.traffic import ask, without_loss
 
 OUTAGE_SECONDS = 120
-CONFIGURATION = "cibadmin --query --scope configuration; cat /etc/corosync/corosync.conf"
-# The daemons, but not the short-lived children that they fork.
-DAEMONS = "pid=$(systemctl show --value -p MainPID pacemaker); echo $pid; pgrep --parent $pid; pgrep --exact corosync"
-# The fence device may fail its monitor while the API is down.
-ACTIONS = r"journalctl -u pacemaker | grep -oP 'Result of (start|stop|promote|demote) operation for (?!fence)\S+'"
 
 
 @pytest.fixture(autouse=True)
@@ -28,20 +21,6 @@ def _disk(lab):
     # The disk is in use until the nodes are gone.
     lab.down()
     lab.shell(f"losetup --associated {DISK} --noheadings --output NAME | xargs -r losetup --detach; rm -f {DISK}")
-
-
-@contextlib.contextmanager
-def untouched(cluster):
-    """Assert that the block changes neither the cluster's configuration nor its daemons, and restarts no resource."""
-    command = f"{CONFIGURATION}; {DAEMONS}; {ACTIONS}"
-    before = cluster.everywhere(command)
-    yield
-    assert cluster.everywhere(command) == before
-
-
-def documented_swap():
-    page = (ROOT / "docs/existing-pacemaker.md").read_text()
-    return ["set -e\n" + textwrap.dedent(block) for block in re.findall(r"```sh\n(.*?) *```", page, re.DOTALL)]
 
 
 def wait_for_group_on(cluster, node):
@@ -61,7 +40,7 @@ def replace_ocivip(cluster):
     with untouched(cluster):
         output = cluster.converge().output
     create_vips, create_device = dict.fromkeys(re.findall(r"^  (pcs .*)", output, re.MULTILINE))
-    swap, end_maintenance = documented_swap()
+    swap, end_maintenance = documented("Replace ocivip or IPaddr2", "pcs")
     assert create_vips in swap
     actions = cluster.everywhere(ACTIONS)
     cluster.sh("n1", swap)

@@ -188,9 +188,8 @@ class TenancySnapshot:
     def _requests(self) -> Iterator[PrivateIpRequest]:
         def request(subnet_id: str, address: str) -> PrivateIpRequest:
             vnic_ids = tuple(key for key, vnic in self.vnics.items() if vnic.subnet_id == subnet_id)
-            return PrivateIpRequest(
-                address, vnic_ids, "absent", None, {}, "The VIP", subnet_id=subnet_id, cluster=self.cluster.name
-            )
+            absent = PrivateIpRequest(address, vnic_ids, "absent", None, {}, "The VIP", subnet_id=subnet_id)
+            return replace(absent, cluster=self.cluster.name, stays=self.cluster.is_guest)
 
         for found in unlisted(self.cluster.name, (), self.private_ips.values()) if self.cluster.is_removed else ():
             yield request(found.subnet_id, found.address)

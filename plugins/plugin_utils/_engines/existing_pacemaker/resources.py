@@ -66,5 +66,6 @@ def _refuse(cause: str, resources: Collection[Mapping[str, str]], state: State) 
         commands.insert(0, "pcs cluster start")
     raise RefusalError(
         f"{cause} would break {' and '.join(each['id'] for each in resources)} in your Pacemaker cluster. "
+        "If its addresses are to stay in service, follow 'Back out' in docs/existing-pacemaker.md instead of this. "
         f"First run: {'; '.join(commands)}. Nothing was touched."
     )

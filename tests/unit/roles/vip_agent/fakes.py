@@ -212,7 +212,8 @@ class FakeIp:
         v6, v4 = (128, " nodad preferred_lft 0 noprefixroute"), (32, " noprefixroute")
         lingers = interface == "lo" and re.match(r" valid_lft \d+ preferred_lft 0 ", match[5] or "")
         v4 = (32, " scope host noprefixroute") if interface == "lo" else v4
-        assert verb == "delete" or lingers or (prefix, match[5]) == (v6 if ":" in address else v4), line
+        is_secondary = match[5] == " broadcast +"
+        assert verb == "delete" or lingers or is_secondary or (prefix, match[5]) == (v6 if ":" in address else v4), line
         here = self.addresses.setdefault(interface, {}) if interface == "lo" else self.addresses[interface]
         if verb == "replace":
             if address in self.stuck and interface != "lo":

@@ -59,6 +59,12 @@ def test_an_interface_that_systemd_networkd_configures_gets_a_drop_in_that_keeps
     assert planned["drop_ins"] == ["/etc/systemd/network/10-netplan-all-en.network.d/90-cloudvip.conf"]
 
 
+def test_a_guest_writes_no_drop_in_which_would_need_a_restart_of_systemd_networkd(node):
+    model = {**MODEL, "engine": "existing_pacemaker"}
+
+    assert network.plan(model, "vr1", node([MINE], {MINE: False, THEIRS: False}), keep_retired=True)["drop_ins"] == []
+
+
 def test_the_interface_of_a_removed_vip_stays_configured_until_the_engine_has_released_the_vip():
     port = {"private_ip": "192.0.2.5", "subnet_cidr": "192.0.2.0/24", "virtual_router_ip": "192.0.2.1", "table": 7000}
     vnics = [

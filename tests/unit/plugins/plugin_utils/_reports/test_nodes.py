@@ -188,3 +188,13 @@ def test_the_update_order_puts_the_node_that_holds_the_vips_last() -> None:
     hostvars = {node: {"asked": {"stdout": json.dumps(status(node, NODES[0]))}} for node in NODES}
 
     assert update_order(NODES, hostvars, "asked") == [*NODES[1:], NODES[0]]
+
+
+@pytest.mark.parametrize("holder", [None, "vr2"])
+def test_an_owners_address_that_the_cloud_does_not_deliver_gets_a_remedy(holder: str | None) -> None:
+    data = status("vr1", holder)
+    data["groups"]["main"]["vips"][1]["local"] = "here"
+
+    (problem,) = vip_unsettled(data, {**MODEL, "engine": "existing_pacemaker"}, "vr1")
+
+    assert "on vr1, run there: cloudvip claim main" in problem

@@ -6,14 +6,15 @@ from __future__ import annotations
 import io
 import json
 from collections.abc import Sequence
+from types import SimpleNamespace
 
 import pytest
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent.config import with_former_groups
 from cloudvip.base.clock import Deadline
 from cloudvip.base.errors import CloudError
-from cloudvip.base.model import Outcome, Vip
+from cloudvip.base.model import Outcome, Presence, Vip
 from cloudvip.clouds.driver import Location
-from cloudvip.core.adopt import adopt, adopt_services
+from cloudvip.core.adopt import adopt, adopt_services, drop_outdated_adoption
 from cloudvip.core.pins import Pin, load_pins, pin_group
 from cloudvip.engines.keepalived.worker import VrrpWorker
 from cloudvip.engines.pacemaker import ocf
@@ -260,3 +261,15 @@ def test_regrouped_vips_are_released_with_their_old_group_until_keepalived_knows
     VrrpWorker(holder.mover, "main").demote()
 
     assert holder.has(POD1["address"]) is engine_knows
+
+
+@pytest.mark.parametrize(("place", "is_dropped"), [({}, True), ({"maybe_stale": True}, False), ({"owner": ""}, False)])
+def test_an_adoption_is_dropped_only_if_another_node_certainly_has_its_vips(holder, monkeypatch, place, is_dropped):
+    holder.regroup(REGROUPED["renamed"])
+    holder.cloudvip("adopt")
+    holder.mover.release("main")
+    elsewhere = Location(Presence.ELSEWHERE, owner="other")._replace(**place)
+    driver = SimpleNamespace(locate=lambda vips, _: {vip.address: elsewhere for vip in vips})
+    monkeypatch.setattr(holder.mover, "cloud", lambda _: driver)
+
+    assert drop_outdated_adoption(holder.mover, "edge", 20) is is_dropped

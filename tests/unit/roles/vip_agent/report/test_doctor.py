@@ -522,6 +522,14 @@ def test_a_claimed_vip_that_the_cloud_delivers_elsewhere_is_a_warning(node: Node
 
     assert (finding.level, finding.subject) == (Level.WARNING, f"holder of {POD1_ADDRESS}")
     assert finding.text == f"{vnic_id}, although this node has claimed it"
+    assert "cloudvip" not in finding.remedy
+
+
+def test_a_node_whose_claimed_vips_all_go_to_a_peer_is_told_to_release_them(node: Node, tmp_path: Path) -> None:
+    node.mover.claim("main", 20)
+    Node(node.lab, "vr2", tmp_path).mover.claim("main", 20)
+
+    assert {each.remedy.rpartition(": ")[2] for each in trouble(node)} == {"cloudvip release main"}
 
 
 def test_unclaimed_vips_that_the_cloud_delivers_to_this_node_are_warnings(node: Node) -> None:

@@ -182,11 +182,15 @@ class Ip:
 
 
 class Netdev(Ip):
-    """Reads the network interfaces, and adds and removes VIPs on them."""
+    """Reads the network interfaces, and adds and removes VIPs on them.
+
+    is_guest: returns whether the VIPs stand in for IPaddr2, beside the resources of a cluster's owner.
+    """
 
     def __init__(self, run: Optional[Run] = None, state: Optional[State] = None) -> None:
         super().__init__(run)
         self._state = state
+        self.is_guest: Callable[[], bool] = bool
 
     def read(self) -> List[Interface]:
         """Return all interfaces with their addresses. Raises NetdevError."""
@@ -199,13 +203,17 @@ class Netdev(Ip):
         interfaces: the result of read(). Raises NetdevError if they cannot be read again.
         """
         places = [(vip, find(interfaces, vip)) for vip in vips if observe(interfaces, vip)[0] is not Presence.HERE]
-        lines = [_addition(vip, interface.name if interface else LOOPBACK) for vip, interface in places]
-        if not lines:
+        if not places:
             return {}
+        is_guest = self.is_guest()
+        lines = [
+            _secondary(vip, at) if at and is_guest and _may_be_secondary(at, vip) else _addition(vip, at)
+            for vip, at in places
+        ]
         # An error of `ip` matters only if the end state is wrong.
         problem, now = self.batch(lines), self.read()
         refused = [vip for vip, _interface in places if observe(now, vip) == (Presence.ELSEWHERE, LinkState.UP)]
-        lines = [_addition(vip, LOOPBACK) for vip in refused]
+        lines = [_addition(vip, None) for vip in refused]
         # Remove a VIP from other interfaces only after adding it, so that the node never lacks it.
         for vip in (vip for vip, _interface in places if observe(now, vip)[0] is Presence.HERE):
             lines += self._removals([each for each in now if each is not find(now, vip)], [vip])
@@ -214,6 +222,19 @@ class Netdev(Ip):
         return {
             vip.address: Pending(Cause.ADDRESS, f"it cannot be added to {vip.interface}{problem}") for vip in refused
         }
+
+    def misplaced(self, interfaces: Sequence[Interface], vips: Iterable[Vip]) -> List[Tuple[Vip, Interface]]:
+        """Return the VIPs of a guest that have a host prefix in place of their subnet's, with their interfaces."""
+        places = ((v, at) for v in (vips if self.is_guest() else ()) for at in filter(None, [find(interfaces, v)]))
+        return [(v, at) for v, at in places if 32 in at.addresses.get(v.address, ()) and _may_be_secondary(at, v)]
+
+    def replace_misplaced(self, interfaces: Sequence[Interface], vips: Sequence[Vip]) -> None:
+        """Give those VIPs their subnet's prefix. They never leave the node, so routes stay. Raises NetdevError."""
+        lines = [_secondary(vip, at) for vip, at in self.misplaced(interfaces, vips)]
+        if lines:
+            self.batch(lines)
+            both = [(v, at) for v, at in self.misplaced(self.read(), vips) if v.prefix in at.addresses[v.address]]
+            self.batch([f"address delete {vip.address}/32 dev {at.name}" for vip, at in both])
 
     def remove(self, interfaces: Sequence[Interface], vips: Sequence[Vip]) -> None:
         """Remove VIPs from any interface. Raises NetdevError if one remains, after removing all that it can."""
@@ -254,7 +275,17 @@ class Netdev(Ip):
             raise NetdevError("; ".join(wrong) + problem)
 
 
-def _addition(vip: Vip, interface: str) -> str:
+def _may_be_secondary(interface: Interface, vip: Vip) -> bool:
+    return not vip.ipv6 and vip.prefix < 32 and _is_in_subnet(interface, vip)
+
+
+def _secondary(vip: Vip, interface: Interface) -> str:
+    # As IPaddr2 adds it. An address with a host prefix is a primary one, and IPsrcaddr cannot stop beside two of those.
+    return f"address replace {vip.address}/{vip.prefix} dev {interface.name} broadcast +"
+
+
+def _addition(vip: Vip, place: Optional[Interface]) -> str:
+    interface = place.name if place else LOOPBACK
     # With a host prefix, the VIP adds no subnet route, is never chosen as a source address, and is never a primary
     # address whose removal also deletes the secondary ones. An IPv6 address must also be deprecated (preferred_lft 0)
     # not to be a source, and an IPv4 address on the loopback interface needs the scope host. nodad skips duplicate

@@ -22,6 +22,8 @@ HAS_FENCED = "has-fenced"
 # Prefixes of a group's state files: the last audit's findings, the claim statistics, the record that an audit has given
 # the group up, and the marker of an unfinished apply().
 AUDITED, CLAIMS, YIELDED, APPLY_LATER = "audit-", "claims-", "yielded-", "due-"
+# Prefix of the state file with the last codes of a group's monitors. It exists while Pacemaker runs the group here.
+MONITORED = "monitor-"
 # State file with the monotonic time at which this node last changed an MTU.
 MTU_SET = "mtu-set"
 # Prefix of the lock that is held during a planned move of a group.

@@ -108,7 +108,10 @@ def run_apply(call: Invocation) -> int:
             output.write(f"{name}: lingers no more\n")
     for name in [options.group] if options.group else sorted(config.groups):
         claim = mover.state.held(name)
-        if claim and (claim.pending or claim.revision != config.groups[name].revision):
+        if claim is None or mover.awaits_resource(name):
+            continue
+        is_due = claim.pending or claim.revision != config.groups[name].revision
+        if is_due or mover.netdev.misplaced(mover.interfaces() or (), claim.vips):
             codes.append(_finish(mover.apply(name, config.pace("claim_timeout", _CLAIM_SECONDS)), call.errors))
             output.write(f"{name}: taken up\n")
     # No engine releases a former group that it has never known, as after a change of the engine.
@@ -272,8 +275,9 @@ def run_token(call: Invocation) -> int:
 
 def run_adopt(call: Invocation) -> int:
     """Record a claim for each group that this node already serves without one, and settle the groups' services."""
-    from cloudvip.core.adopt import adopt, adopt_services, drop_outdated_adoption
+    from cloudvip.core.adopt import adopt, adopt_services, drop_outdated_adoption, forget_changed_adoptions
 
+    forget_changed_adoptions(call.mover)
     dropped = [name for name in call.mover.config().groups if drop_outdated_adoption(call.mover, name, _ADOPT_SECONDS)]
     call.output.write("".join(f"{name}: released\n" for name in dropped))
     adopted = [name for name in call.mover.config().groups if adopt(call.mover, name, _ADOPT_SECONDS)]

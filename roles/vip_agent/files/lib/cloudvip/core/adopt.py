@@ -25,7 +25,8 @@ def adopt(mover: Mover, name: str, seconds: float) -> bool:
 
     The cluster then finds the group running and leaves it here. VIPs that this node holds in a former group are taken
     over as they are. Otherwise, the cloud must deliver the VIPs that are on the interfaces to this node, and the
-    group's other VIPs to no other machine, which takes up to `seconds` to find out. The other VIPs are claimed as new.
+    group's other VIPs to no other machine, which takes up to `seconds` to find out. The other VIPs are claimed as new,
+    or in a foreign cluster by the first audit of the group's resource.
     Raises ConfigError, OSError and NetdevError. Raises CloudError if a VIP's location is unknown; the cluster must then
     not be started for the group.
     """
@@ -54,7 +55,7 @@ def adopt(mover: Mover, name: str, seconds: float) -> bool:
         pin_group(mover, name, config.node)
     took = round((mover.clock.monotonic() - began) * 1000)
     mover.log.decision(Operation.ADOPT.value, name, Outcome.SUCCESS.name.lower(), vips=len(claim.vips), total_ms=took)
-    if len(claim.vips) < len(group.vips):
+    if len(claim.vips) < len(group.vips) and not mover.awaits_resource(name):
         mover.apply(name, mover.pace("claim_timeout", seconds))
     return True
 
@@ -89,6 +90,14 @@ def _found(mover: Mover, config: Config, group: Group, seconds: float) -> Option
     }
     since = dict.fromkeys([vip.address for vip in served], mover.clock.now())
     return Claim(group.name, group.revision, True, served, pending, since)
+
+
+def forget_changed_adoptions(mover: Mover) -> None:
+    """Delete a guest's claims of changed groups that have no resource yet. Their addresses are still the owner's."""
+    for name in filter(mover.awaits_resource, mover.state.claimed_groups()):
+        claim, group = mover.state.held(name), mover.group(name)
+        if claim and (group is None or group.revision != claim.revision):
+            mover.state.remove_claim(name)
 
 
 def drop_outdated_adoption(mover: Mover, name: str, seconds: float) -> bool:

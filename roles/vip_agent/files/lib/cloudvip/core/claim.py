@@ -176,6 +176,7 @@ def _apply(node: LocalNode, name: str, work: Work) -> Result:
         group, interfaces = node.withheld.exclude_from(config.group(name)), node.netdev.read()
     except (ConfigError, NetdevError) as error:
         return Result(Outcome.SUCCESS, f"nothing is changed: {error}")
+    node.netdev.replace_misplaced(interfaces, held.vips)
     seen = observations(group, held, None)
     vips = [s.vip for s in seen if s.wanted and (not s.claimed or s.vip.address in held.pending)]
     results = reconcile(node, config, name, vips, interfaces, work)

@@ -9,7 +9,7 @@ from cloudvip.base.config import CHECKS_FILE, CONFIG_FILE, Config, ConfigError
 from cloudvip.base.log import Log
 from cloudvip.base.model import Cause, Group, Operation, Presence, Result
 from cloudvip.base.netdev import Interface, Netdev, NetdevError, link_faults
-from cloudvip.base.state import CLAIMS, DURABLE_DIRECTORY, State
+from cloudvip.base.state import CLAIMS, DURABLE_DIRECTORY, MONITORED, State
 from cloudvip.clouds import connect
 from cloudvip.clouds.driver import Driver
 from cloudvip.core.config_file import load
@@ -42,6 +42,7 @@ class LocalNode:
         self.state = state or State()
         self.durable = State(DURABLE_DIRECTORY, durable=True)
         self.netdev = netdev or Netdev(state=self.state)
+        self.netdev.is_guest = self.is_guest
         self.log = log or Log()
         self.clock = clock or Clock()
         self.lingering = Lingering(self.state, self.clock, self.netdev)
@@ -66,6 +67,16 @@ class LocalNode:
             return self.config().group(name)
         except ConfigError:
             return None
+
+    def is_guest(self) -> bool:
+        """Return whether the user has built the cluster. False if the configuration cannot be read."""
+        with contextlib.suppress(ConfigError):
+            return self.config().has_foreign_engine
+        return False
+
+    def awaits_resource(self, name: str) -> bool:
+        """Return whether this is a guest whose cluster does not run the group here. Another resource may serve it."""
+        return self.is_guest() and not self.state.read(MONITORED + name)
 
     def pace(self, name: str, least: float) -> float:
         """Return Config.pace(), or `least` if the configuration cannot be read."""

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The Engine for a Pacemaker cluster that its owner has built. It only reads the cluster, and simulates nothing."""
+"""The Engine for a Pacemaker cluster that its owner has built. It only reads the cluster."""
 
 import os
 from typing import TYPE_CHECKING, Dict, Iterator, List
@@ -12,12 +12,14 @@ from cloudvip.engines.engine import (
     NO_MEMBER,
     NO_QUORUM,
     NO_RESOURCE,
+    SETUP,
     STANDBY,
     Engine,
     EngineStatus,
     Obstacle,
     unit_property,
 )
+from cloudvip.engines.existing_pacemaker import resources
 from cloudvip.engines.pacemaker.engine import PacemakerEngine
 from cloudvip.engines.steering import MoveError, Steering
 from cloudvip.engines.withdrawal import Withdrawal
@@ -28,10 +30,9 @@ if TYPE_CHECKING:
 CIB_FILE = "/var/lib/pacemaker/cib/cib.xml"
 _SECONDS = 5.0
 _PRINTED = "create it with the command that site.yml prints"
-_REPLACE = "see docs/existing-pacemaker.md, 'Replace ocivip or IPaddr2'"
-_CREATE = f"{_PRINTED}; if another resource has the address, {_REPLACE}"
-# The agents whose stop takes an address off its interface, or deletes it in the cloud.
-_RIVALS = ("ocivip", "awsvip", "IPaddr", "IPaddr2", "IPv6addr")
+_CREATE = f"{_PRINTED}; if another resource has the address, {resources.REPLACE}"
+# The agents whose stop takes an address away. A deleted resource has no parameters by which to tell.
+_RIVALS = ("ocivip", "awsvip", "aws-vpc-move-ip", "IPaddr", "IPaddr2", "IPv6addr")
 _REMEDIES = {STANDBY: "pcs node unstandby {}", NO_QUORUM: "bring the other nodes back: see pcs quorum status"}
 _YOURS = untested("cluster", "quorum, fencing and constraints", "they are yours; test a failover with pcs node standby")
 
@@ -53,19 +54,19 @@ class ExistingPacemakerEngine(Engine):
         del mover
         (state,) = unit_property("ActiveState", "pacemaker.service")
         cib = crm_mon.parse(process.run(["cibadmin", "--query"], timeout=_SECONDS)) if state == "active" else _saved()
-        vital = _vital_resources(cib, config)
+        vital = resources.vital_resources(cib, config)
         found = [
             Obstacle(f"Pacemaker has no resource for group {group}", _CREATE, NO_RESOURCE, (group,))
             for group in config.groups
             if group not in vital.values()
         ]
-        findings = [_YOURS, *_rivals(cib, config, vital), *_fencing(cib, config)]
+        findings = [_YOURS, *resources.findings(cib, config), *_fencing(cib, config)]
         if state == "active":
             me = process.run(["crm_node", "--name"], timeout=_SECONDS).decode("utf-8", "replace").strip()
             status = crm_mon.query()
-            for each in crm_mon.find_obstacles(status, me, vital):
-                found.append(each._replace(remedy=_REMEDIES[each.kind].format(me)) if each.kind in _REMEDIES else each)
+            found += _obstacles(cib, status, me, vital)
             findings += _orphans(status)
+            findings += _simulated(cib, status, me) if vital and not found else ()
         elif vital:
             found += _stopped(state)
         else:
@@ -103,31 +104,31 @@ def _stopped(state: str) -> List[Obstacle]:
     return [standby, obstacle] if state == "inactive" else [obstacle]
 
 
-def _parameters(resource: "Element") -> Dict[str, str]:
-    return {pair.get("name", ""): pair.get("value", "") for pair in resource.iterfind("instance_attributes/nvpair")}
+def _obstacles(cib: "Element", status: "Element", me: str, vital: Dict[str, str]) -> Iterator[Obstacle]:
+    from cloudvip.engines.pacemaker.crm_mon import find_obstacles
+
+    # A constraint of the owner's is no fault. One that a move or a ban has left is easily forgotten.
+    for bans in status.iterfind("bans"):
+        bans[:] = [each for each in bans if each.get("id", "").startswith("cli-")]
+    for each in find_obstacles(status, me, vital):
+        yield each._replace(remedy=_REMEDIES[each.kind].format(me)) if each.kind in _REMEDIES else each
+    # Pacemaker keeps this result of a probe as a ban, and shows no failure.
+    for resource in cib.iterfind(f"status/node_state[@uname='{me}']//lrm_resource[@provider='cloudvip']"):
+        name = resource.get("id", "")
+        if name in vital and resource.find("lrm_rsc_op[@operation='monitor'][@rc-code='5']") is not None:
+            text = f"Pacemaker never starts {name} here, because it has probed it before the agent was installed"
+            yield Obstacle(text, f"pcs resource cleanup {name}", SETUP, (vital[name],))
 
 
-def _vital_resources(cib: "Element", config: Config) -> Dict[str, str]:
-    """Return the VIP group of each of our resources, of its resource group, and of the members that start before it."""
-    found: Dict[str, str] = {}
-    for parent in cib.iterfind("configuration//*[primitive]"):
-        members = parent.findall("primitive")
-        for index, resource in enumerate(members):
-            group = _parameters(resource).get("group", "")
-            if resource.get("provider") == "cloudvip" and group in config.groups:
-                needed = [parent, *members[:index]] if parent.tag == "group" else []
-                for each in (*needed, resource):
-                    found.setdefault(each.get("id", ""), group)
-    return found
+def _simulated(cib: "Element", status: "Element", me: str) -> List[Finding]:
+    """Return as untested the failovers to this node that the scheduler would not make, by the owner's rules."""
+    from cloudvip.engines.pacemaker.scheduler import Scheduler
 
-
-def _rivals(cib: "Element", config: Config, vital: Dict[str, str]) -> Iterator[Finding]:
-    """Yield a defect for each other resource that has a VIP of a group which has its own resource."""
-    addresses = {vip.address for name in vital.values() for vip in config.groups[name].vips}
-    for resource in cib.iterfind("configuration//primitive"):
-        for address in addresses.intersection(_parameters(resource).values()):
-            if resource.get("type") in _RIVALS:
-                yield defect(resource.get("id", ""), f"has {address} too, and its stop would take it away", _REPLACE)
+    try:
+        texts = [each.text for each in Scheduler(status, cib).failover_problems(me, is_fencing=False)]
+    except process.ProcessError as error:
+        return [untested("failover", "Pacemaker's scheduler cannot be asked", str(error))]
+    return [untested("failover", text, "your rules decide that; see pcs constraint --full") for text in texts]
 
 
 def _orphans(status: "Element") -> Iterator[Finding]:
@@ -138,6 +139,6 @@ def _orphans(status: "Element") -> Iterator[Finding]:
 
 
 def _fencing(cib: "Element", config: Config) -> Iterator[Finding]:
-    has_device = cib.find("configuration//primitive[@type='fence_cloudvip']") is not None
+    has_device = any(each.type == "fence_cloudvip" for each in resources.primitives(cib))
     if config.site.get("instances") and not has_device:
         yield warning("fencing", "Pacemaker has no device with the agent fence_cloudvip", _PRINTED)

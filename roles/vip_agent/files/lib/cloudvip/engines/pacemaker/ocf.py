@@ -12,7 +12,7 @@ from cloudvip.base import crash, process
 from cloudvip.base.clock import StallGuard
 from cloudvip.base.config import ConfigError, EngineKnows, is_group_name
 from cloudvip.base.model import Operation, Outcome, Result
-from cloudvip.base.state import FAILURES, State
+from cloudvip.base.state import AUDITED, FAILURES, MONITORED, State
 from cloudvip.core.events import record_failure
 from cloudvip.core.failures import CHECK
 from cloudvip.core.mover import Mover
@@ -34,6 +34,8 @@ _CODES = {
 
 # Seconds of Pacemaker's operation timeout that are reserved for cleaning up and reporting the result.
 _MARGIN = 4.0
+# Seconds: the age of the last audit that the monitor of depth 10 never reaches, and that monitor's timeout.
+_AUDIT_OVERDUE, _AUDIT_SECONDS = 80.0, 30.0
 _COROSYNC = "/etc/corosync/corosync.conf"
 # The prefixes of the state files with the group of each probed resource, and of the IDs that the playbook gives.
 _PROBED, _OWN_PREFIX = "resource-", "cloudvip-"
@@ -98,7 +100,7 @@ def _run(
     if action == "monitor" and interval == "0" and resource and result.outcome is not Outcome.NOT_RUNNING:
         with contextlib.suppress(OSError):
             mover.state.update(_PROBED + resource, {"group": group})
-    return _alternated(mover.state, f"monitor-{group}", action, interval, _CODES[result.outcome])
+    return _alternated(mover.state, MONITORED + group, action, interval, _CODES[result.outcome])
 
 
 def _probed_group(state: State, resource: str) -> str:
@@ -147,7 +149,7 @@ def _start(mover: Mover, group: str, environment: Mapping[str, str]) -> Result:
             return Result(Outcome.FAILED, problem)
         seconds -= mover.clock.monotonic() - began
     patience, engine_knows = PATIENCE, knows_by_revision(environment.get("OCF_RESKEY_revision"))
-    if _is_guest(mover):
+    if mover.is_guest():
         from cloudvip.engines.pacemaker.restart import prepare_start
 
         prepare_start(mover, group, environment.get("OCF_RESOURCE_INSTANCE", ""))
@@ -155,15 +157,9 @@ def _start(mover: Mover, group: str, environment: Mapping[str, str]) -> Result:
     return mover.claim(group, seconds, _unreachable_nodes, engine_knows=engine_knows, patience=patience)
 
 
-def _is_guest(mover: Mover) -> bool:
-    with contextlib.suppress(ConfigError):
-        return mover.config().has_foreign_engine
-    return False
-
-
 def _better_peers(mover: Mover, group: str, unserved: Set[str]) -> str:
     # The constraints of a cluster's owner expect that a started resource serves all of its VIPs.
-    if _is_guest(mover):
+    if mover.is_guest():
         return "another node"
     from cloudvip.engines.exchange import better_peers
     from cloudvip.engines.pacemaker.exchange import AttributeHealthExchange
@@ -193,9 +189,21 @@ def _monitor(mover: Mover, group: str, environment: Mapping[str, str]) -> Result
         # In the background, because a stop and the health checks must not wait for an API that is down.
         with contextlib.suppress(OSError):
             process.detach(lambda: retry(mover, group, _unreachable_nodes))
+    elif recurring and result.outcome is Outcome.SUCCESS and _is_audit_overdue(mover, group):
+        from cloudvip.core.audit import audit
+
+        with contextlib.suppress(OSError):
+            process.detach(lambda: audit(mover, group, _AUDIT_SECONDS, True, _unreachable_nodes))
     if recurring and result.outcome is Outcome.SUCCESS and os.path.exists(mover.checks_file):
         return _run_health_checks(mover, group, _seconds(environment, 20))
     return result
+
+
+def _is_audit_overdue(mover: Mover, group: str) -> bool:
+    """Return whether nothing audits a group. pcs drops the monitor of depth 10 if the user writes any monitor."""
+    claim, last = mover.state.held(group), mover.state.read(AUDITED + group) or {}
+    age = mover.clock.now() - last.get("at", max(claim.since.values(), default=0.0)) if claim else 0.0
+    return age > _AUDIT_OVERDUE and age > mover.pace("audit_interval", 0.0) + _AUDIT_OVERDUE
 
 
 def _run_health_checks(mover: Mover, group: str, seconds: float) -> Result:

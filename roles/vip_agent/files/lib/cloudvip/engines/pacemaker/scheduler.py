@@ -29,9 +29,9 @@ class FailoverProblem(NamedTuple):
 class Scheduler:
     """Simulates failovers on a copy of the live CIB. status: the output of crm_mon. All methods raise ProcessError."""
 
-    def __init__(self, status: ElementTree.Element) -> None:
+    def __init__(self, status: ElementTree.Element, cib: Optional[ElementTree.Element] = None) -> None:
         self._status = status
-        self._cib = crm_mon.parse(process.run(["cibadmin", "--query"], timeout=_SECONDS))
+        self._cib = crm_mon.parse(process.run(["cibadmin", "--query"], timeout=_SECONDS)) if cib is None else cib
         self._vips = {resource.get("id", "") for resource in crm_mon.vip_resources(status)}
         self._running: Dict[str, List[str]] = {}
         for resource in status.iter("resource"):

@@ -16,7 +16,7 @@ from cloudvip.clouds.driver import Location
 from cloudvip.core import checks
 from cloudvip.core.linger import permitted, would_answer_arp
 from cloudvip.core.mover import Mover
-from cloudvip.engines.engine import PERMANENT_KINDS
+from cloudvip.engines.engine import NO_RESOURCE, PERMANENT_KINDS
 from cloudvip.engines.registry import ENGINES, engine_status, quorum
 from cloudvip.report.doctor import (
     boot,
@@ -266,7 +266,8 @@ def _holders(node: ExaminedNode) -> Iterator[Finding]:
             elif mine:
                 text = f"{node.config.node_name(holder.owner)}, although this node has claimed it"
                 finding = warning if holder.maybe_stale else defect
-                yield finding(subject, text, f"wait a minute; if it lasts, {_WHERE}")
+                remedy = f"run: cloudvip release {name}" if _is_elsewhere(node, name) else _WHERE
+                yield finding(subject, text, f"wait a minute; if it lasts, {remedy}")
             elif node.mover.lingering.get(name):
                 yield ok(subject, "this node, where it lingers until another one has claimed it")
             else:
@@ -288,13 +289,18 @@ def _lingering(node: ExaminedNode) -> Iterator[Finding]:
         yield warning(name, text, remedy)
 
 
-def _stale_remedy(node: ExaminedNode, group: str) -> str:
-    """Advise a release only if it takes no VIP from a node that serves it: a release concerns the whole group."""
+def _is_elsewhere(node: ExaminedNode, group: str) -> bool:
+    """Return whether a release, which concerns the whole group, would take away no VIP that this node serves."""
     places = (node.locations.get(vip.address) for vip in node.config.groups[group].vips)
-    is_idle = all(place and place.presence is Presence.ELSEWHERE and not place.maybe_stale for place in places)
-    if node.mover.state.has_claim(group):
+    return all(place and place.presence is Presence.ELSEWHERE and not place.maybe_stale for place in places)
+
+
+def _stale_remedy(node: ExaminedNode, group: str) -> str:
+    # Without a resource of ours, the address belongs to one of the cluster's owner.
+    is_owners = any(each.kind == NO_RESOURCE and group in each.groups for each in node.engine_status.obstacles)
+    if is_owners or node.mover.state.has_claim(group):
         return PLAYBOOK
-    return f"cloudvip release {group}" if is_idle else f"it may be in use here: {_WHERE}"
+    return f"cloudvip release {group}" if _is_elsewhere(node, group) else f"it may be in use here: {_WHERE}"
 
 
 def _stale(node: ExaminedNode) -> Iterator[Finding]:
