@@ -18,6 +18,7 @@ from .._base.types import Model
 from .._engines.keepalived import owner
 from .._engines.keepalived.instances import keepalived_first_groups, keepalived_instances
 from .._engines.keepalived.transition import RunningKeepalived, plan_transition
+from .._inventory.inputs import facts_of
 from .role import Result, RolePlanner
 
 # Seconds between keepalived's checks of the consumer.
@@ -143,6 +144,8 @@ def preflight_keepalived(task: Action) -> Result:
     role.refuse_foreign()
     template = Path(task.variables["role_path"], "templates", "keepalived.conf.j2")
     owner.check_added_lines(task.node, role.conf, template.read_text(encoding="utf-8"))
+    if former := facts_of([task.node], task.hostvars, {})[task.node].get("site", {}).get("groups"):
+        owner.check_renamed_groups(task, role.model, former)
     return role.ownership()
 
 

@@ -8,10 +8,3 @@
     role: pacemaker
     state: absent
   register: pacemaker_removed
-
-# A later cluster on this node would switch to that key.
-- name: Remove | Delete a new authkey that no run has installed
-  ansible.builtin.file:
-    path: /etc/corosync/authkey.new
-    state: absent
-  when: pacemaker_removed is changed  # noqa: no-handler

@@ -5,11 +5,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from typing import Any
 
 from ..._base.action import Action
 from ..._base.problems import RefusalError
+from ..._base.types import Model
 from .lines import MARK, keepalived_own_lines
 
 _PATHS = {"conf": "/etc/keepalived/keepalived.conf", "consumer": "/etc/systemd/system/cloudvip-vrrp.service"}
@@ -61,3 +62,21 @@ def check_added_lines(node: str, conf: str, template: str) -> None:
             "/etc/keepalived/conf.d/own.conf. They stay there, and keepalived reads them from this run on.",
         ]
         raise RefusalError("\n".join(lines))
+
+
+def check_renamed_groups(task: Action, model: Model, former: Mapping[str, Sequence[str]]) -> None:
+    """Raise RefusalError if a group whose VIPs get another name has files of the user's, which nothing would read.
+
+    :param former: the addresses of each group on the node
+    """
+    groups = {vip["address"]: group["name"] for group in model["groups"] for vip in group["vips"]}
+    for old in sorted(former.keys() - set(groups.values())):
+        if new := next((groups[address] for address in former[old] if address in groups), ""):
+            source, target = (f"/etc/keepalived/conf.d/{name}" for name in (old, new))
+            found = task.command(["find", source, "-maxdepth", "1", "-name", "*.conf", "!", "-name", "cloudvip.conf"])
+            if files := found["stdout"].splitlines():
+                raise RefusalError(
+                    f"cloudvip_vips: the VIPs of group '{old}' are to be in '{new}', for which keepalived would not "
+                    f"read {', '.join(files)}. On {task.node}, move that to {target}, or give it another ending than "
+                    ".conf. Nothing was touched."
+                )

@@ -35,6 +35,7 @@ READ_ONLY_COMMANDS = {
         "cat",
         "crm_node --list",
         "crm_node --name",
+        "find",
         "ls /etc/cloudvip/conntrackd",
         "systemctl is-active",
         "test -e",

@@ -3,8 +3,10 @@
 
 from __future__ import annotations
 
+import contextlib
 import re
 from pathlib import Path
+from types import SimpleNamespace
 from typing import Any
 
 import pytest
@@ -14,6 +16,7 @@ from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines.keepalived.in
     keepalived_instances,
 )
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines.keepalived.lines import keepalived_own_lines
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines.keepalived.owner import check_renamed_groups
 
 ALL = ["down_timer_adverts"]
 TEMPLATE = (Path(__file__).parents[5] / "templates/keepalived/keepalived.conf.j2").read_text()
@@ -227,3 +230,16 @@ def test_each_line_of_the_keepalived_conf_template_is_known_so_it_is_not_taken_f
 
     assert "vrrp_script cloudvip_consumer {" in written.splitlines()
     assert keepalived_own_lines({"n1": written}, "") == []
+
+
+@pytest.mark.parametrize(
+    ("former", "files", "is_refused"),
+    [({"old": ["a"]}, "own.conf", True), ({"old": ["a"]}, "", False), ({"old": ["z"], "web": ["a"]}, "x.conf", False)],
+    ids=["renamed", "renamed without own files", "removed"],
+)
+def test_a_rename_is_refused_if_keepalived_would_no_longer_read_the_users_files(former, files, is_refused):
+    task = SimpleNamespace(node="n1", command=lambda _: {"stdout": files})
+    model = {"groups": [{"name": "web", "vips": [{"address": "a"}]}]}
+
+    with pytest.raises(RefusalError, match=r"own\.conf.*conf\.d/web") if is_refused else contextlib.nullcontext():
+        check_renamed_groups(task, model, former)
