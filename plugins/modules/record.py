@@ -38,7 +38,7 @@ options:
     elements: path
     default: []
   trees:
-    description: Directories that a removal deletes with all their contents.
+    description: Paths that a removal deletes whatever they contain.
     type: list
     elements: path
     default: []

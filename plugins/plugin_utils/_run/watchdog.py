@@ -15,18 +15,17 @@ from .lock import FILE, TERM
 _AWAIT_END = f"""sleep {TERM}
 while test "$(sed -n 2p {FILE})" -gt "$(cut -d. -f1 /proc/uptime)"; do sleep 5; done 2>/dev/null
 """
-_START = """systemctl is-active --quiet "$1" || exit 0
-systemctl stop "cloudvip-resume-$1" 2>/dev/null
-unit=$1 && shift && exec systemd-run --quiet --collect --unit "cloudvip-resume-$unit" --property "PartOf=$unit" "$@"
-"""
 
 
 def arm_watchdog(task: Action, *, unit: str, script: str, arguments: list[str]) -> dict[str, Any]:
     """Run a shell script on the node once no playbook holds the lock, unless `unit` has stopped by then. Needs root."""
-    if not task.check_mode:
+    name = f"cloudvip-resume-{unit}"
+    if not task.check_mode and task.command(["systemctl", "is-active", unit])["rc"] == 0:
+        # An earlier run's watchdog may still be waiting.
+        task.command(["systemctl", "stop", name])
         # systemd would expand the variables.
-        line = (_AWAIT_END + script).replace("$", "$$")
-        answer = task.command(["sh", "-c", _START, "sh", unit, "/bin/sh", "-c", line, "sh", *arguments])
+        shell = ["/bin/sh", "-c", (_AWAIT_END + script).replace("$", "$$"), "sh", *arguments]
+        answer = task.command(["systemd-run", "--quiet", "--collect", "--unit", name, f"-pPartOf={unit}", *shell])
         if answer["rc"] != 0:
             raise RefusalError(f"systemd-run: {answer['stderr'] or answer['stdout']}")
     return {}

@@ -2,6 +2,7 @@
 - name: Stop | Have the node start cloudvip-vrrp.service again if this run ends while keepalived runs
   cloudvip.ha.call:
     function: arm_watchdog
+    runs: [systemctl stop, systemd-run --quiet]
     unit: keepalived.service
     script: systemctl start cloudvip-vrrp.service
     arguments: []

@@ -6,6 +6,9 @@
       - /etc/corosync/corosync.conf
       - /etc/corosync/corosync.conf.dist
       - /etc/corosync/authkey
+    # If a user leaves this file, a later cluster on the node would switch to that key.
+    trees:
+      - /etc/corosync/authkey.new
     contents:
       - /etc/corosync/qdevice/net
       - /var/lib/corosync

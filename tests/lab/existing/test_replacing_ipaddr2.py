@@ -147,10 +147,12 @@ def test_the_swap_and_the_way_back_work_with_pcs_0_12_and_pacemaker_3(cluster):
 @pytest.mark.soak
 @on_bare(IPADDR2)
 def test_an_address_that_the_cloud_does_not_know_gets_a_remedy_and_is_swapped_with_crmsh(cluster):
-    cluster.sh("n1", "apt-get install --yes --no-install-recommends crmsh")
+    # The cloud would drop all that the node sends from such an address.
+    cluster.sh("n1", "pcs resource disable source --wait && apt-get install --yes --no-install-recommends crmsh")
     with untouched(cluster):
         failed = cluster.play("site.yml", "-e", "vip_agent_verify_timeout=5")
-    cluster.sh("n1", re.search(r"on n1, run there: (cloudvip claim \w+)", failed.output)[1])
+    assert "on n1, run there: cloudvip claim main" in failed.output, failed.output[-3000:]
+    cluster.sh("n1", "cloudvip claim main && pcs resource enable source --wait")
     cluster.run("site.yml")
     swap(cluster, "crmsh")
     move_three_times(cluster)

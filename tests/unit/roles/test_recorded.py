@@ -37,7 +37,6 @@ WRITTEN = re.compile(
 )
 EXCUSED = {
     "/var/lib/selinux/*/active/modules/400/cloudvip_keepalived": "semodule keeps it, and `remove` calls semodule",
-    "/etc/corosync/authkey.new": "the user creates it, and the run deletes it",
     "/var/lib/pacemaker/outdated": "it is watched",
     "{{ __oci_cli_old.path }}": "it is in the noted directory of the CLI",
     "/proc/sys/net/netfilter/nf_conntrack_tcp_be_liberal": "a module of the kernel goes at the next boot",

@@ -19,7 +19,7 @@ _NEIGHBOURS = ("IPsrcaddr", "Route", "portblock", "nfsnotify", "SendArp", "pgsql
 _OWN_ADDRESS = ("ip", "ipv6addr", "secondary_private_ip", "alias_ip", "address")
 
 
-class Primitive(NamedTuple):
+class OwnersResource(NamedTuple):
     """A resource, together with what it inherits from its template."""
 
     id: str
@@ -29,14 +29,14 @@ class Primitive(NamedTuple):
     is_monitored: bool
 
 
-def _primitive(cib: "Element", element: "Element") -> Primitive:
+def _primitive(cib: "Element", element: "Element") -> OwnersResource:
     templates = [
         each for each in cib.iterfind("configuration/resources/template") if each.get("id") == element.get("template")
     ]
     parts = [*templates, element]
     pairs = (pair for each in parts for pair in each.iterfind("instance_attributes/nvpair"))
     monitors = (op for each in parts for op in each.iterfind("operations/op[@name='monitor']"))
-    return Primitive(
+    return OwnersResource(
         element.get("id", ""),
         parts[0].get("provider", ""),
         parts[0].get("type", ""),
@@ -46,11 +46,11 @@ def _primitive(cib: "Element", element: "Element") -> Primitive:
     )
 
 
-def primitives(cib: "Element") -> Iterator[Primitive]:
+def primitives(cib: "Element") -> Iterator[OwnersResource]:
     return (_primitive(cib, each) for each in cib.iterfind("configuration//primitive"))
 
 
-def _group_of(resource: Primitive, config: Config) -> str:
+def _group_of(resource: OwnersResource, config: Config) -> str:
     group = resource.parameters.get("group", "")
     return group if resource.provider == "cloudvip" and group in config.groups else ""
 
