@@ -345,6 +345,7 @@ def reference(roles: list[Path]) -> str:
             *(f"| `{name}` | {does} |" for name, does in playbooks().items()),
             "",
             "Some take variables with `-e`: [`cloudvip_break_lock`](operations.md#the-lock), "
+            "[`move_to`, `move_group` and `move_force`](moves.md#move-a-group), "
             "[`cloudvip_removed_node`](operations.md#remove-a-node), [`maintenance_*`](operations.md#maintenance), "
             "[`cloudvip_teardown`](operations.md#remove-a-cluster), [`drill_*`](operations.md#try-a-failover) "
             "and [`report_*`](diagnosis.md#report-a-bug).",

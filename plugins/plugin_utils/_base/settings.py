@@ -59,7 +59,8 @@ class Settings:
 
     engine: str = setting(
         "pacemaker",
-        "The program that decides which node serves a VIP group.",
+        "The program that decides which node serves a VIP group: `pacemaker`, `keepalived`, `external` or "
+        "`existing_pacemaker`.",
         has_parser=True,
     )
     cloud: str = setting(

@@ -26,7 +26,7 @@ argument_specs:
         # begin of what `make reference` writes from plugins/plugin_utils/_base/settings.py
         node_engine:
           description: >-
-            The program that decides which node serves a VIP group.
+            The program that decides which node serves a VIP group: `pacemaker`, `keepalived`, `external` or `existing_pacemaker`.
           type: str
           default: "pacemaker"
         node_cloud:
