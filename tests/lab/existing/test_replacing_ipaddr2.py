@@ -157,3 +157,4 @@ def test_an_address_that_the_cloud_does_not_know_gets_a_remedy_and_is_swapped_wi
     swap(cluster, "crmsh")
     move_three_times(cluster)
     assert "All is well" in cluster.verdict()
+    run_steps(cluster, *documented("Back out", "crmsh"))
