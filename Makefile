@@ -149,7 +149,7 @@ lint: ruff
 	antsibull-changelog lint
 	tools/reference.py --check
 	pre-commit validate-config
-	shellcheck tools/bootstrap tools/in-lab tools/opentofu tools/screenshot .ci/run playbooks/files/hetzner-floating-ip lab/nodes/rootfs/*.sh lab/nodes/enterprise/*.sh
+	shellcheck tools/bootstrap tools/in-lab tools/opentofu tools/screenshot .ci/run playbooks/files/hetzner-floating-ip roles/pacemaker/files/resume.sh lab/nodes/rootfs/*.sh lab/nodes/enterprise/*.sh
 	codespell
 
 unit: test-tools
