@@ -263,6 +263,7 @@ def test_regrouped_vips_are_released_with_their_old_group_until_keepalived_knows
     assert holder.has(POD1["address"]) is engine_knows
 
 
+@pytest.mark.usefixtures("root")
 @pytest.mark.parametrize(("place", "is_dropped"), [({}, True), ({"maybe_stale": True}, False), ({"owner": ""}, False)])
 def test_an_adoption_is_dropped_only_if_another_node_certainly_has_its_vips(holder, monkeypatch, place, is_dropped):
     holder.regroup(REGROUPED["renamed"])
