@@ -78,6 +78,9 @@ def test_the_standby_reboots_without_loss_and_could_take_over(cluster):
 @on(WITH_POD)
 def test_a_pod_that_is_detached_from_all_nodes_costs_no_other_customer_and_a_run_attaches_it_again(cluster):
     old, standby = cluster.holder, cluster.standby
+    # New VNICs join the security group with the customer's rules only if the POD names it.
+    vnic = cluster.lab.network().get_vnic(cluster.control.status().node(old).vnics[-1].vnic_id).data
+    cluster.settings["cloudvip_pods"][0]["nsg_ids"] = vnic.nsg_ids
 
     with Traffic(cluster, without=[POD3]) as traffic, held_connections(cluster, 20) as connections:
         detach_pod(cluster, "pod3")

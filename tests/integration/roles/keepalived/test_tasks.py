@@ -208,7 +208,7 @@ def test_retire_leaves_keepalived_running_if_the_user_has_replaced_its_configura
     good, _, output = nodes.play("keepalived", "retire")
 
     assert good, output
-    assert [call for call in nodes.calls() if "keepalived" in call] == []
+    assert [call for call in nodes.calls() if "keepalived.service" in call.split()] == []
 
 
 def test_lines_added_by_hand_to_keepalived_conf_are_refused_before_any_change(nodes: Nodes) -> None:

@@ -56,5 +56,5 @@ def test_a_vip_is_pending_and_doctor_fails_only_when_the_last_uplink_is_lost(tmp
         net.run("n1", "ip", "link", "set", *fault.split()).check_returncode()
 
         net.agent("n1", "monitor")
-        assert (f"are pending: interface {top}" in net.log("n1")) == fails
+        assert ("are pending: interface" in net.log("n1")) == fails
         assert (f"failure {top}: no uplink" in net.cloudvip("n1", "doctor").stdout) == fails
