@@ -2,6 +2,7 @@
 """The commands that the connection sync service sends to conntrackd, of which each peer (a and b) has one."""
 
 import json
+import os
 
 import pytest
 from cloudvip.base.model import Claim
@@ -273,3 +274,48 @@ def test_the_holder_resends_all_connections_well_before_they_expire_on_a_standby
     node.run(130)
 
     assert node.told.count(("a", "-B")) == 3
+
+
+@pytest.fixture
+def queries(node, monkeypatch, tmp_path):
+    """The daemons that were asked for their counts. Each has a socket in `tmp_path`, named after its peer."""
+    asked, counts = [], Conntrackd.counts
+    monkeypatch.setattr("cloudvip.core.router.conntrackd._SOCKET", str(tmp_path / "{}"))
+    for name in PEERS:
+        (tmp_path / name).touch()
+    node.restart()
+    monkeypatch.setattr(Conntrackd, "counts", lambda daemon: (asked.append(daemon), counts(daemon))[1])
+    node.cached["a"] = 500
+    node.run(10, a=500)
+    asked.clear()
+    return asked
+
+
+def test_a_standby_rarely_asks_conntrackd_while_the_counts_agree(node, queries):
+    node.run(60, a=510)
+
+    assert (len(queries), node.status["problem"]) == (3 * len(PEERS), "")
+
+
+@pytest.mark.usefixtures("queries")
+@pytest.mark.parametrize("change", ["more connections", "stopped", "restarted"])
+def test_a_calm_standby_notices_a_change_in_the_next_round(node, tmp_path, change):
+    if change == "stopped":
+        (tmp_path / "b").unlink()
+        node.dead.add("b")
+    elif change == "restarted":
+        os.utime(tmp_path / "a", (1, 1))
+        node.cached["a"] = 0
+
+    node.run(2, a=900 if change == "more connections" else 500)
+
+    assert ("does not answer" if change == "stopped" else "the same connections") in node.status["problem"]
+
+
+@pytest.mark.usefixtures("queries")
+def test_a_calm_standby_commits_the_connections_that_it_has_got_since_it_last_asked(node):
+    node.cached["b"] = 5
+    node.claim(complete=False)
+    node.run(0.5)
+
+    assert set(node.commands("-c")) == {("a", "-c"), ("b", "-c")}

@@ -12,22 +12,30 @@ NETLINK_XFRM, NETLINK_NETFILTER = 6, 12
 _GROUPS = MappingProxyType({socket.NETLINK_ROUTE: 0x1 | 0x10 | 0x40 | 0x80 | 0x800000, NETLINK_NETFILTER: 0x40})
 # A subscription to link and IPv4 address events only.
 INTERFACES: Mapping[int, int] = {socket.NETLINK_ROUTE: 0x1 | 0x10}
+# Also IPv6 addresses (0x100), routes (0x400) and rules (0x40000).
+WITH_IPV6: Mapping[int, int] = {**_GROUPS, socket.NETLINK_ROUTE: _GROUPS[socket.NETLINK_ROUTE] | 0x40500}
 # A router also watches the XFRM policies. Libreswan flushes all of them when it starts or stops.
 WITH_POLICIES: Mapping[int, int] = {**_GROUPS, NETLINK_XFRM: 0x8}
 
 
 class NetlinkWatcher:
-    """A netlink subscription that collects events from its creation, or from the last wait()."""
+    """A netlink subscription that collects events from its creation, or from the last wait().
+
+    problem: why some events will not arrive, so that the caller has to poll; empty if all will.
+    """
 
     def __init__(self, subscribed: Mapping[int, int] = _GROUPS) -> None:
         self.channels: List[socket.socket] = []
+        self.problem = ""
         for protocol, groups in subscribed.items():
-            # Skip a protocol that the kernel lacks: without nftables, there is no table to watch.
-            with contextlib.suppress(OSError):
+            try:
                 channel = socket.socket(socket.AF_NETLINK, socket.SOCK_RAW, protocol)
                 channel.bind((0, groups))
-                channel.setblocking(False)
-                self.channels.append(channel)
+            except OSError as error:
+                self.problem = f"cannot subscribe to the events of netlink protocol {protocol}: {error}"
+                continue
+            channel.setblocking(False)
+            self.channels.append(channel)
 
     def wait(self, seconds: float) -> bool:
         """Wait up to `seconds` for a netlink event, and return whether one arrived."""

@@ -1,12 +1,14 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Control the conntrackd instance that synchronizes tracked connections with one peer, and caches the peer's."""
 
+import os
 import re
-from typing import NamedTuple
+from typing import NamedTuple, Optional
 
 from cloudvip.base import process
 
 _CONFIGURATION = "/etc/cloudvip/conntrackd/{}.conf"
+_SOCKET = "/run/cloudvip-conntrackd-{}/socket"
 # Timeout of a conntrackd command, in seconds. Committing a full connection table takes several seconds.
 _SECONDS = 30.0
 
@@ -23,10 +25,18 @@ class ConnectionCounts(NamedTuple):
 
 
 class Conntrackd:
-    """Client of the conntrackd instance for one peer. All methods raise ProcessError."""
+    """Client of the conntrackd instance for one peer. Its commands raise ProcessError."""
 
     def __init__(self, peer: str) -> None:
         self._configuration = _CONFIGURATION.format(peer)
+        self._socket = _SOCKET.format(peer)
+
+    def started_at(self) -> Optional[int]:
+        """Return when the daemon has created its socket, or None if it does not run. This starts no process."""
+        try:
+            return os.stat(self._socket).st_mtime_ns
+        except OSError:
+            return None
 
     def _run(self, *arguments: str) -> str:
         return process.run(["conntrackd", "-C", self._configuration, *arguments], timeout=_SECONDS).decode(

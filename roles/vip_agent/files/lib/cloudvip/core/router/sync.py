@@ -11,7 +11,7 @@ import json
 import os
 import select
 import socket
-from typing import Any, Callable, Dict, List, NamedTuple, NoReturn, Optional
+from typing import Any, Callable, Dict, List, NamedTuple, NoReturn, Optional, Tuple
 
 from cloudvip.base.config import ConfigError
 from cloudvip.base.model import LINGER
@@ -30,6 +30,8 @@ REPORT = "router-sync"
 RUNNING = "router-sync."
 # Seconds: the interval between rounds, and the time without a heartbeat after which a peer no longer counts as holder.
 ROUND, SILENCE = 2.0, 5.0
+# Seconds for which conntrackd's counts are reused while they agree with the holder's. Each query starts a process.
+_CALM_INTERVAL = 20.0
 # Seconds after a claim at which the new holder commits the cached connections. The old holder accepts connections until
 # traffic switches over, which may be after the cloud's API has responded.
 _COMMITS = (0.0, 1.0, 2.0, 3.0)
@@ -80,6 +82,8 @@ class Synchronizer:
         self._holder: Optional[str] = None
         # By peer from which a full resync was requested: its daemon's change counter in the last round.
         self._resyncs: Dict[str, int] = {}
+        # The counts that a round may reuse, the situation in which they were read, and until when they count.
+        self._reusable: Tuple[Dict[str, ConnectionCounts], object, float] = ({}, None, now)
 
     def receive_heartbeat(self, message: bytes, address: str) -> None:
         """Record a holder's heartbeat. Malformed messages and unknown senders are ignored."""
@@ -153,8 +157,7 @@ class Synchronizer:
         mover, group = self._mover, self._sync.group
         self._problems.clear()
         self._unknown.clear()
-        counts, now = self._counts(), mover.clock.monotonic()
-        holders = {name: heartbeat for name, heartbeat in self._heartbeats.items() if now - heartbeat.at < SILENCE}
+        counts, now, holders = self._recent_counts(), mover.clock.monotonic(), self._holders()
         report: Dict[str, Any] = {"holder": None, "known": None, "of_holder": None}
         settled = False
         # A change counter that has dropped means that the daemon was restarted and needs a new full resync.
@@ -189,6 +192,25 @@ class Synchronizer:
         report.update(settled=settled, behind_seconds=now - self._synchronized_at, unknown=dict(self._unknown))
         report.update(at=mover.clock.monotonic(), problems=dict(self._problems), commit_seconds=self._commit_seconds)
         mover.state.write(REPORT, report)
+
+    def _holders(self) -> Dict[str, Heartbeat]:
+        now = self._mover.clock.monotonic()
+        return {name: heartbeat for name, heartbeat in self._heartbeats.items() if now - heartbeat.at < SILENCE}
+
+    def _recent_counts(self) -> Dict[str, ConnectionCounts]:
+        """Return the last counts while they agree with the holder's and nothing has changed, or else new ones."""
+        mover, holders = self._mover, self._holders()
+        started = [daemon.started_at() for daemon in self._daemons.values()]
+        # A holder's count can only change together with the kernel's.
+        tracked = sysctl("../netfilter/nf_conntrack_count") if mover.state.has_claim(self._sync.group) else None
+        situation = (started, tracked, {name: heartbeat.settled for name, heartbeat in holders.items()})
+        counts, before, until = self._reusable
+        is_calm = situation == before and all(started) and len(counts) == len(started) and tracked != ""
+        agree = is_calm and not any(differs(counts[name].cached, each.connections) for name, each in holders.items())
+        if not agree or mover.clock.monotonic() >= until:
+            counts = self._counts()
+            self._reusable = counts, situation, mover.clock.monotonic() + _CALM_INTERVAL
+        return counts
 
     def _send_all(self) -> None:
         self._sent_at = self._mover.clock.monotonic()
@@ -256,6 +278,8 @@ class Synchronizer:
             self._run_on(name, command)
 
     def _run_on(self, name: str, command: Callable[[Conntrackd], None]) -> None:
+        # Any command may change the counts.
+        self._reusable = ({}, None, 0.0)
         try:
             command(self._daemons[name])
         except ProcessError as error:

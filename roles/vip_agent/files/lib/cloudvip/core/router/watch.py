@@ -6,20 +6,22 @@ import os
 import re
 import signal
 import sys
-from typing import NoReturn
+from typing import NoReturn, Tuple
 
 from cloudvip.base import process, systemd
+from cloudvip.base.clock import Deadline
 from cloudvip.base.config import ConfigError
-from cloudvip.base.netdev import NetdevError, name_of
+from cloudvip.base.netdev import NetdevError, name_of, sysctl
 from cloudvip.base.netlink import WITH_POLICIES, NetlinkWatcher
 from cloudvip.core.mover import Mover
-from cloudvip.core.router import ipsec, kernel, rules
+from cloudvip.core.router import ipsec, kernel, legacy, rules
 from cloudvip.core.router.purge import purge_untranslated
 from cloudvip.core.router.settings import routing_of
 
-# Seconds: the minimum and maximum interval between repairs. Netlink events come in bursts, and never stop on a node
-# with a routing daemon.
-_PAUSE, _MAX_PAUSE = 0.5, 5.0
+# Seconds: the minimum interval between repairs. Netlink events come in bursts, and never stop with a routing daemon.
+_PAUSE = 0.5
+# Seconds between two looks at what causes no event, and between two repairs if nothing seems to have changed.
+_POLL, _SAFETY_NET = 5.0, 120.0
 PROGRAM = "/usr/lib/cloudvip/cloudvip.zip"
 _ERRORS = (ConfigError, NetdevError, process.ProcessError, OSError)
 
@@ -38,41 +40,64 @@ def repair(mover: Mover, only_table: bool = False) -> str:
 def watch(mover: Mover) -> NoReturn:
     """Run the service that keeps the router's routes and nftables table in place, until SIGTERM."""
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(0))
-    installed = _installed_at()
+    installed = _modified_at(PROGRAM)
     try:
         _keep_repairing(mover)
     finally:
         # Open the gate if the program was replaced. The unit runs `router apply` next, and an older version would load
         # a table that marks no packets, so the gate would block everything.
-        if _installed_at() != installed:
+        if _modified_at(PROGRAM) != installed:
             kernel.open_gate(mover)
 
 
-def _installed_at() -> int:
+def _modified_at(path: str) -> int:
     with contextlib.suppress(OSError):
-        return os.stat(PROGRAM).st_mtime_ns
+        return os.stat(path).st_mtime_ns
     return 0
 
 
 def _keep_repairing(mover: Mover) -> NoReturn:
-    """Repair the router's state whenever the kernel reports a change, and at least every few seconds."""
+    """Repair the router's state after each change, and every few seconds while a repair or the subscription fails."""
     changes = NetlinkWatcher(WITH_POLICIES)
-    problem = repair(mover)
+    if changes.problem:
+        mover.log.warning(f"router: {changes.problem}; checking every {_POLL:g} s instead")
+    inputs, problem = _inputs(mover), repair(mover)
     systemd.notify("READY=1")
-    logged, dropped = "", 0
+    logged, dropped, is_due, safety_net = "", 0, True, Deadline(mover.clock, _SAFETY_NET)
     while True:
         try:
-            dropped = _purge_after_drops(mover, dropped)
+            if is_due or mover.state.claimed_groups() or mover.lingering.groups():
+                dropped = _purge_after_drops(mover, dropped)
         except _ERRORS as error:
             problem = problem or str(error)
         if problem and problem != logged:
             mover.log.warning(f"router: {problem}")
         logged = problem
         mover.clock.sleep(_PAUSE)
-        changes.wait(_MAX_PAUSE)
-        # In maintenance, leave manual changes alone. Restore only the nftables table, because it isolates the
-        # customers.
-        problem = repair(mover, only_table=bool(mover.maintenance.in_force()))
+        has_event = changes.wait(_POLL)
+        before, inputs = inputs, _inputs(mover)
+        is_due = bool(has_event or inputs != before or problem or changes.problem) or safety_net.remaining() <= 0
+        if is_due:
+            # In maintenance, leave manual changes alone. Restore only the nftables table, because it isolates the
+            # customers.
+            problem = repair(mover, only_table=bool(mover.maintenance.in_force()))
+            safety_net = Deadline(mover.clock, _SAFETY_NET)
+
+
+def _inputs(mover: Mover) -> Tuple[object, ...]:
+    """Return what a repair depends on, and what can change without a netlink event. This starts no process."""
+    state = mover.state
+    try:
+        return (
+            _modified_at(mover.config_file),
+            mover.maintenance.in_force(),
+            [kernel.claimed_at(mover, group) for group in state.claimed_groups()],
+            state.read(kernel.SETTLED),
+            sysctl("../netfilter/nf_conntrack_max"),
+            legacy.is_service_running(state),
+        )
+    except OSError as error:
+        return (error,)
 
 
 def _purge_after_drops(mover: Mover, before: int) -> int:
