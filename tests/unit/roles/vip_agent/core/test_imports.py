@@ -49,6 +49,11 @@ assert main(["vips", "monitor"], environment, io.StringIO(), io.StringIO(), make
 print(*{"cloudvip.core.checks"} & set(sys.modules))
 """
 
+_RESOURCE_AGENT = """
+import cloudvip.engines.pacemaker.ocf
+print(*(name for name in sys.modules if name.startswith("cloudvip.clouds")))
+"""
+
 _CHECK = """
 import io
 from cloudvip import cli
@@ -60,6 +65,6 @@ print(*loaded | {"ssl", "http", "email", "urllib", "random", "socket", "subproce
 """
 
 
-@pytest.mark.parametrize("program", [_MONITOR_AND_RELEASE, _RECURRING_MONITOR, _CHECK])
+@pytest.mark.parametrize("program", [_MONITOR_AND_RELEASE, _RECURRING_MONITOR, _RESOURCE_AGENT, _CHECK])
 def test_monitor_release_and_check_load_no_unneeded_modules(tmp_path: Path, program: str) -> None:
     assert run_alone(program, str(tmp_path)) == "\n"

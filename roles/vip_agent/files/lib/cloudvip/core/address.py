@@ -6,14 +6,16 @@ trusted until the address is back or the playbook has configured the new one.
 """
 
 import contextlib
-from typing import NamedTuple, Optional, Sequence
+from typing import TYPE_CHECKING, NamedTuple, Optional, Sequence
 
 from cloudvip.base.clock import Clock, Deadline
 from cloudvip.base.config import Config
 from cloudvip.base.model import Presence, Vip
 from cloudvip.base.netdev import Interface
 from cloudvip.base.state import State
-from cloudvip.clouds.driver import Driver
+
+if TYPE_CHECKING:
+    from cloudvip.clouds.driver import Driver
 
 # The `kind` of the finding that `cloudvip doctor` reports for a lost node address.
 ADDRESS = "address"
@@ -100,7 +102,7 @@ def lost_heartbeat(config: Config, interfaces: Sequence[Interface]) -> str:
     return "" if has_link else f"the link with this node's address {own} is down"
 
 
-def is_abandoned(driver: Driver, vips: Sequence[Vip], clock: Clock) -> bool:
+def is_abandoned(driver: "Driver", vips: Sequence[Vip], clock: Clock) -> bool:
     """Return whether no other machine answers for the VIPs, so that a node without its own address may serve them.
 
     Only a plain network can prove this. A cloud drops probes from an address that it has not assigned.
@@ -111,7 +113,7 @@ def is_abandoned(driver: Driver, vips: Sequence[Vip], clock: Clock) -> bool:
     return all(place.presence is Presence.HERE and not place.contested and not place.rival for place in places)
 
 
-def is_taken_over(driver: Driver, vips: Sequence[Vip], clock: Clock) -> bool:
+def is_taken_over(driver: "Driver", vips: Sequence[Vip], clock: Clock) -> bool:
     """Return whether another node answers for any of the VIPs, even if this node answers too."""
     places = driver.locate(vips, Deadline(clock, _SECONDS)).values()
     return any(place.presence is Presence.ELSEWHERE or place.contested for place in places)

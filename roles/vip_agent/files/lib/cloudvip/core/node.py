@@ -2,7 +2,7 @@
 """This node as the operations on its VIP groups see it: its configuration, state, interfaces, cloud and log."""
 
 import contextlib
-from typing import Any, Callable, Dict, List, Optional, Sequence, Set
+from typing import TYPE_CHECKING, Any, Callable, Dict, List, Optional, Sequence, Set
 
 from cloudvip.base.clock import Clock, Deadline
 from cloudvip.base.config import CHECKS_FILE, CONFIG_FILE, Config, ConfigError
@@ -10,15 +10,15 @@ from cloudvip.base.log import Log
 from cloudvip.base.model import Cause, Group, Operation, Presence, Result
 from cloudvip.base.netdev import Interface, Netdev, NetdevError, link_faults
 from cloudvip.base.state import CLAIMS, DURABLE_DIRECTORY, MONITORED, State
-from cloudvip.clouds import connect
-from cloudvip.clouds.driver import Driver
-from cloudvip.core.config_file import load
 from cloudvip.core.evidence import Evidence, latest_evidence
 from cloudvip.core.failures import Failures
 from cloudvip.core.linger import Lingering
 from cloudvip.core.maintenance import Maintenance
 from cloudvip.core.turns import Turn
 from cloudvip.core.withheld import Withheld
+
+if TYPE_CHECKING:
+    from cloudvip.clouds.driver import Driver
 
 # Seconds: the timeout of a probe for other holders, and how long new VIPs are announced to the neighbours.
 PROBE_SECONDS, ANNOUNCE_SECONDS = 10.0, 5.0
@@ -34,7 +34,7 @@ class LocalNode:
         netdev: Optional[Netdev] = None,
         log: Optional[Log] = None,
         clock: Optional[Clock] = None,
-        connect: Callable[[Config, State, Clock], Driver] = connect,
+        connect: Optional[Callable[[Config, State, Clock], "Driver"]] = None,
         checks_file: str = CHECKS_FILE,
     ) -> None:
         self.config_file = config_file
@@ -59,6 +59,9 @@ class LocalNode:
 
     def config(self) -> Config:
         """Read the configuration file, without caching. Raises ConfigError."""
+        # Lazy import, here and in cloud(): the monitor of a held group runs every few seconds, and needs no cloud.
+        from cloudvip.core.config_file import load
+
         return load(self.config_file)
 
     def group(self, name: str) -> Optional[Group]:
@@ -85,9 +88,11 @@ class LocalNode:
         except ConfigError:
             return least
 
-    def cloud(self, config: Config) -> Driver:
+    def cloud(self, config: Config) -> "Driver":
         """Create the driver for the configured cloud. Raises ConfigError."""
-        return self._connect(config, self.state, self.clock)
+        from cloudvip.clouds import connect
+
+        return (self._connect or connect)(config, self.state, self.clock)
 
     def interfaces(self) -> Optional[List[Interface]]:
         """Return the interfaces, or None after logging why they cannot be read."""

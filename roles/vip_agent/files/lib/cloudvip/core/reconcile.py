@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Try to serve some VIPs of a group, each by itself. A claim, a changed configuration and an audit all do that here."""
 
-from typing import Any, Callable, Dict, Iterable, List, NamedTuple, Optional, Sequence
+from typing import TYPE_CHECKING, Any, Callable, Dict, Iterable, List, NamedTuple, Optional, Sequence
 
 from cloudvip.base import crash
 from cloudvip.base.clock import Deadline
@@ -9,11 +9,13 @@ from cloudvip.base.config import Config, ConfigError
 from cloudvip.base.errors import CloudError, ErrorKind
 from cloudvip.base.model import Cause, Claim, Group, Pending, Vip
 from cloudvip.base.netdev import Interface, link_faults
-from cloudvip.clouds.driver import AssignResult
 from cloudvip.core.events import MISSING, record_loss, record_restored
 from cloudvip.core.evidence import OF_CLAIM, record_evidence
 from cloudvip.core.node import LocalNode
 from cloudvip.core.release import removable
+
+if TYPE_CHECKING:
+    from cloudvip.clouds.driver import AssignResult
 
 # Seconds for which the cloud is asked while no VIP arrives. The VIPs are then pending, and another node may try.
 PATIENCE = 15.0
@@ -69,7 +71,12 @@ def reconcile(
 
 
 def _assign(
-    node: LocalNode, config: Config, vips: Sequence[Vip], patience: float, work: Work, results: Dict[str, AssignResult]
+    node: LocalNode,
+    config: Config,
+    vips: Sequence[Vip],
+    patience: float,
+    work: Work,
+    results: Dict[str, "AssignResult"],
 ) -> None:
     """Have the cloud deliver the VIPs here. Go on until the deadline only while some arrive within `patience`."""
 
@@ -78,7 +85,7 @@ def _assign(
             work.fields["first_error"] = error
             node.log.warning(f"an attempt to claim has failed: {error}")
 
-    def done(result: AssignResult) -> None:
+    def done(result: "AssignResult") -> None:
         results[result.vip.address] = result
 
     try:
@@ -90,11 +97,13 @@ def _assign(
             has_progressed = not all(error for _vip, error in errors)
             vips = [vip for vip, error in errors if has_progressed and error and error.kind is ErrorKind.RETRYABLE]
     except (ConfigError, OSError) as error:
+        from cloudvip.clouds.driver import AssignResult
+
         for vip in (vip for vip in vips if vip.address not in results):
             done(AssignResult(vip, 0.0, 0, "", CloudError(ErrorKind.FATAL, str(error))))
 
 
-def _log_calls(results: Sequence[AssignResult], fields: Dict[str, Any]) -> None:
+def _log_calls(results: Sequence["AssignResult"], fields: Dict[str, Any]) -> None:
     fields["retries"] = sum(max(0, result.attempts - 1) for result in results) or ""
     # Log only one retried error: fifty rate-limited calls would fill the line with the same text.
     fields["retried"] = next((result.retried for result in results if result.retried), "")
@@ -102,7 +111,7 @@ def _log_calls(results: Sequence[AssignResult], fields: Dict[str, Any]) -> None:
     fields["note"] = "; ".join(result.note for result in results if result.note)
 
 
-def _pending(result: AssignResult, was_delivered: bool) -> Optional[Pending]:
+def _pending(result: "AssignResult", was_delivered: bool) -> Optional[Pending]:
     if result.error is None:
         return Pending(Cause.MISSING, result.missing) if result.missing else None
     cause = Cause.NO_ANSWER if result.error.kind is ErrorKind.RETRYABLE else Cause.REFUSED
