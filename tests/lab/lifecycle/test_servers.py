@@ -37,6 +37,16 @@ def test_ipv6_vips_on_both_interfaces_answer_before_and_after_a_power_cut(cluste
 
 
 @on(SERVERS)
+def test_deleted_ipv6_rules_and_tables_come_back_long_before_the_timer_runs(cluster):
+    for node in cluster.nodes:
+        shown = "ip -6 rule | sort; ip -6 route show table 7000"
+        before = cluster.sh(node, shown)
+        for damage in ("ip -6 rule delete priority 7000", "ip -6 route flush table 7000"):
+            cluster.sh(node, damage)
+            wait_until(f"the repair of {damage}", lambda: cluster.sh(node, shown) == before, 5)  # noqa: B023
+
+
+@on(SERVERS)
 def test_a_teardown_leaves_the_hosts_as_they_were(cluster, lab):
     removal = cluster.tear_down(*VERBOSE)
 

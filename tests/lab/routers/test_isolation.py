@@ -5,7 +5,7 @@ import contextlib
 
 import pytest
 
-from tests.lab.routers.story import ALLOWED_PATHS, KEEPALIVED, PACEMAKER, leftovers, reachable
+from tests.lab.routers.story import ALLOWED_PATHS, BOTH, KEEPALIVED, PACEMAKER, leftovers, reachable
 from tests.lab.support.lab import wait_until
 from tests.lab.support.leaks import counting_leaks
 from tests.lab.support.recipe import on, soak
@@ -27,6 +27,17 @@ RESTARTS = {
     "iptables": ["netfilter-persistent flush", "systemctl restart netfilter-persistent"],
     "ufw": ["ufw reload"],
 }
+
+
+@on(*BOTH)
+def test_a_deleted_rule_route_or_table_comes_back_long_before_a_timer_runs(cluster):
+    shown = "ip rule | sort; ip -4 route show table all | sort; nft list tables | sort"
+    damages = ("ip rule delete priority 7000", "ip route flush table 7000", "ip route delete 172.16.3.0/24")
+    for node in (cluster.standby, cluster.holder):
+        before = cluster.sh(node, shown)
+        for damage in (*damages, "nft delete table inet cloudvip"):
+            cluster.sh(node, damage)
+            wait_until(f"the repair of {damage}", lambda: cluster.sh(node, shown) == before, 5)  # noqa: B023
 
 
 @on(KEEPALIVED)

@@ -16,6 +16,7 @@ from cloudvip.core import budget, restart_limit
 from cloudvip.core.router import watch
 from cloudvip.engines import schedule
 from cloudvip.engines.keepalived import consumer
+from cloudvip.policy import upkeep
 from cloudvip.report.notify import Hook, Notifier
 
 from tests.unit.roles.vip_agent.engines.test_vrrp import left, rig
@@ -32,11 +33,6 @@ def figures(action):
     return [float(figure) for figure in re.findall(r"\d+(?:\.\d+)?", limit)]
 
 
-def setting(unit, name):
-    value = re.search(rf"^{name}=(.+)", (ROOT / f"templates/vip_agent/{unit}.j2").read_text(), re.M)[1]
-    return int(re.match(r"\d+", value)[0])
-
-
 def test_the_shutdown_timeout_covers_checking_the_target_node_and_the_slowest_claim():
     assert shutdown_timeout({"pace": {"claim_timeout": 240}}) > 20 + 240
 
@@ -49,7 +45,7 @@ FIGURES = {
     "claim a pending": [schedule.AUDIT_EVERY, 60],
     "claim again": [SPLIT_HOLD_DOWN / 60],
     "put an address back": [schedule.MONITOR_EVERY],
-    "repair interfaces": [setting("cloudvip-interfaces.timer", "OnUnitInactiveSec")],
+    "repair interfaces": [5, upkeep.POLL],
     "delete a former holder's": [2 * LINGER],
     "fence a node": [int(fencing.ATTEMPTS), 15],
 }

@@ -43,7 +43,7 @@ def node(tmp_path_factory: pytest.TempPathFactory) -> Path:
                 ansible_managed="managed",
                 vip_agent_python=sys.executable,
                 vip_agent_metrics_directory="/var/lib/prometheus/node-exporter",
-                __vip_agent_plan={"network": NETWORK, "shutdown_timeout": 90},
+                __vip_agent_plan={"network": NETWORK, "shutdown_timeout": 90, "config": {}},
             )
             file = directory / template.stem
             file.write_text(text.replace(ARCHIVE, str(archive)))

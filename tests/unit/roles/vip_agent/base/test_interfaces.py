@@ -404,7 +404,7 @@ def test_the_health_service_configures_a_new_interface_before_it_checks_the_node
         configure(bench, POD2)
         os.utime(bench.config_file, (1, 1))
 
-    for name in ("NetlinkWatcher", "active_engine"):
+    for name in ("NetlinkWatcher", "Upkeep", "active_engine"):
         monkeypatch.setattr(health, name, Mock())
     monkeypatch.setattr(health, "HealthLoop", lambda *_: Mock(step=step))
     if in_maintenance:

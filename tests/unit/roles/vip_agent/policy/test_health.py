@@ -234,6 +234,64 @@ def test_with_pacemaker_peer_health_is_polled_rarely_until_a_peer_requests_a_rea
         assert peer in [step(peer), step(peer)]
 
 
+class Attributes:
+    """A node's exchange with one peer, and Pacemaker's attributes. logged: the new values, which Pacemaker logs."""
+
+    def __init__(self, bench, monkeypatch):
+        monkeypatch.setenv("WATCHDOG_USEC", "60000000")
+        monkeypatch.setattr("cloudvip.base.process.run", self._run)
+        monkeypatch.setattr(exchange, "peers", lambda _: {"192.0.2.2": "n2"})
+        bench.amend(node="n1")
+        self.exchange = exchange.AttributeHealthExchange(bench.mover, bench.mover.config())
+        self.values, self.logged = {"n2": f"0-{WELL.encode().hex()}"}, []
+
+    def _run(self, argv, **_):
+        if argv[2] == "cloudvip-health" and argv[-1] == "--delete":
+            del self.values["n1"]
+        elif argv[2] == "cloudvip-health" and "--private" in argv and self.values.get("n1") != argv[-1][9:]:
+            self.values["n1"] = argv[-1].removeprefix("--update=")
+            self.logged.append(self.values["n1"])
+        return "".join(f'host="{node}" value="{value}"\n' for node, value in self.values.items()).encode()
+
+    def logged_in(self, seconds, own=WELL):
+        self.logged.clear()
+        for _ in range(seconds // 2):
+            self.exchange.cached()
+            self.exchange.publish(own, (), 2)
+        return len(self.logged)
+
+
+def test_with_pacemaker_a_calm_cluster_changes_no_attribute_and_a_service_that_ends_withdraws_its_own(
+    bench, monkeypatch
+):
+    node = Attributes(bench, monkeypatch)
+    node.logged_in(10)
+    exchange.withdraw("n1")
+    assert "n1" in node.values
+
+    node.logged_in(60)
+    assert (node.logged_in(3600), node.exchange.cached()) == (0, {"n2": WELL})
+
+    exchange.withdraw("n1")
+    assert list(node.values) == ["n2"]
+
+
+@pytest.mark.parametrize("cause", ["another version", "a silent peer", "a run", "no watchdog"])
+def test_with_pacemaker_the_attribute_keeps_its_timestamp_if_a_peer_may_need_it(bench, monkeypatch, cause):
+    node = Attributes(bench, monkeypatch)
+    node.logged_in(60)
+    if cause == "another version":
+        node.values["n2"] = f"0-{WELL._replace(revision='other').encode().hex()}"
+    elif cause == "a silent peer":
+        del node.values["n2"]
+    elif cause == "no watchdog":
+        monkeypatch.delenv("WATCHDOG_USEC")
+    own = WELL._replace(in_run=cause == "a run")
+
+    assert node.logged_in(12, own) == 1
+    assert node.logged_in(120, own) == 6
+
+
 def test_the_health_message_of_a_peer_with_an_earlier_version_is_understood():
     message = b'{"connections": "", "ineligible": [], "revision": "r1", "unserved": {}, "why": ""}'
 

@@ -479,14 +479,18 @@ class InterfaceConfigurator(Ip):
             found.append(self.query("-json", family, "rule", "show"))
         return parse(*found)
 
-    def delete_oci_utils_rules(self, vips: Collection[str]) -> List[str]:
-        """Delete the rules that Oracle's oci-utils has added for a router's VIPs, and return the `ip` commands.
+    def oci_utils_rules(self, vips: Collection[str]) -> List[str]:
+        """Return the `ip` commands that delete the rules that Oracle's oci-utils has added for a router's VIPs.
 
         It adds one if it finds a VIP assigned to the node before the engine has started. The rule precedes ours, and
         sends all replies to the VIP's own subnet, whose route table leads them back. Raises NetdevError.
         """
         found = re.findall(r"(?m)^(\d+):\s+from (\S+) lookup (ort\d\w*) *$", self.query("-4", "rule", "show"))
-        lines = [f"rule delete from {vip} lookup {table} priority {at}" for at, vip, table in found if vip in vips]
+        return [f"rule delete from {vip} lookup {table} priority {at}" for at, vip, table in found if vip in vips]
+
+    def delete_oci_utils_rules(self, vips: Collection[str]) -> List[str]:
+        """Run the commands of oci_utils_rules(), and return them. Raises NetdevError."""
+        lines = self.oci_utils_rules(vips)
         problem = self.batch(lines) if lines else ""
         if problem:
             raise NetdevError("a rule of oci-utils for a VIP cannot be deleted" + problem)

@@ -81,12 +81,14 @@ def _run_link_drill(call: handlers.Invocation) -> int:
 
 def _run_health(call: handlers.Invocation) -> int:
     from cloudvip.policy.examiner import write_verdict
-    from cloudvip.policy.health import compare_once, watch
+    from cloudvip.policy.health import compare_once, watch, withdraw
 
     if call.options.verdict:
         write_verdict(call.mover, call.options.verdict, call.options.readiness)
     elif call.options.compare:
         compare_once(call.mover)
+    elif call.options.withdraw:
+        withdraw(call.mover)
     # During an upgrade, the service of version 0.4.0 may still start `health --readiness`.
     elif not call.options.readiness:
         watch(call.mover)
@@ -275,6 +277,7 @@ COMMANDS = (
             _argument("--verdict", metavar="TOKEN", help="only examine this node, and store the result"),
             _flag("--readiness", "with --verdict: do not call the cloud"),
             _flag("--compare", "only ask the peers whether this node is out of date"),
+            _flag("--withdraw", "only tell the peers that the service has ended"),
         ],
     ),
     Command("apply", handlers.run_apply, "apply a changed configuration to what this node holds", [_ANY_GROUP]),

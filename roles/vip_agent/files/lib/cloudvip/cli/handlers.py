@@ -259,8 +259,9 @@ def run_token(call: Invocation) -> int:
     config = mover.config()
     driver = mover.cloud(config)
     if options.subcommand == "refresh":
-        vips = [vip for group in config.groups.values() for vip in group.vips]
-        if driver.renew(vips, _TOKEN_SECONDS, options.due):
+        if options.due and not driver.is_renewal_due():
+            return 0
+        if driver.renew([vip for group in config.groups.values() for vip in group.vips], _TOKEN_SECONDS):
             mover.log.info("token: refreshed")
         elif options.due:
             return 0

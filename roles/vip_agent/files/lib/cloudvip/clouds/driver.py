@@ -189,9 +189,13 @@ class Driver(abc.ABC):
         """Return each VIP's location by address, as locate() does, but with its owner filled in for reports."""
         return self.locate(vips, Deadline(Clock(), seconds))
 
-    def renew(self, vips: Sequence[Vip], seconds: float, only_if_due: bool = False) -> bool:
+    def is_renewal_due(self) -> bool:
+        """Return whether the credentials for a takeover should be renewed now, from local data only."""
+        return False
+
+    def renew(self, vips: Sequence[Vip], seconds: float) -> bool:
         """Renew the credentials for a takeover in advance, and return whether they were renewed. Raises CloudError."""
-        del vips, seconds, only_if_due
+        del vips, seconds
         return False
 
     def facts(self) -> Dict[str, Any]:

@@ -165,6 +165,10 @@ class Engine(abc.ABC):
         """Return the transport for the nodes' health messages. The default sends and receives nothing."""
         return HealthExchange(mover, config)
 
+    def withdraw_health(self, config: Config) -> None:
+        """Delete a health message that would outlast the health service. Raises ProcessError."""
+        del config
+
 
 def stopped_units(*units: str) -> Dict[str, Obstacle]:
     """Return an obstacle for each of the given systemd units that is not running, by unit. Raises ProcessError."""

@@ -4,6 +4,7 @@
 import contextlib
 import itertools
 import json
+from types import MappingProxyType
 from typing import Any, Callable, Collection, Dict, List, Mapping, NamedTuple, Optional, Sequence, Set, Tuple
 
 from cloudvip.base.config import Config, ConfigError
@@ -21,6 +22,7 @@ from cloudvip.engines.peers import peers
 _REQUIRED_BY_OLDER = {"unserved": {}, "why": "", "connections": "", "ineligible": ()}
 _NOT_REPORTED = Fitness((UNCERTAIN,), "it runs another version, or lacks the group (run site.yml)", temporary=False)
 _TO = ".."
+_NO_GROUPS: Mapping[str, Group] = MappingProxyType({})
 # The state file with this node's latest `flaws` and `unserved` for each group that has a flaw.
 OWN_FITNESS = "fitness"
 
@@ -60,7 +62,7 @@ class HealthMessage(NamedTuple):
             return fitness.with_flaw(STALE, "out of date: it has missed a change (run site.yml)", temporary=False)
         return fitness
 
-    def encode(self, groups: Mapping[str, Group] = {}) -> bytes:
+    def encode(self, groups: Mapping[str, Group] = _NO_GROUPS) -> bytes:
         """Serialize the message as JSON. It has to fit a packet, so equal fitness stands once, with ranges of VIPs."""
         shared: Dict[Fitness, List[str]] = {}
         for name, fitness in self.fitness.items():
@@ -69,7 +71,7 @@ class HealthMessage(NamedTuple):
         return json.dumps({**fields, **_REQUIRED_BY_OLDER}, sort_keys=True, separators=(",", ":")).encode("ascii")
 
 
-def decode(message: bytes, groups: Mapping[str, Group] = {}) -> Optional[HealthMessage]:
+def decode(message: bytes, groups: Mapping[str, Group] = _NO_GROUPS) -> Optional[HealthMessage]:
     """Parse a peer's health message, as written by HealthMessage.encode(); None if it is malformed."""
     try:
         fields = json.loads(message.decode("ascii"))

@@ -6,6 +6,7 @@ import hashlib
 import os
 from typing import Dict, Mapping, NoReturn, Optional, Set
 
+from cloudvip.base import systemd
 from cloudvip.base.clock import Deadline
 from cloudvip.base.config import Config, ConfigError
 from cloudvip.base.fitness import (
@@ -42,12 +43,15 @@ from cloudvip.policy.fitness import Probe, fitness_of, probe, without_link
 from cloudvip.policy.outdated import GenerationCheck, addresses_of
 from cloudvip.policy.placement import Placement
 from cloudvip.policy.source_check_watch import SourceCheckWatch
+from cloudvip.policy.upkeep import Upkeep
 from cloudvip.report.doctor.generation import missed_change
 
 # Seconds between two rounds of the service, and between two probes if no netlink event arrives.
 _ROUND, _PROBE_EVERY = 2.0, 30.0
 # Seconds between two rounds while a peer waits for this node's verdict.
 _SHORT_ROUND = 0.25
+# Without this message, systemd restarts the service after its `WatchdogSec`.
+_ALIVE = "WATCHDOG=1"
 
 
 def revision_of(config: Config) -> str:
@@ -204,6 +208,14 @@ def compare_once(mover: Mover) -> None:
             exchange.publish(HealthMessage("", {}, generation=generation_of(config)), config.groups, 0.0)
 
 
+def withdraw(mover: Mover) -> None:
+    """Tell the peers that the health service has ended. Raises ProcessError."""
+    # A teardown may have removed the configuration or the engine.
+    with contextlib.suppress(ConfigError, MoveError):
+        config = mover.config()
+        active_engine(config).withdraw_health(config)
+
+
 def watch(mover: Mover) -> NoReturn:
     """Run the health service forever. Raises ConfigError and OSError, after which systemd restarts it."""
     try:
@@ -211,6 +223,7 @@ def watch(mover: Mover) -> NoReturn:
     except (ConfigError, OSError):
         # Without the file, the restart would fail the unit's condition, and systemd would never try again.
         while not os.path.exists(mover.config_file):
+            systemd.notify(_ALIVE)
             mover.clock.sleep(_ROUND)
         raise
 
@@ -218,17 +231,21 @@ def watch(mover: Mover) -> NoReturn:
 def _watch(mover: Mover) -> NoReturn:
     for group in mover.config().groups:
         mover.state.remove(HANDING_OVER + group)
-    changes, interrupt = NetlinkWatcher(), NetlinkWatcher(INTERFACES)
+    changes, interrupt, upkeep = NetlinkWatcher(), NetlinkWatcher(INTERFACES), Upkeep(mover)
     while True:
         written, config = os.stat(mover.config_file).st_mtime_ns, mover.config()
         engine = _engine(config)
         if engine is None:
+            systemd.notify(_ALIVE)
+            upkeep.step(config)
             mover.clock.sleep(_ROUND)
             continue
         with contextlib.closing(engine.exchange(mover, config)) as exchange:
             exchange.interrupt = interrupt
             loop = HealthLoop(mover, config, engine, exchange)
             while os.stat(mover.config_file).st_mtime_ns == written and _engine(config) is engine:
+                systemd.notify(_ALIVE)
+                upkeep.step(config)
                 loop.step(changes.wait(0))
         _configure_interfaces(mover)
 
@@ -236,7 +253,7 @@ def _watch(mover: Mover) -> NoReturn:
 def _configure_interfaces(mover: Mover) -> None:
     """Apply a new config.json to the interfaces before this node is checked against it. Raises ConfigError.
 
-    A run does the same one step later. If it ended in between, the node would be unfit until the next timer run.
+    A run does the same one step later. If it ended in between, the node would be unfit until the next repair.
     """
     if mover.maintenance.in_force():
         return

@@ -165,11 +165,12 @@ class AwsDriver(Ec2Client, Driver):
         moved = (self._state.read(_UNCONFIRMED + vip.address) or {}).get("at", 0.0)
         return place._replace(maybe_stale=abs(age) < _STALE, unconfirmed=abs(self.clock.now() - moved) < _STALE)
 
-    def renew(self, vips: Sequence[Vip], seconds: float, only_if_due: bool = False) -> bool:
+    def is_renewal_due(self) -> bool:
+        return self.credentials.is_due()
+
+    def renew(self, vips: Sequence[Vip], seconds: float) -> bool:
         """Refresh the cached credentials and endpoint addresses. Return whether the credentials changed."""
         del vips, seconds
-        if only_if_due and not self.credentials.is_due():
-            return False
         self.endpoint.cache_addresses()
         return self.credentials.cached() != self.credentials.fetch()
 

@@ -49,10 +49,11 @@ _TIMED_OUT = "the API did not answer in time"
 class OciDriver(OciClient, Driver):
     """The Oracle Cloud driver. Raises ConfigError if an OCI setting is missing."""
 
-    def renew(self, vips: Sequence[Vip], seconds: float, only_if_due: bool = False) -> bool:
+    def is_renewal_due(self) -> bool:
+        return self.session.due()
+
+    def renew(self, vips: Sequence[Vip], seconds: float) -> bool:
         """Fetch a new token, and replace the cached one only if the API accepts it. Raises CloudError."""
-        if only_if_due and not self.session.due():
-            return False
         from cloudvip.clouds.oci.lookup import refresh_token
 
         refresh_token(self, vips, seconds)

@@ -55,7 +55,8 @@ class OciFenceDriver(FenceDriver):
     def prepare(self) -> None:
         """Renew the token if it is due, so that fencing needs neither the metadata service nor DNS."""
         try:
-            self._client.renew((), ANSWER_SECONDS / 2, only_if_due=True)
+            if self._client.is_renewal_due():
+                self._client.renew((), ANSWER_SECONDS / 2)
         except CloudError as error:
             # Only warn: the old token may still be valid, as the next calls will show.
             self._log.warning(f"fencing: the token cannot be renewed: {error}")

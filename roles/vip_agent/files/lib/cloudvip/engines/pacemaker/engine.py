@@ -13,7 +13,7 @@ from cloudvip.base.process import ProcessError
 from cloudvip.core.mover import Mover
 from cloudvip.engines.engine import Engine, EngineStatus, Obstacle, QuorumStatus, disabled_by_hand, stopped_units
 from cloudvip.engines.exchange import HealthExchange
-from cloudvip.engines.pacemaker.exchange import AttributeHealthExchange
+from cloudvip.engines.pacemaker.exchange import AttributeHealthExchange, withdraw
 from cloudvip.engines.pacemaker.isolation import isolation_risks
 from cloudvip.engines.pacemaker.quorum import quorum
 from cloudvip.engines.peers import firewall_remedy
@@ -128,7 +128,6 @@ class PacemakerEngine(Engine):
         return _MANAGED.format(group, found.group(1).decode("utf-8", "replace"), consequence) if found else ""
 
     def steering(self, mover: Mover, config: Config, group: str, target: str) -> Steering:
-        from cloudvip.engines.pacemaker.exchange import AttributeHealthExchange
         from cloudvip.engines.pacemaker.steering import PacemakerSteering
 
         return PacemakerSteering(group, target, lambda node: AttributeHealthExchange(mover, config).starts(node, group))
@@ -146,3 +145,6 @@ class PacemakerEngine(Engine):
 
     def exchange(self, mover: Mover, config: Config) -> HealthExchange:
         return AttributeHealthExchange(mover, config)
+
+    def withdraw_health(self, config: Config) -> None:
+        withdraw(config.node)

@@ -3,8 +3,9 @@
 
 import contextlib
 import math
+import os
 import re
-from typing import Callable, Collection, Dict, Optional, Set, Tuple
+from typing import Callable, Collection, Dict, List, Optional, Set, Tuple
 
 from cloudvip.base import process
 from cloudvip.base.config import Config
@@ -25,6 +26,9 @@ _UNHEALTHY = "cloudvip-unhealthy-"
 # Seconds: the interval at which the health attribute is renewed, and the age at which a peer's attribute is stale.
 # Pacemaker drops the attributes of a node that leaves, but keeps them if only the health service has stopped.
 _RENEW_INTERVAL, _MAX_AGE = 20.0, 60.0
+# Stands for the timestamp in a calm cluster, because every node logs each new value of an attribute. Such a value does
+# not expire. Instead, systemd restarts a health service that hangs, and calls withdraw() whenever the service ends.
+_NO_EXPIRY = 0
 # Seconds between two queries of the peers' health, and the same in a calm cluster. Each query starts a process.
 _INTERVAL, _CALM_INTERVAL = 4.0, 10.0
 # Seconds after a request, or a change of this node's health, until the cluster counts as calm again.
@@ -47,6 +51,12 @@ def _values(name: str) -> str:
     return ""
 
 
+def withdraw(node: str) -> None:
+    """Delete this node's health attribute if it would not expire. Raises ProcessError."""
+    if any((name, int(stamp)) == (node, _NO_EXPIRY) for name, stamp, _ in _HEALTH_VALUE.findall(_values(_HEALTH))):
+        _attribute(_HEALTH, "--private", "--delete")
+
+
 class AttributeHealthExchange(HealthExchange):
     """Exchanges the nodes' health through Pacemaker's node attributes."""
 
@@ -56,6 +66,7 @@ class AttributeHealthExchange(HealthExchange):
         self._due = self._queried_at = self._active_at = self._warned_at = -math.inf
         self._received: Dict[str, HealthMessage] = {}
         self._tokens: Set[str] = set()
+        self._expires = True
         self._cleanup: Optional[Callable[[str], None]] = None
         # By node: the timestamp of its latest health message, and when that expires on this node's monotonic clock.
         self._stamps: Dict[str, Tuple[int, float]] = {}
@@ -67,16 +78,32 @@ class AttributeHealthExchange(HealthExchange):
         clock = self._mover.clock
         if self._published != (health, set(last_choice)):
             self._due = self._active_at = clock.monotonic()
-        if clock.monotonic() >= self._due:
+        expires = self._has_to_expire(health)
+        if clock.monotonic() >= self._due or expires != self._expires:
+            stamp = round(clock.now()) if expires else _NO_EXPIRY
             # attrd_updater fails while Pacemaker is stopped. The next round tries again.
             with contextlib.suppress(process.ProcessError):
                 for group in {*last_choice, *(self._published[1] if self._published else self._config.groups)}:
                     _attribute(_UNHEALTHY + group, "--update=1" if group in last_choice else "--delete")
-                _attribute(
-                    _HEALTH, "--private", f"--update={clock.now():.0f}-{health.encode(self._config.groups).hex()}"
-                )
+                _attribute(_HEALTH, "--private", f"--update={stamp}-{health.encode(self._config.groups).hex()}")
                 self._published, self._due = (health, set(last_choice)), clock.monotonic() + _RENEW_INTERVAL
+                self._expires = expires
         super().publish(health, last_choice, seconds)
+
+    def _has_to_expire(self, health: HealthMessage) -> bool:
+        # An earlier version knows only timestamps, and a run restarts the service.
+        is_uniform = all(peer.revision == health.revision for peer in self._received.values())
+        return health.in_run or not (is_uniform and self._is_calm() and "WATCHDOG_USEC" in os.environ)
+
+    def _known_fitness(self) -> List[Fitness]:
+        known = [*self._received.values(), *(self._published[:1] if self._published else ())]
+        return [each for health in known for each in health.fitness.values()]
+
+    def _is_calm(self) -> bool:
+        """Return whether all nodes report no flaw, and nothing has happened here for a while."""
+        has_all = self._published is not None and len(self._received) >= len(peers(self._config))
+        is_well = has_all and not any(each.flaws for each in self._known_fitness())
+        return is_well and self._mover.clock.monotonic() >= self._active_at + _SETTLING
 
     def _clear_failures(self) -> None:
         site = self._config.site
@@ -125,11 +152,8 @@ class AttributeHealthExchange(HealthExchange):
     def cached(self) -> Dict[str, HealthMessage]:
         """Return the peers' health, cached for some seconds unless some node cannot serve a group."""
         now = self._mover.clock.monotonic()
-        known = [*self._received.values(), *(self._published[:1] if self._published else ())]
-        fitness = [each for health in known for each in health.fitness.values()]
-        is_well = len(known) > len(peers(self._config)) and not any(each.flaws for each in fitness)
-        interval = _CALM_INTERVAL if is_well and now >= self._active_at + _SETTLING else _INTERVAL
-        if now >= self._queried_at + interval or any(each.unserved for each in fitness):
+        interval = _CALM_INTERVAL if self._is_calm() else _INTERVAL
+        if now >= self._queried_at + interval or any(each.unserved for each in self._known_fitness()):
             self._received, self._queried_at = self.query(), now
         return self._received
 
@@ -152,4 +176,4 @@ class AttributeHealthExchange(HealthExchange):
             self._stamps[node] = stamp, clock.monotonic() + _MAX_AGE - abs(clock.now() - stamp)
         elif self._stamps[node][0] != stamp:
             self._stamps[node] = stamp, clock.monotonic() + _MAX_AGE
-        return clock.monotonic() < self._stamps[node][1]
+        return stamp == _NO_EXPIRY or clock.monotonic() < self._stamps[node][1]
