@@ -46,6 +46,8 @@
       ansible.builtin.include_role:
         name: cloudvip.ha.{{ __cloudvip_cloud.role }}
         rolespec_validate: false
+      vars:
+        site_routes_later: true
 
     - name: Store the model, now with the cloud's IDs, as a fact of each node
       ansible.builtin.set_fact:
@@ -107,7 +109,7 @@
         name: cloudvip.ha.{{ __cloudvip_cloud.role }}
         tasks_from: references
         rolespec_validate: false
-      when: __cloudvip_cloud.role is truthy and not existing_pacemaker_lacking.awaits_holder | default(false)
+      when: __cloudvip_cloud.role is truthy and not existing_pacemaker_awaits_holder | default(false)
 
     # The previous play has released the absent VIPs on the nodes, so deleting them is safe.
     - name: Delete absent VIPs from the cloud

@@ -30,6 +30,13 @@
 - name: Continue only if all nodes have the new configuration
   ansible.builtin.import_tasks: next_phase.yml
 
+- name: Create the cloud's routes that lead to a node, now that the nodes forward
+  ansible.builtin.include_role:
+    name: cloudvip.ha.{{ __cloudvip_cloud.role }}
+    tasks_from: routes
+    rolespec_validate: false
+  when: __cloudvip_cloud.role is truthy and __cloudvip_cloud.routes_addresses and cloudvip_model.has_routes | default(false)
+
 # Check before the engine starts: a problem that prevents a takeover would also make the first claim fail on every node.
 - name: Check that every node could take over the VIPs
   ansible.builtin.import_role:

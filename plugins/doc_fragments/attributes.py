@@ -40,10 +40,10 @@ options:
     description:
       - V(members) only checks that the machines are the cluster's, V(examine) lists what is missing, and V(plan) runs
         all checks without changing anything.
-      - V(steps) creates missing objects, V(references) creates the routes and public IPs that point to the VIPs, and
-        V(leftovers) deletes unwanted objects.
+      - V(steps) creates missing objects, V(routes) the routes that lead to a node, and V(references) the routes and
+        public IPs that point to the VIPs. V(leftovers) deletes unwanted objects.
     type: str
-    choices: [members, examine, plan, steps, references, leftovers]
+    choices: [members, examine, plan, steps, routes, references, leftovers]
     required: true
   cluster:
     description: The description of the cluster, which the role builds from the inventory and the nodes' facts.

@@ -83,7 +83,9 @@ def add(plan: AwsPlan, request: AwsVipsRequest, vpc: Vpc, vip: AwsVip, holder: s
         plan.mark(table, vpc.tags(table), ROUTE_TAG + destination, f"{request.cluster}/{vip.address}", origin)
         if not route:
             where = {"RouteTableId": table, "DestinationCidrBlock": destination, "NetworkInterfaceId": holder}
-            plan.steps.append(plan.create_step(subject, holder, "ec2:CreateRoute", (), **where))
+            # Any other route than the VIP's own may divert traffic that has had a path so far.
+            phase = plan.steps if destination == f"{vip.address}/32" else plan.routes
+            phase.append(plan.create_step(subject, holder, "ec2:CreateRoute", (), **where))
 
 
 def _name(table: str, destination: str) -> str:

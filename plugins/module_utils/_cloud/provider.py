@@ -51,7 +51,7 @@ def run_step(cluster: ClusterSpec, provider: Provider, step: str, check_mode: bo
     """Run `step`, one of the choices in OPTIONS, and return the module's result. Raises ModuleError."""
     if step == "examine":
         plan = provider.plan()
-        needed = (f"a run would {each}" for each in (*plan.steps, *plan.references) if each.affects_service)
+        needed = (f"a run would {each}" for each in plan.steps_of(PHASES[:-1]) if each.affects_service)
         missing = list(dict.fromkeys([*plan.problems, *_named(needed, cluster, plan)]))
         public = plan.result.get("public", {})
         return {"changed": False, "lacks": missing, "public": public, "security": provider.security()}

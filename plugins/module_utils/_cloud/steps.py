@@ -12,8 +12,8 @@ from typing import Any, Literal, NamedTuple
 from .._cloud_errors import ApiError, PlanError, WaitError
 from .._retry import RetryPolicy
 
-Phase = Literal["steps", "references", "leftovers"]
-PHASES: tuple[Phase, ...] = ("steps", "references", "leftovers")
+Phase = Literal["steps", "routes", "references", "leftovers"]
+PHASES: tuple[Phase, ...] = ("steps", "routes", "references", "leftovers")
 
 _PAUSE = 0.5
 
@@ -43,11 +43,12 @@ class Step(NamedTuple):
 
 @dataclass
 class Plan:
-    """The cloud changes for each of the three phases of a run, and the messages for the user.
+    """The cloud changes for each phase of a run, and the messages for the user.
 
     :param steps: phase 1, before the nodes are configured: create missing objects
-    :param references: phase 2, once a node serves the VIPs: create objects that point at them, such as routes
-    :param leftovers: phase 3, once the nodes no longer use them: remove unwanted objects
+    :param routes: phase 2, once the nodes forward: create the routes that lead to a node and not to a VIP
+    :param references: phase 3, once a node serves the VIPs: create objects that point at them, such as routes
+    :param leftovers: phase 4, once the nodes no longer use them: remove unwanted objects
     :param problems: errors that prevent any change
     :param notes: notices for the user, such as which objects are not deleted and why
     :param brought: the wanted objects that exist without an ownership mark, and so count as brought by the user
@@ -57,6 +58,7 @@ class Plan:
     """
 
     steps: list[Step] = field(default_factory=list)
+    routes: list[Step] = field(default_factory=list)
     references: list[Step] = field(default_factory=list)
     leftovers: list[Step] = field(default_factory=list)
     problems: list[str] = field(default_factory=list)
@@ -72,6 +74,7 @@ class Plan:
         The objects of `other` may depend on this plan's, so they are created later and removed earlier.
         """
         self.steps += other.steps
+        self.routes += other.routes
         self.references += other.references
         self.leftovers[:0] = other.leftovers
         self.problems += other.problems

@@ -31,7 +31,8 @@ class CloudRecord:
     :param exclusive: whether it delivers an address to one node only, even if several have configured it
     :param has_ports: whether it gives a node its interfaces, each with a MAC address that stays and one subnet. It then
         delivers no address outside of these subnets
-    :param routes_addresses: whether it can route an address outside of these subnets to a node all the same
+    :param routes_addresses: whether it can route an address outside of these subnets to a node all the same. Its
+        role, if it has one, then has the entry point `routes`
     :param route_table: the prefix of route table IDs
     :param vip_keys: the keys of ``cloudvip_vips`` that only some clouds have
     :param pods: whether the playbook can attach interfaces for ``cloudvip_pods``

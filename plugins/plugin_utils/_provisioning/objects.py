@@ -26,7 +26,10 @@ Result = dict[str, Any]
 RunModule = Callable[[str, Data, bool], Result]
 
 # The keys of the previous step's result that a step without work returns unchanged.
-_KEPT = ("pending", "vips", "fingerprint", "found", "completed_model", "new", "brought", "messages", "examined")
+_KEPT = (
+    "pending", "vips", "fingerprint", "found", "completed_model", "new", "brought", "messages", "examined",
+    "has_routers",
+)  # fmt: skip
 # The result keys that all clouds' modules share. The other keys go into `found`.
 _OF_MODULE = ("changed", "diff", "cloud_changes", "pending", "notes", "new", "brought", "invocation", "warnings")
 
@@ -126,6 +129,10 @@ class CloudObjects:
         """Create the missing objects."""
         return self._apply("steps")
 
+    def create_cloud_routes(self) -> Result:
+        """Create the routes that lead to a node."""
+        return self._apply("routes")
+
     def create_cloud_references(self) -> Result:
         """Create the objects that point at the VIPs, such as public IPs and routes."""
         return self._apply("references")
@@ -151,7 +158,9 @@ class CloudObjects:
         earlier = self.earlier if self.earlier.get("fingerprint") == self.request.fingerprint else {}
         if earlier and phase not in earlier["pending"] and not self.assume_drift:
             return {**{key: earlier[key] for key in _KEPT}, "changed": False}
-        return _outcome(self.request, self._call(phase, read_only=False), earlier)
+        outcome = _outcome(self.request, self._call(phase, read_only=False), earlier)
+        # In check mode, the phase still has work. A later step must not report that again.
+        return {**outcome, "pending": [each for each in outcome["pending"] if each != phase]}
 
     def _teardown(self, phase: str, read_only: bool) -> Result:
         # Without a fingerprint, no later step mistakes this result for the plan of a cluster that stays.
@@ -171,6 +180,7 @@ def _outcome(request: CloudRequest, result: Result, earlier: Data) -> Result:
         "vips": found["vips"],
         "fingerprint": request.fingerprint,
         "found": found,
+        "has_routers": all(fact.get("site", {}).get("router") for fact in request.facts.values()),
         "completed_model": complete(*CLOUDS[request.cloud].of_vips(request.model, found)),
         "new": new,
         "brought": brought,

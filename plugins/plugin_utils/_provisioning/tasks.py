@@ -79,6 +79,7 @@ FUNCTIONS = (
     _task_function(CloudObjects.check_cloud_members),
     _task_function(CloudObjects.plan_cloud_objects),
     _task_function(CloudObjects.create_cloud_objects),
+    _task_function(CloudObjects.create_cloud_routes),
     _task_function(CloudObjects.create_cloud_references),
     _task_function(CloudObjects.delete_absent_cloud_objects),
     _task_function(CloudObjects.check_cloud_teardown),

@@ -27,5 +27,8 @@ aws_disposable_instance_store: "{{ cloudvip_aws_disposable_instance_store | defa
 # The EC2 endpoint that the nodes call. Empty for the region's public endpoint.
 aws_node_endpoint: "{{ cloudvip_aws_node_endpoint | default('', true) }}"
 
+# Whether `main` leaves new routes to `tasks_from: routes` while the nodes are no routers yet. site.yml does.
+aws_routes_later: "{{ site_routes_later | default(false) }}"
+
 # An unused address that `tasks_from: assumptions` moves between two nodes to test the API. Required there.
 # aws_free_address:

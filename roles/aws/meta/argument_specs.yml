@@ -58,6 +58,17 @@ argument_specs:
         description: The EC2 endpoint that the nodes call instead of the region's public one. They then need no public address.
         type: str
         default: ""
+      aws_routes_later:
+        description: Whether C(main) leaves new routes to C(tasks_from=routes) while the nodes are no routers yet. By default only in site.yml.
+        type: bool
+        default: false
+  routes:
+    short_description: Create the routes that lead to the nodes
+    description:
+      - With C(aws_routes_later), run it when the nodes forward, and before the engine starts. Runs on the controller.
+    author: The cloudvip authors
+    version_added: "0.8.0"
+    options: *options
   references:
     short_description: Associate Elastic IPs with VIPs whose address or node has changed
     description:

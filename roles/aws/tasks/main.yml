@@ -24,3 +24,10 @@
     aws_completed_model: "{{ __aws_result.completed_model }}"
     aws_statements: "{{ __aws_result.found.statements }}"
   when: inventory_hostname == __aws_first_node
+
+- name: Create the routes, unless they have to wait until the nodes forward
+  ansible.builtin.include_tasks: routes.yml
+  when:
+    - inventory_hostname == __aws_first_node
+    - "'routes' in __aws_result.pending"
+    - __aws_result.has_routers or not aws_routes_later | bool

@@ -4,6 +4,7 @@ argument_specs:
     short_description: Apply changes of the VIP groups on their holder, and print the resources that the cluster lacks
     description:
       - Run it on all nodes of a cluster at once. It only reads the CIB, and never starts or stops Pacemaker.
+      - Sets the fact C(existing_pacemaker_awaits_holder), which is true while a VIP with a public IP has no resource.
     author: The cloudvip authors
     version_added: "0.7.0"
     options:

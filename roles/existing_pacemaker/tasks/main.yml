@@ -13,12 +13,16 @@
 - name: Describe the resources that the cluster lacks
   cloudvip.ha.call:
     function: describe_lacking_resources
-  register: existing_pacemaker_lacking
+  register: __existing_pacemaker_lacking
 
 - name: Show how to create the resources that the cluster lacks
   ansible.builtin.debug:
-    msg: "{{ existing_pacemaker_lacking.lines }}"
-  when: existing_pacemaker_lacking.lines | length > 0
+    msg: "{{ __existing_pacemaker_lacking.lines }}"
+  when: __existing_pacemaker_lacking.lines | length > 0
+
+- name: Store whether a public IP has to wait for a resource
+  ansible.builtin.set_fact:
+    existing_pacemaker_awaits_holder: "{{ __existing_pacemaker_lacking.awaits_holder }}"
 
 - name: Record that this version of the role has run
   cloudvip.ha.record:

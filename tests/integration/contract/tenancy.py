@@ -183,14 +183,14 @@ class Site:
             self.cloud.prepare(self)
         model, changes = self.model(), []
         done = self.step("plan", model, check=check)
-        for step in ("main", "references", "absent"):
+        for step in ("main", "routes", "references", "absent"):
             done = self.step(step, model, done, check)
             changes += done.get("cloud_changes", [])
             if step == "main" and not check:
                 model = done["completed_model"]
                 self.cloud.memory.update(dict.fromkeys(self.nodes.values(), model["members"]))
-                if claims:
-                    self.cloud.claim(model, next(iter(self.nodes)))
+            if step == "routes" and claims and not check:
+                self.cloud.claim(model, next(iter(self.nodes)))
         return Outcome(changes, "\n".join(done["messages"]))
 
     def lacks(self):

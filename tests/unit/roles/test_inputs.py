@@ -206,9 +206,10 @@ def meant(name: str, entry: str) -> Iterable[str]:
         "pods": "pods",
         "removable": "checks_removal",
         "members": "checks_removal",
+        "routes": "routes_addresses",
         "assumptions": "tries_assumptions",
     }.get(entry, "role")
-    return [cloud.role for cloud in CLOUDS.values() if getattr(cloud, flag)]
+    return [cloud.role for cloud in CLOUDS.values() if cloud.role and getattr(cloud, flag)]
 
 
 def test_every_included_entry_point_has_an_argument_spec() -> None:

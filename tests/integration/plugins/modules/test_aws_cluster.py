@@ -288,6 +288,19 @@ def test_clusters_in_two_vpcs_may_route_the_same_address(plan):
     assert plan(NAT).vips == {"10.99.0.10": {"subnet_id": VPC}}
 
 
+def test_a_new_route_does_not_exist_before_its_own_step_but_that_of_a_routed_vip_does(pair, cloud):
+    site = pair({**NAT, "routes": [cloud.route("192.0.2.0/24")]})
+
+    def routed():
+        found = cloud.snapshot()
+        return {each for each in ("10.99.0.10/32", "192.0.2.0/24") if f"route {PRIVATE_TABLE} {each}" in found}
+
+    done = site.step("main", site.model())
+    assert (routed(), done["has_routers"]) == ({"10.99.0.10/32"}, False)
+    site.step("routes", site.model(), done)
+    assert routed() == {"10.99.0.10/32", "192.0.2.0/24"}
+
+
 def test_the_iam_policy_covers_the_route_table_of_an_unlisted_route_until_the_route_is_deleted(pair, cloud):
     pair({**WEB, "routes": [cloud.route("192.0.2.0/24")]}).run()
     site = pair(WEB)

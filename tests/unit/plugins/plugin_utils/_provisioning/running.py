@@ -23,6 +23,7 @@ STEPS = {
     "examine": CloudObjects.examine,
     "plan": CloudObjects.plan_cloud_objects,
     "main": CloudObjects.create_cloud_objects,
+    "routes": CloudObjects.create_cloud_routes,
     "references": CloudObjects.create_cloud_references,
     "absent": CloudObjects.delete_absent_cloud_objects,
     "removable": CloudObjects.check_cloud_teardown,
