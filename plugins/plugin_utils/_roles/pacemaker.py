@@ -75,10 +75,10 @@ class PacemakerPlanner(RolePlanner):
         return cluster.membership_of(self.task.node)
 
     def corosync_changes(self, cluster: PacemakerCluster) -> dict[str, Any]:
-        """Return the node `ids` for corosync.conf, and the actions that the new file requires on this node."""
-        ids = cluster.node_ids()
-        conf = self.task.render("corosync.conf.j2", {"__pacemaker_ids": ids})
-        return {"ids": ids, **cluster.work_on(self.task.node, conf)}
+        """Return the node `ids` and the `consensus` for corosync.conf, and the actions that the new file requires."""
+        ids, consensus = cluster.node_ids(), plan.consensus(int(self.input("token")), int(self.input("consensus")))
+        conf = self.task.render("corosync.conf.j2", {"__pacemaker_ids": ids, "__pacemaker_consensus": consensus})
+        return {"ids": ids, "consensus": consensus, **cluster.work_on(self.task.node, conf)}
 
     def services(self) -> dict[str, Any]:
         """Refuse services that cannot run here. Return their `units`' state, and if resource agents are missing."""

@@ -15,6 +15,8 @@ from . import corosync, new_key, out_of_service, votes
 from .membership import NodeState, pacemaker_membership
 from .node_ids import corosync_ids
 
+# Milliseconds. The agent continues a claim after a freeze this long, so no other node may take over within that time.
+TOLERATED_FREEZE = 1000
 # Extract the same settings from corosync-cmapctl and from corosync.conf, to detect a missed reload.
 _RELOADED = "token|consensus|knet_ping_interval|knet_ping_timeout|ring0_addr|host|exec_holder"
 _RUNNING_KEYS = re.compile(rf"\.({_RELOADED}) \(\w+\) = (.+)")
@@ -180,3 +182,8 @@ def check_absent(absent: Sequence[str], listed: str) -> None:
             f"{pronoun}, but the cluster can, and may have VIPs there. Power {pronoun} off, or see why SSH fails. "
             "Nothing was touched."
         )
+
+
+def consensus(token: int, wanted: int) -> int:
+    """Return corosync's consensus timeout in milliseconds: the wanted one, unless a node would be replaced too soon."""
+    return max(wanted, TOLERATED_FREEZE + 1 - token)

@@ -9,6 +9,7 @@ from typing import Any
 
 import pytest
 import yaml
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines.pacemaker import plan
 from jinja2 import Environment, FileSystemLoader, StrictUndefined
 from jinja2.nativetypes import NativeEnvironment
 
@@ -26,6 +27,9 @@ def default(name: str, **inputs: Any) -> Any:
 def rendered(nodes: int, profile: str, device: str = "", token: int = 0, consensus: int = 0) -> str:
     names = [f"n{index}" for index in range(1, nodes + 1)]
     token = token or default("pacemaker_token", __pacemaker_profiles=PROFILES, pacemaker_profile=profile)
+    consensus = consensus or default(
+        "pacemaker_consensus", pacemaker_token=token, pacemaker_nodes=names, __pacemaker_quorum_device=device
+    )
     environment = Environment(loader=FileSystemLoader(ROLE / "templates"), trim_blocks=True, undefined=StrictUndefined)
     environment.filters["comment"] = lambda text: f"# {text}"
     return environment.get_template("corosync.conf.j2").render(
@@ -41,10 +45,7 @@ def rendered(nodes: int, profile: str, device: str = "", token: int = 0, consens
         __pacemaker_ids={name: index * 10 for index, name in enumerate(names, 1)},
         __pacemaker_mark=VARS["__pacemaker_mark"],
         pacemaker_token=token,
-        pacemaker_consensus=consensus
-        or default(
-            "pacemaker_consensus", pacemaker_token=token, pacemaker_nodes=names, __pacemaker_quorum_device=device
-        ),
+        __pacemaker_consensus=plan.consensus(token, consensus),
     )
 
 

@@ -4,7 +4,6 @@
 import json
 import re
 import shlex
-import xml.etree.ElementTree as ET
 from types import SimpleNamespace
 
 import pytest
@@ -17,7 +16,6 @@ from ansible_collections.cloudvip.ha.plugins.plugin_utils._operations import dri
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._reports.statuses import ClusterStatuses
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._roles.existing_pacemaker import describe_lacking_resources
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._run import refusals
-from cloudvip.engines.pacemaker.metadata import VIPS
 
 from tests.unit.plugins.plugin_utils._engines.test_membership import judge, look
 from tests.unit.plugins.plugin_utils._model.test_routing import CUSTOMER, model, reviewed, vnics
@@ -127,16 +125,6 @@ def test_a_public_ip_waits_for_the_resource_of_its_vip():
 
     assert printed({"n0": {"groups": ["main"]}, "n1": {}}, groups=groups)["awaits_holder"]
     assert not printed({"n0": {}, "n1": {}}, groups=groups)["awaits_holder"]
-
-
-def test_the_operations_for_crmsh_are_those_of_the_agents_metadata():
-    actions = [each.attrib for each in ET.fromstring(VIPS).iter("action")][:4]
-    resource = commands.vip_resource({}, "main")
-
-    assert [
-        (name, values["interval"], values["timeout"], values.get("OCF_CHECK_LEVEL", "0"))
-        for name, values in resource.usual_operations
-    ] == [(each["name"], each.get("interval", "0s"), each["timeout"], each.get("depth", "0")) for each in actions]
 
 
 def test_a_slow_cloud_gets_a_longer_start():

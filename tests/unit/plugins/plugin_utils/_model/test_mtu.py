@@ -37,6 +37,12 @@ def test_one_vip_sets_the_mtu_of_an_interface_that_a_network_manager_configures(
     assert "mtus" not in configured([{**BACK, "mtu": 1400, "state": "absent"}, OTHER], cloud, MANAGED)
 
 
+def test_both_keys_of_the_configuration_that_have_the_mtu_of_an_own_interface_agree():
+    config = configured([{**BACK, "mtu": 1400}], "oci", host())
+
+    assert config["mtus"] == {each["address"]: each["mtu"] for each in config["interfaces"]} == {OWN: 1400}
+
+
 @pytest.mark.parametrize("cloud", ["oci", "aws", "openstack"])
 def test_an_interface_that_cloudvip_configures_gets_its_former_mtu_back_when_the_key_is_deleted(cloud):
     node, found = host(), []

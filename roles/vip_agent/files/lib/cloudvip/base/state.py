@@ -30,6 +30,8 @@ MTU_SET = "mtu-set"
 MOVING = "move."
 # Prefixes of the state files with the reason why this node hands a group over of its own accord, and gets one back.
 HANDING_OVER, FAILING_BACK = "giving-way-", "failing-back-"
+# Prefix of the claim files. The controller and corosync.conf look for them too.
+_CLAIMED = "claimed-"
 
 
 class BusyError(Exception):
@@ -168,7 +170,7 @@ class State:
 
     def has_claim(self, group: str) -> bool:
         """Return whether the group has a claim file, even a corrupt one."""
-        return os.path.lexists(self.path("claimed-" + group))
+        return os.path.lexists(self.path(_CLAIMED + group))
 
     def claimed_groups(self) -> List[str]:
         """Return the names of the groups that have a claim file, whether or not they are still configured."""
@@ -176,12 +178,12 @@ class State:
             names = os.listdir(self._directory)
         except OSError:
             return []
-        prefix, suffix = "claimed-", ".json"
+        prefix, suffix = _CLAIMED, ".json"
         return sorted(n[len(prefix) : -len(suffix)] for n in names if n.startswith(prefix) and n.endswith(suffix))
 
     def claim(self, group: str) -> Optional[Claim]:
         """Return this node's stored claim of a group, or None if the claim file is missing or corrupt."""
-        data = self.read("claimed-" + group)
+        data = self.read(_CLAIMED + group)
         if data is None:
             return None
         try:
@@ -214,7 +216,7 @@ class State:
     def write_claim(self, claim: Claim) -> None:
         """Store a claim in its group's claim file. Raises OSError."""
         self.write(
-            "claimed-" + claim.group,
+            _CLAIMED + claim.group,
             {
                 "revision": claim.revision,
                 "complete": claim.complete,
@@ -228,7 +230,7 @@ class State:
 
     def remove_claim(self, group: str) -> None:
         """Delete a group's claim, and the state that its audits, health checks and monitors stored. Raises OSError."""
-        self.remove("claimed-" + group)
+        self.remove(_CLAIMED + group)
         self.remove(AUDITED + group)
         self.remove(FAILURES + group)
         self.remove(FAILURE_REASON + group)
