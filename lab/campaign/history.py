@@ -51,6 +51,8 @@ _FAILURES: tuple[Action, ...] = (
 _BEHAVIOURS: tuple[Behaviour, ...] = ("failing-start", "crash-loop", "never-ready", "hang")
 # The probability that a fault in a healthy cluster is injected while the clustered service is starting or stopping.
 _DURING = 0.35
+# An episode that precedes every other. The power cut after a good verdict is the strongest check that a campaign has.
+_HEALTHY = [Step("reset damping"), Step("verdict")]
 
 
 def history(seed: int, numbers: range, engine: EngineName, *, cloud: bool) -> Iterator[Episode]:
@@ -62,12 +64,13 @@ def history(seed: int, numbers: range, engine: EngineName, *, cloud: bool) -> It
     chance, start = random.Random(seed), 1
     while True:
         for theme in chance.sample(_THEMES, len(_THEMES)):
-            steps = [*list(_walk(chance, theme, Model(engine), cloud))[: numbers[-1] - start], Step("repair")]
-            if start + len(steps) > numbers[0]:
-                yield dict(enumerate(steps, start))
-            start += len(steps)
-            if start > numbers[-1]:
-                return
+            for walk in (_HEALTHY, list(_walk(chance, theme, Model(engine), cloud))):
+                steps = [*walk[: numbers[-1] - start], Step("repair")]
+                if start + len(steps) > numbers[0]:
+                    yield dict(enumerate(steps, start))
+                start += len(steps)
+                if start > numbers[-1]:
+                    return
 
 
 def _walk(chance: random.Random, theme: _Theme, model: Model, cloud: bool) -> Iterator[Step]:
@@ -76,9 +79,8 @@ def _walk(chance: random.Random, theme: _Theme, model: Model, cloud: bool) -> It
     holder = 0
     usual = {**_USUAL, **theme.weights}
     if "verdict" in theme.weights:
-        # Check the cluster's status report without a fault, and then with each standby fault that clients do not
-        # notice. These steps are fixed, because random ones would often miss a case.
-        yield from (Step("reset damping"), Step("verdict"))
+        # Check the verdict with each standby fault that clients do not notice. These steps are fixed, because random
+        # ones would often miss a case.
         for fault in (action for action in _possible(model, 1, cloud) if action in MENDS):
             yield from (Step(fault, 1), Step("verdict"), Step(MENDS[fault], 1), Step("verdict"))
     for _ in range(theme.steps):

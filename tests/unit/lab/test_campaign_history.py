@@ -51,10 +51,10 @@ def test_histories_draw_every_action_that_applies_to_the_engine_and_the_cloud(en
 
 
 @pytest.mark.parametrize(("cloud", "fault"), [(True, "deny claims"), (False, "cut uplink")])
-def test_the_first_100_steps_check_the_clusters_status_with_and_without_each_hidden_standby_fault(cloud, fault):
+def test_the_first_120_steps_check_the_clusters_status_with_and_without_each_hidden_standby_fault(cloud, fault):
     for seed in range(20):
-        text = ", ".join(map(str, steps(seed, range(1, 101), cloud=cloud).values()))
-        assert all(f"verdict, {each}, verdict, {MENDS[each]}, verdict" in text for each in ("break files", fault))
+        text = ", ".join(map(str, steps(seed, range(1, 121), cloud=cloud).values()))
+        assert all(f"{each}, verdict, {MENDS[each]}, verdict" in text for each in ("break files", fault))
 
 
 @pytest.mark.parametrize(("verdict", "cut"), [("All is well: yes", True), ("All is well, but", False), ("No", False)])
@@ -141,3 +141,16 @@ def test_a_campaign_step_tolerates_an_outage_for_the_failure_detection_time_plus
         return ["down"] if begin <= clock.now() / NS_PER_S <= end else []
 
     assert oracle.wait_for_service(Step(action), 0, look, clock) == ((end, []) if passes else (62.5, ["down"]))
+
+
+@pytest.mark.parametrize("engine", ["keepalived", "pacemaker"])
+def test_a_campaign_of_25_steps_asks_for_the_verdict_of_a_healthy_cluster_at_least_twice(engine):
+    for seed in range(100):
+        healthy = 0
+        for episode in history(seed, range(1, 26), engine, cloud=True):
+            model = Model(engine)
+            for step in list(episode.values())[:-1]:
+                healthy += step.action == "verdict" and model == Model(engine)
+                model.apply(step)
+
+        assert healthy >= 2, seed
