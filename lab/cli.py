@@ -27,6 +27,7 @@ from lab.cloud import pki
 from lab.control import Act, Control, FloatingIp, LabError, Status, parse_status
 from lab.nodes import image, podman
 from lab.openstack.installation import OpenStackError
+from lab.saved_formats import FORMAT
 
 _console = Console(stderr=True)
 _BOOT_SECONDS = 60.0
@@ -361,7 +362,7 @@ def save(name: str) -> None:
     """Save the nodes' disks and the cloud's objects under a new name. The cluster keeps running."""
     _need_root()
     saved.check_free(name)
-    if Control().raw_status().get("saved_format") != saved.FORMAT:
+    if Control().raw_status().get("saved_format") != FORMAT:
         raise LabError("this lab was started by another version, and cannot be saved: run `lab down` and `lab up`")
     _step(f"save {name}", lambda: Control().save(name))
 
@@ -370,7 +371,7 @@ def _restores_in_place(shape: topology.Topology, manifest: saved.Manifest) -> bo
     if not _is_up(shape, manifest.image, manifest.cloud):
         return False
     raw = Control().raw_status()
-    return raw.get("saved_format") == saved.FORMAT and not raw["reshaped"]
+    return raw.get("saved_format") == FORMAT and not raw["reshaped"]
 
 
 @app.command()

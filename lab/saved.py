@@ -14,35 +14,24 @@ import shutil
 import time
 from collections.abc import Iterator
 from dataclasses import asdict, dataclass
-from importlib import resources
 from pathlib import Path
 from typing import Any
 
 from lab import paths, trees
 from lab.control import LabError
 from lab.nodes import image
+from lab.saved_formats import FORMAT, load, version_of
 from lab.topology import Topology
 
 _NAME = re.compile(r"[A-Za-z0-9][A-Za-z0-9._-]{0,99}")
 _MANIFEST, _CONTENT = "manifest.json", "content.pickle"
-_LAYOUT = b"1"
-# A change to any of these files makes saved labs unusable: they define the pickled classes, and the users and projects
-# to which Neutron's database refers.
-_DEFINITIONS = (
-    "aws/account.py", "cloud/iam.py", "cloud/security.py", "cloud/state/network.py", "cloud/state/objects.py",
-    "openstack/clouds.py", "openstack/metadata.py", "openstack/requirements.txt", "topology.py",
-)  # fmt: skip
-FORMAT = hashlib.sha256(
-    b"\0".join([_LAYOUT, *(resources.files("lab").joinpath(name).read_bytes() for name in _DEFINITIONS)])
-).hexdigest()[:12]
-"""The version of the format of saved labs. A lab can only restore one that was saved with the same value."""
 
 
 @dataclass(frozen=True)
 class Manifest:
     """The metadata of a saved lab, which commands can read without loading the lab."""
 
-    format: str
+    format: int
     cloud: str
     topology: str
     nodes: dict[str, str]
@@ -94,9 +83,9 @@ def manifest(name: str) -> Manifest:
     remedy = f"Build it again, and delete this one with `lab forget {name}`"
     try:
         data = json.loads((_directory(name) / _MANIFEST).read_text(encoding="utf-8"))
-        if data["format"] != FORMAT:
+        if (version := version_of(data["format"])) is None:
             raise LabError(f"{name} was saved by another version of the lab. {remedy}")
-        found = Manifest(**data)
+        found = Manifest(**{**data, "format": version})
     except (OSError, ValueError, KeyError, TypeError) as error:
         raise LabError(f"{name} is damaged ({error}). {remedy}") from error
     if found.keys != _keys():
@@ -107,12 +96,11 @@ def manifest(name: str) -> Manifest:
 
 
 def content(name: str) -> tuple[Topology, Any]:
-    """Return a saved lab's topology and cloud state. Call `manifest` first to validate it. Raises LabError."""
+    """Return a saved lab's topology and cloud state. Raises LabError."""
     try:
-        shape, cloud = pickle.loads((_directory(name) / _CONTENT).read_bytes())
+        return load((_directory(name) / _CONTENT).read_bytes(), manifest(name).format)
     except (OSError, EOFError, pickle.UnpicklingError) as error:
         raise LabError(f"{name} is damaged ({error}). Delete it with `lab forget {name}`") from error
-    return shape, cloud
 
 
 def _unknown(name: str) -> LabError:

@@ -36,6 +36,7 @@ from lab.lan import Lan
 from lab.nodes import disk, podman
 from lab.nodes.machine import Machine
 from lab.region import Region
+from lab.saved_formats import FORMAT
 from lab.site import Host, PowerAction, Service, Site, State
 
 log = logging.getLogger("lab")
@@ -244,7 +245,7 @@ class Lab:
             "image": self.image,
             "ready": self.ready,
             "reshaped": self.topology != self.first_shape,
-            "saved_format": saved.FORMAT,
+            "saved_format": FORMAT,
             "nodes": [
                 {"name": m.node.name, "instance_id": m.node.id, "state": m.state, "vnics": vnics(m.node.name)}
                 for m in self.machines.values()
