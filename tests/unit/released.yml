@@ -1,5 +1,5 @@
 ---
-# The public interface of the released versions, commits d1d1889, 766c948, 00ddd675, 41aa3d85, 9108459b, 8c6c1723 and 3752d82d.
+# The public interface of the released versions, commits d1d1889, 766c948, 00ddd675, 41aa3d85, 9108459b, 8c6c1723, 3752d82d and 514825ec.
 # An input that is `required` there may become optional, and not the reverse. NAME=VALUE is a value that an input may have. What is
 # documented as internal is not promised, nor are the options of `cloudvip health` that only the agent itself passes.
 variables:
@@ -80,6 +80,11 @@ roles:
         [aws_model, aws_nodes, aws_absent_nodes, aws_former_nodes, aws_profile, aws_config_file,
          aws_ca_bundle, aws_timeout, aws_route_tables, aws_security, aws_iam,
          aws_disposable_instance_store, aws_node_endpoint]
+  existing_pacemaker:
+    main:
+      optional: [existing_pacemaker_model]
+    vips: {}
+    preflight: {}
   external:
     main:
       optional: [external_model]
@@ -171,22 +176,23 @@ roles:
          oci_compartment_id, oci_instance_ids, oci_cluster, oci_dynamic_group, oci_timeout, oci_domain,
          oci_security, oci_network_security_group, oci_engine, oci_engine=pacemaker,
          oci_engine=keepalived, oci_engine=external, oci_policy, oci_whole_verbs, oci_former_nodes,
-         oci_iam]
+         oci_iam, oci_engine=existing_pacemaker]
     references:
       optional:
         [oci_model, oci_nodes, oci_absent_nodes, oci_config_file, oci_config_profile, oci_auth_type,
-         oci_region, oci_endpoint, oci_identity_endpoint, oci_ca_bundle, oci_timeout,
-         oci_compartment_id, oci_former_nodes, oci_tenancy_id, oci_instance_ids, oci_cluster,
-         oci_dynamic_group, oci_domain, oci_security, oci_network_security_group, oci_engine,
-         oci_engine=pacemaker, oci_engine=keepalived, oci_engine=external, oci_policy, oci_iam,
-         oci_whole_verbs]
+         oci_region, oci_endpoint, oci_identity_endpoint, oci_ca_bundle, oci_timeout, oci_compartment_id,
+         oci_former_nodes, oci_tenancy_id, oci_instance_ids, oci_cluster, oci_dynamic_group, oci_domain,
+         oci_security, oci_network_security_group, oci_engine, oci_engine=pacemaker,
+         oci_engine=keepalived, oci_engine=external, oci_policy, oci_iam, oci_whole_verbs,
+         oci_engine=existing_pacemaker]
     absent:
       optional:
         [oci_model, oci_nodes, oci_absent_nodes, oci_config_file, oci_config_profile, oci_auth_type,
-         oci_region, oci_endpoint, oci_identity_endpoint, oci_ca_bundle, oci_timeout,
-         oci_compartment_id, oci_network_security_group, oci_engine, oci_engine=pacemaker,
-         oci_engine=keepalived, oci_engine=external, oci_former_nodes, oci_tenancy_id, oci_instance_ids,
-         oci_cluster, oci_dynamic_group, oci_domain, oci_security, oci_policy, oci_iam, oci_whole_verbs]
+         oci_region, oci_endpoint, oci_identity_endpoint, oci_ca_bundle, oci_timeout, oci_compartment_id,
+         oci_network_security_group, oci_engine, oci_engine=pacemaker, oci_engine=keepalived,
+         oci_engine=external, oci_former_nodes, oci_tenancy_id, oci_instance_ids, oci_cluster,
+         oci_dynamic_group, oci_domain, oci_security, oci_policy, oci_iam, oci_whole_verbs,
+         oci_engine=existing_pacemaker]
     pods:
       optional:
         [oci_config_file, oci_config_profile, oci_auth_type, oci_region, oci_endpoint,
@@ -209,7 +215,7 @@ roles:
          oci_ca_bundle, oci_tenancy_id, oci_compartment_id, oci_instance_ids, oci_cluster,
          oci_dynamic_group, oci_domain, oci_security, oci_network_security_group, oci_engine,
          oci_engine=pacemaker, oci_engine=keepalived, oci_engine=external, oci_policy, oci_iam,
-         oci_whole_verbs]
+         oci_whole_verbs, oci_engine=existing_pacemaker]
     remove:
       optional:
         [oci_absent_nodes, oci_cluster, oci_compartment_id, oci_dynamic_group, oci_engine,
@@ -217,21 +223,23 @@ roles:
          oci_network_security_group, oci_nodes, oci_policy, oci_tenancy_id, oci_timeout,
          oci_former_nodes, oci_config_file, oci_config_profile, oci_auth_type, oci_region, oci_endpoint,
          oci_identity_endpoint, oci_ca_bundle, oci_instance_ids, oci_domain, oci_security, oci_iam,
-         oci_whole_verbs]
+         oci_whole_verbs, oci_engine=existing_pacemaker]
     members:
       optional:
         [oci_model, oci_nodes, oci_absent_nodes, oci_former_nodes, oci_config_file, oci_config_profile,
          oci_auth_type, oci_region, oci_endpoint, oci_identity_endpoint, oci_ca_bundle, oci_tenancy_id,
          oci_compartment_id, oci_instance_ids, oci_cluster, oci_dynamic_group, oci_timeout, oci_domain,
          oci_security, oci_network_security_group, oci_engine, oci_engine=pacemaker,
-         oci_engine=keepalived, oci_engine=external, oci_policy, oci_iam, oci_whole_verbs]
+         oci_engine=keepalived, oci_engine=external, oci_policy, oci_iam, oci_whole_verbs,
+         oci_engine=existing_pacemaker]
     examine:
       optional:
         [oci_model, oci_nodes, oci_absent_nodes, oci_former_nodes, oci_config_file, oci_config_profile,
          oci_auth_type, oci_region, oci_endpoint, oci_identity_endpoint, oci_ca_bundle, oci_tenancy_id,
          oci_compartment_id, oci_instance_ids, oci_cluster, oci_dynamic_group, oci_timeout, oci_domain,
          oci_security, oci_network_security_group, oci_engine, oci_engine=pacemaker,
-         oci_engine=keepalived, oci_engine=external, oci_policy, oci_iam, oci_whole_verbs]
+         oci_engine=keepalived, oci_engine=external, oci_policy, oci_iam, oci_whole_verbs,
+         oci_engine=existing_pacemaker]
   oci_cli:
     main:
       optional:
@@ -302,7 +310,7 @@ roles:
          pacemaker_profile=tolerant, pacemaker_fencing, pacemaker_fencing=none, pacemaker_fencing=oci,
          pacemaker_fencing=openstack, pacemaker_dc_deadtime, pacemaker_properties,
          pacemaker_resource_defaults, pacemaker_wait_timeout, pacemaker_fencing=aws,
-         pacemaker_fencing=devices]
+         pacemaker_fencing=devices, pacemaker_token]
     retire:
       optional:
         [pacemaker_model, pacemaker_absent_nodes, pacemaker_shell, pacemaker_shell=pcs,
@@ -419,7 +427,7 @@ modules:
     returns: [files]
   firewalld_policies:
     required: [policies]
-    optional: [interfaces, unload]
+    optional: [interfaces, unload, former_interfaces]
     returns: [commands, left, closed_zones]
   keepalived_features:
     required: [keywords]
@@ -659,19 +667,21 @@ modules:
        locations, locations.state, locations.state=present, locations.state=absent, locations.resource,
        locations.node, locations.score, groups, colocations, orders, alerts, alerts.events=nodes,
        alerts.events=fencing, alerts.events=resources, purge_prefix, purge_agent, nodes, purge_nodes,
-       end_maintenance, wait_timeout, patience, protected_agent, last_choices]
+       end_maintenance, wait_timeout, patience, protected_agent, last_choices, running]
     returns: [awaited, departed, interrupted, patch, harmful]
   pacemaker_info:
     optional: [corosync, cib]
     returns:
-      [key, conf, running, services, resources, resources.id, resources.agent, references,
-       references.id, references.resources, maintenance, quorum]
+      [key, conf, running, services, resources, resources.id, resources.agent, references, references.id,
+       references.resources, maintenance, quorum, new_key, was_stopped, resources.group,
+       resources.revision]
   packet_filter:
-    required: [services.protocol]
+    required: [services.protocol, ports.address, ports.protocol, ports.ports, ports.source]
     optional:
       [provider, provider=auto, provider=iptables, provider=nftables, peers, services,
        services.protocol=tcp, services.protocol=udp, services.protocol=vrrp, services.ports, forward,
-       state, state=present, state=absent, provider=ufw, interfaces]
+       state, state=present, state=absent, provider=ufw, interfaces, ports, ports.protocol=tcp,
+       ports.protocol=udp]
     returns: [provider, has_ufw]
   probe:
     required: [addresses, token]
@@ -688,7 +698,8 @@ modules:
        ansible_facts.cloudvip_vnic.vips, ansible_facts.cloudvip_vnic.vnics,
        ansible_facts.cloudvip_vnic.vnics.vnic_id, ansible_facts.cloudvip_vnic.vnics.mac,
        ansible_facts.cloudvip_vnic.vnics.private_ip, ansible_facts.cloudvip_vnic.vnics.subnet_cidr,
-       ansible_facts.cloudvip_vnic.vnics.ipv6_subnet_cidr, ansible_facts.cloudvip_vnic.vnics.routed_networks,
+       ansible_facts.cloudvip_vnic.vnics.ipv6_subnet_cidr,
+       ansible_facts.cloudvip_vnic.vnics.routed_networks,
        ansible_facts.cloudvip_vnic.vnics.virtual_router_ip,
        ansible_facts.cloudvip_vnic.vnics.ipv6_virtual_router_ip,
        ansible_facts.cloudvip_vnic.vnics.interface, ansible_facts.cloudvip_vnic.vnics.addressed,
@@ -698,7 +709,8 @@ modules:
        ansible_facts.cloudvip_vnic.vnics.other_addresses, ansible_facts.cloudvip_vnic.fault_domain,
        ansible_facts.cloudvip_vnic.vnics.needs_ocid, ansible_facts.cloudvip_vnic.vnics.transient,
        ansible_facts.cloudvip_vnic.vnics.transient_routes, ansible_facts.cloudvip_vnic.vnics.has_profile,
-       ansible_facts.cloudvip_vnic.vnics.further_addresses, ansible_facts.cloudvip_vnic.vnics.mtu]
+       ansible_facts.cloudvip_vnic.vnics.further_addresses, ansible_facts.cloudvip_vnic.vnics.mtu,
+       ansible_facts.cloudvip_vnic.claims]
   vrrp_info:
     required: [addresses]
     returns: [running]
@@ -892,7 +904,7 @@ filters:
     positional: [_input]
   pacemaker_resources:
     required: [_input, revisions]
-    optional: [units]
+    optional: [units, token]
     positional: [_input, revisions]
   removal_plan:
     required: [_input, node, present, hostvars, register]
@@ -1232,6 +1244,13 @@ later_clusters:
     forwarding: none
     vips: [{name: web, address: 192.0.2.50/24}, {name: inner, address: 10.0.0.4/28}]
     services: [{name: web, unit: nginx, files: [/etc/nginx, /etc/ssl/web/*.pem]}]
+  - cloud: none
+    engine: existing_pacemaker
+    vips:
+      - name: web
+        address: 192.0.2.50/24
+        mtu: 1400
+        ports: [{port: 443, from: 0.0.0.0/0}, {port: 8000-8010, protocol: udp, from: [192.0.2.0/24]}]
 # The files on a node of d1d1889 that runs Pacemaker and serves a VIP.
 files:
   /etc/cloudvip/config.json:
