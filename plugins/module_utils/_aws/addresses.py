@@ -119,7 +119,7 @@ def add(plan: AwsPlan, request: AwsVipsRequest, vpc: Vpc, vip: AwsVip, subnet: s
         subject = f"the reservation of {address}"
         plan.steps.append(plan.create_step(subject, subnet, "ec2:CreateSubnetCidrReservation", (), **parameters))
     for carrier in carriers:
-        plan.mark(carrier, vpc.tags(carrier), key, request.cluster, origin)
+        plan.steps += plan.mark_steps(carrier, vpc.tags(carrier), key, request.cluster, origin)
     if not owner:
         plan.steps.append(assignment(plan, address, holder))
 

@@ -80,11 +80,13 @@ def add(plan: AwsPlan, request: AwsVipsRequest, vpc: Vpc, vip: AwsVip, holder: s
         if route and not mark:
             plan.brought.append(subject)
         origin = (mark.origin if mark else target(route)) if route else ""
-        plan.mark(table, vpc.tags(table), ROUTE_TAG + destination, f"{request.cluster}/{vip.address}", origin)
+        # Any other new route than the VIP's own may divert traffic that has had a path so far.
+        phase = plan.steps if route or destination == f"{vip.address}/32" else plan.routes
+        phase += plan.mark_steps(
+            table, vpc.tags(table), ROUTE_TAG + destination, f"{request.cluster}/{vip.address}", origin
+        )
         if not route:
             where = {"RouteTableId": table, "DestinationCidrBlock": destination, "NetworkInterfaceId": holder}
-            # Any other route than the VIP's own may divert traffic that has had a path so far.
-            phase = plan.steps if destination == f"{vip.address}/32" else plan.routes
             phase.append(plan.create_step(subject, holder, "ec2:CreateRoute", (), **where))
 
 

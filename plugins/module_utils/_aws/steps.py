@@ -61,19 +61,20 @@ class AwsPlan(Plan):
             step = self.create_step(subject, new, "ec2:CreateTags", Resources=[resource], Tags=as_tags(new))
             self.steps.append(step._replace(before=old or None, affects_service=False))
 
-    def mark(self, resource: str, present: Mapping[str, str], key: str, owner: str, origin: str) -> None:
-        """Add a step that tags `resource` with the ownership of a route or an address, which cannot be tagged itself.
+    def mark_steps(self, resource: str, present: Mapping[str, str], key: str, owner: str, origin: str) -> list[Step]:
+        """Return the step that tags `resource` with the owner of a route or an address, which cannot be tagged itself.
 
         `origin` is the interface that originally had the route or address, if the user brought it.
         """
-        if present.get(key) != (value := f"{owner} {origin}".strip()):
-            # Identify the step by the owner only, not the origin, so that it runs once. A read may show a new object
-            # before its tag, and the next plan would otherwise retag the object as brought by the user.
-            tags = as_tags({key: value})
-            step = self.create_step(
-                f"the tag {key} of {resource}", owner, "ec2:CreateTags", Resources=[resource], Tags=tags
-            )
-            self.steps.append(step._replace(before=present.get(key), affects_service=False))
+        if present.get(key) == (value := f"{owner} {origin}".strip()):
+            return []
+        # Identify the step by the owner only, not the origin, so that it runs once. A read may show a new object
+        # before its tag, and the next plan would otherwise retag the object as brought by the user.
+        tags = as_tags({key: value})
+        step = self.create_step(
+            f"the tag {key} of {resource}", owner, "ec2:CreateTags", Resources=[resource], Tags=tags
+        )
+        return [step._replace(before=present.get(key), affects_service=False)]
 
     def untag_steps(self, resource: str, present: Mapping[str, str], keys: Iterable[str]) -> list[Step]:
         """Return the step that removes these tags, if any is present.

@@ -53,7 +53,7 @@ class Node:
             {"security": False},
             {"engine": "pacemaker", "fencing": fencing},
         )
-        objects = site.step("main", site.model())["found"]["objects"]
+        objects = site.step("routes", site.model(), site.step("main", site.model()))["found"]["objects"]
         where = {key: TRANSIT[key] for key in ("interface", "mac")}
         own = [
             {
