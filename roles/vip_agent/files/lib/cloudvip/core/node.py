@@ -5,7 +5,7 @@ import contextlib
 from typing import TYPE_CHECKING, Any, Callable, Dict, List, Optional, Sequence, Set
 
 from cloudvip.base.clock import Clock, Deadline
-from cloudvip.base.config import CHECKS_FILE, CONFIG_FILE, Config, ConfigError
+from cloudvip.base.config import CHECKS_FILE, CONFIG_FILE, Config, ConfigError, read
 from cloudvip.base.log import Log
 from cloudvip.base.model import Cause, Group, Operation, Presence, Result
 from cloudvip.base.netdev import Interface, Netdev, NetdevError, link_faults
@@ -49,6 +49,7 @@ class LocalNode:
         self.maintenance = Maintenance(self.state, self.durable)
         self.withheld = Withheld(self.state, self.clock)
         self._connect = connect
+        self._config: Optional[Config] = None
         # Seconds for which this node may freeze before an operation stops sending requests: see StallGuard.
         self.stall_limit = 1.0
         # The reason that the history records for claims and releases, if the caller knows one.
@@ -58,11 +59,14 @@ class LocalNode:
         self.better_peers: Callable[[str, Set[str]], str] = lambda _group, _unserved: ""
 
     def config(self) -> Config:
-        """Read the configuration file, without caching. Raises ConfigError."""
+        """Read the configuration file. It is only parsed again if its content has changed. Raises ConfigError."""
         # Lazy import, here and in cloud(): the monitor of a held group runs every few seconds, and needs no cloud.
-        from cloudvip.core.config_file import load
+        from cloudvip.core.config_file import parse
 
-        return load(self.config_file)
+        data, known = read(self.config_file), self._config
+        if known is None or known.file.values() != data:
+            known = self._config = parse(data, self.config_file)
+        return known
 
     def group(self, name: str) -> Optional[Group]:
         """Return the configured group; None if it does not exist or the configuration cannot be read."""

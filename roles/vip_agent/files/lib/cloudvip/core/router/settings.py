@@ -155,8 +155,18 @@ def _cluster(reader: Reader) -> ClusterTraffic:
     )
 
 
+# The latest result of routing_of(). The services ask in every round, and validating addresses is slow.
+_latest: List[Tuple[Config, Routing]] = []
+
+
 def routing_of(config: Config) -> Routing:
-    """Parse the configuration's `routing` section; an empty Routing if there is none. Raises ConfigError."""
+    """Return the configuration's `routing` section; an empty Routing if there is none. Raises ConfigError."""
+    routing = next((known for parsed, known in _latest[:] if parsed is config), None) or _parse(config)
+    _latest[:] = [(config, routing)]
+    return routing
+
+
+def _parse(config: Config) -> Routing:
     if "routing" not in config.file.names():
         return Routing()
     top = config.file.object("routing")
