@@ -8,7 +8,7 @@ import yaml
 
 from lab import bmc
 from tests.lab.lan import story as lan
-from tests.lab.manual.story import follow_example
+from tests.lab.manual.story import blocks
 from tests.lab.pair import story as pair
 from tests.lab.support.canary import traces
 from tests.lab.support.inventories import extra
@@ -17,6 +17,8 @@ from tests.lab.support.recipe import on, soak
 from tests.lab.support.traffic import without_loss
 
 DISK, VARIABLES = Path("/var/tmp/cloudvip-disk"), Path("/var/tmp/cloudvip-share.yml")
+PREPARE, IN_A_CLOUD = blocks("services.md", "Example: a file share on a disk")
+(WITH_IPMI,) = blocks("fencing.md", "Example: a file share with IPMI")
 
 
 @pytest.fixture(autouse=True)
@@ -38,8 +40,14 @@ def wait_for_the_share(cluster, node, seconds):
     wait_until(f"the share on {node}", lambda: cluster.succeeds(node, has_file), seconds)
 
 
+def share(cluster, fencing):
+    """Run the example's commands, except for the first one: the lab is up already."""
+    cluster.spoil()
+    cluster.lab.shell(PREPARE.partition("\n")[2] + fencing)
+
+
 def share_with_ipmi(cluster):
-    follow_example(cluster, "fencing.md", "a file share with IPMI")
+    share(cluster, WITH_IPMI)
     cluster.settings |= yaml.safe_load(VARIABLES.read_text()) | {
         "cloudvip_profile": "fast",
         "firewall_provider": "firewalld",
@@ -95,7 +103,7 @@ def test_a_wrong_ipmi_password_is_refused_before_any_change_and_no_password_leak
 
 @on(soak(pair.PACEMAKER))
 def test_the_files_follow_a_power_cut_in_oracle_cloud(cluster):
-    follow_example(cluster, "services.md", "a file share on a disk")
+    share(cluster, IN_A_CLOUD)
     old = cluster.holder
     cluster.sh(old, smb(cluster, "put /etc/hostname found"))
 

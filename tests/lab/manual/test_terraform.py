@@ -7,7 +7,7 @@ import re
 import pytest
 
 from tests.integration.collection import package
-from tests.lab.manual.story import commands
+from tests.lab.manual.story import commands, public_address, reader_of
 from tests.lab.support.lab import ROOT, wait_until
 
 PAGE = (ROOT / "docs/terraform.md").read_text(encoding="utf-8")
@@ -37,10 +37,6 @@ def set_variable(clone, name, value):
     file.write_text(others if value is None else f"{others}{name} = {json.dumps(value)}\n")
 
 
-def public_address(output):
-    return re.search(r"VIP service 10.20.0.50 has the (?:new )?public address ([\d.]+)\.", output)[1]
-
-
 def holders(lab):
     return set(lab.holders().values())
 
@@ -54,16 +50,7 @@ def clone(tmp_path_factory):
 
 @pytest.fixture(scope="module")
 def reader(lab, clone):
-    """A function that runs commands as a reader of the page would: after its "Prepare", with automatic approval."""
-    start, _, exports = section("Prepare").partition("\n")
-    lab.up(*start.split()[2:])
-    environment = {"ANSIBLE_CONFIG": str(clone / "ansible.cfg"), "TF_CLI_ARGS": "-no-color"}
-    environment |= dict.fromkeys(("TF_CLI_ARGS_apply", "TF_CLI_ARGS_destroy"), "-auto-approve")
-
-    def run(lines, status=0):
-        return lab.shell(f"{exports}\ncd {clone}\n{lines}", status, **environment)
-
-    return run
+    return reader_of(lab, clone, section("Prepare").partition("\n")[0])
 
 
 @pytest.fixture(scope="module")
