@@ -160,6 +160,13 @@ def test_only_the_missing_addresses_routes_and_ip_rules_of_an_interface_are_plan
     assert plan([POD2], current) == expected
 
 
+def test_a_routers_deleted_subnet_route_comes_back_with_the_mark_of_the_address_that_cloudvip_has_added():
+    router = POD2._replace(via_main_table=("10.0.0.0/8",))
+    of_vips = {route._replace(table=7500, source="") for route in ROUTES}
+
+    assert ALL[3] in plan([router], CONFIGURED._replace(routes=frozenset(of_vips)))
+
+
 def test_a_removed_vip_loses_its_routing_rule_once_it_is_released() -> None:
     pod = POD2._replace(vips=())
 

@@ -186,7 +186,9 @@ def _owns_address(interface: VipInterface, link: KernelLink, current: KernelStat
     """Return whether cloudvip adds or has added the primary address. One that it has found stays at a teardown."""
     if (interface.address, interface.prefix) not in link.addresses:
         return True
-    direct = [route for route in current.routes if route.interface == link.name and not route.gateway]
+    # The routes in the table of a router's VIPs never have a source.
+    unmarked = interface.table + _VIP_TABLE_OFFSET
+    direct = [r for r in current.routes if r.interface == link.name and not r.gateway and r.table != unmarked]
     if direct:
         return any(route.source for route in direct)
     # The rule outlasts the routes when the link goes down.
