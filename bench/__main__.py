@@ -122,7 +122,6 @@ def _measure_failovers(results: Results, repetitions: int) -> None:
 
 def _measure_plain(results: Results, repetitions: int, cuts: int) -> None:
     pair = plain.Plain()
-    _step("plain network and cluster", pair.build)
     results.plain = _step("monitors", lambda: plain.monitors(pair, repetitions))
     results.plain += _step("power cuts", lambda: plain.failovers(pair, cuts))
 

@@ -1,84 +1,78 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Measure the CPU and memory of cloudvip's systemd units on an idle node, compared with Pacemaker or keepalived."""
+"""Compare the CPU, memory, processes and journal lines of idle routers with those of the previous release."""
 
 from __future__ import annotations
 
-import contextlib
-import re
-import time
-from collections.abc import Mapping
+import json
+from collections.abc import Callable, Iterator, Mapping
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
+from typing import Any
 
-from bench.rig import Node
-from bench.routers import NODES, Routers
-from bench.stats import Measure, Series
-from lab.nodes import inside
+from bench.provisioning import BASELINE, previous_release
+from bench.rig import COMMAND, ROOT, host
+from bench.stats import Measure, Series, Unit
 
 _ENGINE = ("corosync", "pacemaker", "keepalived")
-# systemd removes the cgroup of a timer-started service after each run. Put each such service into its own slice, whose
-# cgroup accumulates the CPU time of all runs.
-_SLICES = r"""
-for unit in $(cd /etc/systemd/system && basename -s .timer cloudvip-*.timer); do
-    mkdir -p /run/systemd/system/$unit.service.d
-    printf '[Service]\nSlice=%s.slice\n' $unit > /run/systemd/system/$unit.service.d/bench.conf
-done
-systemctl daemon-reload
-"""
+_NODES = ("vr1", "vr2", "vr3")
+# Seconds: each timer fires in this time. Before it, a node has to calm down after the playbook's run.
+_WATCHED, _SETTLING = "300", "90"
+# The most CPU time, as a share of the previous release's.
+_CPU_BUDGETS = {"standby": 0.5, "holder": 0.7}
+_PROCESSES, _LINES = 100, 200
+Usage = Mapping[str, Any]
 
 
-def _cgroups(node: str) -> dict[str, Path]:
-    """Return the cgroup paths of cloudvip's systemd units and of corosync, Pacemaker and keepalived, by unit name."""
-    mount = re.findall(r"(\S+) cgroup2 ", Path("/proc/mounts").read_text())[0]
-    init = Path(f"/proc/{inside.init(node)}/cgroup").read_text().partition("0::/")[2].strip()
-    root = Path(mount, init).parent
-    found = [*root.glob("system.slice/**/*.service"), *root.glob("cloudvip.slice/*.slice")]
-    return {path.stem: path for path in found if path.stem.startswith(("cloudvip-", *_ENGINE))}
+def _build(lab: tuple[str, ...], checkout: Path, engine: str) -> Callable[[], dict[str, Usage]]:
+    """Build three routers in a lab, and return a function that measures the holder and a standby."""
+    host(*lab, "down")
+    host(*lab, "up", "--topology", "customers", "--preinstalled")
+    play = ("ansible-playbook", "site.yml", "-i", "inventory/lab-customers", "-e", f"cloudvip_engine={engine}")
+    host(*lab, "run", "--", *play, cwd=checkout)
+    script = (Path(__file__).parent / "usage.py").read_text(encoding="utf-8")
+    holder = json.loads(host(*lab, "exec", _NODES[0], "--", COMMAND, "status", "--json"))["connections"]["holder"]
+    nodes = {"standby": next(node for node in _NODES if node != holder), "holder": holder}
+
+    def watch(node: str) -> Usage:
+        return dict(json.loads(host(*lab, "exec", node, "--", "python3", "-IS", "-c", script, _SETTLING, _WATCHED)))
+
+    def measure() -> dict[str, Usage]:
+        with ThreadPoolExecutor() as pool:
+            return dict(zip(nodes, pool.map(watch, nodes.values()), strict=True))
+
+    return measure
 
 
-def _cpu_seconds(node: str) -> dict[str, float]:
-    return {unit: int((path / "cpu.stat").read_text().split()[1]) / 1e6 for unit, path in _cgroups(node).items()}
+def _total(usage: Usage, key: str, unit: Unit, of_engine: bool = False) -> Series:
+    return Series((sum(value for name, value in usage[key].items() if (name in _ENGINE) == of_engine),), unit)
 
 
-def _megabytes(cgroup: Path) -> float:
-    """Return a cgroup's memory in MB, as the sum of its processes' proportional set sizes (PSS).
-
-    The memory controller cannot be used: with cgroup v1, the units inside a container have none.
-    """
-    total = 0
-    for pid in (cgroup / "cgroup.procs").read_text().split():
-        with contextlib.suppress(OSError):
-            total += sum(map(int, re.findall(r"\nPss: +(\d+)", Path(f"/proc/{pid}/smaps_rollup").read_text())))
-    return total / 1000
-
-
-def watch(nodes: Mapping[str, str], seconds: float = 120) -> list[Measure]:
-    """Measure the nodes' CPU and memory use for `seconds`. Raises BenchError.
-
-    `nodes` maps each node to its label in the report. `seconds` should be a multiple of the systemd timers' intervals.
-    """
-    for node in nodes:
-        Node(node).sh(_SLICES)
-    before = {node: _cpu_seconds(node) for node in nodes}
-    time.sleep(seconds)
-    measures = []
-    for node, title in nodes.items():
-        cpu = {unit: (used - before[node].get(unit, 0)) * 100 / seconds for unit, used in _cpu_seconds(node).items()}
-        memory = {unit: _megabytes(path) for unit, path in _cgroups(node).items()}
-        ours, engine = sorted(set(cpu) - set(_ENGINE)), [unit for unit in _ENGINE if unit in cpu]
-        percent = [Series((sum(cpu[unit] for unit in units),), "%") for units in (ours, engine)]
-        size = [Series((sum(memory.get(unit, 0) for unit in units),), "MB") for units in (ours, engine)]
-        measures += [
-            Measure(f"{title}: memory of our units", " and ".join(engine), size[0], size[1], None),
-            Measure(f"{title}: share of a core", " and ".join(engine), percent[0], percent[1], None),
-            *(Measure(f"  {unit}", "", Series((cpu[unit],), "%"), None, None) for unit in ours),
-        ]
-    return measures
+def _measures(engine: str, role: str, ours: Usage, theirs: Usage) -> Iterator[Measure]:
+    title = f"idle {role}, {engine}"
+    cpu, cpu_before = (_total(usage, "percent", "%") for usage in (ours, theirs))
+    yield Measure(f"{title}: share of a core", BASELINE, cpu, cpu_before, _CPU_BUDGETS[role])
+    yield Measure("  the same", "the engine", cpu, _total(ours, "percent", "%", of_engine=True), None)
+    for unit in sorted(ours["percent"].keys() - set(_ENGINE)):
+        before = theirs["percent"].get(unit)
+        now = Series((ours["percent"][unit],), "%")
+        yield Measure(f"  {unit}", BASELINE, now, Series((before,), "%") if before else None, None)
+    memory, of_engine = (_total(ours, "megabytes", "MB", each) for each in (False, True))
+    yield Measure(f"{title}: memory", "the engine", memory, of_engine, None)
+    counts: tuple[tuple[str, Unit, int], ...] = (("processes", "/min", _PROCESSES), ("lines", "/h", _LINES))
+    for key, per, budget in counts:
+        count, count_before = (Series((usage[key],), per) for usage in (ours, theirs))
+        name = f"{title}: {'journal lines' if key == 'lines' else key}"
+        yield Measure(name, "", count, None, budget if role == "standby" else None)
+        yield Measure("  the same", BASELINE, count, count_before, None)
 
 
 def idle(engine: str) -> list[Measure]:
-    """Build two routers, and measure the idle CPU and memory of both. Raises BenchError."""
-    standby = Routers(engine).standby(0)
-    # Wait, because cloudvip's health service polls more often for half a minute after a playbook run, which would
-    # inflate the idle figures.
-    time.sleep(35)
-    return watch({node: f"idle {'standby' if node == standby else 'holder'}" for node in NODES})
+    """Build routers with both versions, and watch them at the same time. Raises BenchError."""
+    labs = {("lab", "--name", "now"): ROOT, ("lab",): previous_release()}
+    try:
+        with ThreadPoolExecutor() as pool:
+            watches = list(pool.map(lambda lab: _build(lab, labs[lab], engine), labs))
+            ours, theirs = pool.map(lambda measure: measure(), watches)
+    finally:
+        host("lab", "--name", "now", "down")
+    return [measure for role in ours for measure in _measures(engine, role, ours[role], theirs[role])]

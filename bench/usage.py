@@ -1,0 +1,80 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Runs on a node: let it settle, watch it, and print what it has used as JSON. The arguments are the two durations."""
+
+from __future__ import annotations
+
+import contextlib
+import json
+import os
+import re
+import subprocess
+import sys
+import time
+from pathlib import Path
+
+# systemd removes the cgroup of a timer-started service after each run. Put each such service into its own slice, whose
+# cgroup accumulates the CPU time of all runs.
+_SLICES = r"""
+for unit in $(cd /etc/systemd/system && basename -s .timer cloudvip-*.timer); do
+    mkdir -p /run/systemd/system/$unit.service.d
+    printf '[Service]\nSlice=%s.slice\n' $unit > /run/systemd/system/$unit.service.d/bench.conf
+done
+systemctl daemon-reload
+"""
+# The nodes share the kernel, and so its messages, with everything else on this machine.
+_NOT_KERNEL = "_TRANSPORT=journal _TRANSPORT=syslog _TRANSPORT=stdout"
+
+
+def _sh(command: str) -> str:
+    return subprocess.run(["sh", "-c", command], capture_output=True, text=True, check=False).stdout
+
+
+def _cgroups() -> dict[str, Path]:
+    """Return the cgroup paths of cloudvip's systemd units and of corosync, Pacemaker and keepalived, by unit name."""
+    mount = re.findall(r"(\S+) cgroup2 ", Path("/proc/mounts").read_text())[0]
+    root = Path(mount, Path("/proc/1/cgroup").read_text().partition("0::/")[2].strip()).parent
+    found = [*root.glob("system.slice/**/*.service"), *root.glob("cloudvip.slice/*.slice")]
+    return {p.stem: p for p in found if p.stem.startswith(("cloudvip-", "corosync", "pacemaker", "keepalived"))}
+
+
+def _cpu_seconds() -> dict[str, float]:
+    used = {unit: int((path / "cpu.stat").read_text().split()[1]) / 1e6 for unit, path in _cgroups().items()}
+    # The resource agents are the children of Pacemaker's executor.
+    for pid in _sh("pidof pacemaker-execd").split():
+        of_children = Path(f"/proc/{pid}/stat").read_text().split()[15:17]
+        used["monitors"] = sum(map(int, of_children)) / os.sysconf("SC_CLK_TCK")
+        used["pacemaker"] -= used["monitors"]
+    return used
+
+
+def _megabytes(cgroup: Path) -> float:
+    """Return a cgroup's memory in MB, as the sum of its processes' proportional set sizes (PSS).
+
+    The memory controller cannot be used: with cgroup v1, the units inside a container have none.
+    """
+    total = 0
+    for pid in (cgroup / "cgroup.procs").read_text().split():
+        with contextlib.suppress(OSError):
+            total += sum(map(int, re.findall(r"\nPss: +(\d+)", Path(f"/proc/{pid}/smaps_rollup").read_text())))
+    return total / 1000
+
+
+def main(settling: float, seconds: float) -> None:
+    _sh(_SLICES)
+    time.sleep(settling)
+    cursor = _sh("journalctl --lines 0 --show-cursor").rpartition("cursor: ")[2].strip()
+    before, first_pid = _cpu_seconds(), int(_sh("echo $$"))
+    time.sleep(seconds)
+    # The node has a PID namespace of its own, in which the kernel numbers processes and threads consecutively.
+    started = (int(_sh("echo $$")) - first_pid) % int(Path("/proc/sys/kernel/pid_max").read_text())
+    usage = {
+        "percent": {unit: (used - before.get(unit, 0)) * 100 / seconds for unit, used in _cpu_seconds().items()},
+        "megabytes": {unit: _megabytes(path) for unit, path in _cgroups().items()},
+        "processes": started * 60 / seconds,
+        "lines": len(_sh(f"journalctl --quiet --after-cursor '{cursor}' {_NOT_KERNEL}").splitlines()) * 3600 / seconds,
+    }
+    json.dump(usage, sys.stdout)
+
+
+if __name__ == "__main__":
+    main(*map(float, sys.argv[1:]))
