@@ -90,8 +90,8 @@ class Settings:
     )
     give_way: bool = setting(
         True,
-        "Whether a holder that cannot serve all of a VIP group moves it to a healthier node, at most three times an "
-        "hour. A holder that dies fails over in any case.",
+        "Whether a holder that cannot serve all of a VIP group moves it to a healthier node, within the limit of "
+        "voluntary moves. A holder that dies fails over in any case.",
     )
     failback_delay: object = setting(
         0,
