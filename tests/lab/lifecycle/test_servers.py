@@ -12,6 +12,14 @@ from tests.lab.support.traffic import Traffic
 IPV6 = ["2001:db8:0:a01::50", "2001:db8:0:a02::50"]
 
 
+def assert_ipv6_routing_is_repaired_long_before_the_timer_runs(cluster, node):
+    shown = "ip -6 rule | sort; ip -6 route show table 7000"
+    before = cluster.sh(node, shown)
+    for damage in ("ip -6 rule delete priority 7000", "ip -6 route flush table 7000"):
+        cluster.sh(node, damage)
+        wait_until(f"the repair of {damage}", lambda: cluster.sh(node, shown) == before, 5)
+
+
 @on(SERVERS)
 @pytest.mark.parametrize("engine", ["pacemaker", soak("keepalived")])
 def test_ipv6_vips_on_both_interfaces_answer_before_and_after_a_power_cut(cluster, lab, engine):
@@ -25,6 +33,8 @@ def test_ipv6_vips_on_both_interfaces_answer_before_and_after_a_power_cut(cluste
     cluster.run("site.yml")
     assert lab.holders() == dict.fromkeys(IPV6, old)
     assert_only_the_named_port_is_served("client", IPV6[-1], old)
+    for node in cluster.nodes:
+        assert_ipv6_routing_is_repaired_long_before_the_timer_runs(cluster, node)
 
     with Traffic(cluster) as traffic:
         traffic.wait_for(old)
@@ -34,16 +44,6 @@ def test_ipv6_vips_on_both_interfaces_answer_before_and_after_a_power_cut(cluste
         cluster.heal()
         wait_until("the old holder's return", lambda: cluster.status(old).get("would_take_over"), 120)
     assert cluster.carriers(*IPV6) == [new]
-
-
-@on(SERVERS)
-def test_deleted_ipv6_rules_and_tables_come_back_long_before_the_timer_runs(cluster):
-    for node in cluster.nodes:
-        shown = "ip -6 rule | sort; ip -6 route show table 7000"
-        before = cluster.sh(node, shown)
-        for damage in ("ip -6 rule delete priority 7000", "ip -6 route flush table 7000"):
-            cluster.sh(node, damage)
-            wait_until(f"the repair of {damage}", lambda: cluster.sh(node, shown) == before, 5)  # noqa: B023
 
 
 @on(SERVERS)
