@@ -1,7 +1,7 @@
 ---
 minor_changes:
   - >-
-    An idle node uses about half as much CPU, and writes almost nothing into the journal. With the engines ``pacemaker`` and
+    An idle standby uses half as much CPU or less, and writes almost nothing into the journal. With the engines ``pacemaker`` and
     ``keepalived``, the health service starts the repair of the interfaces and the renewal of the token when they are due, and
     their timers are only a safety net.
   - >-

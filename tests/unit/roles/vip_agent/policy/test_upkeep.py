@@ -6,6 +6,7 @@ from unittest.mock import Mock
 
 import pytest
 from cloudvip.base import process
+from cloudvip.base.netlink import INTERFACES, NetlinkWatcher
 from cloudvip.base.process import ProcessError
 from cloudvip.core.maintenance import MaintenancePeriod
 from cloudvip.policy import upkeep
@@ -73,6 +74,13 @@ def test_idle_interfaces_are_not_even_read_and_a_deleted_rule_is_back_in_the_nex
     node.lose_rules()
     node.run(2)
     assert node.is_repaired
+
+
+def test_a_watcher_names_the_protocol_to_which_it_cannot_subscribe_and_keeps_the_others():
+    watcher = NetlinkWatcher({**INTERFACES, 99: 1})
+
+    assert ("protocol 99" in watcher.problem, len(watcher.channels)) == (True, 1)
+    watcher.channels[0].close()
 
 
 def test_without_a_subscription_the_interfaces_are_checked_every_30_s_and_that_is_logged_once(node):
