@@ -17,7 +17,6 @@ from tests.unit.roles.vip_agent.supervision.simulation import Condition, Simulat
 
 _CHECK = {"name": "check", "type": "tcp", "host": "127.0.0.1", "port": 80, "timeout": 1, "fall": 2}
 _BOOT_SECONDS = 5
-_MOVER = Mover.__init__.__module__.removeprefix("cloudvip.")
 
 
 class Cluster:
@@ -85,8 +84,8 @@ class Cluster:
             "core.checks.run_checks": self._run_checks,
             "core.checks.run_checks_as_user": self._run_checks,
             "core.linger.would_answer_arp": lambda *_: False,
-            f"{_MOVER}.load": lambda _: configs[current()],
-            f"{_MOVER}.State": lambda *_, **__: current().durable,
+            "core.node.LocalNode.config": lambda _: configs[current()],
+            "core.node.State": lambda *_, **__: current().durable,
             "engines.services.threading": threading,
             "engines.worker.threading": threading,
             "policy.fitness.SERVING": steps[:1],
