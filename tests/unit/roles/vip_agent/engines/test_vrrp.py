@@ -633,6 +633,8 @@ def test_a_vip_group_with_another_name_under_the_same_router_id_is_found_after_t
     rig.reload()
 
     until(lambda: rig.bench.state.claim("edge") is not None)
+    log = "\n".join(rig.bench.log.lines)
+    assert log.index("operation=release group=main") < log.index("operation=vrrp group=edge outcome=master")
 
 
 @pytest.mark.parametrize("word", ["MASTER", "BACKUP"])

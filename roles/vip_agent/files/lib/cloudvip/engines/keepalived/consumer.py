@@ -257,18 +257,22 @@ class Consumer:
         # An unknown marker means that keepalived has not yet reloaded the new configuration. Until then its instances
         # cannot be mapped to groups, so nothing is released.
         has_unknown_marker = self._present and any(a.startswith(_MARKER.format("")) and a not in known for a in own)
+        found = []
         for name in {*routers, *self._workers, *state.claimed_groups()}:
             master = self._is_master(name)
             if self._present and name in routers and _MARKER.format(routers[name]) in own:
                 if not master:
-                    self._mover.log.decision("vrrp", name, "master", note="found")
-                    self.worker(name).promote(resumed=True)
+                    found.append(name)
             # Do not demote a master whose marker address was deleted. keepalived reports a real demotion in the FIFO.
             elif (master or state.has_claim(name)) and not has_unknown_marker and not (master and name in routers):
                 # A run adopts a new group before keepalived has its instance. Until then, the former group serves it.
                 is_awaited = self._present and not has_instance(state, name) and predecessors(config, state, name)
                 if not is_awaited:
                     self._demote(name, planned=False)
+        # Promote last: the release of a former group would cancel a running claim of its successor.
+        for name in found:
+            self._mover.log.decision("vrrp", name, "master", note="found")
+            self.worker(name).promote(resumed=True)
 
     def _demote(self, name: str, planned: bool = True) -> None:
         self.worker(name).demote(held_until(self._mover) - self._mover.clock.uptime(), planned=planned)
