@@ -3,11 +3,12 @@
 
 from dataclasses import replace
 
-from tests.lab.lifecycle.story import SECOND_VIP, SERVERS, TRIO, VIP, add_foreign_state
+from tests.lab.lifecycle.story import SECOND_VIP, SERVERS, TRIO, VIP, add_foreign_state, lacks_quorum
 from tests.lab.support.inventories import extra
 from tests.lab.support.lab import wait_until
+from tests.lab.support.last_node import FORCE
 from tests.lab.support.recipe import on, on_bare, topology
-from tests.lab.support.traffic import without_loss
+from tests.lab.support.traffic import Traffic, without_loss
 from tests.lab.support.web import pid
 
 NEW_VIP = "10.10.1.52"
@@ -17,6 +18,7 @@ ALONE = {
     "keepalived": "journalctl -b -t cloudvip | grep -E 'stays in FAULT|operation=claim .*outcome=failed'",
 }
 WITH_SPARE = replace(TRIO, name="keepalived", up=f"{topology('pairs')} --nodes 4 --preinstalled")
+PACEMAKER_WITH_SPARE = replace(WITH_SPARE, name="pacemaker", settings=TRIO.settings | {"cloudvip_engine": "pacemaker"})
 
 
 def refusal(cluster, *call):
@@ -74,6 +76,33 @@ def test_a_dead_node_is_replaced_and_claims_nothing_when_it_returns(cluster, lab
         wait_until("the old machine to be alone", lambda: cluster.succeeds(dead, ALONE[cluster.engine]), 120)
         assert VIP not in lab.addresses(dead)
         cluster.everywhere("cloudvip doctor")
+
+
+@on_bare(PACEMAKER_WITH_SPARE)
+def test_the_last_of_three_nodes_gets_a_new_peer_by_following_the_refusal(cluster):
+    cluster.converge()
+    last, (removed, replaced) = cluster.holder, cluster.standbys
+    for node in (removed, replaced):
+        cluster.control.nemesis("kill", node)
+    wait_until("the loss of quorum", lambda: lacks_quorum(cluster, last))
+    cluster.sh(last, FORCE)
+    wait_until("the forced quorum", lambda: not lacks_quorum(cluster, last))
+    with Traffic(cluster) as traffic:
+        wait_until("answers", traffic.answers)
+    del cluster.hosts[removed]
+    cluster.nodes[:] = last, "n4"
+    add_foreign_state(cluster, "n4")
+    dead, spare = cluster.hosts[replaced], {"ansible_host": "10.10.1.14"}
+
+    with without_loss(cluster):
+        cluster.hosts[replaced] = spare
+        assert "keep a dead one in hosts.yml" in refusal(cluster, "site.yml", *extra(cloudvip_former_nodes=removed))
+        cluster.hosts[replaced] = dead
+        cluster.run("site.yml", *extra(cloudvip_former_nodes=removed, cloudvip_absent_nodes=replaced))
+        cluster.hosts[replaced] = spare
+        cluster.run("site.yml")
+
+    assert cluster.cut_the_power() == last
 
 
 @on(SERVERS)

@@ -64,7 +64,11 @@ class PacemakerCluster:
             cause = "this run adds a node or a quorum device, which would end the forced quorum"
         else:
             return []
-        return [f"The VIPs would stop: {cause}. Bring the missing nodes back, or remove them. Nothing was touched."]
+        return [
+            f"The VIPs would stop: {cause}. Bring the missing nodes back, or first remove dead ones in a run of their "
+            "own. If only one node lives, keep a dead one in hosts.yml and in cloudvip_absent_nodes for that run, and "
+            "replace it in the next. Nothing was touched."
+        ]
 
     def _postpones_reload(self, conf: str) -> bool:
         """Return whether a reload has to wait until the missing nodes are back or removed."""
