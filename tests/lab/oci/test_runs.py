@@ -78,10 +78,10 @@ def test_a_new_vip_that_the_cloud_refuses_to_assign_stays_pending_and_the_other_
     status = engines.vip_states(cluster, holder)
     assert "400 InvalidParameter" in status[address]["pending"]
     assert {(status[vip]["pending"], status[vip]["cloud"]) for vip in cluster.vip_ids} == {(None, "here")}
-    assert address not in lab.addresses(holder)
+    assert lab.holders().get(address) != holder
     cluster.control.clear_faults()
     assert engines.audit(cluster, holder).code == 0
-    assert address in lab.addresses(holder)
+    assert lab.holders()[address] == holder
     assert cluster.moves() == [f"cv-{holder}-ens5"]
     assert traffic.lost() == {}
     cluster.wait_until_well()
