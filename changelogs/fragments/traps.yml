@@ -6,3 +6,4 @@ bugfixes:
     that change until they have been moved.
   - "``lab restore`` refused a lab that another release had saved. It now restores those of 0.6.0 and 0.7.0."
   - After a router's deleted routing table had been repaired, a teardown left the address that cloudvip had given the interface.
+  - If two of three Pacemaker nodes were dead, the refusal of a new node gave advice that led back to the same refusal.
