@@ -27,7 +27,7 @@ _MEMBERS = "n1 addr=10.20.1.11 n2 addr=10.20.1.12"
 _PLAIN_CLUSTER = f"""set -e
 pcs host auth {_MEMBERS} -u hacluster -p bench
 pcs cluster setup plain {_MEMBERS} totem token={TIMERS[DEFAULTS][0]} consensus={TIMERS[DEFAULTS][1]} \\
-  --force --enable --start --wait
+  --enable --start --wait
 pcs property set stonith-enabled=false
 pcs resource create bench ocf:heartbeat:IPaddr2 ip={THEIRS} cidr_netmask=24 op monitor interval=10s \\
   meta resource-stickiness=INFINITY --wait
@@ -50,7 +50,8 @@ class Plain(Bed):
         """Build a cluster with pcs on fresh nodes, as the tutorials do. It has nothing of cloudvip."""
         self._reset()
         for node in _NODES:
-            Node(node).sh("echo hacluster:bench | chpasswd && systemctl enable --now pcsd")
+            # Debian's package comes with a cluster of one node, to which pcs would send the credentials.
+            Node(node).sh("pcs cluster destroy && echo hacluster:bench | chpasswd && systemctl enable --now pcsd")
         Node(_NODES[0]).sh(_PLAIN_CLUSTER)
 
     def set_timers(self, name: str) -> None:
