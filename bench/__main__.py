@@ -37,7 +37,7 @@ from bench.stats import Measure
 from lab.control import LabError
 
 T = TypeVar("T")
-_progress = Console(stderr=True, highlight=False)
+_progress = Console(stderr=True, emoji=False, highlight=False)
 
 
 def _step(title: str, work: Callable[[], T]) -> T:

@@ -29,7 +29,7 @@ from lab.nodes import image, podman
 from lab.openstack.installation import OpenStackError
 from lab.saved_formats import FORMAT
 
-_console = Console(stderr=True)
+_console = Console(stderr=True, emoji=False)
 _BOOT_SECONDS = 60.0
 # Startup timeout with OpenStack, where Keystone and Neutron must start and create the topology's objects first.
 _OPENSTACK_SECONDS = 180.0

@@ -25,7 +25,7 @@ from lab.cli_drill import ReportFile, parse_seconds
 from lab.control import Control
 from lab.playbooks import Playbooks
 
-_stderr = Console(stderr=True, highlight=False)
+_stderr = Console(stderr=True, emoji=False, highlight=False)
 
 
 def register(app: typer.Typer) -> None:

@@ -27,7 +27,7 @@ from lab.control import Control, Direction, Flow, LabError
 from lab.probe import Measurement, Probe, Target, plan_targets
 from lab.report import DrillReport, FlowOutcome, Kind, Record, VipOutcome
 
-_stderr = Console(stderr=True, highlight=False)
+_stderr = Console(stderr=True, emoji=False, highlight=False)
 
 _UNITS = {"ms": 0.001, "s": 1.0, "m": 60.0, "": 1.0}
 
