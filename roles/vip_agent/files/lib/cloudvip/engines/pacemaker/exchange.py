@@ -53,7 +53,7 @@ def _values(name: str) -> str:
 
 def withdraw(node: str) -> None:
     """Delete this node's health attribute if it would not expire. Raises ProcessError."""
-    if any((name, int(stamp)) == (node, _NO_EXPIRY) for name, stamp, _ in _HEALTH_VALUE.findall(_values(_HEALTH))):
+    if any((name, int(stamp)) == (node, _NO_EXPIRY) for name, stamp, _rest in _HEALTH_VALUE.findall(_values(_HEALTH))):
         _attribute(_HEALTH, "--private", "--delete")
 
 
