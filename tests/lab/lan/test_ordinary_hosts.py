@@ -113,6 +113,8 @@ def test_changing_the_nodes_mac_addresses_moves_no_vip_and_failover_still_works(
     wait_until("the check to pass", lambda: cluster.sh(holder, passed, check=False))
     cluster.sh(holder, "rm /run/stack")
     wait_until("the service to be back", lambda: serving(cluster), 60)
+    # If the service had run for less than 50 s, its failure counts as a failed start, and stands until it is cleared.
+    cluster.sh(holder, "cloudvip reset-damping")
 
     # The node boots with its old MAC address.
     wait_for_one_holder(cluster)
