@@ -1505,3 +1505,107 @@ releases:
         name: existing_pacemaker
         namespace: null
     release_date: '2027-01-04'
+  0.8.0:
+    changes:
+      bugfixes:
+      - A maintenance mode that an operator has set again is no longer taken for the
+        playbook's.
+      - A merge of groups that would move a VIP is also refused if a node was absent
+        during their split.
+      - A renamed group keeps its addresses if the cloud's answer is stale, or another
+        machine has one of its VIPs.
+      - A security list that the controller may not read is untested, and no longer
+        ends ``site.yml``.
+      - After a router's deleted routing table had been repaired, a teardown left
+        the address that cloudvip had given the interface.
+      - An ``mtu`` above that of a bridge's uplink is refused. A parent and its VLAN
+        can change in one run, and an MTU stays while its interface lacks its address.
+      - Any recurring monitor audits the VIPs if none has the depth 10, and the resource
+        may use a template.
+      - If the controller dies in a teardown or a change of the engine, the cluster
+        fails over again by itself, or stops its engine on all nodes.
+      - If two of three Pacemaker nodes were dead, the refusal of a new node gave
+        advice that led back to the same refusal.
+      - In AWS, a new route led to a node from the start of the first run. ``site.yml``
+        now creates it when the nodes forward.
+      - In OpenStack, nodes with a stateless security group are refused before anything
+        changes.
+      - Rules for Pacemaker's own ports, and rules that name a deleted group, no longer
+        count as admitting clients.
+      - Security rules fail ``site.yml`` only for traffic that the inventory declares,
+        and never refuse a forced move.
+      - The ``authkey.new`` of a restored snapshot is never installed, and a teardown
+        deletes that file.
+      - The property ``fencing-enabled=false`` is refused beside a disk.
+      - The verdict finds a synchronised NAT pair whose answers only a security group
+        admits, and OpenStack routers without address pairs.
+      - The verdict reports a disk that is full for everybody but root.
+      - While the cloud's API is down, the last holder serves again after a failed
+        check or a reboot.
+      - With ``existing_pacemaker``, a restart on the same node succeeds while the
+        API is down.
+      - With ``existing_pacemaker``, a run no longer restarts systemd-networkd, and
+        ``IPsrcaddr`` can stop beside the VIP.
+      - With ``existing_pacemaker``, a teardown leaves your addresses and routes where
+        they are served, and no address is added before its group has a resource.
+      - With ``existing_pacemaker``, the verdict finds a node that Pacemaker probed
+        before it had the agent, a resource without a monitor, and any rival resource.
+      - With keepalived, a master that has lost its group in a split claims it again
+        as soon as all peers report that they do not hold it.
+      - With keepalived, the files in ``conf.d/GROUP`` were silently ignored after
+        the group had been renamed. A run now refuses that change until they have
+        been moved.
+      - '``lab restore`` refused a lab that another release had saved. It now restores
+        those of 0.6.0 and 0.7.0.'
+      major_changes:
+      - Each VIP is served or pending by itself. A detached POD, a lost link or a
+        VIP that the cloud refuses no longer stops the other VIPs of its group, and
+        a group moves only to a node that may serve more.
+      minor_changes:
+      - A router has an ``unreachable`` route for each routed network, so that its
+        packets never follow the default route.
+      - A run names the services whose unit has no start timeout.
+      - A run says when ``ports`` on a router's VIP also admit clients to the hosts
+        beyond the routers.
+      - A run says when new ``ports`` come before the bans of firewalld's zones, which
+        lasts until firewalld is reloaded.
+      - An idle standby uses half as much CPU or less, and writes almost nothing into
+        the journal. With the engines ``pacemaker`` and ``keepalived``, the health
+        service starts the repair of the interfaces and the renewal of the token when
+        they are due, and their timers are only a safety net.
+      - Moves, maintenance and updates work while all nodes lack the same interface.
+      - No remedy deletes a constraint, a route, a cloud object or a file of yours,
+        or takes a VIP from a node that serves it.
+      - The hooks' event ``missing`` is sent for every pending VIP, with its reason.
+      - The metric ``cloudvip_vip_pending``, and ``pending_cause`` in the status,
+        say which VIP is pending and why. The alert ``CloudvipVipPending`` uses that
+        metric, so load the new ``alerts.yml`` after the upgrade.
+      - With ``existing_pacemaker``, a constraint of yours that keeps the resource
+        off a node is untested, and no longer fails a run.
+      - With ``existing_pacemaker``, an IPv4 VIP has its subnet's prefix, as from
+        IPaddr2. A run converts the served ones without a lost packet.
+      - With these engines, a deleted policy rule, route or table is back within 5
+        s instead of 30 s. So is an interface that cloudvip configures and that somebody
+        has set down. Stop ``cloudvip-interfaces.timer`` to prevent that, as before.
+      - '``keepalived.conf`` has no ``track_interface``, and the key ``tracked`` of
+        the filter ``keepalived_instances`` is empty. The agent watches the links.'
+      - systemd restarts a health service that has hung for a minute.
+      release_summary: 'A release of fixes. Run ``site.yml`` to upgrade, and load
+        the new ``alerts.yml``. **Check the security rules that you have added on
+        the advice of 0.7.0**, because some were far too wide. **Routers should be
+        upgraded**: in 0.7.0, one detached POD or lost link could stop all VIPs of
+        its group. Now each VIP is served or pending by itself.'
+      security_fixes:
+      - The security rules that 0.7.0 advised could be far too wide. Check the rules
+        that you have added on its advice. Those for ``cloudvip_sync_connections``
+        could let customers reach every host behind the routers, and some opened a
+        VCN's default list to ``0.0.0.0/0``. The advice now admits only traffic that
+        the inventory declares.
+    fragments:
+    - existing-pacemaker.yml
+    - idle-nodes.yml
+    - pending-vips.yml
+    - security-advice.yml
+    - summary.yml
+    - traps.yml
+    release_date: '2027-01-05'
