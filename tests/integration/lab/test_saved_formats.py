@@ -32,7 +32,9 @@ RELEASES = {"3752d82d": 1, "514825ec": 2}
 @pytest.fixture(scope="module", params=RELEASES)
 def release(request, tmp_path_factory):
     directory = tmp_path_factory.mktemp(request.param)
-    archive = subprocess.check_output(["git", "archive", request.param, "lab"], cwd=ROOT)
+    # In CI, this test runs as an ordinary user, who does not own the checkout.
+    git = ["git", "-c", f"safe.directory={ROOT}"]
+    archive = subprocess.check_output([*git, "archive", request.param, "lab"], cwd=ROOT)
     subprocess.run(["tar", "--extract"], input=archive, cwd=directory, check=True)
     return request.param, directory
 
