@@ -15,7 +15,9 @@ from tests.lab.support.recipe import on
 def test_a_run_on_unchanged_routers_ends_early_without_running_the_vip_agent_role(cluster):
     idle = cluster.run("site.yml", "-v")
 
-    assert "cloudvip.ha.vip_agent :" not in idle.output, idle.output.partition("drift on the node")[2][:9000]
+    # The role's trial of the health checks belongs to the preflight, which every run goes through.
+    _, after_preflight = idle.output.split("drift on the node")
+    assert "cloudvip.ha.vip_agent :" not in after_preflight, after_preflight[:9000]
 
 
 @on(KEEPALIVED)
