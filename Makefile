@@ -47,7 +47,7 @@ help:
 	@echo 'make bench       against the OCI CLI, ocivip and a tutorial, in the lab; BENCH=--help for options'
 	@echo 'make campaign    endurance tests, long outages, many flaps and freezes, then random faults (hours; COUNT=50: this many, SEED=7: the same again)'
 	@echo 'make setup       only install the tools'
-	@echo 'make down        remove the labs'
+	@echo 'make down        remove the labs, except those of running tests'
 	@echo 'also: lint unit lab-test sanity matrix ee reference format'
 
 setup:
@@ -68,11 +68,14 @@ demo:
 	@echo 'Add a VIP to inventory/lab/group_vars/vrouters.yml and run ansible-playbook again. make down removes the lab.'
 	@echo '(The commands are in .venv/bin: . .venv/bin/activate)'
 
+# Running tests hold the lock of their lab (tools/in-lab), and remove that lab themselves.
+UNLESS_IN_USE = flock --nonblock --conflict-exit-code 0 --close
+
 down:
 	@tools/bootstrap lab venv
 	lab down
-	lab --name test1 down
-	lab --name test2 down
+	$(UNLESS_IN_USE) /run/lock/cloudvip-lab-test1 lab --name test1 down
+	$(UNLESS_IN_USE) /run/lock/cloudvip-lab-test2 lab --name test2 down
 
 test:
 	-@[ "$$(id -u)" -ne 0 ] || tools/bootstrap lab
