@@ -90,7 +90,7 @@ class Results:
 def _measure_mover(results: Results, repetitions: int) -> None:
     rig = Rig()
     first, again = _step("lab and cluster", rig.build)
-    audited = measures.steady(rig)
+    audited = measures.Window(rig)
     _step("VIPs", rig.prepare)
     results.versions |= _step("oci-cli, resource-agents", rig.install_baselines)
     curve = results.curve
@@ -99,16 +99,14 @@ def _measure_mover(results: Results, repetitions: int) -> None:
     many = _step("claims of 32 VIPs", lambda: measures.many(rig, repetitions))
     monitor = _step("monitors", lambda: measures.monitor(rig, repetitions))
     traffic = _step("calls in steady state", lambda: measures.traffic(rig, audited))
-    unaudited = _step("audit off", lambda: measures.quiet(rig))
     for latency in measures.LATENCIES_MS[1:]:
         work = functools.partial(measures.claims, rig, repetitions, latency)
         curve.append(_step(f"claims at {latency} ms", work))
-    silence = _step("calls without the audit", lambda: measures.silence(unaudited))
     packages, results.beyond = _step("size and packages", lambda: measures.packages(rig))
     results.mover = [
         measures.first_put_measure("start to the first PUT, cached token", curve[0], 1 / 8),
         measures.first_put_measure("the same with 1/8 of a core", limited, 1 / 10),
-        many, monitor, *traffic, silence, measures.memory(curve[0]), measures.size(rig), packages,
+        many, monitor, *traffic, measures.memory(curve[0]), measures.size(rig), packages,
         measures.another_run(first, again),
     ]  # fmt: skip
 

@@ -21,10 +21,8 @@ LATENCIES_MS = (0, 150, 1000)
 INSTALLED_KB = 1350
 _ASSIGN = "oci network vnic assign-private-ip"
 _STEADY_NODES = ("n1", "n2")
-# For how many seconds API calls are counted, with and without the periodic check of the VIPs against the cloud (the
-# audit). The first period spans several audits, and the second would span at least one.
+# For how many seconds API calls are counted. That spans several of the periodic checks of the VIPs (the audits).
 _STEADY_SECONDS = 180.0
-_QUIET_SECONDS = 100.0
 # The holder reads each of its three VNICs twice a minute, and the standby once. That makes 9 calls, and up to 11 in a
 # period that begins and ends with a reading of each node.
 _SOURCE_CHECKS_PER_MINUTE = 11
@@ -162,27 +160,16 @@ class Window:
     The node that runs the timed commands has left the cluster, and its requests do not count.
     """
 
-    def __init__(self, rig: Rig, seconds: float) -> None:
+    def __init__(self, rig: Rig) -> None:
         self._rig = rig
-        self._seconds = seconds
         self._began = time.monotonic_ns()
 
     def close(self) -> tuple[list[Mapping[str, Any]], float]:
         """Wait until the counting period is over. Return the API requests made during it, and its length in seconds."""
         lasted = (time.monotonic_ns() - self._began) / 1e9
-        time.sleep(max(0.0, self._seconds - lasted))
+        time.sleep(max(0.0, _STEADY_SECONDS - lasted))
         now = time.monotonic_ns()
         return calls(self._rig.control.events(self._began), _STEADY_NODES, self._began, now), (now - self._began) / 1e9
-
-
-def steady(rig: Rig) -> Window:
-    return Window(rig, _STEADY_SECONDS)
-
-
-def quiet(rig: Rig) -> Window:
-    """Turn off the periodic check of the VIPs against the cloud (the audit), and start counting API requests."""
-    rig.audit_off()
-    return Window(rig, _QUIET_SECONDS)
 
 
 def another_run(first: float, again: float) -> Measure:
@@ -211,18 +198,6 @@ def traffic(rig: Rig, audited: Window) -> list[Measure]:
         Measure("source/destination checks of 3 VNICs", "", checks, None, _SOURCE_CHECKS_PER_MINUTE),
         Measure("other cloud and metadata calls, 32 VIPs", "", Series((others,), "calls/min"), None, 6),
     ]
-
-
-def silence(unaudited: Window) -> Measure:
-    """Measure the idle cluster's API calls per minute while the periodic check of the VIPs against the cloud is off.
-
-    Token renewals do not count: a node without VIPs makes them too. Nor do the source/destination checks.
-    """
-    window, seconds = unaudited.close()
-    if any(e["service"] == "federation" for e in window):
-        raise BenchError("a token was renewed while the calls of a group without an audit were counted: try again")
-    others = sum(not is_source_check(e) for e in window)
-    return Measure("the same, audit off", "", Series((others * 60 / seconds,), "calls/min"), None, 0)
 
 
 def size(rig: Rig) -> Measure:

@@ -268,7 +268,6 @@ class Rig(Bed):
         self.fresh()
         took = self.play("inventory"), self.play("inventory")
         self.node = Node(NODE)
-        self.cluster = Node(AWAY)
         # Take the node on which moves are timed out of the cluster, so that Pacemaker does not move VIPs to it. The
         # other two nodes keep running.
         self.node.sh("pcs cluster stop")
@@ -352,9 +351,3 @@ class Rig(Bed):
         wrong = [a.address for a in addresses if here[a.id] != a.vnic_id]
         if wrong:
             raise BenchError(f"claimed without an error, but not delivered to {NODE}: {', '.join(wrong)}")
-
-    def audit_off(self) -> None:
-        """Delete the monitor operation that checks the VIPs in the cloud, and wait until Pacemaker is idle."""
-        level = "instance_attributes/nvpair[@name='OCF_CHECK_LEVEL' and @value='10']"
-        self.cluster.sh(f'cibadmin --delete-all --force --xpath "//primitive//op[{level}]"')
-        self.cluster.sh("crm_resource --wait --timeout 60")
