@@ -16,7 +16,8 @@ def test_a_run_on_unchanged_routers_ends_early_without_running_the_vip_agent_rol
     idle = cluster.run("site.yml", "-v")
 
     # The role's trial of the health checks belongs to the preflight, which every run goes through.
-    _, after_preflight = idle.output.split("drift on the node")
+    preflight, after_preflight = idle.output.split("drift on the node")
+    assert preflight.count("cloudvip.ha.vip_agent :") == preflight.count("cloudvip.ha.vip_agent : Try |")
     assert "cloudvip.ha.vip_agent :" not in after_preflight, after_preflight[:9000]
 
 
