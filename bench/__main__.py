@@ -90,7 +90,7 @@ class Results:
 def _measure_mover(results: Results, repetitions: int) -> None:
     rig = Rig()
     first, again = _step("lab and cluster", rig.build)
-    audited = measures.Window(rig)
+    steady = measures.Window(rig)
     _step("VIPs", rig.prepare)
     results.versions |= _step("oci-cli, resource-agents", rig.install_baselines)
     curve = results.curve
@@ -98,7 +98,7 @@ def _measure_mover(results: Results, repetitions: int) -> None:
     limited = _step("claims with 1/8 of a core", lambda: measures.limited(rig, repetitions))
     many = _step("claims of 32 VIPs", lambda: measures.many(rig, repetitions))
     monitor = _step("monitors", lambda: measures.monitor(rig, repetitions))
-    traffic = _step("calls in steady state", lambda: measures.traffic(rig, audited))
+    traffic = _step("calls in steady state", lambda: measures.traffic(rig, steady))
     for latency in measures.LATENCIES_MS[1:]:
         work = functools.partial(measures.claims, rig, repetitions, latency)
         curve.append(_step(f"claims at {latency} ms", work))

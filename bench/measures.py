@@ -21,7 +21,7 @@ LATENCIES_MS = (0, 150, 1000)
 INSTALLED_KB = 1350
 _ASSIGN = "oci network vnic assign-private-ip"
 _STEADY_NODES = ("n1", "n2")
-# For how many seconds API calls are counted. That spans several of the periodic checks of the VIPs (the audits).
+# The period in which API calls are counted. It spans several audits, which compare the VIPs with the cloud.
 _STEADY_SECONDS = 180.0
 # The holder reads each of its three VNICs twice a minute, and the standby once. That makes 9 calls, and up to 11 in a
 # period that begins and ends with a reading of each node.
@@ -183,12 +183,12 @@ def another_run(first: float, again: float) -> Measure:
     )
 
 
-def traffic(rig: Rig, audited: Window) -> list[Measure]:
+def traffic(rig: Rig, steady: Window) -> list[Measure]:
     """Measure the idle cluster's calls per minute to the cloud's API and metadata service, including token renewals.
 
     The readings of the source/destination check count separately, because only routers make them.
     """
-    window, seconds = audited.close()
+    window, seconds = steady.close()
     began = time.monotonic_ns()
     rig.node.sh(f"{COMMAND} token refresh")
     renewal = len(calls(rig.control.events(began), [NODE], began, time.monotonic_ns()))
