@@ -123,6 +123,12 @@ class Cluster:
         node.spawn(lambda: health.watch(self.mover()))
         self.engine.boot(node)
 
+    def begin(self, fault):
+        self._change(fault, self.faults.append)
+
+    def end(self, fault):
+        self._change(fault, self.faults.remove)
+
     def _change(self, fault, update):
         update(fault)
         self.simulation.log("", f"{'BEGINS' if fault in self.faults else 'ENDS'}: {fault}")
