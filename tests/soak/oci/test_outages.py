@@ -5,7 +5,7 @@ import time
 
 import pytest
 from cloudvip.base.retry import _MAX_DELAY as BACKOFF_SECONDS
-from cloudvip.clouds.oci.client import _TIMEOUT as CALL_SECONDS
+from cloudvip.clouds.driver import CALL_SECONDS
 
 from tests.lab.oci.story import DEMO
 from tests.lab.support import engines

@@ -16,6 +16,7 @@ from cloudvip.base.errors import CloudError, ErrorKind
 from cloudvip.base.findings import Level
 from cloudvip.base.netdev import Netdev
 from cloudvip.base.state import State
+from cloudvip.base.transport import Endpoint
 from cloudvip.clouds.aws.client import signed
 from cloudvip.clouds.aws.credentials import AwsCredential
 from cloudvip.clouds.aws.driver import AwsDriver
@@ -293,3 +294,21 @@ def test_a_new_route_does_not_reset_the_time_since_a_vips_claim(node, account, o
     assert "ReplaceRoute" in account.calls()
     vips = vip_locations(node.mover, node.mover.config())[0]["groups"]["main"]["vips"]
     assert [vip["claimed_seconds_ago"] for vip in vips] == [100] * 3
+
+
+@pytest.mark.parametrize(("call_seconds", "limit"), [(None, 8), (20, 20)])
+def test_call_seconds_limits_each_call_of_a_claim(node, monkeypatch, call_seconds, limit):
+    send, seen, results, config = Endpoint.call, set(), [], node.mover.config()
+
+    def call(endpoint, method, *arguments):
+        seen.add((method, arguments[3]))
+        return send(endpoint, method, *arguments)
+
+    monkeypatch.setattr(Endpoint, "call", call)
+    driver = node.mover.cloud(config)
+    driver.call_seconds = call_seconds or driver.call_seconds
+
+    driver.assign(config.groups["main"].vips, Deadline(node.clock, 50), results.append, str)
+
+    assert [result.error for result in results] == [None] * 3
+    assert {seconds for method, seconds in seen if method == "POST"} == {limit}

@@ -496,3 +496,22 @@ def test_one_failure_in_a_claim_of_many_addresses_does_not_affect_the_others(
     assert {r.vip.address for r in results if r.error} == {"10.0.0.7"}
     assert [cloud.vnic_of(v) for v in vips].count(VNIC_ID) == 39
     assert len(cloud.of("PUT", "")) == 40
+
+
+@pytest.mark.parametrize(("call_seconds", "limits"), [(None, {"POST": 10, "PUT": 8}), (20, {"POST": 20, "PUT": 20})])
+def test_call_seconds_limits_each_call_of_a_claim_and_the_fetch_of_its_token(
+    client: Client, monkeypatch: pytest.MonkeyPatch, call_seconds: float | None, limits: dict[str, int]
+) -> None:
+    send, seen = Endpoint.call, {}
+
+    def call(endpoint: Endpoint, method: str, *arguments: Any) -> Response:
+        seen[method] = round(arguments[3])
+        return send(endpoint, method, *arguments)
+
+    monkeypatch.setattr(Endpoint, "call", call)
+    client.call_seconds = call_seconds or client.call_seconds
+
+    (result,) = client.claim(VIP)
+
+    assert not result.error
+    assert seen == {"GET": 5, **limits}

@@ -30,6 +30,9 @@ if TYPE_CHECKING:
     from cloudvip.base.log import Log
     from cloudvip.clouds.fencing import FenceDriver
 
+# Timeout of one API call, in seconds: long enough for a slow API, and short enough to leave time for a retry.
+CALL_SECONDS = 8.0
+
 
 class AssignResult(NamedTuple):
     """The result of assigning one VIP to this node.
@@ -146,6 +149,8 @@ class Driver(abc.ABC):
 
     # assign() calls this with the error of each failed attempt, because its retries may go on for a minute.
     attempt_failed: Callable[[str], object] = str
+    # The timeout of each API call, within the deadline. The user's script has the timeout that the user has set.
+    call_seconds = CALL_SECONDS
 
     @abc.abstractmethod
     def assign(

@@ -14,14 +14,13 @@ from cloudvip.base.errors import THROTTLED, CloudError, ErrorKind, MissingFieldE
 from cloudvip.base.state import State
 from cloudvip.base.transport import Endpoint, Response
 from cloudvip.clouds.aws.credentials import AwsCredential, CredentialCache
+from cloudvip.clouds.driver import CALL_SECONDS
 
 if TYPE_CHECKING:
     from xml.etree.ElementTree import Element
 
 _VERSION = "2016-11-15"
 _ALGORITHM = "AWS4-HMAC-SHA256"
-# Timeout of one call, in seconds: long enough for a slow API, and short enough to leave time for a retry.
-_TIMEOUT = 8.0
 # EC2 error codes whose kind cannot be derived from the HTTP status.
 _KINDS = {
     "AuthFailure": ErrorKind.AUTH,
@@ -97,6 +96,8 @@ class Ec2Client:
     skew: seconds that the API's clock is ahead of this node's, measured after an authentication error.
     """
 
+    call_seconds = CALL_SECONDS
+
     def __init__(self, config: Config, state: State, clock: Clock) -> None:
         settings = config.settings
         self.clock = clock
@@ -144,7 +145,7 @@ class Ec2Client:
         deadline: Deadline,
         abort_reason: Optional[Callable[[], str]],
     ) -> Response:
-        timeout = min(_TIMEOUT, deadline.remaining())
+        timeout = min(self.call_seconds, deadline.remaining())
         if timeout <= 0:
             raise CloudError(ErrorKind.RETRYABLE, f"{action}: no time left")
         headers = signed(self.endpoint.netloc, self._region, body, credential, self.clock.now() + self.skew)

@@ -12,14 +12,13 @@ from cloudvip.base.errors import CloudError, ErrorKind, MissingFieldError, requi
 from cloudvip.base.model import Vip
 from cloudvip.base.state import State
 from cloudvip.base.transport import Endpoint, Response, raise_for_status
+from cloudvip.clouds.driver import CALL_SECONDS
 from cloudvip.clouds.oci.settings import read_settings
 from cloudvip.clouds.oci.signing import OciRequest, signed_call
 from cloudvip.clouds.oci.token import Federation, OciCredential, TokenCache
 
 _BASE = "/20160918/"
 _PAGE_SIZE = "100"
-# Timeout of one call, in seconds: long enough for a slow API, and short enough to leave time for a retry.
-_TIMEOUT = 8.0
 
 
 class VipOcids(NamedTuple):
@@ -119,11 +118,13 @@ def with_policy_hint(error: CloudError, operation: str) -> CloudError:
 class OciClient:
     """Signs and sends OCI API calls as this instance. Raises ConfigError if an OCI setting is missing."""
 
+    call_seconds = CALL_SECONDS
+
     def __init__(self, config: Config, state: State, clock: Clock) -> None:
         self.settings = read_settings(config)
         # The instance OCIDs of the nodes to fence, by node name; empty without fencing.
         self.instances: Dict[str, str] = config.settings.values().get("instances") or {}
-        federation = Federation(self.settings, state, clock)
+        federation = Federation(self.settings, state, clock, lambda: self.call_seconds)
         self.session = TokenCache(federation, state, clock)
         self._signing_clock = federation.signing_clock
         self._endpoint = Endpoint(self.settings.endpoint, self.settings.ca_bundle, state)
@@ -248,7 +249,7 @@ class OciClient:
         deadline: Deadline,
         abort_reason: Optional[Callable[[], str]] = None,
     ) -> Response:
-        timeout = min(_TIMEOUT, deadline.remaining())
+        timeout = min(self.call_seconds, deadline.remaining())
         if timeout <= 0:
             raise CloudError(ErrorKind.RETRYABLE, f"{operation}: no time left")
         try:

@@ -74,10 +74,15 @@ def lifetime(token: str) -> float:
 
 
 class Federation:
-    """A client of the federation endpoint, which exchanges the instance's certificate for a token."""
+    """A client of the federation endpoint, which exchanges the instance's certificate for a token.
 
-    def __init__(self, settings: OciSettings, state: State, clock: Clock) -> None:
-        self._settings = settings
+    call_seconds: returns the timeout of the API's calls. If that is longer than _TIMEOUT, it applies here too.
+    """
+
+    def __init__(
+        self, settings: OciSettings, state: State, clock: Clock, call_seconds: Callable[[], float] = float
+    ) -> None:
+        self._settings, self._call_seconds = settings, call_seconds
         self.endpoint = Endpoint(settings.federation_endpoint, settings.ca_bundle, state)
         self._clock = clock
         self.signing_clock = SigningClock(clock, state)
@@ -110,8 +115,9 @@ class Federation:
         endpoint = self.endpoint
         request = OciRequest("POST", endpoint.path, endpoint.netloc, json.dumps(body).encode("ascii"))
         key_id = f"{self._settings.tenancy_id}/{scheme}/{fingerprint(identity.certificate, algorithm)}"
+        timeout = max(_TIMEOUT, self._call_seconds())
         try:
-            return signed_call(endpoint, request, key_id, identity.key, self.signing_clock, _TIMEOUT, sign_host=False)
+            return signed_call(endpoint, request, key_id, identity.key, self.signing_clock, timeout, sign_host=False)
         except CloudError as error:
             raise CloudError(error.kind, f"federation: {error}") from error
 
