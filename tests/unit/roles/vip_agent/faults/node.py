@@ -3,6 +3,7 @@
 import json
 import os
 import re
+import struct
 from types import SimpleNamespace
 
 from cloudvip.base.log import Log
@@ -15,6 +16,7 @@ from tests.unit.roles.vip_agent.supervision.cases import Unit
 from tests.unit.roles.vip_agent.supervision.systemd import Systemd
 
 LINK_EVENT, ADDRESS_EVENT = 0x1, 0x10
+_MESSAGE_TYPES = {LINK_EVENT: 16, ADDRESS_EVENT: 20}
 # Seconds that a run of `ip` takes.
 _IP = 0.004
 
@@ -175,7 +177,7 @@ class Node(Log):
             self._simulation.wake(self.selecting)
 
     def _notify(self, event):
-        self.receive(lambda each: each.groups & event, b"event")
+        self.receive(lambda each: each.groups & event, struct.pack("=IH10x", 16, _MESSAGE_TYPES[event]))
 
     def select(self, sockets, _writers, _errors, seconds):
         end = self._simulation.now + seconds

@@ -24,10 +24,9 @@ class Node:
     def __init__(self, bench, monkeypatch):
         self.bench, self.kernel, self.reads = bench, FakeKernel(CONFIGURED), 0
         self.started, self.stopped_timers = {name: [] for name in COMMANDS}, set()
-        self.events, self.watcher = [], Mock(problem="", wait=lambda _: bool(self.events and self.events.pop()))
+        self.events, self.watcher = [], Mock(problem="")
         self._run = process.run
         monkeypatch.setattr(process, "run", self._process)
-        monkeypatch.setattr(upkeep, "NetlinkWatcher", lambda _: self.watcher)
         monkeypatch.setattr(upkeep, "systemctl", self._systemctl)
         configure(bench, POD2)
         bench.amend(router=False)
@@ -50,9 +49,9 @@ class Node:
         self.events += [] if self.watcher.problem else [True]
 
     def run(self, seconds):
-        self.service = self.service or upkeep.Upkeep(self.bench.mover)
+        self.service = self.service or upkeep.Upkeep(self.bench.mover, self.watcher)
         for _ in range(seconds // 2):
-            self.service.step(self.config)
+            self.service.step(self.config, bool(self.events and self.events.pop()))
             self.bench.clock.sleep(2)
 
     @property

@@ -132,7 +132,7 @@ def _by_group(addresses: Any) -> Dict[str, List[str]]:
 class HealthExchange:
     """Transport for the nodes' health messages. This base class is a no-op. Methods raise ProcessError and OSError.
 
-    interrupt: an event of this watcher makes publish() return early.
+    interrupt: this watcher's event of a link or an address makes publish() return early.
     """
 
     interrupt: Optional[NetlinkWatcher] = None
@@ -146,7 +146,7 @@ class HealthExchange:
         last_choice: the groups that the engine should give to this node only if no other node is available.
         """
         del health, last_choice
-        (self.interrupt.wait if self.interrupt else self._mover.clock.sleep)(seconds)
+        (self.interrupt.wait_for_interfaces if self.interrupt else self._mover.clock.sleep)(seconds)
 
     def query(self) -> Dict[str, HealthMessage]:
         """Query the peers, and return the health of each one that reports it, by node name."""

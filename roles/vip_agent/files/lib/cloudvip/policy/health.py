@@ -22,7 +22,7 @@ from cloudvip.base.generation import generation_of
 from cloudvip.base.interfaces import InterfaceConfigurator, as_command, vip_interfaces
 from cloudvip.base.mtu import Mtus
 from cloudvip.base.netdev import NetdevError
-from cloudvip.base.netlink import INTERFACES, NetlinkWatcher
+from cloudvip.base.netlink import WITH_IPV6, NetlinkWatcher
 from cloudvip.base.state import FAILING_BACK, HANDING_OVER, MOVING
 from cloudvip.core.budget import MoveBudget
 from cloudvip.core.failures import NO_STABLE_PEER
@@ -231,22 +231,24 @@ def watch(mover: Mover) -> NoReturn:
 def _watch(mover: Mover) -> NoReturn:
     for group in mover.config().groups:
         mover.state.remove(HANDING_OVER + group)
-    changes, interrupt, upkeep = NetlinkWatcher(), NetlinkWatcher(INTERFACES), Upkeep(mover)
+    changes = NetlinkWatcher(WITH_IPV6)
+    upkeep = Upkeep(mover, changes)
     while True:
         written, config = os.stat(mover.config_file).st_mtime_ns, mover.config()
         engine = _engine(config)
         if engine is None:
             systemd.notify(_ALIVE)
-            upkeep.step(config)
+            upkeep.step(config, changes.wait(0))
             mover.clock.sleep(_ROUND)
             continue
         with contextlib.closing(engine.exchange(mover, config)) as exchange:
-            exchange.interrupt = interrupt
+            exchange.interrupt = changes
             loop = HealthLoop(mover, config, engine, exchange)
             while os.stat(mover.config_file).st_mtime_ns == written and _engine(config) is engine:
                 systemd.notify(_ALIVE)
-                upkeep.step(config)
-                loop.step(changes.wait(0))
+                has_changed = changes.wait(0)
+                upkeep.step(config, has_changed)
+                loop.step(has_changed)
         _configure_interfaces(mover)
 
 

@@ -13,7 +13,7 @@ from cloudvip.base.config import Config, ConfigError
 from cloudvip.base.errors import CloudError
 from cloudvip.base.mtu import Mtus
 from cloudvip.base.netdev import NetdevError
-from cloudvip.base.netlink import WITH_IPV6, NetlinkWatcher
+from cloudvip.base.netlink import NetlinkWatcher
 from cloudvip.base.process import ProcessError
 from cloudvip.base.systemd import systemctl
 from cloudvip.core.mover import Mover
@@ -27,19 +27,19 @@ _SYSTEMD_SECONDS = 5.0
 class Upkeep:
     """The part of the health service that decides when cloudvip-interfaces.service and cloudvip-token.service run."""
 
-    def __init__(self, mover: Mover) -> None:
-        self._mover, self._changes = mover, NetlinkWatcher(WITH_IPV6)
-        if self._changes.problem:
-            mover.log.warning(f"health: {self._changes.problem}; checking the interfaces every {POLL:g} s instead")
+    def __init__(self, mover: Mover, changes: NetlinkWatcher) -> None:
+        self._mover, self._polls = mover, bool(changes.problem)
+        if self._polls:
+            mover.log.warning(f"health: {changes.problem}; checking the interfaces every {POLL:g} s instead")
         self._token_at = self._check_at = self._repair_at = -math.inf
         self._drift: List[str] = []
         self._back_off = _FIRST_BACK_OFF
         self._config: Optional[Config] = None
 
-    def step(self, config: Config) -> None:
-        """Start what is due. Doctor reports whatever cannot be read here."""
+    def step(self, config: Config, has_changed: bool) -> None:
+        """Start what is due; doctor reports whatever cannot be read here. has_changed: a netlink event has arrived."""
         now = self._mover.clock.monotonic()
-        if self._changes.wait(0) or now >= self._check_at or config is not self._config:
+        if has_changed or now >= self._check_at or config is not self._config:
             self._check_at, self._config = now + POLL, config
             with contextlib.suppress(ConfigError, NetdevError, ProcessError):
                 self._check_interfaces(config, now)
@@ -54,7 +54,7 @@ class Upkeep:
         if self._drift != before:
             self._repair_at, self._back_off = now, _FIRST_BACK_OFF
         if not self._drift:
-            self._check_at = now + POLL if self._changes.problem else math.inf
+            self._check_at = now + POLL if self._polls else math.inf
             return
         if now >= self._repair_at:
             self._repair_at, self._back_off = now + self._back_off, min(POLL, 2 * self._back_off)

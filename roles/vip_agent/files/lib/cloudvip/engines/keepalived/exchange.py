@@ -165,9 +165,9 @@ class VrrpHealthExchange(HealthExchange):
         while deadline.remaining() > 0:
             ready = select.select([*self._channels, *events], [], [], max(0.0, deadline.remaining()))[0]
             # Requests stay queued after an event, so that the reply has the new state of the links.
-            if self.interrupt and set(ready).intersection(events) and self.interrupt.wait(0):
+            if self.interrupt and set(ready).intersection(events) and self.interrupt.wait_for_interfaces(0):
                 return
-            for channel in ready:
+            for channel in (each for each in ready if each not in events):
                 try:
                     packet = channel.recv(65535, socket.MSG_DONTWAIT)
                 except OSError as error:
