@@ -312,3 +312,24 @@ def test_call_seconds_limits_each_call_of_a_claim(node, monkeypatch, call_second
 
     assert [result.error for result in results] == [None] * 3
     assert {seconds for method, seconds in seen if method == "POST"} == {limit}
+
+
+def test_calls_that_keep_failing_do_not_keep_the_others_from_their_first_attempt(node, monkeypatch):
+    send, actions = Endpoint.call, []
+
+    def call(endpoint, method, target, headers, body, *arguments):
+        actions.extend(re.findall(r"Action=(\w+)", body.decode()))
+        if b"Action=Assign" in body:
+            raise CloudError(ErrorKind.RETRYABLE, "connection reset")
+        return send(endpoint, method, target, headers, body, *arguments)
+
+    monkeypatch.setattr(Endpoint, "call", call)
+    monkeypatch.setattr("cloudvip.base.retry._POOL", 1)
+    results, config = [], node.mover.config()
+    first, _second, routed = config.groups["main"].vips
+
+    node.mover.cloud(config).assign([first, routed], Deadline(node.clock, 15), results.append, str)
+
+    assert "connection reset" in str(results[0].error)
+    assert node.account.target(*DEFAULT.values()) == N2
+    assert actions[:2] == ["AssignPrivateIpAddresses", "ReplaceRoute"]

@@ -85,3 +85,14 @@ def test_the_vip_group_lock_is_released_when_its_process_dies(tmp_path: Path) ->
     assert died.returncode < 0
     with State(str(tmp_path)).lock("main"):
         assert (tmp_path / "lock-main").exists()
+
+
+def test_a_thread_that_outlives_its_lock_is_told_to_stop(tmp_path: Path) -> None:
+    state = State(str(tmp_path))
+    with state.lock("main") as lock:
+        pass
+
+    assert lock.released()
+    # The next lock gets the same file descriptor.
+    with state.lock("main"):
+        assert lock.released()

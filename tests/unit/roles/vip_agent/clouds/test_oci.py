@@ -515,3 +515,16 @@ def test_call_seconds_limits_each_call_of_a_claim_and_the_fetch_of_its_token(
 
     assert not result.error
     assert seen == {"GET": 5, **limits}
+
+
+def test_vips_that_keep_failing_do_not_keep_the_others_from_their_first_attempt(
+    client: Client, cloud: TappedCloud, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("cloudvip.base.retry._POOL", 1)
+    cloud.faults.append(Fault("PUT", VIP6_ID, 503, count=99))
+
+    failed, moved = client.claim(VIP6, VIP, seconds=15)
+
+    assert [call.path.rpartition("/")[2] for call in cloud.of("PUT", "")][:3] == [VIP6_ID, VIP_ID, VIP6_ID]
+    assert "503" in str(failed.error)
+    assert not moved.error

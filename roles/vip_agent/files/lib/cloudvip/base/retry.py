@@ -2,7 +2,7 @@
 """Run cloud API calls in parallel, and compute the back-off before a failed call is retried."""
 
 import collections
-from typing import Callable, Deque, List, Optional, Sequence, TypeVar
+from typing import Callable, Deque, Iterator, List, Optional, Sequence, TypeVar
 
 from cloudvip.base import crash
 from cloudvip.base.clock import Deadline
@@ -23,23 +23,34 @@ _PERMISSION_ATTEMPTS = 4
 _CONFLICT_ATTEMPTS = 6
 
 
-def in_parallel(work: Callable[[_T], None], items: Sequence[_T], deadline: Deadline) -> str:
+def in_parallel(work: Callable[[_T], Optional[Iterator[None]]], items: Sequence[_T], deadline: Deadline) -> str:
     """Call `work` for each item in parallel threads, and wait until all finish or the deadline passes.
+
+    Work that retries is a generator, and yields before each back-off. Its item then queues behind the others, so that
+    failing items cannot occupy all threads. Nothing begins or resumes after the deadline, but a call may still be
+    running when this function returns.
 
     Return the description of the first unexpected exception, or an empty string. An exception does not stop the other
     items.
     """
+
+    def steps(item: _T) -> Iterator[None]:
+        yield from work(item) or ()
+
     crashes: List[str] = []
-    waiting: Deque[_T] = collections.deque(items)
+    waiting: Deque[Iterator[None]] = collections.deque(map(steps, items))
 
     def run() -> None:
-        while True:
+        while deadline.remaining() > 0:
             try:
-                item = waiting.popleft()
+                task = waiting.popleft()
             except IndexError:
                 return
             try:
-                work(item)
+                next(task)
+                waiting.append(task)
+            except StopIteration:
+                pass
             except Exception as error:
                 crashes.append(crash.report(error))
 

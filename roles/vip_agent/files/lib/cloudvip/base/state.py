@@ -49,11 +49,18 @@ class Lock:
         return self
 
     def __exit__(self, *_: object) -> None:
-        os.close(self._descriptor)
+        descriptor, self._descriptor = self._descriptor, -1
+        os.close(descriptor)
 
     def released(self) -> str:
-        """Return a message if the group was released since this lock was taken, or else an empty string."""
-        marked = os.fstat(self._descriptor).st_size != self._size
+        """Return a message if the group was released since this lock was taken, or else an empty string.
+
+        A thread whose API call hangs may outlive the lock. It gets a message too, so that it sends nothing more.
+        """
+        try:
+            marked = os.fstat(self._descriptor).st_size != self._size
+        except OSError:
+            return "the operation has ended"
         return "the group was released meanwhile" if marked else ""
 
 

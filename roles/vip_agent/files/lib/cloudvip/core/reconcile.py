@@ -64,7 +64,8 @@ def reconcile(
             calls.join()
     _log_calls(list(results.values()), work.fields)
     turn.confirm({address for address, result in results.items() if not result.error})
-    tried: Results = {vip.address: Pending(Cause.REFUSED, "".join(crashes)) for vip in asked}
+    unasked = Pending(Cause.NO_ANSWER, "not claimed: no time was left to ask the cloud")
+    tried: Results = {vip.address: Pending(Cause.REFUSED, crashes[0]) if crashes else unasked for vip in asked}
     tried.update((address, _pending(result, address in delivered)) for address, result in results.items())
     tried.update(faults)
     return tried

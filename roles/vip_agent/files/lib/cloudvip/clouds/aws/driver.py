@@ -3,7 +3,7 @@
 
 import collections
 import contextlib
-from typing import TYPE_CHECKING, Any, Callable, Dict, Iterator, List, NamedTuple, Optional, Sequence, Tuple
+from typing import TYPE_CHECKING, Any, Callable, Dict, Generator, Iterator, List, NamedTuple, Optional, Sequence, Tuple
 
 from cloudvip.base.clock import Clock, Deadline
 from cloudvip.base.config import Config
@@ -62,17 +62,18 @@ class AwsDriver(Ec2Client, Driver):
         moved: Dict[Part, _PartResult] = {}
         began = self.clock.monotonic()
 
-        def move(numbered: Tuple[int, Tuple[str, Optional[Part]]]) -> None:
+        def move(numbered: Tuple[int, Tuple[str, Optional[Part]]]) -> Iterator[None]:
             number, key = numbered
             wait = began + (number - _BURST) / _PER_SECOND - self.clock.monotonic()
             if number > _BURST and wait > 0:
                 self.clock.sleep(wait)
-            result = self._move(calls[key], key[0], deadline, abort_reason, lambda: len(calls) - number)
-            is_refused = result.error is not None and result.error.kind is ErrorKind.FATAL
+            result = yield from self._move(calls[key], key[0], deadline, abort_reason, len(calls) - number)
+            # One invalid address fails the whole call, so retry each address separately.
+            retry_singly = result.error is not None and result.error.kind is ErrorKind.FATAL and len(calls[key]) > 1
             for part in calls[key]:
-                # One invalid address fails the whole call, so retry each address separately.
-                retry_singly = is_refused and len(calls[key]) > 1
-                moved[part] = self._move([part], key[0], deadline, abort_reason, lambda: 1) if retry_singly else result
+                if retry_singly:
+                    result = yield from self._move([part], key[0], deadline, abort_reason, 1)
+                moved[part] = result
 
         crashed = in_parallel(move, list(enumerate(calls)), deadline)
         unfinished = _PartResult(error=CloudError(ErrorKind.RETRYABLE, crashed or _TIMED_OUT))
@@ -90,13 +91,9 @@ class AwsDriver(Ec2Client, Driver):
             )
 
     def _move(
-        self,
-        parts: Sequence[Part],
-        interface: str,
-        deadline: Deadline,
-        abort_reason: Callable[[], str],
-        left: Callable[[], int],
-    ) -> _PartResult:
+        self, parts: Sequence[Part], interface: str, deadline: Deadline, abort_reason: Callable[[], str], left: int
+    ) -> Generator[None, None, _PartResult]:
+        """Move parts with one call, and yield to the other calls before each back-off. left: see backoff()."""
         began = self.clock.monotonic()
         failures: Dict[ErrorKind, int] = collections.defaultdict(int)
         retried = ""
@@ -113,9 +110,11 @@ class AwsDriver(Ec2Client, Driver):
                 if len(parts) == 1 and not abort_reason() and self._is_missing(parts[0], error, deadline):
                     return _PartResult(self.clock.monotonic() - began, attempts, "", None, is_missing=True)
                 self.attempt_failed(retried)
-                wait = backoff(error, failures[error.kind], left(), self.clock.uniform)
+                wait = backoff(error, failures[error.kind], left, self.clock.uniform)
                 is_hopeless = attempts >= _CREDENTIAL_ATTEMPTS and not self.credentials.cached()
-                if wait is None or wait >= deadline.remaining() or is_hopeless:
+                if wait is not None and not is_hopeless:
+                    yield
+                if wait is None or is_hopeless or wait >= deadline.remaining():
                     return _PartResult(self.clock.monotonic() - began, attempts, "", error)
             self.clock.sleep(wait)
 

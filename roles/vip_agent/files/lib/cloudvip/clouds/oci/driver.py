@@ -6,13 +6,13 @@ IPv6 addresses are a separate object type, with equivalent calls under another p
 
 import collections
 import contextlib
-import threading
 from typing import (
     TYPE_CHECKING,
     Any,
     Callable,
     Dict,
     FrozenSet,
+    Generator,
     Iterator,
     Optional,
     Sequence,
@@ -97,23 +97,16 @@ class OciDriver(OciClient, Driver):
     ) -> None:
         """Move the VIPs to this node, with one UpdatePrivateIp call for each, in parallel."""
         results: Dict[str, AssignResult] = {}
-        lock = threading.Lock()
 
-        def report(result: AssignResult) -> None:
-            with lock:
-                # Drop a late result: at the deadline, this VIP was already reported as failed.
-                if result.vip.address in results:
-                    return
-                results[result.vip.address] = result
-            done(result)
+        def move(vip: Vip) -> Iterator[None]:
+            results[vip.address] = yield from self._assign(
+                vip, deadline, abort_reason, lambda: len(vips) - len(results)
+            )
 
-        def left() -> int:
-            return len(vips) - len(results)
-
-        crashed = in_parallel(lambda vip: report(self._assign(vip, deadline, abort_reason, left)), vips, deadline)
+        crashed = in_parallel(move, vips, deadline)
         late = CloudError(ErrorKind.RETRYABLE, crashed or "UpdatePrivateIp: no answer in time")
         for vip in vips:
-            report(AssignResult(vip, 0.0, 0, "", late))
+            done(results.get(vip.address) or AssignResult(vip, 0.0, 0, "", late))
 
     def locate(self, vips: Sequence[Vip], deadline: Deadline) -> Dict[str, Location]:
         """Return each VIP's location by address, with one list call for each VNIC and IP version, in parallel.
@@ -174,7 +167,8 @@ class OciDriver(OciClient, Driver):
 
     def _assign(
         self, vip: Vip, deadline: Deadline, abort_reason: Callable[[], str], left: Callable[[], int]
-    ) -> AssignResult:
+    ) -> Generator[None, None, AssignResult]:
+        """Move one VIP, and yield to the other VIPs before each back-off."""
         began = self.clock.monotonic()
         attempts = tokenless = 0
         # Count the attempts for each error kind, so that throttling does not use up the retries for permission errors.
@@ -221,6 +215,8 @@ class OciDriver(OciClient, Driver):
                     failure = error
                     failures[failure.kind] += 1
                     wait = backoff(failure, failures[failure.kind], left(), self.clock.uniform)
+            if wait is not None:
+                yield
             if wait is None or wait >= deadline.remaining():
                 return AssignResult(vip, self.clock.monotonic() - began, attempts, "", failure, note)
             self.clock.sleep(wait)
