@@ -75,6 +75,16 @@ def test_idle_interfaces_are_not_even_read_and_a_deleted_rule_is_back_in_the_nex
     assert node.is_repaired
 
 
+def test_a_new_vip_in_the_configuration_gets_its_rule_although_no_event_arrives(node):
+    node.run(2)
+    configure(node.bench, POD2._replace(vips=(*POD2.vips, "10.0.2.10")))
+    node.config = node.bench.mover.config()
+
+    node.run(2)
+
+    assert "10.0.2.10" in {rule.source for rule in node.kernel.rules}
+
+
 def test_a_watcher_names_the_protocol_to_which_it_cannot_subscribe_and_keeps_the_others():
     watcher = NetlinkWatcher({**INTERFACES, 99: 1})
 
