@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import os
 import signal
+import time
 
 import pytest
 from cloudvip.base import process
@@ -35,6 +36,13 @@ def test_run_returns_only_stdout_however_long_it_is(data: bytes) -> None:
     said = process.run(["sh", "-c", program], data)
 
     assert said == b"/usr/sbin:/usr/bin:/sbin:/bin C\n" + bytes(300000)
+
+
+def test_a_hundred_megabytes_of_output_take_less_than_two_seconds_of_cpu() -> None:
+    began = time.process_time()
+
+    assert len(process.run(["head", "-c", "100M", "/dev/zero"], timeout=60)) == 100 << 20
+    assert time.process_time() - began < 2
 
 
 @WAYS

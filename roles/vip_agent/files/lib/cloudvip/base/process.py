@@ -147,7 +147,7 @@ def _run_with_spawn(argv: Sequence[str], timeout: float) -> Tuple[Optional[int],
         finally:
             os.close(writer)
             os.close(error_writer)
-        received = {reader: b"", error_reader: b""}
+        received = {reader: bytearray(), error_reader: bytearray()}
         poll = select.poll()
         for end_of_pipe in received:
             poll.register(end_of_pipe, select.POLLIN)
@@ -164,7 +164,7 @@ def _run_with_spawn(argv: Sequence[str], timeout: float) -> Tuple[Optional[int],
                     poll.unregister(end_of_pipe)
                     unfinished -= 1
     status = os.waitpid(child, 0)[1]
-    return status >> 8 or -(status & 0x7F), received[reader], received[error_reader]
+    return status >> 8 or -(status & 0x7F), bytes(received[reader]), bytes(received[error_reader])
 
 
 # novermin: run() calls it only where there is posix_spawn.
