@@ -124,6 +124,7 @@ class KernelLink(NamedTuple):
     addresses: pairs of address and prefix length.
     group: the interface group, which policy rules can match.
     member: whether it is a port of a bond or a bridge, which then shares its MAC address.
+    secondary: the addresses that follow another one in the same subnet.
     """
 
     name: str
@@ -133,6 +134,7 @@ class KernelLink(NamedTuple):
     addresses: FrozenSet[Tuple[str, int]]
     group: str = "default"
     member: bool = False
+    secondary: FrozenSet[str] = frozenset()
 
 
 class KernelRoute(NamedTuple):
@@ -312,9 +314,9 @@ def plan(desired: Sequence[VipInterface], current: KernelState) -> List[str]:
         if r not in current.routes
     ]
     lines += [f"rule add {_rule_spec(r)} protocol kernel" for r in rules if r not in current.rules]
-    # VIPs are recognised by their host prefix, /32 or /128.
+    # VIPs are recognised by their host prefix, /32 or /128. In an owner's cluster, they are secondary addresses.
     held = {a for link in current.links for a, prefix in link.addresses if prefix == (128 if ":" in a else 32)}
-    held -= {rule.source for rule in rules}
+    held = held.union(*(link.secondary for link in current.links)) - {rule.source for rule in rules}
     in_use = {rule.table for rule in current.rules if rule.source in held}
     in_use |= {table - _VIP_TABLE_OFFSET for table in in_use}
     lines += [f"rule delete {_rule_spec(r)}" for r in sorted(current.rules.difference(rules)) if r.table not in in_use]
@@ -405,6 +407,7 @@ def parse(links: str, routes: str, rules: str, ipv6_routes: str = "[]", ipv6_rul
                     frozenset((str(a["local"]), int(a["prefixlen"])) for a in link["addr_info"] if "local" in a),
                     str(link.get("group", "default")),
                     "master" in link,
+                    frozenset(str(a["local"]) for a in link["addr_info"] if a.get("secondary")),
                 )
                 for link in json.loads(links)
             ),
