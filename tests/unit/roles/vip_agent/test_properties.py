@@ -161,7 +161,7 @@ def test_any_output_of_ip_parses_or_raises_netdev_error():
     for outputs in mutations({"links": [LINK], "routes": [ROUTE], "rules": [RULE]}):
         if isinstance(outputs, dict) and len(outputs) == 3:
             with contextlib.suppress(netdev.NetdevError):
-                interfaces.plan([], interfaces.parse(*map(json.dumps, outputs.values())))
+                interfaces.plan([], interfaces.parse(*outputs.values()))
 
 
 WORDS = ("MASTER", "BACKUP", "FAULT", "STOP", "DELETED")

@@ -131,7 +131,7 @@ found = {"vip": ways("10.0.5.9"), "own": ways("10.0.5.5"), "while held": interfa
 ip("address delete 10.0.5.9/32 dev ens5")
 interfaces.apply([], 0)
 left = [each["local"] for each in ip("address show dev ens5")[0]["addr_info"]]
-print(json.dumps({**found, "left": [*left, *interfaces.read().routes, *interfaces.read().rules]}))
+print(json.dumps({**found, "left": [*left, *interfaces.read([]).routes, *interfaces.read([]).rules]}))
 """
 
 

@@ -135,7 +135,7 @@ def test_a_vips_routing_table_gets_the_further_subnets_and_routes_of_its_interfa
     ]
     wanted = VipInterface(MAC, "10.0.3.1", 24, "10.0.3.254", 7000, (IN_VLAN,), None, copies_routes=True)
 
-    lines = plan([wanted], parse(json.dumps(links), json.dumps(routes), "[]"))
+    lines = plan([wanted], parse(links, routes, []))
 
     assert [line.split(" table ")[0] for line in lines if line.startswith("route")] == [
         "route replace 10.0.3.0/24 dev bond0",

@@ -82,9 +82,10 @@ class FakeKernel:
             return b""
         if "-6" in argv:
             return b"[]"
-        return json.dumps({"address": self._show_links, "route": self._show_routes, "rule": self._show_rules}[
-            next(word for word in argv if word in ("address", "route", "rule"))
-        ]()).encode()  # fmt: skip
+        if "route" in argv:
+            table = argv[argv.index("table") + 1] if "table" in argv else None
+            return json.dumps([r for r in self._show_routes() if table in ("all", r.get("table"))]).encode()
+        return json.dumps(self._show_links() if "address" in argv else self._show_rules()).encode()
 
     def _show_links(self) -> list[dict[str, Any]]:
         return [
@@ -216,7 +217,7 @@ def test_foreign_routing_tables_ip_rules_and_interfaces_are_ignored() -> None:
     ]
     rules = [{"priority": 100, "src": "10.9.9.9", "table": "100"}, {"priority": 32766, "src": "all", "table": "main"}]
 
-    current = parse(json.dumps(links), json.dumps(routes), json.dumps(rules))
+    current = parse(links, routes, rules)
 
     assert (current.routes, current.rules) == (frozenset(), frozenset())
     assert plan([], current) == []
@@ -225,13 +226,13 @@ def test_foreign_routing_tables_ip_rules_and_interfaces_are_ignored() -> None:
 def test_an_unexpected_ip_rule_that_points_at_a_cloudvip_routing_table_is_deleted() -> None:
     rules = [{"priority": 9, "src": "10.9.0.0", "srclen": 16, "table": "7042"}]
 
-    assert plan([], parse("[]", "[]", json.dumps(rules))) == ["rule delete from 10.9.0.0/16 lookup 7042 priority 9"]
+    assert plan([], parse([], [], rules)) == ["rule delete from 10.9.0.0/16 lookup 7042 priority 9"]
 
 
 @pytest.mark.parametrize("text", ["", "{", "[{}]", '["x"]'])
 def test_unparsable_output_of_ip_raises_netdev_error(text: str) -> None:
     with pytest.raises(NetdevError, match="the output of ip is not understood"):
-        parse(text, "[]", "[]")
+        InterfaceConfigurator(FakeClock(), lambda *_: text.encode()).read([POD2])
 
 
 def test_a_late_interface_is_waited_for_without_delaying_the_others() -> None:

@@ -19,7 +19,7 @@ def test_a_router_without_nftables_gets_a_warning_and_no_failure(bench, monkeypa
         raise OSError("libnftables.so.1: cannot open shared object file")
 
     monkeypatch.setattr(nftables, "Nftables", missing)
-    monkeypatch.setattr(InterfaceConfigurator, "read", lambda _self: CONFIGURED)
+    monkeypatch.setattr(InterfaceConfigurator, "read", lambda *_: CONFIGURED)
     monkeypatch.setattr("cloudvip.base.interfaces.plan", lambda *_: [])
     monkeypatch.setattr(bench.mover.log, "warning", (logged := []).append)
     configure(bench, ROUTER)
@@ -35,7 +35,7 @@ def test_a_node_that_is_not_a_router_never_calls_nftables(monkeypatch):
 
     interfaces.apply([POD2], 0)
 
-    assert reply_table_differences([POD2], interfaces.read()) == []
+    assert reply_table_differences([POD2], interfaces.read([POD2])) == []
 
 
 def test_nftables_rules_for_replies_loaded_early_at_boot_stay_valid_when_the_default_route_appears(monkeypatch):

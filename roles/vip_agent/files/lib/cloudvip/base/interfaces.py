@@ -8,16 +8,15 @@ that address, and its MTU. Only differences are applied, because an interface ma
 """
 
 import ipaddress
-import json
 import os
 import re
 import socket
-from typing import Any, Callable, Collection, Dict, FrozenSet, List, NamedTuple, Optional, Sequence, Tuple
+from typing import Callable, Collection, FrozenSet, List, NamedTuple, Optional, Sequence, Tuple
 
 from cloudvip.base import replies
 from cloudvip.base.clock import Clock, Deadline
 from cloudvip.base.config import Reader, is_mac
-from cloudvip.base.netdev import Ip, NetdevError, Run
+from cloudvip.base.netdev import Entry, Ip, NetdevError, Run
 from cloudvip.base.process import ProcessError
 
 # The routing table numbers that are reserved for the VIPs' interfaces.
@@ -35,6 +34,8 @@ _MARKED = PRIORITY - 2
 _GROUP = "7000"
 _SUPPRESSED_PREFIX = 3
 _MAIN = 254
+# The protocols of the routes that may be copied. A routing daemon's are not: there may be a million, and they change.
+_STATIC = ("kernel", "boot", "static", "dhcp", "ra")
 # Distinguishes the IPv6 default route from the IPv4 one; `ip` prints "default" for both.
 _ALL_IPV6 = "::/0"
 _PAUSE = 0.5
@@ -160,7 +161,7 @@ class PolicyRule(NamedTuple):
 
 
 class KernelState(NamedTuple):
-    """The kernel's current state: all interfaces, our routes and rules, and the main table's static routes.
+    """The kernel's current state: all interfaces, our routes and rules, and static routes of the main table.
 
     default_interface: the interface with the main table's IPv4 default route; empty if there is none.
     """
@@ -394,8 +395,8 @@ def without_leftovers(desired: Sequence[VipInterface], current: KernelState) -> 
     )
 
 
-def parse(links: str, routes: str, rules: str, ipv6_routes: str = "[]", ipv6_rules: str = "[]") -> KernelState:
-    """Parse the JSON output of `ip address`, `ip route show table all` and `ip rule`. Raises NetdevError."""
+def parse(links: List[Entry], routes: List[Entry], rules: List[Entry], ipv6: Sequence[Entry] = ()) -> KernelState:
+    """Parse the entries of `ip address`, `ip route` and `ip rule`. ipv6: the IPv6 routes. Raises NetdevError."""
     try:
         return KernelState(
             tuple(
@@ -409,18 +410,18 @@ def parse(links: str, routes: str, rules: str, ipv6_routes: str = "[]", ipv6_rul
                     "master" in link,
                     frozenset(str(a["local"]) for a in link["addr_info"] if a.get("secondary")),
                 )
-                for link in json.loads(links)
+                for link in links
             ),
             frozenset(
                 KernelRoute(
                     int(route["table"]),
-                    _ALL_IPV6 if ipv6 and route["dst"] == "default" else str(route["dst"]),
+                    _ALL_IPV6 if is_ipv6 and route["dst"] == "default" else str(route["dst"]),
                     str(route.get("gateway", "")),
                     str(route.get("dev", "")),
                     str(route.get("prefsrc", "")),
                 )
-                for ipv6, text in enumerate((routes, ipv6_routes))
-                for route in json.loads(text)
+                for is_ipv6, listed in enumerate((routes, ipv6))
+                for route in listed
                 if _is_ours(route)
             ),
             frozenset(
@@ -430,33 +431,27 @@ def parse(links: str, routes: str, rules: str, ipv6_routes: str = "[]", ipv6_rul
                     int(rule["priority"]),
                     "sport_start" in rule,
                 )
-                for text in (rules, ipv6_rules)
-                for rule in json.loads(text)
+                for rule in rules
                 if _is_ours(rule) or (rule["priority"] == _MAIN_FIRST and rule.get("suppress_ifgroup") == _GROUP)
             ),
             tuple(
                 KernelRoute(_MAIN, str(route["dst"]), str(route.get("gateway", "")), str(route["dev"]), "")
-                for text in (routes, ipv6_routes)
-                for route in json.loads(text)
+                for route in sorted([*routes, *ipv6], key=lambda each: each.get("metric", 0))
                 if _is_static(route)
             ),
-            next((str(r.get("dev", "")) for r in json.loads(routes) if r["dst"] == "default" and "table" not in r), ""),
+            next((str(r.get("dev", "")) for r in routes if r["dst"] == "default" and "table" not in r), ""),
         )
     except (ValueError, KeyError, TypeError, AttributeError, OverflowError) as error:
         raise NetdevError(f"the output of ip is not understood: {error!r}") from error
 
 
-def _is_static(route: Dict[str, Any]) -> bool:
-    """Return whether `route` is a simple static route of the main table.
-
-    A routing daemon's routes are excluded: there may be a million, and they change often.
-    """
-    is_plain = route.keys().isdisjoint(("table", "type", "via", "encap")) and "onlink" not in route.get("flags", ())
-    is_made_here = route.get("protocol", "boot") in ("boot", "kernel", "static", "dhcp", "ra")
-    return is_plain and is_made_here and "dev" in route and route["dst"] != "default"
+def _is_static(route: Entry) -> bool:
+    """Return whether `route` is a simple static route of the main table."""
+    is_plain = {*route, *route.get("flags", ())}.isdisjoint(("table", "type", "via", "encap", "nexthops", "onlink"))
+    return is_plain and route.get("protocol", "boot") in _STATIC and "dev" in route and route["dst"] != "default"
 
 
-def _is_ours(entry: Dict[str, Any]) -> bool:
+def _is_ours(entry: Entry) -> bool:
     # `ip` prints a table's name instead of its number, if it has one.
     table = str(entry.get("table", ""))
     return table.isdigit() and int(table) in _TABLES
@@ -474,15 +469,26 @@ class InterfaceConfigurator(Ip):
         self._clock = clock
         self.reply_table_error = ""
 
-    def read(self) -> KernelState:
-        """Return the kernel's current interfaces, routes and rules. Raises NetdevError."""
+    def read(self, desired: Sequence[VipInterface]) -> KernelState:
+        """Return the interfaces, our rules and tables, and the main routes that `desired` needs. Raises NetdevError."""
         # Without -4, which would omit interfaces that have no IPv4 address yet.
-        found = [self.query("-json", "address", "show")]
+        links = self.entries("address", "show")
+        rules, routes = self._tables("-4")
         # IPv6 may be disabled in the kernel.
-        for family in ("-4", "-6") if os.path.exists("/proc/net/if_inet6") else ("-4",):
-            found.append(self.query("-json", family, "route", "show", "table", "all"))
-            found.append(self.query("-json", family, "rule", "show"))
-        return parse(*found)
+        ipv6_rules, ipv6 = self._tables("-6") if os.path.exists("/proc/net/if_inet6") else ([], [])
+        for link in filter(None, map(parse(links, [], []).link, (each for each in desired if each.copies_routes))):
+            routes += [route for protocol in _STATIC for route in self.routes("-4", protocol=protocol, dev=link.name)]
+        if ipv6_rules and any(":" in vip for each in desired for vip in each.vips):
+            ipv6 += [route for protocol in _STATIC for route in self.routes("-6", protocol=protocol)]
+        if any(each.known_networks for each in desired):
+            routes = self.routes("-4", to="default") + routes
+        return parse(links, routes, rules + ipv6_rules, ipv6)
+
+    def _tables(self, family: str) -> Tuple[List[Entry], List[Entry]]:
+        """Return all rules, and the routes of those of our tables that have a rule or a route of ours."""
+        rules = self.entries(family, "rule", "show")
+        tables = {str(e["table"]) for e in rules + self.routes(family, table="all", protocol="kernel") if _is_ours(e)}
+        return rules, [route for table in tables for route in self.routes(family, table=table)]
 
     def oci_utils_rules(self, vips: Collection[str]) -> List[str]:
         """Return the `ip` commands that delete the rules that Oracle's oci-utils has added for a router's VIPs.
@@ -541,7 +547,7 @@ class InterfaceConfigurator(Ip):
         tried: List[str] = []
         problem = ""
         while True:
-            current = self.read()
+            current = self.read(desired)
             # Mark connections before the routes change, so that no reply takes the wrong interface meanwhile.
             done += self._put_reply_table(desired, current)
             planned = plan(desired, current)

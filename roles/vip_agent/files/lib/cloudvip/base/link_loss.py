@@ -1,7 +1,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Predict what a node loses, and what it keeps, while some of its links are down."""
 
-import json
 from typing import FrozenSet, Iterator, NamedTuple, Tuple
 
 from cloudvip.base import process
@@ -39,7 +38,7 @@ def link_loss(config: Config, snapshot: LinkSnapshot, netdev: Netdev) -> LinkLos
             if lost.isdisjoint(name_of(interfaces, vip) for vip in group.vips)
         ),
         any(":" not in address for each in others for address in each.addresses),
-        any(route.get("dev") not in lost for route in json.loads(netdev.query("-json", "route", "show", "default"))),
+        any(route.get("dev") not in lost for route in netdev.routes("-4", to="default")),
     )
 
 

@@ -12,6 +12,8 @@ from cloudvip.base.uplinks import without_uplink
 
 # Runs a program, given its argv and stdin, and returns its stdout. Raises process.ProcessError.
 Run = Callable[[Sequence[str], bytes], bytes]
+# An object in the output of `ip -json`.
+Entry = Dict[str, Any]
 LOOPBACK = "lo"
 _IPV4 = "/proc/sys/net/ipv4/"
 
@@ -171,6 +173,27 @@ class Ip:
             return self._run(["ip", *arguments], b"").decode("utf-8", "replace")
         except process.ProcessError as error:
             raise NetdevError(str(error)) from error
+
+    def entries(self, *arguments: str) -> List[Entry]:
+        """Run `ip -json` with these arguments, and return the listed objects. Raises NetdevError."""
+        try:
+            return [dict(entry) for entry in json.loads(self.query("-json", *arguments))]
+        except (ValueError, TypeError) as error:
+            raise NetdevError(f"the output of ip is not understood: {error!r}") from error
+
+    def routes(self, family: str, **selectors: Any) -> List[Entry]:
+        """Return the routes that match the selectors of `ip route show`. Raises NetdevError.
+
+        A router may have a million routes. The kernel selects by `table`, `protocol` and `dev`, ten times as fast as
+        `ip` does by the others. `ip` omits the fields by which it selects, so they are put back.
+        """
+        try:
+            found = self.entries(family, "route", "show", *(str(word) for pair in selectors.items() for word in pair))
+        except NetdevError as error:
+            if "table does not exist" not in str(error):
+                raise
+            return []
+        return [{**{key: value for key, value in selectors.items() if value != "all"}, **route} for route in found]
 
     def batch(self, lines: Sequence[str], *options: str) -> str:
         """Run the lines with `ip -batch`, continuing after errors. Return any error in parentheses, or else ""."""

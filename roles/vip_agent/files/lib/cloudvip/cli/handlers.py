@@ -238,7 +238,7 @@ def run_interfaces(call: Invocation) -> int:
             mover.log.warning(f"interfaces: the table for replies cannot be loaded: {interfaces.reply_table_error}")
         output.write("".join(f"{as_command(line)}\n" for line in lines))
         return 0
-    current = interfaces.read()
+    current = interfaces.read(desired)
     for interface in desired:
         link = current.link(interface)
         name, vips = link.name if link else interface.mac, ", ".join(interface.vips)

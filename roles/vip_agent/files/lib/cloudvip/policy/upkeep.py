@@ -66,7 +66,7 @@ class Upkeep:
 def _drift(mover: Mover, config: Config) -> List[str]:
     """Return what `cloudvip interfaces apply` would change. Raises ConfigError, NetdevError and ProcessError."""
     kernel, desired = interfaces.InterfaceConfigurator(mover.clock), interfaces.vip_interfaces(config.file)
-    current, vips = kernel.read(), {vip.address for group in config.groups.values() for vip in group.vips}
+    current, vips = kernel.read(desired), {vip.address for group in config.groups.values() for vip in group.vips}
     return [
         *interfaces.plan(desired, current),
         *interfaces.reply_table_differences(desired, current),

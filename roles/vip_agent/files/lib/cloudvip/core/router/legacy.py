@@ -5,7 +5,6 @@ from typing import List
 
 from cloudvip.base.netdev import Ip, NetdevError
 from cloudvip.base.state import State
-from cloudvip.core.router import routes
 
 _TABLE = "6999"
 
@@ -19,7 +18,7 @@ def remove_rules(ip: Ip) -> List[str]:
     """Delete the routing rules and routing table of version 0.3.0, and return the commands. Raises NetdevError."""
     lines = [
         f"rule delete iif {rule['iif']} fwmark 0/0xffffffff lookup {_TABLE} priority 1"
-        for rule in routes.list_json(ip, "rule", "show")
+        for rule in ip.entries("-4", "rule", "show")
         if (rule.get("priority"), str(rule.get("table"))) == (1, _TABLE) and rule.get("fwmark") in ("0", "0x0")
     ]
     problem = ip.batch([*lines, "route flush table " + _TABLE]) if lines else ""

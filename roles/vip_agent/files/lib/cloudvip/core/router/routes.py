@@ -1,12 +1,11 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The static routes to the networks that are reached through the VIPs' subnets."""
 
-import json
 import re
-from typing import Any, Dict, Iterable, List, NamedTuple, Sequence, Set, Tuple
+from typing import Dict, Iterable, List, NamedTuple, Sequence, Set, Tuple
 
 from cloudvip.base import process
-from cloudvip.base.netdev import Interface, Ip, NetdevError, find
+from cloudvip.base.netdev import Entry, Interface, Ip, find
 from cloudvip.core.router.settings import Routing
 
 METRIC = 7000
@@ -48,15 +47,7 @@ def unreachable(routing: Routing) -> Set[StaticRoute]:
     return {StaticRoute(destination, "", "") for destination in (*routing.attached, *networks)}
 
 
-def list_json(ip: Ip, *arguments: str) -> List[Dict[str, Any]]:
-    """Run `ip -json -4` with the arguments, and return the listed routes or rules. Raises NetdevError."""
-    try:
-        return [dict(entry) for entry in json.loads(ip.query("-json", "-4", *arguments))]
-    except (ValueError, TypeError) as error:
-        raise NetdevError(f"the output of ip is not understood: {error!r}") from error
-
-
-def is_ours(route: Dict[str, Any]) -> bool:
+def is_ours(route: Entry) -> bool:
     """Return whether cloudvip has created this route from `ip -json route`, judging by its protocol and metric."""
     kinds = (LAST_RESORT,) if route.get("type") == "unreachable" else (FORWARDING, ANNOUNCED) * ("gateway" in route)
     return (route.get("protocol"), route.get("metric")) in kinds and "table" not in route and route["dst"] != "default"
@@ -64,13 +55,12 @@ def is_ours(route: Dict[str, Any]) -> bool:
 
 def read(ip: Ip, kind: Tuple[str, int] = FORWARDING) -> Set[StaticRoute]:
     """Return cloudvip's routes of one kind that are in the kernel. Raises NetdevError."""
-    # Let ip filter by protocol, because a BGP router may have a million routes. ip then omits that field.
     return {
         StaticRoute(
             route["dst"] + ("/32" if "/" not in route["dst"] else ""), route.get("gateway", ""), route.get("dev", "")
         )
-        for route in list_json(ip, "route", "show", "protocol", kind[0])
-        if route.get("metric") == kind[1] and is_ours(dict(route, protocol=kind[0]))
+        for route in ip.routes("-4", protocol=kind[0], metric=kind[1])
+        if is_ours(route)
     }
 
 

@@ -88,9 +88,9 @@ def examine(node: ExaminedNode, routing: Routing, partners: Dict[str, List[str]]
 
     partners: for each interface, those to which it may forward.
     """
-    every, entries, own = served_networks(node, routing), foreign.read(node.mover.netdev), _own_addresses(node)
+    every, own = served_networks(node, routing), _own_addresses(node)
     first = {place.interface: place for place in reversed(every)}
-    suspects = [(place, _suspects(place, entries)) for place in every if place.interface in partners]
+    places, mark = [place for place in every if place.interface in partners], (" mark " + gate.MARK) * routing.is_gated
 
     def paths(place: ServedNetwork, network: IPv4Network) -> List[_Path]:
         """Return sample paths from the part of `place` that is within `network` to the other interfaces' subnets."""
@@ -98,13 +98,18 @@ def examine(node: ExaminedNode, routing: Routing, partners: Dict[str, List[str]]
         peers = [(peer, other) for other in partners[place.interface] if other in first for peer in first[other].hosts]
         return [_Path(host, place.interface, *peer) for host in _hosts(part, own) for peer in peers]
 
+    # Foreign routes only explain a failure, and a search of a full routing table is too slow for every probe.
+    if node.only_failures and not _broken({path for place in places for path in paths(place, place.network)}, mark):
+        return
+    entries = foreign.read(node.mover.netdev, (place.network for place in places))
+    suspects = [(place, _suspects(place, entries)) for place in places]
     probed = {
         path
         for place, each in suspects
         for network in {place.network, *(entry.network for entry in each[:_MAX_ENTRIES])}
         for path in paths(place, network)
     }
-    broken = _broken(probed, " mark " + gate.MARK if routing.is_gated else "")
+    broken = _broken(probed, mark)
     named = [entry.network for _place, each in suspects for entry in each]
     for place, each in suspects:
         causes = [e for e in each[:_MAX_ENTRIES] if _is_cause(place, e, paths(place, e.network), broken)]

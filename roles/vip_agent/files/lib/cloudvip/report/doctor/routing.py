@@ -33,7 +33,7 @@ def examine(node: ExaminedNode) -> Iterator[Finding]:
     mtus = Mtus(node.config.file, node.mover.state)
     subject = "own interfaces" if any(interface.mtu for interface in configured) else "answers of the VIPs"
     try:
-        current = InterfaceConfigurator(node.mover.clock).read() if configured or mtus.wanted else None
+        current = InterfaceConfigurator(node.mover.clock).read(desired) if configured or mtus.wanted else None
         if current and gone:
             current = without_leftovers(desired, current)
         wrong = differences(desired, current) if current else []
