@@ -4,7 +4,8 @@
     function: arm_watchdog
     runs: [systemctl stop, systemd-run --quiet]
     unit: keepalived.service
-    script: systemctl start cloudvip-vrrp.service
+    # With status 5, the run has got far enough to remove the unit.
+    script: systemctl start cloudvip-vrrp.service || test $? = 5
     arguments: []
 
 # Stop cloudvip-vrrp.service on all nodes first. When the first keepalived stops, another node becomes master, but without that service no VIP moves.

@@ -1,7 +1,11 @@
 #!/bin/sh
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Runs on a node after a playbook that has paused Pacemaker is gone. The arguments are the nodes of that run.
-cibadmin --query --xpath "//crm_config//nvpair[@id='cloudvip-paused'][@value='YES']" >/dev/null || exit 0
+# Runs on a node after a playbook that has paused Pacemaker is gone, again and again until it succeeds.
+# The arguments are the nodes on which a playbook stops or has stopped Pacemaker.
+cibadmin --query --xpath "//crm_config//nvpair[@id='cloudvip-paused'][@value='YES']" >/dev/null
+found=$?
+# Only 105, "no such object", says that the mode is off or is not ours.
+case $found in 0) ;; 105) exit 0 ;; *) exit "$found" ;; esac
 status=$(crm_mon --one-shot --output-as=xml) || exit
 for node; do
   # A node that the run has stopped may still have a disk mounted, and nobody would fence it. A node that has died is expected up.

@@ -5,4 +5,4 @@
     runs: [systemctl stop, systemd-run --quiet]
     unit: pacemaker.service
     script: "{{ lookup('ansible.builtin.file', 'resume.sh') }}"
-    arguments: "{{ __pacemaker_present_nodes }}"
+    arguments: "{{ __pacemaker_watched_nodes }}"

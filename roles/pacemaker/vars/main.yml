@@ -88,6 +88,12 @@ __pacemaker_mark: "managed-by: cloudvip.ha.pacemaker"
 # Short names for inputs and results.
 
 __pacemaker_present_nodes: "{{ pacemaker_model.nodes | reject('in', pacemaker_absent_nodes) | list }}"
+# The nodes whose Pacemaker runs, or was stopped by a run and has left its resources running. One that an operator has stopped has none.
+__pacemaker_watched_nodes: >-
+  {{ (__pacemaker_present_nodes | map('extract', hostvars) | selectattr('__pacemaker_state.services.pacemaker.state', 'in', ['active', 'activating'])
+      | map(attribute='inventory_hostname') | list
+      + __pacemaker_present_nodes | map('extract', hostvars) | selectattr('__pacemaker_state.was_stopped')
+      | map(attribute='inventory_hostname') | list) | unique }}
 # The node that makes the cluster-wide changes. Nodes that are out of service are skipped, because their Pacemaker may be stopped.
 __pacemaker_first_node: "{{ __pacemaker_plan.serving | default(__pacemaker_present_nodes) | first }}"
 __pacemaker_ids: "{{ __pacemaker_plan.ids }}"

@@ -52,6 +52,7 @@ if me == "systemctl":
             file.touch() if args[0] in ("enable", "start", "restart", "reload") else file.unlink(missing_ok=True)
 elif me == "systemd-run":
     say(args[args.index("--unit") + 1])
+    (home / "watched").write_text(" ".join(args[args.index("sh") + 1 :]))
 elif me == "ip":
     up = (home / "running/keepalived.service").exists()
     looked = home / "looked"

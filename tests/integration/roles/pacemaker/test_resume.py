@@ -26,13 +26,26 @@ STOPS = ["systemctl disable pacemaker.service", "systemctl stop --no-block pacem
 )
 def test_the_mode_ends_unless_the_run_has_begun_to_stop_pacemaker(tmp_path, is_paused, peer, calls):
     nodes = f'<node name="n1" {UP}/>\n<node name="n2" {peer}/>\n<node name="absent" expected_up="false"/>'
+
+    assert resume(tmp_path, cibadmin="true" if is_paused else "exit 105", crm_mon=f"echo '{nodes}'") == (0, calls)
+
+
+@pytest.mark.parametrize("program", ["cibadmin", "crm_mon", "crm_attribute"])
+def test_a_command_that_fails_fails_the_script_so_that_the_watchdog_repeats_it(tmp_path, program):
+    assert resume(tmp_path, **{program: "exit 102"}) == (102, [])
+
+
+def resume(tmp_path, **stubs):
+    """Run the script with these programs, and return its exit status and its changes."""
     log = 'echo "call ${0##*/} $*"'
-    stubs = {"cibadmin": str(is_paused).lower(), "crm_mon": f"echo '{nodes}'", "crm_attribute": log, "systemctl": log}
+    stubs = {"cibadmin": "true", "crm_mon": "true", "crm_attribute": log, "systemctl": log, **stubs}
     for name, text in stubs.items():
         (tmp_path / name).write_text(f"#!/bin/sh\n{text}\n")
         (tmp_path / name).chmod(0o755)
 
     argv = ["sh", ROOT / "roles/pacemaker/files/resume.sh", "n1", "n2"]
-    output = subprocess.check_output(argv, env={"PATH": f"{tmp_path}:{os.environ['PATH']}"}, text=True)
-
-    assert [line.removeprefix("call ") for line in output.splitlines() if line.startswith("call ")] == calls
+    done = subprocess.run(
+        argv, env={"PATH": f"{tmp_path}:{os.environ['PATH']}"}, text=True, capture_output=True, check=False
+    )
+    calls = [line.removeprefix("call ") for line in done.stdout.splitlines() if line.startswith("call ")]
+    return done.returncode, calls

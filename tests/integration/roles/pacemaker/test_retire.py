@@ -13,6 +13,8 @@ pytestmark = [pytest.mark.root, pytest.mark.ansible]
 NAMES = ("vr1", "vr2")
 OURS = '<primitive id="cloudvip-main" class="ocf" provider="cloudvip" type="vips"/>'
 THEIRS = '<primitive id="database" class="systemd" type="postgresql"/>'
+PAUSED = """<crm_config><cluster_property_set id="cib-bootstrap-options">
+<nvpair id="cloudvip-paused" name="maintenance-mode" value="YES"/></cluster_property_set></crm_config>"""
 
 
 @pytest.fixture
@@ -49,6 +51,21 @@ def test_retire_sets_maintenance_mode_before_it_stops_pacemaker_and_then_corosyn
     assert not list(nodes.root.glob("vr?/enabled/*"))
     good, changed, output = retire(nodes)
     assert (good, changed, nodes.calls()) == (True, 0, []), output
+
+
+@pytest.mark.parametrize(("mode", "watched"), [("", "vr1"), (PAUSED, "vr1 vr2")], ids=["an operator", "an earlier run"])
+def test_the_watchdog_ignores_a_node_whose_pacemaker_was_stopped_unless_a_run_did_that(
+    nodes: Nodes, mode: str, watched: str
+) -> None:
+    configure(nodes, OURS)
+    (nodes.root / "vr2/running/pacemaker.service").unlink()
+    cib = nodes.root / "vr2/var/lib/pacemaker/cib/cib.xml"
+    cib.write_text(cib.read_text().replace("<resources>", mode + "<resources>"))
+
+    good, _, output = retire(nodes)
+
+    assert good, output
+    assert (nodes.root / "vr1/watched").read_text() == watched
 
 
 def test_retire_does_not_touch_a_maintenance_mode_that_the_operator_has_set(nodes: Nodes) -> None:
