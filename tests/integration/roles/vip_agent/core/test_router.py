@@ -7,6 +7,7 @@ import sys
 import pytest
 
 from tests.integration.roles.vip_agent.network import PROGRAM, mac, network
+from tests.unit.roles.vip_agent.fakes import until
 from tests.unit.roles.vip_agent.fresh_process import PACKAGE
 
 POD_VIP, VIA = "10.1.0.4", " via 10.1.0.9 dev pod"
@@ -115,6 +116,41 @@ def test_a_route_of_an_earlier_release_is_kept_beside_a_new_static_route_that_fr
     # FRR ignores the protocol `kernel`, and takes the top byte of a metric as the distance.
     listed = json.loads(router.sh("ip -json route show 172.16.1.0/24 via 10.1.0.9"))
     assert [(route["protocol"], route["metric"] >> 24) for route in listed] == [("kernel", 0), ("static", 254)]
+
+
+def metrics(router):
+    return [route["metric"] for route in json.loads(router.sh("ip -json route show 172.16.1.0/24"))]
+
+
+def test_a_lost_interface_leaves_no_route_with_the_metric_that_frr_announces_and_none_that_forwards(router):
+    router.configure()
+    router.run()
+
+    router.sh("ip route add default via 10.0.0.3; ip link set pod down")
+
+    assert [metric & 0xFFFFFF for metric in metrics(router)] == [7001]
+    assert "No route to host" in router.sh("ip route get 172.16.1.1 2>&1 || true")
+
+
+def test_the_unreachable_route_of_an_earlier_release_is_replaced_and_frr_is_told_of_the_network_again(router):
+    router.configure(networks=CUSTOMERS[:1])
+    router.run()
+    announced, former, present = (254 << 24) + 7000, (255 << 24) + 7000, (255 << 24) + 7001
+    route = "unreachable 172.16.1.0/24 protocol kernel metric"
+    router.sh(f"ip route delete {route} {present}; ip route add {route} {former}")
+    log = router.machines.directory / "events"
+    monitor = router.sh(f"ip -4 monitor route > {log} 2>&1 & echo $!; sleep 0.3")
+
+    try:
+        router.run()
+        until(lambda: log.read_text().count("\n") >= 4)
+    finally:
+        router.sh(f"kill {monitor}")
+
+    events = [(line.startswith("Deleted"), int(line.split()[-1])) for line in log.read_text().splitlines()]
+    assert events == [(False, present), (True, former), (True, announced), (False, announced)]
+    assert metrics(router) == [7000, announced, present]
+    assert router.run() == []
 
 
 def test_router_apply_enables_ip_forward_again_after_it_was_disabled(router):

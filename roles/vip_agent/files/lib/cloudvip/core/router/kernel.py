@@ -190,6 +190,13 @@ def _put_routes(mover: Mover, routing: Routing, interfaces: Sequence[Interface])
         missing, stale = missing | (wanted - present), stale | (present - wanted)
         # `replace` would overwrite a foreign route with our metric. With `append`, the foreign route keeps precedence.
         lines += routes.commands("append", wanted - present, kind) + routes.commands("delete", present - wanted, kind)
+    # Each read walks all routes, so look for those of version 0.8.0 only if their successors are missing or unwanted.
+    former = routes.read(mover.netdev, routes.FORMER_LAST_RESORT) if missing or not kinds[routes.LAST_RESORT] else set()
+    if former:
+        lines += routes.commands("delete", former, routes.FORMER_LAST_RESORT)
+        # FRR keeps one kernel route for each metric, so it has taken the deleted routes for the announced ones.
+        for verb in ("delete", "append"):
+            lines += routes.commands(verb, forwarded, routes.ANNOUNCED)
     problem = mover.netdev.batch(lines) if lines else ""
     if problem:
         raise NetdevError(f"not all routes can be set; are their interfaces up?{problem[:300]}")

@@ -10,12 +10,15 @@ from cloudvip.core.router.settings import Routing
 
 METRIC = 7000
 # Each network has two routes, and a protocol and a metric together identify them as cloudvip's. The first one carries
-# the traffic: systemd-networkd never deletes `proto kernel` routes. FRR ignores those, so the second one is there to be
-# announced. FRR takes a metric's top byte as the distance; with 254, the route displaces none of FRR's own.
+# the traffic: systemd-networkd never deletes `proto kernel` routes. FRR before 10.2 ignores those, so the second one is
+# there to be announced. FRR takes a metric's top byte as the distance; with 254, the route displaces none of FRR's own.
 FORWARDING, ANNOUNCED = ("kernel", METRIC), ("static", (254 << 24) + METRIC)
 # The routes through an interface vanish with it, and their packets would follow the default route, past isolation and
-# SNAT. So each network and subnet always has an `unreachable` route too, which loses to every other.
-LAST_RESORT = ("kernel", (255 << 24) + METRIC)
+# SNAT. So each network and subnet always has an `unreachable` route too, which loses to every other. FRR selects it
+# even at the distance 255, so its metric is not the one by which a route map announces the networks.
+LAST_RESORT = ("kernel", (255 << 24) + METRIC + 1)
+# The same in version 0.8.0.
+FORMER_LAST_RESORT = ("kernel", (255 << 24) + METRIC)
 
 
 class StaticRoute(NamedTuple):
@@ -49,7 +52,8 @@ def unreachable(routing: Routing) -> Set[StaticRoute]:
 
 def is_ours(route: Entry) -> bool:
     """Return whether cloudvip has created this route from `ip -json route`, judging by its protocol and metric."""
-    kinds = (LAST_RESORT,) if route.get("type") == "unreachable" else (FORWARDING, ANNOUNCED) * ("gateway" in route)
+    is_unreachable = route.get("type") == "unreachable"
+    kinds = (LAST_RESORT, FORMER_LAST_RESORT) if is_unreachable else (FORWARDING, ANNOUNCED) * ("gateway" in route)
     return (route.get("protocol"), route.get("metric")) in kinds and "table" not in route and route["dst"] != "default"
 
 
