@@ -91,7 +91,7 @@ class Simulation:
                 pass
             except BaseException as error:
                 if not self._has_ended:
-                    self._error = error
+                    self._error, self._current = error, self._main
                     self._main.turn.release()
 
         self._threads[process] = threading.Thread(target=run, daemon=True)
@@ -116,6 +116,8 @@ class Simulation:
         waiters.append(self.after(math.inf if seconds is None else max(seconds, 1e-6), process))
         if self._hand_over(process) is not process:
             self._await_turn(process)
+        if self._error and process is self._main:
+            raise self._error
 
     def wake(self, waiters):
         for holder in filter(None, waiters):
@@ -132,8 +134,6 @@ class Simulation:
                 self._current = process
                 process.turn.release()
                 thread.join()
-        if self._error:
-            raise self._error
 
     def _await_turn(self, process):
         process.turn.acquire()
