@@ -16,12 +16,11 @@ from tests.unit.roles.vip_agent.conftest import (
     no_pings,
     no_secrets,
     node,
-    pair,
     reachable,
     root,
     served,
+    start_cluster,
     state,
-    trio,
     working_directory,
 )
 
@@ -40,11 +39,10 @@ __all__ = [
     "no_pings",
     "no_secrets",
     "node",
-    "pair",
     "reachable",
     "root",
     "served",
+    "start_cluster",
     "state",
-    "trio",
     "working_directory",
 ]

@@ -8,6 +8,7 @@ import json
 import os
 import socket
 from collections.abc import Callable, Iterator
+from contextlib import ExitStack
 from functools import cache
 from itertools import cycle
 from pathlib import Path
@@ -28,7 +29,8 @@ from lab.cloud.testing import Running, running
 from lab.topology import Topology
 from tests.unit.roles.vip_agent.emulated import Node, allow, reserve
 from tests.unit.roles.vip_agent.fakes import OTHER_VNIC, POD1, TRANSIT, FakeClock, FakeDriver, FakeIp, FakeLog
-from tests.unit.roles.vip_agent.simulation import Cluster
+from tests.unit.roles.vip_agent.faults.pacemaker import Pacemaker
+from tests.unit.roles.vip_agent.faults.steps import SteppedCluster
 from tests.unit.roles.vip_agent.tapped import TappedCloud
 
 
@@ -209,13 +211,26 @@ def cloud(reachable: Running, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -
 
 
 @pytest.fixture
-def pair(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Cluster:
-    return Cluster(tmp_path, monkeypatch, 2)
+def start_cluster(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Callable[..., SteppedCluster]]:
+    """Start a simulated cluster with so many nodes, once in a test."""
+    with ExitStack() as stack:
+
+        def start(count: int, engine: type = Pacemaker) -> SteppedCluster:
+            cluster = SteppedCluster(count, engine, monkeypatch, tmp_path)
+            stack.callback(cluster.simulation.run, 0)
+            return cluster
+
+        yield start
 
 
 @pytest.fixture
-def trio(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Cluster:
-    return Cluster(tmp_path, monkeypatch, 3)
+def pair(start_cluster: Callable[..., SteppedCluster]) -> SteppedCluster:
+    return start_cluster(2)
+
+
+@pytest.fixture
+def trio(start_cluster: Callable[..., SteppedCluster]) -> SteppedCluster:
+    return start_cluster(3)
 
 
 @pytest.fixture

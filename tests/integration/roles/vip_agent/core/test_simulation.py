@@ -1,136 +1,152 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Voluntary moves, through generated hours of defects and mishaps. A test's id has its seed and its number of nodes."""
+"""Voluntary moves, through generated defects and mishaps. The budget's hour is shortened to WINDOW seconds."""
 
-import sys
+import bisect
+from collections import Counter
 
 import pytest
+from cloudvip.base.clock import Clock
 
-from tests.unit.roles.vip_agent.simulation import HOUR, Cluster
+from tests.unit.roles.vip_agent.faults.cases import DEAD
+from tests.unit.roles.vip_agent.faults.keepalived import Keepalived
+from tests.unit.roles.vip_agent.faults.pacemaker import Pacemaker
+from tests.unit.roles.vip_agent.faults.steps import OTHER, A
 
-SEEDS = [pytest.param(seed, marks=() if seed < 1 else pytest.mark.soak, id=f"seed{seed}") for seed in range(100)]
+# A move counts from its entry in the budget, which precedes it by up to DELAY seconds.
+WINDOW, DELAY = 300, 60
+SEEDS = [pytest.param(seed, marks=[pytest.mark.soak] * (seed >= 2), id=f"seed{seed}") for seed in range(200)]
+
+
+class Troubles:
+    """Random faults of a cluster. The methods with a node begin one each, which ends by itself."""
+
+    def __init__(self, cluster):
+        self.cluster, self._draw, self._ends = cluster, cluster.random, []
+        self._defects, self._offsets, self.follows_after = Counter(), Counter(), None
+        now = Clock.now
+        cluster.patch("base.clock.Clock.now", lambda clock: now(clock) + self._offsets[cluster.simulation.node])
+
+    def _for(self, seconds, end):
+        self._ends.append((self.cluster.simulation.now + seconds, end))
+
+    def _set(self, target, attribute, value):
+        before = getattr(target, attribute)
+        if not before:
+            setattr(target, attribute, value)
+            self._for(self._draw.uniform(2, WINDOW / 2), lambda: setattr(target, attribute, before))
+
+    def _damage(self, nodes, seconds):
+        self._defects.update(nodes)
+        self._for(seconds, lambda: self._defects.subtract(nodes))
+
+    def lasting(self, node):
+        self._damage([node], self._draw.uniform(60, WINDOW))
+
+    def brief(self, node):
+        self._damage([node], self._draw.uniform(5, 45))
+
+    def following(self, _node):
+        self._set(self, "follows_after", self._draw.choice([1, 6, 40]))
+
+    def shared(self, _node):
+        self._damage(self.cluster.controls, self._draw.uniform(30, 120))
+
+    def unknown(self, node):
+        self._set(node, "is_unknown", True)
+
+    def restart(self, node):
+        node.configure()
+
+    def power_cut(self, node):
+        self._for(self._draw.choice([2, 20, 90]), node.suffer(DEAD))
+
+    def blackout(self, _node):
+        for node in self.cluster.controls:
+            self.power_cut(node)
+
+    def lost_messages(self, node):
+        self._set(node, "loss", self._draw.choice([0.05, 0.3, 1]))
+
+    def clock_step(self, node):
+        # The simulated clock begins near the epoch, and must stay after it.
+        self._offsets[node.name] = self._draw.uniform(0, 2 * 86400)
+
+    def failing_moves(self, _node):
+        self._set(self.cluster, "failing_moves", 0.5)
+
+    def strike(self, windows, troubles):
+        """Run the cluster with these troubles, and end them. They come in bursts, so that some hit during a move."""
+        cluster, draw = self.cluster, self._draw
+        bursts = [draw.randrange(windows * WINDOW) for _ in range(2 * windows)]
+        begins = Counter(burst + draw.randrange(30) for burst in bursts for _ in range(3))
+        for second in range(windows * WINDOW):
+            for trouble in draw.choices(troubles, k=begins[second]):
+                trouble(self, draw.choice(cluster.controls))
+            self._update(cluster.simulation.now)
+            cluster.run(1)
+        self.follows_after = None
+        self._update(float("inf"))
+
+    def _update(self, now):
+        for _at, end in [each for each in self._ends if each[0] <= now]:
+            end()
+        self._ends = [each for each in self._ends if each[0] > now]
+        since, holder = self.cluster.turns["main"][-1]
+        for node in self.cluster.controls:
+            follows = self.follows_after and node.name == holder and now >= since + self.follows_after
+            unserved = {A, OTHER} if self._defects[node] or follows else ()
+            if unserved != node.unserved:
+                node.unserved = unserved
+
+    def most_moves(self):
+        """Return the most voluntary moves of a group within the budget's hour."""
+        spans = ((times, index) for times in self.cluster.moves.values() for index in range(len(times)))
+        return max((bisect.bisect(times, times[i] + WINDOW - DELAY) - i for times, i in spans), default=0)
+
+
+T = Troubles
+MISHAPS = [T.restart, T.power_cut, T.blackout, T.lost_messages, T.clock_step, T.failing_moves]
+EVERYTHING = [*[T.lasting, T.brief, T.following] * 2, T.shared, T.unknown, *MISHAPS]
 
 
 @pytest.fixture(params=SEEDS)
-def seed(request):
-    sys.stdout.write(f"seed {request.param}\n")
-    return request.param
+def troubles(request, start_cluster):
+    seed = request.param
+    cluster = start_cluster(*[(2, Keepalived), (3, Pacemaker), (2, Pacemaker), (3, Keepalived)][seed % 4])
+    cluster.random.seed(seed)
+    cluster.shorten_the_budget(WINDOW)
+    return Troubles(cluster)
 
 
-@pytest.fixture(params=[2, 3], ids="{}nodes".format)
-def cluster(request, seed, tmp_path, monkeypatch):
-    return Cluster(tmp_path, monkeypatch, request.param, f"{seed}/{request.param}")
+def test_no_vip_group_moves_more_than_three_times_an_hour_and_a_permanently_broken_node_ends_up_with_none(troubles):
+    cluster = troubles.cluster
+    cluster.configure(site={"failback_delay": 20}, preferred_nodes={"other": "n1"})
+    troubles.strike(2, EVERYTHING)
+    sick = cluster.run(60)
+    getattr(cluster, sick).unserved = {A, OTHER}
+    for _ in range(WINDOW // 10 + 12):
+        if sick in (cluster.holder(), cluster.holder("other")):
+            cluster.run(10)
+
+    assert troubles.most_moves() <= 3
+    assert sick not in (cluster.holder(), cluster.holder("other"))
 
 
-def for_a_while(cluster, target, attribute, value, longest=600):
-    before = getattr(target, attribute)
-    if not before:
-        setattr(target, attribute, value)
-        cluster.after(cluster.random.uniform(2, longest), lambda: setattr(target, attribute, before))
+def test_at_most_three_moves_an_hour_happen_if_every_new_holder_breaks_despite_reboots_and_lost_messages(troubles):
+    troubles.follows_after = 6
+    troubles.strike(3, MISHAPS)
+
+    assert 1 <= troubles.most_moves() <= 3
 
 
-def damage(cluster, nodes, seconds):
-    defect = object()
-    for node in nodes:
-        node.defects.add(defect)
-    cluster.after(seconds, lambda: [node.defects.discard(defect) for node in nodes])
+def test_no_vip_moves_for_a_fault_that_all_nodes_share_or_for_a_health_probe_without_a_result(troubles):
+    troubles.strike(1, [*[T.shared, T.unknown] * 3, *MISHAPS])
+
+    assert troubles.most_moves() == 0
 
 
-def lasting(cluster, node):
-    damage(cluster, [node], cluster.random.uniform(600, HOUR))
+def test_with_give_way_false_and_no_failback_no_vip_moves_away_from_a_living_node(troubles):
+    troubles.cluster.configure(site={"give_way": False})
+    troubles.strike(1, EVERYTHING)
 
-
-def intermittent(cluster, node):
-    period = cluster.random.uniform(10, 90)
-    for count in range(4):
-        cluster.after(count * period, lambda: damage(cluster, [node], period / 2))
-
-
-def following(cluster, _node):
-    for_a_while(cluster, cluster, "follows_after", cluster.random.choice([1, 6, 40, 300]), 2 * HOUR)
-
-
-def shared(cluster, _node):
-    damage(cluster, cluster.nodes, cluster.random.uniform(30, 600))
-
-
-def unknown(cluster, node):
-    for_a_while(cluster, node, "is_unknown", True)
-
-
-def restart(_cluster, node):
-    node.restart()
-
-
-def power_cut(cluster, node):
-    if node.is_alive:
-        node.is_alive = False
-        cluster.after(cluster.random.choice([20, 300, HOUR]), node.boot)
-
-
-def blackout(cluster, _node):
-    for node in cluster.nodes:
-        power_cut(cluster, node)
-
-
-def lost_messages(cluster, node):
-    for_a_while(cluster, node, "loss", cluster.random.choice([0.3, 0.7, 1]))
-
-
-def clock_step(cluster, node):
-    node.mover.clock.offset += cluster.random.uniform(-24 * HOUR, 24 * HOUR)
-
-
-def failing_moves(cluster, _node):
-    for_a_while(cluster, cluster, "failing_moves", 0.5)
-
-
-MISHAPS = [restart, power_cut, blackout, lost_messages, clock_step, failing_moves]
-EVERYTHING = [*[lasting, intermittent, following] * 2, shared, unknown, *MISHAPS]
-
-
-def suffer(cluster, hours, troubles):
-    """Run the cluster for some hours with random faults. They come in bursts, so that some hit during a move."""
-    draw = cluster.random
-    for _ in range(4 * hours):
-        start = draw.uniform(0, hours * HOUR)
-        for trouble in draw.choices(troubles, k=4):
-            cluster.after(start + draw.uniform(0, 60), lambda do=trouble: do(cluster, draw.choice(cluster.nodes)))
-    cluster.run(hours * HOUR)
-
-
-def test_no_vip_group_moves_more_than_three_times_an_hour_and_a_permanently_broken_node_ends_up_with_none(cluster):
-    cluster.configure(site={"failback_delay": 60}, preferred_nodes={"other": "n1"})
-    suffer(cluster, 4, EVERYTHING)
-    cluster.cancel_events()
-    cluster.follows_after, cluster.failing_moves = None, 0
-    for node in cluster.nodes:
-        node.defects, node.is_unknown, node.loss = set(), False, 0
-        if not node.is_alive:
-            node.boot()
-    cluster.run(60)
-    sick = cluster.holders["main"]
-    sick.defects.add("lasting")
-    cluster.run(HOUR + 600)
-
-    assert cluster.most_moves_in_an_hour() <= 3
-    assert sick not in cluster.holders.values()
-
-
-def test_at_most_three_moves_an_hour_happen_if_every_new_holder_breaks_despite_reboots_and_lost_messages(cluster):
-    cluster.follows_after = 6
-    suffer(cluster, 3, MISHAPS)
-
-    assert 1 <= cluster.most_moves_in_an_hour() <= 3
-
-
-def test_no_vip_moves_for_a_fault_that_all_nodes_share_or_for_a_health_probe_without_a_result(cluster):
-    suffer(cluster, 3, [*[shared, unknown] * 3, *MISHAPS])
-
-    assert cluster.most_moves_in_an_hour() == 0
-
-
-def test_with_give_way_false_and_no_failback_no_vip_moves_away_from_a_living_node(cluster):
-    cluster.configure(site={"give_way": False})
-    suffer(cluster, 2, EVERYTHING)
-
-    assert cluster.most_moves_in_an_hour() == 0
+    assert troubles.most_moves() == 0

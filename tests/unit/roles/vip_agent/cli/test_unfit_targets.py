@@ -12,12 +12,14 @@ from ansible_collections.cloudvip.ha.plugins.plugin_utils._operations.removal im
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._reports.statuses import ClusterStatuses
 from cloudvip.base.findings import failure
 from cloudvip.engines.steering import MoveError
-from cloudvip.policy.fitness import Probe
 from cloudvip.report.verdict import ENGINE, NOT_FORWARDING, NodeVerdict
 
 from tests.unfit_targets import OPERATIONS, UNFIT
 from tests.unit.plugins.plugin_utils._reports.test_verdict import node
-from tests.unit.roles.vip_agent.simulation import Cluster
+from tests.unit.roles.vip_agent.faults.cases import DEAD
+from tests.unit.roles.vip_agent.faults.keepalived import Keepalived
+from tests.unit.roles.vip_agent.faults.pacemaker import Pacemaker
+from tests.unit.roles.vip_agent.faults.steps import A
 
 # What `cloudvip doctor` finds after each damage of the lab's test.
 FINDINGS = {
@@ -51,20 +53,11 @@ def answer(state, engine, holds=False):
 class Operations:
     """n1 holds the group. Each method raises the refusal, if there is one."""
 
-    def __init__(self, directory, monkeypatch, engine, **states):
-        self.answers = {"n1": answer("well", engine, holds=True)}
-        self.answers.update((name, answer(state, engine)) for name, state in states.items())
+    def __init__(self, start_cluster, engine, **states):
+        self._start, self._states = partial(start_cluster, 3, engine), states
+        self.answers = {"n1": answer("well", engine.name, holds=True)}
+        self.answers.update((name, answer(state, engine.name)) for name, state in states.items())
         self.variables = {name: {"cloudvip_cluster": "web", "answer": said} for name, said in self.answers.items()}
-        self.cluster = Cluster(directory, monkeypatch, 3)
-        self.cluster.chooses_target = engine == "pacemaker"
-        self.cluster.configure(generation={"number": 2, "digest": "new"})
-        for name, state in states.items():
-            peer = getattr(self.cluster, name)
-            peer.findings, peer.is_alive = FINDINGS[state], state != "dead"
-            if state in ("sick", "source check on"):
-                peer.probe = partial(Probe, NodeVerdict(FINDINGS[state]).objections(), {"10.0.0.4"})
-            if state == "out of date":
-                peer.configure(generation={"number": 1, "digest": "old"})
 
     def refusal(self, operation):
         try:
@@ -92,12 +85,25 @@ class Operations:
         maintenance.check(ClusterStatuses.of(self.answers), "n1", is_on=True)
 
     def cloudvip_move(self):
-        return self.cluster.n1.targets().steering("main", "")
+        cluster = self._start()
+        cluster.configure(generation={"number": 2, "digest": "new"})
+        for name, state in self._states.items():
+            peer = getattr(cluster, name)
+            if state == "dead":
+                peer.suffer(DEAD)
+            elif state == "out of date":
+                peer.configure(generation={"number": 1, "digest": "old"})
+            elif state in ("sick", "source check on"):
+                peer.set(defect=FINDINGS[state][0], unserved={A})
+            else:
+                peer.findings = FINDINGS[state]
+        cluster.run(4)
+        return cluster.n1.targets()()
 
 
-@pytest.fixture(params=["pacemaker", "keepalived"])
-def having(request, tmp_path, monkeypatch):
-    return lambda **states: Operations(tmp_path, monkeypatch, request.param, **states)
+@pytest.fixture(params=[Pacemaker, Keepalived], ids=lambda engine: engine.name)
+def having(request, start_cluster):
+    return partial(Operations, start_cluster, request.param)
 
 
 @pytest.mark.parametrize("state", UNFIT)

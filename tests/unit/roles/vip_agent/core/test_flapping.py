@@ -1,19 +1,25 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Every failure of a check or a service fails over. Only a group that is flapping on all nodes is paced."""
 
+from unittest.mock import Mock
+
 import pytest
+from cloudvip.base.fitness import Fitness
+from cloudvip.core.budget import HOUR
 from cloudvip.core.events import QUEUE
 from cloudvip.core.evidence import OF_CLAIM, record_evidence
 from cloudvip.core.failures import CHECK, CLAIM, NO_STABLE_PEER, SERVICE
 from cloudvip.engines.keepalived.worker import VrrpWorker
 from cloudvip.engines.services import ServiceRunner
+from cloudvip.policy.decision import is_last_choice
+from cloudvip.policy.fitness import Probe, fitness_of
 from cloudvip.report.doctor import doctor
 from cloudvip.report.metrics import metrics
 
 from tests.unit.roles.vip_agent.engines import test_ocf, test_unit
 from tests.unit.roles.vip_agent.engines.test_service_runner import configure, systemd
+from tests.unit.roles.vip_agent.faults.cases import DEAD
 from tests.unit.roles.vip_agent.health_checks import write
-from tests.unit.roles.vip_agent.simulation import HOUR
 from tests.unit.roles.vip_agent.tapped import Fault
 
 pytestmark = pytest.mark.usefixtures("root")
@@ -126,36 +132,46 @@ def test_with_keepalived_failover_of_a_broken_service_is_delayed_only_if_all_pee
     assert systemd.done.count("start web") == 22
 
 
+def count_failure(mover, cause):
+    mover.failures("main").count(cause)
+
+
 def test_a_claim_waits_only_while_the_vip_group_is_flapping_on_every_living_node(trio):
     def flap(*nodes):
         for node in nodes * 3:
-            trio.elect("main", [node])
-            node.mover.failures("main").count(CHECK)
-            trio.run(4)
+            trio.force_move(node.name)
+            node.call(count_failure, CHECK)
 
-    failures = trio.n1.mover.failures("main")
+    def is_paced():
+        trio.run(12)
+        return trio.n1.call(lambda mover: mover.failures("main").is_paced(CHECK))
+
     flap(trio.n2, trio.n1)
-    assert not failures.is_paced(CHECK)
-    flap(trio.n3)
-    assert failures.is_paced(CHECK)
+    assert not is_paced()
+    flap(trio.n3, trio.n1)
+    assert is_paced()
 
-    trio.n2.is_alive = trio.n3.is_alive = False
-    trio.run(10)
-    assert not failures.is_paced(CHECK)
+    trio.n2.suffer(DEAD)
+    trio.n3.suffer(DEAD)
+    assert not is_paced()
+
+
+def is_elected_last(bench, preempts=False):
+    fitness = fitness_of(bench.mover, bench.mover.config(), Mock(preempts=lambda: preempts), Probe((), set()))
+    return is_last_choice(fitness["main"], Fitness(), was_last_choice=False)
 
 
 @pytest.mark.parametrize(("preempts", "count", "seconds"), [(True, 1, 45), (False, 3, 45), (True, 3, HOUR)])
 def test_a_node_whose_claims_failed_gets_the_lowest_election_priority_for_a_limited_time(
-    pair, preempts, count, seconds
+    bench, preempts, count, seconds
 ):
-    pair.preempts = lambda: preempts
     for _ in range(count):
-        pair.n2.mover.failures("main").count(CLAIM)
+        count_failure(bench.mover, CLAIM)
 
-    pair.run(seconds - 4)
-    assert pair.n2.last_choice == {"main"}
-    pair.run(8)
-    assert pair.n2.last_choice == set()
+    bench.clock.sleep(seconds - 4)
+    assert is_elected_last(bench, preempts)
+    bench.clock.sleep(8)
+    assert not is_elected_last(bench, preempts)
 
 
 def test_a_failed_claim_counts_towards_flap_detection(bench):
@@ -178,26 +194,24 @@ def test_with_pacemaker_a_failed_start_of_an_essential_service_counts_towards_fl
     assert bench.mover.failures("main").within(1) == [SERVICE]
 
 
-def test_a_node_whose_service_failed_keeps_a_low_election_priority_for_minutes_after_the_failover(trio):
-    for _ in range(2):
-        trio.run(HOUR)
-        trio.n1.mover.failures("main").count(SERVICE)
-    trio.elect("main", [trio.n2])
-    trio.run(180)
+def test_a_node_whose_service_failed_keeps_a_low_election_priority_for_minutes_after_the_failover(bench):
+    bench.amend(node="n1", site={"addresses": {f"n{number}": f"192.0.2.{number}" for number in (1, 2, 3)}})
+    count_failure(bench.mover, SERVICE)
+    bench.clock.sleep(180)
 
-    assert ["main" in node.last_choice for node in trio.nodes] == [True, False, False]
+    assert is_elected_last(bench)
 
 
 def test_a_node_whose_claim_failed_keeps_a_low_election_priority_until_the_other_nodes_have_failed_too(trio):
-    def fail(node):
-        record_evidence(node.mover.state, node.mover.clock, OF_CLAIM + "main", "refused")
+    def fail(mover):
+        record_evidence(mover.state, mover.clock, OF_CLAIM + "main", "refused")
 
-    fail(trio.n3)
-    trio.run(900)
-    assert ["main" in node.last_choice for node in trio.nodes] == [False, False, True]
+    trio.n3.call(fail)
+    trio.run(620)
+    assert trio.last_choices() == ["n3"]
 
     for node in (trio.n1, trio.n2):
-        fail(node)
-        node.mover.failures("main").count(CLAIM)
-    trio.run(120)
-    assert ["main" in node.last_choice for node in trio.nodes] == [False, True, False]
+        node.call(fail)
+        node.call(count_failure, CLAIM)
+    trio.run(60)
+    assert trio.last_choices() == ["n2"]

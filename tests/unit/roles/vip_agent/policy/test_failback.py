@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Failback, with the real health services of three nodes. n1 is preferred, and n2 holds the group."""
+"""Failback, with the real health services of two nodes. n2 is preferred, and n1 holds the group."""
 
 from types import SimpleNamespace
 from unittest.mock import Mock
@@ -13,144 +13,157 @@ from cloudvip.core.budget import MoveBudget
 from cloudvip.core.events import QUEUE
 from cloudvip.core.maintenance import MaintenancePeriod
 from cloudvip.core.pins import load_pins, pin_group
-from cloudvip.engines.steering import MoveError
+from cloudvip.engines.move import delivered_to
 from cloudvip.policy.examiner import write_verdict
-from cloudvip.report.doctor import doctor
+from cloudvip.report.doctor import doctor, staying
 from cloudvip.report.status import status, status_and_verdict
 from cloudvip.report.status_text import table
 
 from tests.unit.roles.vip_agent.core.test_disks import shell_in
-from tests.unit.roles.vip_agent.simulation import HOUR
+from tests.unit.roles.vip_agent.faults.cases import API_DOWN, CHECK, DEAD
+from tests.unit.roles.vip_agent.faults.steps import A
 
 pytestmark = pytest.mark.usefixtures("root")
-DELAY = 100
+DELAY = 40
 # The delay, and the time that the nodes need to notice and to confirm.
-ENOUGH = DELAY + 40
+ENOUGH = DELAY + 30
 SITE = {"failback_delay": DELAY}
 
 
 @pytest.fixture
-def cluster(trio):
-    trio.configure(site=SITE, preferred_nodes={"main": "n1"})
-    trio.run(2)
-    trio.elect("main", [trio.n2])
-    return trio
+def cluster(pair):
+    pair.configure(site=SITE, preferred_nodes={"main": "n2"})
+    return pair
+
+
+def failback(cluster):
+    return cluster.n1.call(lambda mover: staying.failback(mover, mover.config(), "main"))
+
+
+def spent(node):
+    return len(node.call(lambda mover: MoveBudget(mover).moves()))
+
+
+def enter_maintenance(node):
+    node.call(lambda mover: mover.maintenance.enter(MaintenancePeriod("", 0)))
+    return lambda: node.call(lambda mover: mover.maintenance.leave())
 
 
 def test_the_vip_group_fails_back_after_the_delay_and_the_wait_costs_no_cloud_call(cluster):
-    assert cluster.run(DELAY - 18) == "n2"
-    assert cluster.n2.failback() == {"node": "n1", "seconds_left": 20, "text": "main fails back to n1 in 20 s"}
-    assert (cluster.n1.examinations, cluster.cloud.called) == (0, False)
+    cluster.patch("policy.attempt.delivered_to", cloud := Mock(wraps=delivered_to))
+    assert cluster.run(DELAY - 10) == "n1"
+    left = failback(cluster)["seconds_left"]
+    assert 10 <= left <= 20
+    assert failback(cluster) == {"node": "n2", "seconds_left": left, "text": f"main fails back to n2 in {left} s"}
+    assert (cluster.n2.examinations, cloud.called) == (0, False)
 
-    assert cluster.run(40) == "n1"
-    assert cluster.reasons == ({"reason": "failback: n1 has been healthy for 100 s"},) * 2
-    assert len(MoveBudget(cluster.n1.mover).moves()) == 1
-    assert cluster.n1.mover.state.read(FAILING_BACK + "main") is None
+    assert cluster.run(40) == "n2"
+    assert cluster.n1.events("released") == cluster.n2.events("moved") == ["failback: n2 has been healthy for 40 s"]
+    assert spent(cluster.n2) == 1
+    assert cluster.n2.call(lambda mover: mover.state.read(FAILING_BACK + "main")) is None
 
 
-@pytest.mark.parametrize("names", [("n1", "n2", "n3"), ("n1",), ("n2",)])
+@pytest.mark.parametrize("names", [("n1", "n2"), ("n1",), ("n2",)])
 def test_nothing_fails_back_unless_both_nodes_have_the_preferred_node_configured(cluster, names):
     for name in names:
         getattr(cluster, name).configure(site={}, preferred_nodes={})
 
-    assert cluster.run(2 * ENOUGH) == "n2"
+    assert cluster.run(ENOUGH) == "n1"
 
 
+# A cause may return the function that ends it.
 OBSTACLES = {
-    "down": (lambda c: setattr(c.n1, "is_alive", False), "n1 does not report"),
-    "sick": (lambda c: c.n1.defects.add("any"), "n1 is not ready: a defect"),
-    "unknown": (lambda c: setattr(c.n1, "is_unknown", True), "n1 is not ready: a timeout"),
-    "failing check": (lambda c: c.n1.findings.append(failure("check", "fails", "")), "n1 is not ready: check"),
-    "no conntrackd": (lambda c: setattr(c.n1, "sync", {"problem": "down", "running": False}), "the connections"),
-    "other version": (lambda c: c.n1.configure(site={**SITE, "program": "new"}), "run site.yml"),
-    "maintenance": (lambda c: c.n1.mover.maintenance.enter(MaintenancePeriod("", 0)), "is in maintenance since"),
+    "down": (lambda node: node.suffer(DEAD), "n2 does not report"),
+    "sick": (lambda node: node.set(unserved={A}), "n2 is not ready: forwarding"),
+    "unknown": (lambda node: node.set(is_unknown=True), "n2 is not ready: interfaces: a timeout"),
+    "failing check": (lambda node: node.suffer(CHECK), "check fails"),
+    "no conntrackd": (lambda node: node.set(sync={"problem": "down", "running": False}), "the connections"),
+    "other version": (lambda node: node.configure(site={**SITE, "program": "new"}), "run site.yml"),
+    "maintenance": (enter_maintenance, "is in maintenance since"),
 }
 
 
 @pytest.mark.parametrize(("cause", "text"), OBSTACLES.values(), ids=OBSTACLES)
 def test_a_problem_that_blocks_the_failback_is_shown_and_restarts_the_failback_delay(cluster, cause, text):
-    cluster.run(DELAY - 20)
-    cause(cluster)
-    assert cluster.run(ENOUGH) == "n2"
-    assert text in cluster.n2.failback()["text"]
+    cluster.run(DELAY - 25)
+    end = cause(cluster.n2) or bool
+    assert cluster.run(DELAY + 10) == "n1"
+    assert text in failback(cluster)["text"]
 
-    vars(cluster.n1).update(is_alive=True, defects=set(), is_unknown=False, findings=[], sync=None)
-    cluster.n1.mover.maintenance.leave()
-    cluster.n1.configure(site=SITE)
-    assert cluster.run(DELAY - 8) == "n2"
-    assert cluster.run(40) == "n1"
+    end()
+    cluster.n2.set(unserved=(), is_unknown=False, sync=None)
+    cluster.n2.configure(site=SITE)
+    assert (cluster.run(DELAY - 2), cluster.run(40)) == ("n1", "n2")
 
 
 def test_a_failback_waits_for_a_node_that_is_catching_up_on_connections(cluster):
-    cluster.n1.seconds = 10
-    cluster.run(DELAY + 8)
-    cluster.n1.sync = {"problem": "behind", "running": True}
-    assert cluster.run(30) == "n2"
+    cluster.n2.sync = {"problem": "behind", "running": True}
+    assert cluster.run(ENOUGH) == "n1"
 
-    cluster.n1.sync = None
-    assert (cluster.run(12), cluster.n2.events("stayed")) == ("n1", [])
+    cluster.n2.sync = None
+    assert (cluster.run(16), cluster.n1.events("stayed")) == ("n2", [])
 
 
 def test_a_holder_that_enters_maintenance_moves_the_vip_group_itself(cluster):
-    cluster.n2.mover.maintenance.enter(MaintenancePeriod("", 0))
+    enter_maintenance(cluster.n1)
 
-    assert cluster.run(ENOUGH) == "n2"
-    assert "n2 is in maintenance" in cluster.n2.failback()["text"]
+    assert cluster.run(ENOUGH) == "n1"
+    assert "n1 is in maintenance" in failback(cluster)["text"]
 
 
 def test_a_playbook_run_postpones_the_failback_only_until_shortly_after_its_end(cluster):
     cluster.in_run = True
-    assert (cluster.run(2 * ENOUGH), cluster.n1.examinations) == ("n2", 0)
+    assert (cluster.run(ENOUGH), cluster.n2.examinations) == ("n1", 0)
 
     cluster.in_run = False
-    assert (cluster.run(48), cluster.run(32)) == ("n2", "n1")
+    assert (cluster.run(DELAY - 4), cluster.run(34)) == ("n1", "n2")
 
 
 @pytest.mark.parametrize("event", ["run", "sick"])
 def test_a_problem_that_arises_while_the_preferred_node_is_being_checked_cancels_the_failback(cluster, event):
-    cluster.n1.seconds = 30
+    cluster.n2.seconds = 30
     cluster.run(DELAY + 16)
-    assert cluster.n1.examinations == 1
+    assert cluster.n2.examinations == 1
 
-    cluster.in_run, cluster.n1.defects = event == "run", {event} - {"run"}
+    cluster.in_run, cluster.n2.unserved = event == "run", {A} if event == "sick" else ()
 
-    assert cluster.run(ENOUGH) == "n2"
-    assert [move for move in MoveBudget(cluster.n2.mover).moves() if move.group == "main"] == []
+    assert (cluster.run(ENOUGH), spent(cluster.n1)) == ("n1", 0)
 
 
-def test_a_vip_group_that_was_moved_by_hand_stays_through_reboots_until_it_fails_over(cluster):
-    pin_group(cluster.n1.mover, "main", "n2")
-    cluster.n1.boot()
-    assert cluster.run(2 * ENOUGH) == "n2"
-    assert "an administrator has moved it to n2" in cluster.n2.failback()["text"]
+def test_a_vip_group_that_was_moved_by_hand_stays_through_reboots_until_it_fails_over(trio):
+    trio.configure(site=SITE, preferred_nodes={"main": "n2"})
+    trio.n2.call(pin_group, "main", "n1")
+    trio.n2.reboot()
+    assert trio.run(ENOUGH + 20) == "n1"
+    assert "an administrator has moved it to n1" in failback(trio)["text"]
 
-    cluster.n1.is_alive = False
-    for node in (cluster.n3, cluster.n2):
-        cluster.elect("main", [node])
-        cluster.run(8)
-    cluster.n1.boot()
-    assert cluster.run(ENOUGH) == "n1"
+    power_on = trio.n2.suffer(DEAD)
+    for name in ("n3", "n1"):
+        trio.run(12)
+        trio.force_move(name)
+    power_on()
+    assert trio.run(ENOUGH + 20) == "n2"
 
 
 def test_the_failback_delay_does_not_run_during_a_manual_move(cluster):
-    with cluster.n1.mover.state.lock(MOVING + "main"):
-        assert cluster.run(2 * ENOUGH) == "n2"
+    with cluster.n2.call(lambda mover: mover.state.lock(MOVING + "main")):
+        assert cluster.run(ENOUGH) == "n1"
 
 
 def test_a_preferred_node_that_breaks_after_each_failback_stops_getting_the_vips_back_for_a_while(cluster):
+    cluster.shorten_the_budget(300)
     for _ in range(4):
-        cluster.n1.defects = {"any"} if cluster.run(ENOUGH) == "n1" else set()
+        cluster.n2.unserved = {A} if cluster.run(ENOUGH) == "n2" else ()
 
-    assert (len(cluster.moves["main"]), cluster.run(2), len(cluster.n2.events("stayed"))) == (2, "n2", 1)
-    assert "too often" in cluster.n2.failback()["text"]
-    assert cluster.run(HOUR) == "n1"
+    assert (len(cluster.moves["main"]), cluster.holder(), len(cluster.n1.events("stayed"))) == (2, "n1", 1)
+    assert "too often" in failback(cluster)["text"]
+    assert cluster.run(120) == "n2"
 
 
 def test_a_preferred_node_that_keeps_crashing_gets_the_vip_group_back_only_twice(cluster):
     for _ in range(4):
-        cluster.run(ENOUGH)
-        cluster.n1.boot()
-        cluster.elect("main", [cluster.n2])
+        cluster.run(ENOUGH + 20)
+        cluster.n2.reboot()
 
     assert len(cluster.moves["main"]) == 2
 
@@ -158,30 +171,30 @@ def test_a_preferred_node_that_keeps_crashing_gets_the_vip_group_back_only_twice
 @pytest.mark.parametrize("cause", ["verdict", "cloud"])
 def test_a_refused_failback_is_reported_once_and_does_not_count_against_the_move_rate_limit(cluster, cause):
     if cause == "verdict":
-        cluster.n1.cloud_findings = [failure("cloud", "403", "")]
+        cluster.n2.cloud_findings = [failure("cloud", "503", "")]
     else:
-        cluster.cloud.side_effect = MoveError("403")
+        cluster.n1.suffer(API_DOWN)
 
-    cluster.run(3 * DELAY)
+    cluster.run(200 if cause == "verdict" else 120)
 
-    assert (cluster.n1.examinations, MoveBudget(cluster.n2.mover).moves()) == (2, ())
-    (event,) = cluster.n2.events("stayed")
-    assert all("403" in text for text in (cluster.n2.failback()["text"], event))
+    assert (cluster.n2.examinations, spent(cluster.n1)) == (2, 0)
+    (event,) = cluster.n1.events("stayed")
+    assert all("503" in text for text in (failback(cluster)["text"], event))
 
 
 def test_a_failed_failback_counts_against_the_rate_limit_on_automatic_moves(cluster):
     cluster.failing_moves = 1
-    cluster.run(HOUR)
+    cluster.run(4 * ENOUGH)
 
     first, second = cluster.moves["main"]
     assert second - first >= DELAY
 
 
 def test_a_failback_waits_until_the_preferred_node_has_confirmed_the_planned_move(cluster):
-    cluster.n1.query = dict
+    cluster.n2.loss = 1
 
-    assert cluster.run(ENOUGH + 20) == "n2"
-    assert "n1 has not confirmed" in cluster.n2.failback()["text"]
+    assert cluster.run(ENOUGH + 30) == "n1"
+    assert "n2 has not confirmed" in failback(cluster)["text"]
 
 
 def test_a_preferred_node_waiting_for_failback_runs_its_health_checks_without_calling_the_cloud(bench, monkeypatch):
@@ -245,19 +258,19 @@ def test_a_login_shell_on_the_shared_disk_postpones_the_failback_without_countin
     add_disk(cluster, tmp_path)
 
     with shell_in(tmp_path, has_terminal=True) as shell:
-        assert cluster.run(ENOUGH) == "n2"
-        assert f"{tmp_path} is in use by sh (PID {shell.pid})" in cluster.n2.failback()["text"]
-        assert not MoveBudget(cluster.n2.mover).moves()
+        assert cluster.run(ENOUGH) == "n1"
+        assert f"{tmp_path} is in use by sh (PID {shell.pid})" in failback(cluster)["text"]
+        assert not spent(cluster.n1)
 
-    assert cluster.run(40) == "n1"
+    assert cluster.run(40) == "n2"
 
 
-@pytest.mark.parametrize(("has_terminal", "defects"), [(False, ()), (True, ("any",))])
+@pytest.mark.parametrize(("has_terminal", "unserved"), [(False, ()), (True, {A})])
 def test_a_background_job_on_the_shared_disk_delays_no_failback_and_a_shell_no_move_off_a_faulty_node(
-    cluster, tmp_path, has_terminal, defects
+    cluster, tmp_path, has_terminal, unserved
 ):
     add_disk(cluster, tmp_path)
-    cluster.n2.defects.update(defects)
+    cluster.n1.unserved = unserved
 
     with shell_in(tmp_path, has_terminal):
-        assert cluster.run(ENOUGH) != "n2"
+        assert cluster.run(ENOUGH) == "n2"

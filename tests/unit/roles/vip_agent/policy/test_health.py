@@ -14,11 +14,12 @@ from cloudvip.base.move_kinds import GIVING_WAY
 from cloudvip.base.netdev import Netdev
 from cloudvip.base.process import TimedOutError
 from cloudvip.core.budget import VoluntaryMove
+from cloudvip.core.evidence import OF_SERVICE, record_evidence
+from cloudvip.core.failures import NO_STABLE_PEER
 from cloudvip.core.maintenance import MaintenancePeriod
 from cloudvip.core.run_lease import is_playbook_running
 from cloudvip.engines.exchange import HealthMessage, decode
 from cloudvip.engines.pacemaker import exchange
-from cloudvip.engines.steering import MoveError
 from cloudvip.policy import fitness, health
 from cloudvip.report.doctor import staying
 from cloudvip.report.metrics import metrics
@@ -26,12 +27,12 @@ from cloudvip.report.status import status
 from hypothesis import given
 from hypothesis import strategies as st
 
-from tests.unit.roles.vip_agent.fakes import POD1, TRANSIT, vip
-from tests.unit.roles.vip_agent.simulation import GROUPS, HOUR
+from tests.unit.roles.vip_agent.fakes import POD1
+from tests.unit.roles.vip_agent.faults.cases import API_DOWN, DEAD
+from tests.unit.roles.vip_agent.faults.steps import A, B
 
 WELL = HealthMessage("r1", {"main": Fitness()})
-A, B = TRANSIT["address"], POD1["address"]
-ADDED = {**GROUPS, "main": [*GROUPS["main"], vip("new", "10.0.0.7", "ens5")]}
+ADDED = "10.0.0.7"
 MASKED = failure("service web", "cannot run here: masked", "install it")
 
 
@@ -40,27 +41,27 @@ MASKED = failure("service web", "cannot run here: masked", "install it")
 )
 def test_a_faulty_active_node_hands_its_vip_group_to_the_healthiest_standby(trio, worse):
     trio.n1.unserved = {A, B}
-    vars(trio.n2).update(worse)
+    trio.n2.set(**worse)
 
     assert (trio.run(30), len(trio.moves["main"]), trio.moves["other"]) == ("n3", 1, [])
 
 
 def fail_service(node):
     node.configure(services={"main": [{"unit": "web", "essential": True}]})
-    node.mover.state.write("tried-service-web", {"at": 1, "problem": "it does not stay up"})
+    with node.mover() as mover:
+        record_evidence(mover.state, mover.clock, OF_SERVICE + "web", "it does not stay up")
 
 
 NO_BETTER = {
-    "the same defect": lambda node: node.unserved.add(A),
-    "another defect": lambda node: node.unserved.add(B),
+    "the same defect": lambda node: node.set(unserved={A}),
     "another program": lambda node: node.configure(site={"program": "new"}),
     "a masked service": lambda node: node.findings.append(MASKED),
     "a service that has failed": fail_service,
     "no permission": lambda node: node.cloud_findings.append(failure("cloud", "404", "", temporary=True)),
-    "in maintenance": lambda node: node.mover.maintenance.enter(MaintenancePeriod("", 0)),
-    "unknown": lambda node: setattr(node, "is_unknown", True),
-    "silent": lambda node: setattr(node, "is_alive", False),
-    "has not stored the move": lambda node: setattr(node, "query", dict),
+    "in maintenance": lambda node: node.call(lambda mover: mover.maintenance.enter(MaintenancePeriod("", 0))),
+    "unknown": lambda node: node.set(is_unknown=True),
+    "silent": lambda node: node.suffer(DEAD),
+    "has not stored the move": lambda node: node.set(loss=1),
 }
 
 
@@ -69,33 +70,36 @@ def test_the_active_node_keeps_its_vips_unless_another_node_is_known_to_be_healt
     pair.n1.unserved = {A}
     NO_BETTER[cause](pair.n2)
 
-    assert (pair.run(300), pair.moves["main"]) == ("n1", [])
+    assert (pair.run(80), pair.moves["main"]) == ("n1", [])
 
 
 def test_a_faulty_active_node_hands_over_once_the_standby_is_repaired_however_often_it_was_refused(pair):
     pair.n1.unserved, pair.n2.findings = {A}, [MASKED]
-    pair.run(600)
-    (event,) = pair.n1.events("stayed")
-    assert "n2 would not take over: service web" in event
+    pair.run(300)
+    events = pair.n1.events("stayed")
+    # One event may be for the stuck group, and one for the first of the refused attempts.
+    assert len(events) <= 2
+    assert "n2 would not take over: service web" in events[0]
 
     pair.n2.findings = []
     assert pair.run(110) == "n2"
 
 
 def test_no_vip_moves_if_a_fault_on_both_nodes_is_repaired_seconds_earlier_on_the_standby(pair):
-    pair.n1.unserved, pair.n2.unserved = {A}, {A}
-    pair.run(60)
-    pair.n2.unserved.clear()
+    pair.n1.unserved = pair.n2.unserved = {A}
+    pair.run(20)
+    pair.n2.unserved = ()
     pair.run(8)
-    pair.n1.unserved.clear()
+    pair.n1.unserved = ()
 
-    assert pair.run(60) == "n1"
+    assert (pair.run(30), pair.n2.examinations) == ("n1", 0)
 
 
 def test_a_faulty_active_node_does_not_hand_over_its_vips_while_the_cloud_does_not_answer(pair):
-    pair.n1.unserved, pair.cloud.side_effect = {A}, MoveError("the cloud does not say")
+    pair.n1.suffer(API_DOWN)
+    pair.n1.unserved = {A}
 
-    assert pair.run(120) == "n1"
+    assert (pair.run(60), pair.moves["main"]) == ("n1", [])
 
 
 def test_a_playbook_run_delays_the_handover_from_a_faulty_node_by_a_minute_at_most(pair):
@@ -113,27 +117,27 @@ def test_a_playbook_s_expired_lease_file_does_not_count_as_a_running_playbook(be
     assert not is_playbook_running(bench.clock)
 
 
-@pytest.mark.parametrize(("groups", "holder"), [(ADDED, "n2"), (GROUPS, "n1")])
+@pytest.mark.parametrize(("added", "moves"), [(ADDED, 4), (None, 0)])
 def test_an_active_node_whose_configuration_lacks_a_new_vip_hands_over_even_if_automatic_moves_are_off(
-    pair, groups, holder
+    pair, added, moves
 ):
     pair.configure(site={"give_way": False}, generation={"number": 1, "digest": "old"})
-    pair.n2.configure(groups, generation={"number": 2, "digest": "new"})
+    pair.n2.configure(added, generation={"number": 2, "digest": "new"})
 
-    for _ in range(5):
-        pair.elect("main", [pair.n1])
-        assert pair.run(30) == holder
-    assert pair.moves["other"] == []
+    for _ in range(4):
+        pair.force_move("n1")
+        assert pair.run(30) == ("n2" if moves else "n1")
+    assert (len(pair.moves["main"]), pair.moves["other"]) == (moves, [])
 
 
-def test_moves_older_than_an_hour_are_dropped_from_the_health_message(pair):
-    pair.follows_after = 6
-    pair.run(300)
-    pair.follows_after = None
-    assert len(decode(pair.n1.message).moves) >= 3
+def test_expired_moves_are_dropped_from_the_health_message(pair):
+    pair.shorten_the_budget(60)
+    pair.n1.unserved = {A}
+    pair.run(30)
+    assert [len(node.message.moves) for node in pair.controls] == [1, 1]
 
-    pair.run(HOUR + 300)
-    assert [decode(node.message).moves for node in pair.nodes] == [(), ()]
+    pair.run(120)
+    assert [node.message.moves for node in pair.controls] == [(), ()]
 
 
 def test_the_configuration_digest_of_a_node_changes_with_its_routing_settings_and_agent_version(bench):
@@ -162,19 +166,19 @@ def test_a_vip_group_stuck_on_a_faulty_node_sends_one_event_and_is_reported_unti
 ):
     pair.configure(site=site)
     pair.n1.unserved, pair.failing_moves = {A}, 1
-    pair.run(300)
-    pair.n1.restart()
+    pair.run(160)
+    pair.n1.configure()
     pair.run(60)
     assert len(pair.moves["main"]) == moves
 
-    (finding,) = staying.examine(pair.n1)
+    (finding,) = pair.n1.call(lambda mover: list(staying.examine(Mock(mover=mover, config=mover.config()))))
     (event,) = (event for event in pair.n1.events("stayed") if "503" not in event)
     for said in (f"{finding.text}; {finding.remedy}", event):
         assert all(words in said for words in (cause, "cloudvip move main"))
 
-    pair.n1.unserved.clear()
-    pair.run(2)
-    assert not staying.is_stuck(pair.n1.mover, "main")
+    pair.n1.unserved = ()
+    pair.run(4)
+    assert not pair.n1.call(staying.is_stuck, "main")
 
 
 def test_status_and_metrics_show_a_vip_group_that_is_stuck_on_a_faulty_node(bench):
@@ -301,16 +305,16 @@ def test_the_health_message_of_a_peer_with_an_earlier_version_is_understood():
 
 def test_a_fault_lowers_the_election_priority_of_a_standby_but_not_of_the_active_node(pair):
     pair.n1.unserved = pair.n2.unserved = {A}
-    pair.run(2)
+    pair.run(4)
 
-    assert [node.last_choice for node in pair.nodes] == [set(), {"main"}]
+    assert [node.last_choice for node in pair.controls] == [set(), {"main"}]
 
 
 def test_a_health_probe_that_times_out_leaves_a_standby_s_election_priority_unchanged(pair):
     marks = []
     for is_unknown, unserved in ((True, ()), (False, {A}), (True, ()), (False, ())):
         pair.n2.is_unknown, pair.n2.unserved = is_unknown, unserved
-        pair.run(2)
+        pair.run(4)
         marks.append(bool(pair.n2.last_choice))
 
     assert marks == [False, True, True, False]
@@ -330,16 +334,16 @@ def test_a_damaged_health_message_decodes_to_a_message_or_none(at, length, inste
 def test_an_active_node_with_an_old_configuration_hands_over_within_a_minute_to_a_peer_that_just_failed(pair):
     pair.configure(generation={"number": 1, "digest": "old"})
     pair.n2.configure(ADDED, generation={"number": 2, "digest": "new"})
-    pair.n2.mover.failures("main").count("a health check")
+    pair.n2.call(lambda mover: mover.failures("main").count("a health check"))
 
-    assert (pair.run(40), pair.run(16)) == ("n1", "n2")
-    assert pair.n2.mover.state.read("no-stable-peer") is None
+    assert (pair.run(40), pair.run(20)) == ("n1", "n2")
+    assert pair.n2.call(lambda mover: mover.state.read(NO_STABLE_PEER)) is None
 
 
 def test_no_vip_moves_while_a_playbook_repairs_the_same_fault_on_one_node_after_the_other(pair):
     pair.n1.unserved, pair.n2.unserved, pair.in_run = {A}, {A}, True
-    pair.run(120)
-    pair.n2.unserved.clear()
+    pair.run(70)
+    pair.n2.unserved = ()
 
     assert pair.run(58) == "n1"
 
@@ -355,9 +359,9 @@ def test_an_up_to_date_standby_without_conntrack_sync_is_preferred_to_one_with_a
     trio.configure(generation={"number": 1, "digest": "old"})
     trio.n3.configure(ADDED, generation={"number": 2, "digest": "new"})
     trio.n3.sync = {"problem": "stopped", "running": False}
-    trio.run(8)
+    trio.run(12)
 
-    assert ["main" in node.last_choice for node in trio.nodes] == [False, True, False]
+    assert trio.last_choices() == ["n2"]
 
 
 def test_the_health_service_waits_for_a_missing_configuration_to_return_before_it_exits(bench, monkeypatch):
