@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Planned moves and maintenance with Pacemaker wait for a service that takes long to stop or start."""
 
-import time
-from datetime import datetime
 from types import SimpleNamespace
 from xml.etree import ElementTree
 
@@ -19,20 +17,38 @@ SERVICE = """<group id="cloudvip.services.main">
 
 @pytest.fixture
 def cluster(monkeypatch):
-    """A two-node cluster whose service has the state `role`. `expiry` is the end of the move's constraint, or None."""
-    state = SimpleNamespace(role="Started", now=0.0, expiry=None)
+    """A two-node cluster whose service has the state `role`, with attrd's dampening and the move's constraint.
+
+    is_pinned(at): whether the constraint would apply at that time without further commands.
+    """
+    state = SimpleNamespace(role="Started", now=0.0, rule=None, after_command=lambda: None)
+    delays, writes = {}, {}
 
     def query():
         return ElementTree.fromstring(WELL.replace("</resources>", SERVICE.format(state.role)))
 
-    def cibadmin(action, *arguments):
-        end = ElementTree.fromstring(arguments[-1]).find(".//*[@end]").get("end") if action == "--modify" else ""
-        state.expiry = datetime.fromisoformat(end).timestamp() if end else None
+    def run(argv, **_):
+        options = dict(zip(argv, [*argv[1:], ""], strict=True))
+        if argv[0] == "attrd_updater":
+            key = options["--node"], options["--name"]
+            delays[key] = int(options.get("--delay", delays.get(key, 0)))
+            written = [each for each in writes.get(key, ()) if each[0] <= state.now]
+            writes[key] = [*written, (state.now + delays[key], options.get("--update") or options.get("--update-both"))]
+        elif "--xml-text" in options:
+            state.rule = ElementTree.fromstring(options["--xml-text"]).find("rule")
+        state.after_command()
         return b"<constraints/>"
 
+    def is_pinned(at):
+        values = {name: value for (_node, name), each in writes.items() for when, value in each if when <= at}
+        values["#uname"] = "n2"
+        return state.rule is not None and all(values.get(e.attrib["attribute"]) == e.get("value") for e in state.rule)
+
+    state.is_pinned = is_pinned
     monkeypatch.setattr(crm_mon, "query", query)
-    monkeypatch.setattr(steering, "_cibadmin", cibadmin)
-    monkeypatch.setattr(steering, "time", SimpleNamespace(**vars(time) | {"time": lambda: state.now}))
+    monkeypatch.setattr(steering.process, "run", run)
+    # There is no wall clock to read.
+    monkeypatch.setattr(steering, "time", SimpleNamespace(monotonic=lambda: state.now))
     monkeypatch.setattr(PacemakerWithdrawal, "is_running", lambda _: True)
     return state
 
@@ -94,12 +110,24 @@ def test_the_constraint_of_a_move_lasts_until_the_move_ends(cluster):
 
     for cluster.now in range(0, 3600, 10):
         move.progress()
-        assert cluster.now + 30 < cluster.expiry <= cluster.now + 60
+        assert cluster.is_pinned(cluster.now)
+        assert cluster.is_pinned(cluster.now + 30)
 
     move.end()
     cluster.now += 600
     move.progress()
-    assert cluster.expiry is None
+    assert cluster.rule is None
+
+
+def test_a_move_that_is_killed_after_any_command_pins_the_group_for_a_minute_at_most(cluster):
+    move, lasts = steering.PacemakerSteering("main", "n2"), []
+    cluster.after_command = lambda: lasts.append(cluster.is_pinned(cluster.now + 60))
+
+    move.begin()
+    cluster.now = 20
+    move.progress()
+
+    assert lasts == [False] * 8
 
 
 @pytest.mark.usefixtures("cluster")

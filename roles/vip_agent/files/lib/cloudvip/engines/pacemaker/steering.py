@@ -2,6 +2,7 @@
 """A planned move with Pacemaker, by a temporary location constraint."""
 
 import math
+import os
 import time
 from typing import Callable, Dict, List, Set, Tuple
 from xml.etree import ElementTree
@@ -11,8 +12,9 @@ from cloudvip.base.process import ProcessError
 from cloudvip.engines.pacemaker import crm_mon
 from cloudvip.engines.steering import MoveError, MoveProgress, Steering
 
-# Seconds after which the move's constraint expires, in case this node dies before deleting it.
+# Seconds after which the move's constraint ceases to apply, in case this node dies before deleting it.
 _LIFETIME = 60
+_SECONDS = 10.0
 _ALWAYS = ("INFINITY", "+INFINITY", "1000000")
 
 
@@ -41,6 +43,9 @@ class PacemakerSteering(Steering):
         """Return the target: `wanted`, or else the best other node. Raises MoveError if it cannot take over."""
         section = ElementTree.fromstring(_cibadmin("--query"))
         locations = section.findall(f"rsc_location[@rsc='{self._resource}']")
+        # Up to version 0.8.0, a killed move leaves a constraint with an end date, which begin() would not remove.
+        if any(c.get("id") == self._constraint and c.findall("rule/date_expression") for c in locations):
+            self.end()
         preferred = {c.get("node") for c in locations if c.get("id") == self._resource + "-prefers"}
         others = [name for name in (n.get("name", "") for n in status.findall("nodes/node")) if name != self.source]
         reasons: List[str] = []
@@ -60,22 +65,29 @@ class PacemakerSteering(Steering):
         raise MoveError(f"{wanted or 'no other node'} would {'not ' if wanted else ''}take over: " + _listed(reasons))
 
     def begin(self) -> None:
-        """Pin the group to the target. Unlike `crm_resource --move`, this leaves the users' own constraints alone."""
-        name, end = self._constraint, time.strftime("%Y-%m-%d %H:%M:%SZ", time.gmtime(time.time() + _LIFETIME))
+        """Pin the group to the target. Unlike `crm_resource --move`, this leaves the users' own constraints alone.
+
+        The DC would judge an end date by its own clock. So the constraint needs an attribute of the target, whose next
+        value all nodes' attrd already hold back for _LIFETIME. Only a new attribute is sure to be written at once.
+        """
+        name, attribute = self._constraint, f"cloudvip-move-{self._group}-{os.urandom(4).hex()}"
+        updater = ["attrd_updater", "--name", attribute, "--node", self.target]
+        process.run([*updater, "--update", "1"], timeout=_SECONDS)
+        process.run([*updater, "--update-both", "0", "--delay", str(_LIFETIME)], timeout=_SECONDS)
         location = ElementTree.Element("rsc_location", id=name, rsc=self._resource)
         rule = ElementTree.SubElement(location, "rule", id=name + ".rule", score="INFINITY")
-        ElementTree.SubElement(
-            rule, "expression", id=name + ".node", attribute="#uname", operation="eq", value=self.target
-        )
-        ElementTree.SubElement(rule, "date_expression", id=name + ".end", operation="lt", end=end)
+        for part, key, value in (("lease", attribute, "1"), ("node", "#uname", self.target)):
+            ElementTree.SubElement(rule, "expression", id=f"{name}.{part}", attribute=key, operation="eq", value=value)
         _cibadmin("--modify", "--allow-create", "--xml-text", ElementTree.tostring(location, "unicode"))
-        self._renew_at = time.time() + _LIFETIME / 4
+        self._renew_at = time.monotonic() + _LIFETIME / 4
+        # The deletion replaces the 0 that is held back, so that no attribute remains.
+        process.run([*updater, "--delete"], timeout=_SECONDS)
 
     def progress(self) -> MoveProgress:
         """Return the move's progress from crm_mon: where the resources run, and new failures on the target."""
         try:
             # If the constraint expired during a slow stop, the services would start again on the old holder.
-            if time.time() >= self._renew_at:
+            if time.monotonic() >= self._renew_at:
                 self.begin()
             status = crm_mon.query()
         except ProcessError:
@@ -105,7 +117,7 @@ class PacemakerSteering(Steering):
 
 
 def _cibadmin(*arguments: str) -> bytes:
-    return process.run(["cibadmin", *arguments, "--scope", "constraints"], timeout=10.0)
+    return process.run(["cibadmin", *arguments, "--scope", "constraints"], timeout=_SECONDS)
 
 
 def _listed(texts: List[str]) -> str:
