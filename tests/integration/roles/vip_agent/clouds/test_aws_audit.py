@@ -171,12 +171,15 @@ def test_a_vip_that_is_taken_soon_after_the_claim_is_taken_back_and_reported(pai
     assert (pair.owners(), pair.events()) == ({N2}, ["restored", "taken"])
 
 
+@pytest.mark.parametrize("step", [0, 86400, -86400])
 @pytest.mark.parametrize("split", [{}, {"n1": 1}], ids=["whole", "the other node is lost"])
-def test_stale_reads_cause_no_release_and_no_event(pair, account, monkeypatch, split):
+def test_stale_reads_cause_no_release_and_no_event_even_if_the_clock_is_set(pair, account, monkeypatch, split, step):
     pair.n1.claim("main", 30)
     before = account.ec2.history.keep()
     monkeypatch.setattr(account.ec2.history, "ago", lambda _: before)
     pair.n2.claim("main", 30)
+    now = pair.clock.now
+    monkeypatch.setattr(pair.clock, "now", lambda: now() + step)
 
     for _ in range(5):
         pair.clock.sleep(57)

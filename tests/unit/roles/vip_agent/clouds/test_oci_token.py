@@ -131,3 +131,16 @@ def test_federation_is_retried_with_the_old_fingerprint_algorithm_after_a_401(
 def test_a_malformed_token_raises_cloud_error(token: str) -> None:
     with pytest.raises(CloudError):
         lifetime(token)
+
+
+@pytest.mark.parametrize("step", [-86400, 86400])
+def test_a_step_of_the_clock_neither_ends_nor_prolongs_the_life_of_a_token(
+    session: TokenCache, cloud: TappedCloud, clock: FakeClock, monkeypatch: pytest.MonkeyPatch, step: int
+) -> None:
+    token, now = session.credential().token, clock.now
+    monkeypatch.setattr(clock, "now", lambda: now() + step)
+    cloud.metadata_down = True
+
+    assert (session.credential().token, session.due()) == (token, False)
+    clock.sleep(TOKEN_LIFETIME)
+    assert session.due()

@@ -25,7 +25,7 @@ _LONGEST_PREFIX = 30
 # Probe more than once, so that one lost ARP packet does not make a holder look dead.
 _PROBES = 2
 _SECONDS = 10.0
-# State file with the time of the last claim that found the node's own address missing.
+# State file with the monotonic time of the last claim that found the node's own address missing.
 _LAST_MISSED = "missed-address"
 # Seconds that corosync needs to find its peers after the node's address is back, with the slowest profile. Pacemaker
 # retries a start every few seconds, also before the node has rejoined the cluster.
@@ -87,12 +87,11 @@ def isolation_reason(config: Config, interfaces: Sequence[Interface], state: Sta
     lost = lost_address(config, interfaces)
     if lost:
         with contextlib.suppress(OSError):
-            state.write(_LAST_MISSED, {"at": clock.now()})
+            state.write(_LAST_MISSED, {"at": clock.monotonic()})
         return str(lost)
     missed = state.read(_LAST_MISSED)
-    return (
-        "this node has only just got its address back" if missed and 0 <= clock.now() - missed["at"] < _REJOIN else ""
-    )
+    is_recent = missed and 0 <= clock.monotonic() - missed["at"] < _REJOIN
+    return "this node has only just got its address back" if is_recent else ""
 
 
 def lost_heartbeat(config: Config, interfaces: Sequence[Interface]) -> str:

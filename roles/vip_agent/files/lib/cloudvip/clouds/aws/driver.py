@@ -22,8 +22,9 @@ if TYPE_CHECKING:
 _BURST, _PER_SECOND = 40, 5.0
 # Seconds for which a read may be stale after a change. AWS documents up to five minutes of eventual consistency.
 _STALE = 360.0
-# Prefix of an address's state file that stores when this node moved the address, until a read confirms the move.
-_UNCONFIRMED = "unseen-"
+# Prefix of an address's state file, with monotonic times. `first`: when this node moved the address while it did not
+# hold it. `at`: when it last moved the address, until a read confirms that.
+_MOVED = "unseen-"
 # Attempts of a call while the node has no credentials. Fail early, because another node may have credentials.
 _CREDENTIAL_ATTEMPTS = 2
 _TIMED_OUT = "EC2 did not answer in time"
@@ -77,12 +78,14 @@ class AwsDriver(Ec2Client, Driver):
 
         crashed = in_parallel(move, list(enumerate(calls)), deadline)
         unfinished = _PartResult(error=CloudError(ErrorKind.RETRYABLE, crashed or _TIMED_OUT))
+        held = self._claimed_since()
         for vip in vips:
             results = [moved.get(part, unfinished) for part in parts_of(vip)]
             last = max(results, key=lambda result: (result.error is not None, result.seconds))
             gone = missing(part for part, result in zip(parts_of(vip), results) if result.is_missing)
+            times = dict.fromkeys(["at"] if vip.address in held else ["at", "first"], self.clock.monotonic())
             with contextlib.suppress(OSError):
-                self._state.write(_UNCONFIRMED + vip.address, {"at": self.clock.now()})
+                self._state.write(_MOVED + vip.address, {**(self._state.read(_MOVED + vip.address) or {}), **times})
             retried = next((result.retried for result in results if result.retried), "")
             done(
                 AssignResult(
@@ -147,22 +150,28 @@ class AwsDriver(Ec2Client, Driver):
 
         unfinished = late._replace(detail=in_parallel(look, list(parts), deadline) or _TIMED_OUT)
         failed = {action: unfinished if place is late else place for action, place in dict(problems).items()}
-        claims = filter(None, map(self._state.claim, self._state.claimed_groups()))
-        ages = {address: self.clock.now() - at for claim in claims for address, at in claim.since.items()}
+        held = self._claimed_since()
         return {
             vip.address: next((failed[part.action] for part in parts_of(vip) if part.action in failed), None)
-            or self._flag_stale(vip, _location(vip, owners), ages.get(vip.address, _STALE))
+            or self._flag_stale(vip, _location(vip, owners), held.get(vip.address))
             for vip in vips
         }
 
-    def _flag_stale(self, vip: Vip, place: Location, age: float) -> Location:
-        """Return the location, flagged if the read may predate this node's claim, which is `age` seconds old."""
+    def _claimed_since(self) -> Dict[str, float]:
+        claims = filter(None, map(self._state.claim, self._state.claimed_groups()))
+        return {address: at for claim in claims for address, at in claim.since.items()}
+
+    def _flag_stale(self, vip: Vip, place: Location, since: Optional[float]) -> Location:
+        """Return the location, flagged if the read may predate this node's claim, which it has made at `since`."""
+        moved = self._state.read(_MOVED + vip.address) or {}
         if place.presence is Presence.HERE:
             with contextlib.suppress(OSError):
-                self._state.remove(_UNCONFIRMED + vip.address)
+                self._state.update(_MOVED + vip.address, {key: at for key, at in moved.items() if key != "at"})
             return place
-        moved = (self._state.read(_UNCONFIRMED + vip.address) or {}).get("at", 0.0)
-        return place._replace(maybe_stale=abs(age) < _STALE, unconfirmed=abs(self.clock.now() - moved) < _STALE)
+        recent = {key for key, at in moved.items() if 0 <= self.clock.monotonic() - at < _STALE}
+        # A claim that is repeated renews `since`, but only `first` outlasts a step of the clock.
+        is_fresh = since is not None and ("first" in recent or abs(self.clock.now() - since) < _STALE)
+        return place._replace(maybe_stale=is_fresh, unconfirmed="at" in recent)
 
     def is_renewal_due(self) -> bool:
         return self.credentials.is_due()

@@ -144,8 +144,11 @@ class TokenCache:
         if data is None:
             return None
         try:
-            return OciCredential(str(data["token"]), str(data["key"]), float(data["issued"]), float(data["expires"]))
-        except (KeyError, TypeError, ValueError):
+            # If the clock has been set since, the token's times move with it.
+            step = round(self._boot_time() - float(data.get("boot_time", self._boot_time())))
+            issued, expires = (float(data[key]) + step for key in ("issued", "expires"))
+            return OciCredential(str(data["token"]), str(data["key"]), issued, expires)
+        except (KeyError, TypeError, ValueError, OverflowError):
             return None
 
     def credential(self) -> OciCredential:
@@ -222,4 +225,7 @@ class TokenCache:
         return credential
 
     def _store(self, credential: OciCredential) -> None:
-        self._state.write(_FILE, dict(credential._asdict()))
+        self._state.write(_FILE, dict(credential._asdict(), boot_time=self._boot_time()))
+
+    def _boot_time(self) -> float:
+        return self._clock.now() - self._clock.monotonic()
