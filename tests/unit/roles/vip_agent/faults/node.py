@@ -92,8 +92,10 @@ class Socket:
     def bind(self, address):
         self.groups = address[1]
 
-    def setblocking(self, _flag):
+    def setblocking(self, *_):
         pass
+
+    setsockopt = setblocking
 
     def close(self):
         self._node.sockets.remove(self)
@@ -252,4 +254,4 @@ class Node(Log):
 
 def netlink_module(current):
     """Return a stand-in for the module `socket`. current: returns the calling process's node."""
-    return SimpleNamespace(socket=lambda *_: Socket(current()), AF_NETLINK=0, SOCK_RAW=0)
+    return SimpleNamespace(socket=lambda *_: Socket(current()), AF_NETLINK=0, SOCK_RAW=0, SOL_SOCKET=0)

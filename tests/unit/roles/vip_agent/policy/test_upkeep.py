@@ -89,7 +89,7 @@ def test_a_watcher_names_the_protocol_to_which_it_cannot_subscribe_and_keeps_the
     watcher = NetlinkWatcher({**INTERFACES, 99: 1})
 
     assert ("protocol 99" in watcher.problem, len(watcher.channels)) == (True, 1)
-    watcher.channels[0].close()
+    watcher.channels.popitem()[0].close()
 
 
 def test_without_a_subscription_the_interfaces_are_checked_every_30_s_and_that_is_logged_once(node):

@@ -20,7 +20,7 @@ from cloudvip.base.netdev import Entry, Ip, NetdevError, Run
 from cloudvip.base.process import ProcessError
 
 # The routing table numbers that are reserved for the VIPs' interfaces.
-_TABLES = range(7000, 8000)
+TABLES = range(7000, 8000)
 # A router's VIPs have a table of their own, whose number is this much higher than that of their interface.
 _VIP_TABLE_OFFSET = 500
 # Priority of the source routing rules: after the kernel's local table (0), before the main table (32766).
@@ -94,7 +94,7 @@ def _read(reader: Reader, vips: Callable[[str], bool], expected: str) -> VipInte
         reader.text("address", _is_ipv4, "an IPv4 address"),
         reader.number("prefix", 1, 32),
         "" if reader.values().get("gateway", "") is None else reader.text("gateway", _is_ipv4, "an IPv4 address"),
-        reader.number("table", _TABLES[0], _TABLES[-1]),
+        reader.number("table", TABLES[0], TABLES[-1]),
         reader.texts("vips", vips, expected),
         None,
     )
@@ -454,7 +454,7 @@ def _is_static(route: Entry) -> bool:
 def _is_ours(entry: Entry) -> bool:
     # `ip` prints a table's name instead of its number, if it has one.
     table = str(entry.get("table", ""))
-    return table.isdigit() and int(table) in _TABLES
+    return table.isdigit() and int(table) in TABLES
 
 
 class InterfaceConfigurator(Ip):

@@ -1,36 +1,45 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Wait for netlink events that signal a change of the network configuration."""
 
+import contextlib
 import select
 import socket
 import struct
 from types import MappingProxyType
-from typing import List, Mapping
+from typing import Callable, Dict, Mapping
 
 from cloudvip.base.clock import Clock, Deadline
 
-NETLINK_XFRM, NETLINK_NETFILTER = 6, 12
+_ROUTE, NETLINK_XFRM, NETLINK_NETFILTER = 0, 6, 12
 # Netlink multicast groups: links, IPv4 addresses, routes, rules and netconf, and nftables.
-_GROUPS = MappingProxyType({socket.NETLINK_ROUTE: 0x1 | 0x10 | 0x40 | 0x80 | 0x800000, NETLINK_NETFILTER: 0x40})
+_GROUPS = MappingProxyType({_ROUTE: 0x1 | 0x10 | 0x40 | 0x80 | 0x800000, NETLINK_NETFILTER: 0x40})
 # A subscription to link and IPv4 address events only.
-INTERFACES: Mapping[int, int] = {socket.NETLINK_ROUTE: 0x1 | 0x10}
+INTERFACES: Mapping[int, int] = {_ROUTE: 0x1 | 0x10}
 # Also IPv6 addresses (0x100), routes (0x400) and rules (0x40000).
-WITH_IPV6: Mapping[int, int] = {**_GROUPS, socket.NETLINK_ROUTE: _GROUPS[socket.NETLINK_ROUTE] | 0x40500}
+WITH_IPV6: Mapping[int, int] = {**_GROUPS, _ROUTE: _GROUPS[_ROUTE] | 0x40500}
 # A router also watches the XFRM policies. Libreswan flushes all of them when it starts or stops.
 WITH_POLICIES: Mapping[int, int] = {**_GROUPS, NETLINK_XFRM: 0x8}
-# The message types for a new or deleted link or address.
-_INTERFACE_MESSAGES = (16, 17, 20, 21)
+# What an event means: nothing to us, a change that may need a repair, or a change of a link or of an IPv4 address.
+FOREIGN, OTHER, INTERFACE = range(3)
+# The least seconds between two reads, so that a stream of events is read in batches. The first event is read at once.
+_PAUSE = 0.02
+# SO_RCVBUFFORCE, and its bytes. The default buffer overflows with a hundred events of links.
+_SET_BUFFER, _BUFFER = 33, 4 << 20
+_ATTRIBUTE = struct.Struct("=HH")
 
 
 class NetlinkWatcher:
     """A netlink subscription that collects events from its creation on. A process needs only one.
 
     problem: why some events will not arrive, so that the caller has to poll; empty if all will.
+    rate: returns what a message of NETLINK_ROUTE means. It gets an empty message if events are lost.
     """
 
     def __init__(self, subscribed: Mapping[int, int]) -> None:
-        self.channels: List[socket.socket] = []
-        self.problem, self._has_event = "", False
+        self.channels: Dict[socket.socket, int] = {}
+        self.rate: Callable[[bytes], int] = lambda _message: INTERFACE
+        self.problem, self._has_event, self._clock = "", False, Clock()
+        self._pause = Deadline(self._clock, 0.0)
         for protocol, groups in subscribed.items():
             try:
                 channel = socket.socket(socket.AF_NETLINK, socket.SOCK_RAW, protocol)
@@ -38,35 +47,55 @@ class NetlinkWatcher:
             except OSError as error:
                 self.problem = f"cannot subscribe to the events of netlink protocol {protocol}: {error}"
                 continue
+            with contextlib.suppress(OSError):
+                channel.setsockopt(socket.SOL_SOCKET, _SET_BUFFER, _BUFFER)
             channel.setblocking(False)
-            self.channels.append(channel)
+            self.channels[channel] = protocol
 
     def wait(self, seconds: float) -> bool:
-        """Wait up to `seconds` for an event, and return whether one has arrived since the last call."""
-        self._receive(0.0 if self._has_event else seconds)
+        """Wait up to `seconds` for an event that concerns us, and return whether one has come since the last call."""
+        self._wait_for(OTHER, 0.0 if self._has_event else seconds)
         has_event, self._has_event = self._has_event, False
         return has_event
 
     def wait_for_interfaces(self, seconds: float) -> bool:
-        """Wait up to `seconds` for an event of a link or an address, and return whether one arrived.
+        """Wait up to `seconds` for an event of one of our links or its IPv4 addresses, and return whether one came.
 
         The next wait() still reports all events that were read here.
         """
-        deadline = Deadline(Clock(), seconds)
-        while not self._receive(max(0.0, deadline.remaining())):
-            if deadline.remaining() <= 0:
-                return False
-        return True
+        return self._wait_for(INTERFACE, seconds)
 
-    def _receive(self, seconds: float) -> bool:
-        """Wait for events and read all of them. Return whether one is of a link or an address."""
-        found = False
-        for channel in select.select(self.channels, [], [], seconds)[0]:
-            self._has_event = True
+    def _wait_for(self, least: int, seconds: float) -> bool:
+        deadline = Deadline(self._clock, seconds)
+        while True:
+            ready = select.select(list(self.channels), [], [], max(0.0, deadline.remaining()))[0]
+            if ready:
+                self._clock.sleep(max(0.0, self._pause.remaining()))
+                self._pause = Deadline(self._clock, _PAUSE)
+            found = max(map(self._read, ready), default=FOREIGN)
+            self._has_event |= found > FOREIGN
+            if found >= least or deadline.remaining() <= 0:
+                return found >= least
+
+    def _read(self, channel: socket.socket) -> int:
+        """Empty a socket, and return the highest rating of its events."""
+        found, is_rated = FOREIGN, self.channels[channel] == _ROUTE
+        while True:
             try:
-                while True:
-                    found |= struct.unpack_from("=4xH", channel.recv(16))[0] in _INTERFACE_MESSAGES
-            except OSError as error:
-                # recv() raises when the socket is empty, or when its buffer has overflowed and events are lost.
-                found |= not isinstance(error, BlockingIOError)
-        return found
+                message = channel.recv(8192)
+            except BlockingIOError:
+                return found
+            except OSError:
+                # The buffer has overflowed.
+                message = b""
+            found = max(found, self.rate(message) if is_rated else OTHER)
+
+
+def attributes(data: bytes) -> Dict[int, bytes]:
+    """Split netlink data into attributes by type. Each value includes the attribute's header and padding."""
+    found = {}
+    while data:
+        length, kind = _ATTRIBUTE.unpack_from(data)
+        length += -length % 4
+        found[kind & 0x3FFF], data = data[:length], data[length:]
+    return found

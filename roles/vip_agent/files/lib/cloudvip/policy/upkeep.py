@@ -16,6 +16,7 @@ from cloudvip.base.netdev import NetdevError
 from cloudvip.base.netlink import NetlinkWatcher
 from cloudvip.base.process import ProcessError
 from cloudvip.base.systemd import systemctl
+from cloudvip.core.event_filter import filter_events
 from cloudvip.core.mover import Mover
 
 # Seconds between two checks that no event prompts. It is also the longest back-off of a repair that does not last.
@@ -28,8 +29,8 @@ class Upkeep:
     """The part of the health service that decides when cloudvip-interfaces.service and cloudvip-token.service run."""
 
     def __init__(self, mover: Mover, changes: NetlinkWatcher) -> None:
-        self._mover, self._polls = mover, bool(changes.problem)
-        if self._polls:
+        self._mover, self._changes = mover, changes
+        if changes.problem:
             mover.log.warning(f"health: {changes.problem}; checking the interfaces every {POLL:g} s instead")
         self._token_at = self._check_at = self._repair_at = -math.inf
         self._drift: List[str] = []
@@ -42,6 +43,7 @@ class Upkeep:
         if has_changed or now >= self._check_at or config is not self._config:
             self._check_at, self._config = now + POLL, config
             with contextlib.suppress(ConfigError, NetdevError, ProcessError):
+                filter_events(self._changes, config)
                 self._check_interfaces(config, now)
         if now >= self._token_at:
             self._token_at = now + POLL
@@ -54,7 +56,7 @@ class Upkeep:
         if self._drift != before:
             self._repair_at, self._back_off = now, _FIRST_BACK_OFF
         if not self._drift:
-            self._check_at = now + POLL if self._polls else math.inf
+            self._check_at = now + POLL if self._changes.problem else math.inf
             return
         if now >= self._repair_at:
             self._repair_at, self._back_off = now + self._back_off, min(POLL, 2 * self._back_off)

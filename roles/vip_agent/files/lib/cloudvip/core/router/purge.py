@@ -11,12 +11,11 @@ import struct
 from ipaddress import IPv4Address, IPv4Network
 from typing import Callable, Collection, Dict, Iterable, Iterator, Sequence
 
-from cloudvip.base.netlink import NETLINK_NETFILTER
+from cloudvip.base.netlink import NETLINK_NETFILTER, attributes
 from cloudvip.core.router.ipsec import IpsecPolicy, is_encrypted
 from cloudvip.core.router.routes import outgoing_interfaces
 
 _HEADER = struct.Struct("=IHHII")
-_ATTRIBUTE = struct.Struct("=HH")
 _GET, _DELETE = 0x101, 0x102
 _REQUEST, _DUMP = 0x1, 0x300
 # Netlink messages with a lower type are control messages, which end a dump or report an error.
@@ -72,8 +71,8 @@ def _delete(entries: Iterable[Dict[int, bytes]]) -> int:
     return count
 
 
-def _send(channel: socket.socket, kind: int, flags: int, attributes: bytes) -> None:
-    body = _IPV4 + attributes
+def _send(channel: socket.socket, kind: int, flags: int, payload: bytes) -> None:
+    body = _IPV4 + payload
     channel.send(_HEADER.pack(_HEADER.size + len(body), kind, _REQUEST | flags, 0, 0) + body)
 
 
@@ -84,19 +83,9 @@ def _entries(channel: socket.socket) -> Iterator[Dict[int, bytes]]:
             length, kind = _HEADER.unpack_from(data)[:2]
             if kind < _FIRST_TYPE:
                 return
-            yield _attributes(data[_HEADER.size + len(_IPV4) : length])
+            yield attributes(data[_HEADER.size + len(_IPV4) : length])
             data = data[length + -length % 4 :]
 
 
-def _attributes(data: bytes) -> Dict[int, bytes]:
-    """Split netlink data into attributes by type. Each value includes the attribute's header and padding."""
-    found = {}
-    while data:
-        length, kind = _ATTRIBUTE.unpack_from(data)
-        length += -length % 4
-        found[kind & 0x3FFF], data = data[:length], data[length:]
-    return found
-
-
 def _value(data: bytes, kind: int) -> bytes:
-    return _attributes(data)[kind][_ATTRIBUTE.size :]
+    return attributes(data)[kind][4:]

@@ -13,12 +13,13 @@ from cloudvip.base.clock import Deadline
 from cloudvip.base.config import ConfigError
 from cloudvip.base.netdev import NetdevError, name_of, sysctl
 from cloudvip.base.netlink import WITH_POLICIES, NetlinkWatcher
+from cloudvip.core.event_filter import filter_events
 from cloudvip.core.mover import Mover
 from cloudvip.core.router import ipsec, kernel, legacy, rules
 from cloudvip.core.router.purge import purge_untranslated
 from cloudvip.core.router.settings import routing_of
 
-# Seconds: the minimum interval between repairs. Netlink events come in bursts, and never stop with a routing daemon.
+# Seconds: the minimum interval between repairs. Netlink events come in bursts.
 _PAUSE = 0.5
 # Seconds between two looks at what causes no event, and between two repairs if nothing seems to have changed.
 _POLL, _SAFETY_NET = 5.0, 120.0
@@ -66,6 +67,8 @@ def _keep_repairing(mover: Mover) -> NoReturn:
     logged, dropped, is_due, safety_net = "", 0, True, Deadline(mover.clock, _SAFETY_NET)
     while True:
         try:
+            if is_due:
+                filter_events(changes, mover.config())
             if is_due or mover.state.claimed_groups() or mover.lingering.groups():
                 dropped = _purge_after_drops(mover, dropped)
         except _ERRORS as error:

@@ -12,6 +12,7 @@ from cloudvip.base.config import ConfigError
 from cloudvip.base.netdev import Interface, NetdevError
 from cloudvip.base.netlink import INTERFACES, NetlinkWatcher
 from cloudvip.core.address import is_abandoned, lost_address
+from cloudvip.core.event_filter import filter_events
 from cloudvip.core.mover import Mover
 from cloudvip.engines.keepalived.fault import FAULT, NEUTRAL
 
@@ -37,10 +38,11 @@ class AddressGuard:
         self._problem = ""
 
     def run(self) -> NoReturn:
-        """Run step() on every interface change, so that it acts before keepalived's master-down timer expires."""
+        """Run step() on every change of our interfaces, to act before keepalived's master-down timer expires."""
         changes = NetlinkWatcher(INTERFACES)
         while True:
             try:
+                filter_events(changes, self._mover.config())
                 self.step()
             except (ConfigError, NetdevError, OSError) as error:
                 self._report(f"the node's own address cannot be checked: {error}")
