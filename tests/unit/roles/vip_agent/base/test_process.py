@@ -25,8 +25,13 @@ def test_a_program_that_cannot_be_killed_is_not_waited_for(monkeypatch: pytest.M
     kill(killed[0], signal.SIGKILL)
 
 
-# `run` has separate code paths for a program with and without standard input.
-WAYS = pytest.mark.parametrize("data", [b"", b"read"])
+# `run` has separate code paths for a program with a short and a long standard input.
+WAYS = pytest.mark.parametrize("data", [b"", b"read", b"read" * 20000], ids=["none", "short", "long"])
+
+
+@WAYS
+def test_a_program_gets_all_of_its_input(data: bytes) -> None:
+    assert process.run(["cat"], data) == data
 
 
 @WAYS

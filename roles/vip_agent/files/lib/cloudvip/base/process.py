@@ -42,10 +42,10 @@ def run(
     Raises ProcessError, which includes the program's error output.
     """
     try:
-        if data or fds or session or environment or not hasattr(os, "posix_spawn"):
+        if len(data) > select.PIPE_BUF or fds or session or environment or not hasattr(os, "posix_spawn"):
             status, output, errors = _run_with_subprocess(argv, data, timeout, fds, session, environment)
         else:
-            status, output, errors = _run_with_spawn(argv, timeout)
+            status, output, errors = _run_with_spawn(argv, data, timeout)
     except OSError as error:
         raise ProcessError(f"{argv[0]} cannot be run: {error.strerror}") from error
     return _checked(argv, timeout, status, output, errors)
@@ -137,16 +137,17 @@ def _run_with_subprocess(
     return child.returncode, output, errors
 
 
-def _run_with_spawn(argv: Sequence[str], timeout: float) -> Tuple[Optional[int], bytes, bytes]:
-    """Run a program without stdin through posix_spawn. Using subprocess would take a sixth of a monitor's time."""
+def _run_with_spawn(argv: Sequence[str], data: bytes, timeout: float) -> Tuple[Optional[int], bytes, bytes]:
+    """Run a program whose input fits into any pipe. Importing subprocess would take a sixth of a monitor's time."""
     end = time.monotonic() + timeout
-    (reader, writer), (error_reader, error_writer) = os.pipe(), os.pipe()
+    (reader, writer), (error_reader, error_writer), (source, feeder) = os.pipe(), os.pipe(), os.pipe()
     with open(reader, "rb", 0), open(error_reader, "rb", 0):
         try:
-            child = _spawn(argv, writer, error_writer)
+            os.write(feeder, data)
+            child = _spawn(argv, (source, writer, error_writer))
         finally:
-            os.close(writer)
-            os.close(error_writer)
+            for descriptor in (source, feeder, writer, error_writer):
+                os.close(descriptor)
         received = {reader: bytearray(), error_reader: bytearray()}
         poll = select.poll()
         for end_of_pipe in received:
@@ -168,12 +169,8 @@ def _run_with_spawn(argv: Sequence[str], timeout: float) -> Tuple[Optional[int],
 
 
 # novermin: run() calls it only where there is posix_spawn.
-def _spawn(argv: Sequence[str], output: int, errors: int) -> int:
-    actions = [
-        (os.POSIX_SPAWN_OPEN, 0, os.devnull, os.O_RDONLY, 0),
-        (os.POSIX_SPAWN_DUP2, output, 1),
-        (os.POSIX_SPAWN_DUP2, errors, 2),
-    ]
+def _spawn(argv: Sequence[str], streams: Sequence[int]) -> int:
+    actions = [(os.POSIX_SPAWN_DUP2, descriptor, number) for number, descriptor in enumerate(streams)]
     for directory in _ENVIRONMENT["PATH"].split(":"):
         try:
             return os.posix_spawn(os.path.join(directory, argv[0]), list(argv), _ENVIRONMENT, file_actions=actions)
