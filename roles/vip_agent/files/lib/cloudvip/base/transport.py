@@ -42,6 +42,16 @@ class Response(NamedTuple):
         """The cloud's ID of the request, or an empty string."""
         return next(filter(None, map(self.headers.get, _REQUEST_IDS)), "")
 
+    @property
+    def date(self) -> Optional[float]:
+        """The Date header in seconds since the epoch, or None if it is missing or invalid."""
+        from email.utils import parsedate_to_datetime
+
+        try:
+            return parsedate_to_datetime(self.headers["date"]).timestamp()
+        except (KeyError, TypeError, ValueError):
+            return None
+
     def json(self) -> Any:
         """Return the body, decoded as JSON. Raises CloudError."""
         try:

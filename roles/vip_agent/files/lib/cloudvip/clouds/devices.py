@@ -14,18 +14,15 @@ from cloudvip.base.config import Config, Reader, read
 from cloudvip.base.errors import CloudError, ErrorKind
 from cloudvip.base.state import State
 from cloudvip.clouds.fence_flags import false_options, is_off_by_default
-from cloudvip.clouds.fencing import ANSWER_SECONDS, FenceDriver
+from cloudvip.clouds.fencing import ANSWER_SECONDS
 from cloudvip.clouds.power import Power, PowerGoal
-from cloudvip.clouds.timed_tie_breaker import TimedTieBreaker
+from cloudvip.clouds.timed_tie_breaker import TimedFenceDriver
 
 FILE = "/etc/cloudvip/fence-devices.json"
 DIRECTORY = "/usr/sbin"
 ON, OFF = "on", "off"
 # A fence agent's exit status for "the machine is off". An invalid option gives the same status.
 _IS_OFF = 2
-# TimedTieBreaker's `prompt_seconds` for fence devices. A management controller responds slowly, but this is still
-# less than the other node's fencing delay.
-_PROMPT_SECONDS = 8.0
 
 
 class FenceDevice(NamedTuple):
@@ -103,25 +100,19 @@ class DevicePower(Power):
         return CloudError(ErrorKind.RETRYABLE, f"{os.path.basename(device.agent)}: {text}")
 
 
-class DeviceFenceDriver(FenceDriver):
+class DeviceFenceDriver(TimedFenceDriver):
     """Fences the cluster's nodes through their fence devices.
 
     `own_instance_id` is empty, because a server often cannot reach its own management controller.
     """
 
     start_seconds = 30.0
+    # A management controller responds slowly, but this is still less than the other node's fencing delay.
+    prompt_seconds = 8.0
 
     def __init__(self, config: Config, state: State, clock: Clock, file: str = FILE) -> None:
-        self._node = config.node
-        self._state = state
         self._devices = DevicePower(clock, file)
-        super().__init__(self._devices, "", {node: node for node in self._devices.devices})
-
-    def tie_breaker(self) -> Optional[TimedTieBreaker]:
-        """Return a tie-breaker for a two-node cluster. Larger clusters need none: only the side with quorum fences."""
-        if len(self.nodes) != 2:
-            return None
-        return TimedTieBreaker(self._devices, self._state, sorted(self.nodes).index(self._node), _PROMPT_SECONDS)
+        super().__init__(self._devices, "", {node: node for node in self._devices.devices}, config.node, state)
 
     def monitor(self, deadline: Deadline) -> None:
         """Check only that the fence agents are installed.

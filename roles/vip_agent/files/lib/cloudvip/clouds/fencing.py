@@ -4,7 +4,7 @@
 import abc
 from typing import Dict, Iterator, Optional
 
-from cloudvip.base.clock import Deadline
+from cloudvip.base.clock import Clock, Deadline
 from cloudvip.base.errors import CloudError, ErrorKind
 from cloudvip.base.findings import PLAYBOOK, Finding, failure, ok, warning
 from cloudvip.clouds.power import InstancePower, Power
@@ -16,13 +16,18 @@ ANSWER_SECONDS = 30.0
 class TieBreaker(abc.ABC):
     """Prevents a fence race: a node of a pair takes its turn before it switches off the other one."""
 
+    def __init__(self, clock: Clock) -> None:
+        self._clock = clock
+        # The uptime at which this node's turn ends.
+        self._end = 0.0
+
     @abc.abstractmethod
     def acquire(self, deadline: Deadline) -> None:
         """Acquire this node's turn to fence. Raises CloudError if the other node has the turn, or may have it."""
 
-    @abc.abstractmethod
     def expiry_reason(self) -> str:
         """Return a reason if this node's turn has expired, for example during a stall, or else an empty string."""
+        return "" if self._clock.uptime() < self._end else "this node was too slow to use its turn"
 
     @abc.abstractmethod
     def release(self, deadline: Deadline) -> None:

@@ -2,11 +2,12 @@
 """A fencing tie-breaker with time slots, which keeps two nodes from switching each other off at the same moment."""
 
 import math
+from typing import Dict, Optional
 
 from cloudvip.base.clock import Deadline
 from cloudvip.base.errors import CloudError, ErrorKind
 from cloudvip.base.state import State
-from cloudvip.clouds.fencing import TieBreaker
+from cloudvip.clouds.fencing import FenceDriver, TieBreaker
 from cloudvip.clouds.power import Power
 
 # Name of the state file that records an attempt to fence the other node, until that node is confirmed off.
@@ -27,17 +28,16 @@ class TimedTieBreaker(TieBreaker):
     prompt_seconds: if the first state query succeeds within this many seconds, fence without waiting for a slot.
     """
 
-    def __init__(self, power: Power, state: State, number: int, prompt_seconds: float = _PROMPT_SECONDS) -> None:
+    def __init__(self, power: Power, state: State, number: int, prompt_seconds: float) -> None:
+        super().__init__(power.clock)
         self._power = power
         self._state = state
-        self._clock = power.clock
         self._begin = self._clock.uptime()
         tried = (self._state.read(_TRIED) or {}).get("at", -math.inf)
         self._is_first = not 0 <= self._begin - tried < _ATTEMPT_TTL
         self._state.write(_TRIED, {"at": self._begin})
         self._number = number
         self._prompt_seconds = prompt_seconds
-        self._end = 0.0
 
     def acquire(self, deadline: Deadline) -> None:
         """Acquire the turn to fence if the last state query was prompt or in this node's slot, or raise CloudError."""
@@ -49,10 +49,23 @@ class TimedTieBreaker(TieBreaker):
                 raise CloudError(ErrorKind.RETRYABLE, "it is the turn of the other node")
         self._end = self._power.queried_uptime + _SEND_SECONDS
 
-    def expiry_reason(self) -> str:
-        return "" if self._clock.uptime() < self._end else "this node was too slow to use its turn"
-
     def release(self, deadline: Deadline) -> None:
         """Delete the record of the fencing attempt, so that the next fencing counts as a first attempt."""
         del deadline
         self._state.remove(_TRIED)
+
+
+class TimedFenceDriver(FenceDriver):
+    """A fence driver whose pairs take turns by time slots. node: this node's name."""
+
+    prompt_seconds = _PROMPT_SECONDS
+
+    def __init__(self, power: Power, own_instance_id: str, nodes: Dict[str, str], node: str, state: State) -> None:
+        super().__init__(power, own_instance_id, nodes)
+        self._node, self._state = node, state
+
+    def tie_breaker(self) -> Optional[TimedTieBreaker]:
+        """Return a tie-breaker for a two-node cluster. Larger clusters need none: only the side with quorum fences."""
+        if len(self.nodes) != 2:
+            return None
+        return TimedTieBreaker(self.power, self._state, sorted(self.nodes).index(self._node), self.prompt_seconds)

@@ -127,7 +127,7 @@ class Ec2Client:
         except CloudError as error:
             if error.kind is not ErrorKind.AUTH:
                 raise
-        self.skew = date_of(response, self.clock) - self.clock.now()
+        self.skew = response.date - self.clock.now() if response.date else 0.0
         # If no new credentials can be fetched, retry with the old ones: clock skew may have been the only problem.
         with contextlib.suppress(CloudError):
             credential = self.credentials.get(credential)
@@ -184,13 +184,3 @@ def items_in(element: "Element", action: str, name: str, may_be_empty: bool = Tr
     if not items and (element.find(name) is None or not may_be_empty):
         raise MissingFieldError(action, name)
     return items
-
-
-def date_of(response: Response, clock: Clock) -> float:
-    """Return the response's Date header as a timestamp, or the local time if the header is missing or invalid."""
-    from email.utils import parsedate_to_datetime
-
-    try:
-        return parsedate_to_datetime(response.headers["date"]).timestamp()
-    except (KeyError, TypeError, ValueError):
-        return clock.now()

@@ -8,10 +8,9 @@ from cloudvip.base.config import Config
 from cloudvip.base.errors import CloudError, ErrorKind
 from cloudvip.base.findings import PLAYBOOK, Finding, failure
 from cloudvip.base.state import State
-from cloudvip.clouds.aws.client import Ec2Client, date_of, parsed, text_in
-from cloudvip.clouds.fencing import FenceDriver
+from cloudvip.clouds.aws.client import Ec2Client, parsed, text_in
 from cloudvip.clouds.power import InstancePower, PowerGoal
-from cloudvip.clouds.timed_tie_breaker import TimedTieBreaker
+from cloudvip.clouds.timed_tie_breaker import TimedFenceDriver
 
 _STOP = "StopInstances"
 # With Force alone, EC2 would still wait for the operating system to shut down.
@@ -98,22 +97,15 @@ class Ec2Instances(InstancePower):
     ) -> str:
         sent_at = self.clock.uptime()
         response = self._client.call(action, parameters, deadline, abort_reason)
-        self.queried_uptime, self.response_time = sent_at, date_of(response, self.clock)
+        self.queried_uptime, self.response_time = sent_at, response.date or self.clock.now()
         state = text_in(parsed(response, action), action, path)
         self._sources[state] = f"{path} in the response to {action}"
         return state
 
 
-class AwsFenceDriver(FenceDriver):
+class AwsFenceDriver(TimedFenceDriver):
     """Fences the cluster's nodes through the EC2 API."""
 
     def __init__(self, config: Config, state: State, clock: Clock) -> None:
         client = Ec2Client(config, state, clock)
-        super().__init__(Ec2Instances(client), client.instance_id, client.instances)
-        self._node = config.node
-        self._state = state
-
-    def tie_breaker(self) -> Optional[TimedTieBreaker]:
-        """Return a tie-breaker for a two-node cluster. Larger clusters need none: only the side with quorum fences."""
-        is_pair = len(self.nodes) == 2
-        return TimedTieBreaker(self.power, self._state, sorted(self.nodes).index(self._node)) if is_pair else None
+        super().__init__(Ec2Instances(client), client.instance_id, client.instances, config.node, state)

@@ -53,11 +53,6 @@ class OciInstances(InstancePower):
         """Return the response field that `state` came from if Oracle's API reference does not list it, or else ""."""
         return "" if state in _STATES else "lifecycleState in the response to GetInstance"
 
-    def advice(self, instance_id: str, state: str) -> str:
-        """Return no advice, because no state of an OCI instance needs an operator to end it."""
-        del instance_id, state
-        return ""
-
     def denial_finding(self, subject: str, error: CloudError) -> Optional[Finding]:
         """Return a finding that names the missing permission if the call was denied, or else None."""
         operation = str(error).partition(":")[0]

@@ -43,6 +43,7 @@ class OciTieBreaker(TieBreaker):
     """
 
     def __init__(self, client: OciClient, vips: Iterable[Vip], warn: Callable[[str], None]) -> None:
+        super().__init__(client.clock)
         self._client = client
         self._vips = sorted(vips, key=lambda vip: ids(vip).private_ip_id)
         self._warn = warn
@@ -50,7 +51,6 @@ class OciTieBreaker(TieBreaker):
         self._node = next((name for name, instance_id in client.instances.items() if instance_id == own), own)
         self._taken: Optional[Vip] = None
         self._seen = ("", 0.0)
-        self._end = 0.0
 
     def acquire(self, deadline: Deadline) -> None:
         """Acquire the turn to fence by writing this node's name into the tag. Raises CloudError if that fails."""
@@ -81,22 +81,18 @@ class OciTieBreaker(TieBreaker):
         return f"no VIP can take the tag {TAG}, so in a split both nodes may switch each other off: {reasons[0]}"
 
     def _take(self, found: _TaggedVip, deadline: Deadline) -> None:
-        clock = self._client.clock
         value = found.tags.get(TAG, "")
         if value != self._seen[0]:
-            self._seen = (value, clock.monotonic())
+            self._seen = (value, self._clock.monotonic())
         owner = value.partition(" ")[0]
-        if owner not in ("", self._node) and clock.monotonic() - self._seen[1] < _TAKEOVER_SECONDS:
+        if owner not in ("", self._node) and self._clock.monotonic() - self._seen[1] < _TAKEOVER_SECONDS:
             raise CloudError(ErrorKind.RETRYABLE, f"it is the turn of {owner}")
-        end = clock.uptime() + _TURN_SECONDS
+        end = self._clock.uptime() + _TURN_SECONDS
         # The random suffix lets the other node distinguish this turn from an earlier one.
         found.tags[TAG] = f"{self._node} {os.urandom(4).hex()}"
         self._taken = found.vip
         self._write(found, deadline)
         self._end = end
-
-    def expiry_reason(self) -> str:
-        return "" if self._client.clock.uptime() < self._end else "this node was too slow to use its turn"
 
     def release(self, deadline: Deadline) -> None:
         """Remove this node's tag, so that the next fencing, by either node, need not wait for the turn to expire."""

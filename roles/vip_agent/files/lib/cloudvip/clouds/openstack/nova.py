@@ -5,7 +5,6 @@ It authenticates with an application credential, whose access rules normally per
 """
 
 import json
-from email.utils import parsedate_to_datetime
 from typing import Any, Callable, Dict, Optional, Set
 
 from cloudvip.base import crash
@@ -38,10 +37,7 @@ _ACCESS_RULES_HINT = (
 
 
 class Nova(InstancePower):
-    """Power control of Nova servers. A server's state is its current task, such as powering-off, or else its status.
-
-    queried_uptime, response_time: the time of the last call, by this node's uptime and by the API's clock.
-    """
+    """Power control of Nova servers. A server's state is its current task, such as powering-off, or else its status."""
 
     def __init__(self, state: State, clock: Clock, file: str = FILE) -> None:
         """Read the endpoints and the application credential from `file`. Raises ConfigError."""
@@ -137,7 +133,9 @@ class Nova(InstancePower):
         if response.status == 401:
             raise CloudError(ErrorKind.AUTH, with_request_id(f"{what}: 401 {_ACCESS_RULES_HINT}", response.request_id))
         _checked(response, what)
-        self.queried_uptime, self.response_time = sent_at, _response_time(response, what)
+        if response.date is None:
+            raise MissingFieldError(what, "date")
+        self.queried_uptime, self.response_time = sent_at, response.date
         return response
 
     def _authenticate(self, deadline: Deadline) -> str:
@@ -172,14 +170,6 @@ class Nova(InstancePower):
 
 def _is_url(value: str) -> bool:
     return value.startswith(("https://", "http://"))
-
-
-def _response_time(response: Response, what: str) -> float:
-    """Return the response's Date header, in seconds since the epoch. Raises CloudError."""
-    try:
-        return parsedate_to_datetime(response.headers["date"]).timestamp()
-    except (KeyError, TypeError, ValueError) as error:
-        raise MissingFieldError(what, "date") from error
 
 
 def _checked(response: Response, what: str) -> Response:
