@@ -470,7 +470,7 @@ def test_a_takeover_needs_no_dns(client: Client, cloud: TappedCloud, tmp_path: P
     settings = {**cloud.settings(), "endpoint": cloud.url.replace("127.0.0.1", "localhost")}
     warm = Client(settings, tmp_path, client.clock)
     warm.session.credential()
-    warm.cache_addresses()
+    warm.endpoints[0].cache_addresses()
     cloud.metadata_down = True
 
     with pytest.MonkeyPatch.context() as patch:

@@ -100,7 +100,7 @@ class Ec2Client:
 
     def __init__(self, config: Config, state: State, clock: Clock) -> None:
         settings = config.settings
-        self.clock = clock
+        self.clock, self._state = clock, state
         self.instance_id = settings.text("instance_id", bool, "the ID of this instance")
         self.metadata_url = settings.text("metadata_url", lambda url: url.startswith("http://"), "an http:// URL")
         # The instance IDs of the nodes to fence, by node name; empty without fencing.

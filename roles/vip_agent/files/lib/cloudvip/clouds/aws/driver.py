@@ -5,12 +5,10 @@ import collections
 import contextlib
 from typing import TYPE_CHECKING, Any, Callable, Dict, Generator, Iterator, List, NamedTuple, Optional, Sequence, Tuple
 
-from cloudvip.base.clock import Clock, Deadline
-from cloudvip.base.config import Config
+from cloudvip.base.clock import Deadline
 from cloudvip.base.errors import CloudError, ErrorKind
 from cloudvip.base.model import Presence, Vip
 from cloudvip.base.retry import backoff, in_parallel
-from cloudvip.base.state import State
 from cloudvip.clouds.aws.client import Ec2Client, request_id
 from cloudvip.clouds.aws.parts import ASSIGN, OWNERS, Part, interface_of, is_not_found, missing, parameters, parts_of
 from cloudvip.clouds.driver import AssignResult, Driver, Location, NodeView, gone_location, unknown_location
@@ -43,10 +41,6 @@ class _PartResult(NamedTuple):
 
 class AwsDriver(Ec2Client, Driver):
     """The AWS driver. Raises ConfigError if an AWS setting is missing."""
-
-    def __init__(self, config: Config, state: State, clock: Clock) -> None:
-        super().__init__(config, state, clock)
-        self._state = state
 
     def assign(
         self,

@@ -136,10 +136,6 @@ class OciClient:
         """Seconds that the API's clock is ahead of this node's; 0 for less than a minute."""
         return self._signing_clock.skew
 
-    def cache_addresses(self) -> None:
-        """Cache the endpoint's addresses, so that a takeover needs no DNS."""
-        self._endpoint.cache_addresses()
-
     def accepts(self, credential: OciCredential, vnic_id: str, deadline: Deadline) -> bool:
         """Return whether the API accepts a credential. Only a 401 counts as a rejection; an outage does not."""
         request = self._request("GET", f"{_IPV4.path}?vnicId={quote(vnic_id)}&limit=1")
@@ -196,16 +192,20 @@ class OciClient:
     def look_up(
         self, vip: Vip, deadline: Deadline, abort_reason: Optional[Callable[[], str]] = None
     ) -> Optional[PrivateIp]:
-        """Return the object that has the VIP's address now, whatever its OCID, or None. Raises CloudError.
+        """Return the object that has the VIP's address now, whatever its OCID, or None. Raises CloudError."""
+        query = {"subnetId": ids(vip).subnet_id, "ipAddress": vip.address}
+        found = self.find(kind_of(vip), query, deadline, abort_reason, [ids(vip).private_ip_id])
+        return found[0] if found else self.get_unlisted(vip, deadline, abort_reason)
 
-        A 404 can also mean "access denied", so it counts as "not found" only after a list call has succeeded.
+    def get_unlisted(
+        self, vip: Vip, deadline: Deadline, abort_reason: Optional[Callable[[], str]] = None
+    ) -> Optional[PrivateIp]:
+        """Read a VIP's object that a list has omitted, as it may while it is unassigned. Raises CloudError.
+
+        Return None if it does not exist. A 404 can also mean "access denied", but the list call was permitted.
         """
-        known, kind = ids(vip), kind_of(vip)
-        query = {"subnetId": known.subnet_id, "ipAddress": vip.address}
-        found = self.find(kind, query, deadline, abort_reason, [known.private_ip_id])
         try:
-            # A list may omit unassigned addresses, so also read the object directly.
-            return found[0] if found else self.get(kind, known.private_ip_id, deadline, abort_reason)
+            return self.get(kind_of(vip), ids(vip).private_ip_id, deadline, abort_reason)
         except CloudError as error:
             if error.kind is not ErrorKind.PERMISSION:
                 raise

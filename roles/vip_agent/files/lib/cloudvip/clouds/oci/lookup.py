@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """OCI calls for reports and timers, which a takeover does not need: look up the VIPs' holders, and renew the token."""
 
-from typing import Callable, Dict, List, Sequence, Tuple, TypeVar
+from typing import Callable, Dict, List, Optional, Sequence, Tuple, TypeVar
 
 from cloudvip.base import crash
 from cloudvip.base.clock import Deadline
@@ -30,13 +30,11 @@ def holders(client: OciClient, vips: Sequence[Vip], seconds: float) -> Dict[str,
             skipped: List[CloudError] = []
             ours = {ids(vip).private_ip_id for vip in subnet_vips}
             items = client.find(kind, {"subnetId": subnet_id}, deadline, ours=ours, skipped=skipped)
-            # A list may omit unassigned addresses, so read the unlisted objects directly.
-            items += [item for vip in subnet_vips if not _match(vip, items) for item in _object(client, vip, deadline)]
+            items += filter(None, [client.get_unlisted(vip, deadline) for vip in subnet_vips if not _match(vip, items)])
             for vip in subnet_vips:
+                item = _match(vip, items)
                 # An unmatched VIP is UNKNOWN if an incomplete entry was skipped, because that entry may be the VIP's.
-                found[vip.address] = (
-                    unknown_location(skipped[0]) if skipped and not _match(vip, items) else _holder(vip, items)
-                )
+                found[vip.address] = unknown_location(skipped[0]) if skipped and not item else _holder(vip, item)
         except CloudError as error:
             found.update((vip.address, unknown_location(error)) for vip in subnet_vips)
 
@@ -45,26 +43,14 @@ def holders(client: OciClient, vips: Sequence[Vip], seconds: float) -> Dict[str,
     return {vip.address: found.get(vip.address, late) for vip in vips}
 
 
-def _object(client: OciClient, vip: Vip, deadline: Deadline) -> List[PrivateIp]:
-    """Return a list with the VIP's object, or an empty list if it does not exist. Raises CloudError."""
-    try:
-        return [client.get(kind_of(vip), ids(vip).private_ip_id, deadline)]
-    except CloudError as error:
-        # The preceding list call was permitted, so this error means "not found".
-        if error.kind is ErrorKind.PERMISSION:
-            return []
-        raise
+def _match(vip: Vip, items: Sequence[PrivateIp]) -> Optional[PrivateIp]:
+    """Return the item that has the VIP's OCID, or else its address."""
+    ours = next((item for item in items if item.id == ids(vip).private_ip_id), None)
+    return ours or next((item for item in items if item.address == vip.address), None)
 
 
-def _match(vip: Vip, items: Sequence[PrivateIp]) -> List[PrivateIp]:
-    """Return a list with the item that has the VIP's OCID, or else its address; empty if there is neither."""
-    ours = [item for item in items if item.id == ids(vip).private_ip_id]
-    return ours or [item for item in items if item.address == vip.address][:1]
-
-
-def _holder(vip: Vip, items: Sequence[PrivateIp]) -> Location:
+def _holder(vip: Vip, found: Optional[PrivateIp]) -> Location:
     known = ids(vip)
-    found = next(iter(_match(vip, items)), None)
     if found is None or missing(vip, found):
         return gone_location(missing(vip, found))
     detail = "" if found.id == known.private_ip_id else f"its object is {found.id} now; run the playbook"
@@ -77,7 +63,9 @@ def refresh_token(client: OciClient, vips: Sequence[Vip], seconds: float) -> Non
 
     def refresh() -> None:
         client.session.refresh(lambda fresh: not vips or client.accepts(fresh, ids(vips[0]).vnic_id, deadline))
-        client.cache_addresses()
+        # With cached addresses, a takeover needs no DNS.
+        for endpoint in client.endpoints:
+            endpoint.cache_addresses()
 
     with_timeout(seconds, refresh)
 

@@ -121,10 +121,6 @@ class Federation:
         except CloudError as error:
             raise CloudError(error.kind, f"federation: {error}") from error
 
-    def cache_addresses(self) -> None:
-        """Cache the endpoint's addresses, so that a takeover needs no DNS."""
-        self.endpoint.cache_addresses()
-
 
 class TokenCache:
     """Provides the credential that all threads share: the cached one while it is valid, or else a new one."""
@@ -196,7 +192,6 @@ class TokenCache:
         except OSError as error:
             remedy = f"is the file system full? df {os.path.dirname(self._state.path(_FILE))}"
             raise CloudError(ErrorKind.FATAL, f"the token cannot be stored: {error}", remedy=remedy) from error
-        self._federation.cache_addresses()
         return fresh
 
     def due(self) -> bool:
