@@ -1,7 +1,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The history of this node: collect new events, add their reasons, store them, and queue notifications."""
 
-import contextlib
 import os
 import pwd
 import time
@@ -9,7 +8,7 @@ from typing import Any, Callable, Dict, List, Optional, Sequence
 
 from cloudvip.base import process
 from cloudvip.base.config import Config, ConfigError, read
-from cloudvip.base.state import DURABLE_DIRECTORY, BusyError, State
+from cloudvip.base.state import DURABLE_DIRECTORY, State
 from cloudvip.core.events import (
     FENCED,
     FLAPPING,
@@ -80,11 +79,9 @@ class HistoryWriter:
 
     def store_new(self) -> int:
         """Store the new events, and return their number. Raises OSError."""
-        while True:
-            # `cloudvip history` and the history service may run at the same time, so wait for the lock.
-            with contextlib.suppress(BusyError), self._history.lock(_FILE):
-                return self._store_new()
-            self._mover.clock.sleep(0.1)
+        # `cloudvip history` and the history service may run at the same time, so wait for the lock.
+        with self._history.lock(_FILE, wait=True):
+            return self._store_new()
 
     def _store_new(self) -> int:
         queue = self._mover.state.subdirectory(QUEUE)

@@ -69,7 +69,7 @@ def find_obstacles(status: ElementTree.Element, me: str, vital: Optional[Dict[st
         yield Obstacle(
             "the cluster has stop-all-resources set", "crm_attribute --name stop-all-resources --delete", SETUP
         )
-    node = _named(status.findall("nodes/node"), me)
+    node = status.find(f"nodes/node[@name='{me}']")
     if node is None or node.get("online") != "true":
         remedy = "corosync-cfgtool -s; journalctl -u corosync -u pacemaker"
         yield Obstacle("this node is not a member of the cluster", remedy, NO_MEMBER)
@@ -189,10 +189,6 @@ def _has_failed(entry: ElementTree.Element) -> bool:
 def _attributes(status: ElementTree.Element, path: str) -> Dict[str, str]:
     element = status.find(path)
     return {} if element is None else dict(element.attrib)
-
-
-def _named(elements: List[ElementTree.Element], name: str) -> Optional[ElementTree.Element]:
-    return next((element for element in elements if element.get("name") == name), None)
 
 
 def fencing_findings(status: ElementTree.Element) -> Iterator[Finding]:

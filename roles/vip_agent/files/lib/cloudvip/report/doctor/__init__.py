@@ -206,15 +206,13 @@ def _cloud(node: ExaminedNode) -> Iterator[Finding]:
     if NodeVerdict(now).failures:
         cloud_cache.clear(node)
     else:
-        yield from _cached(node)
+        yield from cloud_cache.cached(node, _without_holders)
     yield from now
 
 
-def _cached(node: ExaminedNode) -> List[Finding]:
-    # Do not cache the warnings about who holds a VIP, because holders change.
-    return cloud_cache.cached(
-        node, lambda _: [f for f in _check_cloud(node) if f.level is Level.FAILURE or not f.subject.startswith(_HOLDER)]
-    )
+def _without_holders(node: ExaminedNode) -> List[Finding]:
+    """Return the findings that may be cached. The warnings about who holds a VIP may not, because holders change."""
+    return [f for f in _check_cloud(node) if f.level is Level.FAILURE or not f.subject.startswith(_HOLDER)]
 
 
 def _check_cloud(node: ExaminedNode) -> List[Finding]:
