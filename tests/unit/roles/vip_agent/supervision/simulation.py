@@ -1,14 +1,15 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A discrete-event simulation with a fake clock, in which blocking code runs unchanged.
 
-Each simulated process has a thread. Only one of them runs at a time, so a run is deterministic.
+Each simulated process is a greenlet. Only one of them runs at a time, so a run is deterministic.
 """
 
 import contextlib
 import heapq
 import itertools
 import math
-import threading
+
+from greenlet import getcurrent, greenlet
 
 
 class _Ended(BaseException):
@@ -18,10 +19,10 @@ class _Ended(BaseException):
 class _Process:
     """A simulated process or thread. It has the methods of threading.Thread that the agent uses."""
 
-    def __init__(self, simulation, node):
+    def __init__(self, simulation, node, unit=""):
         self._simulation, self.node, self.has_ended, self.joining = simulation, node, False, []
-        self.turn = threading.Lock()
-        self.turn.acquire()
+        self.unit, self.frozen_until = unit, 0
+        self.greenlet = getcurrent()
 
     def is_alive(self):
         return not self.has_ended
@@ -44,12 +45,16 @@ class Simulation:
         self.now, self.history = 0.0, []
         self._events, self._order = [], itertools.count()
         self._main = self._current = _Process(self, "")
-        self._threads, self._error, self._has_ended = {}, None, False
+        self._processes, self._has_ended, self._dispatcher = [], False, greenlet(self._dispatch)
 
     @property
     def node(self):
         """The node on which the calling process runs."""
         return self._current.node
+
+    @property
+    def process(self):
+        return self._current
 
     @contextlib.contextmanager
     def on(self, node):
@@ -77,32 +82,37 @@ class Simulation:
             heapq.heappush(self._events, (self.now + seconds, next(self._order), holder))
         return holder
 
-    def spawn(self, node, function):
-        process = _Process(self, node)
+    def spawn(self, node, function, unit=""):
+        process = _Process(self, node, unit)
 
         def run():
-            try:
-                self._await_turn(process)
+            with contextlib.suppress(_Ended):
                 function()
                 process.has_ended = True
+                self._processes.remove(process)
                 self.wake(process.joining)
-                self._hand_over()
-            except _Ended:
-                pass
-            except BaseException as error:
-                if not self._has_ended:
-                    self._error, self._current = error, self._main
-                    self._main.turn.release()
 
-        self._threads[process] = threading.Thread(target=run, daemon=True)
-        self._threads[process].start()
+        # A greenlet that ends resumes its parent.
+        process.greenlet = greenlet(run, self._dispatcher)
+        self._processes.append(process)
         self.after(0, process)
         return process
 
-    def kill(self, node):
-        """End the processes of a node, as a power cut does. They run no further line."""
-        for process in self._threads:
-            process.has_ended |= process.node == node
+    def _dispatch(self):
+        while not self._has_ended:
+            self._next().greenlet.switch()
+
+    def processes(self, node, unit=None):
+        return [p for p in self._processes if p.node == node and unit in (None, p.unit) and not p.has_ended]
+
+    def kill(self, node, unit=None):
+        """End the processes of a node, as a power cut does, or of one unit. They run no further line."""
+        for process in self.processes(node, unit):
+            process.has_ended = True
+
+    def freeze(self, node, unit, seconds):
+        for process in self.processes(node, unit):
+            process.frozen_until = self.now + seconds
 
     def sleep(self, seconds):
         self.wait([], seconds)
@@ -114,10 +124,7 @@ class Simulation:
         process = self._current
         # Time has to pass, or a loop that waits for a rounding error would never end.
         waiters.append(self.after(math.inf if seconds is None else max(seconds, 1e-6), process))
-        if self._hand_over(process) is not process:
-            self._await_turn(process)
-        if self._error and process is self._main:
-            raise self._error
+        self._dispatcher.switch()
 
     def wake(self, waiters):
         for holder in filter(None, waiters):
@@ -130,17 +137,11 @@ class Simulation:
             self.sleep(seconds)
         finally:
             self._has_ended = True
-            for process, thread in list(self._threads.items()):
-                self._current = process
-                process.turn.release()
-                thread.join()
+            for process in filter(lambda each: each.greenlet, list(self._processes)):
+                self._current, process.greenlet.parent = process, getcurrent()
+                process.greenlet.throw(_Ended)
 
-    def _await_turn(self, process):
-        process.turn.acquire()
-        if self._has_ended:
-            raise _Ended
-
-    def _hand_over(self, caller=None):
+    def _next(self):
         """Run the actions that are due before the next process, and return that process."""
         while True:
             self.now, _order, holder = heapq.heappop(self._events)
@@ -148,10 +149,10 @@ class Simulation:
             if not isinstance(action, _Process):
                 if action:
                     action()
+            elif action.frozen_until > self.now + 1e-9:
+                self.after(action.frozen_until - self.now, action)
             elif not action.has_ended:
                 self._current = action
-                if action is not caller:
-                    action.turn.release()
                 return action
 
 
